@@ -211,8 +211,9 @@ static void check_ledger(struct doctor *d)
     const struct st_log *log = &d->s->log;
     if (!st_ledger_exists(log->env, log->dir))
         report(d, 2, log->dir, false,
-               "the ledger of operations, locks and claims is gone: `strata merge-state` of a copy "
-               "brings it back, `strata coordinator move --force` begins a new one");
+               "the ledger of operations, locks and claims is missing: restore it from another "
+               "replica with `strata merge-state`, or start a new one with `strata coordinator "
+               "move --force`");
 }
 
 /* Hooks notice a wrong list by themselves, so it is no damage. */
@@ -240,11 +241,11 @@ static int check_landing_rule(void *arg, const char *channel, const char *task,
     if (task[0] != '\0')
         scope = "task ";
 
-    report(arg, 1, "", false,
-           "this machine lacks a part of the rule of landing for %s%.100s%s, or has an older text "
-           "of it, so that work does not land here; if it should, a person sets the rule again "
-           "with `strata rules`",
-           scope, channel, task);
+    report(
+        arg, 1, "", false,
+        "the landing rule for %s%.100s%s is incomplete or outdated on this machine, so work cannot "
+        "land here; if it should, an operator must set the rule again with `strata rules`",
+        scope, channel, task);
     return 0;
 }
 
@@ -288,7 +289,7 @@ static void check_schedule(struct doctor *d)
 
     report(d, 2, "", d->fix,
            "recurring tasks that the facts of " ST_SCHEDULE_ENTITY
-           " lack, so that they make no work: %zu",
+           " lack, so that they never run: %zu",
            count);
 }
 
@@ -336,7 +337,7 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
     if (whole)
         (void)strata_archive_each(s, check_archive, &d);
     if (whole && st_lib_redact_unfinished(s))
-        report(&d, 2, "", false, "a redaction is not finished here: run `strata redact`");
+        report(&d, 2, "", false, "a redaction is unfinished on this replica: run `strata redact`");
     if (whole)
         check_once_list(&d);
     if (whole)
@@ -354,6 +355,5 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
     check_ledger(&d);
     if (d.result < 0)
         return d.result;
-    return d.bad ? st_lib_fail(s, ST_DAMAGED, "something has to be repaired, see above")
-                 : STRATA_OK;
+    return d.bad ? st_lib_fail(s, ST_DAMAGED, "the workspace needs repair; see above") : STRATA_OK;
 }

@@ -48,10 +48,11 @@ static enum st_code count_copy(void *copies, const struct st_replica_sum *sum)
 static void describe(strata_epochs *e, const char *owner)
 {
     uint64_t restarts = e->used - e->copies;
-    const char *cause = e->copies > restarts ? "most went to new copies, such as fresh clones in CI"
-                                             : "most went to restarts, restores or copied states";
+    const char *cause = e->copies > restarts
+                            ? "most were used by new replicas, such as fresh clones in CI"
+                            : "most were used by restarts, restores or copied state directories";
     (void)snprintf(e->text, sizeof e->text,
-                   "%s has used %" PRIu64 " of its %" PRIu64 " epochs, and %s (copies: %" PRIu64
+                   "%s has used %" PRIu64 " of its %" PRIu64 " epochs, and %s (replicas: %" PRIu64
                    ", restarts: %" PRIu64 ")",
                    owner, e->used, e->limit, cause, e->copies, restarts);
 }
@@ -79,7 +80,7 @@ int strata_epochs_run_low(strata *s, bool *low, strata_epochs *out)
     size_t ledger_used = st_epochs_without_folds(&s->log, ledger_dir(s).text, harmless);
     if (ledger_used > harmless) {
         *out = (strata_epochs){.used = ledger_used, .limit = ledger_limit, .copies = 1};
-        describe(out, "the ledger of this copy");
+        describe(out, "the ledger of this replica");
     } else if (records_low) {
         *out = (strata_epochs){
             .used = used, .limit = limit, .copies = copies, .folded = s->log.identity.folds};

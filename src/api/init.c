@@ -53,8 +53,8 @@ static enum st_code init_lock(const char *state, int *fd, struct st_fault *fault
         return st_fail_system(fault, *fd, "cannot create %s", path);
     for (int waited_ms = 0; env->lock_try(env->ctx, *fd) < 0; waited_ms += 10) {
         if (waited_ms >= INIT_WAIT_MS)
-            return st_fail(fault, ST_TIMEOUT, "another process has been making %s for %d s", state,
-                           INIT_WAIT_MS / 1000);
+            return st_fail(fault, ST_TIMEOUT, "another process has been creating %s for %d s",
+                           state, INIT_WAIT_MS / 1000);
         env->sleep_ns(env->ctx, 10000000);
     }
     return ST_OK;
@@ -81,7 +81,7 @@ static enum st_code init_locked(uint64_t workspace, strata_init_result *result,
     if (workspace != 0)
         snprintf(id.reason, sizeof id.reason, "join");
     if (workspace == 0 && st_env_posix()->random(NULL, &id.workspace, sizeof id.workspace) < 0)
-        return st_fail(fault, ST_IO, "no random numbers");
+        return st_fail(fault, ST_IO, "cannot get random numbers");
     /* The ledger comes first, before the workspace can be copied: see st_ledger_found(). A copy
      * that joins does not decide. */
     enum st_code code = st_ledger_found(st_env_posix(), st_alloc_libc(), state, id.workspace, name,
@@ -131,20 +131,21 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
     if (ST_HAS(options, found) && options->found)
         return ST_OK;
     if (!st_find_repository(dir, repository))
-        return join == NULL ? ST_OK : st_fail(fault, ST_INVALID, "%s is in no Git repository", dir);
+        return join == NULL ? ST_OK
+                            : st_fail(fault, ST_INVALID, "%s is not in a Git repository", dir);
     enum st_code code = st_sync_discover(st_env_posix(), st_alloc_libc(), repository, join, dry,
                                          wait_ms, progress, &found, fault);
     if (code != ST_OK)
         return code;
     if (found.workspace == 0 && join != NULL)
-        return st_fail(fault, ST_NOT_FOUND, "%.200s carries no workspace; nothing was made", join);
+        return st_fail(fault, ST_NOT_FOUND,
+                       "%.200s has no Strata workspace to join; nothing was created", join);
     if (found.workspace == 0 && found.unreached[0] != '\0') {
-        st_fail(
-            fault, ST_UNAVAILABLE,
-            "%.200s could not be asked whether it carries a workspace to join; nothing was made",
-            found.unreached);
-        return st_hint(fault, "try again when it can be reached; if it certainly carries none, "
-                              "`strata init --new` makes a new workspace");
+        st_fail(fault, ST_UNAVAILABLE,
+                "cannot check whether %.200s has a Strata workspace to join; nothing was created",
+                found.unreached);
+        return st_hint(fault, "try again when it can be reached; if you are sure that it has none, "
+                              "`strata init --new` creates a new workspace");
     }
     *workspace = found.workspace;
     snprintf(result->remote, sizeof result->remote, "%s", found.remote);
@@ -190,7 +191,7 @@ int st_service_init_copy(const char *dir, const strata_init_options *options, ui
     else if (st_agent_check(st_str_of(options->name)) == ST_OK)
         strcpy(result->name, options->name);
     else
-        code = st_fail(&fault, ST_INVALID, "'%.80s' cannot be a copy's name", options->name);
+        code = st_fail(&fault, ST_INVALID, "'%.80s' cannot be a replica's name", options->name);
     if (code == ST_OK && ST_HAS(options, state_dir) && options->state_dir != NULL)
         code = st_lib_state_of(NULL, options->state_dir, result->state_dir, &fault);
     else if (code == ST_OK)

@@ -11,8 +11,8 @@
 
 #define WAYS_TO_RESTORE                                                                            \
     "`strata doctor --fix --replaced OLD --with NEW` undoes a search and replace, and `strata "    \
-    "doctor --fix --from DIR` takes the lines from a backup or another copy"
-#define LAST_RESORT "If neither helps, a person reads `strata help doctor`"
+    "doctor --fix --from DIR` takes the lines from a backup or another replica"
+#define LAST_RESORT "If neither helps, an operator should read `strata help doctor`"
 
 struct line_check {
     struct st_line_sources sources; /* first: the sources get the same argument as report() */
@@ -41,7 +41,7 @@ static void describe(const struct line_check *k, const struct st_changed_segment
                       s->restored);
     if (s->had_stand_ins && s->repaired)
         st_buf_add_text(text,
-                        " (if other copies received them as changed, repair those copies too)");
+                        " (if other replicas received them as changed, repair those replicas too)");
     if (unrestored > 0)
         st_buf_printf(text, "; changed records without an original: %zu", unrestored);
     if (unrestored > 0 && s->repairable)
@@ -116,9 +116,10 @@ static enum st_code check_snapshot(struct line_check *k, struct st_fault *fault)
     bool fix = k->how->fix;
     enum st_code code = st_snapshots_check(st_env_posix(), k->sources.state, fix, &found, fault);
     if (code == ST_OK && found.lost_spare.text[0] != '\0')
-        tell(k, (strata_finding){
-                    1, "the snapshot has lost its spare; `strata doctor --fix` writes it again",
-                    found.lost_spare.text, fix});
+        tell(k,
+             (strata_finding){
+                 1, "the snapshot's spare copy is missing; `strata doctor --fix` writes it again",
+                 found.lost_spare.text, fix});
     if (code != ST_OK || found.damaged.text[0] == '\0')
         return code;
     tell(k, (strata_finding){2, "another program changed the snapshot", found.damaged.text,
@@ -180,7 +181,7 @@ static enum st_code find_sources(struct line_check *k, const char *dir,
     const strata_line_repair *how = k->how;
     if (how->replaced != NULL &&
         !st_replacements_add(&from->replacements, st_str_of(how->replaced), st_str_of(how->with)))
-        return st_fail(fault, ST_INVALID, "the texts of a replacement have 1 to %d bytes",
+        return st_fail(fault, ST_INVALID, "--replaced and --with take 1 to %d bytes each",
                        ST_REPLACEMENT_SIZE_MAX);
     if (!st_find_repository(dir != NULL ? dir : ".", from->repository))
         from->repository[0] = '\0';

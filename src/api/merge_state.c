@@ -30,11 +30,11 @@ int st_lib_received(strata *s, enum st_code code, const struct st_received *in)
     (void)st_file_print(path.text, ST_FILE_OVERWRITE, "%" PRIu64 "\n", in->waiting);
     snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
     if (in->joined)
-        st_lib_notice(s, "this copy was empty and has joined workspace %s", s->workspace_id);
+        st_lib_notice(s, "this replica was empty and has joined workspace %s", s->workspace_id);
     if (in->forks > 0)
         st_lib_notice(s,
-                      "%s exists here and there with different records under the same numbers; the "
-                      "records there were not received",
+                      "the two replicas have different records under the same numbers in %s; the "
+                      "other replica's were not received",
                       in->fork);
 
     /* After an error, the next hook that reads the index does it. */
@@ -70,7 +70,8 @@ static int check_numbers(strata *s, const char *other)
     if (mine.number == 0 || theirs.number == 0)
         return result;
     st_lib_fail(s, ST_CONFLICT,
-                "both workspaces have tasks or messages: 1 here and 1 in %s are not the same",
+                "both workspaces have tasks or messages, and their numbers would clash: 1 here is "
+                "not 1 in %s",
                 other);
     return st_lib_hint(
         s, "nothing was received; to bring the tasks over under new numbers, run `strata "

@@ -262,7 +262,7 @@ static int settle(strata *s, void *arg)
     if (code != ST_OK)
         return st_lib_index_fault(s, code);
     if (x->row.key_size == 0) {
-        st_lib_fail(s, ST_NOT_FOUND, "nothing pending has the id '%.40s'", x->row.wanted);
+        st_lib_fail(s, ST_NOT_FOUND, "no pending item has the id '%.40s'", x->row.wanted);
         st_lib_hint(s, "`strata pending` lists the ids; another agent may have settled this one");
         return st_lib_recommend(s, "pending");
     }
@@ -319,11 +319,12 @@ int strata_resolve(strata *s, const char *id, const strata_resolution *resolutio
     if (written != NULL)
         memset(written, 0, sizeof *written);
     if (id == NULL || id[0] == '\0')
-        return st_lib_fail(s, ST_USAGE, "which one? `strata pending` lists the ids");
+        return st_lib_fail(s, ST_USAGE, "name a pending item; `strata pending` lists the ids");
     struct settlement x = {.row = {.unseen = id[0] == 'u', .wanted = id}, .resolution = resolution};
     if (!x.row.unseen && resolution == NULL)
-        return st_lib_fail(s, ST_USAGE,
-                           "a conflict is settled by a number, the latest, or a value");
+        return st_lib_fail(
+            s, ST_USAGE,
+            "to resolve a conflict, choose a candidate's number, `latest`, or a new value");
     struct st_record r = st_lib_record(s, &x.op, 1);
     bool is_of_rule = false;
     int code = act_on(s, x, &is_of_rule);
@@ -456,6 +457,7 @@ int strata_answer_turn(strata *s, uint32_t wait_ms, int *fd)
     }
     env->close(env->ctx, opened);
     return result == -EWOULDBLOCK
-               ? st_lib_fail(s, ST_TIMEOUT, "another process is still answering a case; try again")
+               ? st_lib_fail(s, ST_TIMEOUT,
+                             "another process is still answering a pending item; try again")
                : st_lib_fail_system(s, result, "lock", path.text);
 }

@@ -37,8 +37,10 @@ static enum st_code check_consent(void *handle, const char *remote, struct st_fa
         return code;
 
     st_fail(fault, ST_UNAVAILABLE,
-            "the ledger is on %s, and this replica has no consent to push it to that URL", remote);
-    return st_hint(fault, "nothing was sent; an operator agrees with `strata sync %s --ledger`",
+            "the ledger is on %s, and pushing it to that URL has not been approved on this replica",
+            remote);
+    return st_hint(fault,
+                   "nothing was sent; an operator can approve it with `strata sync %s --ledger`",
                    remote);
 }
 
@@ -219,7 +221,7 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
     strata_sync_result result;
     struct st_fault fault;
     sync.ledger = true;
-    int code = st_lib_text_check(s, "name of the person", person, true);
+    int code = st_lib_text_check(s, "operator's name", person, true);
     if (code == STRATA_OK && reason != NULL)
         code = st_lib_text_check(s, "reason", reason, true);
     if (code == STRATA_OK)

@@ -181,13 +181,12 @@ static int no_consent(struct round *r, const strata_sync_offer *offer)
         snprintf(ledger, sizeof ledger, " and %llu %s of the ledger, with results,",
                  (unsigned long long)offer->entries, offer->entries == 1 ? "entry" : "entries");
     st_lib_fail(r->s, ST_DENIED,
-                "syncing with %.200s needs consent: %llu %s of this copy%s would become "
+                "syncing with %.200s needs consent: %llu %s of this replica%s would become "
                 "readable at %.200s",
                 r->y.remote, (unsigned long long)offer->records,
                 offer->records == 1 ? "record" : "records", ledger, r->url);
-    return st_lib_hint(
-        r->s, "nothing was sent; to agree, a person runs `strata sync` with this remote in "
-              "a terminal, or with --yes");
+    return st_lib_hint(r->s, "nothing was sent; an operator can agree by running `strata sync` "
+                             "with this remote at a terminal, or with --yes");
 }
 
 static int agree(struct round *r)
@@ -214,15 +213,15 @@ static void report_repair(strata *s, const struct st_fork_repaired *m)
     if (m->records == 0)
         return;
     st_lib_notice(s,
-                  "this state was put back to an earlier moment and written to since: %" PRIu64
+                  "this replica was rolled back, and written to afterwards: %" PRIu64
                   " records were written again in a new epoch, beside what was published (the "
                   "originals are in `quarantine`); see `strata pending`",
                   m->records);
     if (m->number_high > m->number_low)
         st_lib_notice(
             s,
-            "other copies already use #%" PRIu64 " to #%" PRIu64
-            " for something else; what this copy made under these numbers is now called #N@%s",
+            "other replicas already use #%" PRIu64 " to #%" PRIu64
+            " for something else; what this replica made under these numbers is now called #N@%s",
             m->number_low + 1, m->number_high, m->suffix);
 }
 
@@ -271,11 +270,10 @@ static int refused(struct round *r)
     const struct st_refusal *one = &r->y.refusals[0];
     st_lib_fail(r->s, ST_DAMAGED, "%.40s of %.100s cannot be used: %.300s", one->ref, r->y.remote,
                 one->why);
-    return st_lib_hint(r->s, r->y.own_refused
-                                 ? "it differs from what this copy sent; while it is there, "
-                                   "this copy can send nothing; a person has to look at it"
-                                 : "this reference was skipped, and all others were "
-                                   "received; a person has to look at it");
+    return st_lib_hint(r->s, r->y.own_refused ? "it differs from what this replica sent, and "
+                                                "blocks further pushes; an operator must inspect it"
+                                              : "this Git ref was skipped, and all others were "
+                                                "received; an operator must inspect it");
 }
 
 static int dry_run(struct round *r)
@@ -297,7 +295,7 @@ static void files_update(struct round *r)
 {
     if (r->out->taken == 0 || r->s->is_nested || strata_files_update(r->s, 0, NULL) == STRATA_OK)
         return;
-    st_lib_notice(r->s, "the files of the work tree were not updated: %s", r->s->error.message);
+    st_lib_notice(r->s, "the files of the worktree were not updated: %s", r->s->error.message);
 }
 
 static void report_awaited(struct round *r, const struct st_retired *old)
@@ -307,14 +305,14 @@ static void report_awaited(struct round *r, const struct st_retired *old)
     uint64_t days =
         old->awaited_ms > 0 && now_ms > old->awaited_ms ? (now_ms - old->awaited_ms) / 86400000 : 0;
     st_lib_notice(r->s,
-                  "this copy has a new reference; the old one stays on %.90s until %s%s synced",
+                  "this replica has a new Git ref; the old one stays on %.90s until %s%s synced",
                   r->y.remote, name, old->awaited_count > 1 ? " and the others have" : " has");
     char silence[64] = "";
     if (days > 1)
         snprintf(silence, sizeof silence, " (silent for %" PRIu64 " days)", days);
-    st_lib_notice(r->s,
-                  "if %s%s is gone for good, a person runs `strata sync --retire %016" PRIx64 "`",
-                  name, silence, old->awaited);
+    st_lib_notice(
+        r->s, "if %s%s is gone for good, an operator can run `strata sync --retire %016" PRIx64 "`",
+        name, silence, old->awaited);
 }
 
 /* A failure is only a notice, because the records have already been exchanged. */
@@ -322,11 +320,10 @@ static void retire(struct round *r)
 {
     struct st_retired old;
     if (st_sync_retire(&r->y, &old) != ST_OK)
-        st_lib_notice(r->s, "an old reference stays for now: %s", r->y.fault.message);
+        st_lib_notice(r->s, "an old Git ref stays for now: %s", r->y.fault.message);
     if (old.deleted > 0)
         st_lib_notice(
-            r->s,
-            "deleted %zu old reference%s of this copy from %s; `git gc` frees the space in time",
+            r->s, "deleted %zu old ref%s of this replica from %s; `git gc` frees the space in time",
             old.deleted, old.deleted > 1 ? "s" : "", r->y.remote);
     if (old.awaited_count > 0)
         report_awaited(r, &old);
@@ -400,7 +397,7 @@ static int run(struct round *r)
     for (int i = 0; again && i < ST_SYNC_ATTEMPTS; i++)
         code = exchange(r, &again);
     if (again) {
-        st_lib_fail(r->s, ST_UNAVAILABLE, "a copy of this clone was faster %d times",
+        st_lib_fail(r->s, ST_UNAVAILABLE, "a copy of this clone pushed first, %d times in a row",
                     ST_SYNC_ATTEMPTS);
         code = st_lib_hint(r->s, "nothing is lost; try again");
     }

@@ -29,5 +29,5 @@ pass_time() { # pass_time SECONDS [FILE]
 outlast_timeout='for _ in $(seq 200); do pass_time 20; sleep 0.1; done'
 
 was_renewed() { # was_renewed COUNT: the ledger has at least so many renewals of a lease
-    [ "$("$STRATA" log --ops --limit 0 | grep -c "extended the term")" -ge "$1" ]
+    [ "$("$STRATA" log --ops --limit 0 | grep -c "renewed the lease")" -ge "$1" ]
 }

@@ -159,11 +159,10 @@ bool st_office_look(struct st_office *o, struct st_file_watch *watch, bool event
 static void report_repair(strata *s, const struct st_fork_repaired *m)
 {
     if (m->records > 0)
-        st_lib_notice(
-            s,
-            "this machine was put back to an earlier moment and written to since: %" PRIu64
-            " records were written again in a new epoch; see `strata pending`",
-            m->records);
+        st_lib_notice(s,
+                      "this machine was rolled back, and written to afterwards: %" PRIu64
+                      " records were written again in a new epoch; see `strata pending`",
+                      m->records);
     if (m->number_high > m->number_low)
         st_lib_notice(s, "what it made as #%" PRIu64 " to #%" PRIu64 " is now called #N@%s",
                       m->number_low + 1, m->number_high, m->suffix);

@@ -51,7 +51,7 @@ static int pair_begin(struct ledger_pair *x, const char *name)
     struct st_fault fault = {0};
     struct st_ledger *aside = NULL;
     if (!st_quarantined_is_ledger(s, name))
-        return st_lib_fail(s, ST_NOT_FOUND, "%.100s is no ledger in quarantine", name);
+        return st_lib_fail(s, ST_NOT_FOUND, "%.100s is not a quarantined ledger", name);
     if (st_ledger_open_aside(&aside, s->log.env, s->log.alloc, folder_of(s, name).text, s->log.what,
                              &fault) != ST_OK)
         return st_lib_fault(s, &fault);
@@ -303,7 +303,7 @@ int st_quarantined_restore(strata *s, const char *name, const char *person, bool
     ST_AUTO(st_buf_release) struct st_buf keys = st_buf_new();
     ST_AUTO(pair_release) struct ledger_pair x = {.s = s, .visit = note_key, .arg = &keys};
     *out = (struct st_lost_counts){0};
-    int code = dry_run ? STRATA_OK : st_lib_text_check(s, "name of the person", person, true);
+    int code = dry_run ? STRATA_OK : st_lib_text_check(s, "operator's name", person, true);
     if (code == STRATA_OK)
         code = pair_begin(&x, name);
     if (code == STRATA_OK)

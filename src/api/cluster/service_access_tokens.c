@@ -131,7 +131,7 @@ int st_secret_find(strata *s, const char *hash, struct st_secret *out)
 
     code = st_lib_end_with(s, got);
     if (code == STRATA_OK && !found)
-        return st_lib_fail(s, ST_NOT_FOUND, "there is no such secret");
+        return st_lib_fail(s, ST_NOT_FOUND, "there is no such access token");
     return code;
 }
 
@@ -219,9 +219,9 @@ static int check_name_is_free(strata *s, void *name)
         if (strcmp(other->name, name) != 0 || st_secret_state(other, now_ms) != ST_SECRET_VALID)
             continue;
 
-        st_lib_fail(s, ST_EXISTS, "a valid secret has the name %s", other->name);
+        st_lib_fail(s, ST_EXISTS, "a valid access token is already named %s", other->name);
         code = st_lib_hint_format(
-            s, "choose another name, or end that secret first: strata access revoke %s",
+            s, "choose another name, or revoke that token first: strata access revoke %s",
             other->name);
     }
     return code;
@@ -230,11 +230,11 @@ static int check_name_is_free(strata *s, void *name)
 int st_secret_grant(strata *s, const struct st_secret *secret)
 {
     if (!is_valid_name(secret->name)) {
-        st_lib_fail(s, ST_INVALID, "'%s' is no name for a secret", secret->name);
+        st_lib_fail(s, ST_INVALID, "'%s' is not a valid name for an access token", secret->name);
         return st_lib_hint(s, "letters, digits, dash and underscore; no dash in front");
     }
 
-    int code = st_lib_name(s, "person's name", secret->by);
+    int code = st_lib_name(s, "operator's name", secret->by);
     for (size_t i = 0; i < secret->channel_count && code == STRATA_OK; i++)
         code = st_lib_name(s, "channel", secret->channels[i]);
     if (code != STRATA_OK)
@@ -285,7 +285,7 @@ int st_secret_revoke(strata *s, const char *name)
     if (code != STRATA_OK || revocation.found)
         return code;
 
-    st_lib_fail(s, ST_NOT_FOUND, "no secret has the name %.80s", name);
+    st_lib_fail(s, ST_NOT_FOUND, "no access token is named %.80s", name);
     return st_lib_hint(s, "`strata access list` shows the names");
 }
 
@@ -314,7 +314,8 @@ int st_secret_free_agents(strata *s, const char *name, strata_freed *out)
 
     for (struct st_str rest = st_buf_str(&holders); rest.n > 0 && code == STRATA_OK;) {
         strata_freed freed;
-        code = strata_agent_free(s, st_take_until(&rest, '\0').p, "its secret was revoked", &freed);
+        code = strata_agent_free(s, st_take_until(&rest, '\0').p, "its access token was revoked",
+                                 &freed);
         out->tasks += freed.tasks;
         out->locks += freed.locks;
         out->reservations += freed.reservations;

@@ -20,7 +20,7 @@ static int result_of(strata *s, enum st_code code)
 
 static int open_for(strata *s, const char *person)
 {
-    int code = st_lib_text_check(s, "name of the person", person, true);
+    int code = st_lib_text_check(s, "operator's name", person, true);
     return code == STRATA_OK ? st_lib_ledger_open_writable(s) : code;
 }
 

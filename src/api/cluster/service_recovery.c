@@ -70,13 +70,15 @@ static int settle_key(strata *s, const char *key, const char *person, const char
 static int check_answer(strata *s, const char *person, const char *evidence)
 {
     strata_coordinator ledger;
-    int code = st_lib_text_check(s, "name of the person", person, true);
+    int code = st_lib_text_check(s, "operator's name", person, true);
     if (code == STRATA_OK)
         code = st_lib_text_check(s, "evidence", evidence, true);
     if (code == STRATA_OK)
         code = strata_coordinator_get(s, &ledger);
     if (code == STRATA_OK && !ledger.doubt)
-        return st_lib_fail(s, ST_CONFLICT, "unknown keys are not in doubt; nothing was changed");
+        return st_lib_fail(
+            s, ST_CONFLICT,
+            "unknown idempotency keys are not in doubt, so there is nothing to clear");
     return code;
 }
 

@@ -16,7 +16,7 @@ static enum st_code refuse_in_file(struct st_git *g, const char *commit, const c
         return ST_OK;
 
     return st_fail(g->fault, ST_CONFLICT,
-                   "%.80s still has the markers of a conflict. Resolve it, commit, and try again",
+                   "%.80s still has conflict markers. Resolve the conflict, commit, and try again",
                    path);
 }
 

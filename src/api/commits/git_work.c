@@ -299,10 +299,10 @@ static enum st_code sum_up(const struct work_survey *s, struct st_git_work *out)
         } else if (!c->is_covered && out->left_out_count < ST_GIT_LEFT_OUT_MAX) {
             memcpy(out->left_out[out->left_out_count++], id_of(c->id).text, ST_OBJECT_ID_SIZE);
         } else if (!c->is_covered) {
-            return st_fail(
-                s->git->fault, ST_LIMIT,
-                "the commit merges more than %d lines of history that have left the target",
-                ST_GIT_LEFT_OUT_MAX);
+            return st_fail(s->git->fault, ST_LIMIT,
+                           "the commit merges more than %d lines of history that were removed from "
+                           "the target branch",
+                           ST_GIT_LEFT_OUT_MAX);
         }
     }
     return ST_OK;

@@ -176,9 +176,9 @@ static strata_presence described(int state, uint64_t since_ms, uint64_t now_ms, 
 strata_presence st_presence_of_sign(uint64_t sign_ms, uint64_t now_ms)
 {
     if (sign_ms == 0)
-        return (strata_presence){.text = "no sign on this copy"};
+        return (strata_presence){.text = "no heartbeat on this replica"};
     return now_ms > sign_ms + ST_ALIVE_MS
-               ? described(STRATA_PRESENCE_SILENT, sign_ms, now_ms, "no sign for", "")
+               ? described(STRATA_PRESENCE_SILENT, sign_ms, now_ms, "no heartbeat for", "")
                : described(STRATA_PRESENCE_ACTIVE, sign_ms, now_ms, "last seen", " ago");
 }
 
@@ -220,7 +220,7 @@ strata_presence strata_agent_presence(strata *s, const char *agent)
                          " ago");
     if (st_process_fate(&file.client.process) == ST_FATE_ENDED)
         return described(STRATA_PRESENCE_ENDED, file.sign_ms, now,
-                         "its client ended after its last sign", " ago");
+                         "its client ended after its last heartbeat", " ago");
     strata_presence p = st_presence_of_sign(file.sign_ms, now);
     uint64_t call_ms = running_call(&file, now);
     if (call_ms != 0) {

@@ -100,5 +100,7 @@ int strata_holdings_release(strata *s, const char *agent, unsigned kinds, size_t
         for (size_t i = 0; code == STRATA_OK && i < r.count; i++)
             *count += r.results[i].verdict == ST_VERDICT_DONE;
     } while (code == STRATA_OK && r.count == ST_REQUEST_COMMANDS_MAX);
-    return *count > 0 ? st_lib_after_write(s, code, "a part was released", "release again") : code;
+    return *count > 0 ? st_lib_after_write(s, code, "some of the locks were released",
+                                           "run the command again to release the rest")
+                      : code;
 }

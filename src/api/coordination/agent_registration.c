@@ -49,8 +49,8 @@ int strata_agent_register_for(strata *s, uint64_t ttl_ms, bool takeover, uint64_
         return code;
     if (r.last.verdict != ST_VERDICT_DONE) {
         st_lib_fail(s, ST_CONFLICT, "%s is registered already", s->agent);
-        st_lib_hint(s, "take another name; if the earlier agent is gone for good, take its name "
-                       "over (--force)");
+        st_lib_hint(s, "choose another name; if the earlier agent is gone for good, take over its "
+                       "name with --force");
         return ST_CONFLICT;
     }
     s->incarnation = *incarnation = r.last.token;
@@ -74,6 +74,6 @@ int strata_agent_retire(strata *s)
                            .token = s->incarnation != 0 ? s->incarnation : lease.token};
     code = st_lib_submit(s, &c, 1, &result);
     if (code == STRATA_OK && result.verdict == ST_VERDICT_STALE)
-        return st_lib_fail(s, ST_CONFLICT, "another %s has been registered since", s->agent);
+        return st_lib_fail(s, ST_CONFLICT, "another process has registered as %s since", s->agent);
     return code;
 }

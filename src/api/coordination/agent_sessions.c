@@ -244,7 +244,8 @@ int strata_session_join(strata *s, const strata_session *x)
     ST_ENTER(s);
     char name[NAME_SIZE];
     if (st_agent_check(st_str_of(x->client)) != ST_OK || strlen(x->client) > CLIENT_SIZE_MAX)
-        return st_lib_fail(s, ST_INVALID, "a client's name is an agent's name of up to %d bytes",
+        return st_lib_fail(s, ST_INVALID,
+                           "a client's name must be a valid agent name of up to %d bytes",
                            CLIENT_SIZE_MAX);
     struct st_client client = client_of(x);
     if (s->agent[0] != '\0') {

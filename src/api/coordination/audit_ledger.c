@@ -123,7 +123,8 @@ static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
         return tell(w, STRATA_AUDIT_NOTE,
                     "The ledger has commands of a newer Strata; update this one.");
     if (e->result == NULL)
-        return tell(w, STRATA_AUDIT_GAP, "The verdicts of some entries are no longer known.");
+        return tell(w, STRATA_AUDIT_GAP,
+                    "The outcomes of some ledger entries are no longer known.");
     if (e->result->verdict != ST_VERDICT_DONE)
         return ST_OK;
     if (c->kind == ST_CMD_GENERATION && c->forced)
@@ -150,7 +151,7 @@ int strata_audit_ledger(strata *s, strata_audit_visit *visit, void *arg)
     int code = st_lib_ledger_open(s);
     if (code == STRATA_UNAVAILABLE) {
         tell(&w, STRATA_AUDIT_GAP,
-             "This copy has no ledger to read; see `strata coordinator show`.");
+             "This replica has no ledger to read; see `strata coordinator show`.");
         return w.result < 0 ? w.result : STRATA_OK;
     }
     if (code == STRATA_OK)
@@ -164,7 +165,8 @@ int strata_audit_ledger(strata *s, strata_audit_visit *visit, void *arg)
     if (code == STRATA_IO || code == STRATA_NO_MEMORY)
         return code;
     if (code != STRATA_OK)
-        tell(&w, STRATA_AUDIT_NOTE, "This copy has the ledger only as far as it last received it.");
+        tell(&w, STRATA_AUDIT_NOTE,
+             "This replica has the ledger only as far as it last received it.");
     code = st_lib_ledger_code(s, st_ledger_events(s->ledger, 0, 0, visit_command, &w));
     st_map_release(&w.harmless_until);
     st_arena_reset(&w.keys);

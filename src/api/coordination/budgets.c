@@ -45,10 +45,11 @@ static int check_change(strata *s, const strata_budget_change *x)
     if (x->tasks != NULL && x->agents != NULL)
         return st_lib_fail(s, ST_USAGE, "a limit is for agents or for tasks, not for both");
     if (pattern == NULL && x->each)
-        return st_lib_fail(s, ST_USAGE, "a limit for each needs a pattern of agents or tasks");
+        return st_lib_fail(s, ST_USAGE, "--each needs a pattern of agents or tasks");
     if (pattern != NULL && x->sets_ask_above)
-        return st_lib_fail(s, ST_USAGE,
-                           "the amount that needs an approval is set for the whole budget");
+        return st_lib_fail(
+            s, ST_USAGE,
+            "the approval threshold (--ask-above) can be set only for the whole budget");
     if (pattern != NULL &&
         (strlen(pattern) > ST_BUDGET_WORD_SIZE_MAX || st_glob_check(st_str_of(pattern)) != ST_OK))
         return st_lib_fail(s, ST_INVALID,
@@ -89,15 +90,15 @@ static int submit_change(strata *s, struct st_command *c)
         return code;
     switch (result.verdict) {
     case ST_VERDICT_PERSON:
-        st_lib_fail(s, ST_DENIED, "only a person can allow more than budget %s does now", c->key.p);
-        return st_lib_hint(s,
-                           "nothing was changed; a person does it at a terminal, or on the page");
+        st_lib_fail(s, ST_DENIED, "only an operator can raise the limits of budget %s", c->key.p);
+        return st_lib_hint(
+            s, "nothing was changed; an operator can do it at a terminal, or in the dashboard");
     case ST_VERDICT_MISMATCH:
         return st_lib_fail(s, ST_CONFLICT, "budget %s has spends in another unit; use a new budget",
                            c->key.p);
     case ST_VERDICT_STALE:
-        return st_lib_fail(s, ST_CONFLICT, "budget %s is not frozen; nothing was counted",
-                           c->key.p);
+        return st_lib_fail(s, ST_CONFLICT,
+                           "budget %s is not frozen, so there is nothing to confirm", c->key.p);
     case ST_VERDICT_INVALID:
         return st_lib_fail(s, ST_LIMIT, "a budget has at most %d limits; use a pattern",
                            ST_BUDGET_LIMITS_MAX);

@@ -132,7 +132,7 @@ static int entry_begin(strata *s, const char *const *names, size_t count, uint64
     int code = STRATA_OK;
     *e = (struct st_request){.count = 0};
     if (term_ms > ST_TERM_MS_MAX)
-        return st_lib_fail(s, ST_LIMIT, "a claim is for 30 days at most");
+        return st_lib_fail(s, ST_LIMIT, "a claim's lease can last at most 30 days");
     for (size_t i = 0; i < count && code == STRATA_OK; i++)
         code = st_lib_name(s, "claim's name", names[i]);
     if (code == STRATA_OK)
@@ -223,16 +223,17 @@ static int refused(strata *s, const char *name, uint64_t token, const struct st_
     if (claim.token == 0)
         snprintf(reason, sizeof reason, "%s was never claimed", id_of(name));
     else if (claim.token == token && claim.outcome == ST_CLAIM_RETRY)
-        snprintf(reason, sizeof reason, "%s was given back with this token", id_of(name));
+        snprintf(reason, sizeof reason, "%s was already released with this fencing token",
+                 id_of(name));
     else
         say_taken(&claim, reason, sizeof reason);
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s", reason);
     if (token > claim.token)
-        st_lib_hint(s, "that token was never given out; without a token, the command uses your own "
-                       "live claim");
+        st_lib_hint(s, "that fencing token was never issued; without --token, the command uses "
+                       "your current claim");
     else if (token != 0 && claim.token != token)
-        st_lib_hint(s, "your token is not the current one: your term had ended, and the task is no "
-                       "longer yours. Stop working on it");
+        st_lib_hint(s, "your fencing token is stale: your lease expired, and the task is no longer "
+                       "yours. Stop working on it");
     return ST_CONFLICT;
 }
 
@@ -264,20 +265,20 @@ static struct st_claim_lost loss_of(strata *s, const struct st_lease *lease,
     if (c->held || c->lapsed)
         snprintf(lost.holder, sizeof lost.holder, "%s", c->holder);
     if (c->lapsed && lease->run != 0)
-        lost.why = "its process ended or stood still";
+        lost.why = "its process ended or stalled";
     else if (c->lapsed && !c->here)
-        lost.why = "it ended or fell silent on another machine";
+        lost.why = "it ended or stopped responding on another machine";
     else if (c->lapsed)
-        lost.why =
-            st_lib_client_ended(s, lease) ? "its client ended" : "no sign of life for a whole term";
+        lost.why = st_lib_client_ended(s, lease) ? "its client ended"
+                                                 : "no heartbeat before its lease expired";
     return lost;
 }
 
 static void trace_obstacle(const struct st_claim *c)
 {
     if (c->held)
-        ST_TRACE("claim: %s is not free: %s holds it for %" PRIu64 " ms more", c->name, c->holder,
-                 c->left_ms);
+        ST_TRACE("claim: %s is not free: %s has claimed it for %" PRIu64 " ms more", c->name,
+                 c->holder, c->left_ms);
     else
         ST_TRACE("claim: %s is not free: it has ended as %s", c->name,
                  st_claim_outcome_name(c->outcome));
@@ -343,8 +344,9 @@ static int none_free(strata *s, const struct choice *x)
         st_lib_fail(s, code, "%s", reason);
         if (c->name != NULL && c->held && s->agent[0] != '\0' &&
             st_lib_is_caller(s, c->holder, c->here)) {
-            st_lib_hint(s,
-                        "it is yours already: go on with it, or give it back (`strata release`)");
+            st_lib_hint(
+                s,
+                "you have already claimed it: go on with it, or give it back (`strata release`)");
             st_lib_recommend(s, "release");
         }
         return (int)code;
@@ -410,7 +412,8 @@ static int take(strata *s, struct choice *x, struct st_claim *out)
         note_grant(s, c, e.results[i].token, out);
         out->lost = x->lost[i];
         if (out->lost.why != NULL)
-            ST_TRACE("claim: %s had lapsed for %s: %s", out->name, out->lost.holder, out->lost.why);
+            ST_TRACE("claim: %s had expired for %s: %s", out->name, out->lost.holder,
+                     out->lost.why);
         return STRATA_OK;
     }
     out->none_free = true;

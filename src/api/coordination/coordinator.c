@@ -125,7 +125,7 @@ int strata_commands(strata *s, uint64_t after, uint64_t limit,
 
 static int check_person(strata *s, const char *person, const char *reason)
 {
-    int code = st_lib_text_check(s, "name of the person", person, true);
+    int code = st_lib_text_check(s, "operator's name", person, true);
     return code == STRATA_OK ? st_lib_text_check(s, "reason", reason, true) : code;
 }
 
@@ -200,7 +200,9 @@ int strata_coordinator_clear(strata *s, const char *person, const char *evidence
                            .quiescent = true};
     code = st_lib_submit(s, &c, 1, &result);
     if (code == STRATA_OK && result.verdict != ST_VERDICT_DONE)
-        code = st_lib_fail(s, ST_CONFLICT, "unknown keys are not in doubt; nothing was changed");
+        code =
+            st_lib_fail(s, ST_CONFLICT,
+                        "unknown idempotency keys are not in doubt, so there is nothing to clear");
     return code;
 }
 
@@ -246,8 +248,8 @@ static int set_aside(strata *s)
     if (r < 0)
         return st_lib_fail(s, ST_IO, "cannot move %s aside: %s", from, strerror(-r));
     st_lib_notice(s,
-                  "the ledgers here and there have grown apart; the other one has a later "
-                  "generation and replaces this one, which is now in %s",
+                  "the two replicas' ledgers have diverged; the other one has a later generation "
+                  "and replaces this one, which is now in %s",
                   to);
     return st_lib_ledger_found(s);
 }
@@ -262,7 +264,7 @@ static int follow_forked(strata *s, struct st_ledger *other, bool joined)
         return st_lib_fault(s, st_ledger_fault(other));
     if (!joined && theirs.generation <= mine.generation) {
         st_lib_notice(s,
-                      "the ledgers here and there have grown apart (generations %" PRIu64
+                      "the two replicas' ledgers have diverged (generations %" PRIu64
                       " and %" PRIu64 "); the other ledger was not received",
                       mine.generation, theirs.generation);
         return STRATA_OK;
@@ -350,9 +352,9 @@ void st_lib_ledger_hold_to(strata *s, uint64_t generation, uint64_t position, co
     bool doubted = false;
     if (st_ledger_exists(s->log.env, s->log.dir) && st_lib_ledger_open(s) == STRATA_OK &&
         st_ledger_hold_to(s->ledger, generation, position, head, &doubted) == ST_OK && doubted)
-        st_lib_notice(s, "once-only operations and claims are not decided here any more: this "
-                         "state was put back to an earlier moment. A person who knows what was "
-                         "done since then runs `strata coordinator move --force`");
+        st_lib_notice(s, "this replica was rolled back, so it is no longer the coordinator for "
+                         "claims and once-only operations. An operator who knows what has run "
+                         "since can use `strata coordinator move --force`");
     s->error = error;
 }
 
@@ -365,8 +367,10 @@ int strata_coordinator_seal(strata *s, const char *place, const char *person, co
     int code = check_person(s, person, reason);
     if (code == STRATA_OK &&
         (st_lib_name(s, "place", place) != STRATA_OK || colon == NULL || strlen(colon) != 17)) {
-        code = st_lib_fail(s, ST_INVALID, "'%.100s' is neither a workspace nor a place", place);
-        st_lib_hint(s, "`strata coordinator show` at the other copy prints its place");
+        code = st_lib_fail(s, ST_INVALID,
+                           "'%.100s' is neither a workspace directory nor the PLACE of a replica",
+                           place);
+        st_lib_hint(s, "`strata coordinator show` on the other replica prints its PLACE");
         st_lib_recommend(s, "coordinator show");
     }
     if (code == STRATA_OK)
@@ -379,7 +383,7 @@ int strata_coordinator_seal(strata *s, const char *place, const char *person, co
 int strata_coordinator_accept(strata *s, const char *person)
 {
     ST_ENTER(s);
-    int code = st_lib_text_check(s, "name of the person", person, true);
+    int code = st_lib_text_check(s, "operator's name", person, true);
     if (code == STRATA_OK)
         code = st_lib_ledger_open(s);
     if (code == STRATA_OK)
@@ -408,8 +412,9 @@ static int hand_over(strata *s, struct st_ledger *to, const char *person, const 
         return STRATA_OK;
     }
     st_lib_fault(s, st_ledger_fault(to));
-    st_lib_hint(s, "the ledger is sealed, and no copy decides; in the other copy, run `strata "
-                   "merge-state` from here, then `strata coordinator move --accept`");
+    st_lib_hint(
+        s, "the ledger is sealed, so there is no coordinator; on the other replica, run `strata "
+           "merge-state` with this directory, then `strata coordinator move --accept`");
     return code;
 }
 
@@ -429,10 +434,9 @@ int strata_coordinator_hand_over(strata *s, const char *dir, const char *person,
         other_workspace(s, state_dir, &workspace, name, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     if (workspace != s->log.identity.workspace) {
-        st_lib_fail(s, ST_CONFLICT, "%s is another workspace; nothing was changed", state_dir);
-        st_lib_hint(
-            s,
-            "if that workspace is empty, `strata merge-state` there makes it a copy of this one");
+        st_lib_fail(s, ST_CONFLICT, "%s is a different workspace; nothing was changed", state_dir);
+        st_lib_hint(s, "if that workspace is empty, `strata merge-state` there makes it a replica "
+                       "of this one");
         return ST_CONFLICT;
     }
     if (st_ledger_found(s->log.env, s->log.alloc, state_dir, workspace, name, false, &fault) !=

@@ -38,8 +38,10 @@ int st_lib_ledger_open(strata *s)
         return STRATA_OK;
     st_ledger_close(s->ledger);
     s->ledger = NULL;
-    st_lib_fail(s, ST_UNAVAILABLE, "this copy joined a workspace in which another copy decides");
-    st_lib_hint(s, "nothing was recorded; run this there, or see `strata coordinator show`");
+    st_lib_fail(s, ST_UNAVAILABLE,
+                "this replica is not the coordinator: it joined a workspace that already has one");
+    st_lib_hint(
+        s, "nothing was recorded; run this on the coordinator, or see `strata coordinator show`");
     st_lib_recommend(s, "coordinator show");
     return ST_UNAVAILABLE;
 }
@@ -56,7 +58,8 @@ int st_lib_ledger_open_writable(strata *s)
         return strata_check(s);
     if (s->log.read_only)
         return st_lib_fail(s, ST_READ_ONLY,
-                           "the state in %s is read-only here; nothing was recorded", s->log.dir);
+                           "the state directory %s is read-only here; nothing was recorded",
+                           s->log.dir);
     return st_lib_ledger_open(s);
 }
 
@@ -148,7 +151,8 @@ bool st_lib_client_ended(strata *s, const struct st_lease *lease)
 int st_lib_replaced(strata *s)
 {
     st_lib_fail(s, ST_CONFLICT,
-                "another %s has been registered since; requests of this one are refused", s->agent);
+                "another process has registered as %s since, so this one's requests are refused",
+                s->agent);
     st_lib_hint(s, "stop: another agent now works under this name");
     return ST_CONFLICT;
 }

@@ -51,7 +51,7 @@ static int lock_ask(strata *s, struct st_lease *lease, uint64_t ttl_ms, uint64_t
 static int check_term(strata *s, uint64_t ttl_ms)
 {
     if (ttl_ms == 0 || ttl_ms > ST_TERM_MS_MAX)
-        return st_lib_fail(s, ST_LIMIT, "a lock is for 1 ms to 30 days, unless it is renewed");
+        return st_lib_fail(s, ST_LIMIT, "a lock's lease must last from 1 ms to 30 days");
     return STRATA_OK;
 }
 
@@ -115,9 +115,9 @@ static int lock_command(strata *s, enum st_command_kind kind, const char *name, 
     code = st_lib_submit(s, &c, 1, &result);
     if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE || result.verdict == ST_VERDICT_SAME)
         return code;
-    st_lib_fail(s, ST_CONFLICT, "%s is no longer yours: token %llu is not the current one", name,
+    st_lib_fail(s, ST_CONFLICT, "%s is no longer yours: fencing token %llu is stale", name,
                 (unsigned long long)token);
-    st_lib_hint(s, "stop what it protects; what you wrote since may be refused");
+    st_lib_hint(s, "stop the work that needs this lock; your latest writes may be refused");
     return ST_CONFLICT;
 }
 
@@ -150,7 +150,7 @@ int strata_fence(strata *s, const char *name, uint64_t token)
         return STRATA_OK;
     if (!lock.held)
         return st_lib_fail(s, ST_CONFLICT, "%s is not held", name);
-    return st_lib_fail(s, ST_CONFLICT, "the current token of %s is %llu (%s)", name,
+    return st_lib_fail(s, ST_CONFLICT, "the current fencing token of %s is %llu (%s)", name,
                        (unsigned long long)lock.token, st_agent_shown(lock.holder));
 }
 

@@ -315,7 +315,7 @@ static int answer_by_reading(strata *s, struct begin *b, strata_op_answer *out, 
 static int check_term(strata *s, uint64_t term_ms)
 {
     return term_ms <= ST_TERM_MS_MAX ? STRATA_OK
-                                     : st_lib_fail(s, ST_LIMIT, "a term is at most 30 days");
+                                     : st_lib_fail(s, ST_LIMIT, "a lease can last at most 30 days");
 }
 
 /* A spend that cannot fit leaves no entry. The description of one that can begins with its amount,
@@ -358,7 +358,7 @@ static const char *answer_words(int answer)
         [STRATA_OP_BUSY] = "does not run: another process has it",
         [STRATA_OP_DOUBT] = "does not run: an earlier run is in doubt",
         [STRATA_OP_MISMATCH] = "does not run: the key is known with other parameters",
-        [STRATA_OP_APPROVAL] = "does not run: a person has to approve it",
+        [STRATA_OP_APPROVAL] = "does not run: an operator has to approve it",
         [STRATA_OP_ENDED] = "does not run: it has failed, was rejected or has expired",
         [STRATA_OP_PRUNED] = "does not run: the key was pruned",
     };
@@ -430,8 +430,7 @@ static int not_accepted(strata *s, const struct st_command *c, const struct st_l
 {
     bool stale = r->verdict == ST_VERDICT_STALE;
     st_lib_fail(s, ST_CONFLICT, "%s: not accepted%s; it is %s", c->key.p,
-                stale ? ": the token is not the current one" : "",
-                st_operation_state_name(r->state));
+                stale ? ": the fencing token is stale" : "", st_operation_state_name(r->state));
 
     if (c->kind == ST_CMD_START && r->state == ST_OPERATION_EXECUTING && !stale)
         return st_lib_hint(s, "it was started before: do not make the call a second time");
@@ -445,8 +444,8 @@ static int not_accepted(strata *s, const struct st_command *c, const struct st_l
         return st_lib_recommend(s, "op start");
     }
 
-    st_lib_hint(s, "another executor has it now, or it has ended, or a person has decided: see "
-                   "strata op show");
+    st_lib_hint(s, "another process has taken it over, it has ended, or an operator has settled "
+                   "it: see strata op show");
     return st_lib_recommend(s, "op show");
 }
 
@@ -488,7 +487,7 @@ int strata_op_refuse(strata *s, const char *key, uint64_t token, const char *pro
     ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
     if (proof == NULL || proof[0] == '\0')
-        return st_lib_fail(s, ST_USAGE, "the proof is missing");
+        return st_lib_fail(s, ST_USAGE, "the evidence is missing");
     int code = st_lib_fit(s, "proof", st_str_of(proof), ST_EVIDENCE_SIZE_MAX, &text);
     struct st_command c = {.kind = ST_CMD_REFUSE,
                            .key = st_str_of(key),
@@ -511,7 +510,8 @@ int strata_op_start(strata *s, const char *key, uint64_t token)
     ST_ENTER(s);
     struct st_command c = {.kind = ST_CMD_START, .key = st_str_of(key), .token = token};
     if (token == 0) /* the ledger reads 0 as the token of the preceding grant */
-        return st_lib_fail(s, ST_USAGE, "start needs the token that begin gave out");
+        return st_lib_fail(s, ST_USAGE,
+                           "starting an operation needs the fencing token from `op begin`");
     return end_with(s, &c, -1);
 }
 
@@ -525,7 +525,9 @@ int strata_op_renew(strata *s, const char *key, uint64_t token, uint64_t term_ms
     if (code != STRATA_OK)
         return code;
     if (term_ms == 0 || token == 0)
-        return st_lib_fail(s, ST_USAGE, "renew needs a term, and the token that begin gave out");
+        return st_lib_fail(
+            s, ST_USAGE,
+            "renewing an operation needs a lease duration, and the fencing token from `op begin`");
     c.deadline = st_lib_deadline(s, term_ms);
     return end_with(s, &c, -1);
 }

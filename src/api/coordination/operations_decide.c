@@ -18,7 +18,7 @@ static int person_refused(strata *s, const struct st_command *c, const char *wha
                 st_operation_state_name(r->state));
 
     if (c->kind == ST_CMD_SETTLE) {
-        st_lib_hint(s, "only an operation in doubt can be settled; to repeat one that has ended, "
+        st_lib_hint(s, "only an operation in doubt can be settled; to rerun one that has ended, "
                        "use strata op again");
         return st_lib_recommend(s, "op again");
     }
@@ -35,7 +35,7 @@ static int by_person(strata *s, struct st_command *c, const char *what)
     struct st_ledger_result result;
     int code = st_lib_name(s, "key", c->key.p);
     if (code == STRATA_OK)
-        code = st_lib_text_check(s, "name of the person", c->person.p, true);
+        code = st_lib_text_check(s, "operator's name", c->person.p, true);
     if (code == STRATA_OK)
         code = st_lib_text_check(s, "reason or evidence", c->evidence.p, c->kind != ST_CMD_APPROVE);
     if (code == STRATA_OK)
@@ -62,8 +62,8 @@ static int may_run_there(strata *s, const struct st_operation *o, bool lost)
         return st_lib_hint(s, "end its processes there first, then settle");
 
     st_lib_hint_format(s,
-                       "wait until that machine is back; if it is off, a person says so with "
-                       "`strata op machine-off %s`, and then settles",
+                       "wait until that machine is back; if it is off, an operator can say so with "
+                       "`strata op machine-off %s`, and then settle the operation",
                        st_lib_shell_word(s, o->key.p));
     return st_lib_recommend(s, "op machine-off");
 }
@@ -94,10 +94,11 @@ static int settle_prepare(strata *s, const char *key, bool happened, size_t resu
         return may_run_there(s, known, run == ST_RUN_LOST);
     if (o.alive && known->state != ST_OPERATION_GRANTED) {
         st_lib_fail(s, ST_UNAVAILABLE, "%s: %s, so its outcome is not final", key,
-                    known->run != 0 ? "one of its processes still runs"
-                                    : "its executor may still report, as its term is not over");
+                    known->run != 0
+                        ? "one of its processes still runs"
+                        : "its process may still report a result, as its lease has not expired");
         st_lib_hint(s, known->run != 0 ? "end that process first, then settle"
-                                       : "settle when the term is over");
+                                       : "settle it after the lease has expired");
         return ST_UNAVAILABLE;
     }
     return STRATA_OK;
@@ -128,7 +129,8 @@ int strata_op_checked(strata *s, const char *key, const char *evidence, const vo
     };
     code = st_lib_submit(s, &c, 1, &answer);
     if (code == STRATA_OK && answer.verdict == ST_VERDICT_PERSON)
-        return st_lib_fail(s, ST_DENIED, "%s is not of class queryable: a person settles it", key);
+        return st_lib_fail(s, ST_DENIED,
+                           "%s is not of class queryable, so an operator must settle it", key);
     if (code == STRATA_OK && answer.verdict != ST_VERDICT_DONE)
         return st_lib_fail(s, ST_CONFLICT, "%s cannot be settled: it is %s", key,
                            st_operation_state_name(answer.state));
@@ -167,7 +169,7 @@ int strata_op_machine_off(strata *s, const char *key, const char *person, const 
     if (code != STRATA_OK)
         return code;
     if (st_operation_run(s, &known) != ST_RUN_LOST)
-        return st_lib_fail(s, ST_CONFLICT, "%s does not wait for a lost machine: it is %s", key,
+        return st_lib_fail(s, ST_CONFLICT, "%s is not waiting for a lost machine: it is %s", key,
                            st_operation_state_name(known.state));
     struct st_command c = {.kind = ST_CMD_RUN_ENDED,
                            .key = st_str_of(key),
@@ -229,8 +231,9 @@ int strata_op_retry(strata *s, const char *key)
         code = st_lib_ledger_code(s, st_ledger_submit_if(s->ledger, may_retry, &c, &c, &result));
     if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE)
         return code;
-    return st_lib_fail(s, ST_CONFLICT, "%s: its last run did not say here that nothing happened",
-                       key);
+    return st_lib_fail(
+        s, ST_CONFLICT,
+        "%s cannot be retried: its last run did not report here that nothing happened", key);
 }
 
 /* --- pruning ---------------------------------------------------------------------------------- */
@@ -277,7 +280,7 @@ int strata_op_prune(strata *s, uint64_t older_than_ms, uint64_t *count)
     uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
     *count = 0;
     if (older_than_ms >= now)
-        return st_lib_fail(s, ST_USAGE, "nothing is as old as that");
+        return st_lib_fail(s, ST_USAGE, "no result is that old");
     p.limit_ms = now - older_than_ms;
     int code = STRATA_OK;
     while (code == STRATA_OK && p.count == PRUNE_MAX) {
@@ -294,6 +297,7 @@ int strata_op_prune(strata *s, uint64_t older_than_ms, uint64_t *count)
         if (p.count > 0)
             snprintf(after, sizeof after, "%s", p.commands[p.count - 1].key.p);
     }
-    return *count > 0 ? st_lib_after_write(s, code, "some results were pruned", "prune again")
+    return *count > 0 ? st_lib_after_write(s, code, "some results were pruned",
+                                           "run the command again to prune the rest")
                       : code;
 }

@@ -48,7 +48,7 @@ int strata_reserve_resolve(strata *s, const char *dir, const char *given, bool p
     ST_ENTER(s);
     char tree[ST_PATH_SIZE], here[ST_PATH_SIZE], real[ST_PATH_SIZE];
     if (!st_real_path(dir != NULL ? dir : ".", here) || !strata_work_tree(here, tree))
-        return st_lib_fail(s, ST_NOT_FOUND, "the directory to start from is gone");
+        return st_lib_fail(s, ST_NOT_FOUND, "the current directory no longer exists");
     if (given[0] == '\0')
         return st_lib_fail(s, ST_INVALID, "the path is empty");
     struct st_pathname full =
@@ -58,8 +58,7 @@ int strata_reserve_resolve(strata *s, const char *dir, const char *given, bool p
         return st_lib_fail_system(s, -errno, "look up", given);
     const char *existing = below(tree, real);
     if (existing == NULL)
-        return st_lib_fail(s, ST_INVALID, "'%.200s' is outside of the work tree %.200s", given,
-                           tree);
+        return st_lib_fail(s, ST_INVALID, "'%.200s' is outside the worktree %.200s", given, tree);
 
     ST_AUTO(st_buf_release) struct st_buf path = st_buf_new();
     for (const char *p = existing; *p != '\0';

@@ -43,7 +43,9 @@ static int pattern_check(strata *s, const char *pattern)
     if (st_glob_check(st_str_of(pattern)) == ST_OK)
         return STRATA_OK;
     st_lib_fail(s, ST_INVALID, "'%.80s' is not a pattern of paths", pattern != NULL ? pattern : "");
-    st_lib_hint(s, "these are: src/main.c, docs/*.md, src/**; in place of braces, give several");
+    st_lib_hint(
+        s,
+        "valid examples: src/main.c, docs/*.md, src/**; instead of braces, give several patterns");
     return ST_INVALID;
 }
 
@@ -145,8 +147,8 @@ static int list_submit(strata *s, const struct command_list *list)
                              left < ST_REQUEST_COMMANDS_MAX ? left : ST_REQUEST_COMMANDS_MAX,
                              list->results + at);
         if (at > 0)
-            code = st_lib_after_write(s, code, "a part of the paths is recorded",
-                                      "repeat the command");
+            code = st_lib_after_write(s, code, "only some of the paths were recorded",
+                                      "run the command again");
     }
     return code;
 }
@@ -158,8 +160,8 @@ static int reserved_by(strata *s, enum st_code code, const struct st_lease *leas
                 st_reservation_pattern(lease->name, &tree).p, st_agent_shown(lease->holder.p),
                 lease->reason.n > 0 ? ": " : "", lease->reason.p);
     st_lib_hint(s, code == ST_TIMEOUT
-                       ? "work on something else, or ask its holder; nothing was reserved"
-                       : "ask its holder to release it");
+                       ? "work on something else, or ask that agent; nothing was reserved"
+                       : "ask that agent to release it");
     return code;
 }
 
@@ -211,7 +213,8 @@ static int take_back(strata *s, struct command_list *list, struct st_ledger_resu
     list->count = count;
     int code = list_submit(s, list);
     if (code != STRATA_OK)
-        return st_lib_after_write(s, code, "only a part is reserved", "see `strata reserve list`");
+        return st_lib_after_write(s, code, "only some of the paths are reserved",
+                                  "see `strata reserve list`");
     if (refusal.verdict == ST_VERDICT_STALE)
         return st_lib_replaced(s);
     if (refusal.verdict == ST_VERDICT_INVALID)
@@ -220,7 +223,8 @@ static int take_back(strata *s, struct command_list *list, struct st_ledger_resu
     for ((void)st_lib_leases(s, ST_LEASE_PATH, NULL, &l); l != NULL; l = l->next)
         if (l->lease.token == refusal.token)
             return reserved_by(s, ST_TIMEOUT, &l->lease);
-    return st_lib_fail(s, ST_TIMEOUT, "another agent had a part of it just now; ask again");
+    return st_lib_fail(s, ST_TIMEOUT,
+                       "another agent had just reserved some of these paths; try again");
 }
 
 int strata_reserve_all(strata *s, const strata_reserve_request *request,
@@ -233,7 +237,7 @@ int strata_reserve_all(strata *s, const strata_reserve_request *request,
     for (size_t i = 0; code == STRATA_OK && i < count; i++)
         code = pattern_check(s, patterns[i]);
     if (code == STRATA_OK && (request->ttl_ms == 0 || request->ttl_ms > ST_TERM_MS_MAX))
-        code = st_lib_fail(s, ST_LIMIT, "a reservation is for 1 ms to 30 days");
+        code = st_lib_fail(s, ST_LIMIT, "a reservation's lease must last from 1 ms to 30 days");
     if (code == STRATA_OK)
         code = list_begin(s, count, &all, &list);
     if (code != STRATA_OK)
@@ -275,7 +279,8 @@ static int not_released(strata *s, const char *pattern, const struct st_lease *o
         return st_lib_fail(s, ST_NOT_FOUND, "%s is not reserved", pattern);
     reserved_by(s, ST_CONFLICT, other);
     if (strcmp(other->holder.p, s->agent) == 0)
-        st_lib_hint(s, "that is you: release it as a whole, and reserve what you still need");
+        st_lib_hint(
+            s, "that reservation is yours: release all of it, and reserve what you still need");
     return ST_CONFLICT;
 }
 
@@ -316,7 +321,7 @@ int strata_reserve_release(strata *s, const char *tree, const char *pattern, uin
     code = list_submit(s, &list);
     if (code == STRATA_OK && token != 0 && list.results[0].verdict != ST_VERDICT_DONE &&
         !was_freed(s, token))
-        return st_lib_fail(s, ST_CONFLICT, "%s is not reserved with token %" PRIu64, pattern,
-                           token);
+        return st_lib_fail(s, ST_CONFLICT, "%s is not reserved with fencing token %" PRIu64,
+                           pattern, token);
     return list.count > 0 ? code : not_released(s, pattern, other);
 }

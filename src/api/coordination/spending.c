@@ -45,7 +45,7 @@ static int too_little(strata *s, const struct st_budget *b, const struct st_budg
     st_lib_fail(s, ST_DENIED, "%.*s%s", (int)text.n, text.p,
                 end_ms != 0 ? "" : "; it is not renewed");
     return st_lib_hint(
-        s, "it did not run; do not pay in another way. Only a person can raise the limit");
+        s, "it did not run; do not pay in another way. Only an operator can raise the limit");
 }
 
 static int refusal(strata *s, const struct st_budget *b, const struct st_budget_room *room)
@@ -57,15 +57,15 @@ static int refusal(strata *s, const struct st_budget *b, const struct st_budget_
         st_lib_fail(s, ST_DENIED,
                     "budget %s is frozen: after a forced move or a restore, spends may be missing",
                     b->name);
-        return st_lib_hint(s, "it did not run. A person has been asked; go on with other work");
+        return st_lib_hint(s, "it did not run. An operator has been asked; go on with other work");
     case ST_ROOM_WRONG_CLOCK:
         st_lib_fail(s, ST_DENIED,
                     "budget %s cannot tell its period: the clock has jumped ahead, or differs from "
                     "those of the other machines",
                     b->name);
         st_lib_hint_format(s,
-                           "it did not run. A person sets the clock or, if it is right, runs "
-                           "`strata budget confirm %s --lost 0`",
+                           "it did not run. An operator must correct the clock or, if it is right, "
+                           "run `strata budget confirm %s --lost 0`",
                            b->name);
         return st_lib_recommend(s, "budget confirm");
     case ST_ROOM_SHORT:
@@ -135,9 +135,9 @@ int st_spend_refused(strata *s, struct st_command c, enum st_verdict verdict)
 {
     struct st_budget b;
     if (verdict == ST_VERDICT_PERSON) {
-        st_lib_fail(s, ST_DENIED,
-                    "this amount now needs an approval, but %s was proposed without one", c.key.p);
-        return st_lib_hint(s, "it did not run; ask a person");
+        st_lib_fail(s, ST_DENIED, "this amount now needs approval, but %s was requested without it",
+                    c.key.p);
+        return st_lib_hint(s, "it did not run; ask an operator");
     }
     int code = st_spend_check(s, c, &b);
     return code != STRATA_OK
@@ -175,7 +175,8 @@ int strata_spend_settle(strata *s, const char *key, uint64_t cost, const char *p
     if (code != STRATA_OK || result.verdict == ST_VERDICT_DONE || result.verdict == ST_VERDICT_SAME)
         return code;
     if (result.verdict == ST_VERDICT_PERSON)
-        return st_lib_fail(s, ST_DENIED, "%s has another cost already; only a person corrects it",
+        return st_lib_fail(s, ST_DENIED,
+                           "the cost of %s is already recorded; only an operator can correct it",
                            key);
     st_lib_fail(s, ST_NOT_FOUND, "nothing is spent or set aside under the key %s", key);
     st_lib_hint(s, "`strata budget` lists the budgets, and `strata budget show` the keys of one");

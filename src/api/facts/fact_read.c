@@ -187,7 +187,7 @@ int strata_counter_get(strata *s, const char *name, int64_t *total)
     enum st_code got = st_counter_read(st_index_kv(s->index), st_str_of(name), total, &exists);
     code = st_lib_end_with(s, got);
     if (code == STRATA_OK && !exists)
-        return st_lib_fail(s, ST_NOT_FOUND, "nothing was counted under %s", name);
+        return st_lib_fail(s, ST_NOT_FOUND, "there is no counter %s", name);
     return code;
 }
 

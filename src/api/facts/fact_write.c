@@ -38,7 +38,8 @@ static int convert_op(strata *s, const strata_op *from, struct st_op *to)
         to->value = st_lib_text(from->value, from->value_size);
         code = st_lib_value(s, "value", to->value);
         if (code == STRATA_OK && from->link && st_name_check(to->value) != ST_OK)
-            code = st_lib_fail(s, ST_INVALID, "a link names an entity; '%.80s' cannot be one",
+            code = st_lib_fail(s, ST_INVALID,
+                               "a link must name an entity, and '%.80s' is not a valid entity name",
                                from->value);
     }
     if (from->kind == STRATA_SET || from->kind == STRATA_UNSET)
@@ -71,7 +72,7 @@ static int check_expected(strata *s, void *arg)
                         : shown != NULL && shown->kind == ST_ITEM_VALUE &&
                               st_str_equal(shown->value, st_lib_text(e->value, e->value_size));
     if (a.pending)
-        st_lib_fail(s, ST_CONFLICT, "%s %s has several unsettled values", entity, attribute);
+        st_lib_fail(s, ST_CONFLICT, "%s %s has conflicting values", entity, attribute);
     else if (expected)
         return STRATA_OK;
     else if (!a.present)

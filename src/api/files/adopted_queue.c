@@ -248,7 +248,7 @@ static int refuse_adoption(strata *s, int code)
         return code;
 
     s->error.code = STRATA_INVALID; /* to a view's steps, a conflict means a displaced text */
-    return st_lib_hint(s, "nothing was changed; mend the file, and run this again");
+    return st_lib_hint(s, "nothing was changed; fix the file, and run this again");
 }
 
 /* Once the file is adopted, refused lines stay as text, and the next edit tries them again. */
@@ -261,7 +261,7 @@ static int add_tasks(struct update *u, const struct st_new_tasks *new, size_t *a
     if (u->next->adoption != NULL)
         return refuse_adoption(u->s, code);
 
-    st_lib_notice(u->s, "%s: no new line is a task until you mend this: %s", u->e->path,
+    st_lib_notice(u->s, "%s: new lines are not added as tasks until you fix this: %s", u->e->path,
                   u->s->error.message);
     return STRATA_OK;
 }
@@ -274,9 +274,10 @@ static int report(struct update *u, const struct st_edits *edits, size_t changes
         st_lib_notice(s, "%s: %zu edited %s recorded", u->e->path, changes,
                       changes == 1 ? "line was" : "lines were");
     if (edits->stay_count > 0)
-        st_lib_notice(s, "%s: Strata kept %zu missing %s, because other text may stand for %s",
-                      u->e->path, edits->stay_count, st_view_queue.things[edits->stay_count > 1],
-                      edits->stay_count > 1 ? "them" : "it");
+        st_lib_notice(
+            s, "%s: Strata kept %zu missing %s, because unrecognised text may be an edit of %s",
+            u->e->path, edits->stay_count, st_view_queue.things[edits->stay_count > 1],
+            edits->stay_count > 1 ? "them" : "it");
     for (size_t i = 0; i < edits->below_count && i < ST_EDITS_NAMED_MAX; i++)
         st_lib_notice(s, "%s, line %u was not read: %s", u->e->path, edits->unread[i].line,
                       edits->unread[i].why);
@@ -287,7 +288,7 @@ static int report(struct update *u, const struct st_edits *edits, size_t changes
         u, st_buf_str(&u->saved),
         u->base_name[0] == '\0'
             ? "some lines differ from their tasks, which stay as the workspace has them"
-            : "a part of the edit could not be applied");
+            : "some of the edit could not be applied");
 }
 
 static void count_adopted(const struct update *u, size_t added)
@@ -304,8 +305,8 @@ static int await_records(struct update *u, size_t count)
 {
     st_lib_fail(
         u->s, ST_INVALID,
-        "the file shows %zu %s of another copy that this one lacks; run `strata sync` first", count,
-        st_view_queue.things[count > 1]);
+        "the file shows %zu %s from another replica that this one lacks; run `strata sync` first",
+        count, st_view_queue.things[count > 1]);
     return st_lib_hint(
         u->s, "if they are of another workspace, delete the file's `strata:queue` comment");
 }
@@ -462,8 +463,8 @@ static int update_edited(struct update *u)
         code = memory_code(u->s, st_queue_file_read(st_buf_str(&u->saved), &u->file));
     if (code == STRATA_OK && u->file.conflict_line != 0)
         return st_lib_fail(u->s, ST_INVALID,
-                           "line %zu begins a conflict of Git; Strata reads and writes the queue "
-                           "again once that is settled",
+                           "line %zu begins a Git conflict; Strata leaves the queue file alone "
+                           "until that is resolved",
                            u->file.conflict_line);
     if (code == STRATA_OK)
         code = find_base(u);

@@ -36,8 +36,8 @@ bool st_files_find(strata *s)
 
 static int st_files_no_tree(strata *s)
 {
-    st_lib_fail(s, ST_NOT_FOUND, "there is no work tree here: views and tracked files need one");
-    return st_lib_hint(s, "run it in a work tree, or name one with --dir");
+    st_lib_fail(s, ST_NOT_FOUND, "views and tracked files need a worktree, and there is none here");
+    return st_lib_hint(s, "run it in a worktree, or name one with --dir");
 }
 
 void st_files_close(strata *s)
@@ -189,7 +189,7 @@ static int below_root(strata *s, const char *given, const char *real, char out[S
     struct st_files *f = s->files;
     size_t root = strlen(f->root);
     if (strncmp(real, f->root, root) != 0 || real[root] != '/')
-        return st_lib_fail(s, ST_DENIED, "'%.200s' is outside of the work tree %s", given, f->root);
+        return st_lib_fail(s, ST_DENIED, "'%.200s' is outside the worktree %s", given, f->root);
     const char *path = real + root + 1;
     if (is_private(f->root, path))
         return st_lib_fail(s, ST_DENIED, "'%.200s' belongs to Git or Strata", given);
@@ -367,7 +367,7 @@ int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms)
     while ((r = env->lock_try(env->ctx, *fd)) == -EWOULDBLOCK && env->boot_ns(env->ctx) < until)
         env->sleep_ns(env->ctx, ST_NS_PER_MS);
     if (r == -EWOULDBLOCK) {
-        st_lib_fail(s, ST_TIMEOUT, "another process works on the files of %s", s->files->root);
+        st_lib_fail(s, ST_TIMEOUT, "another process is updating the files of %s", s->files->root);
         return st_lib_hint(s,
                            "try again; if it keeps failing, check whether that process is stopped");
     }
@@ -435,7 +435,7 @@ static int begin(strata *s, bool in_turn)
     int64_t released_ns;
     int code;
     if (s->log.read_only)
-        return st_lib_fail(s, ST_READ_ONLY, "the state in %s is read-only here", s->log.dir);
+        return st_lib_fail(s, ST_READ_ONLY, "the state directory %s is read-only here", s->log.dir);
     if (!st_files_find(s))
         return st_files_no_tree(s);
     env->mkdir(env->ctx, st_path_in(s->log.dir, "views").text);
@@ -502,5 +502,5 @@ int st_files_end(strata *s, int code)
         return code;
     return st_lib_after_write(
         s, code, "an edit is recorded",
-        "the next command that can write updates the file; read it before you repeat this");
+        "the next command that can write updates the file; read it before you retry this");
 }

@@ -202,8 +202,8 @@ static int recover_one(strata *s, const struct journal *j, const char *path, con
     else if (result == STRATA_OK && st_checksum(text.p, text.n) != j->made_from)
         result = absorb(s, j, path, st_buf_str(&text));
     if (result != STRATA_OK)
-        st_lib_hint(s, "a file whose name ends in .strata-old or .strata-new has an unrecorded "
-                       "text; a person has to check it");
+        st_lib_hint(s, "a file whose name ends in .strata-old or .strata-new has unrecorded "
+                       "changes; an operator must check it");
     return result;
 }
 

@@ -242,7 +242,7 @@ int st_files_inherit(strata *s)
     /* Another process may have been faster. */
     bool has_list = s->files->loaded;
     for (size_t i = 0; !has_list && i < main_list.count; i++) {
-        ST_TRACE("files: a new work tree follows %s", main_list.list[i].path);
+        ST_TRACE("files: a new worktree follows %s", main_list.list[i].path);
         if (inherit_entry(s, &main_list.list[i]) != STRATA_OK)
             st_lib_notice(s, "%s: %s", main_list.list[i].path, s->error.message);
     }

@@ -347,7 +347,8 @@ static int rebase(struct st_new_save *save, bool known)
 
     free(save->doubted);
     save->doubted = NULL;
-    return st_tracked_list_saved(save->t, save->file, "the save may have replaced lines unread");
+    return st_tracked_list_saved(
+        save->t, save->file, "the save may have overwritten lines that its author had not read");
 }
 
 int st_tracked_record(struct st_tracked *t, struct st_str file)
@@ -384,8 +385,8 @@ int st_tracked_record(struct st_tracked *t, struct st_str file)
         code = st_tracked_list_misplaced(t, edits_before, st_buf_str(&save.lines));
     if (code == STRATA_OK && t->e->held && !known)
         st_lib_notice(t->s,
-                      "%s was made from a text of another commit: its extra lines are shared now, "
-                      "and the lines that it lacked are back",
+                      "%s was edited from another commit's version: its new lines are now shared, "
+                      "and the lines that it lacked are restored",
                       t->e->path);
     return code;
 }

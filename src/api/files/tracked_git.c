@@ -177,7 +177,7 @@ static int hold(struct st_tracked *t, uint64_t known)
     const char *path = t->e->path;
     if (st_tracked_caller_may_track(t))
         st_lib_notice(t->s,
-                      "%s has %s, as Git has it: the file stays unchanged, and no shared line is "
+                      "%s has %s, written by Git: the file stays unchanged, and no shared line is "
                       "removed; `strata track %s` writes the shared text, `strata track --take %s` "
                       "shares this one instead",
                       path, known != 0 ? "an older text" : "a text of another commit", path, path);
@@ -268,7 +268,7 @@ int st_tracked_hold(struct st_tracked *t, bool *held)
     if (has_marker(file) && is_unmerged(&q)) {
         *held = t->e->held = true;
         st_lib_notice(
-            t->s, "%s has a merge that is not resolved: resolve it, then Strata records the result",
+            t->s, "%s has an unresolved merge conflict: resolve it, then Strata records the result",
             t->e->path);
         return STRATA_OK;
     }

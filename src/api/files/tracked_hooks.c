@@ -114,7 +114,7 @@ static int mark(strata *s, const char *given, struct st_tool_write write,
                 struct marking_steps steps)
 {
     if (s->agent[0] == '\0')
-        return st_lib_fail(s, ST_USAGE, "a mark needs an agent's name");
+        return st_lib_fail(s, ST_USAGE, "marking a file as read needs an agent's name");
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;

@@ -298,7 +298,7 @@ static int track_file(strata *s, const char *given)
     (void)remove_rule(s, path, true);
     struct st_file_entry *e = st_files_entry(s, path);
     if (e != NULL && e->kind != ST_ENTRY_FILE)
-        return st_lib_fail(s, ST_EXISTS, "%s has a view in it; it cannot be tracked as well", path);
+        return st_lib_fail(s, ST_EXISTS, "%s contains a view, so it cannot also be tracked", path);
 
     bool added = e == NULL, is_restored;
     struct st_path_candidate file = {.path = path};
@@ -418,7 +418,7 @@ int st_track_except(strata *s, const char *given)
 
     if (is_pattern(s, given))
         code = st_lib_fail(s, ST_INVALID,
-                           "'%.80s': an exception is a file or DIR/; put a pattern into .gitignore",
+                           "'%.80s': --except takes a file or DIR/; put patterns in .gitignore",
                            given);
     else
         code = untrack_path(s, given, true);

@@ -107,7 +107,9 @@ static int admit(strata *s, const struct st_path_candidate *c)
         st_lib_notice(s, "another replica has %s; to get such files, run: strata track %s", c->path,
                       st_lib_shell_word(s, c->rule));
     if (listed != NULL && strcmp(listed->path, c->path) != 0 && is_present(s, c->path))
-        st_lib_notice(s, "another replica has %s, which this disk cannot tell from %s; rename one",
+        st_lib_notice(s,
+                      "another replica has %s, which this file system treats as the same name as "
+                      "%s; rename one",
                       c->path, listed->path);
     return STRATA_OK;
 }

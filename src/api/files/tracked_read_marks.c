@@ -129,7 +129,7 @@ int st_file_marks_save(strata *s, const char *path, const struct st_file_marks *
     st_file_marks_forget(s, path); /* marks that are out of date are worse than none */
     if (marks->count == 0)
         return STRATA_OK;
-    return st_lib_fail(s, ST_NO_SPACE, "cannot write the mark for %s; is the disk full?", path);
+    return st_lib_fail(s, ST_NO_SPACE, "cannot mark %s as read; is the disk full?", path);
 }
 
 /* Versions up to 0.6.0 keep "<content>:<base>\t<path>" in a file of the agent. Such a mark counts

@@ -197,7 +197,8 @@ static int create_file(struct st_tracked *t)
     if (st_entry_is_directory_now(t->s, t->e))
         st_directory_remove(t->path); /* if it is empty */
     if (st_entry_is_directory_now(t->s, t->e))
-        return st_lib_fail(t->s, ST_INVALID, "a directory has its name here; move that aside");
+        return st_lib_fail(t->s, ST_INVALID,
+                           "a directory with the same name is in the way; move it aside");
 
     t->e->held = false;
     int code = st_files_make_parents(t->s, t->e->path);

@@ -167,8 +167,8 @@ void st_view_note_outside(strata *s, const struct st_file_entry *e, struct st_st
     const char *file_option = file[0] != '\0' ? " --file " : "";
     const char *channel_option = e->subject[0] != '\0' ? " --channel " : "";
     st_lib_notice(s,
-                  "%s: %zu %s outside the view's block, where Strata reads none; to take in the "
+                  "%s: %zu %s outside the view's block, where Strata ignores tasks; to adopt the "
                   "whole file: `strata view add queue --adopt%s%s%s%s`",
-                  e->path, count, count == 1 ? "task stands" : "tasks stand", file_option, file,
+                  e->path, count, count == 1 ? "task is" : "tasks are", file_option, file,
                   channel_option, e->subject);
 }

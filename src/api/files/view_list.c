@@ -65,8 +65,8 @@ static int check_instructions(strata *s, const char *path, const char *relative)
     if (!busy)
         return STRATA_OK;
     st_lib_fail(s, ST_CONFLICT,
-                "%s has instructions that agents follow; a board in it would be "
-                "read as one of them",
+                "%s has instructions that agents follow; they would take a status board in it for "
+                "instructions",
                 relative);
     return st_lib_hint(
         s, "nothing was changed; use: strata view add heartbeat --file AGENTS-STATUS.md; "
@@ -143,7 +143,9 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
     bool existed = !is_missing(s, relative);
     if (existed && !entry.committed && st_git_has(s, relative)) {
         entry.committed = true;
-        st_lib_notice(s, "Git has %s: it is written after edits, and by `strata view render`",
+        st_lib_notice(s,
+                      "%s is committed to Git, so it is rewritten only after edits, and by `strata "
+                      "view render`",
                       relative);
     }
     struct st_file_entry *e = st_files_add(s, &entry);

@@ -70,8 +70,8 @@ int st_view_missing_ask(strata *s, const struct st_file_entry *e, const struct s
         record_question(s, e->path, attribute, st_text_cut(st_buf_str(&quote), QUOTE_SIZE_MAX));
     if (code == STRATA_OK)
         st_lib_notice(s,
-                      "%s: %zu %s went missing; Strata removed nothing, and a person decides: "
-                      "`strata pending`",
+                      "%s: %zu %s went missing; Strata removed nothing, and an operator must "
+                      "decide: `strata pending`",
                       e->path, edits->held_count, things);
     return code;
 }
@@ -115,12 +115,13 @@ int st_view_missing_settle(strata *s, const char *entity, const char *attribute,
         return STRATA_OK;
     snprintf(path, sizeof path, "%s", entity + strlen(ST_DOCUMENT_PREFIX));
     if (!st_text_starts(chosen, ST_MISSING_REMOVE))
-        return st_lib_fail(s, ST_INVALID, "this case has two answers; choose one with --take");
+        return st_lib_fail(s, ST_INVALID,
+                           "this pending item has two answers; choose one with --take");
     if (st_kept_load(directory(s).text, KEY, hash, &lines) != ST_OK ||
         lines.line_count < HEAD_LINES) {
-        st_lib_fail(s, ST_INVALID, "this copy does not have the lines that were missing from %s",
+        st_lib_fail(s, ST_INVALID, "this replica does not have the lines that were missing from %s",
                     path);
-        return st_lib_hint(s, "settle it on the copy where the file was edited");
+        return st_lib_hint(s, "resolve it on the replica where the file was edited");
     }
     int code = st_files_begin(s);
     return code == STRATA_OK ? st_files_end(s, remove_lines(s, path, &lines)) : code;

@@ -283,7 +283,8 @@ static int tick(struct task_edits *w, const strata_task_end *end)
     if (is_holder && !file_is_as_committed(w))
         return strata_task_finish(s, end, NULL);
     return st_lib_fail(s, ST_DENIED,
-                       "this tick hands in no work; run `strata done %s` where the work is",
+                       "ticking the box does not submit the work; run `strata done %s` in the "
+                       "worktree that has it",
                        end->id);
 }
 

@@ -121,10 +121,11 @@ static void report_lines(struct job *j, const struct st_edits *e)
                       e->below_count, e->below_count == 1 ? "part" : "parts",
                       e->below_count == 1 ? "stands" : "stand");
     if (e->stay_count > 0)
-        st_lib_notice(
-            j->s, "%s: Strata kept %zu missing %s, because other text (line %u) may stand for %s",
-            j->e->path, e->stay_count, j->view->things[e->stay_count > 1], e->stay_line,
-            e->stay_count > 1 ? "them" : "it");
+        st_lib_notice(j->s,
+                      "%s: Strata kept %zu missing %s, because unrecognised text (line %u) may be "
+                      "an edit of %s",
+                      j->e->path, e->stay_count, j->view->things[e->stay_count > 1], e->stay_line,
+                      e->stay_count > 1 ? "them" : "it");
 }
 
 /* If a part of the edit was not recorded, also saves the text. */
@@ -140,10 +141,10 @@ static int report(struct job *j, const struct st_edits *e, const struct st_file_
     if (j->blocks.damaged)
         why = "the block was damaged: new lines were recorded, other changes were not";
     else if (!e->base_known && e->unknown > 0)
-        why = "it is not known what its author was shown: new lines were recorded, other changes "
+        why = "Strata cannot tell which version was edited: new lines were recorded, other changes "
               "were not";
     else if (refused > 0)
-        why = "a part of the edit could not be applied";
+        why = "some of the edit could not be applied";
     else if (e->unknown + e->repeated + ops->unknown > 0)
         why = "lines with the id of another or an unknown item were not recorded; a new line is "
               "written without an id";
@@ -340,8 +341,8 @@ static int step(struct job *j)
         st_view_note_outside(j->s, j->e, j->utf8);
     if (j->blocks.count == 0 && j->e->rendering[0] != '\0' && !j->missing)
         st_lib_notice(j->s,
-                      "%s: the block of the view %s was gone and is there again; `strata view "
-                      "remove %s` ends it",
+                      "%s: the block of the view %s was missing, and has been restored; `strata "
+                      "view remove %s` removes it for good",
                       j->e->path, j->view->name, j->view->name);
     /* A rendering of this job stays good unless an edit was recorded, which sets ST_VIEW_FORCE. */
     if (code == STRATA_OK && (j->hash[0] == '\0' || (j->why & ST_VIEW_FORCE) != 0))
@@ -410,8 +411,10 @@ static int update_file(struct job *j)
     if (!j->missing)
         st_files_looked(j->s, j->e, &stamp, st_buf_str(&j->file));
     else if (j->e->content != 0)
-        st_lib_notice(j->s, "%s was missing and is there again; `strata view remove %s` ends it",
-                      j->e->path, j->view->name);
+        st_lib_notice(
+            j->s,
+            "%s was missing, and has been restored; `strata view remove %s` removes it for good",
+            j->e->path, j->view->name);
     if (!unchanged || j->why != ST_VIEW_DIRTY)
         code = step_until_done(j);
     if (code != STRATA_OK)

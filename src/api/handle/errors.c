@@ -177,12 +177,12 @@ void st_lib_log_notices(strata *s)
     s->log.began_epoch = false;
     const char *reason = s->log.identity.reason;
     if (strcmp(reason, "copy") == 0)
-        st_lib_notice(s, "this state was copied or restored: it continues in a new epoch, so that "
-                         "nothing is counted twice");
+        st_lib_notice(s, "this state directory was copied or restored: its log continues in a new "
+                         "epoch, so that nothing is counted twice");
     else if (strcmp(reason, "dead") == 0)
         st_lib_notice(s, "a flush of the log had failed: what was not on disk is in quarantine, "
                          "and a new epoch began");
     else if (strcmp(reason, "doubt") == 0)
-        st_lib_notice(s, "it is unclear which records of this state other copies have seen: it "
-                         "continues in a new epoch");
+        st_lib_notice(s, "it is unclear which of this replica's records the others have seen: its "
+                         "log continues in a new epoch");
 }

@@ -128,8 +128,8 @@ static int check_move(strata *s, const struct st_record *r, const struct st_op *
 
     int id_size = (int)op->entity.n - 1;
     const char *id = op->entity.p + 1;
-    st_lib_fail(s, ST_CONFLICT, "%.*s cannot go from %s to %s in this way", id_size, id,
-                st_stages[from].word, st_stages[to].word);
+    st_lib_fail(s, ST_CONFLICT, "this command cannot change the state of %.*s from %s to %s",
+                id_size, id, st_stages[from].word, st_stages[to].word);
     st_lib_hint_format(s, "nothing was recorded; `strata show %.*s` shows the task", id_size, id);
     return STRATA_CONFLICT;
 }

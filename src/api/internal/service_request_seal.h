@@ -16,7 +16,7 @@
 
 #define ST_REQUESTS_LOST_TEXT                                                                      \
     "the server's table of request ids has lost requests of the last hour; if a remote agent "     \
-    "repeats one of them, it runs a second time"
+    "retries one of them, it runs a second time"
 
 void st_request_seal_write(const char *state_dir, uint64_t newest_ms);
 /* Whether the table has to have a row. */

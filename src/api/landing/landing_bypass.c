@@ -117,7 +117,8 @@ int strata_landing_bypass_open(strata *s, const strata_landing_bypass *bypass)
 {
     ST_ENTER(s);
     if (!is_complete(bypass))
-        return st_lib_fail(s, ST_USAGE, "a bypass needs an agent, a target, commits and a check");
+        return st_lib_fail(s, ST_USAGE,
+                           "a bypass needs an agent, a target branch, commits and a check");
 
     char attribute[ATTRIBUTE_SIZE];
     ST_AUTO(st_buf_release) struct st_buf earlier = st_buf_new();

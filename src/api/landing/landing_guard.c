@@ -63,19 +63,19 @@ static bool needs_guard(const struct st_record *r)
 
 static int refuse_change(strata *s, const char *entity)
 {
-    st_lib_fail(s, ST_DENIED, "that change would lift a rule of landing from %s", entity + 1);
-    return st_lib_hint(s, "nothing was recorded; only a person can do that, with `strata update` "
-                          "or `strata rules`");
+    st_lib_fail(s, ST_DENIED, "that change would remove a landing rule from %s", entity + 1);
+    return st_lib_hint(s, "nothing was recorded; only an operator can do that, with `strata "
+                          "update` or `strata rules`");
 }
 
 static int refuse_part(strata *s, const char *group)
 {
     st_lib_fail(s, ST_DENIED,
-                "a part with less of a rule would lift a rule of landing from %s, which was added "
+                "a subtask with a weaker landing rule would bypass the rule of %s, which was added "
                 "as a task",
                 group + 1);
-    return st_lib_hint(s, "nothing was recorded; give the part the channel of that task, or let "
-                          "it be a task of its own. A person can move it with `strata update`");
+    return st_lib_hint(s, "nothing was recorded; put the subtask in that task's channel, or add it "
+                          "as a separate task. An operator can move it with `strata update`");
 }
 
 /* --- the parts of a task that has become a group ---------------------------------------------- */

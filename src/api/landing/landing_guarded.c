@@ -154,8 +154,8 @@ static enum st_code read_case(strata *s, const struct guarded_names *names, uint
 
 static int refuse_without_case(strata *s, enum st_code code, const char *id)
 {
-    st_lib_fail(s, code, "%.100s does not wait because of guarded files", id);
-    return st_lib_hint(s, "`strata pending` shows what waits for a person");
+    st_lib_fail(s, code, "%.100s is not waiting for approval of guarded files", id);
+    return st_lib_hint(s, "`strata pending` shows what waits for an operator");
 }
 
 int strata_landing_guarded_get(strata *s, const char *id, strata_landing_guarded *out)
@@ -209,7 +209,8 @@ int strata_landing_guarded_answer(strata *s, const char *id, bool allows, const 
     ST_ENTER(s);
     bool has_text = !st_task_blank(text);
     if (person == NULL || (!allows && !has_text))
-        return st_lib_fail(s, ST_USAGE, "an answer needs a person, and a no needs a text");
+        return st_lib_fail(s, ST_USAGE,
+                           "an answer needs an operator's name, and a refusal needs a reason");
 
     struct guarded_names names;
     strata_landing_guarded work = {.size = sizeof work};
@@ -224,7 +225,7 @@ int strata_landing_guarded_answer(strata *s, const char *id, bool allows, const 
     if (allows)
         st_buf_printf(&answer, "%s %.100s", work.content, person);
     else
-        st_buf_printf(&answer, "%.100s has not allowed its change of guarded files: %s\n%s", person,
+        st_buf_printf(&answer, "%.100s has rejected its change to guarded files: %s\n%s", person,
                       work.files, text);
     if (answer.failed)
         return st_lib_no_memory(s);

@@ -52,7 +52,7 @@ static int refuse_uncommitted(strata *s, struct hand_in *h)
                 (int)names.n, names.p);
     return st_lib_hint_format(s,
                               "nothing was recorded, and %s is still yours. Commit the files that "
-                              "belong to it, let .gitignore name the generated ones, and try again",
+                              "belong to it, add generated ones to .gitignore, and try again",
                               h->entity + 1);
 }
 
@@ -61,10 +61,9 @@ static int refuse_uncommitted(strata *s, struct hand_in *h)
 static int refuse_without_commit(strata *s, const struct hand_in *h, const char *why)
 {
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s has no commit to land: %s", h->entity + 1, why);
-    return st_lib_hint(s,
-                       "nothing was recorded; commit the work, and try again from its work tree. "
-                       "If the task needs no code, add --no-code. If its work is on the target "
-                       "already, name the commit with --commit");
+    return st_lib_hint(s, "nothing was recorded; commit the work, and try again from its worktree. "
+                          "If the task needs no code, add --no-code. If its work is already on the "
+                          "target branch, name the commit with --commit");
 }
 
 int st_hand_in_if_answered(strata *s, struct hand_in *h, int code)
@@ -225,8 +224,8 @@ static int pin(strata *s, struct hand_in *h)
     /* Only a person's rule on this machine names the remote, and we push to no other. */
     if (h->lands && h->target[0] == '\0')
         st_lib_notice(s,
-                      "this machine lacks the rule's target, so the commit was not pushed; for a "
-                      "lander elsewhere, run `git push REMOTE %s`",
+                      "the target branch is not configured on this machine, so the commit was not "
+                      "pushed; for another machine to land it, run `git push REMOTE %s`",
                       name);
 
     /* A confined tree has no login, so `run` pushes for it. */
@@ -255,7 +254,7 @@ static int refuse_work_of_others(strata *s, struct hand_in *h)
 
     st_lib_fail(
         s, ST_CONFLICT,
-        "not accepted: %s has that commit already, but not the work that was handed in for %s",
+        "not accepted: %s has that commit already, but not the work that was submitted for %s",
         h->target, h->entity + 1);
     return st_lib_hint_format(
         s, "nothing was recorded; fix that work (commit %.12s), and try again", h->earlier);
@@ -272,17 +271,17 @@ static int check_named_commit(strata *s, struct hand_in *h)
 static int refuse_without_own_work(strata *s, struct hand_in *h)
 {
     if (h->tree.head[0] == '\0')
-        return refuse_without_commit(s, h, "this branch has none");
+        return refuse_without_commit(s, h, "this branch has no commits");
     if (has_nothing_new(s, h))
         return refuse_without_commit(s, h,
                                      h->target[0] != '\0'
-                                         ? "the target has all that this work tree has"
-                                         : "another branch has all that this work tree has");
+                                         ? "this worktree has no commits beyond the target branch"
+                                         : "all commits in this worktree belong to another branch");
     bool may_be_borrowed = h->target[0] != '\0' && !h->was_handed_in;
     bool is_of_other_task = st_hand_in_is_of_other_task(s, h);
     if (!is_of_other_task && may_be_borrowed && st_hand_in_is_borrowed(h) &&
         other_branch_has_head(h)) {
-        refuse_without_commit(s, h, "the last one came from another branch");
+        refuse_without_commit(s, h, "the last commit came from another branch");
         return st_lib_hint(s, "nothing was recorded; commit this task's work, and try again. If "
                               "that commit is its work, add --commit HEAD. If it needs no code, "
                               "add --no-code");
@@ -290,7 +289,7 @@ static int refuse_without_own_work(strata *s, struct hand_in *h)
     if (!is_of_other_task)
         return STRATA_OK;
 
-    refuse_without_commit(s, h, "the last one was handed in for another task");
+    refuse_without_commit(s, h, "the last commit was submitted for another task");
     return st_lib_hint(s, "nothing was recorded; commit this task's work, and try again. If that "
                           "commit does both tasks, add --commit HEAD. If this one needs no code, "
                           "add --no-code");
@@ -306,7 +305,7 @@ static int find_commit(strata *s, struct hand_in *h, const char *revision)
     }
 
     if (!h->in_git)
-        return h->lands ? refuse_without_commit(s, h, "this is no work tree of Git") : STRATA_OK;
+        return h->lands ? refuse_without_commit(s, h, "this is not a Git worktree") : STRATA_OK;
     st_git_tree_read_head(&h->tree);
 
     /* A check alone must see the work as it is. If that is not the commit, it is the directory. */
@@ -346,8 +345,8 @@ static int refuse_code_in_own_tree(strata *s, struct hand_in *h)
     struct st_str work = names.n > 0 ? st_buf_str(&names) : ST_STR("a commit");
     st_lib_fail(s, ST_CONFLICT, "not accepted: with --no-code, this work would not land: %.*s",
                 (int)work.n, work.p);
-    return st_lib_hint(s, "nothing was recorded. To hand it in, just end, or commit it and leave "
-                          "out --no-code. If it is not needed, undo it first");
+    return st_lib_hint(s, "nothing was recorded. To submit it, just end your turn, or commit it "
+                          "and leave out --no-code. If it is not needed, undo it first");
 }
 
 /* Work that was handed in before may be on the target, and have a person's commits on top, even its revert.
@@ -463,9 +462,10 @@ static int refuse_moved_copy(strata *s, const struct hand_in *h)
     if (getenv(ST_CONFINED_VARIABLE) == NULL || h->bases.part_count == 0)
         return STRATA_OK;
 
-    st_lib_fail(s, ST_CONFLICT, "not accepted: your commits are on this tree's copy of %s",
+    st_lib_fail(s, ST_CONFLICT,
+                "not accepted: you have committed to this sandbox's copy of the branch %s",
                 h->target);
-    return st_lib_hint(s, "nothing was recorded. To hand them in, just end");
+    return st_lib_hint(s, "nothing was recorded. To submit them, just end your turn");
 }
 
 static int take(strata *s, struct hand_in *h, const char *revision)
@@ -521,7 +521,8 @@ int st_landing_hand_in(strata *s, const struct st_task_now *now, const strata_ta
                               "for an agent on a machine that has the workspace");
     }
     if (h.no_code && h.lands && h.was_handed_in) {
-        st_lib_fail(s, ST_DENIED, "not accepted: %s has code; a commit was handed in for it before",
+        st_lib_fail(s, ST_DENIED,
+                    "not accepted: %s has code; a commit was already submitted for it",
                     h.entity + 1);
         return st_lib_hint(s, "nothing was recorded; fix that work, commit it, and try again");
     }

@@ -203,11 +203,10 @@ int st_hand_in_refuse_work_on_branch(strata *s, struct hand_in *h)
     if (strcmp(h->tree.branch, branch) == 0 || !branch_has_more(h, branch))
         return STRATA_OK;
 
-    st_lib_fail(s, ST_CONFLICT, "not accepted: the branch %s has commits that this work tree lacks",
+    st_lib_fail(s, ST_CONFLICT, "not accepted: the branch %s has commits that this worktree lacks",
                 branch);
-    return st_lib_hint_format(
-        s,
-        "nothing was recorded. Run `git merge %s`, and try again. If the task "
-        "does not need them, hand in the rest with --commit HEAD",
-        branch);
+    return st_lib_hint_format(s,
+                              "nothing was recorded. Run `git merge %s`, and try again. If the "
+                              "task does not need them, submit the rest with --commit HEAD",
+                              branch);
 }

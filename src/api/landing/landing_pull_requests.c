@@ -176,7 +176,8 @@ int strata_landing_request_set(strata *s, const strata_landing_request *r)
                                  r->base,   r->own,    r->commit};
     for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
         if (!is_word(st_str_of(words[i])))
-            return st_lib_fail(s, ST_INVALID, "the texts of a pull request are single words");
+            return st_lib_fail(s, ST_INVALID,
+                               "the fields of a pull request must not contain spaces");
         st_buf_printf(&value, " %s", words[i][0] != '\0' ? words[i] : "-");
     }
     if (value.failed)
@@ -199,7 +200,8 @@ int strata_landing_request_renew(strata *s, const char *id)
     bool is_case =
         request.state == STRATA_REQUEST_CLOSED || request.state == STRATA_REQUEST_UNCONFIRMED;
     if (!is_case || !request.is_current)
-        return st_lib_fail(s, ST_CONFLICT, "the pull request of %s needs no answer", request.task);
+        return st_lib_fail(s, ST_CONFLICT, "the pull request of %s is not waiting for an answer",
+                           request.task);
 
     request.state = STRATA_REQUEST_NONE;
     request.retired++;

@@ -38,7 +38,7 @@ enum st_code st_landing_instead_of_done(strata *s, const char *entity, const cha
         return code;
     }
 
-    ST_TRACE("landing: %s is not done yet: a rule has a target or a check", entity);
+    ST_TRACE("landing: %s is not done yet: a landing rule has a target branch or a check", entity);
     *state = STRATA_STATE_LANDING;
     *marker = st_task_op(ST_OP_SET, entity, "landing", st_task_submitter(agent));
     return code;
@@ -189,7 +189,7 @@ int strata_landing_each(strata *s, int (*visit)(void *arg, const strata_landing 
 
 static int refuse_not_landing(strata *s, const char *entity)
 {
-    st_lib_fail(s, ST_CONFLICT, "%s is not landing", entity + 1);
+    st_lib_fail(s, ST_CONFLICT, "%s is not in the merge queue", entity + 1);
     st_lib_hint_format(s, "nothing was recorded; `strata show %s` shows its state", entity + 1);
     return STRATA_CONFLICT;
 }
@@ -238,7 +238,7 @@ static int check_token(strata *s, void *arg)
     if (code != STRATA_OK)
         return code;
     if (l.token != step->token)
-        return st_lib_fail(s, ST_CONFLICT, "%s was handed in again", l.id);
+        return st_lib_fail(s, ST_CONFLICT, "%s was submitted again", l.id);
 
     snprintf(step->agent, sizeof step->agent, "%s", l.agent);
     snprintf(step->commit, sizeof step->commit, "%s", l.commit);
@@ -391,7 +391,7 @@ static void tell_agent(strata *s, const struct landing_step *step, bool failed, 
 
     char sent[STRATA_TASK_SIZE];
     if (strata_message_send(s, step->agent, message.p, message.n, true, sent) != STRATA_OK)
-        st_lib_notice(s, "%s was not told: %s", step->agent, s->error.message);
+        st_lib_notice(s, "%s was not notified: %s", step->agent, s->error.message);
 }
 
 /* Room for the words of a message before the text. */

@@ -141,7 +141,7 @@ int st_range_refuse_overflow(strata *s, const struct hand_in *h)
 
     st_lib_fail(s, ST_LIMIT, "not accepted: %s has too many separate ranges of commits on %s",
                 h->entity + 1, h->target);
-    return st_lib_hint(s, "nothing was recorded; add a new task, and hand in this commit for that");
+    return st_lib_hint(s, "nothing was recorded; add a new task, and submit this commit for that");
 }
 
 /* A run's branch begins anew after its pull request, which may have squashed many tasks into one commit. */

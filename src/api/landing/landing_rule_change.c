@@ -40,12 +40,13 @@ static bool is_above(uint64_t number, uint64_t max)
 static int check_counts(strata *s, const strata_landing_change *c)
 {
     if (is_above(c->check_retries, STRATA_CHECK_RETRIES_MAX))
-        return st_lib_fail(s, ST_INVALID, "a check is repeated at most %d times",
+        return st_lib_fail(s, ST_INVALID, "a check can be retried at most %d times",
                            STRATA_CHECK_RETRIES_MAX);
     if (is_above(c->check_jobs, STRATA_CHECK_JOBS_MAX))
-        return st_lib_fail(s, ST_INVALID, "at most %d checks run at once", STRATA_CHECK_JOBS_MAX);
+        return st_lib_fail(s, ST_INVALID, "at most %d checks can run in parallel",
+                           STRATA_CHECK_JOBS_MAX);
     if (is_above(c->open_requests, STRATA_OPEN_REQUESTS_MAX))
-        return st_lib_fail(s, ST_INVALID, "at most %d pull requests are open at once",
+        return st_lib_fail(s, ST_INVALID, "at most %d pull requests can be open at a time",
                            STRATA_OPEN_REQUESTS_MAX);
     return STRATA_OK;
 }
@@ -65,7 +66,8 @@ static int check_change(strata *s, const strata_landing_change *c)
     uint64_t ms = c->check_timeout_ms;
     bool sets_time = ms != 0 && ms != STRATA_RULE_REMOVE;
     if (sets_time && (ms < TIMEOUT_FIELD->min || ms > TIMEOUT_FIELD->max))
-        return st_lib_fail(s, ST_INVALID, "the time limit of a check is 1 second to 30 days");
+        return st_lib_fail(s, ST_INVALID,
+                           "the time limit of a check must be from 1 second to 30 days");
     return is_given(c->check) ? st_lib_value(s, "check", st_str_of(c->check)) : STRATA_OK;
 }
 
@@ -100,8 +102,7 @@ static int check_tree_parts(strata *s, const char *const texts[ST_LAND_PARTS])
 
     const char *folder = texts[ST_LAND_FOLDER];
     if (is_given(folder) && !is_folder_name(folder))
-        return st_lib_fail(s, ST_INVALID, "'%.100s' is no folder below the top of the repository",
-                           folder);
+        return st_lib_fail(s, ST_INVALID, "'%.100s' is not a folder inside the repository", folder);
     return STRATA_OK;
 }
 
@@ -114,7 +115,7 @@ static int check_paths(strata *s, const char *lines)
         struct st_str path = st_take_until(&rest, '\n');
         struct st_str below = path;
         if (!st_take_text(&below, "/") && !st_take_text(&below, "~/"))
-            return st_lib_fail(s, ST_INVALID, "the path '%.*s' begins neither with / nor with ~/",
+            return st_lib_fail(s, ST_INVALID, "the path '%.*s' must begin with / or ~/",
                                (int)path.n, path.p);
     }
     return STRATA_OK;
@@ -201,8 +202,8 @@ static void warn_of_old_copies(strata *s, const char *since, const char *what_th
     size_t count;
     if (st_old_copies(s, since, &names, &count) == STRATA_OK && count > 0)
         st_lib_notice(s,
-                      "update Strata on %s: an older version %s; "
-                      "each of those becomes a case in `strata pending`",
+                      "update Strata on %s: an older version %s; each of those becomes an item in "
+                      "`strata pending`",
                       names, what_they_do);
     st_lib_end(s);
 }
@@ -355,8 +356,9 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
     bool restrains = is_given(texts[ST_LAND_CONFINE]) || is_given(texts[ST_LAND_GUARD]) ||
                      is_given(texts[ST_LAND_GUARD_EXISTING]);
     if (code == STRATA_OK && restrains)
-        warn_of_old_copies(s, "0.6.0", "lands tasks without confinement or guards");
+        warn_of_old_copies(s, "0.6.0", "lands tasks without the sandbox or guarded files");
     else if (code == STRATA_OK && is_given(texts[ST_LAND_VIA]))
-        warn_of_old_copies(s, "0.6.0", "that has a target pushes tasks without a pull request");
+        warn_of_old_copies(s, "0.6.0",
+                           "that has a target branch pushes tasks without a pull request");
     return code;
 }

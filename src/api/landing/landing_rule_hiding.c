@@ -71,6 +71,6 @@ int st_landing_targets_place(strata *s)
         return code;
 
     struct st_fault fault;
-    st_fail_system(&fault, -placing.error, "cannot rename the file of a target");
+    st_fail_system(&fault, -placing.error, "cannot rename the file that stores a target branch");
     return st_lib_fault(s, &fault);
 }

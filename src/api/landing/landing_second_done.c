@@ -82,11 +82,11 @@ static int refuse(strata *s, const struct second_done *d, const char *why)
 {
     const struct st_git_tree *tree = &d->work.tree;
     const char *id = d->work.entity + 1;
-    st_lib_fail(s, ST_CONFLICT, "not accepted: commit %.12s is not handed in for %s, because %s",
+    st_lib_fail(s, ST_CONFLICT, "not accepted: commit %.12s was not submitted for %s, because %s",
                 tree->head, id, why);
     return st_lib_hint_format(s,
                               "nothing was recorded, and the commit stays %s%.80s in this "
-                              "repository. If it is to land, add a task, and hand it in for that",
+                              "repository. If it is to land, add a task, and submit it for that",
                               tree->branch[0] != '\0' ? "on the branch " : "only", tree->branch);
 }
 
@@ -99,9 +99,9 @@ static int check_in_time(strata *s, void *arg)
         return code;
 
     if (!d->is_open)
-        return refuse(s, d, "its first work has been decided on");
+        return refuse(s, d, "its earlier work is no longer waiting to land or to be reviewed");
     if (!st_str_equal(st_str_of(d->agent), st_task_submitter(s->agent)))
-        return refuse(s, d, "another agent has handed in its work");
+        return refuse(s, d, "another agent has submitted its work");
     if (d->commit[0] != '\0' && strcmp(d->step.commit, d->commit) == 0)
         return refuse(s, d, "its first commit is about to land");
     return STRATA_OK;
@@ -125,7 +125,7 @@ static int check_allowed(strata *s, struct second_done *d, uint64_t token)
     bool is_own_token = token == 0 || (st_claims_look(s, d->work.entity, &claim) == STRATA_OK &&
                                        claim.token == token);
     if (!is_own_token)
-        return refuse(s, d, "its work was handed in under another claim");
+        return refuse(s, d, "its work was submitted under another claim");
 
     /* That reviewer would accept a commit that it has not seen. */
     char reviewer[ST_AGENT_SIZE_MAX + 1];
@@ -152,7 +152,7 @@ static int replace(strata *s, struct second_done *d, bool needs_review, const ch
     struct st_record r = st_lib_record(s, ops, count);
     int code = st_lib_append(s, &r, check_in_time, d, ST_APPEND_ONCE | ST_APPEND_BY(ST_BY_DECREE));
     if (code == STRATA_OK)
-        st_lib_notice(s, "commit %.12s is handed in for %s, in place of the earlier work",
+        st_lib_notice(s, "commit %.12s is submitted for %s, in place of the earlier work",
                       d->work.tree.head, entity + 1);
     return code;
 }
@@ -162,7 +162,7 @@ static int name_uncommitted(strata *s)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     if (s->name_uncommitted(s, &names) == STRATA_OK && names.n > 0)
-        st_lib_notice(s, "not committed, and so not handed in: %.*s", (int)names.n, names.p);
+        st_lib_notice(s, "not committed, and so not submitted: %.*s", (int)names.n, names.p);
     return STRATA_OK;
 }
 

@@ -104,8 +104,8 @@ static int check_skipped(strata *s, void *entity)
     if (code != STRATA_OK || done_ms != 0)
         return code;
 
-    st_lib_fail(s, ST_CONFLICT, "%s was not finished without landing", (const char *)entity + 1);
-    return st_lib_hint(s, "nothing was recorded; `strata pending` shows what is open");
+    st_lib_fail(s, ST_CONFLICT, "%s has not bypassed the merge queue", (const char *)entity + 1);
+    return st_lib_hint(s, "nothing was recorded; `strata pending` lists what needs an answer");
 }
 
 int strata_landing_skipped_settle(strata *s, const char *id, bool land)

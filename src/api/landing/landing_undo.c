@@ -69,12 +69,12 @@ static int read_task(struct st_undoing *u)
     if (strata_task_value(&now.t, "undoes")[0] != '\0')
         return refuse_undo_of_undo(s, &now.t);
     if (st_text_starts(st_str_of(now.t.key), ST_MERGE_KEY_PREFIX)) {
-        st_lib_fail(s, ST_CONFLICT, "%s has merged the work of others into the night's branch", id);
+        st_lib_fail(s, ST_CONFLICT, "%s has merged the work of others into the run's branch", id);
         return st_lib_hint(s, "to change how it has resolved a conflict, add a task");
     }
     if (now.t.group) {
         st_lib_fail(s, ST_CONFLICT, "%s is a group, so it has no code of its own", id);
-        return st_lib_hint_format(s, "undo its parts; see: strata list --all --parent %s", id);
+        return st_lib_hint_format(s, "undo its subtasks; see: strata list --all --parent %s", id);
     }
 
     strata_range range = {.size = sizeof range};
@@ -124,7 +124,7 @@ static int find_target(struct st_undoing *u)
 
     st_hand_in_open(s, work);
     if (work->target[0] == '\0' || !work->in_git) {
-        st_lib_fail(s, ST_DENIED, "this machine has no target for %s", u->entity + 1);
+        st_lib_fail(s, ST_DENIED, "this machine has no target branch for %s", u->entity + 1);
         if (work->in_git && st_exists(st_path_in(work->tree.root, ST_RULES_FILE).text))
             return st_lib_hint(
                 s, "nothing was recorded; approve " ST_RULES_FILE
@@ -213,10 +213,10 @@ static int check_target(struct st_undoing *u, const char *entity)
     if (code != STRATA_OK || would_reach)
         return code;
 
-    st_lib_fail(s, ST_CONFLICT, "an undo would not reach the branch on which %s has landed",
-                entity + 1);
-    return st_lib_hint(s, "nothing was recorded; give its channel that target with `strata rules`, "
-                          "or use `git revert`");
+    st_lib_fail(s, ST_CONFLICT,
+                "an undo would go to another branch than the one on which %s landed", entity + 1);
+    return st_lib_hint(s, "nothing was recorded; give its channel that target branch with `strata "
+                          "rules`, or use `git revert`");
 }
 
 static int check_node(struct st_undoing *u, const struct st_undo_node *node)
@@ -224,7 +224,8 @@ static int check_node(struct st_undoing *u, const struct st_undo_node *node)
     strata *s = u->s;
     const char *id = node->entity + 1;
     if (node->role == STRATA_UNDO_SHARES && !u->order->dry_run) {
-        st_lib_fail(s, ST_CONFLICT, "the commits of %s have the work of %s too", u->entity + 1, id);
+        st_lib_fail(s, ST_CONFLICT, "the commits of %s also contain the work of %s", u->entity + 1,
+                    id);
         return st_lib_hint(s, "nothing was recorded; --with-dependents undoes both");
     }
     if (node->role != STRATA_UNDO_TAKEN_OFF)
@@ -420,7 +421,7 @@ int strata_landing_undo(strata *s, strata_undo *undo,
         code = try_undo(&u);
 
     if (code == STRATA_EXISTS) {
-        st_lib_fail(s, ST_CONFLICT, "the tasks after %s keep changing", u.entity + 1);
+        st_lib_fail(s, ST_CONFLICT, "the tasks that depend on %s keep changing", u.entity + 1);
         code = st_lib_hint(s, "nothing was recorded; try again");
     }
     if (code == STRATA_OK && !undo->dry_run)

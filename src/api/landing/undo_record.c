@@ -147,7 +147,7 @@ static enum st_code take_off(struct undo_draft *d, const char *entity)
     set(d, entity, "state", state_after(u));
 
     st_buf_reset(&text);
-    st_buf_printf(&text, "A person has undone the earlier work on this task (commit %.12s)",
+    st_buf_printf(&text, "An operator has undone the earlier work on this task (commit %.12s)",
                   range.spans[range.span_count - 1].to);
     if (entity != u->survey.nodes[0].entity)
         st_buf_printf(&text, ", along with task %s", u->entity + 1);
@@ -215,8 +215,8 @@ static enum st_code fill_draft(struct undo_draft *d)
 {
     const struct st_undoing *u = d->u;
     st_buf_printf(&d->data,
-                  "A person wants these changes taken off %s. Remove all of them, and keep what "
-                  "other work has added since.",
+                  "An operator wants these changes removed from %s. Remove all of them, and keep "
+                  "what other work has added since.",
                   u->work.target);
 
     enum st_code code = add_new_task(d);
@@ -254,7 +254,7 @@ static int append_draft(struct undo_draft *d)
 {
     struct st_undoing *u = d->u;
     if (d->count > ST_RECORD_OPS_MAX) {
-        st_lib_fail(u->s, ST_LIMIT, "too many tasks come after %s for one undo", u->entity + 1);
+        st_lib_fail(u->s, ST_LIMIT, "too many tasks depend on %s for one undo", u->entity + 1);
         return st_lib_hint(u->s, "nothing was recorded; undo some of the later tasks first");
     }
 

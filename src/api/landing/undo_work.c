@@ -74,8 +74,8 @@ int st_undo_check_work(strata *s, struct hand_in *h, bool is_named)
         return STRATA_OK;
 
     st_lib_fail(s, ST_CONFLICT,
-                "not accepted: %s is an undo, but this work takes none of the undone changes off "
-                "the target",
+                "not accepted: %s is an undo, but this work removes none of those changes from the "
+                "target branch",
                 h->entity + 1);
     return st_lib_hint(s, "nothing was recorded; remove the changes that the task names, and "
                           "commit. If they had moved into other files, add --commit with the hash. "

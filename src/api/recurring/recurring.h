@@ -18,7 +18,7 @@
 /* The reasons of the policy's cancellations begin so. */
 #define ST_SKIPPED         "skipped: "
 #define ST_SKIP_EXPIRED    "it expired before an agent asked for it"
-#define ST_SKIP_UNFINISHED "it was left unfinished, and a later time replaced it"
+#define ST_SKIP_UNFINISHED "it was left unfinished, and a later occurrence replaced it"
 
 /* --- recurring_read.c: all of it runs within a read ------------------------------------------- */
 

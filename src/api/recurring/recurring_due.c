@@ -181,11 +181,11 @@ static int read_startable(strata *s, const char *name, int64_t now_s,
 
     enum st_code got = st_recurring_read(s, entity, now_s, recurring);
     if (got == ST_NOT_FOUND) {
-        st_lib_fail(s, ST_CONFLICT, "%s is no recurring rule", entity + 1);
-        return st_lib_hint(s, "`strata list --recurring` shows the rules");
+        st_lib_fail(s, ST_CONFLICT, "%s is not a recurring task", entity + 1);
+        return st_lib_hint(s, "`strata list --recurring` lists them");
     }
     if (got == ST_OK && st_task_finished(recurring->state)) {
-        st_lib_fail(s, ST_CONFLICT, "the rule %s has ended", entity + 1);
+        st_lib_fail(s, ST_CONFLICT, "the recurring task %s has ended", entity + 1);
         return st_lib_hint_format(s, "`strata reopen %s` lets it run again", entity + 1);
     }
     return st_task_code(s, got);

@@ -174,18 +174,18 @@ static const char *reason_to_cancel(struct policy_step *step, const struct st_oc
     int64_t offered_s = later_of(open->time_s, reopened_s);
     bool replaced = offered_s < later_of(step->latest_s, step->last.time_s);
     if (st_task_finished(step->recurring->state))
-        return "its rule has ended";
+        return "its recurring task has ended";
     if (progress == ABANDONED)
         return replaced ? ST_SKIPPED ST_SKIP_UNFINISHED : NULL;
     if (is_late(step, offered_s))
         return ST_SKIPPED ST_SKIP_EXPIRED;
     if (replaced)
-        return ST_SKIPPED "a later time replaced it before an agent asked for it";
+        return ST_SKIPPED "a later occurrence replaced it before an agent asked for it";
 
     /* Another copy wrote it, and did not know what the keeper knows. */
     bool was_skipped = step->in_work[0] != '\0' || open->time_s <= step->recurring->skips.last_s;
     if (was_skipped && reopened_s == 0)
-        return ST_SKIPPED "the occurrence before it was still in work";
+        return ST_SKIPPED "the previous occurrence was still in progress";
 
     if (step->recurring->late_s != 0)
         wake_at(step, offered_s + step->recurring->late_s + 1);
@@ -386,7 +386,7 @@ static int keep_schedule(struct policy_step *step)
         note_work_elsewhere(step);
 
     char busy[ST_NUMBERED_SIZE + 32];
-    snprintf(busy, sizeof busy, "%s was still in work", step->in_work + 1);
+    snprintf(busy, sizeof busy, "%s was still in progress", step->in_work + 1);
     bool is_busy = step->in_work[0] != '\0';
     if (is_busy)
         code = record_skips(step, step->latest_s, busy);
@@ -408,7 +408,7 @@ static int keep_schedule(struct policy_step *step)
 
 static int follow_keeper(struct policy_step *step)
 {
-    ST_TRACE("recurring: another copy keeps %s", step->recurring->entity);
+    ST_TRACE("recurring: another replica schedules %s", step->recurring->entity);
     wake_at(step, step->now_s + RETRY_S);
     if (step->has_open || !latest_is_missing(step))
         return STRATA_OK;

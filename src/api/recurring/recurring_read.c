@@ -16,7 +16,7 @@ void st_recurring_parse(struct st_recurring *recurring, struct st_str every, con
     recurring->fault[0] = '\0';
     if (!st_schedule_parse(every, &recurring->schedule, &fault)) {
         struct st_str part = fault.part.n > 0 ? fault.part : every;
-        snprintf(recurring->fault, sizeof recurring->fault, "'%.*s' is wrong as a schedule: %s",
+        snprintf(recurring->fault, sizeof recurring->fault, "'%.*s' is not a valid schedule: %s",
                  part.n < 60 ? (int)part.n : 60, part.p, fault.cause);
         return;
     }
@@ -28,7 +28,7 @@ void st_recurring_parse(struct st_recurring *recurring, struct st_str every, con
                  zone_name);
     else if (code != ST_OK)
         snprintf(recurring->fault, sizeof recurring->fault,
-                 "the zone data of this machine have no time zone '%.64s'", zone_name);
+                 "this machine does not know the time zone '%.64s'", zone_name);
 }
 
 struct schedule_reading {

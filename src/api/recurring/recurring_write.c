@@ -85,7 +85,7 @@ static int become_recurring(struct st_task_draft *d, const char *entity)
     if (code != STRATA_OK)
         return code;
     if (entity != NULL && st_task_holder(d->s, st_str_of(entity)) != NULL)
-        return st_lib_fail(d->s, ST_CONFLICT, "%s is claimed, so it cannot become a rule now",
+        return st_lib_fail(d->s, ST_CONFLICT, "%s is claimed, so it cannot be made recurring now",
                            entity + 1);
 
     if (!st_draft_has(d, ST_TASK_FIELD_STATE))
@@ -98,18 +98,20 @@ static int check_recurs(const struct st_task_draft *d, const char *entity,
 {
     strata *s = d->s;
     if (before->is_occurrence) {
-        st_lib_fail(s, ST_USAGE, "%s is one occurrence; only its rule has times", entity + 1);
-        return st_lib_hint(s, "`strata list` shows the rule with the state recurring");
+        st_lib_fail(s, ST_USAGE,
+                    "%s is one occurrence of a recurring task; change the schedule on that task",
+                    entity + 1);
+        return st_lib_hint(s, "`strata list` shows it with the state recurring");
     }
 
     bool sets_every = st_draft_sets(d, ST_TASK_FIELD_EVERY);
     if (before->recurs && !sets_every && st_draft_has(d, ST_TASK_FIELD_EVERY)) {
-        st_lib_fail(s, ST_USAGE, "a rule needs its times");
+        st_lib_fail(s, ST_USAGE, "a recurring task needs a schedule");
         return st_lib_hint_format(s, "`strata cancel %s` ends it", entity + 1);
     }
     if (!before->recurs && !sets_every) {
-        st_lib_fail(s, ST_USAGE, "a task without a schedule has no zone, and is never late");
-        return st_lib_hint(s, "give its times, as in --every \"0 7 * * *\" or --every 2h");
+        st_lib_fail(s, ST_USAGE, "a time zone and an expiry apply only to recurring tasks");
+        return st_lib_hint(s, "give it a schedule, as in --every \"0 7 * * *\" or --every 2h");
     }
     return STRATA_OK;
 }

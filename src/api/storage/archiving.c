@@ -40,9 +40,10 @@ static int check_other_copies(strata *s)
     st_lib_end(s);
     if (code != STRATA_OK || count == 0)
         return code;
-    st_lib_fail(s, ST_CONFLICT, "these copies run a Strata that cannot read a snapshot: %s", names);
+    st_lib_fail(s, ST_CONFLICT, "these replicas run a Strata that cannot read a snapshot: %s",
+                names);
     return st_lib_hint(s, "nothing was changed; update them, write something there, and sync. With "
-                          "--force, they receive nothing from this copy until they are updated");
+                          "--force, they receive nothing from this replica until they are updated");
 }
 
 int strata_archive(strata *s, const strata_archive_options *o, strata_archived *out)

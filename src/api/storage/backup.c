@@ -273,8 +273,8 @@ static enum st_code choose_paths(struct backup_run *b, const char *file)
     b->state = st_path_in(b->stage.text, ST_BACKUP_STATE);
     b->part = st_path_in(b->stage.text, "part");
     if (st_text_starts(st_str_of(b->target.text), st_path_in(state, "%s", "").text))
-        return st_fail(&b->fault, ST_INVALID, "%s is inside the state that it should protect",
-                       file);
+        return st_fail(&b->fault, ST_INVALID,
+                       "%s is inside the state directory; put the backup elsewhere", file);
     return b->overwrite || !st_exists(file) ? ST_OK : refuse_to_replace(b, file);
 }
 

@@ -232,11 +232,11 @@ void st_lib_redact_due(strata *s)
     } else if (w.set.count == 0) {
         (void)st_file_remove(st_path_in(s->log.dir, ST_REDACTIONS_FILE).text);
     } else if (carry_out(&w, false) != STRATA_OK) {
-        st_lib_notice(s, "a redaction is not finished here; run `strata redact`: %s",
+        st_lib_notice(s, "a redaction is unfinished on this replica; run `strata redact`: %s",
                       s->error.message);
     } else if (total_of(&w.found) > 0) {
-        st_lib_notice(s, "a secret was redacted in this copy, as ordered; `strata redact` names "
-                         "what may still have it");
+        st_lib_notice(s, "a secret was redacted on this replica, as requested; `strata redact` "
+                         "lists the places that may still have it");
     }
     s->error = error;
 }
@@ -307,7 +307,7 @@ static int find_secrets(strata *s, struct st_str value, struct secret_lines *out
         else if (out->count == LINES_MAX)
             return st_lib_fail(s, ST_LIMIT, "the value has more than %d lines", LINES_MAX);
         else if (memmem("[redacted]", 10, line.p, line.n) != NULL)
-            return st_lib_fail(s, ST_INVALID, "that text is a part of the marker itself");
+            return st_lib_fail(s, ST_INVALID, "that text is part of the redaction marker itself");
         else
             out->list[out->count++] = line;
     }
@@ -373,9 +373,10 @@ static int try_order(strata *s, struct st_str order, strata_redacted *found)
     if (code != STRATA_OK || total_of(found) + w.keys + w.set.old_texts > 0 ||
         (st_sweep_search_git(&w, &in_git) == ST_OK && in_git))
         return code;
-    st_lib_fail(s, ST_NOT_FOUND, "this copy does not have the value");
-    return st_lib_hint(s, "nothing was changed; check its spelling; if only another copy has it, "
-                          "redact it there");
+    st_lib_fail(s, ST_NOT_FOUND, "this replica does not have the value");
+    return st_lib_hint(
+        s,
+        "nothing was changed; check its spelling; if only another replica has it, redact it there");
 }
 
 static int give_order(struct st_sweep *w, const strata_redaction *how, struct st_str order,
@@ -385,9 +386,10 @@ static int give_order(struct st_sweep *w, const strata_redaction *how, struct st
     if (code != STRATA_OK || how->dry_run)
         return code;
     if (how->ask != NULL && how->ask(how->arg, found) != 1) {
-        st_lib_fail(w->s, ST_DENIED, "a redaction changes every copy for good, and needs consent");
-        return st_lib_hint(w->s, "nothing was changed; to agree, a person runs the command in a "
-                                 "terminal, or with --yes");
+        st_lib_fail(w->s, ST_DENIED,
+                    "a redaction changes every replica permanently, so it needs confirmation");
+        return st_lib_hint(w->s, "nothing was changed; an operator can confirm it by running the "
+                                 "command at a terminal, or with --yes");
     }
     order.n--; /* the last space */
     return write_fact(w->s, ST_OP_SET, found->order, order);
@@ -425,7 +427,7 @@ int strata_redact(strata *s, const strata_redaction *how, strata_redacted *out)
     } else if (!how->dry_run) {
         bool found = total_of(&w.found) > 0;
         w.found = (strata_redacted){0};
-        code = st_lib_after_write(s, carry_out(&w, found), "the order is recorded",
+        code = st_lib_after_write(s, carry_out(&w, found), "the redaction is recorded",
                                   "`strata redact` without a value finishes it");
     }
     memcpy(w.found.order, out->order, sizeof out->order);

@@ -28,9 +28,9 @@ static void tell_local(const struct st_sweep *w, const strata_redaction *how)
 {
     const char *state = w->s->log.dir;
     if (w->keys > 0)
-        tell(
-            how, "state", state,
-            "the key of an operation, or a name in the ledger, has it; Strata never changes these");
+        tell(how, "state", state,
+             "an idempotency key or another name in the ledger contains it; Strata never changes "
+             "these");
     if (w->set.needed > 0)
         tell(how, "state", state, "a name that Strata needs has it, such as that of an agent");
     if (w->set.old_texts > 0)
@@ -72,7 +72,7 @@ static int tell_readers(struct st_sweep *w, const strata_redaction *how,
         bool is_self = strncmp(w->s->replica_id, id.p, 8) == 0;
         if (!is_self && !has_written(copies, count, id))
             tell(how, "copy", st_lib_replica_name(w->s, replica),
-                 "it has only read so far; it redacts at its next exchange, and confirms that");
+                 "it has only read so far; it redacts at its next sync, and confirms that");
     }
     return code;
 }
@@ -89,7 +89,7 @@ static int tell_copies(struct st_sweep *w, const strata_redaction *how)
             tell(how, "copy", copies[i].name,
                  st_version_is_older(st_str_of(copies[i].version), ST_STR("0.4.0"))
                      ? "its Strata cannot redact; update it, and run `strata redact` there"
-                     : "it redacts at its next exchange, and has not confirmed that yet");
+                     : "it redacts at its next sync, and has not confirmed that yet");
     return code == STRATA_OK ? tell_readers(w, how, copies, count) : code;
 }
 
@@ -204,7 +204,7 @@ static void tell_changes(const strata_redaction *how, const char *repository,
     struct st_pathname user;
     if (st_user_state_dir(&user) && st_exists(st_path_in(user.text, "trees").text))
         tell(how, "repository", st_path_in(user.text, "trees/").text,
-             "the work trees of tasks and checks may have the files of those commits");
+             "the worktrees of tasks and checks may have the files of those commits");
 }
 
 static bool has_value_with_capitals(struct st_redactions *set, struct st_str subject, size_t start,
@@ -285,7 +285,7 @@ static void tell_git(struct st_sweep *w, const strata_redaction *how)
          (name = strsep(&rest, "\n")) != NULL;)
         if (name[0] != '\0')
             tell(how, "remote", name,
-                 "it keeps what it got until all copies have synced, and its administrator has "
+                 "it keeps what it got until all replicas have synced, and its administrator has "
                  "pruned unreachable objects");
     tell(how, "repository", repository,
          found ? "Git has it in earlier syncs, or in your commits; see `strata help redact`"

@@ -237,8 +237,9 @@ static enum st_code refuse_foreign(struct restore_run *r)
     st_fail(&r->fault, ST_CONFLICT,
             "the backup is of another project: %.200s%sworkspace %s; %.200s has other data",
             project, project[0] != '\0' ? ", " : "", r->out->backup.workspace, r->out->state_dir);
-    return st_hint(&r->fault, "nothing was changed; choose a backup of this project, or restore in "
-                              "another directory; if it is meant, a person adds --other-project");
+    return st_hint(&r->fault,
+                   "nothing was changed; choose a backup of this project, or restore in another "
+                   "directory; if this is intended, an operator can add --other-project");
 }
 
 static void examine_earlier(struct restore_run *r)
@@ -324,11 +325,12 @@ static enum st_code install(struct restore_run *r, bool replaces)
     const char *place = r->out->state_dir;
     if (is_occupied(place) && !st_is_state(place) &&
         !st_exists(st_path_in(place, "append.lock").text))
-        return st_fail(&r->fault, ST_INVALID, "%s has files, and is not a state", place);
+        return st_fail(&r->fault, ST_INVALID, "%s is not empty, and is not a state directory",
+                       place);
     if (is_occupied(place) && !replaces) {
-        st_fail(&r->fault, ST_EXISTS, "%s already holds a state", place);
-        return st_hint(&r->fault, "nothing was changed; restore in another directory, or a person "
-                                  "adds --replace, which moves this state aside");
+        st_fail(&r->fault, ST_EXISTS, "%s already contains Strata data", place);
+        return st_hint(&r->fault, "nothing was changed; restore in another directory, or have an "
+                                  "operator add --replace, which moves the existing data aside");
     }
     if (st_mount_judge(place, true, &r->fault) == ST_MOUNT_UNFIT || unpack(r) != ST_OK)
         return r->fault.code;
@@ -370,7 +372,8 @@ static enum st_code install_alone(struct restore_run *r, bool replaces)
     int lock = env->open(env->ctx, parent, ST_OPEN_READ);
     if (lock < 0)
         return st_fail_system(&r->fault, lock, "cannot open %s", parent);
-    enum st_code code = st_fail(&r->fault, ST_UNAVAILABLE, "another restore runs in %s", parent);
+    enum st_code code =
+        st_fail(&r->fault, ST_UNAVAILABLE, "another restore is running in %s", parent);
     if (env->lock_try(env->ctx, lock) != -EWOULDBLOCK) {
         r->stage = st_path_in(parent, ".strata-restoring");
         code = install(r, replaces);

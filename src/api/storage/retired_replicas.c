@@ -35,13 +35,15 @@ int st_lib_copy_retire(strata *s, const struct st_sync *y, const char *copy)
         }
     if (count != 1) {
         st_lib_fail(s, count == 0 ? ST_NOT_FOUND : ST_CONFLICT, "%.100s has %s called %.80s",
-                    y->remote, count == 0 ? "no other copy" : "several copies", copy);
-        return st_lib_hint(s, "if an old reference waits for a copy, `strata sync` shows its id");
+                    y->remote, count == 0 ? "no other replica" : "several replicas", copy);
+        return st_lib_hint(
+            s, "if an old Git ref is kept for a replica, `strata sync` shows that replica's id");
     }
     const strata_op op = {STRATA_SET, ST_RETIRED_ENTITY, commit, copy, .value_size = STRATA_NUL};
     int code =
         st_lib_copy_is_retired(s, commit) ? STRATA_OK : strata_write(s, &op, 1, 0, NULL, NULL);
     if (code == STRATA_OK)
-        st_lib_notice(s, "no copy waits for %s any more, until it syncs again", copy);
+        st_lib_notice(
+            s, "%s is retired: other replicas no longer wait for it, unless it syncs again", copy);
     return code;
 }

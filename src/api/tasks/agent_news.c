@@ -82,7 +82,7 @@ int strata_agent_news(strata *s, const char *agent, const strata_news *news)
     ST_ENTER(s);
     const struct st_buf empty = {.alloc = st_alloc_libc()};
     if (st_agent_check(st_str_of(agent)) != ST_OK)
-        return st_lib_fail(s, ST_INVALID, "news need an agent's name");
+        return st_lib_fail(s, ST_INVALID, "checking for news needs an agent's name");
     struct told_ids t = {s, "told-messages", agent, -1, empty, empty, news->messages_max, news};
     int code = told_close(&t, strata_message_each(s, agent, 0, see_message, &t));
     if (code != STRATA_OK || news->task == NULL)

@@ -410,8 +410,8 @@ int strata_message_ack(strata *s, const char *const *ids, size_t count)
 {
     ST_ENTER(s);
     if (count == 0 || count > ST_RECORD_OPS_MAX)
-        return st_lib_fail(s, ST_LIMIT, "%zu messages at once; 1 to %d are possible", count,
-                           ST_RECORD_OPS_MAX);
+        return st_lib_fail(s, ST_LIMIT, "cannot handle %zu messages in one call; give 1 to %d",
+                           count, ST_RECORD_OPS_MAX);
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;

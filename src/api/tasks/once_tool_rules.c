@@ -185,7 +185,7 @@ int strata_once_tool_find(strata *s, const char *tool, strata_once_tool *out)
     if (code != STRATA_OK)
         return code;
     if (search.rank == 0)
-        return st_lib_fail(s, ST_NOT_FOUND, "%.200s is no once-only tool", tool);
+        return st_lib_fail(s, ST_NOT_FOUND, "%.200s is not a once-only tool", tool);
 
     enum st_code got = decode_rule(s, search.value, out);
     if (got == ST_INVALID)
@@ -240,7 +240,8 @@ static int check_tool(strata *s, const char *tool)
                                   "0123456789_-.:/*";
     size_t size = tool != NULL ? strlen(tool) : 0;
     if (size == 0 || size >= STRATA_ONCE_TOOL_SIZE || strspn(tool, allowed) != size) {
-        st_lib_fail(s, ST_INVALID, "a tool's name has 1 to %d letters, digits and signs of _-.:/*",
+        st_lib_fail(s, ST_INVALID,
+                    "a tool's name has 1 to %d letters, digits and characters of _-.:/*",
                     STRATA_ONCE_TOOL_SIZE - 1);
         return st_lib_hint(s, "give one tool as the client names it, such as mcp__mail__send");
     }
@@ -262,7 +263,8 @@ static int check_key_from(strata *s, const char *list)
     if (size < STRATA_ONCE_TOOL_SIZE && !has_empty_name && strpbrk(list, " \t\r\n") == NULL)
         return st_lib_value(s, "list of arguments", st_str_of(list));
 
-    st_lib_fail(s, ST_INVALID, "the arguments of a key are names with commas between them");
+    st_lib_fail(s, ST_INVALID,
+                "the arguments that form the idempotency key must be names separated by commas");
     return st_lib_hint_format(s, "such as to,subject; without spaces, and at most %d bytes",
                               STRATA_ONCE_TOOL_SIZE - 1);
 }
@@ -312,7 +314,7 @@ int strata_once_tool_set(strata *s, const strata_once_tool *rule)
     if (code == STRATA_OK)
         code = check_key_from(s, key_from);
     if (code == STRATA_OK && (window_ms > TIME_MS_MAX || report_ms > TIME_MS_MAX))
-        code = st_lib_fail(s, ST_LIMIT, "the times of a once-only tool are at most 30 days");
+        code = st_lib_fail(s, ST_LIMIT, "the durations of a once-only tool can be at most 30 days");
     if (code != STRATA_OK)
         return code;
 

@@ -127,15 +127,15 @@ static const char *deed_of(struct guarded_read *g, const struct st_record *r,
         if (st_str_equal(op->entity, ST_STR(ST_SCHEDULE_ENTITY)))
             return stops_schedule(g, op) ? "stop recurring tasks" : NULL;
         if (changes_pause(g, op))
-            return "change a person's pause";
-        return lifts_review(g, op) ? "lift the rule for reviews" : NULL;
+            return "change an operator's pause";
+        return lifts_review(g, op) ? "remove the review requirement" : NULL;
     case ST_PEOPLE_CHANGE_QUESTIONS:
         return changes_question(g, r, op) ? "change an open question" : NULL;
     case ST_PEOPLE_ANSWER_CASES:
-        return "answer a case";
+        return "answer a pending item";
     case ST_PEOPLE_ORDER_REDACTIONS:
         /* No command withdraws an order, so scripts do that by removing its fact. */
-        return op->kind != ST_OP_UNSET ? "give an order to redact" : NULL;
+        return op->kind != ST_OP_UNSET ? "request a redaction" : NULL;
     }
     return NULL;
 }
@@ -155,9 +155,10 @@ static int check_op(strata *s, const struct st_record *r, const struct st_op *op
     if (g.code != ST_OK || deed == NULL)
         return st_task_code(s, g.code);
 
-    st_lib_fail(s, ST_DENIED, "writing %s %.*s would %s, which is for a person at a terminal",
-                own->name, (int)op->attribute.n, op->attribute.p, deed);
-    return st_lib_hint(s, "nothing was recorded; ask a person");
+    st_lib_fail(s, ST_DENIED,
+                "writing %s %.*s would %s, which only an operator at a terminal may do", own->name,
+                (int)op->attribute.n, op->attribute.p, deed);
+    return st_lib_hint(s, "nothing was recorded; ask an operator");
 }
 
 static int check_record(strata *s, const struct st_record *r)
@@ -240,9 +241,10 @@ static int check_channel(strata *s, const struct st_op *op)
     if (got != ST_OK || !was_paused || stays_paused)
         return st_task_code(s, got);
 
-    st_lib_fail(s, ST_DENIED, "a person has paused channel %s, so only a person moves %s out of it",
+    st_lib_fail(s, ST_DENIED,
+                "an operator has paused channel %s, so only an operator can move %s out of it",
                 from, entity + 1);
-    return st_lib_hint(s, "nothing was recorded; a person does it with `strata update`");
+    return st_lib_hint(s, "nothing was recorded; an operator can do it with `strata update`");
 }
 
 int st_person_check_channels(strata *s, const struct st_op *ops, size_t count)
@@ -300,6 +302,6 @@ const char *st_person_awaited(strata *s, const char *entity, const strata_task *
     if (!st_task_finished(wanted) && strata_task_stage(t) == STRATA_STAGE_ASKING)
         return "the answer to its question";
     if (wanted == ST_TASK_DONE && !s->person_asks && is_own_work_to_review(s, entity, t))
-        return "a review by another agent or a person";
+        return "a review by another agent or an operator";
     return NULL;
 }

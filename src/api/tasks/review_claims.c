@@ -201,7 +201,7 @@ static int check_reviewable(strata *s, const char *id, uint64_t *term_ms, strata
 
     if (!now.t.in_review) {
         st_lib_fail(s, ST_CONFLICT, "%s is not in review", now.t.id);
-        return st_lib_hint(s, "`strata list --review` shows what is");
+        return st_lib_hint(s, "`strata list --review` lists the tasks in review");
     }
 
     strata_task_details details = {.size = sizeof details};
@@ -210,7 +210,7 @@ static int check_reviewable(strata *s, const char *id, uint64_t *term_ms, strata
         return code;
     if (strcmp(details.submitted_by, s->agent) == 0) {
         st_lib_fail(s, ST_DENIED, "%s is your own work", details.task.id);
-        return st_lib_hint(s, "another agent or a person has to review it");
+        return st_lib_hint(s, "another agent or an operator has to review it");
     }
 
     if (*term_ms == 0)
@@ -221,7 +221,7 @@ static int check_reviewable(strata *s, const char *id, uint64_t *term_ms, strata
 
 static int refuse_claimed(strata *s, const char *id, const char *holder)
 {
-    st_lib_fail(s, ST_TIMEOUT, "%s reviews %s (%s)", st_agent_shown(holder), id,
+    st_lib_fail(s, ST_TIMEOUT, "%s is already reviewing %s (%s)", st_agent_shown(holder), id,
                 strata_agent_presence(s, holder).text);
     st_lib_hint_format(s,
                        "go on with other work. If that agent will not finish the review, use "
@@ -297,7 +297,7 @@ static int claim_first(strata *s, const strata_task_query *q, unsigned wanted, u
         if (!was_too_late)
             return code;
     }
-    return st_lib_fail(s, ST_TIMEOUT, "no review is free");
+    return st_lib_fail(s, ST_TIMEOUT, "no review is available");
 }
 
 int st_review_resume(strata *s, const strata_task_query *q, uint64_t term_ms, uint64_t run,

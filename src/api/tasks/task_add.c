@@ -166,7 +166,7 @@ int st_task_add_asking(strata *s, const strata_task_new *task, unsigned flags, c
 
     if (question != NULL && st_draft_sets(&d, ST_TASK_FIELD_EVERY))
         return st_lib_fail(s, ST_DENIED,
-                           "under --hold-added, only an operator adds a recurring task");
+                           "under --hold-added, only an operator can add a recurring task");
     if (question != NULL)
         st_draft_text(&d, ST_TASK_FIELD_STATE, STRATA_STATE_ASKING, STRATA_NUL);
 

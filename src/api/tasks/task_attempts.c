@@ -16,7 +16,7 @@ static const char *why_not_ready(const strata *s, const strata_task *t)
 {
     enum strata_stage stage = strata_task_stage(t);
     if (stage == STRATA_STAGE_ASKING)
-        return "waits for a person's answer";
+        return "waits for an operator's answer";
 
     bool is_open = stage == STRATA_STAGE_READY || stage == STRATA_STAGE_CLAIMED ||
                    stage == STRATA_STAGE_WAITING || stage == STRATA_STAGE_DEFERRED;

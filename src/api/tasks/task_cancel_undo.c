@@ -74,9 +74,10 @@ static void put_back(struct call_off *c, const char *entity)
     add_op(c, ST_OP_UNSET, entity, "undone", st_str_of(NULL));
 
     char comment[ST_NUMBERED_SIZE + 100];
-    snprintf(comment, sizeof comment,
-             "The undo (task %s) was called off, so the earlier work is still on the target.",
-             c->entity + 1);
+    snprintf(
+        comment, sizeof comment,
+        "The undo (task %s) was called off, so the earlier work is still on the target branch.",
+        c->entity + 1);
     add_op(c, ST_OP_ADD, entity, "comment", st_str_of(keep(c, st_str_of(comment))));
 
     strata_task t;
@@ -104,9 +105,9 @@ static bool may_have_landed(struct call_off *c)
 
 static int refuse_while_landing(strata *s, const char *id)
 {
-    st_lib_fail(s, ST_CONFLICT, "the revert of %s may be on the target already", id);
+    st_lib_fail(s, ST_CONFLICT, "the revert of %s may already be on the target branch", id);
     return st_lib_hint_format(s,
-                              "nothing was recorded; `strata land` finds that out. If the target "
+                              "nothing was recorded; `strata land` finds that out. If the branch "
                               "cannot move, first run: strata reopen %s",
                               id);
 }
@@ -174,7 +175,7 @@ int st_task_refuse_called_off(strata *s, const strata_task *t)
 {
     const char *undone = strata_task_value(t, "undoes");
     st_lib_fail(s, ST_CONFLICT, "%s is an undo that was called off", t->id);
-    return st_lib_hint_format(s,
-                              "nothing was recorded; a person begins a new one: strata undo %.*s",
-                              (int)strcspn(undone, " "), undone);
+    return st_lib_hint_format(
+        s, "nothing was recorded; an operator can begin a new one: strata undo %.*s",
+        (int)strcspn(undone, " "), undone);
 }

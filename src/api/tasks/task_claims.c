@@ -75,7 +75,7 @@ int st_task_over(strata *s, const strata_task *t)
     if (!t->in_review)
         return st_lib_hint(s, "nothing was recorded; go on with other work");
     st_lib_hint_format(s,
-                       "nothing was recorded; another agent or a person decides, with "
+                       "nothing was recorded; another agent or an operator must review it, with "
                        "`strata accept %s` or `strata reject %s`",
                        t->id, t->id);
     return st_lib_recommend(s, "accept");
@@ -84,14 +84,16 @@ int st_task_over(strata *s, const strata_task *t)
 int st_task_refuse_unlanded(strata *s, const char *entity)
 {
     st_lib_fail(s, ST_DENIED, "%s is done only when its work has landed", entity + 1);
-    st_lib_hint_format(s, "nothing was recorded; `strata done %s` hands the work in", entity + 1);
+    st_lib_hint_format(s,
+                       "nothing was recorded; `strata done %s` submits the work to the merge queue",
+                       entity + 1);
     return st_lib_recommend(s, "done");
 }
 
 int st_task_refuse_recurring(strata *s, const strata_task *t)
 {
     const strata_recurrence *r = strata_task_recurrence(t);
-    st_lib_fail(s, ST_CONFLICT, "%s is a recurring rule: agents work on its occurrences%s%s", t->id,
+    st_lib_fail(s, ST_CONFLICT, "%s is a recurring task: agents work on its occurrences%s%s", t->id,
                 r->last[0] != '\0' ? ", and the last one is " : "", r->last);
     st_lib_hint(s, "nothing was recorded; `strata list` shows the occurrences that are open");
     st_lib_recommend(s, "list");
@@ -100,8 +102,8 @@ int st_task_refuse_recurring(strata *s, const strata_task *t)
 
 int st_task_refuse_group(strata *s, const char *id)
 {
-    st_lib_fail(s, ST_CONFLICT, "%s is a group: it is done when its parts are done", id);
-    st_lib_hint_format(s, "nothing was recorded; `strata list --parent %s` shows its parts", id);
+    st_lib_fail(s, ST_CONFLICT, "%s is a group: it is done when its subtasks are done", id);
+    st_lib_hint_format(s, "nothing was recorded; `strata list --parent %s` shows its subtasks", id);
     return ST_CONFLICT;
 }
 
@@ -202,11 +204,10 @@ const struct st_held_one *st_task_holder(const strata *s, struct st_str entity)
 static int unclaimed_elsewhere(strata *s, const char *entity)
 {
     st_lib_fail(s, ST_UNAVAILABLE,
-                "not accepted: you have not claimed %s, and another copy decides", entity + 1);
-    st_lib_hint(
-        s,
-        "nothing was recorded; claim it on the copy that decides (`strata coordinator show` says "
-        "`this copy decides` there), or report its end here with `strata done` or `strata fail`");
+                "not accepted: you have not claimed %s, and this replica is not the coordinator",
+                entity + 1);
+    st_lib_hint(s, "nothing was recorded; claim it on the coordinator (see `strata coordinator "
+                   "show`), or report its outcome here with `strata done` or `strata fail`");
     st_lib_recommend(s, "done");
     return ST_UNAVAILABLE;
 }
@@ -245,7 +246,7 @@ int st_task_own_token(strata *s, const char *entity, bool needed, uint64_t *toke
 static int refuse_without_tree(strata *s, const char *id)
 {
     st_lib_fail(s, ST_DENIED,
-                "%s is under a rule of landing, and its work cannot be handed in through a server",
+                "%s is under a landing rule, and its work cannot be handed in through a server",
                 id);
     return st_lib_hint(s, "nothing was recorded; leave it to an agent on a machine that has the "
                           "workspace");
@@ -290,8 +291,8 @@ static void describe_holder(strata *s, const char *entity)
                             !st_lib_is_caller(s, c.holder, c.here);
     if (another_holds_it && !c.here)
         snprintf(refusal.hint, sizeof refusal.hint,
-                 "%s works on another machine, and its claim lapses unless it is renewed. "
-                 "`strata claim %s --take-over` ends it now",
+                 "%s works on another machine, and its claim expires unless it is renewed. `strata "
+                 "claim %s --take-over` ends it now",
                  st_agent_shown(c.holder), entity + 1);
     else if (another_holds_it)
         snprintf(
@@ -466,7 +467,7 @@ static int checkpoint_claimed(strata *s, const struct st_task_now *now, uint64_t
     if (code != STRATA_OK)
         return code;
     if (limited && st_claims_renew(s, now->entity, token, term_ms) == STRATA_CONFLICT)
-        st_lib_notice(s, "your claim on %s has lapsed: claim the task again before you go on",
+        st_lib_notice(s, "your claim on %s has expired: claim the task again before you go on",
                       now->entity + 1);
     return st_task_accepted(s);
 }

@@ -103,9 +103,9 @@ static bool has_room(const struct limits *l, uint64_t spare)
         if (!one->applies || one->used + spare < one->max)
             continue;
         const char *kind = one->name[0] != '\0' ? "channel " : "the workspace";
-        st_lib_fail(l->s, ST_TIMEOUT, "%s%s allows %" PRIu64 " at once%s",
+        st_lib_fail(l->s, ST_TIMEOUT, "%s%s allows %" PRIu64 " claimed at a time%s",
                     one->group ? "group " : kind, one->name + one->group, one->max,
-                    spare > 0 ? ", and the last place is not for work ahead" : "");
+                    spare > 0 ? ", and the last slot is not available for work ahead" : "");
         st_lib_hint(l->s, "`strata wait` takes a task as soon as there is room");
         st_lib_recommend(l->s, "wait");
         return false;
@@ -140,7 +140,7 @@ static int filter(strata *s, char (*entities)[ST_NUMBERED_SIZE + 1], size_t *cou
         if (has_room(&l, spare))
             memmove(entities[kept++], entities[i], sizeof *entities);
         else
-            ST_TRACE("claim: %s does not fit into a limit on claims at once", entities[i]);
+            ST_TRACE("claim: %s would exceed a limit on parallel claims", entities[i]);
     }
     *count = kept;
     return st_lib_end_with(s, got);

@@ -133,7 +133,7 @@ static int check_agent(strata *s, struct st_str value)
         return STRATA_OK;
 
     st_lib_fail(s, ST_INVALID, "'%.140s' is not an agent's name", value.p);
-    return st_lib_hint(s, "ann, or ann@pi for ann on the copy pi");
+    return st_lib_hint(s, "ann, or ann@pi for ann on the replica pi");
 }
 
 static bool is_digits(struct st_str value)
@@ -198,7 +198,7 @@ static int check_time(struct st_task_draft *d, enum st_field_id index)
 
     if (!valid || !st_task_time(ms, d->room[index]))
         return st_lib_fail(d->s, ST_INVALID,
-                           "%s is a time such as 2027-01-31T09:00:00Z, up to the year 9999",
+                           "%s must be a time such as 2027-01-31T09:00:00Z, up to the year 9999",
                            st_task_fields[index].name);
 
     d->values[index] = st_str_of(d->room[index]);
@@ -213,7 +213,7 @@ static int check_yes_no(struct st_task_draft *d, enum st_field_id index)
 
     /* A number comes from strata_rules, and callers know that mistake as STRATA_LIMIT. */
     enum st_code code = d->by_name[index] ? ST_INVALID : ST_LIMIT;
-    return st_lib_fail(d->s, code, "%s is yes or no", st_task_fields[index].name);
+    return st_lib_fail(d->s, code, "%s must be yes or no", st_task_fields[index].name);
 }
 
 static int check_value(struct st_task_draft *d, enum st_field_id index)
@@ -255,7 +255,8 @@ int st_draft_check_at_once(const struct st_task_draft *d, bool group)
     if (group || !st_draft_sets(d, ST_TASK_FIELD_AT_ONCE))
         return STRATA_OK;
 
-    st_lib_fail(d->s, ST_USAGE, "only a group or a channel can limit how many tasks run at once");
+    st_lib_fail(d->s, ST_USAGE,
+                "only a group or a channel can limit how many tasks run in parallel");
     st_lib_hint(d->s, "add --group, or use `strata rules --channel NAME --at-once N`");
     return st_lib_recommend(d->s, "rules");
 }

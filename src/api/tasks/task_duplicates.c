@@ -286,7 +286,7 @@ static int follow_claim(strata *s, const char *entity, const struct twin_state *
     if (code != STRATA_OK || !lead_is_free)
         return code;
 
-    ST_TRACE("key: %s is held, so it stands for its twin %s", entity, own->lead);
+    ST_TRACE("key: %s is on hold, so it stands for its duplicate %s", entity, own->lead);
     return make_lead(s, entity);
 }
 
@@ -345,7 +345,7 @@ int st_twins_check_grant(strata *s, const char *entity)
     if (code != STRATA_OK || !(held || own.folded))
         return code;
 
-    ST_TRACE("key: gives %s back: its twin %s is held or finished", entity, own.lead);
+    ST_TRACE("key: gives %s back: its duplicate %s is on hold or finished", entity, own.lead);
     st_lib_fail(s, ST_CONFLICT, "%s was also added as %s, and work on that has begun", entity + 1,
                 own.lead + 1);
     st_lib_hint(s, "nothing was recorded; go on with other work");
@@ -460,7 +460,8 @@ int strata_task_keep(strata *s, const char *id)
 
     if (!state.task.twin.shares_key) {
         st_lib_fail(s, ST_CONFLICT, "no other task shares a key with %s", now.entity + 1);
-        return st_lib_hint(s, "nothing was recorded; `strata pending` shows the keys in dispute");
+        return st_lib_hint(
+            s, "nothing was recorded; `strata pending` lists the tasks that share a key");
     }
 
     code = make_lead(s, now.entity);

@@ -52,11 +52,11 @@ static int name_not_found(strata *s, const char *id, const struct name_search *n
 {
     st_lib_fail(s, ST_NOT_FOUND, "there is no task %.90s", id);
     char hint[300];
-    snprintf(hint, sizeof hint, "there is %s, made on another copy", n->all);
+    snprintf(hint, sizeof hint, "there is %s, made on another replica", n->all);
     if (n->count > 0)
         return st_lib_hint(s, hint);
 
-    st_lib_hint(s, "`strata list` shows what there is");
+    st_lib_hint(s, "`strata list` lists the tasks");
     st_lib_recommend(s, "list");
     return ST_NOT_FOUND;
 }
@@ -98,7 +98,7 @@ static int find_by_key(strata *s, const char *key, char entity[ST_NUMBERED_SIZE 
         return STRATA_OK;
     if (code == ST_NOT_FOUND) {
         st_lib_fail(s, ST_NOT_FOUND, "no task has the key '%.90s'", key);
-        st_lib_hint(s, "`strata list` shows what there is");
+        st_lib_hint(s, "`strata list` lists the tasks");
         st_lib_recommend(s, "list");
         return ST_NOT_FOUND;
     }
@@ -145,7 +145,7 @@ int st_number_find(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
     if (n.count == 0 || (n.wanted.suffix.n == 0 && !n.exact))
         return name_not_found(s, id, &n);
     if (n.count > 1) {
-        st_lib_fail(s, ST_INVALID, "%.90s can be %s", id, n.all);
+        st_lib_fail(s, ST_INVALID, "%.90s is ambiguous: it can be %s", id, n.all);
         st_lib_hint(s, "nothing was done; give the whole name");
         return ST_INVALID;
     }

@@ -147,7 +147,7 @@ static int still_waits(strata *s, const strata_task *t)
     st_lib_fail(s, ST_CONFLICT, "not accepted yet: %s still waits for %" PRIu64 " other task%s",
                 t->id, t->waits, t->waits == 1 ? "" : "s");
     st_lib_hint(s, "nothing was recorded; save a checkpoint. `strata wait` keeps your claim, and "
-                   "tells you when to hand the task in");
+                   "tells you when to submit the task");
     st_lib_recommend(s, "wait");
     return STRATA_CONFLICT;
 }

@@ -272,11 +272,12 @@ int st_task_may_precede(strata *s, struct st_moment first, struct st_moment then
     if (code == ST_NOT_FOUND)
         return STRATA_OK;
     if (code == ST_LIMIT)
-        return st_lib_fail(s, code, "too many dependencies to see whether this is a cycle");
+        return st_lib_fail(s, code, "too many dependencies to check for a cycle");
     if (code != ST_OK)
         return st_lib_index_fault(s, code);
-    st_lib_fail(s, ST_CONFLICT, "that would be a cycle: %s -> %.400s", then.entity + 1, path);
-    st_lib_hint(s, then.end ? "nothing was recorded; a group waits for its parts"
+    st_lib_fail(s, ST_CONFLICT, "that would create a dependency cycle: %s -> %.400s",
+                then.entity + 1, path);
+    st_lib_hint(s, then.end ? "nothing was recorded; a group waits for its subtasks"
                             : "nothing was recorded");
     return ST_CONFLICT;
 }

@@ -376,7 +376,7 @@ static int tell_receiver(strata *s, const char *entity, const char *to, const ch
     if (code != STRATA_LIMIT)
         return code;
 
-    st_lib_notice(s, "%s was not told: %s", to, s->error.message);
+    st_lib_notice(s, "%s was not notified: %s", to, s->error.message);
     return STRATA_OK;
 }
 
@@ -406,6 +406,6 @@ int strata_task_handoff(strata *s, const char *id, const char *to, const char *n
         code = tell_receiver(s, now.entity, to, change.comment);
 
     char hint[sizeof s->error.hint];
-    snprintf(hint, sizeof hint, "`strata show %s` shows whether you still hold it", now.entity + 1);
+    snprintf(hint, sizeof hint, "`strata show %s` shows whether it is still yours", now.entity + 1);
     return st_lib_after_write(s, code, "the task is assigned", hint);
 }

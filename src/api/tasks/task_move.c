@@ -98,7 +98,8 @@ static int plan_move(strata *s, struct task_move *m, const char *id, const char 
         return st_lib_fail(s, ST_CONFLICT, "%s can only move next to another unfinished task",
                            m->entity + 1);
     if (!place_at(m, at + m->behind))
-        return st_lib_fail(s, ST_LIMIT, "too many tasks were moved to this place; use priorities");
+        return st_lib_fail(s, ST_LIMIT,
+                           "too many tasks were moved to this position; use priorities instead");
     return STRATA_OK;
 }
 

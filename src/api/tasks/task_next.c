@@ -119,8 +119,8 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
         used = snprintf(rest, sizeof rest, "; %" PRIu64 " ready for other agents or channels",
                         t.available);
     if (waiting > 0)
-        snprintf(rest + used, sizeof rest - (size_t)used, "; %" PRIu64 " more %s held", waiting,
-                 waiting == 1 ? "waits or is" : "wait or are");
+        snprintf(rest + used, sizeof rest - (size_t)used, "; %" PRIu64 " more %s on hold", waiting,
+                 waiting == 1 ? "is waiting or" : "are waiting or");
     if (why[0] == '\0')
         snprintf(why, sizeof why, "%s",
                  t.unfinished > 0 ? "no task is claimed"
@@ -135,7 +135,8 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
             own, own);
     else
         snprintf(hint, sizeof hint,
-                 "`strata list` shows what is held, `strata blocked` what waits for what");
+                 "`strata list` shows what is claimed or on hold, and `strata blocked` shows unmet "
+                 "dependencies");
     st_lib_hint(s, t.unfinished > 0 ? hint : "");
     if (t.unfinished > 0)
         st_lib_recommend(s, own != NULL ? "done" : "list");
@@ -559,7 +560,7 @@ int strata_wait(strata *s, const strata_task_query *query, uint64_t wait_ms, uin
 static int end_before_next(const struct taking *t, const strata_task_end *end, bool *accepted)
 {
     if (t->term_ms > ST_TERM_MS_MAX)
-        return st_lib_fail(t->s, ST_LIMIT, "a claim is for 30 days at most");
+        return st_lib_fail(t->s, ST_LIMIT, "a claim's lease can last at most 30 days");
     return strata_task_finish(t->s, end, accepted);
 }
 
@@ -576,9 +577,9 @@ int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, ui
         code = end != NULL ? end_before_next(&t, end, &accepted) : st_task_settle(s);
     bool ended = end != NULL && code == STRATA_OK;
     if (ended && !accepted)
-        st_lib_notice(s, "%s: the end of %s is kept as reported",
+        st_lib_notice(s, "%s: the outcome of %s is kept as reported",
                       strata_ledger_is_shared(s) ? "the shared ledger does not answer"
-                                                 : "another copy decides",
+                                                 : "another replica is the coordinator",
                       end->id);
     *out = (strata_task_taken){.ended = ended}; /* not earlier: `end` may point into it */
     if (code == STRATA_OK)
@@ -587,10 +588,10 @@ int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, ui
         return STRATA_TIMEOUT;
     if (ended && t.elsewhere)
         st_lib_hint(s, strata_ledger_is_shared(s)
-                           ? "the end is recorded; try `strata next` later"
-                           : "the end is recorded; take the next task on the copy that decides");
+                           ? "the outcome is recorded; try `strata next` later"
+                           : "the outcome is recorded; take the next task on the coordinator");
     else if (ended)
-        code = st_lib_after_write(s, code, "the end is recorded", "go on with `strata next`");
+        code = st_lib_after_write(s, code, "the outcome is recorded", "go on with `strata next`");
     else if (code == STRATA_TIMEOUT) /* callers would take it for "nothing ready" */
         code = s->error.code = STRATA_UNAVAILABLE;
     return code;

@@ -253,8 +253,8 @@ static int refuse_paused(strata *s, const strata_pause *p)
     const char *before_reason = p->reason[0] != '\0' ? ": " : "";
     st_lib_fail(s, ST_TIMEOUT, "%s%s is paused by %s%s%s%s%.200s", scope, channel,
                 st_agent_shown(p->by), before_until, until, before_reason, p->reason);
-    st_lib_hint(s, "finish the tasks that you hold, and begin no other; `strata wait` takes a task "
-                   "when the pause has ended");
+    st_lib_hint(s, "finish the tasks that you have claimed, and begin no other; `strata wait` "
+                   "takes a task when the pause has ended");
     st_lib_recommend(s, "wait");
     return STRATA_TIMEOUT;
 }
@@ -313,9 +313,10 @@ static int name_attribute(strata *s, struct pause_change *c)
 {
     const strata_pause *p = c->pause;
     if (p->channel != NULL && p->worker != NULL)
-        return st_lib_fail(s, ST_USAGE, "a pause is of a channel or of a worker, not of both");
+        return st_lib_fail(s, ST_USAGE,
+                           "you can pause a channel or a worker, but not both in one command");
 
-    int code = p->person != NULL ? st_lib_name(s, "person's name", p->person) : STRATA_OK;
+    int code = p->person != NULL ? st_lib_name(s, "operator's name", p->person) : STRATA_OK;
     const char *name = p->worker != NULL ? p->worker : p->channel;
     if (code == STRATA_OK && name != NULL)
         code = st_lib_name(s, p->worker != NULL ? "worker" : "channel", name);
@@ -343,10 +344,10 @@ static int check_change(strata *s, void *arg)
     struct stored_pause old = {0};
     c->was_in_force = pause_in_force(&a, s->log.env->wall_ms(s->log.env->ctx), &old);
     if (c->was_in_force && old.by_person && c->pause->person == NULL) {
-        st_lib_fail(
-            s, ST_DENIED,
-            "%.*s has paused this, and only a person at a terminal or on the page may change that",
-            (int)old.by.n, old.by.p);
+        st_lib_fail(s, ST_DENIED,
+                    "%.*s has paused this, and only an operator at a terminal or in the dashboard "
+                    "may change that",
+                    (int)old.by.n, old.by.p);
         st_lib_hint(s, "nothing was recorded; `strata wait` takes a task when the pause has ended");
         st_lib_recommend(s, "wait");
         return STRATA_DENIED;

@@ -52,7 +52,7 @@ static int check_step(strata *s, void *arg)
         return st_comment_make_distinct(s, &step->comment);
 
     if (asking) {
-        st_lib_fail(s, ST_CONFLICT, "%s waits for an answer already", t.id);
+        st_lib_fail(s, ST_CONFLICT, "%s is already waiting for an answer", t.id);
         st_lib_hint_format(s, "nothing was recorded; `strata comment %s TEXT` adds to it", t.id);
     } else {
         st_lib_fail(s, ST_CONFLICT, "%s has no open question", t.id);
@@ -112,7 +112,7 @@ int strata_task_ask(strata *s, const char *id, uint64_t token, const char *quest
         return st_task_explain_loss(s, now.entity, code);
 
     ST_AUTO(st_buf_release) struct st_buf comment = st_buf_new();
-    st_buf_printf(&comment, "Question to a person: %s", question);
+    st_buf_printf(&comment, "Question for the operator: %s", question);
     code = write_step(s, now.entity, &comment, question);
     if (code != STRATA_OK || token == 0)
         return code;
@@ -128,7 +128,7 @@ int strata_task_answer(strata *s, const char *id, const char *person, const char
     struct st_task_now now;
     int code = st_comment_check(s, "answer", answer);
     if (code == STRATA_OK && person != NULL)
-        code = st_lib_name(s, "person's name", person);
+        code = st_lib_name(s, "operator's name", person);
     if (code == STRATA_OK)
         code = st_task_now(s, id, &now);
     if (code != STRATA_OK)

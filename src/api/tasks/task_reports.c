@@ -57,8 +57,8 @@ static int check_report(strata *s, void *arg)
     bool named = agent[0] != '\0' && strcmp(agent, "-") != 0;
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s is reported as %s already%s%s", r->entity + 1,
                 word, named ? " by " : "", named ? agent : "");
-    st_lib_hint(s, "nothing was recorded; another copy decides on that report: run this there, or "
-                   "here after its decision has arrived");
+    st_lib_hint(s, "nothing was recorded; the coordinator has yet to accept that report: run this "
+                   "there, or here after a sync has brought its decision");
     return ST_CONFLICT;
 }
 

@@ -54,7 +54,7 @@ static void tell(strata *s, const char *agent, const char *lead, const char *ent
         return;
     st_buf_printf(&message, "%s%s: %s", lead, entity + 1, text);
     if (strata_message_send(s, agent, message.p, message.n, true, id) != STRATA_OK)
-        st_lib_notice(s, "%s was not told: %s", agent, s->error.message);
+        st_lib_notice(s, "%s was not notified: %s", agent, s->error.message);
 }
 
 void st_comment_tell(strata *s, const char *holder, const char *entity, const char *text)
@@ -111,12 +111,12 @@ static int check_review(strata *s, void *arg)
                         by.p, decision);
         else
             st_lib_fail(s, ST_CONFLICT, "%s is not in review", t.id);
-        st_lib_hint(s, "nothing was recorded; `strata list --review` shows what is");
+        st_lib_hint(s, "nothing was recorded; `strata list --review` lists the tasks in review");
         return STRATA_CONFLICT;
     }
     if (r->agent_accepts && strcmp(r->submitter, s->agent) == 0) {
         st_lib_fail(s, ST_DENIED, "%s is your own work", t.id);
-        st_lib_hint(s, "nothing was recorded; another agent or a person has to accept it");
+        st_lib_hint(s, "nothing was recorded; another agent or an operator has to accept it");
         return STRATA_DENIED;
     }
 
@@ -153,7 +153,7 @@ int strata_task_review(strata *s, const char *id, bool accept, const char *perso
     bool comments = !accept || !st_task_blank(text);
     int code = comments ? st_comment_check(s, "reason", text) : STRATA_OK;
     if (code == STRATA_OK && person != NULL)
-        code = st_lib_name(s, "person's name", person);
+        code = st_lib_name(s, "operator's name", person);
     if (code == STRATA_OK)
         code = st_task_now(s, id, &now);
     if (code != STRATA_OK)

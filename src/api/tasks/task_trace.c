@@ -59,7 +59,7 @@ static void trace_task(const strata *s, const strata_task_query *q, const char *
     else if (t->waits > 0)
         st_trace_line(PASSES "it waits for %" PRIu64 " of its dependencies", entity, t->waits);
     else if (t->held_up)
-        st_trace_line(PASSES "a group around it holds it up", entity);
+        st_trace_line(PASSES "it is waiting because of one of its groups", entity);
     else if (!st_task_ready(t))
         st_trace_line(PASSES "it is not ready", entity);
     else if (st_task_not_before(t) > now_ms)

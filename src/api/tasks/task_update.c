@@ -126,7 +126,7 @@ static int check_values(strata *s, struct task_update *u, const char *id)
     if (st_draft_has(d, ST_TASK_FIELD_TITLE) && st_task_blank(d->values[ST_TASK_FIELD_TITLE].p))
         return st_lib_fail(s, ST_INVALID, "the title is empty");
     if (u->change->reopen && st_draft_has(d, ST_TASK_FIELD_STATE))
-        return st_lib_fail(s, ST_USAGE, "a change either reopens a task or sets its state");
+        return st_lib_fail(s, ST_USAGE, "one change cannot both reopen a task and set its state");
 
     code = find_tasks(s, u, id);
     if (code == STRATA_OK)
@@ -379,7 +379,7 @@ static int follow_record(strata *s, const struct task_update *u)
     if (u->state != ST_TASK_CANCELLED || !u->group)
         return STRATA_OK;
     return st_lib_after_write(s, st_task_cancel_parts(s, u->entity), "the group is cancelled",
-                              "cancel it again, for the rest of its parts");
+                              "cancel it again, for its remaining subtasks");
 }
 
 /* An undo is cancelled by a record of its own. Then the change keeps only its other fields. */

@@ -44,7 +44,7 @@ files_of() {
     hand_in 1 work
     echo x >fix
     try 0 'done' 1
-    has "$stderr" 'not handed in: fix'
+    has "$stderr" 'not submitted: fix'
     try 0 land
     try 0 'done' 1
     states 'done'
@@ -73,7 +73,7 @@ files_of() {
     try 0 'done' 1 --agent ann
     commit fix
     try 3 'done' 1 --agent bob
-    has "$stderr" "commit $(git rev-parse --short=12 HEAD) is not handed in"
+    has "$stderr" "commit $(git rev-parse --short=12 HEAD) was not submitted"
     has "$stderr" 'on the branch ann'
 
     try 0 land
@@ -88,7 +88,7 @@ files_of() {
     strata add two
     hand_in 1 one
     try 3 'done' 2
-    has "$stderr" 'handed in for another task'
+    has "$stderr" 'submitted for another task'
 
     try 0 land
     try 3 'done' 2

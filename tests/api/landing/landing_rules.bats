@@ -58,7 +58,7 @@ setup() {
     try 0 land
     strata next
     try 3 'done' 2
-    has "$stderr" "the target has all that this work tree has"
+    has "$stderr" "this worktree has no commits beyond the target branch"
     try 0 'done' 2 --commit HEAD
 }
 
@@ -212,7 +212,7 @@ queue_and_private_commit() {
     strata claim 1
     tick_all && git commit -qam tick
     try 0 list
-    has "$stderr" 'this tick hands in no work'
+    has "$stderr" 'ticking the box does not submit the work'
     same "$(git for-each-ref refs/strata-landing)" ''
 }
 
@@ -220,7 +220,7 @@ queue_and_private_commit() {
     queue_and_private_commit
     tick_all
     try 0 list
-    has "$stderr" 'this tick hands in no work'
+    has "$stderr" 'ticking the box does not submit the work'
     same "$(git for-each-ref refs/strata-landing)" ''
 
     strata claim 1
@@ -262,7 +262,7 @@ queue_and_private_commit() {
     strata add parser; strata add docs --after 1
     strata next; commit parser.c
     tools update '{"id":"1","action":"done"}'
-    has "$output" "Task 1 is handed in"
+    has "$output" "Task 1 is submitted"
     has "$output" "no lander runs"
 
     for command in list board "show 1" top "wait --wait 10ms" next; do

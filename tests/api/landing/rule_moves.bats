@@ -22,7 +22,7 @@ rule_of() {
     person 0 rules --task 2 --land none --check none
     strata update 1 --parent 2
     try 4 update 2 --group
-    has "$stderr" 'lift a rule of landing from 1'
+    has "$stderr" 'remove a landing rule from 1'
 }
 
 @test "a task with a rule cannot become a group of parts without one" {
@@ -31,11 +31,11 @@ rule_of() {
     strata add lexer --channel code
     strata add free --parent 2
     try 4 update 2 --group
-    has "$stderr" 'lift a rule of landing from 2'
+    has "$stderr" 'bypass the rule of 2'
 
     strata update 1 --group --title 'The parser'
     try 4 add trivial --parent 1
-    has "$stderr" 'lift a rule of landing from 1'
+    has "$stderr" 'bypass the rule of 1'
     try 4 update 3 --parent 1
 
     try 0 add inner --parent 1 --channel code --group
@@ -144,7 +144,7 @@ all_rules() {
     person 0 rules --land main --check true
     strata add outer
     run ! strata update 1 --parent 1 --group
-    has "$output" 'that would be a cycle: 1 -> 1'
+    has "$output" 'that would create a dependency cycle: 1 -> 1'
 
     strata add inner --group --parent 1
     strata update 1 --parent 2 --group

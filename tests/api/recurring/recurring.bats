@@ -38,7 +38,7 @@ work_once() {
         [ "$status" -ne 0 ]
         has "$output" "$1"
     }
-    refused "'61' is wrong as a schedule: a minute is 0 to 59" --every '61 * * * *'
+    refused "'61' is not a valid schedule: a minute is 0 to 59" --every '61 * * * *'
     refused "never fires" --every '0 0 30 2 *'
     refused "five fields" --every '0 0 7 * * *'
     refused "a step is at least 1" --every '*/0 * * * *'
@@ -46,10 +46,10 @@ work_once() {
     refused "SUN#1" --every '0 8 1-7 * */7'
     refused "cron would want a day to match both" --every '0 8 */2 * MON'
     refused "with the unit" --every 5
-    refused "no time zone 'Mars/Base'" --every 1h --tz Mars/Base
-    refused "no time zone" --every 1h --tz ../../../etc/hostname
+    refused "not know the time zone 'Mars/Base'" --every 1h --tz Mars/Base
+    refused "not know the time zone" --every 1h --tz ../../../etc/hostname
     TZDIR=$PWD/none refused "install tzdata" --every 1h --tz Europe/Berlin
-    refused "without a schedule" --late 1h
+    refused "apply only to recurring tasks" --late 1h
     try 0 list --all --json
     json '.data == []'
     TZDIR=$PWD/none try 0 add fine --every 1h
@@ -164,7 +164,7 @@ work_once() {
     STRATA_AGENT=bob try 5 next
     STRATA_AGENT=bob strata accept 1@20310106T070000Z
     occurrences "1@06T0700 done"
-    same "$(skips | grep -c '1@20310106T070000Z was still in work')" 2
+    same "$(skips | grep -c '1@20310106T070000Z was still in progress')" 2
     at 09 07:00
     occurrences "1@06T0700 done, 1@09T0700 ready"
 }

@@ -127,7 +127,7 @@ conflict_of() { # conflict_of ENTITY
     for attribute in rules changed_at; do
         person 0 fact unset strata:schedule "$attribute"
         try 1 doctor
-        has "$output" "make no work: 1"
+        has "$output" "never run: 1"
         try 0 doctor --fix
         try 0 doctor
     done
@@ -170,10 +170,10 @@ conflict_of() { # conflict_of ENTITY
     person 0 rules --check false
 
     printf true >"${text[0]}"
-    has "$(strata doctor)" "has an older text"
+    has "$(strata doctor)" "incomplete or outdated"
     person 0 rules --check true
-    hasnt "$(strata doctor)" "has an older text"
+    hasnt "$(strata doctor)" "incomplete or outdated"
 
     printf 'as 0.5.0 sets it' >"${text[0]}"
-    hasnt "$(strata doctor)" "has an older text"
+    hasnt "$(strata doctor)" "incomplete or outdated"
 }

@@ -23,9 +23,9 @@ setup() {
     try 0 restore ../old.tar.gz --replace
     has "$stderr" "undone the pause or rule \`paused\`"
     has "$stderr" "undone the pause or rule \`review\`"
-    has "$stderr" "undone the rule of landing \`check\`"
+    has "$stderr" "undone the landing rule \`check\`"
     has "$stderr" "undone the rule for the once-only tool \`mail\`"
-    has "$stderr" "undone the revocation of the secret \`robot\`"
+    has "$stderr" "undone the revocation of the access token \`robot\`"
     hasnt "$stderr" "\`kept\`"
     hasnt "$stderr" "\`later\`"
 }
@@ -40,5 +40,5 @@ setup() {
 @test "without an earlier state, a restore says what to check" {
     rm -r .git/strata
     try 0 restore ../old.tar.gz
-    has "$output" "revocations of secrets that are newer than the backup may be gone"
+    has "$output" "revocations of access tokens that are newer than the backup may be gone"
 }

@@ -33,21 +33,21 @@ TABLE = [
     # Without these, Strata refuses the work. An older identity is a restore, which takes newer rules away.
     Row("state/identity", "is damaged|no Strata workspace|copied or restored", gives_way={"older": ["once-only tool", "pause"]}),
     Row("state/log/*", "has to be repaired|have to be repaired"),
-    Row("state/strong/identity", "the ledger .* is (damaged|gone)|does not decide", LOST),
+    Row("state/strong/identity", "the ledger .* is (damaged|gone|missing)|does not decide", LOST),
     Row("state/strong/log/*", "repaired|does not decide|in doubt"),
     Row("state/strong/coordinator", "does not decide"),
     Row("state/page", "new epoch"),
     Row("state/strong/page", "does not decide", ["removed"]),
-    Row("user/landing/*.check", "lacks a part of the rule"),
-    Row("user/landing/*.target", "lacks a part of the rule", LOST),
-    Row("user/serve/*/notify/*.target", "gets no notifications"),
-    Row("state/redactions", "redaction is not finished"),
+    Row("user/landing/*.check", "incomplete or outdated"),
+    Row("user/landing/*.target", "incomplete or outdated", LOST),
+    Row("user/serve/*/notify/*.target", "notification target .* is stopped"),
+    Row("state/redactions", "redaction is unfinished"),
     Row("state/views/files", "is damaged", ["emptied"]),
     Row("state/views/tracked", "is damaged", ["emptied"]),
 
     # These are rebuilt, or protect nothing.
     Row("state/once-tools", "does not agree with the rules"),
-    Row("state/redacted", "redaction is not finished", ["removed"]),
+    Row("state/redacted", "redaction is unfinished", ["removed"]),
     *(Row(f"state/{name}") for name in [
         "once-tools.seal", "landing-texts", "index-11.db*", "schedule", "rewritten", "backups", "version", "volume", "unused",
         "witness/*", "*.lock", "agents/*", "board/*", "reads/*", "sessions/*", "told-*/*", "views/lock", "output/*",

@@ -96,7 +96,7 @@ take_second_copy() {
     try 4 update 1 --state blocked
     try 4 update 1 --reopen
     tool plan '{"id": "1", "action": "reopen"}'
-    has "$output" "waits for the answer of a person"
+    has "$output" "is waiting for an operator's answer"
 
     try 0 update 1 --priority 0
     has "$(strata pending)" "may I?"
@@ -127,7 +127,7 @@ take_second_copy() {
     sed 's/ \[channel:deploy\]//; s/\[seq:1\]/[seq:1] [channel:web]/' QUEUE.md >../edited
     cp ../edited QUEUE.md
     try 5 claim 1
-    has "$stderr" "only a person moves 1"
+    has "$stderr" "only an operator can move 1"
 
     try 0 update 1 --channel release
     person 0 update 1 --channel web

@@ -18,15 +18,15 @@ refused_everywhere() {
     fact=$(jq -nc --arg e "$1" --arg a "$2" --arg v "$3" '{entity: $e, attribute: $a, value: $v}')
 
     run strata fact set "$1" "$2" "$3"
-    has "$output" "for a person"
+    has "$output" "only an operator at a terminal may do"
     run strata fact add "$1" "$2" "$3"
-    has "$output" "for a person"
+    has "$output" "only an operator at a terminal may do"
     run strata fact unset "$1" "$2"
-    has "$output" "for a person"
+    has "$output" "only an operator at a terminal may do"
     run strata fact unset "$1"
-    has "$output" "for a person"
+    has "$output" "only an operator at a terminal may do"
     tool fact_set "$fact"
-    has "$output" "for a person"
+    has "$output" "only an operator at a terminal may do"
 
     echo "$fact" >../facts.jsonl
     try 0 import ../facts.jsonl
@@ -57,7 +57,7 @@ refused_everywhere() {
     person 0 rules --review
     refused_everywhere strata:rules review no
     run strata fact set strata:rules "review default" no
-    has "$output" "for a person"
+    has "$output" "only an operator at a terminal may do"
 
     person 0 fact set strata:rules review no
     try 0 fact unset strata:rules review
@@ -90,7 +90,7 @@ refused_everywhere() {
     cp ../edited FACTS.md
 
     person 0 fact set api owner pat
-    has "$output" "for a person"
+    has "$output" "only an operator at a terminal may do"
     same "$(strata fact get strata:rules review 2>/dev/null)" yes
     try 5 next
 }
@@ -106,7 +106,7 @@ refused_everywhere() {
     local id
     id=$(strata pending --json | jq -r '[.. | objects | select(.attribute? == "paused") | .id // empty][0]')
     run strata resolve "$id" --value $'until 2001-01-01T00:00:00.000Z\nby agent bob\n'
-    has "$output" "for a person"
+    has "$output" "only an operator at a terminal may do"
     try 5 next
 
     person 0 resolve "$id" --take latest

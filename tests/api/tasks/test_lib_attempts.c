@@ -104,7 +104,7 @@ static void test_a_task_that_cannot_go_on_is_set_aside(void **state)
     ok(ann, strata_task_update(ann, "1", &change, 0));
     take();
     ok(ann, strata_task_ask(ann, "1", taken.token, "why?"));
-    assert_string_equal(set_aside(), "waits for a person's answer");
+    assert_string_equal(set_aside(), "waits for an operator's answer");
 
     ok(ann, strata_task_answer(ann, "1", "pat", "because"));
     assert_int_equal(strata_task_answer(ann, "1", "sam", "no"), STRATA_CONFLICT);

@@ -72,7 +72,7 @@ static void test_one_takes_another_is_told_who(void **state)
     ok(a, st_claims_release(a, name, token));
     end = done(name, token, "too late");
     expect_code(a, st_claims_finish(a, &end), STRATA_CONFLICT);
-    assert_true(says(a, "given back"));
+    assert_true(says(a, "already released"));
     assert_true(claim(b, name) > token);
     strata_close(a);
     strata_close(b);

@@ -81,7 +81,7 @@ static void test_a_silent_agent_loses_its_task_after_ten_minutes(void **state)
     pass_minutes(10);
     ok(bob, next(bob));
     expect_code(ann, done(ann, "1"), STRATA_CONFLICT);
-    assert_non_null(strstr(strata_last_error(ann)->message, "no sign of life"));
+    assert_non_null(strstr(strata_last_error(ann)->message, "no heartbeat"));
 }
 
 static void test_every_command_keeps_the_term(void **state)
@@ -203,7 +203,7 @@ static void test_a_checkpoint_does_not_break_a_limit(void **state)
     ok(ann, strata_task_checkpoint(ann, "1", 0, "half", STRATA_NUL, 0));
     assert_string_equal(task("1").state, "ready");
     assert_string_equal(task("1").checkpoint, "half");
-    assert_int_equal(world_notices(ann, "has lapsed"), 1);
+    assert_int_equal(world_notices(ann, "has expired"), 1);
 }
 
 enum { RACE_TASKS = 40, RACE_LIMIT = 2, RACERS = 6 };

@@ -332,7 +332,7 @@ static void test_a_handoff_is_not_refused_after_it_has_happened(void **state)
     add();
     ok(ann, strata_task_claim(ann, "1", 0, 0, &taken));
     ok(ann, strata_task_handoff(ann, "1", "bob", note));
-    assert_int_equal(world_notices(ann, "bob was not told"), 1);
+    assert_int_equal(world_notices(ann, "bob was not notified"), 1);
     assert_string_equal(value("1", "agent"), "bob");
 }
 

@@ -747,7 +747,7 @@ static void test_reports_from_afar(void **state)
     assert_string_equal(got.state, "done");
     assert_string_equal(got.result, "from b");
     assert_string_equal(state_of(a, "2"), "ready");
-    assert_non_null(strstr(world_get(a, "#2", "refused"), "given back"));
+    assert_non_null(strstr(world_get(a, "#2", "refused"), "already released"));
     assert_string_equal(state_of(a, "3"), "done");
     assert_string_equal(state_of(a, "4"), "done");
     strata_close(a);
