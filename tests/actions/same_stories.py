@@ -29,7 +29,7 @@ MEANT = [
     # A look at the page is nobody's sign of life.
     r"page: pat: status: answer\.data\.agent is None, and not 'pat'",
     # A wrong call names the member of JSON, and not the option or the help of a command.
-    r"json: .*: answer\.error\.message is '\w+ (is|takes) .*', and not '(--[a-z-]+|[A-Z]+) (is|takes) .*'",
+    r"json: .*: answer\.error\.message is '\w+ (is|must be|takes) .*', and not '(--[a-z-]+|[A-Z]+) (is|must be|takes) .*'",
     r"json: .*: answer\.error\.hint is '', and not 'see: strata help [a-z ]+'",
     r"json: .*: answer\.error\.recorded is False, and not '\(absent\)'",
     # No secret opens a tracked file.

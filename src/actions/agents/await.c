@@ -49,7 +49,7 @@ static int agent_await(struct action_call *call)
 
     const json_t *held = json_object_get(holders, agent);
     if (held == NULL) {
-        action_refuse(call, STRATA_NOT_FOUND, "see: strata agent list", "%s holds nothing",
+        action_refuse(call, STRATA_NOT_FOUND, "see: strata agent list", "%s has no claimed tasks",
                       say_shown(agent).text);
         return action_recommend(call, "agent list");
     }

@@ -41,7 +41,7 @@ const struct action hook_news_actions[] = {
         .who = WHO_NAMED_AGENT,
         .reads = true,
         .run = hook_held,
-        .summary = "tell a task that the agent holds",
+        .summary = "report a task that the agent has claimed",
     },
     {
         .name = "hook news",
@@ -50,7 +50,7 @@ const struct action hook_news_actions[] = {
         .who = WHO_NAMED_AGENT,
         .reads = true,
         .run = hook_news,
-        .summary = "tell the messages that have come since the last call, and a review that blocks",
+        .summary = "report new messages, and any review that blocks other work",
     },
     {0},
 };

@@ -62,7 +62,7 @@ static void say_repeat(FILE *f, const strata_operation *o)
         (void)fputs(", and answered ", f);
         out_put_quoted(f, o->result, ANSWER_SHOWN_MAX);
     } else if (o->evidence[0] != '\0') {
-        (void)fputs(", and a person has confirmed it: ", f);
+        (void)fputs(", and an operator has confirmed it: ", f);
         out_put_quoted(f, o->evidence, REASON_SHOWN_MAX);
     }
     (void)fputs(". This is no error: treat the step as done. " NO_OTHER_WAY GO_ON, f);
@@ -71,7 +71,7 @@ static void say_repeat(FILE *f, const strata_operation *o)
 static void say_approval(FILE *f, const struct listed_call *call)
 {
     if (!call->is_variant) {
-        (void)fputs("It needs a person's approval, and a person has been asked. After the "
+        (void)fputs("It needs an operator's approval, and an operator has been asked. After the "
                     "approval, the call passes if you make it with exactly the same arguments. Do "
                     "not use another way. Until then, go on with other work.\n",
                     f);
@@ -92,11 +92,11 @@ static void say_approval(FILE *f, const struct listed_call *call)
         (void)fprintf(f, "; its state is %s", strata_op_state_name(first.state));
     }
 
-    (void)fputs(". So this may be a repeat in other words, or a second call that is wanted. A "
-                "person has been asked. If they approve it, it passes with exactly these "
-                "arguments. Do not reword it, do not use another way, and do not report it as "
-                "made. " GO_ON,
-                f);
+    (void)fputs(
+        ". So this may be the same call reworded, or a second call that is wanted. An operator has "
+        "been asked. If they approve it, it passes with exactly these arguments. Do not reword it, "
+        "do not use another way, and do not report it as made. " GO_ON,
+        f);
 }
 
 static void say_refusal(FILE *f, const struct listed_call *call)
@@ -112,16 +112,16 @@ static void say_refusal(FILE *f, const struct listed_call *call)
     case STRATA_OP_BUSY:
         (void)fprintf(f,
                       "The same call was begun by %s, and has not reported its result. If no "
-                      "report comes, a person is asked. " NO_OTHER_WAY GO_ON,
+                      "report comes, an operator is asked. " NO_OTHER_WAY GO_ON,
                       out_holder(o->holder));
         break;
     case STRATA_OP_DOUBT:
         (void)fputs("The same call was begun before, and it is unknown whether it had its effect. "
-                    "A person has been asked. Do not report it as done. " NO_OTHER_WAY GO_ON,
+                    "An operator has been asked. Do not report it as done. " NO_OTHER_WAY GO_ON,
                     f);
         break;
     case STRATA_OP_ENDED:
-        (void)fputs("It has not had its effect, and a person has decided against it: ", f);
+        (void)fputs("It did not take effect, and an operator has rejected it: ", f);
         out_put_quoted(f, o->evidence, REASON_SHOWN_MAX);
         (void)fputs(". " NO_OTHER_WAY GO_ON, f);
         break;
@@ -256,7 +256,7 @@ static int read_use(struct action_call *hook, struct tool_use *use)
     };
     json_auto_t *arguments = json_loads(use->arguments, JSON_DECODE_ANY, NULL);
     if (use->name == NULL || arguments == NULL)
-        return action_usage(hook, "a call has the name of its tool, and arguments in JSON");
+        return action_usage(hook, "a tool call needs a tool name and JSON arguments");
     return STRATA_OK;
 }
 

@@ -159,9 +159,9 @@ static void on_acquire(struct audit *a, struct audit_subject *s, const strata_au
     a->checked[AUDIT_STALE_DECISION]++;
     if (other && s->end == 0)
         object(a, AUDIT_TWO_HOLDERS, 0, s->grant,
-               "it was given out while another hold had not ended");
+               "it was acquired while another lease on it was still valid");
     if (s->finish != 0)
-        object(a, AUDIT_STALE_DECISION, 0, s->finish, "it was given out after it was finished");
+        object(a, AUDIT_STALE_DECISION, 0, s->finish, "it was acquired after it was finished");
     s->grant = a->count;
     s->end = 0;
     put(a, s->number, GRANT_OF_AGENT, e->agent, a->count);
@@ -188,13 +188,13 @@ static bool check_holder(struct audit *a, const struct audit_subject *s,
     a->checked[AUDIT_STALE_DECISION]++;
     if (own != s->grant && (tokens || s->end == 0)) {
         object(a, AUDIT_STALE_DECISION, own, s->grant,
-               "an agent acted on a hold that was not the current one");
+               "an agent acted under a lease that had been replaced");
         return false;
     }
     bool ends_again = e->type == STRATA_AUDIT_RELEASE || e->type == STRATA_AUDIT_EXPIRE ||
                       (e->type == STRATA_AUDIT_FINISH && s->finish != 0);
     if (tokens && !may_go_on(a, s) && !ends_again)
-        object(a, AUDIT_STALE_DECISION, own, s->end, "a holder acted after its hold had ended");
+        object(a, AUDIT_STALE_DECISION, own, s->end, "an agent acted after its lease had ended");
     return own == s->grant;
 }
 

@@ -130,7 +130,7 @@ static int add_skipped(void *arg, const strata_task *t, uint64_t done_ms)
     struct audit_claim *claim = claim_of(arg, t->id);
     if (claim != NULL) {
         claim->verdict = AUDIT_NOT_LANDED;
-        claim->why = "it is done under a rule, but has no record of a landing";
+        claim->why = "it is done under a landing rule, but no merge is recorded";
     }
     return 0;
 }

@@ -138,7 +138,8 @@ static void follow_time(struct audit_file *f, json_t *time)
     f->forward_count += step > 0;
     f->back_count += step < 0;
     if (step < 0)
-        audit_limit(f->audit, "A time goes back. The audit trusts the order of the lines.");
+        audit_limit(f->audit, "A timestamp is earlier than the one before it. The audit goes by "
+                              "the order of the lines.");
     json_decref(f->time);
     f->time = json_incref(time);
 }
@@ -162,7 +163,8 @@ static void compare_spelling(struct audit_file *f, const char *key)
         f->similar_count++ < TASK_UNREAD_MAX) {
         char text[96];
         (void)snprintf(text, sizeof text,
-                       "The key in line %zu is nearly an earlier one. They count as two keys.",
+                       "The key in line %zu differs only slightly from an earlier one. They count "
+                       "as two keys.",
                        f->im.line);
         audit_limit(f->audit, text);
     }

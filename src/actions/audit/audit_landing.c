@@ -286,11 +286,13 @@ static void judge_lost(struct audit_target *t, struct audit_claim *claim, size_t
     else if (has_copies)
         conclude(claim, AUDIT_VERIFIED, "");
     else if (claim->target == claim->newer_target)
-        conclude(claim, AUDIT_UNVERIFIED, "its target is gone, and the new one lacks its commits");
+        conclude(claim, AUDIT_UNVERIFIED,
+                 "its target branch is gone, and the current one lacks its commits");
     else if (h->commits[landed].place == AUDIT_ONCE_ON_TARGET)
-        conclude(claim, AUDIT_TAKEN_OFF, "it landed, and was taken off or changed since");
+        conclude(claim, AUDIT_TAKEN_OFF, "it landed, and was removed or changed since");
     else
-        conclude(claim, AUDIT_NEVER_THERE, "neither the target nor its reflog has its commit");
+        conclude(claim, AUDIT_NEVER_THERE,
+                 "neither the target branch nor its reflog has its commit");
 }
 
 static void judge_change(struct audit_target *t, struct audit_claim *claim)
@@ -305,7 +307,7 @@ static void judge_change(struct audit_target *t, struct audit_claim *claim)
     else if (landed == 0 && h->is_remote)
         conclude(claim, AUDIT_UNVERIFIED, "this clone lacks its commit; run `git fetch`");
     else if (landed == 0 && claim->target == claim->newer_target)
-        conclude(claim, AUDIT_UNVERIFIED, "this repository lacks its target");
+        conclude(claim, AUDIT_UNVERIFIED, "this repository lacks its target branch");
     else if (landed == 0)
         conclude(claim, AUDIT_NEVER_THERE, "this repository lacks its commit");
     else if (!is_on_target(h, landed))
@@ -358,7 +360,8 @@ static void judge_check(struct audit_target *t, struct audit_claim *claim)
         return;
 
     if (claim->checked[0] == '\0' && claim->check_is_newer)
-        conclude(claim, AUDIT_UNVERIFIED, "no check is recorded, but the rule's check is newer");
+        conclude(claim, AUDIT_UNVERIFIED,
+                 "no check is recorded, but the rule's check was set later");
     else if (claim->checked[0] == '\0')
         conclude(claim, AUDIT_UNCHECKED, "its change is there, but no check is recorded");
     else if (checked == 0)
@@ -440,7 +443,7 @@ static void judge_target(struct audit_target *t)
         if (t->history.exists)
             judge_change(t, &a->claims[i]);
         else
-            conclude(&a->claims[i], AUDIT_UNVERIFIED, "this repository lacks its target");
+            conclude(&a->claims[i], AUDIT_UNVERIFIED, "this repository lacks its target branch");
     }
     judge_reverts(t);
 

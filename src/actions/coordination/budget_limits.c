@@ -103,8 +103,8 @@ static int visit_budget(void *arg, const strata_budget *budget)
     struct action_call *call = arg;
     if (out_budget_is_whole(budget) && budget->since_ms > out_now_ms())
         action_warn(call,
-                    "the period of %s lies in the future; if an earlier clock was wrong, a person "
-                    "runs `strata budget set %s %s --reset-time`",
+                    "the period of %s lies in the future; if an earlier clock was wrong, an "
+                    "operator can run `strata budget set %s %s --reset-time`",
                     budget->name, budget->name, strata_amount_text(budget->limit).text);
 
     if (!action_list_next(call))
@@ -214,7 +214,9 @@ static int budget_remove(struct action_call *call)
 static int budget_confirm(struct action_call *call)
 {
     if (!action_given(call, &param_lost))
-        return action_usage(call, "--lost AMOUNT (0 if nothing is missing) is missing");
+        return action_usage(
+            call,
+            "--lost AMOUNT is required: the spending that the ledger lacks, or 0 if there is none");
 
     uint64_t lost;
     int code = ledger_read_amount(call, &param_lost, &lost);
@@ -254,7 +256,7 @@ static int budget_ack(struct action_call *call)
 
     if (count == 0) {
         action_refuse(call, STRATA_NOT_FOUND, "see: strata pending",
-                      "no warning waits for budget %s", say_shown(budget).text);
+                      "budget %s has no warning to acknowledge", say_shown(budget).text);
         return action_recommend(call, "pending");
     }
     return answer_changed(call, STRATA_OK);

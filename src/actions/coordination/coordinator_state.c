@@ -42,14 +42,15 @@ static void put_who_decides(struct action_call *call, FILE *f, const strata_coor
                                                       : "and every clone can use it");
     } else if (state->sealed) {
         bool for_this_copy = strcmp(state->successor, state->place) == 0;
-        say_line(f, "no copy is known to decide: the ledger was sealed for %s",
-                 for_this_copy ? "this copy; accept it" : state->successor);
+        say_line(f, "no coordinator is known: the ledger was sealed for a move to %s",
+                 for_this_copy ? "this replica; run `strata coordinator move --accept`"
+                               : state->successor);
     } else if (!state->here) {
-        say_line(f, "another copy decides");
+        say_line(f, "another replica is the coordinator");
     } else if (strata_ledger_is_shared(call->s)) {
-        say_line(f, "the cluster decides, and this copy is one of its machines");
+        say_line(f, "the cluster orders the ledger, and this replica is one of its machines");
     } else {
-        say_line(f, "this copy decides");
+        say_line(f, "this replica is the coordinator");
     }
 }
 
@@ -61,7 +62,7 @@ static void coordinator_show_text(struct action_call *call, FILE *f)
              state->generation, state->position, state->head);
     say_line(f, "this place: %s", state->place);
     if (state->doubt)
-        say_line(f, "after a forced move: keys that are not known here are in doubt");
+        say_line(f, "after a forced move: idempotency keys that are not known here are in doubt");
 }
 
 static int coordinator_clear(struct action_call *call)
@@ -77,10 +78,13 @@ static int coordinator_clear(struct action_call *call)
         return code;
 
     if (keys->count > 0)
-        action_note(call, "settled %s; new keys run again; other operations in doubt stay so",
-                    say_count(keys->count, "key", "keys").text);
+        action_note(
+            call,
+            "settled %s; operations with new keys can run again; others that are in doubt stay so",
+            say_count(keys->count, "key", "keys").text);
     else
-        action_note(call, "new keys run again; operations that are in doubt stay so");
+        action_note(call,
+                    "operations with new keys can run again; those that are in doubt stay so");
     if (call->out == NULL && coordinator_show(call) != STRATA_OK)
         return action_fail_after_write(call);
     return STRATA_OK;
@@ -99,8 +103,9 @@ static int coordinator_ack(struct action_call *call)
     const json_t *open_case = json_array_get(json_object_get(waiting, "cases"), 0);
     const char *subject = out_json_get(open_case, "subject");
     if (strcmp(subject, "copied") != 0 && strcmp(subject, "sealed") != 0) {
-        action_refuse(call, STRATA_NOT_FOUND, "see: strata pending",
-                      "no case asks whether another copy decides");
+        action_refuse(
+            call, STRATA_NOT_FOUND, "see: strata pending",
+            "there is nothing to acknowledge: no pending item asks about the coordinator");
         return action_recommend(call, "pending");
     }
 
@@ -116,7 +121,7 @@ static int coordinator_ack(struct action_call *call)
 static void coordinator_ack_text(struct action_call *call, FILE *f)
 {
     (void)f;
-    action_say_done(call, NULL, "noted: another copy decides, and this one does not");
+    action_say_done(call, NULL, "noted: another replica is the coordinator");
 }
 
 const struct action coordinator_actions[] = {

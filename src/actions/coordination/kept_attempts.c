@@ -160,8 +160,8 @@ int kept_attempt_answer(struct action_call *call, const char *task)
 static void put_list(struct action_call *call, const json_t *list, bool is_of_task)
 {
     if (json_array_size(list) == 0)
-        action_note(call, is_of_task ? "this machine keeps no attempt of that task"
-                                     : "no agent of `strata run` works on this machine now");
+        action_note(call, is_of_task ? "this machine has no transcripts of that task"
+                                     : "no agent of `strata run` is working on this machine now");
     action_show_notes(call);
 
     for (size_t i = 0; i < json_array_size(list); i++) {

@@ -28,7 +28,9 @@ static int answer_output(struct action_call *call, int kind, const char *name)
 
     const char *wrapper = kind == STRATA_OUTPUT_TASK ? "work" : "once";
     if (output.total == 0)
-        action_note(call, "this copy has no output of %s; it keeps what `strata %s` runs here",
+        action_note(call,
+                    "this replica has no output of %s; it keeps only the output of what `strata "
+                    "%s` runs here",
                     name, wrapper);
     else if (output.total > output.size)
         action_note(call, "these are the last %zu of %" PRIu64 " bytes", output.size, output.total);

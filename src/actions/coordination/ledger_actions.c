@@ -75,7 +75,8 @@ int ledger_need_token(struct action_call *call, const char *listing)
     if (listing != NULL)
         where = action_format(call, " (`strata %s` shows it)", listing);
     return action_usage(
-        call, "--token N is missing: the number that the acquiring command printed%s", where);
+        call, "--token N is missing: the fencing token that the acquiring command printed%s",
+        where);
 }
 
 struct st_str ledger_op_result(struct action_call *call)
@@ -140,7 +141,7 @@ void ledger_put_operation(FILE *f, const strata_operation *operation)
 
     struct st_once_result ran;
     if (out_once_result(operation, &ran) && ran.exit != 0)
-        say_put(f, ", but its command failed with exit status %d", ran.exit);
+        say_put(f, ", but its command failed with exit code %d", ran.exit);
 
     const char *comma = operation->holder[0] != '\0' ? ", " : "";
     say_put(f, " (%s%s%s)", operation->holder, comma, say_age(last_change_ms(operation)).text);

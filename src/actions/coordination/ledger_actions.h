@@ -21,7 +21,7 @@ extern const struct param param_op_key, param_op_result, param_grant_token;
 /* The ledger keeps only a short text of these two, so they are never read from a file. */
 extern const struct param param_ledger_evidence, param_ledger_reason;
 
-#define LEDGER_EVIDENCE_MISSING "--evidence TEXT (how do you know it?) is missing"
+#define LEDGER_EVIDENCE_MISSING "--evidence TEXT is required: say how you know the outcome"
 
 /* Refuses a call without `param_grant_token`. `listing` is the action that shows the token, or
  * NULL. Returns a code. */

@@ -260,7 +260,7 @@ const struct action lock_actions[] = {
         .offered = TO_CLI | TO_HTTP,
         .run = lock_acquire,
         .text = lock_acquire_text,
-        .summary = "take a lock; prints its token",
+        .summary = "take a lock; prints its fencing token",
         .details = "If the lock is not free within --wait, the exit code is 5.",
         .examples = {{"token=$(strata lock acquire deploy --ttl 10m --wait 5s)", "for programs"}},
     },
@@ -296,7 +296,7 @@ const struct action lock_actions[] = {
         .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .run = unlock,
         .text = unlock_text,
-        .summary = "give a lock back, without its token",
+        .summary = "give a lock back, without its fencing token",
         .details = "This releases your own lock, or that of an agent whose client has ended. For "
                    "other locks, the exit code is 3. After --force, a command that runs under "
                    "the lock goes on until its next renewal, and is then stopped.",
@@ -308,7 +308,7 @@ const struct action lock_actions[] = {
         .offered = TO_CLI | TO_HTTP,
         .reads = true,
         .run = fence,
-        .summary = "check that a token is the current one of a lock",
+        .summary = "check that a fencing token is the current one of a lock",
         .details = "If the fencing token is stale, the exit code is 3. The lock can be lost "
                    "before you act on the answer. For a guarantee, the service that you write to "
                    "must check the token.",

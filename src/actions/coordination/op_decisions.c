@@ -161,8 +161,8 @@ static int op_accept(struct action_call *call)
         return action_fail_midway(call, code, count);
 
     if (key != NULL && count == 0) {
-        action_refuse(call, STRATA_NOT_FOUND, "see: strata pending", "no failure of %s is pending",
-                      say_shown(key).text);
+        action_refuse(call, STRATA_NOT_FOUND, "see: strata pending",
+                      "%s has no pending failure to accept", say_shown(key).text);
         return action_recommend(call, "pending");
     }
     return action_pack(call, "{s:I}", "count", (json_int_t)count);

@@ -47,8 +47,8 @@ static const struct param param_class = {
     .name = "class",
     .option = "--class",
     .placeholder = "naked|keyed|queryable|idempotent",
-    .help = "naked (default): a repeat is a second effect; keyed: the service drops repeats; "
-            "queryable: the outcome can be looked up; idempotent: a repeat is harmless",
+    .help = "naked (default): a retry repeats the effect; keyed: the service drops duplicates; "
+            "queryable: the outcome can be looked up; idempotent: a retry is harmless",
     .type = PARAM_CHOICE,
 };
 static const struct param param_valid_for = {
@@ -153,7 +153,7 @@ static int read_spend(struct action_call *call, strata_op_request *request)
 
     bool spends = request->budget != NULL;
     if (spends != action_given(call, &param_spend_amount))
-        return action_usage(call, "give a budget and an amount together");
+        return action_usage(call, "--budget and --amount must be given together");
     if (!spends && request->up_to)
         return action_usage(call, "%s needs a budget", action_label(call, &param_spend_up_to));
 
@@ -184,9 +184,11 @@ static int read_request(struct action_call *call, strata_op_request *request)
         request->term_ms = ledger_term_ms(call, &param_op_term, LEDGER_TERM_MS_DEFAULT);
 
     if (request->key == NULL)
-        return action_usage(call, "--key names what must not happen twice");
+        return action_usage(
+            call,
+            "--key KEY is required: the idempotency key of the action that must not happen twice");
     if (action_given(call, &param_valid_for) && request->op_class != STRATA_KEYED)
-        return action_usage(call, "--valid-for is for --class keyed");
+        return action_usage(call, "--valid-for needs --class keyed");
     return read_spend(call, request);
 }
 
@@ -194,7 +196,7 @@ static int add_period(struct action_call *call, strata_op_request *request)
 {
     const char *zone = action_text(call, &param_period_zone);
     if (!action_given(call, &param_once_per))
-        return zone == NULL ? STRATA_OK : action_usage(call, "--tz is for --per");
+        return zone == NULL ? STRATA_OK : action_usage(call, "--tz needs --per");
 
     char *key = action_memory(call, STRATA_NAME_SIZE_MAX + 1);
     int per = (int)action_number(call, &param_once_per, 0);
@@ -361,7 +363,8 @@ static int op_refuse(struct action_call *call)
 {
     const char *evidence = action_text(call, &param_ledger_evidence);
     if (evidence == NULL)
-        return action_usage(call, "--evidence TEXT: how do you know that nothing happened?");
+        return action_usage(call,
+                            "--evidence TEXT is required: say how you know that nothing happened");
 
     struct op_step step;
     int code = read_step(call, &step);
@@ -388,7 +391,7 @@ static int op_abandon(struct action_call *call)
 static int op_prune(struct action_call *call)
 {
     if (!action_given(call, &param_older_than))
-        return action_usage(call, "--older-than DURATION is missing; newer results stay");
+        return action_usage(call, "--older-than DURATION is required; newer results are kept");
 
     uint64_t count;
     int code = strata_op_prune(call->s, action_number(call, &param_older_than, 0), &count);

@@ -28,7 +28,7 @@ struct say_words typed_amount_remark(const char *amount)
         kept--;
 
     (void)snprintf(remark.text, sizeof remark.text,
-                   "%s means %.*s, with a decimal point; if you meant %.*s%s, write it so", amount,
+                   "%s means %.*s, with a decimal point; if you meant %.*s%s, write that", amount,
                    (int)kept, amount, (int)whole, amount, fraction);
     return remark;
 }

@@ -90,7 +90,7 @@ static int warn_if_elsewhere(void *arg, const strata_reservation *reservation)
 {
     if (!reservation->here)
         action_warn(arg,
-                    "%s has reserved %s in another work tree: the files are separate, but a merge "
+                    "%s has reserved %s in another worktree: the files are separate, but a merge "
                     "may conflict",
                     out_holder(reservation->holder), reservation->pattern);
     return 0;
@@ -143,7 +143,7 @@ static void reserve_text(struct action_call *call, FILE *f)
         say_line(f, "%" PRIu64, paths->tokens[i]);
         action_note(call,
                     "reserved %s for %s, or until your task ends; %" PRIu64
-                    " is its token, which only scripts need",
+                    " is its fencing token, which only scripts need",
                     paths->patterns[i], say_span(ttl_ms).text, paths->tokens[i]);
     }
 }
@@ -165,7 +165,7 @@ static void put_reservation(FILE *f, const strata_reservation *r)
         say_put(f, ", shared");
     say_put(f, ", token %" PRIu64 ", for another %s", r->token, say_span(r->left_ms).text);
     if (!r->here)
-        say_put(f, ", in another work tree");
+        say_put(f, ", in another worktree");
     if (r->reason[0] != '\0')
         say_put(f, ": %s", r->reason);
     (void)fputc('\n', f);
@@ -366,9 +366,8 @@ static int check_release(struct action_call *call)
         return action_need_agent(call);
 
     if (action_number(call, &param_grant_token, 0) == 0 || path_count != 1)
-        return action_usage(
-            call,
-            "--token is the number that `reserve` printed for one path; its holder needs none");
+        return action_usage(call, "--token takes the fencing token that `reserve` printed for one "
+                                  "path; the agent that reserved it needs none");
     return STRATA_OK;
 }
 

@@ -10,7 +10,7 @@
 #include "engine/core/own_entities.h"
 
 static const char ask_person[] =
-    "nothing was changed; a person grants secrets with `strata access`";
+    "nothing was changed; an operator can grant another access token with `strata access grant`";
 
 /* Calls `check` for the word of a parameter, or for each word of its list. */
 static void check_words(struct action_call *call, const struct param_value *value,
@@ -49,7 +49,8 @@ static void refuse_outside(struct action_call *call, const char *what)
         channels = action_format(call, "%s, %s", channels, secret->channels[i]);
 
     action_refuse(call, STRATA_DENIED, ask_person,
-                  "%s is outside the channels of the secret %s: %s", what, secret->name, channels);
+                  "%s is outside the channels that the access token %s allows: %s", what,
+                  secret->name, channels);
 }
 
 static void check_channel(struct action_call *call, const char *channel)
@@ -78,8 +79,8 @@ static void give_own_channels(struct action_call *call, const struct param *para
 {
     const struct st_secret *secret = call->caller.secret;
     if (!param_has(param, PARAM_LIST) && secret->channel_count > 1) {
-        action_usage(call, "the secret %s has several channels; name one with %s", secret->name,
-                     action_label(call, param));
+        action_usage(call, "the access token %s allows several channels; name one with %s",
+                     secret->name, action_label(call, param));
         return;
     }
 
@@ -140,9 +141,10 @@ static void check_may_write(struct action_call *call, const char *name)
     const struct st_own_entity *own = st_own_entity(st_str_of(name));
     bool may_write = own == NULL || own->writers == ST_WRITTEN_BY_SECRETS;
     if (!may_write && !action_only_reads(call))
-        action_refuse(call, STRATA_DENIED, "nothing was changed",
-                      "no secret may write %s, which has settings of the workspace",
-                      say_shown(name).text);
+        action_refuse(
+            call, STRATA_DENIED, "nothing was changed",
+            "%s holds the workspace's settings, so it cannot be written with an access token",
+            say_shown(name).text);
 }
 
 static void check_entity(struct action_call *call, const char *entity)
@@ -152,8 +154,9 @@ static void check_entity(struct action_call *call, const char *entity)
         strata_entity_kind(entity) == STRATA_ENTITY_NUMBERED && !rights_span_channels(call);
     bool is_task = needs_channel && strata_task_get(call->s, entity, &task) == STRATA_OK;
     if (!rights_allow_entity(call, entity, is_task ? task.channel : NULL)) {
-        action_refuse(call, STRATA_DENIED, "a secret opens facts, and the tasks of its channels",
-                      "the secret %s does not open %s", call->caller.secret->name,
+        action_refuse(call, STRATA_DENIED,
+                      "an access token covers only facts and the tasks of its channels",
+                      "the access token %s gives no access to %s", call->caller.secret->name,
                       say_shown(entity).text);
         return;
     }
@@ -168,9 +171,10 @@ int rights_check_lock(struct action_call *call, const char *name)
     if (call->caller.secret == NULL || !st_is_own_lock(st_str_of(name)))
         return STRATA_OK;
 
-    return action_refuse(call, STRATA_DENIED, "nothing was changed; give your lock another name",
-                         "no secret may take %s, which is one of Strata's own locks",
-                         say_shown(name).text);
+    return action_refuse(
+        call, STRATA_DENIED, "nothing was changed; give your lock another name",
+        "%s is one of Strata's own locks, so it cannot be taken with an access token",
+        say_shown(name).text);
 }
 
 int rights_check_holder(struct action_call *call, const char *holder)
@@ -179,9 +183,10 @@ int rights_check_holder(struct action_call *call, const char *holder)
     if (secret == NULL || st_secret_has_agent(secret->name, holder))
         return STRATA_OK;
 
-    return action_refuse(call, STRATA_DENIED, "nothing was changed",
-                         "the secret %s acts only for its own agents, and %s is none of them",
-                         secret->name, holder[0] != '\0' ? say_shown(holder).text : "the holder");
+    return action_refuse(
+        call, STRATA_DENIED, "nothing was changed",
+        "the access token %s can act only for its own agents, and %s is not one of them",
+        secret->name, holder[0] != '\0' ? say_shown(holder).text : "the holder");
 }
 
 /* The action itself reports a message that is not there. */
@@ -202,8 +207,8 @@ static void need_right_to_tasks(struct action_call *call, const char *what)
     const struct st_secret *secret = call->caller.secret;
     if (!secret->edits_tasks)
         action_refuse(call, STRATA_DENIED, ask_person,
-                      "%s needs the right to add and edit tasks, which the secret %s lacks", what,
-                      secret->name);
+                      "%s needs the right to add and edit tasks, which the access token %s lacks",
+                      what, secret->name);
 }
 
 int rights_check_own_task(struct action_call *call, const char *id)
@@ -229,7 +234,7 @@ static void check_claim_token(struct action_call *call, uint64_t token)
     const char *name = changed_task(call);
     bool is_current = strata_task_get(call->s, name, &task) == STRATA_OK && task.token == token;
     if (is_current && !st_secret_has_agent(call->caller.secret->name, task.holder))
-        need_right_to_tasks(call, "the token of another agent");
+        need_right_to_tasks(call, "the fencing token of another agent");
 }
 
 int rights_check(struct action_call *call)
@@ -241,9 +246,9 @@ int rights_check(struct action_call *call)
 
     if ((action->offered & TO_HTTP) == 0)
         return action_refuse(call, STRATA_DENIED, "run it on a machine that has the workspace",
-                             "no secret allows `%s`", action->name);
+                             "`%s` cannot be run with an access token", action->name);
     if (secret->read_only && !action_only_reads(call))
-        return action_refuse(call, STRATA_DENIED, ask_person, "the secret %s only allows reading",
+        return action_refuse(call, STRATA_DENIED, ask_person, "the access token %s is read-only",
                              secret->name);
     if ((action->needs & RIGHT_TASKS) != 0)
         need_right_to_tasks(call, action_format(call, "`%s`", action->name));

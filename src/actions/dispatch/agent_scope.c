@@ -57,9 +57,9 @@ static int check_task(struct action_call *call)
     const strata_task *task = &details.task;
     if (changes_state && strata_task_stage(task) == STRATA_STAGE_ASKING) {
         action_refuse(call, STRATA_DENIED,
-                      "nothing was changed; a person finds it in `strata pending`. To add what you "
-                      "know: `strata comment`",
-                      "task %s waits for the answer of a person", task->id);
+                      "nothing was changed; an operator sees the question in `strata pending`. To "
+                      "add what you know, use `strata comment`",
+                      "task %s is waiting for an operator's answer", task->id);
         return action_recommend(call, "comment");
     }
 
@@ -73,8 +73,8 @@ static int check_task(struct action_call *call)
 
     if (lifts_review && details.rules.review == STRATA_YES && is_caller(call, task->holder))
         return action_refuse(call, STRATA_DENIED,
-                             "nothing was changed; `strata done` hands it in for its review",
-                             "%s is your own work, so you cannot lift its review", task->id);
+                             "nothing was changed; `strata done` submits it for review",
+                             "%s is your own work, so you cannot waive its review", task->id);
     return STRATA_OK;
 }
 
@@ -104,8 +104,8 @@ static int check_rules(struct action_call *call)
         const strata_item *item = &rule.items[i];
         bool asks_review = item->kind == STRATA_ITEM_VALUE && strcmp(item->value, "yes") == 0;
         if (asks_review && !is_caller(call, item->agent))
-            return action_refuse(call, STRATA_DENIED, "nothing was changed; ask a person",
-                                 "an agent cannot lift the rule for reviews, which %s has set",
+            return action_refuse(call, STRATA_DENIED, "nothing was changed; ask an operator",
+                                 "an agent cannot remove the review requirement that %s has set",
                                  out_holder(item->agent));
     }
     return STRATA_OK;

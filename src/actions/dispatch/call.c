@@ -148,9 +148,8 @@ const char *action_need_person(struct action_call *call)
         const char *listed_by =
             call->action->listed_by != NULL ? call->action->listed_by : "pending";
         const char *hint = action_format(
-            call, "nothing was changed; it is listed by `strata %s`, where a person finds it",
-            listed_by);
-        action_refuse(call, STRATA_DENIED, hint, "this is for a person%s", why);
+            call, "nothing was changed; an operator finds it in `strata %s`", listed_by);
+        action_refuse(call, STRATA_DENIED, hint, "this command needs an operator%s", why);
         action_recommend(call, listed_by);
         return NULL;
     }

@@ -237,5 +237,5 @@ int action_fail_midway(struct action_call *call, int code, size_t recorded_count
     call->wrote = true;
     return action_refuse(call, STRATA_OUTCOME_UNKNOWN,
                          "run it again: it writes only what is missing",
-                         "only a part was recorded (%s)", strata_code_name(code));
+                         "only some of the changes were recorded (%s)", strata_code_name(code));
 }

@@ -149,7 +149,7 @@ static void give_pair(struct action_call *call, const json_t *pair)
     const char *name = json_string_value(json_array_get(pair, 0));
     struct st_str word;
     if (name == NULL || !call_wire_read_bytes(json_array_get(pair, 1), &call->memory, &word)) {
-        action_usage(call, "each of the words is a name and a text");
+        action_usage(call, "each of the request's words must be a pair of a name and a text");
         return;
     }
 
@@ -160,7 +160,8 @@ static void give_pair(struct action_call *call, const json_t *pair)
         }
     }
     action_refuse(call, STRATA_USAGE, "the server may run an older Strata",
-                  "the server's `%s` takes no `%s`", call->action->name, say_shown(name).text);
+                  "the server's `%s` does not accept `%s`", call->action->name,
+                  say_shown(name).text);
 }
 
 void call_wire_give(struct action_call *call, const json_t *request)

@@ -69,9 +69,10 @@ static void keep_number(struct action_call *call, const struct param *param, uin
     const char *label = action_label(call, param);
     bool removes = number == 0 && param_has(param, PARAM_OR_ZERO);
     if (number < param->min && !removes)
-        action_usage(call, "%s is at least %s", label, bound_text(call, param, param->min));
+        action_usage(call, "%s must be at least %s", label, bound_text(call, param, param->min));
     if (number > param_max(param))
-        action_usage(call, "%s is at most %s", label, bound_text(call, param, param_max(param)));
+        action_usage(call, "%s must be at most %s", label,
+                     bound_text(call, param, param_max(param)));
 
     struct param_value *value = place_of(call, param);
     value->given = true;
@@ -87,14 +88,15 @@ static void check_text(struct action_call *call, const struct param *param, stru
     if (param->type == PARAM_NAME && text.n == 0)
         action_refuse(call, STRATA_INVALID, NULL, "%s is empty", label);
     if (param->type == PARAM_NAME && text.n > most)
-        action_refuse(call, STRATA_LIMIT, "put the text into the value, with a short name",
+        action_refuse(call, STRATA_LIMIT, "use a short name, and put the long text in the value",
                       "%s is %zu bytes long; the limit is %zu", label, text.n, most);
     if (param->type == PARAM_TEXT && text.n > most)
-        action_refuse(call, STRATA_LIMIT, "keep the text in a file and its name in the value",
+        action_refuse(call, STRATA_LIMIT,
+                      "keep the text in a file, and store the file's name as the value",
                       "%s is longer than the limit of %zu bytes", label, most);
     if (param->type != PARAM_OUTPUT && before_nul < text.n)
-        action_refuse(call, STRATA_INVALID, "values are text", "%s has a NUL byte at offset %zu",
-                      label, before_nul);
+        action_refuse(call, STRATA_INVALID, "values must be text",
+                      "%s has a NUL byte at offset %zu", label, before_nul);
 }
 
 static void add_to_list(struct action_call *call, const struct param *param, const char *word)
@@ -300,7 +302,7 @@ void action_give_json(struct action_call *call, const char *name, const json_t *
             param = call->params[i];
 
     if (param == NULL) {
-        action_usage(call, "%s takes no `%s`", call->action->name, say_shown(name).text);
+        action_usage(call, "%s does not accept `%s`", call->action->name, say_shown(name).text);
         return;
     }
     if (!param_has(param, PARAM_LIST) || !json_is_array(value)) {

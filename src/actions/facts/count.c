@@ -30,7 +30,7 @@ static int read_change(struct action_call *call, int64_t *change)
     if (!isdigit((unsigned char)text[1]) || *end != '\0')
         return action_usage(call, "N takes a whole number, not `%s`", say_shown(text + 1).text);
     if (size > STRATA_DELTA_MAX)
-        return action_usage(call, "N is at most %" PRIu64, (uint64_t)STRATA_DELTA_MAX);
+        return action_usage(call, "N must be at most %" PRIu64, (uint64_t)STRATA_DELTA_MAX);
 
     *change = text[0] == '+' ? (int64_t)size : -(int64_t)size;
     return STRATA_OK;
@@ -86,7 +86,7 @@ static int count(struct action_call *call)
     int64_t total = 0;
     int code = strata_counter_get(call->s, name, &total);
     if (code == STRATA_NOT_FOUND)
-        action_note(call, "%s was never counted", name);
+        action_note(call, "there is no counter %s", name);
     else if (code != STRATA_OK)
         return code;
     return answer_total(call, total, NULL);

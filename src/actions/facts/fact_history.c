@@ -36,7 +36,7 @@ static int history(struct action_call *call)
     if (call->more)
         action_note(call, "there is more; --limit N prints more, --limit 0 all");
     else if (call->listed == 0)
-        action_note(call, "the history has no write there");
+        action_note(call, "no writes are recorded for that");
     return STRATA_OK;
 }
 

@@ -68,8 +68,8 @@ static int fact_get(struct action_call *call)
     strata_attribute *attribute = action_memory(call, sizeof *attribute);
     int code = strata_fact_get(call->s, entity, name, as_of_ms, attribute);
     if (code == STRATA_NOT_FOUND && attribute->pending) {
-        action_refuse(call, code, "other values are pending: strata pending", "%s %s has no value",
-                      entity, name);
+        action_refuse(call, code, "it has conflicting values; see: strata pending",
+                      "%s %s has no value", entity, name);
         return action_recommend(call, "pending");
     }
     if (code == STRATA_NOT_FOUND)
@@ -97,7 +97,7 @@ static void note_pending_values(struct action_call *call, const strata_attribute
                     say_cut(item->value, item->value_size, SAY_VALUE_SHOWN).text,
                     say_origin(item->agent, item->replica, item->time_ms).text);
     }
-    action_note(call, "written in two places at once; to settle: strata pending");
+    action_note(call, "written concurrently on two replicas; to choose one, see: strata pending");
 }
 
 /* Scripts read this text. So it has the bytes of the value, with nothing spelled out. */
@@ -173,7 +173,7 @@ static int read_cursor(struct action_call *call, strata_fact_query *query)
     *slash = '\0';
     char *attribute = slash + 1;
     if (strlen(entity) > STRATA_NAME_SIZE_MAX || strlen(attribute) > 3 * STRATA_NAME_SIZE_MAX)
-        return action_refuse(call, STRATA_LIMIT, NULL, "%s is longer than names can be", label);
+        return action_refuse(call, STRATA_LIMIT, NULL, "%s is longer than any valid name", label);
 
     unescape_attribute(attribute);
     query->after_entity = entity;

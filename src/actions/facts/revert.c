@@ -18,7 +18,8 @@ static const struct param param_back_to = {
 static int revert(struct action_call *call)
 {
     if (!action_given(call, &param_back_to))
-        return action_usage(call, "the time of the older text is missing");
+        return action_usage(call, "--to TIME is missing: which version of the file should come "
+                                  "back? To revert a task, use `strata undo`");
 
     const char *file = action_text(call, &param_file);
     bool changed;

@@ -114,8 +114,8 @@ static void writing_text(struct action_call *call, FILE *f)
 static void warn_of_unseen(struct action_call *call, const strata_op *op, const strata_item *old)
 {
     action_warn(call,
-                "you had not read what you replaced in %s %s: %s, by %s. It is kept; see: strata "
-                "pending --unseen",
+                "you overwrote a value of %s %s that you had not read: %s, by %s. It is kept; see: "
+                "strata pending --unseen",
                 op->entity, op->attribute, say_value(old).text,
                 say_origin(old->agent, "", old->time_ms).text);
 }
@@ -144,10 +144,11 @@ static int refuse_unexpected(struct action_call *call, struct fact_writing *writ
                       say_origin(value->agent, "", value->time_ms).text);
     if (!now.pending)
         return action_refuse(call, STRATA_CONFLICT,
-                             "nothing was written; decide with this value in mind", "%s", state);
+                             "nothing was written; check the current value before you try again",
+                             "%s", state);
 
     action_refuse(call, STRATA_CONFLICT, "nothing was written; see: strata pending",
-                  "%s, and other values are pending", state);
+                  "%s, and it has conflicting values", state);
     return action_recommend(call, "pending");
 }
 
@@ -317,7 +318,7 @@ static int fact_unset(struct action_call *call)
         return call->error.code;
     if (expects)
         return action_usage(call,
-                            "--expect is about one attribute: strata fact unset ENTITY ATTRIBUTE");
+                            "--expect needs an attribute: strata fact unset ENTITY ATTRIBUTE");
     return unset_all(call, action_text(call, &param_entity), attribute);
 }
 

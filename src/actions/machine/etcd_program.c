@@ -68,8 +68,9 @@ bool etcd_program_may_follow(struct etcd_program *p, const char *version, const 
     unsigned major = (unsigned)(minor_of(version) / PART_MAX);
     unsigned minor = (unsigned)(minor_of(version) % PART_MAX);
     st_fail(&p->fault, ST_CONFLICT,
-            "etcd %s must not follow the %.31s of %.64s, so it is not started", p->version, version,
-            machine);
+            "etcd %s was not started: it is not a valid upgrade from version %.31s, which %.64s "
+            "has run",
+            p->version, version, machine);
     if (minor_of(p->version) < minor_of(version))
         st_hint(&p->fault, "install etcd %u.%u again", major, minor);
     else if (is_ready_for_next_minor(version))
@@ -173,7 +174,7 @@ static bool examine(struct etcd_program *p, const struct st_pathname *path)
         return true;
 
     if (p->version[0] == '\0')
-        st_fail(&p->fault, ST_NOT_FOUND, "%.300s does not run as etcd", p->path.text);
+        st_fail(&p->fault, ST_NOT_FOUND, "%.300s is not a working etcd program", p->path.text);
     else
         st_fail(&p->fault, ST_NOT_FOUND,
                 "etcd %s is too old; Strata needs " ETCD_VERSION_MIN " or newer", p->version);

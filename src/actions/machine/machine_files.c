@@ -50,7 +50,7 @@ enum st_code machine_open(const char *state_dir, struct machine *m, struct st_fa
     *m = (struct machine){.name = ""};
     if (!st_real_path(state_dir, m->state_dir) ||
         st_file_head(cluster_file(state_dir, "machine").text, m->id, sizeof m->id) < 0) {
-        st_fail(fault, ST_NOT_FOUND, "this workspace is in no cluster");
+        st_fail(fault, ST_NOT_FOUND, "this workspace is not in a cluster");
         return st_hint(fault, "see `strata help cluster start` and `strata help cluster join`");
     }
     json_auto_t *config =
@@ -58,18 +58,18 @@ enum st_code machine_open(const char *state_dir, struct machine *m, struct st_fa
     const char *original = out_json_get(config, "state_dir");
     if (config == NULL) {
         st_fail(fault, ST_CONFLICT,
-                "the cluster's keys are not in your home directory: this workspace is a copy, or "
+                "the cluster's keys are not in your home directory: this workspace was copied, or "
                 "was set up by another user or with another XDG_STATE_HOME");
     } else if (!st_is_same_file(original, state_dir) && names_machine(original, m)) {
-        st_fail(fault, ST_CONFLICT, "this is a copy of %.300s, which is in a cluster", original);
+        st_fail(fault, ST_CONFLICT, "this workspace was copied from %.300s, which is in a cluster",
+                original);
     } else {
         m->config = json_incref(config);
         m->name = out_json_get(config, "name");
         return ST_OK;
     }
-    return st_hint(fault,
-                   "a person lets the copy join under a new name (`strata cluster join`), or "
-                   "takes it out (`strata cluster leave --force`)");
+    return st_hint(fault, "an operator can join it under a new name (`strata cluster join`), or "
+                          "take it out (`strata cluster leave --force`)");
 }
 
 enum st_code machine_create(const char *state_dir, const char *id, json_t *config,
@@ -78,7 +78,8 @@ enum st_code machine_create(const char *state_dir, const char *id, json_t *confi
     *m = (struct machine){.config = config, .name = out_json_get(config, "name")};
     (void)snprintf(m->id, sizeof m->id, "%s", id);
     if (!find_private_dir(m))
-        return st_fail(fault, ST_IO, "the keys have no place: set HOME or XDG_STATE_HOME");
+        return st_fail(fault, ST_IO,
+                       "there is no directory for the cluster's keys: set HOME or XDG_STATE_HOME");
     if (!st_directory_make_above(machine_file(m, "config.json").text, 0700))
         return st_fail_system(fault, -errno, "cannot create %s", m->private_dir.text);
     if (!st_real_path(state_dir, m->state_dir) ||

@@ -21,10 +21,11 @@ void notify_stopped_each(const char *state_dir, void (*tell)(void *arg, const ch
             continue;
 
         char what[256];
-        (void)snprintf(what, sizeof what,
-                       "target %lld gets no notifications, because its address is gone; a person "
-                       "runs `strata notify test %lld` to resume, or `strata notify remove %lld`",
-                       id, id, id);
+        (void)snprintf(
+            what, sizeof what,
+            "notification target %lld is stopped, because its URL is gone; an operator can resume "
+            "it with `strata notify test %lld`, or run `strata notify remove %lld`",
+            id, id, id);
         tell(arg, what);
     }
 }
@@ -50,11 +51,10 @@ static int tell_if_lost(void *arg, const char *name)
         return 0;
 
     char what[ST_PATH_SIZE + 256];
-    (void)snprintf(
-        what, sizeof what,
-        "target %lld gets no notifications, because its file is lost or damaged; a person "
-        "adds it again with `strata notify add`, and deletes %s",
-        id, notify_path(&search->link, name).text);
+    (void)snprintf(what, sizeof what,
+                   "notification target %lld is stopped, because its file is lost or damaged; an "
+                   "operator must add it again with `strata notify add`, and delete %s",
+                   id, notify_path(&search->link, name).text);
     search->tell(search->arg, what);
     return 0;
 }

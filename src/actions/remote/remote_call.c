@@ -220,7 +220,7 @@ static json_t *answer_of(const struct remote_attempts *a)
 
     /* Even a clear refusal of the last attempt says nothing about an earlier one. */
     if (a->may_have_run && !a->request->only_reads)
-        return failure(STRATA_OUTCOME_UNKNOWN, "look at the state before you do it again",
+        return failure(STRATA_OUTCOME_UNKNOWN, "check whether it took effect before you retry",
                        "it is unknown whether %s has recorded this: %s", url, why);
     if (is_refusal(a->reply))
         return json_incref(a->reply);
@@ -228,8 +228,9 @@ static json_t *answer_of(const struct remote_attempts *a)
     switch (a->fate) {
     case REMOTE_UNTRUSTED:
         return failure(STRATA_DENIED,
-                       "the secret was not sent; a person checks STRATA_PIN or STRATA_CERT",
-                       "%s has not proved that it is the server: %s", url, why);
+                       "the access token was not sent; check STRATA_PIN or STRATA_CERT with the "
+                       "server's operator",
+                       "the TLS certificate of %s could not be verified: %s", url, why);
     case REMOTE_NO_CARRIER:
         return failure(
             STRATA_NOT_FOUND, "install curl",

@@ -52,7 +52,7 @@ static enum remote_fate exchange(struct remote_post *post, int fd, struct st_str
         if (progress == ST_HTTP_WHOLE)
             return REMOTE_ANSWERED;
         if (progress == ST_HTTP_BROKEN)
-            return fail(post, REMOTE_LOST, "the answer is no HTTP/1.1");
+            return fail(post, REMOTE_LOST, "the response is not HTTP/1.1");
         if (!is_open)
             return fail(post, REMOTE_LOST, "the connection ended before the answer");
     }

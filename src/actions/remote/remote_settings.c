@@ -110,10 +110,10 @@ static int check_trust(const struct remote_settings *settings, strata_error *why
     bool is_pin = pin != NULL && is_one_word(pin, WORD_SIZE_MAX) &&
                   strncmp(pin, PIN_PREFIX, strlen(PIN_PREFIX)) == 0;
     if (pin != NULL && !is_pin)
-        return refuse(why, "STRATA_PIN is no pin",
+        return refuse(why, "STRATA_PIN is not a valid public key pin",
                       "a pin begins with " PIN_PREFIX "; the server prints it when it starts");
     if (settings->certificate != NULL && !st_exists(settings->certificate))
-        return refuse(why, "the file that STRATA_CERT names is not there",
+        return refuse(why, "the file in STRATA_CERT does not exist",
                       "give the path of the server's certificate, or of its issuer's, in PEM");
     return STRATA_OK;
 }
@@ -128,17 +128,19 @@ int remote_settings_read(struct remote_settings *out, strata_error *why)
     };
     if (!read_url(out, variable("STRATA_URL")))
         return refuse(why, "STRATA_URL is not the address of a server",
-                      "write it as https://HOST:PORT; the secret belongs in STRATA_SECRET");
+                      "write it as https://HOST:PORT; the access token belongs in STRATA_SECRET");
 
     out->has_proxy = variable("http_proxy") != NULL || variable("all_proxy") != NULL ||
                      variable("ALL_PROXY") != NULL;
 
-    const char *grant = "a person gets one from `strata access grant`, on the server's machine";
+    const char *grant = "an operator can create an access token with `strata access grant`, on the "
+                        "server's machine";
     if (out->secret == NULL)
         return refuse(why, "STRATA_URL is set, but STRATA_SECRET is not", grant);
     if (!is_one_word(out->secret, WORD_SIZE_MAX))
         return refuse(why,
-                      "STRATA_SECRET is no secret: it has a space or a line break, or is too long",
+                      "STRATA_SECRET is not a valid access token: it has a space or a line break, "
+                      "or is too long",
                       grant);
 
     const char *retry = variable("STRATA_RETRY_FOR");

@@ -98,7 +98,7 @@ END
 
 @test "it warns of keys that differ only in their spelling" {
     try 3 audit - <<<"$(sed '2s/café/CAFÉ/' "$SAMPLE")"
-    has "$output" 'The key in line 2 is nearly'
+    has "$output" 'The key in line 2 differs only slightly from'
 }
 
 @test "a file that cannot be judged is refused, with the reason" {

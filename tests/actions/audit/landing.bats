@@ -223,7 +223,7 @@ squash_onto() {
     forge 1 ',"landed":"on origin/main","commit":"1234567890123456789012345678901234567890"'
     forge 2 ",\"landed\":\"on main~0\",\"commit\":\"$(git rev-parse main)\""
     findings_are ''
-    json '[.data.listed[].why] == ["this clone lacks its commit; run `git fetch`", "this repository lacks its target"]'
+    json '[.data.listed[].why] == ["this clone lacks its commit; run `git fetch`", "this repository lacks its target branch"]'
     json '.data.limits[0] | contains("origin/main")'
 }
 

@@ -57,7 +57,7 @@ join() {
     strata --dir ../box merge-state "$PWD"
     try 3 --dir ../box audit --json
     json '[.data.findings[].key] == ["api host"]'
-    json 'any(.data.limits[]; .text | test("This copy has .* ledger"))'
+    json 'any(.data.limits[]; .text | test("This replica has .* ledger"))'
 }
 
 @test "repeats that Strata allows are no findings" {

@@ -66,7 +66,7 @@ END
 @test "Linear: an unknown state or dependency holds the task until it is known" {
     try 0 import "$samples/linear.csv"
     same "$(tasks)" "L-1 ready P0; L-2 triage P2; L-3 held P3"
-    has "$stderr" "waits for \`X-9\`"
+    has "$stderr" "depends on \`X-9\`"
     same "$(field 1 agent)" ann
 
     strata add other --key X-9
@@ -110,7 +110,7 @@ END
 
 @test "a dry run shows each task, and writes nothing" {
     try 0 import "$samples/taskmaster.json" --dry-run
-    [[ $output =~ add\ +2\.2\ +open\ +P3\ +Cover\ +\(part\ of\ 2,\ after\ 2\.1\) ]]
+    [[ $output =~ add\ +2\.2\ +open\ +P3\ +Cover\ +\(subtask\ of\ 2,\ after\ 2\.1\) ]]
     same "$(tasks)" ""
 }
 

@@ -276,7 +276,7 @@ END
     rm -rf "$T.copy"
     [ "$status" -eq 0 ]
     run "$STRATA" export
-    [[ "$output" == *"attributes that are pending: 1"* ]]
+    [[ "$output" == *"attributes with conflicting values: 1"* ]]
     [ "$(grep -c '"attribute":"b"' <<<"$output")" -eq 1 ]
 }
 

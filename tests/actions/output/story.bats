@@ -17,7 +17,7 @@ setup() {
     night 1 --retry-in 10ms
 
     try 0 show 1
-    [[ ${lines[1]} == "outcome    failed: the check failed on top of main"* ]]
+    [[ ${lines[1]} == "outcome    failed: the check failed with this change, but passes on main without it"* ]]
     [[ $output == *"attempt 1 "*"failed: exit status 3"*"last words: Cannot find module sharp"*"attempt 2 "*"sent back by the lander"* ]]
     same "$(grep -c '|   second$' <<<"$output")" 1
     [ -e "$(sed -n 's/^worktree *//p' <<<"$output")/broken" ]

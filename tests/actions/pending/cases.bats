@@ -157,7 +157,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     fall_silent idle
     same "$(strata pending)" "nothing is pending"
     fall_silent bob
-    has "$(strata pending)" "agent bob holds work: no sign for 5 min"
+    has "$(strata pending)" "agent bob holds work: no heartbeat for 5 min"
     has "$(strata pending)" "reserved: src"
     late=$(command_of release)
     give 0 "$(command_of wait)"

@@ -29,7 +29,7 @@ succeed() { # PREFIX: more operations than a search reads without its cache
     ran 1
     has "$stderr" "strata op again m2 --reason"
     try 0 op list
-    has "$output" "m2: committed, but its command failed with exit status 1"
+    has "$output" "m2: committed, but its command failed with exit code 1"
     has "$output" "fine: committed ("
     try 0 op show m2 --json
     json '.data | .state == "committed" and .exit_status == 1'

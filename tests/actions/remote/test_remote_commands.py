@@ -106,7 +106,7 @@ class Output(RemoteWorld):
     def test_a_command_that_needs_the_state_says_so(self) -> None:
         for words, status in [("init", 4), ("sync", 4), ("status", 4), ("pending", 4), ("op prune", 4),
                               ("run -- true", 4), ("work --jobs 2 -- true", 114)]:
-            self.assertIn(b"needs the state", self.job(*words.split(), status=status).stderr)
+            self.assertIn(b"needs a local replica", self.job(*words.split(), status=status).stderr)
         self.job("list", "--state-dir", str(self.box / ".strata"), status=2)
         self.assertEqual((self.relay.requests, list(self.job_dir.iterdir())), ([], []))
 
@@ -204,7 +204,7 @@ class Tls(RemoteWorld):
         certificate, pin = self.make_certificate("other")
         for program in self.programs:
             for env in None, {"STRATA_PIN": pin}, {"STRATA_CERT": certificate}:
-                self.assertIn(b"has not proved", self.job("add", "one", env=env, program=program, status=4).stderr)
+                self.assertIn(b"could not be verified", self.job("add", "one", env=env, program=program, status=4).stderr)
         self.assertEqual(self.relay.requests, [])
 
     @unittest.skipUnless(shutil.which("ps"), "needs ps")

@@ -27,7 +27,7 @@ class Hooks(RemoteWorld):
         self.local("send", "ci.one", "hello")
         self.assertIn(b"hello", self.hook("post-tool", EDIT).stdout)
         self.assertEqual(self.hook("post-tool", EDIT).stdout, b"")
-        self.assertIn(b"you still hold task 1", self.hook("stop").stdout)
+        self.assertIn(b"task 1 is still claimed by you", self.hook("stop").stdout)
         for name in "idle", "session-end", "waiting":
             self.assertEqual(self.hook(name).stdout, b"")
         self.assertEqual(list(self.job_dir.iterdir()), [])
