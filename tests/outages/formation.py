@@ -110,5 +110,5 @@ def wait_until_equal(machines: Sequence[Machine]) -> None:
 
     wait_for("all copies have the same records", lambda: agree("digest", "status"))
     for machine in machines:  # the service carries out an order after it has stored it
-        wait_for("the end of a redaction", lambda: "redaction is not finished" not in machine.strata("doctor").out)
+        wait_for("the end of a redaction", lambda: "redaction is unfinished" not in machine.strata("doctor").out)
     wait_for("all copies have the same ledger", lambda: agree("head", "log", "verify"))

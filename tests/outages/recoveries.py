@@ -225,7 +225,7 @@ def removed_machine_stops_nothing(site: Site) -> None:
     recover(laptop)
     desk.thaw()
     wait_for("the answer to its news", lambda: "desk is back" in advice(laptop))
-    assert "may still decide" in advice(laptop), "a removed machine has stopped the cluster"
+    assert "may still be active" in advice(laptop), "a removed machine has stopped the cluster"
     assert pay(desk, "pay") == 0 and not has_stopped(desk)
 
 

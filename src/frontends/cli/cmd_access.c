@@ -84,7 +84,7 @@ static uint64_t read_limit(struct cli *c, const struct cli_option *option, uint6
 static void read_channels(struct cli *c, struct st_secret *secret)
 {
     if (c->repeat_count > ST_SECRET_CHANNELS_MAX) {
-        cli_usage(c, "a secret has at most %d channels", ST_SECRET_CHANNELS_MAX);
+        cli_usage(c, "an access token can have at most %d channels", ST_SECRET_CHANNELS_MAX);
         return;
     }
 
@@ -143,7 +143,7 @@ static const char *make_secret(struct cli *c, char hash[ST_SECRET_HASH_SIZE])
     struct st_str its_hash = st_take_until(&rest, '\n');
     if (status != 0 || its_hash.n + 1 != ST_SECRET_HASH_SIZE) {
         cli_refuse(c, STRATA_UNAVAILABLE, "it has to be of this version, and built with GnuTLS",
-                   "%s cannot make a secret", server);
+                   "%s cannot create an access token", server);
         return NULL;
     }
 
@@ -172,7 +172,7 @@ static int cmd_access_grant(struct cli *c)
     cli_line("%s", secret);
     cli_note(c, "%s %s; valid until %s", granted.name, rights_text(c, &granted),
              say_stamp(granted.until_ms).text);
-    cli_note(c, "this secret is not shown again. An agent needs it in STRATA_SECRET, and the "
+    cli_note(c, "this access token is not shown again. An agent needs it in STRATA_SECRET, and the "
                 "address of `strata serve` in STRATA_URL");
     return 0;
 }
@@ -198,7 +198,8 @@ static int list_secret(void *arg, const struct st_secret *secret)
 
 static int cmd_access_list(struct cli *c)
 {
-    return cli_listed(c, st_secret_each(c->s, list_secret, c), NULL, "no secret is valid");
+    return cli_listed(c, st_secret_each(c->s, list_secret, c), NULL,
+                      "there are no valid access tokens");
 }
 
 /* --- revoke ----------------------------------------------------------------------------------- */
@@ -218,8 +219,8 @@ static int cmd_access_revoke(struct cli *c)
     bool all_freed = st_secret_free_agents(c->s, name, &freed) == STRATA_OK;
     if (!all_freed)
         cli_warn(c,
-                 "its claims have not ended yet: %s. A server accepts the secret until this record "
-                 "reaches it, and then ends them",
+                 "its claims have not ended yet: %s. A server accepts the access token until this "
+                 "record reaches it, and then ends them",
                  strata_last_error(c->s)->message);
 
     if (c->json)

@@ -110,7 +110,7 @@ static int repair(struct examination *x)
         code = check_writable(c, &error);
     if (code == STRATA_DAMAGED && (code = strata_repair(c->dir, &options, &error)) == STRATA_OK)
         cli_note(c, "the damaged end of the log was moved to quarantine; later records come back "
-                    "with `strata merge-state` from a copy that has them");
+                    "with `strata merge-state` from a replica that has them");
     return code == STRATA_OK ? 0 : cli_fail_with(c, code, &error);
 }
 
@@ -118,8 +118,9 @@ static int repair(struct examination *x)
 static void tell_lost_role(struct examination *x)
 {
     if (strata_coordinator_here(x->c->s) == STRATA_UNAVAILABLE)
-        visit_missing(x, "this copy does not decide about claims and once-only operations; if it "
-                         "did before, a person reads `strata help coordinator move`");
+        visit_missing(x,
+                      "this replica is not the coordinator for claims and once-only operations; if "
+                      "it was before, an operator should read `strata help coordinator move`");
 }
 
 /* A copy that has only received the ledger looks the same. So this is no case, but only a note. */
@@ -140,12 +141,12 @@ static void tell_lost_machine_id(struct examination *x)
     if (!is_in_cluster || machine_is_named(state_dir) || st_remote_ledger_name(x->c->s) != NULL)
         return;
 
-    visit_missing(x, cli_format(x->c,
-                                "this machine has lost its id in the cluster, so claims, locks and "
-                                "once-only operations are refused here; the id is the name of its "
-                                "folder in ~/.local/state/strata/cluster, and a person writes it "
-                                "into %s",
-                                cluster_file(state_dir, "machine").text));
+    visit_missing(
+        x, cli_format(x->c,
+                      "this machine has lost its id in the cluster, so claims, locks and once-only "
+                      "operations are refused here; the id is the name of its folder in "
+                      "~/.local/state/strata/cluster, and an operator must write it into %s",
+                      cluster_file(state_dir, "machine").text));
 }
 
 /* No repair helps against these, so they do not change the exit status. */
@@ -163,8 +164,9 @@ static void tell_stops(struct examination *x)
                                  strstr(out_json_get(first, "command"), "--case") == NULL;
         const char *way_out = has_plain_way_out ? out_json_get(first, "command") : "strata pending";
 
-        visit_missing(x, cli_format(x->c, "%s. %s A person runs `%s`", out_json_get(one, "title"),
-                                    out_json_get(one, "meanwhile"), way_out));
+        visit_missing(x, cli_format(x->c, "%s. %s An operator can run `%s`",
+                                    out_json_get(one, "title"), out_json_get(one, "meanwhile"),
+                                    way_out));
         x->stops++;
     }
 }
@@ -178,9 +180,10 @@ static int conclude(struct examination *x, int code)
                            "quarantined", (int)x->quarantined);
     else if (code != STRATA_OK)
         (void)printf("%u %s to be repaired%s\n", x->bad, x->bad == 1 ? "thing has" : "things have",
-                     cli_given(c, &opt_fix) ? " by a person" : "; try: strata doctor --fix");
+                     cli_given(c, &opt_fix) ? " by an operator" : "; try: strata doctor --fix");
     else if (x->stops > 0)
-        (void)puts("nothing is damaged, but work is stopped until a person acts: strata pending");
+        (void)puts(
+            "nothing is damaged, but work is stopped until an operator acts: strata pending");
     else if (x->quarantined > 0)
         (void)puts("the workspace works, but text is in quarantine: read it, then run `strata "
                    "quarantine restore` or `strata quarantine dismiss`");
@@ -200,9 +203,10 @@ static int fold_epochs(struct cli *c)
     if (c->json)
         return cli_pack(c, "{s:b}", "folded", true);
     if (!c->quiet)
-        (void)puts("there is room for more epochs: this copy folds old ones by itself from now on\n"
-                   "other copies follow when they sync, and need Strata 0.5.0 or later\n"
-                   "if one of them already refuses writes, run this command there too");
+        (void)puts(
+            "there is room for more epochs: this replica folds old ones by itself from now on\n"
+            "other replicas follow when they sync, and need Strata 0.5.0 or later\n"
+            "if one of them already refuses writes, run this command there too");
     return 0;
 }
 
@@ -217,7 +221,7 @@ static int cmd_doctor(struct cli *c)
         return cli_usage(c, "--replaced, --from and --give-up-ledger need --fix");
     if (cli_given(c, &opt_give_up_ledger) && !cli_is_person())
         return cli_error(c, STRATA_DENIED, "nothing was changed",
-                         "--give-up-ledger is for a person at a terminal");
+                         "--give-up-ledger needs an operator at a terminal");
     if (cli_given(c, &opt_fold_epochs))
         return fix ? cli_usage(c, "run --fix and --fold-epochs one after the other")
                    : fold_epochs(c);

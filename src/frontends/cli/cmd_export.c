@@ -39,7 +39,7 @@ static void export_notes(struct cli *c, const char *name, const struct export_co
 {
     if (counts->pending > 0)
         cli_note(c,
-                 "attributes that are pending: %" PRIu64
+                 "attributes with conflicting values: %" PRIu64
                  "; only their shown values were written (`strata pending` lists the others)",
                  counts->pending);
     if (counts->left_out > 0)
@@ -81,7 +81,7 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
     else if (code != STRATA_OK)
         status = cli_fail(c, code);
     else if (entity != NULL && counts.lines == 0)
-        status = cli_error(c, STRATA_NOT_FOUND, NULL, "nothing is known of %s", entity);
+        status = cli_error(c, STRATA_NOT_FOUND, NULL, "there are no facts about %s", entity);
     if (o->path != NULL && status != 0)
         st_draft_discard(o);
     else if (o->path != NULL && (!st_draft_close(o, true) || !st_draft_commit(o)))
@@ -91,7 +91,7 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
     export_notes(c, name, &counts);
     bool has_stored_names = format == IMPORT_JSONL || format == IMPORT_CSV;
     if (has_stored_names && entity != NULL && strata_entity_kind(entity) != STRATA_ENTITY_FACT)
-        cli_note(c, "%s is no fact, so `strata import` does not read this file", entity);
+        cli_note(c, "%s is not a fact, so `strata import` does not read this file", entity);
 
     /* Scripts rely on it: beads has its summary also after `--output -`. */
     const char *file = format == IMPORT_BEADS ? cli_value(c, &opt_output) : o->path;

@@ -95,7 +95,10 @@ static int offer_git_records(struct cli *c, const strata_init_result *made)
     int code = strata_sync(c->s, &options, &result);
     status = code == STRATA_OK ? git_records_add(c, remote) : cli_fail(c, code);
     if (status == 0)
-        cli_note(c, "records travel with the commits of %s; `strata uninit` ends that", remote);
+        cli_note(c,
+                 "records now sync with each `git push` and `git fetch` of %s; `strata uninit` "
+                 "ends that",
+                 remote);
     return status;
 }
 
@@ -143,7 +146,7 @@ static void put_init(struct cli *c, const strata_init_result *made, bool dry_run
     size_t i;
     const json_t *file, *found = found_files(c);
     json_array_foreach(found, i, file)
-        cli_line("%s is %s; to take it in: %s", out_json_get(file, "path"),
+        cli_line("%s is %s; to import it: %s", out_json_get(file, "path"),
                  out_json_get(file, "what"), out_json_get(file, "command"));
 }
 
@@ -232,13 +235,13 @@ static int count_tracked(void *arg, const strata_tracked *file)
 static void put_kept_files(const struct kept_files *k)
 {
     if (k->views > 0)
-        (void)printf("%zu %s of this work tree %s, and %s written as before: `strata view list`; "
+        (void)printf("%zu %s of this worktree %s, and %s written as before: `strata view list`; "
                      "`strata view remove` removes one\n",
                      k->views, k->views == 1 ? "view" : "views", k->views == 1 ? "stays" : "stay",
                      k->views == 1 ? "is" : "are");
     if (k->tracked > 0)
         (void)printf(
-            "%zu %s of this work tree %s tracked: `strata track`; `strata untrack` ends that\n",
+            "%zu %s of this worktree %s tracked: `strata track`; `strata untrack` ends that\n",
             k->tracked, k->tracked == 1 ? "file" : "files", k->tracked == 1 ? "stays" : "stay");
 }
 

@@ -34,12 +34,13 @@ static int open_store(struct cli *c, struct page_link *link)
     bool allowed = cli_is(c, "notify list") || cli_is_person();
     if (!allowed)
         cli_refuse(c, STRATA_DENIED, "nothing was changed; agents use `strata wait`",
-                   "this is for a person at a terminal");
+                   "this command needs an operator at a terminal");
     if (cli_open(c) != 0)
         return c->status;
     (void)page_link_read(strata_state_dir(c->s), link);
     if (link->dir.text[0] == '\0')
-        cli_refuse(c, STRATA_IO, "set HOME or XDG_STATE_HOME", "the targets have no place");
+        cli_refuse(c, STRATA_IO, "set HOME or XDG_STATE_HOME",
+                   "there is no directory to store notification targets in");
     return c->status;
 }
 
@@ -77,8 +78,8 @@ static json_t *read_address(struct cli *c)
     for (size_t i = 0; valid && i < rest.n; i++)
         valid = rest.p[i] > ' ' && rest.p[i] <= '~' && rest.p[i] != '"' && rest.p[i] != '\\';
     if (!valid) {
-        cli_usage(c,
-                  "--url begins with https:// or http://, and is ASCII without spaces or quotes");
+        cli_usage(
+            c, "--url must begin with https:// or http://, and be ASCII without spaces or quotes");
         return NULL;
     }
     if (cli_choice(c, &opt_post_format, 0) < 0)
@@ -133,7 +134,7 @@ static int save_target(struct cli *c, const struct page_link *link, json_t *targ
     json_auto_t *targets = notify_targets(link), *last = notify_read(counter.text);
     if (json_array_size(targets) >= NOTIFY_TARGETS_MAX)
         return cli_error(c, STRATA_LIMIT, "see `strata notify list`",
-                         "there are %d targets already", NOTIFY_TARGETS_MAX);
+                         "there are already %d notification targets", NOTIFY_TARGETS_MAX);
     json_int_t id = notify_number(last, "id") + 1;
     json_auto_t *next = json_pack("{s:I}", "id", id);
     out_need_memory(json_object_update(target, next) == 0);
@@ -228,7 +229,7 @@ static int cmd_notify_list(struct cli *c)
         if (!cli_is_person()) { /* each of these may contain a secret */
             json_object_del(target, "url");
             json_object_del(target, "command");
-            error = error[0] != '\0' ? "a person sees why" : "";
+            error = error[0] != '\0' ? "only an operator can see why" : "";
         }
         target = out_json_set(target, "sent_at", out_json_time(sent_ms));
         target = out_json_set(target, "error", json_string(error));
@@ -239,13 +240,13 @@ static int cmd_notify_list(struct cli *c)
         if (!c->json)
             put_target(target, sent_ms);
     }
-    return cli_listed(c, STRATA_OK, NULL, "no targets; see `strata help notify add`");
+    return cli_listed(c, STRATA_OK, NULL, "no notification targets; see `strata help notify add`");
 }
 
 static int no_target(struct cli *c)
 {
-    return cli_error(c, STRATA_NOT_FOUND, "see `strata notify list`", "there is no %starget",
-                     c->arg_count > 0 ? "such " : "");
+    return cli_error(c, STRATA_NOT_FOUND, "see `strata notify list`",
+                     "there is no %snotification target", c->arg_count > 0 ? "such " : "");
 }
 
 static int cmd_notify_remove(struct cli *c)
@@ -286,7 +287,7 @@ static int cmd_notify_test(struct cli *c)
     if (open_store(c, &link) != 0)
         return c->status;
     if (!st_program_path(program) || !strata_work_tree(c->dir, tree))
-        return cli_error(c, STRATA_IO, NULL, "cannot find this program or the work tree");
+        return cli_error(c, STRATA_IO, NULL, "cannot find this program or the worktree");
     const char *server = cli_find_server(c, program);
     json_auto_t *targets = notify_targets(&link);
     int status = c->status;

@@ -76,7 +76,7 @@ static int parse_words(struct cli *c, const json_t *words, char *argv[COMMAND_WO
     for (size_t i = 0; i < json_array_size(words); i++) {
         const char *word = json_string_value(json_array_get(words, i));
         if (word == NULL || argc == COMMAND_WORDS_MAX)
-            return cli_error(c, STRATA_USAGE, NULL, "a command is a short array of texts");
+            return cli_error(c, STRATA_USAGE, NULL, "a command must be a short array of strings");
         argv[argc++] = cli_format(c, "%s", word);
     }
     return cli_parse(c, argc, argv);
@@ -125,7 +125,8 @@ static int cmd_page_request(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
     if (person != NULL && !has_page_key(c, json_string_value(json_object_get(request, "key"))))
-        return cli_error(c, STRATA_DENIED, "start `strata serve` again", "the key is wrong");
+        return cli_error(c, STRATA_DENIED, "start `strata serve` again",
+                         "the dashboard's key is wrong");
     for (size_t i = 0; i < json_array_size(commands); i++)
         run_for_page(c, person, json_array_get(commands, i));
     /* After reads, main() must not record edited files: only the agent's own command knows the

@@ -52,7 +52,7 @@ static int cmd_whoami(struct cli *c)
                         "client", c->session.client);
     (void)puts(c->agent);
     if (c->named_by == CLI_NAMED_BY_DIRECTORY && !remote_is_used())
-        cli_note(c, "this is the work tree's name, which all callers without a name share; `strata "
+        cli_note(c, "this is the worktree's name, which all callers without a name share; `strata "
                     "prime` gives an agent its own");
     return 0;
 }

@@ -49,7 +49,7 @@ static int show_ledger(struct cli *c, const char *name)
         cli_line("%s", json_string_value(line));
     }
     if (json_array_size(operations) == 0)
-        cli_note(c, "this copy's ledger knows each operation that %s has started", name);
+        cli_note(c, "this replica's ledger knows each operation that %s has started", name);
     return 0;
 }
 
@@ -90,8 +90,8 @@ static int restore_ledger(struct cli *c, const char *name, bool dry_run)
 
     if (n.others > 0)
         cli_note(c,
-                 "it stays in quarantine: this ledger has another run or command for %s; read "
-                 "`strata quarantine show %s`, and then dismiss it",
+                 "it stays in quarantine: this replica's ledger has another run or command for %s; "
+                 "read `strata quarantine show %s`, and then dismiss it",
                  say_count(n.others, "key", "keys").text, name);
     if (c->json)
         return cli_pack(c, "{s:o,s:b,s:I,s:i,s:I}", "name", cli_string(name), "dry_run", dry_run,

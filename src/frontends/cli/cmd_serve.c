@@ -47,9 +47,11 @@ static int show_link(struct cli *c, const struct page_link *link, bool started,
                        "agents", listening != NULL ? listen_json(listening) : NULL);
     else
         cli_line("%s", url);
-    cli_note(c, started ? "the page is served until you press Ctrl-C" : "the server already runs");
+    cli_note(c, started ? "the dashboard is served until you press Ctrl-C"
+                        : "the server is already running");
     if (!person)
-        cli_note(c, "this link lacks the key; a person gets it from `strata serve` at a terminal");
+        cli_note(c, "this link lacks the access key; an operator gets the full link from `strata "
+                    "serve` at a terminal");
     if (listening != NULL && !c->json)
         listen_show(c, listening);
     if (cli_given(c, &opt_open_page))
@@ -67,7 +69,7 @@ static int take_port(struct cli *c, uint16_t *port)
         fd = st_listen_loopback(port);
     }
     if (fd < 0)
-        cli_refuse(c, STRATA_UNAVAILABLE, "--port 0 takes a free one",
+        cli_refuse(c, STRATA_UNAVAILABLE, "--port 0 picks a free port",
                    "cannot listen on port %u: %s", *port, strerror(errno));
     return fd;
 }
@@ -110,7 +112,7 @@ static int become_server(struct cli *c, struct page_link *link, int lock, uint16
     char program[ST_PATH_SIZE], tree[STRATA_PATH_SIZE], state[ST_PATH_SIZE];
     if (!st_program_path(program) || !strata_work_tree(c->dir, tree) ||
         !st_real_path(strata_state_dir(c->s), state))
-        return cli_error(c, STRATA_IO, NULL, "cannot find this program or the work tree");
+        return cli_error(c, STRATA_IO, NULL, "cannot find this program or the worktree");
     const char *server = cli_find_server(c, program);
     if (server == NULL)
         return c->status;
@@ -118,7 +120,7 @@ static int become_server(struct cli *c, struct page_link *link, int lock, uint16
     json_auto_t *listening = listen_prepare(c, link->dir.text, server, wish);
     bool agents_have_port = port != 0 && cluster_number(listening, "port") == port;
     if (agents_have_port && cli_given(c, &opt_port))
-        cli_usage(c, "--port is that of the page; give --listen another one");
+        cli_usage(c, "--port is the dashboard's port; give --listen another one");
     if (agents_have_port)
         port = 0;
 
@@ -146,7 +148,8 @@ static int cmd_serve(struct cli *c)
         return c->status;
     bool known = page_link_read(strata_state_dir(c->s), &link);
     if (link.dir.text[0] == '\0')
-        return cli_error(c, STRATA_IO, "set HOME or XDG_STATE_HOME", "the key has no place");
+        return cli_error(c, STRATA_IO, "set HOME or XDG_STATE_HOME",
+                         "there is no directory to store the dashboard's key in");
     struct st_pathname path = st_path_in(link.dir.text, "lock");
     bool made = st_directory_make_above(path.text, 0700) && st_file_set_mode(link.dir.text, 0700);
     int lock = made ? env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE) : -1;
@@ -160,7 +163,7 @@ static int cmd_serve(struct cli *c)
         return cli_error(c, STRATA_TIMEOUT, "try again", "another server is starting");
     if (cli_given(c, &opt_new_key) || (port != 0 && port != link.port))
         return cli_error(c, STRATA_EXISTS, "to change its key or port, stop it first",
-                         "the server already runs on port %u", link.port);
+                         "the server is already running on port %u", link.port);
     if (cli_given(c, &opt_by))
         cli_warn(c, "the running server keeps its name; stop it first to use --by");
 

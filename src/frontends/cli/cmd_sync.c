@@ -12,7 +12,7 @@
 
 static const struct cli_option opt_ledger = {
     "--ledger", 0, NULL, "also send the ledger, which includes the results of operations", 0};
-static const struct cli_option opt_retire = {"--retire", 0, "COPY",
+static const struct cli_option opt_retire = {"--retire", 0, "REPLICA",
                                              "this replica is gone: keep no old refs for it", 0};
 static const struct cli_option opt_before_push = {
     "--before-push", 0, NULL,
@@ -82,7 +82,7 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
     if (cli_given(y->c, &opt_dry_run))
         (void)printf(": would send %s; %s published something new\n",
                      say_count(r->sent, "record", "records").text,
-                     say_count(r->changed, "copy has", "copies have").text);
+                     say_count(r->changed, "replica has", "replicas have").text);
     else if (!something(r) && r->waiting == 0 && r->refused_count == 0)
         (void)puts(": nothing new here or there");
     else
@@ -96,7 +96,8 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
         (void)printf("  the ledger: received %s, to read\n",
                      say_count(r->ledger_taken, "entry", "entries").text);
     if (r->waiting > 0)
-        cli_note(y->c, "%s for earlier ones from a copy that still has to sync with this remote",
+        cli_note(y->c,
+                 "%s for earlier ones from a replica that has not synced with this remote yet",
                  say_count(r->waiting, "record waits", "records wait").text);
 }
 
@@ -234,8 +235,9 @@ static int before_push(struct cli *c)
     if (cli_open(c) != 0 || !git_records_wanted(c, options.remote))
         return 0;
     if (strata_sync(c->s, &options, &result) != STRATA_OK)
-        cli_warn(c, "the commits go without their records: %s; `strata sync %s` sends those",
-                 strata_last_error(c->s)->message, options.remote);
+        cli_warn(
+            c, "the commits are pushed without Strata's records: %s; `strata sync %s` sends those",
+            strata_last_error(c->s)->message, options.remote);
     return 0;
 }
 
@@ -248,7 +250,7 @@ static int sync_now(struct syncing *y)
     if (status == 0 && cli_given(c, &opt_sync_unit))
         status = sync_unit_add(c, y->unit_remote, &unit);
     else if (cli_given(c, &opt_sync_unit))
-        cli_note(c, "no unit was written; fix that, and run this command again");
+        cli_note(c, "no service unit was written; fix that, and run this command again");
 
     int printed = 0;
     if (json_array_size(c->list) > 0)
@@ -275,7 +277,7 @@ static int cmd_sync(struct cli *c)
         return before_push(c);
     uint64_t interval_ms = cli_duration(c, "--watch", cli_value(c, &opt_watch));
     if (cli_given(c, &opt_watch) && interval_ms < INTERVAL_MS_MIN)
-        cli_usage(c, "--watch: at least %d s", INTERVAL_MS_MIN / 1000);
+        cli_usage(c, "--watch must be at least %d s", INTERVAL_MS_MIN / 1000);
 
     bool adds_unit = cli_given(c, &opt_sync_unit);
     bool repeats = adds_unit || cli_given(c, &opt_watch);
@@ -294,8 +296,8 @@ static int cmd_sync(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (y.count == 0)
-        return cli_usage(c,
-                         "no remote has been agreed to yet: name one, as in `strata sync origin`");
+        return cli_usage(
+            c, "no remote has been approved for syncing yet: name one, as in `strata sync origin`");
     if (repeats && !adds_unit)
         return watch(&y, interval_ms);
     return sync_now(&y);

@@ -27,7 +27,7 @@ const struct action_example cli_environment[] = {
     {"STRATA_SECRET", "with STRATA_URL: what `strata access grant` printed"},
     {"STRATA_PIN", "with https://: trust only this key, as the server prints it"},
     {"STRATA_CERT", "with https://: trust the certificates in this file"},
-    {"STRATA_RETRY_FOR", "how long a request to the server is repeated; default: 60s"},
+    {"STRATA_RETRY_FOR", "how long a request to the server is retried; default: 60s"},
     {"STRATA_TRACE", "1: print each decision on standard error; a path: append them to that file"},
     {"NO_COLOR", "`strata top` uses no colours; other commands never do"},
     {NULL, NULL},

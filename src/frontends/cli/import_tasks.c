@@ -144,7 +144,7 @@ static void put_remarks(const strata_task_item *item)
     bool any = false;
 
     put_remark("", has_link(item, STRATA_LINK_GROUP) ? "group" : NULL, &any);
-    put_remark("part of ", item->parent, &any);
+    put_remark("subtask of ", item->parent, &any);
     put_remark("for ", item->agent, &any);
     put_remark("channel ", item->channel, &any);
     put_remark("from ", item->not_before, &any);
@@ -233,7 +233,8 @@ static void see_outcome(void *arg, const strata_import_outcome *o)
     /* The reader of Markdown has listed such a line already. */
     if (o->unknown != NULL && o->state != item->state && t->im->format != IMPORT_QUEUE) {
         t->im->line = t->im->format == IMPORT_BACKLOG ? 0 : t->im->lines[o->index];
-        import_doubt(t->im, "`%.60s` is held, because it waits for `%.60s`, which is no task here",
+        import_doubt(t->im,
+                     "`%.60s` is on hold, because it depends on `%.60s`, which is not a task here",
                      item->title, o->unknown);
     }
 
@@ -311,10 +312,10 @@ static void tell_surprises(const struct task_transfer *t, const strata_task_impo
 
     bool is_plain = st_hold_named(st_str_of(t->held_by)) == ST_HOLD_PLAIN;
     cli_note(c,
-             "%s held%s, so no agent gets %s; `strata list` shows them, `strata update N --state "
-             "open` frees one",
+             "%s on hold%s, so no agent gets %s; `strata list` shows them, `strata update N "
+             "--state open` releases one",
              say_count(t->held, "task is", "tasks are").text,
-             is_plain ? "" : cli_format(c, " by a state such as `%s`", t->held_by),
+             is_plain ? "" : cli_format(c, " because of a state such as `%s`", t->held_by),
              t->held == 1 ? "it" : "them");
 }
 
@@ -432,8 +433,8 @@ int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struc
     if (im->code != STRATA_OK)
         return cli_error(c, im->code, "nothing was written", "%s: %s", file, im->error);
     if (im->format == IMPORT_PRD && im->task_count > 1 && !has_dependencies(im))
-        cli_note(c, "several agents may work on these stories at once; with --in-order, each waits "
-                    "for the one before it, as in a ralph loop");
+        cli_note(c, "several agents may work on these stories in parallel; with --in-order, each "
+                    "waits for the one before it, as in a ralph loop");
 
     strata_import_plan plan = {.size = sizeof plan,
                                .items = im->tasks,

@@ -73,7 +73,7 @@ static int finish_output(struct cli *c, int status)
                : error == ENOSPC && !wraps ? STRATA_NO_SPACE
                                            : STRATA_IO;
     int exit_status = cli_error(
-        c, code, only_reads(c) ? "" : "what it has recorded is kept: look before you do it again",
+        c, code, only_reads(c) ? "" : "what it has recorded is kept: check before you retry",
         "cannot write the answer: %s", strerror(error));
     return status != 0 ? status : exit_status;
 }
@@ -84,12 +84,11 @@ static int give_up(void *arg)
 {
     struct cli *c = arg;
     bool records = !only_reads(c);
-    return cli_error(
-        c, records ? STRATA_OUTCOME_UNKNOWN : STRATA_IO,
-        records ? "free some disk space; `strata log` shows what this command recorded"
-                : "free some disk space and try again",
-        "cannot use the shared memory of the state: the disk is full or fails, or a file was cut "
-        "short");
+    return cli_error(c, records ? STRATA_OUTCOME_UNKNOWN : STRATA_IO,
+                     records ? "free some disk space; `strata log` shows what this command recorded"
+                             : "free some disk space and try again",
+                     "cannot use the shared memory of the state directory: the disk is full or "
+                     "fails, or a file was cut short");
 }
 
 /* Without memory, jansson leaves out members or cuts a line short. */

@@ -78,7 +78,8 @@ json_t *listen_read_wish(struct cli *c)
     if (choices > 1)
         cli_usage(c, "give only one of --certificate, --self-signed and --plain-http");
     if (choices > 0 && !cli_given(c, &opt_listen))
-        cli_usage(c, "--listen ADDRESS is missing; the page itself stays on loopback, without TLS");
+        cli_usage(
+            c, "--listen ADDRESS is missing; the dashboard itself stays on loopback, without TLS");
     if (!cli_given(c, &opt_listen))
         return NULL;
 
@@ -92,7 +93,7 @@ json_t *listen_read_wish(struct cli *c)
         cli_refuse(c, STRATA_USAGE,
                    "give --certificate and --certificate-key, or --self-signed; if a proxy or a "
                    "private network protects the connection, say so with --plain-http",
-                   "beyond loopback, the secrets need TLS");
+                   "listening beyond loopback needs TLS, to protect the access tokens");
 
     return json_pack("{s:o,s:I,s:b,s:o,s:o}", "host", cli_string(host), "port", (json_int_t)port,
                      "self_signed", cli_given(c, &opt_self_signed), "certificate",
@@ -199,7 +200,7 @@ void listen_show(struct cli *c, const json_t *answer)
         cli_line("STRATA_PIN=%s", out_json_get(answer, "pin"));
     cli_note(c, "an agent also needs STRATA_SECRET, from `strata access grant NAME`");
     if (cli_given(c, &opt_self_signed))
-        cli_note(c, "a client that takes no pin can trust the file %s",
+        cli_note(c, "a client that cannot pin a public key can trust the file %s",
                  out_json_get(answer, "certificate"));
 }
 

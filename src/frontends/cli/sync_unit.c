@@ -45,7 +45,7 @@ int sync_unit_add(struct cli *c, const char *remote, json_t **report)
     const char *state_dir = strata_state_dir(c->s);
     struct st_pathname path = service_unit_path(UNIT_SYNC, state_dir);
     if (path.text[0] == '\0')
-        return cli_error(c, STRATA_INVALID, "set HOME", "a unit needs a home directory");
+        return cli_error(c, STRATA_INVALID, "set HOME", "a service unit needs a home directory");
 
     struct watch_line line;
     if (!make_watch_line(c, remote, &line))

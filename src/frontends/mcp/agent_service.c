@@ -44,7 +44,7 @@ static const struct mcp_tool tools[] = {
 static const struct mcp_resource resources[] = {
     {"strata://board", "board", "The agents and their work", TEXT},
     {"strata://tasks/ready", "ready", "Tasks that can be taken", TEXT},
-    {"strata://pending", "pending", "What waits for a person", TEXT},
+    {"strata://pending", "pending", "What waits for an operator", TEXT},
     {0},
 };
 static const struct mcp_resource templates[] = {
@@ -264,9 +264,9 @@ void mcp_agent_service(struct mcp_session *x, struct mcp_service *service)
 
     *service = (struct mcp_service){
         .name = "strata",
-        .instructions = "Shared memory, tasks and once-only actions of the agents on this "
-                        "workspace. Call prime first. Without a shell, ask a person to run a "
-                        "hint's command.",
+        .instructions =
+            "Shared memory, tasks and once-only actions of the agents on this workspace. Call "
+            "prime first. Without a shell, ask an operator to run a hint's command.",
         .tools = tools,
         .tool_count = sizeof tools / sizeof tools[0],
         .strict = true,

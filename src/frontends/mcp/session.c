@@ -65,7 +65,8 @@ struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uin
         strata_close(s);
         error->code = STRATA_LIMIT;
         (void)snprintf(error->message, sizeof error->message,
-                       "%d agents of this client hold something; no further one is served",
+                       "%d agents of this client have claims, reservations or operations; no more "
+                       "can be served",
                        MCP_AGENTS_MAX);
         return NULL;
     }

@@ -53,7 +53,7 @@ void mcp_tools_list(struct mcp_server *v, const struct request *r)
 {
     if (json_object_get(r->params, "cursor") != NULL) {
         mcp_reply_error(v, r->id, MCP_INVALID_PARAMS, NULL,
-                        "params.cursor is not one of ours: there is one page");
+                        "params.cursor is not valid: there is only one page");
         return;
     }
     json_t *list = json_array();

@@ -19,9 +19,9 @@ const struct mcp_field once_begin_input[] = {
     {"key", .type = MCP_STRING},
     {"what", MCP_STRING, .about = "the action, in the same words each time"},
     {"class", MCP_STRING, .optional = true, .choices = once_classes,
-     .about = "naked (default): a repeat is a second effect; keyed: the service drops repeats; "
+     .about = "naked (default): a retry repeats the effect; keyed: the service drops duplicates; "
               "queryable: it can be asked; idempotent: twice is harmless"},
-    {"needs_approval", MCP_BOOLEAN, .optional = true, .about = "a person must agree first"},
+    {"needs_approval", MCP_BOOLEAN, .optional = true, .about = "an operator must agree"},
     {"budget", MCP_STRING, .optional = true},
     {"amount", MCP_STRING, .optional = true, .about = "the most it costs, as 12.50"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
@@ -123,8 +123,8 @@ int tool_once_begin(struct mcp_call *call)
 {
     if (!mcp_can_hold(call->context))
         return mcp_refuse(call,
-                          "once_begin: %d things are held already; report some first. Nothing was "
-                          "recorded.",
+                          "once_begin: this session already has %d open operations or "
+                          "reservations; report some first. Nothing was recorded.",
                           MCP_HELD_MAX);
 
     const char *budget = mcp_text(call, "budget");
@@ -167,7 +167,7 @@ static const struct once_ending {
     {"done", "op report", " is done; later callers get the result."},
     {"nothing_happened", "op refuse", ": it is recorded that nothing happened."},
     {"unknown", "op abandon",
-     " is in doubt. Do not retry unless once_begin with the same key says so; else a person "
+     " is in doubt. Do not retry unless once_begin with the same key says so; else an operator "
      "decides. Go on with other work."},
 };
 

@@ -41,7 +41,7 @@ static int release(struct mcp_call *call)
     if (action.wrote)
         (void)fprintf(mcp_say(call), "%s is free.", pattern);
     else
-        (void)fprintf(mcp_say(call), "You do not hold %s.", pattern);
+        (void)fprintf(mcp_say(call), "You have not reserved %s.", pattern);
     return MCP_DONE;
 }
 
@@ -81,7 +81,7 @@ static int put_other(void *arg, const strata_reservation *reservation)
 
     say_put(f, "%s is reserved by %s", reservation->pattern, out_holder(reservation->holder));
     if (!reservation->here)
-        say_put(f, " in another work tree");
+        say_put(f, " in another worktree");
     if (reservation->reason[0] != '\0')
         say_put(f, ": %s", reservation->reason);
     say_put(f, ", for %s at most.", say_span(reservation->left_ms).text);
@@ -110,7 +110,8 @@ static int answer_refused(struct mcp_call *call, const char *pattern)
         (void)fputs("\nNothing was reserved: work on something else, or ask with message.",
                     mcp_say(call));
     else
-        (void)fputs("Another agent held some of these paths just now: ask again.", mcp_say(call));
+        (void)fputs("Another agent had just reserved some of these paths: try again.",
+                    mcp_say(call));
     return MCP_DONE;
 }
 
@@ -131,7 +132,9 @@ static int answer_granted(struct mcp_call *call, const struct reserve_paths *pat
 static int take(struct mcp_call *call)
 {
     if (!mcp_can_hold(call->context))
-        return mcp_refuse(call, "reserve: %d things are held already; release some first.",
+        return mcp_refuse(call,
+                          "reserve: this session already has %d reservations or open operations; "
+                          "release some first.",
                           MCP_HELD_MAX);
 
     /* The server renews what it holds, so the term is short. */

@@ -28,7 +28,7 @@ const struct mcp_field update_input[] = {
      .about = "fail: final; retry: again; release: not tried"},
     {"text", MCP_STRING, .optional = true, .about = "progress, result, reason"},
     {"no_code", MCP_BOOLEAN, .optional = true},
-    {"ask", MCP_STRING, .optional = true, .about = "with release: question to a person"},
+    {"ask", MCP_STRING, .optional = true, .about = "with release: question to an operator"},
     {"agent", MCP_STRING, .optional = true, .about = "your name"},
     {0},
 };
@@ -78,7 +78,7 @@ struct mcp_field add_input[ACTION_PARAMS_MAX + 2] = {
     {"channel", MCP_STRING, .optional = true, .about = "queue"},
     {"priority", MCP_INTEGER, .optional = true, .about = "0 is first"},
     {"data", MCP_STRING, .optional = true, .about = "details for its worker"},
-    {"key", MCP_STRING, .optional = true, .about = "a repeat gives the first task"},
+    {"key", MCP_STRING, .optional = true, .about = "a retry gives the first task"},
     {"parent", MCP_STRING, .optional = true},
     {"group", MCP_BOOLEAN, .optional = true},
     {"review", MCP_BOOLEAN, .optional = true},
@@ -208,13 +208,13 @@ static void begin_taking(struct mcp_call *call, struct action_call *action)
 static const char *next_step(const struct task_answer *answer)
 {
     if (answer->news == STRATA_NEWS_HAND_IN)
-        return "It no longer waits. Check your work, and hand it in with update (done).";
+        return "It no longer waits. Check your work, and submit it with update (done).";
     if (answer->news == STRATA_NEWS_REVIEW)
         return "Review this work of another agent: plan (accept), or plan (reject) with text. To "
                "leave it to others: update (release), then next without how.";
     if (answer->details.task.waits > 0)
-        return "You work ahead. Save checkpoints; next (how: or_message) tells you when to hand it "
-               "in.";
+        return "You work ahead. Save checkpoints; next (how: or_message) tells you when to submit "
+               "it.";
     return "It is yours. Save your progress with update (checkpoint); end with done or fail.";
 }
 
@@ -280,8 +280,8 @@ static int answer_no_task(struct mcp_call *call, struct action_call *action)
     }
     if (asks_again) {
         (void)fprintf(mcp_say(call),
-                      "You get one task at a time, and you hold %s. Go on with it, and end it with "
-                      "update. To take another: how more.",
+                      "You get one task at a time, and you have claimed %s. Go on with it, and end "
+                      "it with update. To take another: how more.",
                       held);
         return MCP_DONE;
     }
@@ -400,8 +400,8 @@ static bool is_agent_of_run(const struct mcp_call *call)
 static void say_effects(struct mcp_call *call, const strata_task_details *details)
 {
     if (details->task.in_review)
-        (void)fputs(" The work waits until another agent or a person accepts it. Strata offers it "
-                    "to the other agents.",
+        (void)fputs(" The work waits until another agent or an operator accepts it. Strata offers "
+                    "it to the other agents.",
                     mcp_say(call));
     if (strata_task_is_landing(&details->task))
         (void)fprintf(mcp_say(call), " It is landing: %s.", landing_outlook(call->agent->s));
@@ -419,11 +419,11 @@ static void say_ended(struct mcp_call *call, const char *id, const char *said,
 
     if (answer->reported)
         (void)fprintf(mcp_say(call),
-                      "Task %s: %s is reported, not accepted yet: another copy decides. You have "
-                      "nothing more to do for it.",
+                      "Task %s: %s is reported, not accepted yet: that is up to the coordinator "
+                      "replica. You have nothing more to do for it.",
                       id, said);
     else if (strata_task_is_landing(&answer->details.task))
-        (void)fprintf(mcp_say(call), "Task %s is handed in. Take the next one with next.", id);
+        (void)fprintf(mcp_say(call), "Task %s is submitted. Take the next one with next.", id);
     else
         (void)fprintf(mcp_say(call), "Task %s: %s. Take the next one with next.", id, said);
     say_effects(call, &answer->details);
@@ -463,7 +463,7 @@ int tool_update(struct mcp_call *call)
                       "Task %s: checkpoint kept. The next agent on this task gets it.", id);
     else if (asks)
         (void)fprintf(mcp_say(call),
-                      "Task %s waits for a person's answer. Stop working on it; the next agent "
+                      "Task %s waits for an operator's answer. Stop working on it; the next agent "
                       "on this task gets the answer.",
                       id);
     else if (action_is(&action, "release"))

@@ -59,7 +59,7 @@ enum MHD_Result serve_api_run(const struct serve_request *r)
     json_auto_t *words = json_loadb(r->body.p, r->body.n, 0, NULL);
     if (json_array_size(words) == 0)
         return serve_refuse(r, MHD_HTTP_BAD_REQUEST, STRATA_USAGE,
-                            "the body is a JSON array with the words of a command");
+                            "the body must be a JSON array with the words of a command");
     return run_one(r, words, true);
 }
 
@@ -68,8 +68,9 @@ enum MHD_Result serve_api_read(const struct serve_request *r)
     ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
     json_auto_t *commands = json_loadb(r->body.p, r->body.n, 0, NULL);
     if (json_array_size(commands) == 0 || json_array_size(commands) > SERVE_COMMANDS_MAX)
-        return serve_refuse(r, MHD_HTTP_BAD_REQUEST, STRATA_USAGE,
-                            "the body is a short JSON array of commands, each an array of words");
+        return serve_refuse(
+            r, MHD_HTTP_BAD_REQUEST, STRATA_USAGE,
+            "the body must be a short JSON array of commands, each an array of words");
     st_buf_add_char(&body, '[');
     (void)serve_run(r->server, json_incref(commands), false, &body);
     st_buf_add_char(&body, ']');

@@ -105,7 +105,7 @@ static const char *stream_begin(struct event_stream *e, const struct serve_reque
     add_event(e, "hello", hello);
     if ((entries == NULL || strcmp(entries, "no") != 0) &&
         !add_entries(e, serve_header(r, "Last-Event-ID")))
-        return "cannot read the timeline, or Last-Event-ID is no place in it";
+        return "cannot read the timeline, or Last-Event-ID is not a position in it";
     add_change(e);
     return NULL;
 }

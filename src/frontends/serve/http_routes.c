@@ -15,7 +15,7 @@ static enum MHD_Result serve_page(const struct serve_request *r)
         if (strcmp(f->path, is_root ? "/index.html" : r->path) == 0)
             return serve_reply(r, MHD_HTTP_OK, f->type,
                                (struct st_str){(const char *)f->bytes, f->size});
-    return serve_refuse(r, MHD_HTTP_NOT_FOUND, STRATA_NOT_FOUND, "there is no such address");
+    return serve_refuse(r, MHD_HTTP_NOT_FOUND, STRATA_NOT_FOUND, "there is no such URL path");
 }
 
 struct serve_route {
@@ -55,18 +55,19 @@ static enum MHD_Result check_request(struct serve_request *r, const char *method
     const char *length = serve_header(r, "Content-Length");
     enum serve_access access = serve_access_of(r);
     if (!serve_is_local(r))
-        return serve_refuse(r, MHD_HTTP_FORBIDDEN, STRATA_DENIED,
-                            "only this machine and this page may ask; use `ssh -L` from elsewhere");
+        return serve_refuse(
+            r, MHD_HTTP_FORBIDDEN, STRATA_DENIED,
+            "only the dashboard on this machine may call this URL; use `ssh -L` from elsewhere");
     if (!serve_admit(r->server, access))
         return serve_refuse(r, MHD_HTTP_TOO_MANY_REQUESTS, STRATA_LIMIT,
                             "too many requests; wait a second");
     if (route == NULL)
         return serve_refuse(r, MHD_HTTP_METHOD_NOT_ALLOWED, STRATA_USAGE,
-                            "this address does not take this method");
+                            "this URL does not accept this method");
     if (access < route->needs)
         return serve_refuse(r, MHD_HTTP_UNAUTHORIZED, STRATA_DENIED,
-                            "the key is missing or old: run `strata serve` in a terminal, and open "
-                            "its link");
+                            "the dashboard's key is missing or outdated: run `strata serve` in a "
+                            "terminal, and open its link");
     if (length != NULL && strtoull(length, NULL, 10) > PAGE_REQUEST_SIZE_MAX)
         return serve_refuse(r, MHD_HTTP_CONTENT_TOO_LARGE, STRATA_LIMIT,
                             "the request is too large");

@@ -148,11 +148,11 @@ enum MHD_Result serve_metrics(const struct serve_request *r)
                             "cannot read the workspace; run `strata doctor` there");
     json_auto_t *states = count_states(json_object_get(agents, "agents"));
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
-    add_counts(&out, "cases", "kind", "Cases that wait for a person.",
+    add_counts(&out, "cases", "kind", "Pending items that wait for an operator.",
                json_object_get(pending, "counts"));
     add_counts(&out, "tasks", "state", "Tasks by state.", json_object_get(status, "tasks"));
     add_counts(&out, "agents", "state", "Agents by state.", states);
-    add_gauge(&out, "records", "Records on this copy.", number_of(status, "records"));
+    add_gauge(&out, "records", "Records on this replica.", number_of(status, "records"));
     add_gauge(&out, "log_bytes", "Size of the logs.", number_of(status, "log_bytes"));
     add_gauge(&out, "quarantined_bytes", "Bytes that were cut from a log.",
               number_of(status, "quarantined_bytes"));

@@ -63,7 +63,7 @@ bool notify_run(const char *const *argv, struct st_str input, struct notify_outp
     if (late)
         st_format_whole(error->text, sizeof error->text, "killed after %d s", NOTIFY_SECONDS_MAX);
     else
-        st_format_whole(error->text, sizeof error->text, "exit status %d%s%.200s", p.status,
+        st_format_whole(error->text, sizeof error->text, "exit code %d%s%.200s", p.status,
                         said.text[0] != '\0' ? ": " : "", said.text);
     return p.status == 0;
 }

@@ -91,7 +91,7 @@ static unsigned add_answer(struct st_str data, struct st_str messages, bool too_
         return status_of(error);
     }
     if (too_large) {
-        serve_add_error(out, STRATA_LIMIT, "the answer is too large; ask with a limit");
+        serve_add_error(out, STRATA_LIMIT, "the answer is too large; ask for less, with a limit");
         return MHD_HTTP_BAD_REQUEST;
     }
     if (data.n > 0 && data.p[data.n - 1] == '\n') {

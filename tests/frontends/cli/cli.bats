@@ -108,7 +108,7 @@ two_copies() {
     strata fact set api port 2 >/dev/null
     try 0 fact set api port 3 --agent bob
     has "$output" "(replaced 2, ann, "
-    has "$stderr" "strata: warning: you had not read"
+    has "$stderr" "strata: warning: you overwrote a value"
     try 0 pending --unseen
     has "$output" "was 2 (ann"
     has "$output" "now 3 (bob"
@@ -299,7 +299,7 @@ line 2" >/dev/null
 @test "count prints the number alone" {
     try 0 count builds
     same "$output" 0
-    has "$stderr" "never counted"
+    has "$stderr" "there is no counter"
     try 0 count builds +5
     same "$output" 5
     try 0 count builds -7
@@ -448,7 +448,7 @@ line 2" >/dev/null
     cd a
     rm -rf .strata/strong
     try 1 doctor
-    has "$output" "the ledger of operations, locks and claims is gone: \`strata merge-state\` of a copy"
+    has "$output" "the ledger of operations, locks and claims is missing: restore it from another replica with \`strata merge-state\`"
     strata merge-state ../b >/dev/null
     try 0 doctor
 }
@@ -745,7 +745,7 @@ conflict() {
             error_json '.error.code == "usage"'
         has "$stderr" "--agent"
         try 2 init "--name=$name"
-        has "$stderr" "copy's name"
+        has "$stderr" "replica's name"
     done
     same "$(strata fact list)" ""
     # An entity, an attribute, a counter is never a path.

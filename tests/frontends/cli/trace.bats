@@ -31,7 +31,7 @@ traced() {
 next: passes over #2: it waits for 1 of its dependencies
 next: passes over #3: it is for cid
 next: passes over #4: it is deferred for N s more
-claim: #1 is not free: bob holds it for N ms more
+claim: #1 is not free: bob has claimed it for N ms more
 ledger: lease-acquire claim #5: accepted; token 2"
 }
 
@@ -44,7 +44,7 @@ ledger: lease-acquire claim #5: accepted; token 2"
 
     traced 5 next --channel code
     has "$trace" "next: passes over #1: it is in another channel"
-    has "$trace" "claim: #3 does not fit into a limit on claims at once"
+    has "$trace" "claim: #3 would exceed a limit on parallel claims"
 }
 
 @test "a claim that lapses says why, and the ledger says what it refuses" {
@@ -54,11 +54,11 @@ ledger: lease-acquire claim #5: accepted; token 2"
 
     pass_time 3601
     traced 0 next --agent bob
-    has "$trace" "ledger: lease-lapse claim #1 (its term has passed): accepted"
-    has "$trace" "claim: #1 had lapsed for ann: no sign of life for a whole term"
+    has "$trace" "ledger: lease-lapse claim #1 (its lease has expired): accepted"
+    has "$trace" "claim: #1 had expired for ann: no heartbeat before its lease expired"
 
     traced 3 done 1 --token 1
-    has "$trace" "ledger: claim-finish #1: refused: the token is not the current one"
+    has "$trace" "ledger: claim-finish #1: refused: the fencing token is stale"
 }
 
 @test "a once-only key says what it did" {
@@ -115,7 +115,7 @@ ledger: lease-acquire claim #5: accepted; token 2"
     strata reserve SECRET.c --ttl 1h --agent bob
     pass_time 3601
     traced 0 once --key key -- true
-    has "$trace" "ledger: lease-lapse path (its term has passed): accepted"
+    has "$trace" "ledger: lease-lapse path (its lease has expired): accepted"
     hasnt "$(<../all)" SECRET
 }
 

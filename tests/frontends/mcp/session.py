@@ -302,7 +302,7 @@ class Session(unittest.TestCase):
         self.assertEqual(len([c for c in commands if c["command"] == "reserve" and c["token"] != 0]), 10)
         self.assertIn("lease-lapse", [c["command"] for c in commands])
         later = self.cli("agent", "list", "--json", agent="bob", program=os.environ["STRATA_MORTAL"])  # on the same clock
-        self.assertEqual(json.loads(later)["data"]["agents"][0]["presence_text"], "no sign for 14 min")
+        self.assertEqual(json.loads(later)["data"]["agents"][0]["presence_text"], "no heartbeat for 14 min")
 
     def test_who_holds_something_is_not_forgotten_for_another(self):
         s = self.start()
@@ -310,7 +310,7 @@ class Session(unittest.TestCase):
             self.assertIn("is yours", s.text("reserve", path=f"src/{i}.c", agent=f"a{i}"))
         refused = s.tool("fact_set", entity="e", attribute="a", value="1", agent="b")
         self.assertTrue(refused["isError"])
-        self.assertIn("32 agents of this client hold something", refused["content"][0]["text"])
+        self.assertIn("32 agents of this client have claims, reservations or operations", refused["content"][0]["text"])
         self.assertIn("is free", s.text("reserve", path="src/0.c", action="release", agent="a0"))
         self.assertFalse(s.tool("fact_set", entity="e", attribute="a", value="1", agent="b")["isError"])
 
@@ -333,9 +333,9 @@ class Session(unittest.TestCase):
             self.cli("reserve", "docs/a.md", agent="bob")
         self.assertIn("docs/*.md is reserved by ann", refused.exception.stderr)
         # The server does not give back what another agent holds.
-        self.assertIn("do not hold", s.text("reserve", path="src/**", action="release"))
+        self.assertIn("have not reserved", s.text("reserve", path="src/**", action="release"))
         self.assertIn("is free", s.text("reserve", path="docs/*.md", action="release"))
-        self.assertIn("do not hold", s.text("reserve", path="docs/*.md", action="release"))
+        self.assertIn("have not reserved", s.text("reserve", path="docs/*.md", action="release"))
         self.assertEqual(len(self.reservations()), 1)
         for bad in ("../x", "/etc/passwd", "a//b", "src/**x", "", "k" * 238):
             self.assertTrue(s.tool("reserve", path=bad)["isError"], bad)
@@ -363,7 +363,7 @@ class Session(unittest.TestCase):
         self.servers.append(other)
         told = other.text("reserve", path="src/a.c")
         self.assertIn("is yours", told)
-        self.assertIn("src/** is reserved by bob in another work tree", told)
+        self.assertIn("src/** is reserved by bob in another worktree", told)
 
     def test_a_killed_server_s_reservations_end(self):
         s = self.start()

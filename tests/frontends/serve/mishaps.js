@@ -32,7 +32,7 @@ export function overnight() {
     const other = await newPage();
     await other.clock.install();
     await other.goto(w.origin);
-    await sees('.trouble', 'The key is missing', other);
+    await sees('.trouble', 'key is missing or outdated', other);
     mkdirSync(`${w.home}/bin`);
     writeFileSync(`${w.home}/bin/xdg-open`, '#!/bin/sh\nprintf "file://%s" "$1" >opened\n', { mode: 0o755 });
     w.type('strata serve --open');

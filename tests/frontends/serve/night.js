@@ -236,7 +236,7 @@ export function night() {
       w.attempt('crew', 'run', 'claude');
       await click('a', 'Add the fares');
       await sees('#story', 'has landed');
-      await type('u', '#undo', /To be taken off/);
+      await type('u', '#undo', /To be reverted on/);
       await page.getByLabel('Check and land the revert now').check();
       await press('Undo, and drop it', '#undo');
       await sees('#story', 'its work is undone');

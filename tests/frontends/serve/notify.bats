@@ -163,7 +163,7 @@ arrived() {
     person 0 notify add --url "$url/topic" --format ntfy
     person 6 notify test
     has "$output" "target 1 failed: the server answered with 307, and points to /elsewhere"
-    has "$output" "target 2 failed: exit status 3: no display"
+    has "$output" "target 2 failed: exit code 3: no display"
     has "$output" "target 3 accepted"
     arrived 2 posts
     json 'map(.path) == ["/moved", "/topic"]'
@@ -223,7 +223,7 @@ another_turn() {
     person 0 notify list
     has "$output" "strata notify test 1"
     run -0 strata doctor
-    has "$output" "target 1 gets no notifications"
+    has "$output" "target 1 is stopped"
 
     person 6 notify test 1
     hasnt "$output" $'\033'

@@ -56,7 +56,7 @@ export function fleet() {
   scene(
     'a fleet: its agents, a task, the timeline; contrast and labels [preload]',
     async w => {
-      await sees('#agents li:first-child', /ravi.*no sign for \d+ min.*Invoices/);
+      await sees('#agents li:first-child', /ravi.*no heartbeat for \d+ min.*Invoices/);
       await sees(
         '#agents li',
         /juno.*booking 2291 · for \d+ min.*holds payments\/refund.py.*waits for you: refund-2291/,

@@ -16,12 +16,12 @@ static const char *const block_begins[BLOCK_KINDS] = {
 static const char block_end[] = "<!-- strata:end -->\n";
 static const char block_text[] =
     "## Strata\n\n"
-    "If your prompt is a brief from Strata, with a task and \"How to work\", follow that brief.\n"
+    "If your prompt comes from Strata, with a task and \"How to work\", follow that prompt.\n"
     "The rest of this section is then not for you.\n\n"
     "Run `strata prime` (or call the MCP tool `prime`) before you begin. It tells you your name,\n"
     "what waits for you, and the rules. Keep that name for the whole session.\n\n"
     "To add to the end of shared notes: `strata append FILE TEXT`.\n\n"
-    "If `prime` says that the work tree is your own: commit, then run `strata done N`. Strata\n"
+    "If `prime` says that the worktree is your own: commit, then run `strata done N`. Strata\n"
     "merges your work, and you need nothing of what follows.\n\n"
     "Otherwise, if other agents work here (`strata agent list`):\n\n"
     "- Before you edit a file: `strata reserve FILE`.\n"

@@ -30,9 +30,9 @@ char *client_run(struct cli *c, const char *const *argv, const char *dir)
     };
     bool good = child_run(cli_host(c), &child);
     if (child.timed_out)
-        cli_warn(c, "%s did not end within %d s", argv[0], CLIENT_CALL_MS / 1000);
+        cli_warn(c, "%s did not finish within %d s", argv[0], CLIENT_CALL_MS / 1000);
     else if (!good)
-        cli_warn(c, "%s ended with status %d: %s", argv[0], child.process.status,
+        cli_warn(c, "%s exited with code %d: %s", argv[0], child.process.status,
                  last_line(child.err.n > 0 ? &child.err : &child.out).text);
     st_buf_add_str(&child.out, st_buf_str(&child.err));
     char *text = cli_format(c, "%s", st_buf_text(&child.out));

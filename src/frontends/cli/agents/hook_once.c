@@ -146,8 +146,8 @@ void hook_once_report(struct hook *h)
         (void)end_call(h, note_name(h), "done", answer);
     else if (end_call(h, note_name(h), "failed", answer))
         (void)fputs("Strata: this tool must not run twice, and the call may have had its effect "
-                    "despite the error. A person has been asked. Do not call it again, and do not "
-                    "use another way. Go on with the rest of your work.\n",
+                    "despite the error. An operator has been asked. Do not call it again, and do "
+                    "not use another way. Go on with the rest of your work.\n",
                     h->say);
 }
 
@@ -203,13 +203,13 @@ void hook_once_fail(struct hook *h, const char *why)
 {
     begin_refusal(h);
     (void)fprintf(h->say,
-                  "A person %s ruled that this tool must not run twice, and Strata cannot check "
+                  "An operator %s ruled that this tool must not run twice, and Strata cannot check "
                   "that now: ",
                   remote_is_used() ? "may have" : "has");
     out_put_quoted(h->say, why, ERROR_SHOWN_MAX);
-    (void)fputs(". Do not use another way. Try the same call later; if it still fails, tell a "
-                "person.\n",
-                h->say);
+    (void)fputs(
+        ". Do not use another way. Try the same call later; if it still fails, tell an operator.\n",
+        h->say);
 }
 
 static int begin(struct hook *h)

@@ -87,7 +87,7 @@ int hook_once_supervise(struct hook *h)
         (void)fputs(refusal, stderr);
     } else {
         if (why == NULL)
-            why = err.n > 0 ? complaint : cli_format(h->c, "its check ended with %d", status);
+            why = err.n > 0 ? complaint : cli_format(h->c, "its check exited with code %d", status);
         hook_once_fail(h, why);
         status = -1;
     }

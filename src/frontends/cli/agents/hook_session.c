@@ -172,12 +172,12 @@ void hook_stop(struct hook *h)
         return;
     }
     h->verdict = HOOK_CONTINUES;
-    (void)fprintf(h->say,
-                  "Strata: you still hold task %s. If it is finished: `strata done %s`. If not, "
-                  "save where you are: `strata checkpoint %s --data TEXT`. If you will not go on, "
-                  "also `strata release %s`. Then stop. While you are idle, the task can pass to "
-                  "another agent.",
-                  id, id, id, id);
+    (void)fprintf(
+        h->say,
+        "Strata: task %s is still claimed by you. If it is finished: `strata done %s`. If not, "
+        "save where you are: `strata checkpoint %s --data TEXT`. If you will not go on, also "
+        "`strata release %s`. Then stop. While you are idle, the task can pass to another agent.",
+        id, id, id, id);
 }
 
 /* Some clients show these lines as the person's words, so they quote no other agent. */

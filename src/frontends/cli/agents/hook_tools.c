@@ -57,7 +57,7 @@ static int look_at_reservation(void *arg, const strata_reservation *r)
     } else {
         (void)fputs(
             r->here ? ". The reservation is shared: you may edit, but keep that agent's changes.\n"
-                    : ", in another work tree. You may edit, but a merge may conflict.\n",
+                    : ", in another worktree. You may edit, but a merge may conflict.\n",
             f);
     }
     return 1;

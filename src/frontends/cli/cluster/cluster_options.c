@@ -43,7 +43,7 @@ void cli_check_machine_name(struct cli *c, const char *name)
 {
     if (!cluster_name_valid(name))
         cli_refuse(c, STRATA_INVALID, "use up to 64 letters, digits, dots, underscores and dashes",
-                   "`%s` cannot be the name of a machine", say_shown(name).text);
+                   "`%s` is not a valid machine name", say_shown(name).text);
 }
 
 static json_t *read_url(struct cli *c, const char *url)

@@ -26,7 +26,7 @@ static const char *why_no_overview(struct cli *c, const json_t *file, bool runni
         return "the service is starting, or cannot write to the disk";
     if (machine_open(strata_state_dir(c->s), &m, &fault) != ST_OK)
         return cli_format(c, "%s; %s", fault.message, fault.hint);
-    return "the service does not run here; a person starts it with `strata cluster start`";
+    return "the service is not running here; an operator can start it with `strata cluster start`";
 }
 
 static json_t *overview_of_service(struct cli *c)
@@ -63,9 +63,9 @@ json_t *cli_cluster_overview(struct cli *c)
 static const char *state_of(const json_t *overview)
 {
     if (!cluster_flag(overview, "available"))
-        return "unavailable: no claims, locks or `once`; all else continues";
+        return "unavailable: no claims, locks or `once`; everything else still works";
     if (cluster_flag(overview, "recovering"))
-        return "recovering: every new key starts in doubt, and workers pause";
+        return "recovering: every new idempotency key starts in doubt, and workers pause";
     return "available";
 }
 
@@ -112,7 +112,7 @@ int cli_show_cluster(struct cli *c, const char *note)
     json_auto_t *overview = cli_cluster_overview(c);
     if (overview == NULL)
         return cli_error(c, STRATA_NOT_FOUND, "see `strata help cluster start`",
-                         "this workspace is in no cluster");
+                         "this workspace is not in a cluster");
     if (c->json)
         return cli_json(c, json_incref(overview));
     if (!c->quiet)

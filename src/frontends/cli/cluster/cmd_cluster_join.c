@@ -32,7 +32,7 @@ static int cmd_cluster_invite(struct cli *c)
     if (roster_has_joined(roster_entry(roster, name)))
         return cli_error(c, STRATA_EXISTS,
                          "choose another name, or see `strata help cluster leave`",
-                         "the cluster has a machine %s already", name);
+                         "the cluster already has a machine named %s", name);
     struct cluster_text secret = cluster_random(SECRET_BYTES);
     uint64_t until_ms = st_clock_ms(ST_CLOCK_WALL) + INVITATION_MS;
     json_auto_t *kept =
@@ -170,7 +170,7 @@ static int make_copy(struct cli *c, const json_t *config)
                        "move %s elsewhere, and join again; `strata merge-state --adopt DIR` then "
                        "brings its records in",
                        made.state_dir),
-            "this directory has another workspace than the cluster");
+            "this directory and the cluster have different workspaces");
     return cli_begin_cluster_change(c);
 }
 
@@ -201,9 +201,10 @@ static int check_generation(struct cli *c, const json_t *welcome)
     if (strata_coordinator_get(c->s, &here) != STRATA_OK ||
         here.generation <= cluster_number(welcome, "generation"))
         return 0;
-    return cli_refuse(c, STRATA_CONFLICT,
-                      "nothing was changed here; let that cluster's machines join this one instead",
-                      "that cluster is outdated: this copy's ledger was moved or recovered since");
+    return cli_refuse(
+        c, STRATA_CONFLICT,
+        "nothing was changed here; let that cluster's machines join this one instead",
+        "that cluster is outdated: this replica's ledger was moved or recovered since");
 }
 
 static void warn_of_quarantine(struct cli *c)

@@ -24,7 +24,7 @@ static int change_roster(struct cli *c, const struct machine *m, roster_edit *ed
     struct st_fault fault;
     json_auto_t *roster = roster_change(c->s, m, edit, name, c->wait_ms, &fault);
     if (roster == NULL && fault.code == ST_UNAVAILABLE)
-        st_hint(&fault, "this needs a majority; see `strata cluster status` and `strata help %s`",
+        st_hint(&fault, "this needs a quorum; see `strata cluster status` and `strata help %s`",
                 c->command->name);
     return roster != NULL ? 0 : cli_refuse_for(c, &fault);
 }
@@ -199,7 +199,7 @@ static int leave_alone(struct cli *c)
     if (is_voter(&m) && !cli_service_holds_lock(m.state_dir))
         return cli_error(
             c, STRATA_CONFLICT, "run `strata cluster start` first",
-            "this member's service does not run, so the cluster may still need its data");
+            "this member's service is not running, so the cluster may still need its data");
     json_auto_t *overview = cli_cluster_overview(c);
     if (cluster_flag(overview, "available"))
         return cli_error(c, STRATA_CONFLICT, "omit --force",
@@ -279,7 +279,8 @@ static int cmd_cluster_end(struct cli *c)
     cli_note(c, "on a machine that is off now, run `strata cluster leave --force` later");
     return c->json ? cli_pack(c, "{s:b}", "here", true)
                    : cli_done(c, NULL,
-                              "the cluster has ended; this copy decides, and needs no service");
+                              "the cluster has ended; this replica is the coordinator, and needs "
+                              "no service");
 }
 
 /* clang-format off */

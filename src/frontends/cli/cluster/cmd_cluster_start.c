@@ -106,12 +106,13 @@ static int start_first(struct cli *c, json_t *settings, struct machine *m)
 {
     if (cli_given(c, &opt_find))
         return cli_refuse(c, STRATA_NOT_FOUND, "see `strata help cluster join`",
-                          "--find looks for the other machines, but this one is in no cluster");
+                          "--find looks for the other machines, but this one is not in a cluster");
     if (ledger_of(c).state != ST_CLUSTER_NONE || strata_coordinator_here(c->s) != STRATA_OK)
-        return cli_refuse(c, STRATA_UNAVAILABLE,
-                          "start the cluster on the copy that decides, and join it from here; see "
-                          "`strata coordinator show`",
-                          "this copy does not decide, so it cannot move the ledger into a cluster");
+        return cli_refuse(
+            c, STRATA_UNAVAILABLE,
+            "start the cluster on the coordinator, and join it from here; see `strata coordinator "
+            "show`",
+            "this replica is not the coordinator, so it cannot move the ledger into a cluster");
     json_object_set_new(settings, "cluster",
                         json_sprintf("%llu", strtoull(cluster_random(8).text, NULL, 16) | 1));
     cli_recall_port(c, settings);
@@ -158,8 +159,8 @@ static int cmd_cluster_start(struct cli *c)
         return move_in(c, &m);
     if (cli_await_service(c, &m, cli_service_runs, NULL, "the service") != 0)
         return c->status;
-    if (cli_given(c, &opt_find) && cli_await_service(c, &m, cli_cluster_available, NULL,
-                                                     "a majority; the search goes on") != 0)
+    if (cli_given(c, &opt_find) &&
+        cli_await_service(c, &m, cli_cluster_available, NULL, "a quorum; the search goes on") != 0)
         return c->status;
     return cli_show_cluster(c, NULL);
 }
@@ -210,14 +211,14 @@ static int check_reports(struct cli *c, const struct machine *old, uint64_t posi
                               "the cluster still works for %s, so it needs no recovery", name);
         if (cluster_number(report, "position") > position && cluster_flag(report, "has_etcd"))
             return cli_refuse(c, STRATA_CONFLICT, "nothing was changed; recover there",
-                              "%s has more of the ledger than this machine", name);
+                              "%s has more ledger entries than this machine", name);
     }
     if (majority_is_left(file))
         return cli_refuse(
             c, STRATA_CONFLICT,
             "nothing was changed; see `strata cluster status`; if they cannot be repaired, "
             "first run `strata cluster leave --force` on them",
-            "a majority of the members is still on, and could decide again");
+            "a quorum of the members is still running, and could resume the old cluster");
     return 0;
 }
 
@@ -248,7 +249,7 @@ static int cmd_cluster_recover(struct cli *c)
     struct st_cluster_ledger ledger = ledger_of(c);
     if (ledger.state == ST_CLUSTER_NONE)
         return cli_refuse(c, STRATA_NOT_FOUND, "see `strata help coordinator move`",
-                          "this workspace is in no cluster");
+                          "this workspace is not in a cluster");
     if (machine_open(strata_state_dir(c->s), &old, &fault) == ST_OK)
         check_loss(c, &old, ledger.position);
     else if (service_has_keys(c))
@@ -295,9 +296,9 @@ const struct cli_command cli_cluster_start_commands[] = {
      cmd_cluster_start, 0},
     {"cluster recover", "", 0, 0, {&opt_reason, &opt_by, &opt_address, &opt_cluster_port},
      "continue alone after most members are lost for good (operators only)",
-     "First make sure that the lost members are off. If they return, they stop deciding as soon as "
-     "they reach a machine of the recovered cluster. Until then, two clusters may decide, and an "
-     "operation can run twice.\n\n"
+     "First make sure that the lost members are off. If they return, they stop accepting ledger "
+     "writes as soon as they reach a machine of the recovered cluster. Until then, two clusters "
+     "may be active, and an operation can run twice.\n\n"
      "This machine becomes the only member, with new certificates and its own copy of the ledger. "
      "That copy may lack the last entries. So unfinished operations and unknown keys are in doubt, "
      "and workers pause. Let every other machine join again, and then answer `strata pending`.",

@@ -62,7 +62,7 @@ uint64_t cli_number(struct cli *c, const char *what, const char *text, uint64_t 
     if (!isdigit((unsigned char)text[0]) || *end != '\0')
         cli_usage(c, TYPED_NUMBER_WRONG, what, say_shown(text).text);
     else if (n > max)
-        cli_usage(c, "%s is at most %" PRIu64, what, max);
+        cli_usage(c, "%s must be at most %" PRIu64, what, max);
     return c->status == 0 ? n : 0;
 }
 
@@ -90,7 +90,7 @@ void cli_name_check(struct cli *c, const char *what, const char *name)
     if (name != NULL && name[0] == '\0')
         cli_refuse(c, STRATA_INVALID, NULL, "%s is empty", what);
     if (name != NULL && strlen(name) > STRATA_NAME_SIZE_MAX)
-        cli_refuse(c, STRATA_LIMIT, "put the text into the value, with a short name",
+        cli_refuse(c, STRATA_LIMIT, "use a short name, and put the long text in the value",
                    "%s is %zu bytes long; the limit is %d", what, strlen(name),
                    STRATA_NAME_SIZE_MAX);
 }
@@ -154,11 +154,13 @@ struct st_str cli_text(struct cli *c, const char *what, const char *arg, size_t 
 {
     struct st_str text = read_bytes(c, what, arg, max);
     if (text.n > max)
-        cli_refuse(c, STRATA_LIMIT, "keep the text in a file and its name in the value",
+        cli_refuse(c, STRATA_LIMIT,
+                   "keep the text in a file, and store the file's name as the value",
                    "%s is longer than the limit of %zu bytes", what, max);
     if (text.p != NULL && strlen(text.p) < text.n)
-        cli_refuse(c, STRATA_INVALID, "values are text", "%s from %s has a NUL byte at offset %zu",
-                   what, source_name(arg).text, strlen(text.p));
+        cli_refuse(c, STRATA_INVALID, "values must be text",
+                   "%s from %s has a NUL byte at offset %zu", what, source_name(arg).text,
+                   strlen(text.p));
     return text;
 }
 

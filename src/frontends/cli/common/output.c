@@ -121,7 +121,7 @@ int cli_fail_midway(struct cli *c, int code, size_t recorded)
     if (recorded == 0)
         return cli_fail(c, code);
     return cli_error(c, STRATA_OUTCOME_UNKNOWN, "run it again: it writes only what is missing",
-                     "only a part was recorded (%s)", strata_code_name(code));
+                     "only some of the changes were recorded (%s)", strata_code_name(code));
 }
 
 int cli_cannot_write(struct cli *c, const char *path)

@@ -16,9 +16,8 @@ int cli_open_remote(struct cli *c, strata_error *why)
 
 int cli_needs_state(struct cli *c, const char *what)
 {
-    return cli_refuse(c, STRATA_DENIED,
-                      "a person runs it on the server's machine; for a workspace here, unset "
-                      "STRATA_URL",
-                      "`%s` needs the state of the workspace, and does not work through STRATA_URL",
-                      what);
+    return cli_refuse(
+        c, STRATA_DENIED,
+        "an operator can run it on the server's machine; for a workspace here, unset STRATA_URL",
+        "`%s` needs a local replica of the workspace, and does not work through STRATA_URL", what);
 }

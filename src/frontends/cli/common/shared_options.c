@@ -41,8 +41,8 @@ const struct cli_option opt_key = {"--key", 'k', "KEY",
                                    "the name of the action that must not happen twice", 0};
 const struct cli_option opt_class = {
     "--class", 0, "naked|keyed|queryable|idempotent",
-    "naked (default): a repeat is a second effect; keyed: the service drops repeats; "
-    "queryable: the outcome can be looked up; idempotent: a repeat is harmless",
+    "naked (default): a retry repeats the effect; keyed: the service drops duplicates; queryable: "
+    "the outcome can be looked up; idempotent: a retry is harmless",
     0};
 const struct cli_option opt_valid_for = {
     "--valid-for", 0, "DURATION", "with --class keyed: how long the service remembers the key", 0};

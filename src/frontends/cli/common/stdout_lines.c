@@ -11,7 +11,7 @@ static struct {
 static void end_without_memory(void)
 {
     const char *hint = no_memory.code == STRATA_OUTCOME_UNKNOWN
-                           ? "it may have taken effect: look before you do it again"
+                           ? "it may have taken effect: check before you retry"
                            : "free some memory and try again";
     if (no_memory.json)
         (void)fprintf(stderr,

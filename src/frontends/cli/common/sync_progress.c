@@ -31,7 +31,8 @@ bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger)
     char url[512];
     if (!st_is_terminal(stdin) || !st_is_terminal(stderr))
         return false;
-    (void)fprintf(stderr, "%s of this copy", say_count(offer->records, "record", "records").text);
+    (void)fprintf(stderr, "%s of this replica",
+                  say_count(offer->records, "record", "records").text);
     if (with_ledger)
         (void)fprintf(stderr, ", and %s of the ledger with the results of operations,",
                       say_count(offer->entries, "entry", "entries").text);
@@ -39,6 +40,6 @@ bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger)
                   out_clean(offer->url, url, sizeof url));
     (void)fprintf(stderr,
                   "for all readers of that repository. So would all later records, and the "
-                  "snapshots of `strata archive`, which have those of all copies. Send them?");
+                  "snapshots of `strata archive`, which have those of all replicas. Send them?");
     return cli_confirm();
 }

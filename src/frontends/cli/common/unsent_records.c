@@ -31,7 +31,7 @@ static int visit_line(void *arg, const strata_sync_backlog *b)
     if (b->records == 0 && b->failed_ms == 0)
         return 0;
 
-    const char *line = cli_format(v->c, "%s %s %s of this copy (strata sync)", b->remote,
+    const char *line = cli_format(v->c, "%s %s %s of this replica (strata sync)", b->remote,
                                   b->known ? "lacks" : "may lack up to",
                                   say_count(b->records, "record", "records").text);
     if (b->failed_ms != 0)

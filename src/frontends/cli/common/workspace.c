@@ -116,7 +116,7 @@ static void update_files(struct cli *c, unsigned flags)
 {
     int code = strata_files_update(c->s, flags, NULL);
     if (code != STRATA_OK)
-        cli_warn(c, "the files of the work tree were not updated: %s",
+        cli_warn(c, "the files of the worktree were not updated: %s",
                  strata_last_error(c->s)->message);
 }
 
@@ -198,7 +198,7 @@ const char *cli_why_no_person(struct cli *c)
 {
     const char *variable = cli_agent_variable();
     if (variable != NULL)
-        return cli_format(c, ": %s says that an agent is calling", variable);
+        return cli_format(c, ": %s indicates that an agent is calling", variable);
 
     bool at_terminal = st_is_terminal(stdin) || st_is_terminal(stderr);
     return at_terminal ? NULL : " at a terminal";

@@ -68,8 +68,8 @@ static int move_from_remote(struct cli *c, const char *person)
         return cli_error(c, STRATA_CONFLICT, "`strata coordinator show` says where it is",
                          "the ledger is not on a Git remote; nothing was changed");
     return moved(c, st_remote_ledger_move_out(c->s, person),
-                 "this replica is the coordinator now, and no other can claim; records travel with "
-                 "`strata sync` again");
+                 "this replica is the coordinator now, and no other can claim; records are "
+                 "exchanged with `strata sync` again");
 }
 
 static int cmd_coordinator_move(struct cli *c)
@@ -80,9 +80,9 @@ static int cmd_coordinator_move(struct cli *c)
     int ways = cli_given(c, &opt_to_remote) + cli_given(c, &opt_from_remote) +
                cli_given(c, &opt_to) + cli_given(c, &opt_accept) + forces_here;
     if (ways != 1)
-        cli_usage(c, "give one of --to DIR (a reachable copy), --to PLACE (an unreachable copy), "
-                     "--accept (on that copy), --force (the deciding copy is lost for good), "
-                     "--to-remote REMOTE (all clones), --from-remote (back to this one)");
+        cli_usage(c, "give one of --to DIR (a reachable replica), --to PLACE (an unreachable "
+                     "replica), --accept (on that replica), --force (the coordinator is lost for "
+                     "good), --to-remote REMOTE (all clones), --from-remote (back to this one)");
     if (cli_given(c, &opt_to) || cli_given(c, &opt_force))
         cli_need_option(c, &opt_reason, "--reason TEXT");
     if (cli_open(c) != 0)
@@ -92,19 +92,20 @@ static int cmd_coordinator_move(struct cli *c)
     if (cli_given(c, &opt_from_remote))
         return move_from_remote(c, person);
     if (cli_given(c, &opt_force))
-        return moved(
-            c, strata_coordinator_force(c->s, person, reason),
-            "this copy decides from now on; unfinished operations and unknown keys are in doubt");
+        return moved(c, strata_coordinator_force(c->s, person, reason),
+                     "this replica is now the coordinator; unfinished operations and unknown "
+                     "idempotency keys are in doubt");
     if (cli_given(c, &opt_accept))
-        return moved(c, strata_coordinator_accept(c->s, person), "this copy decides from now on");
+        return moved(c, strata_coordinator_accept(c->s, person),
+                     "this replica is now the coordinator");
     if (st_is_directory(to))
         return moved(c, strata_coordinator_hand_over(c->s, to, person, reason),
-                     cli_format(c, "the copy in %s decides from now on", to));
+                     cli_format(c, "the replica in %s is now the coordinator", to));
     return moved(c, strata_coordinator_seal(c->s, to, person, reason),
                  cli_format(c,
-                            "the ledger is sealed; no copy decides until it has arrived at %s "
-                            "(`strata merge-state`, or `strata sync REMOTE --ledger` on both) and "
-                            "is accepted there (`strata coordinator move --accept`)",
+                            "the ledger is sealed; there is no coordinator until it has arrived at "
+                            "%s (`strata merge-state`, or `strata sync REMOTE --ledger` on both) "
+                            "and is accepted there (`strata coordinator move --accept`)",
                             to));
 }
 
@@ -129,13 +130,12 @@ static int cmd_restored(struct cli *c)
         return cli_done(c, NULL,
                         "this machine counts as restored, and its old data does not vote; `strata "
                         "cluster status` says if the cluster needs a recovery");
-    (void)puts("this copy counts as restored; `strata sync` brings back what other copies have");
     (void)puts(
-        here
-            ? "every once-only key that had not ended before the backup is in doubt, new keys too; "
-              "see `strata help coordinator clear`"
-            : "it does not decide about claims, locks and once-only operations; if no other copy "
-              "does, a person runs `strata coordinator move --force`");
+        "this replica counts as restored; `strata sync` brings back what other replicas have");
+    (void)puts(here ? "every once-only operation that had not ended before the backup is in doubt, "
+                      "as is every new idempotency key; see `strata help coordinator clear`"
+                    : "it is not the coordinator for claims, locks and once-only operations; if no "
+                      "other replica is, an operator can run `strata coordinator move --force`");
     return 0;
 }
 

@@ -58,17 +58,18 @@ static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, i
                                    : "the server has not renewed the lock in time";
     return cli_error(c, STRATA_CONFLICT,
                      cli_format(c, "%s; run it again if it is still wanted", why),
-                     "the lock %s was lost, the command was ended", c->args[0]);
+                     "the lock %s was lost, so the command was stopped", c->args[0]);
 }
 
 static int cmd_lock(struct cli *c)
 {
     uint64_t ttl_ms = cli_ms(c, &opt_ttl, TTL_MS_DEFAULT), run = 0;
     if (ttl_ms < 100)
-        cli_usage(c, "--ttl is at least 100ms: a shorter term ends before its renewal");
+        cli_usage(c,
+                  "--ttl must be at least 100ms: a shorter lease would expire before its renewal");
     if (c->arg_count < 2)
-        return cli_usage(
-            c, "which command? strata lock NAME -- COMMAND; or did you mean `strata lock list`?");
+        return cli_usage(c, "the command to run is missing: strata lock NAME -- COMMAND; or did "
+                            "you mean `strata lock list`?");
     cli_refuse_program(c, c->args[1], child_check(cli_host(c), c->args[1]));
     if (cli_open(c) != 0)
         return c->status;

@@ -14,10 +14,10 @@ static const struct {
     {"reject", "rejected"},
     {"grant", "asked for the grant of"},
     {"start", "started"},
-    {"renew", "extended the term of"},
+    {"renew", "renewed the lease of"},
     {"report", "reported the result of"},
     {"refuse", "reported no effect of"},
-    {"lapse", "noted the lost term or process of"},
+    {"lapse", "noted the expired lease or lost process of"},
     {"expire", "noted the expiry of"},
     {"reissue", "reissued"},
     {"settle", "settled"},
@@ -25,11 +25,11 @@ static const struct {
     {"prune", "pruned"},
     {"clear", "ended the doubt about unknown keys"},
     {"lease-acquire", "asked for"},
-    {"lease-renew", "extended the term of"},
+    {"lease-renew", "renewed the lease of"},
     {"lease-release", "gave back"},
-    {"lease-lapse", "noted the end of the term of"},
-    {"rearm", "restarted, on another clock, the term of"},
-    {"lease-rearm", "restarted, on another clock, the term of"},
+    {"lease-lapse", "noted the expired lease of"},
+    {"rearm", "restarted, on another clock, the lease of"},
+    {"lease-rearm", "restarted, on another clock, the lease of"},
     {"reserve", "asked for the paths"},
     {"unreserve", "gave back the paths"},
     {"claim-checkpoint", "left a checkpoint of"},
@@ -90,10 +90,10 @@ static const char *verdict_words(const strata_command *k)
         {"same", "no change"},
         {"refused", "refused in its current state"},
         {"mismatch", "refused: the key stands for something else"},
-        {"stale", "refused: the token is not the current one"},
+        {"stale", "refused: the fencing token is stale"},
         {"held", "refused: another agent holds it"},
         {"pruned", "refused: known before, and pruned"},
-        {"person", "refused: that is for a person"},
+        {"person", "refused: only an operator may do that"},
         {"sealed", "refused: the ledger was sealed"},
         {"invalid", "refused: over a limit or not well-formed"},
         {"skipped", "not wanted any more"},
@@ -119,7 +119,7 @@ static void put_command(const strata_command *k, bool or_else)
     if (k->key[0] != '\0')
         cli_put(" %s", say_name(k->key).text);
     if (k->tree[0] != '\0')
-        cli_put(" (work tree %s)", k->tree);
+        cli_put(" (worktree %s)", k->tree);
     if (k->successor[0] != '\0')
         cli_put(" %s", k->successor);
     if (k->generation != 0)

@@ -109,11 +109,13 @@ static strata_op_request read_request(struct cli *c)
         cli_usage(c, "--class is naked, keyed, queryable or idempotent, not `%s`",
                   cli_value(c, &opt_class));
     if (request.key == NULL)
-        cli_usage(c, "--key names what must not happen twice");
+        cli_usage(
+            c,
+            "--key KEY is required: the idempotency key of the action that must not happen twice");
     if (cli_given(c, &opt_valid_for) && request.op_class != STRATA_KEYED)
-        cli_usage(c, "--valid-for is for --class keyed");
+        cli_usage(c, "--valid-for needs --class keyed");
     if (cli_ms(c, &opt_run_term, TERM_MS_DEFAULT) < TERM_MS_MIN)
-        cli_usage(c, "--term is at least 1s: a shorter one ends before its renewal");
+        cli_usage(c, "--term must be at least 1s: a shorter lease would expire before its renewal");
     return request;
 }
 
@@ -121,13 +123,12 @@ static void read_nothing(struct once *o, char *list)
 {
     for (int count = 0; list != NULL && *list != '\0'; count++) {
         if (count == NOTHING_MAX)
-            cli_usage(o->c,
-                      "--nothing-happened-on takes up to %d exit statuses, separated by commas",
+            cli_usage(o->c, "--nothing-happened-on takes up to %d exit codes, separated by commas",
                       NOTHING_MAX);
         o->means_nothing[cli_number(o->c, opt_nothing_on.name, strsep(&list, ","), 255)] = true;
     }
     if (o->means_nothing[0])
-        cli_usage(o->c, "exit status 0 means that it happened");
+        cli_usage(o->c, "exit code 0 always means that the action happened");
 }
 
 /* --- the kept result -------------------------------------------------------------------------- */
@@ -222,7 +223,7 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
         return code == STRATA_OK ? status : cli_exit(c, code);
     }
     if (o->came_late) {
-        const char *proof = "its term ended before the command could start";
+        const char *proof = "its lease expired before the command could start";
         code = record_end(o, token, executor, proof, ST_STR(""));
         if (code != STRATA_OK)
             return in_doubt(o, "it did not run, but that could not be recorded");
@@ -230,9 +231,8 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
     }
     if (o->term.lost) {
         (void)reach_op_abandon(c->s, o->key, token, executor);
-        return in_doubt(o,
-                        "it was stopped, because the server has not renewed its term; what it did "
-                        "until then is unknown");
+        return in_doubt(o, "it was stopped, because the server has not renewed its lease; what it "
+                           "did until then is unknown");
     }
     if (child->timed_out || p->signal != 0) {
         const char *how = child->timed_out ? "ended after its time-out"
@@ -420,7 +420,7 @@ static int once_with_retries(struct once *o, uint64_t retries)
         int status = once_run(o);
         if (!o->refused || retry > retries)
             return status;
-        cli_note(o->c, "nothing happened (exit status %d); retry %" PRIu64 " of %" PRIu64 " in %s",
+        cli_note(o->c, "nothing happened (exit code %d); retry %" PRIu64 " of %" PRIu64 " in %s",
                  status, retry, retries, say_span(pause_ms).text);
         pause_for(o, pause_ms);
         pause_ms *= pause_ms < PAUSE_MS_LONG ? 2 : 1;
@@ -434,7 +434,7 @@ static int read_period(struct cli *c)
     if (per < 0 && cli_given(c, &opt_once_per))
         cli_usage(c, "--per is hour, day, week or month, not `%s`", cli_value(c, &opt_once_per));
     if (per < 0 && cli_given(c, &opt_period_zone))
-        cli_usage(c, "--tz is for --per");
+        cli_usage(c, "--tz needs --per");
     return per;
 }
 
@@ -447,14 +447,14 @@ static int once(struct cli *c, const char *budget, uint64_t amount)
     o.request.up_to = cli_given(c, &opt_up_to);
     uint64_t retries = cli_number(c, "--retry", cli_value(c, &opt_retries), RETRIES_MAX);
     if (cli_given(c, &opt_retries) && !cli_given(c, &opt_nothing_on))
-        cli_usage(c,
-                  "--retry needs --nothing-happened-on: which exit status makes a new run safe?");
+        cli_usage(
+            c, "--retry needs --nothing-happened-on: the exit codes after which a retry is safe");
     if (cli_given(c, &opt_retry_pause) && !cli_given(c, &opt_retries))
-        cli_usage(c, "--retry-in is for --retry");
+        cli_usage(c, "--retry-in needs --retry");
     if (cli_given(c, &opt_nothing_on))
         read_nothing(&o, cli_format(c, "%s", cli_value(c, &opt_nothing_on)));
     if (cli_given(c, &opt_check) && o.request.op_class != STRATA_QUERYABLE)
-        cli_usage(c, "--check is for --class queryable");
+        cli_usage(c, "--check needs --class queryable");
     int per = read_period(c);
     int error = child_check(cli_host(c), c->args[0]);
     if (error != 0)
@@ -505,29 +505,29 @@ const struct cli_command cli_once_commands[] = {
       &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause, &opt_check,
       &opt_private, &opt_run_term},
      "run a command at most once, across all agents and restarts",
-     "The first caller of a key runs the command. While it runs, other callers wait; --wait "
-     "limits that. As long as the result is kept, later callers get the same output and exit "
-     "code, byte for byte. Strata keeps up to 64,512 bytes each of standard output and standard "
-     "error. The command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
+     "The first caller of a key runs the command. While it runs, other callers wait; --wait limits "
+     "that. As long as the result is kept, later callers get the same output and exit code, byte "
+     "for byte. Strata keeps up to 64,512 bytes each of standard output and standard error. The "
+     "command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
      "With --per, the command runs once in each hour, day, week or month, on all machines of a "
      "cluster together. Strata adds the period to the key, as in brief@2026-12-26. A week begins "
      "on Monday.\n\n"
      "A command that fails may have had its effect, so its failure is kept too. `strata pending` "
      "lists it, and an operator can let it run once more with `strata op again`.\n\n"
-     "`strata op show` has the command and its last output. The command goes into the ledger, "
-     "and with `sync --ledger` to other replicas; --private leaves it out.\n\n"
-     "If a run exits with a status of --nothing-happened-on, --retry starts a new run under the "
-     "same key. The pauses double, up to about a minute. The earlier run may be that of an "
+     "`strata op show` has the command and its last output. The command goes into the ledger, and "
+     "with `sync --ledger` to other replicas; --private leaves it out.\n\n"
+     "If a run exits with a code listed in --nothing-happened-on, --retry starts a new run under "
+     "the same key. The pauses double, up to about a minute. The earlier run may be that of an "
      "earlier call: then --retry 0 runs it one more time. What an operator rejected stays "
      "rejected, and each run needs its own approval.\n\n"
-     "If the process dies while the command runs, the outcome is unknown, and the operation is "
-     "in doubt. It does not run again until an operator finds out what happened and runs `strata "
-     "op settle`.\n\n"
+     "If the process dies while the command runs, the outcome is unknown, and the operation is in "
+     "doubt. It does not run again until an operator finds out what happened and runs `strata op "
+     "settle`.\n\n"
      "With --class idempotent, or keyed within --valid-for, an operation in doubt is retried "
      "automatically. With --class queryable, Strata runs the --check command. If the check exits "
      "with 0, the action happened, and the check's output is the result. Only an operator can "
      "declare that nothing happened, because the effect may still arrive.\n\n"
-     "The exit code is the command's own. Strata's own statuses are 110 higher than usual: 113 "
+     "The exit code is the command's own. Strata's own exit codes are 110 higher than usual: 113 "
      "the key stands for another action, 115 timed out, 116 unavailable, 117 in doubt.",
      {{"strata once --key deploy-42 -- ./deploy.sh staging", "deploys once"},
       {"strata once --key brief --per day -- ./send-brief", "in the crontab of each machine"},
@@ -540,9 +540,9 @@ const struct cli_command cli_once_commands[] = {
       &opt_timeout, &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause,
       &opt_check, &opt_private, &opt_run_term},
      "run a command at most once, if its amount fits a budget",
-     "This is `strata once` with an amount, which the command finds in STRATA_AMOUNT. Strata "
-     "sets the amount aside before the command runs. If the command exits with 0, it is spent. "
-     "After a status of --nothing-happened-on, it returns to the budget.\n\n"
+     "This is `strata once` with an amount, which the command finds in STRATA_AMOUNT. Strata sets "
+     "the amount aside before the command runs. If the command exits with 0, it is spent. After an "
+     "exit code listed in --nothing-happened-on, it returns to the budget.\n\n"
      "It stays set aside while the operation is in doubt. With --up-to, or after any other exit "
      "code, it stays set aside until `strata spend settle` records the real cost.\n\n"
      "If the amount does not fit, the command does not run, and the exit code is 114.",

@@ -11,7 +11,8 @@ void cli_refuse_agents(struct cli *c)
     const char *variable = cli_agent_variable();
     if (variable != NULL)
         cli_refuse(c, STRATA_DENIED, "nothing was changed",
-                   "this is for a person: %s says that an agent is calling", variable);
+                   "this command needs an operator: %s indicates that an agent is calling",
+                   variable);
 }
 
 const char *cli_need_person(struct cli *c, const char *listed_by)
@@ -21,10 +22,9 @@ const char *cli_need_person(struct cli *c, const char *listed_by)
 
     const char *why_not = cli_why_no_person(c);
     if (why_not != NULL) {
-        const char *hint = cli_format(
-            c, "nothing was changed; it is listed by `strata %s`, where a person finds it",
-            listed_by);
-        cli_refuse(c, STRATA_DENIED, hint, "this is for a person%s", why_not);
+        const char *hint =
+            cli_format(c, "nothing was changed; an operator finds it in `strata %s`", listed_by);
+        cli_refuse(c, STRATA_DENIED, hint, "this command needs an operator%s", why_not);
     }
 
     const char *name = cli_given(c, &opt_by) ? cli_value(c, &opt_by) : st_user_name();

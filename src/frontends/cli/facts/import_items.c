@@ -213,7 +213,8 @@ static int read_file(struct graph_import *g, const char *path, const char *entit
 static int read_tree(struct graph_import *g, const char *root)
 {
     if (cli_given(g->c, &opt_items_entity))
-        return cli_usage(g->c, "--entity is for one file; in a tree, the directories name them");
+        return cli_usage(g->c, "--entity works only for a single file; in a directory tree, the "
+                               "directory names are the entities");
 
     /* An entity's name depends on the other paths, so all are listed before the first is read. */
     struct import *im = &g->items.im;

@@ -474,7 +474,7 @@ static int merge_text(struct driver *d)
     if (conflicts < 0 || conflicts > 127) {
         (void)cli_error(d->c, STRATA_INVALID, "the file is as it was",
                         conflicts < 0 ? "%s: git cannot be run"
-                                      : "%s cannot be merged by lines; is it a text?",
+                                      : "%s cannot be merged by lines; is it a text file?",
                         d->path);
         return 1;
     }

@@ -99,11 +99,11 @@ static int cmd_track(struct cli *c)
 {
     bool seen = cli_given(c, &opt_seen_file), take = cli_given(c, &opt_take_file);
     if (seen && take)
-        return cli_usage(c, "--seen and --take do not go together");
+        return cli_usage(c, "give either --seen or --take");
     if (c->arg_count == 0 && (seen || take))
         return cli_usage(c, "%s needs a FILE", seen ? "--seen" : "--take");
     if (c->repeat_count > 0 && (c->arg_count == 0 || seen || take))
-        return cli_usage(c, "--except goes with a directory or pattern to track");
+        return cli_usage(c, "--except needs a directory or pattern to track");
     int status = cli_open(c);
     if (status != 0)
         return status;

@@ -124,7 +124,8 @@ static int cmd_view_remove(struct cli *c)
         return cli_pack(c, "{s:s,s:b}", "name", c->args[0], "removed", 1);
     if (restore)
         return cli_done(c, NULL, "the file has its earlier text; its tasks stay in the workspace");
-    return cli_done(c, NULL, "%s is no longer shown there; the state is as it was", c->args[0]);
+    return cli_done(c, NULL, "%s is no longer shown there; its data stays in the workspace",
+                    c->args[0]);
 }
 
 static int visit_view(void *arg, const strata_view *v)
@@ -161,7 +162,7 @@ static int cmd_view_render(struct cli *c)
 const struct cli_command cli_view_commands[] = {
     {"view add", "heartbeat|facts|queue", 1, 1,
      {&opt_channel, &opt_file, &opt_entity_view, &opt_committed, &opt_adopt},
-     "show a part of the state as Markdown, to read and to edit",
+     "show tasks, facts or statuses as Markdown, to read and to edit",
      "heartbeat shows the agents' statuses in HEARTBEAT.md. facts shows a table in FACTS.md or, "
      "with --entity, one entity in ENTITY.md. queue shows the tasks in QUEUE.md; --channel "
      "selects one channel.\n\n"

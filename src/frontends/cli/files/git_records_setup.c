@@ -226,7 +226,8 @@ bool git_records_ask(const char *remote)
 int git_records_add(struct cli *c, const char *remote)
 {
     if (!st_git_do(cli_git(c), "remote", "get-url", "--", remote))
-        return cli_error(c, STRATA_INVALID, "`git remote add` gives an address a name",
+        return cli_error(c, STRATA_INVALID,
+                         "add the remote with `git remote add NAME URL`, and use that name",
                          "--git-records: %s is not a remote of this clone", remote);
     const char *path = remotes_path(c);
     if (!git_records_wanted(c, remote) && !st_file_print(path, ST_FILE_APPEND, "%s\n", remote))

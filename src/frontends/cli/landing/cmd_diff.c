@@ -178,7 +178,7 @@ static int find_of_task(struct shown_spans *spans, const char *name)
     const char *id = cli_format(c, "%s", t.id);
     if (t.group)
         return cli_error(c, STRATA_NOT_FOUND,
-                         cli_format(c, "`strata list --all --parent %s` has its parts", id),
+                         cli_format(c, "`strata list --all --parent %s` lists its subtasks", id),
                          "%s is a group, so it has no change of its own", id);
 
     bool is_handed_in =
@@ -207,7 +207,7 @@ static int find_of_task(struct shown_spans *spans, const char *name)
                                 "`strata show %s` has its state; if another machine has its "
                                 "work, run `strata diff` there",
                                 id),
-                     "this repository has no change of task %s", id);
+                     "this repository has no changes for task %s", id);
 }
 
 static int find_of_last_run(struct shown_spans *spans)
@@ -508,11 +508,11 @@ static int cmd_diff(struct cli *c)
     size_t task = task_argument(c);
     bool has_task = task < c->arg_count;
     if (c->json && c->arg_count > (size_t)has_task)
-        cli_usage(c, "with --json, it takes no options or paths for Git");
+        cli_usage(c, "with --json, `strata diff` takes no options or paths for Git");
     for (size_t i = task + 1; i < c->args_before_dashes; i++)
         if (c->args[i][0] != '-')
-            cli_usage(c, "it takes one task; put `--` before paths, and write each option of Git "
-                         "as one word");
+            cli_usage(c, "`strata diff` takes one task; put `--` before paths, and write each "
+                         "option of Git as one word");
     if (!c->json && cli_given(c, &opt_with_text))
         cli_usage(c, "--with-text needs --json");
     if (cli_open(c) != 0)

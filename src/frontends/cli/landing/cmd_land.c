@@ -16,12 +16,12 @@
 static const struct cli_option opt_follow = {"--follow", 'f', NULL,
                                              "keep running, and land each task as it comes", 0};
 
-static const struct cli_option opt_of_run = {"--of-run", 0, NULL, "this lander serves a run",
+static const struct cli_option opt_of_run = {"--of-run", 0, NULL, "this merge queue serves a run",
                                              CLI_OPTION_HIDDEN};
 static const struct cli_option opt_run_setup = {"--run-setup", 0, "COMMAND",
                                                 "the value of `run --setup`", CLI_OPTION_HIDDEN};
-static const struct cli_option opt_ahead = {"--ahead", 0, "ORDER",
-                                            "do one check ahead for a lander", CLI_OPTION_HIDDEN};
+static const struct cli_option opt_ahead = {
+    "--ahead", 0, "ORDER", "run one speculative check for the merge queue", CLI_OPTION_HIDDEN};
 static const struct cli_option opt_run_link = {"--run-link", 0, "N", "the run gives turns",
                                                CLI_OPTION_HIDDEN};
 static const struct cli_option opt_tidy = {"--tidy", 0, "JOBS:TASK",
@@ -88,13 +88,14 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
     struct say_words left = say_count(summary->left_count, "task", "tasks");
     if (host_end_asked != 0)
         return cli_error(c, STRATA_INTERRUPTED, "`strata land` goes on from here",
-                         "the lander was asked to end");
+                         "the merge queue was asked to stop");
 
     switch (summary->obstacle) {
     case LAND_DONE:
         if (summary->guarded_count == 0)
             return 0;
-        return cli_error(c, STRATA_TIMEOUT, "a person decides; see: strata pending",
+        return cli_error(c, STRATA_TIMEOUT,
+                         "an operator must approve the changes; see: strata pending",
                          "%s cannot land yet because of guarded files", left.text);
     case LAND_REQUESTED:
     case LAND_FULL:
@@ -102,16 +103,14 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
                          "%s cannot land yet because of pull requests%s", left.text,
                          summary->guarded_count > 0 ? " and guarded files" : "");
     case LAND_RED:
-        return cli_error(
-            c, STRATA_CONFLICT,
-            "fix it there, or hand in a task that does. If it passes in your own tree, the check's "
-            "tree lacks something; see: strata pending",
-            "%s cannot land: %s itself fails the check", left.text, summary->target);
+        return cli_error(c, STRATA_CONFLICT,
+                         "fix it there, or submit a task that does. If it passes in your own "
+                         "worktree, the check's worktree lacks something; see: strata pending",
+                         "%s cannot land: %s itself fails the check", left.text, summary->target);
     case LAND_EDITS:
-        return cli_error(
-            c, STRATA_TIMEOUT,
-            "their author commits or stashes them; `strata land --wait 10m` waits for that",
-            "%s cannot land yet: a person's edits are in the way", left.text);
+        return cli_error(c, STRATA_TIMEOUT,
+                         "commit or stash those edits; `strata land --wait 10m` waits for that",
+                         "%s cannot land yet: uncommitted edits are in the way", left.text);
     case LAND_AWAY:
         return cli_error(c, STRATA_UNAVAILABLE, "see: strata pending",
                          "%s cannot land on %s: the remote cannot be fetched", left.text,
@@ -122,8 +121,8 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
                          summary->target);
     case LAND_UNKNOWN:
         return cli_error(c, STRATA_DENIED, TREE_RULE_LACKING_HINT,
-                         "%s cannot land here: this machine lacks the target or the check, or "
-                         "another part of the rule",
+                         "%s cannot land here: the target branch, the check or another landing "
+                         "setting is not configured on this machine",
                          left.text);
     default:
         return cli_error(
@@ -156,7 +155,7 @@ static int summarise(const struct land_output *output, const struct landing_summ
                           "returned", (json_int_t)summary->returned_count, "left",
                           (json_int_t)summary->left_count, "events", output->events);
     else if (summary->event_count == 0 && summary->left_count == 0)
-        cli_note(c, "no task waits to land");
+        cli_note(c, "the merge queue is empty");
     else if (!c->quiet)
         cli_line("%zu done, %zu sent back, %zu left", summary->done_count, summary->returned_count,
                  summary->left_count);
@@ -273,21 +272,21 @@ const struct cli_command cli_land_commands[] = {
      "each, it merges the work in a separate worktree, runs the setup and the check there, and "
      "advances the target branch. Then the task is done. `strata output TASK` shows the check's "
      "output, also while it runs.\n\n"
-     "After a conflict or a failed check, the task goes back to its agent, and the queue goes "
-     "on. If the target branch itself fails the check, only a task that fixes it can land. If "
-     "the check cannot run or Git fails, Strata tries three times. Both problems then appear in "
+     "After a conflict or a failed check, the task goes back to its agent, and the queue goes on. "
+     "If the target branch itself fails the check, only a task that fixes it can land. If the "
+     "check cannot run or Git fails, Strata tries three times. Both problems then appear in "
      "`strata pending`.\n\n"
      "If the target branch is checked out, Strata updates that worktree. It never discards your "
      "edits: the task waits until they are out of the way.\n\n"
      "Under `rules --via`, the result goes to a pull request instead, and the task is done when "
-     "the forge has merged that. This command asks the forge immediately; with --follow or "
-     "--wait, it asks again about once a minute.\n\n"
+     "the forge has merged that. This command asks the forge immediately; with --follow or --wait, "
+     "it asks again about once a minute.\n\n"
      "It is safe to run several `land` processes, or to kill one: the next continues.\n\n"
-     "The exit code is 0 if the queue is empty, even if tasks went back. Otherwise it is 3 if "
-     "the target branch fails the check, 4 if this machine lacks the rule's target or check, 5 "
+     "The exit code is 0 if the queue is empty, even if tasks went back. Otherwise it is 3 if the "
+     "target branch fails the check, 4 if this machine lacks the rule's target branch or check, 5 "
      "if edits are in the way or pull requests are open, and 6 if the check cannot run or Git "
-     "fails. With --wait, it keeps retrying for that long. With --follow and --json, it prints "
-     "one event on each line.",
+     "fails. With --wait, it keeps retrying for that long. With --follow and --json, it prints one "
+     "event on each line.",
      {{"strata land", "work the queue until it is empty"},
       {"strata land --follow", "keep running"},
       {"strata land --wait 10m", "wait for your edits to be committed, or for a fix of the target branch"}},

@@ -26,7 +26,7 @@ static const struct cli_option opt_land_later = {"--no-land", 0, NULL,
 static const struct {
     const char *key, *heading;
 } roles[] = {
-    [STRATA_UNDO_TAKEN_OFF] = {"undone", "To be taken off the target:"},
+    [STRATA_UNDO_TAKEN_OFF] = {"undone", "To be reverted on the target branch:"},
     [STRATA_UNDO_SHARES] = {"sharing",
                             "Landed in the same commits or lines, so they can only go with it:"},
     [STRATA_UNDO_STAYS] = {"dependents", "Landed, and depending on it:"},
@@ -123,7 +123,7 @@ static int decide(struct cli *c, const struct cli_option *yes, const struct cli_
     return cli_error(
         c, STRATA_USAGE,
         cli_format(c, "nothing was recorded; add %s for yes, or %s for no", yes->name, no->name),
-        "a question is open: %s", question);
+        "this question needs an answer: %s", question);
 }
 
 static const char *ask_comment(struct cli *c)
@@ -234,8 +234,8 @@ static void say_repeat(struct undo_talk *talk)
     if (strata_task_get(c->s, undo, &t) != STRATA_OK)
         return;
     if (strata_task_value(&t, "landed")[0] == '\0')
-        cli_line("the code is still on the target, and task %s has the state \"%s\"; `strata show "
-                 "%s` says more",
+        cli_line("the code is still on the target branch, and task %s has the state \"%s\"; "
+                 "`strata show %s` says more",
                  undo, t.state, undo);
     else
         cli_line("it has landed; if it has left some of the code, `strata reopen %s` gives it to "
@@ -259,11 +259,13 @@ static void say_what_is_left(struct undo_talk *talk)
     const char *task = talk->undo.task;
     switch (talk->undo.outcome) {
     case STRATA_UNDO_NEEDLESS:
-        cli_line("the target no longer has that code, so task %s has nothing to revert", task);
+        cli_line("the target branch no longer has that code, so task %s has nothing to revert",
+                 task);
         break;
     case STRATA_UNDO_CONFLICTS:
-        cli_line("task %s is the revert, and later work is in its way, so the code is still there",
-                 task);
+        cli_line(
+            "task %s is the revert, but it conflicts with later work, so the code is still there",
+            task);
         cli_line("`strata run` lands the revert, and gives it to an agent if Git cannot merge it");
         break;
     default:
@@ -402,8 +404,8 @@ static int cmd_undo(struct cli *c)
     const char *comment = cli_text_option(c, &opt_undo_comment).p;
     const char *why_not = c->person == NULL ? cli_why_no_person(c) : NULL;
     if (why_not != NULL)
-        cli_refuse(c, STRATA_DENIED, "nothing was recorded; ask a person",
-                   "`strata undo` is for a person%s", why_not);
+        cli_refuse(c, STRATA_DENIED, "nothing was recorded; ask an operator",
+                   "`strata undo` needs an operator%s", why_not);
     if (cli_open(c) != 0)
         return c->status;
 
@@ -425,15 +427,15 @@ const struct cli_command cli_undo_commands[] = {
       &opt_land_later, &opt_dry_run},
      "revert a landed task (operators only)",
      "Strata makes the commit that reverts the task, and adds a new task for it. That is checked "
-     "and lands like any other work; history is not rewritten. If it conflicts or fails the "
-     "check, an agent gets it.\n\n"
+     "and lands like any other work; history is not rewritten. If it conflicts or fails the check, "
+     "an agent gets it.\n\n"
      "First Strata names the tasks that depend on this one, and asks whether to undo the landed "
-     "ones too. Those that have not started wait. Then it asks whether an agent should do the "
-     "work again. Either way, the task no longer counts as done. Last, it offers to run `strata "
-     "land`. Each question has two options that answer it.\n\n"
-     "With --land, the exit code is 0 only if the revert has landed: 3 if it needs an agent, and "
-     "5 if it still waits. Strata's own revert needs no approval for guarded files.\n\n"
-     "Only an operator can undo. A repeat changes nothing.",
+     "ones too. Those that have not started wait. Then it asks whether an agent should do the work "
+     "again. Either way, the task no longer counts as done. Last, it offers to run `strata land`. "
+     "Each question has two options that answer it.\n\n"
+     "With --land, the exit code is 0 only if the revert has landed: 3 if it needs an agent, and 5 "
+     "if it still waits. Strata's own revert needs no approval for guarded files.\n\n"
+     "Only an operator can undo. Running it again changes nothing.",
      {{"strata undo 7", "ask what is needed"},
       {"strata undo 7 --again --comment \"keep the old format\"", "have it done again"},
       {"strata undo 7 --drop --land", "take it off the target branch now"},

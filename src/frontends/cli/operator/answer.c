@@ -9,7 +9,7 @@
 #include "frontends/cli/operator/cli_operator.h"
 
 const struct cli_option opt_case = {"--case", 0, "ID",
-                                    "run only if this case of `strata pending` is still open", 0};
+                                    "run only if this item of `strata pending` is still open", 0};
 
 #define TURN_WAIT_MS 10000 /* the default of --wait */
 

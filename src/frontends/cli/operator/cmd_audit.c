@@ -108,7 +108,7 @@ static int report_text(const struct audit *a, size_t first)
         if (count_of(a, k) > 0)
             cli_put("%zu of ", count_of(a, k));
         cli_line("%s", a->checked[k] > 0 ? say_count(a->checked[k], "check", "checks").text
-                                         : "no event puts it to the test");
+                                         : "no event tests it");
     }
     (void)puts("\nWhat this history cannot show:");
     for (size_t i = 0; i < a->limits.count; i++) {
@@ -196,7 +196,7 @@ static int cmd_audit(struct cli *c)
         c->arg_count > 0 ? read_file(c, &a, c->args[0]) : read_workspace(c, judge_event, &a);
     if (status != 0)
         return status;
-    audit_limit(&a, "What agents did without a record, such as work after the end of a hold.");
+    audit_limit(&a, "What agents did without a record, such as work after a lease has ended.");
     out_need_memory(audit_end(&a));
     size_t first = c->limit != 0 && a.finding_count > c->limit ? a.finding_count - c->limit : 0;
     if (c->json || !c->quiet)

@@ -7,7 +7,7 @@ static const struct {
     const char *name, *title;
 } verdicts[AUDIT_VERDICTS] = {
     [AUDIT_NEVER_THERE] = {"never_there", "Never there"},
-    [AUDIT_TAKEN_OFF] = {"taken_off", "Taken off"},
+    [AUDIT_TAKEN_OFF] = {"taken_off", "Removed"},
     [AUDIT_REVERTED] = {"reverted", "Reverted"},
     [AUDIT_UNCHECKED] = {"unchecked", "Unchecked"},
     [AUDIT_NOT_LANDED] = {"not_landed", "Not landed"},
@@ -16,7 +16,7 @@ static const struct {
     [AUDIT_WAIVED] = {"waived", "Waived"},
     [AUDIT_RULE_LIFTED] = {"rule_lifted", "Rule lifted"},
     [AUDIT_ADDED_DONE] = {"added_done", "Added as done"},
-    [AUDIT_CHECK_ONLY] = {"check_only", "Checked, without a target"},
+    [AUDIT_CHECK_ONLY] = {"check_only", "Checked, without a target branch"},
     [AUDIT_VERIFIED] = {"verified", "Verified"},
 };
 
@@ -159,7 +159,7 @@ static void put_others(const struct landing_report *r)
     for (size_t i = left_out(r, a->other_count); i < a->other_count; i++) {
         const struct audit_other_commit *other = &a->others[i];
         if (strcmp(other->target, target) != 0)
-            cli_line("Came to %s by another way:", say_shown(other->target).text);
+            cli_line("Reached %s without the merge queue:", say_shown(other->target).text);
         target = other->target;
 
         cli_line("  %.12s  %s: %s", other->id, say_shown(other->author).text,
@@ -176,7 +176,7 @@ static void put_text(const struct landing_report *r)
     put_tasks(r, LISTED);
     put_others(r);
 
-    cli_line("%s done under a rule, %s%s", say_count(r->judged, "task", "tasks").text,
+    cli_line("%s done under a landing rule, %s%s", say_count(r->judged, "task", "tasks").text,
              say_count(r->by_list[FINDINGS], "finding", "findings").text,
              has_more(r) ? " (only the last of each list are above; --limit 0 shows all)" : "");
     for (enum audit_verdict v = 0; v < AUDIT_VERDICTS; v++)
@@ -214,8 +214,9 @@ static int judge(struct cli *c, struct audit_landing *a)
     enum st_code git_code = audit_landing_judge(a, &git);
     out_need_memory(!a->failed);
     if (git_code != ST_OK)
-        return cli_refuse(c, (int)git_code, "run the audit in the repository that has the target",
-                          "%s", fault.message);
+        return cli_refuse(c, (int)git_code,
+                          "run the audit in the repository that has the target branch", "%s",
+                          fault.message);
     return 0;
 }
 

@@ -77,7 +77,7 @@ static struct out_timeline_query read_query(struct cli *c)
     if (cli_choice(c, &opt_log_kind, 0) < 0)
         cli_usage(c, "--kind is one of " OUT_TIMELINE_KINDS);
     if (cli_given(c, &opt_follow) && (q.before != NULL || q.until_ms != 0))
-        cli_usage(c, "--follow goes with neither --before nor --until");
+        cli_usage(c, "--follow cannot be combined with --before or --until");
     return q;
 }
 
@@ -126,6 +126,6 @@ int cli_timeline(struct cli *c)
         cli_note(c, "to look further back, add --before %s, or --limit 0 for all",
                  out_json_get(page, "older"));
     else if (json_array_size(json_object_get(page, "entries")) == 0)
-        cli_note(c, "nothing like that has happened");
+        cli_note(c, "no events match");
     return 0;
 }

@@ -75,7 +75,7 @@ static void give_answer(struct top *t)
 {
     json_auto_t *arguments = top_arguments(t);
     if (t->settled != NULL) {
-        say(t, "Not sent: this case no longer waits.");
+        say(t, "Not sent: this item is no longer pending.");
         t->chosen = 0;
     } else if (top_input(t) != NULL && (t->typed.n == 0 || strcmp(t->typed.p, "-") == 0)) {
         say(t, "This answer needs a text."); /* `-` would read the terminal */

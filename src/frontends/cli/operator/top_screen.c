@@ -224,9 +224,9 @@ static json_t *lines_of(const struct top *t, enum top_view view, size_t width)
         return evidence_lines(t, 0, width);
     json_t *lines = json_array();
     add_wrapped(lines, PLAIN,
-                "  j k      next and previous case, or scroll\n"
+                "  j k      next and previous item, or scroll\n"
                 "  1 ... 9  go to an answer; Enter gives it\n"
-                "  e        all evidence of the case\n"
+                "  e        all evidence for the item\n"
                 "  c        copy the command of the answer\n"
                 "  u        undo the last answer, if a command can\n"
                 "  n a t l  needs you, agents, tasks, timeline\n"

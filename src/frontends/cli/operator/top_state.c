@@ -74,7 +74,7 @@ static void follow_open_case(struct top *t)
     } else if (t->settled == NULL) {
         (void)case_settled(t->c->s, id, &entry);
         t->settled = entry != NULL ? out_json_line("Settled: %s", out_json_get(entry, "text"))
-                                   : json_string("This case no longer waits.");
+                                   : json_string("This item is no longer pending.");
     }
 }
 

@@ -51,7 +51,7 @@ static int check_options(struct cli *c, const strata_archive_options *o)
         return 0;
     return cli_error(
         c, STRATA_DENIED, "nothing was changed; without --drop, archives keep the history",
-        "--drop deletes history for good, so a person has to agree (in a script: --yes)");
+        "--drop deletes history for good, so an operator must confirm it (in a script: --yes)");
 }
 
 static int put_result(struct cli *c, const strata_archive_options *o, const strata_archived *r)
@@ -104,9 +104,10 @@ static int put_rule(struct cli *c, const strata_archive_rule *rule)
 {
     if (!rule->on)
         return cli_done(
-            c, NULL, "the automatic rule is off; a person turns it on with `strata archive auto`");
+            c, NULL,
+            "automatic archiving is off; an operator can turn it on with `strata archive auto`");
     return cli_done(c, NULL,
-                    "once a day, this copy archives what is older than %s, and %s that history",
+                    "once a day, this replica archives what is older than %s, and %s that history",
                     say_span(rule->older_than_ms).text, rule->drop ? "drops" : "keeps");
 }
 
@@ -119,7 +120,7 @@ static int cmd_archive_auto(struct cli *c)
     if (rule.on && !cli_is_person())
         return cli_error(c, STRATA_DENIED,
                          "nothing was changed; `strata archive list` shows the rule",
-                         "only a person at a terminal can turn the automatic rule on");
+                         "only an operator at a terminal can turn on automatic archiving");
     if (rule.on) {
         int status = check_options(c, &o);
         if (status != 0)

@@ -159,7 +159,7 @@ static void report_copies(struct cli *c)
         out_age(out_now_ms(), copy->last_ms, age);
         if (!copy->self)
             say(c, cli_format(
-                       c, "the copy %s may have newer records; its last one here was written %s",
+                       c, "the replica %s may have newer records; its last one here was written %s",
                        copy->name[0] != '\0' ? copy->name : copy->id, age));
     }
 }
@@ -171,8 +171,8 @@ static void report_lost_guards(struct cli *c, const strata_restore_result *r)
     if (is_comparable && cli_warn_of_lost_guards(c, r->replaced))
         return;
 
-    say(c, "pauses, rules and revocations of secrets that are newer than the backup may be gone: "
-           "check `strata rules`, `strata status` and `strata access list`");
+    say(c, "pauses, rules and revocations of access tokens that are newer than the backup may be "
+           "gone: check `strata rules`, `strata status` and `strata access list`");
 }
 
 static const char *ledger_words(strata *s, const strata_restore_result *r, bool forced)
@@ -180,19 +180,19 @@ static const char *ledger_words(strata *s, const strata_restore_result *r, bool 
     if (st_remote_ledger_name(s) != NULL)
         return "the ledger is on the Git remote, so no once-only operation runs again";
     if (forced)
-        return "this copy decides now; a once-only key that it does not know is in doubt: see "
-               "`strata help coordinator clear`; budgets are frozen until `strata budget confirm`";
+        return "this replica is now the coordinator; an idempotency key that it does not know is "
+               "in doubt: see `strata help coordinator clear`; budgets are frozen until `strata "
+               "budget confirm`";
     if (r->ledger_kept)
-        return "the ledger was whole, and stays as it was: no once-only operation runs again";
+        return "the ledger was intact, and stays as it was: no once-only operation runs again";
     if (r->backup.in_cluster)
-        return "this copy is not in the cluster, and does not decide: `strata cluster join` brings "
-               "all that is newer, or `strata sync` if the ledger is on a Git remote; if all "
-               "machines are lost, a person runs `strata coordinator "
-               "move --force`";
+        return "this replica is not in the cluster, and is not the coordinator: `strata cluster "
+               "join` brings all that is newer, or `strata sync` if the ledger is on a Git remote; "
+               "if all machines are lost, an operator can run `strata coordinator move --force`";
     if (r->backup.decided)
-        return "claims, locks and `once` are unavailable, as the original may still decide; if it "
-               "is lost, a person runs `strata coordinator move --force`";
-    return "another copy decides about claims, locks and `once`";
+        return "claims, locks and `once` are unavailable, as the original replica may still be the "
+               "coordinator; if it is lost, an operator can run `strata coordinator move --force`";
+    return "another replica is the coordinator for claims, locks and `once`";
 }
 
 /* The records of remotes come first, so that newer lines in tracked files are not recorded again. */
@@ -208,14 +208,14 @@ static int carry_on(struct cli *c, const strata_restore_result *r, const char *p
     (void)strata_next_notice(c->s); /* that the state is a copy */
     json_t *remotes = receive_from_remotes(c);
     if (strata_files_update(c->s, STRATA_FILES_RENDER, NULL) != STRATA_OK)
-        cli_warn(c, "the files of the work tree were not updated: %s",
+        cli_warn(c, "the files of the worktree were not updated: %s",
                  strata_last_error(c->s)->message);
     report_copies(c);
     report_lost_guards(c, r);
     bool forced = person != NULL && strata_coordinator_here(c->s) != STRATA_OK;
     if (forced && strata_coordinator_force(c->s, person, "restored from a backup") != STRATA_OK)
         return cli_error(c, STRATA_OUTCOME_UNKNOWN, NULL,
-                         "the state is restored, but does not decide: %s",
+                         "the state is restored, but this replica is not the coordinator: %s",
                          strata_last_error(c->s)->message);
     say(c, ledger_words(c->s, r, forced));
     if (!c->json)
@@ -242,7 +242,7 @@ static int report_whole(struct cli *c, const strata_backup_info *b,
 
     if (origin->foreign)
         cli_warn(c, "this directory has the data of another project");
-    cli_done(c, NULL, "%s is whole: %s", c->args[0], content_of(c, b));
+    cli_done(c, NULL, "%s is intact: %s", c->args[0], content_of(c, b));
     if (named)
         return cli_done(c, NULL, "its project is %s, workspace %s", origin->project, b->workspace);
     return cli_done(c, NULL, "its workspace is %s", b->workspace);
@@ -290,9 +290,9 @@ const struct cli_command cli_backup_commands[] = {
      "make a backup the state of this directory",
      "Verifies the file first. Then receives what the agreed remotes have, and says what may be "
      "newer elsewhere.\n\n"
-     "A backup does not know which once-only operations ran after it. So its ledger decides only "
-     "after --decide, and unknown keys are then in doubt. If --replace finds a whole ledger, that "
-     "one stays in use. Stop the agents before you use --replace.\n\n"
+     "A backup does not know which once-only operations ran after it. So it becomes the "
+     "coordinator only with --decide, and unknown keys are then in doubt. If --replace finds an "
+     "intact ledger, that one stays in use. Stop the agents before you use --replace.\n\n"
      "--replace refuses the backup of another project, unless the workspace here is empty.",
      {{"strata restore monday.tar.gz --dry-run", "only verify it, and name its project"},
       {"strata restore monday.tar.gz --decide", "on a new machine; the old one is lost"},

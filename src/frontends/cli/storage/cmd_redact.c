@@ -27,7 +27,7 @@ static int ask(void *arg, const strata_redacted *found)
         return 1;
     if (c->json || !st_is_terminal(stdin) || !st_is_terminal(stderr))
         return 0;
-    (void)fprintf(stderr, "The value is in %s.\nRemove it here and in every copy, for good?",
+    (void)fprintf(stderr, "The value is in %s.\nRemove it here and on every replica, for good?",
                   places(c, found));
     return cli_confirm();
 }
@@ -116,7 +116,7 @@ static int report(const struct redacting *x, const strata_redacted *r, bool dry_
                         (json_int_t)r->records, "ledger", (json_int_t)r->ledger, "files",
                         (json_int_t)r->files, "leftovers", c->list, "places", list);
     if (r->records + r->ledger + r->files == 0)
-        cli_done(c, NULL, "nothing to redact in this copy");
+        cli_done(c, NULL, "nothing to redact on this replica");
     else
         cli_done(c, NULL, "%s %s", dry_run ? "would redact" : "redacted", places(c, r));
     if (!c->quiet) {

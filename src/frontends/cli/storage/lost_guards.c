@@ -10,7 +10,7 @@ static const struct guard_entity {
     const char *name, *what;
 } guard_entities[] = {
     {ST_RULES_ENTITY, "the pause or rule"},
-    {ST_LANDING_ENTITY, "the rule of landing"},
+    {ST_LANDING_ENTITY, "the landing rule"},
     {ST_ONCE_TOOLS_ENTITY, "the rule for the once-only tool"},
 };
 
@@ -41,7 +41,8 @@ static const char *guard_named(struct cli *c, const struct earlier_value *v)
      * name as its value. */
     if (strcmp(v->entity, ST_SECRETS_ENTITY) == 0) {
         bool is_revocation = strchr(v->attribute, ' ') != NULL;
-        return is_revocation ? cli_format(c, "the revocation of the secret `%s`", v->value) : NULL;
+        return is_revocation ? cli_format(c, "the revocation of the access token `%s`", v->value)
+                             : NULL;
     }
 
     /* A task that is gone needs no protection. */
@@ -74,7 +75,7 @@ static int warn_if_lost(void *c, const strata_attribute *a)
     const char *guard =
         lost_guard(c, &(struct earlier_value){a->entity, a->attribute, a->shown->value});
     if (guard != NULL)
-        cli_warn(c, "the restore has undone %s; a person has to repeat it", guard);
+        cli_warn(c, "the restore has undone %s; an operator must do it again", guard);
     return 0;
 }
 
@@ -137,7 +138,8 @@ void cli_quarantined_guards_each(struct cli *c, const char *name,
             if (guard != NULL)
                 visit(arg,
                       cli_format(
-                          c, "%s is in quarantine, and does not count; a person has to repeat it",
+                          c,
+                          "%s is in quarantine, and does not count; an operator must do it again",
                           guard));
         }
     }

@@ -11,7 +11,8 @@
 
 #define US_PER_SECOND UINT64_C(1000000)
 
-static const char ask_for_secret[] = "a person grants a secret with `strata access grant`";
+static const char ask_for_secret[] =
+    "an operator can create an access token with `strata access grant`";
 
 /* --- the secret ------------------------------------------------------------------------------- */
 
@@ -23,9 +24,10 @@ static bool refuse_secret(struct agents_answer *refusal, const char *why)
 /* The library's message has paths of the server, so the caller gets only the code. */
 bool agents_refuse_for_state(struct agents_answer *refusal, int code)
 {
-    return agents_refuse(refusal, MHD_HTTP_SERVICE_UNAVAILABLE, STRATA_UNAVAILABLE,
-                         "try again; if it stays, a person runs `strata doctor` on the server",
-                         "the server cannot read its workspace (%s)", strata_code_name(code));
+    return agents_refuse(
+        refusal, MHD_HTTP_SERVICE_UNAVAILABLE, STRATA_UNAVAILABLE,
+        "try again; if it keeps failing, an operator should run `strata doctor` on the server",
+        "the server cannot read its workspace (%s)", strata_code_name(code));
 }
 
 bool agents_check_secret(struct agents_request *r, strata *s, struct agents_answer *refusal)
@@ -33,15 +35,15 @@ bool agents_check_secret(struct agents_request *r, strata *s, struct agents_answ
     struct st_secret found;
     int code = st_secret_find(s, r->secret.hash, &found);
     if (code == STRATA_NOT_FOUND)
-        return refuse_secret(refusal, "the secret is wrong");
+        return refuse_secret(refusal, "the access token is wrong");
     if (code != STRATA_OK)
         return agents_refuse_for_state(refusal, code);
 
     enum st_secret_state state = st_secret_state(&found, out_now_ms());
     if (state == ST_SECRET_REVOKED)
-        return refuse_secret(refusal, "the secret was revoked");
+        return refuse_secret(refusal, "the access token was revoked");
     if (state == ST_SECRET_EXPIRED)
-        return refuse_secret(refusal, "the secret has expired");
+        return refuse_secret(refusal, "the access token has expired");
 
     /* A secret never changes, and the watcher reads that of a waiting call. */
     if (r->account == NULL)
@@ -53,7 +55,7 @@ static bool authenticate(struct agents_request *r, struct agents_answer *refusal
 {
     struct st_str secret = agents_bearer(agents_header(r, "Authorization"));
     if (secret.n == 0)
-        return refuse_secret(refusal, "the header `Authorization: Bearer SECRET` is missing");
+        return refuse_secret(refusal, "the header `Authorization: Bearer TOKEN` is missing");
     if (!agents_hash_secret(secret, r->secret.hash))
         return refuse_secret(refusal, "the server cannot compute a hash");
 
@@ -107,7 +109,7 @@ static bool refuse_for_now(const struct agents_request *r, struct agents_answer 
                            uint64_t limit, const char *what)
 {
     return agents_refuse(refusal, MHD_HTTP_TOO_MANY_REQUESTS, STRATA_LIMIT, "try again in a second",
-                         "the secret %s allows %" PRIu64 " %s", r->secret.name, limit, what);
+                         "the access token %s allows %" PRIu64 " %s", r->secret.name, limit, what);
 }
 
 /* Within the monitor `books`. A request cannot tell in advance whether it will wait. */
@@ -119,9 +121,9 @@ static bool book(struct agents_request *r, size_t size, struct agents_answer *re
 
     uint64_t requests_max = r->secret.waiting_max + AGENTS_BUSY_MAX;
     if (account->request_count >= requests_max)
-        return refuse_for_now(r, refusal, requests_max, "requests at once");
+        return refuse_for_now(r, refusal, requests_max, "requests in parallel");
     if (account->bodies_size + size > AGENTS_BODIES_SIZE_MAX)
-        return refuse_for_now(r, refusal, AGENTS_BODIES_SIZE_MAX, "bytes of requests at once");
+        return refuse_for_now(r, refusal, AGENTS_BODIES_SIZE_MAX, "bytes of requests in parallel");
     if (!book_rate(account, r->secret.requests_per_second))
         return refuse_for_now(r, refusal, r->secret.requests_per_second, "requests a second");
 

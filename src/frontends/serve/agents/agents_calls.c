@@ -126,7 +126,8 @@ static void try_call(void *arg, strata *s)
     if (posted->left_ms > 0)
         begin_wait(posted, &call.awaited);
     if (posted->answer.body.n > AGENTS_ANSWER_SIZE_MAX && action_only_reads(&call))
-        agents_refuse(&posted->answer, MHD_HTTP_BAD_REQUEST, STRATA_LIMIT, "ask with a limit",
+        agents_refuse(&posted->answer, MHD_HTTP_BAD_REQUEST, STRATA_LIMIT,
+                      "ask for less, with a limit",
                       "the answer is larger than the limit of %zu bytes", AGENTS_ANSWER_SIZE_MAX);
 }
 
@@ -170,7 +171,7 @@ static bool read_call(struct posted_call *posted)
     const struct agents_request *r = posted->request;
     if (strcmp(r->method, "POST") != 0)
         return agents_refuse(&posted->answer, MHD_HTTP_METHOD_NOT_ALLOWED, STRATA_USAGE, NULL,
-                             "an action takes the method POST");
+                             "an action needs the method POST");
 
     posted->action = agents_action_of(r->path);
     if (posted->action == NULL)
@@ -180,8 +181,8 @@ static bool read_call(struct posted_call *posted)
             "the server has no action %s", say_shown(r->path).text);
     if ((posted->action->offered & TO_HTTP) == 0)
         return agents_refuse(&posted->answer, MHD_HTTP_FORBIDDEN, STRATA_DENIED,
-                             "run it on a machine that has the workspace", "no secret allows `%s`",
-                             posted->action->name);
+                             "run it on a machine that has the workspace",
+                             "`%s` cannot be run with an access token", posted->action->name);
 
     json_error_t error;
     posted->arguments = agents_parse_body(st_buf_str(&r->body), &error);

@@ -41,8 +41,8 @@ static enum MHD_Result check_headers(struct agents_request *r)
     if (route == NULL)
         agents_refuse(
             &r->refusal, MHD_HTTP_NOT_FOUND, STRATA_NOT_FOUND,
-            "docs/reference/access.md lists the routes; the page is served only on loopback",
-            "there is no such address");
+            "docs/reference/access.md lists the routes; the dashboard is served only on loopback",
+            "there is no such URL path");
     else if (agents_admit(r, &r->refusal))
         r->route = route;
 

@@ -50,21 +50,21 @@ static bool answer_interrupted(struct agents_answer *answer)
 {
     return answer_unknown(answer, MHD_HTTP_CONFLICT,
                           "the server stopped while it carried out this request",
-                          "it may have been recorded; look before you send it anew");
+                          "it may have been recorded; check before you send it again");
 }
 
 static bool refuse_for_now(struct agents_answer *answer)
 {
     return answer_unknown(answer, MHD_HTTP_SERVICE_UNAVAILABLE,
                           "the server cannot look up yet what it had done for this request",
-                          "repeat the request with the same id");
+                          "retry the request with the same id");
 }
 
 static bool refuse_for_table(struct agents_answer *answer)
 {
     return answer_unknown(answer, MHD_HTTP_SERVICE_UNAVAILABLE,
                           "the server cannot use its table of request ids",
-                          "repeat the request with the same id; the server's disk may be full");
+                          "retry the request with the same id; the server's disk may be full");
 }
 
 /* --- the steps -------------------------------------------------------------------------------- */
@@ -107,11 +107,12 @@ bool repeat_guard_begin(struct repeat_guard *guard, const struct agents_request 
     case REQUEST_IS_IN_PROGRESS:
         return answer_unknown(answer, MHD_HTTP_SERVICE_UNAVAILABLE,
                               "the first request with this id is still in progress",
-                              "repeat the request with the same id to get its answer");
+                              "retry the request with the same id to get its answer");
     case REQUEST_IS_ANOTHER:
-        return agents_refuse(answer, MHD_HTTP_BAD_REQUEST, STRATA_USAGE,
-                             "give each request its own Idempotency-Key, and repeat it unchanged",
-                             "another request has used this id");
+        return agents_refuse(
+            answer, MHD_HTTP_BAD_REQUEST, STRATA_USAGE,
+            "give each request its own Idempotency-Key, and keep it unchanged in retries",
+            "another request has used this id");
     default:
         return refuse_for_table(answer);
     }

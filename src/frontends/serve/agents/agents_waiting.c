@@ -60,7 +60,7 @@ bool agents_wait_begin(struct agents_request *r, const struct action_awaited *aw
     if (!book_wait(r))
         return agents_refuse(refusal, MHD_HTTP_TOO_MANY_REQUESTS, STRATA_LIMIT,
                              "try again in a second",
-                             "the secret %s allows %" PRIu64 " waiting calls", r->secret.name,
+                             "the access token %s allows %" PRIu64 " waiting calls", r->secret.name,
                              r->secret.waiting_max);
 
     r->waiter = waiter_new(r, awaited);

@@ -194,7 +194,7 @@ struct action_caller agents_caller(const struct agents_request *r)
     return (struct action_caller){
         .agent = r->agent,
         .is_known_agent = true,
-        .why_no_person = ", and a secret stands for agents",
+        .why_no_person = ", and an access token is only for agents",
         .interface = OUT_TOOLS,
         .secret = &r->secret,
         .never_sleeps = true,

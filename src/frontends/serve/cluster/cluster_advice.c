@@ -55,12 +55,12 @@ static void explain_outage(json_t *advice, const struct machine *m, const struct
                     "again, and otherwise `strata cluster leave --force`");
     else if (n.voters == 1 && n.absent_voter != NULL)
         say(advice,
-            "%s decides, and is unreachable; claims return when it is on and runs `strata cluster "
-            "start`. " OTHER_CAUSES " If it is lost for good, " RECOVER,
+            "%s is the only voting member, and is unreachable; claims work again when it is on and "
+            "runs `strata cluster start`. " OTHER_CAUSES " If it is lost for good, " RECOVER,
             n.absent_voter);
     else if (n.voters > 0 && n.voters_up <= n.voters / 2)
         say(advice,
-            "no majority: %zu of %zu members can vote; bring the others back. " OTHER_CAUSES
+            "no quorum: %zu of %zu members can vote; bring the others back. " OTHER_CAUSES
             " If the others are lost for good, " RECOVER,
             n.voters_up, n.voters);
     else if (view->etcd == NULL)
@@ -68,7 +68,7 @@ static void explain_outage(json_t *advice, const struct machine *m, const struct
             trouble.text[0] != '\0' ? trouble.text : view->why.message);
     else if (view->ledger.state != ST_CLUSTER_OPEN)
         say(advice,
-            "the ledger has not moved in yet; if `strata cluster %s` was "
+            "the ledger has not been moved into the cluster yet; if `strata cluster %s` was "
             "interrupted, run it again",
             cluster_flag(m->config, "recovered") ? "recover" : "start");
     else if (cluster_number(view->etcd, "leader") == 0)
@@ -124,14 +124,15 @@ static void judge_member(json_t *advice, const struct cluster_view *view, const 
         return;
     if (member_has_lost_seat(entry, report))
         say(advice,
-            "the data of %s was copied, restored or lost, so it does not vote; a majority of the "
+            "the data of %s was copied, restored or lost, so it does not vote; a quorum of the "
             "members gives it new data",
             name);
     else if (!cluster_text_is(report, "problem", ""))
         say(advice, "on %s, %s", name, out_json_get(report, "problem"));
     else if (cluster_flag(entry, "voter") && cluster_flag(report, "stalled") && view->available)
         say(advice,
-            "the etcd of %s takes no part; check its disk, and that all three ports are open",
+            "the etcd of %s is not participating; check its disk, and that all three ports are "
+            "open",
             name);
     else if (guest && !cluster_flag(report, "able") && preferred)
         say(advice, "%s joined with --guest, so it cannot lead", name);
@@ -156,7 +157,7 @@ static void judge_machine(json_t *advice, const struct cluster_service *v,
             cluster_flag(entry, "voter") ? "; `strata cluster prefer` can keep it" : "");
     else if (!roster_has_joined(entry) && entry != view->entry)
         say(advice,
-            "%s has begun to join; if that failed, repeat it, or run `strata cluster leave %s`",
+            "%s has begun to join; if that failed, retry it, or run `strata cluster leave %s`",
             name, name);
     if (report == NULL) {
         if (cluster_flag(entry, "voter") && view->available && view->informed)
@@ -200,8 +201,9 @@ json_t *cluster_advice(const struct cluster_service *v, const struct cluster_vie
     }
     if (view->available && view->leader != NULL && n.voters == 1 && n.machines == 2)
         say(advice,
-            "%s decides, so it must be on for claims, locks and `once`; the other machine may be "
-            "off. A third machine with etcd gives failover: then any one may be off",
+            "%s is the only voting member, so it must be on for claims, locks and `once`; the "
+            "other machine may be off. A third machine with etcd gives failover: then any one may "
+            "be off",
             view->leader);
     keys_advise(advice, v, view);
     return advice;

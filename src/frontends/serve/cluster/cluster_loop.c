@@ -94,8 +94,9 @@ static enum st_code refuse_twin(const struct cluster_service *v, const json_t *e
         return ST_OK;
     st_fail(fault, ST_CONFLICT, "this machine is a copy of %s, which runs at %s", v->machine.name,
             out_json_get(entry, "address"));
-    return st_hint(fault,
-                   "a person runs `strata cluster leave --force` here, and joins under a new name");
+    return st_hint(
+        fault,
+        "an operator must run `strata cluster leave --force` here, and join under a new name");
 }
 
 /* --- a round ---------------------------------------------------------------------------------- */

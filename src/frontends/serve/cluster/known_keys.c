@@ -228,7 +228,7 @@ void keys_advise(json_t *advice, const struct cluster_service *v, const struct c
         if (cannot_restart && cluster_number(report, "keys") != wanted)
             json_array_append_new(
                 advice, out_json_line("the etcd of %s has to restart, since a machine has joined "
-                                      "or left; install a fitting etcd there",
+                                      "or left; install a compatible etcd there",
                                       name));
     }
 }

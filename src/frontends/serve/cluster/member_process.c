@@ -230,9 +230,9 @@ static void note_failure(struct cluster_service *v)
     st_alloc_free(st_alloc_libc(), log);
 
     if (json_string_length(text) > 0)
-        st_fail(&v->member.failure, ST_IO, "etcd keeps ending: %.400s", json_string_value(text));
+        st_fail(&v->member.failure, ST_IO, "etcd keeps exiting: %.400s", json_string_value(text));
     else
-        st_fail(&v->member.failure, ST_IO, "etcd keeps ending, with status %d and no message",
+        st_fail(&v->member.failure, ST_IO, "etcd keeps exiting, with code %d and no message",
                 v->member.process.status);
     v->member.failures++;
 }

@@ -304,7 +304,7 @@ bool recovery_start(struct cluster_service *v)
 static json_t *offer_to_join(const json_t *roster, const char *successor)
 {
     return out_json_line(
-        "the cluster was recovered without this machine, so it does not decide any more; join "
+        "the cluster was recovered without this machine, so it can no longer use the ledger; join "
         "again with `strata cluster join USER@%s`, or with an invitation from %s",
         out_json_get(roster_entry(roster, successor), "address"), successor);
 }
@@ -312,15 +312,15 @@ static json_t *offer_to_join(const json_t *roster, const char *successor)
 static json_t *judge_return(const char *name, const json_t *note)
 {
     if (cluster_flag(note, "recovered"))
-        return out_json_line("%s is in another recovery of this cluster; if two clusters decide, a "
-                             "key can run twice, so let one join the other",
+        return out_json_line("%s is in another recovery of this cluster; if two clusters are "
+                             "active, an operation can run twice, so let one join the other",
                              name);
     if (cluster_flag(note, "stopped"))
         return out_json_line("%s is back, and has stopped its old cluster; run `strata cluster "
                              "join` there",
                              name);
-    return out_json_line("%s is back, and its old cluster may still decide, so a key can run "
-                         "twice; run `strata cluster join` there now",
+    return out_json_line("%s is back, and its old cluster may still be active, so an operation can "
+                         "run twice; run `strata cluster join` there now",
                          name);
 }
 

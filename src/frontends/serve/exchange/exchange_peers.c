@@ -113,10 +113,11 @@ static void describe(const struct exchange_link *link, struct exchange_peer_stat
         (void)snprintf(out->problem, sizeof out->problem, "%.300s%s%.200s", failed->message,
                        failed->hint[0] != '\0' ? "; " : "", failed->hint);
     else if (link->state.forked)
-        (void)snprintf(out->problem, sizeof out->problem,
-                       "%s has another branch of a log, because a machine was rolled back; if this "
-                       "lasts, see \"Restored machines\" in docs/internals/cluster-exchange.md",
-                       link->name);
+        (void)snprintf(
+            out->problem, sizeof out->problem,
+            "%s has a diverged history of a log, because a machine was rolled back; if this lasts, "
+            "see \"Restored machines\" in docs/internals/cluster-exchange.md",
+            link->name);
     else if (!out->connected && link->unreached.code != ST_OK)
         (void)snprintf(out->problem, sizeof out->problem, "%s", link->unreached.message);
 }

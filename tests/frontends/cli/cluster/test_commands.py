@@ -25,7 +25,7 @@ def ledger_moves_in_and_out(site: Site) -> None:
     done(laptop.strata("once", "--key", "pay", "--", "mktemp", "paid.XXXX"))
     assert not list(laptop.root.glob("paid.*"))
     second = take(laptop, "inside")
-    wait_for("the advice", lambda: "box decides, so it must be on" in advice(laptop))
+    wait_for("the advice", lambda: "box is the only voting member, so it must be on" in advice(laptop))
     roles = r"machine +box .*: member, leader\nmachine +laptop .*: guest"
     wait_for("the roles", lambda: re.search(roles, done(laptop.strata("status"))))
 
@@ -47,7 +47,7 @@ def ledger_moves_in_and_out(site: Site) -> None:
     assert laptop.ask("log", "--ops")["commands"][: len(entries)] == entries
     assert lock(box, "other").status == 6
 
-    refused(box.strata("cluster", "start"), 6, "does not decide")
+    refused(box.strata("cluster", "start"), 6, "is not the coordinator")
     start(laptop)
     join(box, laptop)
     assert holders(box)["after"] == "laptop"
@@ -82,8 +82,8 @@ def work_goes_on_through_both_moves(site: Site) -> None:
 def invitations(site: Site) -> None:
     (box,), desk, other = cluster_of(site, "box"), site.add("desk"), site.add("other")
     refused(box.strata("cluster", "invite", "box"), 1, "already")
-    refused(box.strata("cluster", "invite", "../x"), 2, "cannot be the name")
-    refused(box.run(box.program, "cluster", "invite", "x", env={"CLAUDECODE": "1"}), 4, "for a person")
+    refused(box.strata("cluster", "invite", "../x"), 2, "is not a valid machine name")
+    refused(box.run(box.program, "cluster", "invite", "x", env={"CLAUDECODE": "1"}), 4, "needs an operator")
     good = invite(box, "desk")
     refused(desk.strata("cluster", "join", re.sub(r":\w{32}@", f":{'0' * 32}@", good)), 4, "wrong, used")
     refused(desk.strata("cluster", "join", good.replace("desk", "disk")), 4, "wrong, used")
@@ -125,7 +125,7 @@ def through_ssh(site: Site) -> None:
     refused(box.strata("cluster", "leave"), 3, "no other machine")
     refused(desk.strata("cluster", "leave", "--force"), 3, "omit --force")
     stop_service(desk)
-    assert "does not run here" in advice(desk)
+    assert "is not running here" in advice(desk)
     box.ask("cluster", "leave", "desk", *PATIENT)
     desk.start(desk.program, "serve", "--port", "0")
     await_plain_copy(desk)
@@ -236,7 +236,7 @@ def copied_or_moved_workspace(site: Site) -> None:
     (box,) = cluster_of(site, "box")
     done(box.run("sh", "-c", "cp -a . ../copy || test -d ../copy/.strata/log"))
     copy = ("--dir", str(box.disk.path / "copy"))
-    refused(box.strata(*copy, "cluster", "start"), 3, "this is a copy of")
+    refused(box.strata(*copy, "cluster", "start"), 3, "this workspace was copied from")
     assert box.strata(*copy, "--wait", "1s", "lock", "acquire", "a").status == 6
     box.ask(*copy, "cluster", "leave", "--force")
     take(box, "a")

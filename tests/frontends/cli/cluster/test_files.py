@@ -14,7 +14,7 @@ from saved_keys import SavedKeys
 # For a file whose loss stops the cluster here: what `cluster status` then advises.
 STOPS = {"config.json": "keys are not in your home", "roster.json": "list of machines is damaged",
          "machine.key": "cannot read or write the keys", "machine": "keys are not in your home",
-         "ledger": "the ledger has not moved in yet"}
+         "ledger": "the ledger has not been moved into the cluster yet"}
 
 
 def files_of(machine: Machine) -> dict[str, Path]:
@@ -61,7 +61,7 @@ def what_stops_the_cluster_is_named(site: Site) -> None:
             serve(desk)
             wait_for(f"the advice for {name}, {mishap}", lambda: STOPS[name] in advice(desk))
             said = desk.strata("doctor").out
-            assert "are refused" in said or "does not decide" in said, f"{name}, {mishap}: {said}"
+            assert "are refused" in said or "is not the coordinator" in said, f"{name}, {mishap}: {said}"
             assert_runs_only_once(desk)
             stop_service(desk)
 

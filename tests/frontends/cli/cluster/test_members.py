@@ -70,11 +70,11 @@ def restarts_and_updates(site: Site) -> None:
     await_members(a, b, c)
     (b.disk.path / "broken").touch()
     b.signal(signal.SIGSTOP, "etcd")
-    wait_for("the advice", lambda: "the etcd of b takes no part" in advice(a))
+    wait_for("the advice", lambda: "the etcd of b is not participating" in advice(a))
     take(b, "past a member that hangs")
     wait_for("b knows that it can claim", lambda: bool(status(b)["available"]))
     b.signal(signal.SIGKILL, "etcd")
-    wait_for("the advice", lambda: "on b, etcd keeps ending" in advice(a))
+    wait_for("the advice", lambda: "on b, etcd keeps exiting" in advice(a))
     take(b, "through another member")
 
     before = {one: status(one)["service"] for one in three}
@@ -220,7 +220,7 @@ def both_lost_their_peers(site: Site) -> None:
         one.power_off()
     for one in (b, a):  # each is alone, and a person wrongly recovers both
         boot(one)
-        wait_for("the advice", lambda: "no majority: 1 of 3" in advice(one))
+        wait_for("the advice", lambda: "no quorum: 1 of 3" in advice(one))
         assert one.strata("--wait", "1s", "lock", "acquire", "refused").status in (6, 7)
         one.ask("fact", "set", one.name, "is", "alone")
         done(one.at_terminal("cluster", "recover", "--reason", "flood", *PATIENT))
@@ -270,9 +270,9 @@ def guest_recovers(site: Site) -> None:
     box, laptop = cluster_of(site, "box", "laptop")
     old = take(laptop, "old")
     box.signal(signal.SIGSTOP, "etcd")
-    wait_for("the refusal", lambda: "is still on" in recovery_refusal(laptop))
+    wait_for("the refusal", lambda: "is still running" in recovery_refusal(laptop))
     box.power_off()
-    wait_for("the advice", lambda: "box decides, and is unreachable" in advice(laptop))
+    wait_for("the advice", lambda: "box is the only voting member, and is unreachable" in advice(laptop))
     done(laptop.at_terminal("cluster", "recover", "--reason", "the box burnt", *PATIENT))
     assert take(laptop, "new") > old
     await_leader(laptop, "laptop")

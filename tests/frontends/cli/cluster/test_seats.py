@@ -26,7 +26,7 @@ def leave_after(site: Site, silence: Callable[[Machine], object], leaver: str) -
     await_members(desk)
     if leaver == "lap":
         take(pi, "as a guest")
-        wait_for("the advice", lambda: "desk decides, so it must be on" in advice(pi))
+        wait_for("the advice", lambda: "desk is the only voting member, so it must be on" in advice(pi))
 
 
 def silent_member_leaves(site: Site) -> None:

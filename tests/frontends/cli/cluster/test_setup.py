@@ -99,9 +99,9 @@ def variables_do_not_reach_etcd(site: Site) -> None:
 def failed_start_says_why(site: Site) -> None:
     box = site.add("box")
     box.ask("init")
-    for said, words in (("""echo '{"msg":"no luck"}'""", "etcd keeps ending: no luck"),
-                        ("echo first; echo plain words", "etcd keeps ending: plain words"),
-                        ("", "with status 7 and no message")):
+    for said, words in (("""echo '{"msg":"no luck"}'""", "etcd keeps exiting: no luck"),
+                        ("echo first; echo plain words", "etcd keeps exiting: plain words"),
+                        ("", "with code 7 and no message")):
         script = f'[ "$1" != --version ] || exec echo etcd Version: 3.5.16\n{said}\nexit 7'
         box.env["STRATA_ETCD"] = str(add_program(site, "bad-etcd", script))
         answer = box.strata("cluster", "start", *address_of(box), *PATIENT)

@@ -173,7 +173,7 @@ def pinning_locks_out_who_left_before(site: Site) -> None:
         assert not answer.data["locked_out"] and "laptop is not locked out" in answer.err, answer
         await_plain_copy(laptop)
         absent.power_off()
-        refused(box.run(box.program, "cluster", "pin-keys", env={"CLAUDECODE": "1"}), 4, "for a person")
+        refused(box.run(box.program, "cluster", "pin-keys", env={"CLAUDECODE": "1"}), 4, "needs an operator")
         box.ask("cluster", "pin-keys", *PATIENT)
     assert "pin-keys" not in advice(box)
 

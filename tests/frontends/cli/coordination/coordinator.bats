@@ -48,8 +48,8 @@ same_log() { # DIR
     cd ../box
     [ "$(coordinator here)" = false ]
     once 116 k
-    has "$stderr" "another copy of this workspace decides"
-    has "$stderr" "nothing was recorded; run this on the copy"
+    has "$stderr" "this replica is not the coordinator"
+    has "$stderr" "nothing was recorded; run this on the replica"
     try 0 op show k
     try 6 lock acquire l
     cd ../desk
@@ -84,7 +84,7 @@ same_log() { # DIR
     person 0 coordinator move --to ../box --reason "it travels" --by pat
     same_log ../box
     once 116 k
-    has "$stderr" "since generation 1 box:"
+    has "$stderr" "since generation 1, that is box:"
     once 116 new
     try 6 lock release before --token "$before"
     person 3 coordinator move --accept
@@ -117,7 +117,7 @@ same_log() { # DIR
     once 116 new
     has "$stderr" "$place"
     try 0 coordinator show
-    has "$output" "sealed for $place"
+    has "$output" "sealed for a move to $place"
     cd ../box
     person 3 coordinator move --accept # it has not arrived
     has "$output" "strata sync REMOTE --ledger"
@@ -128,7 +128,7 @@ same_log() { # DIR
     person 3 coordinator move --accept
     cd ../box
     try 0 coordinator show
-    has "$output" "this copy; accept it"
+    has "$output" "this replica; run \`strata coordinator move --accept\`"
     person 0 coordinator move --accept --by pat
     person 1 coordinator move --accept
     once 0 new
@@ -153,7 +153,7 @@ same_log() { # DIR
     cd ../desk
     once 0 later
     merge ../box
-    has "$(cat "$BATS_TEST_TMPDIR/merged")" "have grown apart"
+    has "$(cat "$BATS_TEST_TMPDIR/merged")" "have diverged"
     once 116 after
     same_log ../box
     grep -rq '"k":"later"' .strata/quarantine/strong-*/log
@@ -168,7 +168,7 @@ same_log() { # DIR
     person 0 coordinator move --force --reason "the desk burned"
     cd ../desk
     merge ../box
-    has "$(cat "$BATS_TEST_TMPDIR/merged")" "does not decide any more"
+    has "$(cat "$BATS_TEST_TMPDIR/merged")" "no longer the coordinator"
     once 116 new
     same_log ../box
 }
@@ -224,7 +224,7 @@ same_log() { # DIR
     has "$output" "ann: asked for claim \"#1\""
     has "$output" "ann: or else for claim \"#2\""
     has "$output" "finished \"#1\" as done (token"
-    has "$output" "ann: asked for the paths \"src/**\" (work tree "
+    has "$output" "ann: asked for the paths \"src/**\" (worktree "
     hasnt "$output" "@"
     tree=$(strata reserve list --json | jq -r '.data[0].tree')
     try 0 log --ops --json
@@ -250,6 +250,6 @@ same_log() { # DIR
     mkdir ../other
     strata init --new ../other
     person 3 coordinator move --to ../other --reason mistake
-    has "$output" "is another workspace"
+    has "$output" "is a different workspace"
     once 0 next
 }

@@ -301,7 +301,7 @@ EOF
     try 0 op begin --key f
     [ "$output" -gt "$first" ]
     try 3 op start f --token "$first"
-    has "$stderr" "the token is not the current one"
+    has "$stderr" "the fencing token is stale"
     has "$stderr" "do not make the call"
     state_is s in_doubt
     # A person is asked; a late executor with the current token may still report what happened.
@@ -459,7 +459,7 @@ END
 @test "settling: not for agents, not without a terminal, with evidence" {
     make_doubt k
     try 4 op settle k --outcome failed --evidence "I think so"
-    has "$stderr" "STRATA_AGENT says that an agent is calling"
+    has "$stderr" "STRATA_AGENT indicates that an agent is calling"
     has "$stderr" "strata pending"
     for mark in CLAUDECODE CLAUDE_CODE_ENTRYPOINT CODEX_SANDBOX OPENCLAW_AGENT OPENCLAW_SESSION \
         STRATA_OPENCLAW_SESSION; do
@@ -486,7 +486,7 @@ END
     person 3 op settle s --outcome failed --evidence "it was never started"
     try 0 op start s --token "$(strata op show s --json | jq .data.token)"
     person 6 op settle s --outcome failed --evidence "too early"
-    has "$output" "its term is not over"
+    has "$output" "its lease has not expired"
     ran 1
 }
 
@@ -591,7 +591,7 @@ commands() {
         before=$(commands)
         for key in k new; do
             try 116 once --key $key -- sh -c "$effect"
-            has "$stderr" "this copy of the workspace does not decide"
+            has "$stderr" "this replica is not the coordinator"
             has "$stderr" "nothing was recorded"
         done
         try 6 lock acquire l
@@ -607,19 +607,19 @@ commands() {
     for read in 'op list' 'op show k' 'lock list' 'reserve list'; do
         try 0 $read
         has "$stderr" "this is what is known here, up to entry"
-        has "$stderr" "this copy of the workspace does not decide"
+        has "$stderr" "this replica is not the coordinator"
     done
     try 0 op show k --json
     json '.data.state == "committed"'
     for read in 'op show nobody' 'fence l 1' 'reserve check a.c'; do
         try 6 $read
-        has "$stderr" "this copy of the workspace does not decide"
+        has "$stderr" "this replica is not the coordinator"
     done
     person 6 op settle nobody --outcome failed --evidence "I looked"
     cd ../early # nothing of the ledger came here
     for read in 'op list' 'op show k' 'lock list' 'fence l 1' 'reserve list' 'reserve check a.c'; do
         try 6 $read
-        has "$stderr" "this copy of the workspace does not decide"
+        has "$stderr" "this replica is not the coordinator"
         has "$stderr" "strata coordinator move --force"
     done
     cd ../work
@@ -743,7 +743,7 @@ stop_a_holder() { # stop_a_holder TTL SCRIPT [all]
     status=0
     wait $wrapper || status=$?
     [ "$status" -eq 113 ]
-    grep -q "the lock db was lost, the command was ended" err
+    grep -q "the lock db was lost, so the command was stopped" err
 }
 
 @test "all of it stopped beyond the term, as a paused machine is: ended as soon as it goes on" {
@@ -928,7 +928,7 @@ worker() {
     token=$output
     try 0 fence db "$token"
     try 3 fence db 1000000
-    has "$stderr" "the current token of db is $token (ann)"
+    has "$stderr" "the current fencing token of db is $token (ann)"
     try 0 lock release db --token "$token"
     try 3 fence db "$token"
     has "$stderr" "is not held"
@@ -986,9 +986,9 @@ worker() {
     try 0 reserve 'src/**'
     cd ../second
     STRATA_AGENT=bob try 0 reserve 'src/*.c'
-    has "$stderr" 'ann has reserved src/** in another work tree'
+    has "$stderr" 'ann has reserved src/** in another worktree'
     STRATA_AGENT=bob try 0 reserve check src/main.c
-    has "$output" "in another work tree"
+    has "$output" "in another worktree"
     STRATA_AGENT=cem try 5 reserve src/x.c
     cd ../repo/ && mkdir deep src && cd deep
     STRATA_AGENT=cem try 5 reserve src/x.c # the same work tree from below its root
@@ -1014,7 +1014,7 @@ worker() {
     STRATA_INCARNATION=$one try 3 lock renew db --token "$lock"
     STRATA_INCARNATION=$one try 0 lock release db --token "$lock" # what it gives back is taken
     STRATA_INCARNATION=$one try 113 once --key k -- sh -c "$effect"
-    has "$stderr" "another ann has been registered since"
+    has "$stderr" "another process has registered as ann since"
     STRATA_INCARNATION=$one try 3 lock acquire other
     STRATA_INCARNATION=$one try 3 reserve 'src/**'
     ran 0

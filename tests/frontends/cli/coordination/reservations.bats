@@ -19,7 +19,7 @@ reserved() {
     ln -s "$PWD" ../alias
     try 0 reserve ./src/a.c
     has "$stderr" "reserved src/a.c for"
-    has "$stderr" "$output is its token"
+    has "$stderr" "$output is its fencing token"
     for path in src/a.c "$PWD/src/a.c" docs/../src/a.c src//a.c link/a.c ../alias/src/a.c; do
         try 5 reserve "$path" --agent bob
         try 3 reserve check "$path" --agent bob
@@ -31,7 +31,7 @@ reserved() {
     try 0 reserve new/b.c '*.h'
     reserved 'src/a.c src/deep/*.h src/deep/new/b.c'
     try 2 reserve ../../../outside
-    has "$stderr" "outside of the work tree"
+    has "$stderr" "outside the worktree"
 }
 
 @test "a directory covers its contents, even if it comes later" {
@@ -89,7 +89,7 @@ reserved() {
     try 3 reserve release src/a.c --agent bob
     has "$stderr" "reserved by ann"
     try 3 reserve release docs/x.md ./src/a.c
-    has "$stderr" "release it as a whole"
+    has "$stderr" "release all of it"
     reserved 'docs/** src/deep/b.c'
     rmdir docs
     try 0 reserve release src docs

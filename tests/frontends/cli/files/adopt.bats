@@ -159,7 +159,7 @@ END
     printf '%s\n' '- [ ] one' '[seq:7] two' >QUEUE.md
     strata import QUEUE.md
     try 0 view add queue
-    [[ $stderr == *"2 tasks stand outside"*"--adopt"* ]]
+    [[ $stderr == *"2 tasks are outside"*"--adopt"* ]]
     try 0 view add queue --adopt
     states "1 ready, 2 ready"
     same "$(grep -c ' one$' QUEUE.md) $(grep -c ' two$' QUEUE.md) $(grep -c strata: QUEUE.md)" "1 1 1"
@@ -171,7 +171,7 @@ END
     strata view add queue
     echo '- [ ] unseen' >>QUEUE.md
     try 0 add one
-    [[ $stderr == *"1 task stands outside"* ]]
+    [[ $stderr == *"1 task is outside"* ]]
     echo 'Some prose.' >>QUEUE.md
     try 0 add two
     [[ $stderr != *outside* ]]

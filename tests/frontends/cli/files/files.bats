@@ -254,7 +254,7 @@ line() {
     cd ../bare.git
     strata init >/dev/null
     try 1 view add facts
-    has "$stderr" "there is no work tree here"
+    has "$stderr" "need a worktree, and there is none here"
     git -c user.name=a -c user.email=a@b commit-tree -m first "$(git hash-object -t tree -w /dev/null)" >../id
     git branch main "$(cat ../id)"
     git worktree add -q ../tree main
@@ -453,13 +453,13 @@ no_marker() {
 
 @test "uninit says that views and tracked files stay, and what ends that" {
     try 0 uninit
-    hasnt "$output" "work tree"
+    hasnt "$output" "worktree"
     strata view add facts >/dev/null
     strata view add heartbeat >/dev/null
     echo one >MEMORY.md && strata track MEMORY.md >/dev/null
     try 0 uninit
-    has "$output" '2 views of this work tree stay, and are written as before: `strata view list`; `strata view remove`'
-    has "$output" '1 file of this work tree stays tracked: `strata track`; `strata untrack` ends that'
+    has "$output" '2 views of this worktree stay, and are written as before: `strata view list`; `strata view remove`'
+    has "$output" '1 file of this worktree stays tracked: `strata track`; `strata untrack` ends that'
     try 0 uninit --json
     json '.data | .views == 2 and .tracked == 1 and .unwired == []'
     strata view remove facts >/dev/null
@@ -546,7 +546,7 @@ EOF
 @test "files outside of the work tree, and ways out of it, are refused" {
     echo secret >../outside.md
     try 4 view add facts --file ../outside.md
-    has "$stderr" "outside of the work tree"
+    has "$stderr" "outside the worktree"
     ln -s ../outside.md link.md
     try 4 view add facts --file link.md
     mkdir ../elsewhere && ln -s ../elsewhere dir
@@ -579,7 +579,7 @@ EOF
     try 1 untrack new.md
     has "$stderr" '`strata track` lists what is tracked'
     try 2 track --seen --take new.md
-    has "$stderr" "--seen and --take do not go together"
+    has "$stderr" "give either --seen or --take"
 }
 
 @test "hostile files: taken as they are, or refused with a reason" {
@@ -874,7 +874,7 @@ shared() {
     try 0 status
     git stash -q
     try 0 status
-    has "$stderr" "NOTES.md has an older text, as Git has it: the file stays unchanged"
+    has "$stderr" "NOTES.md has an older text, written by Git: the file stays unchanged"
     try 0 track --json
     json '.data.files == [{file: "NOTES.md", pattern: false, held: true}]'
     try 0 prime
@@ -907,7 +907,7 @@ shared() {
     git merge -q feature >/dev/null 2>&1 || true
     grep -q '^<<<<<<<' NOTES.md
     try 0 status
-    has "$stderr" "NOTES.md has a merge that is not resolved"
+    has "$stderr" "NOTES.md has an unresolved merge conflict"
     same "$(shared)" "$all"
     printf 'zero\n1\n2\n3\n4\nuncommitted\n' >NOTES.md
     git commit -qam merged
@@ -1007,7 +1007,7 @@ shared() {
     same "$(sed 1d log.md | sort)" "$(seq -f 'line %g' 24 | sort)"
     same "$(sort plain.log)" "$(seq -f 'line %g' 24 | sort)"
     STRATA_DIE_AT=append.opened STRATA_THERE="'$STRATA' append log.md x --wait 50ms 2>said || :" strata append plain.log y
-    has "$(cat said)" "another process works on the files"
+    has "$(cat said)" "another process is updating the files"
 }
 
 @test "append: one short record, however long the file is" {

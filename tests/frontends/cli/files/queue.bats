@@ -167,7 +167,7 @@ two_tasks() {
     two_tasks
     sed -i 's/\[seq:1\]/[seq:1] [depends:2]/; $ i - [ ] [seq:2] again\n- [ ] [seq:9@pi-3f9a2c] elsewhere\n- [ ] last [depends:nobody]' QUEUE.md
     try 0 list --all --json
-    has "$stderr" "QUEUE.md: 1: that would be a cycle"
+    has "$stderr" "QUEUE.md: 1: that would create a dependency cycle"
     has "$stderr" "which is unknown"
     json '.data[2].state == "waiting"'
     json '[.data[].title] == ["build backend", "build frontend", "last"]'
@@ -372,7 +372,7 @@ ann on desk: api port = 1"
 | x | 1 |
 END
     try 0 import TODO.md --dry-run --json
-    json '.data.added == 8 and .data.unread == [{from: 6, to: 6, why: "a box that is not known"},
+    json '.data.added == 8 and .data.unread == [{from: 6, to: 6, why: "an unknown kind of checkbox"},
         {from: 26, to: 28, why: "a table without a column Task (or Title) and one Status"}]'
     try 0 import TODO.md
     has "$stderr" "TODO.md, line 6 was not read"

@@ -34,7 +34,7 @@ refused() {
     line=$(grep -F '[seq:2]' QUEUE.md)
     edit "/\[seq:2\]/$1; s/first[0-9]*/first$round/; s/third[0-9]*/third$round/"
     try 0 list
-    has "$stderr" "a part of the edit could not be applied"
+    has "$stderr" "some of the edit could not be applied"
     same "$(grep -F '[seq:2]' QUEUE.md)" "$line"
     same "$(field 1 title) $(field 3 title)" "first$round third$round"
 

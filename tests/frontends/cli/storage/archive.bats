@@ -70,7 +70,7 @@ meet() {
     archive --dry-run
     has "$output" "2 records would"
     run ! strata archive --older-than 0 --drop
-    has "$output" "a person has to agree"
+    has "$output" "an operator must confirm it"
     person 4 archive auto --older-than 0 --drop
     has "$output" "for good?"
     try 2 archive --older-than 30 --drop --yes
@@ -387,7 +387,7 @@ restored_before_an_archive() { # COMMAND
 @test "the automatic rule needs a person, and then runs once a day" {
     a_day_passes() { echo "0 0 $((($(date +%s) - 90000) * 1000))" >.strata/archive-rule; }
     run ! strata archive auto
-    has "$(strata archive list)" "rule is off"
+    has "$(strata archive list)" "archiving is off"
     person 0 archive auto --older-than 0
     strata fact set api port 2
     [ ! -e .strata/archive-rule.out ]
@@ -397,7 +397,7 @@ restored_before_an_archive() { # COMMAND
     run ! grep -r port .strata/log
     has "$(strata archive list)" "its last run said"
     try 0 archive auto --off
-    has "$(strata archive list)" "rule is off"
+    has "$(strata archive list)" "archiving is off"
 }
 
 @test "if the output of gzip cannot be read, the history stays whole" {

@@ -177,7 +177,7 @@ load secrets
     try 3 redact depends --yes
     effect "login-$SECRET" "$SECRET"
     redact
-    has "$output" "the key of an operation"
+    has "$output" "an idempotency key"
     effect "login-$SECRET" "$SECRET"
     ran 1
 }
@@ -244,7 +244,7 @@ load secrets
     STRATA_DIE_AT=purge.begin run -137 "$STRATA_MORTAL" redact "$SECRET" --yes
     echo four >>NOTES.md
     try 1 doctor
-    has "$output" "not finished"
+    has "$output" "is unfinished"
     strata redact
     clean .
     same "$(sed 's/\[redacted.*]/X/' NOTES.md)" $'one\npassword X\nthree\nfour'

@@ -114,9 +114,9 @@ mcp_next() { # mcp_next ARGUMENTS
     add one
     person 0 pause
     run strata resume
-    has "$output" "only a person at a terminal"
+    has "$output" "only an operator at a terminal"
     run strata pause --until 1s
-    has "$output" "only a person at a terminal"
+    has "$output" "only an operator at a terminal"
     try 5 next
 }
 

@@ -141,9 +141,9 @@ setup() {
     strata add a -c deploy; strata add b -c deploy; strata add c --parent 1; strata add d --parent 1
     same "$(strata next -q; strata next -q)" $'2\n4'
     try 5 next --agent bob
-    has "$stderr" "allows 1 at once"
+    has "$stderr" "allows 1 claimed at a time"
     try 5 claim 3 --agent bob
-    has "$stderr" "channel deploy allows 1 at once"
+    has "$stderr" "channel deploy allows 1 claimed at a time"
     try 0 claim 2 --agent bob --take-over
     strata rules -c deploy --at-once 0; strata rules --at-once 2
     try 5 next --agent cid

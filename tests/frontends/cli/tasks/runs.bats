@@ -49,7 +49,7 @@ end_agents() {
     within_a_minute is_state 3 done
     kill -CONT "$(cat "$NOTES/stopped/pid")"
     within_a_minute is_state 11 done
-    within_a_minute grep -q "no longer yours: no sign of life" "$NOTES/refused-3"
+    within_a_minute grep -q "no longer yours: no heartbeat" "$NOTES/refused-3"
     end_agents
 
     same "$(sort -n "$NOTES/accepted")" "$(seq 11)"

@@ -113,7 +113,7 @@ second_copy() {
     strata add two --after 1 >/dev/null
     try 5 next
     has "$stderr" "1 is claimed by bob"
-    has "$stderr" "1 more waits or is held"
+    has "$stderr" "1 more is waiting or on hold"
     try 5 next --agent bob
     has "$stderr" "1 is claimed by bob (you)"
     has "$stderr" "go on with 1"
@@ -121,9 +121,9 @@ second_copy() {
     try 5 claim 1
     has "$stderr" "claimed by bob"
     try 5 claim 1 --agent bob
-    has "$stderr" "it is yours already"
+    has "$stderr" "you have already claimed it"
     try 3 done 1 --agent bob --token 99
-    has "$stderr" "never given out"
+    has "$stderr" "never issued"
     try 2 add later --not-before yesterday
     has "$stderr" "2027-01-31T09:00:00Z"
     try 3 claim 2
@@ -178,7 +178,7 @@ EOF
     try 0 next --agent bob --json
     json '.data.checkpoint == "half"'
     try 3 checkpoint 1 --token "$token" --data "late"
-    has "$stderr" "not the current one"
+    has "$stderr" "fencing token is stale"
     try 3 done 1 --token "$token" --result "late"
     try 3 fail 1 --token "$token" --reason "late" --retry-in 1h
     same "$(field 1 not_before)" null
@@ -472,7 +472,7 @@ END
 {"id":"a-3","title":"three","status":"closed"}
 END
     try 0 import issues.jsonl --format beads
-    has "$stderr" '1 task is held by a state such as `in_progress`'
+    has "$stderr" '1 task is on hold because of a state such as `in_progress`'
     same "$(strata ready --json | jq -c '[.data[].seq]')" '[2]'
     has "$(strata list)" "in_progress"
     strata update 1 --state open >/dev/null
@@ -592,7 +592,7 @@ END
         (if . > 1 then [{issue_id: "k\(.)", depends_on_id: "k\(. - 1)", type: "blocks"}] else [] end)}' >issues.jsonl
     strata import issues.jsonl --format beads >/dev/null
     try 3 dep add 1 1000
-    has "$stderr" "that would be a cycle: 1 -> 1000 -> 999 -> "
+    has "$stderr" "that would create a dependency cycle: 1 -> 1000 -> 999 -> "
     has "$stderr" " -> 991 -> ... 984 more ... -> 6 -> 5 -> 4 -> 3 -> 2 -> 1"
     [ "${#stderr}" -lt 300 ]
     strata dep remove 17 16 >/dev/null
@@ -620,7 +620,7 @@ END
 
 @test "a priority over 4 is refused with its bound" {
     try 2 add x --priority 55555555555
-    has "$stderr" "--priority is at most 4"
+    has "$stderr" "--priority must be at most 4"
 }
 
 @test "add and update say when --agent has assigned the task" {

@@ -44,7 +44,7 @@ class Listen(AgentsCase):
         for address in ["192.0.2.1", "[2001:db8::1]:7420"]:
             done = self.workspace.run(["serve", "--listen", address])
             self.assertEqual(done.returncode, 2, done.stderr)
-            self.assertIn("need TLS", done.stderr)
+            self.assertIn("needs TLS", done.stderr)
 
         stated = self.workspace.run(["serve", "--listen", "192.0.2.1", "--plain-http"])
         self.assertIn("cannot listen on port 7420 of 192.0.2.1", stated.stderr)

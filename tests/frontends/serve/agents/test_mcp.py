@@ -70,10 +70,10 @@ class Mcp(AgentsCase):
             self.local("add", title)
         self.assertIn("Task 1", self.said("next"))
         second = self.said("next", headers={"Strata-Agent": ""})
-        self.assertNotIn("you hold", second)
+        self.assertNotIn("you have claimed", second)
         [name] = offered(second)
         self.assertIn("Task 2", self.said("next", agent=name))
-        self.assertIn("you hold 2", self.said("next", agent=name))
+        self.assertIn("you have claimed 2", self.said("next", agent=name))
         self.assertEqual([self.holder_of(task) for task in "12"], ["ci", f"ci.{name}"])
 
         self.said("once_begin", key="k", what="deploy")
@@ -145,10 +145,10 @@ class Mcp(AgentsCase):
         self.assertIn("open plan", json.dumps(self.read("strata://task/3", docs)["result"]))
 
     def test_no_secret_reaches_files_or_what_waits_for_a_person(self):
-        self.assertIn("no secret allows", self.tool("reserve", path="a.c")[1])
-        self.assertIn("no secret allows", self.tool("reserve", path="a.c", action="release")[1])
-        self.assertIn("no secret allows", self.read("strata://pending", self.secret)["error"]["message"])
-        self.assertIn("does not open", self.read("strata://entity/file:a.md", self.secret)["error"]["message"])
+        self.assertIn("cannot be run with an access token", self.tool("reserve", path="a.c")[1])
+        self.assertIn("cannot be run with an access token", self.tool("reserve", path="a.c", action="release")[1])
+        self.assertIn("cannot be run with an access token", self.read("strata://pending", self.secret)["error"]["message"])
+        self.assertIn("gives no access", self.read("strata://entity/file:a.md", self.secret)["error"]["message"])
 
 
 if __name__ == "__main__":

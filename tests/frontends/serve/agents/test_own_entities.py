@@ -117,7 +117,7 @@ class OwnEntities(AgentsCase):
         own = "strata:cost:USD"
         self.local("count", own, "+5")
 
-        self.assert_refused(server.call(secret, "count", {"name": own, "change": "-5"}), 403, "no secret may write")
+        self.assert_refused(server.call(secret, "count", {"name": own, "change": "-5"}), 403, "cannot be written with an access token")
         self.assertEqual(server.call(secret, "count", {"name": own}).status, 200)
         self.assertEqual(server.call(secret, "count", {"name": "builds", "change": "+1"}).status, 200)
 

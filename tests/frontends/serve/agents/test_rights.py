@@ -103,7 +103,7 @@ class Rights(AgentsCase):
         before = self.workspace.recorded()
         for action in table.ALL_ACTIONS.keys() - OFFERED.keys():
             reply = server.call(secret, action, needed(table.ALL_ACTIONS[action], "1"))
-            self.assert_refused(reply, 403, "no secret allows", action)
+            self.assert_refused(reply, 403, "cannot be run with an access token", action)
         for command in ["access grant", "access revoke", "once", "import", "backup"]:
             self.assert_refused(server.call(secret, command), 404, "no action", command)
 
@@ -123,7 +123,7 @@ class Rights(AgentsCase):
         for action, row in OFFERED.items():
             if not row["reads"]:
                 self.assert_refused(server.call(secret, action, needed(row, "1")), 403,
-                                    "only allows reading", action)
+                                    "is read-only", action)
                 continue
             self.assertNotEqual(server.call(secret, action, needed(row, "1")).status, 403, action)
             for arguments in variations(row, "1", ["1"]):
@@ -277,8 +277,8 @@ class Rights(AgentsCase):
         entity = "#0:secrets"
         value = self.local("fact", "get", entity, digest)["value"].replace("name ci", "name forged")
         forged = {"entity": entity, "attribute": hashlib.sha256(b"forged").hexdigest(), "value": value}
-        self.assert_refused(server.call(secret, "fact set", forged), 403, "does not open")
-        self.assert_refused(server.call(secret, "fact list", {"entity": entity}), 403, "does not open")
+        self.assert_refused(server.call(secret, "fact set", forged), 403, "gives no access")
+        self.assert_refused(server.call(secret, "fact list", {"entity": entity}), 403, "gives no access")
         for words in [["fact", "set", *forged.values()], ["fact", "add", *forged.values()],
                       ["fact", "unset", entity, digest], ["fact", "unset", entity],
                       ["update", entity, "--title", "x"], ["import", "--format", "jsonl", "-"]]:

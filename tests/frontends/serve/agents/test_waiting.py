@@ -114,7 +114,7 @@ class Limits(ServedCase):
 
     def test_requests_in_progress_are_limited(self):
         few = self.grant("few", "--waiting", "0")
-        for size, count, words in [(10, 64, "64 requests at once"), (1 << 20, 32, "bytes of requests")]:
+        for size, count, words in [(10, 64, "64 requests in parallel"), (1 << 20, 32, "bytes of requests")]:
             unfinished = [self.server.send(few, "beat", b"{", headers={"Content-Length": str(size)})
                           for _ in range(count + 1)]
 
@@ -139,7 +139,7 @@ class Limits(ServedCase):
 
         for body in [b"[]", b"{", b'{"a":1,"a":2}', b'{"status":"\xff"}']:
             self.assert_refused(self.server.call(self.secret, "beat", body), 400, "not a JSON object")
-        self.assert_refused(self.server.call(self.secret, "beat", {"colour": 1}), 400, "takes no `colour`")
+        self.assert_refused(self.server.call(self.secret, "beat", {"colour": 1}), 400, "does not accept `colour`")
 
         connection = http.client.HTTPConnection(self.server.url.removeprefix("http://"))
         connection.request("GET", "/v1/next", headers={"Authorization": f"Bearer {self.secret}"})
@@ -215,7 +215,7 @@ class Revoking(ServedCase):
         self.assert_refused(reply_of(slow), 401, "was revoked")
 
     def test_the_name_can_be_granted_again_and_the_old_secret_stays_revoked(self):
-        self.assertIn("has the name ci", served.as_person(self.workspace, "access", "grant", "ci").stderr)
+        self.assertIn("is already named ci", served.as_person(self.workspace, "access", "grant", "ci").stderr)
         self.revoke("ci")
         new = self.grant("ci")
 

@@ -188,7 +188,7 @@ class Links(unittest.TestCase):
         reaches(a, c)
         agree(a, b, c)
         # The order arrives as a record, and the service carries it out afterwards.
-        wait_for("its end", lambda: "not finished" not in c.run(STRATA, "doctor", check=False))
+        wait_for("its end", lambda: "is unfinished" not in c.run(STRATA, "doctor", check=False))
         c.strata("doctor")
         self.assertEqual(c.run("grep", "-rl", "hunter2", ".", check=False), "")
 
@@ -198,9 +198,9 @@ class Links(unittest.TestCase):
         a.strata("fact", "set", "db", "password", "hunter2-hunter2")
         mortal = ("env", "-u", "STRATA_AGENT", "STRATA_DIE_AT=purge.begin", os.environ["STRATA_MORTAL"])
         a.run(*mortal, "redact", "hunter2-hunter2", "--yes", check=False)
-        self.assertIn("not finished", a.run(STRATA, "doctor", check=False))
+        self.assertIn("is unfinished", a.run(STRATA, "doctor", check=False))
         a.start()
-        wait_for("its end", lambda: "not finished" not in a.run(STRATA, "doctor", check=False))
+        wait_for("its end", lambda: "is unfinished" not in a.run(STRATA, "doctor", check=False))
         self.assertFalse(a.run("grep", "-rl", "hunter2", ".", check=False))
 
     def test_a_machine_that_left_is_refused(self) -> None:
