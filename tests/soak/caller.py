@@ -17,7 +17,7 @@ NEEDS_DECIDER = "once spend budget op next claim done release lock fence".split(
 WAIT_S = 10  # how long a command waits for another process
 TOO_SLOW = (TIMEOUT, UNAVAILABLE, UNKNOWN)  # a lock that stays taken is "unavailable"
 CHORES = ("sync", "archive", "backup", "redact")  # they work on the whole state, under its locks
-LOCK_WAS_TAKEN = re.compile(r"lock is held by process|lock of .* timed out|is at work in this clone|another process")
+LOCK_WAS_TAKEN = re.compile(r"lock is held by process|lock of .* timed out|has been running in this clone|another process")
 CLOCK_NEWS_S = 60  # how long the machines of a cluster remember each other's clocks
 SHIFTS_S = (3600, 40 * 86400, 3650 * 86400)
 CHANCES = {"kill": 0.1, "clock ahead": 0.02, "clock behind": 0.02, "no patience": 0.03}
@@ -125,7 +125,7 @@ class Caller:
         misdated = mishap.startswith("clock") or self.copy.misdated.since(answer.began)
         # If a machine has heard of only two clocks, it cannot tell which is wrong.
         disputed = any(copy.misdated.since(answer.began - CLOCK_NEWS_S) for copy in world.copies)
-        if (misdated or disputed) and "the clock of this machine" in answer.err:
+        if (misdated or disputed) and "this machine's clock differs" in answer.err:
             usual = (*usual, UNAVAILABLE)
         dates = None if misdated else (date, time.time())
         return Call(answer, judge(world, self.copy, verb, answer, usual), dates)

@@ -33,8 +33,8 @@ static const char *check_variables(const struct client_place *at, const struct c
         return NULL;
 
     return client_format(at,
-                         "in GitHub Actions, Gemini hides Strata's variables from its hooks; "
-                         "`strata init --agents` allows them in %s",
+                         "in GitHub Actions, Gemini hides Strata's environment variables from its "
+                         "hooks; `strata init --agents` allows them in %s",
                          path);
 }
 

@@ -24,7 +24,7 @@ bool host_pause_for_room(struct host *h);
 void host_end_waits_with(int fd);
 /* After a recovery, each task that needs a new key would fail. So workers pause, for this reason. */
 #define HOST_RECOVERY_PAUSE                                                                        \
-    "the cluster was recovered; a person ends this pause in `strata pending`"
+    "the cluster was recovered; an operator can end this pause in `strata pending`"
 /* Whether that pause is in force. A worker with STRATA_URL does not learn of it. */
 bool host_awaits_recovery(const struct host *h);
 

@@ -34,16 +34,17 @@ static const char *steps_to_go_on(struct land_git *g, const strata_landing *task
                                   const struct land_target *target, const struct land_merge *merge,
                                   const char *repair)
 {
-    const char *steps = land_format(g,
-                                    ST_PHRASE_STEPS_GO_ON "%s  # unless you hold it; if it has "
-                                                          "failed, first: strata reopen %s\n",
-                                    task->id, task->id);
+    const char *steps =
+        land_format(g,
+                    ST_PHRASE_STEPS_GO_ON
+                    "%s  # unless you have claimed it; if it has failed, first: strata reopen %s\n",
+                    task->id, task->id);
     if (target != NULL && target->remote != NULL)
         steps = land_format(g, "%s  git fetch %s %s " STRATA_LANDING_PINS "%s\n", steps,
                             target->remote, target->branch, task->commit);
     if (task->commit[0] != '\0')
         steps =
-            land_format(g, "%s  git merge --no-edit %.12s  # only in a work tree that lacks it\n",
+            land_format(g, "%s  git merge --no-edit %.12s  # only in a worktree that lacks it\n",
                         steps, task->commit);
     if (target != NULL)
         steps = land_format(g, "%s  %s\n", steps, update_command(g, target, merge));
@@ -82,7 +83,7 @@ struct land_advice land_failure_text(struct lander *l, const strata_landing *tas
     struct land_git *g = &l->git;
     const char *where = "";
     if (target != NULL)
-        where = land_format(g, " on top of %s, which passes alone", target->name);
+        where = land_format(g, " with this change, but passes on %s without it", target->name);
 
     const char *output = "It printed nothing.\n";
     if (run->tail[0] != '\0')
@@ -108,8 +109,8 @@ const char *land_refusal_text(struct lander *l, const strata_landing *task,
                            task->id);
     case LANDING_LOST:
         return land_format(&l->git,
-                           "its commit was never pushed, and the machine that has it is "
-                           "silent\nRedo the work on top of %s" ST_PHRASE_STEPS_DONE "%s",
+                           "its commit was never pushed, and the machine that has it is not "
+                           "responding\nRedo the work on top of %s" ST_PHRASE_STEPS_DONE "%s",
                            target, task->id);
     case LANDING_UNRELATED:
         return land_format(
@@ -119,17 +120,17 @@ const char *land_refusal_text(struct lander *l, const strata_landing *task,
     case LANDING_EMPTY:
         return land_format(
             &l->git,
-            "its commits change no file" ST_PHRASE_STEPS_COMMIT "%s`. "
-            "If the task needs no change, ask a person: strata release %s --ask TEXT",
+            "its commits change no file" ST_PHRASE_STEPS_COMMIT
+            "%s`. If the task needs no change, ask an operator: strata release %s --ask TEXT",
             task->id, task->id);
     default:
         ST_ASSERT(reason == LANDING_REMOVED);
-        return land_format(&l->git,
-                           "its work, or a part of it, was on %s, and has been taken off or "
-                           "reverted there, as far as the files tell\nStrata "
-                           "does not bring such commits back. Find out why, redo the work in new "
-                           "commits on top of %s" ST_PHRASE_STEPS_DONE "%s",
-                           target, target, task->id);
+        return land_format(
+            &l->git,
+            "some or all of its work was on %s, and has been removed or reverted there, as far as "
+            "the files tell\nStrata does not bring such commits back. Find out why, redo the work "
+            "in new commits on top of %s" ST_PHRASE_STEPS_DONE "%s",
+            target, target, task->id);
     }
 }
 
@@ -198,10 +199,11 @@ const char *land_text_with_branch(const struct land_request *r, struct land_advi
     const char *line_end = advice.steps[0] == '\0' ? "\n" : "";
 
     const char *repair = land_format(
-        g, "get them with `git merge --no-edit %s/%s`, mend the work, and commit; do not rebase",
+        g, "get them with `git merge --no-edit %s/%s`, fix the work, and commit; do not rebase",
         r->target->remote, r->record.branch);
-    return land_format(g,
-                       "it does not fit the commits that people have pushed to its pull request\n"
-                       "With them, %s%s%s",
-                       advice.cause, line_end, steps_to_go_on(g, r->task, NULL, NULL, repair));
+    return land_format(
+        g,
+        "it does not work with the commits that people have pushed to its pull request\n"
+        "With them, %s%s%s",
+        advice.cause, line_end, steps_to_go_on(g, r->task, NULL, NULL, repair));
 }

@@ -46,7 +46,7 @@ static struct land_step_event refused(struct land_job *job, int code)
     if (code != STRATA_CONFLICT)
         return hindered(land_failed(job->lander));
 
-    ST_TRACE("land: task %s no longer waits with this token", job->task->id);
+    ST_TRACE("land: task %s is no longer queued with this fencing token", job->task->id);
     return hindered(LAND_AGAIN);
 }
 
@@ -458,7 +458,7 @@ static struct land_step_event move_target(struct land_job *job)
         land_point("land:moved");
         return answer(LAND_OK);
     case LAND_MOVE_OVERTAKEN:
-        ST_TRACE("land: the target has moved; task %s starts again", job->task->id);
+        ST_TRACE("land: the target branch has moved; task %s starts again", job->task->id);
         return hindered(LAND_AGAIN);
     case LAND_MOVE_WAITS:
         return hindered(LAND_EDITS);

@@ -53,7 +53,8 @@ static bool fetch(struct land_request *r, const char *ref, struct land_hash *hea
 bool land_branch_read(struct land_request *r)
 {
     if (r->target->remote == NULL)
-        return land_trouble(&r->lander->git, "--via needs a target on a remote, and %s is none",
+        return land_trouble(&r->lander->git,
+                            "--via needs a target on a remote, and %s is not a remote branch",
                             r->target->name);
     return fetch(r, remote_ref(r), &r->head);
 }

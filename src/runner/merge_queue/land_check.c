@@ -130,7 +130,7 @@ static struct land_checked verdict_of(struct lander *l, const struct running_che
             .how = land_format(g, "did not end within %s", say_span(timeout_ms).text)};
 
     struct land_checked run = {.verdict = LAND_CHECK_FAILED,
-                               .how = land_format(g, "ended with status %d", p->status)};
+                               .how = land_format(g, "exited with code %d", p->status)};
     if (p->status == 0)
         run.verdict = LAND_CHECK_PASSED;
     else if (p->status == NOT_EXECUTABLE || p->status == NOT_FOUND)
@@ -200,8 +200,9 @@ struct land_checked land_command_run(struct lander *l, const strata_landing *tas
 
 void land_check_recall(struct lander *l, const strata_landing *task, const struct land_checked *run)
 {
-    const char *text = land_format(&l->git, "--- %s alone passes. With task %s, the check %s:\n%s",
-                                   task->rule.target, task->id, run->how, run->tail);
+    const char *text = land_format(
+        &l->git, "--- %s passes the check without this change. With task %s, the check %s:\n%s",
+        task->rule.target, task->id, run->how, run->tail);
     strata_output_writer *output = strata_output_begin(l->host->s, STRATA_OUTPUT_TASK, task->id);
     strata_output_add(output, text, strlen(text));
     strata_output_end(output, false);

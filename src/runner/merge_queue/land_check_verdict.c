@@ -68,7 +68,7 @@ static struct land_checked run_once(struct lander *l, const strata_landing *task
 static void note_flake(struct lander *l, const strata_landing *task)
 {
     const char *counter = land_format(&l->git, ST_FLAKY_COUNTER_PREFIX "%s", task->id);
-    ST_TRACE("land: the check for task %s has passed only on a repeat", task->id);
+    ST_TRACE("land: the check for task %s has passed only on a retry", task->id);
     strata_op op = {.kind = STRATA_COUNT, .entity = counter, .delta = 1};
     (void)strata_write(l->host->s, &op, 1, STRATA_NO_FLUSH, NULL, NULL);
 }
@@ -81,7 +81,7 @@ struct land_checked land_check_with_repeats(struct lander *l, const strata_landi
     struct land_checked run = run_once(l, task, &subject);
 
     while (land_repeats_next(&repeats, run.verdict, upset_of(l, &run))) {
-        ST_TRACE("land: repeats the check for task %s, which %s", task->id, run.how);
+        ST_TRACE("land: retries the check for task %s, which %s", task->id, run.how);
         if (!land_wait_for_room(l, task))
             return stopped();
 
@@ -105,7 +105,7 @@ static bool await_check_ahead(struct lander *l, const strata_landing *task, cons
     if (!land_ahead_step(l))
         return true;
 
-    land_announce_check(l, task, land_format(&l->git, "%s, in a further tree", name));
+    land_announce_check(l, task, land_format(&l->git, "%s, in another worktree", name));
     struct land_watch watch = {.lander = l, .task = task};
     while (land_ahead_step(l)) {
         if (!land_goes_on(&watch))
@@ -127,7 +127,7 @@ static struct land_checked recall_or_check(struct lander *l, const strata_landin
 
     if (has_tree && !subject.afresh &&
         land_scratch_has_passed(g, scratch, subject.tree, rules_mark)) {
-        ST_TRACE("land: the tree %.12s has passed before", subject.tree);
+        ST_TRACE("land: the Git tree %.12s has passed before", subject.tree);
         return (struct land_checked){.verdict = LAND_CHECK_PASSED};
     }
 

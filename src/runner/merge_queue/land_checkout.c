@@ -160,5 +160,6 @@ void land_checkout_catch_up(struct land_git *g, const struct land_target *target
     const char *base = target->tip.text;
     bool is_clear = lacks_new_files(g, tree, base, result);
     if (!is_clear || !st_git_do(land_git_in(g, tree), "read-tree", "-m", "-u", base, result))
-        ST_TRACE("land: %s has switched to the target during the move, and stays as it is", tree);
+        ST_TRACE("land: %s has switched to the target branch during the move, and stays as it is",
+                 tree);
 }

@@ -55,13 +55,13 @@ static struct land_forge_answer wait_for_forge(struct land_request *r, uint64_t 
     struct lander *l = r->lander;
     l->later_ms = ms > 0 ? ms : 1;
     if (tells)
-        land_report(
-            l, r->task,
-            (struct landing_event){
-                .kind = LANDING_DELAYED,
-                .reason = LANDING_REQUEST_LIMIT,
-                .explanation = land_format(&l->git, "waits for %s: the forge's limit is reached",
-                                           say_span(ms).text)});
+        land_report(l, r->task,
+                    (struct landing_event){
+                        .kind = LANDING_DELAYED,
+                        .reason = LANDING_REQUEST_LIMIT,
+                        .explanation =
+                            land_format(&l->git, "waits for %s: the forge's rate limit is reached",
+                                        say_span(ms).text)});
     return hindered(LAND_REQUESTED);
 }
 
@@ -143,7 +143,8 @@ static bool run_command(struct land_request *r, const char *heads, struct forge_
     const struct land_target *target = r->target;
     struct st_pathname body = st_path_in(l->turn.scratch.home.text, "request-body");
     if (target->remote == NULL)
-        return land_trouble(g, "--via needs a target on a remote, and %s is none", target->name);
+        return land_trouble(g, "--via needs a target on a remote, and %s is not a remote branch",
+                            target->name);
 
     const char *url = remote_url(g, target->remote);
     if (url == NULL || !write_body(r, body.text))
@@ -287,7 +288,7 @@ static struct land_forge_answer answer_of(struct land_request *r, const struct c
     if (p->error != 0)
         return fail(g, child, land_format(g, "could not start: %s", strerror(p->error)));
     if (p->status != 0)
-        return fail(g, child, land_format(g, "ended with status %d", p->status));
+        return fail(g, child, land_format(g, "exited with code %d", p->status));
     return read_answer(r, child);
 }
 

@@ -122,7 +122,7 @@ static void explain(void *git, const struct st_git_call *call)
     if (call->status < 0)
         land_git_failed(g);
     else
-        land_trouble(g, "git %s ended with status %d:%s", name, call->status,
+        land_trouble(g, "git %s exited with code %d:%s", name, call->status,
                      complaint_of(g, st_buf_str(call->err)));
 }
 

@@ -273,8 +273,8 @@ static enum guard_verdict judge(struct judging *j, struct lander *l, const strat
         STRATA_OK)
         return GUARDS_CALL_FAILED;
 
-    ST_TRACE("land: task %s touches %zu guarded files, with%s a person's yes", task->id, j->count,
-             is_allowed ? "" : "out");
+    ST_TRACE("land: task %s touches %zu guarded files, with%s an operator's approval", task->id,
+             j->count, is_allowed ? "" : "out");
     return is_allowed ? GUARDS_PASS : GUARDS_NEED_PERSON;
 }
 

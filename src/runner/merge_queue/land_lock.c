@@ -59,8 +59,8 @@ static enum land_outcome why_held(struct lander *l, const strata_lock *lock)
 
     (void)land_trouble(&l->git,
                        "%s" ST_PHRASE_HOLDS_LOCK
-                       "%s, and is no lander; if that is a mistake, a person frees "
-                       "it: see `strata help unlock`",
+                       "%s, and is not running the merge queue; if that is a mistake, an operator "
+                       "can release it: see `strata help unlock`",
                        out_holder(lock->holder), lock->name);
     return LAND_TROUBLE;
 }

@@ -175,7 +175,7 @@ static void report_aside(const struct land_loop *loop, enum land_outcome why)
     if (why == LAND_BUSY) {
         event.kind = LANDING_DELAYED;
         event.reason = LANDING_OTHER_LANDER;
-        event.explanation = "waits for another lander";
+        event.explanation = "waits for another `strata land`";
     } else if (why == LAND_EDITS) {
         event.kind = LANDING_DELAYED;
         event.reason = LANDING_EDITS;
@@ -185,9 +185,8 @@ static void report_aside(const struct land_loop *loop, enum land_outcome why)
         event.explanation = land_format(g, "%s itself fails the check", loop->task->rule.target);
     } else if (why == LAND_UNKNOWN) {
         event.reason = LANDING_RULE_UNKNOWN;
-        event.explanation =
-            "cannot land here: this machine lacks the target or the check of its rule, or "
-            "another part";
+        event.explanation = "cannot land here: the target branch, the check or another landing "
+                            "setting is not configured on this machine";
     }
     land_report(loop->lander, loop->task, event);
 }

@@ -64,7 +64,7 @@ static bool run_setup(void *arg, const char *dir)
 {
     struct check_run *run = arg;
     run->has_run_setup = true;
-    run->setup = run_script(run, "set-up", run->lander->rules.setup, dir);
+    run->setup = run_script(run, "setup", run->lander->rules.setup, dir);
     return run->setup.verdict == LAND_CHECK_PASSED;
 }
 
@@ -89,7 +89,7 @@ static struct land_checked failed_setup(const struct check_run *run)
     if (checked.verdict == LAND_CHECK_FAILED || checked.verdict == LAND_CHECK_TIMED_OUT)
         checked.verdict = LAND_CHECK_MISSING;
     checked.how =
-        land_format(&run->lander->git, "did not start, because the set-up %s", checked.how);
+        land_format(&run->lander->git, "did not start, because the setup %s", checked.how);
     return checked;
 }
 
@@ -249,8 +249,8 @@ static struct land_checked check_in_fit_tree(struct check_run *run, struct tree_
     if (!was_used || is_upset || !may_be_fault_of_tree(run, checked.verdict, is_target))
         return checked;
 
-    ST_TRACE("land: tries %s again in a fresh tree", run->subject);
-    run->subject = land_format(&l->git, "%s, again in a fresh tree", run->subject);
+    ST_TRACE("land: tries %s again in a fresh worktree", run->subject);
+    run->subject = land_format(&l->git, "%s, again in a fresh worktree", run->subject);
 
     /* A failure of the target pauses the queue, so it must not come from a damaged Git directory either. */
     bool is_fresh = is_target ? show_fresh(l, caller, commit) : empty_tree(l, &p, commit);
@@ -280,7 +280,7 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
 struct land_checked land_check_in_place(struct lander *l, const strata_landing *task)
 {
     if (l->rules.confines)
-        return lacks_files(l, "a confined check needs a commit");
+        return lacks_files(l, "a sandboxed check needs a commit");
 
     struct check_run run = {.lander = l, .task = task, .subject = task->dir};
     tree_environment_add(&run.environment, tree_slot_setting());

@@ -33,7 +33,7 @@ void land_night_keep(struct lander *l)
 {
     struct st_git_night night;
     if (l->rules.from[0] != '\0' && !land_night_ensure(l, &night))
-        ST_TRACE("land: cannot note the tip of the night's branch: %s", l->git.trouble);
+        ST_TRACE("land: cannot note the tip of the run's branch: %s", l->git.trouble);
 }
 
 /* --- merging ---------------------------------------------------------------------------------- */

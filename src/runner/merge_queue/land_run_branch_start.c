@@ -106,7 +106,7 @@ static const char *instructions(struct night_start *n, const char *why, const ch
     return land_format(
         g,
         "%s has to get the newer work of %s, but %s.\n%s\nFinish that merge: keep what both sides "
-        "have meant, and make the check pass. Do not rebase, squash or reset. A work tree of "
+        "have meant, and make the check pass. Do not rebase, squash or reset. A worktree of "
         "`strata run` has the merge already. In any other, start from %s, and run:\n%s",
         n->name, n->from, why, output, n->name, steps);
 }
@@ -268,10 +268,10 @@ static bool wait_for_turn(struct night_start *n, enum land_outcome *why)
         if (*why != LAND_BUSY)
             return false;
         if (host_end_asked != 0 || st_clock_ms(ST_CLOCK_AWAKE) > until_ms)
-            return land_trouble(n->git, "another lander is at work there");
+            return land_trouble(n->git, "another `strata land` is working there");
 
         if (!has_told)
-            host_note(n->lander->host, "waiting for another lander on %s", n->name);
+            host_note(n->lander->host, "waiting for another `strata land` on %s", n->name);
         st_sleep_ms(TURN_LOOK_MS);
     }
     return true;
@@ -343,7 +343,7 @@ static enum land_outcome start_night(struct night_start *n)
     char taken_off[ST_OBJECT_ID_SIZE];
     if (st_git_night_taken_off(land_root(n->git), &n->night, n->night.target.ref, taken_off))
         host_warn(l->host,
-                  "%s has commits that were taken off %s, such as %.12s. Its pull request would "
+                  "%s has commits that were removed from %s, such as %.12s. Its pull request would "
                   "bring them back. Rebuild the branch without them, or delete it",
                   n->name, n->from, taken_off);
 

@@ -54,7 +54,7 @@ static int remove_inner_tree(void *git, const char *name)
         return 0;
 
     /* Git refuses a tree that is broken, but forgets one that is gone. */
-    ST_TRACE("land: removes the old scratch tree of %s", name);
+    ST_TRACE("land: removes the old scratch worktree of %s", name);
     if (!st_git_do(land_git_to_the_end(g), "worktree", "remove", "--force", "--force", tree)) {
         st_tree_remove(tree);
         (void)st_git_do(land_git_to_the_end(g), "worktree", "remove", "--force", "--force", tree);
@@ -131,7 +131,7 @@ static void clear_leftovers(struct land_git *g, const char *git_dir)
 static bool make_anew(struct land_git *g, const struct land_scratch *scratch, const char *commit)
 {
     const char *tree = scratch->tree.text;
-    ST_TRACE("land: makes the scratch work tree");
+    ST_TRACE("land: makes the scratch worktree");
     st_tree_remove(tree);
     (void)st_directory_make_above(tree, 0700); /* if it fails, Git says why */
 
@@ -141,7 +141,7 @@ static bool make_anew(struct land_git *g, const struct land_scratch *scratch, co
         return false;
 
     if (own_git_dir(g, scratch) == NULL)
-        return land_trouble(g, "Git has not made the work tree %s", tree);
+        return land_trouble(g, "Git has not made the worktree %s", tree);
 
     /* The check needs all files, also if the person has a sparse checkout. */
     tree_before_checkout(tree, true);

@@ -104,7 +104,7 @@ static void merge_and_check(struct lander *l, const strata_landing *task, const 
 
     struct land_subject result = {.commit = merge.result.text,
                                   .tree = merge.tree.text,
-                                  .name = "its commit, ahead of its turn",
+                                  .name = "its commit, speculatively",
                                   .is_shown = task->rule.lands};
     bool has_passed =
         !task->rule.checks ||

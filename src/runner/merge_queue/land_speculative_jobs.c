@@ -150,7 +150,7 @@ static void hear_end(struct lander *l, struct land_ahead_check *check, const str
     if (has_passed)
         land_scratch_note_pass(&l->git, &l->turn.scratch, tree, rules_of(result));
 
-    ST_TRACE("land: the check ahead for task %s has %s", job->entry.task,
+    ST_TRACE("land: the speculative check for task %s has %s", job->entry.task,
              has_passed ? "passed" : "not passed");
 
     /* One that was stopped says nothing about its work. So it gets a place in no chain. */
@@ -228,7 +228,7 @@ static void start_check(struct lander *l, const struct land_ahead_start *start)
     while (is_lane_used(ahead, job->lane))
         job->lane++;
 
-    ST_TRACE("land: checks task %s ahead, in tree %u", job->entry.task, job->lane);
+    ST_TRACE("land: checks task %s speculatively, in worktree %u", job->entry.task, job->lane);
     bool has_started = start_process(l, job, base_commit(ahead, start));
     ahead->jobs[ahead->count] = job;
     ahead->checks[ahead->count++] =
@@ -242,7 +242,7 @@ static void stop_check(struct land_ahead_check *check, struct ahead_job *job)
     if (check->state == LAND_AHEAD_STOPPING)
         return;
 
-    ST_TRACE("land: stops the check ahead for task %s", job->entry.task);
+    ST_TRACE("land: stops the speculative check for task %s", job->entry.task);
     st_process_stop(&job->process, false);
     job->kill_ms = st_clock_ms(ST_CLOCK_AWAKE) + JOB_GRACE_MS;
     check->state = LAND_AHEAD_STOPPING;

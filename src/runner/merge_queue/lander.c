@@ -25,7 +25,7 @@ static const char *lead_of(const struct landing_event *event)
     if (event->kind == LANDING_HALTED)
         return "waits for a fix: ";
     if (event->reason == LANDING_GUARDED)
-        return "waits for a person: ";
+        return "waits for an operator: ";
     return event->reason == LANDING_EDITS ? "waits: " : "";
 }
 

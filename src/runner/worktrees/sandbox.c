@@ -101,7 +101,9 @@ static bool add_wrapper(const struct confinement *c, struct st_buf *words)
 bool tree_confine(const struct confinement *c)
 {
     if (c->rules->confines && c->rules->confine[0] == '\0')
-        return tree_call_fail(c->caller, "the rule confines, but is not set on this machine");
+        return tree_call_fail(
+            c->caller,
+            "the landing rule requires a sandbox, but is not configured on this machine");
 
     ST_AUTO(st_buf_release) struct st_buf words = st_buf_new();
     if (!c->rules->confines) {
@@ -138,9 +140,9 @@ static bool try_in(const struct confinement *c, const char *outside)
         return false;
 
     if (!st_exists(inside.text))
-        return tree_call_fail(c->caller, "a command in it cannot write to its own tree");
+        return tree_call_fail(c->caller, "a command in it cannot write to its own worktree");
     return !st_exists(outside) ||
-           tree_call_fail(c->caller, "a command in it can write outside its tree");
+           tree_call_fail(c->caller, "a command in it can write outside its worktree");
 }
 
 bool tree_confine_try(struct tree_caller *caller, const struct task_trees *trees,

@@ -35,7 +35,7 @@ struct confinement {
 /* --- sandbox.c --------------------------------------------------------------------------- */
 
 #define TREE_CONFINE_HINT                                                                          \
-    "install bubblewrap. Ubuntu also needs a profile of AppArmor that allows it user namespaces; " \
+    "install bubblewrap. Ubuntu also needs an AppArmor profile that allows it user namespaces; "   \
     "see docs/guides/confinement.md. Or name another wrapper with `strata rules --confine-with "   \
     "COMMAND`"
 

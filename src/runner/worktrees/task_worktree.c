@@ -409,7 +409,7 @@ static const char *why_needed(struct own_tree *t, char handed_in[COMMIT_SIZE])
         return st_git_answered(task_git(t)) == ST_OK ? TREE_HAS_COMMITS
                                                      : "Git cannot tell what it holds";
     if (task_tree_is_watched(t))
-        return "its job was killed, and no run has looked at it since";
+        return "its job was killed, and no run has inspected it since";
     return NULL;
 }
 

@@ -37,7 +37,7 @@
 
 #define TREES_LIST_LOCK "list-lock"
 
-#define TREE_HAS_COMMITS "it has commits that are not on the target"
+#define TREE_HAS_COMMITS "it has commits that are not on the target branch"
 
 struct own_tree {
     struct host *h; /* only to name places and cases; else it may be NULL */

@@ -35,7 +35,8 @@ static bool name_kept(struct own_tree *t, const char *branch, struct st_buf *adv
 {
     st_buf_printf(advice, "Older work of this machine is on the branch %s.\n\n", branch);
     const char *text = host_format(
-        t->h, "task %s was handed in from elsewhere; this machine's older work is on the branch %s",
+        t->h,
+        "task %s was submitted from another machine; this machine's older work is on the branch %s",
         t->task, branch);
     return task_tree_name_place(t, text) ||
            tree_call_fail(&t->caller, "cannot note where the older work is");

@@ -53,7 +53,7 @@ bool task_tree_find_work(struct own_tree *t, struct st_git_work *work)
     char own[ST_PATH_SIZE];
     char common[ST_PATH_SIZE];
     if (!st_git_own_dir(t->path.text, own) || !st_git_common_dir(own, common))
-        return tree_call_fail(&t->caller, "%s is no work tree of Git", t->path.text);
+        return tree_call_fail(&t->caller, "%s is not a Git worktree", t->path.text);
 
     char project[ST_PATH_SIZE];
     bool has_own_repository = task_tree_is_confined(t) && st_git_own_dir(t->trees->root, own) &&

@@ -60,13 +60,12 @@ bool task_tree_conflicts_are_decided(struct own_tree *t)
         const char *path = entry.p;
 
         if (has_markers(t, path))
-            return tree_call_fail(&t->caller, "%s still has the markers of a conflict", path);
+            return tree_call_fail(&t->caller, "%s still has conflict markers", path);
         if (!is_staged && is_as_git_left_it(t, path, side))
-            return tree_call_fail(
-                &t->caller,
-                "the conflict in %s is not decided: write or remove that file, or "
-                "keep it as it is with `git add`",
-                path);
+            return tree_call_fail(&t->caller,
+                                  "the conflict in %s is not resolved: write or remove that file, "
+                                  "or keep it as it is with `git add`",
+                                  path);
     }
     return true;
 }

@@ -124,8 +124,8 @@ static enum tree_prepared prepare(struct own_tree *t, const struct earlier_files
         !(may_fail && st_git_is_unmerged(task_git(t), "HEAD", t->start)))
         return prepared;
     if (prepared == TREE_SETUP_FAILED) {
-        st_buf_add_text(advice,
-                        "This work tree may lack packages. Its set-up must pass with your work:");
+        st_buf_add_text(
+            advice, "This worktree may lack packages. Its setup command must pass with your work:");
         add_quote(advice, t->rules->setup);
         st_buf_add_text(advice, "Just now:");
         add_quote(advice, t->caller.error);
@@ -222,12 +222,12 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
     if (t->caller.out.n == 0)
         return true;
 
-    st_buf_printf(advice,
-                  "The merge of %s into this work tree has begun, so do not merge or rebase "
-                  "yourself. Resolve the conflicts in these files, and remove their markers. "
-                  "Where a file has none, such as a binary or a deleted one, write it, remove "
-                  "it, or keep it with `git add`:",
-                  merged);
+    st_buf_printf(
+        advice,
+        "The merge of %s into this worktree has begun, so do not merge or rebase yourself. Resolve "
+        "the conflicts in these files, and remove their markers. Where a file has none, such as a "
+        "binary or a deleted one, write it, remove it, or keep it with `git add`:",
+        merged);
     add_quote(advice, t->caller.out.p);
     return true;
 }
@@ -257,8 +257,8 @@ static enum tree_edits make_way_for_dependencies(struct own_tree *t, struct st_b
         return edits;
 
     st_buf_printf(advice,
-                  "This work tree may lack the code of task %s, because its own changes cannot "
-                  "be committed yet. Mend that first:",
+                  "This worktree may lack the code of task %s, because its own changes cannot be "
+                  "committed yet. Fix that first:",
                   lacked);
     add_quote(advice, t->caller.error);
     return edits;
@@ -273,7 +273,7 @@ static bool update_beneath_edits(struct own_tree *t, struct st_buf *advice)
         return false;
 
     if (setup_is_due(t)) {
-        st_buf_add_text(advice, "This work tree may lack new packages. Its set-up is:");
+        st_buf_add_text(advice, "This worktree may lack new packages. Its setup command is:");
         add_quote(advice, t->rules->setup);
     }
     task_tree_note_base(t, t->start);

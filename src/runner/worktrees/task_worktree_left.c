@@ -321,8 +321,8 @@ bool task_tree_has_work_of_branch(struct own_tree *t)
         bool is_given_up = is_replaced(&moves, i) || way_out(&moves, i) == ST_GIT_MOVE_RESETS;
         if (is_left && !is_given_up && st_git_is_ancestor(task_git(t), commit, branch))
             return tree_call_fail(&t->caller,
-                                  "the branch %s has commits that the work tree lacks: merge it, "
-                                  "or discard them with `git branch -D %s`",
+                                  "the branch %s has commits that the worktree lacks: merge it, or "
+                                  "discard them with `git branch -D %s`",
                                   t->branch, t->branch);
     }
     return true;
@@ -347,11 +347,11 @@ void task_tree_abort_rebase(struct own_tree *t, struct st_buf *advice)
     const char *text = host_format(
         t->h, "task %s has left work of an unfinished rebase on the branch %s", t->task, branch);
     if (task_tree_name_place(t, text) && st_git_do(task_git(t), "rebase", "--abort"))
-        st_buf_printf(advice,
-                      "An unfinished rebase in this work tree was aborted. The edits and commits "
-                      "that were made during it are on the branch %s. Take from there what the "
-                      "task needs.\n\n",
-                      branch);
+        st_buf_printf(
+            advice,
+            "An unfinished rebase in this worktree was aborted. The edits and commits that were "
+            "made during it are on the branch %s. Take from there what the task needs.\n\n",
+            branch);
 }
 
 /* With its markers, AUTO_MERGE is what Git has made of the merge. An older Git does not note that. */
@@ -373,7 +373,7 @@ static bool keep_work_of_merge(struct own_tree *t, const char *snapshot, struct 
         return tree_call_fail(&t->caller, "cannot note where the edits of the merge are");
 
     st_buf_printf(advice,
-                  "An unfinished merge in this work tree was aborted, because the task needs newer "
+                  "An unfinished merge in this worktree was aborted, because the task needs newer "
                   "code. The edits that were not committed are on the branch %s. Take from there "
                   "what the task needs.\n\n",
                   branch);

@@ -68,7 +68,7 @@ bool task_tree_refuse_nested(struct own_tree *t, const char *path)
 {
     return tree_call_fail(&t->caller,
                           "%s is a Git repository of its own, so its files would not land; remove "
-                          "the .git in it, or let .gitignore name it",
+                          "the .git in it, or add it to .gitignore",
                           path);
 }
 

@@ -96,10 +96,10 @@ void task_tree_name_added_trees(struct own_tree *t)
         const char *path = json_string_value(json_object_iter_value(at));
         if (has_own_work(t, json_object_iter_key(at), path))
             (void)task_tree_name_place(
-                t, host_format(t->h,
-                               "a work tree was added during task %s, and has work that has not "
-                               "landed: %s",
-                               t->task, path));
+                t, host_format(
+                       t->h,
+                       "a worktree was added during task %s, and has work that has not landed: %s",
+                       t->task, path));
     }
 }
 

@@ -44,7 +44,7 @@ static bool put_aside(struct own_tree *t, const char *reviewed, struct st_buf *a
         return tree_call_fail(&t->caller, "cannot note where the edits of the review are");
 
     st_buf_printf(advice,
-                  "The reviewer's edits are no part of the work. They are on the branch %s.\n",
+                  "The reviewer's edits are not part of the work. They are on the branch %s.\n",
                   branch);
 
     /* A reset removes only files that the index has. */

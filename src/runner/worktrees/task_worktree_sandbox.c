@@ -63,11 +63,10 @@ bool task_tree_confine(struct own_tree *t)
     /* The tree is older than the rule. It is made again from its branch. */
     if (!task_tree_is_committed(t) || !task_tree_can_be_made_again(t) ||
         !task_tree_name_left_work(t, ""))
-        return tree_call_fail(
-            &t->caller,
-            "%s is older than the rule --confine, and has work that the branch %s "
-            "lacks; a person has to commit that there",
-            t->path.text, t->branch);
+        return tree_call_fail(&t->caller,
+                              "%s was created before the sandbox rule (--confine), and has work "
+                              "that the branch %s lacks; an operator must commit it there",
+                              t->path.text, t->branch);
     return st_file_remove(task_tree_file(t, ST_TREE_READY).text) ||
            tree_call_fail(&t->caller, "cannot make %s again", t->path.text);
 }

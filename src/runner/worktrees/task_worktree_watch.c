@@ -386,7 +386,7 @@ const char *task_tree_open_bypass(struct own_tree *t, const struct tree_bypass *
     if (strata_landing_bypass_open(t->s, &bypass) == STRATA_OK)
         end_watch(t);
     else
-        host_warn(t->h, "the case of task %s was not opened yet: %s", t->task,
+        host_warn(t->h, "the pending item for task %s was not opened yet: %s", t->task,
                   strata_last_error(t->s)->message);
 
     static const char *const words[] = {[STRATA_BYPASS_UNCHECKED] = "the check could not run",

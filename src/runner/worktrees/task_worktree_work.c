@@ -313,7 +313,7 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
     if (!task_tree_repair(t))
         return false;
     if (!st_exists(task_tree_file(t, "/.git").text))
-        return tree_call_fail(&t->caller, "%s is no work tree of Git", t->path.text);
+        return tree_call_fail(&t->caller, "%s is not a Git worktree", t->path.text);
     if (task_tree_is_rebasing(t))
         return tree_call_fail(&t->caller, "a rebase was left unfinished");
     if (!task_tree_leave_other_branch(t) || !task_tree_has_work_of_branch(t))

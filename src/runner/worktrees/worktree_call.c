@@ -37,7 +37,7 @@ static void note_failure(struct tree_caller *caller, int status, struct st_str w
     if (ends.n > 0)
         tree_call_fail(caller, "%s", st_buf_text(&ends));
     else
-        tree_call_fail(caller, "exit status %d", status);
+        tree_call_fail(caller, "exit code %d", status);
 }
 
 /* Takes both streams. Returns the status. */

@@ -191,11 +191,10 @@ const char *tree_borrowing(struct host *h, const struct task_trees *trees,
     struct own_places places;
     find_places(trees, &places);
     if (trees_are_inside(trees, places.root))
-        return host_format(
-            h,
-            "Strata's work trees are in %s, inside this project, so a check may load "
-            "your own files; let XDG_STATE_HOME name a directory outside it",
-            trees->dir.text);
+        return host_format(h,
+                           "Strata's worktrees are in %s, inside this project, so a check may load "
+                           "your own files; set XDG_STATE_HOME to a directory outside it",
+                           trees->dir.text);
     if (rules->setup[0] != '\0')
         return NULL;
 
@@ -205,10 +204,9 @@ const char *tree_borrowing(struct host *h, const struct task_trees *trees,
 
     return host_format(
         h,
-        "your environment points into your own tree (%s), as an active venv with an "
-        "editable install does. So a check may test your files instead of the task's, "
-        "and let broken work land. Let each tree install its own: strata rules "
-        "--setup COMMAND",
+        "your environment points into your own worktree (%s), as an active venv with an editable "
+        "install does. So a check may test your files instead of the task's, and let broken work "
+        "land. Let each worktree install its own: strata rules --setup COMMAND",
         names);
 }
 

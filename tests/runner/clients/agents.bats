@@ -162,7 +162,7 @@ openclaw plugins uninstall strata --force" ]
     run --separate-stderr strata init --agents --yes --json
     [ "$status" -eq 0 ]
     jq -e .data.state_dir <<<"$output" >/dev/null
-    has "$stderr" "claude ended with status 3: no network"
+    has "$stderr" "claude exited with code 3: no network"
     run strata init --agents --yes
     has "$output" "left to do: claude plugin marketplace add"
     # The other one was called, once, with its server as JSON.
@@ -310,7 +310,7 @@ pre_edit() {
     # Another work tree has other files: a warning.
     cd ../../tree
     pre_edit ann "$PWD/src/a.c" 0
-    has "$output" "in another work tree"
+    has "$output" "in another worktree"
     # A file of another repository is ignored, whatever its path is.
     git init -q ../other
     pre_edit ann "$BATS_TEST_TMPDIR/other/src/a.c" 0

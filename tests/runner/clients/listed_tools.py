@@ -119,7 +119,7 @@ class ListedTools(World):
         Call(self).runs()
         second = MAIL | {"text": "hello again"}
         for _ in range(2):
-            Call(self, "claude", second).is_refused("same to, but other arguments.*id 77.*A person has been asked")
+            Call(self, "claude", second).is_refused("same to, but other arguments.*id 77.*An operator has been asked")
         self.assertRegex(json.dumps(cases(self, "approval")), "hello again.*The first call.*hello")
         as_person(self, f"op approve {self.only_case('approval')}")
         Call(self, "claude", second).runs()
@@ -240,14 +240,14 @@ class ListedTools(World):
 
     def test_approval(self) -> None:
         self.rule("--needs-approval --window 1s")
-        Call(self).is_refused("needs a person's approval")
+        Call(self).is_refused("needs an operator's approval")
         as_person(self, f"op approve {self.only_case('approval')}")
         time.sleep(1)  # an approval outlasts the window
         Call(self).runs()
         self.rule("--needs-approval")
         Call(self, "claude", {"to": "bob"}).is_refused("approval")
         as_person(self, f"op reject {self.only_case('approval')} --reason 'not to bob'")
-        Call(self, "claude", {"to": "bob"}).is_refused("decided against it.*not to bob")
+        Call(self, "claude", {"to": "bob"}).is_refused("rejected it.*not to bob")
 
     def test_only_one_of_many_callers_passes(self) -> None:
         hooks = [self.start(["strata", "hook", "pre-tool"], {"STRATA_AGENT": f"a{n}"}, stderr=subprocess.DEVNULL)
@@ -283,7 +283,7 @@ class ListedTools(World):
     def test_only_a_person_sets_or_lifts(self) -> None:
         for words in ("rules --once-tool other", "rules --once-tool mcp__mail__send --lift",
                       "fact unset strata:once-tools mail_send", "fact set strata:once-tools mail_send x"):
-            self.assertIn("person", self.sh(f"strata {words} 2>&1 || true"))
+            self.assertRegex(self.sh(f"strata {words} 2>&1 || true"), "a person|an operator")
         (self.tree / ".git/strata/once-tools").unlink()
         Call(self).hook("session-start")
         Call(self).runs()

@@ -83,7 +83,7 @@ class Clients(World):
             s.does(helper)
             self.has(s.does(whoami), f"name={name}.1.")
             s.does(None)
-        self.has(s.does(None), "you still hold task 1")
+        self.has(s.does(None), "task 1 is still claimed by you")
         s.model.moves.put(None)
 
     def wakes(self, s: Session, name: str) -> None:

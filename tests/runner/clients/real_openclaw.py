@@ -233,7 +233,7 @@ class Gateways(unittest.TestCase):
         m.has(seen, "hello-there")
         m.has(m.does(("tool_call", {"id": "strata__next", "args": {}})), "Task 1")
         m.has(m.searches("zebra stripes"), "forty-two")
-        m.has(m.does(None), "you still hold task 1")
+        m.has(m.does(None), "task 1 is still claimed by you")
         self.assertEqual(m.agents()["deploy-openclaw-1"]["tasks"], 1)
         m.does(SEND)
         self.assertEqual(self.channel.briefs, 1)

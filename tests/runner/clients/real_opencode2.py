@@ -32,7 +32,7 @@ class Opencode2(Project):
         self.assertEqual(self.agents()["opencode-1"]["tasks"], 1)
         self.assertIn("is reserved by bob", s.does(("write", {"path": "a.txt", "content": "x"}))[-2000:])
         self.assertFalse((self.tree / "a.txt").exists())
-        self.assertIn("you still hold task 1", s.does(None)[-2000:])
+        self.assertIn("task 1 is still claimed by you", s.does(None)[-2000:])
         self.ends_after_its_turn(s)
 
         self.eventually((self.tree / ".git/strata/idle/opencode-1").exists)

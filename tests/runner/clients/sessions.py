@@ -172,7 +172,7 @@ class Silence(World):
         client = Client(self, "a")
         client.sh("strata whoami")
         silent_for(self, 12 * 60)
-        self.assertEqual(self.presence(), "no sign for 12 min")
+        self.assertEqual(self.presence(), "no heartbeat for 12 min")
         client.hook("post-tool", tool_name="Grep")
         self.assertIn("last seen", self.presence())
         waiter = self.start("strata next --wait 60s --agent claude-1".split())
@@ -200,9 +200,9 @@ class Silence(World):
         self.assertIn("in a tool call for", self.sh("sleep 1.2; strata claim 1 --agent bob", 5))
         self.sh("strata next --agent bob", 5)
         self.assertEqual(self.agents()["claude-1"]["tasks"], 1)
-        renewals = self.sh("strata log --ops").count("extended the term")
+        renewals = self.sh("strata log --ops").count("renewed the lease")
         client.hook("post-tool", tool_name="Bash", tool_use_id="long")
-        self.assertGreater(self.sh("strata log --ops").count("extended the term"), renewals)
+        self.assertGreater(self.sh("strata log --ops").count("renewed the lease"), renewals)
         self.sh("strata next --agent bob --wait 30s")
 
     def test_a_refused_call_a_question_and_the_prompt_are_no_work(self) -> None:
@@ -219,7 +219,7 @@ class Silence(World):
         silent_for(self, 50 * 60)
         self.assertEqual(self.presence(), "in a tool call for 50 min")
         silent_for(self, 20 * 60)
-        self.assertEqual(self.presence(), "no sign for 70 min")
+        self.assertEqual(self.presence(), "no heartbeat for 70 min")
 
     def test_the_end_of_a_session_frees_only_its_own(self) -> None:
         one, two = Client(self, "a"), Client(self, "b")
@@ -383,7 +383,7 @@ class SetUp(World):
         self.assertEqual(used - of_other_clients - for_the_wrapper - for_the_lander - allowed, set())
 
         file.write_text(json.dumps({key: whole[key] for key in ("mcpServers", "hooks")}))  # as an earlier release wrote it
-        self.assertIn("Gemini hides Strata's variables", self.sh("strata doctor || true"))
+        self.assertIn("Gemini hides Strata's environment variables", self.sh("strata doctor || true"))
         self.sh("strata init --agents")
         self.assertEqual(json.loads(file.read_text()), whole)
         self.sh("strata uninit --yes")

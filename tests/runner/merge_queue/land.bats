@@ -25,7 +25,7 @@ teardown() {
     state_is 2 "done"
     same "$(git status --porcelain)$(pins)$(cat two)" 2
     try 0 land
-    has "$stderr" "no task waits"
+    has "$stderr" "the merge queue is empty"
 }
 
 @test "two changes that pass alone and fail together: one lands, and the other goes back" {

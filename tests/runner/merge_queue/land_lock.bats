@@ -31,9 +31,9 @@ setup() {
     strata land >"$TOP/said" 2>&1 3>&- &
     local lander=$!
 
-    eventually grep -q "waits for another lander" "$TOP/said"
+    eventually grep -q "waits for another \`strata land\`" "$TOP/said"
     try 0 unlock land:main --force
     wait "$lander"
     state_is 1 "done"
-    hasnt "$(cat "$TOP/said")" "is no lander"
+    hasnt "$(cat "$TOP/said")" "is not running the merge queue"
 }

@@ -237,7 +237,7 @@ amended_after_merge() { # amended_after_merge STYLE SCRIPT
     : >"$TOP/asked"
     try 5 land
     try 5 land
-    has "$output" "the forge's limit is reached"
+    has "$output" "the forge's rate limit is reached"
     same "$(wc -l <"$TOP/asked" | xargs)" 1
 }
 

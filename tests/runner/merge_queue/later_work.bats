@@ -39,7 +39,7 @@ as_person() { # as_person SCRIPT
     try 0 land
     strata claim 1 && strata 'done' 1
     try 0 land
-    has "$output" "has been taken off or reverted"
+    has "$output" "has been removed or reverted"
 
     strata claim 1 && commit 'touch one two' && strata 'done' 1
     try 0 land
@@ -83,7 +83,7 @@ as_person() { # as_person SCRIPT
     try 3 land
     hand_in mend 'git rm -q bad'
     try 0 land
-    has "$output" "has been taken off or reverted"
+    has "$output" "has been removed or reverted"
     state_is 1 ready
     state_is 2 'done'
 }

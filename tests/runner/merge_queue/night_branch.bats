@@ -103,7 +103,7 @@ second_night() { # second_night METHOD [delete]
     delete_night
 
     try 0 land
-    same "$stderr" "strata: note: no task waits to land"
+    same "$stderr" "strata: note: the merge queue is empty"
     same "$(hub rev-parse night)" "$(hub rev-parse main)"
     git reflog expire --expire=now --all
     try 0 audit --landing
@@ -203,7 +203,7 @@ reviewed() { # reviewed REFERENCE SCRIPT
     delete_night
 
     try 0 land
-    same "$stderr" "strata: note: no task waits to land"
+    same "$stderr" "strata: note: the merge queue is empty"
     same "$(hub rev-parse night)" "$(hub rev-parse main)"
     try 0 diff 2
 }
@@ -280,7 +280,7 @@ stays_dropped() { # stays_dropped METHOD SCRIPT: the script goes on after a revi
     hub update-ref refs/heads/main main^
 
     try 0 land
-    [[ $stderr == *"taken off origin/main, such as ${secret:0:12}"* ]]
+    [[ $stderr == *"removed from origin/main, such as ${secret:0:12}"* ]]
     try 0 report --json
     same "$(jq -r '.data.nights[0].taken_off' <<<"$output")" "$secret"
 

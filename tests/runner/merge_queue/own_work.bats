@@ -292,7 +292,7 @@ goes_back_as_removed() {
     try 3 'done' 1
     has "$stderr" "no commit to land"
     try 3 'done' 1 --commit main
-    has "$stderr" "not the work that was handed in"
+    has "$stderr" "not the work that was submitted"
 
     git commit -q --allow-empty -m nothing
     try 0 'done' 1

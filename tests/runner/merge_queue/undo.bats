@@ -118,7 +118,7 @@ setup() {
     landed one 'echo one >shared && touch one'
     landed two 'echo two >shared'
     person 0 undo 1 --drop
-    has "$output" "later work is in its way"
+    has "$output" "conflicts with later work"
     try 0 land
     state_is 3 ready
 

@@ -72,7 +72,7 @@ setup() {
     state_is 1 'done'
 
     person 3 undo 2 --drop --alone
-    has "$output" "have the work of 1 too"
+    has "$output" "also contain the work of 1"
     person 0 undo 2 --drop --with-dependents
     try 0 land
     target_has file
@@ -87,9 +87,9 @@ setup() {
     json '.data.done == 3 and .data.events[-1].reason == "present"'
 
     person 3 undo 2 --drop --alone
-    has "$output" "have the work of 3 too"
+    has "$output" "also contain the work of 3"
     person 3 undo 3 --drop --alone
-    has "$output" "have the work of 2 too"
+    has "$output" "also contain the work of 2"
     person 0 undo 1 --dry-run
     hasnt "$output" twin
 

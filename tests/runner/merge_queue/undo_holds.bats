@@ -65,7 +65,7 @@ no_code() { # no_code NAME [OPTION OF add...]
 
     try 0 cancel "$undo"
     person 3 undo "$undo" --drop
-    has "$output" "a person begins a new one: strata undo 1"
+    has "$output" "an operator can begin a new one: strata undo 1"
 }
 
 @test "an undo cannot be called off once its revert may be on the target" {
@@ -89,7 +89,7 @@ no_code() { # no_code NAME [OPTION OF add...]
     try 0 land
     try 1 run --attempts 1 -- sh -c 'git checkout main -- file && echo kept >note'
     state_is 3 failed
-    has "$(strata show 3)" "takes none of the undone changes off"
+    has "$(strata show 3)" "removes none of those changes from"
     has "$(strata show 1)" "still on the target"
     person 0 undo 1 --drop
     has "$output" "still on the target"

@@ -54,7 +54,7 @@ lacks_file() {
 
     git rm -q first && git commit -qm undo
     try 0 land
-    has "$output" "has been taken off or reverted"
+    has "$output" "has been removed or reverted"
     state_is 1 ready
 }
 
@@ -84,7 +84,7 @@ lacks_file() {
             strata 'done' "$task"
         )
         try 0 land
-        has "$output" "has been taken off or reverted"
+        has "$output" "has been removed or reverted"
         lacks_file $method
     done
 }

@@ -33,7 +33,7 @@ setup() {
     has "$(cat "$TOP/brief4")" $', who rejected an earlier version of the work:\n\n> dig deeper'
 
     same "$(grep -E "rejected|dig deeper|This is attempt" "$TOP/brief5")" ""
-    has "$(cat "$TOP/brief5")" $'\nThe merge of main into this work tree has begun'
+    has "$(cat "$TOP/brief5")" $'\nThe merge of main into this worktree has begun'
     has "$(cat "$TOP/brief5")" $'`git add`:\n\n> file\n'
 
     has "$(cat "$TOP/brief7")" "> still too flat"

@@ -53,7 +53,7 @@ has_no_case() {
 
     night 1
     run strata landing waive 1
-    has "$output" person
+    has "$output" operator
     run strata fact unset strata:landing 'bypass 1'
     has "$output" "cannot be written as facts"
     the_case_is passes "work 1"
@@ -217,6 +217,6 @@ has_no_case() {
     agent "echo 1 >first; git add -A; git commit -qm first; $PUSH
         git update-ref refs/heads/main HEAD~"
     night 1 --attempts 1
-    has "$output" "has been taken off"
+    has "$output" "has been removed"
     same "$(strata show 1 --json | jq -r .data.state)" failed
 }

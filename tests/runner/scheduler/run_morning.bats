@@ -52,6 +52,6 @@ teardown() {
     night 1 --attempts 1
 
     try 0 pending
-    has "$output" "  reason: the check failed on top of main"
+    has "$output" "  reason: the check failed with this change, but passes on main without it"
     hasnt "$output" "strata done"
 }

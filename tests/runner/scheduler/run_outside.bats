@@ -94,7 +94,7 @@ the_case_has() { # the_case_has MARK SUBJECTS
     agent 'touch first; git add .; git commit -qm first; git -C "$ROOT" merge -q --ff-only strata/task-1
         git -C "$ROOT" revert --no-edit HEAD; touch second'
     night 1 --attempts 1
-    has "$output" "has been taken off or reverted"
+    has "$output" "has been removed or reverted"
     states_are failed
 }
 

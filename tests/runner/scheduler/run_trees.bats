@@ -112,7 +112,7 @@ agent_edits_queue() {
         until [ "$(wc -l <"$EFFECTS")" -ge 2 ]; do sleep 0.02; done
         case $N in 1) echo "$T" >file ;; 3) grep -q "<<<" file && echo both >file ;; esac'
     night 0 --jobs 2
-    has "$output" "markers of a conflict"
+    has "$output" "conflict markers"
     has "$(cat "$TOP"/brief?.2)" "remove their markers"
     same "$(cat file)$(git rev-list --merges main)$(task_trees)" both
 }

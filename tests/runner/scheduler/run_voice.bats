@@ -39,7 +39,7 @@ denied() { # denied ROLE
 
 # Prints the advice in a role's texts that is meant for agents outside a run.
 contradictions() { # contradictions ROLE
-    grep -iE 'take (the next|a task)|commit (all|only|the|your)|ready (now|tasks)|no lander|To go on|offers (it|the review)|still hold' "$TOP/$1" || true
+    grep -iE 'take (the next|a task)|commit (all|only|the|your)|ready (now|tasks)|no lander|To go on|offers (it|the review)|still claimed by you' "$TOP/$1" || true
 }
 
 @test "an author and a reviewer meet no contradiction, and no command that they may not run" {
@@ -70,7 +70,7 @@ contradictions() { # contradictions ROLE
     same "$(denied reviewer)" ""
     same "$(contradictions author)$(contradictions reviewer)" ""
     same "$(grep -iE 'uncommitted|commits |git commit|checkpoint [0-9]' "$TOP/reviewer")" ""
-    has "$(cat "$TOP/author")" "the check failed on top of main"
+    has "$(cat "$TOP/author")" "the check failed with this change, but passes on main without it"
     has "$(cat "$TOP/author")" "Now end with your last message"
     has "$(cat "$TOP/author")" 'the tool `once_begin` with the key task-1-VERB'
     has "$(cat "$TOP/author.may")" "strata append"

@@ -67,7 +67,7 @@ as_person() { # as_person SCRIPT: for an agent's script; the person does this in
 conflict() { # conflict AGENT PERSON DECISION
     agent 'case $N in 1) '"$1; $(as_person "$2 && git add -A && git commit -qm mine")"' ;; 2) ;; 3) cat >"$TOP/brief"; '"$3"' ;; esac'
     night 0
-    has "$(cat "$TOP/brief")" "is not decided"
+    has "$(cat "$TOP/brief")" "is not resolved"
 }
 
 @test "a conflict in a binary file needs a decision" {
@@ -90,7 +90,7 @@ conflict() { # conflict AGENT PERSON DECISION
     agent 'case $N in 1) echo ours >file; '"$(as_person 'echo theirs >file && git commit -qam mine')"' ;;
         2) git add -A ;; 3) git commit -q --no-edit ;; esac'
     night 1
-    has "$(fields reason)" "markers of a conflict"
+    has "$(fields reason)" "conflict markers"
     same "$(cat file)" theirs
 }
 
@@ -99,7 +99,7 @@ conflict() { # conflict AGENT PERSON DECISION
         2) git add -A; git commit -qm resolved; mkdir below; cd below; "$S" done "$T" 2>"$TOP/refusal" ;;
         3) echo both >file; echo "<<<<<<< example" >manual; git add -A; git commit -qm both; "$S" done "$T" ;; esac'
     night 0
-    has "$(cat "$TOP/refusal")" "file still has the markers of a conflict"
+    has "$(cat "$TOP/refusal")" "file still has conflict markers"
     same "$(cat file manual)" $'both\n<<<<<<< example'
 }
 
@@ -108,7 +108,7 @@ conflict() { # conflict AGENT PERSON DECISION
     agent 'case $N in 1) touch first; git add first; git commit -qm first; git switch -q main; touch second ;;
         3) cat >"$TOP/brief"; git merge -q strata/task-1 ;; esac'
     night 0
-    has "$(cat "$TOP/brief")" "the branch strata/task-1 has commits that the work tree lacks"
+    has "$(cat "$TOP/brief")" "the branch strata/task-1 has commits that the worktree lacks"
     same "$(git ls-tree --name-only main first second | paste -sd,)" first,second
 }
 

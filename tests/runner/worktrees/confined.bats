@@ -226,7 +226,7 @@ END
         has "$output" "$wrapper cannot confine commands"
         has "$output" "install bubblewrap"
     done
-    has "$output" "can write outside its tree"
+    has "$output" "can write outside its worktree"
 
     person 0 rules --land 0 --check 0 --confine
     run "$STRATA" run -- "$TOP/agent"

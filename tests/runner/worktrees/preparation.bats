@@ -129,7 +129,7 @@ hand_in() { # hand_in SCRIPT: a new task, from a tree of the agent's own
         *) cat >"$TOP/brief"; git add binary ;;
         esac'
     night 0
-    has "$(cat "$TOP/brief")" "the conflict in binary is not decided"
+    has "$(cat "$TOP/brief")" "the conflict in binary is not resolved"
     same "$(sort needs | paste -sd,)" mine,theirs
 }
 

@@ -79,7 +79,7 @@ hand_in() { # hand_in SCRIPT: a new task, from a tree of the agent's own
 @test "work that breaks the set-up goes back, but a set-up that fails on the target blames no task" {
     person 0 rules --setup '[ ! -e "$TOP/down" ] && { grep -q 1 needs || { echo no such package; false; }; }'
     hand_in 'echo 2 >needs' && try 0 land
-    has "$(fields reason)" "because the set-up ended with status 1"
+    has "$(fields reason)" "because the setup exited with code 1"
     has "$(fields reason)" "no such package"
 
     touch "$TOP/down"
@@ -124,7 +124,7 @@ cp installed "$TOP/seen"'
     agent 'if [ "$N" = 1 ]; then echo mine >needs; cd "$STRATA_ROOT"; echo theirs >needs; git commit -qam more
         else cat >"$TOP/brief"; echo both >needs; fi'
     night 0
-    has "$(cat "$TOP/brief")" "the set-up command failed: <<<"
+    has "$(cat "$TOP/brief")" "the setup command failed: <<<"
     same "$(cat needs file | paste -sd,)" both,start
 }
 

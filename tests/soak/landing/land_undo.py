@@ -124,7 +124,7 @@ class UndoRound:
                 faults.append(f"{move} is unchecked, or drops commits")
 
         audit = world.strata("look", self.desk, "audit", "--landing")
-        return faults + ([f"audit: {audit.out}"] if audit.status != 0 or "another way" in audit.out else [])
+        return faults + ([f"audit: {audit.out}"] if audit.status != 0 or "without the merge queue" in audit.out else [])
 
     def play(self) -> list[str]:
         self.set_up()
