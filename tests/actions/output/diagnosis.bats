@@ -30,6 +30,7 @@ cause_is() { # cause_is TASK CAUSE
         has "$(strata $command 2>&1)" "strata update 2 --state open"
     done
     hasnt "$(strata pending)" "nothing is pending"
+    has "$(strata top)" "Needs you: 1"
     has "$(strata status)" "pending    1 (strata pending): 1 held"
 }
 

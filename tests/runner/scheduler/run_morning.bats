@@ -37,7 +37,7 @@ teardown() {
     night 1
 
     try 0 show 1
-    has "$output" "it touches guarded files"
+    has "$output" "it changes guarded files"
     hasnt "$output" "git merge"
     hasnt "$output" "has to accept it"
 

@@ -11,6 +11,7 @@
 
 #include "actions/output/pause_output.h"
 #include "actions/output/run_waits.h"
+#include "actions/output/summaries/diagnosis.h"
 #include "engine/causal/task.h"
 
 #include <inttypes.h>
@@ -82,7 +83,18 @@ static json_t *case_lines(const struct top *t)
             json_is_true(json_object_get(one, "blocking")) ? "work waits" : "can wait",
             say_age(out_json_get_ms(one, "since")).text, out_json_get(one, "title"));
     }
+
+    const json_t *stalled = json_object_get(json_object_get(t->waiting, "stalled"), "tasks");
+    for (size_t i = 0; i < json_array_size(stalled); i++)
+        ADD(lines, AMBER, "  %s (strata pending)", diagnosis_line(json_array_get(stalled, i)).text);
     return lines;
+}
+
+static json_int_t count_needs(const struct top *t)
+{
+    const json_t *stalled = json_object_get(t->waiting, "stalled");
+    return json_integer_value(json_object_get(t->waiting, "total")) +
+           json_integer_value(json_object_get(stalled, "count"));
 }
 
 static json_t *evidence_lines(const struct top *t, size_t lines_max, size_t width)
@@ -258,8 +270,7 @@ static void add_heading(json_t *lines, const struct top *t, enum top_view view)
     enum style style = t->view == view ? CHOSEN : BOLD;
     const uint64_t *n = t->task_counts;
     if (view == TOP_CASES)
-        ADD(lines, style, "Needs you: %lld",
-            json_integer_value(json_object_get(t->waiting, "total")));
+        ADD(lines, style, "Needs you: %lld", count_needs(t));
     else if (view == TOP_AGENTS)
         ADD(lines, style, "Agents: %zu", json_array_size(t->agents));
     else if (view == TOP_TASKS)

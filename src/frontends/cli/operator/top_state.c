@@ -1,4 +1,5 @@
 /* top_state.c - what `strata top` has read, and the case that is open. */
+#include "actions/output/summaries/diagnosis.h"
 #include "actions/output/task_output.h"
 #include "actions/output/timeline.h"
 #include "actions/pending/cases.h"
@@ -124,6 +125,10 @@ int top_read(struct top *t)
               sizeof t->trouble);
     if (code != STRATA_OK)
         return code;
+
+    json_t *stalled = diagnose_stalled(s, ROWS_MAX);
+    if (stalled != NULL)
+        out_need_memory(json_object_set_new(waiting, "stalled", stalled) == 0);
     top_replace(&t->waiting, json_incref(waiting));
     top_replace(&t->pauses, json_incref(pauses));
     top_replace(&t->waits, json_incref(waits));
