@@ -17,7 +17,7 @@ setup() {
 
     strata update 1 --state blocked && strata add next --after 1
     try 0 pending --json
-    json '.data | .total == 0 and .cases == [] and .stalled.count == 1 and .stalled.states == {blocked: 1}'
+    json '.data | .total == 0 and .cases == [] and .stalled.count == 1'
     json '.data.stalled.tasks[0] | [.seq, .title, .state, .cause, .needs_you] == [1, "task 1", "blocked", "on_hold", true]'
     json '.data.stalled.tasks[0].steps[0] | has("label") and .command == "strata update 1 --state open" and .argv[0] == "update"'
     try 0 status --json
@@ -46,7 +46,7 @@ setup() {
     json '.data | .since == "2023-11-14T22:13:20.000Z" and .until == "2023-11-14T22:14:20.000Z" and .run.cause == "unknown"'
 
     mkdir "$state/runs"
-    printf '1700000120000 worked limit\nthe text\nthe hint\n' >"$state/runs/1700000100000"
+    printf '1700000120000 worked last limit\nthe text\nthe hint\n\n' >"$state/runs/1700000100000"
     try 0 report --json
     json '.data.run | [.cause, .text, .hint, .ended] == ["limit", "the text", "the hint", "2023-11-14T22:15:20.000Z"]'
 }

@@ -61,16 +61,21 @@ static int make_report(const struct action_call *call, struct report_period peri
     return code;
 }
 
-/* A program that reports after each run must not count the same work twice. So the earlier run is a member. */
-static int add_previous_run(const struct action_call *call, json_t *report)
+/* A program that reports after each run must not count the same work twice. So what an idle run would hide is
+ * a member: the previous run, or else the last day, if a task has become done in it. */
+static int add_previous(const struct action_call *call, json_t *report)
 {
     struct run_record run;
-    if (!run_record_find(call->s, RUN_LATEST_WORKED, &run))
-        return STRATA_OK;
+    uint64_t now_ms = out_now_ms();
+    struct report_period period = {now_ms - PERIOD_MS_DEFAULT, now_ms, NULL};
+    if (run_record_find(call->s, RUN_LATEST_WORKED, &run))
+        period = report_period_of(&run);
 
     json_auto_t *previous = NULL;
-    int code = make_report(call, report_period_of(&run), &previous);
-    if (code == STRATA_OK)
+    int code = make_report(call, period, &previous);
+    bool has_done =
+        json_integer_value(json_object_get(json_object_get(previous, "done"), "count")) > 0;
+    if (code == STRATA_OK && (period.run != NULL || has_done))
         out_need_memory(json_object_set(report, "previous", previous) == 0);
     return code;
 }
@@ -99,7 +104,7 @@ static int report(struct action_call *call)
     json_auto_t *result = NULL;
     int code = make_report(call, period, &result);
     if (code == STRATA_OK && period.run != NULL && period.run->ending.is_idle)
-        code = add_previous_run(call, result);
+        code = add_previous(call, result);
     if (code != STRATA_OK)
         return code;
 

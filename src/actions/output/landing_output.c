@@ -318,7 +318,8 @@ static bool is_held(const json_t *overview, const char *target)
 
 static int note_guarded(void *tasks, const strata_landing_guarded *work)
 {
-    return json_object_set_new(tasks, work->task, json_true()) == 0 ? 0 : STRATA_NO_MEMORY;
+    json_t *files = json_string(out_excerpt(work->files).text);
+    return json_object_set_new(tasks, work->task, files) == 0 ? 0 : STRATA_NO_MEMORY;
 }
 
 int out_landing_guarded(strata *s, json_t **tasks)

@@ -52,7 +52,7 @@ void out_put_landing_output(FILE *f, const json_t *entry);
 /* One line for each task, and that output. */
 void out_put_landing_overview(FILE *f, const json_t *overview);
 
-/* Sets *tasks to a new object. Its keys are the tasks that wait for a person because of guarded files. */
+/* Sets *tasks to a new object. For each task that waits because of guarded files, it has their names. */
 int out_landing_guarded(strata *s, json_t **tasks);
 
 #endif

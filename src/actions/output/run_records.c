@@ -13,7 +13,7 @@
 #include <sys/param.h>
 
 #define RUNS_DIR        "runs"
-#define RECORD_SIZE_MAX 1024
+#define RECORD_SIZE_MAX 2048
 #define HEARTBEAT_MS    5000
 /* 0.6.0 kept "BEGAN_MS ENDED_MS" of its last run in this file. */
 #define OLD_FILE "last-run"
@@ -41,9 +41,14 @@ static bool parse_end(struct st_str rest, struct run_record *run)
     if (!ending->is_idle && !st_take_text(&rest, " worked "))
         return false;
 
+    run->has_ended_early = st_take_text(&rest, "early ");
+    if (!run->has_ended_early && !st_take_text(&rest, "last "))
+        return false;
+
     take_field(&rest, '\n', ending->cause, sizeof ending->cause);
     take_field(&rest, '\n', ending->text, sizeof ending->text);
     take_field(&rest, '\n', ending->hint, sizeof ending->hint);
+    take_field(&rest, '\n', ending->budget, sizeof ending->budget);
     return run->ended_ms >= run->began_ms;
 }
 
@@ -127,13 +132,19 @@ struct run_search {
     struct run_record best; /* began_ms 0: none yet */
 };
 
-static bool is_later(const struct run_record *run, const struct run_record *other)
+/* A crash shows only in the last heartbeat, which may be older than the end of a run that it has outlived. So
+ * a run that ended early counts from its beginning. */
+static uint64_t rank_of(enum run_choice choice, const struct run_record *run)
 {
-    bool is_active = run->ended_ms == 0;
-    bool other_is_active = other->ended_ms == 0;
-    if (is_active != other_is_active)
-        return is_active;
-    return is_active ? run->began_ms > other->began_ms : run->ended_ms > other->ended_ms;
+    if (run->ended_ms == 0)
+        return UINT64_MAX;
+    return run->has_ended_early && choice != RUN_LAST_ENDED ? run->began_ms : run->ended_ms;
+}
+
+static bool is_later(enum run_choice choice, const struct run_record *run,
+                     const struct run_record *other)
+{
+    return rank_of(choice, run) > rank_of(choice, other);
 }
 
 static void consider(void *arg, const struct run_record *run)
@@ -144,7 +155,7 @@ static void consider(void *arg, const struct run_record *run)
     if (search->choice == RUN_LAST_ENDED && (run->ended_ms == 0 || run->has_crashed))
         return;
 
-    if (search->best.began_ms == 0 || is_later(run, &search->best))
+    if (search->best.began_ms == 0 || is_later(search->choice, run, &search->best))
         search->best = *run;
 }
 
@@ -189,25 +200,44 @@ struct say_words run_record_state(const json_t *run)
 
 struct run_pruning {
     strata *s;
-    uint64_t latest_ms, worked_ms; /* when the two runs began that stay */
+    struct run_record kept[RUN_CHOICES];
 };
 
 static void remove_if_old(void *arg, const struct run_record *run)
 {
     const struct run_pruning *pruning = arg;
-    bool stays = run->ended_ms == 0 || run->began_ms >= pruning->latest_ms ||
-                 run->began_ms == pruning->worked_ms;
+    bool stays = run->ended_ms == 0;
+    for (enum run_choice choice = 0; choice < RUN_CHOICES; choice++)
+        stays |= run->began_ms == pruning->kept[choice].began_ms;
     if (!stays)
         (void)st_file_remove(path_of(pruning->s, run->began_ms).text);
 }
 
-static void prune(strata *s, uint64_t latest_ms)
+static void prune(strata *s)
 {
-    struct run_record worked;
-    (void)run_record_find(s, RUN_LATEST_WORKED, &worked);
-
-    struct run_pruning pruning = {s, latest_ms, worked.began_ms};
+    struct run_pruning pruning = {.s = s};
+    for (enum run_choice choice = 0; choice < RUN_CHOICES; choice++)
+        (void)run_record_find(s, choice, &pruning.kept[choice]);
     walk_records((struct run_walk){s, remove_if_old, &pruning});
+}
+
+struct other_run {
+    uint64_t own_ms;
+    uint64_t began_ms; /* 0: none is active */
+};
+
+static void note_if_active(void *arg, const struct run_record *run)
+{
+    struct other_run *other = arg;
+    if (run->ended_ms == 0 && run->began_ms != other->own_ms)
+        other->began_ms = run->began_ms;
+}
+
+static uint64_t other_active_run(strata *s, const struct run_recorder *recorder)
+{
+    struct other_run other = {.own_ms = recorder->stored_began_ms};
+    walk_records((struct run_walk){s, note_if_active, &other});
+    return other.began_ms;
 }
 
 bool run_recorder_begin(strata *s, struct run_recorder *recorder)
@@ -217,14 +247,17 @@ bool run_recorder_begin(strata *s, struct run_recorder *recorder)
     if (!st_directory_make(st_path_in(strata_state_dir(s), RUNS_DIR).text, 0777))
         return false;
 
-    /* Two runs may begin in the same millisecond, and each needs its own file. */
-    while (!st_file_write(path_of(s, recorder->record.began_ms).text, ST_FILE_NEW, ST_STR(""))) {
+    uint64_t joined_ms = other_active_run(s, recorder);
+    recorder->stored_began_ms = joined_ms != 0 ? joined_ms : now_ms;
+
+    /* Each run needs a file of its own. */
+    while (!st_file_write(path_of(s, recorder->stored_began_ms).text, ST_FILE_NEW, ST_STR(""))) {
         if (errno != EEXIST)
             return false;
-        recorder->record.began_ms--;
+        recorder->stored_began_ms--;
     }
 
-    recorder->fd = st_file_lock(path_of(s, recorder->record.began_ms).text);
+    recorder->fd = st_file_lock(path_of(s, recorder->stored_began_ms).text);
     return recorder->fd >= 0;
 }
 
@@ -246,13 +279,14 @@ bool run_recorder_end(strata *s, struct run_recorder *recorder, const struct run
         return true;
 
     const struct run_record *run = &recorder->record;
+    bool is_early = other_active_run(s, recorder) != 0;
     char text[RECORD_SIZE_MAX];
-    (void)snprintf(text, sizeof text, "%" PRIu64 " %s %s\n%s\n%s\n", run->ended_ms,
-                   run->ending.is_idle ? "idle" : "worked", run->ending.cause, run->ending.text,
-                   run->ending.hint);
+    (void)snprintf(text, sizeof text, "%" PRIu64 " %s %s %s\n%s\n%s\n%s\n", run->ended_ms,
+                   ending->is_idle ? "idle" : "worked", is_early ? "early" : "last", ending->cause,
+                   ending->text, ending->hint, ending->budget);
     bool is_stored = st_fd_write(recorder->fd, st_str_of(text));
     st_fd_close(&recorder->fd);
     if (is_stored)
-        prune(s, run->began_ms);
+        prune(s);
     return is_stored;
 }

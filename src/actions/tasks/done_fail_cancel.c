@@ -5,6 +5,8 @@
 
 /* The library tells when it cuts a text. It can only do so if it gets one byte too many. */
 #define END_TEXT_SIZE_MAX (STRATA_VALUE_SIZE_MAX + 1)
+/* Enough to submit work in a large repository. */
+#define REOPENED_MS 60000
 
 static const struct param param_task_result = {
     .name = "result",
@@ -39,6 +41,12 @@ static const struct param param_no_code = {
     .name = "no_code",
     .option = "--no-code",
     .help = "the task has no commit to land",
+    .type = PARAM_FLAG,
+};
+static const struct param param_reopen_first = {
+    .name = "reopen",
+    .option = "--reopen",
+    .help = "the task has failed, and you have fixed it yourself",
     .type = PARAM_FLAG,
 };
 static const struct param param_retry_in = {
@@ -92,8 +100,8 @@ static int explain_refusal(struct action_call *call, const strata_task_end *end)
     if (has_failed)
         (void)snprintf(call->error.hint, sizeof call->error.hint,
                        "nothing was recorded; to submit your own fix, run this where you committed "
-                       "it: strata reopen %s && strata done %s",
-                       t.id, t.id);
+                       "it: strata done %s --reopen",
+                       t.id);
     return code;
 }
 
@@ -120,6 +128,50 @@ static int finish(struct action_call *call, const strata_task_end *end)
     return STRATA_OK;
 }
 
+/* The task is deferred while it is open, so that no job of an active run takes it. If the work is refused, the
+ * task fails again. */
+static int finish_failed(struct action_call *call, const strata_task_end *end)
+{
+    if (task_caller_is_agent(call))
+        return action_refuse(call, STRATA_DENIED, "nothing was recorded",
+                             "--reopen is for an operator who has fixed a task by hand");
+
+    strata_task t;
+    int code = strata_task_get(call->s, end->id, &t);
+    if (code != STRATA_OK)
+        return code;
+    if (strata_task_stage(&t) != STRATA_STAGE_FAILED)
+        return finish(call, end);
+
+    const char *reason = action_format(call, "%s", t.reason);
+    strata_task_change change = strata_task_no_change();
+    change.reopen = true;
+    change.not_before_ms = out_now_ms() + REOPENED_MS;
+    code = strata_task_update(call->s, end->id, &change, 0);
+    if (code != STRATA_OK)
+        return code;
+
+    code = finish(call, end);
+    if (code == STRATA_OK || call->wrote)
+        return code;
+
+    code = action_fail(call, code);
+    strata_task_end failure = {.size = sizeof failure,
+                               .id = end->id,
+                               .state = "failed",
+                               .text = reason,
+                               .text_size = strlen(reason)};
+    (void)strata_task_finish(call->s, &failure, NULL);
+    return code;
+}
+
+static int finish_as_asked(struct action_call *call, const strata_task_end *end)
+{
+    if (action_given(call, &param_next))
+        return task_take_next(call, end);
+    return action_given(call, &param_reopen_first) ? finish_failed(call, end) : finish(call, end);
+}
+
 static int hand_in(struct action_call *call)
 {
     strata_task_end end = end_of(call, "done", &param_task_result);
@@ -128,13 +180,16 @@ static int hand_in(struct action_call *call)
     if (end.no_code && end.commit != NULL && end.commit[0] != '\0')
         return action_usage(call, "give either --commit or --no-code");
 
+    if (action_given(call, &param_next) && action_given(call, &param_reopen_first))
+        return action_usage(call, "give either --next or --reopen");
+
     if (end.no_code)
         end.commit = "";
 
     /* The answer's strings are lent until the next call of the library, so this comes first. */
     const char *uncommitted = landing_uncommitted_note(call, &end);
 
-    int code = action_given(call, &param_next) ? task_take_next(call, &end) : finish(call, &end);
+    int code = finish_as_asked(call, &end);
     if (code == STRATA_OK && uncommitted != NULL)
         action_note(call, "%s", uncommitted);
     return code;
@@ -193,7 +248,8 @@ const struct action ending_actions[] = {
     {
         .name = "done",
         .params = {&param_task, &param_task_result, &param_task_channels, &param_next,
-                   &param_task_token, &param_commit, &param_no_code, &param_wait},
+                   &param_task_token, &param_commit, &param_no_code, &param_reopen_first,
+                   &param_wait},
         .offered = TO_CLI | TO_MCP | TO_HTTP,
         .who = WHO_DEPENDS,
         .run = done,
@@ -211,6 +267,7 @@ const struct action ending_actions[] = {
             "into the target branch.",
         .examples = {{"strata done 143", "done"},
                      {"strata done 143 --result @report.md", "with a result"},
+                     {"strata done 143 --reopen", "you have fixed a failed task by hand"},
                      {"strata done 143 --next --json", "also take the next task"}},
     },
     {

@@ -36,14 +36,24 @@ static struct run_ending ending_by_error(const struct leader_process *p)
         return ending("error", host_format(p->h, "a job could not start (exit code %d)", status),
                       "`strata run --try` looks for the cause");
 
-    return ending(failure->is_budget ? "budget" : "error", failure->text, failure->hint);
+    if (!failure->is_budget)
+        return ending("error", failure->text, failure->hint);
+
+    struct run_ending e = ending(
+        "budget", host_format(p->h, "the budget has no room for another task: %s", failure->text),
+        failure->hint);
+    (void)out_clean(p->settings->budget.name, e.budget, sizeof e.budget);
+    return e;
 }
 
 static struct run_ending ending_of(const struct leader_process *p, int signal_number)
 {
     const struct leader *l = p->leader;
+    bool has_chosen = p->settings->tasks != NULL || p->settings->channel_count > 0;
     if (run_all_is_done(p->h, p->settings))
-        return ending("finished", "no task was left to do", "");
+        return ending(
+            "finished",
+            has_chosen ? "none of the chosen tasks was left to do" : "no task was left to do", "");
     if (l->status != 0)
         return ending_by_error(p);
     if (signal_number != 0)
@@ -52,8 +62,7 @@ static struct run_ending ending_of(const struct leader_process *p, int signal_nu
         return ending("stopped", p->words.stop, "");
     if (l->brakes.is_refused)
         return ending("push_refused",
-                      host_format(p->h, "the push to %s was refused", p->words.refused_target),
-                      "`strata pending` says what to do");
+                      host_format(p->h, "the push to %s was refused", p->words.refused_target), "");
 
     bool is_at_limit = l->settings.limit != 0 && l->attempts >= l->settings.limit;
     if (is_at_limit)

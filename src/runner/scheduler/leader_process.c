@@ -159,7 +159,8 @@ static void hear_job(struct leader_process *p, uint32_t index)
         return;
     }
 
-    p->has_worked |= p->report.outcome.news == JOB_BEGAN;
+    enum job_news progress = job->reviews ? JOB_SUCCEEDED : JOB_BEGAN;
+    p->has_worked |= p->report.outcome.news == progress;
     if (p->report.status != 0 && p->first_failure.text[0] == '\0')
         p->first_failure = p->report.failure;
 

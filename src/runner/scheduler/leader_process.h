@@ -42,7 +42,8 @@ struct leader_process {
     uint64_t outlook_cursor; /* where the events ended before the last outlook */
     int status_of_deaths;
     struct host_failure first_failure; /* of a job that could not go on */
-    bool has_worked; /* an agent has started, or the merge queue has finished with a task */
+    bool
+        has_worked; /* an attempt has begun, or a review or the merge queue has decided on a task */
 };
 
 /* --- leader_process.c ------------------------------------------------------------------------- */

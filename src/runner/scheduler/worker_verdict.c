@@ -1,6 +1,7 @@
 /* worker_verdict.c - carries out the orders of the pure verdict (attempt_verdict.h), and gives its reasons words. */
 #include "actions/output/commit_message.h"
 #include "actions/output/remarks.h"
+#include "actions/output/summaries/report.h"
 #include "actions/output/task_past.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
@@ -463,12 +464,12 @@ static int say_why_not_going_on(const struct concluding *c)
 /* The prompt asks for that first word. The task still counts as done, so the operator has to hear of it. */
 static void tell_of_partial_work(struct worker *w)
 {
-    struct st_str words = st_text_trim(result_of(w), "*# \n");
+    struct out_excerpt summary = report_summary_of(result_of(w));
+    struct st_str words = st_text_trim(st_str_of(summary.text), "*");
     if (w->h->s == NULL || w->attempt.is_review || !st_take_text(&words, "Partial:"))
         return;
 
-    struct st_str line = st_text_trim(words, "* \n");
-    line = st_take_until(&line, '\n');
+    struct st_str line = st_text_trim(words, "*: ");
     remark_write(w->h->s, w->attempt.task.id, "partial",
                  host_format(w->h, "is only partly finished, says its agent: %s",
                              say_cut(line.p, line.n, SAY_VALUE_SHOWN).text));

@@ -20,7 +20,7 @@ cause_is() { # cause_is TASK CAUSE
     strata add "Get the merchant account" && strata update 2 --state held
     strata add "Take payments" --after 2 && strata add Ship --after 1 --after 3
     night 1
-    has "$output" "2  held  Get the merchant account: no agent may start it"
+    has "$output" "2  held  Get the merchant account: it is on hold"
     has "$output" "4  waiting  Ship: it waits for task 2 (held)"
     has "$output" "1 task done, 3 unfinished; 1 item needs you"
 
@@ -31,20 +31,20 @@ cause_is() { # cause_is TASK CAUSE
     done
     hasnt "$(strata pending)" "nothing is pending"
     has "$(strata top)" "Needs you: 1"
-    has "$(strata status)" "pending    1 (strata pending): 1 held"
+    has "$(strata status)" "pending    1 (strata pending): 1 task that only you can move"
 }
 
 @test "an agent hears why a task is on hold, but not how to lift the hold" {
     add_tasks 1 && strata update 1 --state held
     CLAUDECODE=1 try 0 show 1
-    has "$output" "no agent may start it"
+    has "$output" "it is on hold"
     hasnt "$output" "--state open"
     CLAUDECODE=1 try 0 list
     hasnt "$stderr" "--state open"
 
     strata add hard && strata fail 2
     CLAUDECODE=1 try 3 done 2
-    hasnt "$stderr" "strata reopen"
+    hasnt "$stderr" "--reopen"
 }
 
 @test "status counts tasks under the names that list shows" {
@@ -67,10 +67,10 @@ cause_is() { # cause_is TASK CAUSE
 }
 
 @test "a pause, an empty group and a group behind a failure have their own causes" {
-    strata add empty --group
+    strata add empty --group && strata add first
     has "$(strata pending)" "it is a group without subtasks"
 
-    strata add first && strata fail 2
+    strata fail 2
     strata add group --group --after 2 && strata add one --parent 3 && strata add two --parent 3
     try 0 report --json
     json '[.data.causes[] | select(.cause == "blocked") | .tasks[] | [.seq, .blocker]] == [[3, 2], [4, 2], [5, 2]]'
@@ -144,6 +144,7 @@ cause_is() { # cause_is TASK CAUSE
     person 0 rules --guard 'task-*'
     add_tasks 1
     night 1
+    has "$output" "it changes guarded files: task-1"
     person 0 accept 1 --guarded
     person 0 land
     strata add other && strata done 2 --no-code
@@ -158,21 +159,67 @@ cause_is() { # cause_is TASK CAUSE
     try 4 run claude --budget llm
     try 0 report --json
     json '.data.run | .cause == "budget" and (.text | contains("llm"))'
+    cause_is 2 over_budget
+    has "$(strata pending)" "strata budget set llm AMOUNT"
+    person 0 budget set llm 20
+    cause_is 2 ready
+}
+
+@test "runs that overlap share a report, so a short one hides no crash" {
+    strata add first -c a && strata add slow -c a && strata add other -c b
+    agent '[ "$T" != 2 ] || { touch "$TOP/began"; sleep 60; }; echo work >"task-$T"'
+    start_night -c a
+    eventually test -e "$TOP/began"
+    eventually grep -q "task 1 landed" "$TOP/log"
+    night 0 -c b
+    kill -9 "$NIGHT" && wait "$NIGHT" || true
+
+    try 0 report --json
+    json '.data | .run.cause == "crashed" and [.done.tasks[].seq] == [1, 3]'
+}
+
+@test "a review without a verdict is named, and a run of only such reviews hides nothing" {
+    add_tasks 1 && strata add checked --review
+    agent '[ -n "$STRATA_REVIEW" ] || echo work >"task-$T"'
+    night 1
+    night 1
+    try 0 report
+    has "$output" "1  task 1 (on main"
+    has "$output" "the reviewing agent gave no verdict"
+}
+
+@test "a replica that is not the coordinator does not suggest a run" {
+    add_tasks 2 && strata update 2 --state held
+    git init -q --bare "$TOP/hub" && git remote add origin "$TOP/hub" && git push -q origin main && strata sync origin --yes
+    git clone -q -b main "$TOP/hub" "$TOP/other" && cd "$TOP/other" && strata init --name other
+    try 0 report
+    has "$output" "only agents on the coordinator can take it"
+    hasnt "$output" "strata run"
+    strata done 2 --no-code
+    cause_is 2 not_synced
 }
 
 @test "whoever fixes a failed task by hand is told how to submit it, and that works" {
     add_tasks 1
-    agent 'echo work >one; touch broken'
+    agent 'echo work >one; touch broken; echo "The fixture needs a database."'
     night 1 --attempts 1
-    has "$output" "strata reopen 1 && strata done 1"
+    has "$output" "last words: The fixture needs a database."
+    has "$output" "strata done 1 --reopen"
 
     local project=$PWD
     cd "$(strata show 1 | sed -n 's/^worktree *//p')"
     git rm -q broken && git commit -qm fix
     person 3 done 1
-    has "$output" "strata reopen 1 && strata done 1"
-    person 0 reopen 1
-    person 0 done 1
+    has "$output" "strata done 1 --reopen"
+
+    echo uncommitted >>one
+    person 3 done 1 --reopen
+    states_are failed
+    git checkout -q one
+    CLAUDECODE=1 try 4 done 1 --reopen
+    person 0 done 1 --reopen
+    try 0 show 1 --json
+    json '.data.not_before != null' # that kept the jobs of an active run away
 
     cd "$project"
     cause_is 1 not_merged

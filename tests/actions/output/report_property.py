@@ -190,7 +190,7 @@ def follow_suggestions(project):
         if not stuck:
             return
 
-        commands = {task["steps"][0]["command"] for task in stuck if "blocker" not in task}
+        commands = {task["steps"][0]["command"].replace("AMOUNT", "100") for task in stuck if "blocker" not in task}
         assert commands, f"nothing is suggested: {report}"
         for command in sorted(commands - {"strata run CLIENT"}):
             project.operator(*shlex.split(command)[1:], codes=(0, 1) if command == "strata land" else (0,))

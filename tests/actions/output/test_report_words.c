@@ -41,7 +41,8 @@ static void test_summary_is_the_start_of_the_prose(void **state)
         {"", ""},
         {"\r\n## Summary\r\n\r\nIt works.\r\n---\r\n  But not login.\r\n",
          "It works. But not login."},
-        {"# Nothing but a heading", "# Nothing but a heading"},
+        {"## Not done\n- login\n## Done:\n- form", "Not done: - login Done: - form"},
+        {"```c\nint x;\n```\nAll good", "int x; All good"},
         {"#12 is fixed", "#12 is fixed"},
         {"red \x1b[31m", "red \\x1b[31m"},
     };

@@ -103,6 +103,22 @@ END
     git cat-file -e strata/task-1:broken
 }
 
+@test "the merge queue refuses to run in a sandboxed worktree, which has a repository of its own" {
+    add_tasks 1
+    agent 'echo work >one; exit 1'
+    night 1 --attempts 1
+    local project=$PWD
+    cd "$(strata show 1 | sed -n 's/^worktree *//p')"
+    git add -A && git commit -qm "By hand"
+    person 0 done 1 --reopen
+    person 4 land
+    has "$output" "run it in the project's directory"
+
+    cd "$project"
+    person 0 land
+    same "$(git show main:one)" work
+}
+
 @test "a retry gets the new target, and resolves its conflict" {
     add_tasks 2
     agent 'if [ "$N" = 1 ]; then

@@ -6,10 +6,12 @@
 #include "actions/output/pause_output.h"
 #include "actions/output/run_records.h"
 #include "actions/output/run_waits.h"
+#include "actions/output/summaries/report.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases.h"
 #include "base/os/terminal.h"
 #include "base/util/alloc.h"
+#include "engine/core/stored_phrases.h"
 
 #include <stdlib.h>
 
@@ -24,6 +26,7 @@ const struct task_cause_row task_causes[TASK_CAUSES] = {
     [TASK_ON_HOLD] = {"on_hold", "On hold", NEEDS_YOU},
     [TASK_UNDONE] = {"undone", "Undone", NEEDS_YOU},
     [TASK_PAUSED] = {"paused", "Paused", NEEDS_YOU},
+    [TASK_OVER_BUDGET] = {"over_budget", "Waiting for a budget", NEEDS_YOU},
     [TASK_MERGE_PAUSED] = {"merge_paused", "Not merged, because the merge queue is paused",
                            IS_PENDING},
     [TASK_RULES_MISSING] = {"rules_missing", "Not merged, because a landing rule is missing here",
@@ -36,7 +39,7 @@ const struct task_cause_row task_causes[TASK_CAUSES] = {
     [TASK_CYCLE] = {"cycle", "In a dependency cycle", IS_PENDING},
     [TASK_UNKNOWN_DEPENDENCY] = {"unknown_dependency", "Waiting for an unknown task", IS_PENDING},
     [TASK_NOT_SYNCED] = {"not_synced", "Waiting for another replica", NEEDS_YOU},
-    [TASK_EMPTY_GROUP] = {"empty_group", "Groups without subtasks", NEEDS_YOU},
+    [TASK_EMPTY_GROUP] = {"empty_group", "Groups without open subtasks", NEEDS_YOU},
     [TASK_BLOCKED] = {"blocked", "Blocked by a task that needs you"},
     [TASK_RUNNING] = {"running", "In progress"},
     [TASK_MERGING] = {"merging", "In the merge queue"},
@@ -45,6 +48,7 @@ const struct task_cause_row task_causes[TASK_CAUSES] = {
     [TASK_ASSIGNED] = {"assigned", "Assigned to an agent"},
     [TASK_READY] = {"ready", "Ready to start"},
     [TASK_WAITING] = {"waiting", "Waiting for other tasks"},
+    [TASK_NOT_ARRIVED] = {"not_arrived", "Waiting for a task of another replica"},
     [TASK_DUPLICATE] = {"duplicate", "Duplicates"},
     [TASK_RECURRING] = {"recurring", "Recurring"},
 };
@@ -76,6 +80,7 @@ struct task_facts task_facts_of(const strata_task *t)
         .is_rule = recurrence != NULL && recurrence->is_rule,
         .is_undone =
             strata_task_value(t, "undone")[0] != '\0' && strata_task_value(t, "landed")[0] == '\0',
+        .is_reported = strata_task_value(t, "reported")[0] != '\0',
         .is_undo = strata_task_value(t, "undoes")[0] != '\0',
     };
     (void)snprintf(facts.id, sizeof facts.id, "%s", t->id);
@@ -107,7 +112,18 @@ void diagnoser_release(struct diagnoser *d)
     json_decrefp(&d->blockers);
 }
 
-static int read_workspace(struct diagnoser *d)
+/* A worker that stops for its budget notes how much it wanted. */
+static bool has_no_room(strata *s, const char *budget)
+{
+    strata_attribute fact;
+    uint64_t wanted = 0;
+    if (strata_fact_get(s, ST_BUDGET_WANTED_ENTITY, budget, 0, &fact) == STRATA_OK &&
+        fact.shown != NULL)
+        (void)strata_amount_parse(fact.shown->value, &wanted);
+    return strata_budget_check(s, budget, wanted, NULL) == STRATA_DENIED;
+}
+
+int diagnoser_read_workspace(struct diagnoser *d)
 {
     if (d->pauses != NULL)
         return STRATA_OK;
@@ -115,6 +131,10 @@ static int read_workspace(struct diagnoser *d)
     struct run_record run;
     d->has_had_run = run_record_find(d->s, RUN_LATEST, &run);
     d->run_is_active = d->has_had_run && run.ended_ms == 0;
+    if (run.ending.budget[0] != '\0' && has_no_room(d->s, run.ending.budget))
+        d->empty_budget = out_excerpt(run.ending.budget);
+    d->coordinator_is_elsewhere =
+        strata_coordinator_here(d->s) == STRATA_UNAVAILABLE && !strata_ledger_is_shared(d->s);
 
     int code = out_pauses(d->s, &d->pauses);
     return code == STRATA_OK ? run_waits_json(d->s, &d->usage_limits) : code;
@@ -133,20 +153,15 @@ json_t *diagnosis_new(const struct task_facts *t, enum task_cause cause, json_t 
     return diagnosis;
 }
 
-/* Takes the step. */
-static void add_step(json_t *diagnosis, json_t *step)
-{
-    out_need_memory(json_array_append_new(json_object_get(diagnosis, "steps"), step) == 0);
-}
-
 void diagnosis_add_step_words(json_t *diagnosis, const char *label, const char *const *words)
 {
     json_t *argv = json_array();
     for (; *words != NULL; words++)
         argv = out_json_append(argv, json_string(*words));
 
-    add_step(diagnosis, json_pack("{s:o,s:o,s:o}", "label", out_json_line("%s", label), "command",
-                                  case_command_json(argv), "argv", argv));
+    json_t *step = json_pack("{s:o,s:o,s:o}", "label", out_json_line("%s", label), "command",
+                             case_command_json(argv), "argv", argv);
+    out_need_memory(json_array_append_new(json_object_get(diagnosis, "steps"), step) == 0);
 }
 
 /* "WHY", or "WHY (REASON)". A reason may be older than the state, so it is only quoted. */
@@ -169,14 +184,11 @@ static void add_step_by_hand(strata *s, json_t *diagnosis, const struct task_fac
     json_auto_t *attempts = attempts_of_task(s, t->id);
     const char *worktree = out_json_get(attempt_last_work(attempts), "tree");
 
-    json_t *label = json_string("or do it yourself, commit, and submit it");
-    if (worktree[0] != '\0' && st_is_directory(worktree)) {
-        json_decref(label);
-        label = out_json_line("or fix it in %s, commit, and submit it from there", worktree);
-    }
-
-    json_t *command = out_json_line("strata reopen %s && strata done %s", t->id, t->id);
-    add_step(diagnosis, json_pack("{s:o,s:o}", "label", label, "command", command));
+    char label[ST_PATH_SIZE + 64] = "or do it yourself, commit, and submit it";
+    if (worktree[0] != '\0' && st_is_directory(worktree))
+        (void)snprintf(label, sizeof label, "or fix it in %s, commit, and submit it from there",
+                       worktree);
+    DIAGNOSIS_ADD_STEP(diagnosis, label, "done", t->id, "--reopen");
 }
 
 static json_t *of_failed(strata *s, const struct task_facts *t)
@@ -203,7 +215,7 @@ static json_t *of_held(const struct task_facts *t)
         return diagnosis;
     }
 
-    json_t *diagnosis = diagnosis_new(t, TASK_ON_HOLD, with_reason("no agent may start it", t));
+    json_t *diagnosis = diagnosis_new(t, TASK_ON_HOLD, with_reason("it is on hold", t));
     DIAGNOSIS_ADD_STEP(diagnosis, "let agents take it", "update", t->id, "--state", "open");
     if (!t->is_group)
         DIAGNOSIS_ADD_STEP(diagnosis, "if you have done it, and it has no code", "done", t->id,
@@ -217,6 +229,7 @@ static json_t *of_held(const struct task_facts *t)
 struct question_search {
     const char *task;
     struct out_excerpt text;
+    bool is_for_approval;
 };
 
 static int find_question(void *arg, const strata_question *q)
@@ -225,7 +238,8 @@ static int find_question(void *arg, const strata_question *q)
     if (strcmp(q->task, search->task) != 0)
         return 0;
 
-    search->text = out_excerpt(q->text);
+    search->text = report_summary_of(st_str_of(q->text));
+    search->is_for_approval = strcmp(q->text, ST_PHRASE_ADDED) == 0;
     return 1;
 }
 
@@ -237,7 +251,10 @@ static int of_asking(strata *s, const struct task_facts *t, json_t **out)
         return code;
 
     *out = diagnosis_new(t, TASK_QUESTION, out_json_line("an agent asks: %s", search.text.text));
-    DIAGNOSIS_ADD_STEP(*out, "answer", "reply", t->id, "--text", "TEXT");
+    if (search.is_for_approval)
+        DIAGNOSIS_ADD_STEP(*out, "approve it", "reply", t->id, "--text", "yes");
+    else
+        DIAGNOSIS_ADD_STEP(*out, "answer", "reply", t->id, "--text", "TEXT");
     add_cancel_step(*out, t);
     return STRATA_OK;
 }
@@ -254,7 +271,12 @@ static int of_review(strata *s, const struct task_facts *t, json_t **out)
         return STRATA_OK;
     }
 
-    *out = diagnosis_new(t, TASK_REVIEW, json_string("nobody has reviewed its work yet"));
+    json_auto_t *attempts = attempts_of_task(s, t->id);
+    const json_t *last = json_array_get(attempts, json_array_size(attempts) - 1);
+    bool was_tried = json_is_true(json_object_get(last, "review"));
+    *out = diagnosis_new(t, TASK_REVIEW,
+                         json_string(was_tried ? "the reviewing agent gave no verdict"
+                                               : "nobody has reviewed its work yet"));
     DIAGNOSIS_ADD_STEP(*out, "accept the work", "accept", t->id);
     DIAGNOSIS_ADD_STEP(*out, "send it back", "reject", t->id, "--reason", "TEXT");
     return STRATA_OK;
@@ -281,6 +303,13 @@ static json_t *of_unserved_queue(const struct diagnoser *d, const struct task_fa
     return diagnosis;
 }
 
+static json_t *why_guarded(strata *s, const char *id)
+{
+    json_auto_t *guarded = NULL;
+    (void)out_landing_guarded(s, &guarded);
+    return out_json_line("it changes guarded files: %s", out_json_get(guarded, id));
+}
+
 static json_t *of_obstacle(const struct diagnoser *d, const struct task_facts *t,
                            enum landing_obstacle obstacle, json_t *progress)
 {
@@ -291,7 +320,7 @@ static json_t *of_obstacle(const struct diagnoser *d, const struct task_facts *t
     case LANDING_OBSTACLE_NO_PROCESS:
         return of_unserved_queue(d, t, progress);
     case LANDING_OBSTACLE_GUARD:
-        diagnosis = diagnosis_new(t, TASK_GUARDED, json_string("it changes guarded files"));
+        diagnosis = diagnosis_new(t, TASK_GUARDED, why_guarded(d->s, t->id));
         DIAGNOSIS_ADD_STEP(diagnosis, "allow what `strata pending` shows", "accept", t->id,
                            "--guarded");
         DIAGNOSIS_ADD_STEP(diagnosis, "send it back", "reject", t->id, "--guarded", "--reason",
@@ -318,11 +347,6 @@ static json_t *of_obstacle(const struct diagnoser *d, const struct task_facts *t
     return diagnosis;
 }
 
-static bool is_merged_elsewhere(strata *s)
-{
-    return strata_coordinator_here(s) == STRATA_UNAVAILABLE && !strata_ledger_is_shared(s);
-}
-
 static int of_landing(struct diagnoser *d, const struct task_facts *t, json_t **out)
 {
     enum landing_obstacle obstacle;
@@ -333,7 +357,7 @@ static int of_landing(struct diagnoser *d, const struct task_facts *t, json_t **
 
     bool is_local_obstacle =
         obstacle == LANDING_OBSTACLE_NO_PROCESS || obstacle == LANDING_OBSTACLE_RULE;
-    if (is_local_obstacle && is_merged_elsewhere(d->s)) {
+    if (is_local_obstacle && d->coordinator_is_elsewhere) {
         *out = diagnosis_new(t, TASK_NOT_SYNCED, json_string("the coordinator has to merge it"));
         DIAGNOSIS_ADD_STEP(*out, "sync, before and after `strata land` there", "sync");
         return STRATA_OK;
@@ -404,9 +428,29 @@ static json_t *of_ready(const struct diagnoser *d, const struct task_facts *t)
         return diagnosis;
     }
 
+    if (d->coordinator_is_elsewhere) {
+        diagnosis =
+            diagnosis_new(t, TASK_READY, json_string("only agents on the coordinator can take it"));
+        DIAGNOSIS_ADD_STEP(diagnosis, "see on which replica to start them", "coordinator", "show");
+        return diagnosis;
+    }
+
+    const char *budget = d->empty_budget.text;
+    if (budget[0] != '\0') {
+        diagnosis = diagnosis_new(t, TASK_OVER_BUDGET,
+                                  out_json_line("the budget %s has no room for it", budget));
+        DIAGNOSIS_ADD_STEP(diagnosis, "raise the limit, and run again", "budget", "set", budget,
+                           "AMOUNT");
+        return diagnosis;
+    }
+
     const json_t *usage_limit = json_array_get(d->usage_limits, 0);
     if (usage_limit != NULL) {
-        diagnosis = diagnosis_new(t, TASK_DEFERRED, json_string(run_wait_text(usage_limit).text));
+        diagnosis =
+            diagnosis_new(t, TASK_DEFERRED,
+                          out_json_line("runs wait until %s (%s)",
+                                        st_local_time(out_json_get_ms(usage_limit, "until")).text,
+                                        out_json_get(usage_limit, "reason")));
         DIAGNOSIS_ADD_STEP(diagnosis, "end that wait now", "resume");
         return diagnosis;
     }
@@ -422,9 +466,16 @@ static json_t *of_ready(const struct diagnoser *d, const struct task_facts *t)
 int diagnose_own_cause(struct diagnoser *d, const struct task_facts *t, json_t **out)
 {
     *out = NULL;
-    int code = read_workspace(d);
+    int code = diagnoser_read_workspace(d);
     if (code != STRATA_OK)
         return code;
+
+    if (t->is_reported && d->coordinator_is_elsewhere) {
+        *out = diagnosis_new(t, TASK_NOT_SYNCED,
+                             json_string("the coordinator has yet to accept its result"));
+        DIAGNOSIS_ADD_STEP(*out, "sync here and there, and here again", "sync");
+        return STRATA_OK;
+    }
 
     switch (t->stage) {
     case STRATA_STAGE_ASKING:

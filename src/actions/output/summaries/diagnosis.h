@@ -4,11 +4,11 @@
  * `report`, `status`, `list`, `show`, `pending` and the dashboard all ask task_diagnose(). Its answer is
  * derived from the workspace as it is now, and is never stored:
  *
- *     {"seq", "title", "state", "cause", "needs_you", "why", "steps": [{"label", "command"}]}
+ *     {"seq", "title", "state", "cause", "needs_you", "why", "steps": [{"label", "command", "argv"}]}
  *
  * `state` is the word that `list` shows. A task that waits for others also has "blocker": the task at the
  * far end of that wait, preferably one that needs an operator. The first step is the usual way forward.
- * A step that is a single command also has "argv". Words in capitals are for the operator to replace.
+ * Words in capitals are for the operator to replace.
  */
 #ifndef ST_OUTPUT_DIAGNOSIS_H
 #define ST_OUTPUT_DIAGNOSIS_H
@@ -26,6 +26,7 @@ enum task_cause {
     TASK_ON_HOLD,
     TASK_UNDONE,
     TASK_PAUSED,
+    TASK_OVER_BUDGET,
     TASK_MERGE_PAUSED,
     TASK_RULES_MISSING,
     TASK_NOT_MERGED,
@@ -44,6 +45,7 @@ enum task_cause {
     TASK_ASSIGNED,
     TASK_READY,
     TASK_WAITING,
+    TASK_NOT_ARRIVED,
     TASK_DUPLICATE,
     TASK_RECURRING,
     TASK_CAUSES
@@ -66,6 +68,7 @@ struct task_facts {
     enum strata_stage stage;
     uint64_t not_before_ms;
     bool is_group, is_rule, is_undone, is_undo;
+    bool is_reported; /* its end waits for the coordinator */
 };
 struct task_facts task_facts_of(const strata_task *t);
 
@@ -80,20 +83,25 @@ void task_facts_list_release(struct task_facts_list *list);
 /* Remembers what many diagnoses have in common. Set `s`, and zero the rest. */
 struct diagnoser {
     strata *s;
-    json_t *pauses, *usage_limits; /* NULL: they and the two flags are not read yet */
+    json_t *pauses, *usage_limits; /* NULL: the workspace is not read yet */
     bool has_had_run, run_is_active;
+    bool coordinator_is_elsewhere;
+    struct out_excerpt
+        empty_budget; /* that has ended the last run, and still has no room; "": none */
     json_t *blockers; /* by task, the diagnosis of its blocker */
 };
 void diagnoser_release(struct diagnoser *d);
 
 /* Sets *out to a new diagnosis, or to NULL if the task is done or cancelled. Returns a code of strata.h. */
 int task_diagnose(struct diagnoser *d, const struct task_facts *t, json_t **out);
+/* Reads what the diagnoses have in common, unless it has done so. Returns a code of strata.h. */
+int diagnoser_read_workspace(struct diagnoser *d);
 enum task_cause diagnosis_cause(const json_t *diagnosis);
 
 /* --- diagnosis_lists.c ------------------------------------------------------------------------ */
 
 /* The tasks that only an operator can move, and that have no pending item. Returns a new
- * {"count", "states", "tasks"}: how many, how many in each state, and up to `limit` diagnoses (0: all).
+ * {"count", "tasks"}, with up to `limit` diagnoses (0: all).
  * NULL: there is none. An overview must also work while the ledger cannot be read, so an error ends the list. */
 json_t *diagnose_stalled(strata *s, size_t limit);
 /* Sets *out to a new object: for each state of the tasks that strata_task_totals calls held, how many have it. */
@@ -101,7 +109,7 @@ int count_held_states(strata *s, uint64_t held, json_t **out);
 
 /* The task's number as a word. */
 struct out_excerpt diagnosis_task(const json_t *diagnosis);
-/* "task 4 (TITLE) is held: WHY" */
+/* task 4 "TITLE" (held): WHY */
 struct say_words diagnosis_line(const json_t *diagnosis);
 /* One line for each step: BEFORE LABEL: COMMAND */
 void diagnosis_put_steps(FILE *f, const char *before, const json_t *diagnosis);

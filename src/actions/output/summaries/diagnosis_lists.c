@@ -1,59 +1,57 @@
 /* diagnosis_lists.c - the tasks that need an operator, and diagnoses as text; see diagnosis.h. */
 #include "actions/output/summaries/diagnosis.h"
 
-#include "actions/output/pause_output.h"
 #include "base/os/utf8_snprintf.h"
 
 #include <sys/param.h>
 
-/* `status` and `pending` must stay quick with a large imported backlog. So they read this many tasks of
- * each kind. The report reads all. */
-#define TASKS_READ_MAX 500
+/* A waiting task rarely needs an operator, and a large plan has many. `status` and `pending` must stay quick,
+ * so they read this many. The report reads all. */
+#define WAITING_READ_MAX 500
 
-static void count_state(json_t *states, const char *state, json_int_t more)
+static int count_state(void *counts, const strata_task *t)
 {
-    json_int_t count = json_integer_value(json_object_get(states, state)) + more;
-    out_need_memory(json_object_set_new(states, state, json_integer(count)) == 0);
-}
-
-static int collect(strata *s, int view, uint64_t count, struct task_facts_list *list)
-{
-    strata_task_query query = {
-        .size = sizeof query, .view = view, .limit = MIN(count, TASKS_READ_MAX)};
-    return count > 0 ? strata_task_each(s, &query, task_facts_collect, list) : STRATA_OK;
+    json_int_t count = json_integer_value(json_object_get(counts, t->state)) + 1;
+    return json_object_set_new(counts, t->state, json_integer(count)) == 0 ? STRATA_OK
+                                                                           : STRATA_NO_MEMORY;
 }
 
 int count_held_states(strata *s, uint64_t held, json_t **out)
 {
-    ST_AUTO(task_facts_list_release) struct task_facts_list list = {0};
-    int code = collect(s, STRATA_TASKS_HELD, held, &list);
-
+    strata_task_query query = {.size = sizeof query, .view = STRATA_TASKS_HELD, .limit = held};
     *out = json_object();
-    for (size_t i = 0; i < list.count; i++)
-        count_state(*out, list.tasks[i].state.text, 1);
-    if (held > list.count)
-        count_state(*out, strata_stage_word(STRATA_STAGE_HELD), (json_int_t)(held - list.count));
-    return code;
+    return held > 0 ? strata_task_each(s, &query, count_state, *out) : STRATA_OK;
 }
 
-/* A ready task needs an operator only in a pause. A waiting one rarely does, and to find that out is costly.
- * So those are read only if no agent has anything to do. */
-static int collect_candidates(strata *s, struct task_facts_list *list)
+static int collect(strata *s, int view, uint64_t count, struct task_facts_list *list)
+{
+    strata_task_query query = {.size = sizeof query, .view = view, .limit = count};
+    return count > 0 ? strata_task_each(s, &query, task_facts_collect, list) : STRATA_OK;
+}
+
+static int collect_candidates(struct diagnoser *d, struct task_facts_list *list)
 {
     strata_task_totals totals;
-    json_auto_t *pauses = NULL;
-    int code = strata_task_totals_get(s, &totals);
+    int code = strata_task_totals_get(d->s, &totals);
     if (code != STRATA_OK || totals.unfinished == 0)
         return code;
 
-    code = collect(s, STRATA_TASKS_HELD, totals.held, list);
+    code = diagnoser_read_workspace(d);
     if (code == STRATA_OK)
-        code = out_pauses(s, &pauses);
-    if (code == STRATA_OK && json_array_size(pauses) > 0)
-        code = collect(s, STRATA_TASKS_READY, totals.available, list);
-    if (code == STRATA_OK && totals.ready == 0)
-        code = collect(s, STRATA_TASKS_BLOCKED, totals.waiting, list);
+        code = collect(d->s, STRATA_TASKS_HELD, totals.held, list);
+
+    bool ready_tasks_may_stall = json_array_size(d->pauses) > 0 || d->empty_budget.text[0] != '\0';
+    if (code == STRATA_OK && ready_tasks_may_stall)
+        code = collect(d->s, STRATA_TASKS_READY, totals.available, list);
+    if (code == STRATA_OK)
+        code = collect(d->s, STRATA_TASKS_BLOCKED, MIN(totals.waiting, WAITING_READ_MAX), list);
     return code;
+}
+
+/* Of the waiting tasks, only a group can need an operator without having a pending item. */
+static bool may_stall(const struct task_facts *t)
+{
+    return t->stage != STRATA_STAGE_WAITING || t->is_group;
 }
 
 json_t *diagnose_stalled(strata *s, size_t limit)
@@ -61,13 +59,13 @@ json_t *diagnose_stalled(strata *s, size_t limit)
     ST_AUTO(task_facts_list_release) struct task_facts_list list = {0};
     ST_AUTO(diagnoser_release) struct diagnoser d = {.s = s};
     json_auto_t *tasks = json_array();
-    json_auto_t *states = json_object();
     json_int_t count = 0;
 
-    int code = collect_candidates(s, &list);
+    int code = collect_candidates(&d, &list);
     for (size_t i = 0; i < list.count && code == STRATA_OK; i++) {
         json_auto_t *diagnosis = NULL;
-        code = task_diagnose(&d, &list.tasks[i], &diagnosis);
+        if (may_stall(&list.tasks[i]))
+            code = task_diagnose(&d, &list.tasks[i], &diagnosis);
         if (diagnosis == NULL)
             continue;
 
@@ -76,14 +74,13 @@ json_t *diagnose_stalled(strata *s, size_t limit)
             continue;
 
         count++;
-        count_state(states, out_json_get(diagnosis, "state"), 1);
         if (limit == 0 || json_array_size(tasks) < limit)
             out_need_memory(json_array_append(tasks, diagnosis) == 0);
     }
 
     if (count == 0)
         return NULL;
-    return json_pack("{s:I,s:O,s:O}", "count", count, "states", states, "tasks", tasks);
+    return json_pack("{s:I,s:O}", "count", count, "tasks", tasks);
 }
 
 /* --- text ------------------------------------------------------------------------------------- */
@@ -100,21 +97,12 @@ struct out_excerpt diagnosis_task(const json_t *diagnosis)
     return number;
 }
 
-static const char *verb_for(const json_t *diagnosis)
-{
-    enum task_cause cause = diagnosis_cause(diagnosis);
-    if (cause == TASK_FAILED)
-        return "has";
-    return cause == TASK_REVIEW ? "is in" : "is";
-}
-
 struct say_words diagnosis_line(const json_t *diagnosis)
 {
     struct say_words line;
-    st_format_whole(line.text, sizeof line.text, "task %s (%.204s) %s %.204s: %.2048s",
+    st_format_whole(line.text, sizeof line.text, "task %s \"%.204s\" (%.204s): %.2048s",
                     diagnosis_task(diagnosis).text, out_json_get(diagnosis, "title"),
-                    verb_for(diagnosis), out_json_get(diagnosis, "state"),
-                    out_json_get(diagnosis, "why"));
+                    out_json_get(diagnosis, "state"), out_json_get(diagnosis, "why"));
     return line;
 }
 

@@ -42,11 +42,18 @@ static bool needs_you(const json_t *diagnosis)
 
 /* --- waits that lead to no other task --------------------------------------------------------- */
 
-static json_t *of_empty_group(const struct task_facts *t)
+/* A group ends with its last subtask, unless someone has sent it back. */
+static json_t *of_empty_group(strata *s, const struct task_facts *t)
 {
-    json_t *diagnosis =
-        diagnosis_new(t, TASK_EMPTY_GROUP, json_string("it is a group without subtasks"));
-    DIAGNOSIS_ADD_STEP(diagnosis, "give it one", "add", "TITLE", "--parent", t->id);
+    strata_task_details details = {.size = sizeof details};
+    bool has_subtasks =
+        strata_task_describe(s, t->id, 0, &details) == STRATA_OK && details.parts > 0;
+    const char *why = "it is a group without subtasks";
+    if (has_subtasks)
+        why = "its subtasks are finished, but the group was rejected or reopened";
+
+    json_t *diagnosis = diagnosis_new(t, TASK_EMPTY_GROUP, json_string(why));
+    DIAGNOSIS_ADD_STEP(diagnosis, "add what is missing", "add", "TITLE", "--parent", t->id);
     DIAGNOSIS_ADD_STEP(diagnosis, "give it up", "cancel", t->id);
     return diagnosis;
 }
@@ -60,7 +67,7 @@ static json_t *of_unknown_dependency(const struct task_facts *t, const char *dep
                                   out_json_line("it waits for %s, which names no task", name.p));
     } else {
         diagnosis =
-            diagnosis_new(t, TASK_NOT_SYNCED,
+            diagnosis_new(t, TASK_NOT_ARRIVED,
                           out_json_line("it waits for task %s, which has not arrived", name.p));
         DIAGNOSIS_ADD_STEP(diagnosis, "fetch it", "sync");
     }
@@ -125,7 +132,7 @@ static void leave(struct blocker_search *search)
     struct search_frame *frame = &search->stack[--search->depth];
     json_t *blocker = frame->blocker;
     if (blocker == NULL && frame->task.is_group)
-        blocker = of_empty_group(&frame->task);
+        blocker = of_empty_group(search->d->s, &frame->task);
     if (blocker == NULL)
         blocker =
             diagnosis_new(&frame->task, TASK_WAITING, json_string("it waits for other tasks"));

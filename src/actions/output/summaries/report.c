@@ -36,7 +36,8 @@ struct report_reading {
     struct report_period period;
     json_t *ended;       /* by task, the time of its last end in the period */
     json_t *added_later; /* its keys are the tasks that were added after the period */
-    json_t *landings;    /* by task, "no_code" or "unchecked", if it became done like that */
+    json_t *
+        landings; /* by task, "no_code", "unchecked" or "not_landed", if it became done like that */
     json_t
         *costs; /* by "BUDGET UNIT", {"budget", "unit", "amount"} with the amount in millionths */
     json_t *set_aside; /* the same, for the spends whose cost is not known yet */
@@ -143,6 +144,8 @@ static void note_end(struct report_reading *r, const strata_event *e)
         (void)json_object_set_new(r->landings, task, json_string("no_code"));
     if (sets_task(e, "landed") && st_text_starts(st_str_of(e->value), "on "))
         (void)json_object_set_new(r->landings, task, json_string("unchecked"));
+    if (sets_task(e, "landed") && strcmp(e->value, "waived") == 0)
+        (void)json_object_set_new(r->landings, task, json_string("not_landed"));
     if (sets_task(e, "checked"))
         (void)json_object_del(r->landings, task);
 }
@@ -242,23 +245,42 @@ static json_t *list_of_costs(json_t *costs)
 
 /* --- what needs an operator ------------------------------------------------------------------- */
 
-/* The report has the task of such an item among its tasks. */
-static bool is_about_task(const json_t *one)
+/* NULL: the report has no task with that cause. Lent. */
+static const json_t *tasks_with_cause(const json_t *report, enum task_cause cause)
+{
+    const json_t *groups = json_object_get(report, "causes");
+    for (size_t i = 0; i < json_array_size(groups); i++)
+        if (diagnosis_cause(json_array_get(groups, i)) == cause)
+            return json_object_get(json_array_get(groups, i), "tasks");
+    return NULL;
+}
+
+/* Whether the report says the same of the item's task. An open pull request may have an item that says more. */
+static bool is_about_task(const json_t *report, const json_t *one)
 {
     static const enum case_kind kinds[] = {CASE_FAILED, CASE_REVIEW, CASE_QUESTION, CASE_GUARDED};
+    const char *kind = out_json_get(one, "kind");
     for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++)
-        if (strcmp(out_json_get(one, "kind"), case_kind_names[kinds[i]]) == 0)
+        if (strcmp(kind, case_kind_names[kinds[i]]) == 0)
+            return true;
+    if (strcmp(kind, case_kind_names[CASE_REQUEST]) != 0)
+        return false;
+
+    const json_t *ended = tasks_with_cause(report, TASK_PULL_REQUEST_ENDED);
+    for (size_t i = 0; i < json_array_size(ended); i++)
+        if (strcmp(diagnosis_task(json_array_get(ended, i)).text, out_json_get(one, "subject")) ==
+            0)
             return true;
     return false;
 }
 
-static json_t *list_of_items(const json_t *all, bool with_tasks, size_t limit)
+static json_t *list_of_items(const json_t *report, const json_t *all, bool with_tasks, size_t limit)
 {
     json_t *cases = json_array();
     json_int_t count = 0;
     for (size_t i = 0; i < json_array_size(all); i++) {
         const json_t *one = json_array_get(all, i);
-        if (is_about_task(one) && !with_tasks)
+        if (!with_tasks && is_about_task(report, one))
             continue;
 
         count++;
@@ -291,9 +313,10 @@ static int add_pending(strata *s, size_t limit, json_t *report)
         return code;
 
     const json_t *all = json_object_get(pending, "cases");
-    json_auto_t *members = json_pack("{s:o,s:o,s:I}", "waiting", list_of_items(all, true, limit),
-                                     "other_waiting", list_of_items(all, false, limit), "needs_you",
-                                     count_needs(report, json_array_size(all)));
+    json_auto_t *members =
+        json_pack("{s:o,s:o,s:I}", "waiting", list_of_items(report, all, true, limit),
+                  "other_waiting", list_of_items(report, all, false, limit), "needs_you",
+                  count_needs(report, json_array_size(all)));
     out_need_memory(json_object_update(report, members) == 0);
     return STRATA_OK;
 }
@@ -313,17 +336,12 @@ static int add_requests(strata *s, json_t *report)
 /* Programs know this remark from before the report had "causes". */
 static void remark_on_undone(const json_t *report, json_t *remarks)
 {
-    const json_t *groups = json_object_get(report, "causes");
-    for (size_t i = 0; i < json_array_size(groups); i++) {
-        const json_t *group = json_array_get(groups, i);
-        const json_t *tasks =
-            diagnosis_cause(group) == TASK_UNDONE ? json_object_get(group, "tasks") : NULL;
-        for (size_t k = 0; k < json_array_size(tasks); k++) {
-            const json_t *task = json_array_get(tasks, k);
-            json_t *remark = json_pack("{s:O,s:s,s:s}", "seq", json_object_get(task, "seq"), "kind",
-                                       "undone", "text", "is undone, so the tasks after it wait");
-            out_need_memory(json_object_set_new(remarks, diagnosis_task(task).text, remark) == 0);
-        }
+    const json_t *tasks = tasks_with_cause(report, TASK_UNDONE);
+    for (size_t i = 0; i < json_array_size(tasks); i++) {
+        const json_t *task = json_array_get(tasks, i);
+        json_t *remark = json_pack("{s:O,s:s,s:s}", "seq", json_object_get(task, "seq"), "kind",
+                                   "undone", "text", "is undone, so the tasks after it wait");
+        out_need_memory(json_object_set_new(remarks, diagnosis_task(task).text, remark) == 0);
     }
 }
 
@@ -450,6 +468,7 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
     remarks_add(report, reading.remarks, limit);
     add_landings(reading.landings, "no_code", report);
     add_landings(reading.landings, "unchecked", report);
+    add_landings(reading.landings, "not_landed", report);
     add_costs(&reading, report);
 
     out_need_memory(json_object_set_new(report, "summary", report_summary(report)) == 0);

@@ -70,14 +70,8 @@ static void set_text(json_t *entry, const char *key, const char *text)
 static void add_last_words(strata *s, const char *id, json_t *entry)
 {
     json_auto_t *attempts = attempts_of_task(s, id);
-    const json_t *last = json_array_get(attempts, json_array_size(attempts) - 1);
-
-    /* An agent whose work was sent back believed that it had succeeded, so its words explain nothing. */
-    if (strcmp(out_json_get(last, "outcome"), "failed") != 0)
-        return;
-
-    const char *words = out_json_get(last, "last_words");
-    struct out_excerpt line = out_first_line(words + strspn(words, " \n"));
+    const char *words = out_json_get(attempt_last_work(attempts), "last_words");
+    struct out_excerpt line = report_summary_of(st_str_of(words));
     if (strstr(out_json_get(entry, "reason"), line.text) == NULL)
         set_text(entry, "last_words", line.text);
 }

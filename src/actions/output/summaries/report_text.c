@@ -80,6 +80,8 @@ json_t *report_remark_lines(const json_t *report)
     json_t *lines =
         with_landings(json_array(), json_object_get(report, "unchecked"),
                       "landed without a check; to set one: strata rules --check COMMAND");
+    lines = with_landings(lines, json_object_get(report, "not_landed"),
+                          "counted as done, although the work has not landed");
     lines = with_landings(lines, json_object_get(report, "no_code"), "changed no code");
 
     const json_t *remarks = json_object_get(json_object_get(report, "remarks"), "tasks");
@@ -294,11 +296,21 @@ static void put_run(FILE *f, const char *name, const json_t *report)
         say_line(f, "  > %s", out_json_get(run, "hint"));
 }
 
+/* A review without a verdict costs money, and moves no task. */
+static void put_idle_cost(FILE *f, const json_t *report)
+{
+    ST_AUTO(st_buf_release) struct st_buf line = st_buf_new();
+    add_amounts(&line, "  It cost ", json_object_get(report, "cost_totals"));
+    if (line.n > 0)
+        say_line(f, "%s", st_buf_text(&line));
+}
+
 void report_put(FILE *f, const json_t *report)
 {
     const json_t *previous = json_object_get(report, "previous");
     put_run(f, previous != NULL ? "The last run" : "The run", report);
     if (previous != NULL) {
+        put_idle_cost(f, report);
         report = previous;
         put_run(f, "The previous run", report);
     }

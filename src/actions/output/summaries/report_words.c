@@ -67,34 +67,46 @@ json_t *report_task_numbers(const json_t *ids)
 
 /* --- an agent's summary ----------------------------------------------------------------------- */
 
-/* Agents write Markdown, and often begin with a heading such as "## Summary", which says nothing. */
-static bool is_decoration(struct st_str line)
+static bool is_rule_or_fence(struct st_str line)
 {
-    bool is_heading = line.n > 1 && line.p[0] == '#' && (line.p[1] == '#' || line.p[1] == ' ');
-    return is_heading || st_text_trim(line, "-=*_`~").n == 0;
+    return st_text_starts(line, "```") || st_text_trim(line, "-=*_~").n == 0;
 }
 
-static struct out_excerpt join_lines(struct st_str rest, bool keeps_decoration)
+/* The text of a Markdown heading. Empty: the line is none. */
+static struct st_str heading_of(struct st_str line)
 {
-    char text[2 * sizeof(struct out_excerpt)] = "";
-    size_t size = 0;
-    struct st_str line;
-    while (size + 1 < sizeof text && st_line_next(&rest, &line)) {
-        line = st_text_trim(line, " \t\r");
-        if (line.n == 0 || (is_decoration(line) && !keeps_decoration))
-            continue;
+    bool is_heading = st_text_starts(line, "# ") || st_text_starts(line, "##");
+    return is_heading ? st_text_trim(line, "#*: ") : ST_STR("");
+}
 
-        (void)snprintf(text + size, sizeof text - size, "%s%.*s", size > 0 ? " " : "", (int)line.n,
-                       line.p);
-        size = strlen(text);
-    }
-    return out_excerpt(text);
+/* Agents often begin with such a heading, which says nothing. Another one, such as "Not done", may say all. */
+static bool is_empty_heading(struct st_str heading)
+{
+    static const char *const words[] = {"summary", "overview", "result", "summary of changes",
+                                        NULL};
+    for (const char *const *word = words; *word != NULL; word++)
+        if (heading.n == strlen(*word) && strncasecmp(heading.p, *word, heading.n) == 0)
+            return true;
+    return false;
 }
 
 struct out_excerpt report_summary_of(struct st_str result)
 {
-    struct out_excerpt summary = join_lines(result, false);
-    return summary.text[0] != '\0' ? summary : join_lines(result, true);
+    char text[2 * sizeof(struct out_excerpt)] = "";
+    size_t size = 0;
+    struct st_str line;
+    while (size + 1 < sizeof text && st_line_next(&result, &line)) {
+        line = st_text_trim(line, " \t\r");
+        struct st_str heading = heading_of(line);
+        if (is_rule_or_fence(line) || is_empty_heading(heading))
+            continue;
+
+        struct st_str words = heading.n > 0 ? heading : line;
+        (void)snprintf(text + size, sizeof text - size, "%s%.*s%s", size > 0 ? " " : "",
+                       (int)words.n, words.p, heading.n > 0 ? ":" : "");
+        size = strlen(text);
+    }
+    return out_excerpt(text);
 }
 
 /* --- costs and times -------------------------------------------------------------------------- */

@@ -2,6 +2,7 @@
 #include "actions/output/landing_output.h"
 #include "actions/output/pull_request_output.h"
 #include "base/os/process_link.h"
+#include "base/os/process_sandbox.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/git_driver_setup.h"
 #include "frontends/cli/run/run_branch_start.h"
@@ -234,6 +235,12 @@ static int cmd_land(struct cli *c)
         return tidy_for_run(c);
     if (open_as_lander(c) != 0)
         return c->status;
+
+    /* Such a worktree has a repository of its own, so work would land on the wrong branch. */
+    char root[STRATA_PATH_SIZE];
+    if (strata_work_tree(host_dir(cli_host(c)), root) && st_tree_is_confined(root))
+        return cli_error(c, STRATA_DENIED, "run it in the project's directory",
+                         "`strata land` cannot run in a sandboxed worktree");
     cli_refresh_ledger(c);
 
     bool is_on_its_own = !cli_given(c, &opt_of_run) && !cli_given(c, &opt_ahead);

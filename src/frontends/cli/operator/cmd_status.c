@@ -263,7 +263,11 @@ static void put_waiting(const json_t *waiting, const json_t *stalled)
                 words[kind] != NULL ? words[kind] : case_kind_names[kind]);
         before = ", ";
     }
-    (void)put_counts(before, json_object_get(stalled, "states"));
+    if (stalled != NULL)
+        cli_put("%s%s that only you can move", before,
+                say_count((uint64_t)json_integer_value(json_object_get(stalled, "count")), "task",
+                          "tasks")
+                    .text);
     (void)putchar('\n');
 
     const json_t *cases = json_object_get(waiting, "cases");
