@@ -67,16 +67,16 @@ static const struct outcome_words {
 } outcomes[] = {
     {"interrupted", "interrupted"},
     {"running", "running"},
-    {"handed_in", "handed in"},
+    {"handed_in", "submitted"},
     {"landed", "landed"},
-    {"sent_back", "sent back by the lander"},
+    {"sent_back", "sent back by the merge queue"},
     {"accepted", "accepted the work"},
     {"rejected", "rejected the work"},
-    {"asks", "asked a person"},
+    {"asks", "asked an operator"},
     {"waits", "set aside"},
     {"failed", "failed"},
-    {"not_now", "put off"},
-    {"called_off", "called off"},
+    {"not_now", "postponed"},
+    {"called_off", "stopped"},
 };
 
 static const struct outcome_words *outcome_named(const char *name)
@@ -330,8 +330,8 @@ json_t *attempt_page(const struct attempt_place *at, const char *stream, uint64_
     if (has_later && !part_goes_on) {
         bool skips_parts = later.first != cursor.part + 1 && later.first != ATTEMPT_CHECK_PART;
         if (skips_parts)
-            steps = add_step(steps, STEP_NOTE, ST_STR("the middle is not kept: it was too long"),
-                             false);
+            steps = add_step(steps, STEP_NOTE,
+                             ST_STR("the output was too long, so its middle was not kept"), false);
         cursor = (struct page_cursor){.part = later.first};
     }
     return json_pack("{s:o,s:I,s:b}", "steps", steps, "next", (json_int_t)cursor_number(cursor),

@@ -56,7 +56,7 @@ static const struct step_look {
     const char *kind, *heading, *first, *further;
 } looks[] = {
     {"output", "\n", "  | ", "  | "},
-    {"brief", "\nThe brief:\n", "  | ", "  | "},
+    {"brief", "\nThe prompt:\n", "  | ", "  | "},
     {"says", "\n", "says  ", "      "},
     {"runs", "\n", "runs  ", "      "},
     {"result", "", "    | ", "    | "},

@@ -31,11 +31,12 @@ static json_t *text_of(const strata_budget *b)
     if (b->set_aside > 0)
         st_buf_printf(&text, ", %s set aside", strata_amount_text(b->set_aside).text);
     if (b->wrong_clock)
-        st_buf_add_text(&text, "; it cannot tell its period, because of the clock");
+        st_buf_add_text(&text, "; its current period is unknown, because the clock looks wrong");
     if (used > b->limit)
         st_buf_printf(&text, ", %s over the limit", strata_amount_text(used - b->limit).text);
     if (b->ask_above != STRATA_AMOUNT_NONE && out_budget_is_whole(b))
-        st_buf_printf(&text, "; a person approves above %s", strata_amount_text(b->ask_above).text);
+        st_buf_printf(&text, "; needs an operator's approval above %s",
+                      strata_amount_text(b->ask_above).text);
     return text.failed ? NULL : json_stringn(text.p, text.n);
 }
 

@@ -50,13 +50,13 @@ void out_put_event(FILE *f, const strata_event *event)
         if (out_event_begins_epoch(event))
             say_put(f, "began a new epoch, as after a restart");
         else
-            say_put(f, "received records of another copy");
+            say_put(f, "received records from another replica");
         break;
     case STRATA_ACK:
         say_put(f, "an overwritten value was marked as seen");
         break;
     default:
-        say_put(f, "%s: %s", event->kind == STRATA_BEAT ? "status" : "of a newer version",
+        say_put(f, "%s: %s", event->kind == STRATA_BEAT ? "status" : "written by a newer Strata",
                 say_cut(event->value, event->value_size, SAY_VALUE_SHOWN).text);
     }
 }

@@ -32,7 +32,7 @@ struct job_sentence job_how_to_end(const struct st_job_note *job, enum out_inter
     if (!job->reviews)
         (void)snprintf(
             s.text, sizeof s.text,
-            "When you have finished, just end. Your last message becomes the task's "
+            "When you have finished, just end your turn. Your last message becomes the task's "
             "result: say briefly what the whole task changed, and what later tasks must know.");
     else if (names_tools(job, interface))
         (void)snprintf(s.text, sizeof s.text,
@@ -52,8 +52,8 @@ struct job_sentence job_how_to_end(const struct st_job_note *job, enum out_inter
 void job_add_guard(struct st_buf *out, const struct st_job_note *job, enum out_interface interface,
                    const char *key)
 {
-    st_buf_add_text(out, "An attempt may be repeated. So guard each effect outside this directory, "
-                         "such as a mail or a deployment");
+    st_buf_add_text(out, "This task may be retried. So make sure that each side effect outside "
+                         "this directory, such as an email or a deployment, runs only once");
 
     if (job->commands == ST_JOB_ANY_COMMAND && interface == OUT_COMMANDS) {
         st_buf_add_text(out, ": `strata once --key ");
@@ -65,8 +65,9 @@ void job_add_guard(struct st_buf *out, const struct st_job_note *job, enum out_i
     st_buf_add_text(out, ": call the tool `once_begin` with the key ");
     out_add_shell_word(out, key);
     st_buf_add_text(
-        out, ", act only on go, and then call `once_report`. If you lack these tools, "
-             "or a permission for them or for the effect, leave it undone, and ask a person.");
+        out,
+        ", act only if it answers go, and then call `once_report`. If you lack these tools, or "
+        "permission for them or for the side effect, leave it undone, and ask an operator.");
 }
 
 static void add_place(struct st_buf *out, const struct st_job_note *job, bool by_tools)
@@ -77,12 +78,12 @@ static void add_place(struct st_buf *out, const struct st_job_note *job, bool by
         return;
     }
 
-    st_buf_add_text(out,
-                    "- This directory is a Git work tree for this task alone. Stay in it and on "
-                    "its branch, and do not merge, rebase or push. Strata commits what you leave "
-                    "uncommitted, and lands the work. So delete build output and scratch files "
-                    "that Git does not ignore.\n"
-                    "- If the task needs no change to any file, say so: ");
+    st_buf_add_text(
+        out,
+        "- This directory is a Git worktree for this task alone. Stay in it and on its branch, and "
+        "do not merge, rebase or push. Strata commits what you leave uncommitted, and lands the "
+        "work. So delete build output and scratch files that Git does not ignore.\n"
+        "- If the task needs no change to any file, say so: ");
     if (by_tools)
         st_buf_add_text(out, "the tool `update`, with done, no_code and a text.\n");
     else
@@ -93,23 +94,23 @@ static void add_steps_by_commands(struct st_buf *out, const char *id)
 {
     st_buf_printf(
         out,
-        "- In long work, note how far you are: `strata checkpoint %s --data \"TEXT\"`.\n"
-        "- If only a person can decide something, ask and then end: "
-        "`strata release %s --ask \"QUESTION\"`. The next attempt gets the answer.\n"
+        "- During long work, save your progress: `strata checkpoint %s --data \"TEXT\"`.\n"
+        "- If only an operator can decide something, ask and then end your turn: `strata release "
+        "%s --ask \"QUESTION\"`. The next attempt gets the answer.\n"
         "- If you find other work, add it instead of doing it: `strata add \"TITLE\"`. If this "
-        "task has to wait for it, also run `strata dep add %s NUMBER`, and end.\n"
+        "task has to wait for it, also run `strata dep add %s NUMBER`, and end your turn.\n"
         "- If the task cannot be done, say why: `strata fail %s --reason \"TEXT\"`.\n",
         id, id, id, id);
 }
 
 static void add_steps_by_tools(struct st_buf *out)
 {
-    st_buf_add_text(
-        out, "- In long work, note how far you are: the tool `update`, with checkpoint.\n"
-             "- If only a person can decide something, ask and then end: the tool `update`, with "
-             "release and ask. The next attempt gets the answer.\n"
-             "- If you find other work, add it instead of doing it: the tool `add`.\n"
-             "- If the task cannot be done, say why: the tool `update`, with fail.\n");
+    st_buf_add_text(out,
+                    "- During long work, save your progress: the tool `update`, with checkpoint.\n"
+                    "- If only an operator can decide something, ask and then end your turn: the "
+                    "tool `update`, with release and ask. The next attempt gets the answer.\n"
+                    "- If you find other work, add it instead of doing it: the tool `add`.\n"
+                    "- If the task cannot be done, say why: the tool `update`, with fail.\n");
 }
 
 static void add_author_rules(struct st_buf *out, const struct st_job_note *job,
@@ -127,9 +128,10 @@ static void add_author_rules(struct st_buf *out, const struct st_job_note *job,
     st_buf_add_text(out, "- If a test contradicts the task, ask. Do not weaken, skip or delete a "
                          "test to make the check pass.\n");
 
-    st_buf_add_text(out,
-                    "- Ending counts as finished. If you could do only a part, add a task for the "
-                    "rest, and begin your last message with \"Partial:\" and what is missing.\n");
+    st_buf_add_text(
+        out,
+        "- Ending your turn submits the task as finished. If you could do only part of it, add a "
+        "task for the rest, and begin your last message with \"Partial:\" and what is missing.\n");
     if (job->commands != ST_JOB_NO_COMMAND)
         st_buf_add_text(out, "- To add to the end of shared notes: `strata append FILE TEXT`.\n");
 

@@ -100,10 +100,10 @@ static const char *put_lists(FILE *f, const char *before, const json_t *rule)
     static const struct {
         const char *key, *name;
     } lists[] = {
-        {"setup_when", "set-up again after a change of"},
+        {"setup_when", "rerun setup after a change to"},
         {"confine_read", "may read"},
         {"confine_write", "may write"},
-        {"confine_env", "gets the variables"},
+        {"confine_env", "gets the environment variables"},
         {"guard", "guard"},
         {"guard_existing", "guard existing"},
     };
@@ -218,7 +218,7 @@ void out_put_landing_rule(FILE *f, const char *before, const json_t *rule)
         {"open requests", requests.text},
         {"method", out_json_get(rule, "method")},
         {"folder", out_json_get(rule, "folder")},
-        {"set-up", out_json_get(rule, "setup")},
+        {"setup", out_json_get(rule, "setup")},
         {"check", local_part(rule, "check", "checks")},
         {"check timeout", ms != 0 ? timeout.text : ""},
         {"check retries", retries.text},
@@ -360,7 +360,8 @@ static json_t *progress_of(const json_t *overview, const json_t *entry,
     case LANDING_OBSTACLE_REQUEST_ENDED:
         return out_request_progress(request);
     case LANDING_OBSTACLE_RULE:
-        return json_string("this machine lacks a part of the landing rule; see `strata rules`");
+        return json_string(
+            "a landing setting is not configured on this machine; see `strata rules`");
     case LANDING_OBSTACLE_PAUSE:
         return json_string("the merge queue is paused; see `strata pending`");
     case LANDING_OBSTACLE_NO_PROCESS:

@@ -15,8 +15,8 @@ struct once_again once_again(const char *key)
     out_add_shell_word(&word, key);
     (void)snprintf(again.text, sizeof again.text,
                    key[0] == '-'
-                       ? "a person can have it run again: strata op again --reason TEXT -- %.*s"
-                       : "a person can have it run again: strata op again %.*s --reason TEXT",
+                       ? "an operator can allow a retry: strata op again --reason TEXT -- %.*s"
+                       : "an operator can allow a retry: strata op again %.*s --reason TEXT",
                    (int)word.n, st_buf_text(&word));
     return again;
 }
@@ -31,8 +31,8 @@ struct once_advice once_advice(const char *key, const strata_op_answer *answer)
     case STRATA_OP_REPLAY:
         out_stamp(o->ended_ms, stamp);
         if (out_once_result(o, &ran) && ran.exit != 0) {
-            st_format_whole(a.state, sizeof a.state, "%s failed %s with exit status %d (%s); %s",
-                            key, stamp, ran.exit, out_holder(o->holder), once_again(key).text);
+            st_format_whole(a.state, sizeof a.state, "%s failed %s with exit code %d (%s); %s", key,
+                            stamp, ran.exit, out_holder(o->holder), once_again(key).text);
             a.next = out_result_is_cut(o) ? "do not run it yourself; " OUT_RESULT_CUT
                                           : "do not run it yourself; this is its result";
             break;
@@ -49,26 +49,27 @@ struct once_advice once_advice(const char *key, const strata_op_answer *answer)
                             "%s: outcome unknown since %s: its process died or could not tell", key,
                             stamp);
         else /* after a forced move or a restore */
-            (void)snprintf(
-                a.state, sizeof a.state,
-                "%s: outcome unknown: it may have run where this copy cannot look any more", key);
+            (void)snprintf(a.state, sizeof a.state,
+                           "%s: outcome unknown: it may have run on a replica whose ledger this "
+                           "one does not have",
+                           key);
         a.next = ONCE_ADVICE_IN_DOUBT;
         break;
     case STRATA_OP_MISMATCH:
         st_format_whole(a.state, sizeof a.state,
-                        "%s stands for an action with other arguments, which is %s", key,
-                        strata_op_state_name(o->state));
-        a.next = "if that is the same in other words, do not run it: ask with the same words. "
-                 "Another key is for another effect only";
+                        "the key %s belongs to an operation with different arguments, which is %s",
+                        key, strata_op_state_name(o->state));
+        a.next = "if you mean the same action, do not run it yourself: ask again with the original "
+                 "arguments. Use another key only for a different action";
         break;
     case STRATA_OP_APPROVAL:
-        st_format_whole(a.state, sizeof a.state, "%s waits for a person to approve it", key);
+        st_format_whole(a.state, sizeof a.state, "%s waits for an operator's approval", key);
         a.next = "go on with other work and ask again later with the same key";
         break;
     case STRATA_OP_PRUNED:
-        st_format_whole(a.state, sizeof a.state, "%s was known before; its result was pruned", key);
-        a.next = "do not use another key for the same action; only a person decides whether it "
-                 "happens again";
+        st_format_whole(a.state, sizeof a.state,
+                        "%s was used before, and its result has been pruned", key);
+        a.next = "do not use another key for the same action; only an operator can allow a retry";
         break;
     case STRATA_OP_ENDED:
         st_format_whole(a.state, sizeof a.state, "%s has %s%s%.600s; nothing happened; %s", key,

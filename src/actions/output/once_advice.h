@@ -6,7 +6,7 @@
 #include "strata.h"
 
 #define ONCE_ADVICE_IN_DOUBT                                                                       \
-    "do not retry and do not use another key. A person has been asked; go on with other work"
+    "do not retry and do not use another key. An operator has been asked; go on with other work"
 
 /* Indexed by STRATA_NAKED and the other classes; ends with NULL. */
 extern const char *const once_classes[];

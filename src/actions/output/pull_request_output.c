@@ -20,7 +20,7 @@ json_t *out_request_progress(const strata_landing_request *request)
         return out_json_line("its pull request %s was closed; see `strata pending`",
                              request->address);
     case STRATA_REQUEST_UNCONFIRMED:
-        return out_json_line("its pull request %s is said to be merged, but %s lacks its change; "
+        return out_json_line("its pull request %s is reported as merged, but %s lacks its change; "
                              "see `strata pending`",
                              request->address, request->target);
     default:

@@ -89,7 +89,7 @@ void out_put_change(FILE *f, const json_t *change, const char *id)
 
     const char *undo_state = out_json_get(change, "undo_state");
     if (undo_state[0] != '\0')
-        say_put(f, "(still on the target; the state of its undo: %s) ", undo_state);
+        say_put(f, "(still on the target branch; the state of its undo task: %s) ", undo_state);
     else if (json_object_get(change, "undone_by") != NULL)
         say_put(f, "(undone) ");
     if (id != NULL)

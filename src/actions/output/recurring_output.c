@@ -161,7 +161,7 @@ static void put_occurrence(FILE *f, const strata_task *t, const strata_recurrenc
     if (key.failed)
         return;
 
-    const char *purpose = "effect     to mail, post or pay once for this time";
+    const char *purpose = "effect     to mail, post or pay only once for this occurrence";
     if (job == NULL || job->commands == ST_JOB_ANY_COMMAND)
         say_line(f, "%s: strata once --key %.*s -- COMMAND", purpose, (int)key.n, key.p);
     else

@@ -83,8 +83,8 @@ static void put_state(struct st_buf *out, const strata_event *e)
         return;
     }
 
-    if (state == ST_TASK_HELD && st_stage_named(word) != STRATA_STAGE_RECURRING)
-        st_buf_add_text(out, "held: ");
+    if (state == ST_TASK_HELD && st_stage_named(word) == STRATA_STAGE_HELD)
+        st_buf_add_text(out, "on hold: ");
     put_value(out, e);
 }
 
@@ -112,6 +112,11 @@ static void put_phrase(struct st_buf *out, const strata_event *e)
     if (st_task_attribute_is_internal(e->attribute) || is_commit || is_key_of_line(e))
         return;
     if (strcmp(e->attribute, "depends") == 0 && is_value(e, ST_SCHEDULE_ENTITY))
+        return;
+
+    /* Work that is sent back loses its result and its acceptance. The new state implies that. */
+    bool is_of_work = strcmp(e->attribute, "result") == 0 || strcmp(e->attribute, "accepted") == 0;
+    if (is_of_work && is_removal(e) && out->n > 0)
         return;
 
     bool explains = is_explanation(e) && !is_removal(e) && out->n > 0; /* "done: it is up" */
@@ -183,7 +188,7 @@ static void put_left(struct task_events *t, const strata_event *e)
     (void)snprintf(t->holder, sizeof t->holder, "%.*s", (int)agent.n, agent.p);
     t->action = "taken away";
     st_buf_add_str(&t->detail, agent);
-    st_buf_add_text(&t->detail, " held it; ");
+    st_buf_add_text(&t->detail, " had claimed it; ");
     st_buf_add_str(&t->detail, st_take_until(&rest, '\n'));
 }
 

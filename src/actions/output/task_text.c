@@ -80,7 +80,7 @@ static void put_command(FILE *f, const char *name, const char *purpose, const ch
 bool out_put_rules(FILE *f, const char *before, const strata_rules *r)
 {
     const uint64_t values[] = {r->review, r->term_ms, r->timeout_ms, r->attempts, r->at_once};
-    static const char *const names[] = {"review", "term", "timeout", "attempts", "at once"};
+    static const char *const names[] = {"review", "lease", "timeout", "attempts", "at once"};
     char words[sizeof names / sizeof *names][OUT_AGE_SIZE];
     bool any = false;
     (void)snprintf(words[0], OUT_AGE_SIZE, "%s", r->review == STRATA_YES ? "yes" : "no");
@@ -176,7 +176,7 @@ void out_put_briefing(FILE *f, const strata_task_details *d, bool all,
     (void)out_put_rules(f, "rules      ", &d->rules);
     if (d->rules.review == STRATA_YES && !d->task.finished && !strata_task_is_landing(&d->task))
         (void)fputs(
-            "review     when the work is handed in, another agent or a person has to accept it\n",
+            "review     once the work is submitted, another agent or an operator must accept it\n",
             f);
 
     /* With `all`, the caller prints the reason itself. */
@@ -196,10 +196,10 @@ void out_put_briefing(FILE *f, const strata_task_details *d, bool all,
         char command[OUT_COMMAND_SIZE];
         out_commit_command(c, command);
         (void)fprintf(
-            f, "missing    this work tree lacks the commit of task %s%s%s; to get it: %s\n",
-            c->task, c->branch[0] != '\0' ? " on " : "", out_excerpt(c->branch).text, command);
+            f, "missing    this worktree lacks the commit of task %s%s%s; to get it: %s\n", c->task,
+            c->branch[0] != '\0' ? " on " : "", out_excerpt(c->branch).text, command);
     }
-    put_command(f, "bring", "to bring the uncommitted changes into this work tree",
+    put_command(f, "bring", "to bring the uncommitted changes into this worktree",
                 d->bring_command);
 }
 
@@ -249,18 +249,18 @@ struct out_sentence out_bottleneck(strata *s)
     APPEND(out, ". Task %s blocks %s%" PRIu64 " task%s): it is %s", t.id,
            exact ? "the most (" : "others (at least ", count, count == 1 ? "" : "s",
            t.group && t.waits > 0 && strata_task_stage(&t) == STRATA_STAGE_WAITING
-               ? "a group without open parts"
+               ? "a group without open subtasks"
                : out_task_state(&t).text);
     if (strata_task_stage(&t) == STRATA_STAGE_CLAIMED)
         APPEND(out, " by %s (%s)", out_holder(t.holder), strata_agent_presence(s, t.holder).text);
     else if (t.in_review)
-        APPEND(out, ", until another agent or a person runs `strata accept %s`", t.id);
+        APPEND(out, ", until another agent or an operator runs `strata accept %s`", t.id);
     else if (t.finished)
         APPEND(out, ", until it is reopened or cancelled");
     else if (t.agent[0] != '\0')
         APPEND(out, ", for %s (%s)", out_excerpt(t.agent).text,
                strata_agent_presence(s, t.agent).text);
     if (t.left_ms > 0)
-        APPEND(out, ". Without a sign of that agent, it is free in %s", left);
+        APPEND(out, ". Without a heartbeat from that agent, it is free in %s", left);
     return out;
 }

@@ -52,7 +52,7 @@ cause_is() { # cause_is TASK CAUSE
     strata update 1 --state blocked && strata update 2 --state held
     git switch -qc side && echo x >x && git add x && git commit -qm x && strata done 3
     has "$(strata status)" "tasks      1 blocked, 1 held, 1 landing"
-    has "$(strata board)" "held, review, landing or failed: 3 tasks"
+    has "$(strata board)" "on hold, review, landing or failed: 3 tasks"
 }
 
 @test "an undo that has not landed says that the code is still there" {

@@ -18,7 +18,7 @@ setup() {
 
     try 0 show 1
     [[ ${lines[1]} == "outcome    failed: the check failed with this change, but passes on main without it"* ]]
-    [[ $output == *"attempt 1 "*"failed: exit status 3"*"last words: Cannot find module sharp"*"attempt 2 "*"sent back by the lander"* ]]
+    [[ $output == *"attempt 1 "*"failed: exit status 3"*"last words: Cannot find module sharp"*"attempt 2 "*"sent back by the merge queue"* ]]
     same "$(grep -c '|   second$' <<<"$output")" 1
     [ -e "$(sed -n 's/^worktree *//p' <<<"$output")/broken" ]
     has "$output" "strata reopen 1"
@@ -27,6 +27,9 @@ setup() {
     hasnt "$output" '\n'
 
     has "$("$STRATA" show 1 --all)" "history, newest first"
+    has "$("$STRATA" log)" ", not merged"
+    hasnt "$("$STRATA" log)" "without result"
+    hasnt "$("$STRATA" log)" "on hold: landing"
     has "$(STRATA_AGENT=bob "$STRATA" show 1)" "git merge"
     has "$("$STRATA" show 1 --json | jq -r .data.reason)" "git merge"
     hasnt "$("$STRATA" log --task 1)" '\n'

@@ -394,7 +394,7 @@ class Session(unittest.TestCase):
         self.assertFalse(again["structuredContent"]["go"] or again["isError"])
         self.assertIn("sent to ann", again["content"][0]["text"])
         # If an agent uses other words, the answer must not suggest another key.
-        self.assertIn("in other words, do not run it: ask with the same words", s.text("once_begin", key="k", what="other"))
+        self.assertIn("do not run it yourself: ask again with the original arguments", s.text("once_begin", key="k", what="other"))
         self.assertTrue(s.tool("once_begin", key="twice", what="x")["structuredContent"]["go"])
         self.assertIn("you have begun twice", s.text("once_begin", key="twice", what="x"))
         approval = s.tool("once_begin", key="pay", what="x", needs_approval=True)

@@ -133,7 +133,7 @@ all_lines_land() { # all_lines_land METHOD
 
     land_on main
     try 0 -C "$TOP/own" prime
-    has "$output" "This work tree is your own. Commit all your work"
+    has "$output" "This worktree is your own. Commit all your work"
     hasnt "$output" "lock git"
     hasnt "$output" "reserve"
 

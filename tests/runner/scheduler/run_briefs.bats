@@ -46,7 +46,7 @@ setup() {
     night 1
     person 0 reply 1 here
     night 0
-    has "$(cat "$TOP/brief")" "An agent stopped to ask a person."
+    has "$(cat "$TOP/brief")" "An agent stopped to ask an operator."
     hasnt "$(cat "$TOP/brief")" "given back"
 }
 

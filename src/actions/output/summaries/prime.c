@@ -42,7 +42,7 @@ static const char *const rules[] = {
 /* Without the ledger there are no claims, checkpoints, locks, reservations or once-only operations. */
 #define NO_LEDGER_RULES(work, facts)                                                               \
     "## Rules\n"                                                                                   \
-    "This copy does not decide, so you can work only on tasks that are assigned to you "           \
+    "This replica is not the coordinator, so you can work only on tasks that are assigned to you " \
     "here.\n" work "Share facts: " facts "\n"                                                      \
     "Do not deploy, mail or pay from here: Strata cannot keep that from happening twice.\n"
 
@@ -70,7 +70,7 @@ static const char *const rules_without_ledger[] = {
     "Commit all your work before " done ". Strata checks and merges it: do not merge or push.\n"
 
 #define OWN_TREE_RULES(done, send)                                                                 \
-    "This work tree is your own. " LANDING_RULE(                                                   \
+    "This worktree is your own. " LANDING_RULE(                                                    \
         done) "Then take the next task. If your work fails to land, it comes back with what to "   \
               "do.\n"                                                                              \
               "Add to the end of shared notes: `strata append FILE TEXT`. Ask an agent: " send     \
@@ -426,7 +426,7 @@ static void read_stops(struct prime *p)
 
     const json_t *first = json_array_get(json_object_get(page, "cases"), 0);
     if (first != NULL)
-        (void)snprintf(p->stop, sizeof p->stop, "Tell a person: %s (`strata pending`).\n",
+        (void)snprintf(p->stop, sizeof p->stop, "Tell an operator: %s (`strata pending`).\n",
                        out_json_get(first, "title"));
 
     const json_t *outages = json_object_get(json_object_get(page, "counts"), "cluster");
@@ -539,7 +539,7 @@ static int put_for_agent_of_run(FILE *f, struct prime *p, const struct st_job_no
         return STRATA_NO_MEMORY;
 
     size_t used = put_name(f, p->agent);
-    (void)fprintf(f, "You are an agent of a run, for task %s. Your brief has that task.\n",
+    (void)fprintf(f, "You are an agent of a run, for task %s. Your prompt describes that task.\n",
                   job->task);
     if (p->lists[MESSAGES].count > 0 || p->lists[DOUBTS].count > 0)
         put_lists(f, p, headings_for[interface], used);

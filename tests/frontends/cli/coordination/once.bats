@@ -113,8 +113,8 @@ EOF
 @test "other arguments under the same key: 113, nothing runs" {
     try 0 once --key k -- sh -c "$effect"
     try 113 once --key k -- sh -c "$effect" other
-    has "$stderr" "not run: k stands for an action with other arguments, which is committed"
-    has "$stderr" "if that is the same in other words, do not run it"
+    has "$stderr" "not run: the key k belongs to an operation with different arguments, which is committed"
+    has "$stderr" "if you mean the same action, do not run it yourself"
     ran 1
     mkdir elsewhere && cd elsewhere # the key is bound to the arguments, not to the directory
     try 0 once --key k -- sh -c "$effect"
@@ -138,7 +138,7 @@ EOF
 
 @test "approval: 115 until a person approves; then once" {
     try 115 once --key pay --needs-approval -- sh -c "$effect"
-    has "$stderr" "pay waits for a person to approve it"
+    has "$stderr" "pay waits for an operator's approval"
     state_is pay proposed
     try 4 op approve pay
     ran 0
@@ -338,7 +338,7 @@ EOF
     try 0 op prune --older-than 1m --json
     json '.data.pruned == 3'
     try 113 once --key k1 -- sh -c "$effect"
-    has "$stderr" "not run: k1 was known before; its result was pruned"
+    has "$stderr" "not run: k1 was used before, and its result has been pruned"
     has "$stderr" "do not use another key for the same"
     try 9 op begin --key k2
     try 1 op show k2
@@ -380,7 +380,7 @@ EOF
         try 117 once --key deploy -- sh -c "$effect; exec sleep 60"
         has "$stderr" "deploy: outcome unknown since 20"
         has "$stderr" "do not retry and do not use another key"
-        has "$stderr" "A person has been asked"
+        has "$stderr" "An operator has been asked"
         has "$stderr" "go on with other work"
     done
     ran 1

@@ -297,7 +297,7 @@ two_tasks() {
     same "$(sed 's/^[0-9]* [^ ]* //' <<<"$output" | uniq)" "ann on desk: #1 added: build backend
 ann on desk: #2 added: build frontend, for bob, priority 1, waits for #1
 ann on desk: #1 done: it is up
-ann on desk: #2 title: build the frontend, held: blocked
+ann on desk: #2 title: build the frontend, on hold: blocked
 ann on desk: #2 opened again
 bob on desk: #2 failed: no time
 ann on desk: #3 to bob, message: see 2

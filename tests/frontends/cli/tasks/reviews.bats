@@ -22,7 +22,7 @@ field() { # field TASK NAME
     try 5 wait --wait 0s --agent cy
     hasnt "$stderr$(strata prime --agent cy)" "task 1"
     try 5 claim 1 --review --agent cy
-    has "$stderr" "bob reviews 1"
+    has "$stderr" "bob is already reviewing 1"
 
     strata release 1 --agent bob
     strata claim 1 --review --agent cy
@@ -115,7 +115,7 @@ field() { # field TASK NAME
     cd ../side/sub
     try 0 claim 1 --take-over
     has "$stderr" "has sent bob a message"
-    eval "${output##*into this work tree: }"
+    eval "${output##*into this worktree: }"
     rmdir ../sub; cd ..
     diff -r -x .git . "../it's mine"
     same "$(git -C "../it's mine" status --porcelain)" "$before"

@@ -43,7 +43,7 @@ bob_waits() {
     has "$stderr" "strata accept 1"
     tools next '{"agent":"bob"}'
     has "$output" "you can review task 1"
-    has "$(strata show 1)" "has to accept it"
+    has "$(strata show 1)" "must accept it"
     strata add b
     has "$(strata wait --agent bob)" "2  P2  b"
     try 5 wait --wait 0s --agent bob
@@ -85,7 +85,7 @@ bob_waits() {
     has "$(strata next)" "1  P2  a"
     strata done 1
     try 5 next --agent bob
-    has "$(strata wait)" "hand it in"
+    has "$(strata wait)" "submit it"
     strata done 2
     states done done
 }
