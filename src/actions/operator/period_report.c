@@ -11,7 +11,7 @@ static const struct param param_report_since = {
     .name = "since",
     .option = "--since",
     .placeholder = "TIME",
-    .help = "the period begins then, or so long ago",
+    .help = "the start of the period: a time, or a duration before now",
     .type = PARAM_PAST,
 };
 
@@ -19,7 +19,7 @@ static const struct param param_report_until = {
     .name = "until",
     .option = "--until",
     .placeholder = "TIME",
-    .help = "the period ends then (default: now)",
+    .help = "the end of the period; default: now",
     .type = PARAM_PAST_END,
 };
 

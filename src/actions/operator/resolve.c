@@ -195,8 +195,7 @@ static int refuse_task(struct action_call *call, const char *id, const strata_ta
                                      "strata update %s --reopen tries it again; strata cancel %s "
                                      "cancels it and unblocks the tasks that wait for it",
                                      task->id, task->id);
-    action_refuse(call, STRATA_INVALID, hint, "%s is a task that has failed: nothing to resolve",
-                  id);
+    action_refuse(call, STRATA_INVALID, hint, "%s is a failed task, not a conflict", id);
     return action_recommend(call, "update");
 }
 
@@ -404,7 +403,7 @@ static void resolve_text(struct action_call *call, FILE *f)
     if (action_given(call, &param_all_conflicts))
         say_all_settled(call);
     else if (action_given(call, &param_seen))
-        action_say_done(call, out_json_get(call->result, "id"), "noted: %s has been looked at",
+        action_say_done(call, out_json_get(call->result, "id"), "marked %s as seen",
                         out_json_get(call->result, "seen"));
     else
         say_settled(call);

@@ -85,7 +85,7 @@ static void put_blocked(FILE *f, const json_t *holds_up)
     size_t count = (size_t)json_integer_value(json_object_get(holds_up, "count"));
     for (size_t i = 0; i < count && i < TASKS_SHOWN; i++) {
         const json_t *task = json_array_get(json_object_get(holds_up, "tasks"), i);
-        (void)fprintf(f, "%s%s (", i == 0 ? "  holds up: " : ", ", out_json_get(task, "id"));
+        (void)fprintf(f, "%s%s (", i == 0 ? "  blocks: " : ", ", out_json_get(task, "id"));
         put_member(f, task, "title", 0);
         (void)fputc(')', f);
     }

@@ -114,14 +114,14 @@ static void describe_frozen(struct found_case *c)
 {
     static const struct case_answer answers[] = {
         {"confirm",
-         "Go on",
+         "Unfreeze the budget",
          {{"budget", "confirm"}, .options = {"--lost", "TEXT"}},
-         .input = "How much is missing from its list in this period?"},
+         .input = "How much was spent in this period that the budget does not list?"},
         {0},
     };
     case_show(c, "reason",
-              "after a forced move or a restore, spends may be missing; compare `strata budget "
-              "show` with your bills");
+              "after a forced coordinator move or a restore, spends may be missing; compare "
+              "`strata budget show` with your bills");
     case_offer(c, answers);
 }
 

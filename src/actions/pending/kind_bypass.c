@@ -9,15 +9,14 @@ static const struct {
 } checks[] = {
     [STRATA_BYPASS_UNCHECKED] =
         {"unknown", "the check could not run",
-         "these commits came without a check, and the target may be broken"},
+         "these commits were not checked, and the target branch may be broken"},
     [STRATA_BYPASS_PASSES] = {"passes", "the check passes",
-                              "these commits came without a check or a review, but the target "
-                              "works with them"},
+                              "these commits skipped the check and the review, but the target "
+                              "branch passes the check with them"},
     [STRATA_BYPASS_FAILS] = {"fails", "the check fails",
-                             "the target is broken, so only work that mends it can land"},
-    [STRATA_BYPASS_NO_CHECK] =
-        {"none", "there is no check",
-         "these commits came before any review, and nothing has tested them"},
+                             "the target branch is broken, so only work that fixes it can land"},
+    [STRATA_BYPASS_NO_CHECK] = {"none", "there is no check",
+                                "these commits were not reviewed, and nothing has tested them"},
 };
 
 static json_t *commits_json(const char *lines)
@@ -55,13 +54,14 @@ static json_t *title_of(const strata_landing_bypass *b, const json_t *commits)
     size_t unsure = count_with(commits, "unsure");
     size_t own = json_array_size(commits) - lost - unsure;
     if (own > 0)
-        return out_json_line("%s put %zu commit%s of task %s on %s by itself; %s", b->agent, own,
-                             own == 1 ? "" : "s", b->task, b->target, check);
+        return out_json_line("%s put %zu commit%s of task %s on %s, bypassing the merge queue; %s",
+                             b->agent, own, own == 1 ? "" : "s", b->task, b->target, check);
 
     size_t count = lost > 0 ? lost : unsure;
     const char *verb = lost > 0 ? "lost" : "got";
-    return out_json_line("%s %s %zu commit%s without the lander while %s worked on task %s; %s",
-                         b->target, verb, count, count == 1 ? "" : "s", b->agent, b->task, check);
+    return out_json_line(
+        "%s %s %zu commit%s outside the merge queue while %s worked on task %s; %s", b->target,
+        verb, count, count == 1 ? "" : "s", b->agent, b->task, check);
 }
 
 static int add_bypass(void *all, const strata_landing_bypass *b)
@@ -110,9 +110,9 @@ static void show_commits(struct found_case *c)
                       out_json_get(one, "subject"));
 
         if (json_object_get(one, "lost") != NULL)
-            st_buf_printf(&lines, " (taken off)");
+            st_buf_printf(&lines, " (removed)");
         if (json_object_get(one, "unsure") != NULL)
-            st_buf_printf(&lines, " (made in a new work tree)");
+            st_buf_printf(&lines, " (made in a new worktree)");
     }
 
     c->failed |= lines.failed;
@@ -122,7 +122,7 @@ static void show_commits(struct found_case *c)
 int bypass_case_describe(strata *s, struct found_case *c)
 {
     static const struct case_answer answers[] = {
-        {"waive", "Close this case", .call.command = {"landing", "waive"}},
+        {"waive", "Dismiss this item", .call.command = {"landing", "waive"}},
         {0},
     };
     (void)s;
@@ -131,12 +131,14 @@ int bypass_case_describe(strata *s, struct found_case *c)
     case_show(c, "output", out_json_get(c->evidence, "text"));
     case_show(c, "meaning", out_json_get(c->evidence, "meaning"));
     case_show(c, "advice",
-              "keep the commits, or undo them on the target with `git revert COMMIT`. Then close "
-              "this case");
+              "keep the commits, or undo them on the target branch with `git revert COMMIT`. Then "
+              "dismiss this item");
     if (count_with(json_object_get(c->evidence, "commits"), "lost") > 0)
-        case_show(c, "taken off",
-                  "unless you have done that yourself, bring them back with `git merge COMMIT`");
+        case_show(
+            c, "taken off",
+            "unless you removed those commits yourself, restore them with `git merge COMMIT`");
     case_offer(c, answers);
-    case_say_meanwhile(c, "The commits stay on the target, and `strata run` does not exit with 0.");
+    case_say_meanwhile(
+        c, "The commits stay on the target branch, and `strata run` does not exit with 0.");
     return STRATA_OK;
 }

@@ -113,7 +113,7 @@ static json_t *outcome_of(const strata_operation *o)
     json_auto_t *text = out_json_repaired(said);
     if (text == NULL)
         return NULL;
-    return out_json_line("exit status %d%s%s", result.exit, said.n > 0 ? ": " : "",
+    return out_json_line("exit code %d%s%s", result.exit, said.n > 0 ? ": " : "",
                          out_excerpt(json_string_value(text)).text);
 }
 
@@ -142,8 +142,8 @@ static int describe_failure(strata *s, struct found_case *c, size_t index)
         (void)snprintf(name, sizeof name, "again-%zu", index + 1);
     (void)snprintf(label, sizeof label, "Let %s run again", key);
     struct case_call again = {{"op", "again"}, {"--reason", "TEXT"}, .subject = key};
-    case_offer(
-        c, (struct case_answer[]){{name, label, again, .input = "Why is a new run safe?"}, {0}});
+    case_offer(c,
+               (struct case_answer[]){{name, label, again, .input = "Why is a retry safe?"}, {0}});
     return code;
 }
 
@@ -154,11 +154,13 @@ int command_case_describe(strata *s, struct found_case *c)
     for (size_t i = 0; i < count && i < SHOWN_MAX && code == STRATA_OK; i++)
         code = describe_failure(s, c, i);
     if (count > SHOWN_MAX)
-        case_show(c, "earlier ones", "`strata op list` shows the exit status of each");
+        case_show(c, "earlier ones", "`strata op list` shows the exit code of each");
 
     const char *label = count == 1 ? "Accept the failure" : "Accept all these failures";
     struct case_call accept = {{"op", "accept"}, {"--all"}, .subject = ""};
     case_offer(c, (struct case_answer[]){{"accept", label, .call = accept}, {0}});
-    case_say_meanwhile(c, "Callers of the key get the failure again; the command does not run.");
+    case_say_meanwhile(
+        c,
+        "Callers with the same idempotency key get the failure again; the command does not run.");
     return code;
 }

@@ -43,7 +43,7 @@ static json_t *overlap_title(const char *path, const strata_pending *p)
         what = p->attribute;
     else if (st_take_text(&pointer, ST_ITEM_JSON) && pointer.n > 0)
         what = pointer.p;
-    return out_json_line("%s: %s was changed in %zu places at once", path, what, p->count);
+    return out_json_line("%s: %s was changed concurrently in %zu places", path, what, p->count);
 }
 
 static bool asks_about_heading(const struct found_case *c)
@@ -61,7 +61,7 @@ static int add_conflict(void *arg, const strata_pending *p)
             since_ms = p->items[i].time_ms;
     if (strata_entity_kind(p->entity) != STRATA_ENTITY_DOCUMENT)
         return case_add(all, CASE_CONFLICT, p->id, p->entity, since_ms,
-                        out_json_line("%s %s was written in %zu places at once", p->entity,
+                        out_json_line("%s %s was written concurrently in %zu places", p->entity,
                                       p->attribute, p->count),
                         evidence);
     const char *path = strchr(p->entity, ':') + 1;
@@ -119,7 +119,7 @@ int conflict_case_describe(strata *s, struct found_case *c)
     (void)s;
     static const struct case_answer another[] = {
         {"value",
-         "Write another",
+         "Write another value",
          {{"resolve"}, .options = {"--value", "TEXT"}},
          "What should it be?",
          .reads_files = true},

@@ -159,7 +159,7 @@ static void offer_removal(struct found_case *c, const strata_task *t, const char
     if (depends_on(t, next)) {
         (void)snprintf(label, sizeof label, "%s does not wait for %s", t->id, next);
     } else if (strcmp(t->parent, next) == 0) {
-        (void)snprintf(label, sizeof label, "%s is no part of %s", t->id, next);
+        (void)snprintf(label, sizeof label, "%s is not a subtask of %s", t->id, next);
         call.options[1] = "--kind";
         call.options[2] = "parent";
     } else {

@@ -44,7 +44,7 @@ static const struct file_wording {
                               {"delete", "Delete everywhere", "track", "--take"}}},
     [ST_PROBLEM_HELD] =
         {"held",
-         "Git has put a text there that is not the shared one",
+         "Git replaced it with a version that differs from the shared one",
          "Such a file stays as Git has it, and receives nothing, until it is edited. " COVERS_BOTH,
          true,
          {{"restore", "Write the shared text", "track", NULL},

@@ -35,6 +35,6 @@ int guarded_case_describe(strata *s, struct found_case *c)
     case_show(c, "files", out_json_get(c->evidence, "files"));
     case_show(c, CASE_LABEL_GUARDED, out_json_get(c->evidence, "diff"));
     case_offer(c, answers);
-    case_say_meanwhile(c, "Its work is neither checked nor landed. Other work goes on.");
+    case_say_meanwhile(c, "Its work is neither checked nor landed. Other work continues.");
     return STRATA_OK;
 }

@@ -113,13 +113,15 @@ int key_case_describe(strata *s, struct found_case *c)
         if (is_landing && strata_landing_get(s, name.text, &landing) == STRATA_OK)
             case_show(c, "commit", landing.commit);
 
-        offer(c, "keep", i + 1, name.text, twice ? "Go by the work on" : "Keep all; the key names");
+        offer(c, "keep", i + 1, name.text,
+              twice ? "Use the work of task" : "Keep all; the key refers to");
         if (!json_is_true(json_object_get(task, "finished")))
             offer(c, "cancel", i + 1, name.text, "Cancel");
     }
 
-    const char *meanwhile = twice ? "Lists show one task, and all results are kept."
-                                  : "Each task is handed out, and the key names none of them.";
+    const char *meanwhile =
+        twice ? "Lists show one task, and all results are kept."
+              : "Agents get each of these tasks, and the key refers to none of them.";
     case_say_meanwhile(c, meanwhile);
     return STRATA_OK;
 }

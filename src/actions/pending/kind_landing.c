@@ -73,17 +73,17 @@ static const char *advice_of(const strata_landing_halt *halt)
         return "";
     if (halt->fetch_failed)
         return "check the network, the remote's address and your login. A run waits for up to six "
-               "hours, and goes on when the remote is back. No work is lost";
+               "hours, and continues when the remote is back. No work is lost";
     if (halt->kind == STRATA_HOLD_RED)
-        return "commit a fix to the target, or add a task for it: work that passes the check still "
-               "lands. If the check passes in your own tree, it needs files that Git does not "
-               "have: "
-               "install them with `strata rules --setup COMMAND`, or name them in .worktreeinclude";
+        return "commit a fix to the target branch, or add a task for it: work that passes the "
+               "check still lands. If the check passes in your own worktree, it needs files that "
+               "Git does not have: install them with `strata rules --setup COMMAND`, or name them "
+               "in .worktreeinclude";
     if (halt->kind == STRATA_HOLD_EDITS)
         return "commit or stash the edits; Strata never discards them";
     if (out_halt_is_for_forge(halt))
-        return "check that the forge is up, and that the lander has a login or a token for it. No "
-               "work is lost";
+        return "check that the forge is up, and that `strata land` has a login or a token for it. "
+               "No work is lost";
     if (is_for_signing(halt))
         return "unlock your signing key, then run `strata land`. No work is lost, and no attempt "
                "is used";
@@ -129,7 +129,8 @@ static int add_skipped(void *all, const strata_task *t, uint64_t done_ms)
 {
     bool has_landed = strata_task_value(t, "landed")[0] != '\0';
     const char *lack =
-        has_landed ? "its confinement or its guards, or its pull request" : "landing it";
+        has_landed ? "its confinement or its guards (--confine, --guard), or its pull request"
+                   : "landing it";
     json_t *title = out_json_line("an older Strata finished task %s without %s: %s", t->id, lack,
                                   out_excerpt(t->title).text);
     return case_add(all, CASE_UNLANDED, NULL, t->id, done_ms, title, json_object());
@@ -180,7 +181,7 @@ static int describe_skipped(strata *s, struct found_case *c)
     case_show(c, "commit", d.commit[0] != '\0' ? d.commit : "(none was recorded)");
     case_show(c, "branch", d.branch);
     case_offer(c, answers);
-    case_say_meanwhile(c, "It counts as done, and later tasks go on.");
+    case_say_meanwhile(c, "It counts as done, and the tasks that depend on it can start.");
     return STRATA_OK;
 }
 
@@ -200,6 +201,6 @@ int landing_case_describe(strata *s, struct found_case *c)
 
     struct case_call retry = {{"landing", "retry"}, .subject = out_json_get(c->evidence, "target")};
     case_offer(c, (struct case_answer[]){{"retry", "Try again", .call = retry}, {0}});
-    case_say_meanwhile(c, "The tasks wait, and none is blamed.");
+    case_say_meanwhile(c, "Merging is paused. No attempts are used.");
     return STRATA_OK;
 }

@@ -31,7 +31,7 @@ static int add_request(void *all, const strata_landing_request *request)
         title = out_json_line("the pull request of task %s was closed", request->task);
     else
         title = out_json_line(
-            "the pull request of task %s is said to be merged, but %s lacks its change",
+            "the pull request of task %s is reported as merged, but %s lacks its change",
             request->task, request->target);
     return case_add(all, CASE_REQUEST, NULL, request->task, request->since_ms, title,
                     out_json_request(request));
@@ -47,7 +47,7 @@ int pull_request_case_describe(strata *s, struct found_case *c)
     static const struct case_answer answers[] = {
         {"land", "Open a new pull request", .call.command = {"landing", "add"}},
         {"cancel", "Cancel the task", .call.command = {"cancel"}},
-        {"waive", "Let it be done", .call.command = {"landing", "waive"}},
+        {"waive", "Mark it done without merging", .call.command = {"landing", "waive"}},
         {0},
     };
     static const struct case_answer to_notice[] = {
@@ -73,6 +73,6 @@ int pull_request_case_describe(strata *s, struct found_case *c)
 
     case_offer(c, answers);
     case_say_meanwhile(
-        c, "The task waits, and is not blamed. If the pull request is opened again, it goes on.");
+        c, "The task waits, and no attempt is used. It continues if the pull request is reopened.");
     return STRATA_OK;
 }

@@ -94,9 +94,9 @@ static int describe_long_wait(struct found_case *c)
         {"fact", "unset"}, {ST_USAGE_LIMIT_ENTITY, c->subject}, .subject = "", .unguarded = true};
     case_show(c, "reason", out_json_get(c->evidence, "reason"));
     case_show(c, "since", out_json_get(c->evidence, "waits_since"));
-    case_offer(c, (struct case_answer[]){{"retry", "Let it try now", .call = try_now}, {0}});
-    case_say_meanwhile(
-        c, "If it still runs, it tries twice an hour, and goes on when it gets through.");
+    case_offer(c, (struct case_answer[]){{"retry", "Retry now", .call = try_now}, {0}});
+    case_say_meanwhile(c, "If the worker is still running, it retries twice an hour, and continues "
+                          "once that succeeds.");
     return STRATA_OK;
 }
 
@@ -109,7 +109,7 @@ int request_case_describe(strata *s, struct found_case *c)
 
     struct case_call resume = {{"resume"}, {"--worker", c->subject}, .subject = ""};
     case_show(c, "reason", out_json_get(c->evidence, "reason"));
-    case_offer(c, (struct case_answer[]){{"resume", "Let it go on", .call = resume}, {0}});
-    case_say_meanwhile(c, "It takes no task; other agents do.");
+    case_offer(c, (struct case_answer[]){{"resume", "Resume the worker", .call = resume}, {0}});
+    case_say_meanwhile(c, "This worker takes no tasks; other agents still do.");
     return STRATA_OK;
 }

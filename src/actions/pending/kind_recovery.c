@@ -114,7 +114,8 @@ static void offer_retries(struct found_case *c, const json_t *keys)
         {"retry",
          "None of the unstarted keys has run; let them and new keys run",
          {{"coordinator", "clear"}, {"--evidence", "TEXT"}, .subject = ""},
-         .input = "How do you know that they have not run, and that no lost key comes again?"},
+         .input =
+             "How do you know that they have not run, and that no lost operation will be retried?"},
         {0},
     };
     case_offer(c, answers);
@@ -143,11 +144,13 @@ int new_keys_case_describe(strata *s, struct found_case *c)
         return code;
 
     show_lines(c, "unstarted key", left.unstarted);
-    show_advised(c, "started key", left.started, "it may have run; settle it in its own case");
-    show_advised(c, "budget", left.budgets, "frozen; confirm it in its own case");
+    show_advised(c, "started key", left.started,
+                 "it may have run; settle it in its own pending item");
+    show_advised(c, "budget", left.budgets, "frozen; confirm it in its own pending item");
     show_locks(c, left.locks);
     case_show(c, "locks",
-              "one that only the lost part knew is free here; its holder may go on for a term");
+              "a lock that only the lost ledger entries recorded is free here, but its holder may "
+              "use it until its lease expires");
     if (json_array_size(left.unstarted) > 0)
         offer_retries(c, left.unstarted);
 
@@ -211,7 +214,7 @@ int quarantine_case_describe(strata *s, struct found_case *c)
     static const struct case_answer answers[] = {
         {"restore", "Record them, so that they do not run again", .terminal = true,
          .call = {{"quarantine", "restore"}, .unguarded = true}},
-        {"dismiss", "Leave that ledger aside", .terminal = true,
+        {"dismiss", "Ignore the quarantined ledger", .terminal = true,
          .call = {{"quarantine", "dismiss"}, .unguarded = true}},
         {0},
     };
@@ -230,8 +233,9 @@ int quarantine_case_describe(strata *s, struct found_case *c)
 
     bool has_none = code == STRATA_OK && json_array_size(operations) == 0;
     if (has_none)
-        case_show(c, "operations", "the shared ledger knows each one that it has started");
+        case_show(c, "operations",
+                  "the shared ledger has every operation that the quarantined one started");
     case_offer(c, has_none ? answers + 1 : answers);
-    case_say_meanwhile(c, has_none ? "All work goes on." : "These keys can run a second time.");
+    case_say_meanwhile(c, has_none ? "All work continues." : "These keys can run a second time.");
     return STRATA_OK;
 }

@@ -18,12 +18,12 @@ static json_t *trouble_of(const struct recurring_search *search, const strata_re
     if (r->fault[0] != '\0')
         return out_json_line("%s", r->fault);
     if (r->unfinished_since_ms != 0)
-        return out_json_line("agents have begun it three times or more, and finished none");
+        return out_json_line("agents have started it at least three times, and never finished it");
     if (r->skips >= SKIPS_FOR_A_CASE)
-        return out_json_line("%" PRIu64 " times in a row were skipped; the last because %s",
+        return out_json_line("%" PRIu64 " occurrences in a row were skipped; the last because %s",
                              r->skips, r->skip_reason);
     if (r->expired)
-        return out_json_line("its last time expired before an agent asked for it");
+        return out_json_line("its last occurrence expired before an agent asked for it");
     if (r->unasked && search->sees_claims)
         return out_json_line("no agent has asked for %s", r->last);
     return NULL;
@@ -61,11 +61,14 @@ int recurring_case_describe(strata *s, struct found_case *c)
 {
     /* Resuming a recurring task that runs makes it forget the times before now. */
     static const struct case_answer answers[] = {
-        {"go-on", "Go on with the next time", .call = {{"update"}, .options = {"--state", "open"}}},
+        {"go-on", "Continue with the next occurrence",
+         .call = {{"update"}, .options = {"--state", "open"}}},
         {"start", "Start it now", .call = {{"update"}, .options = {"--start-now"}}},
-        {"pause", "Pause the rule", .call = {{"update"}, .options = {"--state", "paused"}},
+        {"pause", "Pause the recurring task",
+         .call = {{"update"}, .options = {"--state", "paused"}},
          .undo = {{"update"}, .options = {"--state", "open"}}},
-        {"cancel", "End the rule", .call.command = {"cancel"}, .undo.command = {"reopen"}},
+        {"cancel", "Cancel the recurring task", .call.command = {"cancel"},
+         .undo.command = {"reopen"}},
         {0},
     };
     strata_task_details d;
@@ -76,6 +79,6 @@ int recurring_case_describe(strata *s, struct found_case *c)
     case_show(c, "rule", out_rule_summary(&d.task).text);
     case_show(c, "for", d.task.agent);
     case_offer(c, answers);
-    case_say_meanwhile(c, "The rule goes on. The case ends when an occurrence has run.");
+    case_say_meanwhile(c, "The schedule continues. This item closes when an occurrence has run.");
     return STRATA_OK;
 }

@@ -54,7 +54,8 @@ static int add_if_silent(struct case_search *all, const char *agent, json_t *own
     if (code != STRATA_OK || until_ms > out_now_ms())
         return code;
     return case_add(all, CASE_SILENT, NULL, agent, until_ms > p.since_ms ? until_ms : p.since_ms,
-                    out_json_line("agent %s holds work: %s", agent, p.text), json_incref(owned));
+                    out_json_line("agent %s still has claims: %s", agent, p.text),
+                    json_incref(owned));
 }
 
 int silent_cases_find(struct case_search *all)
@@ -97,6 +98,6 @@ int silent_case_describe(strata *s, struct found_case *c)
     show_names(c, "locks", "lock");
     show_names(c, "reservations", "reserved");
     case_offer(c, silent_answers);
-    case_say_meanwhile(c, "Its work becomes free when the terms end.");
+    case_say_meanwhile(c, "Its work becomes free when its leases expire.");
     return STRATA_OK;
 }

@@ -9,9 +9,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define NO_LEDGER    "Claims, locks and once-only operations are refused on this copy."
-#define NO_WRITES    "Writes are refused on this copy."
-#define WRITES_GO_ON "Writes go on until the limit."
+#define NO_LEDGER    "Claims, locks and once-only operations are refused on this replica."
+#define NO_WRITES    "Writes are refused on this replica."
+#define WRITES_GO_ON "Writes continue until the limit is reached."
 
 /* The service runs, but reaches no majority. Only its status file knows that. */
 #define STOP_NO_MAJORITY STRATA_STOPS
@@ -32,7 +32,7 @@
 
 #define FOLD_EPOCHS                                                                                \
     {                                                                                              \
-        "fold", "Make room; all copies then need Strata 0.5.0", .terminal = true, .call = {        \
+        "fold", "Make room; all replicas then need Strata 0.5.0", .terminal = true, .call = {      \
             {"doctor"},                                                                            \
             {"--fold-epochs"},                                                                     \
             .subject = "",                                                                         \
@@ -42,7 +42,10 @@
 
 #define ANOTHER_DECIDES                                                                            \
     {                                                                                              \
-        "elsewhere", "Another copy decides", .call = { {"coordinator", "ack"}, .subject = "" }     \
+        "elsewhere", "Another replica is the coordinator", .call = {                               \
+            {"coordinator", "ack"},                                                                \
+            .subject = ""                                                                          \
+        }                                                                                          \
     }
 
 static const struct stop_text {
@@ -52,7 +55,7 @@ static const struct stop_text {
 } texts[] = {
     [STRATA_STOP_DAMAGED] = {CASE_STORAGE,
                              "damaged",
-                             "the log of this copy is damaged",
+                             "the log of this replica is damaged",
                              "a repair moves damaged parts aside, and deletes nothing",
                              NO_WRITES,
                              {{"repair", "Repair it", .terminal = true,
@@ -79,47 +82,47 @@ static const struct stop_text {
     [STRATA_STOP_DISK_FULL] = {CASE_STORAGE,
                                "disk-full",
                                "the disk of this workspace is full",
-                               "free some space on it; Strata then goes on by itself",
+                               "free some space on it; Strata then resumes by itself",
                                NO_WRITES,
                                {{0}}},
     [STRATA_STOP_NEW_KEYS] =
         {CASE_COORDINATOR,
          "new-keys",
-         "after a recovery, a forced move or a restore, every new once-only key starts in doubt",
-         "a key that only the lost part of the ledger knew would run a second time; so let the "
-         "agents repeat their unfinished work before you answer",
+         "after a recovery, a forced coordinator move or a restore, every new idempotency key "
+         "starts in doubt",
+         "an operation that only the lost ledger entries recorded would run a second time, so let "
+         "the agents retry their unfinished work before you answer",
          "No new operation or spend runs.",
          {{"clear",
            "Let new keys run",
            {{"coordinator", "clear"}, {"--evidence", "TEXT"}, .subject = ""},
-           .input = "How do you know that no lost key comes again?"}}},
+           .input = "How do you know that no lost operation will be retried?"}}},
     [STRATA_STOP_SEALED] =
         {CASE_COORDINATOR,
          "sealed",
-         "the ledger is sealed for another copy, which may not have accepted it",
-         "bring the ledger there with `strata sync --ledger` on both copies, or "
-         "with `strata merge-state`; then run `strata coordinator move --accept` "
-         "there",
-         "No copy decides about claims, locks and once-only operations.",
+         "the ledger is sealed for a move to another replica, which may not have accepted it",
+         "bring the ledger there with `strata sync --ledger` on both replicas, or with `strata "
+         "merge-state`; then run `strata coordinator move --accept` there",
+         "There is no coordinator, so claims, locks and once-only operations are refused.",
          {ANOTHER_DECIDES}},
     [STRATA_STOP_SEALED_FOR_HERE] =
         {CASE_COORDINATOR,
          "to-accept",
-         "the ledger is sealed for this copy, and waits to be accepted",
+         "the ledger is sealed for a move to this replica, and waits to be accepted",
          "",
-         "No copy decides about claims, locks and once-only operations.",
-         {{"accept", "Let this copy decide", .terminal = true,
+         "There is no coordinator, so claims, locks and once-only operations are refused.",
+         {{"accept", "Make this replica the coordinator", .terminal = true,
            .call = {{"coordinator", "move"}, {"--accept"}, .subject = ""}}}},
     [STRATA_STOP_ROLE_LOST] =
         {CASE_COORDINATOR,
          "copied",
-         "this state was copied or restored, so it does not decide any more",
-         "if two copies decide, an operation can run twice; so take over only if the original is "
+         "this replica was copied or restored, so it is no longer the coordinator",
+         "with two coordinators, an operation can run twice, so take over only if the original is "
          "gone",
          NO_LEDGER,
          {ANOTHER_DECIDES,
           {"force",
-           "The original is gone; let this copy decide",
+           "The original is gone; make this replica the coordinator",
            {{"coordinator", "move"}, {"--force", "--reason", "TEXT"}, .subject = ""},
            .input = "What happened to it?",
            .terminal = true}}},
@@ -134,7 +137,7 @@ static const struct stop_text {
     [STOP_LEDGER_DAMAGED] =
         {CASE_STORAGE,
          "ledger-damaged",
-         "the ledger of this copy is damaged",
+         "the ledger of this replica is damaged",
          "",
          NO_LEDGER,
          {{"repair", "Repair it", .terminal = true,
@@ -144,11 +147,12 @@ static const struct stop_text {
     [STOP_LEDGER_GONE] =
         {CASE_STORAGE,
          "ledger-gone",
-         "the ledger of this copy is gone",
-         "if another copy has it, `strata merge-state` of that copy brings it back",
+         "the ledger of this replica is gone",
+         "if another replica has it, `strata merge-state` with that replica's directory restores "
+         "it",
          NO_LEDGER,
          {{"force",
-           "No copy has it; begin a new one",
+           "No replica has it; start a new ledger",
            {{"coordinator", "move"}, {"--force", "--reason", "TEXT"}, .subject = ""},
            .input = "What happened to it?",
            .terminal = true}}},

@@ -5,7 +5,7 @@
 #include "actions/pending/cases_internal.h"
 #include "base/util/text_scan.h"
 
-#define CHECK_RIGHT "check your right to push. No work is lost"
+#define CHECK_RIGHT "check that you have permission to push. No work is lost"
 
 /* The rule that names the target. */
 struct scope_search {
@@ -39,7 +39,8 @@ static void add_both_ways(struct st_buf *text, const struct scope_search *search
     (void)snprintf(night, sizeof night, "%.*s/%s", remote_size, target,
                    is_named_night ? "strata-night" : "night");
 
-    st_buf_add_text(text, "if the branch is protected, choose one pull request a night, with `");
+    st_buf_add_text(text,
+                    "if the branch is protected, choose one pull request for each run, with `");
     st_buf_add_str(text, st_buf_str(&search->command));
     st_buf_add_text(text, " --land ");
     out_add_shell_word(text, night);
@@ -55,7 +56,8 @@ json_t *refused_push_advice(strata *s, const char *target)
 {
     json_auto_t *nights = NULL;
     if (out_night_rules(s, &nights) == STRATA_OK && json_object_get(nights, target) != NULL)
-        return json_string("the night's branch must not be protected; otherwise " CHECK_RIGHT);
+        return json_string("the branch that collects the run's work must not be protected; "
+                           "otherwise " CHECK_RIGHT);
 
     struct scope_search search = {.target = target, .command = st_buf_new()};
     st_buf_add_text(&search.command, "strata rules");

@@ -43,7 +43,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     try 0 pending --json
     json '[.data.cases[] | [.subject, .blocking, .holds_up.count]] == [["3", true, 2], ["1", false, 0], ["2", false, 0]]'
     try 0 pending --limit 1
-    has "$output" "holds up: 4 (next), 5 (last)"
+    has "$output" "blocks: 4 (next), 5 (last)"
     has "$output" "reason: no network"
     has "$stderr" "there is more"
     has "$(strata status)" "pending    3 (strata pending): 3 failed"
@@ -111,7 +111,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
         try 0 pending
         has "$output" "command: sh -c 'seq 20;"
         has "$output" "the last 8 of 20 lines"
-        has "$output" "holds up: 1 (mail)"
+        has "$output" "blocks: 1 (mail)"
         has "$(strata pending "$(first .id)")" $'| 1\n'
         late=$(command_of failed)
         give 2 "$late" # without its evidence
@@ -157,7 +157,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     fall_silent idle
     same "$(strata pending)" "nothing is pending"
     fall_silent bob
-    has "$(strata pending)" "agent bob holds work: no heartbeat for 5 min"
+    has "$(strata pending)" "agent bob still has claims: no heartbeat for 5 min"
     has "$(strata pending)" "reserved: src"
     late=$(command_of release)
     give 0 "$(command_of wait)"

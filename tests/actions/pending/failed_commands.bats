@@ -34,7 +34,7 @@ succeed() { # PREFIX: more operations than a search reads without its cache
     try 0 op show m2 --json
     json '.data | .state == "committed" and .exit_status == 1'
     waits command "operation m2 failed"
-    has "$output" "exit status 1: smtp down"
+    has "$output" "exit code 1: smtp down"
 }
 
 @test "one case lists them; one runs again, and the others are accepted" {

@@ -39,7 +39,7 @@ second_copy() {
     try 0 pending --json
     json '[.data.cases[].subject] == ["new-keys", "ads"]'
     try 0 prime
-    has "$output" "every new once-only key starts in doubt"
+    has "$output" "every new idempotency key starts in doubt"
     answer clear
     answer confirm 0
     nothing_waits
@@ -62,7 +62,7 @@ second_copy() {
 @test "a sealed ledger waits on both copies, until the move is complete" {
     second_copy
     person 0 coordinator move --reason trip --to "$(strata -C ../pi coordinator show --json | jq -r .data.place)"
-    waits coordinator "sealed for another copy"
+    waits coordinator "sealed for a move to another replica"
     cd ../pi
     strata merge-state ../work
     waits coordinator "waits to be accepted"
@@ -130,7 +130,7 @@ second_copy() {
     strata fact set a b d
     change_last_checksum .strata/log/*/*.jsonl
     run ! strata fact set a b f
-    waits storage "log of this copy is damaged"
+    waits storage "log of this replica is damaged"
     answer repair
     try 0 fact set a b f
     try 0 pending
@@ -141,11 +141,11 @@ second_copy() {
     strata once --key first -- true
     change_last_checksum .strata/strong/log/*/*.jsonl
     try 111 once --key second -- true
-    waits storage "ledger of this copy is damaged"
+    waits storage "ledger of this replica is damaged"
     has "$output" "strata doctor --fix --give-up-ledger"
 
     person 1 doctor --fix --give-up-ledger
-    waits storage "ledger of this copy is gone"
+    waits storage "ledger of this replica is gone"
     answer force
     answer clear
     nothing_waits
@@ -159,7 +159,7 @@ second_copy() {
     rm -r .strata/strong/log/*/*.old .strata/strong/index*
     try 111 once --key second -- true
     try 0 pending
-    has "$output" "ledger of this copy is damaged"
+    has "$output" "ledger of this replica is damaged"
     has "$output" "strata doctor --fix"
 
     strata doctor --fix --from ../backup
@@ -197,7 +197,7 @@ second_copy() {
     hasnt "$output" received
 
     try 0 -C ../pi log
-    has "$output" "received records of another copy"
+    has "$output" "received records from another replica"
     hasnt "$output" epoch
 }
 

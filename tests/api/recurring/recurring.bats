@@ -97,7 +97,7 @@ work_once() {
     at 13 09:00
     occurrences "1@13T0700 ready"
     has "$(skips)" "task 1 skipped: 7 times, 2031-01-06T07:00:00Z to 2031-01-12T07:00:00Z: no agent asked for it"
-    waits recurring "7 times in a row were skipped"
+    waits recurring "7 occurrences in a row were skipped"
     work_once 1@20310113T070000Z fine
     nothing_waits
 }
@@ -117,7 +117,7 @@ work_once() {
         dies
     done
     at 09 07:01
-    waits recurring "begun it three times or more, and finished none"
+    waits recurring "started it at least three times, and never finished it"
     id=$(strata pending --json | jq -r '.data.cases[0].id')
 
     dies
@@ -136,7 +136,7 @@ work_once() {
         try 0 release "1@203101${day}T070000Z"
     done
     at 11 07:01
-    waits recurring "finished none"
+    waits recurring "never finished it"
     answer go-on
     nothing_waits
 }

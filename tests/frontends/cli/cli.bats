@@ -571,7 +571,7 @@ conflict() {
     has "$stderr" "pending for api port: = 8080 (ann on a"
     has "$stderr" "strata pending"
     try 0 pending
-    has "$output" "api port was written in 2 places at once"
+    has "$output" "api port was written concurrently in 2 places"
     has "$output" "9090 (bob on b"
     has "$output" "Take 2: strata resolve c"
     try 0 pending --json
@@ -627,7 +627,7 @@ conflict() {
     strata --dir b merge-state a >/dev/null
     run "$STRATA" --dir b status
     same "$(grep -c 'clock is' <<<"$output")" 1
-    grep 'clock is' <<<"$output" | grep -Eq '^copy +a .*; its clock is (1 d|24 h|23 h)[^,]* ahead of this one'
+    grep 'clock is' <<<"$output" | grep -Eq '^replica +a .*; its clock is (1 d|24 h|23 h)[^,]* ahead of this one'
     strata --dir b status --json | jq -e '[.data.replicas[] | select(.ahead_ms > 86000000) | .name] == ["a"]'
     same "$(strata --dir b fact get api port)" 1
     echo -3600 >ahead

@@ -46,7 +46,7 @@ retries_are() { # retries_are TASK COUNT
     team_commits main 'sed -i.old 1s/.*/team/ file && rm file.old'
     try 5 land
     state_is 1 landing
-    has "$(strata pending)" "is said to be merged, but origin/main lacks its change"
+    has "$(strata pending)" "is reported as merged, but origin/main lacks its change"
 }
 
 @test "merged does not count if a person has taken the change out of the branch" {

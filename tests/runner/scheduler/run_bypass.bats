@@ -44,7 +44,7 @@ has_no_case() {
     agent "git switch -q main; $COMMIT"
     night 1
     has "$output" "agent-job-1 moved main by itself in task 1, and the check passes"
-    has "$output" "put 1 commit of task 1 on main by itself"
+    has "$output" "put 1 commit of task 1 on main, bypassing the merge queue"
     ran 1
     states_are 'done'
     the_case_is passes "work 1"

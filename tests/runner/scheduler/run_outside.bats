@@ -29,7 +29,7 @@ the_case_has() { # the_case_has MARK SUBJECTS
     commit mine
     agent 'git update-ref refs/heads/main HEAD~; touch work'
     night 1
-    has "$output" "main lost 1 commit without the lander"
+    has "$output" "main lost 1 commit outside the merge queue"
     the_case_has lost mine
 }
 

@@ -215,7 +215,7 @@ static const char *size_text(struct cli *c, uint64_t bytes)
 
 static void put_replica(const strata_replica_info *r)
 {
-    cli_put("copy       %s (%s%s): %s", r->name[0] != '\0' ? r->name : r->id, r->id,
+    cli_put("replica    %s (%s%s): %s", r->name[0] != '\0' ? r->name : r->id, r->id,
             r->self ? ", this one" : "", say_count(r->records, "record", "records").text);
     if (r->last_ms != 0)
         cli_put(", last %s", say_age(r->last_ms).text);
@@ -357,7 +357,7 @@ static void put_attention(struct cli *c, const strata_status *st, const json_t *
     if (st->unseen > 0)
         cli_line("unseen     %" PRIu64 " (strata pending --unseen)", st->unseen);
     if (st->waiting > 0)
-        (void)printf("waiting    %s of other copies, for earlier ones that are missing\n",
+        (void)printf("waiting    %s from other replicas, until the earlier ones arrive\n",
                      say_count(st->waiting, "record", "records").text);
     unsent_records_each(c, put_unsent, NULL);
     if (st->quarantined > 0)
@@ -385,7 +385,7 @@ static void put_workspace(struct cli *c, const strata_status *st)
     cli_line("records    %" PRIu64 ", %s", st->records, size_text(c, st->log_size));
     for (size_t i = 0; i < st->replica_count; i++)
         put_replica(&st->replicas[i]);
-    (void)printf("checksum   %s (equal on copies that show the same)\n", st->digest);
+    (void)printf("checksum   %s (equal on replicas that have the same data)\n", st->digest);
     put_remote_ledger(c->s);
     json_auto_t *cluster = cli_cluster_overview(c);
     if (cluster != NULL)
@@ -470,13 +470,13 @@ static int cmd_merge_state(struct cli *c)
                         (json_int_t)r.writers, "waiting", (json_int_t)r.waiting, "pending_before",
                         (json_int_t)r.pending_before, "pending", (json_int_t)r.pending_after);
     if (r.records == 0)
-        (void)puts("nothing new there");
+        (void)puts("that replica has nothing new");
     else
         cli_line("received %s; %" PRIu64 " pending%s",
                  say_count(r.records, "record", "records").text, r.pending_after,
                  r.pending_after > 0 ? " (strata pending)" : "");
     if (r.waiting > 0)
-        cli_note(c, "%s for earlier ones that the copy does not have",
+        cli_note(c, "%s for earlier ones that the other replica does not have",
                  say_count(r.waiting, "record waits", "records wait").text);
     return 0;
 }

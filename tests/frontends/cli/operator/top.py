@@ -75,7 +75,7 @@ class Top(unittest.TestCase):
         self.desk.run("strata claim 1 --agent ann; strata reserve src --agent ann")
         self.see("task 1 (build); reserved src", "build; by ann")
         self.desk.run("strata fail 1 --reason 'no network' --agent ann")
-        self.see("Needs you: 1", "reason: no network", "holds up: 2 (deploy)")
+        self.see("Needs you: 1", "reason: no network", "blocks: 2 (deploy)")
         self.press("l", "task 1 failed by ann")
         self.press("/depl\r", "Tasks with depl: 0 stopped")
         self.press("?", "undo the last answer")
