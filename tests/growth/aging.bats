@@ -49,11 +49,11 @@ flat() {
     aged small waiting 260 # a listing reads the names of 256 tasks at once
     aged large waiting 500
     EXIT=5 flat next --channel default
-    has "$stderr" "500 tasks wait to land (1: no lander runs"
+    has "$stderr" "500 tasks wait to land (1: the merge queue is not running"
     flat list
     has "$stderr" "500 tasks wait to land"
     flat show 50
-    has "$output" "no lander runs"
+    has "$output" "the merge queue is not running"
 }
 
 @test "the order of the queue follows each change" {

@@ -64,8 +64,8 @@ static const struct param param_state = {
     .name = "state",
     .option = "--state",
     .placeholder = "STATE",
-    .help = "open, done, failed or cancelled; another word, such as blocked, holds the task, so "
-            "that no agent gets it",
+    .help = "open, done, failed or cancelled; another word, such as blocked, puts the task on "
+            "hold, so that no agent gets it",
     .type = PARAM_WORD,
 };
 static const struct param param_reopen = {
@@ -102,7 +102,7 @@ static void note_assignment(struct action_call *call, const char *id)
         return;
 
     action_note(call,
-                "%s is for %s: behind `%s`, --agent means --for; to give your own name, put "
+                "%s is assigned to %s: after `%s`, --agent means --for; to give your own name, put "
                 "--agent before the command",
                 id, say_shown(agent).text, call->action->name);
 }
@@ -179,7 +179,7 @@ static int answer_new_rule(struct action_call *call, const char *id, bool existe
         return action_fail_after_write(call);
 
     if (existed)
-        action_note(call, "the key %s was there already, and its task keeps its own times",
+        action_note(call, "a task with the key %s already exists, and keeps its own schedule",
                     action_text(call, &param_task_key));
     note_next_times(call, &t);
     if (call->out != NULL)
@@ -222,7 +222,8 @@ static int add(struct action_call *call)
         return action_pack(call, "{s:o,s:b}", "seq", out_json_task_name(id), "existed", existed);
 
     if (existed)
-        action_note(call, "the key %s was there already", action_text(call, &param_task_key));
+        action_note(call, "a task with the key %s already exists",
+                    action_text(call, &param_task_key));
     return STRATA_OK;
 }
 
@@ -260,11 +261,11 @@ static int check_state(struct action_call *call)
 
     for (size_t i = 0; i < sizeof mistaken_states / sizeof mistaken_states[0]; i++)
         if (strcmp(state, mistaken_states[i].word) == 0)
-            return action_usage(
-                call,
-                "--state %s would hold the task, so no agent would get it; use: strata %s %s%s",
-                state, mistaken_states[i].action, action_text(call, &param_task),
-                mistaken_states[i].option);
+            return action_usage(call,
+                                "--state %s would put the task on hold, so no agent would get it; "
+                                "use: strata %s %s%s",
+                                state, mistaken_states[i].action, action_text(call, &param_task),
+                                mistaken_states[i].option);
 
     if (action_given(call, &param_reopen))
         return action_usage(call, "give either --reopen or --state");
@@ -279,7 +280,9 @@ static int check_state(struct action_call *call)
 static int start_now(struct action_call *call, const struct field_values *values)
 {
     if (values->count > 0 || task_assignee(call) != NULL || action_given(call, &param_reopen))
-        return action_usage(call, "--start-now changes nothing else; change the rule first");
+        return action_usage(
+            call,
+            "--start-now cannot be combined with other changes; update the recurring task first");
 
     char *id = action_memory(call, STRATA_TASK_SIZE);
     bool existed = false;
@@ -370,7 +373,7 @@ const struct action add_update_actions[] = {
         .details = "An empty text removes a value: --for \"\". 0 removes a rule. "
                    "--state paused pauses a recurring task, and --state open resumes it.",
         .examples = {{"strata update 143 --priority 0", "make it most urgent"},
-                     {"strata update 143 --state blocked", "hold it until --state open"},
+                     {"strata update 143 --state blocked", "put it on hold until --state open"},
                      {"strata update 143 --reopen", "it was not done after all"}},
     },
     {0},

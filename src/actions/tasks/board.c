@@ -24,7 +24,7 @@ static const char *const column_names[STRATA_COLUMNS] = {"waiting", "ready", "cl
                                                          "closed"};
 
 static const char *const column_states[STRATA_COLUMNS] = {"waiting or deferred", "ready", "claimed",
-                                                          "held, review, landing or failed",
+                                                          "on hold, review, landing or failed",
                                                           "done or cancelled"};
 
 static json_t *column_of(const struct action_call *call, size_t column)
@@ -150,7 +150,7 @@ const struct action board_actions[] = {
         .details = "Follows dependencies and groups in both directions, the nearest first. Leaves "
                    "out tasks that are "
                    "done or cancelled.",
-        .examples = {{"strata chain 143", "why it waits, and what it holds up"}},
+        .examples = {{"strata chain 143", "why it waits, and what it blocks"}},
     },
     {0},
 };

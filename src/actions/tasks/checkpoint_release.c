@@ -15,7 +15,7 @@ static const struct param param_any_claim = {
 static const struct param param_hold = {
     .name = "hold",
     .option = "--hold",
-    .help = "with --force: also hold the task, so that no agent takes it again",
+    .help = "with --force: also put the task on hold, so that no agent takes it again",
     .type = PARAM_FLAG,
     .traits = PARAM_OVERRULES,
 };
@@ -90,7 +90,7 @@ static int ask_person(struct action_call *call)
     int code = strata_task_ask(call->s, action_text(call, &param_task), token,
                                action_text(call, &param_ask));
     return answer_briefly(call, code,
-                          "waits for a person's answer; stop working on it. The next agent on "
+                          "waits for an operator's answer; stop working on it. The next agent on "
                           "this task gets the answer");
 }
 
@@ -105,8 +105,9 @@ static int stop_and_hold(struct action_call *call, const char *id)
 
     /* The attempt may just have ended. Then the hold is all that was needed. */
     code = strata_task_free(call->s, id);
-    return answer_briefly(call, code == STRATA_CONFLICT ? STRATA_OK : code,
-                          "no longer claimed, and held; `strata update N --state open` frees it");
+    return answer_briefly(
+        call, code == STRATA_CONFLICT ? STRATA_OK : code,
+        "no longer claimed, and on hold; `strata update N --state open` reopens it");
 }
 
 static int give_back(struct action_call *call)

@@ -40,9 +40,10 @@ static int remove_parent(struct action_call *call)
     if (code != STRATA_OK)
         return code;
     if (strcmp(t.parent, parent) != 0)
-        return action_refuse(call, STRATA_NOT_FOUND, NULL, "%s is not a part of %s", t.id, parent);
+        return action_refuse(call, STRATA_NOT_FOUND, NULL, "%s is not a subtask of %s", t.id,
+                             parent);
 
-    return set_parent(call, "", action_format(call, "is no longer part of %s", parent));
+    return set_parent(call, "", action_format(call, "is no longer a subtask of %s", parent));
 }
 
 /* The change is recorded even if its effects cannot be read. Then the answer leaves them out. */
@@ -79,7 +80,7 @@ static int dep_add(struct action_call *call)
         return change_dependency(call, false);
 
     const char *parent = action_text(call, &param_other);
-    return set_parent(call, parent, action_format(call, "is a part of %s", parent));
+    return set_parent(call, parent, action_format(call, "is a subtask of %s", parent));
 }
 
 static int dep_remove(struct action_call *call)

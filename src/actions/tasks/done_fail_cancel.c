@@ -82,12 +82,11 @@ static strata_task_end end_of(const struct action_call *call, const char *state,
 static void note_not_accepted(struct action_call *call)
 {
     if (strata_ledger_is_shared(call->s))
-        action_note(call,
-                    "the shared ledger does not answer: the report is kept, and accepted later "
-                    "unless another agent has taken the task");
+        action_note(call, "the shared ledger is unreachable: the outcome is saved, and will be "
+                          "accepted later unless another agent has taken the task");
     else
-        action_note(call, "another copy decides: the report is kept, and accepted there if the "
-                          "claim still holds");
+        action_note(call, "this replica is not the coordinator: the outcome is saved, and the "
+                          "coordinator will accept it if the claim is still valid");
 }
 
 /* The library's hint is for an agent that has lost its task. An operator has probably fixed it by hand. */

@@ -115,9 +115,10 @@ static int find_messages(struct inbox_reading *inbox)
 
     size_t named_count = action_value(call, &param_messages)->count;
     if (inbox->count < named_count) {
-        action_refuse(
-            call, STRATA_NOT_FOUND, "nothing was acknowledged; `strata inbox` shows what waits",
-            "of the messages named, %zu of %zu wait for %s", inbox->count, named_count, agent);
+        action_refuse(call, STRATA_NOT_FOUND,
+                      "nothing was acknowledged; `strata inbox` shows what waits",
+                      "of the given messages, %zu of %zu are in the inbox of %s", inbox->count,
+                      named_count, agent);
         return action_recommend(call, "inbox");
     }
     return STRATA_OK;

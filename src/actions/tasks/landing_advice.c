@@ -38,9 +38,10 @@ const char *landing_outlook(strata *s)
     if (strata_lander_get(s, &lander) != STRATA_OK || lander.runs)
         return "it is done when it has landed; if it cannot land, you get a message";
     if (strata_ledger_is_shared(s))
-        return "it is done when it has landed, but no lander runs on this machine; `strata land` "
-               "starts one";
-    return "it is done when it has landed, but no lander runs; `strata land` lands what waits";
+        return "it is done when it has landed, but the merge queue is not running on this machine; "
+               "`strata land` starts it";
+    return "it is done when it has landed, but the merge queue is not running; `strata land` "
+           "starts it";
 }
 
 void landing_note_queue(struct action_call *call)
@@ -77,20 +78,21 @@ const char *landing_code_stays(struct action_call *call, const char *id)
     const char *undone = strata_task_value(&t, "undoes");
     if (undone[0] == '\0' && range.has_landed)
         return action_format(call,
-                             "the code of %s stays on the target; a person takes it off with "
-                             "`strata undo %s`",
+                             "the code of %s stays on the target branch; an operator can revert it "
+                             "with `strata undo %s`",
                              t.id, t.id);
 
     if (undone[0] == '\0' && is_moving_target(call->s, t.id))
         return action_format(call,
-                             "the code of %s is on its way to the target, and may land all the "
-                             "same; a person then takes it off with `strata undo %s`",
+                             "the code of %s is being merged, and may still land; an operator can "
+                             "then revert it with `strata undo %s`",
                              t.id, t.id);
 
     bool drops_undo = undone[0] != '\0' && !range.has_landed && action_is(call, "cancel");
-    return drops_undo ? action_format(call, "without this undo, the code of %s stays on the target",
-                                      say_shown(undone).text)
-                      : NULL;
+    return drops_undo
+               ? action_format(call, "without this undo, the code of %s stays on the target branch",
+                               say_shown(undone).text)
+               : NULL;
 }
 
 void landing_note_left_request(struct action_call *call, const char *id)

@@ -37,7 +37,7 @@ const struct param param_check_retries = {
     .name = "check_retries",
     .option = "--check-retries",
     .placeholder = "N",
-    .help = "repeat a failed check up to N times; the report names a pass on a repeat as flaky",
+    .help = "retry a failed check up to N times; the report marks a pass on a retry as flaky",
     .type = PARAM_NUMBER,
 };
 const struct param param_check_jobs = {
@@ -112,7 +112,7 @@ const struct param param_confine_with = {
     .name = "confine_with",
     .option = "--confine-with",
     .placeholder = "COMMAND",
-    .help = "confine them with this wrapper instead",
+    .help = "sandbox them with this wrapper instead",
     .type = PARAM_TEXT,
 };
 const struct param param_confine_read = {
@@ -294,7 +294,7 @@ static int find_folder(struct action_call *call, const char **folder)
         *folder = from_the_top(call, top, st_path_in(top, "%s", typed).text);
     if (*folder == NULL)
         return action_refuse(call, STRATA_INVALID, "nothing was changed",
-                             "`%s` is no folder of this repository", say_shown(typed).text);
+                             "`%s` is not a folder of this repository", say_shown(typed).text);
 
     /* A channel or a task that asks for the top must not inherit a folder. */
     if ((*folder)[0] == '\0' && inherits(call))
@@ -320,8 +320,8 @@ static void offer_folder(struct action_call *call, const strata_landing_change *
         return;
 
     action_note(call,
-                "the agents, the set-up and the check start at the top of the repository. To "
-                "start them here, in %s, give the same command with: --folder .",
+                "the agents, the setup and the check start at the root of the repository. To start "
+                "them here, in %s, give the same command with: --folder .",
                 say_shown(folder).text);
 }
 
@@ -347,12 +347,12 @@ static bool is_full_path(struct action_call *call, const char *pattern)
 static const char *fault_of_pattern(struct action_call *call, const char *pattern)
 {
     if (pattern[0] == '!')
-        return "a pattern makes no exception with !";
+        return "patterns cannot be negated with !";
 
     const char *brace = strchr(pattern, '{');
     const char *comma = brace != NULL ? strchr(brace, ',') : NULL;
     if (comma != NULL && strchr(comma, '}') != NULL)
-        return "braces list no alternatives, so repeat the option for each";
+        return "braces are not expanded, so repeat the option for each alternative";
 
     bool goes_up = strstr(action_format(call, "/%s/", pattern), "/../") != NULL;
     if (goes_up || strncmp(pattern, "~/", 2) == 0 || is_full_path(call, pattern))
@@ -398,7 +398,7 @@ static int check_not_home(struct action_call *call, const struct param *param)
         if (is_home(*path))
             return action_refuse(call, STRATA_INVALID,
                                  "nothing was changed; name a file or a folder in it",
-                                 "%s is your home, which always stays hidden from confined agents",
+                                 "%s is your home, which always stays hidden from sandboxed agents",
                                  say_shown(*path).text);
     return STRATA_OK;
 }
@@ -436,13 +436,13 @@ static void name_gaps(struct action_call *call, const strata_landing_change *cha
 {
     bool guards = names_something(change->guard) || names_something(change->guard_existing);
     if (guards && lacks_target(call, change))
-        action_warn(call, "nothing is guarded yet, because no work lands. Name a target: "
+        action_warn(call, "nothing is guarded yet, because no work lands. Set a target branch: "
                           "strata rules --land BRANCH");
 
     if ((guards || names_something(change->confine)) && inherits(call))
         action_warn(call,
-                    "an agent can add a task outside this %s, which is not confined or guarded by "
-                    "this rule. To cover all tasks, set it for the workspace",
+                    "an agent can add a task outside this %s, where this rule's sandbox and guards "
+                    "do not apply. To cover all tasks, set it for the workspace",
                     change->task != NULL ? "task" : "channel");
 }
 
@@ -500,8 +500,8 @@ static int check_message(struct action_call *call, const char *template)
     if (unknown.n == 0)
         return STRATA_OK;
     return action_refuse(call, STRATA_INVALID,
-                         "nothing was changed; the parts are " COMMIT_MESSAGE_PARTS,
-                         "the message has the unknown part %.*s", (int)unknown.n, unknown.p);
+                         "nothing was changed; the placeholders are " COMMIT_MESSAGE_PARTS,
+                         "the message has the unknown placeholder %.*s", (int)unknown.n, unknown.p);
 }
 
 const char *landing_fault_of_value(struct action_call *call, const strata_landing_change *one)
@@ -516,7 +516,7 @@ const char *landing_fault_of_value(struct action_call *call, const strata_landin
         return "your home always stays hidden from sandboxed agents; name a file or a folder in it";
 
     if (one->message != NULL && commit_message_unknown_part(one->message).n > 0)
-        return "the parts of a message are " COMMIT_MESSAGE_PARTS;
+        return "the placeholders of a message are " COMMIT_MESSAGE_PARTS;
     return st_rules_check(call->s, one) == STRATA_OK ? NULL : strata_last_error(call->s)->message;
 }
 

@@ -45,8 +45,9 @@ static int retry(struct action_call *call)
     if (code != STRATA_OK)
         return code;
     if (!search.found)
-        return action_refuse(call, STRATA_NOT_FOUND, "`strata pending` shows what is held",
-                             "that queue is not held");
+        return action_refuse(call, STRATA_NOT_FOUND,
+                             "`strata pending` shows which merge queues are paused",
+                             "that merge queue is not paused");
 
     code = strata_landing_resume(call->s, search.target);
     return code == STRATA_OK ? action_pack(call, "{s:s}", "target", search.target) : code;
@@ -55,7 +56,7 @@ static int retry(struct action_call *call)
 static void retry_text(struct action_call *call, FILE *f)
 {
     (void)f;
-    action_say_done(call, NULL, "the queue goes on with the next `strata land`");
+    action_say_done(call, NULL, "the merge queue resumes with the next `strata land`");
 }
 
 static int settle_skipped(struct action_call *call)
@@ -100,7 +101,8 @@ static int waive(struct action_call *call)
     bool was_open;
     int code = strata_landing_bypass_close(call->s, id, &was_open);
     if (code != STRATA_OK || was_open)
-        return task_answer_changed(call, code, "has its case closed; the target stays as it is");
+        return task_answer_changed(
+            call, code, "has its pending item dismissed; the target branch is unchanged");
 
     strata_landing landing;
     code = strata_landing_get(call->s, id, &landing);
@@ -130,9 +132,8 @@ const struct action landing_actions[] = {
         .run = retry,
         .text = retry_text,
         .summary = "resume a paused merge queue (operators only)",
-        .details =
-            "Without BRANCH, it is the queue of the tasks that are only checked. If the cause "
-            "is still there, the queue is held again.",
+        .details = "Without BRANCH, it is the queue of the tasks that are only checked. If the "
+                   "cause is still there, the queue is paused again.",
         .examples = {{"strata landing retry main", "after you have repaired the check"}},
     },
     {

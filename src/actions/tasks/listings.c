@@ -58,7 +58,7 @@ static const struct param param_in_state = {
 static const struct param param_recurring = {
     .name = "recurring",
     .option = "--recurring",
-    .help = "list the rules of recurring tasks, with their last and next time",
+    .help = "list the recurring tasks, with their last and next time",
     .type = PARAM_FLAG,
 };
 

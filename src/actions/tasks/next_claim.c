@@ -49,7 +49,7 @@ static const struct param param_take_over = {
 static const struct param param_ahead = {
     .name = "ahead",
     .option = "--ahead",
-    .help = "work ahead on a task that still waits; hand it in later",
+    .help = "work ahead on a task that still waits; submit it later",
     .type = PARAM_FLAG,
 };
 
@@ -126,7 +126,7 @@ static void put_next_step(const struct action_call *call, FILE *f, const struct 
     uint64_t term_ms = answer->taken.left_ms + 999;
 
     if (answer->news == STRATA_NEWS_HAND_IN)
-        say_line(f, "it no longer waits: check your work, and hand it in with `strata done %s`",
+        say_line(f, "it no longer waits: check your work, and submit it with `strata done %s`",
                  t->id);
     else if (answer->news == STRATA_NEWS_REVIEW)
         say_line(f,
@@ -139,7 +139,7 @@ static void put_next_step(const struct action_call *call, FILE *f, const struct 
         say_line(f, "yours for %s; any command of yours extends that", say_span(term_ms).text);
 
     if (t->waits > 0)
-        say_line(f, "you work ahead: save checkpoints; `strata wait` tells you when to hand it in");
+        say_line(f, "you work ahead: save checkpoints; `strata wait` tells you when to submit it");
 }
 
 void task_taken_text(struct action_call *call, FILE *f)
@@ -445,11 +445,11 @@ const struct action taking_actions[] = {
         .text = wait_text,
         .summary = "wait for the first thing that concerns you: a message, a task or a review",
         .details =
-            "Returns a message, a question or an answer, and marks it as read. Or it says that "
-            "you can hand in a task that you worked ahead on. Or it claims a ready task, unless "
-            "you hold one that you can work on. If none is ready, it claims the review of "
-            "another agent's work. If you hold a task, it does so only for a review that blocks "
-            "all other work. Your claims last while you wait.\n\n"
+            "Returns a message, a question or an answer, and marks it as read. Or it says that you "
+            "can submit a task that you worked ahead on. Or it claims a ready task, unless you "
+            "hold one that you can work on. If none is ready, it claims the review of another "
+            "agent's work. If you hold a task, it does so only for a review that blocks all other "
+            "work. Your claims last while you wait.\n\n"
             "After 90 seconds, or --wait, the exit code is 5. It exits with 5 immediately if the "
             "last open task finishes meanwhile.",
         .examples = {{"strata wait", "when you have nothing to do"},

@@ -109,7 +109,7 @@ int once_tool_change(struct action_call *call)
     if (call->caller.person == NULL) {
         const char *why = call->caller.why_no_person != NULL ? call->caller.why_no_person : "";
         return action_refuse(call, STRATA_DENIED, "nothing was changed; `strata rules` shows them",
-                             "the rules for once-only tools are for a person%s", why);
+                             "changing the rules for once-only tools needs an operator%s", why);
     }
 
     strata_once_tool rule = {

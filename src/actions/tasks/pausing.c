@@ -24,7 +24,7 @@ static const struct param param_stopped_worker = {
     .name = "worker",
     .option = "--worker",
     .placeholder = "NAME",
-    .help = "only let this worker go on, which has stopped taking tasks by itself",
+    .help = "resume only this worker, which has stopped taking tasks by itself",
     .type = PARAM_NAME,
 };
 
@@ -45,7 +45,8 @@ static int read_scope(struct action_call *call, strata_pause *pause)
 static void note_if_decided_elsewhere(struct action_call *call)
 {
     if (!strata_ledger_is_shared(call->s) && strata_coordinator_here(call->s) == STRATA_UNAVAILABLE)
-        action_warn(call, "another copy decides: this counts there only after `strata sync`");
+        action_warn(call, "this replica is not the coordinator, so this takes effect there only "
+                          "after `strata sync`");
 }
 
 static int answer_pauses(struct action_call *call, json_t *result)
@@ -111,7 +112,7 @@ static void pause_text(struct action_call *call, FILE *f)
 
     bool of_channel = action_given(call, &param_paused_channel);
     action_say_done(call, NULL,
-                    "agents finish the tasks that they hold; `strata resume%s%s` ends it",
+                    "agents finish the tasks that they hold; `strata resume%s%s` ends the pause",
                     of_channel ? " --channel " : "",
                     of_channel ? say_name(action_list(call, &param_paused_channel)[0]).text : "");
 }
@@ -202,10 +203,10 @@ const struct action pausing_actions[] = {
         .run = resume_tasks,
         .text = resume_text,
         .summary = "end a pause",
-        .details = "Agents that wait get tasks again within a second. Without an option, this "
-                   "ends the pause of the workspace, and lets each worker go on that has stopped "
-                   "by itself. A run that waits for a usage limit, an outage or disk space "
-                   "retries immediately. A channel stays paused until you name it.",
+        .details = "Agents that wait get tasks again within a second. Without an option, this ends "
+                   "the pause of the workspace, and resumes each worker that has stopped by "
+                   "itself. A run that waits for a usage limit, an outage or disk space retries "
+                   "immediately. A channel stays paused until you name it.",
         .examples = {{"strata resume", "the workspace"},
                      {"strata resume --channel deploy", "one channel"}},
     },

@@ -136,9 +136,10 @@ static int check_route(struct action_call *call, const struct route *route)
 
     struct st_git_target from = target_named(call, route->from);
     if (strcmp(from.remote, target.remote) != 0 || strcmp(from.branch, target.branch) == 0)
-        return action_refuse(call, STRATA_INVALID, "nothing was changed",
-                             "--from needs another branch of the target's remote, %s",
-                             say_shown(target.remote).text);
+        return action_refuse(
+            call, STRATA_INVALID, "nothing was changed",
+            "--from needs another branch on the same remote as the target branch, %s",
+            say_shown(target.remote).text);
     return STRATA_OK;
 }
 

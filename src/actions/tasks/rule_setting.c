@@ -12,9 +12,8 @@ static int check_call(struct action_call *call, size_t other_rules)
 {
     bool for_task = action_given(call, &param_ruled_task);
     if (for_task && (other_rules > 0 || !landing_is_changed(call)))
-        return action_usage(call,
-                            "--task goes with the rules of landing, such as --land and --check; "
-                            "`strata update N` sets the other rules of a task");
+        return action_usage(call, "--task goes with the landing rules, such as --land and --check; "
+                                  "`strata update N` sets the other rules of a task");
 
     bool saves = action_given(call, &param_save_rules);
     bool uses_file = saves || action_given(call, &param_approve_rules);
@@ -24,7 +23,7 @@ static int check_call(struct action_call *call, size_t other_rules)
     if ((landing_is_changed(call) || saves) && call->caller.person == NULL) {
         const char *why = call->caller.why_no_person != NULL ? call->caller.why_no_person : "";
         return action_refuse(call, STRATA_DENIED, "nothing was changed; `strata rules` shows them",
-                             "the rules of landing are for a person%s", why);
+                             "changing the landing rules needs an operator%s", why);
     }
     return STRATA_OK;
 }

@@ -246,9 +246,9 @@ static int answer_question(struct action_call *call, const strata_message_new *a
     /* A person's script may pass an answer on, for example from a chat. */
     if (call->caller.is_known_agent) {
         action_refuse(call, STRATA_DENIED,
-                      "nothing was recorded; a person finds it in `strata pending`. To add what "
+                      "nothing was recorded; an operator sees it in `strata pending`. To add what "
                       "you know: `strata comment`",
-                      "the question of task %s is for a person", answer->answers);
+                      "only an operator can answer the question of task %s", answer->answers);
         return action_recommend(call, "comment");
     }
     if (answer->data != NULL || answer->question)

@@ -102,7 +102,7 @@ static void put_details(const struct action_call *call, const strata_task_detail
 
     say_line(f, "added      %s", say_origin(t->author, "", t->created_ms).text);
     out_put_field(f, "key", t->key, strlen(t->key));
-    out_put_field(f, "part of", t->parent, strlen(t->parent));
+    out_put_field(f, "subtask of", t->parent, strlen(t->parent));
     if (t->not_before_ms != 0 && !has_outcome)
         say_line(f, "not before %s", say_stamp(t->not_before_ms).text);
 
@@ -113,7 +113,7 @@ static void put_details(const struct action_call *call, const strata_task_detail
 
     put_dependencies(f, t);
     if (d->parts > 0)
-        say_line(f, "parts      %" PRIu64 ", of which %" PRIu64 " open", d->parts, d->open_parts);
+        say_line(f, "subtasks   %" PRIu64 ", of which %" PRIu64 " open", d->parts, d->open_parts);
     if (d->commit[0] != '\0')
         say_line(f, "commit     %s%s%s", d->commit, d->branch[0] != '\0' ? " on " : "", d->branch);
 

@@ -75,7 +75,7 @@ void task_changed_text(struct action_call *call, FILE *f)
     if (t->in_review)
         action_say_done(call, NULL,
                         "Strata offers the review to other agents; it is done when one of them or "
-                        "a person runs `strata accept %s`",
+                        "an operator runs `strata accept %s`",
                         t->id);
     if (strata_task_is_landing(t))
         action_say_done(call, NULL, "%s", landing_outlook(call->s));
@@ -93,7 +93,7 @@ void task_note_unknown_agent(struct action_call *call, const char *agent)
     bool may_be_here = agent[0] != '\0' && strchr(agent, '@') == NULL;
     if (may_be_here && strata_agent_presence(call->s, agent).state == STRATA_PRESENCE_UNKNOWN)
         action_note(call,
-                    "no agent %s has worked on this copy yet; `strata agent list` has the names",
+                    "no agent %s has worked on this replica yet; `strata agent list` has the names",
                     say_shown(agent).text);
 }
 

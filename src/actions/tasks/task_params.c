@@ -57,7 +57,7 @@ const struct param param_task_token = {
     .name = "token",
     .option = "--token",
     .placeholder = "N",
-    .help = "the token of the claim; default: your current claim on the task",
+    .help = "the fencing token of the claim; default: your current claim on the task",
     .type = PARAM_NUMBER,
     .min = 1,
     .max = (uint64_t)1 << 53,
@@ -83,5 +83,5 @@ const char *task_caller_person(const struct action_call *call)
     const char *person = call->caller.person;
     if (person != NULL && action_given(call, &param_by))
         return action_text(call, &param_by);
-    return person != NULL && person[0] == '\0' ? "a person" : person;
+    return person != NULL && person[0] == '\0' ? "an operator" : person;
 }

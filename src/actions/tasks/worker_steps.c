@@ -51,7 +51,7 @@ static int work_brief(struct action_call *call)
 {
     const char *template = action_text(call, &param_worker_template);
     if (template != NULL && brief_unknown_part(template).n > 0)
-        return action_usage(call, "the template has an unknown part");
+        return action_usage(call, "the template has an unknown placeholder");
 
     const struct brief_request request = {.task = id_of(call), .template = template};
     ST_AUTO(st_buf_release) struct st_buf brief = {.alloc = st_alloc_libc()};
@@ -119,7 +119,7 @@ const struct action worker_step_actions[] = {
         .offered = TO_HTTP,
         .reads = true,
         .run = work_read,
-        .summary = "tell a task, as a worker gives it to its command",
+        .summary = "print a task, as a worker gives it to its command",
     },
     {
         .name = "work brief",
@@ -127,7 +127,7 @@ const struct action worker_step_actions[] = {
         .offered = TO_HTTP,
         .reads = true,
         .run = work_brief,
-        .summary = "tell a task in Markdown",
+        .summary = "print a task's prompt in Markdown",
     },
     {
         .name = "work check",
@@ -135,14 +135,14 @@ const struct action worker_step_actions[] = {
         .offered = TO_HTTP,
         .reads = true,
         .run = work_check,
-        .summary = "check that the holder of a task should go on",
+        .summary = "check that the holder of a task should continue",
     },
     {
         .name = "work renew",
         .params = {&param_task, &param_task_token, &param_worker_term},
         .offered = TO_HTTP,
         .run = work_renew,
-        .summary = "restart the term of a claim",
+        .summary = "renew the lease of a claim",
     },
     {
         .name = "work return",

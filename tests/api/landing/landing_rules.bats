@@ -135,7 +135,7 @@ setup() {
     strata add parser
     hand_in 1 parser.c
     try 0 landing list
-    has "$output" "this machine lacks a part of the landing rule"
+    has "$output" "a landing setting is not configured on this machine"
 }
 
 @test "bad rules are refused" {
@@ -263,7 +263,7 @@ queue_and_private_commit() {
     strata next; commit parser.c
     tools update '{"id":"1","action":"done"}'
     has "$output" "Task 1 is submitted"
-    has "$output" "no lander runs"
+    has "$output" "the merge queue is not running"
 
     for command in list board "show 1" top "wait --wait 10ms" next; do
         # shellcheck disable=SC2086 # it has several words

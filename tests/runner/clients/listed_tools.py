@@ -283,7 +283,7 @@ class ListedTools(World):
     def test_only_a_person_sets_or_lifts(self) -> None:
         for words in ("rules --once-tool other", "rules --once-tool mcp__mail__send --lift",
                       "fact unset strata:once-tools mail_send", "fact set strata:once-tools mail_send x"):
-            self.assertRegex(self.sh(f"strata {words} 2>&1 || true"), "a person|an operator")
+            self.assertRegex(self.sh(f"strata {words} 2>&1 || true"), "an operator")
         (self.tree / ".git/strata/once-tools").unlink()
         Call(self).hook("session-start")
         Call(self).runs()

@@ -85,7 +85,7 @@ kill_at_each_point() { # kill_at_each_point TARGET
     land_on origin/main
     hand_in one 'touch one'
     at land:recorded "'$STRATA' cancel 1 2>'$TOP/told'" 0
-    has "$(cat "$TOP/told")" "may land all the same"
+    has "$(cat "$TOP/told")" "may still land"
     has "$stderr" "task 1 has left the queue too late: its code is on origin/main"
     state_is 1 cancelled
     try 0 report --json

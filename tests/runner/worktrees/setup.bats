@@ -168,7 +168,7 @@ Task: {{task}}'
     same "$(git log -1 --format=%s)" "feat: rework how the catalogue, the cart and the checkout share"
 
     person 2 rules --message '{{titel}}'
-    has "$output" "unknown part {{titel}}"
+    has "$output" "unknown placeholder {{titel}}"
 }
 
 @test "--folder is named from here or from the top, and never leads outside" {

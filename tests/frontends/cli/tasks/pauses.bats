@@ -147,7 +147,7 @@ mcp_next() { # mcp_next ARGUMENTS
     json '.data.cases[0] | [.kind, .evidence.question, .holds_up.count] == ["question", "Postgres or SQLite?", 1]'
     id=$(jq -r '.data.cases[0].id' <<<"$output")
     run strata reply 1 Postgres
-    has "$output" "is for a person"
+    has "$output" "only an operator can answer"
     person 0 reply 1 --text SQLite --case "$id"
 
     try 0 pending --json

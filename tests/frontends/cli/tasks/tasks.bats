@@ -40,7 +40,7 @@ second_copy() {
     for word in closed completed in_progress ready; do
         run strata update 1 --state "$word"
         [ "$status" -eq 2 ]
-        has "$output" "would hold the task"
+        has "$output" "would put the task on hold"
     done
     [ "$(strata show 1 --json | jq -r .data.state)" = ready ]
     strata create "another" >/dev/null
@@ -252,7 +252,7 @@ EOF
     json '.data.changed == false'
     strata dep remove 3 2 >/dev/null
     same "$(field 3 state)" '"ready"'
-    same "$(strata dep add 3 1 --kind parent)" "3 is a part of 1"
+    same "$(strata dep add 3 1 --kind parent)" "3 is a subtask of 1"
     same "$(field 3 parent)" 1
     try 2 dep add 3 1 --kind friend
     same "$(field 1 state)" '"ready"'
@@ -412,7 +412,7 @@ END
     has "$output" "late"
     wait
     try 1 inbox 999 --agent bob --ack
-    has "$stderr" "0 of 1 wait for bob"
+    has "$stderr" "0 of 1 are in the inbox of bob"
     try 2 send bob ""
     try 2 send "no body" "x"
     try 0 ready --json
@@ -626,9 +626,9 @@ END
 @test "add and update say when --agent has assigned the task" {
     run -0 --separate-stderr strata add "build" --agent ann
     [ "$output" = 1 ]
-    has "$stderr" "1 is for ann"
+    has "$stderr" "1 is assigned to ann"
     run -0 --separate-stderr strata update 1 --priority 1 --agent bob
-    has "$stderr" "1 is for bob"
+    has "$stderr" "1 is assigned to bob"
     run -0 --separate-stderr strata --agent cid update 1 --priority 2
     [ "$stderr" = "" ]
     run -0 --separate-stderr strata update 1 --for ann

@@ -108,7 +108,7 @@ class Rights(AgentsCase):
             self.assert_refused(server.call(secret, command), 404, "no action", command)
 
         answer = server.call(secret, "reply", {"answers": 1, "text": "yes", "by": "pat"})
-        self.assert_refused(answer, 403, "is for a person")
+        self.assert_refused(answer, 403, "only an operator can answer")
         pause = {"entity": "strata:rules", "attribute": "paused", "value": "until resumed\nby person pat\n"}
         self.assert_refused(server.call(secret, "fact set", pause), 403, "settings")
         self.assertEqual(self.workspace.recorded(), before)

@@ -145,7 +145,7 @@ proposals_of() { # proposals_of KEY
     try 0 add two
     has "$(strata status)" "ledger     on origin, fetched"
     try 0 "done" 1
-    has "$stderr" "the report is kept"
+    has "$stderr" "the outcome is saved"
 
     mv "$TOP/away" "$TOP/hub"
     try 0 next --agent bob
