@@ -65,7 +65,7 @@ static void tell(struct leader_process *p, const struct leader_order *order)
         break;
     case NOTICE_REVIEW_LEFT:
         leader_show(p, RUN_WAITS, leader_task_name(p, order->task),
-                    "its review is left to a person");
+                    "its review is left to an operator");
         break;
     case NOTICE_JOB_KILLED:
         host_warn(p->h, "%s was killed; another job takes its place", p->jobs[order->job].name);

@@ -246,10 +246,9 @@ static void say_if_shared(struct leader_process *p)
         return;
 
     bool in_git = st_exists(st_path_in(p->trees.root, ".git").text);
-    host_note(p->h, "all jobs share this directory%s; a work tree for each task needs %s",
+    host_note(p->h, "all jobs share this directory%s; a worktree for each task needs %s",
               p->settings->setup != NULL ? ", and --setup does not run" : "",
-              in_git ? "a rule for landing: strata rules --land BRANCH"
-                     : "Git, and a rule for landing");
+              in_git ? "a landing rule: strata rules --land BRANCH" : "Git, and a landing rule");
 }
 
 static int note_bypass(void *found, const strata_landing_bypass *bypass)

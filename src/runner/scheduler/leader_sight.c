@@ -106,7 +106,7 @@ static void describe_pause(struct leader_words *words, const strata_pause *pause
     const char *reason = pause->reason != NULL ? pause->reason : "";
     const char *before_reason = reason[0] != '\0' ? ": " : "";
     (void)snprintf(words->pause, sizeof words->pause,
-                   "%s%.80s is paused%s%.100s; `strata resume` ends that", scope, channel,
+                   "%s%.80s is paused%s%.100s; `strata resume` ends the pause", scope, channel,
                    before_reason, reason);
     words->pause_ends_ms = pause->until_ms;
 }

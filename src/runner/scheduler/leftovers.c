@@ -103,7 +103,7 @@ static void judge_directory(struct leftover_walk *w, const char *path, const cha
         return;
     }
     if (w->has_kept) {
-        leftover_tell(w, path, what, LEFTOVER_STAYS, "needed while a tree or a branch stays");
+        leftover_tell(w, path, what, LEFTOVER_STAYS, "needed while a worktree or a branch is kept");
         return;
     }
 
@@ -115,7 +115,7 @@ static void judge_directory(struct leftover_walk *w, const char *path, const cha
 /* Returns whether it is spare, or not there. */
 static bool judge_page(struct leftover_walk *w, const char *path)
 {
-    const char *what = "the page's key, and the targets of `strata notify`";
+    const char *what = "the dashboard's key, and the targets of `strata notify`";
     if (!st_exists(path))
         return true;
 
@@ -221,8 +221,9 @@ static void judge_user_directory(struct leftover_walk *w)
     if (w->removes)
         spare_trees_list(&w->trees, note_tree, w);
 
-    judge_directory(w, own.trees.text, "the folder of this project's trees");
-    judge_directory(w, own.rules.text, "the target and the commands that you gave `strata rules`");
+    judge_directory(w, own.trees.text, "the folder of this project's worktrees");
+    judge_directory(w, own.rules.text,
+                    "the target branch and the commands that you gave `strata rules`");
     bool is_page_spare = judge_page(w, own.page.text);
     name_cluster(w);
 
@@ -252,7 +253,7 @@ static void judge_repository(struct leftover_walk *w)
 
     if (w->removes && !w->is_busy && !w->has_kept)
         leftover_forget_trees(w);
-    judge_directory(w, st_path_in(w->common, ST_GIT_LANDERS_DIR).text, "the lander's notes");
+    judge_directory(w, st_path_in(w->common, ST_GIT_LANDERS_DIR).text, "the merge queue's state");
 }
 
 void leftovers_each(struct host *h, bool removes, leftover_visit *visit, void *arg)

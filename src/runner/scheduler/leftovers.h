@@ -51,7 +51,7 @@ struct leftover_walk {
 
 #define TASK_BRANCHES "refs/heads/strata/task-"
 #define LEFT_BRANCHES "refs/heads/strata/left-"
-#define LEFTOVER_BUSY "a run or a lander is at work"
+#define LEFTOVER_BUSY "`strata run` or `strata land` is running"
 
 void leftover_tell(struct leftover_walk *w, const char *name, const char *what,
                    enum leftover_state state, const char *why);

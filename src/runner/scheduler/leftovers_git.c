@@ -79,9 +79,10 @@ static void judge_tree(struct leftover_walk *w, const char *task)
     if (tree_rules_read(tree.s, task, NULL, &rules) == STRATA_OK)
         tree.target = rules.rule.target;
 
-    const char *what = "the tree of a check";
+    const char *what = "the worktree of a check";
     if (!is_scratch(task))
-        what = host_format(w->h, "the tree of task %s, with the branch strata/task-%s", task, task);
+        what = host_format(w->h, "the worktree of task %s, with the branch strata/task-%s", task,
+                           task);
 
     if (!w->is_busy && task_tree_lock(&tree, false)) {
         judge_locked_tree(w, &tree, what);
@@ -134,7 +135,7 @@ void leftover_task_trees(struct leftover_walk *w)
 /* The lander empties these before each check. So they hold no work. */
 void leftover_check_trees(struct leftover_walk *w)
 {
-    const char *what = "the tree of a check";
+    const char *what = "the worktree of a check";
     struct st_pathname dir = st_path_in(w->trees.dir.text, ST_GIT_LANDERS_DIR);
     json_auto_t *names = tree_names_in(dir.text);
     for (size_t i = 0; i < json_array_size(names); i++) {
@@ -284,7 +285,7 @@ static bool goes_with_its_tree(const struct leftover_walk *w, const char *name)
 static void judge_reference(struct leftover_walk *w, json_t *targets, const struct reference *ref)
 {
     bool is_pin = !st_text_starts(st_str_of(ref->name), "refs/heads/");
-    const char *what = is_pin ? "a commit that was handed in" : "a branch";
+    const char *what = is_pin ? "a commit that was submitted" : "a branch";
     if (goes_with_its_tree(w, ref->name))
         return;
 
@@ -342,5 +343,5 @@ void leftover_references(struct leftover_walk *w)
     /* They may have records that this copy has not taken in, and the next sync builds on them. */
     name_data(w, "refs/strata/", "the references of `strata sync`");
     name_data(w, "refs/strata-remote/", "the references of `strata sync`");
-    name_data(w, ST_GIT_NIGHTS, "the commits of earlier nights, here and on the remote");
+    name_data(w, ST_GIT_NIGHTS, "the commits of earlier runs, here and on the remote");
 }

@@ -63,7 +63,7 @@ static void clean_tree(struct cleaning *c, const char *task)
         leftover_tell(w, t.path.text, what, LEFTOVER_IN_USE, "you are in it");
     else if (task_tree_is_watched(&t))
         leftover_tell(w, t.path.text, what, LEFTOVER_IN_USE,
-                      "its job was killed; the next run looks at it");
+                      "its job was killed; the next run inspects it");
     else if (w->removes && !task_tree_discard(&t))
         leftover_tell(w, t.path.text, what, LEFTOVER_STAYS,
                       host_format(w->h, "%s", t.caller.error));

@@ -12,7 +12,7 @@ const char *run_why_no_target(struct host *h, struct own_tree *t)
     struct st_git *git = task_root_git(t);
     if (st_git_answered(git) != ST_OK)
         return host_format(h, "%s cannot be read: %s", t->target, git->fault->message);
-    return host_format(h, "tasks are to land on %s, but there is no such branch", t->target);
+    return host_format(h, "the target branch %s does not exist", t->target);
 }
 
 const char *run_current_folder(struct host *h, const char *root)

@@ -129,15 +129,16 @@ static void name_untried(struct trial *t, const struct trial_rules *rules)
     if (t->of_rules_file.result == TRIAL_HOPELESS)
         return;
 
-    const char *set_them = "a person sets them here: strata rules --land BRANCH --check COMMAND";
+    const char *set_them =
+        "an operator can set them on this machine: strata rules --land BRANCH --check COMMAND";
     if (rules->lack != NULL)
         tell_of_rules(t, TRIAL_FAILED, rules->lack, TREE_RULE_LACKING_HINT);
     else if (rules->has_bare_check)
-        tell_of_rules(t, TRIAL_WARNING, "a check without a target is not tried",
-                      "to give each task a work tree: strata rules --land BRANCH");
+        tell_of_rules(t, TRIAL_WARNING, "the check was not tried, because no target branch is set",
+                      "to give each task a worktree: strata rules --land BRANCH");
     else if (rules->count == 0)
         tell_of_rules(t, TRIAL_WARNING,
-                      "without rules of landing, all jobs share this directory, and nothing is "
+                      "without landing rules, all jobs share this directory, and nothing is "
                       "checked or committed",
                       set_them);
 
@@ -238,7 +239,7 @@ static void try_repository(struct trial *t)
     if (task_trees_find(t->h, &t->trees))
         try_rules(t, &rules);
     else if (t->is_asked_for)
-        tell_of_rules(t, TRIAL_FAILED, "there is no place for work trees",
+        tell_of_rules(t, TRIAL_FAILED, "there is no directory for worktrees",
                       "set HOME or XDG_STATE_HOME");
     if (rules.count > 0 && t->status == 0)
         try_prerequisites(t, titles);

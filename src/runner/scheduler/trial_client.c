@@ -34,11 +34,11 @@ static void name_hidden(struct trial *t, const struct confinement *c,
         if (confined_view_hides_variable(c, view, st_str_of(*setting)))
             names = host_format(h, "%s, $%.*s", names, (int)strcspn(*setting, "="), *setting);
 
-    struct trial_point point = {
-        .name = "client",
-        .text = host_format(
-            h, "hidden from it: your home (except its settings and your toolchains), the keyring%s",
-            names)};
+    struct trial_point point = {.name = "client",
+                                .text = host_format(h,
+                                                    "hidden by the sandbox: your home (except its "
+                                                    "settings and your toolchains), the keyring%s",
+                                                    names)};
     trial_tell(t, point);
 
     point.result = TRIAL_WARNING;
@@ -153,7 +153,7 @@ static struct trial_point wrong_unit(struct trial *t, const struct work_budget *
     bool rate_helps = headless_client_reports(client, COST_DOLLARS);
     point.result = TRIAL_HOPELESS;
     point.remedy = host_format(h, "use a budget in %s, or %s", units_of(client),
-                               rate_helps ? "say with --rate what a dollar is in the budget's unit"
+                               rate_helps ? "pass --rate to convert dollars to the budget's unit"
                                           : "count a fixed amount for each task with --up-to");
     return point;
 }
@@ -170,7 +170,8 @@ static struct trial_point fitting_unit(struct trial *t, const struct work_budget
 
     return (struct trial_point){
         .name = "budget",
-        .text = host_format(h, "%s has room, and %s reports its unit", budget->name, program)};
+        .text =
+            host_format(h, "%s has room, and %s reports costs in its unit", budget->name, program)};
 }
 
 void trial_of_budget(struct trial *t)
@@ -185,9 +186,9 @@ void trial_of_budget(struct trial *t)
     if (work_budget_check(&budget, NULL) != STRATA_OK) {
         failure.text = host_format(h, "%s", strata_last_error(h->s)->message);
     } else if (budget.amount > budget.ask_above) {
-        failure.text = host_format(h, "a task may cost %s, but a person approves above %s",
-                                   strata_amount_text(budget.amount).text,
-                                   strata_amount_text(budget.ask_above).text);
+        failure.text = host_format(
+            h, "a task may cost %s, but a spend above %s needs an operator's approval",
+            strata_amount_text(budget.amount).text, strata_amount_text(budget.ask_above).text);
         failure.remedy = "use a lower --up-to, or another budget";
     }
 

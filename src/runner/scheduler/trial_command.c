@@ -67,7 +67,7 @@ static bool await_end(struct trial *t, const struct trial_command *command, stru
     do {
         uint64_t spent_ms = st_clock_ms(ST_CLOCK_AWAKE) - since_ms;
         if (will_name && spent_ms >= name_after_ms) {
-            host_note(t->h, "trying %s in a fresh work tree: %s", command->name, command->line);
+            host_note(t->h, "trying %s in a fresh worktree: %s", command->name, command->line);
             will_name = false;
         }
         if (trial_is_interrupted() || spent_ms >= command->timeout_ms)
@@ -160,7 +160,7 @@ struct trial_point trial_command_run(struct trial *t, const struct trial_command
 
     point.output = trial_last_lines(t, st_buf_str(&output));
     point.text = has_ended
-                     ? host_format(h, "%s fails on %s in a fresh work tree: status %d after %s",
+                     ? host_format(h, "%s fails on %s in a fresh worktree: exit code %d after %s",
                                    subject, t->rule->parts.rule.target, p.status, span)
                      : host_format(h, "%s did not end within %s", subject, span);
     return point;

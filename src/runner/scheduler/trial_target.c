@@ -74,19 +74,17 @@ static struct trial_point after_taken_push(struct trial *t, const struct own_tre
     if (is_gone(t, tree, needed)) {
         point.result = TRIAL_FAILED;
         point.text = host_format(h, "%s is no longer on the remote", needed);
-        point.remedy = host_format(h, "if it was renamed, name it anew: strata rules %s BRANCH",
+        point.remedy = host_format(h, "if it was renamed, set its new name: strata rules %s BRANCH",
                                    is_night ? "--from" : "--land");
     } else if (rules->via[0] != '\0') {
-        point.text = host_format(h,
-                                 "%s takes the branch of a task, as far as Git can tell; the "
-                                 "login to the forge is not tried",
-                                 tree->place.remote);
+        point.text = host_format(
+            h,
+            "%s accepts a dry-run push of a task's branch; the login to the forge was not tested",
+            tree->place.remote);
     } else {
-        point.text =
-            host_format(h,
-                        "%s takes a push, as far as Git can tell: a protected branch shows "
-                        "only at a real one",
-                        tree->target);
+        point.text = host_format(
+            h, "%s accepts a dry-run push; only a real push shows whether the branch is protected",
+            tree->target);
     }
     return point;
 }
@@ -120,7 +118,7 @@ static struct trial_point try_remote(struct trial *t, const struct own_tree *tre
         point.result = TRIAL_HOPELESS;
         point.text = host_format(h, "%s can be fetched, but refuses a push",
                                  has_requests ? remote : tree->target);
-        point.remedy = "get the right to push without a prompt, or land on a local branch: strata "
+        point.remedy = "get permission to push without a prompt, or land on a local branch: strata "
                        "rules --land BRANCH";
     } else {
         point.result = TRIAL_WARNING;
@@ -227,7 +225,8 @@ static void fail_at_lock(struct trial *t, const char *lock, struct trial_point *
     point->result = TRIAL_FAILED;
     point->text = host_format(t->h, "%s cannot be moved while Git's lock %s exists",
                               t->rule->parts.rule.target, lock);
-    point->remedy = "let the Git that holds it end; if none runs, a person removes the file";
+    point->remedy =
+        "let the Git that holds it end; if none runs, ask an operator to remove the file";
 }
 
 static void look_at_checkout(struct trial *t, struct own_tree *tree, const char *path,
@@ -277,7 +276,7 @@ static void name_unseen_work(struct trial *t, struct own_tree *tree)
     struct trial_point point = {.name = "target", .result = TRIAL_WARNING};
     if (unseen.commits != NULL) {
         point.text = unseen.commits;
-        point.remedy = "if agents need them, bring them onto the target";
+        point.remedy = "if agents need them, merge them into the target branch";
         trial_tell(t, point);
     }
     if (unseen.files != NULL) {

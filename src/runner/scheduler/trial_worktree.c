@@ -126,9 +126,9 @@ static void tell_of_trouble(struct trial_tree *t)
     struct trial_point point = {
         .name = "tree",
         .result = TRIAL_FAILED,
-        .text = host_format(t->h, "a work tree of %s cannot be made", t->tree->target),
+        .text = host_format(t->h, "a worktree of %s cannot be created", t->tree->target),
         .output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error)),
-        .remedy = "remove the cause; each task needs such a tree"};
+        .remedy = "remove the cause; each task needs a worktree"};
     trial_tell(t->trial, point);
 }
 
@@ -141,7 +141,7 @@ static const char *with_wrapper_hint(struct trial_tree *t, const char *remedy)
 
     return host_format(
         t->h,
-        "%s. It runs confined, so your home is hidden, also behind a link: name "
+        "%s. It runs in the sandbox, which hides your home directory, also behind a symlink: allow "
         "what it needs with `strata rules --confine-read PATH` or `--confine-env NAME`",
         remedy);
 }
@@ -157,7 +157,7 @@ static const char *with_hints(struct trial_tree *t, const char *remedy)
     out_add_shell_word(&word, folder);
     out_need_memory(!word.failed);
     return host_format(t->h,
-                       "commands start at the top; if the project is in this folder: "
+                       "commands start at the repository's root; if the project is in this folder: "
                        "`strata rules --folder %.*s`. Otherwise: %s",
                        (int)word.n, word.p, remedy);
 }
@@ -169,11 +169,10 @@ static const char *remedy_of_environment(struct trial_tree *t)
     if (names == NULL || t->rules->setup[0] == '\0')
         return NULL;
 
-    return host_format(
-        t->h,
-        "what points into your own tree was removed from %s. Let the set-up install "
-        "the tools, and call them by their path in the tree, such as .venv/bin/pytest",
-        names);
+    return host_format(t->h,
+                       "paths into your own worktree were removed from %s. Let the setup install "
+                       "the tools, and call them by their relative path, such as .venv/bin/pytest",
+                       names);
 }
 
 /* The set-up has one limit in a task's tree, and the check's before a check. */
@@ -186,14 +185,13 @@ static uint64_t limit_of_setup(const strata_landing_rule *rule)
 static const char *remedy_of_setup(struct trial_tree *t, const struct trial_point *point)
 {
     if (point->duration_ms >= SETUP_MS_MAX)
-        return "make it faster; a task's tree gives it no more time";
+        return "make it faster; the time limit for a task's setup cannot be raised";
     if (point->duration_ms >= limit_of_setup(&t->rules->rule))
         return "it has the check's time limit, so raise that: strata rules --check-timeout "
                "DURATION";
 
-    const char *remedy =
-        "mend the cause, or change the command: `strata rules --setup COMMAND`. If "
-        "it needs an ignored file of yours, name that in .worktreeinclude";
+    const char *remedy = "fix the cause, or change the command: `strata rules --setup COMMAND`. If "
+                         "it needs an ignored file of yours, name that in .worktreeinclude";
     const char *removed = remedy_of_environment(t);
     if (removed != NULL)
         remedy = host_format(t->h, "%s. Also, %s", remedy, removed);
@@ -203,7 +201,7 @@ static const char *remedy_of_setup(struct trial_tree *t, const struct trial_poin
 static bool try_setup(void *arg, const char *dir)
 {
     struct trial_tree *t = arg;
-    struct trial_command setup = {.name = "the set-up",
+    struct trial_command setup = {.name = "the setup",
                                   .line = t->rules->setup,
                                   .is_setup = true,
                                   .dir = dir,
@@ -223,12 +221,12 @@ static const char *remedy_of_check(struct trial_tree *t, const struct trial_poin
     if (point->duration_ms >= t->rules->rule.check_timeout_ms)
         return "give it more time: strata rules --check-timeout DURATION";
     if (t->rules->setup[0] == '\0')
-        return with_hints(t, "a fresh tree has only committed files. Install packages with "
-                             "`strata rules --setup COMMAND`, and name files such as .env in "
-                             ".worktreeinclude");
+        return with_hints(
+            t, "a fresh worktree has only committed files. Install packages with `strata rules "
+               "--setup COMMAND`, and name files such as .env in .worktreeinclude");
 
-    const char *remedy = "commit a fix. If the check passes in your own tree, add what it needs to "
-                         "the set-up, or to .worktreeinclude";
+    const char *remedy = "commit a fix. If the check passes in your own worktree, add what it "
+                         "needs to the setup, or to .worktreeinclude";
     const char *removed = remedy_of_environment(t);
     if (removed != NULL)
         remedy = host_format(t->h, "%s. Otherwise, %s", removed, remedy);
@@ -255,8 +253,8 @@ static struct trial_point check_with_repeats(struct trial_tree *t,
         struct trial_point repeat = trial_command_run(t->trial, check);
         if (repeat.result == TRIAL_OK) {
             point.result = TRIAL_WARNING;
-            point.text = "the check is flaky: it failed, and passed on a repeat";
-            point.remedy = "work still lands, but each repeat costs time";
+            point.text = "the check is flaky: it failed, and passed on a retry";
+            point.remedy = "work still lands, but each retry costs time";
             break;
         }
         point = repeat;
@@ -413,10 +411,10 @@ static void name_captured_hook(struct trial_tree *t)
         .name = "hooks",
         .result = TRIAL_WARNING,
         .text = host_format(t->h,
-                            "%s points into a work tree of Strata, which will be removed; your own "
-                            "commits may then fail",
+                            "%s points into one of Strata's worktrees, which will be removed; your "
+                            "own commits may then fail",
                             captured),
-        .remedy = "let the set-up install no hooks, and install them again from your own tree"};
+        .remedy = "do not install hooks in the setup, and reinstall them from your own worktree"};
     trial_tell(t->trial, point);
 }
 
@@ -455,9 +453,9 @@ static void try_hooks(struct trial_tree *t)
         struct trial_point lack = {
             .name = "hooks",
             .result = TRIAL_WARNING,
-            .text =
-                host_format(h, "hooks of your tree will not run in a task's: %s", hooks.missing),
-            .remedy = "commit them, or let the set-up install them"};
+            .text = host_format(h, "hooks of your worktree will not run in a task's worktree: %s",
+                                hooks.missing),
+            .remedy = "commit them, or let the setup install them"};
         trial_tell(t->trial, lack);
     }
 
@@ -470,7 +468,7 @@ static void try_hooks(struct trial_tree *t)
             host_format(h, "%s will run; Git accepts the message \"%s\"", running, subject.text);
     } else {
         point.result = TRIAL_FAILED;
-        point.text = host_format(h, "a commit with the message \"%s\" fails in a fresh work tree",
+        point.text = host_format(h, "a commit with the message \"%s\" fails in a fresh worktree",
                                  subject.text);
         point.output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error));
         point.remedy = with_wrapper_hint(
@@ -610,10 +608,10 @@ static bool try_wrapper(struct trial_tree *t)
 {
     struct trial_point point = {
         .name = "confine",
-        .text = host_format(t->h, "%s confines commands to their tree", t->rules->confine)};
+        .text = host_format(t->h, "%s sandboxes commands in their worktree", t->rules->confine)};
     if (!tree_confine_try(&t->tree->caller, &t->trial->trees, t->rules)) {
         point.result = TRIAL_HOPELESS;
-        point.text = host_format(t->h, "%s cannot confine commands", t->rules->confine);
+        point.text = host_format(t->h, "%s cannot sandbox commands", t->rules->confine);
         point.output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error));
         point.remedy = TREE_CONFINE_HINT;
     }

@@ -31,7 +31,7 @@ static int write_json(struct worker *w, struct st_buf *out)
         return code;
 
     for (size_t i = 0; i < d.missing_count; i++)
-        host_warn(w->h, "this work tree lacks the commit of task %s; see `strata show %s`",
+        host_warn(w->h, "this worktree lacks the commit of task %s; see `strata show %s`",
                   d.missing[i].task, w->attempt.task.id);
 
     json_auto_t *task = reach_task_json(w->h->s, &d);
@@ -377,7 +377,9 @@ static int enter_and_run(struct worker *w, const char *commit)
     a->record.brief = st_str_of(st_buf_text(&input));
 
     if (work_has_lapsed(w)) {
-        host_warn(w->h, "%s was lost: its term ended before the command could start", a->task.id);
+        host_warn(w->h,
+                  "the claim on %s was lost: its lease expired before the command could start",
+                  a->task.id);
         return 0;
     }
     return run_command(w);
@@ -397,7 +399,7 @@ int work_attempt_run(struct worker *w)
             work_show(w, a->is_review ? RUN_REVIEWING : RUN_STARTED, a->title);
         status = enter_and_run(w, commit);
     } else {
-        work_give_back(w, "its worker could not go on");
+        work_give_back(w, "its worker could not continue");
     }
     work_end_checkpoint(w);
     work_leave_tree(w);

@@ -245,7 +245,7 @@ static int find_trees(struct worker *w)
         return 0;
     if (!task_trees_find(w->h, &w->trees))
         return host_error(w->h, STRATA_IO, "set HOME or XDG_STATE_HOME",
-                          "there is no place for work trees");
+                          "there is no directory for worktrees");
 
     /* Git would refuse each commit, but only after the agent has done its work. */
     bool in_git = st_exists(st_path_in(w->trees.root, ".git").text);

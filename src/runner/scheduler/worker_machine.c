@@ -152,12 +152,12 @@ static bool refund(struct worker *w, const char *why)
 static const char *excuse_of_lapse(const struct worker *w)
 {
     if (has_slept(w))
-        return "the machine has slept";
+        return "the machine was asleep";
     if (w->attempt.saw_full_disk)
         return "the disk was full";
 
     bool has_stood_still = w->settings->is_run && w->attempt.stop != WORK_CALLED_OFF;
-    return has_stood_still ? "its job has stood still" : NULL;
+    return has_stood_still ? "its job was stalled" : NULL;
 }
 
 void work_excuse_lapse(struct worker *w)

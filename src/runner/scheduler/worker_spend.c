@@ -42,9 +42,10 @@ static int stop_for_budget(struct worker *w, const strata_error *why)
     strata_budget budget = {0};
     bool is_used_up = read_default_budget(w, &budget) && budget.left < MAX(w->budget.amount, 1);
     if (is_used_up && !budget.frozen && !budget.wrong_clock)
-        (void)snprintf(shown.hint, sizeof shown.hint,
-                       "to go on now, raise the limit and run again: strata budget set %s AMOUNT",
-                       w->budget.name);
+        (void)snprintf(
+            shown.hint, sizeof shown.hint,
+            "to continue now, raise the limit and run again: strata budget set %s AMOUNT",
+            w->budget.name);
 
     int status = host_fail_with(w->h, shown.code, &shown);
     w->h->last_failure.is_budget = true;
@@ -65,7 +66,7 @@ int work_check_budget(struct worker *w)
         return 0;
     return host_error(w->h, STRATA_DENIED,
                       "a worker cannot wait for approvals; use a lower --up-to, or another budget",
-                      "a task may cost %s, but a person approves above %s",
+                      "a task may cost %s, but a spend above %s needs an operator's approval",
                       strata_amount_text(w->budget.amount).text,
                       strata_amount_text(w->budget.ask_above).text);
 }
@@ -76,9 +77,10 @@ int work_check_new_keys(struct worker *w)
     strata_coordinator k;
     if (w->budget.name == NULL || strata_coordinator_get(w->h->s, &k) != STRATA_OK || !k.doubt)
         return 0;
-    return host_error(w->h, STRATA_DENIED,
-                      "a person ends that with `strata coordinator clear`; see: strata pending",
-                      "after a forced move or a restore, each new spend is in doubt");
+    return host_error(
+        w->h, STRATA_DENIED,
+        "an operator can end this with `strata coordinator clear`; see: strata pending",
+        "after a forced coordinator move or a restore, each new spend is in doubt");
 }
 
 /* Nothing was set aside for the task. If only its own limit is in the way, it fails. */
@@ -109,7 +111,7 @@ static int pass_over(struct worker *w, int code)
     }
     if (code == STRATA_OK)
         return host_error(w->h, STRATA_DENIED, "see: strata pending",
-                          "the spend %s waits for a person", w->budget.key);
+                          "the spend %s waits for an operator", w->budget.key);
     if (code == STRATA_DENIED)
         return stop_for_budget(w, &why);
     return code == STRATA_TIMEOUT ? 0 : host_fail_with(w->h, code, &why);
@@ -137,7 +139,8 @@ static void mark_estimate(struct worker *w, uint64_t cost)
                     .entity = REPORT_ESTIMATE_COUNTER,
                     .delta = (int64_t)MIN(cost, STRATA_DELTA_MAX)};
     if (strata_write(w->h->s, &op, 1, STRATA_NO_FLUSH, NULL, NULL) != STRATA_OK)
-        host_warn(w->h, "the report will not mark it: %s", strata_last_error(w->h->s)->message);
+        host_warn(w->h, "the report will not mark the cost as an estimate: %s",
+                  strata_last_error(w->h->s)->message);
 }
 
 /* A run with the default answers should finish, but not without a bound. So it goes on as with --up-to. */
@@ -185,7 +188,7 @@ int work_spend_end(struct worker *w, uint64_t cost, bool succeeded)
     return host_error(
         w->h, STRATA_USAGE,
         w->budget.costs.found[COST_DOLLARS]
-            ? "it printed US dollars: say with --rate what a dollar is in the budget's unit"
+            ? "it printed US dollars: pass --rate to convert them to the budget's unit"
             : "let the agent print JSON; see: strata help work",
         "the worker stops, because it cannot count its costs");
 }

@@ -53,7 +53,7 @@ static const char *const fixed_reasons[] = {
     [REASON_TIMED_OUT] = "timed out",
     [REASON_CLIENT_FAILED] = "the client reported an error",
     [REASON_UNDECIDED] = "the reviewer neither accepted nor rejected the work",
-    [REASON_UNPREPARED] = "its work tree could not be prepared",
+    [REASON_UNPREPARED] = "its worktree could not be prepared",
     [REASON_UNCOMMITTED] = "its work could not be committed",
     [REASON_UNCHANGED] = "the agent changed nothing, and did not say `strata done --no-code`",
     [REASON_COULD_NOT_START] = "its command could not run",
@@ -80,8 +80,8 @@ static void word_reason(struct concluding *c, enum verdict_reason reason)
     switch (reason) {
     case REASON_SILENT:
         out_span(c->w->settings->silence_ms, span);
-        st_format_whole(c->reason, REASON_SIZE, "the agent showed no sign for %s, and was ended",
-                        span);
+        st_format_whole(c->reason, REASON_SIZE,
+                        "the agent showed no activity for %s, and was stopped", span);
         break;
     case REASON_CLIENT_SAID:
         st_format_whole(c->reason, JOB_REASON_SIZE, "%s", a->result.error);
@@ -147,7 +147,7 @@ static void show_reviewed(struct worker *w)
 
 static void name_not_now(struct worker *w, enum job_cause cause)
 {
-    const char *what = "exited with 75";
+    const char *what = "exited with code 75";
     if (cause == CAUSE_USAGE_LIMIT)
         what = "has reached a usage limit";
     if (cause == CAUSE_SERVICE)
@@ -173,10 +173,10 @@ static void show(struct concluding *c, enum verdict_scene scene)
         show_reviewed(w);
         break;
     case SCENE_ASKS:
-        work_show(w, RUN_WAITS, "asks a person");
+        work_show(w, RUN_WAITS, "asks an operator");
         break;
     case SCENE_WAS_DENIED:
-        work_show(w, RUN_WAITS, "changed nothing, and was denied commands; asks a person");
+        work_show(w, RUN_WAITS, "changed nothing, and was denied commands; asks an operator");
         break;
     case SCENE_SET_ASIDE:
         if (!w->settings->is_run)
@@ -450,9 +450,10 @@ static int say_why_not_going_on(const struct concluding *c)
 {
     struct host *h = c->w->h;
     if (c->verdict.outcome.news == JOB_NOT_NOW)
-        return host_error(
-            h, STRATA_DENIED, "its task has used no attempt; mend that, and start the worker again",
-            "the worker stops, because %s: %s", c->reason, c->w->attempt.report.client_words);
+        return host_error(h, STRATA_DENIED,
+                          "its task has used no attempt; fix the cause, and start the worker again",
+                          "the worker stops, because %s: %s", c->reason,
+                          c->w->attempt.report.client_words);
     if (c->verdict.reason != REASON_COULD_NOT_START)
         return host_fail_with(h, c->code, &c->error);
 

@@ -18,14 +18,15 @@ static int check_wrapper(struct worker *w)
     const struct work_attempt *a = &w->attempt;
     struct task_trees trees;
     if (!w->settings->has_trees || !a->rules.rule.lands || !task_trees_find(w->h, &trees))
-        return host_error(
-            w->h, STRATA_DENIED, "use `strata run`, with a target: strata rules --land BRANCH",
-            "task %s has to be confined, but gets no work tree of its own", a->task.id);
+        return host_error(w->h, STRATA_DENIED,
+                          "use `strata run`, with a target branch: strata rules --land BRANCH",
+                          "task %s must run in a sandbox, but has no worktree of its own",
+                          a->task.id);
 
     uint64_t mark = st_checksum(a->rules.confine, strlen(a->rules.confine));
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
     if (mark != w->tried_wrapper && !tree_confine_try(&caller, &trees, &a->rules))
-        return host_error(w->h, STRATA_DENIED, TREE_CONFINE_HINT, "task %s cannot be confined: %s",
+        return host_error(w->h, STRATA_DENIED, TREE_CONFINE_HINT, "task %s cannot be sandboxed: %s",
                           a->task.id, caller.error);
 
     w->tried_wrapper = mark;

@@ -58,7 +58,7 @@ failing_at() {
 
 @test "a target branch that cannot be read is not called missing" {
     failing_at '*rev-parse*main^*' run -- true
-    hasnt "$output" "no such branch"
+    hasnt "$output" "does not exist"
 }
 
 @test "one failure at a hand-in does not end the run" {

@@ -54,7 +54,7 @@ second_night() { # second_night METHOD [delete]
 @test "the trial tries the night's branch, and misses a main that was renamed" {
     strata add one
     try 0 run --try -- true
-    has "$output" "origin/night takes a push"
+    has "$output" "origin/night accepts a dry-run push"
 
     hub branch -m main trunk
     try 1 run --try -- true
@@ -293,5 +293,5 @@ stays_dropped() { # stays_dropped METHOD SCRIPT: the script goes on after a revi
 
 @test "uninit names the references of the nights" {
     try 0 uninit
-    [[ $output == *"refs/strata-nights/  (the commits of earlier nights"* ]]
+    [[ $output == *"refs/strata-nights/  (the commits of earlier runs"* ]]
 }

@@ -67,7 +67,7 @@ teardown() {
             pass_time 20
         done'
     night 0 --silence 1m --term 10h
-    has "$output" "no sign for"
+    has "$output" "no activity for"
     ran 2
 }
 

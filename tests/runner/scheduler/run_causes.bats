@@ -126,7 +126,7 @@ END
     agent '[ "$N" -gt 1 ] || { pass_time 3600 "$STRATA_SUSPENDED"; exec sleep 100; }
            touch work'
     night 0 --jobs 1 --term 10s
-    has "$output$stderr" "the machine has slept"
+    has "$output$stderr" "the machine was asleep"
     has_run 2
 }
 

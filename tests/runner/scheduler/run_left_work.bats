@@ -83,7 +83,7 @@ is_named() { # is_named TEXT [TASK]
         esac'
     night 0
     for task in 1 2 3 4; do
-        is_named "task $task is done, but its work tree has more" "$task"
+        is_named "task $task is done, but its worktree has work that has not landed" "$task"
     done
 }
 

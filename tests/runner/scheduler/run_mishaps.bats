@@ -19,7 +19,7 @@ teardown() {
     agent 'touch work'
     night 2 --dry-run
     night 2
-    has "$stderr" "land on master, but there is no such branch"
+    has "$stderr" "the target branch master does not exist"
     states_are ready
 }
 

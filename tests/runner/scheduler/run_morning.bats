@@ -39,7 +39,7 @@ teardown() {
     try 0 show 1
     has "$output" "it changes guarded files"
     hasnt "$output" "git merge"
-    hasnt "$output" "has to accept it"
+    hasnt "$output" "accept it"
 
     try 0 cancel 1
     try 0 show 1 --json

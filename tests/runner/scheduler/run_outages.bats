@@ -90,7 +90,7 @@ teardown() {
     add_tasks 1
     agent true
     night 0 --try
-    has "$output" "passed on a repeat"
+    has "$output" "passed on a retry"
 }
 
 @test "the report marks an estimate that a budget has booked" {

@@ -38,7 +38,7 @@ proposes() { # proposes WORDS...
 
 has_no_rule() {
     try 0 run --try -- true
-    [[ $output == *"without rules of landing"* ]]
+    [[ $output == *"without landing rules"* ]]
 }
 
 @test "after a yes, the rule is set, and the run lands by it" {
@@ -103,8 +103,8 @@ has_no_rule() {
         esac'
     strata dep add 3 1
     answering y 1 run -- "$TOP/agent"
-    has "$output" "task 2 touches guarded files: GNUmakefile"
-    has "$output" "task 3 touches guarded files: Makefile"
+    has "$output" "task 2 waits: it touches guarded files: GNUmakefile"
+    has "$output" "task 3 waits: it touches guarded files: Makefile"
     states_are done,landing,landing
 }
 

@@ -73,8 +73,9 @@ is_not_blamed_for() { # is_not_blamed_for METHOD_OF_THE_FORGE
     run strata run -- touch work
     forge_wants 1 more
     run strata run -- bash -c "forge_merges 1 $1 && touch more"
-    has "$output" "task 1 handed in"
+    has "$output" "task 1 submitted"
     hasnt "$output" "by itself"
+    hasnt "$output" "bypassing the merge queue"
     cases_are 0
 }
 
@@ -105,7 +106,7 @@ is_not_blamed_for() { # is_not_blamed_for METHOD_OF_THE_FORGE
 @test "the trial does not say that main takes a push, and misses a main that was renamed" {
     strata add first
     try 0 run --try -- true
-    has "$output" "origin takes the branch of a task"
+    has "$output" "origin accepts a dry-run push of a task's branch"
     [[ $output != *"origin/main takes"* ]]
     same "$(git -C "$TOP/hub" for-each-ref --format='%(refname)' refs/heads)" refs/heads/main
 

@@ -52,7 +52,7 @@ wake_job() {
 
     wake_job
     night_ends_with 0
-    has "$(cat "$TOP/log")" "the machine has slept"
+    has "$(cat "$TOP/log")" "the machine was asleep"
     same "$(fields checkpoint)" "half of it,0"
     has_run 2
 }
@@ -65,7 +65,7 @@ wake_job() {
     same "$(fields retries)" 1
 
     wake_job
-    eventually grep -q "the machine has slept" "$TOP/log"
+    eventually grep -q "the machine was asleep" "$TOP/log"
     same "$(fields retries)" 0
     strata "done" 1 --agent ann
     night_ends_with 0
@@ -80,7 +80,7 @@ wake_job() {
 
     wake_job
     night_ends_with 0
-    has "$(cat "$TOP/log")" "its job has stood still"
+    has "$(cat "$TOP/log")" "its job was stalled"
     has_run 2
 }
 

@@ -63,7 +63,7 @@ has_no_trial_tree() {
     night 0 --try
     [[ $output == *"ok       client "*"ok       target "*"ok       setup "*"passes in"* ]]
     [[ $output == *"ok       check "*"passes in"*"ok       hooks "*"The run would work." ]]
-    [[ $stderr == *"trying the set-up"*"trying the check"* ]]
+    [[ $stderr == *"trying the setup"*"trying the check"* ]]
     same "$(git for-each-ref; git status --porcelain)" "$before"
     has_run 0
     states_are ready
@@ -133,7 +133,7 @@ has_no_trial_tree() {
     person 0 rules --setup 'echo no network; exit 3' --check 'touch "$TOP/checked"'
     trial 1
     point setup failed "no network"
-    json '.data.points[] | select(.point == "setup") | .remedy | startswith("mend the cause")'
+    json '.data.points[] | select(.point == "setup") | .remedy | startswith("fix the cause")'
     [ ! -e "$TOP/checked" ]
     trial 0 --setup true
 }
@@ -154,7 +154,7 @@ has_no_trial_tree() {
     trial 0
     person 0 rules --check 'test -n "$PYTHONPATH"'
     trial 1
-    point check failed "was removed from PYTHONPATH"
+    point check failed "were removed from PYTHONPATH"
     point check failed .venv/bin/
 }
 
@@ -256,7 +256,7 @@ has_no_trial_tree() {
 @test "a set-up that points the person's hooks into Strata's tree is a warning" {
     mkdir -p .git/hooks
     trial 0 --setup 'echo "$PWD/tool" >"$(git rev-parse --git-path hooks)/pre-push"'
-    point hooks warning "pre-push points into a work tree of Strata"
+    point hooks warning "pre-push points into one of Strata's worktrees"
     rm .git/hooks/pre-push
     trial 0 --setup 'git config core.hooksPath "$PWD/.hooks"'
     point hooks warning "core.hooksPath points into"
@@ -318,14 +318,14 @@ has_no_trial_tree() {
 
     git branch -m main trunk
     trial 1
-    point target failed "no such branch"
+    point target failed "does not exist"
 }
 
 @test "a remote that takes the push, without hooks; one that is away only warns" {
     with_remote
     hook .git/hooks/pre-push false
     trial 0
-    point target ok "protected branch"
+    point target ok "whether the branch is protected"
 
     mv "$TOP/remote.git" "$TOP/away.git"
     trial 0
@@ -423,7 +423,7 @@ has_no_trial_tree() {
     trial 1
     agent '$S done "$T" --no-code'
     night 0
-    [[ $stderr == *"the run goes on"* ]]
+    [[ $stderr == *"the run continues"* ]]
 }
 
 with_broken_target() {
@@ -435,8 +435,8 @@ with_broken_target() {
 @test "without a terminal, a run warns of a failure and goes on" {
     with_broken_target
     night 0
-    [[ $stderr == *"warning: the check"*"the run goes on"* ]]
-    [[ $output != *"fresh work tree"* ]]
+    [[ $stderr == *"warning: the check"*"the run continues"* ]]
+    [[ $output != *"fresh worktree"* ]]
     states_are "done"
 }
 
@@ -452,19 +452,19 @@ with_broken_target() {
 @test "after a minute without an answer, a run goes on" {
     with_broken_target
     not_answering 0 run -- "$TOP/agent"
-    [[ $output == *"the run goes on"* ]]
+    [[ $output == *"the run continues"* ]]
     states_are "done"
 }
 
 @test "a run in the background of a terminal asks nothing" {
     with_broken_target
     run script -qec "bash -mc '\"\$STRATA\" run -- \"\$TOP/agent\" & wait \$!'" /dev/null </dev/null
-    [[ $output == *"the run goes on"* && $output != *"[y/N]"* ]]
+    [[ $output == *"the run continues"* && $output != *"[y/N]"* ]]
 }
 
 @test "-j4 is -j 4, and a client keeps its own options" {
     try 2 run claude -j0 --dry-run
-    [[ $stderr == *"--jobs is at least 1"* ]]
+    [[ $stderr == *"--jobs must be at least 1"* ]]
     try 0 run claude -j4 --tty --trx -jx -n4 -cfoo --dry-run --json
     json '.data.command | .[-5:] == ["--tty", "--trx", "-jx", "-n4", "-cfoo"] and index("-j4") == null'
     try 0 run --dry-run --json -- make -j4

@@ -39,7 +39,7 @@ denied() { # denied ROLE
 
 # Prints the advice in a role's texts that is meant for agents outside a run.
 contradictions() { # contradictions ROLE
-    grep -iE 'take (the next|a task)|commit (all|only|the|your)|ready (now|tasks)|no lander|To go on|offers (it|the review)|still claimed by you' "$TOP/$1" || true
+    grep -iE 'take (the next|a task)|commit (all|only|the|your)|ready (now|tasks)|merge queue is not running|To go on|offers (it|the review)|still claimed by you' "$TOP/$1" || true
 }
 
 @test "an author and a reviewer meet no contradiction, and no command that they may not run" {
@@ -271,7 +271,7 @@ waits_for_feature() { # waits_for_feature CHANGE
     client claude 'say show "$STRATA_TASK"; touch hole'
     try 0 run claude
 
-    has "$(cat "$TOP/author")" 'once for this time: the tool `once_begin`'
+    has "$(cat "$TOP/author")" 'only once for this occurrence: the tool `once_begin`'
     same "$(denied author)" ""
 }
 

@@ -70,7 +70,7 @@ costs() { # costs UNIT AMOUNT OUTPUT [OPTION...]
     strata budget set ads 100 --ask-above 10
     tasks 1
     run ! strata work --budget ads --up-to 20 --wait 0s -- "${pay[@]}"
-    has "$output" "a person approves above 10"
+    has "$output" "a spend above 10 needs an operator's approval"
     ran 0
     strata claim 1 --agent bob
 }

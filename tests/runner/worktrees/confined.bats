@@ -239,14 +239,14 @@ END
         person 0 rules --confine-with "$wrapper"
         run "$STRATA" run -- "$TOP/agent"
         [ "$status" -ne 0 ]
-        has "$output" "$wrapper cannot confine commands"
+        has "$output" "$wrapper cannot sandbox commands"
         has "$output" "install bubblewrap"
     done
     has "$output" "can write outside its worktree"
 
     person 0 rules --land 0 --check 0 --confine
     run "$STRATA" run -- "$TOP/agent"
-    has "$output" "has to be confined"
+    has "$output" "must run in a sandbox"
     [ ! -s "$EFFECTS" ]
 }
 
@@ -262,7 +262,7 @@ END
     chmod +x "$TOP/wrapper"
     person 0 rules --confine-with "$TOP/wrapper"
     try 0 run --try -- true
-    has "$output" "wrapper confines commands to their tree"
+    has "$output" "wrapper sandboxes commands in their worktree"
 
     add_tasks 1
     agent '! touch "$TOP/work/stray" && touch work'

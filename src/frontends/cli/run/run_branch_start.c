@@ -39,6 +39,6 @@ int cli_start_nights(struct cli *c, const char *run_setup, bool serves_run)
     if (status != 0 || host_end_asked == 0)
         return status;
 
-    return cli_error(c, STRATA_INTERRUPTED, "the same command goes on from here",
-                     "the merge into the night's branch was interrupted");
+    return cli_error(c, STRATA_INTERRUPTED, "run the same command again to continue",
+                     "the merge into the run's branch was interrupted");
 }

@@ -41,8 +41,8 @@ bool run_wants_sandbox(struct cli *c)
     ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
     (void)note_offer(c, "confine");
     if (!task_trees_find(cli_host(c), &trees) || !tree_confine_try(&caller, &trees, &rules)) {
-        cli_note(c, "with bubblewrap, agents could run any command, and write only to their tree: "
-                    "strata rules --confine");
+        cli_note(c, "with bubblewrap, agents could run any command, and write only to their "
+                    "worktree: strata rules --confine");
         return false;
     }
 

@@ -352,9 +352,8 @@ static void show_patterns(const char *name, const char *patterns, const char *me
 
 static void show_rule(const strata_landing_change *rule)
 {
-    say_line(stderr,
-             "This repository has no rule of landing. With this one, each task gets its own");
-    say_line(stderr, "work tree, and is done only when its work is on the branch:");
+    say_line(stderr, "This repository has no landing rule. With this one, each task gets its own");
+    say_line(stderr, "worktree, and is done only when its work is on the branch:");
     show_part("--land", rule->target);
     show_part("--folder", rule->folder);
     show_part("--setup", rule->setup);

@@ -32,7 +32,7 @@ static const struct run_event_words {
 } event_words[RUN_EVENT_KINDS] = {
     [RUN_STARTED] = {"started", "started"},
     [RUN_REVIEWING] = {"reviewing", "is being reviewed"},
-    [RUN_HANDED_IN] = {"handed_in", "handed in"},
+    [RUN_HANDED_IN] = {"handed_in", "submitted"},
     [RUN_DONE] = {"done", "done"},
     [RUN_CHECKING] = {"checking", "is being checked"},
     [RUN_LANDED] = {"landed", "landed"},

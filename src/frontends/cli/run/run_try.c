@@ -145,12 +145,12 @@ int run_try_before_agents(struct cli *c, const struct work_settings *settings)
         return run_offer_check_jobs(c, settings, t.check_ms);
 
     if (!c->json && cli_can_ask()) {
-        say_put(stderr, "Unless a task mends this, no work may land. Start the agents anyway?");
+        say_put(stderr, "Unless a task fixes this, no work may land. Start the agents anyway?");
         enum cli_answer answer = cli_confirm_in_time();
         if (answer != CLI_ANSWER_NONE)
             return answer == CLI_ANSWER_YES ? 0 : 1;
     }
 
-    cli_warn(c, "the run goes on, since a task may be the fix");
+    cli_warn(c, "the run continues, since a task may be the fix");
     return 0;
 }

@@ -54,7 +54,7 @@ const struct cli_option opt_work_attempts = {
     0};
 const struct cli_option opt_work_silence = {
     "--silence", 0, "DURATION",
-    "end an agent that shows no sign for this long; 0: never; for run, 30m by default", 0};
+    "stop an agent that shows no activity for this long; 0: never; for run, 30m by default", 0};
 const struct cli_option opt_work_not_now = {
     "--not-now", 0, NULL,
     "pause at exit code 75 or a usage limit, and stop if tasks fail quickly in a row", 0};
@@ -149,7 +149,7 @@ static uint64_t read_count(struct cli *c, const struct cli_option *option, uint6
 
     uint64_t count = cli_number(c, option->name, cli_value(c, option), max);
     if (count == 0)
-        cli_usage(c, "%s is at least 1", option->name);
+        cli_usage(c, "%s must be at least 1", option->name);
     return count;
 }
 
@@ -166,8 +166,8 @@ static const char *read_template(struct cli *c)
 
     struct st_str unknown = brief_unknown_part(text.p);
     if (unknown.n > 0)
-        cli_refuse(c, STRATA_INVALID, "the parts of a brief are: " BRIEF_PARTS,
-                   "the template has the unknown part %.*s", (int)unknown.n, unknown.p);
+        cli_refuse(c, STRATA_INVALID, "the placeholders of a prompt are: " BRIEF_PARTS,
+                   "the template has the unknown placeholder %.*s", (int)unknown.n, unknown.p);
     return text.p;
 }
 
@@ -316,7 +316,7 @@ struct work_settings work_settings_of(struct cli *c)
 
     settings.term_ms = cli_ms(c, &opt_term, TERM_MS_DEFAULT);
     if (settings.term_ms < TERM_MS_MIN)
-        cli_usage(c, "--term is at least 500ms: a shorter one ends before its renewal");
+        cli_usage(c, "--term must be at least 500ms: a shorter lease expires before it is renewed");
     settings.limit = cli_number(c, "--limit", cli_value(c, &opt_work_limit), 1000000000);
     settings.jobs = (unsigned)read_count(c, &opt_work_jobs, WORK_JOBS_MAX, 1);
     settings.attempts = read_count(c, &opt_work_attempts, 1000, is_run ? ATTEMPTS_DEFAULT : 0);
