@@ -38,25 +38,21 @@ USUAL_TERMS_IN_MESSAGES = USUAL_TERMS | {
 # The paths in src/ that begin with one of these are not checked yet.
 NOT_REWORDED = (
     "actions/import_export/",
-    "actions/operator/",
-    "actions/output/",
-    "actions/pending/",
-    "actions/tasks/",
+    "actions/output/summaries/report_run_branch.c",
     "api/imports/",
     "engine/markdown/task_plan",
     "frontends/cli/cmd_import.c",
     "frontends/cli/cmd_plan.c",
     "frontends/cli/import_proposal.c",
-    "frontends/cli/operator/cmd_status.c",
-    "frontends/cli/run/",
+    "frontends/cli/run/plan_screen.c",
     "frontends/serve/dashboard/",
     "runner/planner/",
-    "runner/scheduler/",
 )
 
 # These texts must stay, each in one file of src/.
 EXCEPTIONS = {
-    "api/landing/landing_hand_in.c": ["is handed in from a work tree"],  # the compatibility tests of 0.6.0 expect it
+    "actions/pending/kind_landing.c": ["its confinement or its guards"],  # the compatibility tests of 0.6.0 expect it
+    "api/landing/landing_hand_in.c": ["is handed in from a work tree"],  # the same
     "api/tasks/task_claims.c": ["cannot be handed in through a server"],  # the same
     # A worker recognises this answer of a server by its text, and the two may have different versions.
     "engine/causal/stage.h": ["tasks under a rule of landing are ready, but their work cannot be handed in through a server"],
@@ -65,6 +61,7 @@ EXCEPTIONS = {
     "frontends/cli/help_topics.c": ["|exit status|", "|work tree|setup|set-up|"],  # synonyms for `strata help WORD`
     "frontends/cli/man.c": [".Sh EXIT STATUS"],  # the standard heading of a man page
     "runner/clients/openclaw_plugin.c": ["// The agent reads this as the person's words"],  # a comment in the plugin's code
+    "runner/scheduler/worker_verdict.c": ["exit status %d"],  # stored as a task's `reason`, which --json has
     "runner/worktrees/sandbox.h": ["docs/guides/confinement.md"],  # a file's name
 }
 
