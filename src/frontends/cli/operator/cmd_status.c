@@ -1,4 +1,5 @@
 /* cmd_status.c - the workspace as a whole: status, health, merge-state. */
+#include "actions/output/job_instructions.h"
 #include "actions/output/landing_output.h"
 #include "actions/output/pause_output.h"
 #include "actions/output/run_records.h"
@@ -60,10 +61,14 @@ static int standstill_read(struct cli *c, struct standstill *still)
     return code;
 }
 
-static void put_standstill(const struct standstill *still)
+static void put_standstill(struct cli *c, const struct standstill *still)
 {
+    /* The client of a run's agent would deny that command. */
+    struct st_job_note job;
+    const char *more = job_of_caller(c->s, c->agent, &job) ? "" : " (strata report)";
+
     if (still->run != NULL)
-        cli_line("run        %s (strata report)", run_record_state(still->run).text);
+        cli_line("run        %s%s", run_record_state(still->run).text, more);
     for (size_t i = 0; i < json_array_size(still->pauses); i++)
         cli_line("paused     %s", out_pause_text(json_array_get(still->pauses, i)).text);
     for (size_t i = 0; i < json_array_size(still->waits); i++)
@@ -420,7 +425,7 @@ static int cmd_status(struct cli *c)
     if (c->json)
         return status_json(c, &st, &tasks, waiting, &still, &stats);
 
-    put_standstill(&still);
+    put_standstill(c, &still);
     put_attention(c, &st, waiting, still.stalled);
     put_totals(&tasks, held_states);
     put_layers(&stats);
