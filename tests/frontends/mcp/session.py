@@ -399,7 +399,7 @@ class Session(unittest.TestCase):
         self.assertIn("you have begun twice", s.text("once_begin", key="twice", what="x"))
         approval = s.tool("once_begin", key="pay", what="x", needs_approval=True)
         self.assertFalse(approval["isError"] or approval["structuredContent"]["go"])
-        self.assertIn("approve", approval["content"][0]["text"])
+        self.assertIn("waits for an operator's approval", approval["content"][0]["text"])
         # Begun, and the server dies: the outcome is unknown.
         self.assertTrue(s.tool("once_begin", key="lost", what="x")["structuredContent"]["go"])
         s.process.kill()

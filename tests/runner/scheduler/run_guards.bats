@@ -69,7 +69,9 @@ remarks() {
 2 changed what the check runs: .npmrc, check.sh
 3 added a very large file: dump
 4 added what looks like a private key: id
-6 changed what the check runs: package.json"
+5 changed dependency files, so install the packages again in your checkout: package.json
+6 changed what the check runs: package.json
+6 changed dependency files, so install the packages again in your checkout: package.json"
 }
 
 @test "the report points out changed and skipped test lines, but not added ones" {

@@ -22,11 +22,11 @@ teardown() {
     strata add second --after 1
     local agent=(-- sh -c 'touch "work$STRATA_TASK"')
     run strata run "${agent[@]}"
-    has "$output" "first  $ADDRESS/1"
+    has "$output" "first: waits for its pull request $ADDRESS/1"
 
     forge_merges 1
     run strata run "${agent[@]}"
-    has "$output" "second  $ADDRESS/2"
+    has "$output" "second: waits for its pull request $ADDRESS/2"
     state_is 1 "done"
 
     : >"$TOP/asked"
