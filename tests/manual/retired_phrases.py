@@ -38,7 +38,6 @@ USUAL_TERMS_IN_MESSAGES = USUAL_TERMS | {
 # The paths in src/ that begin with one of these are not checked yet.
 NOT_REWORDED = (
     "actions/import_export/",
-    "actions/output/summaries/report_run_branch.c",
     "api/imports/",
     "engine/markdown/task_plan",
     "frontends/cli/cmd_import.c",

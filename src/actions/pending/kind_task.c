@@ -146,7 +146,10 @@ int task_case_describe(strata *s, struct found_case *c)
     if (failed)
         case_offer(c, is_undo ? call_off_answers : cancel_answers);
 
-    case_say_meanwhile(c, failed ? "No agent tries it again." : "It does not count as done.");
+    if (failed)
+        case_say_meanwhile(c, "No agent tries it again. `strata show` says how to fix it by hand.");
+    else
+        case_say_meanwhile(c, "It does not count as done.");
     if (has_shown_output)
         return out_add_output(s, STRATA_OUTPUT_TASK, c->subject, c->evidence);
     return case_show_output(s, c, STRATA_OUTPUT_TASK);

@@ -104,7 +104,7 @@ resolved_under() { # resolved_under METHOD
         strata report | tail -n 1
     }
 
-    same "$(way_for git@github.com:us/it.git)" "  gh pr create --repo github.com/us/it --base main --head 'night'\\''s' --title 'Work of the night' --body \"\$(strata report --markdown)\""
+    same "$(way_for git@github.com:us/it.git)" "  gh pr create --repo github.com/us/it --base main --head 'night'\\''s' --title 'Work of a Strata run' --body \"\$(strata report --markdown)\""
     same "$(way_for ssh://git@gitlab.example:22/us/it.git)" "  https://gitlab.example/us/it/-/compare/main...night%27s"
     same "$(way_for http://ann:secret@git.example:3000/us/it)" "  http://git.example:3000/us/it/compare/main...night%27s"
     same "$(strata report --markdown | tail -n 1)" "    http://git.example:3000/us/it/compare/main...night%27s"

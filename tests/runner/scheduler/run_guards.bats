@@ -19,7 +19,7 @@ remarks() {
     strata add later --after 1
     agent 'cat >"$TOP/brief$T"; if [ $T = 1 ]; then touch Makefile; else touch "file$T"; fi'
     night 1
-    has "$output$stderr" "it changes guarded files"
+    has "$output$stderr" "it changes guarded files: Makefile"
     has "$output$stderr" "task 1 waits: it touches guarded files: Makefile"
     states_are landing,done,waiting
     has "$(cat "$TOP/brief1")" "    tests/**"

@@ -83,7 +83,7 @@ static void add_gh_command(struct st_buf *out, const struct forge *forge,
     add_word(out, "gh pr create --repo ", text);
     add_word(out, " --base ", short_name(&night->source));
     add_word(out, " --head ", short_name(&night->target));
-    st_buf_add_text(out, " --title 'Work of the night' --body \"$(strata report --markdown)\"");
+    st_buf_add_text(out, " --title 'Work of a Strata run' --body \"$(strata report --markdown)\"");
 }
 
 static void add_git_command(struct st_buf *out, const struct st_git_night *night)
