@@ -2,6 +2,7 @@
 #include "api/commits/git_apply.h"
 
 #include "api/commits/change_record.h"
+#include "api/commits/git_ticks.h"
 #include "base/util/text_scan.h"
 
 /* Git's exit code for an unknown option. */
@@ -103,9 +104,12 @@ static enum st_applied merge_commits(struct st_git *g, const char *ours, const c
         return failed(g);
     }
 
+    if (call.status == 0 || st_git_merge_ticks(g, ours, theirs, rest, tree))
+        return ST_APPLIED_TREE;
+
     if (conflicts != NULL)
         st_buf_add_str(conflicts, rest);
-    return call.status == 0 ? ST_APPLIED_TREE : ST_APPLIED_CONFLICT;
+    return ST_APPLIED_CONFLICT;
 }
 
 enum st_applied st_git_apply(struct st_git *g, struct st_delta change, const char *onto,

@@ -42,7 +42,7 @@ enum st_applied { ST_APPLIED_SAME, ST_APPLIED_TREE, ST_APPLIED_CONFLICT, ST_APPL
  *
  * SAME: T has the change already. TREE: it applies, and gives `tree`. CONFLICT proves nothing: its files
  * are appended to `conflicts`, which may be NULL, and `tree` is right for all others. ERROR: see g->fault.
- * `tree` may be the buffer of `onto`.
+ * Ticks in neighbouring checkboxes are no conflict (git_ticks.h). `tree` may be the buffer of `onto`.
  */
 enum st_applied st_git_apply(struct st_git *g, struct st_delta change, const char *onto,
                              char tree[ST_OBJECT_ID_SIZE], struct st_buf *conflicts);

@@ -13,6 +13,7 @@ library_sources += files(
   'git_stale.c',
   'git_stash.c',
   'git_target.c',
+  'git_ticks.c',
   'git_tree.c',
   'git_work.c',
 )

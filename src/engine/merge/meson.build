@@ -1,4 +1,5 @@
 library_sources += files(
+  'checkboxes.c',
   'code_fences.c',
   'json_merge.c',
   'json_parts.c',

@@ -3,6 +3,7 @@
 
 #include "base/git/git_changes.h"
 #include "base/os/file_replace.h"
+#include "engine/merge/checkboxes.h"
 #include "engine/merge/line_merge.h"
 
 #include <stdlib.h>
@@ -143,6 +144,18 @@ static char *merge_adopted_queue(struct edit_search *e, const char *path,
     return merged.p;
 }
 
+static char *merge_ticks(const struct st_str versions[3], size_t *size)
+{
+    ST_AUTO(st_buf_release) struct st_buf merged = {.alloc = st_alloc_libc()};
+    if (!st_ticks_merge(versions[0], versions[1], versions[2], &merged))
+        return NULL;
+
+    char *text = merged.p;
+    *size = merged.n;
+    merged = (struct st_buf){.alloc = merged.alloc};
+    return text;
+}
+
 /* `versions`: the base, the file and the commit. NULL: the file is not Strata's, or a person has
  * changed the same prose as the commit. The caller frees the text. */
 static char *merge_versions(struct edit_search *e, const char *path,
@@ -163,7 +176,7 @@ static char *merge_versions(struct edit_search *e, const char *path,
         return merged;
 
     free(merged);
-    return NULL;
+    return merge_ticks(versions, size);
 }
 
 static bool replace_if_unchanged(const char *path, const struct st_file_stamp *read,
