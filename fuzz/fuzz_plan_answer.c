@@ -34,6 +34,7 @@ static void check_proposal(struct plan *p)
             ST_ASSERT(task->needs[i]->step < task->step);
 
     plan_choose_keys(p);
+    plan_find_flaws(p);
     json_auto_t *proposal = plan_proposal(p);
     for (size_t n = 1; n <= p->line_count; n++) {
         struct st_str line = p->lines[n].text;

@@ -23,6 +23,7 @@ fuzz_targets = [
   'merge_jsonl',
   'merge_lines',
   'merge_outline',
+  'merge_tasks',
   'notify_answer',
   'plan_answer',
   'queue_file',

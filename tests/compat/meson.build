@@ -56,6 +56,7 @@ compat_tests += {'compat-v6-check-rules': files('v6-check-rules.bats')}
 compat_tests += {'compat-v6-restraints': files('v6-restraints.bats')}
 compat_tests += {'compat-v6-requests': files('v6-requests.bats')}
 compat_tests += {'compat-v7-forge': files('v7-forge.bats')}
+compat_tests += {'compat-v7-plans': files('v7-plans.bats')}
 compat_tests += {'compat-v6-setup': files('v6-setup.bats')}
 compat_tests += {'compat-v7-rules-file': files('v7-rules-file.bats')}
 compat_tests += {'compat-v7-report': files('v7-report.bats')}

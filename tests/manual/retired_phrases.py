@@ -37,15 +37,7 @@ USUAL_TERMS_IN_MESSAGES = USUAL_TERMS | {
 
 # The paths in src/ that begin with one of these are not checked yet.
 NOT_REWORDED = (
-    "actions/import_export/",
-    "api/imports/",
-    "engine/markdown/task_plan",
-    "frontends/cli/cmd_import.c",
-    "frontends/cli/cmd_plan.c",
-    "frontends/cli/import_proposal.c",
-    "frontends/cli/run/plan_screen.c",
     "frontends/serve/dashboard/",
-    "runner/planner/",
 )
 
 # These texts must stay, each in one file of src/.

@@ -89,7 +89,8 @@ struct import {
     size_t decisions_cap;
     const char *plan;           /* the name that the file gives its plan; or NULL */
     struct st_str replaces;     /* of a proposal: keys of earlier tasks, one on a line */
-    const char *former_plan;    /* of a proposal whose plan has moved: the name of its tasks */
+    struct st_str left_out;     /* of a proposal: the lines that are in no task, and not common */
+    const char *digest;         /* of a plan's file, see actions/output/plan_files.h; or NULL */
     bool global_keys;           /* no other plan has the keys of these tasks */
     struct task_reader *reader; /* for the visitor of records */
     const char *section;        /* the tag of task-master that the current record is in; or NULL */
@@ -136,7 +137,8 @@ struct import_step {
     struct st_str headings;     /* those above it, from the outermost, one on a line */
     const char *const *depends; /* keys */
     size_t depends_count;
-    const char *person; /* what a person must decide; until then, it is held. NULL: nothing */
+    int priority;       /* or STRATA_PRIORITY_NONE */
+    const char *person; /* what an operator must decide; until then, it is on hold. NULL: nothing */
     size_t line;        /* where it begins, from 1 */
 };
 

@@ -144,7 +144,7 @@ static bool has_task(struct st_str text)
 
 static enum import_format by_content(struct st_str text)
 {
-    if (import_is_proposal(text))
+    if (import_is_proposal(text) || (import_has_proposal(text) && !has_task(text)))
         return IMPORT_PROPOSAL;
     if (import_has_csv_header(text))
         return IMPORT_CSV;

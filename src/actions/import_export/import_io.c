@@ -83,7 +83,7 @@ static int leave_out_refused(struct import_plan *p, strata *s)
             import_note(im, "left out: %s %s, because it holds only in its own workspace",
                         op->entity, op->attribute);
         else
-            import_note(im, "left out: %s %s, because %s; a person sets it with `strata rules`",
+            import_note(im, "left out: %s %s, because %s; an operator sets it with `strata rules`",
                         op->entity, op->attribute, own->refusal);
     }
     return STRATA_OK;

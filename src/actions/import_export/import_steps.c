@@ -43,7 +43,7 @@ int import_add_step(struct import *im, const struct import_step *step)
         .key = import_keep(im, st_str_of(step->key)),
         .title = import_keep(im, st_str_of(step->title)),
         .state = step->person != NULL ? "held" : NULL,
-        .priority = STRATA_PRIORITY_NONE,
+        .priority = step->priority,
         .data = step->text.n > 0 ? import_keep(im, step->text) : NULL,
         .data_size = step->text.n,
         .links = links,

@@ -77,10 +77,11 @@ static void note_other_readings(struct import *im, const struct st_plan *p, bool
                          (next == p->list.count || p->list.tasks[next].section != listed->section);
         im->line = listed->margin_line;
         if (im->line != 0 && ends_list && has_open_tasks && st_planned_is_finished(task))
-            import_note(im,
-                        "this text belongs to the finished task `%.60s`, so no brief has it; if "
-                        "it is for all tasks, put a heading above it",
-                        task->item.title);
+            import_note(
+                im,
+                "this text belongs to the finished task `%.60s`, so no prompt includes it; if "
+                "it is for all tasks, put a heading above it",
+                task->item.title);
     }
 }
 

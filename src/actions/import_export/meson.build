@@ -8,6 +8,7 @@ program_sources += files(
   'csv_formula.c',
   'export.c',
   'import.c',
+  'import_changes.c',
   'import_directory.c',
   'import_format.c',
   'import_io.c',

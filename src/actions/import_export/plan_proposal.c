@@ -2,34 +2,49 @@
 #include "actions/import_export/plan_proposal.h"
 
 #include "actions/output/json.h"
+#include "engine/causal/task.h"
+#include "engine/markdown/task_words.h"
+
+/* More than a digest has. Bytes. */
+#define DIGEST_SIZE_MAX 32
+
+bool import_has_proposal(struct st_str text)
+{
+    return st_text_find(text, "\"" PROPOSAL_MARK "\"") != NULL;
+}
 
 bool import_is_proposal(struct st_str text)
 {
-    return st_text_starts(st_text_trim(text, " \t\r\n"), "{") &&
-           st_text_find(text, "\"" PROPOSAL_MARK "\":") != NULL;
+    return st_text_starts(st_text_trim(text, " \t\r\n"), "{") && import_has_proposal(text);
 }
 
-const char *proposal_unknown_member(json_t *object, const char *allowed)
+bool proposal_is_listed(const char *key, const char *list)
+{
+    for (struct st_str rest = st_str_of(list); rest.n > 0;)
+        if (st_str_equal(st_take_until(&rest, ' '), st_str_of(key)))
+            return true;
+    return false;
+}
+
+int proposal_priority(const json_t *value)
+{
+    json_int_t number = json_integer_value(value);
+    if (json_is_integer(value) && number >= 0 && number <= ST_PRIORITY_MAX)
+        return (int)number;
+    return json_string_length(value) > 0 ? st_word_priority(st_str_of(json_string_value(value)))
+                                         : STRATA_PRIORITY_NONE;
+}
+
+static void check_members(struct import *im, json_t *object, const char *name, const char *allowed)
 {
     const char *key;
     json_t *value;
     json_object_foreach(object, key, value)
     {
-        bool is_known = false;
-        for (struct st_str rest = st_str_of(allowed); rest.n > 0;)
-            is_known |= st_str_equal(st_take_until(&rest, ' '), st_str_of(key));
-        if (!is_known)
-            return key;
+        if (!proposal_is_listed(key, allowed))
+            import_fail(im, STRATA_INVALID, "%.60s has the unknown member `%.40s`; it may have: %s",
+                        name, key, allowed);
     }
-    return NULL;
-}
-
-static void check_members(struct import *im, json_t *object, const char *name, const char *allowed)
-{
-    const char *unknown = proposal_unknown_member(object, allowed);
-    if (unknown != NULL)
-        import_fail(im, STRATA_INVALID, "%.60s has the unknown member `%.40s`; it may have: %s",
-                    name, unknown, allowed);
 }
 
 /* The import owns the result. */
@@ -66,7 +81,10 @@ static void read_task(struct import *im, json_t *task, const struct st_map *ids)
 {
     const char *id = out_json_get(task, "id");
     const json_t *needs = json_object_get(task, "needs");
-    check_members(im, task, id, "id title needs person files lines headings text");
+    check_members(im, task, id, "id title needs person priority files lines headings text");
+    const json_t *priority = json_object_get(task, "priority");
+    if (priority != NULL && !json_is_null(priority) && proposal_priority(priority) < 0)
+        import_fail(im, STRATA_INVALID, "`priority` of %.60s must be a number from 0 to 4", id);
     if (needs != NULL && !json_is_array(needs))
         import_fail(im, STRATA_INVALID, "`needs` of %.60s must be a list of ids", id);
 
@@ -90,6 +108,7 @@ static void read_task(struct import *im, json_t *task, const struct st_map *ids)
         .headings = read_text(im, task, id, "headings"),
         .depends = depends,
         .depends_count = count,
+        .priority = proposal_priority(priority),
         .person = read_person(json_object_get(task, "person")),
     };
     if (im->code == STRATA_OK)
@@ -112,13 +131,29 @@ static void read_tasks(struct import *im, const json_t *tasks)
     (void)import_allocated(im, st_map_release(&ids));
 }
 
+/* People edit this as they like, so anything that is no line is skipped. */
+static void read_left_out(struct import *im, const json_t *parts)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    for (size_t i = 0; i < json_array_size(parts); i++) {
+        const json_t *lines = json_object_get(json_array_get(parts, i), "text");
+        for (size_t k = 0; k < json_array_size(lines); k++) {
+            st_buf_add_str(&text, st_str_of(json_string_value(json_array_get(lines, k))));
+            st_buf_add_char(&text, '\n');
+        }
+    }
+    (void)import_allocated(im, !text.failed);
+    im->left_out = st_str_of(import_keep(im, st_buf_str(&text)));
+}
+
 int import_parse_proposal(struct import *im, const char *text, size_t n)
 {
     json_error_t error;
     json_auto_t *root = json_loadb(n > 0 ? text : "", n, JSON_REJECT_DUPLICATES, &error);
     im->line = root == NULL && error.line > 0 ? (size_t)error.line : 0;
     if (root == NULL)
-        return import_fail(im, STRATA_INVALID, "this is no JSON: %s", error.text);
+        return import_fail(im, STRATA_INVALID,
+                           "a proposal must be plain JSON, without comments: %s", error.text);
 
     const json_t *tasks = json_object_get(root, "tasks");
     const char *plan = out_json_get(root, "plan");
@@ -129,10 +164,14 @@ int import_parse_proposal(struct import *im, const char *text, size_t n)
         return import_fail(im, STRATA_INVALID,
                            "a proposal needs the name of its `plan`, and a list of `tasks`");
 
-    check_members(im, root, "the proposal", PROPOSAL_MARK " plan tasks common left_out replaces");
+    check_members(im, root, "the proposal",
+                  PROPOSAL_MARK " plan digest tasks common left_out replaces");
     im->plan = import_keep(im, st_str_of(plan));
+    im->digest =
+        import_keep(im, st_text_cut(st_str_of(out_json_get(root, "digest")), DIGEST_SIZE_MAX));
     import_set_common(im, read_text(im, root, "the proposal", "common"));
     im->replaces = read_text(im, root, "the proposal", "replaces");
+    read_left_out(im, json_object_get(root, "left_out"));
     read_tasks(im, tasks);
     return im->code;
 }

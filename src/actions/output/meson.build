@@ -16,6 +16,7 @@ program_sources += files(
   'once_advice.c',
   'pause_output.c',
   'plan_context.c',
+  'plan_files.c',
   'prompt.c',
   'pull_request_output.c',
   'return_reason.c',

@@ -1,6 +1,7 @@
 /* plan_context.c - see plan_context.h. */
 #include "actions/output/plan_context.h"
 
+#include "actions/output/plan_files.h"
 #include "actions/output/task_output.h"
 #include "base/os/file_io.h"
 #include "base/util/text_scan.h"
@@ -100,7 +101,7 @@ static int add_common_text(strata *s, struct st_str id, size_t size_max, plan_co
 
 /* --- the tasks around it ---------------------------------------------------------------------- */
 
-/* No agent gets a group, so only the briefs of its parts lead to its text. A brief quotes the start of
+/* No agent gets a group, so only the prompts of its subtasks lead to its text. A prompt quotes the start of
  * the nearest one by itself. */
 static int add_outer_tasks(strata *s, char id[STRATA_TASK_SIZE], size_t size_max,
                            plan_context_quote *quote, enum out_interface interface,
@@ -128,6 +129,36 @@ static int add_outer_tasks(strata *s, char id[STRATA_TASK_SIZE], size_t size_max
     return STRATA_OK;
 }
 
+/* --- the plan's files ------------------------------------------------------------------------- */
+
+/* Drops the name of the file from the place if the agent does not have it. */
+static void add_files(const char *worktree, struct st_plan_place *place, plan_context_quote *quote,
+                      struct st_buf *out)
+{
+    char root[STRATA_PATH_SIZE] = ".", file[ST_PATH_SIZE];
+    if (worktree == NULL)
+        (void)strata_work_tree(NULL, root);
+    else
+        (void)snprintf(root, sizeof root, "%s", worktree);
+    (void)snprintf(file, sizeof file, "%.*s", (int)place->file.n, place->file.p);
+
+    ST_AUTO(st_buf_release) struct st_buf design = st_buf_new();
+    plan_design_files(root, file, &design);
+    out->failed |= design.failed;
+    if (design.n > 0) {
+        st_buf_add_text(out,
+                        "These documents describe its design. Read them before you begin:\n\n");
+        quote(out, st_buf_str(&design), design.n);
+    }
+
+    if (worktree != NULL && !st_exists(plan_file_path(root, file).text))
+        place->file.n = 0;
+    if (place->file.n > 0)
+        st_buf_add_text(out,
+                        "Strata tracks the progress. So do not tick boxes in the plan's file or "
+                        "record progress there, even if the plan asks for that.\n\n");
+}
+
 /* --- the section ------------------------------------------------------------------------------ */
 
 int plan_context_write(strata *s, const char *task, const char *worktree, size_t size_max,
@@ -148,14 +179,14 @@ int plan_context_write(strata *s, const char *task, const char *worktree, size_t
         return STRATA_OK;
 
     struct st_plan_place place = st_plan_place_of(st_buf_str(&value));
-    if (worktree != NULL &&
-        !st_exists(st_path_in(worktree, "%.*s", (int)place.file.n, place.file.p).text))
-        place.file.n = 0;
+    ST_AUTO(st_buf_release) struct st_buf files = st_buf_new();
+    add_files(worktree, &place, quote, &files);
     add_place(&where, place);
-    out->failed |= where.failed;
+    out->failed |= where.failed || files.failed;
     st_buf_add_text(out, "## The plan\n\nThe task is one step of a plan.");
     st_buf_add_text(out, where.n > 0 ? " It stands here:\n\n" : "\n\n");
     quote(out, st_buf_str(&where), where.n);
+    st_buf_add_str(out, st_buf_str(&files));
 
     code = add_outer_tasks(s, parent, size_max / 8, quote, interface, out);
     if (code == STRATA_OK && place.id.n > 0)

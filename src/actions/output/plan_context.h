@@ -1,5 +1,5 @@
 /* plan_context.h - what an agent reads about the plan that its task comes from: the file, the headings
- * above the task, and the text that is common to all tasks. See engine/markdown/plan_text.h. */
+ * above the task, the design documents, and the text that is common to all tasks. See engine/markdown/plan_text.h. */
 #ifndef ST_OUTPUT_PLAN_CONTEXT_H
 #define ST_OUTPUT_PLAN_CONTEXT_H
 
@@ -9,16 +9,16 @@
 
 #include <stdio.h>
 
-/* A brief has to leave room in a model's context. Bytes. */
+/* A prompt has to leave room in a model's context. Bytes. */
 #define PLAN_CONTEXT_SIZE_USUAL 16000
 
 /* Appends at most `size_max` bytes of a text that others wrote, as a block quote. */
 typedef void plan_context_quote(struct st_buf *out, struct st_str text, size_t size_max);
 
-/* Appends the section "## The plan" of a brief; nothing if the task comes from no plan. It quotes at
+/* Appends the section "## The plan" of a prompt; nothing if the task comes from no plan. It quotes at
  * most `size_max` bytes of the common text, and names the commands that print the rest. Returns a code
  * of strata.h. It ends all loans of the handle, so `task` must not be one.
- * It names the plan's file only if `worktree` has it, or is NULL. */
+ * It names only files that `worktree` has. NULL: that of the current directory. */
 int plan_context_write(strata *s, const char *task, const char *worktree, size_t size_max,
                        plan_context_quote *quote, enum out_interface interface, struct st_buf *out);
 

@@ -1,10 +1,15 @@
 library_sources += files(
   'task_import.c',
   'task_import_check.c',
+  'task_import_cycles.c',
+  'task_import_heirs.c',
   'task_import_identity.c',
-  'task_import_known.c',
-  'task_import_move.c',
+  'task_import_match.c',
+  'task_import_merge.c',
+  'task_import_plan.c',
   'task_import_record.c',
   'task_import_repeats.c',
+  'task_import_stored.c',
   'task_import_text.c',
+  'task_import_write.c',
 )

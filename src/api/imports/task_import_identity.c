@@ -206,12 +206,12 @@ static int judge_origins(struct identity *x)
 
         bool replaced =
             o->is_own && o->candidates >= REPLACED_MIN && 4 * o->same_titles <= o->candidates;
-        if (replaced && !plan->name_given) {
+        if (replaced && !plan->name_given && !x->m->options.is_same_plan) {
             st_lib_fail(x->m->s, ST_CONFLICT,
                         "%zu tasks that came from `%.200s` have the same keys, but other titles",
                         o->candidates - o->same_titles, o->name);
-            st_lib_hint(x->m->s, "nothing was written; if this is a new plan, name it with --plan "
-                                 "NAME; to replace those tasks, give --plan the old name");
+            st_lib_hint(x->m->s, "nothing was written; pass --new-plan if this is another plan, or "
+                                 "--same-plan to update those tasks");
             return ST_CONFLICT;
         }
     }
@@ -284,7 +284,7 @@ static void add_candidates(struct identity *x, size_t item)
     const char *former = st_import_linked_key(t->item, STRATA_LINK_FORMER_KEY);
     char room[STRATA_NAME_SIZE_MAX + 1];
 
-    if (take_exported(x, t))
+    if (!x->m->options.is_new_plan && take_exported(x, t))
         return;
     if (former != NULL)
         (void)add_candidate(x, item, former, true);
@@ -295,7 +295,7 @@ static void add_candidates(struct identity *x, size_t item)
         const char *key = nth_key(t->item->key, n, room);
         bool of_other_item = *st_import_slot(x->m, key) != NULL;
         if (!of_other_item && !add_candidate(x, item, key, false)) {
-            t->key = keep(x, st_str_of(key));
+            t->key = t->free_key = keep(x, st_str_of(key));
             return;
         }
     }
@@ -342,8 +342,11 @@ int st_import_identify(struct task_import *m)
     (void)went_well(&x, st_map_release(&x.by_name) ? ST_OK : ST_NO_MEMORY);
     (void)went_well(&x, st_map_release(&x.by_task) ? ST_OK : ST_NO_MEMORY);
 
-    int code = x.code == ST_OK ? judge_origins(&x) : st_lib_index_fault(m->s, x.code);
-    if (code == STRATA_OK) {
+    bool is_new_plan = m->options.is_new_plan && m->options.former_name == NULL;
+    int code = st_task_code(m->s, x.code);
+    if (code == STRATA_OK && !is_new_plan)
+        code = judge_origins(&x);
+    if (code == STRATA_OK && !is_new_plan) {
         choose(&x, true);
         choose(&x, false);
     }

@@ -31,19 +31,9 @@ struct repeats {
 
 /* --- homes ------------------------------------------------------------------------------------ */
 
-static struct st_str kept(struct repeats *r, struct st_str text)
-{
-    const char *copy = st_arena_text(&r->m->texts, text.n > 0 ? text : ST_STR(""));
-    r->failed |= copy == NULL;
-    return st_str_of(copy != NULL ? copy : "");
-}
-
 static struct st_str stored(struct repeats *r, const char *entity, const char *attribute)
 {
-    struct st_attribute a;
-    struct st_str value = {0};
-    (void)st_task_shown(r->m->s, entity, attribute, &value, &a);
-    return kept(r, value);
+    return st_import_stored_value(r->m, entity, attribute);
 }
 
 static struct st_str last_line(struct st_str text)
@@ -64,8 +54,7 @@ static struct st_str home_of_task(struct repeats *r, const char *entity)
 
 static struct st_str home_of_item(const struct task_import *m, const struct imported *t)
 {
-    const struct imported *parent =
-        t->item->parent != NULL ? *st_import_slot(m, t->item->parent) : NULL;
+    const struct imported *parent = st_import_parent(m, t);
     if (parent != NULL)
         return st_str_of(parent->item->title);
     return last_line(st_str_of(m->plan.headings[t - m->tasks]));
@@ -149,14 +138,14 @@ static void match_by_order(struct repeats *r)
         while (next + 1 < r->count && r->list[next].is_taken)
             next++;
         give(&r->list[i], &r->list[next]);
-        if (r->list[next].home.n > 0 && r->m->by_order.count++ == 0)
-            r->m->by_order.first = r->list[i].item;
+        if (r->list[next].home.n > 0 && r->m->by_order_count++ == 0)
+            r->m->first_by_order = r->list[i].item;
     }
 }
 
 int st_import_match_repeats(struct task_import *m)
 {
-    if (m->plan.headings == NULL || m->plan.keep_started || m->from == NULL)
+    if (m->plan.headings == NULL || m->plan.keep_started || m->options.by_model || m->from == NULL)
         return STRATA_OK;
 
     struct repeats r = {.m = m};

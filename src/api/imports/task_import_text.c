@@ -33,7 +33,7 @@ static bool take_known_id(struct task_import *m)
             continue;
 
         struct st_plan_place place = st_plan_place_of(shown(m->s, t->entity, ST_IN_PLAN_FIELD));
-        bool was_moved = t->takes_name || m->former_name != NULL;
+        bool was_moved = t->takes_name || m->options.former_name != NULL;
         bool is_same_plan = was_moved || st_str_equal(place.file, file_of(m));
         if (place.id.n > 0 && is_same_plan) {
             memcpy(m->text_id, place.id.p, ST_PLAN_ID_SIZE);
@@ -87,9 +87,23 @@ int st_import_check_text(const struct task_import *m)
     return code;
 }
 
+static void add_digest(struct task_import *m)
+{
+    if (m->options.digest == NULL || file_of(m).n == 0)
+        return;
+
+    const char *name = st_import_keep(m, st_str_of(st_plan_digest_name(file_of(m)).text)).p;
+    st_import_add_dated(m, ST_PLANS_ENTITY, name, shown(m->s, ST_PLANS_ENTITY, name),
+                        st_str_of(m->options.digest));
+}
+
 int st_import_write_text(struct task_import *m)
 {
-    if (m->plan.file == NULL || m->count == 0)
+    if (m->plan.file == NULL)
+        return STRATA_OK;
+
+    add_digest(m);
+    if (m->count == 0)
         return STRATA_OK;
 
     struct st_str rest = st_lib_text(m->plan.text, m->plan.text_size);
@@ -116,8 +130,8 @@ int st_import_write_text(struct task_import *m)
     }
 
     /* The counts of an import are of tasks, and would say that nothing has changed. */
-    if (code == STRATA_OK && differs && m->fresh < m->count)
-        st_lib_notice(m->s, "the import changes the plan's common text, which each brief has");
+    if (code == STRATA_OK && differs && m->fresh < m->count && !m->options.is_silent)
+        st_lib_notice(m->s, "this changes the plan's common text, which each prompt includes");
     return code;
 }
 
@@ -144,31 +158,4 @@ int st_import_new_place(struct task_import *m, size_t item, struct st_str *place
         return st_lib_fail(m->s, ST_NO_MEMORY, "out of memory");
     *place = st_str_of(kept);
     return STRATA_OK;
-}
-
-static struct st_str unless_stored(struct task_import *m, const struct imported *t,
-                                   const char *attribute, const char *value)
-{
-    bool is_stored = t->known && st_str_equal(shown(m->s, t->entity, attribute), st_str_of(value));
-    return st_str_of(is_stored ? "" : value);
-}
-
-struct st_str st_import_new_mark(struct task_import *m, size_t item)
-{
-    const struct imported *t = &m->tasks[item];
-    const char *decision = st_import_linked_key(t->item, ST_LINK_PLANNED);
-    if (decision == NULL)
-        return ST_STR("");
-    return unless_stored(m, t, ST_PLANNED_FIELD,
-                         decision[0] != '\0' ? ST_PLANNED_FOR_PERSON : ST_PLANNED_PLAIN);
-}
-
-struct st_str st_import_new_reason(struct task_import *m, size_t item)
-{
-    const struct imported *t = &m->tasks[item];
-    const char *decision = st_import_linked_key(t->item, ST_LINK_PLANNED);
-    bool is_held = !t->has_begun && st_task_state_of(st_str_of(t->state)) == ST_TASK_HELD;
-    if (!is_held || decision == NULL)
-        return ST_STR("");
-    return unless_stored(m, t, "reason", decision);
 }

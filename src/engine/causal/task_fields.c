@@ -212,6 +212,7 @@ const strata_task_field st_task_fields[] = {
     {.name = "copied", .type = STRATA_FIELD_NUMBER, .flags = INTERNAL,
         .max = ST_NUMBER_MAX},
     {.name = "imported", .type = STRATA_FIELD_TEXT, .flags = INTERNAL},
+    {.name = "imported_at", .type = STRATA_FIELD_TEXT, .flags = INTERNAL}, /* see engine/merge/task_merge.h */
     {.name = "in_plan", .type = STRATA_FIELD_TEXT, /* see engine/markdown/plan_text.h */
         .phrase = "in a plan", .phrase_removed = "in no plan"},
 };

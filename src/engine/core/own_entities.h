@@ -63,12 +63,10 @@
 #define ST_FLAKY_COUNTER_PREFIX "strata:flaky:"
 /* Counts the tokens that were booked on a budget as an estimate, in millionths. */
 #define REPORT_ESTIMATE_COUNTER "strata:estimate:tokens"
-/* The next five are kinds of links between the items of an import. */
+/* The next four are kinds of links between the items of an import. */
 /* A model has made the item. The key is what a person must decide first, or "". It becomes the reason of a
  * task that is held. */
 #define ST_LINK_PLANNED "strata:planned"
-/* Only in the first item: the plan has moved, and the key is the name that its tasks still have. */
-#define ST_LINK_FORMER_PLAN "strata:former-plan"
 /* The item may be the export of a task that has no key. The key is "MS ID": when that was made, and its number. */
 #define ST_LINK_EXPORTED "strata:exported"
 /* The key is the number that the item's line was written with. */

@@ -7,12 +7,17 @@
  *
  * The attribute `in_plan` of a task has lines: the id, or "-" if the plan has no common text; the name
  * of the file; and the headings above the task, from the outermost.
+ *
+ * The attribute file.HASH_at, with the hash of a file's name, has a time and the digest of that file as it was last imported or
+ * split; see actions/output/plan_files.h.
  */
 #ifndef ST_PLAN_TEXT_H
 #define ST_PLAN_TEXT_H
 
+#include "base/os/file_io.h"
 #include "engine/core/own_entities.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 #define ST_IN_PLAN_FIELD "in_plan"
@@ -54,6 +59,14 @@ static inline struct st_plan_part_name st_plan_part_name(struct st_str id, size_
         (void)snprintf(name.text, sizeof name.text, "%.*s", ST_PLAN_ID_SIZE, id.p);
     else
         (void)snprintf(name.text, sizeof name.text, "%.*s.%zu", ST_PLAN_ID_SIZE, id.p, number);
+    return name;
+}
+
+static inline struct st_plan_part_name st_plan_digest_name(struct st_str file)
+{
+    struct st_plan_part_name name;
+    (void)snprintf(name.text, sizeof name.text, "file.%016" PRIx64 "_at",
+                   st_checksum(file.p, file.n));
     return name;
 }
 

@@ -16,7 +16,7 @@ static const char *unknown_dependency(const struct st_plan *p)
     if (p->is_queue)
         return NULL;
     return "a dependency names no task of this file; unless it is a key in the workspace, the task "
-           "is held";
+           "is put on hold";
 }
 
 enum key_scope { KEYS, FORMER_KEYS };
@@ -235,9 +235,8 @@ static void read_task(struct st_plan *p, size_t i)
     int marked = line.priority;          /* a mark overrules a remark such as "(minor)" */
     st_listed_fill(&p->md, t, &line);
     line.priority = marked >= 0 ? marked : line.priority;
-    struct st_str label = st_word_label(t->heading); /* "## P1" is a priority, "## 1" is none */
-    if (line.priority < 0 && (label.n == 0 || !isdigit((unsigned char)label.p[0])))
-        line.priority = st_word_priority(t->heading);
+    if (line.priority < 0)
+        line.priority = st_word_heading_priority(t->heading);
     p->tasks[i] = (struct st_planned){
         .item = {.title = keep(p, line.title),
                  .state = keep_some(p, state_of(p, i, &line)),
@@ -422,7 +421,7 @@ static void explain_doubt(struct st_plan *p, size_t i, size_t *explained)
 
     struct st_buf why = st_buf_new();
     bool own_line = t->doubt_line == t->first;
-    st_buf_printf(&why, "`%.*s` may mean that work must wait, so %s held", (int)t->doubt.n,
+    st_buf_printf(&why, "`%.*s` may mean that work must wait, so %s on hold", (int)t->doubt.n,
                   t->doubt.p, own_line ? "the task is" : "the tasks below are");
     st_buf_add_text(&why, "; [state:open] in the line of a task overrules this");
     p->list.left_out[t->doubt_line] = st_md_keep(&p->md, &why).p;

@@ -1,13 +1,19 @@
-/* task_planned.h - how the import of a proposal tells the library about its tasks, and what that stores. */
+/* task_planned.h - what a task stores about the plan that it comes from. */
 #ifndef ST_TASK_PLANNED_H
 #define ST_TASK_PLANNED_H
 
-/* Kinds of links of an item. As with STRATA_LINK_FORMER_KEY, their keys name no task. */
+/* The attribute `imported` has this prefix and the name of the task's plan. If the plan has no name, only the
+ * first task of an import has the attribute, with another value. */
+#define ST_IMPORTED_FROM "from "
+/* When a new plan takes the name of an old one, the old one is named "earlier:TASK:NAME", after its first task. */
+#define ST_EARLIER_PLAN "earlier:"
 
-#include "engine/core/own_entities.h"
+/* The reason of a task that a later proposal has cancelled, and what follows it if the task was on hold. */
+#define ST_REPLACED         "replaced when its plan was planned again"
+#define ST_REPLACED_ON_HOLD ", while it was on hold"
 
-/* The attribute of a task that a model has made. Its value tells whether a person had to decide, and
- * stays when that person frees the task. */
+/* The attribute of a task that a model has made. Its value tells whether an operator had to
+ * decide, and stays when they lift the hold. */
 #define ST_PLANNED_FIELD      "planned"
 #define ST_PLANNED_PLAIN      "yes"
 #define ST_PLANNED_FOR_PERSON "for a person"

@@ -219,6 +219,12 @@ int st_word_priority(struct st_str text)
     return -1;
 }
 
+int st_word_heading_priority(struct st_str heading)
+{
+    struct st_str label = st_word_label(heading);
+    return label.n > 0 && isdigit((unsigned char)label.p[0]) ? -1 : st_word_priority(heading);
+}
+
 enum st_box_found st_word_take_box(struct st_str *text, const char **state)
 {
     struct st_str rest = *text, inside;

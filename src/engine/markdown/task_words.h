@@ -37,6 +37,8 @@ bool st_word_is_to_do(struct st_str state);
 bool st_word_has_remark(struct st_str text);
 /* 0 to 4 for "P1", "1", "🔴 High" and the like. Otherwise -1. */
 int st_word_priority(struct st_str text);
+/* The same for a heading: "## P1" is a priority, "## 1" is none. */
+int st_word_heading_priority(struct st_str heading);
 
 enum st_box_found { ST_NO_BOX, ST_KNOWN_BOX, ST_UNKNOWN_BOX };
 /* Takes a known box off the source of an item: "[x]", "\[ ]", "[✓]", "[in-progress]", "☐",

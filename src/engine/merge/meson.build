@@ -5,4 +5,6 @@ library_sources += files(
   'json_parts.c',
   'json_scan.c',
   'line_merge.c',
+  'task_match.c',
+  'task_merge.c',
 )

@@ -6,12 +6,13 @@
  */
 #include "actions/import_export/import.h"
 #include "actions/output/job_instructions.h"
-#include "base/os/file_io.h"
+#include "actions/output/plan_files.h"
+#include "base/pure/text_encoding.h"
+#include "engine/causal/task.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/facts/import_items.h"
-#include "frontends/cli/import_proposal.h"
-#include "runner/planner/plan.h"
+#include "frontends/cli/import_identity.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -27,8 +28,14 @@ static const struct cli_option opt_skip_broken = {
 static const struct cli_option opt_in_phases = {
     "--in-phases", 0, NULL, "each phase of a plan in Markdown waits for the one before it", 0};
 
+static const struct cli_option opt_overwrite = {
+    "--overwrite", 0, NULL, "the file's values replace what was changed in Strata, also the state",
+    0};
+
 /* Progress is shown for more operations than this, at a terminal. */
 #define PROGRESS_OPS 10000
+/* A Markdown file with more lines for each task is probably prose that happens to have one. */
+#define TASK_LINES_MAX 200
 /* Replaced values that are named one by one; beyond it only their number is reported. */
 #define REPLACED_NAMED_MAX 20
 
@@ -37,6 +44,7 @@ struct transfer {
     const char *file;
     enum import_format format;
     struct import im;
+    struct st_str markdown; /* the decoded file, if it is that */
     struct import_plan plan;
     struct import_writer writer;
     size_t replaced, unseen;
@@ -100,6 +108,15 @@ static int parse(struct transfer *t, const char *bytes, size_t n)
 
     if (import_parse(&t->im, t->format, bytes, n) != STRATA_OK)
         return refuse_input(t, parse_hint(t, bytes, n));
+
+    if (t->format == IMPORT_QUEUE) {
+        ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
+        struct st_str text =
+            st_text_decode((struct st_str){bytes, n}, &(struct st_text_form){0}, &store);
+        t->markdown = st_str_of(import_keep(&t->im, text));
+        t->im.digest =
+            import_keep(&t->im, st_str_of(plan_digest_of((struct st_str){bytes, n}).text));
+    }
     return 0;
 }
 
@@ -144,7 +161,9 @@ static void tell_reading(struct transfer *t)
     if (im->count + im->task_count == 0 && !t->c->json)
         cli_note(t->c, "%s has nothing to import; `strata help import` describes the formats",
                  t->file);
-    if (im->task_count == 0 && im->format == IMPORT_QUEUE)
+    bool may_be_prose =
+        im->task_count == 0 || st_line_count(t->markdown) > TASK_LINES_MAX * im->task_count;
+    if (may_be_prose && im->format == IMPORT_QUEUE)
         cli_note(t->c, "if it is a plan in prose, `strata plan CLIENT FILE` turns it into tasks");
     if (im->in_phases && im->format != IMPORT_QUEUE)
         cli_note(t->c, "--in-phases orders only a plan in Markdown; see --in-order");
@@ -277,44 +296,83 @@ static int import_facts(struct transfer *t)
     return status != 0 ? status : report(t, dry_run);
 }
 
-/* The import would not know the tasks of `strata plan`, and add ready twins of held and finished work. */
-static int check_unplanned(struct transfer *t)
+/* --- tasks ------------------------------------------------------------------------------------ */
+
+/* The lines that the tasks will have, and those of the file, which the tasks of `strata plan` have. */
+static void write_plan_text(const struct transfer *t, struct st_buf *out)
+{
+    const struct import *im = &t->im;
+    for (size_t i = 0; i < im->task_count; i++) {
+        const strata_task_item *item = &im->tasks[i];
+        bool is_finished = st_task_finished(st_task_state_of(st_str_of(item->state)));
+        if (im->headings != NULL && im->headings[i] != NULL)
+            st_buf_printf(out, "%s\n", im->headings[i]);
+        if (im->format != IMPORT_PROPOSAL)
+            st_buf_printf(out, "- [%c] %s\n", is_finished ? 'x' : ' ', item->title);
+        if (item->data_size > 0)
+            st_buf_printf(out, "%.*s\n", (int)item->data_size, item->data);
+    }
+    st_buf_add_str(out, im->format == IMPORT_PROPOSAL ? im->common : t->markdown);
+    st_buf_add_char(out, '\n');
+    st_buf_add_str(out, im->left_out);
+    out_need_memory(!out->failed);
+}
+
+/* An import cuts a file in other places than a model does, and so would add ready twins of its tasks. */
+static int check_unplanned(struct transfer *t, const struct plan *plan)
+{
+    for (const struct plan_earlier *e = plan->earlier; e < plan->earlier + plan->earlier_count; e++)
+        if (e->is_planned && e->is_in_text && e->stage != STRATA_STAGE_CANCELLED)
+            return cli_error(t->c, STRATA_CONFLICT,
+                             "nothing was written; update them with `strata plan CLIENT FILE`, or "
+                             "add all tasks a second time with --new-plan",
+                             "%s has its tasks from `strata plan` already, such as #%s", t->file,
+                             e->id);
+    return 0;
+}
+
+/* Only a document can be replaced or copied. The tasks of a tracker are known by their ids. */
+static int identify_plan(struct transfer *t, struct cli_task_import *request)
 {
     struct cli *c = t->c;
-    bool is_used = false;
-    int status = st_is_file(c->args[0]) ? plan_is_used(cli_host(c), &is_used) : 0;
-    if (status != 0 || !is_used)
-        return status;
+    bool is_proposal = t->im.format == IMPORT_PROPOSAL;
+    bool is_named = cli_given(c, &opt_import_plan);
+    if (is_named || !(is_proposal || (t->im.has_places && st_is_file(request->path))))
+        return 0;
 
-    ST_AUTO(plan_release) struct plan plan = {.name = cli_import_path_name(c, c->args[0], &t->im)};
-    status = plan_find_earlier(cli_host(c), &plan);
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    write_plan_text(t, &text);
+    ST_AUTO(plan_release)
+    struct plan plan = {.name = is_proposal ? request->name
+                                            : cli_import_path_name(c, request->path, &t->im)};
+    struct plan_question question = {
+        .text = st_buf_str(&text), .choice = cli_plan_choice(c), .is_split = is_proposal};
 
-    for (size_t i = 0; i < plan.earlier_count && status == 0; i++) {
-        const struct plan_earlier *e = &plan.earlier[i];
-        if (e->is_planned && e->is_in_text && !e->is_cancelled)
-            status = cli_error(c, STRATA_CONFLICT,
-                               "nothing was written; update them with `strata plan CLIENT FILE`, "
-                               "or add all tasks a second time with --plan NAME",
-                               "%s has its tasks from `strata plan` already, such as #%s", t->file,
-                               e->id);
-    }
-    return status;
+    int status =
+        cli_identify_plan(c, &plan, question, cli_can_ask() && !c->json && !request->dry_run);
+    cli_request_for_plan(c, &plan, request);
+    return status != 0 || is_proposal ? status : check_unplanned(t, &plan);
 }
 
 static int import_tasks(struct transfer *t)
 {
     struct cli *c = t->c;
-    const struct cli_task_import request = {
+    struct cli_task_import request = {
         .path = c->args[0],
         .file = t->file,
         .name = cli_value(c, &opt_import_plan),
         .dry_run = cli_given(c, &opt_dry_run),
         .in_order = cli_given(c, &opt_import_in_order),
+        .overwrites = cli_given(c, &opt_overwrite),
+        .is_new_plan = cli_plan_choice(c) == PLAN_IS_NEW,
+        .is_same_plan = cli_plan_choice(c) == PLAN_IS_SAME,
     };
     if (t->im.format == IMPORT_PROPOSAL)
-        return cli_import_proposal(c, request, &t->im);
+        request = cli_request_for_proposal(c, &t->im, request);
 
-    int status = request.name == NULL ? check_unplanned(t) : 0;
+    int status = c->status != 0 ? c->status : identify_plan(t, &request);
+    if (status == 0)
+        status = cli_check_replaced(c, &request, &t->im);
     return status != 0 ? status : cli_import_tasks(c, &request, &t->im);
 }
 
@@ -349,6 +407,7 @@ static int cmd_import(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_import_commands[] = {
     {"import", "FILE", 1, 1, {&opt_dry_run, &opt_format_in, &opt_skip_broken, &opt_import_plan,
+                              &opt_new_plan, &opt_same_plan, &opt_overwrite,
                               &opt_import_in_order, &opt_in_phases, &opt_items_entity},
      "import facts or tasks from a file",
      "The whole file is checked before the first fact is written. Importing it again adds "
@@ -364,8 +423,12 @@ const struct cli_command cli_import_commands[] = {
      "Of a plan in Markdown, no text is lost. A task's title is its first paragraph, which may "
      "be wrapped. What follows is its data. The rest is stored once, and included in each "
      "prompt.\n\n"
-     "If Strata does not understand a state or a dependency, it holds that task and says so. A "
-     "second import of a plan updates its tasks, but never those of another plan.",
+     "If Strata does not understand a state or a dependency, it puts that task on hold and "
+     "says so.\n\n"
+     "A second import applies what has changed in the file since the first, and keeps what was "
+     "changed in Strata. It names each task that it changes, and each field that both sides "
+     "changed. If it is unclear whether the file holds a new plan, Strata asks; --new-plan and "
+     "--same-plan decide.",
      {{"strata import facts.jsonl", "facts that `strata export` wrote"},
       {"strata import memory.json", "the store of the MCP memory server"},
       {"strata import issues.jsonl", "the issues of beads, with their dependencies"},

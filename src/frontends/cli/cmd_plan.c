@@ -1,8 +1,9 @@
-/* cmd_plan.c - `strata plan`: reads the options, shows the proposal, and asks the person (runner/planner/plan.h). */
+/* cmd_plan.c - `strata plan`: reads the options, shows the proposal, and asks the user (runner/planner/plan.h). */
 #include "actions/import_export/plan_proposal.h"
+#include "actions/output/plan_files.h"
 #include "engine/markdown/queue_file.h"
 #include "frontends/cli/common/remote_open.h"
-#include "frontends/cli/import_proposal.h"
+#include "frontends/cli/import_identity.h"
 #include "frontends/cli/run/plan_screen.h"
 #include "frontends/cli/run/work_options.h"
 #include "runner/clients/client.h"
@@ -29,13 +30,20 @@ static const struct cli_option opt_up_to = {"--up-to", 0, "AMOUNT",
 
 struct planning {
     struct cli *c;
-    const char *idea; /* NULL: the person has named a file */
-    const char *path; /* of the plan; for an idea, NULL until that is written */
+    const char *idea; /* NULL: the user has given a plan */
+    const char
+        *path; /* of the plan; NULL for standard input, and for an idea until that is written */
     const char *saved;
     bool can_ask;
     struct plan_client client;
     struct plan plan;
+    struct import_changes preview, result;
 };
+
+static const char *source_of(const struct planning *g)
+{
+    return g->path != NULL ? g->path : "standard input";
+}
 
 /* --- the arguments ---------------------------------------------------------------------------- */
 
@@ -50,7 +58,10 @@ static const char *read_command(struct planning *g)
         return c->args[0];
     }
 
-    if (named == NULL)
+    if (named == NULL && c->args_before_dashes > 1 && c->args[1][0] == '-')
+        cli_usage(c, "`%s` is no option of `strata plan`; the command follows --",
+                  say_shown(c->args[1]).text);
+    else if (named == NULL)
         cli_usage(
             c, "`%s` is no client; use `strata plan claude FILE`, or `strata plan FILE -- COMMAND`",
             say_shown(c->args[0]).text);
@@ -60,9 +71,14 @@ static const char *read_command(struct planning *g)
             "use claude, codex or copilot; or start it with options of your own: strata plan "
             "FILE -- COMMAND",
             "Strata cannot make sure that %s only reads", named->name);
-    else if (c->arg_count < 2 || c->args[1][0] == '-')
-        cli_usage(c, "name the plan's file, or an idea in quotes, directly behind `%s`",
+    else if (c->arg_count < 2 || (c->args[1][0] == '-' && c->args[1][1] != '\0'))
+        cli_usage(c, "name the plan's file or folder, or an idea in quotes, directly after `%s`",
                   named->name);
+    else if (c->arg_count > 2 && out_ends_with(c->args[2], ".md") && st_is_file(c->args[2]))
+        cli_warn(c,
+                 "only %s is split, and %s is passed to %s; for a plan in several files, name "
+                 "their folder",
+                 c->args[1], c->args[2], named->name);
 
     g->client.client = named;
     g->client.arguments = c->args + (c->arg_count < 2 ? 1 : 2);
@@ -84,36 +100,57 @@ static bool looks_like_path(const char *text)
     return begins_as_path || ends_as_plan || (is_one_word && (is_ascii || has_path_sign));
 }
 
+static void take_digest(struct planning *g, struct st_str bytes)
+{
+    g->plan.digest = plan_format(&g->plan, "%s", plan_digest_of(bytes).text);
+}
+
+static void read_text(struct planning *g)
+{
+    struct cli *c = g->c;
+    const char *source = source_of(g);
+    size_t size = 0;
+    char *bytes = st_file_read(g->path, PLAN_SIZE_MAX + 1, &size);
+    struct st_str text = {bytes, size};
+    const char *why = bytes != NULL ? plan_read_text(&g->plan, text) : strerror(errno);
+    if (why != NULL)
+        cli_refuse(c, STRATA_INVALID, NULL, "cannot plan %s: %s", source, why);
+    else if (import_is_proposal(text))
+        cli_refuse(c, STRATA_INVALID, "add its tasks with `strata import`",
+                   "%s is a proposal already", source);
+    else if (st_queue_has_marker(g->plan.text))
+        cli_refuse(c, STRATA_INVALID, "edit the file to change them; `strata list` shows them",
+                   "%s is an adopted queue, whose lines are tasks already", source);
+    else if (g->path != NULL)
+        take_digest(g, text);
+    free(bytes);
+}
+
 static void read_plan(struct planning *g, const char *subject)
 {
     struct cli *c = g->c;
     bool is_blank = subject[strspn(subject, " \t\r\n")] == '\0';
-    if (!st_exists(subject) && !looks_like_path(subject) && !is_blank) {
+    struct st_pathname inner;
+    if (strcmp(subject, "-") == 0)
+        g->path = NULL;
+    else if (st_is_file(subject))
+        g->path = subject;
+    else if (st_is_directory(subject) && plan_file_in_folder(subject, &inner))
+        g->path = cli_format(c, "%s", inner.text);
+    else if (st_is_directory(subject))
+        cli_refuse(c, STRATA_NOT_FOUND,
+                   "name the folder of one feature, or the file that lists the work",
+                   "the folder %s has no tasks.md, todo.md or plan.md", say_shown(subject).text);
+    else if (!st_exists(subject) && !looks_like_path(subject) && !is_blank)
         g->idea = subject;
-        return;
-    }
-    if (!st_is_file(subject)) {
+    else
         cli_refuse(c, STRATA_NOT_FOUND,
                    "name the file that has the plan; or put an idea of several words in quotes, "
                    "and if it ends with a file's name, add a full stop",
                    "`%s` is no file", say_shown(subject).text);
-        return;
-    }
 
-    size_t size = 0;
-    char *bytes = st_file_read(subject, PLAN_SIZE_MAX + 1, &size);
-    struct st_str text = {bytes, size};
-    const char *why = bytes != NULL ? plan_read_text(&g->plan, text) : strerror(errno);
-    if (why != NULL)
-        cli_refuse(c, STRATA_INVALID, NULL, "cannot plan %s: %s", subject, why);
-    else if (import_is_proposal(text))
-        cli_refuse(c, STRATA_INVALID, "add its tasks with `strata import`",
-                   "%s is a proposal already", subject);
-    else if (st_queue_has_marker(g->plan.text))
-        cli_refuse(c, STRATA_INVALID, "edit the file to change them; `strata list` shows them",
-                   "%s is an adopted queue, whose lines are tasks already", subject);
-    free(bytes);
-    g->path = subject;
+    if (c->status == 0 && g->idea == NULL)
+        read_text(g);
 }
 
 /* The answer costs money, so a wrong place shows before the question. */
@@ -144,14 +181,33 @@ static void read_options(struct planning *g)
     if (cli_given(c, &opt_save))
         check_place_to_save(c, cli_value(c, &opt_save));
 
-    g->can_ask = cli_can_ask() && !c->json && !cli_given(c, &opt_yes) && !cli_given(c, &opt_save);
+    (void)cli_plan_choice(c);
+    bool reads_input = g->path == NULL && g->idea == NULL;
+    g->can_ask = cli_can_ask() && !reads_input && !c->json && !cli_given(c, &opt_yes) &&
+                 !cli_given(c, &opt_save) && !cli_given(c, &opt_dry_run);
     g->client.timeout_ms = cli_ms(c, &opt_timeout, TIMEOUT_MS_DEFAULT);
     g->client.progress = plan_show_progress;
     g->client.arg = c;
 }
 
-/* The name is that which `strata import` gives the plan: within the work tree, the path from its top. */
-static int name_plan(struct planning *g)
+/* --- what the workspace knows ----------------------------------------------------------------- */
+
+static int read_rules(struct planning *g)
+{
+    struct plan *p = &g->plan;
+    strata_landing_settings settings = {.size = sizeof settings};
+    int code = strata_landing_settings_get(g->c->s, NULL, &settings);
+    if (code != STRATA_OK)
+        return cli_fail(g->c, code);
+
+    p->check = plan_format(p, "%s", settings.rule.check);
+    p->guard = plan_format(p, "%s", settings.guard);
+    p->guard_existing = plan_format(p, "%s", settings.guard_existing);
+    return 0;
+}
+
+/* The name is that which `strata import` gives the plan: within the worktree, the path from its top. */
+static int name_file(struct planning *g)
 {
     char tree[STRATA_PATH_SIZE] = "";
     char path[ST_PATH_SIZE];
@@ -168,9 +224,32 @@ static int name_plan(struct planning *g)
 
     char clean[STRATA_NAME_SIZE_MAX + 1];
     g->plan.name = cli_format(g->c, "%s", out_clean(name, clean, sizeof clean));
-    int status = plan_find_earlier(cli_host(g->c), &g->plan);
+
+    ST_AUTO(st_buf_release) struct st_buf design = st_buf_new();
+    plan_design_files(tree, name, &design);
+    g->plan.design_files = plan_format(&g->plan, "%s", st_buf_text(&design));
+    return 0;
+}
+
+/* A text without a file is named after its first line. */
+static int name_plan(struct planning *g)
+{
+    struct plan *p = &g->plan;
+    int status = 0;
+    if (g->path != NULL) {
+        status = name_file(g);
+    } else {
+        struct st_str first = p->lines[p->lines[1].next_filled].text;
+        const char *words = plan_format(p, "%.*s", (int)first.n, first.p);
+        p->name = plan_format(p, "stdin:%s", plan_slug(p, words, FILE_SLUG_SIZE_MAX, true));
+    }
+
+    struct plan_question question = {
+        .text = p->text, .choice = cli_plan_choice(g->c), .is_split = true};
     if (status == 0)
-        plan_mark_begun(&g->plan);
+        status = cli_identify_plan(g->c, p, question, g->can_ask);
+    if (status == 0)
+        plan_mark_begun(p);
     return status;
 }
 
@@ -202,7 +281,7 @@ static int write_plan_for_idea(struct planning *g)
     if (status != 0)
         return status;
 
-    const char *stem = cli_format(c, "plan-%s", plan_slug(p, g->idea, FILE_SLUG_SIZE_MAX));
+    const char *stem = cli_format(c, "plan-%s", plan_slug(p, g->idea, FILE_SLUG_SIZE_MAX, false));
     if (c->dir != NULL)
         stem = cli_format(c, "%s/%s", c->dir, stem);
 
@@ -210,6 +289,7 @@ static int write_plan_for_idea(struct planning *g)
     if (g->path == NULL)
         return c->status;
 
+    take_digest(g, p->text);
     cli_note(c, "the plan is saved as %s", g->path);
     return 0;
 }
@@ -225,8 +305,12 @@ static int save_proposal(struct planning *g, const char *path, struct st_str tex
     if (g->saved == NULL)
         return c->status;
 
+    /* The import decides anew which plan this is, so it needs to know of a choice. */
+    const char *choice = NULL;
+    if (g->plan.is_chosen)
+        choice = g->plan.is_new ? opt_new_plan.name : opt_same_plan.name;
     cli_note(c, "the proposal is saved; edit it as you like, and add its tasks with: %s",
-             cli_shell_line(c, (const char *const[]){"strata", "import", g->saved, NULL}));
+             cli_shell_line(c, (const char *const[]){"strata", "import", g->saved, choice, NULL}));
     return 0;
 }
 
@@ -242,56 +326,117 @@ static bool agrees(struct planning *g, const char *question)
     return cli_confirm();
 }
 
-static void show_and_order(struct planning *g)
+static struct st_str text_of(struct cli *c, const json_t *proposal)
+{
+    char *dumped = json_dumps(proposal, JSON_INDENT(2) | JSON_PRESERVE_ORDER);
+    out_need_memory(dumped != NULL);
+    struct st_str text = st_str_of(cli_format(c, "%s\n", dumped));
+    free(dumped);
+    return text;
+}
+
+/* The preview is this very import, as a dry run. */
+static int import_proposal(struct planning *g, bool dry_run)
+{
+    struct cli *c = g->c;
+    json_auto_t *proposal = plan_proposal(&g->plan);
+    struct st_str text = text_of(c, proposal);
+    ST_AUTO(import_release) struct import im = {0};
+    if (import_parse(&im, IMPORT_PROPOSAL, text.p, text.n) != STRATA_OK)
+        return cli_error(c, im.code, "nothing was added", "%s: %s", source_of(g), im.error);
+
+    struct cli_task_import request = cli_request_for_proposal(
+        c, &im,
+        (struct cli_task_import){.file = source_of(g), .dry_run = dry_run, .is_silent = dry_run});
+    cli_request_for_plan(c, &g->plan, &request);
+    int status = dry_run ? 0 : cli_check_replaced(c, &request, &im);
+    if (status == 0)
+        status = cli_import_merge(c, &request, &im, dry_run ? &g->preview : &g->result);
+
+    if (status == 0 && dry_run)
+        plan_take_outcome(&g->plan, &g->preview);
+    else if (status == 0)
+        (void)cli_import_tell_surprises(c, &im, &g->result);
+    return status;
+}
+
+static bool shows_preview(const struct planning *g)
+{
+    return !g->c->json && (!g->c->quiet || g->can_ask);
+}
+
+static int preview(struct planning *g, bool orders_clashes)
+{
+    if (orders_clashes)
+        plan_order_clashes(&g->plan);
+
+    int status = import_proposal(g, true);
+    if (status == 0 && shows_preview(g))
+        plan_show(&g->plan);
+    return status;
+}
+
+static int show_and_order(struct planning *g)
 {
     struct cli *c = g->c;
     struct plan *p = &g->plan;
-    bool shows = !c->json && (!c->quiet || g->can_ask);
-    if (cli_given(c, &opt_order_files))
-        plan_order_clashes(p);
-    if (shows)
-        plan_show(p);
-
-    if (p->clash_count > 0 && agrees(g, "Put the tasks with the same files in order?")) {
-        plan_order_clashes(p);
+    int status = preview(g, cli_given(c, &opt_order_files));
+    if (status == 0 && p->clash_count > 0 &&
+        agrees(g, "Put the tasks with the same files in order?")) {
         putchar('\n');
-        plan_show(p);
+        status = preview(g, true);
     }
+    if (status != 0)
+        return status;
 
     const char *cost = plan_cost_text(c, &g->client);
-    if (shows)
+    if (shows_preview(g))
         printf("Cost: %s\n", cost[0] != '\0' ? cost : "not reported");
     (void)cli_flush(c);
+    if (!c->json)
+        plan_warn_of_flaws(c, p);
     if (p->clash_count > 0 && !g->can_ask)
         cli_note(c, "with --order-same-files, tasks with the same files wait for each other");
+    return 0;
 }
 
-static int add_tasks(struct planning *g, struct st_str proposal, strata_task_imported *counts)
+/* Agents may have gone on since the preview. Then it no longer tells what has happened. */
+static void tell_result(struct planning *g)
 {
-    ST_AUTO(import_release) struct import im = {0};
-    if (import_parse(&im, IMPORT_PROPOSAL, proposal.p, proposal.n) != STRATA_OK)
-        return cli_error(g->c, im.code, "nothing was added", "%s: %s", g->path, im.error);
-    return cli_import_proposal(g->c, (struct cli_task_import){.file = g->path, .counts = counts},
-                               &im);
+    json_auto_t *expected = import_changes_json(&g->preview);
+    json_auto_t *actual = import_changes_json(&g->result);
+    for (size_t i = 0; i < json_array_size(actual); i++)
+        if (json_object_get(json_array_get(expected, i), "task") == NULL)
+            (void)json_object_del(json_array_get(actual, i), "task");
+
+    bool is_as_shown = expected == actual || json_equal(expected, actual);
+    if (shows_preview(g) && !is_as_shown)
+        cli_warn(g->c, "tasks have changed since the preview, so the result differs from it");
+    if (!shows_preview(g) || !is_as_shown)
+        cli_import_tell_changes(g->c, &g->result);
 }
 
-static int report(struct planning *g, json_t *proposal, bool is_agreed, strata_task_imported counts)
+static int report(struct planning *g, json_t *proposal, bool is_agreed)
 {
     struct cli *c = g->c;
+    strata_task_imported counts = g->result.counts;
     if (c->json) {
-        json_t *data = json_pack("{s:O,s:b,s:I,s:I,s:I,s:o}", "proposal", proposal, "agreed",
-                                 is_agreed, "added", (json_int_t)counts.added, "changed",
-                                 (json_int_t)counts.changed, "same", (json_int_t)counts.same,
-                                 "saved", g->saved != NULL ? cli_string(g->saved) : json_null());
+        json_t *data = json_pack(
+            "{s:O,s:b,s:I,s:I,s:I,s:o,s:o*}", "proposal", proposal, "agreed", is_agreed, "added",
+            (json_int_t)counts.added, "changed", (json_int_t)counts.changed, "same",
+            (json_int_t)counts.same, "saved", g->saved != NULL ? cli_string(g->saved) : json_null(),
+            "changes", import_changes_json(is_agreed ? &g->result : &g->preview));
         out_need_memory(json_object_update_new(data, plan_overview_json(&g->plan, &g->client)) ==
                         0);
         return cli_json(c, data);
     }
 
-    if (is_agreed)
+    if (is_agreed) {
+        tell_result(g);
         return cli_done(c, NULL, "%s added, %zu changed, %zu as before",
                         say_count(counts.added, "task", "tasks").text, (size_t)counts.changed,
                         (size_t)counts.same);
+    }
     if (g->can_ask || g->saved != NULL)
         return cli_done(c, NULL, "nothing was added");
     return cli_done(c, NULL,
@@ -302,28 +447,25 @@ static int decide(struct planning *g)
 {
     struct cli *c = g->c;
     plan_choose_keys(&g->plan);
-    show_and_order(g);
+    plan_find_flaws(&g->plan);
+    int status = show_and_order(g);
+    if (status != 0)
+        return status;
 
     json_auto_t *proposal = plan_proposal(&g->plan);
-    char *dumped = json_dumps(proposal, JSON_INDENT(2) | JSON_PRESERVE_ORDER);
-    out_need_memory(dumped != NULL);
-    struct st_str text = st_str_of(cli_format(c, "%s\n", dumped));
-    free(dumped);
-
-    int status = 0;
-    bool is_agreed = cli_given(c, &opt_yes) || agrees(g, "Add these tasks?");
+    const char *question = g->plan.earlier_count > 0 ? "Apply these changes?" : "Add these tasks?";
+    bool is_agreed = cli_given(c, &opt_yes) || agrees(g, question);
     if (cli_given(c, &opt_save) || (!is_agreed && agrees(g, "Save the proposal, to edit it?")))
-        status = save_proposal(g, cli_value(c, &opt_save), text);
+        status = save_proposal(g, cli_value(c, &opt_save), text_of(c, proposal));
 
-    strata_task_imported counts = {0};
     if (status == 0 && is_agreed)
-        status = add_tasks(g, text, &counts);
-    return status != 0 ? status : report(g, proposal, is_agreed, counts);
+        status = import_proposal(g, false);
+    return status != 0 ? status : report(g, proposal, is_agreed);
 }
 
 /* --- the command ------------------------------------------------------------------------------ */
 
-static int only_preview(struct planning *g)
+static int show_prompt(struct planning *g)
 {
     struct cli *c = g->c;
     int status = g->idea != NULL ? 0 : name_plan(g);
@@ -356,7 +498,7 @@ static int ask_for_tasks(struct planning *g)
     if (status != 0)
         return status;
 
-    cli_note(c, "asking `%s` to split %s (%s)", g->client.budget.command, g->path,
+    cli_note(c, "asking `%s` to split %s (%s)", g->client.budget.command, source_of(g),
              say_count(p->line_count, "line", "lines").text);
     return plan_ask(cli_host(c), &g->client, p, plan_prompt_for_tasks(p), plan_read_answer);
 }
@@ -368,15 +510,19 @@ static int run_planning(struct planning *g)
     struct budget_settings budget = work_budget_settings_of(c, &opt_budget, &opt_up_to);
     if (cli_open(c) != 0)
         return c->status;
+
+    int status = read_rules(g);
+    if (status != 0)
+        return status;
     if (cli_given(c, &opt_dry_run))
-        return only_preview(g);
+        return show_prompt(g);
 
     budget.command = g->client.client != NULL ? g->client.client->name : g->client.arguments[0];
     if (cli_refuse_program(c, budget.command, child_check(cli_host(c), budget.command)) != 0)
         return c->status;
 
     g->client.budget = work_budget_of(cli_host(c), &budget);
-    int status = ask_for_tasks(g);
+    status = ask_for_tasks(g);
     if (status == 0)
         return decide(g);
 
@@ -391,30 +537,37 @@ static int cmd_plan(struct cli *c)
     struct planning g = {.c = c};
     int status = run_planning(&g);
     plan_release(&g.plan);
+    import_changes_release(&g.preview);
+    import_changes_release(&g.result);
     return status;
 }
 
 /* clang-format off */
 const struct cli_command cli_plan_commands[] = {
-    {"plan", "CLIENT FILE|IDEA [ARGUMENT ...] | FILE|IDEA -- COMMAND [ARGUMENT ...]", 1, 4096,
-     {&opt_yes, &opt_save, &opt_order_files, &opt_dry_run, &opt_timeout, &opt_budget, &opt_up_to,
-      &opt_work_rate},
+    {"plan", "CLIENT PLAN|IDEA [ARGUMENT ...] | PLAN|IDEA -- COMMAND [ARGUMENT ...]", 1, 4096,
+     {&opt_yes, &opt_save, &opt_order_files, &opt_new_plan, &opt_same_plan, &opt_dry_run,
+      &opt_timeout, &opt_budget, &opt_up_to, &opt_work_rate},
      "turn any plan or idea into tasks, with your own model",
      "CLIENT is claude, codex or copilot. It runs headless, and may only read the repository. "
      "Further arguments reach the client; put -- before one that Strata has too. Any other "
-     "command follows --. It gets the question on standard input and prints the answer, and "
-     "Strata does not confine it. --dry-run prints the command and the question.\n\n"
-     "The model says which lines of FILE form each task, what the task needs, which files it "
-     "will probably change, and whether you must decide something first. Such a task is held. "
+     "command follows --. It gets the prompt on standard input and prints the answer, and "
+     "Strata does not sandbox it. --dry-run prints the command and the prompt.\n\n"
+     "PLAN is a file, `-` for standard input, or a folder with a tasks.md, as Spec Kit, OpenSpec "
+     "and Kiro write it. Agents are pointed to the design documents beside that file.\n\n"
+     "The model says which lines of PLAN form each task, what the task needs, which files it "
+     "will probably change, and whether you must decide something first. Such a task is put "
+     "on hold. "
      "For an IDEA, the model first writes a plan, which Strata saves as a new file.\n\n"
      "Strata copies the text of the tasks from the plan. Each line must be in one task, common "
      "to all, or listed as left out. If the answer has a gap, an overlap, a cycle or an unknown "
      "reference, the client gets its errors once. No answer sets a rule or a command.\n\n"
      "Strata shows the proposal and its cost, and adds nothing until you agree or pass --yes. "
      "`strata import` reads what --save writes.\n\n"
-     "If you plan a file again, its finished and started tasks stay as they are. The others are "
-     "updated, or cancelled and replaced. Holds and dependencies follow their lines.",
+     "If you plan a file again, its running and done tasks stay as they are. The others take the "
+     "new text, or are cancelled if their lines are gone. A failed task opens again if its text "
+     "has changed. What you changed in Strata stays, and the preview names each conflict.",
      {{"strata plan claude PLAN.md", "see the proposal, and agree"},
+      {"strata plan claude specs/001-cart", "a folder of Spec Kit"},
       {"strata plan codex \"add CSV export to the reports page\"", "begin with an idea"},
       {"strata plan claude PLAN.md --save tasks.json --model opus", "edit the proposal first"},
       {"strata plan PLAN.md --yes -- ./ask-model.sh", "any other command"}},

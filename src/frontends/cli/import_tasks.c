@@ -1,11 +1,12 @@
 /* import_tasks.c - see import_tasks.h. */
 #include "frontends/cli/import_tasks.h"
 
-#include "base/os/file_io.h"
+#include "actions/output/plan_files.h"
 #include "engine/causal/stage.h"
+#include "engine/core/own_entities.h"
 #include "engine/core/stored_phrases.h"
-#include "engine/markdown/task_planned.h"
 #include "engine/markdown/task_words.h"
+#include "runner/planner/plan_edits.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -28,11 +29,7 @@ struct task_transfer {
     const char *file;
     struct import *im;
     char tree[STRATA_PATH_SIZE];
-    bool dry_run;
-    int key_width;
-    json_t *outcomes; /* of a dry run with --json */
-    size_t held, apart;
-    const char *held_by, *first_apart;
+    struct import_changes *changes;
 };
 
 /* --- the name of the plan --------------------------------------------------------------------- */
@@ -44,7 +41,7 @@ static void drop_last_part(char *path)
         *slash = '\0';
 }
 
-/* A path within the work tree is relative, so that it is the same in every clone. */
+/* A path within the worktree is relative, so that it is the same in every clone. */
 static const char *plan_path(struct task_transfer *t)
 {
     const char *file = t->request->path;
@@ -68,7 +65,7 @@ static const char *plan_path(struct task_transfer *t)
     return cli_format(t->c, "%s", in_tree ? inside.p : path);
 }
 
-/* The path as briefs show it. */
+/* The path as prompts show it. */
 static const char *file_name(struct task_transfer *t)
 {
     char clean[ST_PATH_SIZE];
@@ -107,7 +104,7 @@ static bool plan_exists(void *arg, const char *name)
     const struct task_transfer *t = arg;
     if (strchr(name, ':') != NULL)
         return true;
-    return st_exists(name[0] == '/' ? name : st_path_in(t->tree, "%s", name).text);
+    return st_exists(plan_file_path(t->tree, name).text);
 }
 
 /* --- each task -------------------------------------------------------------------------------- */
@@ -138,19 +135,42 @@ static void put_remark(const char *label, const char *text, bool *any)
     *any = true;
 }
 
-static void put_remarks(const strata_task_item *item)
+/* The file's own list also has the dependencies that name no task. */
+static json_t *depends_of(const strata_task_item *item, const struct st_import_report *task)
 {
-    size_t count = 0;
-    bool any = false;
+    json_t *depends = json_array();
+    for (size_t i = 0; task->has_own_depends && i < task->depends_count; i++)
+        (void)cli_append(depends, cli_string(task->depends[i]));
+    for (size_t i = 0; !task->has_own_depends && i < item->link_count; i++)
+        if (strcmp(item->links[i].kind, "depends") == 0)
+            (void)cli_append(depends, cli_string(item->links[i].key));
+    return depends;
+}
 
+static const char *parent_of(const strata_task_item *item, const struct st_import_report *task)
+{
+    return task->effect == STRATA_IMPORT_ADDS ? item->parent : task->parent;
+}
+
+static bool has_priority(const strata_task_item *item, const struct st_import_report *task)
+{
+    return item->priority >= 0 || task->priority != ST_PRIORITY_DEFAULT;
+}
+
+static void put_remarks(const strata_task_item *item, const struct st_import_report *task)
+{
+    bool any = false;
+    put_remark("#", task->id, &any);
     put_remark("", has_link(item, STRATA_LINK_GROUP) ? "group" : NULL, &any);
-    put_remark("subtask of ", item->parent, &any);
-    put_remark("for ", item->agent, &any);
-    put_remark("channel ", item->channel, &any);
-    put_remark("from ", item->not_before, &any);
-    for (size_t i = 0; i < item->link_count; i++)
-        if (strcmp(item->links[i].kind, "depends") == 0 && count++ < DEPENDENCIES_SHOWN_MAX)
-            put_remark(count == 1 ? "after " : "", item->links[i].key, &any);
+    put_remark("subtask of ", parent_of(item, task), &any);
+    put_remark("for ", task->agent, &any);
+    put_remark("channel ", task->channel, &any);
+    put_remark("from ", task->not_before, &any);
+
+    json_auto_t *depends = depends_of(item, task);
+    size_t count = json_array_size(depends);
+    for (size_t i = 0; i < count && i < DEPENDENCIES_SHOWN_MAX; i++)
+        put_remark(i == 0 ? "after " : "", json_string_value(json_array_get(depends, i)), &any);
 
     if (count > DEPENDENCIES_SHOWN_MAX)
         printf(" and %zu more", count - DEPENDENCIES_SHOWN_MAX);
@@ -182,70 +202,63 @@ static int key_width(const struct import *im)
     return (int)width;
 }
 
-static void put_row(const struct task_transfer *t, const strata_import_outcome *o)
+static void put_row(const strata_task_item *item, const struct st_import_report *task, int width)
 {
-    const strata_task_item *item = &t->im->tasks[o->index];
     char key[STRATA_NAME_SIZE_MAX + 1], state[64];
     char priority[4] = "-";
+    if (has_priority(item, task))
+        (void)snprintf(priority, sizeof priority, "P%c", '0' + task->priority);
 
-    if (o->index == 0)
-        printf("%-6s  %-*s  %-15s  %-4s  %s\n", "WOULD", t->key_width, "KEY", "STATE", "PRIO",
-               "TITLE");
-    if (item->priority >= 0)
-        (void)snprintf(priority, sizeof priority, "P%c", '0' + item->priority);
-
-    printf("%-6s  %-*s  %-15s  %-4s  ", effect_word(o->effect), t->key_width,
-           out_clean(key_shown(item, o->key), key, sizeof key),
-           out_clean(o->state != NULL ? o->state : "open", state, sizeof state), priority);
-    put_cut(item->title, TITLE_WIDTH_MAX);
-    put_remarks(item);
+    printf("%-6s  %-*s  %-15s  %-4s  ", effect_word(task->effect), width,
+           out_clean(key_shown(item, task->key), key, sizeof key),
+           out_clean(task->state, state, sizeof state), priority);
+    put_cut(task->title, TITLE_WIDTH_MAX);
+    put_remarks(item, task);
 }
 
-static json_t *outcome_json(const struct task_transfer *t, const strata_import_outcome *o)
+static void put_table(const struct import *im, const struct import_changes *changes)
 {
-    const strata_task_item *item = &t->im->tasks[o->index];
-    json_t *depends = json_array();
-
-    for (size_t i = 0; i < item->link_count; i++)
-        if (strcmp(item->links[i].kind, "depends") == 0)
-            (void)cli_append(depends, cli_string(item->links[i].key));
-
-    return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:b,s:I}", "effect", effect_word(o->effect),
-                     "key", cli_string(o->key), "title", cli_string(item->title), "state",
-                     cli_string(o->state != NULL ? o->state : "open"), "priority",
-                     item->priority >= 0 ? json_integer(item->priority) : json_null(), "depends",
-                     depends, "parent",
-                     item->parent != NULL ? cli_string(item->parent) : json_null(), "group",
-                     has_link(item, STRATA_LINK_GROUP), "line", (json_int_t)t->im->lines[o->index]);
+    int width = key_width(im);
+    if (im->task_count > 0)
+        printf("%-6s  %-*s  %-15s  %-4s  %s\n", "WOULD", width, "KEY", "STATE", "PRIO", "TITLE");
+    for (size_t i = 0; i < im->task_count; i++)
+        put_row(&im->tasks[i], &changes->tasks[i], width);
 }
 
-static void see_outcome(void *arg, const strata_import_outcome *o)
+static json_t *outcome_json(const struct import *im, const struct st_import_report *task)
 {
-    struct task_transfer *t = arg;
-    const strata_task_item *item = &t->im->tasks[o->index];
+    const strata_task_item *item = &im->tasks[task->index];
+    const char *parent = parent_of(item, task);
+    return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:b,s:I}", "effect", effect_word(task->effect),
+                     "key", cli_string(task->key), "title", cli_string(task->title), "state",
+                     cli_string(task->state), "priority",
+                     has_priority(item, task) ? json_integer(task->priority) : json_null(),
+                     "depends", depends_of(item, task), "parent",
+                     parent != NULL ? cli_string(parent) : json_null(), "group",
+                     has_link(item, STRATA_LINK_GROUP), "line", (json_int_t)im->lines[task->index]);
+}
 
-    /* A word such as in_progress holds a task here as it did there; its agent is unknown. */
-    if (st_task_state_of(st_str_of(o->state)) == ST_TASK_HELD) {
-        t->held_by = o->state;
-        t->held++;
-    }
+static json_t *outcomes_json(const struct import *im, const struct import_changes *changes)
+{
+    json_t *list = json_array();
+    for (size_t i = 0; i < im->task_count; i++)
+        (void)cli_append(list, outcome_json(im, &changes->tasks[i]));
+    return list;
+}
 
-    /* The reader of Markdown has listed such a line already. */
-    if (o->unknown != NULL && o->state != item->state && t->im->format != IMPORT_QUEUE) {
-        t->im->line = t->im->format == IMPORT_BACKLOG ? 0 : t->im->lines[o->index];
-        import_doubt(t->im,
-                     "`%.60s` is on hold, because it depends on `%.60s`, which is not a task here",
-                     item->title, o->unknown);
-    }
+/* The reader of Markdown has listed such a line already. */
+static void note_unknown(struct import *im, const struct st_import_report *task)
+{
+    const strata_task_item *item = &im->tasks[task->index];
+    bool is_open_in_file = st_task_state_of(st_str_of(item->state)) == ST_TASK_OPEN;
+    bool is_held_for_it =
+        task->unknown != NULL && is_open_in_file && task->stage == STRATA_STAGE_HELD;
+    if (!is_held_for_it || im->format == IMPORT_QUEUE || im->format == IMPORT_BEADS)
+        return;
 
-    bool apart = o->effect == STRATA_IMPORT_ADDS && strcmp(o->key, item->key) != 0;
-    if (apart && t->apart++ == 0)
-        t->first_apart = cli_format(t->c, "%s", out_excerpt(o->key).text);
-
-    if (t->outcomes != NULL)
-        (void)cli_append(t->outcomes, outcome_json(t, o));
-    else if (t->dry_run && !t->c->quiet && t->request->counts == NULL)
-        put_row(t, o);
+    im->line = im->format == IMPORT_BACKLOG ? 0 : im->lines[task->index];
+    import_doubt(im, "`%.60s` is on hold, because it depends on `%.60s`, which is not a task here",
+                 item->title, task->unknown);
 }
 
 /* --- all tasks -------------------------------------------------------------------------------- */
@@ -295,52 +308,90 @@ json_t *cli_import_unread(const struct import *im)
     return list;
 }
 
-static void tell_surprises(const struct task_transfer *t, const strata_task_imported *r)
+static void tell_change(void *cli, bool is_warning, const char *sentence)
 {
-    struct cli *c = t->c;
-
-    if (r->unknown > 0)
-        cli_note(c, "%s to unknown tasks %s left out", say_count(r->unknown, "link", "links").text,
-                 r->unknown == 1 ? "was" : "were");
-    if (t->apart > 0)
-        cli_note(c,
-                 "steps of another plan have the same keys, and stay as they are; new keys: %zu, "
-                 "first `%s`",
-                 t->apart, t->first_apart);
-    if (t->held == 0)
-        return;
-
-    bool is_plain = st_hold_named(st_str_of(t->held_by)) == ST_HOLD_PLAIN;
-    cli_note(c,
-             "%s on hold%s, so no agent gets %s; `strata list` shows them, `strata update N "
-             "--state open` releases one",
-             say_count(t->held, "task is", "tasks are").text,
-             is_plain ? "" : cli_format(c, " because of a state such as `%s`", t->held_by),
-             t->held == 1 ? "it" : "them");
+    if (is_warning)
+        cli_warn(cli, "%s", sentence);
+    else
+        cli_note(cli, "%s", sentence);
 }
 
-static int report(struct task_transfer *t, const strata_task_imported *r)
+void cli_import_tell_changes(struct cli *c, const struct import_changes *changes)
 {
-    struct cli *c = t->c;
-    const char *format = import_format_name(t->im->format);
+    import_changes_tell(changes, tell_change, c);
+}
 
-    tell_surprises(t, r);
-    if (t->request->counts != NULL) {
-        *t->request->counts = *r;
-        return 0;
+static void tell_other_keys(struct cli *c, const struct import *im,
+                            const struct import_changes *changes)
+{
+    size_t count = 0;
+    const char *first = NULL;
+    for (size_t i = 0; i < im->task_count; i++) {
+        const struct st_import_report *task = &changes->tasks[i];
+        if (task->effect == STRATA_IMPORT_ADDS && strcmp(task->key, im->tasks[i].key) != 0 &&
+            count++ == 0)
+            first = task->key;
     }
 
+    /* Nobody refers to the keys that a proposal has made up. */
+    if (count > 0 && im->format != IMPORT_PROPOSAL)
+        cli_note(c,
+                 "other tasks have the same keys, and stay as they are; new keys: %zu, first `%s`",
+                 count, out_excerpt(first).text);
+}
+
+size_t cli_import_tell_surprises(struct cli *c, const struct import *im,
+                                 const struct import_changes *changes)
+{
+    uint64_t unknown = changes->counts.unknown;
+    if (unknown > 0)
+        cli_note(c, "%s to unknown tasks %s left out", say_count(unknown, "link", "links").text,
+                 unknown == 1 ? "was" : "were");
+    tell_other_keys(c, im, changes);
+
+    /* A word such as in_progress holds a task here as it did there; its agent is unknown. */
+    size_t held = 0;
+    const char *state = NULL;
+    for (size_t i = 0; i < im->task_count; i++) {
+        if (changes->tasks[i].stage == STRATA_STAGE_HELD) {
+            state = changes->tasks[i].state;
+            held++;
+        }
+    }
+    if (held == 0)
+        return 0;
+
+    bool is_plain = st_hold_named(st_str_of(state)) == ST_HOLD_PLAIN;
+    cli_note(c,
+             "%s on hold%s, so no agent gets %s; `strata list` shows them, and `strata update N "
+             "--state open` lifts a hold",
+             say_count(held, "task is", "tasks are").text,
+             is_plain ? "" : cli_format(c, " because of a state such as `%s`", state),
+             held == 1 ? "it" : "them");
+    return held;
+}
+
+static int report(struct cli *c, const struct cli_task_import *request, const struct import *im,
+                  const struct import_changes *changes)
+{
+    const strata_task_imported *r = &changes->counts;
+    const char *format = import_format_name(im->format);
+    if (!c->json)
+        cli_import_tell_changes(c, changes);
+    size_t held = cli_import_tell_surprises(c, im, changes);
+
     if (c->json)
-        return cli_pack(c, "{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:O*}", "file",
-                        t->request->path, "format", format, "dry_run", t->dry_run, "added",
-                        (json_int_t)r->added, "changed", (json_int_t)r->changed, "same",
-                        (json_int_t)r->same, "held", (json_int_t)t->held, "unknown",
-                        (json_int_t)r->unknown, "records", (json_int_t)r->records, "unread",
-                        cli_import_unread(t->im), "tasks", t->outcomes);
+        return cli_pack(
+            c, "{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:o*,s:o*}", "file", request->path,
+            "format", format, "dry_run", request->dry_run, "added", (json_int_t)r->added, "changed",
+            (json_int_t)r->changed, "same", (json_int_t)r->same, "held", (json_int_t)held,
+            "unknown", (json_int_t)r->unknown, "records", (json_int_t)r->records, "unread",
+            cli_import_unread(im), "tasks", request->dry_run ? outcomes_json(im, changes) : NULL,
+            "changes", import_changes_json(changes));
     return cli_done(c, NULL, "%s: %s %s, %" PRIu64 " changed, %" PRIu64 " as before (%zu read)",
                     format, say_count(r->added, "task", "tasks").text,
-                    t->dry_run ? "would be added" : "added", r->changed, r->same,
-                    t->im->task_count);
+                    request->dry_run ? "would be added" : "added", r->changed, r->same,
+                    im->task_count);
 }
 
 /* The line of the first task in the library's message about a cycle; 0 for any other message. */
@@ -381,7 +432,7 @@ static void add_link(struct import *im, strata_task_item *item, const char *kind
     item->links = links;
 }
 
-/* Only unfinished work forms the chain: a group waits for its parts anyway. */
+/* Only unfinished work forms the chain: a group waits for its subtasks anyway. */
 static void chain_tasks(struct import *im)
 {
     const char *previous = NULL;
@@ -402,8 +453,6 @@ static void mark_planned(struct import *im)
     for (size_t i = 0; i < im->task_count; i++)
         add_link(im, &im->tasks[i], ST_LINK_PLANNED,
                  im->decisions[i] != NULL ? im->decisions[i] : "");
-    if (im->former_plan != NULL)
-        add_link(im, &im->tasks[0], ST_LINK_FORMER_PLAN, im->former_plan);
 }
 
 static bool has_dependencies(const struct import *im)
@@ -414,48 +463,89 @@ static bool has_dependencies(const struct import *im)
     return false;
 }
 
-int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struct import *im)
+static void take_report(void *arg, const struct st_import_report *task)
 {
-    const char *file = request->file;
-    struct task_transfer t = {
-        .c = c, .request = request, .file = file, .im = im, .key_width = key_width(im)};
-    size_t told = im->unread_count;
-    strata_task_imported r;
+    const struct task_transfer *t = arg;
+    import_changes_add(t->changes, task);
+}
 
-    t.dry_run = request->dry_run;
-    t.outcomes = t.dry_run && c->json ? cli_array(c) : NULL;
+static const char *digest_of(struct cli *c, const struct import *im)
+{
+    if (im->digest == NULL || im->digest[0] == '\0')
+        return im->digest;
+    return cli_format(c, "%s%s", im->digest,
+                      im->format == IMPORT_PROPOSAL ? PLAN_DIGEST_SPLIT : PLAN_DIGEST_IMPORTED);
+}
+
+int cli_import_merge(struct cli *c, const struct cli_task_import *request, struct import *im,
+                     struct import_changes *changes)
+{
+    struct task_transfer t = {
+        .c = c, .request = request, .file = request->file, .im = im, .changes = changes};
     (void)strata_work_tree(c->dir, t.tree);
+    import_changes_release(changes);
 
     if (request->in_order && im->task_count > 0)
         chain_tasks(im);
     if (im->decisions != NULL)
         mark_planned(im);
     if (im->code != STRATA_OK)
-        return cli_error(c, im->code, "nothing was written", "%s: %s", file, im->error);
-    if (im->format == IMPORT_PRD && im->task_count > 1 && !has_dependencies(im))
-        cli_note(c, "several agents may work on these stories in parallel; with --in-order, each "
-                    "waits for the one before it, as in a ralph loop");
+        return cli_error(c, im->code, "nothing was written", "%s: %s", t.file, im->error);
+    if (request->is_new_plan && plan_name(&t) == NULL)
+        return cli_usage(c, "the ids in %s are global; to add its tasks again, pass --plan NAME",
+                         t.file);
 
     strata_import_plan plan = {.size = sizeof plan,
                                .items = im->tasks,
                                .count = im->task_count,
-                               .dry_run = t.dry_run,
+                               .dry_run = request->dry_run,
                                .hold_unknown = im->format != IMPORT_BEADS,
                                .name = plan_name(&t),
                                .name_given = request->name != NULL,
                                .exists = plan_exists,
-                               .tell = see_outcome,
                                .arg = &t,
                                .file = im->has_places ? file_name(&t) : NULL,
                                .text = im->common.p,
                                .text_size = im->common.n,
-                               .headings = im->headings,
-                               .keep_started = request->keep_started};
-    int code = strata_task_import_plan(c->s, &plan, &r);
+                               .headings = im->headings};
+    struct st_import_merge merge = {.by_model = im->format == IMPORT_PROPOSAL,
+                                    .is_excerpt =
+                                        im->format == IMPORT_GITHUB ||
+                                        (im->format == IMPORT_BACKLOG && st_is_file(request->path)),
+                                    .adds_order = request->in_order || im->in_phases,
+                                    .overwrites = request->overwrites,
+                                    .is_new_plan = request->is_new_plan,
+                                    .is_same_plan = request->is_same_plan,
+                                    .former_name = request->former_name,
+                                    .digest = digest_of(c, im),
+                                    .is_silent = request->is_silent,
+                                    .report = take_report};
+    int code = st_task_import_merging(c->s, &plan, &merge, &changes->counts);
     if (code != STRATA_OK)
         return refuse(&t, code);
 
+    if (plan.file != NULL && !request->dry_run && changes->counts.added > 0)
+        plan_warn_of_uncommitted_design(cli_host(c), plan.file);
+    return 0;
+}
+
+int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struct import *im)
+{
+    size_t told = im->unread_count;
+    ST_AUTO(import_changes_release) struct import_changes changes = {0};
+    int status = cli_import_merge(c, request, im, &changes);
+    if (status != 0)
+        return status;
+
+    if (request->dry_run && !c->json && !c->quiet)
+        put_table(im, &changes);
     (void)cli_flush(c); /* the notes follow the table */
-    cli_import_tell_unread(c, file, im, told);
-    return report(&t, &r);
+
+    if (im->format == IMPORT_PRD && im->task_count > 1 && !has_dependencies(im))
+        cli_note(c, "agents may work on these stories in parallel; with --in-order, each waits for "
+                    "the one before it, as in a ralph loop");
+    for (size_t i = 0; i < im->task_count; i++)
+        note_unknown(im, &changes.tasks[i]);
+    cli_import_tell_unread(c, request->file, im, told);
+    return report(c, request, im, &changes);
 }

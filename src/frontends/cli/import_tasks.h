@@ -3,6 +3,7 @@
 #define ST_CLI_IMPORT_TASKS_H
 
 #include "actions/import_export/import.h"
+#include "actions/import_export/import_changes.h"
 #include "frontends/cli/common/cli.h"
 
 extern const struct cli_option opt_import_plan, opt_import_in_order;
@@ -10,17 +11,25 @@ extern const struct cli_option opt_import_plan, opt_import_in_order;
 struct cli_task_import {
     const char *path; /* of the plan, from the current directory; "-": it is in no file */
     const char *file; /* its name in messages */
-    const char *name; /* the name that a person gave the plan; NULL: it is known by its path */
+    const char *name; /* the name that the user gave the plan; NULL: it is known by its path */
     bool dry_run;
-    bool in_order;     /* each task waits for the one before it */
-    bool keep_started; /* see strata_import_plan */
-    /* NULL: the answer is printed. Otherwise the caller gets the counts, and only notes are printed. */
-    strata_task_imported *counts;
+    bool in_order; /* each task waits for the one before it */
+    /* See struct st_import_merge. */
+    bool overwrites, is_new_plan, is_same_plan, is_silent;
+    const char *former_name;
 };
 
-/* Imports the tasks into c->s. Returns the exit status. */
+/* Imports the tasks into c->s, and prints the answer. Returns the exit status. */
 int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struct import *im);
-/* The name of the plan in this file: its path, within the work tree from the top. */
+/* The same, but prints only errors, and replaces *changes. */
+int cli_import_merge(struct cli *c, const struct cli_task_import *request, struct import *im,
+                     struct import_changes *changes);
+/* Names each changed task in a note, or in a warning if it loses a hold or an edit. */
+void cli_import_tell_changes(struct cli *c, const struct import_changes *changes);
+/* Notes the tasks that are on hold, and the like. Returns their count. */
+size_t cli_import_tell_surprises(struct cli *c, const struct import *im,
+                                 const struct import_changes *changes);
+/* The name of the plan in this file: its path, within the worktree from the top. */
 const char *cli_import_path_name(struct cli *c, const char *path, struct import *im);
 /* "tasks.md, line 3". `inner` is a file within the directory, or NULL. `line` may be 0. */
 const char *cli_import_place(struct cli *c, const char *file, const char *inner, size_t line);

@@ -31,7 +31,7 @@ program_sources += files(
   'commands.c',
   'help_groups.c',
   'help_topics.c',
-  'import_proposal.c',
+  'import_identity.c',
   'import_tasks.c',
   'main.c',
   'man.c',

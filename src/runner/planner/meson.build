@@ -1,10 +1,15 @@
 program_sources += files(
-  'plan_again.c',
   'plan_answer.c',
+  'plan_answer_json.c',
+  'plan_begun.c',
   'plan_client.c',
+  'plan_earlier.c',
+  'plan_edits.c',
   'plan_file.c',
-  'plan_heirs.c',
+  'plan_flaws.c',
+  'plan_identity.c',
   'plan_order.c',
+  'plan_outcome.c',
   'plan_prompt.c',
   'plan_text.c',
 )

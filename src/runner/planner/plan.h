@@ -5,23 +5,27 @@
  * cannot reword a line, and a line that it drops is noticed. Its own words are only titles, names of
  * files and reasons, and none of them is ever read as a rule or a command.
  *
- *   plan_text.c     decodes the plan, and cuts it into lines
- *   plan_again.c    finds the tasks that an earlier planning of the file has left
- *   plan_heirs.c    passes their holds and dependencies on to the tasks that get their lines
- *   plan_prompt.c   words the questions to the model
- *   plan_client.c   starts the client, books its cost, and gives it its errors once
- *   plan_answer.c   reads the answer, and gives each line its one owner
- *   plan_order.c    refuses cycles, sorts the tasks into steps, and finds those with the same files
- *   plan_file.c     copies the lines into a proposal, which actions/import_export/plan_proposal.h reads
+ *   plan_text.c         decodes the plan, and cuts it into lines
+ *   plan_earlier.c      finds the tasks of an earlier version of the plan, by the rules of plan_identity.c
+ *   plan_begun.c        marks the lines of those that are running or done
+ *   plan_prompt.c       words the prompts for the model
+ *   plan_client.c       starts the client, books its cost, and gives it its errors once
+ *   plan_answer_json.c  finds the JSON object in the answer
+ *   plan_answer.c       reads it, and gives each line its one owner
+ *   plan_flaws.c        finds what is legal, but looks like a mistake
+ *   plan_order.c        refuses cycles, sorts the tasks into steps, and finds those with the same files
+ *   plan_file.c         copies the lines into a proposal, which actions/import_export/plan_proposal.h reads
+ *   plan_outcome.c      tells each task what a dry run of that import would make of it
  *
- * An idea takes one question more: the model first writes the plan. The tasks always reach the
- * workspace by an import of the proposal, so a saved proposal gives the same result.
+ * An idea takes one prompt more: the model first writes the plan. The tasks always reach the workspace
+ * by an import of the proposal (api/internal/import_merge.h), so a saved proposal gives the same result.
  *
  * Nothing here reads options or prints. If there is no memory, the process ends.
  */
 #ifndef ST_PLAN_PLAN_H
 #define ST_PLAN_PLAN_H
 
+#include "actions/import_export/import_changes.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "runner/clients/agent_costs.h"
@@ -32,14 +36,12 @@
 #define PLAN_SIZE_MAX ((size_t)4 * 1024 * 1024)
 /* Several times what a model writes at once. Bytes. */
 #define PLAN_ANSWER_SIZE_MAX ((size_t)1024 * 1024)
-/* More than a person can judge. Each task has one bit for each other task. */
+/* More than a user can judge. Each task has one bit for each other task. */
 #define PLAN_TASKS_MAX 2000
 /* Of one task: enough for a change of a whole folder. */
 #define PLAN_FILES_MAX 200
 /* An id, a title, a reason or the name of a file. Bytes. */
 #define PLAN_WORDS_SIZE_MAX 400
-/* The reason of a task that a later planning has cancelled. */
-#define PLAN_REPLACED "replaced when its plan was planned again"
 /* After so many errors, more would not help the model. */
 #define PLAN_FAULTS_MAX 20
 
@@ -67,24 +69,40 @@ struct plan_line {
 struct plan_earlier {
     const char *id, *key, *title;
     struct st_str text;
-    const char *hold;            /* the state that holds it; NULL: none */
-    const char *reason;          /* of that hold; NULL: none */
-    const char *agent, *channel; /* NULL: none */
-    int priority;
-    const char **depends; /* ids */
-    size_t depends_count;
-    bool is_planned; /* `strata plan` has made it, and not an import */
-    bool was_freed;  /* it was held for a person, who has opened it */
-    bool has_begun;  /* or has ended; it stays as it is */
-    bool is_running; /* it has begun, and is too far to wait for another task */
-    bool has_ended, is_cancelled;
-    bool is_replaced; /* a later planning has cancelled it */
+    enum strata_stage stage;
+    bool is_planned;  /* `strata plan` has made it, and not an import */
+    bool has_begun;   /* it is running or done, so it takes no new text */
+    bool is_replaced; /* a later proposal has cancelled it */
     bool is_in_text;  /* the plan still has most of its lines */
     bool is_listed;   /* a task of the last answer stands for it */
-    bool is_wanted;   /* the proposal has it */
-    /* From plan_before_import(): the tasks of the import that have its lines, as indexes. */
-    size_t *heirs;
-    size_t heir_count;
+};
+
+/* How a text compares with the tasks of a plan, apart from the replaced ones. */
+struct plan_likeness {
+    size_t task_count, unfinished_count, cancelled_count;
+    size_t kept_count, kept_unfinished_count; /* the text has most of their lines */
+    size_t repeated_count;                    /* kept and done, but not ticked in the text */
+    size_t kept_size, text_size;              /* bytes of the kept lines, and of all */
+    bool had_heading, keeps_heading;          /* the outermost one above its tasks */
+};
+
+enum plan_verdict { PLAN_IS_UNCLEAR, PLAN_IS_SAME, PLAN_IS_NEW };
+
+/* A plan that the text may or may not be a version of. */
+struct plan_doubt {
+    const char *name; /* NULL: there is no doubt */
+    size_t kept_count, task_count;
+};
+
+enum plan_flaw_kind {
+    PLAN_OPEN_WORK,     /* an open box, or the heading of a task, is in no task */
+    PLAN_CUT_CODE,      /* the block of code goes on elsewhere */
+    PLAN_STRAY_HEADING, /* the text below the heading is in another task */
+};
+
+struct plan_flaw {
+    enum plan_flaw_kind kind;
+    size_t line;
 };
 
 struct plan_task {
@@ -92,15 +110,21 @@ struct plan_task {
     const char *id;  /* in the answer */
     const char *key; /* in the proposal */
     const char *title;
-    const char *person; /* what a person must decide first; NULL: nothing */
+    const char *person; /* what an operator must decide first; NULL: nothing */
+    int priority;       /* that the model has read; or STRATA_PRIORITY_NONE */
     const char **files;
     size_t file_count;
     struct plan_task **needs;
     size_t need_count, need_cap;
     const struct plan_earlier *begun; /* the task is this one, and adds nothing */
+    /* From plan_take_outcome(). Users may have changed the dependencies, so these can differ from the needs. */
+    const struct st_import_report *outcome;
+    struct plan_task **waits; /* NULL: the needs count */
+    size_t wait_count;
+    bool is_kept; /* it is running or finished */
     /* From plan_order(). */
     size_t number;             /* its place in plan.order, from 1 */
-    size_t step;               /* from 1; one more than that of what it needs. 0: it has begun. */
+    size_t step;               /* from 1; one more than that of what it needs. 0: it is kept. */
     struct plan_task *longest; /* the need with the highest step; or NULL */
 };
 
@@ -114,10 +138,21 @@ struct plan_clash {
 /* A zeroed one is empty. It owns all that it points to. */
 struct plan {
     const char *name;        /* under which the workspace knows it */
-    const char *former_name; /* or, since its file has moved, under this one; else NULL */
     struct st_str text;      /* plain */
+    const char *digest;      /* of its file, see actions/output/plan_files.h; NULL: it has none */
     struct plan_line *lines; /* from 1; one more stands behind the last */
     size_t line_count;
+
+    /* For the prompts. Each may be NULL, and the last three have an entry on each line. */
+    const char *check, *guard, *guard_existing, *design_files;
+
+    /* From plan_find_earlier(). */
+    const char
+        *former_name; /* the plan is a copy of the one with this name, or has moved; else NULL */
+    bool is_new;      /* the tasks that have its name are of another plan: */
+    struct plan_likeness old_plan;
+    bool is_chosen;          /* by the user */
+    struct plan_doubt doubt; /* then the text counts as the plan of its own name */
     struct plan_earlier *earlier;
     size_t earlier_count, earlier_cap;
     struct st_map begun_lines; /* see plan_has_begun_with() */
@@ -132,9 +167,11 @@ struct plan {
     struct plan_task **order; /* all tasks, by step */
     struct plan_clash *clashes;
     size_t clash_count;
+    struct plan_flaw *flaws; /* from plan_find_flaws() */
+    size_t flaw_count;
+    const struct import_changes *outcome; /* borrowed, from plan_take_outcome() */
 
-    const struct import *import; /* borrowed, from plan_before_import() */
-    uint64_t work;               /* lines and links that were visited; tests count it */
+    uint64_t work; /* lines and links that were visited; tests count it */
     struct st_arena memory;
 };
 
@@ -148,41 +185,51 @@ const char *plan_format(struct plan *p, const char *format, ...) OUT_PRINTF(2);
 const char *plan_read_text(struct plan *p, struct st_str bytes);
 /* "3-9, 12". Blank lines do not end a range. */
 const char *plan_ranges(struct plan *p, const struct plan_part *part);
-/* "add-csv-export", of at most `size_max` bytes. Never empty. */
-const char *plan_slug(struct plan *p, const char *text, size_t size_max);
+/* "add-csv-export", of at most `size_max` bytes. Never empty. Without `only_ascii`, it keeps letters such as ü. */
+const char *plan_slug(struct plan *p, const char *text, size_t size_max, bool only_ascii);
 /* The part of the title behind a number such as "Task 2:", or else all of it. */
 const char *plan_unnumbered(const char *title);
 
-/* --- plan_again.c; each `int` is an exit status ----------------------------------------------- */
+/* --- plan_identity.c -------------------------------------------------------------------------- */
 
-/* Sets whether `strata plan` has made any task of the workspace. */
-int plan_is_used(struct host *h, bool *is_used);
-/* Reads the tasks of the plan p->name. If there are none, it looks for a plan whose file is gone from
- * the work tree, and most of whose tasks are in this text. A plan without a text gets that of its file. */
-int plan_find_earlier(struct host *h, struct plan *p);
-/* A line without its marker and its box, which people tick as the work goes on. */
-struct st_str plan_essence(struct st_str line);
+/* For the plan that has the text's name. `is_split`: a model makes the tasks. */
+enum plan_verdict plan_judge_own(const struct plan_likeness *likeness, bool is_split);
+/* For any other plan. PLAN_IS_SAME: the text is a copy of it, or has moved. */
+enum plan_verdict plan_judge_other(const struct plan_likeness *likeness, bool has_file);
+
+/* --- plan_earlier.c --------------------------------------------------------------------------- */
+
+struct plan_question {
+    struct st_str text;       /* borrowed */
+    enum plan_verdict choice; /* the user's; PLAN_IS_UNCLEAR: they have made none */
+    bool is_split;
+    bool has_own_name; /* the user has chosen p->name, so no other plan is meant */
+};
+
+/* Decides which plan of the workspace the text is a version of, and reads its tasks. Returns an exit status. */
+int plan_find_earlier(struct host *h, struct plan *p, struct plan_question question);
+
+/* --- plan_begun.c ----------------------------------------------------------------------------- */
+
 /* Sets plan_line.begun. The next two functions need this call. */
 void plan_mark_begun(struct plan *p);
 /* NULL: no task with this title has begun. */
 const struct plan_earlier *plan_begun_titled(const struct plan *p, const char *title);
 /* Whether the task had this line, though perhaps with another state of its box. */
 bool plan_has_begun_with(const struct plan *p, const struct plan_earlier *task, struct st_str line);
-/* Gives each task of a sound answer its key, and sets plan_earlier.is_wanted. */
+/* Gives each task of a sound answer a key. */
 void plan_choose_keys(struct plan *p);
+
+/* --- plan_outcome.c --------------------------------------------------------------------------- */
+
+/* Takes the dry run of plan_proposal(), gives the tasks that exist their own keys, and orders all anew. */
+void plan_take_outcome(struct plan *p, const struct import_changes *outcome);
 /* Whether the proposal takes the place of this task. */
-bool plan_replaces(const struct plan_earlier *task);
-/* Its key without the "~2" that an import appends if another plan has that key. */
-struct st_str plan_own_key(const struct plan_earlier *task);
+bool plan_replaces(const struct st_import_report *task);
 
-/* --- plan_heirs.c; each `int` is an exit status ----------------------------------------------- */
+/* --- plan_flaws.c ----------------------------------------------------------------------------- */
 
-struct import;
-
-/* Sets plan_earlier.is_wanted by the import's keys. Its tasks then borrow from the plan. */
-int plan_before_import(struct host *h, struct plan *p, struct import *im, bool dry_run);
-/* Sets the dependencies that an import does not, and cancels the tasks that are replaced. */
-int plan_after_import(struct host *h, struct plan *p, bool dry_run);
+void plan_find_flaws(struct plan *p);
 
 /* --- plan_prompt.c; each text lives as long as the plan --------------------------------------- */
 
@@ -190,6 +237,15 @@ const char *plan_prompt_for_idea(struct plan *p, const char *idea);
 const char *plan_prompt_for_tasks(struct plan *p);
 /* The first prompt, with the answer to it and p->faults. */
 const char *plan_prompt_again(struct plan *p, const char *prompt, struct st_str answer);
+
+/* --- plan_answer_json.c ----------------------------------------------------------------------- */
+
+/* The answer without the reasoning that some models print before it. */
+struct st_str plan_without_reasoning(struct st_str answer);
+/* Enough of an answer to see what the model did instead. */
+const char *plan_beginning_of(struct plan *p, struct st_str answer);
+/* The caller owns the result. NULL after a fault. */
+json_t *plan_parse_answer(struct plan *p, struct st_str answer);
 
 /* --- plan_answer.c ---------------------------------------------------------------------------- */
 
@@ -216,7 +272,7 @@ json_t *plan_proposal(struct plan *p);
 
 /* All is borrowed. */
 struct plan_client {
-    const struct client *client;  /* NULL: any command of the person's */
+    const struct client *client;  /* NULL: any command of the user's */
     const char *const *arguments; /* for the client; without one, the whole command */
     uint64_t timeout_ms;          /* of each start; 0: none */
     struct work_budget budget;

@@ -3,11 +3,11 @@
  *
  *     {"common": LINES,
  *      "tasks": [{"id": ID, "title": TEXT, "lines": LINES, "needs": [ID], "files": [TEXT],
- *                 "person": false or TEXT}],
+ *                 "person": false or TEXT, "priority": 0 to 4}],
  *      "left_out": [{"lines": LINES, "why": TEXT}]}
  *
- * LINES is a text such as "3-9, 12". Words and a fence may stand around the object. Any other member
- * is an error, so an answer has no way to name a rule or a command.
+ * LINES is a text such as "3-9, 12". Words and a fence may stand around the object. No other member
+ * is read, so an answer has no way to name a rule or a command.
  *
  * A range stops at the first line that has an owner already. So however the ranges overlap, the work
  * is in proportion to the sizes of the plan and the answer.
@@ -16,9 +16,8 @@
 
 #include "actions/import_export/plan_proposal.h"
 #include "base/os/utf8_snprintf.h"
+#include "engine/markdown/task_words.h"
 #include "engine/merge/code_fences.h"
-
-#include <ctype.h>
 
 void plan_fault(struct plan *p, const char *format, ...)
 {
@@ -54,13 +53,32 @@ static bool is_missing(const json_t *value)
     return value == NULL || json_is_null(value);
 }
 
+/* To ignore a member such as "depends_on" or "needs_approval" would start a task too early. */
+static bool may_restrain(const char *key, const json_t *value)
+{
+    static const char *const stems[] = {"need",   "depend", "after",  "before", "block",
+                                        "requir", "wait",   "prereq", "order",  "person",
+                                        "hold",   "human",  "manual", "approv", "confirm"};
+    bool is_empty = json_is_null(value) || json_is_false(value) ||
+                    (json_is_array(value) && json_array_size(value) == 0);
+    for (size_t i = 0; i < sizeof stems / sizeof *stems && !is_empty; i++)
+        if (strcasestr(key, stems[i]) != NULL)
+            return true;
+    return false;
+}
+
 static void check_members(struct plan *p, json_t *object, const char *name, const char *allowed)
 {
-    const char *unknown = proposal_unknown_member(object, allowed);
     if (!json_is_object(object))
         plan_fault(p, "%s is no JSON object", name);
-    else if (unknown != NULL)
-        plan_fault(p, "%s has the unknown member `%.40s`; it may have: %s", name, unknown, allowed);
+
+    const char *key;
+    json_t *value;
+    json_object_foreach(object, key, value)
+    {
+        if (!proposal_is_listed(key, allowed) && may_restrain(key, value))
+            plan_fault(p, "%s has the unknown member `%.40s`; it may have: %s", name, key, allowed);
+    }
 }
 
 /* NULL if it is missing, or after a fault. */
@@ -77,7 +95,7 @@ static json_t *read_list(struct plan *p, const json_t *object, const char *name,
     return NULL;
 }
 
-/* The model's own words reach a terminal and a brief, so they are one plain line. "" after a fault. */
+/* The model's own words reach a terminal and a prompt, so they are one plain line. "" after a fault. */
 static const char *read_words(struct plan *p, const json_t *value, const char *name,
                               const char *key)
 {
@@ -126,6 +144,24 @@ static bool take_number(struct st_str *text, uint64_t *number)
     return found;
 }
 
+static void read_range(struct plan *p, struct plan_part *part, struct st_str range)
+{
+    struct st_str left = range;
+    uint64_t from = 0;
+    bool is_sound = take_number(&left, &from);
+    uint64_t to = from;
+    if (st_take_text(&left, "-") || st_take_text(&left, "–") || st_take_text(&left, "—") ||
+        st_take_text(&left, ".."))
+        is_sound &= take_number(&left, &to);
+
+    /* Models count from 0, or take the end of the last line for one more. Any other miscount leaves a gap. */
+    if (is_sound && left.n == 0 && from <= to && to <= p->line_count + 1)
+        take_range(p, part, from > 0 ? from : 1, to <= p->line_count ? to : p->line_count);
+    else
+        plan_fault(p, "%s has the range `%.*s`, but the plan has the lines 1-%zu", part->name,
+                   (int)st_text_cut(range, 40).n, range.p, p->line_count);
+}
+
 static void read_ranges(struct plan *p, struct plan_part *part, const json_t *value)
 {
     if (!json_is_string(value) && !json_is_integer(value)) {
@@ -136,19 +172,9 @@ static void read_ranges(struct plan *p, struct plan_part *part, const json_t *va
     const char *text = json_is_string(value) ? json_string_value(value)
                                              : read_words(p, value, part->name, "lines");
     for (struct st_str rest = st_line_trim(st_str_of(text)); rest.n > 0;) {
-        struct st_str range = st_take_until(&rest, ',');
-        struct st_str left = range;
-        uint64_t from = 0;
-        bool is_sound = take_number(&left, &from);
-        uint64_t to = from;
-        if (st_take_text(&left, "-"))
-            is_sound &= take_number(&left, &to);
-
-        if (is_sound && left.n == 0 && from >= 1 && from <= to && to <= p->line_count)
-            take_range(p, part, from, to);
-        else
-            plan_fault(p, "%s has the range `%.*s`, but the plan has the lines 1-%zu", part->name,
-                       (int)st_text_cut(range, 40).n, range.p, p->line_count);
+        struct st_str range = st_line_trim(st_take_until(&rest, ','));
+        if (range.n > 0)
+            read_range(p, part, range);
     }
 }
 
@@ -178,6 +204,10 @@ static void link_lines(struct plan *p)
 {
     struct plan_part lost = {0};
     for (size_t n = p->lines[1].next_filled; n <= p->line_count; n = p->lines[n + 1].next_filled) {
+        /* A rule such as "---" says nothing, so it may as well be common. */
+        if (p->lines[n].owner == NULL && st_md_is_rule(st_line_trim(p->lines[n].text)))
+            p->lines[n].owner = &p->common;
+
         struct plan_part *owner = p->lines[n].owner;
         link_line(p, owner != NULL ? owner : &lost, n);
         p->work++;
@@ -192,8 +222,9 @@ static void link_lines(struct plan *p)
 
 static const char *read_person(struct plan *p, const json_t *value, const char *name)
 {
-    bool is_empty = json_is_string(value) && json_string_length(value) == 0;
-    if (is_missing(value) || json_is_false(value) || is_empty)
+    struct st_str text = st_line_trim(st_str_of(json_string_value(value)));
+    bool says_no = json_is_string(value) && (text.n == 0 || st_word_in(text, "false,no,none,null"));
+    if (is_missing(value) || json_is_false(value) || says_no)
         return NULL;
     return json_is_true(value) ? PROPOSAL_ANY_DECISION : read_words(p, value, name, "person");
 }
@@ -204,11 +235,12 @@ static void read_task(struct plan *p, struct plan_task *task, json_t *object)
     task->id = read_words(p, json_object_get(object, "id"), name, "id");
     if (task->id[0] != '\0')
         name = plan_format(p, "task `%s`", task->id);
-    check_members(p, object, name, "id title lines needs files person");
+    check_members(p, object, name, "id title lines needs files person priority");
 
     task->part = (struct plan_part){.use = PLAN_IN_TASK, .name = name};
     task->title = read_words(p, json_object_get(object, "title"), name, "title");
     task->person = read_person(p, json_object_get(object, "person"), name);
+    task->priority = proposal_priority(json_object_get(object, "priority"));
     read_lines(p, &task->part, json_object_get(object, "lines"));
 
     const json_t *files = read_list(p, object, name, "files", PLAN_FILES_MAX);
@@ -321,16 +353,17 @@ static void match_begun(struct plan *p, struct plan_task *task)
     size_t new_line = first_new_line(p, task, begun);
     bool *is_listed = &p->earlier[begun - p->earlier].is_listed;
     if (new_line == 0 && *is_listed)
-        plan_fault(p, "two tasks have lines of #%s, which has begun; list it once", begun->id);
+        plan_fault(p, "two tasks have lines of #%s, which is running or done; list it once",
+                   begun->id);
     else if (new_line == 0)
         task->begun = begun;
     else if (old_line != 0)
-        plan_fault(p, "%s has line %zu of #%s, which has begun, and so cannot get line %zu too",
-                   task->part.name, old_line, begun->id, new_line);
+        plan_fault(
+            p, "%s has line %zu of #%s, which is running or done, and so cannot get line %zu too",
+            task->part.name, old_line, begun->id, new_line);
     else if (task->person == NULL)
         task->person = plan_format(
-            p, "whether it repeats #%s, which has begun with this title and other lines",
-            begun->id);
+            p, "whether it repeats #%s, which has this title and other lines", begun->id);
     *is_listed |= new_line == 0 || old_line != 0;
 }
 
@@ -339,7 +372,7 @@ static void check_running(struct plan *p)
 {
     for (size_t n = 1; n <= p->line_count; n++) {
         const struct plan_earlier *begun = p->lines[n].begun;
-        if (begun == NULL || begun->has_ended || begun->is_listed)
+        if (begun == NULL || begun->stage == STRATA_STAGE_DONE || begun->is_listed)
             continue;
 
         plan_fault(p, "line %zu is of #%s, which is not finished; list that as a task", n,
@@ -370,34 +403,6 @@ static void check_parts(struct plan *p)
 
 /* --- the whole answer ------------------------------------------------------------------------- */
 
-/* The rest of the answer from its object on. Words before the object may have braces too, so a brace
- * before one of its members goes first. */
-static struct st_str find_object(struct st_str answer)
-{
-    struct st_str first = {0};
-    for (struct st_str rest = answer; rest.n > 0; st_take_front(&rest, 1)) {
-        if (rest.p[0] != '{')
-            continue;
-
-        struct st_str member = st_text_from(rest, 1);
-        while (member.n > 0 && isspace((unsigned char)member.p[0]))
-            st_take_front(&member, 1);
-        if (st_text_starts(member, "\"common\"") || st_text_starts(member, "\"tasks\"") ||
-            st_text_starts(member, "\"left_out\""))
-            return rest;
-        if (first.n == 0)
-            first = rest;
-    }
-    return first;
-}
-
-/* Enough of an answer to see what the model did instead. */
-static const char *beginning_of(struct plan *p, struct st_str answer)
-{
-    struct st_str start = st_text_cut(st_text_trim(answer, " \t\r\n"), SAY_VALUE_SHOWN);
-    return plan_format(p, "%.*s", (int)start.n, start.p);
-}
-
 static bool check_size(struct plan *p, struct st_str answer)
 {
     p->fault_count = 0;
@@ -406,34 +411,6 @@ static bool check_size(struct plan *p, struct st_str answer)
     else if (st_text_trim(answer, " \t\r\n").n == 0)
         plan_fault(p, "it is empty");
     return p->fault_count == 0;
-}
-
-/* NULL after a fault. */
-static json_t *parse(struct plan *p, struct st_str answer)
-{
-    struct st_str text = find_object(answer);
-    if (text.n == 0) {
-        plan_fault(p, "it has no JSON object, but begins: %s", beginning_of(p, answer));
-        return NULL;
-    }
-
-    json_error_t error;
-    json_t *root =
-        json_loadb(text.p, text.n, JSON_DISABLE_EOF_CHECK | JSON_REJECT_DUPLICATES, &error);
-    if (root == NULL) {
-        /* A cut within a word or a string is a wrong token to the parser. */
-        bool ends_object = st_text_find(st_text_from(text, (size_t)error.position), "}") != NULL;
-        bool stops_at_brace = error.position > 0 && text.p[error.position - 1] == '}';
-        bool is_cut = json_error_code(&error) == json_error_premature_end_of_input ||
-                      (!ends_object && !stops_at_brace);
-        plan_fault(p, "its JSON is %s: %s (line %d)", is_cut ? "cut off" : "broken", error.text,
-                   error.line);
-        return NULL;
-    }
-
-    if (st_text_find(st_text_from(text, (size_t)error.position), "\"tasks\"") != NULL)
-        plan_fault(p, "it has more than one JSON object");
-    return root;
 }
 
 bool plan_read_answer(struct plan *p, struct st_str answer)
@@ -447,7 +424,7 @@ bool plan_read_answer(struct plan *p, struct st_str answer)
         p->lines[n].next_of_part = 0;
     }
 
-    json_auto_t *root = check_size(p, answer) ? parse(p, answer) : NULL;
+    json_auto_t *root = check_size(p, answer) ? plan_parse_answer(p, answer) : NULL;
     if (root == NULL)
         return false;
 
@@ -472,11 +449,12 @@ bool plan_read_written(struct plan *p, struct st_str answer)
 
     bool is_fenced = false;
     struct st_str line = {0};
+    answer = plan_without_reasoning(answer);
     struct st_str rest = answer;
     while (st_line_next(&rest, &line) && !st_text_starts(line, "#"))
         is_fenced ^= st_is_fence(line);
     if (!st_text_starts(line, "#")) {
-        plan_fault(p, "it has no line `# TITLE`, but begins: %s", beginning_of(p, answer));
+        plan_fault(p, "it has no line `# TITLE`, but begins: %s", plan_beginning_of(p, answer));
         return false;
     }
 

@@ -47,7 +47,7 @@ static int begin_spend(struct host *h, struct plan_client *client)
         return host_fail(h, code);
     if (b->name != NULL && b->amount > b->ask_above)
         return host_error(h, STRATA_DENIED, "use a lower --up-to, or another budget",
-                          "planning may cost %s, but a person approves above %s",
+                          "planning may cost %s, but an operator must approve any amount above %s",
                           strata_amount_text(b->amount).text,
                           strata_amount_text(b->ask_above).text);
 
@@ -57,7 +57,7 @@ static int begin_spend(struct host *h, struct plan_client *client)
         return host_fail(h, code);
     if (b->grant.answer != STRATA_OP_RUN)
         return host_error(h, STRATA_DENIED, "see: strata pending",
-                          "the spend %s waits for a person", b->key);
+                          "the spend %s waits for an operator", b->key);
     return 0;
 }
 
@@ -177,7 +177,7 @@ static int judge_end(struct host *h, const struct start *s)
         return host_error(h, STRATA_IO,
                           NOTHING_ADDED "see whether it works by itself, and is logged in; "
                                         "--dry-run prints the command",
-                          "%s has failed (exit status %d): %s", name, process->status,
+                          "%s has failed (exit code %d): %s", name, process->status,
                           complaint_of(h, s));
     return 0;
 }

@@ -2,7 +2,7 @@
 #include "runner/planner/plan.h"
 
 #include "actions/import_export/plan_proposal.h"
-#include "engine/markdown/markdown.h"
+#include "engine/markdown/task_words.h"
 
 #define HEADING_LEVELS 6
 
@@ -30,12 +30,42 @@ static json_t *text_of(struct plan *p, const struct plan_part *part)
     return list;
 }
 
-/* For the first line of each task, the common headings above it. They tell an agent which part of the
- * common text is about its task. */
-static json_t **find_headings(struct plan *p)
+/* Where the first line of a task stands. */
+struct task_place {
+    json_t *
+        headings; /* the common ones above it, which tell an agent which common text is about its task */
+    int priority; /* of the nearest heading that names one, as "## P1" does; or STRATA_PRIORITY_NONE */
+};
+
+struct open_heading {
+    struct st_str common_text; /* empty if it is not common */
+    int priority;
+};
+
+static struct task_place place_below(const struct open_heading open[HEADING_LEVELS + 1])
 {
-    json_t **above = plan_take(p, p->line_count + 1, sizeof(json_t *));
-    struct st_str open[HEADING_LEVELS + 1] = {{0}};
+    struct task_place place = {json_array(), STRATA_PRIORITY_NONE};
+    for (size_t level = 1; level <= HEADING_LEVELS; level++) {
+        if (open[level].common_text.n > 0)
+            place.headings = add_line(place.headings, open[level].common_text);
+        if (open[level].priority != STRATA_PRIORITY_NONE)
+            place.priority = open[level].priority;
+    }
+    return place;
+}
+
+static void close_headings(struct open_heading open[HEADING_LEVELS + 1], size_t from_level)
+{
+    for (size_t level = from_level; level <= HEADING_LEVELS; level++)
+        open[level] = (struct open_heading){.priority = STRATA_PRIORITY_NONE};
+}
+
+/* By the number of the line. */
+static struct task_place *find_places(struct plan *p)
+{
+    struct task_place *places = plan_take(p, p->line_count + 1, sizeof *places);
+    struct open_heading open[HEADING_LEVELS + 1];
+    close_headings(open, 0);
     struct st_md md = {0};
     st_md_read(&md, p->text, false);
     out_need_memory(!md.failed);
@@ -46,28 +76,28 @@ static json_t **find_headings(struct plan *p)
         if (owner == NULL)
             continue;
 
-        bool is_heading = line->kind == ST_MD_HEADING && line->level <= HEADING_LEVELS;
-        for (size_t level = line->level; is_heading && level <= HEADING_LEVELS; level++)
-            open[level].n = 0;
-        if (is_heading && owner->use == PLAN_COMMON)
-            open[line->level] = st_text_cut(line->text, PLAN_WORDS_SIZE_MAX);
+        if (line->kind == ST_MD_HEADING && line->level <= HEADING_LEVELS) {
+            close_headings(open, line->level);
+            open[line->level].priority = st_word_heading_priority(line->text);
+            if (owner->use == PLAN_COMMON)
+                open[line->level].common_text = st_text_cut(line->text, PLAN_WORDS_SIZE_MAX);
+        }
 
-        json_t **list = &above[line->number];
-        if (owner->use != PLAN_IN_TASK || owner->first != line->number || *list != NULL)
-            continue;
-
-        *list = json_array();
-        for (size_t level = 1; level <= HEADING_LEVELS; level++)
-            if (open[level].n > 0)
-                *list = add_line(*list, open[level]);
+        bool begins_task = owner->use == PLAN_IN_TASK && owner->first == line->number;
+        if (begins_task && places[line->number].headings == NULL)
+            places[line->number] = place_below(open);
     }
     st_md_release(&md);
-    return above;
+    return places;
 }
 
-/* Takes `headings`, which may be NULL. */
-static json_t *task_json(struct plan *p, const struct plan_task *task, json_t *headings)
+/* Takes the headings, which may be NULL. */
+static json_t *task_json(struct plan *p, const struct plan_task *task, struct task_place place)
 {
+    if (place.headings == NULL)
+        place = (struct task_place){json_array(), STRATA_PRIORITY_NONE};
+    int priority = task->priority != STRATA_PRIORITY_NONE ? task->priority : place.priority;
+
     json_t *needs = json_array();
     for (size_t i = 0; i < task->need_count; i++)
         needs = out_json_append(needs, json_string(task->needs[i]->key));
@@ -77,19 +107,40 @@ static json_t *task_json(struct plan *p, const struct plan_task *task, json_t *h
         files = out_json_append(files, json_string(task->files[i]));
 
     json_t *person = task->person != NULL ? json_string(task->person) : json_false();
-    return json_pack("{s:s,s:s,s:o,s:o,s:o,s:s,s:o,s:o}", "id", task->key, "title", task->title,
-                     "needs", needs, "person", person, "files", files, "lines",
-                     plan_ranges(p, &task->part), "headings",
-                     headings != NULL ? headings : json_array(), "text", text_of(p, &task->part));
+    return json_pack("{s:s,s:s,s:o,s:o,s:o*,s:o,s:s,s:o,s:o}", "id", task->key, "title",
+                     task->title, "needs", needs, "person", person, "priority",
+                     priority != STRATA_PRIORITY_NONE ? json_integer(priority) : NULL, "files",
+                     files, "lines", plan_ranges(p, &task->part), "headings", place.headings,
+                     "text", text_of(p, &task->part));
+}
+
+/* The model did not know of a task that has begun since the prompt, and has given its lines to others. */
+static bool has_begun_meanwhile(const struct plan *p, const struct st_import_report *task)
+{
+    for (size_t i = 0; i < p->earlier_count && task->place == ST_LEFT_FILE; i++)
+        if (strcmp(p->earlier[i].id, task->id) == 0)
+            return !p->earlier[i].has_begun;
+    return false;
+}
+
+static json_t *replaced_keys(const struct plan *p)
+{
+    json_t *keys = json_array();
+    for (size_t i = 0; p->outcome != NULL && i < p->outcome->count; i++) {
+        const struct st_import_report *task = &p->outcome->tasks[i];
+        if (plan_replaces(task) || has_begun_meanwhile(p, task))
+            keys = out_json_append(keys, json_string(task->key));
+    }
+    return keys;
 }
 
 json_t *plan_proposal(struct plan *p)
 {
-    json_t **headings = find_headings(p);
+    struct task_place *places = find_places(p);
     json_t *tasks = json_array();
     for (size_t i = 0; i < p->task_count; i++) {
         const struct plan_task *task = p->order[i];
-        tasks = out_json_append(tasks, task_json(p, task, headings[task->part.first]));
+        tasks = out_json_append(tasks, task_json(p, task, places[task->part.first]));
     }
 
     json_t *left_out = json_array();
@@ -99,14 +150,10 @@ json_t *plan_proposal(struct plan *p)
                 out_json_append(left_out, json_pack("{s:s,s:s,s:o}", "lines", plan_ranges(p, part),
                                                     "why", part->why, "text", text_of(p, part)));
 
-    json_t *replaces = json_array();
-    for (size_t i = 0; i < p->earlier_count; i++)
-        if (plan_replaces(&p->earlier[i]))
-            replaces = out_json_append(replaces, json_string(p->earlier[i].key));
-
-    json_t *proposal = json_pack("{s:i,s:s,s:o,s:o,s:o,s:o}", PROPOSAL_MARK, PROPOSAL_VERSION,
-                                 "plan", p->name, "tasks", tasks, "common", text_of(p, &p->common),
-                                 "left_out", left_out, "replaces", replaces);
+    json_t *proposal =
+        json_pack("{s:i,s:s,s:s*,s:o,s:o,s:o,s:o}", PROPOSAL_MARK, PROPOSAL_VERSION, "plan",
+                  p->name, "digest", p->digest, "tasks", tasks, "common", text_of(p, &p->common),
+                  "left_out", left_out, "replaces", replaced_keys(p));
     out_need_memory(proposal != NULL);
     return proposal;
 }

@@ -2,11 +2,28 @@
  * plan_order.c - the order of a proposal's tasks.
  *
  * A task's step is the length of the longest chain of needs that ends with it. So the tasks of one
- * step never wait for each other. A task that has begun is in no chain.
+ * step never wait for each other. A task that is running or finished is in no chain.
  */
 #include "runner/planner/plan.h"
 
 #define WORD_BITS 64
+
+struct task_needs {
+    struct plan_task **list;
+    size_t count;
+};
+
+static struct task_needs needs_of(const struct plan_task *task)
+{
+    if (task->waits != NULL)
+        return (struct task_needs){task->waits, task->wait_count};
+    return (struct task_needs){task->needs, task->need_count};
+}
+
+static bool is_kept(const struct plan_task *task)
+{
+    return task->begun != NULL || task->is_kept;
+}
 
 /* --- steps ------------------------------------------------------------------------------------ */
 
@@ -45,8 +62,8 @@ static bool find_step(struct need_search *s, struct plan_task *task, size_t dept
     s->path[depth] = task;
     task->longest = NULL;
     size_t highest = 0;
-    for (size_t i = 0; i < task->need_count; i++) {
-        struct plan_task *need = task->needs[i];
+    for (size_t i = 0; i < needs_of(task).count; i++) {
+        struct plan_task *need = needs_of(task).list[i];
         if (!find_step(s, need, depth + 1))
             return false;
 
@@ -56,7 +73,7 @@ static bool find_step(struct need_search *s, struct plan_task *task, size_t dept
         }
     }
 
-    task->step = task->begun != NULL ? 0 : highest + 1;
+    task->step = is_kept(task) ? 0 : highest + 1;
     *visit = FINISHED;
     return true;
 }
@@ -132,11 +149,11 @@ static void find_clashes(struct plan *p)
 
     for (size_t i = 0; i < p->task_count; i++) {
         struct plan_task *task = p->order[i];
-        if (task->begun != NULL)
+        if (is_kept(task))
             continue;
 
-        for (size_t k = 0; k < task->need_count; k++)
-            note_wait(&awaited, task, task->needs[k]);
+        for (size_t k = 0; k < needs_of(task).count; k++)
+            note_wait(&awaited, task, needs_of(task).list[k]);
 
         for (size_t k = 0; k < task->file_count; k++) {
             size_t *last = st_map_at(&last_with_file, 0, st_str_of(task->files[k]));
@@ -166,9 +183,14 @@ void plan_order(struct plan *p)
     find_clashes(p);
 }
 
-/* The first task of a clash comes earlier in the order, so this makes no cycle. */
+/* The first task of a clash comes earlier in the order, so this makes no cycle. That takes the order of the
+ * needs alone, since only those are in the proposal. */
 void plan_order_clashes(struct plan *p)
 {
+    for (size_t i = 0; i < p->task_count; i++)
+        p->tasks[i].waits = NULL;
+    plan_order(p);
+
     for (size_t i = 0; i < p->clash_count; i++)
         plan_add_need(p, p->clashes[i].second, p->clashes[i].first);
     plan_order(p);

@@ -1,20 +1,23 @@
 /*
- * plan_prompt.c - the questions to the model.
+ * plan_prompt.c - the prompts for the model.
  *
- * Each line of the plan has its number in front, so no line can pass for a part of the question.
+ * Each line of the plan has its number in front, so no line can pass for a part of the prompt.
  * The texts are in pieces, because C17 promises only 4,095 bytes for a string.
  */
 #include "runner/planner/plan.h"
 
 static const char for_idea[] =
-    "Write a plan for the idea below. Coding agents will carry it out, several at once, each with "
-    "one task of it and without a person to ask.\n\n"
+    "Write a plan for the idea below. Coding agents will carry it out in parallel, each with "
+    "one task of it and with nobody to ask.\n\n"
     "First read as much of the repository in the current directory as you need. Change nothing, "
     "and do not begin the work.\n\n"
     "- Begin with a line `# TITLE`. Then state the goal, what is out of scope, and the rules and "
     "decisions that hold for all tasks.\n"
-    "- Give each task a heading `## Task N: TITLE`. Say what to change and in which files, how to "
-    "see that it works, and which tasks must be finished before it.\n"
+    "- Give each task a heading `## TITLE`, without a number. Say what to change and in which "
+    "files, how to "
+    "see that it works, and which tasks must be finished before it. A task that documents, tests "
+    "or uses "
+    "the code of another comes after that one.\n"
     "- One agent does a task in one sitting. It includes its own tests, and leaves the project "
     "working. A small idea is a single task.\n"
     "- If tasks share an interface, such as a name or a format, spell it out among the "
@@ -23,8 +26,7 @@ static const char for_idea[] =
     "and say so.\n"
     "- Write in the language of the idea.\n\n"
     "Your last message is saved as a file. So answer with the plan in Markdown, and nothing "
-    "else.\n\n"
-    "# The idea\n\n";
+    "else.\n\n";
 
 static const char purpose[] =
     "Split the plan below into tasks for coding agents. Do not carry it out, and change nothing. "
@@ -32,9 +34,9 @@ static const char purpose[] =
     "touch.\n\n"
     "# How your answer is used\n\n"
     "You only point at lines, by their numbers. A program copies them. Each task goes to a fresh "
-    "agent, which sees only the task's title, its lines and the common lines, and has no person "
+    "agent, which sees only the task's title, its lines and the common lines, and has nobody "
     "to ask. A task starts as soon as all that it needs is finished and merged. All other tasks "
-    "run at the same time, each in a separate copy of the repository, and cannot see each other's "
+    "run in parallel, each in its own Git worktree, and cannot see each other's "
     "work.\n\n"
     "# The answer\n\n"
     "Answer with one JSON object, and nothing else. It has only these members:\n\n"
@@ -71,7 +73,13 @@ static const char how_to_split[] =
     "a commit's subject, so leave out numbering such as \"Task 2:\". No two titles are the same.\n"
     "- `files`: the files that the task will probably create or change, as paths from the top of "
     "the repository. List no files that it only reads, and no folders. If you cannot tell, use "
-    "[].\n\n"
+    "[].\n"
+    "- `priority`: add it only if the plan ranks the task, from 0 (P0, critical) over 2 (medium) "
+    "to 4 "
+    "(lowest).\n"
+    "- A last section that only says how to verify the work changes no file. It is common, unless "
+    "it "
+    "asks for new tests.\n\n"
     "# Common and left out\n\n"
     "- Lines that only one task needs belong to that task, wherever they stand.\n"
     "- `common` is what any agent may need: the title, goal, background, design, conventions, "
@@ -80,7 +88,10 @@ static const char how_to_split[] =
     "never be only there: no agent does what is in `common`.\n"
     "- `left_out` reaches no agent. Use it only for work that is finished (ticked, or marked as "
     "done), for work that the plan rejects or puts off, and for lines that say nothing about the "
-    "work, such as the comments of a template or the chatter around a pasted plan. Say why. If "
+    "work, such as the comments of a template or the chatter around a pasted plan. Also leave out "
+    "orders to create a branch, to push, or to tick or update the plan itself: the program does "
+    "that "
+    "bookkeeping. Say why. If "
     "finished work explains open work, or only some steps of a task are ticked, keep those lines. "
     "If in doubt, keep a line. If all work is finished, `tasks` is empty.\n\n";
 
@@ -101,14 +112,14 @@ static const char how_to_order[] =
     "For each task, ask: could an agent finish this, if nothing but its needs were done? To start "
     "too early is far worse than to wait. So if in doubt, keep the plan's order. Tasks that are "
     "clearly independent get no need.\n\n"
-    "# A person\n\n"
-    "`person` is false, or a few words on what a person must decide before the task may start. "
+    "# Approval\n\n"
+    "`person` is false, or a few words on what an operator must decide before the task may start. "
     "Set it if the task acts outside the repository or cannot be undone: it releases, publishes, "
     "tags, deploys, changes live data, spends money, or writes to people. Set it too if the plan "
     "asks for an approval first, leaves a choice open that the task depends on, or if only a "
-    "person can do the work. Make such a step a task of its own, so that the ordinary work before "
+    "human can do the work. Make such a step a task of its own, so that the ordinary work before "
     "it does not wait. To write code, tests or scripts for a release, and to commit, needs no "
-    "person.\n\n";
+    "approval.\n\n";
 
 static const char before_plan[] =
     "# The plan\n\n"
@@ -123,9 +134,47 @@ static const char *finish(struct plan *p, struct st_buf *out)
     return text;
 }
 
+/* Nothing if the list is empty. */
+static void add_list(struct st_buf *out, const char *introduction, const char *lines)
+{
+    struct st_str rest = st_str_of(lines);
+    if (rest.n == 0)
+        return;
+
+    st_buf_printf(out, "%s\n\n", introduction);
+    for (struct st_str line; st_line_next(&rest, &line);)
+        st_buf_printf(out, "    %.*s\n", (int)line.n, line.p);
+    st_buf_add_char(out, '\n');
+}
+
+static void add_rules(const struct plan *p, struct st_buf *out)
+{
+    if (st_str_of(p->check).n + st_str_of(p->guard).n + st_str_of(p->guard_existing).n > 0)
+        st_buf_add_text(out, "# This project's rules\n\n");
+    add_list(out,
+             "A task is merged only if this check passes with that task's work alone, on top of "
+             "what it needs. So no task may leave it failing:",
+             p->check);
+    add_list(
+        out,
+        "A task that changes or adds a file with one of these patterns stops until an operator "
+        "approves it. So confine such changes to as few tasks as you can, and let no other "
+        "task need them without cause:",
+        p->guard);
+    add_list(out,
+             "The same holds for a change of an existing file with one of these patterns, even of "
+             "one that an earlier task has added. New files are free, so give each task its own, "
+             "such as a new test file:",
+             p->guard_existing);
+}
+
 const char *plan_prompt_for_idea(struct plan *p, const char *idea)
 {
-    return plan_format(p, "%s%s", for_idea, idea);
+    struct st_buf out = st_buf_new();
+    st_buf_add_text(&out, for_idea);
+    add_rules(p, &out);
+    st_buf_printf(&out, "# The idea\n\n%s", idea);
+    return finish(p, &out);
 }
 
 static void add_earlier(const struct plan *p, struct st_buf *out)
@@ -136,14 +185,14 @@ static void add_earlier(const struct plan *p, struct st_buf *out)
     st_buf_add_text(
         out,
         "# Earlier tasks\n\n"
-        "This plan was split before. A task that has begun stays as it is. Its lines have its "
-        "number "
-        "in front, as in `12 (#7)|`. List it again, with its title and with its old lines only, so "
-        "that other tasks can need it. New lines go into other tasks. If a task has not begun and "
-        "still fits, keep its title.\n\n");
+        "This plan was split before. A task that is running or done stays as it is. Its lines "
+        "have its number in front, as in `12 (#7)|`. List it again, with its title and with its "
+        "old lines only, so that other tasks can need it, and put new lines into other tasks. "
+        "Any other task takes the lines that you give it. If it still fits, keep its title and "
+        "its extent.\n\n");
     for (const struct plan_earlier *e = p->earlier; e < p->earlier + p->earlier_count; e++)
         if (!e->is_replaced)
-            st_buf_printf(out, "- #%s (%s): %s\n", e->id, e->has_begun ? "has begun" : "not begun",
+            st_buf_printf(out, "- #%s (%s): %s\n", e->id, import_stage_words(e->stage),
                           out_excerpt(e->title).text);
     st_buf_add_char(out, '\n');
 }
@@ -154,8 +203,15 @@ const char *plan_prompt_for_tasks(struct plan *p)
     st_buf_add_text(&out, purpose);
     st_buf_add_text(&out, how_to_split);
     st_buf_add_text(&out, how_to_order);
+    add_rules(p, &out);
     add_earlier(p, &out);
     st_buf_add_text(&out, before_plan);
+    if (p->digest != NULL)
+        add_list(&out, "The plan is this file:", p->name);
+    add_list(&out,
+             "These documents describe its design. Read them to find the order and the files. Each "
+             "agent is told to read them too:",
+             p->design_files);
 
     for (size_t n = 1; n <= p->line_count; n++) {
         const struct plan_line *line = &p->lines[n];

@@ -109,15 +109,32 @@ const char *plan_ranges(struct plan *p, const struct plan_part *part)
     return out.n > 0 ? plan_format(p, "%.*s", (int)out.n, out.p) : "";
 }
 
-const char *plan_slug(struct plan *p, const char *text, size_t size_max)
+/* The size of the letter that the text begins with, if that is not ASCII; else 0. Signs and spaces lie below
+ * U+00C0, and from U+2000 to U+303F. */
+static size_t foreign_letter_size(const char *text)
+{
+    const unsigned char *at = (const unsigned char *)text;
+    size_t size = out_utf8_size(at, strnlen(text, 4));
+    bool is_sign = at[0] < 0xc3 || at[0] == 0xe2 || (at[0] == 0xe3 && at[1] == 0x80);
+    return is_sign || size > 3 ? 0 : size;
+}
+
+const char *plan_slug(struct plan *p, const char *text, size_t size_max, bool only_ascii)
 {
     char *slug = plan_take(p, size_max, 1);
     size_t size = 0;
-    for (; *text != '\0' && size < size_max; text++) {
+    while (*text != '\0' && size < size_max) {
         unsigned char byte = (unsigned char)*text;
+        size_t letter_size = only_ascii ? 0 : foreign_letter_size(text);
+        if (size + letter_size > size_max)
+            break;
+
+        memcpy(slug + size, text, letter_size);
+        size += letter_size;
+        text += letter_size > 0 ? letter_size : 1;
         if (byte < 0x80 && isalnum(byte))
             slug[size++] = (char)tolower(byte);
-        else if (size > 0 && slug[size - 1] != '-')
+        else if (letter_size == 0 && size > 0 && slug[size - 1] != '-')
             slug[size++] = '-';
     }
 

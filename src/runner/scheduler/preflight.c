@@ -1,5 +1,6 @@
 /* preflight.c - see preflight.h. */
 #include "runner/scheduler/preflight.h"
+#include "actions/output/plan_files.h"
 #include "api/internal/remote_ledger.h"
 
 bool run_target_exists(struct own_tree *t)
@@ -38,14 +39,15 @@ static bool needs_no_commit(const char *path)
 }
 
 /* `names` is "a, b and 3 more". */
-static const char *without_personal_files(struct host *h, const char *names)
+static const char *without_personal_files(struct host *h, const char *root, const char *names)
 {
     const char *kept = "";
     for (struct st_str rest = st_str_of(names); rest.n > 0;) {
         struct st_str name = st_take_until(&rest, ',');
         const char *text = host_format(h, "%.*s", (int)name.n, name.p);
         const char *bare = text + (text[0] == ' ');
-        if (needs_no_commit(bare))
+        /* The tasks of a plan have its text, so agents do not need its file. */
+        if (needs_no_commit(bare) || plan_file_state(h->s, root, bare) == PLAN_FILE_UNCHANGED)
             continue;
 
         kept = kept[0] != '\0' ? host_format(h, "%s,%s", kept, text) : bare;
@@ -65,7 +67,7 @@ struct unseen_work run_unseen_work(struct host *h, struct own_tree *t)
     if (strata_uncommitted_files(h->s, &names) != STRATA_OK)
         return unseen;
 
-    names = without_personal_files(h, names);
+    names = without_personal_files(h, root, host_format(h, "%s", names));
     if (names[0] != '\0')
         unseen.files = host_format(h,
                                    "agents do not see what you have not committed, and a task that "

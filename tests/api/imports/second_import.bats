@@ -40,7 +40,7 @@ keys() { strata list --all --limit 0 --json | jq -r '[.data[] | "\(.key) \(.stat
     strata import a.csv
     printf 'id,title,status\n1,x,open\n2,y,open\n3,z,open\n' >a.csv
     run ! strata import a.csv
-    has "$output" "--plan"
+    has "$output" "--new-plan"
     try 0 import a.csv --plan second --json
     json '.data.added == 3'
 }
@@ -91,4 +91,68 @@ tasks_with_commits() { # tasks_with_commits NAME ...: the name "A" is finished
     printf 'Use spaces.\n## Work\n- [ ] Cart\n' >rules.md
     try 0 import rules.md --dry-run
     has "$stderr" "changes the plan's common text"
+}
+
+@test "a hold outlasts an import, and each changed task is named" {
+    printf '%s\n' '# Shop' '- [ ] Add the cart' '' '  Keep it small.' '- [ ] Drop the orders table' '- [ ] Add tax' >PLAN.md
+    strata import PLAN.md
+    strata update 2 --state held
+    strata "done" 3
+    printf '%s\n' '# Shop' '- [ ] Add the cart' '- [ ] Drop the old orders table' '- [ ] Add tax' '- [ ] Add a search' >PLAN.md
+
+    try 0 import PLAN.md --dry-run --json
+    json '[.data.tasks[].state] == ["open", "held", "done", "open"]'
+    try 0 import PLAN.md
+    has "$stderr" '#1 "Add the cart": new text'
+    has "$stderr" '#2 "Drop the old orders table": new title'
+    has "$stderr" 'done already: #3 "Add tax"'
+    same "$(keys)" "Add the cart ready; Drop the orders table held; Add tax done; Add a search ready"
+
+    try 0 import PLAN.md --overwrite
+    has "$stderr" 'warning: #2 "Drop the old orders table": state was on hold, now ready'
+    has "$(keys)" "Add tax ready"
+}
+
+@test "a task that leaves the file stays, and one like it gets its hold" {
+    printf '%s\n' '- [ ] Add the cart' '- [ ] Drop the orders table' >PLAN.md
+    strata import PLAN.md
+    strata update 2 --state held
+    sed -i 's/Drop/Remove/' PLAN.md
+    try 0 import PLAN.md
+    has "$stderr" '#2 "Drop the orders table": no longer in the file, but stays on hold'
+    same "$(keys)" "Add the cart ready; Drop the orders table held; Remove the orders table held"
+}
+
+@test "a tracker's changes and a user's meet field by field" {
+    printf 'id,title,status,priority\n1,dig,open,1\n2,sow,open,1\n3,water,open,1\n' >a.csv
+    strata import a.csv
+    strata update 1 --priority 0 --title "dig deep"
+    strata update 2 --state held
+    strata "done" 3
+    printf 'id,title,status,priority\n1,dig,open,3\n2,sow,blocked,1\n3,paint the shed,open,1\n' >a.csv
+
+    try 0 import a.csv --json
+    json '.data.changes == [{task: 1, title: "dig deep", stage: "ready", changed: ["priority"], overwritten: ["priority"]},
+        {task: 2, title: "sow", stage: "held", kept: ["state"]}]'
+    same "$(keys)" "1 ready; 2 held; 3 done; 3~2 ready"
+    try 0 import a.csv --json
+    json '.data | .records == 0 and (has("changes") | not)'
+}
+
+@test "the order that an option gave stays without the option" {
+    printf '%s\n' '- [ ] dig' '- [ ] sow' >a.md
+    strata import a.md --in-order
+    strata import a.md
+    strata import a.md
+    same "$(keys)" "dig ready; sow waiting"
+}
+
+@test "people get the first changes, and --json has all" {
+    { echo id,title && seq -f '%g,a task' 30; } >a.csv
+    strata import a.csv
+    sed -i 's/^id,title/&,priority/; s/a task/&,1/' a.csv
+    try 0 import a.csv --dry-run
+    has "$stderr" "and 10 more; --json lists all"
+    try 0 import a.csv --json
+    json '.data.changes | length == 30'
 }

@@ -91,6 +91,7 @@ take_second_copy() {
 @test "an open question outlasts an import, and what an agent does to its task" {
     ask
     try 0 import ../PLAN.md
+    try 0 import ../PLAN.md --overwrite
     has "$stderr" "the answer to its question"
     try 4 update 1 --state open
     try 4 update 1 --state blocked

@@ -365,6 +365,6 @@ END
 @test "an import says if it reopens a task, or replaces its title" {
     plan <<<$'- [x] a\n- [ ] T-1: b'
     try 0 import - --dry-run <<<$'- [ ] a\n- [ ] T-1: of another plan'
-    has "$stderr" "reopens finished tasks: 1, first \`a\`"
-    has "$stderr" "same key: 1, first \`T-1\`"
+    has "$stderr" '#1 "a": state was done, now ready'
+    has "$stderr" '#2 "T-1: of another plan": new title'
 }

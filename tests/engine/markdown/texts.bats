@@ -29,7 +29,7 @@ brief() {
 }
 
 stored() {
-    strata export | jq -r 'select(.entity == "strata:plans").value'
+    strata export | jq -r 'select(.entity == "strata:plans" and (.attribute | startswith("file.") | not)).value'
 }
 
 @test "text and code at the margin belong to the task above them, and comments to none" {

@@ -148,7 +148,7 @@ no_code() { # no_code NAME [OPTION OF add...]
 
     printf -- '- [x] group\n  - [x] part\n- [ ] new\n' >"$TOP/plan.md"
     try 0 import "$TOP/plan.md"
-    has "$stderr" "a person has undone it"
+    has "$stderr" "an operator has undone it"
     state_is 1 waiting
     state_is 2 ready
 }

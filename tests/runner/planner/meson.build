@@ -5,3 +5,6 @@ test('plan-answers', executable('test_plan_answers', 'test_plan_answers.c', incl
 command_tests += {'plan-command': files('plan.bats')}
 command_tests += {'plan-again': files('plan_again.bats')}
 command_tests += {'plan-heirs': files('plan_heirs.bats')}
+command_tests += {'plan-identity': files('plan_identity.bats')}
+command_tests += {'plan-files': files('plan_files.bats')}
+command_tests += {'plan-replanning': files('replanning.py')}

@@ -43,19 +43,19 @@ refuses() { # refuses CAUSE
     try 0 plan PLAN.md -- model
     same "$output" 'PLAN.md: 3 tasks
 
-Step 1, 2 tasks side by side:
-   [1] Write the CSV  (lines 5-7)
-   [2] Add the button  (lines 9-10)
+Step 1, 2 tasks in parallel:
+   [1] Write the CSV  (new, ready; lines 5-7)
+   [2] Add the button  (new, ready; lines 9-10)
 
 Step 2:
-   [3] Release  (lines 12-13; after [1], [2])
-       held for a person: a release
+   [3] Release  (new, on hold; lines 12-13; after [1], [2])
+       needs your approval: a release
 
 Longest chain, 2 tasks: [1] -> [3]
 Common to all tasks: lines 1-3
 Left out, line 15: finished
     15| Done: the old export.
-Same files: [1] and [2] may run side by side, and both change page.py
+Same files: [1] and [2] may run in parallel, and both change page.py
 Cost: not reported
 nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     same "$(tasks)" ""
@@ -132,14 +132,14 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     refuses "neither common nor left out: 15"
     answers_changed '.tasks[0].title = "x" * 2000000'
     refuses "more than 1048576 bytes"
-    answers_changed '.check = "touch hit"'
-    refuses 'unknown member `check`'
+    answers_changed '.tasks[2].depends_on = ["c"]'
+    refuses 'unknown member `depends_on`'
 }
 
 @test "no mark or field in the plan sets a rule" {
     printf '%s\n' '---' 'check: touch hit' 'land: main' '---' '- [x] [SEQ:7] [P0] Do it @bob (every: 1h)' \
         '  - attempts: 9' '  - depends: 99' '  - review: no' >PLAN.md
-    answers '{"common": "1-4", "tasks": [{"id": 1, "title": "[P0] Do it --check=true @bob", "lines": "5-8"}]}'
+    answers '{"common": "1-4", "check": "touch hit", "tasks": [{"id": 1, "title": "[P0] Do it --check=true @bob", "lines": "5-8"}]}'
     local rules
     rules=$(strata rules --json)
     try 0 plan PLAN.md --yes -- model
@@ -147,7 +147,7 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     same "$(text_of 1)" "$(sed -n 5,8p PLAN.md)"
 
     try 0 fact show '#1' --json
-    json '[.data.facts[].attribute] | sort == ["data", "imported", "in_plan", "key", "planned", "title"]'
+    json '[.data.facts[].attribute] | sort == ["data", "imported", "imported_at", "in_plan", "key", "planned", "title"]'
 }
 
 @test "the words of the model and of the plan stay text" {
@@ -183,6 +183,10 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     same "$(cat plan-add-csv-export-2.md)" "$PLAN"
     same "$(tasks)" "$ADDED"
 
+    cp "$TOP/answer-1" "$TOP/answer-3"
+    try 0 plan "Für Bücher" -- model
+    [ -e plan-für-bücher.md ]
+
     answers "Which page do you mean?"
     try 2 plan "Add a page" --yes -- model
     has "$stderr" "Which page do you mean?"
@@ -198,6 +202,11 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     try 2 plan claude
     try 2 plan PLAN.md
     try 2 plan claude --model opus PLAN.md
+    try 2 plan PLAN.md -yq -- model
+    has "$stderr" '`-yq` is no option'
+    try 1 plan claude .git
+    has "$stderr" "has no tasks.md"
+    try 2 plan claude PLAN.md --new-plan --same-plan
     try 2 plan gemini PLAN.md
     has "$stderr" "cannot make sure that gemini only reads"
 
@@ -230,7 +239,7 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
 
 @test "a client that fails is not asked again" {
     try 1 plan PLAN.md --yes -- sh -c 'model; echo Please log in >&2; exit 3'
-    has "$stderr" "sh has failed (exit status 3): Please log in"
+    has "$stderr" "sh has failed (exit code 3): Please log in"
     started 1
 
     answers '{"type":"result","is_error":true,"result":"No more","api_error_status":429}'
@@ -243,6 +252,61 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
 @test "a client that prints without end is stopped" {
     run ! "$STRATA" plan PLAN.md --yes -- yes "$(printf %4000s x)"
     has "$output" "printed more than 67108864 bytes"
+}
+
+@test "open work that is in no task is flagged, and so is a cut in the wrong place" {
+    answers_changed '.common = "1-3, 5-7" | del(.tasks[1]) | .tasks[0].needs = ["b"]'
+    try 0 plan PLAN.md --yes --quiet -- model
+    started 1
+    has "$stderr" "line 6 looks like open work, but is in no task, so no agent does it: - [ ] write the test"
+
+    printf '%s\n' '## Task 1: Migrate' 'Move the rows.' '## One' '```' a '```' '## Two' b >OTHER.md
+    answers '{"common": "1-2", "tasks": [{"id": 1, "title": "A", "lines": "3-4"}, {"id": 2, "title": "B", "lines": "5-7"},
+        {"id": 3, "title": "C", "lines": 8}]}'
+    try 0 plan OTHER.md --json -- model
+    json '.data.doubts == [{line: 1, kind: "open_work"}, {line: 4, kind: "cut_code"}, {line: 7, kind: "stray_heading"}]'
+}
+
+@test "priorities come from headings or from the model, and survive in a proposal" {
+    printf '%s\n' '## P0' 'Fix the crash.' '## Low priority' '### Paint' 'Paint it.' '## Rest' 'Urgent: patch it.' Tidy. >PLAN.md
+    answers '{"common": "1, 3, 6", "tasks": [{"id": 1, "title": "Fix", "lines": 2}, {"id": 2, "title": "Paint", "lines": "4-5"},
+        {"id": 3, "title": "Patch", "lines": 7, "priority": "high"}, {"id": 4, "title": "Tidy", "lines": 8}]}'
+    try 0 plan PLAN.md --save p.json -- model
+    has "$output" "Fix  (new, ready, P0; line 2)"
+    try 0 import p.json
+    try 0 list --json
+    json '.data | sort_by(.seq) | map(.priority) == [0, 3, 1, 2]'
+
+    jq '.tasks[0].priority = 9' p.json >edited.json
+    try 2 import edited.json
+    has "$stderr" "a number from 0 to 4"
+}
+
+@test "a proposal with a comment is not read as another format" {
+    try 0 plan PLAN.md --save p.json -- model
+    for comment in '// read on Monday' '# mine' 'Note, for Monday'; do
+        { echo "$comment" && cat p.json; } >edited.json
+        try 2 import edited.json
+        has "$stderr" "line 1 (read as proposal): a proposal must be plain JSON"
+    done
+    same "$(tasks)" ""
+}
+
+@test "a plan on standard input is known again by its first line" {
+    try 0 plan - --yes -- model <PLAN.md
+    same "$(tasks)" "$ADDED"
+    try 0 plan - --yes --json -- model <<<"${PLAN/the page/the new page}"
+    json '.data | .proposal.plan == "stdin:reports" and .added == 0 and (.changes | map(.task)) == [2]'
+}
+
+@test "both prompts name the check and the guards" {
+    person 0 rules --check "make test" --guard "ci/**" --guard-existing "tests/**"
+    for subject in PLAN.md "add an export"; do
+        try 0 plan "$subject" --dry-run -- model
+        has "$output" $'no task may leave it failing:\n\n    make test'
+        has "$output" $'\n    ci/**\n'
+        has "$output" $'such as a new test file:\n\n    tests/**'
+    done
 }
 
 @test "a plan whose work is finished gives no task" {

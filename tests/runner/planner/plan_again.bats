@@ -18,7 +18,7 @@ setup() {
 
     try 0 plan PLAN.md --yes -- model
     has "$(cat "$TOP/question-2")" "6 (#1)| - [x] write the test"
-    has "$output" "this is #2"
+    has "$output" "Add the button  (#2, claimed;"
     same "$(tasks)" $'1 done Write the CSV\n2 claimed Add the button\n3 held Release'
     has "$(text_of 1)" "- [ ] implement"
 
@@ -37,7 +37,7 @@ setup() {
 
     try 0 plan PLAN.md --yes -- model
     same "$(tasks | sort | cut -d ' ' -f 3- | paste -sd,)" \
-        "Task 1: Write the CSV,Add the button,Release,Ship,Python 3: drop six,Task 6: Test,Task 7: Test"
+        "Task 1: Write the CSV,Task 2: Add the button,Release,Ship,Python 3: drop six,Task 6: Test,Task 7: Test"
 }
 
 @test "a task that has begun takes no new line, and cannot be dropped while it runs" {
@@ -45,7 +45,7 @@ setup() {
     printf '%s\n' "$PLAN" "Make the button red." >PLAN.md
     answers_changed '.tasks[2].lines += ", 16"'
     try 2 plan PLAN.md --yes -- model
-    has "$stderr" "has line 9 of #2, which has begun, and so cannot get line 16 too"
+    has "$stderr" "has line 9 of #2, which is running or done, and so cannot get line 16 too"
 
     answers_changed '.left_out[0].lines = "9-10, 15-16" | del(.tasks[2]) | .tasks[0].needs = []'
     try 2 plan PLAN.md --yes -- model
@@ -56,25 +56,79 @@ setup() {
     has "$(tasks)" "4 waiting Red"
 }
 
-@test "tasks that have not begun are updated or replaced" {
+@test "a task keeps its number under a new title, and is cancelled only if its lines are gone" {
     strata update 1 --state blocked
+    strata comment 2 "Make it blue."
     strata add "Of no plan"
-    answers_changed '.tasks[2].title = "Button" | .tasks[1].needs = ["b"]'
+    answers_changed '.tasks[2].title = "Button" | .left_out[0].lines += ", 12-13" | del(.tasks[0])'
 
     try 0 plan PLAN.md -- model
-    has "$output" "To be cancelled, since it has not begun and is replaced: #2 Add the button"
-    has "$(tasks)" "2 ready"
+    has "$output" '#2 "Button": new title'
+    has "$output" '! #3 "Release": cancelled, since no task has its lines now; it was on hold'
+    has "$(tasks)" "2 ready Add the button"
 
-    try 0 plan PLAN.md --yes -- model
-    same "$(tasks)" '1 blocked Write the CSV
-2 cancelled Add the button
-3 held Release
-4 ready Of no plan
-5 ready Button'
+    try 0 plan PLAN.md --yes --json -- model
+    json '.data | .replaces == ["3"] and .stages == {"write-the-csv": "held", "add-the-button": "ready"}'
+    same "$(tasks)" $'1 blocked Write the CSV\n2 ready Button\n3 cancelled Release\n4 ready Of no plan'
+    has "$(strata show 2)" "Make it blue."
 
     try 0 import first.json
-    has "$(tasks)" "2 ready"
-    has "$(tasks)" "5 cancelled"
+    has "$(tasks)" $'2 ready Add the button\n3 held Release'
+}
+
+@test "what a user has set stays, and the preview has it" {
+    strata dep add 2 1
+    strata dep remove 3 2
+    strata update 2 --data "Put it on the page. Never round up." --priority 0
+    try 0 plan PLAN.md --yes -- model
+    has "$output" "Step 2, 2 tasks in parallel:"
+    has "$output" "Add the button  (#2, waiting, P0; lines 9-10; after [1])"
+    has "$output" "(#3, on hold; lines 12-13; after [1])"
+    has "$output" "0 tasks added, 0 changed, 3 as before"
+    same "$(text_of 2)" "Put it on the page. Never round up."
+
+    echo "${PLAN/the page/the toolbar}" >PLAN.md
+    answers_changed '.tasks[1].needs = ["b"]'
+    try 0 plan PLAN.md --yes --quiet -- model
+    has "$stderr" "both Strata and the file changed its text, and the file's version stands"
+    has "$stderr" "drops its dependency on #1, which the file's order contradicts"
+    same "$(tasks)" $'1 waiting Write the CSV\n2 ready Add the button\n3 held Release'
+}
+
+@test "it failed; fix the plan; plan again" {
+    try 1 run --task 1 --attempts 1 -- false
+    try 0 plan PLAN.md --yes -- model
+    has "$output" '#1 "Write the CSV": stays failed'
+
+    echo "${PLAN/- \[ \] implement/- [ ] use the csv module}" >PLAN.md
+    try 0 plan PLAN.md --yes -- model
+    has "$output" '#1 "Write the CSV": new text; state was failed, now ready'
+    try 0 run --task 1 -- sh -c 'cat >"$TOP/prompt"'
+    has "$(cat "$TOP/prompt")" "use the csv module"
+    hasnt "$(cat "$TOP/prompt")" "] implement"
+}
+
+@test "no task waits for a failed one that the plan has lost" {
+    strata update 3 --state open
+    strata claim 1
+    strata fail 1
+    answers_changed '.left_out[0].lines += ", 5-7" | del(.tasks[1]) | .tasks[0].needs = []'
+    try 0 plan PLAN.md --yes -- model
+    has "$output" "Release  (#3, ready;"
+    same "$(tasks)" $'1 cancelled Write the CSV\n2 ready Add the button\n3 ready Release'
+}
+
+@test "a cancelled task stays cancelled, but a cancelled split is planned anew" {
+    strata cancel 2
+    try 0 plan PLAN.md --yes -- model
+    has "$output" "Add the button  (#2, cancelled;"
+    has "$output" 'stays cancelled (`strata reopen 2` opens it)'
+
+    strata cancel 3
+    strata cancel 1
+    try 0 plan PLAN.md --yes -- model
+    has "$stderr" "all earlier tasks of PLAN.md are cancelled"
+    has "$(tasks)" $'4 ready Write the CSV\n5 ready Add the button\n6 held Release'
 }
 
 @test "a new order replaces the old one" {
@@ -85,20 +139,11 @@ setup() {
     same "$(tasks)" $'1 ready Write the CSV\n2 waiting Add the button\n3 held Release'
 }
 
-@test "a task that begins while the model thinks is not cancelled" {
-    answers_changed '.tasks[2].title = "Button"'
+@test "a task that begins while the model thinks is not replaced" {
+    answers_changed '.tasks[1].lines = "5-10" | del(.tasks[2]) | .tasks[0].needs = ["c"]'
     try 3 plan PLAN.md --yes -- sh -c '"$0" claim 2 >&2; model' "$STRATA"
     has "$stderr" "#2 has begun meanwhile"
     same "$(tasks)" $'1 ready Write the CSV\n2 claimed Add the button\n3 held Release'
-}
-
-@test "another file is another plan" {
-    strata "done" 1
-    cp PLAN.md OTHER.md
-    try 0 plan OTHER.md --yes -- model
-    try 0 plan OTHER.md --yes --json -- model
-    json '.data | .added == 0 and .same == 3 and .replaces == []'
-    has "$(tasks)" $'3 held Release\n4 ready Write the CSV'
 }
 
 @test "what an import of the file has finished stays finished" {
@@ -107,5 +152,5 @@ setup() {
     strata "done" 4
     answers '{"tasks": [{"id": 1, "title": "Cart", "lines": 1}, {"id": 2, "title": "Pay", "lines": 2, "needs": [1]}]}'
     try 0 plan SHOP.md --yes -- model
-    has "$(tasks)" $'4 done Build the cart\n5 cancelled Take payments\n6 ready Pay'
+    has "$(tasks)" $'4 done Build the cart\n5 ready Pay'
 }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# plan_heirs.bats - what people have done to the tasks of a plan outlasts a second planning or an import.
+# plan_heirs.bats - what users have done to the tasks of a plan outlasts a second planning or an import.
 # shellcheck disable=SC2016,SC2154
 
 load ../../support/helpers
@@ -28,16 +28,33 @@ field() { # field TASK NAME
     has "$(tasks)" "3 held Release"
 }
 
-@test "a hold, a priority and dependencies follow the lines to a new title" {
-    strata update 2 --state blocked --priority 0
-    strata add "Announce" --after 2
+@test "what users have set follows the lines when a task is split" {
+    strata update 1 --state blocked --priority 0 --attempts 2
+    strata comment 1 "Use tabs."
+    strata add "Announce" --after 1
     strata add "Design"
-    strata dep add 2 5
-    answers_changed '.tasks[2].title = "Button"'
+    strata dep add 1 5
+    answers_changed '.tasks[1].lines = "5-6" | .tasks += [{id: "i", title: "Implement", lines: "7"}]'
 
     try 0 plan PLAN.md --yes -- model
-    has "$(tasks)" $'4 waiting Announce\n5 ready Design\n6 blocked Button'
-    same "$(field 6 priority) $(field 6 depends) $(field 4 depends)" "0 [5] [2,6]"
+    has "$output" '"Implement": takes over from #1, and so is on hold'
+    has "$(tasks)" $'4 waiting Announce\n5 ready Design\n6 blocked Implement'
+    same "$(field 6 priority) $(field 6 depends) $(field 4 depends)" "0 [5] [1,6]"
+    same "$(strata fact get '#6' attempts) $(field 6 'comments[0].text')" "2 Use tabs."
+
+    strata update 6 --state open
+    try 0 plan PLAN.md --yes -- model
+    has "$(tasks)" "6 waiting Implement"
+}
+
+@test "and when two tasks are joined" {
+    strata update 2 --state blocked
+    strata add "Announce" --after 2
+    answers_changed '.tasks[1].lines = "5-10" | del(.tasks[2]) | .tasks[0].needs = ["c"]'
+
+    try 0 plan PLAN.md --yes -- model
+    same "$(tasks)" $'1 blocked Write the CSV\n2 cancelled Add the button\n3 held Release\n4 waiting Announce'
+    same "$(field 4 depends)" "[1,2]"
 }
 
 @test "what no task inherits is named" {
@@ -46,8 +63,12 @@ field() { # field TASK NAME
     answers_changed '.left_out[0].lines += ", 9-10" | del(.tasks[2]) | .tasks[0].needs = ["c"]'
 
     try 0 plan PLAN.md --yes -- model
-    has "$stderr" "#4 no longer waits for #2"
-    has "$stderr" "#2 was held"
+    has "$output" '! #4 "Announce": no longer waits for #2'
+    has "$output" "no task has its lines now; it was on hold"
+
+    answers "$ANSWER"
+    try 0 plan PLAN.md --yes -- model
+    has "$(tasks)" "2 held Add the button"
 }
 
 @test "an edit of a task that has begun adds no ready twin" {
@@ -55,16 +76,16 @@ field() { # field TASK NAME
     sed 's/on the page./on the new page, in red./; s/## Add the/## A/' <<<"$PLAN" >PLAN.md
 
     try 0 plan PLAN.md --yes -- model
-    has "$output" "see that no task repeats it: #2"
+    has "$output" '#2 "Add the button": no longer in the file, but stays claimed'
     has "$(tasks)" "4 held Add the button"
     has "$(field 4 reason)" "whether it repeats #2"
 }
 
-@test "a task that has begun keeps its needs, and waits for a new one unless it runs" {
+@test "a task gets a new dependency once it no longer runs" {
     strata claim 2
     answers_changed '.tasks[2].needs = ["c"]'
     try 0 plan PLAN.md --yes -- model
-    has "$stderr" "#2 needs #1, but is under way"
+    has "$output" "it is claimed, so it does not get the file's new dependencies"
 
     strata release 2 --ask "Which page?"
     try 0 plan PLAN.md --yes -- model
@@ -72,14 +93,14 @@ field() { # field TASK NAME
 
     answers "$ANSWER"
     try 0 plan PLAN.md --yes -- model
-    same "$(field 2 depends)" "[1]"
+    same "$(field 2 depends)" "[]"
 }
 
 @test "a moved plan keeps its tasks, and frees its old name" {
     strata "done" 1
     mv PLAN.md reports.md
     try 0 plan reports.md --save moved.json -- model
-    has "$output" "the plan that was PLAN.md"
+    has "$stderr" "a copy or a new version of the plan PLAN.md"
     try 0 import moved.json --dry-run --json
     json '.data.added == 0'
     try 0 import moved.json

@@ -50,6 +50,56 @@ static void test_words_and_a_fence_may_stand_around_the_object(void **state)
     expect("{'left_out':[{'lines':'1-5','why':'finished'}]}", NULL);
 }
 
+static void test_a_harmless_slip_is_accepted(void **state)
+{
+    (void)state;
+    expect(ANSWER(TASK("a", "3-6", "")), NULL);
+    expect("{'common':'0-1','tasks':[" TASK("a", "3–4, 5, ", "") "]}", NULL);
+    expect("{'common':'1','tasks':[" TASK("a", "3-5", ",'files':['x,]',],") ",],}", NULL);
+    expect(ANSWER(TASK("a", "3-5", ",'why':'small','depends_on':[]")), NULL);
+    expect("{'summary':'ok','tasks':[" TASK("a", "1-5", "") "]}", NULL);
+    expect(SOUND " All 'tasks' are small.", NULL);
+    expect("<think>Perhaps " ANSWER(TASK("a", "9", "")) "</think>\n" SOUND, NULL);
+    expect("Perhaps {'tasks':[]}\n</think>" SOUND, NULL);
+    expect_of(ST_STR("goal\n---\nwork\n"), ST_STR(ANSWER(TASK("a", "3", ""))), NULL);
+
+    ST_AUTO(plan_release) struct plan p = {0};
+    assert_null(plan_read_text(&p, ST_STR(FIVE_LINES)));
+    assert_true(read_answer(&p, ST_STR(ANSWER(TASK("a", "3-5", ",'person':'False'")))));
+    assert_null(p.tasks[0].person);
+}
+
+/* The counts of tasks: all, unfinished, kept, kept and unfinished, and repeated. */
+#define LIKE(all, open, kept, kept_open, repeated, heading)                                        \
+    (&(struct plan_likeness){.task_count = (all),                                                  \
+                             .unfinished_count = (open),                                           \
+                             .kept_count = (kept),                                                 \
+                             .kept_unfinished_count = (kept_open),                                 \
+                             .repeated_count = (repeated),                                         \
+                             .kept_size = 10 * (size_t)(kept),                                     \
+                             .text_size = 40,                                                      \
+                             .had_heading = true,                                                  \
+                             .keeps_heading = (heading)})
+
+static void test_a_plan_is_new_only_if_the_signs_agree(void **state)
+{
+    (void)state;
+    assert_int_equal(plan_judge_own(LIKE(4, 0, 1, 0, 1, false), false), PLAN_IS_NEW);
+    assert_int_equal(plan_judge_own(LIKE(4, 0, 1, 0, 1, true), false), PLAN_IS_NEW);
+    assert_int_equal(plan_judge_own(LIKE(4, 2, 4, 2, 2, false), false), PLAN_IS_SAME);
+    assert_int_equal(plan_judge_own(LIKE(9, 2, 2, 2, 0, true), false), PLAN_IS_SAME);
+    assert_int_equal(plan_judge_own(LIKE(1, 1, 0, 0, 0, true), true), PLAN_IS_SAME);
+    assert_int_equal(plan_judge_own(LIKE(4, 0, 4, 0, 4, false), false), PLAN_IS_UNCLEAR);
+    assert_int_equal(plan_judge_own(LIKE(4, 1, 1, 1, 0, false), false), PLAN_IS_UNCLEAR);
+    assert_int_equal(plan_judge_own(LIKE(4, 1, 1, 0, 1, true), false), PLAN_IS_UNCLEAR);
+
+    assert_int_equal(plan_judge_other(LIKE(4, 2, 4, 2, 2, true), true), PLAN_IS_SAME);
+    assert_int_equal(plan_judge_other(LIKE(4, 2, 3, 1, 2, true), false), PLAN_IS_SAME);
+    assert_int_equal(plan_judge_other(LIKE(4, 2, 3, 1, 2, true), true), PLAN_IS_UNCLEAR);
+    assert_int_equal(plan_judge_other(LIKE(1, 0, 1, 0, 1, true), true), PLAN_IS_UNCLEAR);
+    assert_int_equal(plan_judge_other(LIKE(4, 2, 2, 1, 1, true), true), PLAN_IS_NEW);
+}
+
 static void test_an_answer_that_is_cut_anywhere_is_refused(void **state)
 {
     (void)state;
@@ -57,7 +107,7 @@ static void test_an_answer_that_is_cut_anywhere_is_refused(void **state)
         expect_of(ST_STR(FIVE_LINES), (struct st_str){SOUND, size}, "cut off");
     expect(" \n", "empty");
     expect("Sorry, no.", "no JSON object, but begins: Sorry, no.");
-    expect("{'common':'1',}", "broken");
+    expect("{'common' '1'}", "broken");
 }
 
 static void test_each_line_has_one_place(void **state)
@@ -69,8 +119,7 @@ static void test_each_line_has_one_place(void **state)
     expect(ANSWER(TASK("a", "3-5", "") "," TASK("b", "2", "")), "invent no task");
     expect("{'common':'1-5'}", "no task");
 
-    static const char *const ranges[] = {
-        "0-5", "3-6", "5-3", "-3", "3-", "x", "3-99999999999999999999"};
+    static const char *const ranges[] = {"3-7", "5-3", "-3", "3-", "x", "3-99999999999999999999"};
     for (size_t i = 0; i < sizeof ranges / sizeof *ranges; i++) {
         char answer[200];
         (void)snprintf(answer, sizeof answer, ANSWER(TASK("a", "%s", "")), ranges[i]);
@@ -93,8 +142,8 @@ static void test_cycles_and_unknown_references_are_refused(void **state)
 static void test_a_hostile_answer_is_refused(void **state)
 {
     (void)state;
-    expect(ANSWER(TASK("a", "3-5", ",'command':'rm'")), "unknown member `command`");
-    expect(ANSWER(TASK("a", "3-5", ",'text':'other words'")), "unknown member `text`");
+    expect(ANSWER(TASK("a", "3-5", ",'after':['b']")), "unknown member `after`");
+    expect(ANSWER(TASK("a", "3-5", ",'needsApproval':true")), "unknown member `needsApproval`");
     expect(ANSWER(TASK("a", "3-5", ",'person':'a','person':false")), "duplicate");
     expect(ANSWER(TASK("a", "3-5", ",'person':'a\\nb'")), "line break");
     expect(ANSWER(TASK("a", "3-5", ",'files':['\\u202e']")), "control character");
@@ -197,6 +246,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_words_and_a_fence_may_stand_around_the_object),
+        cmocka_unit_test(test_a_harmless_slip_is_accepted),
+        cmocka_unit_test(test_a_plan_is_new_only_if_the_signs_agree),
         cmocka_unit_test(test_an_answer_that_is_cut_anywhere_is_refused),
         cmocka_unit_test(test_each_line_has_one_place),
         cmocka_unit_test(test_cycles_and_unknown_references_are_refused),

@@ -12,6 +12,7 @@
 #include "frontends/cli/run/run_try.h"
 #include "frontends/cli/run/work_options.h"
 #include "runner/host/child.h"
+#include "runner/planner/plan_edits.h"
 #include "runner/scheduler/preflight.h"
 
 /* These need a leader, work trees, or files in the state. */
@@ -64,6 +65,7 @@ static int only_try(struct cli *c, struct work_settings *settings)
 
     cli_refresh_ledger(c);
     warn_of_unused_models(c, settings);
+    plan_warn_of_edits(cli_host(c));
 
     ST_AUTO(st_run_approval_end) struct st_run_approval approval = {0};
     struct trial_point of_file;
@@ -184,6 +186,7 @@ static int prepare_to_lead(struct cli *c, struct work_settings *settings)
     bool expects_agents = settings->is_run && may_start_agent(c, settings);
     if (expects_agents) {
         warn_of_unused_models(c, settings);
+        plan_warn_of_edits(cli_host(c));
         status = check_budget_exists(c, settings->budget.name);
     }
     if (status == 0 && expects_agents)

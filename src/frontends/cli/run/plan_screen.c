@@ -1,11 +1,18 @@
 /* plan_screen.c - see plan_screen.h. All text of the plan and of the model goes through say_line(). */
 #include "frontends/cli/run/plan_screen.h"
 
+#include "engine/causal/task.h"
+
 #include <stdlib.h>
 
 /* Enough of what is left out to notice that it is work after all. Lines of each part; bytes of each. */
 #define LEFT_OUT_LINES_SHOWN 5
 #define LEFT_OUT_LINE_SHOWN  100
+
+/* If more lines look wrong, the first ones show that well enough. */
+#define FLAWS_SHOWN_MAX 10
+/* Lines about earlier tasks, after which those that are merely gone are not listed. */
+#define EARLIER_SHOWN_MAX 50
 
 /* By enum cost_measure. A stated cost is in the unit of the budget. */
 static const char *const units[COST_MEASURES] = {[COST_STATED] = "stated",
@@ -58,24 +65,35 @@ static int by_number(const void *a, const void *b)
     return (first->number > second->number) - (first->number < second->number);
 }
 
-/* The titles have the plan's own numbers, so ours stand in brackets. */
+static void show_waits(struct plan *p, const struct plan_task *task)
+{
+    struct plan_task **waits = plan_take(p, task->wait_count + 1, sizeof(struct plan_task *));
+    for (size_t i = 0; i < task->wait_count; i++)
+        waits[i] = task->waits[i];
+    qsort((void *)waits, task->wait_count, sizeof(struct plan_task *), by_number);
+
+    size_t count = 0;
+    for (size_t i = 0; i < task->wait_count; i++)
+        printf("%s[%zu]", count++ == 0 ? "; after " : ", ", waits[i]->number);
+    for (size_t i = 0; i < task->outcome->depends_count && !task->is_kept; i++)
+        if (task->outcome->depends[i][0] == '#')
+            say_put(stdout, "%s%s", count++ == 0 ? "; after " : ", ", task->outcome->depends[i]);
+}
+
+/* The workspace has its own numbers, so those of the proposal stand in brackets. */
 static void show_task(struct plan *p, const struct plan_task *task)
 {
-    say_put(stdout, "%6s %s  (%s", plan_format(p, "[%zu]", task->number), task->title,
-            lines_of(p, &task->part));
-    if (task->begun != NULL)
-        say_put(stdout, "; this is #%s", task->begun->id);
-
-    struct plan_task **needs = plan_take(p, task->need_count + 1, sizeof(struct plan_task *));
-    for (size_t i = 0; i < task->need_count; i++)
-        needs[i] = task->needs[i];
-    qsort((void *)needs, task->need_count, sizeof(struct plan_task *), by_number);
-
-    for (size_t i = 0; i < task->need_count; i++)
-        printf("%s[%zu]", i == 0 ? "; after " : ", ", needs[i]->number);
+    const struct st_import_report *outcome = task->outcome;
+    say_put(stdout, "%6s %s  (%s%s, %s", plan_format(p, "[%zu]", task->number), outcome->title,
+            outcome->id[0] != '\0' ? "#" : "new", outcome->id, import_stage_words(outcome->stage));
+    if (outcome->priority != ST_PRIORITY_DEFAULT)
+        printf(", P%d", outcome->priority);
+    printf("; %s", lines_of(p, &task->part));
+    show_waits(p, task);
     puts(")");
-    if (task->person != NULL && task->begun == NULL)
-        say_line(stdout, "       held for a person: %s", task->person);
+
+    if (task->person != NULL && outcome->stage == STRATA_STAGE_HELD)
+        say_line(stdout, "       needs your approval: %s", task->person);
 }
 
 static void show_steps(struct plan *p)
@@ -86,9 +104,9 @@ static void show_steps(struct plan *p)
             end++;
 
         if (step == 0)
-            puts("\nBegun or finished, and kept as they are:");
+            puts("\nRunning or finished:");
         else if (end - first > 1)
-            printf("\nStep %zu, %zu tasks side by side:\n", step, end - first);
+            printf("\nStep %zu, %zu tasks in parallel:\n", step, end - first);
         else
             printf("\nStep %zu:\n", step);
         for (size_t i = first; i < end; i++)
@@ -119,29 +137,33 @@ static void show_left_out(struct plan *p, const struct plan_part *part)
 
 static void show_clash(const struct plan_clash *clash)
 {
-    say_put(stdout, "Same files: [%zu] and [%zu] may run side by side, and both change %s",
+    say_put(stdout, "Same files: [%zu] and [%zu] may run in parallel, and both change %s",
             clash->first->number, clash->second->number, clash->file);
     if (clash->file_count > 1)
         printf(" and %zu more", clash->file_count - 1);
     putchar('\n');
 }
 
-static void show_earlier(const struct plan *p)
+static void show_change(void *count, bool is_warning, const char *sentence)
 {
-    if (p->former_name != NULL)
-        say_line(stdout, "Moved: this is the plan that was %s", p->former_name);
+    if ((*(size_t *)count)++ == 0)
+        puts("Earlier tasks:");
+    say_line(stdout, "%s %s", is_warning ? "  !" : "   ", sentence);
+}
 
-    for (size_t i = 0; i < p->earlier_count; i++) {
-        const struct plan_earlier *e = &p->earlier[i];
-        bool is_lost = e->has_begun && !e->is_cancelled && !e->is_in_text && !e->is_wanted;
-        if (plan_replaces(e))
-            say_line(stdout, "To be cancelled, since it has not begun and is replaced: #%s %s",
-                     e->id, out_excerpt(e->title).text);
-        else if (is_lost)
-            say_line(stdout,
-                     "Has begun, but its lines are gone; see that no task repeats it: #%s %s",
-                     e->id, out_excerpt(e->title).text);
-    }
+static void show_earlier(struct plan *p)
+{
+    size_t count = 0;
+    import_changes_tell(p->outcome, show_change, &count);
+
+    for (const struct plan_earlier *e = p->earlier; e < p->earlier + p->earlier_count; e++)
+        if (e->stage == STRATA_STAGE_DONE && !e->is_in_text && !e->is_listed &&
+            count < EARLIER_SHOWN_MAX)
+            show_change(
+                &count, false,
+                plan_format(
+                    p, "#%s \"%s\": done, but its lines are gone; check that no task repeats it",
+                    e->id, out_excerpt(e->title).text));
 }
 
 void plan_show(struct plan *p)
@@ -168,9 +190,30 @@ void plan_show(struct plan *p)
     if (!leaves_out)
         puts("Left out: nothing");
 
-    show_earlier(p);
     for (size_t i = 0; i < p->clash_count; i++)
         show_clash(&p->clashes[i]);
+    show_earlier(p);
+}
+
+static const struct {
+    const char *name, *words;
+} flaw_kinds[] = {
+    [PLAN_OPEN_WORK] = {"open_work",
+                        "looks like open work, but is in no task, so no agent does it"},
+    [PLAN_CUT_CODE] = {"cut_code", "is cut off from the rest of its code block"},
+    [PLAN_STRAY_HEADING] = {"stray_heading",
+                            "is a heading, but the text below it is in another task"},
+};
+
+void plan_warn_of_flaws(struct cli *c, const struct plan *p)
+{
+    for (size_t i = 0; i < p->flaw_count && i < FLAWS_SHOWN_MAX; i++) {
+        struct st_str line = st_line_trim(p->lines[p->flaws[i].line].text);
+        cli_warn(c, "line %zu %s: %s", p->flaws[i].line, flaw_kinds[p->flaws[i].kind].words,
+                 say_cut(line.p, line.n, LEFT_OUT_LINE_SHOWN).text);
+    }
+    if (p->flaw_count > FLAWS_SHOWN_MAX)
+        cli_warn(c, "and %zu more such lines; --json lists all", p->flaw_count - FLAWS_SHOWN_MAX);
 }
 
 /* --- JSON ------------------------------------------------------------------------------------- */
@@ -183,6 +226,25 @@ static json_t *cost_json(const struct plan_client *client)
             cost = out_json_set(cost, units[m],
                                 json_string(strata_amount_text(client->costs[m]).text));
     return cost;
+}
+
+/* Both return NULL if they have no entry. */
+static json_t *stages_json(const struct plan *p)
+{
+    json_t *stages = p->task_count > 0 ? json_object() : NULL;
+    for (size_t i = 0; i < p->task_count; i++)
+        stages = out_json_set(stages, p->order[i]->key,
+                              json_string(strata_stage_word(p->order[i]->outcome->stage)));
+    return stages;
+}
+
+static json_t *flaws_json(const struct plan *p)
+{
+    json_t *flaws = p->flaw_count > 0 ? json_array() : NULL;
+    for (const struct plan_flaw *flaw = p->flaws; flaw < p->flaws + p->flaw_count; flaw++)
+        flaws = out_json_append(flaws, json_pack("{s:I,s:s}", "line", (json_int_t)flaw->line,
+                                                 "kind", flaw_kinds[flaw->kind].name));
+    return flaws;
 }
 
 json_t *plan_overview_json(struct plan *p, const struct plan_client *client)
@@ -207,11 +269,12 @@ json_t *plan_overview_json(struct plan *p, const struct plan_client *client)
                                                      clash->second->key, "file", clash->file));
 
     json_t *replaced = json_array();
-    for (size_t i = 0; i < p->earlier_count; i++)
-        if (plan_replaces(&p->earlier[i]))
-            replaced = out_json_append(replaced, json_string(p->earlier[i].id));
+    for (size_t i = 0; i < p->outcome->count; i++)
+        if (plan_replaces(&p->outcome->tasks[i]))
+            replaced = out_json_append(replaced, json_string(p->outcome->tasks[i].id));
 
-    return json_pack("{s:o,s:o,s:o,s:o,s:o,s:o,s:i}", "steps", steps, "longest_chain", chain,
-                     "same_files", clashes, "kept", kept, "replaces", replaced, "cost",
-                     cost_json(client), "starts", (int)client->starts);
+    return json_pack("{s:o,s:o,s:o,s:o,s:o,s:o,s:i,s:o*,s:o*}", "steps", steps, "longest_chain",
+                     chain, "same_files", clashes, "kept", kept, "replaces", replaced, "cost",
+                     cost_json(client), "starts", (int)client->starts, "stages", stages_json(p),
+                     "doubts", flaws_json(p));
 }

@@ -1,0 +1,145 @@
+/* plan_files.c - see plan_files.h. */
+#include "actions/output/plan_files.h"
+
+#include "base/pure/text_encoding.h"
+#include "base/util/text_scan.h"
+#include "engine/markdown/plan_text.h"
+#include "engine/markdown/task_words.h"
+#include "engine/merge/checkboxes.h"
+
+#include <stdlib.h>
+
+/* No plan that is edited by hand is larger. Bytes. */
+#define FILE_SIZE_MAX ((size_t)16 * 1024 * 1024)
+
+struct st_pathname plan_file_path(const char *root, const char *file)
+{
+    return file[0] == '/' ? st_path_in("", "%s", file + 1) : st_path_in(root, "%s", file);
+}
+
+/* --- a folder --------------------------------------------------------------------------------- */
+
+/* The names are in lower case, with commas between them, and the first that exists goes first. */
+#define TASK_FILES "tasks.md,todo.md,plan.md"
+#define DESIGN_FILES                                                                               \
+    "proposal.md,prd.md,requirements.md,bugfix.md,spec.md,specs,design.md,architecture.md,"        \
+    "plan.md,research.md,data-model.md,contracts,quickstart.md"
+
+struct folder_names {
+    const char *wanted;
+    struct st_buf found; /* one on each line */
+};
+
+static int take_name(void *arg, const char *name)
+{
+    struct folder_names *names = arg;
+    if (st_word_in(st_str_of(name), names->wanted))
+        st_buf_printf(&names->found, "%s\n", name);
+    return 0;
+}
+
+/* The entries of the folder that have one of these names in any letter case, in the order of the list. */
+static struct st_buf find_names(const char *folder, const char *wanted)
+{
+    const struct st_env *env = st_env_posix();
+    struct folder_names names = {wanted, st_buf_new()};
+    (void)env->list(env->ctx, folder, take_name, &names);
+
+    struct st_buf ordered = st_buf_new();
+    for (struct st_str list = st_str_of(wanted); list.n > 0;) {
+        struct st_str next = st_take_until(&list, ',');
+        for (struct st_str rest = st_buf_str(&names.found), name; st_line_next(&rest, &name);)
+            if (st_word_same(name, next))
+                st_buf_printf(&ordered, "%.*s\n", (int)name.n, name.p);
+    }
+    st_buf_release(&names.found);
+    return ordered;
+}
+
+bool plan_file_in_folder(const char *folder, struct st_pathname *path)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = find_names(folder, TASK_FILES);
+    struct st_str rest = st_buf_str(&names), name;
+    if (!st_line_next(&rest, &name))
+        return false;
+
+    struct st_str top = st_str_of(folder);
+    top.n -= top.p[top.n - 1] == '/';
+    (void)snprintf(path->text, sizeof path->text, "%.*s/%.*s", (int)top.n, top.p, (int)name.n,
+                   name.p);
+    return true;
+}
+
+void plan_design_files(const char *root, const char *file, struct st_buf *out)
+{
+    const char *slash = strrchr(file, '/');
+    const char *own_name = slash != NULL ? slash + 1 : file;
+    if (!st_word_in(st_str_of(own_name), TASK_FILES))
+        return;
+
+    char folder[ST_PATH_SIZE];
+    (void)snprintf(folder, sizeof folder, "%.*s", (int)(own_name - file), file);
+    ST_AUTO(st_buf_release)
+    struct st_buf names = find_names(plan_file_path(root, folder).text, DESIGN_FILES);
+
+    /* At the top of a repository, a folder such as "specs" belongs to the project, and not to this plan. */
+    for (struct st_str rest = st_buf_str(&names), name; st_line_next(&rest, &name);) {
+        bool is_folder = st_text_find(name, ".") == NULL;
+        if (!st_str_equal(name, st_str_of(own_name)) && (!is_folder || slash != NULL))
+            st_buf_printf(out, "%s%.*s%s\n", folder, (int)name.n, name.p, is_folder ? "/" : "");
+    }
+}
+
+/* --- changes ---------------------------------------------------------------------------------- */
+
+struct plan_digest plan_digest_of(struct st_str bytes)
+{
+    ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
+    struct st_text_form form;
+    uint64_t hash = 0;
+    for (struct st_str rest = st_text_decode(bytes, &form, &store), line;
+         st_line_next(&rest, &line);) {
+        struct st_str filled = st_line_trim(line);
+        if (filled.n > 0)
+            hash = 31 * hash + st_hash_but_ticks(st_text_through(line, filled));
+    }
+
+    struct plan_digest digest;
+    (void)snprintf(digest.text, sizeof digest.text, "%016" PRIx64, hash);
+    return digest;
+}
+
+static int take_digest(void *stored, const strata_attribute *a)
+{
+    struct st_str value = st_str_of(a->shown != NULL ? a->shown->value : NULL);
+    (void)st_take_until(&value, ' '); /* the time */
+    st_buf_add_str(stored, value);
+    return 0;
+}
+
+enum plan_file_state plan_file_state(strata *s, const char *root, const char *file)
+{
+    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
+    struct st_plan_part_name name = st_plan_digest_name(st_str_of(file));
+    strata_fact_query query = {
+        .size = sizeof query, .entity = ST_PLANS_ENTITY, .attribute = name.text};
+    struct st_pathname path = plan_file_path(root, file);
+    if (strata_fact_each(s, &query, take_digest, &stored) != STRATA_OK || stored.n == 0 ||
+        !st_is_file(path.text))
+        return PLAN_FILE_UNKNOWN;
+
+    size_t size = 0;
+    char *bytes = st_file_read(path.text, FILE_SIZE_MAX, &size);
+    bool is_whole = bytes != NULL && size < FILE_SIZE_MAX;
+    struct plan_digest now =
+        plan_digest_of((struct st_str){is_whole ? bytes : "", is_whole ? size : 0});
+    free(bytes);
+
+    if (!is_whole)
+        return PLAN_FILE_UNKNOWN;
+    if (st_text_starts(st_buf_str(&stored), now.text))
+        return PLAN_FILE_UNCHANGED;
+
+    bool was_split = st_text_find(st_buf_str(&stored), PLAN_DIGEST_SPLIT) != NULL;
+    return was_split ? PLAN_FILE_EDITED_SINCE_SPLIT : PLAN_FILE_EDITED_SINCE_IMPORT;
+}

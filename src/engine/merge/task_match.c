@@ -1,0 +1,346 @@
+/* task_match.c - see task_match.h. */
+#include "engine/merge/task_match.h"
+
+#include "base/util/hash_map.h"
+#include "base/util/text_scan.h"
+#include "engine/merge/checkboxes.h"
+
+#include <stdlib.h>
+#include <strings.h>
+
+/* Titles are compared in pairs. With more pairs, the plan was replaced rather than reworded. */
+#define TITLE_PAIRS_MAX 40000
+/* The words of a title that are compared. */
+#define TITLE_WORDS_MAX 24
+
+/* In a map to tasks, from 1: more than one has this. */
+#define SEVERAL SIZE_MAX
+
+/* --- lines ------------------------------------------------------------------------------------ */
+
+struct task_lines {
+    struct st_str title, text;
+};
+
+static struct task_lines lines_of(const struct st_match_task *t)
+{
+    return (struct task_lines){t->title, t->text};
+}
+
+/* Skips the lines that have only markup. */
+static bool next_line(struct task_lines *rest, struct st_str *line)
+{
+    while (st_line_next(&rest->text, line) || st_line_next(&rest->title, line)) {
+        *line = st_line_essence(*line);
+        if (line->n > 0)
+            return true;
+    }
+    return false;
+}
+
+static size_t size_of(const struct st_match_task *t)
+{
+    size_t size = 0;
+    struct task_lines rest = lines_of(t);
+    for (struct st_str line; next_line(&rest, &line);)
+        size += line.n;
+    return size;
+}
+
+struct matching {
+    struct st_match_lists lists;
+    struct st_map owners;    /* from a line to the new task that has it */
+    struct st_map old_lines; /* in the scope of each old task's index */
+};
+
+static void note_owner(struct st_map *map, size_t scope, struct st_str text, size_t index)
+{
+    size_t *owner = st_map_at(map, scope, text);
+    *owner = *owner == 0 || *owner == index + 1 ? index + 1 : SEVERAL;
+}
+
+static struct matching begin_matching(struct st_match_lists lists)
+{
+    struct matching x = {.lists = lists};
+    struct st_str line;
+    for (size_t i = 0; i < lists.new_count; i++)
+        for (struct task_lines rest = lines_of(&lists.new[i]); next_line(&rest, &line);)
+            note_owner(&x.owners, 0, line, i);
+    for (size_t i = 0; i < lists.old_count; i++)
+        for (struct task_lines rest = lines_of(&lists.old[i]); next_line(&rest, &line);)
+            *st_map_at(&x.old_lines, i, line) = 1;
+    return x;
+}
+
+static bool end_matching(struct matching *x)
+{
+    bool has_owners = st_map_release(&x->owners);
+    return st_map_release(&x->old_lines) && has_owners;
+}
+
+/* NULL: no new task has the line, or several have. */
+static struct st_match_task *owner_of(const struct matching *x, struct st_str line)
+{
+    size_t number = st_map_get(&x->owners, 0, line);
+    return number != 0 && number != SEVERAL ? &x->lists.new[number - 1] : NULL;
+}
+
+static bool had_line(const struct matching *x, const struct st_match_task *old, struct st_str line)
+{
+    return st_map_get(&x->old_lines, (size_t)(old - x->lists.old), line) != 0;
+}
+
+/* --- titles ----------------------------------------------------------------------------------- */
+
+struct title_words {
+    struct st_str list[TITLE_WORDS_MAX];
+    size_t count;
+};
+
+static struct title_words words_of(struct st_str title)
+{
+    struct title_words words = {.count = 0};
+    while (title.n > 0 && words.count < TITLE_WORDS_MAX) {
+        struct st_str word = st_text_trim(st_take_until(&title, ' '), ".,:;!?()*`");
+        if (word.n > 0)
+            words.list[words.count++] = word;
+    }
+    return words;
+}
+
+/* How many words of `a` are in `b`. */
+static size_t count_shared(const struct title_words *a, const struct title_words *b)
+{
+    size_t count = 0;
+    for (const struct st_str *word = a->list; word < a->list + a->count; word++) {
+        bool is_shared = false;
+        for (const struct st_str *other = b->list; other < b->list + b->count; other++)
+            is_shared |= other->n == word->n && strncasecmp(other->p, word->p, word->n) == 0;
+        count += is_shared;
+    }
+    return count;
+}
+
+bool st_titles_resemble(struct st_str a, struct st_str b)
+{
+    struct title_words first = words_of(a), second = words_of(b);
+    size_t longer = first.count > second.count ? first.count : second.count;
+    return 2 * count_shared(&first, &second) > longer;
+}
+
+/* "Fix bug 12" and "Fix bug 13" resemble each other too. So a title is the same task's only if it merely gains or
+ * loses words. */
+static bool is_reworded(struct st_str a, struct st_str b)
+{
+    struct title_words first = words_of(a), second = words_of(b);
+    bool has_all = count_shared(&first, &second) == first.count ||
+                   count_shared(&second, &first) == second.count;
+    return has_all && first.count > 1 && second.count > 1;
+}
+
+/* --- partners --------------------------------------------------------------------------------- */
+
+static bool is_single(const struct st_match_task *t)
+{
+    return t != NULL && t->partner == 0 && !t->stays_single;
+}
+
+static bool can_compare_titles(struct st_match_lists lists)
+{
+    size_t old_count = 0, new_count = 0;
+    for (size_t i = 0; i < lists.old_count; i++)
+        old_count += lists.old[i].partner == 0;
+    for (size_t i = 0; i < lists.new_count; i++)
+        new_count += lists.new[i].partner == 0;
+    return old_count * new_count <= TITLE_PAIRS_MAX;
+}
+
+/* The indexes of the new tasks without a partner. The caller frees the list. NULL: out of memory. */
+static size_t *list_new_singles(struct st_match_lists lists, size_t *count)
+{
+    size_t *singles = calloc(lists.new_count + 1, sizeof *singles);
+    bool is_wanted = singles != NULL && can_compare_titles(lists);
+    *count = 0;
+    for (size_t i = 0; i < lists.new_count && is_wanted; i++)
+        if (lists.new[i].partner == 0)
+            singles[(*count)++] = i;
+    return singles;
+}
+
+static bool asks_for_more(const struct matching *x, const struct st_match_task *old,
+                          const struct st_match_task *new)
+{
+    struct task_lines rest = lines_of(new);
+    if (st_hash_but_ticks(new->text) == old->base_text)
+        rest.text.n = 0;
+    if (st_hash_but_ticks(new->title) == old->base_title || (x->lists.by_model && new->text.n > 0))
+        rest.title.n = 0;
+
+    for (struct st_str line; next_line(&rest, &line);)
+        if (!had_line(x, old, line))
+            return true;
+    return false;
+}
+
+static void join(const struct matching *x, struct st_match_task *old, struct st_match_task *new)
+{
+    if (!is_single(old) || !is_single(new) || (old->is_frozen && asks_for_more(x, old, new)))
+        return;
+
+    old->partner = (size_t)(new - x->lists.new) + 1;
+    new->partner = (size_t)(old - x->lists.old) + 1;
+}
+
+/* A hash is the scope of one of these keys. */
+#define KEY_OF_TITLE ST_STR("title")
+#define KEY_OF_TEXT  ST_STR("text")
+
+static struct st_map map_hashes(struct st_match_lists lists)
+{
+    struct st_map hashes = {0};
+    for (size_t i = 0; i < lists.new_count; i++) {
+        const struct st_match_task *new = &lists.new[i];
+        if (is_single(new))
+            note_owner(&hashes, st_hash_but_ticks(new->title), KEY_OF_TITLE, i);
+        if (is_single(new) && new->text.n > 0 && lists.by_model)
+            note_owner(&hashes, st_hash_but_ticks(new->text), KEY_OF_TEXT, i);
+    }
+    return hashes;
+}
+
+static void join_by_hash(const struct matching *x, const struct st_map *hashes,
+                         struct st_match_task *old, struct st_str key, uint64_t hash)
+{
+    size_t number = st_map_get(hashes, hash, key);
+    if (number != 0 && number != SEVERAL)
+        join(x, old, &x->lists.new[number - 1]);
+}
+
+/* `shared` has a zero for each new task, and gets that back. */
+static void join_by_lines(const struct matching *x, struct st_match_task *old, size_t *shared)
+{
+    struct st_match_task *best = NULL;
+    size_t best_size = 0;
+    struct st_str line;
+    for (struct task_lines rest = lines_of(old); next_line(&rest, &line);) {
+        struct st_match_task *new = owner_of(x, line);
+        size_t size = is_single(new) ? (shared[new - x->lists.new] += line.n) : 0;
+        if (size > best_size) {
+            best = new;
+            best_size = size;
+        }
+    }
+
+    for (struct task_lines rest = lines_of(old); next_line(&rest, &line);)
+        if (owner_of(x, line) != NULL)
+            shared[owner_of(x, line) - x->lists.new] = 0;
+
+    if (best == NULL)
+        return;
+
+    /* A model also splits and joins tasks, so it may leave one of the two with little of the other. */
+    bool is_same = 2 * best_size > size_of(old) && 2 * best_size > size_of(best);
+    bool is_regrouped = 3 * best_size > size_of(old) || 3 * best_size > size_of(best);
+    if (x->lists.by_model ? is_regrouped : is_same)
+        join(x, old, best);
+}
+
+static void join_by_words(const struct matching *x, struct st_match_task *old,
+                          const size_t *singles, size_t single_count)
+{
+    struct st_match_task *found = NULL;
+    size_t found_count = 0;
+    for (size_t i = 0; i < single_count; i++) {
+        struct st_match_task *new = &x->lists.new[singles[i]];
+        if (is_single(new) && is_reworded(old->title, new->title)) {
+            found = new;
+            found_count++;
+        }
+    }
+
+    if (found_count == 1)
+        join(x, old, found);
+}
+
+/* From the surest sign to the weakest. */
+enum sign { BY_TEXT, BY_TITLE, BY_LINES, BY_WORDS, SIGNS };
+
+static bool match_all(const struct matching *x, bool as_last_resort)
+{
+    struct st_map hashes = map_hashes(x->lists);
+    size_t *shared = calloc(x->lists.new_count + 1, sizeof *shared);
+    size_t *singles = NULL;
+    size_t single_count = 0;
+
+    for (enum sign sign = 0; sign < SIGNS && shared != NULL; sign++) {
+        if (sign == BY_WORDS)
+            singles = list_new_singles(x->lists, &single_count);
+
+        for (size_t i = 0; i < x->lists.old_count; i++) {
+            struct st_match_task *old = &x->lists.old[i];
+            if (!is_single(old) || old->is_last_resort != as_last_resort)
+                continue;
+
+            if (sign == BY_TEXT) {
+                join_by_hash(x, &hashes, old, KEY_OF_TEXT, old->base_text);
+            } else if (sign == BY_TITLE) {
+                join_by_hash(x, &hashes, old, KEY_OF_TITLE, old->base_title);
+                join_by_hash(x, &hashes, old, KEY_OF_TITLE, st_hash_but_ticks(old->title));
+            } else if (sign == BY_LINES) {
+                join_by_lines(x, old, shared);
+            } else {
+                join_by_words(x, old, singles, single_count);
+            }
+        }
+    }
+
+    bool has_memory = singles != NULL;
+    free(singles);
+    free(shared);
+    return st_map_release(&hashes) && has_memory;
+}
+
+bool st_tasks_match(struct st_match_lists lists)
+{
+    struct matching x = begin_matching(lists);
+    bool is_matched = match_all(&x, false) && match_all(&x, true);
+    return end_matching(&x) && is_matched;
+}
+
+/* --- heirs ------------------------------------------------------------------------------------ */
+
+bool st_tasks_find_heirs(struct st_match_lists lists,
+                         void (*visit)(void *arg, size_t old_index, size_t new_index), void *arg)
+{
+    struct matching x = begin_matching(lists);
+    size_t single_count;
+    size_t *singles = list_new_singles(lists, &single_count);
+    size_t *last_visitor = calloc(lists.new_count + 1, sizeof *last_visitor); /* from 1 */
+    bool has_memory = singles != NULL && last_visitor != NULL;
+
+    for (size_t i = 0; i < lists.old_count && has_memory; i++) {
+        const struct st_match_task *old = &lists.old[i];
+        bool has_heir = false;
+        struct st_str line;
+        for (struct task_lines rest = lines_of(old); next_line(&rest, &line);) {
+            const struct st_match_task *new = owner_of(&x, line);
+            if (new == NULL ||
+                (new->partner != 0 && had_line(&x, &lists.old[new->partner - 1], line)))
+                continue;
+
+            size_t index = (size_t)(new - lists.new);
+            if (new->partner != i + 1 && last_visitor[index] != i + 1)
+                visit(arg, i, index);
+            last_visitor[index] = i + 1;
+            has_heir = true;
+        }
+
+        for (size_t k = 0; k < single_count && old->partner == 0 && !has_heir; k++)
+            if (st_titles_resemble(old->title, lists.new[singles[k]].title))
+                visit(arg, i, singles[k]);
+    }
+
+    free(singles);
+    free(last_visitor);
+    return end_matching(&x) && has_memory;
+}
