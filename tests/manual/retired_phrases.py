@@ -47,6 +47,7 @@ EXCEPTIONS = {
     "api/tasks/task_claims.c": ["cannot be handed in through a server"],  # the same
     # A worker recognises this answer of a server by its text, and the two may have different versions.
     "engine/causal/stage.h": ["tasks under a rule of landing are ready, but their work cannot be handed in through a server"],
+    "engine/markdown/task_planned.h": ["for a person"],  # a stored value
     "engine/store/log/fork_repair.c": ["strata-mend 1", "%s/mend is damaged"],  # a stored file's header and name
     "frontends/cli/coordination/cmd_once.c": ["exit status %d"],  # stored as `evidence`, which --json has
     "frontends/cli/help_topics.c": ["|exit status|", "|work tree|setup|set-up|"],  # synonyms for `strata help WORD`

@@ -246,6 +246,14 @@ void import_add_task(struct import *im, const strata_task_item *task)
         im->tasks[im->task_count++] = *task;
 }
 
+bool import_has_link(const strata_task_item *task, const char *kind)
+{
+    for (size_t i = 0; i < task->link_count; i++)
+        if (strcmp(task->links[i].kind, kind) == 0)
+            return true;
+    return false;
+}
+
 /* --- words and numbers ------------------------------------------------------------------------ */
 
 bool import_is_word(const char *text, const char *word)

@@ -177,6 +177,7 @@ int import_add(struct import *im, size_t line, const strata_op *op);
 void import_check_task(struct import *im, const strata_task_item *task);
 /* Appends the task of im->line, whose strings the import owns. */
 void import_add_task(struct import *im, const strata_task_item *task);
+bool import_has_link(const strata_task_item *task, const char *kind);
 /* Sets the error at im->line, unless there is one already. Returns im->code. */
 int import_fail(struct import *im, int code, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

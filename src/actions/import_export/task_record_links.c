@@ -331,7 +331,7 @@ static void follow_parent(struct linker *l, size_t n)
         record->item.priority = parent->item.priority;
     if (follows && task_is_finished(&parent->item) && record->item.state == NULL) {
         record->item.state = "held";
-        import_doubt(l->im, "`%.60s` is held, because it is open while its task is %s",
+        import_doubt(l->im, "`%.60s` is on hold, because it is open while its task is %s",
                      record->item.title, parent->item.state);
     }
 }
@@ -343,7 +343,8 @@ static void check_blockers(struct linker *l, size_t n)
         return;
 
     record->item.state = "held";
-    import_doubt(l->im, "`%.60s` is held, because the file does not name all issues that block it",
+    import_doubt(l->im,
+                 "`%.60s` is on hold, because the file does not name all issues that block it",
                  record->item.title);
 }
 

@@ -493,7 +493,7 @@ static bool complete(struct task_reader *r)
         task_record_read_text_links(r);
     item->state = state_of(r);
     if (d->hold != NULL && !task_is_finished(item))
-        import_doubt(r->im, "`%.60s` is held, because of `%s`", item->title, d->hold);
+        import_doubt(r->im, "`%.60s` is on hold, because of `%s`", item->title, d->hold);
 
     keep_text(r, item);
     import_check_task(r->im, item);

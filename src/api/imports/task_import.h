@@ -56,6 +56,7 @@ struct merged_task {
     struct st_str stored_base;
     enum strata_stage stage;
     bool is_group, is_planned;
+    bool is_duplicate; /* another replica has added the same task, which stands for both */
     bool is_replaced, was_replaced_on_hold; /* see ST_REPLACED */
     bool is_undone, has_begun;
 
@@ -179,6 +180,8 @@ struct merged_task *st_import_task_at(const struct task_import *m, const char *e
 /* A value in the form of struct st_task_version. */
 struct st_str st_import_normal_value(struct task_import *m, enum st_merge_field field,
                                      struct st_str value);
+/* Whether it is running or done, so that it takes no new text. */
+bool st_import_is_frozen(const struct merged_task *t);
 /* Whether it is done or cancelled, so that no task waits for it. */
 bool st_import_is_settled(const struct st_task_version *version);
 

@@ -7,18 +7,15 @@
  */
 #include "api/imports/task_import.h"
 
-static bool is_idle(const struct merged_task *t)
-{
-    return !t->merge.is_running && t->stage != STRATA_STAGE_DONE;
-}
-
 static void note_bequest(struct task_import *m, struct merged_task *from, struct merged_task *heir)
 {
-    /* An heir is asked for once, when the file moves the lines. Otherwise a lifted hold would come back. */
+    /* A task inherits once, when the file moves the lines. Otherwise a lifted hold would come back. */
     const struct st_task_merge *merge = &heir->merge;
     bool has_new_text = merge->next_base.hashes[ST_MERGE_TEXT] != merge->base.hashes[ST_MERGE_TEXT];
-    if (!is_idle(from) || from->is_replaced || !is_idle(heir) || (heir->exists && !has_new_text) ||
-        st_import_is_settled(&merge->result))
+    bool gets_lines_now = !heir->exists || heir->is_replaced || has_new_text;
+    bool can_inherit =
+        gets_lines_now && !st_import_is_frozen(heir) && !st_import_is_settled(&merge->result);
+    if (!can_inherit || st_import_is_frozen(from) || from->is_replaced)
         return;
 
     struct task_bequest *bequest = st_import_take(m, 1, sizeof *bequest);
@@ -63,18 +60,10 @@ static void pass_values(const struct merged_task *from, struct merged_task *heir
 
 /* --- dependencies ----------------------------------------------------------------------------- */
 
-static bool has_entity(struct st_task_set set, const char *entity)
-{
-    for (size_t i = 0; i < set.count; i++)
-        if (strcmp(set.entities[i], entity) == 0)
-            return true;
-    return false;
-}
-
 static void inherit_dependency(struct task_import *m, struct merged_task *t, const char *on)
 {
     struct st_task_set *depends = &t->merge.result.depends;
-    if (strcmp(t->entity, on) == 0 || has_entity(*depends, on))
+    if (strcmp(t->entity, on) == 0 || st_task_set_has(*depends, on))
         return;
 
     const char **more = st_import_take(m, depends->count + 1, sizeof *more);
@@ -93,7 +82,7 @@ static void pass_depends(struct task_import *m, const struct merged_task *from,
 {
     struct st_task_set ours = from->merge.ours.depends;
     for (size_t i = 0; i < ours.count; i++)
-        if (!has_entity(from->merge.base.depends, ours.entities[i]))
+        if (!st_task_set_has(from->merge.base.depends, ours.entities[i]))
             inherit_dependency(m, heir, ours.entities[i]);
 }
 
@@ -129,7 +118,8 @@ int st_import_pass_to_heirs(struct task_import *m)
     }
 
     for (size_t i = 0; i < m->merged_count; i++)
-        if (is_idle(m->merged[i]) && !st_import_is_settled(&m->merged[i]->merge.result))
+        if (!st_import_is_frozen(m->merged[i]) &&
+            !st_import_is_settled(&m->merged[i]->merge.result))
             wait_for_heirs(m, &heirs, m->merged[i]);
     return st_map_release(&heirs) ? STRATA_OK : st_lib_no_memory(m->s);
 }

@@ -22,7 +22,7 @@ static struct st_match_task old_task(const struct merged_task *t)
         .text = merge->ours.values[ST_MERGE_TEXT],
         .base_title = merge->base.hashes[ST_MERGE_TITLE],
         .base_text = merge->base.hashes[ST_MERGE_TEXT],
-        .is_frozen = merge->is_running || t->stage == STRATA_STAGE_DONE,
+        .is_frozen = st_import_is_frozen(t),
         .is_last_resort = t->stage == STRATA_STAGE_CANCELLED,
     };
 }
@@ -106,7 +106,7 @@ static int read_all(struct task_import *m)
     for (size_t i = 0; i < m->of_plan.count && code == STRATA_OK; i++) {
         code = st_import_read_task(m, m->of_plan.list[i], &t);
         if (t != NULL)
-            t->is_of_plan = true;
+            t->is_of_plan = !t->is_duplicate;
     }
     for (size_t i = 0; i < m->waiters.count && code == STRATA_OK; i++)
         code = st_import_read_task(m, m->waiters.list[i], &t);

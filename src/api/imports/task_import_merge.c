@@ -122,10 +122,29 @@ static void let_file_win(struct task_import *m, struct merged_task *t)
     }
 }
 
+/* A model tends to forget a task that has begun, though the others still build on its work. */
+static void keep_begun_depends(struct task_import *m, struct st_task_merge *merge)
+{
+    struct st_task_set *theirs = &merge->theirs.depends;
+    struct st_task_set base = merge->base.depends;
+    struct st_task_set more = {st_import_take(m, theirs->count + base.count, sizeof(char *)), 0};
+    if (more.entities == NULL)
+        return;
+
+    for (; more.count < theirs->count; more.count++)
+        more.entities[more.count] = theirs->entities[more.count];
+    for (size_t i = 0; i < base.count; i++) {
+        const struct merged_task *on = st_import_task_at(m, base.entities[i]);
+        if (on != NULL && st_import_is_frozen(on) && !st_task_set_has(*theirs, base.entities[i]))
+            more.entities[more.count++] = base.entities[i];
+    }
+    *theirs = more;
+}
+
 static void prepare(struct task_import *m, struct merged_task *t)
 {
     struct st_task_merge *merge = &t->merge;
-    merge->by_model = m->options.by_model;
+    merge->by_model = m->options.by_model && !m->options.overwrites;
     merge->adds_order = m->options.adds_order;
     merge->theirs = version_of(m, t->source);
     if (!t->exists)
@@ -135,6 +154,9 @@ static void prepare(struct task_import *m, struct merged_task *t)
         limit_to_public_import(m, t);
     if (!m->is_three_way || m->options.overwrites)
         let_file_win(m, t);
+
+    if (merge->by_model)
+        keep_begun_depends(m, merge);
 
     /* An import has read these from marks in the text, which a proposal leaves as text. */
     for (enum st_merge_field f = ST_MERGE_PRIORITY; f < ST_MERGE_VALUES; f++)
@@ -204,13 +226,8 @@ static int check_outside(struct task_import *m, const struct merged_task *t)
     int code = STRATA_OK;
     for (size_t i = 0; i < t->merge.file_depends_count && code == STRATA_OK; i++) {
         const struct merged_task *on = st_import_task_at(m, depends->entities[i]);
-        bool is_new = true;
-        if (on != NULL && on->source != NULL)
-            continue;
-
-        for (size_t k = 0; k < t->merge.ours.depends.count; k++)
-            is_new &= strcmp(t->merge.ours.depends.entities[k], depends->entities[i]) != 0;
-        if (is_new)
+        bool is_outside = on == NULL || on->source == NULL;
+        if (is_outside && !st_task_set_has(t->merge.ours.depends, depends->entities[i]))
             code = st_task_may_precede(m->s, (struct st_moment){depends->entities[i], true},
                                        (struct st_moment){t->entity, false});
     }

@@ -9,7 +9,7 @@
 /* Leaves room for the prefix of ST_EARLIER_PLAN within a name. Bytes. */
 #define EARLIER_NAME_SIZE_MAX 140
 
-struct listing {
+struct plan_listing {
     struct task_import *m;
     const char *name;
     struct st_map of_plan;
@@ -25,7 +25,7 @@ static void add_entity(struct task_import *m, struct task_entities *all, struct 
 
 static int take_task(void *arg, const strata_attribute *a)
 {
-    struct listing *x = arg;
+    struct plan_listing *x = arg;
     struct st_str origin = st_str_of(a->shown != NULL ? a->shown->value : NULL);
     bool is_of_plan =
         st_take_text(&origin, ST_IMPORTED_FROM) && st_str_equal(origin, st_str_of(x->name));
@@ -48,7 +48,8 @@ static int list_plan(struct task_import *m, const char *name)
 {
     strata_fact_query query = {.size = sizeof query, .attribute = "imported"};
     m->of_plan.count = 0;
-    int code = strata_fact_each(m->s, &query, take_task, &(struct listing){.m = m, .name = name});
+    int code =
+        strata_fact_each(m->s, &query, take_task, &(struct plan_listing){.m = m, .name = name});
     if (m->of_plan.count > 0)
         qsort((void *)m->of_plan.list, m->of_plan.count, sizeof *m->of_plan.list, by_number);
     return code == STRATA_OK && m->lacks_memory ? st_lib_no_memory(m->s) : code;
@@ -102,7 +103,7 @@ static int take_over_plan(struct task_import *m)
 
 static int take_waiter(void *arg, const strata_task *t)
 {
-    struct listing *x = arg;
+    struct plan_listing *x = arg;
     bool waits = false;
     for (size_t i = 0; i < t->depends_count; i++)
         waits |= st_map_get(&x->of_plan, 0, st_str_of(t->depends[i])) != 0;
@@ -116,7 +117,7 @@ static int take_waiter(void *arg, const strata_task *t)
 
 static int list_waiters(struct task_import *m)
 {
-    struct listing x = {.m = m};
+    struct plan_listing x = {.m = m};
     for (size_t i = 0; i < m->of_plan.count; i++)
         *st_map_at(&x.of_plan, 0, st_str_of(m->of_plan.list[i] + 1)) = 1;
 

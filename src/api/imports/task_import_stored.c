@@ -10,6 +10,11 @@
 #include "base/util/text_scan.h"
 #include "engine/merge/checkboxes.h"
 
+bool st_import_is_frozen(const struct merged_task *t)
+{
+    return t->merge.is_running || t->stage == STRATA_STAGE_DONE;
+}
+
 bool st_import_is_settled(const struct st_task_version *version)
 {
     return st_task_version_state(version) == ST_TASK_DONE ||
@@ -200,6 +205,7 @@ int st_import_read_task(struct task_import *m, const char *entity, struct merged
     t->exists = true;
     t->key = st_import_keep(m, st_str_of(is.key)).p;
     t->is_group = is.group;
+    t->is_duplicate = st_task_folded(&summary);
     t->is_planned = st_import_stored_value(m, entity, ST_PLANNED_FIELD).n > 0;
     read_fields(m, t, &is, &summary);
     read_progress(m, t, &is);

@@ -47,7 +47,7 @@ static size_t size_of(const struct st_match_task *t)
     return size;
 }
 
-struct matching {
+struct task_matching {
     struct st_match_lists lists;
     struct st_map owners;    /* from a line to the new task that has it */
     struct st_map old_lines; /* in the scope of each old task's index */
@@ -59,9 +59,9 @@ static void note_owner(struct st_map *map, size_t scope, struct st_str text, siz
     *owner = *owner == 0 || *owner == index + 1 ? index + 1 : SEVERAL;
 }
 
-static struct matching begin_matching(struct st_match_lists lists)
+static struct task_matching begin_matching(struct st_match_lists lists)
 {
-    struct matching x = {.lists = lists};
+    struct task_matching x = {.lists = lists};
     struct st_str line;
     for (size_t i = 0; i < lists.new_count; i++)
         for (struct task_lines rest = lines_of(&lists.new[i]); next_line(&rest, &line);)
@@ -72,20 +72,21 @@ static struct matching begin_matching(struct st_match_lists lists)
     return x;
 }
 
-static bool end_matching(struct matching *x)
+static bool end_matching(struct task_matching *x)
 {
     bool has_owners = st_map_release(&x->owners);
     return st_map_release(&x->old_lines) && has_owners;
 }
 
 /* NULL: no new task has the line, or several have. */
-static struct st_match_task *owner_of(const struct matching *x, struct st_str line)
+static struct st_match_task *owner_of(const struct task_matching *x, struct st_str line)
 {
     size_t number = st_map_get(&x->owners, 0, line);
     return number != 0 && number != SEVERAL ? &x->lists.new[number - 1] : NULL;
 }
 
-static bool had_line(const struct matching *x, const struct st_match_task *old, struct st_str line)
+static bool had_line(const struct task_matching *x, const struct st_match_task *old,
+                     struct st_str line)
 {
     return st_map_get(&x->old_lines, (size_t)(old - x->lists.old), line) != 0;
 }
@@ -167,7 +168,7 @@ static size_t *list_new_singles(struct st_match_lists lists, size_t *count)
     return singles;
 }
 
-static bool asks_for_more(const struct matching *x, const struct st_match_task *old,
+static bool asks_for_more(const struct task_matching *x, const struct st_match_task *old,
                           const struct st_match_task *new)
 {
     struct task_lines rest = lines_of(new);
@@ -182,7 +183,8 @@ static bool asks_for_more(const struct matching *x, const struct st_match_task *
     return false;
 }
 
-static void join(const struct matching *x, struct st_match_task *old, struct st_match_task *new)
+static void join(const struct task_matching *x, struct st_match_task *old,
+                 struct st_match_task *new)
 {
     if (!is_single(old) || !is_single(new) || (old->is_frozen && asks_for_more(x, old, new)))
         return;
@@ -208,7 +210,7 @@ static struct st_map map_hashes(struct st_match_lists lists)
     return hashes;
 }
 
-static void join_by_hash(const struct matching *x, const struct st_map *hashes,
+static void join_by_hash(const struct task_matching *x, const struct st_map *hashes,
                          struct st_match_task *old, struct st_str key, uint64_t hash)
 {
     size_t number = st_map_get(hashes, hash, key);
@@ -217,7 +219,7 @@ static void join_by_hash(const struct matching *x, const struct st_map *hashes,
 }
 
 /* `shared` has a zero for each new task, and gets that back. */
-static void join_by_lines(const struct matching *x, struct st_match_task *old, size_t *shared)
+static void join_by_lines(const struct task_matching *x, struct st_match_task *old, size_t *shared)
 {
     struct st_match_task *best = NULL;
     size_t best_size = 0;
@@ -245,7 +247,7 @@ static void join_by_lines(const struct matching *x, struct st_match_task *old, s
         join(x, old, best);
 }
 
-static void join_by_words(const struct matching *x, struct st_match_task *old,
+static void join_by_words(const struct task_matching *x, struct st_match_task *old,
                           const size_t *singles, size_t single_count)
 {
     struct st_match_task *found = NULL;
@@ -265,7 +267,7 @@ static void join_by_words(const struct matching *x, struct st_match_task *old,
 /* From the surest sign to the weakest. */
 enum sign { BY_TEXT, BY_TITLE, BY_LINES, BY_WORDS, SIGNS };
 
-static bool match_all(const struct matching *x, bool as_last_resort)
+static bool match_all(const struct task_matching *x, bool as_last_resort)
 {
     struct st_map hashes = map_hashes(x->lists);
     size_t *shared = calloc(x->lists.new_count + 1, sizeof *shared);
@@ -302,17 +304,25 @@ static bool match_all(const struct matching *x, bool as_last_resort)
 
 bool st_tasks_match(struct st_match_lists lists)
 {
-    struct matching x = begin_matching(lists);
+    struct task_matching x = begin_matching(lists);
     bool is_matched = match_all(&x, false) && match_all(&x, true);
     return end_matching(&x) && is_matched;
 }
 
 /* --- heirs ------------------------------------------------------------------------------------ */
 
+/* A last resort has lost its lines to others meanwhile, so it gets them anew. */
+static bool had_before(const struct task_matching *x, const struct st_match_task *new,
+                       struct st_str line)
+{
+    const struct st_match_task *old = new->partner != 0 ? &x->lists.old[new->partner - 1] : NULL;
+    return old != NULL && !old->is_last_resort && had_line(x, old, line);
+}
+
 bool st_tasks_find_heirs(struct st_match_lists lists,
                          void (*visit)(void *arg, size_t old_index, size_t new_index), void *arg)
 {
-    struct matching x = begin_matching(lists);
+    struct task_matching x = begin_matching(lists);
     size_t single_count;
     size_t *singles = list_new_singles(lists, &single_count);
     size_t *last_visitor = calloc(lists.new_count + 1, sizeof *last_visitor); /* from 1 */
@@ -324,8 +334,7 @@ bool st_tasks_find_heirs(struct st_match_lists lists,
         struct st_str line;
         for (struct task_lines rest = lines_of(old); next_line(&rest, &line);) {
             const struct st_match_task *new = owner_of(&x, line);
-            if (new == NULL ||
-                (new->partner != 0 && had_line(&x, &lists.old[new->partner - 1], line)))
+            if (new == NULL || had_before(&x, new, line))
                 continue;
 
             size_t index = (size_t)(new - lists.new);

@@ -19,7 +19,7 @@ struct st_match_task {
     /* Only of an old task. */
     uint64_t base_title, base_text; /* hashes of what the file gave last time; see task_merge.h */
     bool is_frozen;      /* it takes no new text, so its partner must have no other lines */
-    bool is_last_resort; /* any other task that fits goes first */
+    bool is_last_resort; /* it is cancelled, so any other task that fits goes first */
 };
 
 struct st_match_lists {

@@ -23,6 +23,14 @@ const char *st_merge_attribute(enum st_merge_field field)
     return attributes[field];
 }
 
+bool st_task_set_has(struct st_task_set set, const char *entity)
+{
+    for (size_t i = 0; i < set.count; i++)
+        if (strcmp(set.entities[i], entity) == 0)
+            return true;
+    return false;
+}
+
 /* --- the base --------------------------------------------------------------------------------- */
 
 struct st_task_base st_task_base_of(const struct st_task_version *version)

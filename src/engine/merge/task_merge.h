@@ -49,6 +49,8 @@ struct st_task_set {
     size_t count;
 };
 
+bool st_task_set_has(struct st_task_set set, const char *entity);
+
 /* A value is empty if it is the default: the state "open", the priority 2, the default channel. */
 struct st_task_version {
     struct st_str values[ST_MERGE_VALUES];

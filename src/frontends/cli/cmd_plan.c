@@ -1,9 +1,8 @@
 /* cmd_plan.c - `strata plan`: reads the options, shows the proposal, and asks the user (runner/planner/plan.h). */
 #include "actions/import_export/plan_proposal.h"
-#include "actions/output/plan_files.h"
-#include "engine/markdown/queue_file.h"
 #include "frontends/cli/common/remote_open.h"
 #include "frontends/cli/import_identity.h"
+#include "frontends/cli/plan_input.h"
 #include "frontends/cli/run/plan_screen.h"
 #include "frontends/cli/run/work_options.h"
 #include "runner/clients/client.h"
@@ -14,8 +13,6 @@
 
 /* A model takes a few minutes for a long plan. */
 #define TIMEOUT_MS_DEFAULT (20ull * 60 * 1000)
-/* Of an idea's words in the name of its plan. Bytes. */
-#define FILE_SLUG_SIZE_MAX 40
 
 static const struct cli_option opt_save = {
     "--save", 0, "FILE", "write the proposal to FILE, to edit it and import it", 0};
@@ -27,23 +24,6 @@ static const struct cli_option opt_budget = {"--budget", 0, "BUDGET",
                                              "count the client's cost against this budget", 0};
 static const struct cli_option opt_up_to = {"--up-to", 0, "AMOUNT",
                                             "set this much aside for each start of the client", 0};
-
-struct planning {
-    struct cli *c;
-    const char *idea; /* NULL: the user has given a plan */
-    const char
-        *path; /* of the plan; NULL for standard input, and for an idea until that is written */
-    const char *saved;
-    bool can_ask;
-    struct plan_client client;
-    struct plan plan;
-    struct import_changes preview, result;
-};
-
-static const char *source_of(const struct planning *g)
-{
-    return g->path != NULL ? g->path : "standard input";
-}
 
 /* --- the arguments ---------------------------------------------------------------------------- */
 
@@ -85,74 +65,6 @@ static const char *read_command(struct planning *g)
     return c->args[1];
 }
 
-/* A misspelt file must not cost a plan for an idea of one word. Some scripts have no spaces. */
-static bool looks_like_path(const char *text)
-{
-    bool is_ascii = true;
-    for (const char *at = text; *at != '\0'; at++)
-        is_ascii &= (unsigned char)*at < 0x80;
-
-    bool is_one_word = strpbrk(text, " \t\n") == NULL;
-    bool has_path_sign = strpbrk(text, "./") != NULL;
-    bool begins_as_path = text[0] == '/' || st_text_starts(st_str_of(text), "./");
-    bool ends_as_plan = out_ends_with(text, ".md") || out_ends_with(text, ".markdown") ||
-                        out_ends_with(text, ".txt");
-    return begins_as_path || ends_as_plan || (is_one_word && (is_ascii || has_path_sign));
-}
-
-static void take_digest(struct planning *g, struct st_str bytes)
-{
-    g->plan.digest = plan_format(&g->plan, "%s", plan_digest_of(bytes).text);
-}
-
-static void read_text(struct planning *g)
-{
-    struct cli *c = g->c;
-    const char *source = source_of(g);
-    size_t size = 0;
-    char *bytes = st_file_read(g->path, PLAN_SIZE_MAX + 1, &size);
-    struct st_str text = {bytes, size};
-    const char *why = bytes != NULL ? plan_read_text(&g->plan, text) : strerror(errno);
-    if (why != NULL)
-        cli_refuse(c, STRATA_INVALID, NULL, "cannot plan %s: %s", source, why);
-    else if (import_is_proposal(text))
-        cli_refuse(c, STRATA_INVALID, "add its tasks with `strata import`",
-                   "%s is a proposal already", source);
-    else if (st_queue_has_marker(g->plan.text))
-        cli_refuse(c, STRATA_INVALID, "edit the file to change them; `strata list` shows them",
-                   "%s is an adopted queue, whose lines are tasks already", source);
-    else if (g->path != NULL)
-        take_digest(g, text);
-    free(bytes);
-}
-
-static void read_plan(struct planning *g, const char *subject)
-{
-    struct cli *c = g->c;
-    bool is_blank = subject[strspn(subject, " \t\r\n")] == '\0';
-    struct st_pathname inner;
-    if (strcmp(subject, "-") == 0)
-        g->path = NULL;
-    else if (st_is_file(subject))
-        g->path = subject;
-    else if (st_is_directory(subject) && plan_file_in_folder(subject, &inner))
-        g->path = cli_format(c, "%s", inner.text);
-    else if (st_is_directory(subject))
-        cli_refuse(c, STRATA_NOT_FOUND,
-                   "name the folder of one feature, or the file that lists the work",
-                   "the folder %s has no tasks.md, todo.md or plan.md", say_shown(subject).text);
-    else if (!st_exists(subject) && !looks_like_path(subject) && !is_blank)
-        g->idea = subject;
-    else
-        cli_refuse(c, STRATA_NOT_FOUND,
-                   "name the file that has the plan; or put an idea of several words in quotes, "
-                   "and if it ends with a file's name, add a full stop",
-                   "`%s` is no file", say_shown(subject).text);
-
-    if (c->status == 0 && g->idea == NULL)
-        read_text(g);
-}
-
 /* The answer costs money, so a wrong place shows before the question. */
 static void check_place_to_save(struct cli *c, const char *path)
 {
@@ -177,7 +89,7 @@ static void read_options(struct planning *g)
 
     const char *subject = read_command(g);
     if (c->status == 0)
-        read_plan(g, subject);
+        planning_read_plan(g, subject);
     if (cli_given(c, &opt_save))
         check_place_to_save(c, cli_value(c, &opt_save));
 
@@ -188,69 +100,6 @@ static void read_options(struct planning *g)
     g->client.timeout_ms = cli_ms(c, &opt_timeout, TIMEOUT_MS_DEFAULT);
     g->client.progress = plan_show_progress;
     g->client.arg = c;
-}
-
-/* --- what the workspace knows ----------------------------------------------------------------- */
-
-static int read_rules(struct planning *g)
-{
-    struct plan *p = &g->plan;
-    strata_landing_settings settings = {.size = sizeof settings};
-    int code = strata_landing_settings_get(g->c->s, NULL, &settings);
-    if (code != STRATA_OK)
-        return cli_fail(g->c, code);
-
-    p->check = plan_format(p, "%s", settings.rule.check);
-    p->guard = plan_format(p, "%s", settings.guard);
-    p->guard_existing = plan_format(p, "%s", settings.guard_existing);
-    return 0;
-}
-
-/* The name is that which `strata import` gives the plan: within the worktree, the path from its top. */
-static int name_file(struct planning *g)
-{
-    char tree[STRATA_PATH_SIZE] = "";
-    char path[ST_PATH_SIZE];
-    (void)strata_work_tree(g->c->dir, tree);
-    if (!st_real_path(g->path, path))
-        return cli_error(g->c, STRATA_IO, NULL, "cannot find %s: %s", g->path, strerror(errno));
-
-    struct st_str inside = st_str_of(path);
-    bool in_tree = st_take_text(&inside, tree) && st_take_text(&inside, "/");
-    const char *name = in_tree ? inside.p : path;
-    if (strlen(name) > STRATA_NAME_SIZE_MAX)
-        return cli_error(g->c, STRATA_LIMIT, "move the plan",
-                         "the path of %s has more than %d bytes", g->path, STRATA_NAME_SIZE_MAX);
-
-    char clean[STRATA_NAME_SIZE_MAX + 1];
-    g->plan.name = cli_format(g->c, "%s", out_clean(name, clean, sizeof clean));
-
-    ST_AUTO(st_buf_release) struct st_buf design = st_buf_new();
-    plan_design_files(tree, name, &design);
-    g->plan.design_files = plan_format(&g->plan, "%s", st_buf_text(&design));
-    return 0;
-}
-
-/* A text without a file is named after its first line. */
-static int name_plan(struct planning *g)
-{
-    struct plan *p = &g->plan;
-    int status = 0;
-    if (g->path != NULL) {
-        status = name_file(g);
-    } else {
-        struct st_str first = p->lines[p->lines[1].next_filled].text;
-        const char *words = plan_format(p, "%.*s", (int)first.n, first.p);
-        p->name = plan_format(p, "stdin:%s", plan_slug(p, words, FILE_SLUG_SIZE_MAX, true));
-    }
-
-    struct plan_question question = {
-        .text = p->text, .choice = cli_plan_choice(g->c), .is_split = true};
-    if (status == 0)
-        status = cli_identify_plan(g->c, p, question, g->can_ask);
-    if (status == 0)
-        plan_mark_begun(p);
-    return status;
 }
 
 /* --- files ------------------------------------------------------------------------------------ */
@@ -281,7 +130,8 @@ static int write_plan_for_idea(struct planning *g)
     if (status != 0)
         return status;
 
-    const char *stem = cli_format(c, "plan-%s", plan_slug(p, g->idea, FILE_SLUG_SIZE_MAX, false));
+    const char *stem =
+        cli_format(c, "plan-%s", plan_slug(p, g->idea, PLANNING_SLUG_SIZE_MAX, false));
     if (c->dir != NULL)
         stem = cli_format(c, "%s/%s", c->dir, stem);
 
@@ -289,7 +139,7 @@ static int write_plan_for_idea(struct planning *g)
     if (g->path == NULL)
         return c->status;
 
-    take_digest(g, p->text);
+    planning_take_digest(g, p->text);
     cli_note(c, "the plan is saved as %s", g->path);
     return 0;
 }
@@ -343,11 +193,12 @@ static int import_proposal(struct planning *g, bool dry_run)
     struct st_str text = text_of(c, proposal);
     ST_AUTO(import_release) struct import im = {0};
     if (import_parse(&im, IMPORT_PROPOSAL, text.p, text.n) != STRATA_OK)
-        return cli_error(c, im.code, "nothing was added", "%s: %s", source_of(g), im.error);
+        return cli_error(c, im.code, "nothing was added", "%s: %s", planning_source(g), im.error);
 
     struct cli_task_import request = cli_request_for_proposal(
         c, &im,
-        (struct cli_task_import){.file = source_of(g), .dry_run = dry_run, .is_silent = dry_run});
+        (struct cli_task_import){
+            .file = planning_source(g), .dry_run = dry_run, .is_silent = dry_run});
     cli_request_for_plan(c, &g->plan, &request);
     int status = dry_run ? 0 : cli_check_replaced(c, &request, &im);
     if (status == 0)
@@ -468,7 +319,7 @@ static int decide(struct planning *g)
 static int show_prompt(struct planning *g)
 {
     struct cli *c = g->c;
-    int status = g->idea != NULL ? 0 : name_plan(g);
+    int status = g->idea != NULL ? 0 : planning_name_plan(g);
     if (status != 0)
         return status;
 
@@ -494,11 +345,11 @@ static int ask_for_tasks(struct planning *g)
     struct plan *p = &g->plan;
     int status = g->idea != NULL ? write_plan_for_idea(g) : 0;
     if (status == 0)
-        status = name_plan(g);
+        status = planning_name_plan(g);
     if (status != 0)
         return status;
 
-    cli_note(c, "asking `%s` to split %s (%s)", g->client.budget.command, source_of(g),
+    cli_note(c, "asking `%s` to split %s (%s)", g->client.budget.command, planning_source(g),
              say_count(p->line_count, "line", "lines").text);
     return plan_ask(cli_host(c), &g->client, p, plan_prompt_for_tasks(p), plan_read_answer);
 }
@@ -511,7 +362,7 @@ static int run_planning(struct planning *g)
     if (cli_open(c) != 0)
         return c->status;
 
-    int status = read_rules(g);
+    int status = planning_read_rules(g);
     if (status != 0)
         return status;
     if (cli_given(c, &opt_dry_run))

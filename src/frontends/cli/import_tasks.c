@@ -6,6 +6,7 @@
 #include "engine/core/own_entities.h"
 #include "engine/core/stored_phrases.h"
 #include "engine/markdown/task_words.h"
+#include "frontends/cli/import_table.h"
 #include "runner/planner/plan_edits.h"
 
 #include <inttypes.h>
@@ -16,12 +17,6 @@ const struct cli_option opt_import_plan = {
     "--plan", 0, "NAME", "the plan that the tasks belong to; default: the path of FILE", 0};
 const struct cli_option opt_import_in_order = {"--in-order", 0, NULL,
                                                "each task waits for the one before it", 0};
-
-/* Widths in the table of a dry run. Bytes. */
-#define KEY_WIDTH_MAX   24
-#define TITLE_WIDTH_MAX 120
-/* Its rows name this many dependencies. */
-#define DEPENDENCIES_SHOWN_MAX 5
 
 struct task_transfer {
     struct cli *c;
@@ -108,143 +103,6 @@ static bool plan_exists(void *arg, const char *name)
 }
 
 /* --- each task -------------------------------------------------------------------------------- */
-
-static bool has_link(const strata_task_item *item, const char *kind)
-{
-    for (size_t i = 0; i < item->link_count; i++)
-        if (strcmp(item->links[i].kind, kind) == 0)
-            return true;
-    return false;
-}
-
-static void put_cut(const char *text, size_t width)
-{
-    struct st_str shown = st_text_cut(st_str_of(text), width);
-    out_put_text(stdout, shown.p, shown.n, 0);
-    if (text[shown.n] != '\0')
-        fputs("...", stdout);
-}
-
-static void put_remark(const char *label, const char *text, bool *any)
-{
-    if (text == NULL || text[0] == '\0')
-        return;
-
-    printf("%s%s", *any ? ", " : "  (", label);
-    put_cut(text, KEY_WIDTH_MAX);
-    *any = true;
-}
-
-/* The file's own list also has the dependencies that name no task. */
-static json_t *depends_of(const strata_task_item *item, const struct st_import_report *task)
-{
-    json_t *depends = json_array();
-    for (size_t i = 0; task->has_own_depends && i < task->depends_count; i++)
-        (void)cli_append(depends, cli_string(task->depends[i]));
-    for (size_t i = 0; !task->has_own_depends && i < item->link_count; i++)
-        if (strcmp(item->links[i].kind, "depends") == 0)
-            (void)cli_append(depends, cli_string(item->links[i].key));
-    return depends;
-}
-
-static const char *parent_of(const strata_task_item *item, const struct st_import_report *task)
-{
-    return task->effect == STRATA_IMPORT_ADDS ? item->parent : task->parent;
-}
-
-static bool has_priority(const strata_task_item *item, const struct st_import_report *task)
-{
-    return item->priority >= 0 || task->priority != ST_PRIORITY_DEFAULT;
-}
-
-static void put_remarks(const strata_task_item *item, const struct st_import_report *task)
-{
-    bool any = false;
-    put_remark("#", task->id, &any);
-    put_remark("", has_link(item, STRATA_LINK_GROUP) ? "group" : NULL, &any);
-    put_remark("subtask of ", parent_of(item, task), &any);
-    put_remark("for ", task->agent, &any);
-    put_remark("channel ", task->channel, &any);
-    put_remark("from ", task->not_before, &any);
-
-    json_auto_t *depends = depends_of(item, task);
-    size_t count = json_array_size(depends);
-    for (size_t i = 0; i < count && i < DEPENDENCIES_SHOWN_MAX; i++)
-        put_remark(i == 0 ? "after " : "", json_string_value(json_array_get(depends, i)), &any);
-
-    if (count > DEPENDENCIES_SHOWN_MAX)
-        printf(" and %zu more", count - DEPENDENCIES_SHOWN_MAX);
-    puts(any ? ")" : "");
-}
-
-static const char *effect_word(enum strata_import_effect effect)
-{
-    static const char *const words[] = {[STRATA_IMPORT_ADDS] = "add",
-                                        [STRATA_IMPORT_CHANGES] = "change",
-                                        [STRATA_IMPORT_KEEPS] = "keep"};
-    return words[effect];
-}
-
-/* A key that only repeats the title would fill the table. */
-static const char *key_shown(const strata_task_item *item, const char *key)
-{
-    return st_text_starts(st_str_of(item->title), key) ? "-" : key;
-}
-
-static int key_width(const struct import *im)
-{
-    size_t width = strlen("KEY");
-    for (size_t i = 0; i < im->task_count; i++) {
-        size_t size = strlen(key_shown(&im->tasks[i], im->tasks[i].key));
-        if (size > width && size <= KEY_WIDTH_MAX)
-            width = size;
-    }
-    return (int)width;
-}
-
-static void put_row(const strata_task_item *item, const struct st_import_report *task, int width)
-{
-    char key[STRATA_NAME_SIZE_MAX + 1], state[64];
-    char priority[4] = "-";
-    if (has_priority(item, task))
-        (void)snprintf(priority, sizeof priority, "P%c", '0' + task->priority);
-
-    printf("%-6s  %-*s  %-15s  %-4s  ", effect_word(task->effect), width,
-           out_clean(key_shown(item, task->key), key, sizeof key),
-           out_clean(task->state, state, sizeof state), priority);
-    put_cut(task->title, TITLE_WIDTH_MAX);
-    put_remarks(item, task);
-}
-
-static void put_table(const struct import *im, const struct import_changes *changes)
-{
-    int width = key_width(im);
-    if (im->task_count > 0)
-        printf("%-6s  %-*s  %-15s  %-4s  %s\n", "WOULD", width, "KEY", "STATE", "PRIO", "TITLE");
-    for (size_t i = 0; i < im->task_count; i++)
-        put_row(&im->tasks[i], &changes->tasks[i], width);
-}
-
-static json_t *outcome_json(const struct import *im, const struct st_import_report *task)
-{
-    const strata_task_item *item = &im->tasks[task->index];
-    const char *parent = parent_of(item, task);
-    return json_pack("{s:s,s:o,s:o,s:o,s:o,s:o,s:o,s:b,s:I}", "effect", effect_word(task->effect),
-                     "key", cli_string(task->key), "title", cli_string(task->title), "state",
-                     cli_string(task->state), "priority",
-                     has_priority(item, task) ? json_integer(task->priority) : json_null(),
-                     "depends", depends_of(item, task), "parent",
-                     parent != NULL ? cli_string(parent) : json_null(), "group",
-                     has_link(item, STRATA_LINK_GROUP), "line", (json_int_t)im->lines[task->index]);
-}
-
-static json_t *outcomes_json(const struct import *im, const struct import_changes *changes)
-{
-    json_t *list = json_array();
-    for (size_t i = 0; i < im->task_count; i++)
-        (void)cli_append(list, outcome_json(im, &changes->tasks[i]));
-    return list;
-}
 
 /* The reader of Markdown has listed such a line already. */
 static void note_unknown(struct import *im, const struct st_import_report *task)
@@ -381,13 +239,14 @@ static int report(struct cli *c, const struct cli_task_import *request, const st
     size_t held = cli_import_tell_surprises(c, im, changes);
 
     if (c->json)
-        return cli_pack(
-            c, "{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:o*,s:o*}", "file", request->path,
-            "format", format, "dry_run", request->dry_run, "added", (json_int_t)r->added, "changed",
-            (json_int_t)r->changed, "same", (json_int_t)r->same, "held", (json_int_t)held,
-            "unknown", (json_int_t)r->unknown, "records", (json_int_t)r->records, "unread",
-            cli_import_unread(im), "tasks", request->dry_run ? outcomes_json(im, changes) : NULL,
-            "changes", import_changes_json(changes));
+        return cli_pack(c, "{s:s,s:s,s:b,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:o*,s:o*}", "file",
+                        request->path, "format", format, "dry_run", request->dry_run, "added",
+                        (json_int_t)r->added, "changed", (json_int_t)r->changed, "same",
+                        (json_int_t)r->same, "held", (json_int_t)held, "unknown",
+                        (json_int_t)r->unknown, "records", (json_int_t)r->records, "unread",
+                        cli_import_unread(im), "tasks",
+                        request->dry_run ? cli_import_table_json(im, changes) : NULL, "changes",
+                        import_changes_json(changes));
     return cli_done(c, NULL, "%s: %s %s, %" PRIu64 " changed, %" PRIu64 " as before (%zu read)",
                     format, say_count(r->added, "task", "tasks").text,
                     request->dry_run ? "would be added" : "added", r->changed, r->same,
@@ -439,7 +298,7 @@ static void chain_tasks(struct import *im)
 
     for (strata_task_item *item = im->tasks; item < im->tasks + im->task_count; item++) {
         bool finished = st_task_finished(st_task_state_of(st_str_of(item->state)));
-        if (finished || has_link(item, STRATA_LINK_GROUP))
+        if (finished || import_has_link(item, STRATA_LINK_GROUP))
             continue;
 
         if (previous != NULL)
@@ -458,7 +317,7 @@ static void mark_planned(struct import *im)
 static bool has_dependencies(const struct import *im)
 {
     for (size_t i = 0; i < im->task_count; i++)
-        if (has_link(&im->tasks[i], "depends"))
+        if (import_has_link(&im->tasks[i], "depends"))
             return true;
     return false;
 }
@@ -538,7 +397,7 @@ int cli_import_tasks(struct cli *c, const struct cli_task_import *request, struc
         return status;
 
     if (request->dry_run && !c->json && !c->quiet)
-        put_table(im, &changes);
+        cli_import_put_table(im, &changes);
     (void)cli_flush(c); /* the notes follow the table */
 
     if (im->format == IMPORT_PRD && im->task_count > 1 && !has_dependencies(im))

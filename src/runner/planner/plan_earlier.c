@@ -16,12 +16,12 @@ struct task_origin {
     size_t next_of_plan; /* an index, from 1; 0: it is the last */
 };
 
-/* The scopes of search.map. */
+/* The scopes of plan_search.map. */
 enum { SCOPE_LINES, SCOPE_PLANNED, SCOPE_FIRST_OF_PLAN, SCOPE_LAST_OF_PLAN };
 /* The value of a line has these bits. */
 enum { LINE_PRESENT = 1, LINE_TICKED = 2 };
 
-struct search {
+struct plan_search {
     struct host *h;
     struct plan *p;
     struct task_origin *origins;
@@ -30,7 +30,7 @@ struct search {
     size_t text_size; /* of the distinct lines */
 };
 
-static void note_lines(struct search *x, struct st_str text)
+static void note_lines(struct plan_search *x, struct st_str text)
 {
     for (struct st_str line; st_line_next(&text, &line);) {
         size_t *bits = st_map_at(&x->map, SCOPE_LINES, st_line_essence(line));
@@ -40,7 +40,7 @@ static void note_lines(struct search *x, struct st_str text)
     }
 }
 
-static size_t line_bits(const struct search *x, struct st_str line)
+static size_t line_bits(const struct plan_search *x, struct st_str line)
 {
     line = st_line_essence(line);
     return line.n > 0 ? st_map_get(&x->map, SCOPE_LINES, line) : 0;
@@ -50,7 +50,7 @@ static size_t line_bits(const struct search *x, struct st_str line)
 
 static int take_origin(void *arg, const strata_attribute *a)
 {
-    struct search *x = arg;
+    struct plan_search *x = arg;
     struct st_str name = st_str_of(a->shown != NULL ? a->shown->value : NULL);
     if (a->entity[0] != '#' || !st_take_text(&name, ST_IMPORTED_FROM))
         return 0;
@@ -71,13 +71,13 @@ static int take_origin(void *arg, const strata_attribute *a)
 
 static int take_mark(void *arg, const strata_attribute *a)
 {
-    struct search *x = arg;
+    struct plan_search *x = arg;
     if (a->entity[0] == '#' && a->shown != NULL)
         *st_map_at(&x->map, SCOPE_PLANNED, st_str_of(plan_format(x->p, "%s", a->entity + 1))) = 1;
     return 0;
 }
 
-static struct plan_earlier copy_task(struct search *x, const char *id, const strata_task *t)
+static struct plan_earlier copy_task(struct plan_search *x, const char *id, const strata_task *t)
 {
     enum strata_stage stage = strata_task_stage(t);
     bool in_progress =
@@ -100,7 +100,8 @@ static struct plan_earlier copy_task(struct search *x, const char *id, const str
 
 /* If the plan has lost most of a task, what is left is a phrase that any task may have, such as "commit". A
  * model's title counts only if the plan has it. */
-static void compare_task(const struct search *x, struct plan_earlier *e, struct plan_likeness *all)
+static void compare_task(const struct plan_search *x, struct plan_earlier *e,
+                         struct plan_likeness *all)
 {
     size_t bits = line_bits(x, st_str_of(e->title));
     size_t found_size = bits != 0 ? strlen(e->title) : 0;
@@ -125,7 +126,8 @@ static void compare_task(const struct search *x, struct plan_earlier *e, struct 
     all->kept_size += e->is_in_text ? found_size : 0;
 }
 
-static void compare_heading(const struct search *x, const strata_task *t, struct plan_likeness *all)
+static void compare_heading(const struct plan_search *x, const strata_task *t,
+                            struct plan_likeness *all)
 {
     struct st_str headings =
         st_plan_place_of(st_str_of(strata_task_value(t, ST_IN_PLAN_FIELD))).headings;
@@ -135,7 +137,7 @@ static void compare_heading(const struct search *x, const strata_task *t, struct
 }
 
 /* Replaces p->earlier with the tasks of this plan. Returns a code of the library. */
-static int read_plan(struct search *x, const char *name, struct plan_likeness *likeness)
+static int read_plan(struct plan_search *x, const char *name, struct plan_likeness *likeness)
 {
     struct plan *p = x->p;
     p->earlier_count = 0;
@@ -155,7 +157,7 @@ static int read_plan(struct search *x, const char *name, struct plan_likeness *l
             break;
 
         /* A group has no work of its own, and ends with its subtasks. */
-        if (task.group || task.key[0] == '\0')
+        if (task.group || task.key[0] == '\0' || strata_task_stage(&task) == STRATA_STAGE_DUPLICATE)
             continue;
 
         struct plan_earlier e = copy_task(x, x->origins[number - 1].id, &task);
@@ -171,7 +173,7 @@ static int read_plan(struct search *x, const char *name, struct plan_likeness *l
 /* --- which plan it is ------------------------------------------------------------------------- */
 
 /* A name such as "stdin:shop" is no path, so no file has that plan. */
-static bool has_file(const struct search *x, const char *name)
+static bool has_file(const struct plan_search *x, const char *name)
 {
     char root[STRATA_PATH_SIZE] = ".";
     (void)strata_work_tree(x->h->dir, root);
@@ -179,7 +181,7 @@ static bool has_file(const struct search *x, const char *name)
 }
 
 /* Of several, the one with the most tasks in the text counts. */
-static int find_other_plan(struct search *x, enum plan_verdict choice)
+static int find_other_plan(struct plan_search *x, enum plan_verdict choice)
 {
     struct plan *p = x->p;
     struct plan_doubt best = {0};
@@ -215,7 +217,7 @@ static int find_other_plan(struct search *x, enum plan_verdict choice)
     return read_plan(x, best.name, &(struct plan_likeness){0});
 }
 
-static int identify(struct search *x, struct plan_question question)
+static int identify(struct plan_search *x, struct plan_question question)
 {
     struct plan *p = x->p;
     struct plan_likeness own;
@@ -240,7 +242,7 @@ static int identify(struct search *x, struct plan_question question)
 
 int plan_find_earlier(struct host *h, struct plan *p, struct plan_question question)
 {
-    struct search x = {.h = h, .p = p};
+    struct plan_search x = {.h = h, .p = p};
     p->former_name = NULL;
     p->is_chosen = question.choice != PLAN_IS_UNCLEAR;
     p->doubt = (struct plan_doubt){0};

@@ -2,10 +2,13 @@
 #include "runner/planner/plan_edits.h"
 
 #include "actions/output/plan_files.h"
-#include "base/git/git.h"
+#include "base/git/git_changes.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "engine/markdown/plan_text.h"
+
+/* Enough to show which folder needs a commit. */
+#define UNCOMMITTED_NAMED_MAX 8
 
 struct plans_in_use {
     struct host *h;
@@ -59,21 +62,29 @@ void plan_warn_of_uncommitted_design(struct host *h, const char *file)
     ST_AUTO(st_buf_release) struct st_buf design = st_buf_new();
     plan_design_files(root, file, &design);
 
+    const char *paths[ST_GIT_CHANGES_PATHS_MAX];
+    struct st_git_changes_query query = {.paths = paths};
+    struct st_str rest = st_buf_str(&design);
+    for (struct st_str line;
+         query.path_count < ST_GIT_CHANGES_PATHS_MAX && st_line_next(&rest, &line);)
+        paths[query.path_count++] = host_format(h, "%.*s", (int)line.n, line.p);
+    if (query.path_count == 0)
+        return;
+
     struct st_fault fault;
     struct st_git git;
     st_git_init_at(&git, ST_GIT_FOR_LANDING, root, &fault);
-    const char *names = "";
-    for (struct st_str rest = st_buf_str(&design), line; st_line_next(&rest, &line);) {
-        const char *name = host_format(h, "%.*s", (int)line.n, line.p);
-        ST_AUTO(st_buf_release) struct st_buf changes = st_buf_new();
-        bool is_known = st_git_read(&git, &changes, "--literal-pathspecs", "status", "--porcelain",
-                                    "--ignored", "--untracked-files=all", "--", name);
-        if (is_known && changes.n > 0)
-            names = host_format(h, "%s%s%s", names, names[0] != '\0' ? ", " : "", name);
-    }
+    ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
+    bool is_known = st_git_changes_read(&git, &query, &changes) == ST_OK;
     st_git_release(&git);
 
-    if (names[0] != '\0')
-        host_warn(h, "agents read the plan's design in their own worktrees, so commit it first: %s",
-                  names);
+    const char *names = "";
+    size_t count = 0;
+    for (struct st_git_change change; is_known && st_git_changes_next(&changes, &change);)
+        if (count++ < UNCOMMITTED_NAMED_MAX)
+            names = host_format(h, "%s%s%s", names, count > 1 ? ", " : "", change.path);
+    if (count > 0)
+        host_warn(h,
+                  "agents read the plan's design in their own worktrees, so commit it first: %s%s",
+                  names, count > UNCOMMITTED_NAMED_MAX ? " and more" : "");
 }

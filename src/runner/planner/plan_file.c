@@ -37,12 +37,12 @@ struct task_place {
     int priority; /* of the nearest heading that names one, as "## P1" does; or STRATA_PRIORITY_NONE */
 };
 
-struct open_heading {
+struct heading_above {
     struct st_str common_text; /* empty if it is not common */
     int priority;
 };
 
-static struct task_place place_below(const struct open_heading open[HEADING_LEVELS + 1])
+static struct task_place place_below(const struct heading_above open[HEADING_LEVELS + 1])
 {
     struct task_place place = {json_array(), STRATA_PRIORITY_NONE};
     for (size_t level = 1; level <= HEADING_LEVELS; level++) {
@@ -54,17 +54,17 @@ static struct task_place place_below(const struct open_heading open[HEADING_LEVE
     return place;
 }
 
-static void close_headings(struct open_heading open[HEADING_LEVELS + 1], size_t from_level)
+static void close_headings(struct heading_above open[HEADING_LEVELS + 1], size_t from_level)
 {
     for (size_t level = from_level; level <= HEADING_LEVELS; level++)
-        open[level] = (struct open_heading){.priority = STRATA_PRIORITY_NONE};
+        open[level] = (struct heading_above){.priority = STRATA_PRIORITY_NONE};
 }
 
 /* By the number of the line. */
 static struct task_place *find_places(struct plan *p)
 {
     struct task_place *places = plan_take(p, p->line_count + 1, sizeof *places);
-    struct open_heading open[HEADING_LEVELS + 1];
+    struct heading_above open[HEADING_LEVELS + 1];
     close_headings(open, 0);
     struct st_md md = {0};
     st_md_read(&md, p->text, false);

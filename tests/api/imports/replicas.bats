@@ -41,6 +41,16 @@ import_in() { # import_in NAME [OPTION...]
     for name in desk laptop desk; do strata -C "$name" sync; done
     try 0 -C desk list --json
     json '.data | sort_by(.seq) | map([.title, .priority]) == [["Dig", 0], ["Sow beans", 3]]'
-    try 0 -C desk sync
-    has "$output" " 0 pending"
+    try 0 -C desk pending
+    hasnt "$output" "2 places"
+}
+
+@test "tasks that two replicas have imported before a sync count once" {
+    join desk
+    join laptop
+    import_in desk
+    import_in laptop
+    for name in desk laptop desk; do strata -C "$name" sync; done
+    import_in desk --json
+    json '.data | .same == 2 and (has("changes") | not)'
 }

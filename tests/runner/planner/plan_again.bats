@@ -131,6 +131,14 @@ setup() {
     has "$(tasks)" $'4 ready Write the CSV\n5 ready Add the button\n6 held Release'
 }
 
+@test "a task goes on waiting for a running one that the model forgets" {
+    try 0 plan PLAN.md --yes --order-same-files -- model
+    strata claim 1
+    try 0 plan PLAN.md --yes --order-same-files -- model
+    has "$output" "0 changed"
+    has "$(tasks)" "2 waiting"
+}
+
 @test "a new order replaces the old one" {
     answers_changed '.tasks[1].needs = ["b"]'
     try 0 plan PLAN.md --yes -- model

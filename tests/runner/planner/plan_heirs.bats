@@ -57,6 +57,15 @@ field() { # field TASK NAME
     same "$(field 4 depends)" "[1,2]"
 }
 
+@test "a task that comes back gets the hold of the one that had its lines meanwhile" {
+    answers_changed '.tasks[1].lines = "5-10" | del(.tasks[2]) | .tasks[0].needs = ["c"]'
+    try 0 plan PLAN.md --yes -- model
+    strata update 1 --state blocked
+    answers "$ANSWER"
+    try 0 plan PLAN.md --yes -- model
+    same "$(tasks)" $'1 blocked Write the CSV\n2 blocked Add the button\n3 held Release'
+}
+
 @test "what no task inherits is named" {
     strata update 2 --state blocked
     strata add "Announce" --after 2
