@@ -42,13 +42,13 @@ static void drop_followed(struct merged_task *t)
 static struct merged_task *break_cycle(const struct merged_task *first, struct merged_task *last)
 {
     struct merged_task *weakest = last;
-    for (struct merged_task *t = last; t != first->before; t = t->before)
+    for (struct merged_task *t = last; t != NULL && t != first->before; t = t->before)
         if (weakness(t) > weakness(weakest))
             weakest = t;
     if (weakness(weakest) == NEVER_DROPPED)
         return last;
 
-    for (struct merged_task *t = last; t != weakest; t = t->before) {
+    for (struct merged_task *t = last; t != NULL && t != weakest; t = t->before) {
         t->visit = TASK_UNSEEN;
         t->depends_seen = 0;
     }

@@ -167,6 +167,7 @@ static int add_origin(struct task_import *m, const struct merged_task *t)
 /* If the links fill several records, the task must not be ready in between. So new dependencies come first. */
 static int write_task(struct task_import *m, const struct merged_task *t, unsigned *changed)
 {
+    ST_ASSERT(t->exists || t->source != NULL);
     const struct st_task_version *ours = &t->merge.ours, *result = &t->merge.result;
     size_t link_count = t->exists ? ours->depends.count : t->source->item->link_count;
     int code = st_import_make_room(m, link_count + result->depends.count);
@@ -342,7 +343,7 @@ static void report(struct task_import *m, const struct merged_task *t, unsigned 
                          r.dropped_dependency != NULL;
     if (m->is_three_way && concerns_user)
         m->options.report(m->plan.arg, &r);
-    else if (!m->is_three_way)
+    else if (!m->is_three_way && t->source != NULL)
         tell_outcome(m, t, &r);
 }
 

@@ -477,7 +477,7 @@ END
     has "$(strata list)" "in_progress"
     strata update 1 --state open >/dev/null
     same "$(strata ready --json | jq -c '[.data[].seq]')" '[1,2]'
-    try 0 import issues.jsonl --format beads --dry-run --json
+    try 0 import issues.jsonl --format beads --dry-run --overwrite --json
     json '.data.held == 1'
 }
 
