@@ -134,6 +134,7 @@ no_code() { # no_code NAME [OPTION OF add...]
     try 0 land
 
     try 0 import "$TOP/plan.md"
+    try 0 import "$TOP/plan.md" --overwrite
     state_is 1 cancelled
     state_is 2 undone
     has "$(strata report)" '2  is undone, so the tasks after it wait'
