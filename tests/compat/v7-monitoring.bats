@@ -62,6 +62,13 @@ operations() {
     has "$(strata status)" "running    known only on the coordinator"
 }
 
+@test "log --hide-internal" {
+    strata add first
+    strata lock acquire build
+    try 0 log --hide-internal --json
+    json '.data.entries | map(.kind) == ["task"]'
+}
+
 @test "status shows running operations, and no cancelled task" {
     for title in first second; do
         strata add $title

@@ -35,5 +35,6 @@ program_sources += files(
   'print_lines.c',
   'escapes_and_times.c',
   'timeline.c',
+  'timeline_bookkeeping.c',
   'timeline_entry.c',
 )

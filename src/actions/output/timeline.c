@@ -8,6 +8,7 @@
 #include "actions/output/timeline.h"
 
 #include "actions/output/escapes_and_times.h"
+#include "actions/output/timeline_bookkeeping.h"
 #include "actions/output/timeline_entry.h"
 #include "base/util/alloc.h"
 #include "engine/strong/rules/glob.h"
@@ -25,6 +26,7 @@ struct item {
     json_t *entry; /* JSON null: nothing to tell */
     uint64_t place, time_ms;
     uint64_t arrival_ms; /* 0: a record of another copy, until set_arrivals() */
+    bool is_automatic;   /* see out_event_is_automatic() */
 };
 
 struct source {
@@ -39,6 +41,7 @@ struct timeline {
     const struct out_timeline_query *q;
     struct source sources[SOURCES];
     struct task_events task;
+    bool task_is_automatic;
     char task_id[STRATA_TASK_SIZE]; /* of the query, in its usual spelling */
     json_t *task_keys;              /* its operations, as the names of members */
     char own[80];                   /* how the ids of this copy's records begin */
@@ -74,18 +77,21 @@ static void end_source(struct source *from)
     from->unread = from->floor;
 }
 
-static int push_event(struct timeline *t, const strata_event *e, json_t *entry)
+static int push_event(struct timeline *t, const strata_event *e, json_t *entry, bool is_automatic)
 {
     bool own = strncmp(e->id, t->own, strlen(t->own)) == 0;
     return push(&t->sources[RECORDS],
-                (struct item){entry, e->cursor, e->time_ms, own ? e->time_ms : 0});
+                (struct item){entry, e->cursor, e->time_ms, own ? e->time_ms : 0, is_automatic});
 }
 
 static int end_task(struct timeline *t)
 {
-    int code = t->task.record[0] != '\0' ? push_event(t, &t->task.last, out_entry_of_task(&t->task))
-                                         : STRATA_OK;
+    int code = STRATA_OK;
+    if (t->task.record[0] != '\0')
+        code = push_event(t, &t->task.last, out_entry_of_task(&t->task), t->task_is_automatic);
+
     task_events_end(&t->task);
+    t->task_is_automatic = false;
     return code;
 }
 
@@ -95,9 +101,11 @@ static int visit_event(void *arg, const strata_event *e)
     int code = task_events_same(&t->task, e) ? STRATA_OK : end_task(t);
     if (code != STRATA_OK)
         return code;
-    if (task_events_is(e))
-        return task_events_add(&t->task, e) ? STRATA_OK : STRATA_NO_MEMORY;
-    return push_event(t, e, out_entry_of_event(e));
+    if (!task_events_is(e))
+        return push_event(t, e, out_entry_of_event(e), false);
+
+    t->task_is_automatic |= out_event_is_automatic(e);
+    return task_events_add(&t->task, e) ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
 /* The first item of a window may have begun before it, so it is left to the next window. */
@@ -139,7 +147,8 @@ static int visit_command(void *arg, const strata_command *k)
             break;
         pop(from);
     }
-    return push(from, (struct item){out_entry_of_command(k), k->position, k->time_ms, k->time_ms});
+    return push(from,
+                (struct item){out_entry_of_command(k), k->position, k->time_ms, k->time_ms, false});
 }
 
 static int read_ledger(struct timeline *t, struct source *from)
@@ -193,17 +202,6 @@ static bool touches(const json_t *entry, const char *wanted)
                                st_glob_match(st_str_of(file), st_str_of(wanted)));
 }
 
-/* Under a budget, each attempt is an operation "work-TASK-RUN". It is "committed" also after a crash. */
-static bool is_bookkeeping(const struct timeline *t, const json_t *entry)
-{
-    struct st_str key = st_str_of(out_json_get(entry, "key"));
-    bool is_of_attempt = st_take_text(&key, "work-") && st_take_text(&key, t->task_id) &&
-                         st_take_text(&key, "-") && strspn(key.p, "0123456789abcdef") == key.n;
-    bool is_usual = has(entry, "action", "proposed") || has(entry, "action", "started") ||
-                    has(entry, "action", "committed");
-    return is_of_attempt && is_usual;
-}
-
 static bool is_of_task(const struct timeline *t, const json_t *entry)
 {
     if (has(entry, "task", t->q->task))
@@ -212,13 +210,16 @@ static bool is_of_task(const struct timeline *t, const json_t *entry)
     bool asks_for_operations = t->q->kind != NULL || t->q->key != NULL;
     return has(entry, "kind", "operation") &&
            json_object_get(t->task_keys, out_json_get(entry, "key")) != NULL &&
-           (asks_for_operations || !is_bookkeeping(t, entry));
+           (asks_for_operations || !out_entry_books_attempt(entry));
 }
 
 static bool fits(const struct timeline *t, const struct item *item)
 {
     const struct out_timeline_query *q = t->q;
     const json_t *e = item->entry;
+    if (q->hides_internal && out_entry_is_internal(e, item->is_automatic))
+        return false;
+
     return !json_is_null(e) && item->time_ms >= q->since_ms &&
            (q->until_ms == 0 || item->time_ms <= q->until_ms) && has(e, "agent", q->by) &&
            is_of_task(t, e) && has(e, "key", q->key) && has(e, "kind", q->kind) &&

@@ -15,6 +15,7 @@ struct out_timeline_query {
     const char *file; /* or a directory; from the top of the work tree */
     uint64_t since_ms, until_ms;
     const char *before, *after; /* cursors: "older" and "next" of an earlier page */
+    bool hides_internal;        /* see timeline_bookkeeping.h */
     size_t limit;
     size_t scan_max; /* ends the page early, once the filters have seen this many entries */
 };

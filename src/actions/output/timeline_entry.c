@@ -9,6 +9,7 @@
 
 struct sentence {
     const char *kind, *name, *action, *detail;
+    const char *verb;   /* for the text; NULL: the action */
     const char *member; /* the member of the entry that gets the name; NULL: none */
     const char *id, *agent, *replica;
     const char *holder; /* the agent whose work it concerns; NULL: none */
@@ -16,12 +17,21 @@ struct sentence {
     bool passive; /* it happened by itself; the agent only noticed it */
 };
 
+/* Programs know the kinds by their released names. The text has the usual terms. */
+static const char *noun_of(const char *kind)
+{
+    if (strcmp(kind, "copy") == 0)
+        return "replica";
+    return strcmp(kind, "secret") == 0 ? "access token" : kind;
+}
+
 static json_t *entry_of(struct sentence x)
 {
+    const char *verb = x.verb != NULL ? x.verb : x.action;
     const char *agent = x.passive ? "" : x.agent;
-    json_t *text = out_json_line("%s %s%s%s%s%s%s%s", x.kind, x.name, x.name[0] != '\0' ? " " : "",
-                                 x.action, agent[0] != '\0' ? " by " : "", agent,
-                                 x.detail[0] != '\0' ? ": " : "", x.detail);
+    json_t *text = out_json_line("%s %s%s%s%s%s%s%s", noun_of(x.kind), x.name,
+                                 x.name[0] != '\0' ? " " : "", verb, agent[0] != '\0' ? " by " : "",
+                                 agent, x.detail[0] != '\0' ? ": " : "", x.detail);
     json_t *entry = json_pack("{s:s,s:o,s:s,s:s,s:s,s:s,s:o}", "id", x.id, "time",
                               out_json_time(x.time_ms), "kind", x.kind, "action", x.action, "agent",
                               agent, "replica", x.replica, "text", text);
@@ -121,6 +131,16 @@ json_t *out_entry_of_event(const strata_event *e)
     return strcmp(e->entity, ST_RULES_ENTITY) == 0 ? with_words_of_pause(entry, e) : entry;
 }
 
+/* The action "held" covers every state in which no agent may take the task. Its detail begins with that state. */
+static void reword_hold(struct sentence *x)
+{
+    struct st_str rest = st_str_of(x->detail);
+    bool is_landing = st_take_text(&rest, "landing") && (rest.n == 0 || st_take_text(&rest, ", "));
+    x->verb = is_landing ? "submitted to the merge queue" : "put on hold";
+    if (is_landing)
+        x->detail = rest.p;
+}
+
 json_t *out_entry_of_task(const struct task_events *t)
 {
     if (t->action == NULL && t->detail.n == 0)
@@ -129,10 +149,19 @@ json_t *out_entry_of_task(const struct task_events *t)
     if (detail == NULL)
         return NULL;
     const char *kind = t->is_message ? "message" : "task";
-    return entry_of((struct sentence){
-        kind, t->entity + 1, t->action != NULL ? t->action : "changed", json_string_value(detail),
-        .member = kind, .holder = t->holder, .id = t->last.id, .agent = t->agent,
-        .replica = t->replica, .time_ms = t->last.time_ms});
+    struct sentence x = {kind,
+                         t->entity + 1,
+                         t->action != NULL ? t->action : "changed",
+                         json_string_value(detail),
+                         .member = kind,
+                         .holder = t->holder,
+                         .id = t->last.id,
+                         .agent = t->agent,
+                         .replica = t->replica,
+                         .time_ms = t->last.time_ms};
+    if (strcmp(x.action, "held") == 0)
+        reword_hold(&x);
+    return entry_of(x);
 }
 
 /* --- the ledger ------------------------------------------------------------------------------- */

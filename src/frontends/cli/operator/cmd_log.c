@@ -196,7 +196,7 @@ static int cmd_log(struct cli *c)
 const struct cli_command cli_log_commands[] = {
     {"log", "", 0, 0,
      {&opt_limit, &opt_follow, &opt_timeline, &opt_log_by, &opt_log_task, &opt_log_file,
-      &opt_log_key, &opt_log_kind, &opt_since_cursor, &opt_log_until, &opt_log_before, &opt_ops},
+      &opt_log_key, &opt_log_kind, &opt_log_hide_internal, &opt_since_cursor, &opt_log_until, &opt_log_before, &opt_ops},
      "list what happened; with --all, everything in one timeline",
      "--all prints tasks, messages, facts, files, claims, locks, reservations and operations in "
      "one list, in local time. Each filter implies --all.\n\n"

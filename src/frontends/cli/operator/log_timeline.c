@@ -17,6 +17,9 @@ const struct cli_option opt_log_file = {"--file", 0, "FILE",
 const struct cli_option opt_log_key = {"--key", 0, "KEY", "only this operation or lock", 0};
 const struct cli_option opt_log_kind = {"--kind", 0, OUT_TIMELINE_KINDS, "only this kind", 0};
 const struct cli_option opt_log_until = {"--until", 0, "T", "only up to this time", 0};
+const struct cli_option opt_log_hide_internal = {
+    "--hide-internal", 0, NULL,
+    "leave out locks, reservations, and Strata's own messages and bookkeeping", 0};
 const struct cli_option opt_log_before = {
     "--before", 0, "CURSOR", "the page before an earlier one, which names the cursor", 0};
 
@@ -31,8 +34,8 @@ static bool is_number(const char *text)
 bool cli_wants_timeline(const struct cli *c)
 {
     static const struct cli_option *const options[] = {
-        &opt_timeline, &opt_log_by,   &opt_log_task,  &opt_log_file,
-        &opt_log_key,  &opt_log_kind, &opt_log_until, &opt_log_before};
+        &opt_timeline, &opt_log_by,    &opt_log_task,   &opt_log_file,         &opt_log_key,
+        &opt_log_kind, &opt_log_until, &opt_log_before, &opt_log_hide_internal};
     for (size_t i = 0; i < sizeof options / sizeof options[0]; i++)
         if (cli_given(c, options[i]))
             return true;
@@ -63,6 +66,7 @@ static struct out_timeline_query read_query(struct cli *c)
         .file = file_filter(c),
         .until_ms = cli_time(c, &opt_log_until, true),
         .before = cli_value(c, &opt_log_before),
+        .hides_internal = cli_given(c, &opt_log_hide_internal),
         .limit = c->limit,
     };
     if (out_timeline_is_cursor(since))

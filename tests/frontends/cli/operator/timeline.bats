@@ -119,6 +119,40 @@ with open(sys.argv[1], "r+b") as f:
     try 1 log --all --limit 0
 }
 
+@test "--hide-internal leaves out locks, and Strata's own messages and bookkeeping" {
+    strata add build
+    strata claim 1 --agent crew-job-1
+    strata --agent crew-job-1 update 1 --attempts 3
+    strata comment 1 "mind the gap"
+    strata send crew-job-1 "Task 1 did not land, and is open again" --agent lander
+    strata send crew-job-1 "On task 1, I disagree"
+    strata inbox --agent crew-job-1
+    strata reserve 'src/*.c'
+    strata lock git -- true
+    strata once --key work-1-2a -- true
+    strata once --key deploy -- true
+    strata count strata:cost:USD +1
+    strata pause
+    same "$(told --hide-internal | cut -d: -f1)" "task 1 added by ann
+task 1 claimed by crew-job-1
+task 1 commented on by ann
+message 4 sent by ann
+operation deploy started by ann
+operation deploy committed by ann
+workspace paused by ann until resumed"
+    has "$(told)" "lock git taken"
+    has "$(told)" "did not land"
+    same "$(told --hide-internal --limit 5 | wc -l | xargs)" 5
+}
+
+@test "a hold has the usual words, and keeps its released action" {
+    strata add build
+    strata update 1 --state held
+    has "$(told)" "task 1 put on hold by ann"
+    try 0 log --all --json
+    json '.data.entries[-1].action == "held"'
+}
+
 @test "records of another copy stand where they arrived" {
     mkdir ../other
     strata -C ../other init --new
@@ -127,7 +161,7 @@ with open(sys.argv[1], "r+b") as f:
     strata fact set mine a 1
     strata lock git -- true
     strata merge-state ../other
-    same "$(told | grep -v ^copy | cut -d' ' -f2 | xargs)" "mine git git early"
+    same "$(told | grep -v ^replica | cut -d' ' -f2 | xargs)" "mine git git early"
     has "$(told -C ../other)" early
 }
 

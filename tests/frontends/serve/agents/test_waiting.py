@@ -223,7 +223,7 @@ class Revoking(ServedCase):
         self.assert_refused(self.server.call(self.secret, "beat"), 401, "was revoked")
         texts = [entry["text"] for entry in self.local("log", "--all")["entries"] if entry["kind"] == "secret"]
         self.assertEqual([text.split(" by ")[0] for text in texts],
-                         ["secret ci granted", "secret ci revoked", "secret ci granted"])
+                         ["access token ci granted", "access token ci revoked", "access token ci granted"])
 
 
 if __name__ == "__main__":

@@ -1,0 +1,81 @@
+/* timeline_bookkeeping.c - see timeline_bookkeeping.h. */
+#include "actions/output/timeline_bookkeeping.h"
+
+#include "base/util/text_scan.h"
+#include "engine/core/own_entities.h"
+#include "engine/core/stored_phrases.h"
+
+/* Each of Strata's messages repeats what an entry of its task says. The task's name stands between the two texts. */
+static const struct {
+    const char *before, *after;
+} notices[] = {
+    {ST_PHRASE_TASK, " " ST_PHRASE_NOT_LANDED},
+    {ST_PHRASE_COMMENT, ": "},
+    {ST_PHRASE_REJECTION, ": "},
+    {ST_PHRASE_TAKEOVER, ". "},
+    {ST_PHRASE_HANDOVER, " over to you"},
+};
+
+static bool is_notice(const char *message)
+{
+    for (size_t i = 0; i < sizeof notices / sizeof *notices; i++) {
+        struct st_str rest = st_str_of(message);
+        if (!st_take_text(&rest, notices[i].before) || strspn(rest.p, "0123456789") == 0)
+            continue;
+
+        rest = st_text_from(rest, strcspn(rest.p, " :."));
+        if (st_text_starts(rest, notices[i].after))
+            return true;
+    }
+    return false;
+}
+
+bool out_event_is_automatic(const strata_event *e)
+{
+    if (strcmp(e->attribute, "message") == 0)
+        return is_notice(e->value);
+
+    /* A job of a run stores its limit of attempts in each task that has none. */
+    return strcmp(e->attribute, "attempts") == 0 && e->first && strstr(e->agent, "-job-") != NULL;
+}
+
+static bool has(const json_t *entry, const char *member, const char *value)
+{
+    return strcmp(out_json_get(entry, member), value) == 0;
+}
+
+/* The key is "work-TASK-RUN". The operation is "committed" also after a crash. */
+bool out_entry_books_attempt(const json_t *entry)
+{
+    struct st_str key = st_str_of(out_json_get(entry, "key"));
+    if (!has(entry, "kind", "operation") || !st_take_text(&key, "work-"))
+        return false;
+
+    const char *run = strrchr(key.p, '-');
+    bool names_task = strspn(key.p, "0123456789") > 0;
+    bool names_run = run != NULL && run[1 + strspn(run + 1, "0123456789abcdef")] == '\0';
+    bool is_usual = has(entry, "action", "proposed") || has(entry, "action", "started") ||
+                    has(entry, "action", "committed");
+    return names_task && names_run && is_usual;
+}
+
+static bool is_own_fact(const json_t *entry)
+{
+    bool is_pause = has(entry, "action", "paused") || has(entry, "action", "stopped") ||
+                    has(entry, "action", "resumed");
+    return !is_pause && st_own_entity(st_str_of(out_json_get(entry, "entity"))) != NULL;
+}
+
+bool out_entry_is_internal(const json_t *entry, bool is_automatic)
+{
+    if (has(entry, "kind", "message"))
+        return is_automatic || has(entry, "action", "read");
+    if (has(entry, "kind", "task"))
+        return is_automatic && has(entry, "action", "changed");
+    if (has(entry, "kind", "fact"))
+        return is_own_fact(entry);
+    if (has(entry, "kind", "copy"))
+        return has(entry, "action", "updated");
+    return has(entry, "kind", "lock") || has(entry, "kind", "reservation") ||
+           out_entry_books_attempt(entry);
+}

@@ -1,0 +1,16 @@
+/* timeline_bookkeeping.h - which entries of the timeline are locks, or Strata's own messages and bookkeeping. */
+#ifndef ST_OUTPUT_TIMELINE_BOOKKEEPING_H
+#define ST_OUTPUT_TIMELINE_BOOKKEEPING_H
+
+#include "actions/output/json.h"
+
+/* Whether Strata, and not an agent, has chosen to write this attribute of a task or message. */
+bool out_event_is_automatic(const strata_event *e);
+
+/* Whether the entry is a usual step of the operation that books an attempt on a budget. */
+bool out_entry_books_attempt(const json_t *entry);
+
+/* `is_automatic`: one of the entry's events is. */
+bool out_entry_is_internal(const json_t *entry, bool is_automatic);
+
+#endif
