@@ -66,6 +66,8 @@ struct st_str st_md_join(struct st_md *md, struct st_str a, const char *between,
 struct st_str st_md_lowered(struct st_md *md, struct st_str text);
 /* Without white space at both ends. That includes no-break spaces. */
 struct st_str st_md_trim(struct st_str text);
+/* What an entity such as "&amp;" stands for. The result may lie in `room`. */
+struct st_str st_md_entity_text(struct st_str entity, char room[4]);
 /* The words that a reader sees, with single spaces and without markup. */
 struct st_str st_md_words(struct st_md *md, struct st_str text);
 /* A key that is equal for all spellings of one text. It is only good for comparing. */

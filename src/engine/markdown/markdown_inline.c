@@ -159,7 +159,7 @@ static bool is_comment(MD_TEXTTYPE type, struct st_str text)
 /* --- words ------------------------------------------------------------------------------------ */
 
 /* md4c has no table of entities. These are the ones that people type. Others stay as they are. */
-static struct st_str entity_text(struct st_str entity, char room[4])
+struct st_str st_md_entity_text(struct st_str entity, char room[4])
 {
     struct st_str names = ST_STR("&amp;& &lt;< &gt;> &quot;\" &apos;' &nbsp;\t &copy;© &reg;® "
                                  "&trade;™ &ndash;– &mdash;— &hellip;… &larr;← &rarr;→ &times;× "
@@ -187,7 +187,7 @@ static int add_words(MD_TEXTTYPE type, const char *p, MD_SIZE size, void *arg)
     if (is_comment(type, text))
         return 0;
     if (type == MD_TEXT_ENTITY)
-        text = entity_text(text, room);
+        text = st_md_entity_text(text, room);
     while (text.n > 0) {
         char c = *(st_take_text(&text, NO_BREAK_SPACE) ? " " : st_take_front(&text, 1).p);
         if (c != ' ' && c != '\t' && c != '\n' && c != '\r')

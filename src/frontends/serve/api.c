@@ -1,8 +1,10 @@
 /*
- * api.c - /api: turns a request into the words of commands. docs/reference/page.md describes the
- * forms.
+ * api.c - /api: turns a request into the words of commands, or parses its Markdown.
+ * docs/reference/page.md describes the forms.
  */
 #include "frontends/serve/serve.h"
+
+#include "frontends/serve/markdown_tree.h"
 
 static enum MHD_Result reply_json(const struct serve_request *r, unsigned status,
                                   const struct st_buf *body)
@@ -73,6 +75,37 @@ enum MHD_Result serve_api_read(const struct serve_request *r)
             "the body must be a short JSON array of commands, each an array of words");
     st_buf_add_char(&body, '[');
     (void)serve_run(r->server, json_incref(commands), false, &body);
+    st_buf_add_char(&body, ']');
+    return reply_json(r, MHD_HTTP_OK, &body);
+}
+
+static bool is_list_of_texts(const json_t *list)
+{
+    for (size_t i = 0; i < json_array_size(list); i++)
+        if (!json_is_string(json_array_get(list, i)))
+            return false;
+    return json_is_array(list);
+}
+
+enum MHD_Result serve_api_markdown(const struct serve_request *r)
+{
+    json_auto_t *texts = json_loadb(r->body.p, r->body.n, JSON_ALLOW_NUL, NULL);
+    if (!is_list_of_texts(texts) || json_array_size(texts) > SERVE_TEXTS_MAX)
+        return serve_refuse(r, MHD_HTTP_BAD_REQUEST, STRATA_USAGE,
+                            "the body is a short JSON array of texts");
+
+    ST_AUTO(st_buf_release) struct st_buf body = st_buf_new();
+    st_buf_add_char(&body, '[');
+    for (size_t i = 0; i < json_array_size(texts); i++) {
+        const json_t *text = json_array_get(texts, i);
+        json_auto_t *tree =
+            markdown_tree((struct st_str){json_string_value(text), json_string_length(text)});
+        st_buf_add_text(&body, i > 0 ? "," : "");
+        if (tree != NULL)
+            serve_add_json(&body, tree);
+        else
+            st_buf_add_text(&body, "null");
+    }
     st_buf_add_char(&body, ']');
     return reply_json(r, MHD_HTTP_OK, &body);
 }

@@ -28,6 +28,7 @@ struct serve_route {
 static const struct serve_route routes[] = {
     {"POST", "/api/run", SERVE_PERSON, serve_api_run},
     {"POST", "/api/read", SERVE_READER, serve_api_read},
+    {"POST", "/api/markdown", SERVE_READER, serve_api_markdown},
     {"GET", "/api/", SERVE_READER, serve_api_get},
     {"GET", "/events", SERVE_READER, serve_events},
     {"GET", "/health", SERVE_STRANGER, serve_health},

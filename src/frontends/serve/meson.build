@@ -69,6 +69,7 @@ serve_sources = files(
   'http_access.c',
   'http_replies.c',
   'http_routes.c',
+  'markdown_tree.c',
   'metrics.c',
   'notify_answer.c',
   'notify_main.c',

@@ -23,11 +23,13 @@
 #define SERVE_STREAMS_MAX 32
 /* An idle connection is closed after this time. */
 #define SERVE_IDLE_SECONDS 60
-/* A page loads with about 30 requests, and then makes two a second. */
+/* A page loads with about 50 requests, and then makes two a second. */
 #define SERVE_REQUESTS_PER_SECOND 50
 #define SERVE_REQUESTS_BURST      300
 /* Reads in one request. The page asks for up to 15. */
 #define SERVE_COMMANDS_MAX 32
+/* Markdown texts in one request. The dashboard sends more in several. */
+#define SERVE_TEXTS_MAX 256
 /* The answer of one request: about 50,000 tasks. Bytes. */
 #define SERVE_ANSWER_SIZE_MAX (16 * 1024 * 1024)
 /* Commands wait ten seconds for a lock; one that takes this long hangs. */
@@ -111,6 +113,7 @@ json_t *serve_read(const struct serve *server, json_t *words);
 
 enum MHD_Result serve_api_get(const struct serve_request *r);
 enum MHD_Result serve_api_read(const struct serve_request *r);
+enum MHD_Result serve_api_markdown(const struct serve_request *r);
 enum MHD_Result serve_api_run(const struct serve_request *r);
 enum MHD_Result serve_health(const struct serve_request *r);
 enum MHD_Result serve_metrics(const struct serve_request *r);

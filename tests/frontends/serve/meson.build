@@ -8,6 +8,9 @@ test('notify-answer', executable('test_notify_answer', 'test_notify_answer.c', '
     '../../../src/base/os/utf8_snprintf.c',
     include_directories: inc, dependencies: jansson))
 
+test('markdown-tree', executable('test_markdown_tree', 'test_markdown_tree.c', '../../../src/frontends/serve/markdown_tree.c',
+    include_directories: inc, dependencies: jansson, link_with: libstrata))
+
 if is_variable('strata_serve')
   command_tests += {'notify': files('notify.bats')}
 

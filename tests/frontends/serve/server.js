@@ -132,6 +132,13 @@ describe('strata serve', () => {
     await assert.rejects(send('/api/run', { ...keyed(), 'Transfer-Encoding': 'chunked' }, ' '.repeat(600000)));
   });
 
+  test('parses Markdown for a reader, within limits', async () => {
+    const trees = JSON.parse(await expect(200, '/api/markdown', keyed(), ['a', 'a'.repeat(70000), 'a\0']));
+    assert.deepEqual(trees, [{ kind: 'document', children: [{ kind: 'paragraph', children: ['a'] }] }, null, null]);
+    await expect(401, '/api/markdown', {}, ['a']);
+    for (const body of ['[', {}, [1], Array(257).fill('a')]) await expect(400, '/api/markdown', keyed(), body);
+  });
+
   test('leaves an edited file for its author to record', async () => {
     track(w, 'notes.md', 'top\n');
     w.as('bob', 'track', '--seen', 'notes.md');
