@@ -119,7 +119,7 @@ export function tasks() {
   scene('a failed task: retry, give away, cancel', async w => {
     const ids = ['lint', 'build', 'pack'].map(title => failed(w, title));
     w.add('ship', '--after', ids[2]);
-    await eventually(async () => assert.match(await page.innerText('.case-row'), /pack.*holds up 1 task/s));
+    await eventually(async () => assert.match(await page.innerText('.case-row'), /pack.*blocks 1 task/s));
     await answer('lint', '2 of 31 checks failed', 'Try again');
     await answer('build', 'otto', 'Give to', 'lena');
     await answer('pack', 'ship', 'Cancel');

@@ -21,7 +21,7 @@ cat >/dev/null
 echo '{"type":"system","subtype":"init","session_id":"s"}'
 case $('${STRATA}' show "$STRATA_TASK" | head -1) in
 *fares*)
-    say 'I add the fares. ${MARKUP} \u001b]0;title\u0007'
+    say 'I add the **fares**. ${MARKUP} \u001b]0;title\u0007'
     runs 'npm test'
     gets '12 tests pass\nthe second line'
     printf 'adult 12\nchild 7\nbike 3\n' >prices
@@ -93,7 +93,7 @@ async function type(key, selector, text) {
 async function readFailure() {
   await type('j', '#story', 'Failed');
   await sees('.attempts', /Attempt 1 .*job-\d.*failed.*Cannot find module 'sharp'/);
-  await sees('dialog', 'Kept tree');
+  await sees('dialog', 'Kept worktree');
   assert.equal(await page.locator('dialog .entries').count(), 0);
   await look('failure');
   await click('dialog .more', 'Show the history');
@@ -116,6 +116,7 @@ async function readFares() {
   assert.equal(await page.locator('.line.removed').count(), 0);
 
   await type('t', '.says', `${MARKUP} ⟨U+001B⟩]0;title`);
+  await sees('.says strong', 'fares');
   await sees('.runs', 'npm test');
   await click('.result summary', '12 tests pass');
   await sees('.result pre', 'the second line');

@@ -2,11 +2,14 @@
 
 import { after, describe } from 'node:test';
 import { browser } from './browser.js';
+import * as firstScreen from './first_screen.js';
 import * as machines from './machines.js';
+import * as markdown from './markdown.js';
 import * as mishaps from './mishaps.js';
 import * as needsYou from './needs_you.js';
 import * as night from './night.js';
 import * as pauses from './pauses.js';
+import * as replicas from './replicas.js';
 import * as report from './report.js';
 import * as sections from './sections.js';
 
@@ -20,6 +23,9 @@ describe('the page', () => {
     ...pauses,
     ...report,
     ...night,
+    ...firstScreen,
+    ...markdown,
+    ...replicas,
   }))
     addTests();
 });

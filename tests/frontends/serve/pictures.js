@@ -5,7 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { browser, faults, newPage, visit } from './browser.js';
-import { story } from './story.js';
+import { afterMixedRun } from './run_story.js';
 import { STRATA, World } from './world.js';
 
 const DEMO_NIGHT = fileURLToPath(new URL('../../../scripts/demo-night.sh', import.meta.url));
@@ -23,18 +23,19 @@ async function morning() {
   await visit(page, w);
   await page.keyboard.press('r');
   await page.locator('.lane a').first().waitFor();
+  await page.locator('.markdown.plain').first().waitFor({ state: 'detached' });
   await page.locator('dialog').screenshot({ path: join(directory, 'morning.png'), animations: 'disabled' });
   await w.stop();
 }
 
-/** The first screen of a busy workspace. */
+/** The first screen after a run that left work for an operator. */
 async function overview() {
-  const w = story();
+  const w = afterMixedRun();
   await w.serve();
 
   await page.setViewportSize({ width: 1280, height: 800 });
   await visit(page, w);
-  await page.locator('.blame li').first().waitFor();
+  await page.locator('.progress').waitFor();
   await page.locator('article [aria-disabled]').first().waitFor({ state: 'detached' });
   await page.screenshot({ path: join(directory, 'page.png'), animations: 'disabled' });
   await w.stop();

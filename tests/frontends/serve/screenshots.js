@@ -1,11 +1,12 @@
-// screenshots DIRECTORY - each part of the page at three widths, light and dark.
+// screenshots DIRECTORY [SCENE...] - each part of the dashboard at three widths, light and dark.
 
 import assert from 'node:assert/strict';
 import { browser, faults, newPage, visit, WIDTHS } from './browser.js';
+import { afterMixedRun, duringRun, mixedPlan, RUN } from './run_story.js';
 import { story } from './story.js';
+import { World } from './world.js';
 
-const w = story();
-await w.serve();
+const [directory, ...chosen] = process.argv.slice(2);
 const page = await newPage();
 
 /** @param {string} name @param {string} selector What has to be in view. */
@@ -15,28 +16,82 @@ async function capture(name, selector) {
     .first()
     .evaluate(element => element.scrollIntoView());
   await page.locator('article [aria-disabled]').first().waitFor({ state: 'detached' });
+  await page.locator('.markdown.plain').first().waitFor({ state: 'detached' });
   for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
     await page.emulateMedia({ colorScheme });
-    await page.screenshot({ path: `${process.argv[2]}/${name}-${page.viewportSize()?.width}-${colorScheme}.png` });
+    await page.screenshot({ path: `${directory}/${name}-${page.viewportSize()?.width}-${colorScheme}.png` });
   }
 }
 
-for (const width of WIDTHS) {
-  await page.setViewportSize({ width, height: 900 });
-  await visit(page, w);
-  await page.locator('.blame li').first().waitFor();
-  for (const id of ['needs', 'agents', 'tasks', 'timeline', 'facts']) await capture(id, `#${id}`);
-  for (const kind of ['overlap', 'failed']) {
-    await page.locator(`.case-row:has([data-shape=${kind}])`).click();
-    await capture(kind, '#case, li:has(article)');
+/** @param {World} w @param {() => Promise<void>} captures */
+async function atEachWidth(w, captures) {
+  await w.serve();
+  for (const width of WIDTHS) {
+    await page.setViewportSize({ width, height: 900 });
+    await visit(page, w);
+    await captures();
   }
-  await page.locator('#claimed a').first().click();
-  await capture('task', 'dialog:has(#story)');
-  await page.keyboard.press('Escape');
-  await page.getByRole('button', { name: 'Graph' }).click();
-  await capture('graph', '#tasks');
+  await page.goto('about:blank');
+  await w.stop();
 }
+
+const fleet = () =>
+  atEachWidth(story(), async () => {
+    await page.locator('.blame li').first().waitFor();
+    for (const id of ['needs', 'agents', 'tasks', 'replicas', 'timeline', 'facts']) await capture(id, `#${id}`);
+    for (const kind of ['overlap', 'failed']) {
+      await page.locator(`.case-row:has([data-shape=${kind}])`).click();
+      await capture(kind, '#case, li:has(article)');
+    }
+    await page.locator('#claimed a').first().click();
+    await capture('task', 'dialog:has(#story)');
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: 'Graph' }).click();
+    await capture('graph', '#tasks');
+  });
+
+const empty = () => atEachWidth(new World(), () => capture('empty', 'body'));
+
+async function active() {
+  const w = mixedPlan();
+  w.add('Load test: the first hour of summer sales');
+  w.add('Release notes', '--after', '6');
+  await duringRun(w, () =>
+    atEachWidth(w, async () => {
+      await page.locator('#agents', { hasText: 'Load test' }).waitFor();
+      await capture('active-run', 'body:has(.progress [data-tone=moving]):has([data-tone=failed])');
+    }),
+  );
+}
+
+const ended = () =>
+  atEachWidth(afterMixedRun(), async () => {
+    await capture('ended-run', 'body:has(.progress)');
+    await page.locator('.case-row', { hasText: 'Drop the old' }).click();
+    await capture('stalled', 'body:has(.by-hand)');
+    await page.locator('#closed a', { hasText: 'season' }).click();
+    await capture('markdown', 'dialog:has(table)');
+    await page.keyboard.press('Escape');
+    await page.locator('#stopped a', { hasText: 'Drop the old' }).click();
+    await capture('not-done', 'dialog:has(.why)');
+  });
+
+async function report() {
+  const w = mixedPlan();
+  for (const port of ['Aberdeen', 'Kirkwall', 'Lerwick', 'Stromness']) w.add(`Sell tickets from ${port}`);
+  w.attempt('crew', ...RUN, '--jobs', '2');
+  for (let n = 1; n <= 60; n++) w.add(`Redirect old link ${n}`, '--after', '5');
+  await atEachWidth(w, async () => {
+    await page.keyboard.press('r');
+    await capture('report', 'dialog:has(.lane)');
+    await capture('report-done', '.report-list:has(.markdown strong)');
+    await capture('report-end', '.report-list .more');
+  });
+}
+
+for (const [name, scene] of Object.entries({ fleet, empty, active, ended, report }))
+  if (chosen.length === 0 || chosen.includes(name)) await scene();
+
 await browser.close();
-await w.stop();
 assert.deepEqual(faults, []);
-console.log(`the pictures are in ${process.argv[2]}`);
+console.log(`the pictures are in ${directory}`);

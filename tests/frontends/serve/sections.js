@@ -33,6 +33,22 @@ async function filterTimeline() {
 }
 
 export function timeline() {
+  scene('the timeline hides locks and internal messages unless asked', async w => {
+    w.add('build');
+    w.as('bob', 'claim', '1');
+    w.as('ann', 'comment', '1', 'mind the gap');
+    for (let n = 0; n < 12; n++) w.attempt('bob', 'lock', 'staging', '--', 'true');
+    w.as('ann', 'send', 'bob', 'hello');
+    await sees('#timeline li', 'hello');
+    await sees('#timeline li', 'build');
+    assert.doesNotMatch(await page.innerText('#timeline ol'), /staging|On task/);
+
+    await page.getByLabel('Show locks and internal messages').check();
+    await sees('#timeline li', 'Lock staging');
+    await click('#timeline .more', 'Earlier');
+    await sees('#timeline li', 'On task 1: mind the gap');
+  });
+
   scene(
     'the timeline drops entries that become older than its filter [preload]',
     async w => {

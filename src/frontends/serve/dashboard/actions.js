@@ -38,22 +38,27 @@ export const withArguments = (args, options = []) =>
   args.some(word => plain(word).startsWith('-')) ? [...options, '--', ...args] : [...args, ...options];
 
 /** A command line. A click copies it.
- * @param {Word[]} words */
-export function command(words) {
-  const typed = shellWords(words);
-  const line = typed.join(' ');
+ * @param {string} line @param {View} shown @param {number} [tabindex] */
+export function commandLine(line, shown = h('bdi', { dir: 'ltr' }, line), tabindex) {
   async function onclick() {
     await navigator.clipboard.writeText(line);
     copied = line;
     draw();
   }
-  const shown = typed.map(word => [h('bdi', { dir: 'ltr' }, word.length > 160 ? `${word.slice(0, 160)}…` : word), ' ']);
   return h(
     'button.command',
-    { type: 'button', tabindex: -1, title: 'Copy this command', onclick },
+    { type: 'button', tabindex, title: 'Copy this command', onclick },
     h('code', {}, shown),
-    copied === line && h('b', {}, 'copied'),
+    copied === line && h('b', {}, ' copied'),
   );
+}
+
+/** The Tab key skips it, because a button beside it has the same effect.
+ * @param {Word[]} words */
+export function command(words) {
+  const typed = shellWords(words);
+  const shown = typed.map(word => [h('bdi', { dir: 'ltr' }, word.length > 160 ? `${word.slice(0, 160)}…` : word), ' ']);
+  return commandLine(typed.join(' '), shown, -1);
 }
 
 /** @param {Action} action */

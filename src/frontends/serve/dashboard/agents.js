@@ -4,7 +4,7 @@ import { h } from './dom.js';
 import { icon } from './icons.js';
 import { age, failure, href, more, section, taskLink, text } from './parts.js';
 import { read, update } from './store.js';
-import { agents, board, cases, reservedBy, running } from './workspace.js';
+import { agents, board, cases, reservedBy, running, status } from './workspace.js';
 
 const AGENTS_SHOWN = 8;
 const HOLDINGS_SHOWN = 4;
@@ -21,7 +21,7 @@ const caseOf = ({ agent }) =>
 const rank = one => [isStuck(one), caseOf(one), !isQuiet(one), true].findIndex(Boolean);
 
 /** @param {Agent} one */
-function holdings({ agent, tasks, claimed_at, status }) {
+function holdings({ agent, tasks, claimed_at, status: report }) {
   const claimed =
     board()
       .data?.claimed.tasks.filter(task => task.holder === agent)
@@ -30,7 +30,7 @@ function holdings({ agent, tasks, claimed_at, status }) {
   const things = [...locks.map(lock => `lock ${lock.name}`), ...reservedBy(agent)];
   return [
     claimed.map(({ seq, title }) => h('p', {}, taskLink({ seq, title }))),
-    !status && claimed_at && h('p.soft', {}, `claimed ${age(claimed_at)} ago`),
+    !report && claimed_at && h('p.soft', {}, `claimed ${age(claimed_at)} ago`),
     tasks > claimed.length && h('p.soft', {}, `${tasks} claimed in all`),
     things.length > 0 &&
       h(
@@ -46,7 +46,7 @@ function holdings({ agent, tasks, claimed_at, status }) {
 function row(one) {
   const waits = caseOf(one);
   const attempt = running().find(({ job }) => job === one.agent);
-  const elsewhere = one.replica && one.replica !== read('status').data?.name;
+  const elsewhere = one.replica && one.replica !== status().data?.name;
   return h(
     'li',
     { key: `${one.agent}@${one.replica}` },
@@ -89,7 +89,7 @@ export function agentsSection() {
     h('ul', {}, (state.all ? sorted : sorted.slice(0, AGENTS_SHOWN)).map(row)),
     data &&
       sorted.length === 0 &&
-      h('p.soft', {}, 'None is at work. An agent appears here once it starts a session or claims a task.'),
+      h('p.soft', {}, 'No agent is active. An agent appears here once it starts a session or claims a task.'),
     rest > 0 && more(state.all ? 'Fewer' : `${rest} more`, () => update(state, { all: !state.all })),
     h(
       'datalist',

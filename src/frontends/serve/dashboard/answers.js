@@ -3,7 +3,8 @@
 import { button } from './actions.js';
 import { h } from './dom.js';
 import { bound, discard, draft, field } from './fields.js';
-import { block, text } from './parts.js';
+import { text } from './parts.js';
+import { terminalStep } from './steps.js';
 
 /** Where a button needs other words than a terminal. @type {Record<string, string>} */
 const LABELS = {
@@ -60,7 +61,7 @@ export function answers(one, disabled, answered, place = 'case') {
 
   /** @param {Answer} answer @param {number} index */
   function choice(answer, index) {
-    if (answer.terminal) return h('div', {}, h('p', {}, `${answer.label}. In a terminal, run:`), block(answer.command));
+    if (answer.terminal) return terminalStep({ label: answer.label, command: answer.command });
     const label = answer.input?.label ?? '';
     const words = wordsOf(answer, form[label] ?? firstText(one));
     const input =
@@ -90,6 +91,6 @@ export function answers(one, disabled, answered, place = 'case') {
     { id: `${place}-answers` },
     shared && field(shared, h('textarea', { ...bound(form, shared, firstText(one)), required: true })),
     one.answers.map(choice),
-    one.kind === 'doubt' && h('p.soft', {}, 'You cannot take this answer back: agents act on it at once.'),
+    one.kind === 'doubt' && h('p.soft', {}, 'You cannot take this answer back: agents act on it immediately.'),
   );
 }

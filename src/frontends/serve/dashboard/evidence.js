@@ -2,7 +2,7 @@
 
 import { server } from './connection.js';
 import { h } from './dom.js';
-import { block, capital, details, failure, group, href, sheet, terminal, text, time } from './parts.js';
+import { block, capital, details, failure, group, href, prose, sheet, terminal, text, time } from './parts.js';
 import { hasLibrary, read } from './store.js';
 import { historyOf } from './timeline.js';
 
@@ -10,6 +10,9 @@ import { historyOf } from './timeline.js';
 const COMPARED_MAX = 3000;
 /** A value up to this length is shown large. */
 const SHORT_MAX = 24;
+
+/** The evidence that agents write in Markdown. The `data` of a task to approve is shown exactly as it is. */
+const PROSE = ['question', 'result', 'checkpoint'];
 
 /** Marks the words that the other version lacks.
  * @param {string} version @param {string} other @returns {View} */
@@ -60,13 +63,17 @@ function operation(one, output) {
       ['Started', one.started_at && [one.holder && [text(one.holder), ', '], time(one.started_at)]],
       [
         'Directory',
-        one.directory && (one.directory === server.tree ? 'the top of this work tree' : text(one.directory)),
+        one.directory && (one.directory === server.tree ? 'the top of this worktree' : text(one.directory)),
       ],
       ['Task', one.task && h('a.link', { href: href({ task: String(one.task) }) }, `#${one.task}`)],
       ['Evidence', one.evidence && block(one.evidence)],
     ]),
   ];
 }
+
+/** @param {Case['evidence']['shown']} rows */
+export const shownDetails = rows =>
+  details(rows.map(row => [capital(row.label), PROSE.includes(row.label) ? prose(row.text) : block(row.text)]));
 
 /** @param {Case} one */
 export function evidence(one) {
@@ -75,7 +82,7 @@ export function evidence(one) {
   if (one.evidence.operation) return operation(one.evidence.operation, output);
   return [
     terminal('', output),
-    details(shown.filter(row => row.text !== output).map(row => [capital(row.label), block(row.text)])),
+    shownDetails(shown.filter(row => row.text !== output)),
     one.evidence.task && h('a.link', { href: href({ task: one.subject }) }, 'The task and its history'),
   ];
 }

@@ -4,7 +4,7 @@ import { find, h } from './dom.js';
 import { icon } from './icons.js';
 import { count, failure, href, taskLink, text } from './parts.js';
 import { hasLibrary, read, update } from './store.js';
-import { board, caseAt, cases, openCount, taskOf } from './workspace.js';
+import { board, caseAt, cases, openCount, stalled, taskOf } from './workspace.js';
 
 const NODES_MAX = 60;
 /** Even if a chain branches at every step, this many of its tasks fit a screen. */
@@ -70,7 +70,8 @@ function line(layout, [from, to]) {
 
 /** @param {Task} task @param {Point} at @param {boolean} isCentre */
 function node(task, at, isCentre) {
-  const waits = caseAt(task);
+  const pending = caseAt(task);
+  const waits = pending !== undefined || stalled().some(one => one.seq === task.seq);
   const style = {
     left: `${at.x - NODE.width / 2}px`,
     top: `${at.y - NODE.height / 2}px`,
@@ -84,7 +85,7 @@ function node(task, at, isCentre) {
     h(
       'span.name',
       {},
-      icon(waits?.kind ?? task.state, task.state),
+      icon(pending?.kind ?? task.state, task.state),
       h('span.soft', {}, `#${task.seq}`),
       h('span.cut.end', { class: waits ? 'you' : 'soft' }, waits ? 'needs you' : text(task.holder)),
     ),

@@ -25,8 +25,8 @@ function goToAnswer(number, within) {
 
 /** @type {[key: string, meaning: string, run: () => unknown][]} */
 const KEYS = [
-  ['j', 'Next case', () => stepCase(1)],
-  ['k', 'Previous case', () => stepCase(-1)],
+  ['j', 'Next item that needs you', () => stepCase(1)],
+  ['k', 'Previous item', () => stepCase(-1)],
   ['e', 'Write the evidence or the text; Esc leaves the field', () => find('article :is(textarea, input)')?.focus()],
   ['c', 'Copy the command of the answer', copyCommand],
   ['u', 'Undo the last answer, if a command can do that', undo],
@@ -44,7 +44,7 @@ const KEYS = [
 /** Each of these but `e` belongs to a link or button of the sheet. @type {[key: string, meaning: string][]} */
 const REVIEW_KEYS = [
   ['j k', 'Next and previous task of the report'],
-  ['s d t c', 'Story, diff, transcript and check'],
+  ['s d t c', 'Summary, diff, transcript and check'],
   ['e', 'Write the comment or the answer'],
   ['u', 'Undo the landed task; it asks first'],
   ['r', 'Back to the report'],
@@ -79,7 +79,7 @@ export function keysSheet() {
     details(KEYS.map(([key, meaning]) => [key, meaning])),
     group('In the report, and in a task'),
     details(REVIEW_KEYS),
-    h('label.name', {}, toggle, 'Single keys work on this page'),
+    h('label.name', {}, toggle, 'Use single-key shortcuts'),
   );
 }
 

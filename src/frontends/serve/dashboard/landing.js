@@ -29,5 +29,5 @@ export function landingQueue(columns) {
   if (!columns || columns.stopped.count === 0) return null;
   const queue = read('landing list').data?.queue ?? [];
   if (queue.length === 0) return null;
-  return h('div', { id: 'landing' }, group('Landing', queue.length), h('ul', {}, queue.slice(0, SHOWN).map(line)));
+  return h('div', { id: 'landing' }, group('Merge queue', queue.length), h('ul', {}, queue.slice(0, SHOWN).map(line)));
 }

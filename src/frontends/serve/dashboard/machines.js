@@ -1,10 +1,10 @@
 // "Machines": the members and guests of the cluster, and what to do about them.
 
 import { h } from './dom.js';
-import { section, text } from './parts.js';
-import { read } from './store.js';
+import { section, text, withCode } from './parts.js';
+import { status } from './workspace.js';
 
-const cluster = () => read('status').data?.cluster;
+const cluster = () => status().data?.cluster;
 
 /** @param {Cluster} all @param {Machine} one */
 function row({ leader, preferred }, { name, address, self, role, reachable, lag }) {
@@ -20,16 +20,7 @@ function row({ leader, preferred }, { name, address, self, role, reachable, lag 
 
 /** It may begin with the name of a machine, which keeps its case.
  * @param {string} advice */
-const adviceRow = advice =>
-  h(
-    'p.notice.warn',
-    {},
-    h(
-      'span',
-      {},
-      advice.split('`').map((part, index) => (index % 2 ? h('code', {}, part) : part)),
-    ),
-  );
+const adviceRow = advice => h('p.notice.warn', {}, h('span', {}, withCode(advice)));
 
 export const clusterTrouble = () =>
   cluster()?.available === false && [

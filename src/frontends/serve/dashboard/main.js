@@ -10,11 +10,13 @@ import { onKey } from './keys.js';
 import { clusterTrouble, machinesSection } from './machines.js';
 import { needsSection } from './needs.js';
 import { clock, sentence, text } from './parts.js';
+import { replicasSection } from './replicas.js';
 import { dialog, followAddress } from './routes.js';
-import { draw, health, read, refresh, start } from './store.js';
+import { runSection } from './run.js';
+import { draw, health, refresh, start } from './store.js';
 import { tasksSection } from './tasks.js';
 import { timelineSection } from './timeline.js';
-import { agents, openCount, pending } from './workspace.js';
+import { agents, needsCount, openCount, status } from './workspace.js';
 
 const SCHEMES = ['system', 'light', 'dark'];
 const scheme = () => localStorage.getItem('scheme') ?? 'system';
@@ -26,18 +28,20 @@ function nextScheme() {
 
 /** What is wrong with the page as a whole. */
 function trouble() {
-  const { data, error = health.error } = read('status');
+  const { data, error = health.error } = status();
   if (health.error && health.at) {
     return [
       sentence(health.error.message),
       sentence(health.error.hint),
-      `You see the state of ${clock(health.at)}, and cannot answer. The page keeps trying.`,
+      `You see the state of ${clock(health.at)}, and cannot answer. The dashboard keeps trying.`,
     ];
   }
   if (error) return [sentence(error.message), sentence(error.hint)];
   if (data?.read_only)
     return sentence('Strata cannot write here, so answers will fail. The disk may be full; see `strata doctor`');
-  return server.isNewer ? ['Strata was updated. ', h('a.link', { href: '/' }, 'Load the new page')] : clusterTrouble();
+  return server.isNewer
+    ? ['Strata was updated. ', h('a.link', { href: '/' }, 'Reload the dashboard')]
+    : clusterTrouble();
 }
 
 /** @param {string} name @param {number} waiting */
@@ -74,7 +78,7 @@ function top(name, waiting) {
 
 function body() {
   const name = server.tree.split('/').pop() ?? '';
-  const waiting = pending().data?.total ?? 0;
+  const waiting = needsCount();
   const badge = health.error ? '(!) ' : waiting > 0 ? `(${waiting}) ` : '';
   document.title = `${badge}${name && `${name} · `}Strata`;
   document.documentElement.dataset.scheme = scheme();
@@ -85,9 +89,11 @@ function body() {
     h(
       'main',
       { hidden: !health.at },
+      runSection(),
       h('div.now', {}, needsSection(), agentsSection()),
       tasksSection(),
       budgetsSection(),
+      replicasSection(),
       machinesSection(),
       h('div.past', {}, timelineSection(), factsSection()),
     ),

@@ -1,4 +1,4 @@
-// "Needs you": the list of cases, and which one is open.
+// "Needs you": the list of pending items and stalled tasks, and which one is open.
 
 import { command, forget, outcome, refusalAt } from './actions.js';
 import { answers } from './answers.js';
@@ -6,15 +6,17 @@ import { find, h } from './dom.js';
 import { evidence } from './evidence.js';
 import { icon } from './icons.js';
 import { age, count, failure, group, href, more, phone, section, taskLink, text, time } from './parts.js';
+import { stalledDetails, stalledItems, stalledRow } from './stalled.js';
+import { stepList } from './steps.js';
 import { draw, read, update } from './store.js';
-import { cases, limits, pending, taskOf, titleOf } from './workspace.js';
+import { agents, cases, limits, needsCount, pending, stalled, status, taskOf, titleOf } from './workspace.js';
 
 /** A click must not answer a case that has just appeared under the pointer. */
 const GUARD_MS = 700;
 
 /** @type {Record<string, string>} */
 const KINDS = {
-  conflict: 'Two values',
+  conflict: 'Conflict',
   overlap: 'Overlap',
   doubt: 'Operation in doubt',
   approval: 'Approval',
@@ -28,14 +30,15 @@ const KINDS = {
   storage: 'Storage',
   coordinator: 'Coordinator',
   cluster: 'Cluster',
-  cycle: 'Cycle of tasks',
+  cycle: 'Dependency cycle',
   dependency: 'Unclear dependency',
   question: 'Question',
   stopped: 'Stopped worker',
+  key: 'Duplicate key',
   recurring: 'Recurring task',
-  landing: 'Landing is held',
+  landing: 'Merge queue paused',
   unlanded: 'Not landed',
-  bypass: 'An agent moved the target',
+  bypass: 'An agent moved the target branch',
   guarded: 'Guarded files',
   file: 'Shared file',
   request: 'Pull request',
@@ -43,12 +46,12 @@ const KINDS = {
 };
 
 const state = {
-  /** It stays open even if it is settled elsewhere. @type {Case | undefined} */
+  /** A pending item stays open even if it is settled elsewhere. @type {Need | undefined} */
   open: undefined,
-  /** The list does not change while the pointer moves over it. @type {Case[] | undefined} */
+  /** The list does not change while the pointer moves over it. @type {Need[] | undefined} */
   frozen: undefined,
   thaw: 0,
-  /** The case that this page has answered, until the list lacks it. @type {Case | undefined} */
+  /** The case that this page has answered, until the list lacks it. @type {Need | undefined} */
   answered: undefined,
   /** The id that a link asks for. */
   linked: '',
@@ -56,19 +59,31 @@ const state = {
   guarded: 0,
 };
 
-/** The id of a conflict comes back with the next conflict of that value.
- * @param {Case} one @param {Case | undefined} other */
-const same = (one, other) =>
-  one.id === other?.id && one.since === other.since && one.evidence.exact_id === other.evidence.exact_id;
+/** @param {Need} one @returns {one is StalledItem} */
+const isStalled = one => 'tasks' in one;
 
-const unanswered = () => cases().filter(one => !same(one, state.answered));
+/** The id of a conflict comes back with the next conflict of that value.
+ * @param {Need} one */
+const identity = one => (isStalled(one) ? one.id : `${one.id} ${one.since} ${one.evidence.exact_id}`);
+
+/** @param {Need} one @param {Need | undefined} other */
+const same = (one, other) => other !== undefined && identity(one) === identity(other);
+
+/** @param {Need} one */
+const isBlocking = one => isStalled(one) || one.blocking;
+
+/** In the order of the list.
+ * @returns {Need[]} */
+const needs = () => [...cases().filter(isBlocking), ...stalledItems(), ...cases().filter(one => !isBlocking(one))];
+
+const unanswered = () => needs().filter(one => !same(one, state.answered));
 
 function guard() {
   clearTimeout(state.guarded);
   state.guarded = setTimeout(() => update(state, { guarded: 0 }), GUARD_MS);
 }
 
-/** @param {Case | undefined} one */
+/** @param {Need | undefined} one */
 function choose(one) {
   if (phone.matches) guard();
   if (refusalAt('case')) forget('case');
@@ -86,9 +101,9 @@ export function stepCase(by) {
   if (next) choose(next);
 }
 
-/** @param {Case} one */
+/** @param {Need} one */
 function moveOn(one) {
-  const index = cases().findIndex(other => same(other, one));
+  const index = needs().findIndex(other => same(other, one));
   Object.assign(state, { answered: one, frozen: undefined });
   guard();
   choose(phone.matches ? undefined : unanswered()[index]);
@@ -97,10 +112,12 @@ function moveOn(one) {
 /** Brings the open case up to date with the list. */
 function follow() {
   if (!pending().data) return;
-  if (!state.guarded && !cases().some(one => same(one, state.answered))) state.answered = undefined;
+  if (!state.guarded && !needs().some(one => same(one, state.answered))) state.answered = undefined;
   const list = unanswered();
   const current = list.find(one => one.id === state.linked) ?? list.find(one => same(one, state.open));
-  state.open = current ?? state.open;
+  // A stalled task has no answer to report, so it just leaves.
+  const stays = state.open !== undefined && !isStalled(state.open);
+  state.open = current ?? (stays ? state.open : undefined);
   state.linked = '';
   if (state.open || phone.matches || list.length === 0) return;
   state.open = list[0];
@@ -111,7 +128,7 @@ function follow() {
 function settled(one, { settled: entry, case: newer }) {
   const refused = refusalAt('case');
   const late = refused && refused.code !== 'outcome_unknown';
-  const over = late ? 'Your answer came too late. ' : 'This no longer waits for you. ';
+  const over = late ? 'Your answer came too late. ' : 'This no longer needs you. ';
   return h(
     'div.notice.settled',
     { role: 'status', key: one.id },
@@ -136,21 +153,35 @@ function heldUp(one) {
     h(
       'p.holds',
       {},
-      h('b', {}, 'Holds up'),
+      h('b', {}, 'Blocks'),
       taskLink({ seq: first.id, title: first.title }),
       rest > 0 && h('a.link', { href: href({ chain: taskOf(one) }) }, `and ${count(rest, 'more task')}`),
     )
   );
 }
 
-/** @param {Case} one */
+/** @param {StalledItem} one */
+function stalledArticle(one) {
+  const steps = stepList(one.tasks[0].steps, { place: 'case', disabled: state.guarded !== 0, done: () => moveOn(one) });
+  return h(
+    'article',
+    { key: one.id, 'aria-label': 'Stalled task' },
+    stalledDetails(one),
+    steps,
+    failure(refusalAt('case')),
+  );
+}
+
+/** @param {Need} one */
 function article(one) {
+  if (isStalled(one)) return stalledArticle(one);
+
   // A case can also leave the list because others have moved in front of it.
   const fate = cases().some(other => same(other, one)) ? undefined : read('pending', ['--', one.id]).data;
   const gone = fate && !same(one, fate.case ?? undefined);
   return h(
     'article',
-    { key: one.id, 'aria-label': 'Case' },
+    { key: one.id, 'aria-label': 'Pending item' },
     h(
       'header',
       {},
@@ -165,34 +196,47 @@ function article(one) {
 }
 
 /** @param {Case} one */
+const pendingRow = one => [
+  icon(one.kind),
+  h('span.clamp', {}, text(titleOf(one))),
+  h('span.soft', {}, age(one.since)),
+  h(
+    'span.soft.below',
+    {},
+    KINDS[one.kind],
+    one.holds_up.count > 0 && [' · ', h('b', {}, `blocks ${count(one.holds_up.count, 'task')}`)],
+  ),
+];
+
+/** @param {Need} one */
 function row(one) {
   const open = same(one, state.open);
   const onclick = () => choose(open && phone.matches ? undefined : one);
+  const content = isStalled(one) ? stalledRow(one) : pendingRow(one);
   return h(
     'li',
     { key: one.id },
-    h(
-      'button.case-row',
-      { 'aria-expanded': String(open), onclick },
-      icon(one.kind),
-      h('span.clamp', {}, text(titleOf(one))),
-      h('span.soft', {}, age(one.since)),
-      h(
-        'span.soft.below',
-        {},
-        KINDS[one.kind],
-        one.holds_up.count > 0 && [' · ', h('b', {}, `holds up ${count(one.holds_up.count, 'task')}`)],
-      ),
-    ),
+    h('button.case-row', { 'aria-expanded': String(open), onclick }, content),
     open && phone.matches && article(one),
   );
 }
 
+/** @param {string} title @param {string} advice @param {string[]} words */
+const note = (title, advice, words) => h('div.calm', {}, h('b', {}, title), h('p.soft', {}, advice), command(words));
+
+/** In place of an empty list. */
 function calm() {
+  const { run, tasks } = status().data ?? {};
+  const someoneWorks = run?.active || agents().some(one => one.state === 'alive');
+  if (tasks?.ready && !someoneWorks) {
+    const title = `No agent is active here, and ${count(tasks.ready, 'task')} could start.`;
+    return note(title, 'Start your agents, or an unattended run:', ['run', 'CLIENT']);
+  }
+
   const [advice, words] = read('agent list').data?.agents.length
-    ? ['The title of this tab counts new cases. To hear of them elsewhere:', ['help', 'notify']]
-    : ['Conflicts, doubts, approvals and failures will appear here. To connect your agents:', ['init', '--agents']];
-  return h('div.calm', {}, h('b', {}, 'Nothing waits for you.'), h('p.soft', {}, advice), command(words));
+    ? ['The title of this tab counts new items. To be notified elsewhere:', ['help', 'notify']]
+    : ['Questions, approvals, failures and conflicts will appear here. To connect your agents:', ['init', '--agents']];
+  return note('Nothing needs you.', advice, words);
 }
 
 function freeze() {
@@ -201,23 +245,24 @@ function freeze() {
   state.thaw = setTimeout(() => update(state, { frozen: undefined }), GUARD_MS);
 }
 
+/** As in the tab, each stalled task counts.
+ * @param {Need[]} part */
+const sizeOf = part => part.reduce((sum, one) => sum + (isStalled(one) ? one.tasks.length : 1), 0);
+
 function list() {
   const shown = [...(state.frozen ?? unanswered())];
   if (state.open && phone.matches && !shown.some(one => same(one, state.open))) shown.unshift(state.open);
-  /** @param {string} title @param {Case[]} part */
-  const rows = (title, part) => part.length > 0 && [group(title, part.length), h('ul', {}, part.map(row))];
+  /** @param {string} title @param {Need[]} part */
+  const rows = (title, part) => part.length > 0 && [group(title, sizeOf(part)), h('ul', {}, part.map(row))];
   return shown.length === 0
     ? calm()
     : h(
         'div.cases',
         { onmousemove: freeze },
-        rows(
-          'Work waits',
-          shown.filter(one => one.blocking),
-        ),
+        rows('Blocking work', shown.filter(isBlocking)),
         rows(
           'Can wait',
-          shown.filter(one => !one.blocking),
+          shown.filter(one => !isBlocking(one)),
         ),
       );
 }
@@ -225,7 +270,7 @@ function list() {
 export function needsSection() {
   follow();
   const { data, error } = pending();
-  const rest = data ? data.total - data.cases.length : 0;
+  const rest = needsCount() - cases().length - stalled().length;
   const receipt = !(state.open && refusalAt('case')) && outcome('case', state.guarded !== 0);
   const beside = !phone.matches && state.open;
   return [
@@ -234,7 +279,7 @@ export function needsSection() {
       failure(error),
       !beside && receipt,
       data && list(),
-      rest > 0 && more(count(rest, 'more case'), () => update(limits, { cases: limits.cases * 2 })),
+      rest > 0 && more(count(rest, 'more item'), () => update(limits, { cases: limits.cases * 2 })),
     ),
     beside && h('div', { id: 'case' }, article(beside), receipt),
   ];

@@ -2,6 +2,7 @@
 
 import { h } from './dom.js';
 import { icon } from './icons.js';
+import { markdown } from './markdown.js';
 
 export const phone = matchMedia('(max-width: 759px)');
 
@@ -9,10 +10,16 @@ export const phone = matchMedia('(max-width: 759px)');
  * @param {string} value */
 export const text = (value, max = 300) => h('bdi', {}, value.length > max ? `${value.slice(0, max)}…` : value);
 
+/** @param {View} value */
+const mayScroll = value => typeof value === 'string' && value.length > 300;
+
 /** A user's whole text. If it is long, it scrolls.
  * @param {View} value */
-export const block = value =>
-  h('div.block', { dir: 'auto', tabindex: typeof value === 'string' && value.length > 300 ? 0 : null }, value);
+export const block = value => h('div.block', { dir: 'auto', tabindex: mayScroll(value) ? 0 : null }, value);
+
+/** The same for a text in Markdown.
+ * @param {string} value */
+export const prose = value => h('div.block', { tabindex: mayScroll(value) ? 0 : null }, markdown(value));
 
 /** @param {string} output */
 export const withoutColours = output =>
@@ -54,14 +61,18 @@ export function span(ms) {
   return minutes < 60 ? `${minutes} min` : `${Math.floor(minutes / 60)} h ${minutes % 60} min`;
 }
 
-/** @param {string} since */
-export function age(since) {
-  const minutes = Math.floor((Date.now() - Date.parse(since)) / 60000);
+/** In minutes at best, so that it does not flicker.
+ * @param {number} ms */
+export function duration(ms) {
+  const minutes = Math.floor(ms / 60000);
   if (minutes < 60) return minutes < 1 ? '< 1 min' : `${minutes} min`;
   return minutes < 24 * 60
     ? `${Math.floor(minutes / 60)} h ${minutes % 60} min`
     : count(Math.floor(minutes / (24 * 60)), 'day');
 }
+
+/** @param {string} since */
+export const age = since => duration(Date.now() - Date.parse(since));
 
 /** The local time, with the day unless it is today.
  * @param {string} stamp */
@@ -105,8 +116,10 @@ export function details(rows) {
 
 /** A message of Strata, in which backticks mark commands.
  * @param {string} message */
-export const sentence = message =>
-  message && `${capital(message)}. `.split('`').map((part, index) => (index % 2 ? h('code', {}, part) : part));
+export const withCode = message => message.split('`').map((part, index) => (index % 2 ? h('code', {}, part) : part));
+
+/** @param {string} message */
+export const sentence = message => message && withCode(capital(message) + (/[.?!]$/.test(message) ? ' ' : '. '));
 
 /** @param {Failure | undefined} error */
 export const failure = error =>

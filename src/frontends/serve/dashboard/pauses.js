@@ -4,10 +4,10 @@ import { act, button, outcome } from './actions.js';
 import { h } from './dom.js';
 import { icon } from './icons.js';
 import { clock, text } from './parts.js';
-import { read } from './store.js';
+import { status } from './workspace.js';
 
 const place = 'pauses';
-const pauses = () => read('status').data?.pauses ?? [];
+const pauses = () => status().data?.pauses ?? [];
 
 /** @param {Pause} pause */
 function notice({ channel, by, until, reason }) {
@@ -26,7 +26,7 @@ function notice({ channel, by, until, reason }) {
         by && [' by ', text(by)],
         until && ` until ${clock(until)}`,
         reason && [': ', text(reason)],
-        '. Agents finish the tasks that they hold.',
+        '. Agents finish the tasks that they have claimed.',
       ),
     ),
     button('Resume', { place, words }),

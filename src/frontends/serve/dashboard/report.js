@@ -3,27 +3,14 @@
 import { h } from './dom.js';
 import { bound, field, select } from './fields.js';
 import { lanes } from './lanes.js';
-import {
-  capital,
-  changeSize,
-  clock,
-  count,
-  details,
-  failure,
-  group,
-  href,
-  more,
-  sheet,
-  span,
-  taskLink,
-  text,
-} from './parts.js';
-import { firstTask, partLinks, reviewInOrder } from './review.js';
-import { read, update } from './store.js';
-import { cases, limits } from './workspace.js';
+import { capital, clock, count, details, failure, sheet, span, text } from './parts.js';
+import { lengths, reportLists } from './report_lists.js';
+import { firstTask } from './review.js';
+import { amounts, endings, reportSigns } from './run.js';
+import { readSlowly } from './slow_reads.js';
+import { limits, status } from './workspace.js';
 
 const PERIODS = [
-  ['', 'Last run'],
   ['1h', 'Last hour'],
   ['12h', 'Last 12 hours'],
   ['1d', 'Last day'],
@@ -35,7 +22,6 @@ const PERIODS = [
 const BAND_HEIGHT = 8;
 
 const choice = { period: '', since: '', until: '' };
-const lengths = { list: 50 };
 
 function periodWords() {
   if (choice.period !== 'other') return choice.period ? [`--since=${choice.period}`] : [];
@@ -63,14 +49,14 @@ function chart(report) {
     'figure.chart',
     {},
     lanes(report),
-    h('p.soft', {}, `Up to ${count(most, 'job')} at once`),
+    h('p.soft', {}, `Up to ${count(most, 'job')} in parallel`),
     h(
       'svg',
       {
         viewBox: `0 0 ${Math.max(1, jobs.length)} ${bottom}`,
         preserveAspectRatio: 'none',
         role: 'img',
-        'aria-label': `Jobs over time, up to ${most} at once`,
+        'aria-label': `Jobs over time, up to ${most} in parallel`,
       },
       bars(paused, 100, 'pauses'),
       bars(working, 100, 'jobs'),
@@ -86,77 +72,53 @@ function chart(report) {
   );
 }
 
-/** @param {string} title @param {number} total @param {View[]} rows */
-const list = (title, total, rows) =>
-  total > 0 &&
-  h(
-    'div',
-    {},
-    group(title, total),
-    h(
-      'ul',
-      {},
-      rows.map(row => h('li.reported', {}, row)),
-    ),
-    total > rows.length && more(`${total - rows.length} more`, () => update(lengths, { list: lengths.list * 2 })),
-  );
-
-/** @param {ReportedTasks['tasks'][number]} task */
-const taskRow = task => [
-  taskLink(task),
-  task.reason && h('p.soft', {}, text(task.reason)),
-  task.last_words && h('p.soft', {}, 'Last words: ', text(task.last_words)),
-  h('p.holds', {}, partLinks(String(task.seq)), task.change && h('span.soft', {}, changeSize(task.change))),
-];
-
-/** @param {{ seq: TaskId, text: string }} remark */
-const remarkRow = remark => h('p', {}, taskLink({ seq: remark.seq }), ' ', text(remark.text));
-
-/** The task that a case is about, if there is one.
- * @param {string} id */
-const taskOfCase = id => cases().find(one => one.id === id && one.evidence.task)?.subject;
-
-/** @param {PeriodReport['waiting']['cases'][number]} one */
-function caseRow({ id, title }) {
-  const task = taskOfCase(id);
-  return [
-    h('a.you', { href: href(task ? { task } : { case: id }) }, text(title)),
-    task && h('p.holds', {}, partLinks(task)),
-  ];
+/** The sum, and its parts if it has several.
+ * @param {PeriodReport} report */
+function cost({ costs, cost_totals }) {
+  const parts = costs.map(one => `${amounts([one])} ${one.budget ? `from ${one.budget}` : 'without a budget'}`);
+  return cost_totals && text(amounts(cost_totals) + (parts.length > 1 ? ` (${parts.join(', ')})` : ''));
 }
 
 /** @param {PeriodReport} report */
-function content(report) {
-  const { time, done, failed, cancelled, waiting, remarks } = report;
-  const ended = [...failed.tasks, ...cancelled.tasks, ...done.tasks].map(task => String(task.seq));
-  reviewInOrder([...waiting.cases.flatMap(({ id }) => taskOfCase(id) ?? []), ...ended]);
-  // Only the whole case names its task, and has its answers.
-  limits.cases = Math.max(limits.cases, waiting.cases.length);
+function figures(report) {
+  const { time } = report;
+  const rows = details([
+    ['Cost', cost(report)],
+    ['Work', span(time.work_ms)],
+    ['Checks', span(time.check_ms)],
+    ['Pauses', span(time.pause_ms)],
+    ['Waiting', span(time.wait_ms)],
+    ['Attempts', `${report.attempts}, taking ${span(time.job_ms)}`],
+  ]);
+  return h('div.figures', {}, rows);
+}
+
+/** @param {PeriodReport} last If its run was idle, it has the report of the previous one. */
+function content(last) {
+  const report = last.previous ?? last;
+  const lists = reportLists(report);
+  // A task's sheet finds the answers to its pending item only among those that were read.
+  limits.cases = Math.max(limits.cases, report.waiting.cases.length);
 
   return [
+    last.run?.active && h('p', {}, `The run is active, since ${clock(last.run.began)}.`),
+    last.run && endings(last.run, last.previous?.run),
     h('p.holds', {}, h('b', {}, text(capital(report.summary))), firstTask()),
-    chart(report),
-    details([
-      ['Work', span(time.work_ms)],
-      ['Checks', span(time.check_ms)],
-      ['Pauses', span(time.pause_ms)],
-      ['Waiting', span(time.wait_ms)],
-      ['Attempts', `${report.attempts}; all jobs together took ${span(time.job_ms)}`],
-    ]),
-    list('Waits for you', waiting.count, waiting.cases.map(caseRow)),
-    remarks && list('Worth a look', remarks.count, remarks.tasks.map(remarkRow)),
-    list('Failed', failed.count, failed.tasks.map(taskRow)),
-    list('Cancelled', cancelled.count, cancelled.tasks.map(taskRow)),
-    list('Done', done.count, done.tasks.map(taskRow)),
+    report.time.job_ms > 0 && chart(report),
+    figures(report),
+    lists,
   ];
 }
 
 export function reportSheet() {
-  const { data, error } = read('report', [...periodWords(), '--lanes', `--limit=${lengths.list}`], 'report');
+  const words = [...periodWords(), '--lanes', `--limit=${lengths.list}`];
+  const minute = Math.floor(Date.now() / 60000);
+  const { data, error } = readSlowly('report', words, 'report', [reportSigns(), status().data?.records, minute]);
+  const periods = [['', status().data?.run ? 'Last run' : 'Last 24 hours'], ...PERIODS];
   return sheet(
     'Report',
-    'What was done',
-    select('Period', { id: 'period', ...bound(choice, 'period') }, PERIODS),
+    'What was done, and what is left',
+    select('Period', { id: 'period', ...bound(choice, 'period') }, periods),
     choice.period === 'other' && [
       field('From', h('input', { type: 'datetime-local', ...bound(choice, 'since') })),
       field('Until', h('input', { type: 'datetime-local', ...bound(choice, 'until') })),

@@ -5,7 +5,7 @@ import { href } from './parts.js';
 
 /** A task's address names one of these, or none for its story. */
 const PARTS = [
-  { part: '', label: 'Story', key: 's' },
+  { part: '', label: 'Summary', key: 's' },
   { part: 'diff', label: 'Diff', key: 'd' },
   { part: 'transcript', label: 'Transcript', key: 't' },
   { part: 'check', label: 'Check', key: 'c' },

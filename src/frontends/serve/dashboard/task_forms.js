@@ -70,8 +70,8 @@ function ruleActions(rule) {
   ];
 }
 
-/** @param {WholeTask} task */
-export function taskActions(task) {
+/** @param {WholeTask} task @param {string[]} offered The commands that have a button further up. */
+export function taskActions(task, offered) {
   const id = String(task.seq);
   const place = 'sheet';
   const reopen = button('Reopen', { place, words: ['reopen', id] });
@@ -96,10 +96,13 @@ export function taskActions(task) {
     task.state === 'ready' &&
       first !== id &&
       button('Move to the top', { place, words: ['move', id, '--before', first] }),
-    task.state === 'failed' && reopen,
-    task.state === 'failed' && button('Start afresh', { place, words: ['reopen', id, '--fresh'] }),
+    task.state === 'failed' && !offered.includes('reopen') && reopen,
+    task.state === 'failed' && button('Restart from scratch', { place, words: ['reopen', id, '--fresh'] }),
     task.every && ruleActions(task),
-    task.holder && button('Release the claim', { place, words: ['release', id, '--force'] }),
-    button('Cancel the task', { place, words: ['cancel', id], undo: task.undoes ? undefined : ['reopen', id] }),
+    task.holder &&
+      !offered.includes('release') &&
+      button('Release the claim', { place, words: ['release', id, '--force'] }),
+    !offered.includes('cancel') &&
+      button('Cancel the task', { place, words: ['cancel', id], undo: task.undoes ? undefined : ['reopen', id] }),
   );
 }

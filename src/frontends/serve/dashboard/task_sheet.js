@@ -4,10 +4,12 @@ import { button, outcome, withArguments } from './actions.js';
 import { answers } from './answers.js';
 import { diffView } from './diff_view.js';
 import { find, h } from './dom.js';
+import { shownDetails } from './evidence.js';
 import { bound, discard, draft } from './fields.js';
 import { icon } from './icons.js';
-import { block, capital, details, failure, group, href, more, sheet, taskLink, terminal, text, time } from './parts.js';
+import { details, failure, group, href, more, prose, sheet, taskLink, terminal, text, time } from './parts.js';
 import { reviewBar } from './review.js';
+import { needsTerminal, stepList, terminalStep } from './steps.js';
 import { read, update } from './store.js';
 import { taskActions } from './task_forms.js';
 import { attemptLine, attemptList, taskOutcome } from './task_story.js';
@@ -18,6 +20,9 @@ import { caseAt, caseBefore, cases, reservedBy, titleOf } from './workspace.js';
 
 /** The task whose history and internal steps the person has asked for. */
 const state = { inFull: '' };
+
+/** The button that was pressed is about to go. */
+const keepFocus = () => find('dialog > div')?.focus();
 
 /** @param {View[]} items */
 const lines = items => items.map(item => h('p', {}, item));
@@ -32,18 +37,19 @@ function facts(task, inFull) {
     ...(task.left?.reserved ?? []),
     ...(task.left?.uncommitted ?? []),
   ]);
+  const isOver = ['done', 'cancelled'].includes(task.state);
   return details([
     ['Every', task.every && text(`${task.every} (${task.tz})`)],
     ['Next times', lines((task.recurring?.next ?? []).map(time))],
     ['Last time', task.recurring?.last && [taskLink(task.recurring.last), ' ', time(task.recurring.time)]],
     ['Occurrence of', task.recurring && !task.every && taskLink({ seq: task.recurring.rule })],
-    ['Last result', task.recurring?.previous?.result && block(task.recurring.previous.result)],
-    ['Description', task.data && block(task.data)],
-    ['Checkpoint', task.checkpoint && block(task.checkpoint)],
+    ['Last result', task.recurring?.previous?.result && prose(task.recurring.previous.result)],
+    ['Description', task.data && prose(task.data)],
+    ['Checkpoint', task.checkpoint && prose(task.checkpoint)],
     ['Commit', task.commit && [h('code', {}, task.commit.slice(0, 12)), task.branch && [' on ', text(task.branch)]]],
-    ['Part of', task.parent && taskLink({ seq: task.parent })],
-    ['Waits for', lines(chain.filter(other => other.steps === -1).map(taskLink))],
-    ['Holds up', lines(chain.filter(other => other.steps === 1).map(taskLink))],
+    ['Subtask of', task.parent && taskLink({ seq: task.parent })],
+    [isOver ? 'Depends on' : 'Waits for', lines(chain.filter(other => other.steps === -1).map(taskLink))],
+    [isOver ? 'Needed by' : 'Blocks', lines(chain.filter(other => other.steps === 1).map(taskLink))],
     ['Chain', chain.length > 1 && h('a.link', { href: href({ chain: String(task.seq) }) }, 'Show it in the graph')],
     ['Files', lines([...files].map(file => text(file)))],
     [
@@ -72,16 +78,19 @@ function comments(task) {
   });
   return [
     group('Comments', task.comments.length),
-    task.comments.map(one => h('div', {}, h('p.soft', {}, text(one.author), ', ', time(one.time)), block(one.text))),
+    task.comments.map(one => h('div', {}, h('p.soft', {}, text(one.author), ', ', time(one.time)), prose(one.text))),
     input,
     button('Comment', { place: 'sheet', words, done: () => discard(subject) }, { id: 'comment' }),
   ];
 }
 
+/** @param {WholeTask} task */
+const ownCase = task => cases().find(one => one.evidence.task && one.subject === String(task.seq));
+
 /** The answers to the task's own case, or else the way to a case that holds it up.
  * @param {WholeTask} task */
 function waitsForYou(task) {
-  const own = cases().find(one => one.evidence.task && one.subject === String(task.seq));
+  const own = ownCase(task);
   const waits = own ?? caseAt(task) ?? caseBefore(task);
   if (!waits) return null;
 
@@ -91,27 +100,42 @@ function waitsForYou(task) {
       'a.notice.warn',
       { href: href({ case: waits.id }) },
       icon(waits.kind),
-      h('span', {}, 'Waits for you: ', text(titleOf(waits))),
+      h('span', {}, 'Needs you: ', text(titleOf(waits))),
     ),
-    own && !isToldAbove && details(own.evidence.shown.map(row => [capital(row.label), block(row.text)])),
-    own && answers(own, false, () => find('dialog > div')?.focus(), 'sheet'),
+    own && !isToldAbove && shownDetails(own.evidence.shown),
+    own && answers(own, false, keepFocus, 'sheet'),
   ];
 }
 
+/** The answers to a pending item cover the steps that are single commands.
+ * @param {WholeTask} task */
+function nextSteps(task) {
+  const steps = task.diagnosis?.steps ?? [];
+  if (ownCase(task)) return steps.filter(step => !step.argv).map(terminalStep);
+  return stepList(steps, { place: 'sheet', done: keepFocus });
+}
+
+/** The commands for which decisions() has a button.
+ * @param {WholeTask} task */
+function offeredCommands(task) {
+  const choices = ownCase(task)?.answers ?? task.diagnosis?.steps.filter(step => !needsTerminal(step)) ?? [];
+  return choices.flatMap(choice => choice.argv?.[0] ?? []);
+}
+
 /** @param {WholeTask} task */
-const decisions = task => [waitsForYou(task), undoForm(task)];
+const decisions = task => [waitsForYou(task), nextSteps(task), undoForm(task)];
 
 /** @param {WholeTask} task @param {Attempt[] | undefined} attempts */
 function story(task, attempts) {
   const id = String(task.seq);
   const inFull = state.inFull === id;
   return [
-    taskOutcome(task, inFull),
+    taskOutcome(task, inFull, ownCase(task)),
     attemptList(task, attempts ?? [], inFull),
     decisions(task),
     facts(task, inFull),
     attempts?.length === 0 && terminal('', read('output', ['--', id]).data?.output),
-    taskActions(task),
+    taskActions(task, offeredCommands(task)),
     comments(task),
     messagesAbout(task),
     more(inFull ? 'Hide the history' : 'Show the history', () => update(state, { inFull: inFull ? '' : id })),
@@ -123,7 +147,7 @@ function story(task, attempts) {
 function ofAttempt(attempts, part, number) {
   const lastWork = attempts.findLast(one => !one.review) ?? attempts.at(-1);
   const shown = attempts.find(one => String(one.attempt) === number) ?? lastWork;
-  if (!shown) return h('p.soft', {}, 'This machine keeps no attempt of this task.');
+  if (!shown) return h('p.soft', {}, 'This replica has no transcript of this task.');
 
   const others = attempts.filter(one => one !== shown);
   /** @param {Attempt} one */

@@ -1,7 +1,7 @@
 // How a task has ended, and a line for each of its attempts.
 
 import { h } from './dom.js';
-import { block, capital, changeSize, href, span, taskLink, text } from './parts.js';
+import { block, capital, changeSize, href, prose, sentence, span, taskLink, text } from './parts.js';
 
 /** A task that waits out a usage limit may have many. */
 const ATTEMPTS_SHOWN = 10;
@@ -11,13 +11,22 @@ const STEPS_FOR_AGENTS =
 
 /** @param {WholeTask} task */
 function headline({ state, change }) {
-  if (change?.undo_state) return `${capital(state)}; its work is still on the target, and is to be undone`;
+  if (change?.undo_state) return `${capital(state)}; its work is still on the target branch, and is to be undone`;
   if (change?.undone_by) return `${capital(state)}; its work is undone`;
   return change?.landed ? `${capital(state)}; its work has landed` : capital(state);
 }
 
-/** @param {WholeTask} task @param {boolean} inFull With the steps that are meant for an agent. */
-export function taskOutcome(task, inFull) {
+/** Why the task is not done, unless its reason or its pending item has the same text in full.
+ * @param {WholeTask} task @param {Case | undefined} pending */
+function whyNotDone({ diagnosis, reason }, pending) {
+  const isToldInFull = diagnosis?.cause === 'failed' ? Boolean(reason) : pending?.kind === 'question';
+  return diagnosis && !isToldInFull ? diagnosis.why : '';
+}
+
+/** @param {WholeTask} task @param {boolean} inFull With the steps that are meant for an agent.
+ * @param {Case | undefined} pending The task's own item. */
+export function taskOutcome(task, inFull, pending) {
+  const why = whyNotDone(task, pending);
   const reason = inFull ? task.reason : task.reason?.split(STEPS_FOR_AGENTS)[0].trimEnd();
   const size = task.change && changeSize(task.change);
   return h(
@@ -30,8 +39,9 @@ export function taskOutcome(task, inFull) {
       task.change?.undone_by && ['by', taskLink({ seq: task.change.undone_by })],
       size && h('a.link', { href: href({ task: String(task.seq), diff: '' }) }, size),
     ),
-    reason && block(reason),
-    task.result && block(task.result),
+    why && h('p.why', {}, sentence(why)),
+    reason && !why.includes(reason) && block(reason),
+    task.result && prose(task.result),
   );
 }
 
@@ -58,7 +68,7 @@ export function attemptList(task, attempts, inFull) {
       { key: attempt.attempt },
       attemptLine(attempt),
       attempt.doing && h('p.soft.clamp', {}, 'Now: ', text(attempt.doing)),
-      words && !isResult && !attempt.doing && h('p.soft', {}, 'Last words: ', text(words, 600)),
+      words && !isResult && !attempt.doing && h('div.last-words', {}, h('span.soft', {}, 'Last words: '), prose(words)),
     );
   }
 
@@ -66,7 +76,7 @@ export function attemptList(task, attempts, inFull) {
   return (
     attempts.length > 0 && [
       h('ol.attempts', {}, (inFull ? attempts : attempts.slice(-ATTEMPTS_SHOWN)).map(row)),
-      tree && h('p.soft', {}, 'Kept tree: ', h('code', {}, text(tree))),
+      tree && h('p.soft', {}, 'Kept worktree: ', h('code', {}, text(tree))),
     ]
   );
 }

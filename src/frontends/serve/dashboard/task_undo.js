@@ -9,11 +9,11 @@ import { update } from './store.js';
 
 /** @type {[keyof UndoPlan, string][]} */
 const LISTS = [
-  ['undone', 'To be taken off the target'],
+  ['undone', 'To be reverted on the target branch'],
   ['sharing', 'Landed in the same commits or lines, so they can only go with it'],
   ['dependents', 'Landed, and depending on it'],
   ['waiting', 'Not started, and waiting until it is done again'],
-  ['under_way', 'Started on its code, and going on unless you cancel them'],
+  ['under_way', 'Started on top of its code, and continuing unless you cancel them'],
 ];
 
 const state = { task: '', plan: /** @type {Reply<UndoPlan>} */ ({}), withDependents: false, lands: false };

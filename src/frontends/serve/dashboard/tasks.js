@@ -6,13 +6,14 @@ import { bound, search } from './fields.js';
 import { graph } from './graph.js';
 import { icon } from './icons.js';
 import { landingQueue } from './landing.js';
-import { clock, count, failure, group, href, more, phone, section, taskLink, text } from './parts.js';
+import { capital, clock, count, failure, group, href, more, phone, section, taskLink, text } from './parts.js';
 import { pauseButton, pauseNotices } from './pauses.js';
 import { read, update } from './store.js';
 import { board, caseBefore, limits, openCount } from './workspace.js';
 
-/** @type {Record<Column, string>} */
-const TITLES = { waiting: 'Waiting', ready: 'Ready', claimed: 'In work', stopped: 'Stopped', closed: 'Finished' };
+/** The title of an empty column. @type {Record<Column, string>} */
+const TITLES = { waiting: 'Waiting', ready: 'Ready', claimed: 'Claimed', stopped: 'Held', closed: 'Done' };
+const STATES_NAMED = 4;
 const FIRST_CARDS = 7;
 const MORE_CARDS = 30;
 
@@ -65,10 +66,11 @@ function timesOf({ recurring }) {
 function obstacle(task, column) {
   const root = caseBefore(task);
   if (task.state === 'recurring') return h('span.soft', {}, timesOf(task));
-  if (task.landing) return h('span.soft', {}, 'landing');
+  if (task.landing) return h('span.soft', {}, text(task.state));
   if (column === 'stopped') return h('span.cut', { class: task.state === 'failed' ? 'bad' : 'you' }, text(task.state));
   if (root) return h('span.you.cut', {}, 'waits for you: ', root.evidence.task && '#', text(root.subject));
-  if (task.state === 'deferred' && task.not_before) return h('span.soft', {}, `not before ${clock(task.not_before)}`);
+  if (task.state === 'deferred' && task.not_before)
+    return h('span.soft', {}, `deferred until ${clock(task.not_before)}`);
   if (task.waits === 0) return null;
   const named = task.waits === task.depends.length && !task.group;
   return h(
@@ -98,6 +100,14 @@ function card(task, column) {
   );
 }
 
+/** A column may hold several states. Its title names them as `strata list` does.
+ * @param {Reads['board']} columns @param {Column} name */
+function titleOf(columns, name) {
+  const states = [...new Set(columns[name].tasks.map(task => task.state))].sort();
+  const named = states.length > STATES_NAMED ? [...states.slice(0, STATES_NAMED), '…'] : states;
+  return capital(named.join(', ')) || TITLES[name];
+}
+
 /** @param {Reads['board']} columns @param {Column} name */
 function column(columns, name) {
   const length = lengths[name] ?? (phone.matches || name === 'closed' || name === 'stopped' ? 4 : FIRST_CARDS);
@@ -110,7 +120,7 @@ function column(columns, name) {
   return h(
     'div.column',
     { id: name },
-    group(TITLES[name], columns[name].count),
+    group(titleOf(columns, name), columns[name].count),
     h(
       'ul',
       {},

@@ -1,4 +1,4 @@
-// "Timeline": what `strata log --all` prints, the newest first.
+// "Timeline": what `strata log --all` prints, the newest first. Locks and internal entries appear on request.
 
 import { command } from './actions.js';
 import { h } from './dom.js';
@@ -6,7 +6,17 @@ import { bound, search, select } from './fields.js';
 import { capital, failure, group, href, more, phone, section, text, time } from './parts.js';
 import { read, update } from './store.js';
 
-const KINDS = ['task', 'message', 'fact', 'file', 'operation', 'lock', 'reservation', 'agent', 'copy'];
+const KINDS = [
+  ['', 'Any kind'],
+  ...['task', 'message', 'fact', 'file', 'operation', 'lock', 'reservation', 'agent'].map(kind => [
+    kind,
+    capital(kind),
+  ]),
+  ['copy', 'Replica'],
+];
+/** Whoever chooses one of these kinds asks for internal entries. */
+const INTERNAL_KINDS = ['lock', 'reservation', 'copy'];
+const HIDE_INTERNAL = '--hide-internal';
 const TIMES = [
   ['', 'Any time'],
   ['10m', 'Last 10 min'],
@@ -21,6 +31,7 @@ const NO_FILTER = { by: '', task: '', file: '', key: '', kind: '', since: '' };
 
 /** The fields have the names of their options. */
 const filter = { ...NO_FILTER };
+const shows = { internal: false };
 const lengths = { timeline: phone.matches ? 10 : 22, sheet: 30 };
 
 /** @param {Partial<typeof filter>} only */
@@ -29,11 +40,6 @@ export const filterTimeline = only => update(filter, { ...NO_FILTER, ...only });
 /** Under a budget, each attempt is an operation of the ledger.
  * @param {string} key */
 export const isOfAttempt = key => /^work-.+-[\da-f]+$/.test(key);
-
-/** @param {Entry} entry */
-const isBookkeeping = ({ kind, key = '', entity = '', action }) =>
-  (kind === 'fact' && entity.startsWith('strata:')) ||
-  (kind === 'operation' && isOfAttempt(key) && ['proposed', 'started', 'committed'].includes(action));
 
 /** @param {Entry} entry @returns {Record<string, string>} */
 function subjectOf({ kind, task, message, file, entity, attribute, key, agent }) {
@@ -66,13 +72,12 @@ function entries(words, place, slot, minutes = Infinity) {
   const { data, error } = read('log --all', [...words, `--limit=${lengths[place]}`], slot);
   // A repeated read only adds entries, so the old ones leave here.
   const recent = data?.entries.filter(entry => !(Date.now() - Date.parse(entry.time) > minutes * 60000)) ?? [];
-  const asksForSteps = words.some(word => /^--(kind|key)=/.test(word));
-  const shown = recent.filter(entry => asksForSteps || !isBookkeeping(entry));
+  const isFiltered = words.some(word => word !== HIDE_INTERNAL);
   return (
     failure(error) ??
     (data && [
-      h('ol.entries', {}, shown.map(line).reverse()),
-      recent.length === 0 && h('p.soft', {}, words.length > 0 ? 'No entry matches.' : 'Nothing has happened yet.'),
+      h('ol.entries', {}, recent.map(line).reverse()),
+      recent.length === 0 && h('p.soft', {}, isFiltered ? 'No entry matches.' : 'Nothing has happened yet.'),
       data.more &&
         recent.length === data.entries.length &&
         more('Earlier', () => update(lengths, { [place]: lengths[place] * 2 })),
@@ -86,7 +91,7 @@ export const historyOf = option => entries([option], 'sheet', option);
 /** The messages that name a task, as "#12" or "task 12".
  * @param {WholeTask} task */
 export function messagesAbout(task) {
-  const { data } = read('log --all', ['--kind=message', `--limit=${MESSAGES_SEARCHED}`]);
+  const { data } = read('log --all', ['--kind=message', HIDE_INTERNAL, `--limit=${MESSAGES_SEARCHED}`]);
   const about =
     data?.entries.filter(entry => entry.text.match(/(?<=#|task )\d+(@[\w-]+)?/gi)?.includes(String(task.seq))) ?? [];
   return about.length > 0 && [group('Messages', about.length), h('ol.entries', {}, about.map(line).reverse())];
@@ -94,18 +99,27 @@ export function messagesAbout(task) {
 
 export function timelineSection() {
   const words = Object.entries(filter).flatMap(([name, value]) => (value.trim() ? `--${name}=${value.trim()}` : []));
+  const namesInternal = INTERNAL_KINDS.includes(filter.kind) || filter.key !== '' || filter.file.trim() !== '';
+  const options = shows.internal || namesInternal ? words : [...words, HIDE_INTERNAL];
+  const toggle = h('input', {
+    type: 'checkbox',
+    checked: shows.internal || namesInternal,
+    disabled: namesInternal,
+    onchange: event => update(shows, { internal: event.target.checked }),
+  });
   return section(
-    { id: 'timeline', title: 'Timeline', note: command(['log', '--all', ...words]) },
+    { id: 'timeline', title: 'Timeline', note: command(['log', '--all', ...options]) },
     h(
       'div.filters',
       {},
       search('Agent', { ...bound(filter, 'by'), list: 'agent-names' }),
       search('Task', bound(filter, 'task')),
       search('File', bound(filter, 'file')),
-      select('Kind', bound(filter, 'kind'), [['', 'Any kind'], ...KINDS.map(kind => [kind, capital(kind)])]),
+      select('Kind', bound(filter, 'kind'), KINDS),
       select('Time', bound(filter, 'since'), TIMES),
       words.length > 0 && h('button.link', { onclick: () => filterTimeline({}) }, 'Clear'),
     ),
-    entries(words, 'timeline', 'timeline', MINUTES[filter.since]),
+    h('label.name.toggle', {}, toggle, 'Show locks and internal messages'),
+    entries(options, 'timeline', 'timeline', MINUTES[filter.since]),
   );
 }

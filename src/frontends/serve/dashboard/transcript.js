@@ -3,11 +3,12 @@
 
 import { command } from './actions.js';
 import { find, h } from './dom.js';
+import { markdown } from './markdown.js';
 import { failure, more, text, withoutColours } from './parts.js';
 import { read, readOnce, update } from './store.js';
 
 /** @type {Record<string, string>} */
-const LABELS = { brief: 'Brief', says: 'Agent', runs: 'Runs', result: 'Result', error: 'Error', check: 'Check' };
+const LABELS = { brief: 'Prompt', says: 'Agent', runs: 'Runs', result: 'Result', error: 'Error', check: 'Check' };
 const FOLDED = ['brief', 'result'];
 
 const state = {
@@ -60,7 +61,7 @@ function joined(steps) {
 function stepView({ kind, text: raw }) {
   const shown = withoutColours(raw);
   const label = LABELS[kind] && h('b.soft', {}, LABELS[kind]);
-  const body = h(kind === 'says' ? 'p' : 'pre', {}, shown);
+  const body = kind === 'says' ? markdown(shown) : h('pre', {}, shown);
   if (!FOLDED.includes(kind)) return h('li', { class: kind }, label, body);
 
   const summary = h('summary.cut', {}, label, ' ', text(shown.split('\n', 1)[0], 120));

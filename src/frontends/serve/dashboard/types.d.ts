@@ -60,6 +60,22 @@ interface WholeTask extends Task {
   left: { by: string; reserved: string[]; uncommitted: string[] } | null;
   change?: TaskChange;
   undoes?: TaskId[];
+  diagnosis?: Diagnosis;
+}
+/** Only a single command has `argv`. */
+interface NextStep {
+  label: string;
+  command: string;
+  argv?: string[];
+}
+interface Diagnosis {
+  seq: TaskId;
+  title: string;
+  state: string;
+  cause: string;
+  why: string;
+  steps: NextStep[];
+  blocker?: TaskId;
 }
 interface ChangeSize {
   files?: number;
@@ -79,7 +95,7 @@ interface Attempt {
   review: boolean;
   began: string;
   ended: string | null;
-  cost: { amount: string; unit: string } | null;
+  cost: Amount | null;
   ending: string;
   last_words: string;
   doing: string;
@@ -219,6 +235,19 @@ interface Case {
   answers: Answer[];
 }
 
+/** Stalled tasks with the same state, cause and steps. */
+interface StalledItem {
+  id: string;
+  tasks: Diagnosis[];
+}
+type Need = Case | StalledItem;
+
+interface Replica {
+  id: string;
+  name: string;
+  self: boolean;
+}
+
 interface Pause {
   channel: string | null;
   by: string;
@@ -226,9 +255,49 @@ interface Pause {
   until: string | null;
 }
 
+interface Run {
+  active: boolean;
+  began: string;
+  ended: string | null;
+  text: string;
+  hint?: string;
+  idle: boolean;
+}
+interface ReportedTask {
+  seq: TaskId;
+  title: string;
+  landed: string;
+  reason: string;
+  summary?: string;
+  last_words?: string;
+  after_run?: boolean;
+  steps?: NextStep[];
+  change?: TaskChange;
+}
 interface ReportedTasks {
   count: number;
-  tasks: { seq: TaskId; title: string; reason: string; last_words?: string; change?: TaskChange }[];
+  tasks: ReportedTask[];
+  rest?: string;
+}
+interface CauseGroup {
+  cause: string;
+  heading: string;
+  needs_you: boolean;
+  count: number;
+  tasks: Diagnosis[];
+  rest?: string;
+}
+interface ReportedItems {
+  count: number;
+  cases: { id: string; title: string }[];
+}
+interface TaskNumbers {
+  count: number;
+  numbers: string;
+}
+interface Amount {
+  amount: string;
+  unit: string;
 }
 interface Turn {
   task: string;
@@ -240,10 +309,18 @@ interface PeriodReport {
   since: string;
   until: string;
   summary: string;
+  run?: Run;
+  previous?: PeriodReport;
   done: ReportedTasks;
   failed: ReportedTasks;
   cancelled: ReportedTasks;
-  waiting: { count: number; cases: { id: string; title: string }[] };
+  causes?: CauseGroup[];
+  waiting: ReportedItems;
+  other_waiting: ReportedItems;
+  unchecked?: TaskNumbers;
+  no_code?: TaskNumbers;
+  costs: (Amount & { budget: string })[];
+  cost_totals?: Amount[];
   remarks?: { count: number; tasks: { seq: TaskId; text: string }[] };
   attempts: number;
   time: Record<'work_ms' | 'check_ms' | 'pause_ms' | 'wait_ms' | 'job_ms', number>;
@@ -256,9 +333,34 @@ interface PeriodReport {
 /** The data of each command that the page reads. */
 interface Reads {
   'landing list': { queue: Landing[] };
-  status: { name: string; read_only: boolean; index_behind: boolean; cluster: Cluster | null; pauses: Pause[] };
+  /** With `--stats`. */
+  status: {
+    replica: string;
+    name: string;
+    records: number;
+    read_only: boolean;
+    index_behind: boolean;
+    cluster: Cluster | null;
+    pauses: Pause[];
+    tasks: Record<
+      'total' | 'ready' | 'claimed' | 'waiting' | 'deferred' | 'held' | 'done' | 'failed' | 'cancelled',
+      number
+    >;
+    needs_you: number;
+    stalled?: { count: number };
+    run?: Run;
+    replicas: Replica[];
+    unsent: { records: number }[];
+    stats: { syncs: { id: string; age_ms: number }[] };
+  };
   budget: { budgets: { name: string; text: string; low: boolean; frozen: boolean }[] };
-  pending: { cases: Case[]; total: number; case?: Case | null; settled?: Entry | null };
+  pending: {
+    cases: Case[];
+    total: number;
+    stalled?: { count: number; tasks: Diagnosis[] };
+    case?: Case | null;
+    settled?: Entry | null;
+  };
   'agent list': { agents: Agent[] };
   'lock list': { name: string; holder: string; held: boolean }[];
   'reserve list': { pattern: string; holder: string }[];
@@ -278,6 +380,18 @@ interface Reads {
   history: { events: Change[]; more: boolean };
   track: { files: { file: string; pattern: boolean }[] };
   blame: { lines: Line[]; more: boolean };
+}
+
+/** See markdown_tree.h. */
+type MarkdownNode = string | MarkdownElement;
+interface MarkdownElement {
+  kind: string;
+  children: MarkdownNode[];
+  level?: number;
+  start?: number;
+  checked?: boolean;
+  align?: string;
+  address?: string;
 }
 
 declare const Diff: {

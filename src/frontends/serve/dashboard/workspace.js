@@ -5,11 +5,20 @@ import { read } from './store.js';
 /** How much of each list the page asks for. The board has room for the claims of a large fleet. */
 export const limits = { cases: 30, board: 60 };
 
+export const status = () => read('status', ['--stats']);
 export const pending = () => read('pending', [`--limit=${limits.cases}`], 'cases');
 export const cases = () => pending().data?.cases ?? [];
+/** The tasks that only an operator can move, and that have no pending item. */
+export const stalled = () => pending().data?.stalled?.tasks ?? [];
 /** Without the many sessions that have ended and left nothing. */
 export const agents = () => read('agent list').data?.agents.filter(one => one.state !== 'gone' || one.tasks > 0) ?? [];
 export const board = () => read('board', [`--limit=${limits.board}`], 'board');
+
+/** How many pending items and stalled tasks there are. */
+export function needsCount() {
+  const { total = 0, stalled } = pending().data ?? {};
+  return total + (stalled?.count ?? 0);
+}
 
 /** The attempts that run on this machine now. */
 export const running = () => read('output --attempts').data?.attempts ?? [];
@@ -45,7 +54,7 @@ export function titleOf({ kind, subject, title, evidence }) {
     approval: `May ${subject} run?`,
     failed: `#${subject} failed: ${evidence.task?.title}`,
     review: `Accept #${subject}? ${evidence.task?.title}`,
-    silent: `${subject} is silent and holds work`,
+    silent: `${subject} is silent and has claimed work`,
     conflict: `Which value for ${subject} ${evidence.attribute}?`,
     overlap: `Which text for ${subject}?`,
   };

@@ -1,0 +1,55 @@
+// The tasks that only an operator can move, and that have no pending item. "Needs you" lists them with those items.
+
+import { h } from './dom.js';
+import { icon } from './icons.js';
+import { count, href, sentence, taskLink, text } from './parts.js';
+import { stalled } from './workspace.js';
+
+/** A pause stalls many tasks in the same way. They form one item.
+ * @returns {StalledItem[]} */
+export function stalledItems() {
+  /** @type {Map<string, Diagnosis[]>} */
+  const groups = new Map();
+  for (const task of stalled()) {
+    const key = JSON.stringify([task.state, task.why, task.steps]);
+    groups.set(key, [...(groups.get(key) ?? []), task]);
+  }
+  return [...groups.values()].map(tasks => ({ id: `${tasks[0].cause} ${tasks[0].seq}`, tasks }));
+}
+
+/** @param {StalledItem} item */
+function titleOf({ tasks }) {
+  if (tasks.length === 1) return `#${tasks[0].seq} ${tasks[0].title}`;
+  return `${count(tasks.length, 'task')}: ${tasks.map(task => `#${task.seq}`).join(', ')}`;
+}
+
+/** A paused task is "ready", and that icon would suggest that all is well.
+ * @param {Diagnosis} task */
+const iconOf = task => icon(task.state === 'landing' ? 'unlanded' : 'held');
+
+/** @param {StalledItem} item */
+export function stalledRow(item) {
+  const [first] = item.tasks;
+  return [
+    iconOf(first),
+    h('span.clamp', {}, text(titleOf(item))),
+    h('span.soft.below.clamp', {}, text(`${first.state} · ${first.why}`)),
+  ];
+}
+
+/** @param {StalledItem} item */
+export function stalledDetails(item) {
+  const [first] = item.tasks;
+  return [
+    h(
+      'header',
+      {},
+      h('p.kind', {}, iconOf(first), 'Stalled task', h('span.soft', {}, '· ', text(first.state))),
+      h('h3', {}, text(titleOf(item))),
+      h('p.meanwhile', {}, sentence(first.why)),
+    ),
+    item.tasks.length === 1
+      ? h('a.link', { href: href({ task: String(first.seq) }) }, 'The task and its history')
+      : h('div', {}, item.tasks.map(taskLink)),
+  ];
+}

@@ -1,0 +1,140 @@
+// The run, the stalled tasks and the report, which all come from one diagnosis.
+
+import assert from 'node:assert/strict';
+import { afterMixedRun, duringRun, RUN, shop } from './run_story.js';
+import { assertAccessible, click, page, press, scene, sees } from './scene.js';
+import { eventually } from './world.js';
+
+/** @param {string} selector */
+const count = selector => page.locator(selector).count();
+
+async function assertRunComesFirst() {
+  for (const width of [390, 1440]) {
+    await page.setViewportSize({ width, height: 800 });
+    await eventually(async () => {
+      const run = await page.locator('#run').boundingBox();
+      const item = await page.locator('.case-row').first().boundingBox();
+      assert.ok(run && item && run.y < item.y && item.y + item.height < 800, `at ${width}`);
+      assert.ok(run.x + run.width <= width);
+    });
+  }
+}
+
+/** @param {import('./world.js').World} w */
+async function readReport(w) {
+  const { causes } = w.read('report').previous;
+  await click('#run a', 'Open the report');
+  await sees('dialog .ending', 'started no task');
+  await sees('.report-list', /Done.*season tickets.*Added season tickets to fares.py/);
+  await sees('.report-list', /Worth a look.*Task 1 landed without a check.*Task 2 changed no code/);
+  await sees('.report-list', /Failed.*images.*strata reopen 3/);
+  for (const { heading, tasks } of causes) await sees('.report-list', RegExp(`${heading}.*${tasks[0].title}`));
+  await sees('dialog .details', 'Cost0.75 USD');
+
+  const numbers = await page.locator('.report-list .task-link .soft').allInnerTexts();
+  assert.deepEqual(numbers.sort(), ['#1', '#2', '#3', '#4', '#5']);
+  await assertAccessible();
+}
+
+export function runs() {
+  scene(
+    'the first screen has the last run, then what needs you; an idle run does not hide it',
+    async w => {
+      await sees('#run', /Last run.*2 of 5 tasks done.*0.75 USD in total/);
+      await sees('#run .ending', w.read('status').run.text);
+      await sees('.case-row', 'Drop the old orders table');
+      assert.match(await page.title(), /^\(2\)/);
+      await sees('#timeline li', 'Task 1 submitted to the merge queue');
+      await assertRunComesFirst();
+      await assertAccessible();
+
+      w.attempt('crew', ...RUN);
+      await sees('#run', /Previous run.*2 of 5 tasks done.*started no task/);
+      await readReport(w);
+
+      await click('dialog a', 'Resize the images');
+      await click('dialog .by-hand .command', 'strata done 3');
+      await sees('dialog .command', 'copied');
+      assert.equal(await page.evaluate(() => navigator.clipboard.readText()), 'strata reopen 3 && strata done 3');
+    },
+    afterMixedRun,
+  );
+
+  scene(
+    'an active run shows its progress and its cost so far',
+    async w => {
+      w.add('Sell tickets');
+      w.add('Load test', '--after', '1');
+      await duringRun(w, () => sees('#run', /Active run.*1 of 2 tasks done.*0.25 USD so far/));
+      await sees('#run', /Last run.*2 of 2 tasks done.*0.50 USD in total/);
+
+      let reports = 0;
+      page.on('request', request => (reports += Number(request.postData()?.includes('["report"') ?? 0)));
+      for (const value of ['one', 'two']) {
+        w.read('fact', 'set', 'api', 'port', value);
+        await sees('.facts', value);
+      }
+      assert.equal(reports, 0, 'a fact changes no report');
+    },
+    shop,
+  );
+}
+
+export function stalledTasks() {
+  scene('a stalled task needs you, and its steps are buttons or commands', async w => {
+    await sees('#needs', 'Nothing needs you');
+    assert.equal(await count('#run, #replicas'), 0);
+
+    w.read('update', w.add('Drop the table'), '--state', 'held');
+    w.add('Switch off', '--after', '1');
+    await sees('nav a', 'Needs you 1');
+    await sees('article .by-hand', 'strata done 1 --no-code');
+    assert.match(await page.title(), /^\(1\)/);
+    assert.doesNotMatch(await page.innerText('#needs'), /Nothing/);
+
+    await click('#waiting a', 'Switch off');
+    await sees('dialog .why', w.read('show', '2').diagnosis.why);
+    await page.click('#sheet-answers a');
+    await sees('dialog h2', 'Drop the table');
+    await sees('#sheet-answers .action', 'strata update 1 --state open');
+    assert.equal(await count('dialog .action:has-text("strata cancel 1")'), 1);
+    await page.keyboard.press('Escape');
+
+    await press('', 'article .action:has-text("--state open")');
+    await sees('#needs', 'No agent is active here, and 1 task could start');
+    assert.equal(w.read('show', '1').state, 'ready');
+  });
+
+  scene('tasks that one step moves form one item; a step takes a text', async w => {
+    for (const title of ['one', 'two']) w.add(title);
+    w.read('pause');
+    await sees('.case-row', '2 tasks: #1, #2');
+    await press('', 'article');
+    assert.deepEqual(w.read('status').pauses, []);
+
+    w.add('login', '--group');
+    w.read('cancel', '1');
+    w.read('cancel', '2');
+    await sees('.case-row', 'login');
+    await click('.case-row', 'login');
+    await page.locator('article').getByLabel('Title').fill('@form');
+    await press('', 'article .action:has(input)');
+    assert.deepEqual([w.read('show', '4').title, w.read('show', '4').parent], ['@form', 3]);
+  });
+
+  scene('the board names states as `list` does, and a finished task blocks nothing', async w => {
+    w.add('design');
+    w.add('build', '--after', '1');
+    w.add('check', '--review');
+    for (const id of ['1', '3']) {
+      w.as('bob', 'claim', id);
+      w.as('bob', 'done', id);
+    }
+    await sees('#stopped h3', w.read('show', '3').state);
+    assert.doesNotMatch(await page.innerText('#tasks'), /stopped|in work/i);
+
+    await click('#closed a', 'design');
+    await sees('dialog .details', /Needed by.*build/);
+    assert.doesNotMatch(await page.innerText('dialog'), /Blocks|Holds up/);
+  });
+}
