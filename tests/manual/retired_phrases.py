@@ -37,7 +37,6 @@ USUAL_TERMS_IN_MESSAGES = USUAL_TERMS | {
 
 # The paths in src/ that begin with one of these are not checked yet.
 NOT_REWORDED = (
-    "frontends/serve/dashboard/",
 )
 
 # These texts must stay, each in one file of src/.

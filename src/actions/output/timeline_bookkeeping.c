@@ -19,12 +19,12 @@ static const struct {
 static bool is_notice(const char *message)
 {
     for (size_t i = 0; i < sizeof notices / sizeof *notices; i++) {
-        struct st_str rest = st_str_of(message);
-        if (!st_take_text(&rest, notices[i].before) || strspn(rest.p, "0123456789") == 0)
+        if (!st_text_starts(st_str_of(message), notices[i].before))
             continue;
 
-        rest = st_text_from(rest, strcspn(rest.p, " :."));
-        if (st_text_starts(rest, notices[i].after))
+        const char *task = message + strlen(notices[i].before);
+        const char *rest = task + strcspn(task, " :.");
+        if (strspn(task, "0123456789") > 0 && st_text_starts(st_str_of(rest), notices[i].after))
             return true;
     }
     return false;
