@@ -55,7 +55,7 @@ export function runs() {
       await click('dialog a', 'Resize the images');
       await click('dialog .by-hand .command', 'strata done 3');
       await sees('dialog .command', 'copied');
-      assert.equal(await page.evaluate(() => navigator.clipboard.readText()), 'strata reopen 3 && strata done 3');
+      assert.equal(await page.evaluate(() => navigator.clipboard.readText()), 'strata done 3 --reopen');
     },
     afterMixedRun,
   );
@@ -121,6 +121,20 @@ export function stalledTasks() {
     await press('', 'article .action:has(input)');
     assert.deepEqual([w.read('show', '4').title, w.read('show', '4').parent], ['@form', 3]);
   });
+
+  scene(
+    'a step raises the budget that has stopped a run',
+    async w => {
+      w.type('strata budget set llm 0.25 USD');
+      for (const title of ['Sell tickets', 'Print tickets']) w.add(title);
+      w.attempt('crew', ...RUN, '--budget', 'llm');
+      await click('.case-row', '#2 Print tickets');
+      await page.locator('article').getByLabel('Amount').fill('5');
+      await press('', 'article .action:has(input)');
+      await sees('#budgets', '4.75 of 5 USD');
+    },
+    shop,
+  );
 
   scene('the board names states as `list` does, and a finished task blocks nothing', async w => {
     w.add('design');

@@ -5,7 +5,7 @@ import { answers } from './answers.js';
 import { find, h } from './dom.js';
 import { evidence } from './evidence.js';
 import { icon } from './icons.js';
-import { age, count, failure, group, href, more, phone, section, taskLink, text, time } from './parts.js';
+import { age, count, failure, group, href, more, phone, section, taskLink, text, time, withCode } from './parts.js';
 import { stalledDetails, stalledItems, stalledRow } from './stalled.js';
 import { stepList } from './steps.js';
 import { draw, read, update } from './store.js';
@@ -187,7 +187,7 @@ function article(one) {
       {},
       h('p.kind', {}, icon(one.kind), KINDS[one.kind], h('span.soft', {}, '· since ', time(one.since))),
       h('h3', {}, text(titleOf(one))),
-      h('p.meanwhile', {}, text(one.meanwhile)),
+      h('p.meanwhile', {}, withCode(one.meanwhile)),
     ),
     heldUp(one),
     evidence(one),

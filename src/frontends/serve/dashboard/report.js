@@ -103,6 +103,7 @@ function content(last) {
   return [
     last.run?.active && h('p', {}, `The run is active, since ${clock(last.run.began)}.`),
     last.run && endings(last.run, last.previous?.run),
+    last.previous && !report.run && h('p', {}, 'This report covers the last 24 hours.'),
     h('p.holds', {}, h('b', {}, text(capital(report.summary))), firstTask()),
     report.time.job_ms > 0 && chart(report),
     figures(report),

@@ -78,12 +78,16 @@ function causeList(cause) {
 }
 
 /** @param {PeriodReport} report */
-function worthALook({ unchecked, no_code, remarks }) {
+function worthALook({ unchecked, no_code, not_landed, remarks }) {
   /** @param {TaskNumbers | undefined} tasks @param {string} what */
   const landings = (tasks, what) =>
     tasks ? [h('p', {}, `${tasks.count === 1 ? 'Task' : 'Tasks'} `, text(tasks.numbers, 2000), ` ${what}`)] : [];
 
-  const lines = [...landings(unchecked, 'landed without a check'), ...landings(no_code, 'changed no code')];
+  const lines = [
+    ...landings(unchecked, 'landed without a check'),
+    ...landings(no_code, 'changed no code'),
+    ...landings(not_landed, 'counted as done without landing'),
+  ];
   const rows = (remarks?.tasks ?? []).map(({ seq, text: remark }) =>
     h('p', {}, h('a.link', { href: href({ task: String(seq) }) }, `Task ${seq}`), ' ', text(remark)),
   );

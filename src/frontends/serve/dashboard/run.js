@@ -65,7 +65,7 @@ function progress(report) {
   const parts = partsOf(report);
   const total = parts.reduce((sum, part) => sum + part.count, 0);
   const cost = amounts(report.cost_totals);
-  const remarks = [report.remarks, report.unchecked, report.no_code].some(Boolean);
+  const remarks = [report.remarks, report.unchecked, report.no_code, report.not_landed].some(Boolean);
 
   const bar = parts.map(part => h('span', { 'data-tone': part.tone, style: { flexGrow: part.count } }));
   const legend = parts.map(part =>
@@ -83,10 +83,12 @@ function progress(report) {
   ];
 }
 
-/** @param {Run} run @param {boolean} isPrevious */
-function titleOf(run, isPrevious) {
-  if (isPrevious) return 'Previous run';
-  return run.active ? 'Active run' : 'Last run';
+/** Names what the figures cover.
+ * @param {Run} run @param {PeriodReport | undefined} previous */
+function headOf(run, previous) {
+  if (previous?.run) return { title: 'Previous run', note: times(previous.run) };
+  if (previous) return { title: 'Last 24 hours' };
+  return { title: run.active ? 'Active run' : 'Last run', note: times(run) };
 }
 
 export function runSection() {
@@ -96,13 +98,11 @@ export function runSection() {
   // Its slot changes when a run begins or ends, so that such news does not wait for a rest.
   const { data, error } = readSlowly('report', ['--limit=1'], `run ${run.began} ${run.active}`, reportSigns());
   const report = data?.previous ?? data;
-  const previous = data?.previous?.run;
-  const shown = previous ?? run;
   const tools = h('a.button', { href: '#report' }, 'Open the report');
   return section(
-    { id: 'run', title: titleOf(shown, previous !== undefined), note: times(shown), tools },
+    { id: 'run', ...headOf(run, data?.previous), tools },
     failure(error),
     report && progress(report),
-    endings(run, previous),
+    endings(run, data?.previous?.run),
   );
 }

@@ -6,11 +6,12 @@ import { bound, discard, draft } from './fields.js';
 import { capital, href, withCode } from './parts.js';
 
 /** The commands of steps that the server runs. */
-const ACTIONS = 'accept add assign cancel dep landing reject release reopen reply resume update'.split(' ');
+const ACTIONS = 'accept add assign budget cancel dep landing reject release reopen reply resume update'.split(' ');
 /** @type {Map<string, string>} */
 const PLACEHOLDERS = new Map([
   ['TEXT', 'Your text'],
   ['TITLE', 'Title'],
+  ['AMOUNT', 'Amount'],
 ]);
 
 /** Only a terminal can approve changes to guarded files.

@@ -107,12 +107,14 @@ function waitsForYou(task) {
   ];
 }
 
-/** The answers to a pending item cover the steps that are single commands.
+/** The answers to a pending item cover most steps, but not a fix by hand.
  * @param {WholeTask} task */
 function nextSteps(task) {
   const steps = task.diagnosis?.steps ?? [];
-  if (ownCase(task)) return steps.filter(step => !step.argv).map(terminalStep);
-  return stepList(steps, { place: 'sheet', done: keepFocus });
+  if (!ownCase(task)) return stepList(steps, { place: 'sheet', done: keepFocus });
+
+  const offered = offeredCommands(task);
+  return steps.filter(step => needsTerminal(step) && !offered.includes(step.argv?.[0] ?? '')).map(terminalStep);
 }
 
 /** The commands for which decisions() has a button.

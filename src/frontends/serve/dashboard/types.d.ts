@@ -319,6 +319,7 @@ interface PeriodReport {
   other_waiting: ReportedItems;
   unchecked?: TaskNumbers;
   no_code?: TaskNumbers;
+  not_landed?: TaskNumbers;
   costs: (Amount & { budget: string })[];
   cost_totals?: Amount[];
   remarks?: { count: number; tasks: { seq: TaskId; text: string }[] };
