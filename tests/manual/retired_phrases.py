@@ -35,10 +35,6 @@ USUAL_TERMS_IN_MESSAGES = USUAL_TERMS | {
     r"hand(s|ed)? (it |them )?in": "submit",
 }
 
-# The paths in src/ that begin with one of these are not checked yet.
-NOT_REWORDED = (
-)
-
 # These texts must stay, each in one file of src/.
 EXCEPTIONS = {
     "actions/pending/kind_landing.c": ["its confinement or its guards"],  # the compatibility tests of 0.6.0 expect it
@@ -91,9 +87,6 @@ def texts_of(source: str, suffix: str) -> list[str]:
 
 def faults_of_source(path: Path) -> list[str]:
     name = path.relative_to(ROOT / "src").as_posix()
-    if name.startswith(NOT_REWORDED):
-        return []
-
     text = " | ".join(texts_of(path.read_text(encoding="utf-8"), path.suffix))
     found = []
     for exception in EXCEPTIONS.get(name, []):

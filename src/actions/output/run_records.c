@@ -88,7 +88,7 @@ static bool read_old_record(strata *s, struct run_record *run)
     (void)st_file_head(st_path_in(strata_state_dir(s), OLD_FILE).text, text, sizeof text);
 
     *run = (struct run_record){
-        .ending = {.cause = "unknown", .text = "an older version of Strata did not record why"}};
+        .ending = {.cause = "unknown", .text = "of a cause that an older Strata did not record"}};
     struct st_str rest = st_str_of(text);
     bool is_whole = st_take_digits(&rest, STRATA_NUMBER_MAX, &run->began_ms) &&
                     st_take_text(&rest, " ") &&
@@ -190,7 +190,7 @@ struct say_words run_record_state(const json_t *run)
                         st_local_time(out_json_get_ms(run, "began")).text);
     else
         st_format_whole(
-            words.text, sizeof words.text, "%s at %.16s: %.600s",
+            words.text, sizeof words.text, "%s at %.16s because %.600s",
             json_is_true(json_object_get(run, "idle")) ? "started no task, and ended" : "ended",
             st_local_time(out_json_get_ms(run, "ended")).text, out_json_get(run, "text"));
     return words;

@@ -23,7 +23,7 @@
 /* Why a run has ended. docs/reference/report.md lists the causes. */
 struct run_ending {
     char cause[24];
-    char text[400];                        /* follows "The run ended: " */
+    char text[400];                        /* follows "The run ended because" */
     char hint[300];                        /* "": there is none */
     char budget[STRATA_NAME_SIZE_MAX + 1]; /* that has refused the next task; "": none */
     bool is_idle;                          /* it started no agent, and landed nothing */
@@ -66,7 +66,7 @@ bool run_record_find(strata *s, enum run_choice choice, struct run_record *out);
 
 /* A new {"active", "began", "ended", "cause", "text", "idle"}, with "hint" if it has one. */
 json_t *run_record_json(const struct run_record *run);
-/* For such an object: "ended 5 min ago: all tasks are done". */
+/* For such an object: "ended at 2026-12-29 03:27 because no task was left to do". */
 struct say_words run_record_state(const json_t *run);
 
 #endif

@@ -37,10 +37,11 @@ static struct run_ending ending_by_error(const struct leader_process *p)
                       "`strata run --try` looks for the cause");
 
     if (!failure->is_budget)
-        return ending("error", failure->text, failure->hint);
+        return ending("error", host_format(p->h, "a job could not go on: %s", failure->text),
+                      failure->hint);
 
     struct run_ending e = ending(
-        "budget", host_format(p->h, "the budget has no room for another task: %s", failure->text),
+        "budget", host_format(p->h, "the budget had no room for another task: %s", failure->text),
         failure->hint);
     (void)out_clean(p->settings->budget.name, e.budget, sizeof e.budget);
     return e;
@@ -59,7 +60,8 @@ static struct run_ending ending_of(const struct leader_process *p, int signal_nu
     if (signal_number != 0)
         return ending_by_signal(signal_number);
     if (l->brakes.has_stopped)
-        return ending("stopped", p->words.stop, "");
+        return ending("stopped",
+                      host_format(p->h, "it had to stop taking tasks: %s", p->words.stop), "");
     if (l->brakes.is_refused)
         return ending("push_refused",
                       host_format(p->h, "the push to %s was refused", p->words.refused_target), "");

@@ -43,6 +43,7 @@ static void test_summary_is_the_start_of_the_prose(void **state)
          "It works. But not login."},
         {"## Not done\n- login\n## Done:\n- form", "Not done: - login Done: - form"},
         {"```c\nint x;\n```\nAll good", "int x; All good"},
+        {"{\"strata_cost\": \"1\"}\n| a |\n|:--|\n| b |", "| a | | b |"},
         {"#12 is fixed", "#12 is fixed"},
         {"red \x1b[31m", "red \\x1b[31m"},
     };

@@ -174,7 +174,9 @@ static json_t *with_reason(const char *why, const struct task_facts *t)
 
 static void add_cancel_step(json_t *diagnosis, const struct task_facts *t)
 {
-    DIAGNOSIS_ADD_STEP(diagnosis, t->is_undo ? "keep the code" : "give it up", "cancel", t->id);
+    DIAGNOSIS_ADD_STEP(
+        diagnosis, t->is_undo ? "keep the code" : "cancel it, so that later tasks start without it",
+        "cancel", t->id);
 }
 
 /* --- failed, or on hold ----------------------------------------------------------------------- */

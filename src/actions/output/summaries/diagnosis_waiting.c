@@ -54,7 +54,7 @@ static json_t *of_empty_group(strata *s, const struct task_facts *t)
 
     json_t *diagnosis = diagnosis_new(t, TASK_EMPTY_GROUP, json_string(why));
     DIAGNOSIS_ADD_STEP(diagnosis, "add what is missing", "add", "TITLE", "--parent", t->id);
-    DIAGNOSIS_ADD_STEP(diagnosis, "give it up", "cancel", t->id);
+    DIAGNOSIS_ADD_STEP(diagnosis, "cancel it", "cancel", t->id);
     return diagnosis;
 }
 

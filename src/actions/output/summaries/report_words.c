@@ -67,9 +67,11 @@ json_t *report_task_numbers(const json_t *ids)
 
 /* --- an agent's summary ----------------------------------------------------------------------- */
 
-static bool is_rule_or_fence(struct st_str line)
+/* A code fence, a horizontal rule, the line under a table's head, or a script's line with its cost. */
+static bool has_no_prose(struct st_str line)
 {
-    return st_text_starts(line, "```") || st_text_trim(line, "-=*_~").n == 0;
+    return st_text_starts(line, "```") || st_text_trim(line, "-=*_~|: ").n == 0 ||
+           st_text_starts(line, "{\"strata_cost\"");
 }
 
 /* The text of a Markdown heading. Empty: the line is none. */
@@ -98,7 +100,7 @@ struct out_excerpt report_summary_of(struct st_str result)
     while (size + 1 < sizeof text && st_line_next(&result, &line)) {
         line = st_text_trim(line, " \t\r");
         struct st_str heading = heading_of(line);
-        if (is_rule_or_fence(line) || is_empty_heading(heading))
+        if (has_no_prose(line) || is_empty_heading(heading))
             continue;
 
         struct st_str words = heading.n > 0 ? heading : line;
