@@ -14,7 +14,7 @@
 
 #define RUNS_DIR        "runs"
 #define RECORD_SIZE_MAX 2048
-#define HEARTBEAT_MS    5000
+#define HEARTBEAT_MS    1000
 /* 0.6.0 kept "BEGAN_MS ENDED_MS" of its last run in this file. */
 #define OLD_FILE "last-run"
 

@@ -40,9 +40,10 @@ static struct run_ending ending_by_error(const struct leader_process *p)
         return ending("error", host_format(p->h, "a job could not go on: %s", failure->text),
                       failure->hint);
 
-    struct run_ending e = ending(
-        "budget", host_format(p->h, "the budget had no room for another task: %s", failure->text),
-        failure->hint);
+    /* The job's hint is for an agent. The tasks' diagnoses have the operator's step, for as long as it is needed. */
+    const char *text =
+        host_format(p->h, "the budget had no room for another task: %s", failure->text);
+    struct run_ending e = ending("budget", text, "");
     (void)out_clean(p->settings->budget.name, e.budget, sizeof e.budget);
     return e;
 }

@@ -441,8 +441,8 @@ static json_t *of_ready(const struct diagnoser *d, const struct task_facts *t)
     if (budget[0] != '\0') {
         diagnosis = diagnosis_new(t, TASK_OVER_BUDGET,
                                   out_json_line("the budget %s has no room for it", budget));
-        DIAGNOSIS_ADD_STEP(diagnosis, "raise the limit, and run again", "budget", "set", budget,
-                           "AMOUNT");
+        DIAGNOSIS_ADD_STEP(diagnosis, "set a higher limit for the next run", "budget", "set",
+                           budget, "AMOUNT");
         return diagnosis;
     }
 

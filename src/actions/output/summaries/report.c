@@ -19,7 +19,7 @@
 #define WINDOW 256
 
 /* The jobs of a run that has crashed go on for some seconds, and then record their costs. */
-#define AFTER_CRASH_MS 30000
+#define AFTER_CRASH_MS 10000
 
 struct report_period report_period_of(const struct run_record *run)
 {
