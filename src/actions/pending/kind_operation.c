@@ -2,6 +2,11 @@
 #include "actions/output/evidence.h"
 #include "actions/pending/cases_internal.h"
 
+#include <ctype.h>
+
+/* The number of a run is random, and has about 13 hexadecimal digits. */
+#define RUN_DIGITS_MIN 8
+
 #define HOW_KNOWN "How do you know?"
 static const struct case_answer doubt_answers[] = {
     {"committed",
@@ -27,15 +32,37 @@ static const struct case_answer approval_answers[] = {
     {0},
 };
 
+/* A worker sets money aside for each attempt, with the key "work-TASK-RUN". Empty: the key is another. */
+static struct st_str task_of_attempt(const char *key)
+{
+    struct st_str task = st_str_of(key);
+    if (!st_take_text(&task, "work-") || !isdigit((unsigned char)task.p[0]))
+        return ST_STR("");
+
+    const char *run = strrchr(task.p, '-');
+    bool is_run = run != NULL && strspn(run + 1, "0123456789abcdef") >= RUN_DIGITS_MIN;
+    return is_run ? (struct st_str){task.p, (size_t)(run - task.p)} : ST_STR("");
+}
+
+static json_t *title_of(const strata_operation *o)
+{
+    struct st_str task = task_of_attempt(o->key);
+    if (o->state != STRATA_OP_IN_DOUBT)
+        return out_json_line("operation %s waits for approval", o->key);
+    if (task.n == 0)
+        return out_json_line("operation %s is in doubt: did it happen?", o->key);
+    return out_json_line(
+        "operation %s is in doubt: an attempt at task %.*s was cut off, so did it cost anything?",
+        o->key, (int)task.n, task.p);
+}
+
 static int add_operation(void *all, const strata_operation *o)
 {
     bool doubt = o->state == STRATA_OP_IN_DOUBT;
     if (!doubt && (!o->needs_approval || o->approved))
         return STRATA_OK;
     return case_add(all, doubt ? CASE_DOUBT : CASE_APPROVAL, NULL, o->key,
-                    o->started_ms > o->proposed_ms ? o->started_ms : o->proposed_ms,
-                    out_json_line("operation %s %s", o->key,
-                                  doubt ? "is in doubt: did it happen?" : "waits for approval"),
+                    o->started_ms > o->proposed_ms ? o->started_ms : o->proposed_ms, title_of(o),
                     json_pack("{s:o}", "operation", out_json_operation(o)));
 }
 
@@ -61,6 +88,10 @@ int operation_case_weigh(strata *s, struct found_case *c)
     int code = out_add_description(s, operation);
     if (code != STRATA_OK)
         return code;
+
+    /* The next attempt has another key, so its task does not wait. */
+    if (task_of_attempt(c->subject).n > 0)
+        return STRATA_OK;
     return case_blocks_task(s, c, out_json_get(operation, "task"));
 }
 

@@ -178,6 +178,15 @@ cause_is() { # cause_is TASK CAUSE
     json '.data | .run.cause == "crashed" and [.done.tasks[].seq] == [1, 3]'
 }
 
+@test "the cost of an attempt that was cut off is in doubt, but blocks no task" {
+    add_tasks 1
+    person 0 budget set llm 5 USD
+    agent 'kill -9 "$PPID"'
+    night 1 --budget llm --up-to 1 --limit 1
+    try 0 pending --json
+    json '.data.cases[] | select(.kind == "doubt") | (.title | contains("an attempt at task 1 was cut off")) and .holds_up.count == 0'
+}
+
 @test "a review without a verdict is named, and a run of only such reviews hides nothing" {
     add_tasks 1 && strata add checked --review
     agent '[ -n "$STRATA_REVIEW" ] || echo work >"task-$T"'
