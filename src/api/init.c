@@ -191,7 +191,10 @@ int st_service_init_copy(const char *dir, const strata_init_options *options, ui
     else if (st_agent_check(st_str_of(options->name)) == ST_OK)
         strcpy(result->name, options->name);
     else
-        code = st_fail(&fault, ST_INVALID, "'%.80s' cannot be a replica's name", options->name);
+        code = st_fail(
+            &fault, ST_INVALID,
+            "'%.80s' cannot be a replica's name; use letters, digits, dot, dash and underscore",
+            options->name);
     if (code == ST_OK && ST_HAS(options, state_dir) && options->state_dir != NULL)
         code = st_lib_state_of(NULL, options->state_dir, result->state_dir, &fault);
     else if (code == ST_OK)

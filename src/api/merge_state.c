@@ -88,7 +88,9 @@ int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_resu
     if (st_find_state(dir, false, other, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     if (st_is_same_file(st_path_in(s->log.dir, "log").text, st_path_in(other, "log").text))
-        return st_lib_fail(s, ST_INVALID, "%s is this workspace itself", other);
+        return st_lib_fail(s, ST_INVALID,
+                           "%s is this workspace itself; give the directory of another replica",
+                           other);
     int code = adopt ? check_numbers(s, other) : STRATA_OK;
     if (code == STRATA_OK)
         code = st_lib_pending(s, &out->pending_before);

@@ -32,9 +32,11 @@ enum st_code st_lib_state_of(const char *dir, const char *state_dir, char out[ST
                              struct st_fault *fault)
 {
     if (state_dir != NULL) {
-        if (strlen(state_dir) >= ST_PATH_SIZE)
-            return st_fail(fault, ST_LIMIT, "the path of the state is over %d bytes",
-                           ST_PATH_SIZE - 1);
+        if (strlen(state_dir) >= ST_PATH_SIZE) {
+            st_fail(fault, ST_LIMIT, "the path of the state directory is over %d bytes: %.80s...",
+                    ST_PATH_SIZE - 1, state_dir);
+            return st_hint(fault, "give a shorter path with --state-dir or STRATA_STATE_DIR");
+        }
         strcpy(out, state_dir);
         return ST_OK;
     }

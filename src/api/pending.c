@@ -166,13 +166,18 @@ static int pick(strata *s, const strata_pending *p, const strata_resolution *r, 
     switch (r->take) {
     case STRATA_TAKE_NUMBER:
         if (r->number < 1 || r->number > p->count)
-            return st_lib_fail(s, ST_INVALID, "%s %s has the candidates 1 to %zu, not %zu",
+            return st_lib_fail(s, ST_INVALID,
+                               "%s %s has the candidates 1 to %zu, not %zu; `strata pending` shows "
+                               "these conflicting values",
                                p->entity, p->attribute, p->count, r->number);
         *chosen = r->number - 1;
         return STRATA_OK;
     case STRATA_TAKE_LATEST:
         if (p->count == 0)
-            return st_lib_fail(s, ST_NOT_FOUND, "%s %s has no candidates", p->entity, p->attribute);
+            return st_lib_fail(
+                s, ST_NOT_FOUND,
+                "%s %s has no candidates: there are no conflicting values to choose from",
+                p->entity, p->attribute);
         *chosen = 0;
         for (size_t i = 1; i < p->count; i++) {
             const strata_item *a = &p->items[i], *b = &p->items[*chosen];
@@ -435,7 +440,8 @@ int strata_pending_settled(strata *s, const char *id, uint64_t *cursor)
     if (got != ST_NOT_FOUND)
         return st_lib_end_with(s, got);
     st_lib_end(s);
-    return st_lib_fail(s, ST_NOT_FOUND, "no recent conflict had the id '%.40s'", id);
+    st_lib_fail(s, ST_NOT_FOUND, "no recent conflict had the id '%.40s'", id);
+    return st_lib_hint(s, "`strata pending` lists the ids");
 }
 
 int strata_answer_turn(strata *s, uint32_t wait_ms, int *fd)

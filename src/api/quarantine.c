@@ -84,8 +84,10 @@ static int read_entry(strata *s, const char *name, struct st_buf *out)
     int code = find(s, &name, &folder);
     struct st_pathname path = st_path_in(folder.text, "%s", name);
     if (code == STRATA_OK && st_is_directory(path.text))
-        return st_lib_fail(s, ST_INVALID, "this is a whole ledger; its entries are in %s/log",
-                           path.text);
+        return st_lib_fail(
+            s, ST_INVALID,
+            "this quarantined item is a whole ledger, not a text; its entries are in %s/log",
+            path.text);
     if (code == STRATA_OK && st_file_get(path.text, ST_FILE_SIZE_MAX, out, NULL, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     return code;

@@ -72,7 +72,8 @@ static enum st_code ledger_open(struct round *r)
     struct st_log *log = &r->s->log;
     char path[ST_PATH_SIZE];
     if (snprintf(path, sizeof path, "%s/strong", log->dir) >= (int)sizeof path)
-        return st_fail(&r->y.fault, ST_LIMIT, "the path is too long");
+        return st_fail(&r->y.fault, ST_LIMIT,
+                       "the path of the state directory is too long: %.80s...", log->dir);
     enum st_code code = st_log_open(&r->ledger, log->env, log->alloc, path, false, log->what);
     r->ledger.wait_ms = log->wait_ms;
     r->y.ledger = &r->ledger;
@@ -439,7 +440,7 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     memset(out, 0, sizeof *out);
     out->remote = out->url = "";
     if (!ST_HAS(options, arg) || options->remote == NULL)
-        return st_lib_fail(s, ST_USAGE, "no remote is given");
+        return st_lib_fail(s, ST_USAGE, "no remote is given: name one, as in `strata sync origin`");
     int code = st_lib_pending(s, &out->pending_before);
     if (code != STRATA_OK)
         return code;

@@ -147,8 +147,11 @@ const char *action_need_person(struct action_call *call)
         const char *why = caller->why_no_person != NULL ? caller->why_no_person : "";
         const char *listed_by =
             call->action->listed_by != NULL ? call->action->listed_by : "pending";
-        const char *hint = action_format(
-            call, "nothing was changed; an operator finds it in `strata %s`", listed_by);
+        const char *hint =
+            action_format(call,
+                          "nothing was changed; an operator finds it in `strata %s`. An operator "
+                          "is a human at a terminal, not an agent or script",
+                          listed_by);
         action_refuse(call, STRATA_DENIED, hint, "this command needs an operator%s", why);
         action_recommend(call, listed_by);
         return NULL;

@@ -224,9 +224,9 @@ int action_fail(struct action_call *call, int code)
 int action_fail_after_write(struct action_call *call)
 {
     call->wrote = true;
-    return action_refuse(call, STRATA_OUTCOME_UNKNOWN, "check the state before you do it again",
-                         "it is recorded, but cannot be shown: %s",
-                         strata_last_error(call->s)->message);
+    return action_refuse(
+        call, STRATA_OUTCOME_UNKNOWN, "do not simply retry: `strata log` shows what was recorded",
+        "the change is recorded, but cannot be shown: %s", strata_last_error(call->s)->message);
 }
 
 int action_fail_midway(struct action_call *call, int code, size_t recorded_count)

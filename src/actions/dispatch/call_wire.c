@@ -174,7 +174,8 @@ void call_wire_give(struct action_call *call, const json_t *request)
 
     const json_t *words = json_object_get(request, "words");
     if (!json_is_array(words))
-        action_usage(call, "the request has no words");
+        action_usage(
+            call, "the request has no words: `words` must be an array of the command's arguments");
     for (size_t i = 0; i < json_array_size(words) && call->error.code == STRATA_OK; i++)
         give_pair(call, json_array_get(words, i));
 }

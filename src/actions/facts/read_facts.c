@@ -168,7 +168,9 @@ static int read_cursor(struct action_call *call, strata_fact_query *query)
     char *entity = action_format(call, "%s", action_text(call, &param_after));
     char *slash = strrchr(entity, '/');
     if (slash == NULL || slash == entity || slash[1] == '\0')
-        return action_usage(call, "%s takes ENTITY/ATTRIBUTE, as an earlier page named it", label);
+        return action_usage(
+            call, "%s takes ENTITY/ATTRIBUTE, the last fact of the previous page of results",
+            label);
 
     *slash = '\0';
     char *attribute = slash + 1;

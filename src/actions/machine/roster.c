@@ -110,7 +110,8 @@ enum st_code roster_replace(strata *s, const struct machine *m, json_t *roster,
         return fault->code;
     return cluster_flag(answer, "succeeded")
                ? ST_OK
-               : st_fail(fault, ST_CONFLICT, "another machine changed the list of machines");
+               : st_fail(fault, ST_CONFLICT,
+                         "another machine changed the list of machines meanwhile; try again");
 }
 
 json_t *roster_change(strata *s, const struct machine *m, roster_edit *edit, const void *arg,

@@ -171,8 +171,11 @@ enum st_code service_unit_add(enum unit_kind kind, const char *state_dir, const 
         return st_fail_system(fault, -errno, "cannot write the unit %s", path.text);
     enum st_code code =
         st_file_put_shared(st_env_posix(), path.text, st_buf_str(&text), true, fault);
-    if (code == ST_OK && !service_unit_start(kind, state_dir))
-        return st_fail(fault, ST_UNAVAILABLE, "wrote %.300s, but cannot enable it", path.text);
+    if (code == ST_OK && !service_unit_start(kind, state_dir)) {
+        st_fail(fault, ST_UNAVAILABLE, "wrote %.300s, but cannot enable it", path.text);
+        return st_hint(fault,
+                       "check that the service manager (systemd or launchd) runs for this user");
+    }
     return code;
 }
 

@@ -242,7 +242,7 @@ static int pending(struct action_call *call)
     bool names_case = action_given(call, &param_case);
     bool wants_unseen = action_given(call, &param_unseen);
     if (wants_unseen && names_case)
-        return action_usage(call, "--unseen takes no ID");
+        return action_usage(call, "--unseen takes no ID; give one or the other");
     if (wants_unseen)
         return list_unseen(call);
 

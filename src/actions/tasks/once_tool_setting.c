@@ -108,8 +108,11 @@ int once_tool_change(struct action_call *call)
 
     if (call->caller.person == NULL) {
         const char *why = call->caller.why_no_person != NULL ? call->caller.why_no_person : "";
-        return action_refuse(call, STRATA_DENIED, "nothing was changed; `strata rules` shows them",
-                             "changing the rules for once-only tools needs an operator%s", why);
+        return action_refuse(
+            call, STRATA_DENIED,
+            "nothing was changed; `strata rules` shows them. An operator is a human, not an agent "
+            "or script: if you are that human, run it yourself at a terminal",
+            "changing the rules for once-only tools needs an operator%s", why);
     }
 
     strata_once_tool rule = {

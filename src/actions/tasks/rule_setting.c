@@ -22,8 +22,11 @@ static int check_call(struct action_call *call, size_t other_rules)
 
     if ((landing_is_changed(call) || saves) && call->caller.person == NULL) {
         const char *why = call->caller.why_no_person != NULL ? call->caller.why_no_person : "";
-        return action_refuse(call, STRATA_DENIED, "nothing was changed; `strata rules` shows them",
-                             "changing the landing rules needs an operator%s", why);
+        return action_refuse(
+            call, STRATA_DENIED,
+            "nothing was changed; `strata rules` shows them. An operator is a human, not an agent "
+            "or script: if you are that human, run it yourself at a terminal",
+            "changing the landing rules needs an operator%s", why);
     }
     return STRATA_OK;
 }

@@ -291,7 +291,8 @@ int rules_file_approve(struct action_call *call)
 
     code = rules_file_ask(call, &file);
     if (code == STRATA_OK && file.problem != NULL)
-        return action_refuse(call, STRATA_DENIED, "nothing was changed", "not approved");
+        return action_refuse(call, STRATA_DENIED, "nothing was changed",
+                             "not approved: the rules in " ST_RULES_FILE " were not confirmed");
     return code;
 }
 
@@ -304,10 +305,10 @@ static int make_text(struct action_call *call, struct rules_file *file)
     if (code != STRATA_OK)
         return code;
     if (now.missing[0] != '\0')
-        return action_refuse(
-            call, STRATA_INVALID,
-            "the file was not written; set that first, or save on a machine that has it",
-            "this machine lacks %s", out_landing_options(now.missing).text);
+        return action_refuse(call, STRATA_INVALID,
+                             "the file was not written; set those rules first with `strata rules`, "
+                             "or save on a machine that has them",
+                             "this machine lacks %s", out_landing_options(now.missing).text);
 
     json_auto_t *rule = out_json_landing_settings(&now);
     out_need_memory(rule != NULL);

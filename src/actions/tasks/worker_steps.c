@@ -51,7 +51,8 @@ static int work_brief(struct action_call *call)
 {
     const char *template = action_text(call, &param_worker_template);
     if (template != NULL && brief_unknown_part(template).n > 0)
-        return action_usage(call, "the template has an unknown placeholder");
+        return action_usage(
+            call, "the template has an unknown placeholder; see --template in `strata help work`");
 
     const struct brief_request request = {.task = id_of(call), .template = template};
     ST_AUTO(st_buf_release) struct st_buf brief = {.alloc = st_alloc_libc()};

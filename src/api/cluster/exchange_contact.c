@@ -158,9 +158,11 @@ static enum st_code check_letter(const struct st_office *o, struct st_str text, 
 {
     enum st_code code = st_letter_parse(text, l);
     if (code == ST_VERSION)
-        return st_fail(fault, code, "a message was made by a newer Strata, update this one");
+        return st_fail(fault, code,
+                       "a message from another machine was made by a newer Strata; update Strata "
+                       "on this machine");
     if (code != ST_OK)
-        return st_fail(fault, code, "a message arrived damaged");
+        return st_fail(fault, code, "a message from another machine arrived damaged");
     if (l->workspace != o->s->log.identity.workspace)
         return st_fail(fault, ST_CONFLICT, "the two machines have different workspaces");
     return ST_OK;

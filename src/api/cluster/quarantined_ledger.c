@@ -50,8 +50,10 @@ static int pair_begin(struct ledger_pair *x, const char *name)
     strata *s = x->s;
     struct st_fault fault = {0};
     struct st_ledger *aside = NULL;
-    if (!st_quarantined_is_ledger(s, name))
-        return st_lib_fail(s, ST_NOT_FOUND, "%.100s is not a quarantined ledger", name);
+    if (!st_quarantined_is_ledger(s, name)) {
+        st_lib_fail(s, ST_NOT_FOUND, "%.100s is not a quarantined ledger", name);
+        return st_lib_hint(s, "`strata quarantine list` shows what was set aside");
+    }
     if (st_ledger_open_aside(&aside, s->log.env, s->log.alloc, folder_of(s, name).text, s->log.what,
                              &fault) != ST_OK)
         return st_lib_fault(s, &fault);

@@ -78,7 +78,8 @@ static int check_answer(strata *s, const char *person, const char *evidence)
     if (code == STRATA_OK && !ledger.doubt)
         return st_lib_fail(
             s, ST_CONFLICT,
-            "unknown idempotency keys are not in doubt, so there is nothing to clear");
+            "unknown idempotency keys are not in doubt, so there is nothing to clear: this is "
+            "needed only after a restore or a forced move of the coordinator");
     return code;
 }
 

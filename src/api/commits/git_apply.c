@@ -71,9 +71,11 @@ static bool read_trees(struct st_git *g, struct st_delta change, const char *ont
     struct st_str rest = st_buf_str(&ids);
     bool has_all = st_take_id(&rest, '\n', trees->onto) && st_take_id(&rest, '\n', trees->result) &&
                    (st_take_id(&rest, '\n', trees->base) || change.base == NULL);
-    if (!has_all)
+    if (!has_all) {
         st_fail(g->fault, ST_IO, "cannot merge %.12s: this repository lacks a commit",
                 change.result);
+        st_hint(g->fault, "if another machine made that commit, run `git fetch`");
+    }
     return has_all;
 }
 

@@ -218,7 +218,8 @@ int strata_agent_each(strata *s, int (*visit)(void *arg, const strata_agent *a),
         st_heartbeat_each(s->log.env, s->log.dir, add_slot, &a, &fault) != ST_OK)
         code = st_lib_fault(s, &fault);
     if (code == STRATA_OK && read_registry(s, &a) != ST_OK)
-        code = st_lib_fail(s, ST_DAMAGED, "the registry cannot be read");
+        code = st_lib_fail(s, ST_DAMAGED,
+                           "the list of registered agents cannot be read; run `strata doctor`");
     (void)s->log.env->list(s->log.env->ctx, st_path_in(s->log.dir, "agents").text, add_present, &a);
     if ((!st_map_release(&a.places) || a.failed) && code == STRATA_OK)
         code = st_lib_no_memory(s);

@@ -10,7 +10,9 @@
 static int read_lease(strata *s, struct st_lease *lease)
 {
     if (s->agent[0] == '\0')
-        return st_lib_fail(s, ST_USAGE, "the handle has no agent to register");
+        return st_lib_fail(
+            s, ST_USAGE,
+            "the handle has no agent to register: open the workspace with an agent's name");
     int code = st_lib_ledger_open(s);
     return code == STRATA_OK ? st_lib_lease_read(s, ST_LEASE_AGENT, s->agent, lease) : code;
 }
@@ -66,14 +68,19 @@ int strata_agent_retire(strata *s)
     int code = read_lease(s, &lease);
     if (code != STRATA_OK)
         return code;
-    if (!lease.held)
-        return st_lib_fail(s, ST_NOT_FOUND, "%s is not registered", s->agent);
+    if (!lease.held) {
+        st_lib_fail(s, ST_NOT_FOUND, "%s is not registered", s->agent);
+        return st_lib_hint(s, "`strata agent list` shows the agents");
+    }
     struct st_command c = {.kind = ST_CMD_LEASE_RELEASE,
                            .lease = ST_LEASE_AGENT,
                            .key = st_str_of(s->agent),
                            .token = s->incarnation != 0 ? s->incarnation : lease.token};
     code = st_lib_submit(s, &c, 1, &result);
     if (code == STRATA_OK && result.verdict == ST_VERDICT_STALE)
-        return st_lib_fail(s, ST_CONFLICT, "another process has registered as %s since", s->agent);
+        return st_lib_fail(s, ST_CONFLICT,
+                           "another process has registered as %s since this one did, so the name "
+                           "now belongs to that process",
+                           s->agent);
     return code;
 }

@@ -105,7 +105,10 @@ static int submit_change(strata *s, struct st_command *c)
     default:
         return c->task.n + c->agents.n == 0
                    ? st_budget_unknown(s, c->key.p)
-                   : st_lib_fail(s, ST_NOT_FOUND, "budget %s has no such limit", c->key.p);
+                   : st_lib_fail(
+                         s, ST_NOT_FOUND,
+                         "budget %s has no such limit; `strata budget show` lists its limits",
+                         c->key.p);
     }
 }
 

@@ -216,7 +216,7 @@ static int refused(strata *s, const char *name, uint64_t token, const struct st_
     if (r->verdict == ST_VERDICT_DONE || r->verdict == ST_VERDICT_SAME)
         return STRATA_OK;
     if (r->verdict == ST_VERDICT_INVALID)
-        return st_lib_fail(s, ST_INVALID, "%s: not a valid command", name);
+        return st_lib_fail(s, ST_INVALID, "%s: the ledger refused this request as invalid", name);
     int code = st_claims_look(s, name, &claim);
     if (code != STRATA_OK)
         return code;
@@ -351,7 +351,7 @@ static int none_free(strata *s, const struct choice *x)
         }
         return (int)code;
     }
-    return st_lib_fail(s, ST_TIMEOUT, "none of %zu is free: %s", x->count, reason);
+    return st_lib_fail(s, ST_TIMEOUT, "none of %zu tasks is free: %s", x->count, reason);
 }
 
 static void note_grant(strata *s, const struct st_command *acquire, uint64_t token,
@@ -381,7 +381,8 @@ int st_claims_taken_earlier(strata *s, struct st_claim *out)
         return code;
     if (!now.held || now.token != acquire.token)
         return st_lib_fail(s, ST_OUTCOME_UNKNOWN,
-                           "%s was claimed for you, but that claim has ended",
+                           "%s was claimed for you, but that claim has ended; do not work on it "
+                           "without claiming it again",
                            id_of(acquire.key.p));
 
     *out = (struct st_claim){.holder = s->agent};

@@ -202,7 +202,8 @@ int strata_coordinator_clear(strata *s, const char *person, const char *evidence
     if (code == STRATA_OK && result.verdict != ST_VERDICT_DONE)
         code =
             st_lib_fail(s, ST_CONFLICT,
-                        "unknown idempotency keys are not in doubt, so there is nothing to clear");
+                        "unknown idempotency keys are not in doubt, so there is nothing to clear: "
+                        "this is needed only after a restore or a forced move of the coordinator");
     return code;
 }
 

@@ -77,13 +77,16 @@ int st_lib_ledger_begin(strata *s)
 int st_lib_ledger_end(strata *s, enum st_code got)
 {
     st_ledger_end(s->ledger);
-    return got == ST_OK ? STRATA_OK : st_lib_fail(s, got, "the ledger cannot be read");
+    return got == ST_OK ? STRATA_OK
+                        : st_lib_fail(s, got, "the ledger cannot be read; run `strata doctor`");
 }
 
 static int check_may_wait(strata *s)
 {
     if (s->stays_local && st_ledger_remote(s->ledger) != NULL)
-        return st_lib_fail(s, ST_UNAVAILABLE, "an edit of a file does not wait for the remote");
+        return st_lib_fail(s, ST_UNAVAILABLE,
+                           "this change needs the ledger on the Git remote, which an edit of a "
+                           "file does not wait for; use a strata command instead");
     return STRATA_OK;
 }
 

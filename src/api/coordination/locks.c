@@ -148,10 +148,15 @@ int strata_fence(strata *s, const char *name, uint64_t token)
     strata_lock lock = lock_of(s, &lease);
     if (lock.held && lock.token == token)
         return STRATA_OK;
-    if (!lock.held)
-        return st_lib_fail(s, ST_CONFLICT, "%s is not held", name);
-    return st_lib_fail(s, ST_CONFLICT, "the current fencing token of %s is %llu (%s)", name,
-                       (unsigned long long)lock.token, st_agent_shown(lock.holder));
+    if (!lock.held) {
+        st_lib_fail(s, ST_CONFLICT, "%s is not held", name);
+        return st_lib_hint(s, "nobody has this lock now, so your fencing token is no longer valid; "
+                              "stop the work that needs it");
+    }
+    st_lib_fail(s, ST_CONFLICT, "the current fencing token of %s is %llu (%s)", name,
+                (unsigned long long)lock.token, st_agent_shown(lock.holder));
+    return st_lib_hint(
+        s, "the token that you gave is not the current one; stop the work that needs this lock");
 }
 
 int strata_lock_each(strata *s, int (*visit)(void *arg, const strata_lock *l), void *arg)

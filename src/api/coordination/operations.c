@@ -487,7 +487,8 @@ int strata_op_refuse(strata *s, const char *key, uint64_t token, const char *pro
     ST_ENTER(s);
     ST_AUTO(st_buf_release) struct st_buf text = {.alloc = st_alloc_libc()};
     if (proof == NULL || proof[0] == '\0')
-        return st_lib_fail(s, ST_USAGE, "the evidence is missing");
+        return st_lib_fail(s, ST_USAGE,
+                           "the evidence is missing: say how you know that nothing happened");
     int code = st_lib_fit(s, "proof", st_str_of(proof), ST_EVIDENCE_SIZE_MAX, &text);
     struct st_command c = {.kind = ST_CMD_REFUSE,
                            .key = st_str_of(key),

@@ -12,8 +12,9 @@ static int person_refused(strata *s, const struct st_command *c, const char *wha
                           const struct st_ledger_result *r)
 {
     if (r->verdict == ST_VERDICT_PRUNED)
-        return st_lib_fail(s, ST_CONFLICT, "%s cannot be %s: its result was pruned", c->key.p,
-                           what);
+        return st_lib_fail(s, ST_CONFLICT,
+                           "%s cannot be %s: its result was pruned (deleted because it was old)",
+                           c->key.p, what);
     st_lib_fail(s, ST_CONFLICT, "%s cannot be %s: it is %s", c->key.p, what,
                 st_operation_state_name(r->state));
 
@@ -128,9 +129,11 @@ int strata_op_checked(strata *s, const char *key, const char *evidence, const vo
         .by_check = true,
     };
     code = st_lib_submit(s, &c, 1, &answer);
-    if (code == STRATA_OK && answer.verdict == ST_VERDICT_PERSON)
-        return st_lib_fail(s, ST_DENIED,
-                           "%s is not of class queryable, so an operator must settle it", key);
+    if (code == STRATA_OK && answer.verdict == ST_VERDICT_PERSON) {
+        st_lib_fail(s, ST_DENIED, "%s is not of class queryable, so an operator must settle it",
+                    key);
+        return st_lib_hint(s, "`strata pending` shows the operator how to record its outcome");
+    }
     if (code == STRATA_OK && answer.verdict != ST_VERDICT_DONE)
         return st_lib_fail(s, ST_CONFLICT, "%s cannot be settled: it is %s", key,
                            st_operation_state_name(answer.state));
@@ -280,7 +283,7 @@ int strata_op_prune(strata *s, uint64_t older_than_ms, uint64_t *count)
     uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
     *count = 0;
     if (older_than_ms >= now)
-        return st_lib_fail(s, ST_USAGE, "no result is that old");
+        return st_lib_fail(s, ST_USAGE, "no result is that old: the age reaches back before 1970");
     p.limit_ms = now - older_than_ms;
     int code = STRATA_OK;
     while (code == STRATA_OK && p.count == PRUNE_MAX) {

@@ -119,12 +119,18 @@ int st_operation_unknown(strata *s, const char *key)
         code = st_lib_ledger_end(
             s, st_pruned_read(st_ledger_rules(s->ledger), st_str_of(key), &state, &ended_ms));
     if (code == STRATA_OK)
-        return st_lib_fail(s, ST_NOT_FOUND, "%s was known before (%s); its result was pruned", key,
-                           st_operation_state_name(state));
+        return st_lib_fail(
+            s, ST_NOT_FOUND,
+            "%s was known before (%s); its result was pruned (deleted because it was old)", key,
+            st_operation_state_name(state));
     if (code == STRATA_NOT_FOUND)
         code = st_ledger_remote(s->ledger) != NULL ? STRATA_OK : st_lib_reaches(s);
-    return code == STRATA_OK ? st_lib_fail(s, ST_NOT_FOUND, "no operation has the key %s", key)
-                             : code;
+    return code == STRATA_OK
+               ? st_lib_fail(
+                     s, ST_NOT_FOUND,
+                     "no operation has the key %s; `strata op list` lists the idempotency keys",
+                     key)
+               : code;
 }
 
 int strata_op_get(strata *s, const char *key, strata_operation *out)

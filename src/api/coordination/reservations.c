@@ -275,8 +275,10 @@ int strata_reserve(strata *s, const strata_reserve_request *request, uint64_t *t
 
 static int not_released(strata *s, const char *pattern, const struct st_lease *other)
 {
-    if (other == NULL)
-        return st_lib_fail(s, ST_NOT_FOUND, "%s is not reserved", pattern);
+    if (other == NULL) {
+        st_lib_fail(s, ST_NOT_FOUND, "%s is not reserved", pattern);
+        return st_lib_hint(s, "`strata reserve list` shows the reservations");
+    }
     reserved_by(s, ST_CONFLICT, other);
     if (strcmp(other->holder.p, s->agent) == 0)
         st_lib_hint(

@@ -255,5 +255,10 @@ int strata_spend_get(strata *s, const char *key, strata_spend_visit *visit, void
         return code;
     enum st_code got = st_spend_read(st_ledger_rules(s->ledger), st_str_of(key), &b, &line);
     code = end_listing(s, got == ST_OK ? visit_line(&l, &b, &line) : got, &l);
-    return got == ST_NOT_FOUND ? st_lib_fail(s, got, "no spend has the key %s", key) : code;
+    return got == ST_NOT_FOUND
+               ? st_lib_fail(
+                     s, got,
+                     "no spend has the key %s; `strata budget show` lists the keys of a budget",
+                     key)
+               : code;
 }

@@ -20,10 +20,11 @@ static int convert_op(strata *s, const strata_op *from, struct st_op *to)
         code = st_lib_name(s, "attribute", from->attribute);
     if (code != STRATA_OK)
         return code;
-    if (!count && strata_entity_kind(from->entity) == STRATA_ENTITY_NUMBERED)
-        return st_lib_fail(s, ST_DENIED,
-                           "%s is a task or a message: it cannot be written as a fact",
-                           from->entity);
+    if (!count && strata_entity_kind(from->entity) == STRATA_ENTITY_NUMBERED) {
+        st_lib_fail(s, ST_DENIED, "%s is a task or a message: it cannot be written as a fact",
+                    from->entity);
+        return st_lib_hint(s, "change a task with `strata update`");
+    }
     if (count && (from->delta > STRATA_DELTA_MAX || from->delta < -STRATA_DELTA_MAX))
         return st_lib_fail(s, ST_LIMIT, "a counter changes by at most %lld at a time",
                            (long long)STRATA_DELTA_MAX);
@@ -236,7 +237,8 @@ int strata_write(strata *s, const strata_op *ops, size_t count, unsigned flags,
 {
     ST_ENTER(s);
     if (count == 0 || count > ST_RECORD_OPS_MAX)
-        return st_lib_fail(s, ST_LIMIT, "%zu operations in one write; 1 to %d are possible", count,
+        return st_lib_fail(s, ST_LIMIT,
+                           "%zu operations in one write; the number must be from 1 to %d", count,
                            ST_RECORD_OPS_MAX);
     if (expect != NULL && (count != 1 || (ops->kind != STRATA_SET && ops->kind != STRATA_UNSET)))
         return st_lib_fail(s, ST_USAGE, "only a single set or unset can expect a value");

@@ -57,7 +57,10 @@ static int load_version(struct update *u, const char *name, struct st_queue_vers
 {
     enum st_code code = st_kept_load(u->s->files->kept, u->key, name, &v->kept);
     if (code != ST_OK && code != ST_NOT_FOUND)
-        return st_lib_fail(u->s, code, "cannot read what the queue showed: %s", st_code_text(code));
+        return st_lib_fail(
+            u->s, code,
+            "cannot read what the queue showed before the edit, from Strata's saved copy: %s",
+            st_code_text(code));
     if (code == ST_NOT_FOUND) {
         st_rendering_release(&v->kept);
         st_rendering_init(&v->kept);

@@ -28,7 +28,8 @@ static int append_plain(strata *s, const char *relative, const char *path, struc
     if (!file.replaced)
         return STRATA_OK;
     return st_lib_fail(s, ST_OUTCOME_UNKNOWN,
-                       "%s was replaced by another process each time: the line may not be in it",
+                       "%s was replaced by another process each time: the line may not be in it; "
+                       "check the file before you append again",
                        relative);
 }
 

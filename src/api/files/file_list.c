@@ -247,7 +247,9 @@ static enum st_code parse(struct st_file_list *r, char *text, const char *path,
     char *head = cut_line(&text), *f[FIELDS_MAX];
     bool good = strcmp(head, "strata-files 1") == 0 || strcmp(head, "strata-files 2") == 0;
     if (!good && strncmp(head, "strata-files ", 13) == 0)
-        return st_fail(fault, ST_VERSION, "%s was made by a newer version", path);
+        return st_fail(fault, ST_VERSION,
+                       "%s was made by a newer version of Strata; update Strata on this machine",
+                       path);
     for (size_t count = 0; good && text != NULL; count++) {
         size_t n = split(cut_line(&text), f);
         if (n == 2 && strcmp(f[0], "end") == 0 && strtoull(f[1], NULL, 10) == count)

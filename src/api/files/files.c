@@ -192,7 +192,9 @@ static int below_root(strata *s, const char *given, const char *real, char out[S
         return st_lib_fail(s, ST_DENIED, "'%.200s' is outside the worktree %s", given, f->root);
     const char *path = real + root + 1;
     if (is_private(f->root, path))
-        return st_lib_fail(s, ST_DENIED, "'%.200s' belongs to Git or Strata", given);
+        return st_lib_fail(
+            s, ST_DENIED,
+            "'%.200s' belongs to Git or Strata, so it cannot be tracked or hold a view", given);
     if (strlen(path) > ST_FILE_PATH_MAX)
         return st_lib_fail(s, ST_LIMIT, "the path '%.80s' is over %d bytes", path,
                            ST_FILE_PATH_MAX);

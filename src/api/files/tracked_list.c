@@ -297,8 +297,11 @@ static int track_file(strata *s, const char *given)
 
     (void)remove_rule(s, path, true);
     struct st_file_entry *e = st_files_entry(s, path);
-    if (e != NULL && e->kind != ST_ENTRY_FILE)
-        return st_lib_fail(s, ST_EXISTS, "%s contains a view, so it cannot also be tracked", path);
+    if (e != NULL && e->kind != ST_ENTRY_FILE) {
+        st_lib_fail(s, ST_EXISTS, "%s contains a view, so it cannot also be tracked", path);
+        return st_lib_hint(
+            s, "a view is a block that Strata keeps up to date; `strata view list` shows them");
+    }
 
     bool added = e == NULL, is_restored;
     struct st_path_candidate file = {.path = path};

@@ -145,7 +145,7 @@ static int remove_file(struct st_tracked *t)
 {
     if (st_file_writers(t->path) == ST_WRITERS_SOME)
         return st_lib_fail(t->s, ST_CONFLICT,
-                           "another replica has deleted it, but a program here "
+                           "another replica has deleted this file, but a program here "
                            "still has it open for writing");
 
     ST_AUTO(st_buf_release) struct st_buf displaced = st_buf_new();

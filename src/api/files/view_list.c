@@ -127,8 +127,10 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
     if (code != STRATA_OK)
         return code;
     bool is_queue_already = view == &st_view_queue && adopted_find(s, relative) != NULL;
-    if (is_queue_already || view_find(s, view->name, subject, relative) != NULL)
-        return st_lib_fail(s, ST_EXISTS, "%s has this view already", relative);
+    if (is_queue_already || view_find(s, view->name, subject, relative) != NULL) {
+        st_lib_fail(s, ST_EXISTS, "%s has this view already", relative);
+        return st_lib_hint(s, "`strata view list` lists the views");
+    }
     code = given == NULL && view == &st_view_heartbeat ? check_instructions(s, path, relative)
                                                        : STRATA_OK;
     if (code != STRATA_OK)
@@ -172,8 +174,12 @@ int strata_view_add(strata *s, const strata_view_options *o, strata_view *out)
         return st_lib_hint(s, "views are: heartbeat, facts, queue");
     }
     const char *subject = ST_HAS(o, subject) && o->subject != NULL ? o->subject : "";
-    if (subject[0] != '\0' && !view->takes_subject)
-        return st_lib_fail(s, ST_USAGE, "the view %s takes no entity", view->name);
+    if (subject[0] != '\0' && !view->takes_subject) {
+        st_lib_fail(s, ST_USAGE, "the view %s takes no entity, but '%.80s' was given", view->name,
+                    subject);
+        return st_lib_hint(s, "leave out --entity; it limits a view of facts to one subject, as "
+                              "in: strata view add facts --entity api");
+    }
     int code = subject[0] != '\0' ? st_lib_name(s, "entity", subject) : STRATA_OK;
     if (code == STRATA_OK)
         code = st_files_begin(s);
@@ -200,7 +206,9 @@ static int check_present(strata *s, const struct st_view *view, const char *rela
 static int check_adoptable(strata *s, const char *relative, const char *subject)
 {
     if (adopted_find(s, relative) != NULL)
-        return st_lib_fail(s, ST_EXISTS, "%s is adopted already", relative);
+        return st_lib_fail(s, ST_EXISTS,
+                           "%s is adopted already: Strata keeps this file in step with the tasks",
+                           relative);
 
     for (size_t i = 0; i < s->files->registry.count; i++) {
         const struct st_file_entry *e = &s->files->registry.list[i];
@@ -243,8 +251,10 @@ static int adopt_entry(strata *s, const struct st_file_entry *entry, strata_adop
 static int adopt_board(strata *s, const strata_view_options *o, const char *relative,
                        strata_adoption *out)
 {
-    if (view_find(s, st_view_heartbeat.name, NULL, relative) != NULL)
-        return st_lib_fail(s, ST_EXISTS, "%s has this view already", relative);
+    if (view_find(s, st_view_heartbeat.name, NULL, relative) != NULL) {
+        st_lib_fail(s, ST_EXISTS, "%s has this view already", relative);
+        return st_lib_hint(s, "`strata view list` lists the views");
+    }
 
     struct st_file_entry entry = {.kind = ST_ENTRY_VIEW,
                                   .name = ST_ADOPTED_HEARTBEAT,
@@ -294,8 +304,12 @@ int strata_view_adopt(strata *s, const strata_view_options *o, strata_adoption *
     const struct st_view *view = o->name != NULL ? st_view_find(o->name) : NULL;
     if (view != &st_view_queue && view != &st_view_heartbeat)
         return st_lib_fail(s, ST_USAGE, "only a queue or a heartbeat file can be adopted");
-    if (subject[0] != '\0' && !view->takes_subject)
-        return st_lib_fail(s, ST_USAGE, "the view %s takes no entity", view->name);
+    if (subject[0] != '\0' && !view->takes_subject) {
+        st_lib_fail(s, ST_USAGE, "the view %s takes no entity, but '%.80s' was given", view->name,
+                    subject);
+        return st_lib_hint(s, "leave out --entity; it limits a view of facts to one subject, as "
+                              "in: strata view add facts --entity api");
+    }
     int code = subject[0] != '\0' ? st_lib_name(s, "channel", subject) : STRATA_OK;
     if (code == STRATA_OK)
         code = st_files_begin(s);

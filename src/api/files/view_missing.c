@@ -87,7 +87,9 @@ static int remove_lines(strata *s, const char *path, const struct st_rendering *
     if (name == NULL || subject == NULL || edits.list == NULL)
         return st_lib_no_memory(s);
     if (st_view_find(name) == NULL)
-        return st_lib_fail(s, ST_VERSION, "the view %s needs a newer version", name);
+        return st_lib_fail(
+            s, ST_VERSION,
+            "the view %s needs a newer version of Strata; update Strata on this machine", name);
     for (size_t i = HEAD_LINES; i < lines->line_count; i++)
         edits.list[edits.count++] = (struct st_edit){
             .kind = ST_EDIT_REMOVED,

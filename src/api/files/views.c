@@ -41,7 +41,9 @@ static int job_begin(strata *s, struct st_file_entry *e, unsigned why, struct jo
     *j = (struct job){.s = s, .e = e, .why = why, .view = st_view_find(e->name)};
     j->text = j->decoded = j->below = j->file = j->next = st_buf_new();
     if (j->view == NULL)
-        return st_lib_fail(s, ST_VERSION, "the view %s needs a newer version", e->name);
+        return st_lib_fail(
+            s, ST_VERSION,
+            "the view %s needs a newer version of Strata; update Strata on this machine", e->name);
     st_view_key(j->view, e->subject, j->key);
     return st_files_path(s, e->path, j->path);
 }
@@ -210,7 +212,10 @@ static int record_edits(struct job *j)
     const char *hash = b->count == 0 ? j->e->rendering : b->damaged ? "" : b->pieces[0].hash;
     enum st_code got = st_kept_load(j->s->files->kept, j->key, hash, &base);
     if (got != ST_OK && got != ST_NOT_FOUND)
-        return st_lib_fail(j->s, got, "cannot read what the view showed: %s", st_code_text(got));
+        return st_lib_fail(
+            j->s, got,
+            "cannot read what the view showed before the edit, from Strata's saved copy: %s",
+            st_code_text(got));
     bool known = got == ST_OK;
     struct st_view_text in = {.subject = j->e->subject,
                               .outside = st_buf_str(&outside),

@@ -102,10 +102,12 @@ int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
     struct st_files *f = s->files;
     struct st_watch *w = &f->watch;
     if (!w->events.open) {
-        if (!st_file_watch_open(&w->events))
-            return st_lib_fail(s, ST_UNAVAILABLE,
-                               "cannot watch files: the limit of the system is reached "
-                               "(fs.inotify.max_user_instances)");
+        if (!st_file_watch_open(&w->events)) {
+            st_lib_fail(s, ST_UNAVAILABLE,
+                        "cannot watch files: the limit of the system is reached "
+                        "(fs.inotify.max_user_instances)");
+            return st_lib_hint(s, "ask an administrator to raise that limit");
+        }
         arm(s);
         *all = true; /* what happened before is not known */
         return STRATA_OK;

@@ -6,7 +6,9 @@ int st_lib_index_fault(strata *s, enum st_code code)
     const struct st_fault *fault = st_index_fault(s->index);
     if (fault->code == code && fault->message[0] != '\0')
         return st_lib_fault(s, fault);
-    return st_lib_fail(s, code, "cannot read the state in %s: %s", s->log.dir, st_code_text(code));
+    st_lib_fail(s, code, "cannot read the workspace's data in %s: %s", s->log.dir,
+                st_code_text(code));
+    return st_lib_hint(s, "run `strata doctor` to check the workspace's data");
 }
 
 static int lib_open_index(strata *s)

@@ -180,7 +180,8 @@ static int check_landing(strata *s, void *entity)
     int code = st_task_code(s, st_task_fill(s, st_str_of(entity), &t));
     if (code != STRATA_OK || strata_task_is_landing(&t))
         return code;
-    return st_lib_fail(s, ST_CONFLICT, "%s is not in the merge queue", t.id);
+    st_lib_fail(s, ST_CONFLICT, "%s is not in the merge queue", t.id);
+    return st_lib_hint(s, "`strata landing list` shows the tasks that wait to land");
 }
 
 int strata_landing_waive(strata *s, const char *id)

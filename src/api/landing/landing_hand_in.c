@@ -301,7 +301,7 @@ static int find_commit(strata *s, struct hand_in *h, const char *revision)
         if (h->in_git && st_git_tree_resolve(&h->tree, revision))
             return check_named_commit(s, h);
         st_lib_fail(s, ST_INVALID, "'%.100s' is not a commit of this repository", revision);
-        return st_lib_hint(s, "nothing was recorded");
+        return st_lib_hint(s, "nothing was recorded; `git log --oneline` lists the commits");
     }
 
     if (!h->in_git)
@@ -465,7 +465,7 @@ static int refuse_moved_copy(strata *s, const struct hand_in *h)
     st_lib_fail(s, ST_CONFLICT,
                 "not accepted: you have committed to this sandbox's copy of the branch %s",
                 h->target);
-    return st_lib_hint(s, "nothing was recorded. To submit them, just end your turn");
+    return st_lib_hint(s, "nothing was recorded. To submit those commits, just end your turn");
 }
 
 static int take(strata *s, struct hand_in *h, const char *revision)

@@ -238,7 +238,10 @@ static int check_token(strata *s, void *arg)
     if (code != STRATA_OK)
         return code;
     if (l.token != step->token)
-        return st_lib_fail(s, ST_CONFLICT, "%s was submitted again", l.id);
+        return st_lib_fail(
+            s, ST_CONFLICT,
+            "%s was submitted again meanwhile, so this step of the merge queue no longer applies",
+            l.id);
 
     snprintf(step->agent, sizeof step->agent, "%s", l.agent);
     snprintf(step->commit, sizeof step->commit, "%s", l.commit);

@@ -58,7 +58,9 @@ static int check_change(strata *s, const strata_landing_change *c)
     if (is_given(c->target) && !is_branch_name(c->target))
         return st_lib_fail(s, ST_INVALID, "'%.100s' is not the name of a branch", c->target);
     if (is_given(c->check) && st_task_blank(c->check))
-        return st_lib_fail(s, ST_INVALID, "the check is empty");
+        return st_lib_fail(
+            s, ST_INVALID,
+            "the check is empty: give the command that tests the work, as in --check 'make test'");
     if (is_given(c->method) && st_landing_method_named(c->method) == NULL)
         return st_lib_fail(s, ST_INVALID, "the method is rebase, merge or squash, not '%.40s'",
                            c->method);

@@ -44,7 +44,8 @@ static int refuse_undo_of_undo(strata *s, const strata_task *t)
     if (st_task_is_called_off(t))
         return st_task_refuse_called_off(s, t);
 
-    st_lib_fail(s, ST_CONFLICT, "%s is itself an undo", t->id);
+    st_lib_fail(s, ST_CONFLICT, "%s is itself an undo: a task that reverts the code of another",
+                t->id);
     if (strata_task_value(t, "landed")[0] == '\0')
         return st_lib_hint_format(s, "it has not landed; to call it off: strata cancel %s", t->id);
 
@@ -69,7 +70,10 @@ static int read_task(struct st_undoing *u)
     if (strata_task_value(&now.t, "undoes")[0] != '\0')
         return refuse_undo_of_undo(s, &now.t);
     if (st_text_starts(st_str_of(now.t.key), ST_MERGE_KEY_PREFIX)) {
-        st_lib_fail(s, ST_CONFLICT, "%s has merged the work of others into the run's branch", id);
+        st_lib_fail(s, ST_CONFLICT,
+                    "%s has merged the work of others into the run's branch, and such a merge "
+                    "cannot be undone",
+                    id);
         return st_lib_hint(s, "to change how it has resolved a conflict, add a task");
     }
     if (now.t.group) {

@@ -51,7 +51,7 @@ int strata_archive(strata *s, const strata_archive_options *o, strata_archived *
     ST_ENTER(s);
     struct st_archived done;
     if (!ST_HAS(o, dry_run))
-        return st_lib_fail(s, ST_INVALID, "the options of an archive need their size");
+        return st_lib_fail(s, ST_INVALID, "the size of strata_archive_options is not set");
     struct st_archive_plan plan = {.drop = o->drop, .dry_run = o->dry_run};
     if (o->older_than_ms == 0) /* also the records of a clock that is a little ahead */
         plan.until_ms = UINT64_MAX;

@@ -102,7 +102,8 @@ static enum st_code check_manifest(const char *stage, strata_backup_info *out,
     (void)sscanf(found, MANIFEST " %4u %16" SCNu64 " %1u %1u", &format, &out->time_ms, &decided,
                  &in_cluster);
     if (format > FORMAT)
-        return st_fail(fault, ST_VERSION, "the backup was made by a newer Strata, update this one");
+        return st_fail(fault, ST_VERSION,
+                       "the backup was made by a newer Strata; update Strata on this machine");
     out->decided = decided != 0;
     out->in_cluster = in_cluster != 0;
     enum st_code code = manifest_of(stage, out, right, fault);

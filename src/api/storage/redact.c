@@ -180,8 +180,10 @@ static int take_turn(strata *s, uint64_t wait_ms, int *fd)
     *fd = r;
     while ((r = env->lock_try(env->ctx, *fd)) == -EWOULDBLOCK && env->boot_ns(env->ctx) < until)
         env->sleep_ns(env->ctx, ST_NS_PER_MS);
-    if (r == -EWOULDBLOCK)
-        return st_lib_fail(s, ST_TIMEOUT, "another process is redacting");
+    if (r == -EWOULDBLOCK) {
+        st_lib_fail(s, ST_TIMEOUT, "another process is redacting");
+        return st_lib_hint(s, "try again when it has ended");
+    }
     return r < 0 ? st_lib_fail_system(s, r, "lock", path.text) : STRATA_OK;
 }
 

@@ -324,9 +324,10 @@ static enum st_code install(struct restore_run *r, bool replaces)
 {
     const char *place = r->out->state_dir;
     if (is_occupied(place) && !st_is_state(place) &&
-        !st_exists(st_path_in(place, "append.lock").text))
-        return st_fail(&r->fault, ST_INVALID, "%s is not empty, and is not a state directory",
-                       place);
+        !st_exists(st_path_in(place, "append.lock").text)) {
+        st_fail(&r->fault, ST_INVALID, "%s is not empty, and is not a state directory", place);
+        return st_hint(&r->fault, "restore into an empty directory");
+    }
     if (is_occupied(place) && !replaces) {
         st_fail(&r->fault, ST_EXISTS, "%s already contains Strata data", place);
         return st_hint(&r->fault, "nothing was changed; restore in another directory, or have an "

@@ -103,8 +103,10 @@ static int check_message(strata *s, const char *to, struct st_str text, struct s
     int code = st_lib_value(s, "message", text);
     if (code == STRATA_OK)
         code = st_lib_value(s, "data", data);
-    if (code == STRATA_OK && st_agent_check(st_str_of(to)) != ST_OK)
-        code = st_lib_fail(s, ST_INVALID, "'%.80s' is not an agent's name", to);
+    if (code == STRATA_OK && st_agent_check(st_str_of(to)) != ST_OK) {
+        st_lib_fail(s, ST_INVALID, "'%.80s' is not an agent's name", to);
+        code = st_lib_hint(s, "`strata agent list` shows the names");
+    }
     if (code == STRATA_OK && text.n == 0)
         code = st_lib_fail(s, ST_INVALID, "the message is empty");
     if (code == STRATA_OK && !known)

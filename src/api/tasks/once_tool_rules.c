@@ -184,8 +184,10 @@ int strata_once_tool_find(strata *s, const char *tool, strata_once_tool *out)
     int code = search_rule(&search, tool);
     if (code != STRATA_OK)
         return code;
-    if (search.rank == 0)
-        return st_lib_fail(s, ST_NOT_FOUND, "%.200s is not a once-only tool", tool);
+    if (search.rank == 0) {
+        st_lib_fail(s, ST_NOT_FOUND, "%.200s is not a once-only tool", tool);
+        return st_lib_hint(s, "`strata rules` lists the tools whose calls run at most once");
+    }
 
     enum st_code got = decode_rule(s, search.value, out);
     if (got == ST_INVALID)

@@ -345,8 +345,11 @@ static int release_own(strata *s, const char *id)
         return STRATA_OK;
 
     struct review_lock lock = read_lock(s, id);
-    if (lock.holder[0] == '\0' || strcmp(lock.holder, s->agent) != 0)
-        return st_lib_fail(s, ST_CONFLICT, "you have not claimed the review of %s", id);
+    if (lock.holder[0] == '\0' || strcmp(lock.holder, s->agent) != 0) {
+        st_lib_fail(s, ST_CONFLICT, "you have not claimed the review of %s", id);
+        return st_lib_hint(s, "`strata list --review` lists the tasks in review; claim one with "
+                              "`strata claim N --review`");
+    }
     return strata_lock_release(s, lock_name(id).text, lock.token);
 }
 

@@ -164,9 +164,11 @@ int st_task_add_asking(strata *s, const strata_task_new *task, unsigned flags, c
         return st_lib_fail(s, ST_LIMIT, "%zu dependencies; the limit for a new task is %d",
                            after.count, STRATA_AFTER_MAX);
 
-    if (question != NULL && st_draft_sets(&d, ST_TASK_FIELD_EVERY))
-        return st_lib_fail(s, ST_DENIED,
-                           "under --hold-added, only an operator can add a recurring task");
+    if (question != NULL && st_draft_sets(&d, ST_TASK_FIELD_EVERY)) {
+        st_lib_fail(s, ST_DENIED, "under --hold-added, only an operator can add a recurring task");
+        return st_lib_hint(s, "--hold-added is the rule that tasks added by agents wait for a "
+                              "human; ask an operator to add this one");
+    }
     if (question != NULL)
         st_draft_text(&d, ST_TASK_FIELD_STATE, STRATA_STATE_ASKING, STRATA_NUL);
 

@@ -174,8 +174,13 @@ bool st_task_is_called_off(const strata_task *t)
 int st_task_refuse_called_off(strata *s, const strata_task *t)
 {
     const char *undone = strata_task_value(t, "undoes");
-    st_lib_fail(s, ST_CONFLICT, "%s is an undo that was called off", t->id);
+    int id_size = (int)strcspn(undone, " ");
+
+    st_lib_fail(s, ST_CONFLICT,
+                "%s is an undo that was called off: that task was cancelled before it landed, so "
+                "it has not reverted the code of task %.*s",
+                t->id, id_size, undone);
     return st_lib_hint_format(
-        s, "nothing was recorded; an operator can begin a new one: strata undo %.*s",
-        (int)strcspn(undone, " "), undone);
+        s, "nothing was recorded; an operator can begin a new one: strata undo %.*s", id_size,
+        undone);
 }

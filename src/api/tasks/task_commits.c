@@ -80,7 +80,7 @@ int st_task_record_done(strata *s, const struct st_task_now *now, const char *re
         if (in_git && st_git_answered(&t.git) != ST_OK)
             return st_lib_fault(s, &t.fault);
         st_lib_fail(s, ST_INVALID, "'%.100s' is not a commit of this repository", revision);
-        st_lib_hint(s, "nothing was recorded");
+        st_lib_hint(s, "nothing was recorded; `git log --oneline` lists the commits");
         return STRATA_INVALID;
     }
     return record_head(s, now->entity, &t, now->rules.review == STRATA_YES);

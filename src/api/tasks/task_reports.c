@@ -152,7 +152,10 @@ static int report_unclaimed(strata *s, const struct st_claim_end *end)
         return code;
     return claim.token == 0 || st_ledger_remote(s->ledger) != NULL
                ? st_claims_finish(s, end)
-               : st_lib_fail(s, ST_CONFLICT, "%s was claimed meanwhile", end->name + 1);
+               : st_lib_fail(s, ST_CONFLICT,
+                             "%s was claimed meanwhile, so the outcome reported without a claim "
+                             "was not accepted",
+                             end->name + 1);
 }
 
 /* *out borrows from `text`. */
@@ -183,7 +186,9 @@ static int decide(strata *s, const char *entity, const char *text, bool last)
     char agent[ST_AGENT_SIZE_MAX + 1] = "";
     struct st_claim_end end = {.name = entity};
     if (!report_parse(text, last, &end, agent))
-        return st_lib_fail(s, ST_CONFLICT, "the report cannot be read");
+        return st_lib_fail(
+            s, ST_CONFLICT,
+            "the outcome that another replica reported for this task cannot be read");
     struct st_acting reporter = st_act_as(s, agent);
     int code = end.token != 0 ? st_claims_finish(s, &end) : report_unclaimed(s, &end);
     if (code == STRATA_CONFLICT && is_kept(s, &end))
@@ -222,7 +227,10 @@ static int decide_one(strata *s, const char *entity)
     char *text = code == STRATA_OK ? strndup(v.p, v.n) : NULL;
     st_lib_end(s);
     if (text == NULL)
-        return code != STRATA_OK ? code : st_lib_fail(s, ST_NO_MEMORY, "a report cannot be read");
+        return code != STRATA_OK
+                   ? code
+                   : st_lib_fail(s, ST_NO_MEMORY,
+                                 "out of memory while reading a task's reported outcome");
     struct report x = {.entity = entity, .text = st_str_of(text)};
     if (text[0] != '\0') {
         code = decide(s, entity, text, st_task_last_attempt(&rules, retried));

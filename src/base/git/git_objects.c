@@ -109,8 +109,8 @@ enum st_code st_git_object_read(struct st_git *g, const char *name, size_t max, 
     uint64_t size = 0;
     enum st_code code = reader_ask(g->contents, name, &size);
     if (code == ST_OK && size > max)
-        code = st_fail(g->fault, ST_LIMIT, "it has an entry of %" PRIu64 " bytes; the limit is %zu",
-                       size, max);
+        code = st_fail(g->fault, ST_LIMIT,
+                       "a file stored in Git has %" PRIu64 " bytes; the limit is %zu", size, max);
     size_t head = code == ST_OK ? strcspn(answer->p, "\n") + 1 : 0;
     if (code == ST_OK)
         code = reader_await(g->contents, head + size + 1);

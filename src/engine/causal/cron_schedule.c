@@ -109,7 +109,8 @@ static bool parse_range(struct st_str item, enum cron_index index, uint64_t *bit
     bool has_step = st_take_text(&rest, "/");
     uint64_t step_max = field->max - field->min + 1;
     if (has_step && (!st_take_digits(&rest, 99, &step) || step == 0 || step > step_max))
-        return refuse(fault, "a step is at least 1, and stays within its field", item);
+        return refuse(fault, "a step (after /) must be at least 1, and stay within its field",
+                      item);
     if (rest.n > 0)
         return refuse(fault, field->values, item);
 
@@ -118,7 +119,7 @@ static bool parse_range(struct st_str item, enum cron_index index, uint64_t *bit
     if (index == WEEKDAY && last == 0 && first > 0) /* FRI-SUN */
         last = 7;
     if (first > last)
-        return refuse(fault, "a range begins with its lower value", item);
+        return refuse(fault, "a range must begin with its lower value", item);
 
     for (uint64_t value = first; value <= last; value += step)
         *bits |= UINT64_C(1) << value;
@@ -165,7 +166,7 @@ static bool parse_field(struct st_str word, enum cron_index index, uint64_t *bit
                         struct st_schedule_fault *fault)
 {
     if (word.p[word.n - 1] == ',')
-        return refuse(fault, "a list does not end with a comma", word);
+        return refuse(fault, "a list must not end with a comma", word);
 
     while (word.n > 0)
         if (!parse_item(st_take_until(&word, ','), index, bits, fault))

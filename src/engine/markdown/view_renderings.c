@@ -112,7 +112,8 @@ enum st_code st_kept_save(const struct st_env *env, const char *dir, const char 
     struct st_buf text = st_buf_new();
     st_rendering_hash(key, st_buf_str(&r->text), hash);
     if (!path_of(path, dir, hash))
-        return st_fail(fault, ST_LIMIT, "the path of the state is too long");
+        return st_fail(fault, ST_LIMIT, "the path of the state directory is too long: %.80s...",
+                       dir);
     encode(r, &text);
     enum st_code code = text.failed
                             ? st_fail(fault, ST_NO_MEMORY, "out of memory")

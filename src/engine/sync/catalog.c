@@ -194,7 +194,9 @@ static enum st_code take_snapshot_head(struct tree_listing *l, const struct tree
         code = st_line_is_sealed(line) ? st_snapshot_parse(&parser, line) : ST_DAMAGED;
     }
     if (code == ST_VERSION)
-        return st_fail(l->git->fault, code, "it was made by a newer Strata, update this one");
+        return st_fail(l->git->fault, code,
+                       "the Git ref with a replica's records was made by a newer Strata; update "
+                       "Strata on this machine");
     if (code != ST_OK || l->catalog->snapshot.covers.count > 0 || parser.head.covers.count == 0)
         return refused(l, e->path, "it is not the head of the only snapshot");
     l->catalog->snapshot = parser.head;

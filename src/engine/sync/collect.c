@@ -18,7 +18,9 @@ static enum st_code manifest_read(struct st_sync *y, struct st_remote_ref *ref,
     if (code == ST_OK)
         code = st_manifest_parse(text.p, &ref->manifest);
     if (code == ST_VERSION)
-        st_fail(&y->fault, ST_VERSION, "it was made by a newer Strata, update this one");
+        st_fail(&y->fault, ST_VERSION,
+                "the Git ref with a replica's records was made by a newer Strata; update Strata on "
+                "this machine");
     else if (code == ST_DAMAGED)
         st_fail(&y->fault, ST_DAMAGED, "its entry `strata` is not readable");
     else if (code == ST_OK && ref->manifest.replica != ref->replica)

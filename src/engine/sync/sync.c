@@ -232,10 +232,12 @@ enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, 
     char urls[ST_REMOTE_SIZE], line[CONSENT_SIZE];
     enum st_code code = st_git_line(
         git, ST_GIT_ARGS("remote", "get-url", "--push", "--all", "--", remote), urls, sizeof urls);
-    if (code == ST_OK && strchr(urls, '\n') != NULL)
-        code = st_fail(git->fault, ST_UNAVAILABLE,
-                       "%s has several push URLs, and only one repository can order the ledger",
-                       remote);
+    if (code == ST_OK && strchr(urls, '\n') != NULL) {
+        st_fail(git->fault, ST_UNAVAILABLE,
+                "%s has several push URLs, and only one repository can order the ledger", remote);
+        code = st_hint(git->fault,
+                       "use a remote that has a single push URL; `git remote -v` lists them");
+    }
     *out = code == ST_OK && st_file_has_line(st_path_in(state_dir, "sync/remotes").text,
                                              consent_line(remote, urls, ST_SYNC_LEDGER, line));
     return code;

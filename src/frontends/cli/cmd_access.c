@@ -125,7 +125,7 @@ static const char *make_secret(struct cli *c, char hash[ST_SECRET_HASH_SIZE])
 {
     char program[ST_PATH_SIZE];
     if (!st_program_path(program))
-        cli_refuse(c, STRATA_IO, NULL, "cannot find this program");
+        cli_refuse(c, STRATA_IO, NULL, "cannot find the path of the running strata program");
     const char *server = c->status == 0 ? cli_find_server(c, program) : NULL;
     if (server == NULL)
         return NULL;
@@ -142,7 +142,8 @@ static const char *make_secret(struct cli *c, char hash[ST_SECRET_HASH_SIZE])
     struct st_str secret = st_take_until(&rest, ' ');
     struct st_str its_hash = st_take_until(&rest, '\n');
     if (status != 0 || its_hash.n + 1 != ST_SECRET_HASH_SIZE) {
-        cli_refuse(c, STRATA_UNAVAILABLE, "it has to be of this version, and built with GnuTLS",
+        cli_refuse(c, STRATA_UNAVAILABLE,
+                   "strata-serve must have the same version as strata, and be built with GnuTLS",
                    "%s cannot create an access token", server);
         return NULL;
     }

@@ -220,7 +220,9 @@ static int cmd_doctor(struct cli *c)
                  cli_given(c, &opt_give_up_ledger)))
         return cli_usage(c, "--replaced, --from and --give-up-ledger need --fix");
     if (cli_given(c, &opt_give_up_ledger) && !cli_is_person())
-        return cli_error(c, STRATA_DENIED, "nothing was changed",
+        return cli_error(c, STRATA_DENIED,
+                         "nothing was changed; an operator is a human, not an agent or script: if "
+                         "you are that human, run it yourself at a terminal",
                          "--give-up-ledger needs an operator at a terminal");
     if (cli_given(c, &opt_fold_epochs))
         return fix ? cli_usage(c, "run --fix and --fold-epochs one after the other")

@@ -33,7 +33,9 @@ static int open_store(struct cli *c, struct page_link *link)
     /* Not cli_need_person(): the key of the page must not be enough to add a command. */
     bool allowed = cli_is(c, "notify list") || cli_is_person();
     if (!allowed)
-        cli_refuse(c, STRATA_DENIED, "nothing was changed; agents use `strata wait`",
+        cli_refuse(c, STRATA_DENIED,
+                   "nothing was changed; agents use `strata wait`. An operator is a human, not an "
+                   "agent or script: if you are that human, run it yourself at a terminal",
                    "this command needs an operator at a terminal");
     if (cli_open(c) != 0)
         return c->status;
@@ -287,7 +289,8 @@ static int cmd_notify_test(struct cli *c)
     if (open_store(c, &link) != 0)
         return c->status;
     if (!st_program_path(program) || !strata_work_tree(c->dir, tree))
-        return cli_error(c, STRATA_IO, NULL, "cannot find this program or the worktree");
+        return cli_error(c, STRATA_IO, NULL,
+                         "cannot find the path of the running strata program, or of the worktree");
     const char *server = cli_find_server(c, program);
     json_auto_t *targets = notify_targets(&link);
     int status = c->status;

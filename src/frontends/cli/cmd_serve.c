@@ -112,7 +112,8 @@ static int become_server(struct cli *c, struct page_link *link, int lock, uint16
     char program[ST_PATH_SIZE], tree[STRATA_PATH_SIZE], state[ST_PATH_SIZE];
     if (!st_program_path(program) || !strata_work_tree(c->dir, tree) ||
         !st_real_path(strata_state_dir(c->s), state))
-        return cli_error(c, STRATA_IO, NULL, "cannot find this program or the worktree");
+        return cli_error(c, STRATA_IO, NULL,
+                         "cannot find the path of the running strata program, or of the worktree");
     const char *server = cli_find_server(c, program);
     if (server == NULL)
         return c->status;

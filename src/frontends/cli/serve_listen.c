@@ -134,7 +134,7 @@ static json_t *accept_answer(struct cli *c, const char *dir, json_t *answer)
 {
     if (answer == NULL)
         cli_refuse(c, STRATA_UNAVAILABLE,
-                   "strata-serve has to be of this version, and built with GnuTLS",
+                   "strata-serve must have the same version as strata, and be built with GnuTLS",
                    "the server does not answer to --listen");
     else if (json_object_get(answer, "error") != NULL)
         cli_refuse(c, STRATA_UNAVAILABLE, "no other machine is served now; see: strata help serve",

@@ -49,7 +49,8 @@ int sync_unit_add(struct cli *c, const char *remote, json_t **report)
 
     struct watch_line line;
     if (!make_watch_line(c, remote, &line))
-        return cli_error(c, STRATA_IO, NULL, "cannot find this program or its worktree");
+        return cli_error(c, STRATA_IO, NULL,
+                         "cannot find the path of the running strata program, or of the worktree");
 
     /* A running service would keep its old command and program, so it stops first. */
     (void)service_unit_stop(UNIT_SYNC, state_dir);

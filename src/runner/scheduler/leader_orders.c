@@ -71,8 +71,10 @@ static void tell(struct leader_process *p, const struct leader_order *order)
         host_warn(p->h, "%s was killed; another job takes its place", p->jobs[order->job].name);
         break;
     case NOTICE_TOO_MANY_DEATHS:
-        p->status_of_deaths =
-            host_error(p->h, STRATA_IO, NULL, "%d jobs in a row were killed", LEADER_DEATHS_MAX);
+        p->status_of_deaths = host_error(
+            p->h, STRATA_IO,
+            "find out what kills them, such as a lack of memory, before you start the run again",
+            "%d jobs in a row were killed", LEADER_DEATHS_MAX);
         break;
     case NOTICE_LIMIT_MET:
         show_pause(p, reason_of_report(p).text, order->ms);

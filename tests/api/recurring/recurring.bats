@@ -41,8 +41,8 @@ work_once() {
     refused "'61' is not a valid schedule: a minute is 0 to 59" --every '61 * * * *'
     refused "never fires" --every '0 0 30 2 *'
     refused "five fields" --every '0 0 7 * * *'
-    refused "a step is at least 1" --every '*/0 * * * *'
-    refused "begins with its lower value" --every '0 22-3 * * *'
+    refused "a step (after /) must be at least 1" --every '*/0 * * * *'
+    refused "must begin with its lower value" --every '0 22-3 * * *'
     refused "SUN#1" --every '0 8 1-7 * */7'
     refused "cron would want a day to match both" --every '0 8 */2 * MON'
     refused "with the unit" --every 5

@@ -130,7 +130,7 @@ static void test_the_first_free_one_and_the_next(void **state)
     assert_string_equal(c.name, "#3");
     assert_int_equal(look(a, "#1").outcome, ST_CLAIM_DONE);
     expect_code(b, st_claims_take(b, names, 3, 3, 0, 0, &c), STRATA_TIMEOUT);
-    assert_true(says(b, "none of 3 is free: 2 is claimed by bert"));
+    assert_true(says(b, "none of 3 tasks is free: 2 is claimed by bert"));
     strata_close(a);
     strata_close(b);
 }

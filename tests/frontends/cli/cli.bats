@@ -482,7 +482,21 @@ line 2" >/dev/null
     same "$(strata fact get a b)" 1
     echo '{"format":99,"workspace":"x"}' >.strata/identity
     try 1 init
-    has "$stderr" "made by a newer Strata, update this one"
+    has "$stderr" "made by a newer Strata; update Strata on this machine"
+}
+
+@test "a refusal names what was wrong, and the next step" {
+    try 2 list --state-dir "/$(printf 'a%.0s' {1..5000})"
+    has "$stderr" "the path of the state directory is over 4095 bytes: /aaa"
+    has "$stderr" "hint: give a shorter path"
+    try 2 view add heartbeat --entity api
+    has "$stderr" "takes no entity, but 'api' was given"
+    has "$stderr" "hint: leave out --entity"
+    try 4 archive auto </dev/null
+    has "$stderr" "an operator is a human, not an agent or script"
+    mkdir empty
+    try 1 import empty --format items
+    has "$stderr" "nothing was written; name a directory that has such files"
 }
 
 @test "a lock that something else holds is named" {

@@ -21,7 +21,7 @@ static enum st_code misfit(struct st_index *x)
 static enum st_code state_told(struct st_index *x, enum st_code code)
 {
     if (code == ST_DAMAGED)
-        st_fail(&x->fault, ST_DAMAGED, "the index holds a damaged row");
+        st_fail(&x->fault, ST_DAMAGED, "the index holds a damaged row; run `strata doctor`");
     return code;
 }
 
@@ -341,8 +341,10 @@ static enum st_code apply_in_passes(struct st_index *x, const struct st_vector *
     }
     if (progress)
         return ST_OK;
-    return st_fail(&x->fault, ST_DAMAGED,
-                   "this replica has received records that depend on others that it lacks");
+    st_fail(&x->fault, ST_DAMAGED,
+            "this replica has received records that depend on others that it lacks");
+    return st_hint(&x->fault, "run `strata doctor`; `strata doctor --fix --from DIR` takes missing "
+                              "records from another replica");
 }
 
 static enum st_code apply_seen(struct st_index *x, const struct st_vector *target, uint64_t limit,

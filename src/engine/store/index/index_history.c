@@ -21,7 +21,8 @@ static struct st_str chunk_key(char key[ST_OWN_KEY_SIZE], uint64_t number)
 
 static enum st_code cut_short(struct st_index *x)
 {
-    return st_fail(&x->fault, ST_DAMAGED, "the history of the index is cut short");
+    return st_fail(&x->fault, ST_DAMAGED,
+                   "the index is damaged: its history is cut short; run `strata doctor`");
 }
 
 /* One entry in 16 reaches the next level. */
@@ -117,7 +118,8 @@ enum st_code st_index_entry(struct st_index *x, uint64_t number, struct st_index
             !st_take_varint(&chunk, &out->offset) || !span_take(&chunk, out->previous, &out->span))
             return cut_short(x);
     if (writer_no == 0 || writer_no > x->position.totals.writers || out->previous >= number)
-        return st_fail(&x->fault, ST_DAMAGED, "the history of the index has a wrong entry");
+        return st_fail(&x->fault, ST_DAMAGED,
+                       "the index is damaged: its history has a wrong entry; run `strata doctor`");
 
     struct st_writer_place place = {0};
     code = st_index_place(x, writer_no, &place);

@@ -41,7 +41,8 @@ static enum st_code stored_value(struct st_index *x, sqlite3_stmt *s, uint64_t *
     *value = st_sql_column(s, 0);
     return st_take_varint(value, head)
                ? ST_OK
-               : st_fail(&x->fault, ST_DAMAGED, "a row of the index is too short");
+               : st_fail(&x->fault, ST_DAMAGED,
+                         "the index is damaged: a row is too short; run `strata doctor`");
 }
 
 static enum st_code row_load(struct st_index *x, struct st_str key, struct st_row **out)

@@ -8,8 +8,8 @@
 static enum st_code told(struct st_index *x, enum st_code code)
 {
     if (code != ST_OK && (x->fault.code != code || x->fault.message[0] == '\0'))
-        return st_fail(&x->log->fault, code, "cannot read the state in %s: %s", x->log->dir,
-                       st_code_text(code));
+        return st_fail(&x->log->fault, code, "cannot read the workspace's data in %s: %s",
+                       x->log->dir, st_code_text(code));
     if (code != ST_OK)
         x->log->fault = x->fault;
     return code;
@@ -89,9 +89,11 @@ enum st_code st_index_resume(struct st_index *x, struct st_log_reader *r,
     enum st_code code = st_log_reader_find(r, line.dot.counter);
     if (code != ST_OK) {
         x->fault = r->fault;
-        return code != ST_NOT_FOUND
-                   ? code
-                   : st_fail(&x->fault, ST_DAMAGED, "%s does not continue the snapshot", r->dir);
+        return code != ST_NOT_FOUND ? code
+                                    : st_fail(&x->fault, ST_DAMAGED,
+                                              "the log in %s does not continue where the snapshot "
+                                              "ends; run `strata doctor`",
+                                              r->dir);
     }
     st_log_reader_seek(r, r->segment, r->offset, known->counter, known->checksum);
     code = context_before(x->log, line.dot, r->segment, &seen);

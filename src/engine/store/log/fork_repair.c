@@ -206,7 +206,9 @@ enum st_code st_fork_resume(struct st_log *log, bool *resumed)
     if (*resumed && plan_parse(&m, text.p))
         code = finish(&m);
     else if (*resumed)
-        code = st_fail(&log->fault, ST_DAMAGED, "%s/mend is damaged", log->dir);
+        code = st_fail(&log->fault, ST_DAMAGED,
+                       "%s/mend is damaged, so an interrupted repair of the log cannot be resumed",
+                       log->dir);
     repair_release(&m);
     st_buf_release(&text);
     return code;

@@ -97,7 +97,8 @@ enum st_code st_line_encode(struct st_log *log, struct st_writer w, const struct
     st_record_seal(&log->line, r->checksum);
     if (log->line.n > ST_LINE_SIZE_MAX)
         return st_fail(&log->fault, ST_LIMIT,
-                       "nothing was recorded: the size of the record is over its limit");
+                       "nothing was recorded: the size of the record is over its limit; write less "
+                       "in one call");
     return log->line.failed ? no_memory(log) : ST_OK;
 }
 

@@ -13,8 +13,12 @@
 enum st_code st_state_path_check(struct st_fault *f, const char *dir)
 {
     const size_t max = ST_PATH_SIZE - SEGMENT_NAME_SIZE;
-    if (strlen(dir) > max)
-        return st_fail(f, ST_LIMIT, "the path of the state is over %zu bytes", max);
+    if (strlen(dir) > max) {
+        st_fail(f, ST_LIMIT, "the path of the state directory is over %zu bytes: %.80s...", max,
+                dir);
+        return st_hint(
+            f, "use a shorter path for the workspace, or for --state-dir or STRATA_STATE_DIR");
+    }
     return ST_OK;
 }
 

@@ -102,8 +102,9 @@ enum st_code st_write_again(struct st_log *log, const struct st_tail *tail, uint
             code = st_segment_write(log, walk.line, walk.reader.line_offset);
     if (st_walk_close(&walk, code) == ST_OK)
         return ST_OK;
-    return st_fail(&log->fault, code == ST_NO_SPACE ? code : ST_IO,
-                   "cannot write the end of the log in %s again", log->dir);
+    st_fail(&log->fault, code == ST_NO_SPACE ? code : ST_IO,
+            "cannot write the end of the log in %s again", log->dir);
+    return st_hint(&log->fault, "check the disk and its free space");
 }
 
 /* Writes the records above the watermark again, in place, and flushes them. The caller holds the
@@ -226,9 +227,12 @@ static enum st_code wait_reading(struct st_log *log, uint64_t epoch, uint64_t co
     uint64_t start = env->boot_ns(env->ctx);
     while (st_page_valid(log) && log->identity.epoch == epoch &&
            st_page_durable(log->page) < counter) {
-        if (env->boot_ns(env->ctx) - start >= log->wait_ms * ST_NS_PER_MS)
-            return st_fail(&log->fault, ST_TIMEOUT, "the log in %s was not flushed within %llu ms",
-                           log->dir, (unsigned long long)log->wait_ms);
+        if (env->boot_ns(env->ctx) - start >= log->wait_ms * ST_NS_PER_MS) {
+            st_fail(&log->fault, ST_TIMEOUT, "the log in %s was not flushed within %llu ms",
+                    log->dir, (unsigned long long)log->wait_ms);
+            return st_hint(&log->fault,
+                           "check whether the disk hangs, or allow more time with --wait");
+        }
         env->sleep_ns(env->ctx, ST_NS_PER_MS);
     }
     return ST_OK;

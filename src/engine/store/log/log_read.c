@@ -159,7 +159,8 @@ static enum st_code reader_advance(struct st_log_reader *r)
 
 enum st_code st_made_by_newer(struct st_fault *fault, const char *what, const char *path)
 {
-    st_fail(fault, ST_VERSION, "%s was made by a newer Strata, update this one", what);
+    st_fail(fault, ST_VERSION, "%s was made by a newer Strata; update Strata on this machine",
+            what);
     return st_hint(fault, "nothing needs a repair; leave %s as it is", path);
 }
 

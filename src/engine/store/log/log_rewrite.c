@@ -64,7 +64,10 @@ enum st_code st_log_rewrite_commit(struct st_log_rewrite *r)
     ST_ASSERT(log->locked[ST_LOCK_APPEND] && r->tail.counter > 0);
     /* The old epoch may have lost records that the new one has. */
     if (id.epoch != r->old_epoch) {
-        st_fail(&log->fault, ST_UNAVAILABLE, "a new epoch began in %s", log->dir);
+        st_fail(&log->fault, ST_UNAVAILABLE,
+                "a new epoch began in %s (as after a restart or repair) while its log was being "
+                "rewritten",
+                log->dir);
         return st_hint(&log->fault, "that log is as it was; try again");
     }
     enum st_code code = st_log_rewrite_flush(r);

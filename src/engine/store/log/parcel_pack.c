@@ -146,9 +146,11 @@ static enum st_code pack_up_to(struct parcel_packer *k, struct st_writer w, uint
     struct parcel_part *part = ours != NULL ? &k->parts[ours - k->ours->list] : NULL;
     if (k->size >= k->size_max || (part != NULL && last <= part->theirs.counter))
         return ST_OK;
-    if (part == NULL || part->packing || last > ours->counter)
-        return st_fail(&k->log->fault, ST_DAMAGED, "a record in %s depends on one that is missing",
-                       k->log->dir);
+    if (part == NULL || part->packing || last > ours->counter) {
+        st_fail(&k->log->fault, ST_DAMAGED, "a record in %s depends on one that is missing",
+                k->log->dir);
+        return st_hint(&k->log->fault, "run `strata doctor` to check the workspace's data");
+    }
     enum st_code code = part->walk == NULL ? part_open(k, part) : ST_OK;
     part->packing = true;
     while (code == ST_OK && walk_step(part->walk, last)) {

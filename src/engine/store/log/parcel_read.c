@@ -32,7 +32,8 @@ bool st_parcel_next(struct st_walk *walk, struct st_str *rest, enum st_decode de
         walk->code = st_log_reader_decode(&walk->reader, walk->line,
                                           decode == ST_DECODE_WHOLE ? &walk->scratch : NULL, r);
     if (!sealed || (walk->code == ST_OK && !follows(walk, segment)))
-        walk->code = st_fail(&walk->reader.fault, ST_DAMAGED, "the records arrived damaged");
+        walk->code = st_fail(&walk->reader.fault, ST_DAMAGED,
+                             "the records from the other replica arrived damaged");
     if (walk->code != ST_OK)
         return false;
     if (r->stands_for != 0)
@@ -54,7 +55,8 @@ static enum st_code compare_common(struct st_log *log, struct st_log_end theirs)
     if (code != ST_OK || ours == 0 || ours == theirs.checksum)
         return code;
     return st_fail(&log->fault, ST_CONFLICT,
-                   "the records belong to a diverged history of the same log");
+                   "the records belong to a diverged history of the same log: a replica was rolled "
+                   "back or copied, and then written to");
 }
 
 enum st_code st_parcel_compare(struct st_log *log, struct st_str parcel,

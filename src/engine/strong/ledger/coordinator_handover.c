@@ -34,12 +34,16 @@ static bool in_cluster(struct st_ledger *s)
 enum st_code st_ledger_refuse_move(struct st_ledger *s)
 {
     if (st_ledger_remote(s) != NULL) {
-        st_fail(s->fault, ST_CONFLICT, "the ledger is on %s; nothing was changed",
+        st_fail(s->fault, ST_CONFLICT,
+                "the ledger is on %s, a Git remote, and cannot be moved from there by this "
+                "command; nothing was changed",
                 st_ledger_remote(s));
         return st_hint(s->fault,
                        "first bring it to this replica: strata coordinator move --from-remote");
     }
-    st_fail(s->fault, ST_CONFLICT, "the ledger is in a cluster; nothing was changed");
+    st_fail(s->fault, ST_CONFLICT,
+            "the ledger is in a cluster, and this command does not apply to a cluster; nothing was "
+            "changed");
     return st_hint(s->fault, "`strata cluster end` makes one replica the coordinator again; if the "
                              "quorum is lost for good, use `strata cluster recover`");
 }

@@ -21,7 +21,8 @@ static enum st_code make_directory(const struct st_env *env, const char *state_d
 {
     char path[ST_PATH_SIZE];
     if (!ledger_dir(state_dir, name, path))
-        return st_fail(fault, ST_LIMIT, "the path is too long");
+        return st_fail(fault, ST_LIMIT, "the path of the state directory is too long: %.80s...",
+                       state_dir);
     int r = env->mkdir(env->ctx, path);
     return r < 0 && r != -EEXIST ? st_fail_system(fault, r, "cannot create %s", path) : ST_OK;
 }
@@ -172,7 +173,8 @@ enum st_code st_ledger_open(struct st_ledger **out, const struct st_env *env,
     char dir[ST_PATH_SIZE], run[ST_PATH_SIZE];
     struct st_order *order;
     if (!ledger_dir(state_dir, "", dir) || !ledger_dir(state_dir, "/run", run))
-        return st_fail(fault, ST_LIMIT, "the path is too long");
+        return st_fail(fault, ST_LIMIT, "the path of the state directory is too long: %.80s...",
+                       state_dir);
     if (!st_file_exists(env, dir) && (read_only || !found_again(env, alloc, state_dir, fault))) {
         st_fail(fault, ST_UNAVAILABLE, "this replica is not the coordinator: it has no %s", dir);
         return st_hint(fault, "nothing was recorded; if the coordinator is lost for good, an "

@@ -158,9 +158,10 @@ static enum st_code entry_check(struct st_etcd *e, const struct st_entry *entry)
         return st_fail(e->fault, ST_NO_MEMORY, "out of memory; nothing was recorded");
     if (e->line.n > ST_LINE_SIZE_MAX - RECORD_OVERHEAD)
         return st_fail(e->fault, ST_LIMIT,
-                       "nothing was recorded: the size of the record is over its limit");
+                       "nothing was recorded: the size of the record is over its limit; write less "
+                       "in one call");
     if (entry->agent.n > 0 && st_agent_check(entry->agent) != ST_OK)
-        return st_fail(e->fault, ST_INVALID, "nothing was recorded: the agent is not valid");
+        return st_fail(e->fault, ST_INVALID, "nothing was recorded: the agent's name is not valid");
     return ST_OK;
 }
 

@@ -80,8 +80,9 @@ static enum st_code edition_choose(struct archiving *a, uint64_t new_edition, bo
         return code;
     code = st_chain_base(ledger, &base);
     if (code == ST_OK && base.position > a->floor.at.chain.position)
-        code =
-            st_fail(a->e->fault, ST_CONFLICT, "this replica has dropped entries; try again later");
+        code = st_fail(a->e->fault, ST_CONFLICT,
+                       "this replica has dropped entries of the ledger that this archive needs; "
+                       "try again later");
     if (code != ST_OK || (!anew && base.position <= a->done.position))
         return st_ledger_end_with(ledger, code);
     a->floor.edition = new_edition;

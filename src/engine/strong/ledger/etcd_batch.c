@@ -102,7 +102,8 @@ static enum st_code machine_check_gone(struct st_etcd *e, uint64_t machine)
     enum st_code code =
         st_etcd_glance(e, st_etcd_machine_key(e->settings.cluster, machine).text, "");
     if (code == ST_OK && e->client.reply.count > 0)
-        return st_fail(e->fault, ST_CONFLICT, "the other machine is not gone");
+        return st_fail(e->fault, ST_CONFLICT,
+                       "the other machine is not gone: it is still connected to the cluster");
     return code;
 }
 

@@ -28,8 +28,10 @@ static enum st_code order_move(struct st_ledger *s, struct st_command c, const c
     c.evidence = st_str_of(reason);
     enum st_code code = st_ledger_order(s, (struct st_entry){.agent = ST_STR("")}, &c, 1, &result);
     if (code == ST_OK && result.verdict != ST_VERDICT_DONE)
-        code = st_fail(s->fault, ST_CONFLICT, "the move was refused (%s)",
-                       st_verdict_name(result.verdict));
+        code =
+            st_fail(s->fault, ST_CONFLICT,
+                    "the move was refused (%s); `strata coordinator show` says where the ledger is",
+                    st_verdict_name(result.verdict));
     return code;
 }
 
@@ -86,9 +88,10 @@ enum st_code st_ledger_move_in(struct st_ledger *s, uint64_t cluster, uint64_t r
     if (code != ST_OK)
         return code;
     struct st_etcd *e = f->etcd;
-    if (e->settings.cluster != 0 && (e->settings.cluster != cluster || e->copied))
-        return st_fail(s->fault, ST_EXISTS,
-                       "the ledger is in another cluster; nothing was changed");
+    if (e->settings.cluster != 0 && (e->settings.cluster != cluster || e->copied)) {
+        st_fail(s->fault, ST_EXISTS, "the ledger is in another cluster; nothing was changed");
+        return st_hint(s->fault, "`strata cluster status` shows that cluster");
+    }
     if (e->settings.cluster != 0 && e->settings.phase != ST_PHASE_MOVING)
         return ST_OK;
     st_etcd_place(cluster, place);

@@ -15,7 +15,7 @@ enum st_code st_etcd_guard_check(struct st_etcd *e, struct st_etcd_guard guard)
         if (st_etcd_queue_writable(e))
             e->queue->level = guard.level;
         st_fail(e->fault, ST_VERSION, "the cluster's ledger was made by a newer Strata");
-        return st_hint(e->fault, "nothing was recorded; update this one");
+        return st_hint(e->fault, "nothing was recorded; update Strata on this machine");
     }
     if (guard.state == ST_GUARD_OPEN)
         return ST_OK;

@@ -30,8 +30,10 @@ enum st_code st_etcd_serve(struct st_ledger *s, struct st_etcd **out)
     enum st_code code = st_engine_follow(st_file_of(s->order));
     if (code != ST_OK)
         return code;
-    if (s->order->engine->cluster == NULL || st_ledger_remote(s) != NULL)
-        return st_fail(s->fault, ST_NOT_FOUND, "this replica is not in a cluster");
+    if (s->order->engine->cluster == NULL || st_ledger_remote(s) != NULL) {
+        st_fail(s->fault, ST_NOT_FOUND, "this replica is not in a cluster");
+        return st_hint(s->fault, "see `strata help cluster start` and `strata help cluster join`");
+    }
     *out = st_file_of(s->order)->etcd;
     st_etcd_allow(*out, ST_ETCD_WAIT_PATIENT);
     return st_etcd_usable(*out);

@@ -87,7 +87,7 @@ enum st_code st_ledger_run_begin(struct st_ledger *s, uint64_t *run, int *fd)
         if (*run == 0)
             return st_fail(s->fault, ST_IO, "cannot get random numbers; nothing was recorded");
         if (!run_path(s, *run, path))
-            return st_fail(s->fault, ST_LIMIT, "the path is too long");
+            return st_fail(s->fault, ST_LIMIT, "the path of the state directory is too long");
         *fd = run_lock(s, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
     }
     if (*fd < 0)

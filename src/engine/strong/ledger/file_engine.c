@@ -78,7 +78,7 @@ enum st_code st_file_results(struct st_order *o, struct st_mark mark,
     if (o->kv->get(o->kv->ctx, st_file_results_key(mark, key), &row) != ST_OK ||
         row.n != count * RESULT_SIZE)
         return st_fail(&o->fault, ST_DAMAGED,
-                       "the index of the ledger lacks the result of an entry");
+                       "the index of the ledger lacks the result of an entry; run `strata doctor`");
     for (size_t i = 0; i < count; i++) {
         uint64_t rest = st_get_u64(row.p + i * RESULT_SIZE + 8);
         results[i] = (struct st_ledger_result){
@@ -216,9 +216,11 @@ static enum st_code results_of_earlier_epoch(struct st_file *f, struct st_mark m
     if (index_is_later && st_file_results(&f->order, mark, results, count) == ST_OK)
         return ST_OK;
 
-    return st_fail(&f->order.fault, ST_OUTCOME_UNKNOWN,
-                   "the ledger was rewritten or lost its last entries while this process waited "
-                   "for its answer");
+    st_fail(&f->order.fault, ST_OUTCOME_UNKNOWN,
+            "the ledger was rewritten or lost its last entries while this process waited "
+            "for its answer");
+    return st_hint(&f->order.fault,
+                   "it may have taken effect: look at `strata log --ops` before you retry it");
 }
 
 /* The page of the log knows the fate of only one earlier epoch. A process that stood still during two

@@ -239,7 +239,9 @@ static enum st_code walk(struct walk *w)
     enum st_code code = st_chain_base(w->s, &w->at);
     /* The head of the base itself is known. */
     if (code == ST_OK && (w->visit != NULL ? w->after : w->end) < w->at.position)
-        return st_fail(w->s->fault, ST_NOT_FOUND, "the ledger's entries up to %llu were dropped",
+        return st_fail(w->s->fault, ST_NOT_FOUND,
+                       "the ledger's entries up to %llu were dropped (deleted as old history), so "
+                       "they cannot be read",
                        (unsigned long long)w->at.position);
     if (first <= w->at.position)
         first = w->at.position + 1;
@@ -251,7 +253,9 @@ static enum st_code walk(struct walk *w)
         w->sealed = false;
         code = o->engine->each(o, step.place, walk_entry, w);
         if (code == ST_OK && !w->sealed && w->at.position < w->end)
-            return st_fail(w->s->fault, ST_DAMAGED, "the ledger ends at entry %llu of %llu",
+            return st_fail(w->s->fault, ST_DAMAGED,
+                           "the ledger ends at entry %llu of %llu, so its last entries are "
+                           "missing; run `strata doctor`",
                            (unsigned long long)w->at.position, (unsigned long long)w->end);
         first = w->at.position + 1; /* behind a seal */
     }

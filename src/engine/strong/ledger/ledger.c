@@ -253,7 +253,8 @@ enum st_code st_ledger_encode(struct st_ledger *s, struct st_command *commands, 
         commands[i].time_ms = now;
         enum st_code code = st_command_encode(&commands[i], &s->raw);
         if (code != ST_OK)
-            return st_fail(s->fault, code, "not a valid command; nothing was recorded");
+            return st_fail(s->fault, code,
+                           "not a valid command for the ledger; nothing was recorded");
         raw[i].n = s->raw.n - before;
     }
     for (size_t i = 0; i < count; i++) /* the buffer no longer moves */
@@ -425,10 +426,11 @@ enum st_code st_ledger_verify(struct st_ledger *s, struct st_ledger_head *out)
         code = st_ledger_head_at(s, rows.position, head);
     if (code != ST_OK || strcmp(head, rows.head) == 0)
         return code;
-    return st_fail(s->fault, ST_DAMAGED,
-                   "the index has the head %s at entry %" PRIu64
-                   ", but the ledger does not: the index belongs to another ledger",
-                   rows.head, rows.position);
+    st_fail(s->fault, ST_DAMAGED,
+            "the index has the head %s at entry %" PRIu64
+            ", but the ledger does not: the index belongs to another ledger",
+            rows.head, rows.position);
+    return st_hint(s->fault, "run `strata doctor` to check the workspace's data");
 }
 
 struct events {

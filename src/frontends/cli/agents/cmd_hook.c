@@ -163,9 +163,9 @@ static int cmd_hook(struct cli *c)
 
     const char *client = cli_value(c, &opt_client);
     if (kind->name == NULL) {
-        int status =
-            cli_error(c, STRATA_NOT_FOUND, "see: strata help hook",
-                      "NAME is session-start, pre-tool, post-tool, stop, idle or session-end");
+        int status = cli_error(
+            c, STRATA_NOT_FOUND, "see: strata help hook",
+            "unknown hook: NAME is session-start, pre-tool, post-tool, stop, idle or session-end");
         /* It may be a newer version's hook. Claude Code ignores status 1, but Copilot does not. */
         return client == NULL ? status : 0;
     }

@@ -108,7 +108,8 @@ static int cmd_cluster_prefer(struct cli *c)
     ST_AUTO(machine_release) struct machine m = {0};
     const char *name = c->args[0];
     if (open_machine(c, &m) == 0 && machine_uses_existing_etcd(&m))
-        cli_refuse(c, STRATA_INVALID, NULL,
+        cli_refuse(c, STRATA_INVALID,
+                   "`strata cluster prefer` applies only to a cluster that runs its own etcd",
                    "this cluster uses an existing etcd, so none of its machines leads");
     if (c->status != 0 || check_can_lead(c, &m, name) != 0 ||
         change_roster(c, &m, set_preferred, name) != 0 ||

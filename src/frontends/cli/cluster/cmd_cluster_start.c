@@ -127,7 +127,7 @@ static int change_settings(struct cli *c, json_t *settings, struct machine *m)
                           "this machine is in a cluster already, as %s", m->name);
     if (cli_given(c, &opt_etcd_url) && !machine_uses_existing_etcd(m))
         return cli_refuse(c, STRATA_EXISTS, "see `strata help cluster end`",
-                          "this cluster runs its own etcd");
+                          "this cluster runs its own etcd, so --url does not apply to it");
     json_object_del(settings, "name");
     if (json_object_size(settings) == 0)
         return 0;

@@ -32,7 +32,7 @@ const char *cli_find_cluster_server(struct cli *c)
 {
     char program[ST_PATH_SIZE];
     if (!st_program_path(program))
-        cli_refuse(c, STRATA_IO, NULL, "cannot find this program");
+        cli_refuse(c, STRATA_IO, NULL, "cannot find the path of the running strata program");
     const char *server = c->status == 0 ? cli_find_server(c, program) : NULL;
     struct st_process check = {.argv = (const char *[]){server, CLUSTER_CHECK, NULL}};
     if (server == NULL || st_process_run(&check) == 0)

@@ -86,7 +86,7 @@ static int check_all(struct cli *c, const char *const *patterns, size_t count, c
     if (*path == NULL)
         return cli_refuse(c, STRATA_USAGE, NULL, "--git-merge: there is no Git repository here");
     if (git_program(c) == NULL)
-        cli_refuse(c, STRATA_INVALID, NULL,
+        cli_refuse(c, STRATA_INVALID, "install strata at a permanent path without ' or % in it",
                    "--git-merge: Git could not call this program under its name");
     *text = user_file_read(c, *path);
     return *text != NULL ? c->status : unreadable(c, *path);

@@ -10,7 +10,8 @@ void cli_refuse_agents(struct cli *c)
 {
     const char *variable = cli_agent_variable();
     if (variable != NULL)
-        cli_refuse(c, STRATA_DENIED, "nothing was changed",
+        cli_refuse(c, STRATA_DENIED,
+                   "nothing was changed; ask an operator (a human, not an agent) to run it",
                    "this command needs an operator: %s indicates that an agent is calling",
                    variable);
 }
@@ -23,7 +24,10 @@ const char *cli_need_person(struct cli *c, const char *listed_by)
     const char *why_not = cli_why_no_person(c);
     if (why_not != NULL) {
         const char *hint =
-            cli_format(c, "nothing was changed; an operator finds it in `strata %s`", listed_by);
+            cli_format(c,
+                       "nothing was changed; an operator finds it in `strata %s`. An operator is a "
+                       "human at a terminal, not an agent or script",
+                       listed_by);
         cli_refuse(c, STRATA_DENIED, hint, "this command needs an operator%s", why_not);
     }
 

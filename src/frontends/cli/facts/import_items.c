@@ -9,6 +9,8 @@
 
 #include <stdlib.h>
 
+#define HINT_FIX_AND_RETRY "nothing was written; fix that, and run the import again"
+
 const struct cli_option opt_items_entity = {
     "--entity", 0, "E", "the entity of one items.json; default: its last two directories", 0};
 
@@ -200,12 +202,12 @@ static int read_file(struct graph_import *g, const char *path, const char *entit
         return 0;
     }
     if (im->error_line == 0)
-        return cli_error(g->c, code, "nothing was written", "%s: %s", shown, im->error);
+        return cli_error(g->c, code, HINT_FIX_AND_RETRY, "%s: %s", shown, im->error);
 
     const char *hint =
         im->record_failed && !im->skip_broken
             ? "nothing was written; correct the line, or add --skip-broken to import the rest"
-            : "nothing was written";
+            : HINT_FIX_AND_RETRY;
     return cli_error(g->c, code, hint, "%s, line %zu (read as items): %s", shown, im->error_line,
                      im->error);
 }
@@ -219,14 +221,16 @@ static int read_tree(struct graph_import *g, const char *root)
     /* An entity's name depends on the other paths, so all are listed before the first is read. */
     struct import *im = &g->items.im;
     if (import_each_file(im, root, ITEMS_FILE, list_file, g) != STRATA_OK)
-        return cli_error(g->c, im->code, "nothing was written", "%s: %s",
+        return cli_error(g->c, im->code, HINT_FIX_AND_RETRY, "%s: %s",
                          im->file != NULL ? path_in_tree(g->c, im->file) : root, im->error);
 
     im->note_count = 0; /* reading a file repeats its notes */
     tell_reading(g, root);
     if (g->path_count == 0)
-        return cli_error(g->c, STRATA_NOT_FOUND, "nothing was written", "%s has no " ITEMS_FILE,
-                         root);
+        return cli_error(g->c, STRATA_NOT_FOUND,
+                         "nothing was written; name a directory that has such files, or see "
+                         "`strata help import` for other formats",
+                         "%s has no " ITEMS_FILE, root);
 
     int status = 0;
     qsort((void *)g->paths, g->path_count, sizeof *g->paths, shortest_first);
@@ -310,7 +314,7 @@ int cli_import_items(struct cli *c, bool skip_broken)
 
     int code = items_compare(&g.items, c->s, &g.changes);
     if (g.changes.im.code != STRATA_OK)
-        return cli_error(c, g.changes.im.code, "nothing was written", "%s: %s", c->args[0],
+        return cli_error(c, g.changes.im.code, HINT_FIX_AND_RETRY, "%s: %s", c->args[0],
                          g.changes.im.error);
     if (code != STRATA_OK)
         return cli_fail(c, code);

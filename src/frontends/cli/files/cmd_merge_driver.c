@@ -272,7 +272,7 @@ static int merge_jsonl(struct driver *d)
     struct st_jsonl_fault fault;
     enum st_code code = st_jsonl_merge(d->text, visit_note, d, &d->out, &fault);
     if (code == ST_LIMIT) {
-        (void)cli_error(d->c, STRATA_LIMIT, "the file is as it was",
+        (void)cli_error(d->c, STRATA_LIMIT, "the file was not changed",
                         "line %zu of %s is over the limit of %u bytes", fault.line,
                         side_names[fault.side], ST_JSONL_LINE_MAX);
         return 1;
@@ -472,7 +472,7 @@ static int merge_text(struct driver *d)
         return merge_both(d);
     }
     if (conflicts < 0 || conflicts > 127) {
-        (void)cli_error(d->c, STRATA_INVALID, "the file is as it was",
+        (void)cli_error(d->c, STRATA_INVALID, "the file was not changed",
                         conflicts < 0 ? "%s: git cannot be run"
                                       : "%s cannot be merged by lines; is it a text file?",
                         d->path);

@@ -156,7 +156,10 @@ static int hook_add(struct cli *c)
 {
     const char *path = hook_path(c, "pre-push"), *program = git_program(c), *why;
     if (path == NULL || program == NULL)
-        return cli_error(c, STRATA_INVALID, NULL, "--git-records: Git could not call this program");
+        return cli_error(c, STRATA_INVALID,
+                         "run it in a Git repository, with strata installed at a permanent path "
+                         "without ' or % in it",
+                         "--git-records: Git could not call this program");
     const char *line = cli_format(c, "%s sync \"$1\" %s </dev/null || :", program, call_mark);
     bool own = has_own_hooks(c);
     if (own)

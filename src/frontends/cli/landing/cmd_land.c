@@ -88,7 +88,7 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
 {
     struct say_words left = say_count(summary->left_count, "task", "tasks");
     if (host_end_asked != 0)
-        return cli_error(c, STRATA_INTERRUPTED, "`strata land` goes on from here",
+        return cli_error(c, STRATA_INTERRUPTED, "run `strata land` again to continue",
                          "the merge queue was asked to stop");
 
     switch (summary->obstacle) {
@@ -104,10 +104,11 @@ static int say_what_is_left(struct cli *c, const struct landing_summary *summary
                          "%s cannot land yet because of pull requests%s", left.text,
                          summary->guarded_count > 0 ? " and guarded files" : "");
     case LAND_RED:
-        return cli_error(c, STRATA_CONFLICT,
-                         "fix it there, or submit a task that does. If it passes in your own "
-                         "worktree, the check's worktree lacks something; see: strata pending",
-                         "%s cannot land: %s itself fails the check", left.text, summary->target);
+        return cli_error(
+            c, STRATA_CONFLICT,
+            "fix the target branch, or submit a task that does. If it passes in your own "
+            "worktree, the check's worktree lacks something; see: strata pending",
+            "%s cannot land: %s itself fails the check", left.text, summary->target);
     case LAND_EDITS:
         return cli_error(c, STRATA_TIMEOUT,
                          "commit or stash those edits; `strata land --wait 10m` waits for that",

@@ -404,7 +404,9 @@ static int cmd_undo(struct cli *c)
     const char *comment = cli_text_option(c, &opt_undo_comment).p;
     const char *why_not = c->person == NULL ? cli_why_no_person(c) : NULL;
     if (why_not != NULL)
-        cli_refuse(c, STRATA_DENIED, "nothing was recorded; ask an operator",
+        cli_refuse(c, STRATA_DENIED,
+                   "nothing was recorded; ask an operator (a human, not an agent or script) to run "
+                   "it at a terminal",
                    "`strata undo` needs an operator%s", why_not);
     if (cli_open(c) != 0)
         return c->status;

@@ -177,7 +177,8 @@ static int cmd_log(struct cli *c)
     uint64_t after = cli_number(c, "--since", cli_value(c, &opt_since_cursor), INT64_MAX);
 
     if (!since && c->limit > LAST_MAX)
-        cli_refuse(c, STRATA_LIMIT, "--limit 0 prints all, --since goes on from a point",
+        cli_refuse(c, STRATA_LIMIT,
+                   "use --limit 0 to print all, or --since to continue from a point",
                    "--limit is over %d", LAST_MAX);
     if (cli_open(c) != 0)
         return c->status;

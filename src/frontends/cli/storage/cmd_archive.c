@@ -118,9 +118,11 @@ static int cmd_archive_auto(struct cli *c)
     strata_archived r = {0};
     int code = STRATA_OK;
     if (rule.on && !cli_is_person())
-        return cli_error(c, STRATA_DENIED,
-                         "nothing was changed; `strata archive list` shows the rule",
-                         "only an operator at a terminal can turn on automatic archiving");
+        return cli_error(
+            c, STRATA_DENIED,
+            "nothing was changed; an operator is a human, not an agent or script: if you are that "
+            "human, run it yourself at a terminal. `strata archive list` shows the current setting",
+            "only an operator at a terminal can turn on automatic archiving");
     if (rule.on) {
         int status = check_options(c, &o);
         if (status != 0)

@@ -204,7 +204,8 @@ static int carry_on(struct cli *c, const strata_restore_result *r, const char *p
     int code = strata_open(c->dir, &options, &c->s, &error);
     if (code != STRATA_OK)
         return cli_error(c, STRATA_OUTCOME_UNKNOWN, error.hint,
-                         "the state is restored, but does not open: %s", error.message);
+                         "the backup is restored, but the workspace does not open: %s",
+                         error.message);
     (void)strata_next_notice(c->s); /* that the state is a copy */
     json_t *remotes = receive_from_remotes(c);
     if (strata_files_update(c->s, STRATA_FILES_RENDER, NULL) != STRATA_OK)
@@ -215,7 +216,7 @@ static int carry_on(struct cli *c, const strata_restore_result *r, const char *p
     bool forced = person != NULL && strata_coordinator_here(c->s) != STRATA_OK;
     if (forced && strata_coordinator_force(c->s, person, "restored from a backup") != STRATA_OK)
         return cli_error(c, STRATA_OUTCOME_UNKNOWN, NULL,
-                         "the state is restored, but this replica is not the coordinator: %s",
+                         "the backup is restored, but this replica is not the coordinator: %s",
                          strata_last_error(c->s)->message);
     say(c, ledger_words(c->s, r, forced));
     if (!c->json)

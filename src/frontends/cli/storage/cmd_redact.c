@@ -62,7 +62,7 @@ static struct st_str value_of_fact(struct cli *c)
             ? cli_fail(c, code)
             : cli_error(c, STRATA_NOT_FOUND,
                         "nothing was changed; give the secret itself with `strata redact -`",
-                        "that attribute has no single value now");
+                        "the attribute given with --fact has no single value now");
     return ST_STR("");
 }
 

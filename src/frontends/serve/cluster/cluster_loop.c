@@ -356,7 +356,7 @@ static enum st_code start_threads(struct cluster_service *v, struct st_fault *fa
 {
     uint16_t port = (uint16_t)cluster_number(v->machine.config, "port");
     st_monitor_init(&v->monitor);
-    st_fail(&v->following, ST_UNAVAILABLE, "it is still reading");
+    st_fail(&v->following, ST_UNAVAILABLE, "this machine is still reading the ledger");
     v->began_ms = cluster_now_ms();
     v->heard = json_object();
     v->dialled = json_object();
@@ -364,7 +364,8 @@ static enum st_code start_threads(struct cluster_service *v, struct st_fault *fa
         return fault->code;
     v->exchange = exchange_start(v->machine.name, v->tree, v->machine.state_dir, &v->keys);
     if (v->exchange == NULL || !ledger_threads_start(v) || !search_start(v))
-        return st_fail(fault, ST_NO_MEMORY, "no memory or thread is left");
+        return st_fail(fault, ST_NO_MEMORY,
+                       "cannot start the cluster's service: no memory or thread is left");
     const struct peer_route routes[] = {exchange_route(v->exchange), reports_route(v),
                                         admission_route(v), recovery_route(v)};
     if (peer_server_start(v->listens_at, &port, &v->keys, routes, sizeof routes / sizeof routes[0],
@@ -373,7 +374,8 @@ static enum st_code start_threads(struct cluster_service *v, struct st_fault *fa
 
     /* The first round starts etcd. By then, each machine that can tell of a recovery has done so. */
     if (!recovery_start(v))
-        return st_fail(fault, ST_NO_MEMORY, "no thread is left");
+        return st_fail(fault, ST_NO_MEMORY,
+                       "cannot start the cluster's service: no thread is left");
     return ST_OK;
 }
 

@@ -5,7 +5,7 @@
 
 load ../../../support/helpers
 
-UPDATE="made by a newer Strata, update this one"
+UPDATE="made by a newer Strata; update Strata on this machine"
 # Each keeps the length of a line.
 NEW_HEAD='s/"t":/"T":/'
 NEW_BODY='s/"v":/"V":/'

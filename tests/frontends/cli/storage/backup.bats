@@ -156,7 +156,7 @@ elsewhere() {
     echo "strata-backup 2" >../unpacked/strata-backup
     tar -czf ../newer -C ../unpacked strata-backup strata
     run ! strata restore ../newer --replace
-    has "$output" "update this one"
+    has "$output" "update Strata on this machine"
     try 0 restore "$FILE" --dry-run
     same "$(ls -Ai .git)" "$before"
 }
