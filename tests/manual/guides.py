@@ -150,8 +150,8 @@ def comparable(output: str) -> str:
     for pattern, replacement in VARYING:
         output = re.sub(pattern, replacement, output)
 
-    # Random ids decide which copy comes first, so neighbouring lines about copies are sorted.
-    return re.sub(r"(?m)^(copy |ok |  N\) ).*\n(?:\1.*\n)*", lambda rows: "".join(sorted(rows[0].splitlines(True))),
+    # Random ids decide which replica comes first, so neighbouring lines about replicas are sorted.
+    return re.sub(r"(?m)^(replica |ok |  N\) ).*\n(?:\1.*\n)*", lambda rows: "".join(sorted(rows[0].splitlines(True))),
                   output)
 
 
