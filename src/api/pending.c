@@ -189,7 +189,8 @@ static int pick(strata *s, const strata_pending *p, const strata_resolution *r, 
         *chosen = p->count;
         return STRATA_OK;
     default:
-        return st_lib_fail(s, ST_USAGE, "no resolution has the kind %d", r->take);
+        return st_lib_fail(s, ST_USAGE, "strata_resolve() was called with an invalid `take`: %d",
+                           r->take);
     }
 }
 

@@ -147,7 +147,7 @@ class Workspace:
         shown = re.sub(r"(task|message) 5", r"\1 4", self.must(self.case.probe))
         files = "".join(Path(name).read_text() for name in ("notes.md", "facts.md", "effects"))
         lines = (shown + TIMES_AND_HASHES.sub("_", files)).splitlines()
-        return sorted(line for line in lines if "copy desk" not in line)
+        return sorted(line for line in lines if "replica desk" not in line)
 
     def require_done(self, state: list[str], when: str) -> None:
         got, wanted = Counter(state), Counter(self.after)

@@ -28,8 +28,9 @@ struct reading {
 static enum st_code read_failed(struct reading *g, enum st_code code)
 {
     if (code == ST_NOT_FOUND)
-        code =
-            st_fail(&g->r.fault, ST_DAMAGED, "%s ends before record %" PRIu64, g->r.dir, g->t->end);
+        code = st_fail(&g->r.fault, ST_DAMAGED,
+                       "the log in %s is damaged: it ends before record %" PRIu64, g->r.dir,
+                       g->t->end);
     g->k->y->fault = g->r.fault;
     return code;
 }

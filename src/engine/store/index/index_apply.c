@@ -252,7 +252,8 @@ static enum st_code next_record(struct st_index *x, struct st_log_reader *r, str
     struct st_str line;
     enum st_code code = st_log_reader_next(r, &line, out);
     if (code == ST_NOT_FOUND) {
-        code = st_fail(&r->fault, ST_DAMAGED, "%s ends before record %" PRIu64, r->dir,
+        code = st_fail(&r->fault, ST_DAMAGED,
+                       "the log in %s is damaged: it ends before record %" PRIu64, r->dir,
                        r->counter + 1);
         st_hint(&r->fault, "run `strata doctor`, then `strata doctor --fix`; with `--from DIR`, it "
                            "takes the missing records from another replica");

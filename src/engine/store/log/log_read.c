@@ -322,7 +322,8 @@ enum st_code st_walk_close(struct st_walk *walk, enum st_code code)
     if (code != ST_OK || walk->code == ST_OK)
         return code;
     if (walk->code == ST_NOT_FOUND)
-        st_fail(&r->fault, ST_DAMAGED, "%s ends before record %" PRIu64, r->dir, r->counter + 1);
+        st_fail(&r->fault, ST_DAMAGED, "the log in %s is damaged: it ends before record %" PRIu64,
+                r->dir, r->counter + 1);
     walk->log->fault = r->fault;
     return r->fault.code;
 }

@@ -356,7 +356,8 @@ static enum st_code start_threads(struct cluster_service *v, struct st_fault *fa
 {
     uint16_t port = (uint16_t)cluster_number(v->machine.config, "port");
     st_monitor_init(&v->monitor);
-    st_fail(&v->following, ST_UNAVAILABLE, "this machine is still reading the ledger");
+    st_fail(&v->following, ST_UNAVAILABLE,
+            "this machine is still reading the ledger; try again in a moment");
     v->began_ms = cluster_now_ms();
     v->heard = json_object();
     v->dialled = json_object();
