@@ -4,6 +4,7 @@
 #include "actions/output/json.h"
 #include "actions/output/print_lines.h"
 #include "actions/output/task_output.h"
+#include "base/os/file_io.h"
 #include "base/util/text_scan.h"
 
 #include <stdlib.h>
@@ -47,6 +48,8 @@ void import_changes_add(struct import_changes *changes, const struct st_import_r
                             &t->parent,
                             &t->not_before,
                             &t->inherits_from,
+                            &t->may_repeat,
+                            &t->removed_dependency,
                             &t->dropped_dependency,
                             &t->lost_dependency};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
@@ -84,7 +87,7 @@ static bool loses_edit(const struct st_import_report *t)
 static bool undoes_something(const struct st_import_report *t)
 {
     return t->overwritten != 0 || t->dropped_dependency != NULL || t->lost_dependency != NULL ||
-           loses_hold(t) || loses_edit(t);
+           loses_hold(t) || loses_edit(t) || t->may_repeat != NULL;
 }
 
 /* Most plans are never ticked, so each of their done tasks stays done. One sentence is enough for those. */
@@ -114,7 +117,7 @@ static const char *field_words(enum st_merge_field field)
     static const char *const words[ST_MERGE_FIELDS] = {
         [ST_MERGE_TEXT] = "text",
         [ST_MERGE_NOT_BEFORE] = "start time",
-        [ST_MERGE_TRACKER] = "tracker fields",
+        [ST_MERGE_TRACKER] = "data from the tracker",
         [ST_MERGE_DEPENDS] = "dependencies",
     };
     return words[field] != NULL ? words[field] : st_merge_attribute(field);
@@ -155,6 +158,18 @@ static void add_departure(struct st_buf *out, const struct st_import_report *t)
         return;
     }
 
+    if (t->stage == STRATA_STAGE_DONE) {
+        st_buf_add_text(clause(out), "done, since its boxes are ticked");
+        return;
+    }
+    if (t->stage == STRATA_STAGE_HELD) {
+        st_buf_printf(clause(out),
+                      "no longer in the file, and put on hold since another task takes over "
+                      "(`strata cancel %s` drops it)",
+                      t->id);
+        return;
+    }
+
     st_buf_printf(clause(out), "cancelled, since %s",
                   t->has_heirs ? "other tasks take over its lines" : "no task has its lines now");
     if (loses_hold(t))
@@ -165,7 +180,12 @@ static void add_departure(struct st_buf *out, const struct st_import_report *t)
 
 static void add_changes(struct st_buf *out, const struct st_import_report *t)
 {
-    add_fields(out, "new ", t->changed & ~ST_MERGE_BIT(ST_MERGE_STATE), "");
+    unsigned told_apart = ST_MERGE_BIT(ST_MERGE_STATE) | ST_MERGE_BIT(ST_MERGE_GROUP);
+    add_fields(out, "new ", t->changed & ~told_apart, "");
+    if (t->changed & ST_MERGE_BIT(ST_MERGE_GROUP))
+        st_buf_add_text(clause(out), "now a group, which ends with its subtasks");
+    if (t->removed_dependency != NULL)
+        st_buf_printf(clause(out), "no longer waits for #%s", t->removed_dependency);
     if (changes_state(t))
         st_buf_printf(clause(out), "state was %s, now %s", import_stage_words(t->stage_before),
                       import_stage_words(t->stage));
@@ -173,7 +193,7 @@ static void add_changes(struct st_buf *out, const struct st_import_report *t)
     add_fields(out, "both Strata and the file changed its ", t->overwritten,
                ", and the file's version stands");
     if (t->overwritten != 0)
-        st_buf_printf(out, " (`strata show %s` has the history)", t->id);
+        st_buf_printf(out, " (`strata show %s --all` has the history)", t->id);
     if (t->kept & ST_MERGE_BIT(ST_MERGE_STATE))
         st_buf_printf(clause(out),
                       "the file changed its state, but it stays on hold (`strata update %s --state "
@@ -202,6 +222,14 @@ static void add_relations(struct st_buf *out, const struct st_import_report *t)
     if (t->inherits_from != NULL)
         st_buf_printf(clause(out), "takes over from #%s%s", t->inherits_from,
                       t->inherits_hold ? ", and so is on hold" : "");
+    if (t->may_repeat != NULL && t->repeated_stage == STRATA_STAGE_HELD)
+        st_buf_printf(clause(out),
+                      "put on hold, since it may be the work of #%s, which was on hold (`strata "
+                      "update %s --state open` lifts that)",
+                      t->may_repeat, t->id[0] != '\0' ? t->id : "N");
+    else if (t->may_repeat != NULL)
+        st_buf_printf(clause(out), "resembles #%s, which is %s; cancel it if it repeats that work",
+                      t->may_repeat, import_stage_words(t->repeated_stage));
     if (t->dropped_dependency != NULL)
         st_buf_printf(clause(out),
                       "drops its dependency on #%s, which the file's order contradicts",
@@ -243,7 +271,7 @@ static void tell_tasks(const struct import_changes *changes, bool are_warnings,
 
     char sentence[100];
     (void)snprintf(sentence, sizeof sentence, "and %zu more%s; --json lists all",
-                   count - SENTENCES_MAX, are_warnings ? " that lose a hold or an edit" : "");
+                   count - SENTENCES_MAX, are_warnings ? " warnings" : "");
     tell(arg, are_warnings, sentence);
 }
 
@@ -260,7 +288,8 @@ static void tell_done(const struct import_changes *changes, import_changes_telle
     }
     if (count > DONE_NAMED_MAX)
         st_buf_printf(&sentence, " and %zu more", count - DONE_NAMED_MAX);
-    st_buf_add_text(&sentence, " (`strata reopen N` repeats one, and --new-plan all)");
+    st_buf_add_text(&sentence,
+                    " (to redo one, run `strata reopen N`; to redo all, pass --new-plan)");
 
     out_need_memory(!sentence.failed);
     if (count > 0)
@@ -312,6 +341,7 @@ static json_t *task_json(const struct st_import_report *t)
     o = set_flag(o, "removed", t->place == ST_LEFT_FILE);
     o = set_flag(o, "stays_finished", t->stays_finished);
     o = set_task(o, "inherits_from", t->inherits_from);
+    o = set_task(o, "may_repeat", t->may_repeat);
     o = set_task(o, "dropped_dependency", t->dropped_dependency);
     return set_task(o, "lost_dependency", t->lost_dependency);
 }
@@ -324,4 +354,29 @@ json_t *import_changes_json(const struct import_changes *changes)
             list =
                 out_json_append(list != NULL ? list : json_array(), task_json(&changes->tasks[i]));
     return list;
+}
+
+/* A dry run has no numbers for new tasks, and may list the tasks in another order. */
+static uint64_t sum_up(const struct import_changes *changes)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < changes->count; i++) {
+        struct st_import_report task = changes->tasks[i];
+        if (!is_named(&task))
+            continue;
+
+        task.id = task.effect == STRATA_IMPORT_ADDS ? "" : task.id;
+        json_auto_t *object = task_json(&task);
+        char *text = json_dumps(object, JSON_COMPACT);
+        out_need_memory(text != NULL);
+        ST_ASSERT(text != NULL);
+        sum += st_checksum(text, strlen(text));
+        free(text);
+    }
+    return sum;
+}
+
+bool import_changes_agree(const struct import_changes *a, const struct import_changes *b)
+{
+    return sum_up(a) == sum_up(b);
 }

@@ -29,5 +29,7 @@ void import_changes_tell(const struct import_changes *changes, import_changes_te
                          void *arg);
 /* The field `changes`, without a limit. NULL: there are none. The caller owns the result. */
 json_t *import_changes_json(const struct import_changes *changes);
+/* Whether both name the same changes, in whatever order. */
+bool import_changes_agree(const struct import_changes *a, const struct import_changes *b);
 
 #endif

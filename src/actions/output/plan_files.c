@@ -97,15 +97,17 @@ struct plan_digest plan_digest_of(struct st_str bytes)
     ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
     struct st_text_form form;
     uint64_t hash = 0;
+    uint32_t line_count = 0;
     for (struct st_str rest = st_text_decode(bytes, &form, &store), line;
          st_line_next(&rest, &line);) {
         struct st_str filled = st_line_trim(line);
+        line_count += filled.n > 0;
         if (filled.n > 0)
             hash = 31 * hash + st_hash_but_ticks(st_text_through(line, filled));
     }
 
     struct plan_digest digest;
-    (void)snprintf(digest.text, sizeof digest.text, "%016" PRIx64, hash);
+    (void)snprintf(digest.text, sizeof digest.text, "%016" PRIx64 "-%" PRIu32, hash, line_count);
     return digest;
 }
 
@@ -117,29 +119,42 @@ static int take_digest(void *stored, const strata_attribute *a)
     return 0;
 }
 
-enum plan_file_state plan_file_state(strata *s, const char *root, const char *file)
+bool plan_digest_of_file(const char *root, const char *file, struct plan_digest *out)
+{
+    struct st_pathname path = plan_file_path(root, file);
+    size_t size = 0;
+    char *bytes = st_is_file(path.text) ? st_file_read(path.text, FILE_SIZE_MAX, &size) : NULL;
+    bool is_whole = bytes != NULL && size < FILE_SIZE_MAX;
+    if (is_whole)
+        *out = plan_digest_of((struct st_str){bytes, size});
+    free(bytes);
+    return is_whole;
+}
+
+static uint64_t line_count_in(struct st_str digest)
+{
+    uint64_t count;
+    (void)st_take_until(&digest, '-');
+    return st_take_digits(&digest, UINT32_MAX, &count) ? count : UINT32_MAX;
+}
+
+struct plan_file_state plan_file_state(strata *s, const char *root, const char *file)
 {
     ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
     struct st_plan_part_name name = st_plan_digest_name(st_str_of(file));
     strata_fact_query query = {
         .size = sizeof query, .entity = ST_PLANS_ENTITY, .attribute = name.text};
-    struct st_pathname path = plan_file_path(root, file);
+    struct plan_digest now;
     if (strata_fact_each(s, &query, take_digest, &stored) != STRATA_OK || stored.n == 0 ||
-        !st_is_file(path.text))
-        return PLAN_FILE_UNKNOWN;
+        !plan_digest_of_file(root, file, &now))
+        return (struct plan_file_state){0};
 
-    size_t size = 0;
-    char *bytes = st_file_read(path.text, FILE_SIZE_MAX, &size);
-    bool is_whole = bytes != NULL && size < FILE_SIZE_MAX;
-    struct plan_digest now =
-        plan_digest_of((struct st_str){is_whole ? bytes : "", is_whole ? size : 0});
-    free(bytes);
-
-    if (!is_whole)
-        return PLAN_FILE_UNKNOWN;
-    if (st_text_starts(st_buf_str(&stored), now.text))
-        return PLAN_FILE_UNCHANGED;
-
-    bool was_split = st_text_find(st_buf_str(&stored), PLAN_DIGEST_SPLIT) != NULL;
-    return was_split ? PLAN_FILE_EDITED_SINCE_SPLIT : PLAN_FILE_EDITED_SINCE_IMPORT;
+    struct st_str then = st_buf_str(&stored);
+    bool is_unchanged = st_text_starts(then, now.text);
+    return (struct plan_file_state){
+        .was_split = st_text_find(then, PLAN_DIGEST_SPLIT) != NULL,
+        .is_unchanged = is_unchanged,
+        .is_edited = !is_unchanged,
+        .has_grown = line_count_in(st_str_of(now.text)) > line_count_in(then),
+    };
 }

@@ -13,23 +13,27 @@ bool plan_file_in_folder(const char *folder, struct st_pathname *path);
 /* Appends the design documents that lie beside this file, each on a line and named as the file is. */
 void plan_design_files(const char *root, const char *file, struct st_buf *out);
 
-/* It ignores the encoding, blank lines, spaces at the end of a line, and the state of checkboxes. */
+/* It ignores the encoding, blank lines, spaces at the end of a line, and the state of checkboxes. The number
+ * of the other lines follows the hash. */
 struct plan_digest {
-    char text[sizeof "0123456789abcdef"];
+    char text[sizeof "0123456789abcdef-4294967295"];
 };
 struct plan_digest plan_digest_of(struct st_str bytes);
+/* False: the file cannot be read. */
+bool plan_digest_of_file(const char *root, const char *file, struct plan_digest *out);
 
 /* A workspace stores the digest behind a time, followed by one of these. */
 #define PLAN_DIGEST_SPLIT    " plan"
 #define PLAN_DIGEST_IMPORTED " import"
 
-enum plan_file_state {
-    PLAN_FILE_UNKNOWN, /* it is gone, or has no stored digest */
-    PLAN_FILE_UNCHANGED,
-    PLAN_FILE_EDITED_SINCE_SPLIT,
-    PLAN_FILE_EDITED_SINCE_IMPORT,
+/* How a file compares with the text that its tasks were made from. All is false if it is gone, or has no stored
+ * digest. */
+struct plan_file_state {
+    bool was_split; /* and not imported */
+    bool is_unchanged, is_edited;
+    bool has_grown; /* by lines */
 };
 /* It ends all loans of the handle. */
-enum plan_file_state plan_file_state(strata *s, const char *root, const char *file);
+struct plan_file_state plan_file_state(strata *s, const char *root, const char *file);
 
 #endif

@@ -2,6 +2,7 @@ library_sources += files(
   'task_import.c',
   'task_import_check.c',
   'task_import_cycles.c',
+  'task_import_doubles.c',
   'task_import_heirs.c',
   'task_import_identity.c',
   'task_import_match.c',

@@ -120,9 +120,12 @@ static int take_numbers(struct task_import *m)
 static int run(struct task_import *m)
 {
     static int (*const steps[])(struct task_import * m) = {
-        st_import_identify,     st_import_match_repeats, st_import_match_lines,
-        take_numbers,           st_import_merge,         st_import_pass_to_heirs,
-        st_import_break_cycles, st_import_write_text,    st_import_write_tasks,
+        st_import_identify,      st_import_match_repeats,
+        st_import_match_lines,   take_numbers,
+        st_import_merge,         st_import_pass_to_heirs,
+        st_import_guard_doubles, st_import_break_cycles,
+        st_import_write_text,    st_import_write_tasks,
+        st_import_write_digest,
     };
 
     /* Only the claims tell which tasks agents have started. */
@@ -192,6 +195,7 @@ static int import_items(struct task_import *m)
     free(m->by_key);
     free(m->ops);
     free((void *)m->of_plan.list);
+    free((void *)m->retired.list);
     free((void *)m->waiters.list);
     free((void *)m->merged);
     (void)st_map_release(&m->by_entity);

@@ -9,6 +9,7 @@
  *   task_import_stored.c     reads such a task, and what the last import gave it
  *   task_import_merge.c      decides what becomes of each task (engine/merge/task_merge.h)
  *   task_import_heirs.c      passes on what users have set, if lines move to another task
+ *   task_import_doubles.c    holds or names the tasks that may be old work in other words
  *   task_import_cycles.c     drops the dependencies that contradict the file's
  *   task_import_write.c      writes the difference, and reports it
  *
@@ -46,12 +47,14 @@ struct imported {
 /* A task that the import may change, or has to look at. All of it lives as long as the import. */
 struct merged_task {
     const char *entity;
-    struct imported *source; /* NULL: the file lacks it */
+    struct imported *source;   /* NULL: the file lacks it */
+    struct imported *keyed_by; /* the item with its key, if that is in another home */
     struct st_task_merge merge;
 
     /* As it is stored. A new task has none of this. */
     bool exists;
     bool is_of_plan;
+    bool is_retired; /* of the plan that had the name before */
     const char *key;
     struct st_str stored_base;
     enum strata_stage stage;
@@ -65,8 +68,9 @@ struct merged_task {
     struct st_str reason;  /* of the hold that it inherits */
     struct task_bequest *bequests;
     size_t heir_count;
-    size_t inherited_depends_count; /* they end the result's dependencies */
-    const char *dropped_dependency; /* the first that would close a cycle; or NULL */
+    const struct merged_task *may_repeat; /* see task_import_doubles.c; or NULL */
+    size_t inherited_depends_count;       /* they end the result's dependencies */
+    const char *dropped_dependency;       /* the first that would close a cycle; or NULL */
 
     /* For task_import_cycles.c. */
     enum { TASK_UNSEEN, TASK_ON_PATH, TASK_FINISHED } visit;
@@ -104,6 +108,7 @@ struct task_import {
     bool has_unclear; /* a dependency of that kind was reported */
     bool lacks_memory;
     struct task_entities of_plan; /* the tasks that the plan has so far */
+    struct task_entities retired; /* those of the plan that it seems to replace */
     struct task_entities waiters; /* of a proposal: the unfinished tasks that wait for those */
     struct merged_task **merged;  /* all that were read or are new */
     size_t merged_count, merged_cap;
@@ -192,13 +197,16 @@ int st_import_match_lines(struct task_import *m);
 /* Once the new tasks have their numbers. */
 int st_import_merge(struct task_import *m);
 int st_import_pass_to_heirs(struct task_import *m);
+int st_import_guard_doubles(struct task_import *m);
 int st_import_break_cycles(struct task_import *m);
 int st_import_write_tasks(struct task_import *m);
 
-/* Of task_import_match.c: calls `visit` for each heir of each task of the plan. False: out of memory. */
-bool st_import_find_heirs(struct task_import *m,
-                          void (*visit)(struct task_import *m, struct merged_task *from,
-                                        struct merged_task *heir));
+/* Of task_import_match.c: these call `visit` for each heir, or each double, of each task of the plan. False: out
+ * of memory. */
+typedef void st_import_visitor(struct task_import *m, struct merged_task *old,
+                               struct merged_task *new);
+bool st_import_find_heirs(struct task_import *m, st_import_visitor *visit);
+bool st_import_find_doubles(struct task_import *m, st_import_visitor *visit);
 /* Of task_import_heirs.c: adds the operations that give a task the comments and rules of its bequests. */
 int st_import_add_inherited(struct task_import *m, const struct merged_task *heir);
 
@@ -207,6 +215,8 @@ int st_import_add_inherited(struct task_import *m, const struct merged_task *hei
 int st_import_check_text(const struct task_import *m);
 /* Writes the parts of the common text that differ. Within a read, once the tasks have numbers. */
 int st_import_write_text(struct task_import *m);
+/* After the tasks, so that the plan counts as imported only when it is whole. */
+int st_import_write_digest(struct task_import *m);
 /* The value of `in_plan` that an item must get; "" if it has it, or needs none. It lives as long as
  * the import. */
 int st_import_new_place(struct task_import *m, size_t item, struct st_str *place);

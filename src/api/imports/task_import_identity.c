@@ -12,6 +12,8 @@
 
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
+#include "engine/merge/checkboxes.h"
+#include "engine/merge/wording.h"
 #include "engine/store/log/redaction.h"
 
 #include <stdio.h>
@@ -43,6 +45,7 @@ struct identity {
     struct keyed_task *candidates; /* in the order of the items */
     size_t candidate_count, candidate_cap;
     struct st_map by_name, by_task; /* an origin, from 1; the scope of a task is its number */
+    struct st_map wordings;         /* in the scope of that of each title of a Markdown plan */
     enum st_code code;              /* of the first failure */
 };
 
@@ -182,7 +185,7 @@ static bool is_same_plan(const struct task_import *m, const struct origin *o)
 
     if (o->is_own || !o->imported)
         return true;
-    if (named && m->plan.name_given)
+    if (named && (m->plan.name_given || (o->exists && m->options.is_distinct)))
         return false;
     if (o->exists && m->from != NULL) {
         bool duplicate = m->count > 1 && o->same_titles == m->count && o->size == m->count;
@@ -220,6 +223,24 @@ static int judge_origins(struct identity *x)
 
 /* --- candidates ------------------------------------------------------------------------------- */
 
+/* A user may have retitled the task since, and the file may have renumbered its step. */
+static bool had_title(struct identity *x, struct st_task_id id, const struct origin *o,
+                      const char *title)
+{
+    struct st_task_base base;
+    if (!x->m->is_three_way)
+        return false;
+    if (!st_task_base_read(shown(x, id, ST_IMPORT_BASE_FIELD), &x->m->texts, &base))
+        return went_well(x, ST_NO_MEMORY);
+
+    uint64_t wording = base.wordings[ST_MERGE_TITLE];
+    if (wording == 0)
+        wording = st_title_wording(shown(x, id, "title"));
+    bool is_own = strcmp(o->name, x->m->plan.name) == 0;
+    return base.hashes[ST_MERGE_TITLE] == st_hash_but_ticks(st_str_of(title)) ||
+           (is_own && st_map_get(&x->wordings, wording, ST_STR("title")) != 0);
+}
+
 /* Returns whether a task has the key. */
 static bool add_candidate(struct identity *x, size_t item, const char *key, bool former)
 {
@@ -237,7 +258,8 @@ static bool add_candidate(struct identity *x, size_t item, const char *key, bool
         ST_ASSERT(x->origins != NULL);
         struct origin *o = &x->origins[c.origin - 1];
         /* A former key is the title as an earlier release spelled it. */
-        bool same_title = former || st_str_equal(shown(x, id, "title"), st_str_of(t->title));
+        bool same_title = former || st_str_equal(shown(x, id, "title"), st_str_of(t->title)) ||
+                          had_title(x, id, o, t->title);
         bool has_id = strchr(t->key, ' ') == NULL && strcmp(t->title, t->key) != 0;
         o->candidates++;
         o->same_titles += same_title;
@@ -337,8 +359,14 @@ int st_import_identify(struct task_import *m)
     struct identity x = {.m = m};
 
     m->redacted = set.count > 0 || set.failed;
+    for (size_t i = 0; m->is_three_way && m->plan.file != NULL && i < m->count; i++) {
+        uint64_t wording = st_title_wording(st_str_of(m->tasks[i].item->title));
+        *st_map_at(&x.wordings, wording, ST_STR("title")) = 1;
+    }
+
     for (size_t i = 0; m->numbers == NULL && i < m->count && x.code == ST_OK; i++)
         add_candidates(&x, i);
+    (void)went_well(&x, st_map_release(&x.wordings) ? ST_OK : ST_NO_MEMORY);
     (void)went_well(&x, st_map_release(&x.by_name) ? ST_OK : ST_NO_MEMORY);
     (void)went_well(&x, st_map_release(&x.by_task) ? ST_OK : ST_NO_MEMORY);
 

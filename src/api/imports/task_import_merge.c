@@ -82,7 +82,7 @@ static struct st_task_version version_of(struct task_import *m, struct imported 
 
 static void make_base_ours(struct st_task_merge *merge, enum st_merge_field field)
 {
-    merge->base.hashes[field] = st_hash_but_ticks(merge->ours.values[field]);
+    st_task_base_set(&merge->base, field, merge->ours.values[field]);
 }
 
 /* The public functions never assign or move a known task, and remove dependencies only with `keep_started`. */
@@ -141,10 +141,32 @@ static void keep_begun_depends(struct task_import *m, struct st_task_merge *merg
     *theirs = more;
 }
 
+/* A proposal has no states, so only the boxes in a task's lines tell that someone has done it by hand. */
+static bool is_ticked_off(struct task_import *m, const struct merged_task *t, struct st_str lines)
+{
+    if (st_import_is_frozen(t) || st_import_is_settled(&t->merge.ours) || t->is_undone)
+        return false;
+
+    struct st_map boxes = {0};
+    st_boxes_note(&boxes, lines);
+    bool is_finished = st_boxes_finish(&boxes, t->merge.ours.values[ST_MERGE_TEXT]);
+    m->lacks_memory |= !st_map_release(&boxes);
+    return is_finished;
+}
+
+static bool has_open_box(struct st_str text)
+{
+    for (struct st_str line; st_line_next(&text, &line);)
+        if (st_line_checkbox(line) == ST_CHECKBOX_OPEN)
+            return true;
+    return false;
+}
+
 static void prepare(struct task_import *m, struct merged_task *t)
 {
     struct st_task_merge *merge = &t->merge;
     merge->by_model = m->options.by_model && !m->options.overwrites;
+    merge->keeps_split = m->options.keeps_split;
     merge->adds_order = m->options.adds_order;
     merge->theirs = version_of(m, t->source);
     if (!t->exists)
@@ -157,6 +179,10 @@ static void prepare(struct task_import *m, struct merged_task *t)
 
     if (merge->by_model)
         keep_begun_depends(m, merge);
+
+    struct st_str lines = merge->theirs.values[ST_MERGE_TEXT];
+    if (merge->by_model && !has_open_box(lines) && is_ticked_off(m, t, lines))
+        merge->theirs.values[ST_MERGE_STATE] = ST_STR("done");
 
     /* An import has read these from marks in the text, which a proposal leaves as text. */
     for (enum st_merge_field f = ST_MERGE_PRIORITY; f < ST_MERGE_VALUES; f++)
@@ -302,15 +328,20 @@ static void follow_parts(struct imported *group)
 
 /* --- all tasks -------------------------------------------------------------------------------- */
 
-static void cancel_replaced(struct task_import *m)
+/* The model is told to leave out what is ticked. */
+static int end_replaced(struct task_import *m, struct merged_task *t)
 {
-    for (size_t i = 0; i < m->merged_count; i++) {
-        struct merged_task *t = m->merged[i];
-        bool stays = t->is_group || t->merge.is_running || st_import_is_settled(&t->merge.ours);
-        t->is_cancelled_now = t->is_of_plan && t->source == NULL && !stays;
-        if (t->is_cancelled_now)
-            t->merge.result.values[ST_MERGE_STATE] = ST_STR("cancelled");
-    }
+    bool stays = t->is_group || t->merge.is_running || st_import_is_settled(&t->merge.ours);
+    if (!t->is_of_plan || t->source != NULL || stays)
+        return STRATA_OK;
+
+    struct st_str *state = &t->merge.result.values[ST_MERGE_STATE];
+    t->is_cancelled_now = !is_ticked_off(m, t, m->options.left_out);
+    *state = t->is_cancelled_now ? ST_STR("cancelled") : ST_STR("done");
+    int code = t->is_cancelled_now ? STRATA_OK : check_state(m, t);
+    if (t->merge.keeps_state)
+        *state = t->merge.ours.values[ST_MERGE_STATE];
+    return code;
 }
 
 int st_import_merge(struct task_import *m)
@@ -341,7 +372,7 @@ int st_import_merge(struct task_import *m)
         code = merge_task(m, t->task);
     }
 
-    if (m->options.by_model)
-        cancel_replaced(m);
+    for (size_t i = 0; i < m->merged_count && m->options.by_model && code == STRATA_OK; i++)
+        code = end_replaced(m, m->merged[i]);
     return code;
 }

@@ -85,6 +85,8 @@ static int retire_plan(struct task_import *m)
     (void)snprintf(from, sizeof from, ST_IMPORTED_FROM ST_EARLIER_PLAN "%s:%.*s",
                    m->of_plan.list[0] + 1, (int)name.n, name.p);
     code = rename_listed(m, st_str_of(from));
+    for (size_t i = 0; i < m->of_plan.count && m->options.is_guessed; i++)
+        add_entity(m, &m->retired, st_str_of(m->of_plan.list[i]));
     m->of_plan.count = 0;
     return code;
 }

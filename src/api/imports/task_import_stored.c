@@ -8,7 +8,6 @@
 
 #include "api/facts/facts.h"
 #include "base/util/text_scan.h"
-#include "engine/merge/checkboxes.h"
 
 bool st_import_is_frozen(const struct merged_task *t)
 {
@@ -95,7 +94,7 @@ static enum st_code read_first_value(struct task_import *m, struct merged_task *
             read_first_depends(m, t, &past.record);
     } else {
         value = code == ST_OK ? past.record.ops[past.entry.op].value : ST_STR("");
-        t->merge.base.hashes[field] = st_hash_but_ticks(st_import_normal_value(m, field, value));
+        st_task_base_set(&t->merge.base, field, st_import_normal_value(m, field, value));
     }
     return code == ST_NOT_FOUND ? ST_OK : code;
 }

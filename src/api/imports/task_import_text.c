@@ -87,23 +87,20 @@ int st_import_check_text(const struct task_import *m)
     return code;
 }
 
-static void add_digest(struct task_import *m)
+int st_import_write_digest(struct task_import *m)
 {
     if (m->options.digest == NULL || file_of(m).n == 0)
-        return;
+        return STRATA_OK;
 
     const char *name = st_import_keep(m, st_str_of(st_plan_digest_name(file_of(m)).text)).p;
     st_import_add_dated(m, ST_PLANS_ENTITY, name, shown(m->s, ST_PLANS_ENTITY, name),
                         st_str_of(m->options.digest));
+    return STRATA_OK;
 }
 
 int st_import_write_text(struct task_import *m)
 {
-    if (m->plan.file == NULL)
-        return STRATA_OK;
-
-    add_digest(m);
-    if (m->count == 0)
+    if (m->plan.file == NULL || m->count == 0)
         return STRATA_OK;
 
     struct st_str rest = st_lib_text(m->plan.text, m->plan.text_size);

@@ -196,6 +196,8 @@ static int write_task(struct task_import *m, const struct merged_task *t, unsign
     }
 
     m->changes_known_task |= t->exists && m->op_count > count_before;
+    if (t->source == NULL && t->merge.next_base.has_left)
+        add_base(m, t);
     return t->source != NULL ? add_origin(m, t) : STRATA_OK;
 }
 
@@ -261,6 +263,20 @@ static void describe_depends(struct task_import *m, const struct merged_task *t,
         r->dropped_dependency = t->dropped_dependency + 1;
 }
 
+static const char *removed_dependency(struct task_import *m, const struct merged_task *t,
+                                      unsigned changed)
+{
+    struct st_task_set ours = t->merge.ours.depends;
+    if ((changed & ST_MERGE_BIT(ST_MERGE_DEPENDS)) == 0 || t->dropped_dependency != NULL)
+        return NULL;
+
+    for (size_t i = 0; i < ours.count; i++)
+        if (!st_task_set_has(t->merge.result.depends, ours.entities[i]) &&
+            !is_settled(m, ours.entities[i]))
+            return ours.entities[i] + 1;
+    return NULL;
+}
+
 /* A group ends with its subtasks, and a task that was settled before needs no word. */
 static bool has_left_file(const struct task_import *m, const struct merged_task *t)
 {
@@ -293,11 +309,17 @@ static struct st_import_report describe(struct task_import *m, const struct merg
         .was_edited = st_task_is_edited(&t->merge, ST_MERGE_TITLE) ||
                       st_task_is_edited(&t->merge, ST_MERGE_TEXT),
         .inherits_from = t->bequests != NULL ? t->bequests->from->entity + 1 : NULL,
-        .inherits_hold = t->reason.n > 0,
+        .inherits_hold = t->reason.n > 0 && t->may_repeat == NULL,
+        .removed_dependency = removed_dependency(m, t, changed),
         .has_heirs = t->heir_count > 0,
     };
     if (values[ST_MERGE_PRIORITY].n > 0)
         r.priority = (int)st_task_number_in(values[ST_MERGE_PRIORITY]);
+    if (t->may_repeat != NULL) {
+        r.may_repeat = t->may_repeat->entity + 1;
+        r.repeated_stage =
+            st_import_is_frozen(t->may_repeat) ? t->may_repeat->stage : STRATA_STAGE_HELD;
+    }
     describe_depends(m, t, &r);
     if (t->source == NULL)
         return r;

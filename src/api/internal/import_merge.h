@@ -39,7 +39,11 @@ struct st_import_report {
     bool stays_finished;            /* though the file has it as unfinished */
     const char *inherits_from;      /* the first task whose lines it takes over; or NULL */
     bool inherits_hold;
-    bool has_heirs; /* other tasks take over lines of it */
+    /* A task that was on hold, running or done, and whose work this one may be; or NULL. */
+    const char *may_repeat;
+    enum strata_stage repeated_stage;
+    const char *removed_dependency; /* the first unfinished one that the file removes; or NULL */
+    bool has_heirs;                 /* other tasks take over lines of it */
     const char
         *dropped_dependency; /* the first task that it cannot wait for without a cycle; or NULL */
     const char *lost_dependency; /* the first that is cancelled now, and has no heir; or NULL */
@@ -50,11 +54,15 @@ struct st_import_merge {
     /* The items are a proposal of `strata plan`. So they are the whole plan, whose other tasks are cancelled
      * unless they are running or done. */
     bool by_model;
+    bool keeps_split;       /* see struct st_task_merge */
+    struct st_str left_out; /* the lines of the plan that are in no task of the proposal */
     bool is_excerpt; /* the file need not have all tasks of its plan, so the others are not named */
     bool adds_order; /* an option has added dependencies; see st_task_base.has_added_order */
     bool overwrites; /* the file's values replace the task's, as in strata_task_import_plan() */
     bool is_new_plan;  /* the tasks that have the plan's name so far are of another plan */
+    bool is_guessed;   /* but no user has said so, so their holds still count */
     bool is_same_plan; /* a user has said that they are not */
+    bool is_distinct;  /* it is no copy of another file's plan, whatever its titles are */
     const char
         *former_name;   /* the plan's tasks have this name so far, and get the new one; or NULL */
     const char *digest; /* of plan->file; "": it is unknown; NULL: keep the stored one */

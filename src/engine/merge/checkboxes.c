@@ -66,6 +66,29 @@ uint64_t st_hash_but_ticks(struct st_str text)
     return hash;
 }
 
+void st_boxes_note(struct st_map *boxes, struct st_str text)
+{
+    for (struct st_str line; st_line_next(&text, &line);)
+        if (st_line_checkbox(line) != ST_CHECKBOX_NONE)
+            *st_map_at(boxes, st_line_checkbox(line), st_line_essence(line)) = 1;
+}
+
+bool st_boxes_finish(const struct st_map *boxes, struct st_str text)
+{
+    bool has_open_box = false;
+    for (struct st_str line; st_line_next(&text, &line);) {
+        if (st_line_checkbox(line) != ST_CHECKBOX_OPEN)
+            continue;
+
+        struct st_str step = st_line_essence(line);
+        if (st_map_get(boxes, ST_CHECKBOX_TICKED, step) == 0 ||
+            st_map_get(boxes, ST_CHECKBOX_OPEN, step) != 0)
+            return false;
+        has_open_box = true;
+    }
+    return has_open_box;
+}
+
 /* --- merging ---------------------------------------------------------------------------------- */
 
 static struct st_buf without_ticks(struct st_str text)

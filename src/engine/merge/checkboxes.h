@@ -9,6 +9,7 @@
 #define ST_CHECKBOXES_H
 
 #include "base/pure/buffer.h"
+#include "base/util/hash_map.h"
 
 enum st_checkbox { ST_CHECKBOX_NONE, ST_CHECKBOX_OPEN, ST_CHECKBOX_TICKED };
 
@@ -19,6 +20,11 @@ struct st_str st_line_essence(struct st_str line);
 bool st_same_but_ticks(struct st_str a, struct st_str b);
 /* Equal for two such texts, and 0 for an empty one. Workspaces store it, so it must never change. */
 uint64_t st_hash_but_ticks(struct st_str text);
+
+/* Notes the boxes of a text, which the map borrows. */
+void st_boxes_note(struct st_map *boxes, struct st_str text);
+/* Whether `text` has an open box, and all its boxes are ticked among the noted ones. */
+bool st_boxes_finish(const struct st_map *boxes, struct st_str text);
 
 /* If one of the two sides differs from the base only by its ticks, appends the other side with these ticks.
  * False: neither does, the other side lacks one of those lines, or there is no memory. */

@@ -5,6 +5,8 @@ library_sources += files(
   'json_parts.c',
   'json_scan.c',
   'line_merge.c',
+  'task_doubles.c',
   'task_match.c',
   'task_merge.c',
+  'wording.c',
 )

@@ -4,14 +4,9 @@
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "engine/merge/checkboxes.h"
+#include "engine/merge/wording.h"
 
 #include <stdlib.h>
-#include <strings.h>
-
-/* Titles are compared in pairs. With more pairs, the plan was replaced rather than reworded. */
-#define TITLE_PAIRS_MAX 40000
-/* The words of a title that are compared. */
-#define TITLE_WORDS_MAX 24
 
 /* In a map to tasks, from 1: more than one has this. */
 #define SEVERAL SIZE_MAX
@@ -93,50 +88,21 @@ static bool had_line(const struct task_matching *x, const struct st_match_task *
 
 /* --- titles ----------------------------------------------------------------------------------- */
 
-struct title_words {
-    struct st_str list[TITLE_WORDS_MAX];
-    size_t count;
-};
-
-static struct title_words words_of(struct st_str title)
+static bool have_same_words(struct st_str a, struct st_str b)
 {
-    struct title_words words = {.count = 0};
-    while (title.n > 0 && words.count < TITLE_WORDS_MAX) {
-        struct st_str word = st_text_trim(st_take_until(&title, ' '), ".,:;!?()*`");
-        if (word.n > 0)
-            words.list[words.count++] = word;
-    }
-    return words;
+    struct st_word_set first = st_word_set_of(a, ST_STR(""));
+    struct st_word_set second = st_word_set_of(b, ST_STR(""));
+    return first.count == second.count && st_word_set_shared(&first, &second) == first.count;
 }
 
-/* How many words of `a` are in `b`. */
-static size_t count_shared(const struct title_words *a, const struct title_words *b)
-{
-    size_t count = 0;
-    for (const struct st_str *word = a->list; word < a->list + a->count; word++) {
-        bool is_shared = false;
-        for (const struct st_str *other = b->list; other < b->list + b->count; other++)
-            is_shared |= other->n == word->n && strncasecmp(other->p, word->p, word->n) == 0;
-        count += is_shared;
-    }
-    return count;
-}
-
-bool st_titles_resemble(struct st_str a, struct st_str b)
-{
-    struct title_words first = words_of(a), second = words_of(b);
-    size_t longer = first.count > second.count ? first.count : second.count;
-    return 2 * count_shared(&first, &second) > longer;
-}
-
-/* "Fix bug 12" and "Fix bug 13" resemble each other too. So a title is the same task's only if it merely gains or
+/* "Fix bug 12" and "Fix bug 13" resemble each other. So a title is the same task's only if it merely gains or
  * loses words. */
 static bool is_reworded(struct st_str a, struct st_str b)
 {
-    struct title_words first = words_of(a), second = words_of(b);
-    bool has_all = count_shared(&first, &second) == first.count ||
-                   count_shared(&second, &first) == second.count;
-    return has_all && first.count > 1 && second.count > 1;
+    struct st_word_set first = st_word_set_of(a, ST_STR(""));
+    struct st_word_set second = st_word_set_of(b, ST_STR(""));
+    size_t shorter = first.count < second.count ? first.count : second.count;
+    return shorter > 1 && st_word_set_shared(&first, &second) == shorter;
 }
 
 /* --- partners --------------------------------------------------------------------------------- */
@@ -153,7 +119,7 @@ static bool can_compare_titles(struct st_match_lists lists)
         old_count += lists.old[i].partner == 0;
     for (size_t i = 0; i < lists.new_count; i++)
         new_count += lists.new[i].partner == 0;
-    return old_count * new_count <= TITLE_PAIRS_MAX;
+    return old_count * new_count <= ST_MATCH_PAIRS_MAX;
 }
 
 /* The indexes of the new tasks without a partner. The caller frees the list. NULL: out of memory. */
@@ -172,9 +138,11 @@ static bool asks_for_more(const struct task_matching *x, const struct st_match_t
                           const struct st_match_task *new)
 {
     struct task_lines rest = lines_of(new);
-    if (st_hash_but_ticks(new->text) == old->base_text)
+    if (st_hash_but_ticks(new->text) == old->base_text ||
+        st_text_wording(new->text) == st_text_wording(old->text))
         rest.text.n = 0;
-    if (st_hash_but_ticks(new->title) == old->base_title || (x->lists.by_model && new->text.n > 0))
+    if (st_hash_but_ticks(new->title) == old->base_title ||
+        have_same_words(old->title, new->title) || (x->lists.by_model && new->text.n > 0))
         rest.title.n = 0;
 
     for (struct st_str line; next_line(&rest, &line);)
@@ -183,15 +151,98 @@ static bool asks_for_more(const struct task_matching *x, const struct st_match_t
     return false;
 }
 
+static void pair(struct st_match_lists lists, struct st_match_task *old, struct st_match_task *new)
+{
+    if (!is_single(old) || !is_single(new))
+        return;
+
+    old->partner = (size_t)(new - lists.new) + 1;
+    new->partner = (size_t)(old - lists.old) + 1;
+}
+
 static void join(const struct task_matching *x, struct st_match_task *old,
                  struct st_match_task *new)
 {
-    if (!is_single(old) || !is_single(new) || (old->is_frozen && asks_for_more(x, old, new)))
-        return;
-
-    old->partner = (size_t)(new - x->lists.new) + 1;
-    new->partner = (size_t)(old - x->lists.old) + 1;
+    if (!old->is_frozen || !asks_for_more(x, old, new))
+        pair(x->lists, old, new);
 }
+
+/* --- equal tasks ------------------------------------------------------------------------------ */
+
+enum equality { TITLE_AND_HOME, WORDING_AND_HOME, WORDING, NUMBER };
+
+/* Equal for two tasks that agree in this way; 0: the task cannot. A model's task is its text. */
+static uint64_t mark_of(struct st_match_lists lists, const struct st_match_task *t, bool is_old,
+                        enum equality equality)
+{
+    if (equality == NUMBER)
+        return st_text_wording(st_step_number(t->title));
+
+    uint64_t mark;
+    if (lists.by_model)
+        mark = is_old ? t->base_text_wording : st_text_wording(t->text);
+    else if (equality == TITLE_AND_HOME)
+        mark = is_old ? t->base_title : st_hash_but_ticks(t->title);
+    else
+        mark = is_old ? t->base_title_wording : st_title_wording(t->title);
+    return mark == 0 || equality == WORDING ? mark : 31 * mark + st_title_wording(t->home);
+}
+
+/* Several equal tasks are paired in their order. False: out of memory. */
+static bool pair_equals(struct st_match_lists lists, enum equality equality, bool as_last_resort)
+{
+    struct st_map firsts = {0}; /* in the scope of a mark: the first new task with it, from 1 */
+    size_t *next = calloc(lists.new_count + 1, sizeof *next);
+    if (next == NULL)
+        return false;
+
+    for (size_t i = lists.new_count; i > 0; i--) {
+        const struct st_match_task *new = &lists.new[i - 1];
+        uint64_t mark = is_single(new) ? mark_of(lists, new, false, equality) : 0;
+        if (mark != 0) {
+            next[i] = st_map_get(&firsts, mark, ST_STR("mark"));
+            *st_map_at(&firsts, mark, ST_STR("mark")) = i;
+        }
+    }
+
+    for (struct st_match_task *old = lists.old; old < lists.old + lists.old_count; old++) {
+        if (!is_single(old) || old->is_last_resort != as_last_resort)
+            continue;
+
+        uint64_t mark = mark_of(lists, old, true, equality);
+        size_t number = st_map_get(&firsts, mark, ST_STR("mark"));
+        if (number == 0)
+            continue;
+
+        /* A frozen task takes no new text. So if its number now stands for other work, that needs its own task. */
+        struct st_match_task *new = &lists.new[number - 1];
+        if (equality == NUMBER && old->is_frozen && !st_titles_resemble(old->title, new->title))
+            continue;
+
+        pair(lists, old, new);
+        *st_map_at(&firsts, mark, ST_STR("mark")) = next[number];
+    }
+
+    free(next);
+    return st_map_release(&firsts);
+}
+
+/* The tasks of a model's earlier splits are cancelled, and only lines can bring those back. */
+static bool pair_by_wording(struct st_match_lists lists)
+{
+    bool has_memory = true;
+    for (enum equality e = TITLE_AND_HOME; e <= WORDING; e++) {
+        for (size_t i = 0; i < lists.old_count && e == WORDING; i++)
+            if (lists.old[i].keyed != 0)
+                pair(lists, &lists.old[i], &lists.new[lists.old[i].keyed - 1]);
+
+        has_memory &= pair_equals(lists, e, false);
+        has_memory &= lists.by_model || pair_equals(lists, e, true);
+    }
+    return has_memory;
+}
+
+/* --- similar tasks ---------------------------------------------------------------------------- */
 
 /* A hash is the scope of one of these keys. */
 #define KEY_OF_TITLE ST_STR("title")
@@ -302,11 +353,44 @@ static bool match_all(const struct task_matching *x, bool as_last_resort)
     return st_map_release(&hashes) && has_memory;
 }
 
+/* --- sections --------------------------------------------------------------------------------- */
+
+/* Of a home: it has lost a task, it has gained one, the new plan has it, it had unfinished work. */
+enum { HOME_LOSES = 1, HOME_GAINS = 2, HOME_STAYS = 4, HOME_UNFINISHED = 8 };
+
+/* The next feature may take the place of a finished one, and end with the same "Write tests". If a heading has
+ * merely changed, the tasks below it have not. */
+static bool part_replaced_homes(struct st_match_lists lists)
+{
+    struct st_map homes = {0};
+    for (const struct st_match_task *t = lists.new; t < lists.new + lists.new_count; t++)
+        *st_map_at(&homes, 0, t->home) |= HOME_STAYS | (t->partner == 0 ? HOME_GAINS : 0);
+    for (const struct st_match_task *t = lists.old; t < lists.old + lists.old_count; t++) {
+        *st_map_at(&homes, 0, t->home) |= t->partner == 0 ? HOME_LOSES : 0;
+        *st_map_at(&homes, 0, t->home) |= t->is_done || t->is_last_resort ? 0 : HOME_UNFINISHED;
+    }
+
+    for (struct st_match_task *old = lists.old; old < lists.old + lists.old_count; old++) {
+        if (old->partner == 0 || !old->is_done)
+            continue;
+
+        struct st_match_task *new = &lists.new[old->partner - 1];
+        bool is_gone = old->home.n > 0 && st_map_get(&homes, 0, old->home) == HOME_LOSES;
+        bool is_other = new->home.n > 0 && (st_map_get(&homes, 0, new->home) & HOME_GAINS) != 0 &&
+                        !st_titles_resemble(old->home, new->home);
+        if (is_gone && is_other && !new->is_done && !new->stays_single)
+            old->partner = new->partner = 0;
+    }
+    return st_map_release(&homes);
+}
+
 bool st_tasks_match(struct st_match_lists lists)
 {
     struct task_matching x = begin_matching(lists);
-    bool is_matched = match_all(&x, false) && match_all(&x, true);
-    return end_matching(&x) && is_matched;
+    bool has_memory = pair_by_wording(lists) && match_all(&x, false) && match_all(&x, true);
+    if (has_memory && !lists.by_model)
+        has_memory = pair_equals(lists, NUMBER, false);
+    return end_matching(&x) && has_memory && part_replaced_homes(lists);
 }
 
 /* --- heirs ------------------------------------------------------------------------------------ */
@@ -319,8 +403,7 @@ static bool had_before(const struct task_matching *x, const struct st_match_task
     return old != NULL && !old->is_last_resort && had_line(x, old, line);
 }
 
-bool st_tasks_find_heirs(struct st_match_lists lists,
-                         void (*visit)(void *arg, size_t old_index, size_t new_index), void *arg)
+bool st_tasks_find_heirs(struct st_match_lists lists, st_match_visitor *visit, void *arg)
 {
     struct task_matching x = begin_matching(lists);
     size_t single_count;

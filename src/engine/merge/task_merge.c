@@ -4,11 +4,14 @@
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "engine/merge/checkboxes.h"
+#include "engine/merge/wording.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define WORD_ORDERED "ordered"
+#define WORD_ORDERED   "ordered"
+#define WORD_LEFT      "left"
+#define WORDING_SUFFIX "_wording"
 
 const char *st_merge_attribute(enum st_merge_field field)
 {
@@ -33,11 +36,24 @@ bool st_task_set_has(struct st_task_set set, const char *entity)
 
 /* --- the base --------------------------------------------------------------------------------- */
 
+static bool has_wording(enum st_merge_field field)
+{
+    return field <= ST_MERGE_TEXT;
+}
+
+void st_task_base_set(struct st_task_base *base, enum st_merge_field field, struct st_str value)
+{
+    base->hashes[field] = st_hash_but_ticks(value);
+    if (has_wording(field))
+        base->wordings[field] =
+            field == ST_MERGE_TITLE ? st_title_wording(value) : st_text_wording(value);
+}
+
 struct st_task_base st_task_base_of(const struct st_task_version *version)
 {
     struct st_task_base base = {.depends = version->depends};
     for (enum st_merge_field f = 0; f < ST_MERGE_VALUES; f++)
-        base.hashes[f] = st_hash_but_ticks(version->values[f]);
+        st_task_base_set(&base, f, version->values[f]);
     return base;
 }
 
@@ -45,8 +61,13 @@ static void read_hash(const char *word, struct st_task_base *base)
 {
     for (enum st_merge_field f = 0; f < ST_MERGE_VALUES; f++) {
         struct st_str rest = st_str_of(word);
-        if (st_take_text(&rest, st_merge_attribute(f)) && st_take_text(&rest, "="))
+        if (!st_take_text(&rest, st_merge_attribute(f)))
+            continue;
+
+        if (st_take_text(&rest, "="))
             base->hashes[f] = strtoull(rest.p, NULL, 16);
+        else if (has_wording(f) && st_take_text(&rest, WORDING_SUFFIX "="))
+            base->wordings[f] = strtoull(rest.p, NULL, 16);
     }
 }
 
@@ -70,6 +91,8 @@ bool st_task_base_read(struct st_str text, struct st_arena *memory, struct st_ta
             out->depends.entities[out->depends.count++] = word;
         else if (strcmp(word, WORD_ORDERED) == 0)
             out->has_added_order = true;
+        else if (strcmp(word, WORD_LEFT) == 0)
+            out->has_left = true;
         else
             read_hash(word, out);
     }
@@ -84,6 +107,13 @@ void st_task_base_write(const struct st_task_base *base, size_t size_max, struct
             st_buf_printf(out, "%s%s=%" PRIx64, out->n > start ? " " : "", st_merge_attribute(f),
                           base->hashes[f]);
 
+    for (enum st_merge_field f = 0; has_wording(f); f++)
+        if (base->wordings[f] != 0)
+            st_buf_printf(out, " %s" WORDING_SUFFIX "=%" PRIx64, st_merge_attribute(f),
+                          base->wordings[f]);
+
+    if (base->has_left)
+        st_buf_add_text(out, " " WORD_LEFT);
     if (base->has_added_order)
         st_buf_add_text(out, " " WORD_ORDERED);
     for (size_t i = 0; i < base->depends.count; i++) {
@@ -107,9 +137,35 @@ static bool has_news(const struct st_task_merge *m, enum st_merge_field f)
            !st_same_but_ticks(m->theirs.values[f], m->ours.values[f]);
 }
 
+static bool keeps_wording(const struct st_task_merge *m, enum st_merge_field f)
+{
+    return has_wording(f) && m->base.wordings[f] != 0 &&
+           m->base.wordings[f] == m->next_base.wordings[f];
+}
+
+/* In a text, even a space may be the fix that a failed task needs. */
 static bool has_new_work(const struct st_task_merge *m, enum st_merge_field f)
 {
-    return has_news(m, f) && !(f == ST_MERGE_TITLE && m->by_model);
+    return has_news(m, f) && !(f == ST_MERGE_TITLE && (m->by_model || keeps_wording(m, f)));
+}
+
+static bool is_only_new_answer(const struct st_task_merge *m)
+{
+    return m->by_model && m->keeps_split && keeps_wording(m, ST_MERGE_TEXT);
+}
+
+/* Whether the model has answered otherwise for the same lines, and that must not count. */
+static bool is_whim(const struct st_task_merge *m, enum st_merge_field f)
+{
+    bool was_never_set = m->base.hashes[f] == 0 && !st_task_is_edited(m, f);
+    return is_only_new_answer(m) && f != ST_MERGE_TEXT && !was_never_set;
+}
+
+static void keep_base(struct st_task_merge *m, enum st_merge_field f)
+{
+    m->next_base.hashes[f] = m->base.hashes[f];
+    if (has_wording(f))
+        m->next_base.wordings[f] = m->base.wordings[f];
 }
 
 static void take_theirs(struct st_task_merge *m, enum st_merge_field f)
@@ -122,9 +178,9 @@ static void take_theirs(struct st_task_merge *m, enum st_merge_field f)
 /* The base stays too, so the change is still news once the task can take it. */
 static void withhold(struct st_task_merge *m, enum st_merge_field f)
 {
-    m->next_base.hashes[f] = m->base.hashes[f];
-    if (has_new_work(m, f))
+    if (has_new_work(m, f) && !keeps_wording(m, f))
         m->withheld |= ST_MERGE_BIT(f);
+    keep_base(m, f);
 }
 
 /* --- the state -------------------------------------------------------------------------------- */
@@ -148,7 +204,8 @@ static bool new_work_resets_state(const struct st_task_merge *m)
         return false;
 
     bool was_approved = m->by_model && st_task_version_state(&m->ours) == ST_TASK_OPEN &&
-                        st_task_version_state(&m->theirs) == ST_TASK_HELD;
+                        st_task_version_state(&m->theirs) == ST_TASK_HELD &&
+                        !keeps_wording(m, ST_MERGE_TEXT);
     return was_approved || st_task_version_state(&m->ours) == ST_TASK_FAILED;
 }
 
@@ -160,6 +217,8 @@ static void merge_state(struct st_task_merge *m)
         m->next_base.hashes[ST_MERGE_STATE] = m->base.hashes[ST_MERGE_STATE];
     else if (new_work_resets_state(m))
         m->result.values[ST_MERGE_STATE] = m->theirs.values[ST_MERGE_STATE];
+    else if (is_whim(m, ST_MERGE_STATE) && !st_task_finished(st_task_version_state(&m->theirs)))
+        keep_base(m, ST_MERGE_STATE);
     else if (is_news && file_decides_state(m))
         take_theirs(m, ST_MERGE_STATE);
     else if (is_news && ours == ST_TASK_HELD && !m->is_running)
@@ -180,6 +239,24 @@ static void mark_all(struct st_map *sides, struct st_task_set set, size_t side)
         *st_map_at(sides, 0, st_str_of(set.entities[i])) |= side;
 }
 
+/* The base keeps a dependency that one answer omits. Otherwise the next answer would bring it back as a new one,
+ * though a user has removed it. */
+static bool remember_depends(struct st_task_merge *m, const struct st_map *sides,
+                             struct st_arena *memory)
+{
+    struct st_task_set *base = &m->next_base.depends;
+    *base = (struct st_task_set){st_arena_take(memory, (sides->count + 1) * sizeof(char *)), 0};
+    if (base->entities == NULL)
+        return false;
+
+    for (size_t i = 0; i < m->base.depends.count && base->count < sides->count; i++)
+        base->entities[base->count++] = m->base.depends.entities[i];
+    for (size_t i = 0; i < sides->count && base->count < sides->count; i++)
+        if ((sides->list[i].value & (IN_BASE | IN_THEIRS)) == IN_THEIRS)
+            base->entities[base->count++] = sides->list[i].text.p;
+    return true;
+}
+
 static bool merge_depends(struct st_task_merge *m, bool is_frozen, struct st_arena *memory)
 {
     /* The map keeps the order of its additions, so the file's dependencies come first. */
@@ -188,12 +265,13 @@ static bool merge_depends(struct st_task_merge *m, bool is_frozen, struct st_are
     mark_all(&sides, m->ours.depends, IN_OURS);
     mark_all(&sides, m->base.depends, IN_BASE);
 
+    bool may_remove = (m->adds_order || !m->base.has_added_order) && !is_only_new_answer(m);
     struct st_task_set *result = &m->result.depends;
     *result = (struct st_task_set){st_arena_take(memory, (sides.count + 1) * sizeof(char *)), 0};
     for (size_t i = 0; i < sides.count && result->entities != NULL; i++) {
         size_t in = sides.list[i].value;
         bool is_added = in == IN_THEIRS;
-        bool is_removed = in == (IN_BASE | IN_OURS) && (m->adds_order || !m->base.has_added_order);
+        bool is_removed = in == (IN_BASE | IN_OURS) && may_remove;
         bool stays = is_frozen ? (in & IN_OURS) != 0 : is_added || ((in & IN_OURS) && !is_removed);
 
         if (stays)
@@ -203,9 +281,12 @@ static bool merge_depends(struct st_task_merge *m, bool is_frozen, struct st_are
             m->withheld |= ST_MERGE_BIT(ST_MERGE_DEPENDS);
     }
 
+    bool has_memory = result->entities != NULL;
     if (is_frozen)
         m->next_base.depends = m->base.depends;
-    return st_map_release(&sides) && result->entities != NULL;
+    else if (is_only_new_answer(m))
+        has_memory &= remember_depends(m, &sides, memory);
+    return st_map_release(&sides) && has_memory;
 }
 
 /* --- the task --------------------------------------------------------------------------------- */
@@ -230,9 +311,13 @@ bool st_task_merge(struct st_task_merge *m, struct st_arena *memory)
         if (f == ST_MERGE_STATE || !has_news(m, f))
             continue;
 
-        if (is_frozen && (f == ST_MERGE_TITLE || f == ST_MERGE_TEXT))
+        bool is_renumbered = f == ST_MERGE_TITLE && !m->by_model && keeps_wording(m, f);
+        bool is_no_change = keeps_wording(m, f) || (f == ST_MERGE_TITLE && m->by_model);
+        if (is_whim(m, f))
+            keep_base(m, f);
+        else if (is_frozen && has_wording(f) && !is_renumbered)
             withhold(m, f);
-        else if (f == ST_MERGE_TITLE && m->by_model && st_task_is_edited(m, f))
+        else if (is_no_change && st_task_is_edited(m, f))
             m->kept |= ST_MERGE_BIT(f);
         else
             take_theirs(m, f);

@@ -12,8 +12,11 @@
  * - A task that is running or done keeps its title, text and dependencies, since they say what was worked on.
  * - A failed task opens again when the file changes what it asks for.
  *
+ * A new number or new line breaks leave the wording as it is (wording.h), and so overrule no user's edit.
+ *
  * The base is stored in the task's attribute `imported_at`, behind a time, as words: "title=HASH" for each value that is
- * not empty, "#57" for each dependency, and perhaps "ordered". A reader skips the words that it does not know.
+ * not empty, "#57" for each dependency, "title_wording=HASH" and "data_wording=HASH", and perhaps "ordered"
+ * and "left". A reader skips the words that it does not know.
  */
 #ifndef ST_TASK_MERGE_H
 #define ST_TASK_MERGE_H
@@ -59,11 +62,14 @@ struct st_task_version {
 
 struct st_task_base {
     uint64_t hashes[ST_MERGE_VALUES]; /* see st_hash_but_ticks() */
+    uint64_t wordings[ST_MERGE_TEXT + 1];
     struct st_task_set depends;
+    bool has_left; /* the task is on hold, and the last import's file lacked it */
     /* An option such as --in-order has added to these. To omit it next time is no change of the file. */
     bool has_added_order;
 };
 
+void st_task_base_set(struct st_task_base *base, enum st_merge_field field, struct st_str value);
 /* Borrows the dependencies. */
 struct st_task_base st_task_base_of(const struct st_task_version *version);
 /* Accepts any text. False: out of memory. */
@@ -82,6 +88,9 @@ struct st_task_merge {
     /* A model made `theirs`, and may answer otherwise next time. So a hold stays though it leaves that out,
      * a new title is no new work and replaces no user's, and an operator's approval holds only for the text that they saw. */
     bool by_model;
+    /* The user has not asked for the model's new opinion. So if the task's lines are the same, the answer can
+     * only add a hold, a dependency or a priority that the task never had. */
+    bool keeps_split;
 
     /* From st_task_merge(). The result borrows from both versions. */
     struct st_task_version result;

@@ -41,7 +41,7 @@ static const struct cli_option opt_overwrite = {
 
 struct transfer {
     struct cli *c;
-    const char *file;
+    const char *path, *file; /* to open, and for messages */
     enum import_format format;
     struct import im;
     struct st_str markdown; /* the decoded file, if it is that */
@@ -137,8 +137,10 @@ static int read_directory(struct transfer *t)
     if (status != 0)
         return status;
     if (t->format == IMPORT_UNKNOWN)
-        return cli_error(t->c, STRATA_IO, "name a file, or the folder `backlog` of Backlog.md",
-                         "%s is a directory, and has no format that Strata reads", t->file);
+        return cli_error(
+            t->c, STRATA_IO,
+            "name a file, a folder with a tasks.md, or the folder `backlog` of Backlog.md",
+            "%s is a directory, and has no format that Strata reads", t->file);
 
     if (import_parse_directory(&t->im, t->format, t->file) != STRATA_OK)
         return refuse_input(t, "nothing was written; correct the file, or add --skip-broken to "
@@ -318,17 +320,18 @@ static void write_plan_text(const struct transfer *t, struct st_buf *out)
     out_need_memory(!out->failed);
 }
 
-/* An import cuts a file in other places than a model does, and so would add ready twins of its tasks. */
-static int check_unplanned(struct transfer *t, const struct plan *plan)
+/* Its tasks replace those of the plan, so tasks for newer lines are cancelled. */
+static void warn_if_outdated(struct transfer *t)
 {
-    for (const struct plan_earlier *e = plan->earlier; e < plan->earlier + plan->earlier_count; e++)
-        if (e->is_planned && e->is_in_text && e->stage != STRATA_STAGE_CANCELLED)
-            return cli_error(t->c, STRATA_CONFLICT,
-                             "nothing was written; update them with `strata plan CLIENT FILE`, or "
-                             "add all tasks a second time with --new-plan",
-                             "%s has its tasks from `strata plan` already, such as #%s", t->file,
-                             e->id);
-    return 0;
+    char root[STRATA_PATH_SIZE] = ".";
+    struct plan_digest now;
+    (void)strata_work_tree(t->c->dir, root);
+    if (t->im.digest[0] != '\0' && plan_digest_of_file(root, t->im.plan, &now) &&
+        strcmp(now.text, t->im.digest) != 0)
+        cli_warn(t->c,
+                 "%s has changed since this proposal was saved, and the tasks get the old version; "
+                 "for the current one, run: strata plan CLIENT %s",
+                 t->im.plan, say_name(t->im.plan).text);
 }
 
 /* Only a document can be replaced or copied. The tasks of a tracker are known by their ids. */
@@ -351,14 +354,14 @@ static int identify_plan(struct transfer *t, struct cli_task_import *request)
     int status =
         cli_identify_plan(c, &plan, question, cli_can_ask() && !c->json && !request->dry_run);
     cli_request_for_plan(c, &plan, request);
-    return status != 0 || is_proposal ? status : check_unplanned(t, &plan);
+    return status;
 }
 
 static int import_tasks(struct transfer *t)
 {
     struct cli *c = t->c;
     struct cli_task_import request = {
-        .path = c->args[0],
+        .path = t->path,
         .file = t->file,
         .name = cli_value(c, &opt_import_plan),
         .dry_run = cli_given(c, &opt_dry_run),
@@ -367,13 +370,27 @@ static int import_tasks(struct transfer *t)
         .is_new_plan = cli_plan_choice(c) == PLAN_IS_NEW,
         .is_same_plan = cli_plan_choice(c) == PLAN_IS_SAME,
     };
-    if (t->im.format == IMPORT_PROPOSAL)
+    if (t->im.format == IMPORT_PROPOSAL) {
         request = cli_request_for_proposal(c, &t->im, request);
+        warn_if_outdated(t);
+    }
 
     int status = c->status != 0 ? c->status : identify_plan(t, &request);
     if (status == 0)
         status = cli_check_replaced(c, &request, &t->im);
     return status != 0 ? status : cli_import_tasks(c, &request, &t->im);
+}
+
+/* A folder of Spec Kit, OpenSpec or Kiro stands for its list of tasks. */
+static const char *path_to_read(struct cli *c)
+{
+    const char *path = c->args[0];
+    struct st_pathname inner;
+    bool may_be_plan = strcmp(path, "-") != 0 && st_is_directory(path) &&
+                       !cli_given(c, &opt_format_in) &&
+                       import_guess_directory(path) == IMPORT_UNKNOWN;
+    return may_be_plan && plan_file_in_folder(path, &inner) ? cli_format(c, "%s", inner.text)
+                                                            : path;
 }
 
 static int cmd_import(struct cli *c)
@@ -382,7 +399,8 @@ static int cmd_import(struct cli *c)
         return cli_import_items(c, cli_given(c, &opt_skip_broken));
 
     bool standard = strcmp(c->args[0], "-") == 0;
-    struct transfer t = {.c = c, .file = standard ? "standard input" : c->args[0]};
+    struct transfer t = {.c = c, .path = path_to_read(c)};
+    t.file = standard ? "standard input" : t.path;
     cli_name_check(c, "plan", cli_value(c, &opt_import_plan));
     t.im.skip_broken = cli_given(c, &opt_skip_broken);
     t.im.in_phases = cli_given(c, &opt_in_phases);

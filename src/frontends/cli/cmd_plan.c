@@ -1,5 +1,6 @@
 /* cmd_plan.c - `strata plan`: reads the options, shows the proposal, and asks the user (runner/planner/plan.h). */
 #include "actions/import_export/plan_proposal.h"
+#include "actions/output/plan_files.h"
 #include "frontends/cli/common/remote_open.h"
 #include "frontends/cli/import_identity.h"
 #include "frontends/cli/plan_input.h"
@@ -18,6 +19,8 @@ static const struct cli_option opt_save = {
     "--save", 0, "FILE", "write the proposal to FILE, to edit it and import it", 0};
 static const struct cli_option opt_order_files = {
     "--order-same-files", 0, NULL, "let tasks that change the same file wait for each other", 0};
+static const struct cli_option opt_split_again = {
+    "--split-again", 0, NULL, "take the model's new split, also of lines that have not changed", 0};
 static const struct cli_option opt_timeout = {
     "--timeout", 0, "DURATION", "stop the client after this time; 0: never; default: 20m", 0};
 static const struct cli_option opt_budget = {"--budget", 0, "BUDGET",
@@ -185,6 +188,38 @@ static struct st_str text_of(struct cli *c, const json_t *proposal)
     return text;
 }
 
+/* An import of a saved proposal takes it as the user's word, and the preview has to show that. */
+static bool keeps_split(struct cli *c)
+{
+    return !cli_given(c, &opt_split_again) && !cli_given(c, &opt_save);
+}
+
+/* Whether the tasks were made from this very text, and the user has asked for nothing new. */
+static bool is_up_to_date(struct planning *g)
+{
+    const struct plan *p = &g->plan;
+    bool has_own_tasks = p->digest != NULL && p->earlier_count > 0 && p->former_name == NULL;
+    if (!has_own_tasks || !keeps_split(g->c) || cli_given(g->c, &opt_order_files))
+        return false;
+
+    for (size_t i = 0; i < p->earlier_count; i++)
+        if (p->earlier[i].is_ticked)
+            return false;
+
+    char root[STRATA_PATH_SIZE] = ".";
+    (void)strata_work_tree(g->c->dir, root);
+    struct plan_file_state state = plan_file_state(g->c->s, root, p->name);
+    return state.is_unchanged && state.was_split;
+}
+
+static size_t count_earlier(const struct plan *p)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < p->earlier_count; i++)
+        count += !p->earlier[i].is_replaced;
+    return count;
+}
+
 /* The preview is this very import, as a dry run. */
 static int import_proposal(struct planning *g, bool dry_run)
 {
@@ -195,10 +230,12 @@ static int import_proposal(struct planning *g, bool dry_run)
     if (import_parse(&im, IMPORT_PROPOSAL, text.p, text.n) != STRATA_OK)
         return cli_error(c, im.code, "nothing was added", "%s: %s", planning_source(g), im.error);
 
-    struct cli_task_import request = cli_request_for_proposal(
-        c, &im,
-        (struct cli_task_import){
-            .file = planning_source(g), .dry_run = dry_run, .is_silent = dry_run});
+    struct cli_task_import request =
+        cli_request_for_proposal(c, &im,
+                                 (struct cli_task_import){.file = planning_source(g),
+                                                          .dry_run = dry_run,
+                                                          .is_silent = dry_run,
+                                                          .keeps_split = keeps_split(c)});
     cli_request_for_plan(c, &g->plan, &request);
     int status = dry_run ? 0 : cli_check_replaced(c, &request, &im);
     if (status == 0)
@@ -254,17 +291,20 @@ static int show_and_order(struct planning *g)
 /* Agents may have gone on since the preview. Then it no longer tells what has happened. */
 static void tell_result(struct planning *g)
 {
-    json_auto_t *expected = import_changes_json(&g->preview);
-    json_auto_t *actual = import_changes_json(&g->result);
-    for (size_t i = 0; i < json_array_size(actual); i++)
-        if (json_object_get(json_array_get(expected, i), "task") == NULL)
-            (void)json_object_del(json_array_get(actual, i), "task");
-
-    bool is_as_shown = expected == actual || json_equal(expected, actual);
+    bool is_as_shown = import_changes_agree(&g->preview, &g->result);
     if (shows_preview(g) && !is_as_shown)
         cli_warn(g->c, "tasks have changed since the preview, so the result differs from it");
     if (!shows_preview(g) || !is_as_shown)
         cli_import_tell_changes(g->c, &g->result);
+}
+
+/* The proposal is not applied, so what it would do is of no interest. */
+static void drop_effects(json_t *data)
+{
+    (void)json_object_del(data, "changes");
+    (void)json_object_del(data, "stages");
+    (void)json_array_clear(json_object_get(data, "replaces"));
+    out_need_memory(json_object_set_new(data, "unchanged", json_true()) == 0);
 }
 
 static int report(struct planning *g, json_t *proposal, bool is_agreed)
@@ -279,6 +319,8 @@ static int report(struct planning *g, json_t *proposal, bool is_agreed)
             "changes", import_changes_json(is_agreed ? &g->result : &g->preview));
         out_need_memory(json_object_update_new(data, plan_overview_json(&g->plan, &g->client)) ==
                         0);
+        if (g->is_up_to_date)
+            drop_effects(data);
         return cli_json(c, data);
     }
 
@@ -309,7 +351,9 @@ static int decide(struct planning *g)
     if (cli_given(c, &opt_save) || (!is_agreed && agrees(g, "Save the proposal, to edit it?")))
         status = save_proposal(g, cli_value(c, &opt_save), text_of(c, proposal));
 
-    if (status == 0 && is_agreed)
+    if (status == 0 && is_agreed && g->is_up_to_date)
+        g->result.counts.same = count_earlier(&g->plan);
+    else if (status == 0 && is_agreed)
         status = import_proposal(g, false);
     return status != 0 ? status : report(g, proposal, is_agreed);
 }
@@ -339,7 +383,7 @@ static int show_prompt(struct planning *g)
     return status;
 }
 
-static int ask_for_tasks(struct planning *g)
+static int split(struct planning *g)
 {
     struct cli *c = g->c;
     struct plan *p = &g->plan;
@@ -348,6 +392,14 @@ static int ask_for_tasks(struct planning *g)
         status = planning_name_plan(g);
     if (status != 0)
         return status;
+
+    /* With --json, programs expect a proposal in any case. */
+    g->is_up_to_date = is_up_to_date(g);
+    if (g->is_up_to_date)
+        cli_note(c, "%s has not changed since it was split; for a new split, pass --split-again",
+                 p->name);
+    if (g->is_up_to_date && !c->json)
+        return 0;
 
     cli_note(c, "asking `%s` to split %s (%s)", g->client.budget.command, planning_source(g),
              say_count(p->line_count, "line", "lines").text);
@@ -373,7 +425,10 @@ static int run_planning(struct planning *g)
         return c->status;
 
     g->client.budget = work_budget_of(cli_host(c), &budget);
-    status = ask_for_tasks(g);
+    status = split(g);
+    if (status == 0 && g->is_up_to_date && !c->json)
+        return cli_done(c, NULL, "0 tasks added, 0 changed, %zu as before",
+                        count_earlier(&g->plan));
     if (status == 0)
         return decide(g);
 
@@ -396,8 +451,8 @@ static int cmd_plan(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_plan_commands[] = {
     {"plan", "CLIENT PLAN|IDEA [ARGUMENT ...] | PLAN|IDEA -- COMMAND [ARGUMENT ...]", 1, 4096,
-     {&opt_yes, &opt_save, &opt_order_files, &opt_new_plan, &opt_same_plan, &opt_dry_run,
-      &opt_timeout, &opt_budget, &opt_up_to, &opt_work_rate},
+     {&opt_yes, &opt_save, &opt_order_files, &opt_new_plan, &opt_same_plan, &opt_split_again,
+      &opt_dry_run, &opt_timeout, &opt_budget, &opt_up_to, &opt_work_rate},
      "turn any plan or idea into tasks, with your own model",
      "CLIENT is claude, codex or copilot. It runs headless, and may only read the repository. "
      "Further arguments reach the client; put -- before one that Strata has too. Any other "
@@ -416,7 +471,8 @@ const struct cli_command cli_plan_commands[] = {
      "`strata import` reads what --save writes.\n\n"
      "If you plan a file again, its running and done tasks stay as they are. The others take the "
      "new text, or are cancelled if their lines are gone. A failed task opens again if its text "
-     "has changed. What you changed in Strata stays, and the preview names each conflict.",
+     "has changed. What you changed in Strata stays, and the preview names each conflict. An "
+     "unchanged file changes nothing, unless you pass --split-again.",
      {{"strata plan claude PLAN.md", "see the proposal, and agree"},
       {"strata plan claude specs/001-cart", "a folder of Spec Kit"},
       {"strata plan codex \"add CSV export to the reports page\"", "begin with an idea"},

@@ -81,6 +81,19 @@ static void tell_result(struct cli *c, const struct plan *p)
                  plan_words(c, p, p->former_name));
 }
 
+/* An import cuts a file in other places than a model does, and so would add ready twins of its tasks. */
+static int check_unplanned(struct cli *c, const struct plan *p)
+{
+    for (const struct plan_earlier *e = p->earlier; e < p->earlier + p->earlier_count; e++)
+        if (e->is_planned && e->is_in_text && e->stage != STRATA_STAGE_CANCELLED)
+            return cli_error(c, STRATA_CONFLICT,
+                             "nothing was written; update them with `strata plan CLIENT FILE`, or "
+                             "add all tasks a second time with --new-plan",
+                             "%s has its tasks from `strata plan` already, such as #%s", p->name,
+                             e->id);
+    return 0;
+}
+
 int cli_identify_plan(struct cli *c, struct plan *p, struct plan_question question, bool may_ask)
 {
     int status = plan_find_earlier(cli_host(c), p, question);
@@ -88,6 +101,8 @@ int cli_identify_plan(struct cli *c, struct plan *p, struct plan_question questi
         question.choice = ask(c, p);
         status = plan_find_earlier(cli_host(c), p, question);
     }
+    if (status == 0 && !question.is_split)
+        status = check_unplanned(c, p);
     if (status == 0)
         tell_result(c, p);
     return status;
@@ -98,6 +113,8 @@ int cli_identify_plan(struct cli *c, struct plan *p, struct plan_question questi
 void cli_request_for_plan(struct cli *c, const struct plan *p, struct cli_task_import *request)
 {
     request->is_new_plan = p->is_new;
+    request->is_guessed = !p->is_chosen;
+    request->is_distinct = p->doubt.has_other_heading;
     if (p->former_name != NULL)
         request->former_name = cli_format(c, "%s", p->former_name);
 }

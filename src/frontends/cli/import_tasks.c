@@ -193,9 +193,8 @@ static void tell_other_keys(struct cli *c, const struct import *im,
 
     /* Nobody refers to the keys that a proposal has made up. */
     if (count > 0 && im->format != IMPORT_PROPOSAL)
-        cli_note(c,
-                 "other tasks have the same keys, and stay as they are; new keys: %zu, first `%s`",
-                 count, out_excerpt(first).text);
+        cli_note(c, "older tasks have the same keys, so %s another key (the first `%s`)",
+                 say_count(count, "new task gets", "new tasks get").text, out_excerpt(first).text);
 }
 
 size_t cli_import_tell_surprises(struct cli *c, const struct import *im,
@@ -368,12 +367,16 @@ int cli_import_merge(struct cli *c, const struct cli_task_import *request, struc
                                .text_size = im->common.n,
                                .headings = im->headings};
     struct st_import_merge merge = {.by_model = im->format == IMPORT_PROPOSAL,
+                                    .keeps_split = request->keeps_split,
+                                    .left_out = im->left_out,
                                     .is_excerpt =
                                         im->format == IMPORT_GITHUB ||
                                         (im->format == IMPORT_BACKLOG && st_is_file(request->path)),
                                     .adds_order = request->in_order || im->in_phases,
                                     .overwrites = request->overwrites,
                                     .is_new_plan = request->is_new_plan,
+                                    .is_guessed = request->is_guessed,
+                                    .is_distinct = request->is_distinct,
                                     .is_same_plan = request->is_same_plan,
                                     .former_name = request->former_name,
                                     .digest = digest_of(c, im),

@@ -16,6 +16,7 @@ struct cli_task_import {
     bool in_order; /* each task waits for the one before it */
     /* See struct st_import_merge. */
     bool overwrites, is_new_plan, is_same_plan, is_silent;
+    bool keeps_split, is_guessed, is_distinct; /* see struct st_import_merge */
     const char *former_name;
 };
 

@@ -135,7 +135,8 @@ int planning_name_plan(struct planning *g)
     } else {
         struct st_str first = p->lines[p->lines[1].next_filled].text;
         const char *words = plan_format(p, "%.*s", (int)first.n, first.p);
-        p->name = plan_format(p, "stdin:%s", plan_slug(p, words, PLANNING_SLUG_SIZE_MAX, true));
+        p->name =
+            plan_format(p, PLAN_OF_INPUT "%s", plan_slug(p, words, PLANNING_SLUG_SIZE_MAX, true));
     }
 
     struct plan_question question = {

@@ -15,6 +15,7 @@ struct planning {
     const char
         *path; /* of the plan; NULL for standard input, and for an idea until that is written */
     const char *saved;
+    bool is_up_to_date; /* the file is as it was split, so no task changes */
     bool can_ask;
     struct plan_client client;
     struct plan plan;

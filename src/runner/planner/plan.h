@@ -74,7 +74,9 @@ struct plan_earlier {
     bool has_begun;   /* it is running or done, so it takes no new text */
     bool is_replaced; /* a later proposal has cancelled it */
     bool is_in_text;  /* the plan still has most of its lines */
-    bool is_listed;   /* a task of the last answer stands for it */
+    bool is_ticked;   /* it has not begun or ended, but the plan has all its boxes ticked */
+    size_t first_line, last_line; /* in the plan, unless it has begun; 0: unknown */
+    bool is_listed;               /* a task of the last answer stands for it */
 };
 
 /* How a text compares with the tasks of a plan, apart from the replaced ones. */
@@ -83,6 +85,7 @@ struct plan_likeness {
     size_t kept_count, kept_unfinished_count; /* the text has most of their lines */
     size_t repeated_count;                    /* kept and done, but not ticked in the text */
     size_t kept_size, text_size;              /* bytes of the kept lines, and of all */
+    bool shares_line;                         /* with any task */
     bool had_heading, keeps_heading;          /* the outermost one above its tasks */
 };
 
@@ -92,6 +95,7 @@ enum plan_verdict { PLAN_IS_UNCLEAR, PLAN_IS_SAME, PLAN_IS_NEW };
 struct plan_doubt {
     const char *name; /* NULL: there is no doubt */
     size_t kept_count, task_count;
+    bool has_other_heading;
 };
 
 enum plan_flaw_kind {
@@ -198,6 +202,9 @@ enum plan_verdict plan_judge_own(const struct plan_likeness *likeness, bool is_s
 enum plan_verdict plan_judge_other(const struct plan_likeness *likeness, bool has_file);
 
 /* --- plan_earlier.c --------------------------------------------------------------------------- */
+
+/* A text without a file is named after its first line. */
+#define PLAN_OF_INPUT "stdin:"
 
 struct plan_question {
     struct st_str text;       /* borrowed */

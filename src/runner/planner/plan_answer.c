@@ -18,6 +18,7 @@
 #include "base/os/utf8_snprintf.h"
 #include "engine/markdown/task_words.h"
 #include "engine/merge/code_fences.h"
+#include "engine/merge/wording.h"
 
 void plan_fault(struct plan *p, const char *format, ...)
 {
@@ -337,6 +338,18 @@ static size_t first_new_line(struct plan *p, const struct plan_task *task,
     return n;
 }
 
+static bool is_only_rewrapped(struct plan *p, const struct plan_task *task,
+                              const struct plan_earlier *earlier)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    for (size_t n = task->part.first; n != 0; n = p->lines[n].next_of_part) {
+        st_buf_add_str(&text, p->lines[n].text);
+        st_buf_add_char(&text, '\n');
+    }
+    out_need_memory(!text.failed);
+    return st_text_wording(st_buf_str(&text)) == st_text_wording(earlier->text);
+}
+
 /* A task that has begun gets no new text. So a new line in it would be lost, and one of its lines in
  * a new task would be done twice. */
 static void match_begun(struct plan *p, struct plan_task *task)
@@ -350,7 +363,7 @@ static void match_begun(struct plan *p, struct plan_task *task)
     if (begun == NULL)
         return;
 
-    size_t new_line = first_new_line(p, task, begun);
+    size_t new_line = is_only_rewrapped(p, task, begun) ? 0 : first_new_line(p, task, begun);
     bool *is_listed = &p->earlier[begun - p->earlier].is_listed;
     if (new_line == 0 && *is_listed)
         plan_fault(p, "two tasks have lines of #%s, which is running or done; list it once",

@@ -64,12 +64,26 @@ static void mark_task(struct plan *p, const struct st_map *places, size_t index)
     }
 }
 
+static void find_extent(struct plan_earlier *e, const struct st_map *places)
+{
+    for (struct st_str rest = e->text, line; st_line_next(&rest, &line);) {
+        size_t n = st_map_get(places, 0, st_line_essence(line));
+        if (n == 0 || n == SIZE_MAX)
+            continue;
+
+        e->first_line = e->first_line == 0 || n < e->first_line ? n : e->first_line;
+        e->last_line = n > e->last_line ? n : e->last_line;
+    }
+}
+
 void plan_mark_begun(struct plan *p)
 {
     struct st_map places = find_places(p);
     for (size_t i = 0; i < p->earlier_count; i++)
         if (p->earlier[i].has_begun)
             mark_task(p, &places, i);
+        else
+            find_extent(&p->earlier[i], &places);
     out_need_memory(st_map_release(&places) && !p->begun_lines.failed);
 }
 

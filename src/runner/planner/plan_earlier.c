@@ -7,6 +7,7 @@
 #include "engine/markdown/plan_text.h"
 #include "engine/markdown/task_planned.h"
 #include "engine/merge/checkboxes.h"
+#include "engine/merge/wording.h"
 
 #include <stdlib.h>
 
@@ -17,7 +18,7 @@ struct task_origin {
 };
 
 /* The scopes of plan_search.map. */
-enum { SCOPE_LINES, SCOPE_PLANNED, SCOPE_FIRST_OF_PLAN, SCOPE_LAST_OF_PLAN };
+enum { SCOPE_PLANNED, SCOPE_FIRST_OF_PLAN, SCOPE_LAST_OF_PLAN };
 /* The value of a line has these bits. */
 enum { LINE_PRESENT = 1, LINE_TICKED = 2 };
 
@@ -27,13 +28,21 @@ struct plan_search {
     struct task_origin *origins;
     size_t origin_count, origin_cap;
     struct st_map map;
+    struct st_map lines; /* in the scope of each line's wording, so that new numbers do not count */
+    struct st_map boxes;
     size_t text_size; /* of the distinct lines */
 };
 
+static uint64_t wording_of(struct st_str line)
+{
+    return st_title_wording(st_line_essence(line));
+}
+
 static void note_lines(struct plan_search *x, struct st_str text)
 {
+    st_boxes_note(&x->boxes, text);
     for (struct st_str line; st_line_next(&text, &line);) {
-        size_t *bits = st_map_at(&x->map, SCOPE_LINES, st_line_essence(line));
+        size_t *bits = st_map_at(&x->lines, wording_of(line), ST_STR("line"));
         x->text_size += *bits == 0 ? st_line_essence(line).n : 0;
         *bits |= st_line_checkbox(line) == ST_CHECKBOX_TICKED ? LINE_PRESENT | LINE_TICKED
                                                               : LINE_PRESENT;
@@ -42,8 +51,8 @@ static void note_lines(struct plan_search *x, struct st_str text)
 
 static size_t line_bits(const struct plan_search *x, struct st_str line)
 {
-    line = st_line_essence(line);
-    return line.n > 0 ? st_map_get(&x->map, SCOPE_LINES, line) : 0;
+    uint64_t wording = wording_of(line);
+    return wording != 0 ? st_map_get(&x->lines, wording, ST_STR("line")) : 0;
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -117,6 +126,8 @@ static void compare_task(const struct plan_search *x, struct plan_earlier *e,
         return;
 
     bool is_unfinished = e->stage != STRATA_STAGE_DONE && e->stage != STRATA_STAGE_CANCELLED;
+    e->is_ticked = is_unfinished && !e->has_begun && st_boxes_finish(&x->boxes, e->text);
+    all->shares_line |= bits != 0;
     all->task_count++;
     all->unfinished_count += is_unfinished;
     all->cancelled_count += e->stage == STRATA_STAGE_CANCELLED;
@@ -202,7 +213,8 @@ static int find_other_plan(struct plan_search *x, enum plan_verdict choice)
         /* --same-plan would mean the file's own tasks, so no option could settle such a doubt. */
         bool counts = verdict == PLAN_IS_SAME || (verdict == PLAN_IS_UNCLEAR && !p->is_new);
         if (counts && likeness.kept_count > best.kept_count) {
-            best = (struct plan_doubt){name, likeness.kept_count, likeness.task_count};
+            best = (struct plan_doubt){name, likeness.kept_count, likeness.task_count,
+                                       likeness.had_heading && !likeness.keeps_heading};
             best_verdict = verdict;
         }
     }
@@ -225,11 +237,14 @@ static int identify(struct plan_search *x, struct plan_question question)
     if (code != STRATA_OK)
         return code;
 
+    /* Unlike a path, a first line such as "# Plan" says little. */
+    bool is_unrelated =
+        st_text_starts(st_str_of(p->name), PLAN_OF_INPUT) && own.task_count > 0 && !own.shares_line;
     enum plan_verdict verdict = question.choice;
     if (verdict == PLAN_IS_UNCLEAR)
-        verdict = plan_judge_own(&own, question.is_split);
+        verdict = is_unrelated ? PLAN_IS_NEW : plan_judge_own(&own, question.is_split);
     if (verdict == PLAN_IS_UNCLEAR)
-        p->doubt = (struct plan_doubt){p->name, own.kept_count, own.task_count};
+        p->doubt = (struct plan_doubt){p->name, own.kept_count, own.task_count, false};
 
     p->is_new = verdict == PLAN_IS_NEW;
     if (!p->is_new && (p->earlier_count > 0 || question.has_own_name))
@@ -258,6 +273,6 @@ int plan_find_earlier(struct host *h, struct plan *p, struct plan_question quest
         code = identify(&x, question);
 
     free(x.origins);
-    out_need_memory(st_map_release(&x.map));
+    out_need_memory(st_map_release(&x.map) && st_map_release(&x.lines) && st_map_release(&x.boxes));
     return code == STRATA_OK ? 0 : host_fail(h, code);
 }

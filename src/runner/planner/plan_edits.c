@@ -12,44 +12,81 @@
 
 struct plans_in_use {
     struct host *h;
-    struct st_map files; /* to the count of their unfinished tasks */
+    struct st_map files;
+    struct st_map unfinished; /* from a file to the count of its unfinished or failed tasks */
+    bool has_counted;
 };
+
+static size_t *count_of(struct plans_in_use *plans, struct st_map *counts, struct st_str file)
+{
+    if (st_map_get(counts, 0, file) == 0)
+        file = st_str_of(host_format(plans->h, "%.*s", (int)file.n, file.p));
+    return st_map_at(counts, 0, file);
+}
+
+static int take_place(void *arg, const strata_attribute *a)
+{
+    struct plans_in_use *plans = arg;
+    struct st_str place = st_str_of(a->shown != NULL ? a->shown->value : NULL);
+    struct st_str file = st_plan_place_of(place).file;
+    if (a->entity[0] == '#' && file.n > 0)
+        ++*count_of(plans, &plans->files, file);
+    return 0;
+}
 
 static int take_task(void *arg, const strata_task *t)
 {
     struct plans_in_use *plans = arg;
     struct st_str file = st_plan_place_of(st_str_of(strata_task_value(t, ST_IN_PLAN_FIELD))).file;
-    if (file.n == 0 || t->group)
-        return 0;
-
-    if (st_map_get(&plans->files, 0, file) == 0)
-        file = st_str_of(host_format(plans->h, "%.*s", (int)file.n, file.p));
-    ++*st_map_at(&plans->files, 0, file);
+    enum strata_stage stage = strata_task_stage(t);
+    bool is_settled = stage == STRATA_STAGE_DONE || stage == STRATA_STAGE_CANCELLED ||
+                      stage == STRATA_STAGE_DUPLICATE;
+    if (file.n > 0 && !t->group && !is_settled)
+        ++*count_of(plans, &plans->unfinished, file);
     return 0;
+}
+
+/* Most runs find no edited plan, and need not read all tasks. */
+static size_t count_unfinished(struct plans_in_use *plans, const char *file)
+{
+    strata_task_query query = {.size = sizeof query, .view = STRATA_TASKS_ALL};
+    if (!plans->has_counted)
+        (void)strata_task_each(plans->h->s, &query, take_task, plans);
+    plans->has_counted = true;
+    return st_map_get(&plans->unfinished, 0, st_str_of(file));
+}
+
+static void warn_of_edit(struct plans_in_use *plans, const char *file, struct plan_file_state state)
+{
+    struct host *h = plans->h;
+    size_t count = count_unfinished(plans, file);
+    if (count == 0 && !state.has_grown)
+        return;
+
+    const char *effect = "no task has its new lines; to add them";
+    if (count > 0)
+        effect = host_format(h, "agents get the old text of its %s; to update them",
+                             say_count(count, "unfinished task", "unfinished tasks").text);
+    host_warn(h, "%s has changed since it was %s, and %s: strata %s %s", file,
+              state.was_split ? "split" : "imported", effect,
+              state.was_split ? "plan CLIENT" : "import", say_name(file).text);
 }
 
 void plan_warn_of_edits(struct host *h)
 {
     char root[STRATA_PATH_SIZE];
     struct plans_in_use plans = {.h = h};
-    strata_task_query query = {.size = sizeof query, .view = STRATA_TASKS_UNFINISHED};
+    strata_fact_query query = {.size = sizeof query, .attribute = ST_IN_PLAN_FIELD};
     if (h->s != NULL && strata_work_tree(h->dir, root))
-        (void)strata_task_each(h->s, &query, take_task, &plans);
+        (void)strata_fact_each(h->s, &query, take_place, &plans);
 
     for (size_t i = 0; i < plans.files.count; i++) {
         const char *file = plans.files.list[i].text.p;
-        enum plan_file_state state = plan_file_state(h->s, root, file);
-        bool was_split = state == PLAN_FILE_EDITED_SINCE_SPLIT;
-        if (was_split || state == PLAN_FILE_EDITED_SINCE_IMPORT)
-            host_warn(
-                h,
-                "%s has changed since it was %s, and agents get the old text of its %s; to "
-                "update them: strata %s %s",
-                file, was_split ? "split" : "imported",
-                say_count(plans.files.list[i].value, "unfinished task", "unfinished tasks").text,
-                was_split ? "plan CLIENT" : "import", say_name(file).text);
+        struct plan_file_state state = plan_file_state(h->s, root, file);
+        if (state.is_edited)
+            warn_of_edit(&plans, file, state);
     }
-    out_need_memory(st_map_release(&plans.files));
+    out_need_memory(st_map_release(&plans.files) && st_map_release(&plans.unfinished));
 }
 
 void plan_warn_of_uncommitted_design(struct host *h, const char *file)

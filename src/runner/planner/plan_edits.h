@@ -5,7 +5,8 @@
 
 #include "runner/host/host.h"
 
-/* Warns of each plan with unfinished tasks whose file has changed since they were made. */
+/* Warns of each plan whose file has changed since its tasks were made. If they are all done or cancelled, only
+ * further lines count. */
 void plan_warn_of_edits(struct host *h);
 /* Warns if design documents beside this plan are not committed, so that no worktree has them. */
 void plan_warn_of_uncommitted_design(struct host *h, const char *file);

@@ -46,7 +46,8 @@ static void check_line(struct plan *p, const struct st_md *md, size_t index)
     bool is_text = line->kind != ST_MD_CODE && line->kind != ST_MD_COMMENT;
     bool ends_part = next != NULL && owner_of(p, next) != owner_of(p, line);
 
-    bool is_open_box = is_text && st_line_checkbox(line->source) == ST_CHECKBOX_OPEN;
+    bool has_task = p->lines[line->number].begun != NULL;
+    bool is_open_box = is_text && !has_task && st_line_checkbox(line->source) == ST_CHECKBOX_OPEN;
     if ((is_open_box && !is_in_task(p, line)) || (is_heading && is_unassigned_task(p, md, index)))
         add_flaw(p, PLAN_OPEN_WORK, line->number);
     else if (ends_part && line->kind == ST_MD_CODE && next->kind == ST_MD_CODE &&

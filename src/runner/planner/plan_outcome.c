@@ -12,6 +12,10 @@ static bool awaits_start(const struct plan_task *task)
 static void take_dependencies(struct plan *p, const struct st_map *by_key, struct plan_task *task)
 {
     const struct st_import_report *outcome = task->outcome;
+
+    /* The import may have found that the same lines are new work in another section. */
+    if (task->begun != NULL && strcmp(task->begun->id, outcome->id) != 0)
+        task->begun = NULL;
     task->is_kept = !awaits_start(task);
     task->waits = plan_take(p, outcome->depends_count, sizeof(struct plan_task *));
     task->wait_count = 0;

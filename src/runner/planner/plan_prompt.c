@@ -189,11 +189,17 @@ static void add_earlier(const struct plan *p, struct st_buf *out)
         "have its number in front, as in `12 (#7)|`. List it again, with its title and with its "
         "old lines only, so that other tasks can need it, and put new lines into other tasks. "
         "Any other task takes the lines that you give it. If it still fits, keep its title and "
-        "its extent.\n\n");
-    for (const struct plan_earlier *e = p->earlier; e < p->earlier + p->earlier_count; e++)
-        if (!e->is_replaced)
-            st_buf_printf(out, "- #%s (%s): %s\n", e->id, import_stage_words(e->stage),
-                          out_excerpt(e->title).text);
+        "its extent. If its lines are unchanged, the program keeps its needs and its "
+        "priority.\n\n");
+    for (const struct plan_earlier *e = p->earlier; e < p->earlier + p->earlier_count; e++) {
+        if (e->is_replaced)
+            continue;
+
+        st_buf_printf(out, "- #%s (%s", e->id, import_stage_words(e->stage));
+        if (e->first_line != 0)
+            st_buf_printf(out, "; its old lines are within %zu-%zu", e->first_line, e->last_line);
+        st_buf_printf(out, "): %s\n", out_excerpt(e->title).text);
+    }
     st_buf_add_char(out, '\n');
 }
 

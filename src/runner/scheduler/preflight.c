@@ -47,7 +47,7 @@ static const char *without_personal_files(struct host *h, const char *root, cons
         const char *text = host_format(h, "%.*s", (int)name.n, name.p);
         const char *bare = text + (text[0] == ' ');
         /* The tasks of a plan have its text, so agents do not need its file. */
-        if (needs_no_commit(bare) || plan_file_state(h->s, root, bare) == PLAN_FILE_UNCHANGED)
+        if (needs_no_commit(bare) || plan_file_state(h->s, root, bare).is_unchanged)
             continue;
 
         kept = kept[0] != '\0' ? host_format(h, "%s,%s", kept, text) : bare;

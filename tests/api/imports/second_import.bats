@@ -156,3 +156,53 @@ tasks_with_commits() { # tasks_with_commits NAME ...: the name "A" is finished
     try 0 import a.csv --json
     json '.data.changes | length == 30'
 }
+
+titles() { strata list --all --json | jq -r '[.data | sort_by(.seq)[] | "\(.title) \(.state)"] | join("; ")'; }
+
+steps() { # steps TITLE...: as Spec Kit numbers them
+    local n=0
+    for title; do printf -- '- [ ] T%03d %s\n' $((++n)) "$title"; done >PLAN.md
+}
+
+@test "a renumbered step keeps its task, with its hold and its edits" {
+    steps "Create the Order model" "Add tax" "Drop the table"
+    strata import PLAN.md
+    strata "done" 1
+    strata update 2 --title Mine
+    strata update 3 --state held
+    steps "Create the Invoice model" "Create the Order model" "Add tax" "Drop the table"
+    for _ in first again; do
+        try 0 import PLAN.md
+        same "$(titles)" "T002 Create the Order model done; Mine ready; T004 Drop the table held; T001 Create the Invoice model ready"
+    done
+}
+
+@test "if a task takes over from another, only one is ready; and one like a done task is named" {
+    printf -- '- [ ] %s\n' "Send mail to all users" "Add the tax rules" Lint Ship Docs >PLAN.md
+    strata import PLAN.md
+    strata "done" 2
+    sed -i 's/mail/news/; s/tax/VAT/' PLAN.md
+    try 0 import PLAN.md
+    has "$stderr" 'warning: #7 "Add the VAT rules": resembles #2, which is done'
+    has "$(titles)" "Send mail to all users held;"
+    has "$(titles)" "Send news to all users ready;"
+}
+
+@test "a hold goes to the task that replaces it, but not to later ones" {
+    printf -- '- [ ] %s\n' Lint Ship "Drop the table" >PLAN.md
+    strata import PLAN.md
+    strata update 3 --state held
+    sed -i 's/Drop the table/Purge old data/' PLAN.md
+    strata import PLAN.md
+    echo '- [ ] Add a search' >>PLAN.md
+    strata import PLAN.md
+    has "$(titles)" "Purge old data held; Add a search ready"
+}
+
+@test "a copy is known by the titles as they were imported" {
+    printf 'id,title\n1,dig\n2,sow\n3,water\n' | tee a.csv >b.csv
+    strata import a.csv
+    strata update 2 --title Mine
+    try 0 import b.csv --json
+    json '.data.added == 0'
+}

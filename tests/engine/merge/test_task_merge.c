@@ -3,6 +3,7 @@
 #include "engine/merge/checkboxes.h"
 #include "engine/merge/task_match.h"
 #include "engine/merge/task_merge.h"
+#include "engine/merge/wording.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -125,6 +126,28 @@ static void test_a_tick_is_no_new_text(void **state)
         expect(running, "a|- [ ] x||", "a|- [ ] x||", "a|- [X] x||", "a|- [ ] x||").withheld, 0);
 }
 
+static void test_new_numbers_and_line_breaks_are_no_new_work(void **state)
+{
+    (void)state;
+    expect(plain, "1. a|x||", "1. a|x|failed|", "2. a|x||", "2. a|x|failed|");
+    expect(plain, "1. a|x y||", "mine|own||", "2. a|x\ny||", "mine|own||");
+    assert_int_equal(expect(plain, "1. a|x||", "1. a|x|done|", "2. a|x||", "2. a|x|done|").withheld,
+                     0);
+}
+
+static void test_another_answer_for_the_same_lines_removes_nothing(void **state)
+{
+    (void)state;
+    struct st_task_merge m = {.by_model = true, .keeps_split = true};
+    expect(m, "a|x||#1", "a|x||#1", "b|x||#2", "a|x||#2 #1");
+    expect(m, "a|x||#1", "a|x||#1", "b|y||#2", "b|y||#2");
+
+    /* The next answer must not bring back what the user has removed or approved. */
+    struct st_task_base next = expect(m, "a|x|held|#1", "a|x||", "a|x||", "a|x||").next_base;
+    assert_true(st_task_set_has(next.depends, "#1"));
+    assert_int_not_equal(next.hashes[ST_MERGE_STATE], 0);
+}
+
 /* --- matching --------------------------------------------------------------------------------- */
 
 #define TASK(title_, text_)                                                                        \
@@ -152,6 +175,75 @@ static void test_a_task_is_known_by_its_lines_or_its_words(void **state)
     tax.is_frozen = true;
     assert_false(are_same(tax, more, true));
     assert_true(are_same(tax, (struct st_match_task)TASK("VAT", "Round down."), true));
+}
+
+static void test_a_wording_has_no_number_and_no_markup(void **state)
+{
+    (void)state;
+    const char *same[] = {"T008 Drop *it*", "2. Drop _it_.", "1.1a Drop it", "Task 2: Drop it"};
+    for (size_t i = 0; i < sizeof same / sizeof *same; i++)
+        assert_int_equal(st_title_wording(st_str_of(same[i])), st_title_wording(ST_STR("Drop it")));
+
+    const char *others[][2] = {
+        {"404 page", "500 page"}, {"PR-1: Fix", "PR-2: Fix"}, {"Use C++", "Use C#"}};
+    for (size_t i = 0; i < sizeof others / sizeof *others; i++)
+        assert_int_not_equal(st_title_wording(st_str_of(others[i][0])),
+                             st_title_wording(st_str_of(others[i][1])));
+}
+
+#define LIST_SIZE_MAX 8
+
+/* "TITLE|TITLE". A title that begins with "+" is done, and one with "!" is on hold. */
+static size_t read_list(const char *text, struct st_match_task list[LIST_SIZE_MAX])
+{
+    size_t count = 0;
+    for (struct st_str rest = st_str_of(text); rest.n > 0; count++) {
+        struct st_match_task *t = &list[count];
+        *t = (struct st_match_task){
+            .title = st_take_until(&rest, '|'), .text = ST_STR(""), .home = ST_STR("")};
+        t->is_frozen = t->is_done = st_take_text(&t->title, "+");
+        t->is_held = st_take_text(&t->title, "!");
+        t->base_title = st_hash_but_ticks(t->title);
+        t->base_title_wording = st_title_wording(t->title);
+    }
+    return count;
+}
+
+static void mark_double(void *marks, size_t old_index, size_t new_index)
+{
+    ((char *)marks)[new_index] = (char)('a' + old_index);
+}
+
+/* For each new task, `expected` has the number of its partner, the letter of the task whose double it is, or "-". */
+static void expect_match(const char *before, const char *after, const char *expected)
+{
+    struct st_match_task old[LIST_SIZE_MAX], new[LIST_SIZE_MAX];
+    struct st_match_lists lists = {old, new, read_list(before, old), read_list(after, new), false};
+    assert_true(st_tasks_match(lists));
+
+    char marks[LIST_SIZE_MAX + 1] = "";
+    for (size_t i = 0; i < lists.new_count; i++)
+        marks[i] = "-12345678"[new[i].partner];
+    assert_true(st_tasks_find_doubles(lists, mark_double, marks));
+    assert_string_equal(marks, expected);
+}
+
+static void test_words_count_before_numbers(void **state)
+{
+    (void)state;
+    expect_match("+T1 Add cart|!T2 Drop it", "T1 Back up|T2 Add cart|T3 Drop it", "-12");
+    expect_match("+Add *cart*|!Drop orders table", "Add _cart_.|Drop order tables", "12");
+    expect_match("T1 Add cart|+T2 Add tax", "T1 Paint shed|T2 Mow lawn", "1-");
+}
+
+static void test_old_work_in_other_words_is_found(void **state)
+{
+    (void)state;
+    expect_match("!T1 Drop the old table", "T1 Back up|T2 Remove the old table", "1a");
+    expect_match("!Drop the old table", "Back up|Remove the old table", "-a");
+    expect_match("Lint|!Drop the old table", "Lint|Purge data", "1b");
+    expect_match("!1. Deploy", "2. Deploy|3. Deploy", "1a");
+    expect_match("+Add the tax rules", "Add the VAT rules|Lint", "a-");
 }
 
 /* --- ticks ------------------------------------------------------------------------------------ */
@@ -190,6 +282,11 @@ int main(void)
         cmocka_unit_test(test_new_text_reaches_a_task_that_is_neither_running_nor_done),
         cmocka_unit_test(test_a_tick_is_no_new_text),
         cmocka_unit_test(test_a_task_is_known_by_its_lines_or_its_words),
+        cmocka_unit_test(test_new_numbers_and_line_breaks_are_no_new_work),
+        cmocka_unit_test(test_another_answer_for_the_same_lines_removes_nothing),
+        cmocka_unit_test(test_a_wording_has_no_number_and_no_markup),
+        cmocka_unit_test(test_words_count_before_numbers),
+        cmocka_unit_test(test_old_work_in_other_words_is_found),
         cmocka_unit_test(test_ticks_merge_with_any_other_change),
     };
     return cmocka_run_group_tests(tests, NULL, release_memory);

@@ -44,18 +44,18 @@ refuses() { # refuses CAUSE
     same "$output" 'PLAN.md: 3 tasks
 
 Step 1, 2 tasks in parallel:
-   [1] Write the CSV  (new, ready; lines 5-7)
-   [2] Add the button  (new, ready; lines 9-10)
+   [a] Write the CSV  (new, ready; lines 5-7)
+   [b] Add the button  (new, ready; lines 9-10)
 
 Step 2:
-   [3] Release  (new, on hold; lines 12-13; after [1], [2])
+   [c] Release  (new, on hold; lines 12-13; after [a], [b])
        needs your approval: a release
 
-Longest chain, 2 tasks: [1] -> [3]
+Longest chain, 2 tasks: [a] -> [c]
 Common to all tasks: lines 1-3
 Left out, line 15: finished
     15| Done: the old export.
-Same files: [1] and [2] may run in parallel, and both change page.py
+Same files: [a] and [b] may run in parallel, and both change page.py
 Cost: not reported
 nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
     same "$(tasks)" ""
@@ -66,7 +66,7 @@ nothing was added; pass --yes to add the tasks, or --save FILE to edit them'
 
 @test "a person orders the tasks with the same files, and agrees" {
     answering $'y\ny' 0 plan PLAN.md -- model
-    has "$output" "Longest chain, 3 tasks: [1] -> [2] -> [3]"
+    has "$output" "Longest chain, 3 tasks: [a] -> [b] -> [c]"
     same "$(tasks)" $'1 ready Write the CSV\n2 waiting Add the button\n3 held Release'
 }
 

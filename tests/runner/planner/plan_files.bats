@@ -57,9 +57,21 @@ split() { # split PLAN ANSWER
     has "$stderr" "strata plan CLIENT PLAN.md"
     hasnt "$stderr" list.md
 
-    add_tasks 1
-    night 0 --try
+    night 0
+    has "$stderr" "PLAN.md has changed since it was split, and no task has its new lines"
+    sed -i '$d; s/tax/VAT/' PLAN.md
+    night 0
     hasnt "$stderr" "has changed since"
+}
+
+@test "a run says so too if the plan's last task has failed" {
+    echo '- [ ] Add tax' >PLAN.md
+    try 0 import PLAN.md
+    strata claim 1
+    strata fail 1
+    echo '- [ ] Add VAT' >PLAN.md
+    run strata run -- true
+    has "$output" "PLAN.md has changed since it was imported, and agents get the old text of its 1 unfinished task"
 }
 
 @test "agents that tick neighbouring boxes start once each, and the user's own edit stays" {

@@ -19,12 +19,12 @@ field() { # field TASK NAME
     has "$output" "reason     a release"
 
     strata update 3 --state open
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     has "$(tasks)" "3 waiting Release"
     same "$(field 3 reason)" null
 
     echo "${PLAN/Tag 2.0/Tag 3.0}" >PLAN.md
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     has "$(tasks)" "3 held Release"
 }
 
@@ -36,14 +36,14 @@ field() { # field TASK NAME
     strata dep add 1 5
     answers_changed '.tasks[1].lines = "5-6" | .tasks += [{id: "i", title: "Implement", lines: "7"}]'
 
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     has "$output" '"Implement": takes over from #1, and so is on hold'
     has "$(tasks)" $'4 waiting Announce\n5 ready Design\n6 blocked Implement'
     same "$(field 6 priority) $(field 6 depends) $(field 4 depends)" "0 [5] [1,6]"
     same "$(strata fact get '#6' attempts) $(field 6 'comments[0].text')" "2 Use tabs."
 
     strata update 6 --state open
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     has "$(tasks)" "6 waiting Implement"
 }
 
@@ -52,17 +52,17 @@ field() { # field TASK NAME
     strata add "Announce" --after 2
     answers_changed '.tasks[1].lines = "5-10" | del(.tasks[2]) | .tasks[0].needs = ["c"]'
 
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     same "$(tasks)" $'1 blocked Write the CSV\n2 cancelled Add the button\n3 held Release\n4 waiting Announce'
     same "$(field 4 depends)" "[1,2]"
 }
 
 @test "a task that comes back gets the hold of the one that had its lines meanwhile" {
     answers_changed '.tasks[1].lines = "5-10" | del(.tasks[2]) | .tasks[0].needs = ["c"]'
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     strata update 1 --state blocked
     answers "$ANSWER"
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     same "$(tasks)" $'1 blocked Write the CSV\n2 blocked Add the button\n3 held Release'
 }
 
@@ -71,12 +71,12 @@ field() { # field TASK NAME
     strata add "Announce" --after 2
     answers_changed '.left_out[0].lines += ", 9-10" | del(.tasks[2]) | .tasks[0].needs = ["c"]'
 
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     has "$output" '! #4 "Announce": no longer waits for #2'
     has "$output" "no task has its lines now; it was on hold"
 
     answers "$ANSWER"
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     has "$(tasks)" "2 held Add the button"
 }
 
@@ -93,15 +93,15 @@ field() { # field TASK NAME
 @test "a task gets a new dependency once it no longer runs" {
     strata claim 2
     answers_changed '.tasks[2].needs = ["c"]'
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     has "$output" "it is claimed, so it does not get the file's new dependencies"
 
     strata release 2 --ask "Which page?"
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     same "$(field 2 depends)" "[1]"
 
     answers "$ANSWER"
-    try 0 plan PLAN.md --yes -- model
+    try 0 plan PLAN.md --split-again --yes -- model
     same "$(field 2 depends)" "[]"
 }
 
@@ -126,6 +126,7 @@ field() { # field TASK NAME
     has "$stderr" 'has its tasks from `strata plan` already'
     mv PLAN.md reports.md
     try 3 import reports.md
+    hasnt "$stderr" "takes over"
     same "$(tasks | wc -l | tr -d ' ')" 3
 
     echo "- [ ] Paint the shed" >PLAN.md
@@ -145,6 +146,15 @@ field() { # field TASK NAME
 
 @test "the needs of a task are shown in order" {
     answers_changed '.tasks[0].needs |= reverse'
-    try 0 plan PLAN.md -- model
-    has "$output" "after [1], [2])"
+    try 0 plan PLAN.md --split-again -- model
+    has "$output" "after #1, #2)"
+}
+
+@test "a hold follows a step that is rewritten" {
+    strata update 2 --state blocked
+    sed -i 's/## Add the button/## Export link/; s/Put it on the page/Show one in every footer/' PLAN.md
+    answers_changed '.tasks[2].title = "Export link"'
+    try 0 plan PLAN.md --yes -- model
+    has "$output" "put on hold, since it may be the work of #2"
+    has "$(tasks)" "4 held Export link"
 }

@@ -96,3 +96,63 @@ next_feature_repeats_its_docs() { # next_feature_repeats_its_docs ARGUMENT...
     answering $'y\ny' 0 plan PLAN.md -- model
     same "$(tasks)" $'1 ready Cart\n2 ready Tax\n3 cancelled Docs\n4 ready Search'
 }
+
+@test "new numbers and a new heading make no new plan" {
+    feature "Phase 1" "3.1 Add the cart" "3.2 Drop the table"
+    try 0 import PLAN.md
+    strata update 2 --state held
+    feature "Phase 3" "1.1 Add the cart" "1.2 Drop the table"
+    try 0 import PLAN.md
+    same "$(tasks)" $'1 ready 1.1 Add the cart\n2 held 1.2 Drop the table'
+}
+
+@test "a hold outlasts the guess that a plan is new, but not the user's word" {
+    feature Shop "Drop the orders table"
+    try 0 import PLAN.md
+    strata update 1 --state held
+    feature Cleanup "Remove the orders table"
+    try 0 import PLAN.md --new-plan --dry-run --json
+    json '.data.held == 0'
+    try 0 import PLAN.md
+    has "$(tasks)" "2 held Remove the orders table"
+}
+
+@test "a second folder with its own heading has its own tasks" {
+    mkdir a b
+    feature "Service A" Build Deploy
+    cp PLAN.md a/tasks.md
+    sed 's/ A$/ B/' PLAN.md >b/tasks.md
+    try 0 import a
+    finish 1 2
+    try 0 import b
+    has "$(tasks)" $'3 ready Build\n4 ready Deploy'
+}
+
+@test "plans on standard input that share only their first line are two" {
+    for work in Cart Login; do
+        feature Plan "$work"
+        try 0 plan - --yes -- model <PLAN.md
+    done
+    same "$(tasks)" $'1 ready Cart\n2 ready Login'
+}
+
+next_section_gets_its_tests() { # next_section_gets_its_tests ARGUMENT...
+    printf '%s\n' '# TODO' '## Cart' '- [ ] Build cart' '- [ ] Write tests' '- [ ] Update docs' >PLAN.md
+    answers '{"common": "1-2", "tasks": [{"id": 1, "title": "Build cart", "lines": 3},
+        {"id": 2, "title": "Write tests", "lines": 4}, {"id": 3, "title": "Update docs", "lines": 5}]}'
+    try 0 "$@"
+    finish 1 2 3
+    sed -i 's/Cart/Login/; s/cart/login/' PLAN.md "$TOP/answer"
+    for _ in first again; do
+        try 0 "$@"
+        same "$(tasks | tail -n +4 | cut -d ' ' -f 2- | sort)" $'ready Build login\nready Update docs\nready Write tests'
+    done
+}
+
+@test "import: a section that replaces a finished one gets all its steps" {
+    next_section_gets_its_tests import PLAN.md
+}
+
+@test "plan: a section that replaces a finished one gets all its steps" {
+    next_section_gets_its_tests plan PLAN.md --yes --split-again -- model
+}

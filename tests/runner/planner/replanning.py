@@ -3,14 +3,15 @@
 
     STRATA=build/strata tests/runner/planner/replanning.py [FIRST_SEED COUNT]
 
-By its remainder of 3, a seed uses `plan` with a scripted model, `import` of tasks with ids, or `import` of tasks that
-are known by their titles. Each line of the plan has a word of its own. After each replanning:
+By its remainder of 4, a seed uses `plan` with a scripted model, or `import` of tasks that have ids, only titles, or
+numbers that shift. Each line of the plan has a word of its own. After each replanning:
 
 - A user's edit is still there if the file did not touch that task, and otherwise is there or is named.
-- Each changed task is named, and lines that were on hold reach no agent unless that is named.
+- Each changed task is named.
+- Work that a user has put on hold is in no task that may start, under whatever number or title.
 - Each open line is in a task, or the output names the task that could not take it.
 - The tasks are as the preview showed them.
-- The same command again changes nothing.
+- The same command again changes nothing, though the model answers differently.
 """
 import json
 import os
@@ -50,19 +51,21 @@ class Section:
     needs: list = field(default_factory=list)
     priority: int = 2
     held: bool = False
+    was_held: bool = False
     ticked: bool = False
 
 
 class World:
     def __init__(self, seed, place):
         self.random = random.Random(seed)
-        self.mode = ("plan", "ids", "titles")[seed % 3]
+        self.mode = ("plan", "ids", "titles", "numbers")[seed % 4]
         self.place = place
         self.story = []
         self.count = 0
         self.edits = {}  # by task and field: a function that says whether a task still has the edit
         self.touched = set()  # the words of the sections that the file has changed since the last replanning
         self.order_changed = False
+        self.held_by_user = set()  # apart from holds that the file has too, and so may lift
         self.strata("init", "--new", "--name", "desk")
 
         # One task stays unfinished, so that the file never passes for a new plan.
@@ -108,13 +111,20 @@ class World:
         (self.place / "answer").write_text(json.dumps({"common": "1", "tasks": tasks}))
         return lines
 
+    def answer_differently(self):
+        tasks = json.loads((self.place / "answer").read_text())["tasks"]
+        for task in tasks:
+            task.update(title=f"{task['title']} anew", needs=[], person=False, priority=self.random.randrange(5))
+        (self.place / "answer").write_text(json.dumps({"common": "1", "tasks": tasks}))
+
     def write_list(self):
         lines = ["# Shop", ""]
-        for s in [self.anchor, *self.sections]:
+        for position, s in enumerate([self.anchor, *self.sections], 1):
+            title = f"T{position:03} {s.title}" if self.mode == "numbers" else s.title
             marks = [f"[key:{s.key}]"] * (self.mode == "ids") + ["[state:held]"] * (s.held and not s.ticked)
             marks += [f"[priority:{s.priority}]"] * (s.priority != 2)
             marks += [f"[depends:{','.join(need.key for need in s.needs)}]"] * bool(s.needs)
-            lines += [" ".join([f"- [{'x' if s.ticked else ' '}]", *marks, s.title]), ""]
+            lines += [" ".join([f"- [{'x' if s.ticked else ' '}]", *marks, title]), ""]
             lines += [f"  {line}" for line in s.lines] + [""]
         return lines
 
@@ -133,7 +143,7 @@ class World:
         begun = set().union(*(words_of(t["data"]) for t in tasks.values() if t["state"] in BEGUN))
         free = [s for s in self.sections if self.mode != "plan" or not words_of(" ".join(s.lines)) & begun]
         edit = self.random.choice(["add", "delete", "add line", "delete line", "retitle", "priority", "hold", "order",
-                                   "order", "split", "join", "tick"])
+                                   "order", "split", "join", "tick", "reword", "reword", "add"])
         if edit == "add" or len(free) < 2:
             self.sections.insert(self.random.randint(0, len(self.sections)), self.new_section())
             return
@@ -148,13 +158,17 @@ class World:
             s.lines.pop(self.random.randrange(len(s.lines)))
         elif edit == "retitle":
             s.title = f"Make {self.word()}" if self.mode == "plan" else f"{s.title} well"
+        elif edit == "reword":
+            verb = self.random.choice(["Build", "Create", "*Build*"])
+            s.title = f"{verb} {s.title.split(' ', 1)[1].rstrip('.')}{self.random.choice(['', '.'])}"
+            s.lines = [line.replace("Do ", "Now do ") for line in s.lines]
         elif edit == "priority":
             s.priority = self.random.randrange(5)
         elif edit == "hold":
-            s.held = not s.held
+            s.held, s.was_held = not s.held, True
         elif edit == "tick" and self.mode != "plan":
             s.ticked = True
-        elif edit == "order" and self.mode != "titles":
+        elif edit == "order" and self.mode in ("plan", "ids"):
             s.needs = [need for need in self.sections[:self.sections.index(s)] if self.random.random() < 0.4]
             self.order_changed = True
         elif edit == "split" and len(s.lines) > 1 and not s.ticked:
@@ -191,6 +205,10 @@ class World:
         ])
         if self.strata(*command, may_fail=True).returncode == 0:
             self.edits[n, name] = holds
+            if name == "state":
+                self.held_by_user.discard(n)
+            if "held" in command:
+                self.held_by_user.add(n)
 
     def work(self, tasks):
         ready = [n for n, t in tasks.items() if t["state"] == "ready"]
@@ -221,12 +239,18 @@ class World:
         def named(number, pattern=""):
             return re.search(rf'#{number} "[^"]*":.*({pattern})', done.stdout + done.stderr)
 
+        held_by_file = set().union(*(words_of(s.title) for s in self.sections if s.was_held))
+        if self.mode != "plan":
+            self.held_by_user -= {n for n, task in before.items() if words_of(task["title"]) & held_by_file}
         self.check_edits(before, after, named)
         self.check_changes(before, after, named)
+        self.check_holds(before, after)
         self.check_lines(after, named)
-        if before:
+        if before and not preview.get("unchanged"):
             self.check_preview(preview, after)
 
+        if self.mode == "plan":
+            self.answer_differently()
         again = self.data(*self.command("--yes", "--json"))
         require(again["added"] + again["changed"] + again.get("records", 0) == 0 and self.tasks() == after,
                 f"the same command again changes something: {again.get('changes')}")
@@ -254,12 +278,18 @@ class World:
 
         for n, task in before.items():
             require(stored(task) == stored(after[n]) or named(n), f"#{n} has changed, but is not named")
-            if task["state"] != "held" or (n, "state") not in self.edits:
+
+    def check_holds(self, before, after):
+        def work_of(task):
+            return words_of(f"{task.get('title')} {task.get('data')}")
+
+        for n, task in before.items():
+            if task["state"] != "held" or n not in self.held_by_user:
                 continue
             for heir, other in after.items():
-                gained = words_of(other["data"]) - words_of(before.get(heir, {}).get("data"))
+                gained = work_of(other) - (work_of(before.get(heir, {})) if heir != n else set())
                 is_free = other["state"] in ("ready", "waiting")
-                require(not (is_free and gained & words_of(task["data"])), f"#{heir} has lines of #{n}, but not its hold")
+                require(not (is_free and gained & work_of(task)), f"#{heir} has work of #{n}, but not its hold")
 
     def check_lines(self, after, named):
         for section in self.sections:
@@ -294,7 +324,7 @@ class World:
 
 
 def main():
-    first, count = map(int, sys.argv[1:3]) if len(sys.argv) > 2 else (1, 9)
+    first, count = map(int, sys.argv[1:3]) if len(sys.argv) > 2 else (1, 8)
     failures = 0
     for seed in range(first, first + count):
         print(f"seed {seed}", flush=True)

@@ -183,10 +183,12 @@ static int prepare_to_lead(struct cli *c, struct work_settings *settings)
     if (status != 0)
         return status;
 
+    if (settings->is_run)
+        plan_warn_of_edits(cli_host(c));
+
     bool expects_agents = settings->is_run && may_start_agent(c, settings);
     if (expects_agents) {
         warn_of_unused_models(c, settings);
-        plan_warn_of_edits(cli_host(c));
         status = check_budget_exists(c, settings->budget.name);
     }
     if (status == 0 && expects_agents)

@@ -58,6 +58,18 @@ static const char *lines_of(struct plan *p, const struct plan_part *part)
                        plan_ranges(p, part));
 }
 
+/* Only the workspace gives numbers. So a new task has letters instead: [a] to [z], then [aa]. */
+static const char *label_of(struct plan *p, const struct plan_task *task)
+{
+    if (task->outcome->id[0] != '\0')
+        return plan_format(p, "#%s", task->outcome->id);
+
+    const char *letters = "";
+    for (size_t n = task->number; n > 0; n = (n - 1) / 26)
+        letters = plan_format(p, "%c%s", (int)('a' + (n - 1) % 26), letters);
+    return plan_format(p, "[%s]", letters);
+}
+
 static int by_number(const void *a, const void *b)
 {
     const struct plan_task *first = *(const struct plan_task *const *)a;
@@ -74,18 +86,17 @@ static void show_waits(struct plan *p, const struct plan_task *task)
 
     size_t count = 0;
     for (size_t i = 0; i < task->wait_count; i++)
-        printf("%s[%zu]", count++ == 0 ? "; after " : ", ", waits[i]->number);
+        say_put(stdout, "%s%s", count++ == 0 ? "; after " : ", ", label_of(p, waits[i]));
     for (size_t i = 0; i < task->outcome->depends_count && !task->is_kept; i++)
         if (task->outcome->depends[i][0] == '#')
             say_put(stdout, "%s%s", count++ == 0 ? "; after " : ", ", task->outcome->depends[i]);
 }
 
-/* The workspace has its own numbers, so those of the proposal stand in brackets. */
 static void show_task(struct plan *p, const struct plan_task *task)
 {
     const struct st_import_report *outcome = task->outcome;
-    say_put(stdout, "%6s %s  (%s%s, %s", plan_format(p, "[%zu]", task->number), outcome->title,
-            outcome->id[0] != '\0' ? "#" : "new", outcome->id, import_stage_words(outcome->stage));
+    say_put(stdout, "%6s %s  (%s%s", label_of(p, task), outcome->title,
+            outcome->id[0] != '\0' ? "" : "new, ", import_stage_words(outcome->stage));
     if (outcome->priority != ST_PRIORITY_DEFAULT)
         printf(", P%d", outcome->priority);
     printf("; %s", lines_of(p, &task->part));
@@ -104,7 +115,7 @@ static void show_steps(struct plan *p)
             end++;
 
         if (step == 0)
-            puts("\nRunning or finished:");
+            puts("\nRunning, done, failed or cancelled:");
         else if (end - first > 1)
             printf("\nStep %zu, %zu tasks in parallel:\n", step, end - first);
         else
@@ -114,11 +125,11 @@ static void show_steps(struct plan *p)
     }
 }
 
-static void show_chain(const struct plan_task *last)
+static void show_chain(struct plan *p, const struct plan_task *last)
 {
     if (last->longest != NULL)
-        show_chain(last->longest);
-    printf("%s[%zu]", last->longest != NULL ? " -> " : "", last->number);
+        show_chain(p, last->longest);
+    say_put(stdout, "%s%s", last->longest != NULL ? " -> " : "", label_of(p, last));
 }
 
 static void show_left_out(struct plan *p, const struct plan_part *part)
@@ -135,10 +146,10 @@ static void show_left_out(struct plan *p, const struct plan_part *part)
         printf("        and %zu more\n", count - LEFT_OUT_LINES_SHOWN);
 }
 
-static void show_clash(const struct plan_clash *clash)
+static void show_clash(struct plan *p, const struct plan_clash *clash)
 {
-    say_put(stdout, "Same files: [%zu] and [%zu] may run in parallel, and both change %s",
-            clash->first->number, clash->second->number, clash->file);
+    say_put(stdout, "Same files: %s and %s may run in parallel, and both change %s",
+            label_of(p, clash->first), label_of(p, clash->second), clash->file);
     if (clash->file_count > 1)
         printf(" and %zu more", clash->file_count - 1);
     putchar('\n');
@@ -175,7 +186,7 @@ void plan_show(struct plan *p)
     const struct plan_task *last = end_of_longest_chain(p);
     if (last != NULL) {
         printf("Longest chain, %s: ", say_count(last->step, "task", "tasks").text);
-        show_chain(last);
+        show_chain(p, last);
         putchar('\n');
     }
     if (p->common.first != 0)
@@ -191,7 +202,7 @@ void plan_show(struct plan *p)
         puts("Left out: nothing");
 
     for (size_t i = 0; i < p->clash_count; i++)
-        show_clash(&p->clashes[i]);
+        show_clash(p, &p->clashes[i]);
     show_earlier(p);
 }
 
