@@ -36,9 +36,9 @@ tasks() {
 
 @test "the stored form of a base and of a digest" {
     try 0 import list.md
-    same "$(strata fact get '#2' imported_at | cut -d ' ' -f 2-)" "title=838b781921b1a7ea #1"
+    same "$(strata fact get '#2' imported_at | cut -d ' ' -f 2-)" "title=838b781921b1a7ea title_wording=838b781921b1a7ea #1"
     same "$(strata export --entity strata:plans | jq -r 'select(.value | endswith(" import")) | .attribute + .value[24:]')" \
-        "file.c9254a3c65accb95_at 5a3eebc4841fb219 import"
+        "file.c9254a3c65accb95_at 5a3eebc4841fb219-5 import"
 }
 
 @test "--new-plan, --overwrite, and the priority in a proposal" {

@@ -54,7 +54,7 @@ struct merged_task {
     /* As it is stored. A new task has none of this. */
     bool exists;
     bool is_of_plan;
-    bool is_retired; /* of the plan that had the name before */
+    bool is_retired; /* of a plan that had the name before */
     const char *key;
     struct st_str stored_base;
     enum strata_stage stage;
@@ -108,7 +108,7 @@ struct task_import {
     bool has_unclear; /* a dependency of that kind was reported */
     bool lacks_memory;
     struct task_entities of_plan; /* the tasks that the plan has so far */
-    struct task_entities retired; /* those of the plan that it seems to replace */
+    struct task_entities retired; /* those of the earlier plans with its name */
     struct task_entities waiters; /* of a proposal: the unfinished tasks that wait for those */
     struct merged_task **merged;  /* all that were read or are new */
     size_t merged_count, merged_cap;

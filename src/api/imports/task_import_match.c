@@ -79,8 +79,9 @@ static bool is_keyed_by_number(const struct task_import *m, const struct importe
 {
     struct st_str key = st_str_of(t->item->key);
     struct st_str number = st_step_number(st_str_of(t->item->title));
-    return m->plan.file != NULL && !m->options.by_model && number.n > 0 &&
-           st_str_equal(st_take_until(&key, ' '), number);
+    bool is_number =
+        st_str_equal(st_take_until(&key, ' '), number) && (key.n == 0 || key.p[0] == '#');
+    return m->plan.file != NULL && !m->options.by_model && is_number;
 }
 
 /* Any other key is an id: the user's word on which task is meant. */
@@ -100,6 +101,7 @@ static struct st_match_task new_task(const struct task_import *m, const struct i
         .title = st_str_of(t->item->title),
         .text = st_lib_text(t->item->data, t->item->data_size),
         .home = home_of_item(m, t),
+        .is_keyed_by_number = is_keyed_by_number(m, t),
         .stays_single = !may_match || t->known,
         .is_done = st_task_finished(st_task_state_of(st_str_of(t->item->state))),
     };
@@ -198,7 +200,7 @@ static int read_all(struct task_import *m)
     for (size_t i = 0; i < m->retired.count && code == STRATA_OK; i++) {
         code = st_import_read_task(m, m->retired.list[i], &t);
         if (t != NULL)
-            t->is_retired = true;
+            t->is_retired = !t->is_of_plan;
     }
     for (size_t i = 0; i < m->waiters.count && code == STRATA_OK; i++)
         code = st_import_read_task(m, m->waiters.list[i], &t);

@@ -23,14 +23,33 @@ static void add_entity(struct task_import *m, struct task_entities *all, struct 
         m->lacks_memory = true;
 }
 
+static struct st_str name_when_retired(const char *name)
+{
+    return st_text_cut(st_str_of(name), EARLIER_NAME_SIZE_MAX);
+}
+
+/* An earlier plan may come back in other words, and its holds still count then. Only a user can say otherwise. */
+static bool has_holds_that_count(const struct plan_listing *x, struct st_str origin)
+{
+    bool is_ruled_out = x->m->options.is_new_plan && !x->m->options.is_guessed;
+    if (is_ruled_out || !st_take_text(&origin, ST_EARLIER_PLAN))
+        return false;
+
+    (void)st_take_until(&origin, ':');
+    return st_str_equal(origin, name_when_retired(x->name));
+}
+
 static int take_task(void *arg, const strata_attribute *a)
 {
     struct plan_listing *x = arg;
     struct st_str origin = st_str_of(a->shown != NULL ? a->shown->value : NULL);
-    bool is_of_plan =
-        st_take_text(&origin, ST_IMPORTED_FROM) && st_str_equal(origin, st_str_of(x->name));
-    if (a->entity[0] == '#' && is_of_plan)
+    if (a->entity[0] != '#' || !st_take_text(&origin, ST_IMPORTED_FROM))
+        return 0;
+
+    if (st_str_equal(origin, st_str_of(x->name)))
         add_entity(x->m, &x->m->of_plan, st_str_of(a->entity));
+    else if (has_holds_that_count(x, origin))
+        add_entity(x->m, &x->m->retired, st_str_of(a->entity));
     return 0;
 }
 
@@ -81,7 +100,7 @@ static int retire_plan(struct task_import *m)
         return code;
 
     char from[sizeof ST_IMPORTED_FROM + STRATA_NAME_SIZE_MAX];
-    struct st_str name = st_text_cut(st_str_of(m->plan.name), EARLIER_NAME_SIZE_MAX);
+    struct st_str name = name_when_retired(m->plan.name);
     (void)snprintf(from, sizeof from, ST_IMPORTED_FROM ST_EARLIER_PLAN "%s:%.*s",
                    m->of_plan.list[0] + 1, (int)name.n, name.p);
     code = rename_listed(m, st_str_of(from));

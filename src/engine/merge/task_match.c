@@ -188,6 +188,14 @@ static uint64_t mark_of(struct st_match_lists lists, const struct st_match_task 
     return mark == 0 || equality == WORDING ? mark : 31 * mark + st_title_wording(t->home);
 }
 
+/* Any two of three signs are enough. A frozen task takes no new text, so a mistake would leave a step undone. */
+static bool may_trust_number(const struct st_match_task *old, const struct st_match_task *new)
+{
+    int signs =
+        new->is_keyed_by_number + !old->is_frozen + st_titles_resemble(old->title, new->title);
+    return signs >= 2;
+}
+
 /* Several equal tasks are paired in their order. False: out of memory. */
 static bool pair_equals(struct st_match_lists lists, enum equality equality, bool as_last_resort)
 {
@@ -214,9 +222,8 @@ static bool pair_equals(struct st_match_lists lists, enum equality equality, boo
         if (number == 0)
             continue;
 
-        /* A frozen task takes no new text. So if its number now stands for other work, that needs its own task. */
         struct st_match_task *new = &lists.new[number - 1];
-        if (equality == NUMBER && old->is_frozen && !st_titles_resemble(old->title, new->title))
+        if (equality == NUMBER && !may_trust_number(old, new))
             continue;
 
         pair(lists, old, new);

@@ -22,6 +22,7 @@ struct st_match_task {
     size_t partner;
     bool stays_single;
     bool is_done;
+    bool is_keyed_by_number; /* only of a new task */
 
     /* Only of an old task. */
     uint64_t base_title, base_text; /* hashes of what the file gave last time; see task_merge.h */

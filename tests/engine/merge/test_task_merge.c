@@ -203,6 +203,7 @@ static size_t read_list(const char *text, struct st_match_task list[LIST_SIZE_MA
             .title = st_take_until(&rest, '|'), .text = ST_STR(""), .home = ST_STR("")};
         t->is_frozen = t->is_done = st_take_text(&t->title, "+");
         t->is_held = st_take_text(&t->title, "!");
+        t->is_keyed_by_number = st_text_starts(t->title, "T");
         t->base_title = st_hash_but_ticks(t->title);
         t->base_title_wording = st_title_wording(t->title);
     }
@@ -234,6 +235,7 @@ static void test_words_count_before_numbers(void **state)
     expect_match("+T1 Add cart|!T2 Drop it", "T1 Back up|T2 Add cart|T3 Drop it", "-12");
     expect_match("+Add *cart*|!Drop orders table", "Add _cart_.|Drop order tables", "12");
     expect_match("T1 Add cart|+T2 Add tax", "T1 Paint shed|T2 Mow lawn", "1-");
+    expect_match("1. Add cart|2. Add the tax", "1. Paint shed|2. Add the VAT", "-2");
 }
 
 static void test_old_work_in_other_words_is_found(void **state)

@@ -115,6 +115,12 @@ next_feature_repeats_its_docs() { # next_feature_repeats_its_docs ARGUMENT...
     json '.data.held == 0'
     try 0 import PLAN.md
     has "$(tasks)" "2 held Remove the orders table"
+
+    feature Garden "Mow the lawn"
+    try 0 import PLAN.md
+    feature Store "Drop that orders table"
+    try 0 import PLAN.md
+    has "$(tasks)" $'3 ready Mow the lawn\n4 held Drop that orders table'
 }
 
 @test "a second folder with its own heading has its own tasks" {

@@ -61,6 +61,7 @@ class World:
         self.mode = ("plan", "ids", "titles", "numbers")[seed % 4]
         self.place = place
         self.story = []
+        self.lines = []  # of the file
         self.count = 0
         self.edits = {}  # by task and field: a function that says whether a task still has the edit
         self.touched = set()  # the words of the sections that the file has changed since the last replanning
@@ -230,10 +231,14 @@ class World:
     def replan(self, before):
         lines = self.write_for_model() if self.mode == "plan" else self.write_list()
         (self.place / "PLAN.md").write_text("\n".join(lines) + "\n")
+
+        # An edit such as a join may change only the model's answer, and the user has to ask for that.
+        asks = ["--split-again"] * bool(self.mode == "plan" and self.touched and lines == self.lines)
+        self.lines = lines
         self.story.append("\n".join(lines) + "\n")
 
-        preview = self.data(*self.command("--json", *["--dry-run"] * (self.mode != "plan")))
-        done = self.strata(*self.command("--yes"))
+        preview = self.data(*self.command("--json", *asks, *["--dry-run"] * (self.mode != "plan")))
+        done = self.strata(*self.command("--yes", *asks))
         after = self.tasks()
 
         def named(number, pattern=""):
@@ -245,7 +250,10 @@ class World:
         self.check_edits(before, after, named)
         self.check_changes(before, after, named)
         self.check_holds(before, after)
-        self.check_lines(after, named)
+        if preview.get("unchanged"):
+            require(after == before, "an unchanged file has changed a task")
+        else:
+            self.check_lines(after, named)
         if before and not preview.get("unchanged"):
             self.check_preview(preview, after)
 
