@@ -40,7 +40,7 @@ export function runs() {
   scene(
     'the first screen has the last run, then what needs you; an idle run does not hide it',
     async w => {
-      await sees('#run', /Last run.*2 of 5 tasks done.*0.75 USD in total/);
+      await sees('#run', /Last run.*2 tasks done, 1 failed.*2 unfinished in the workspace.*0.75 USD in total/);
       await sees('#run .ending', w.read('status').run.text);
       await sees('.case-row', 'Drop the old orders table');
       assert.match(await page.title(), /^\(2\)/);
@@ -49,7 +49,7 @@ export function runs() {
       await assertAccessible();
 
       w.attempt('crew', ...RUN);
-      await sees('#run', /Previous run.*2 of 5 tasks done.*started no task/);
+      await sees('#run', /Previous run.*2 tasks done.*started no task/);
       await readReport(w);
 
       await click('dialog a', 'Resize the images');
@@ -65,8 +65,8 @@ export function runs() {
     async w => {
       w.add('Sell tickets');
       w.add('Load test', '--after', '1');
-      await duringRun(w, () => sees('#run', /Active run.*1 of 2 tasks done.*0.25 USD so far/));
-      await sees('#run', /Last run.*2 of 2 tasks done.*0.50 USD in total/);
+      await duringRun(w, () => sees('#run', /Active run.*1 task done.*1 unfinished.*0.25 USD so far/));
+      await sees('#run', /Last run.*2 tasks done0.50 USD in total/);
 
       let reports = 0;
       page.on('request', request => (reports += Number(request.postData()?.includes('["report"') ?? 0)));
@@ -78,6 +78,71 @@ export function runs() {
     },
     shop,
   );
+}
+
+export function runFigures() {
+  scene(
+    'the run has its cancelled tasks and what is set aside, and its neighbouring parts differ in colour',
+    async w => {
+      w.type('strata budget set llm 5 USD');
+      w.add('Load test');
+      for (const title of ['Unwanted', 'Drop the table']) w.add(title, '--after', '1');
+      await duringRun(w, async () => {
+        await sees('#run', 'Active run');
+        w.read('cancel', '2');
+        w.read('update', '3', '--state', 'held');
+        w.attempt('ann', 'spend', 'llm', '--up-to', '0.40', '--key', 'ad', '--', 'true');
+      });
+      w.add('Print tickets');
+      w.read('pause');
+      await sees('#run .totals', /1 task done, 1 cancelled.*2 unfinished.*so far0.40 USD still set aside/);
+      await sees('.progress-legend', /Cancelled 1On hold 1Paused 1/);
+      const fills = await page.$$eval('.progress span', all => all.map(one => getComputedStyle(one).background));
+      assert.equal(new Set(fills).size, 4);
+
+      await click('#run a', 'Open the report');
+      await sees('dialog .details', 'Still set aside0.40 USD');
+    },
+    shop,
+  );
+}
+
+export function holds() {
+  scene('a hold that ends elsewhere keeps its card, and only one that blocks a task is blocking work', async w => {
+    for (const title of ['Drop the table', 'Rename it']) w.read('update', w.add(title), '--state', 'held');
+    w.add('Switch off', '--after', '2');
+    await sees('.cases', /Blocking work1#2 Rename it.*Can wait1#1 Drop the table/);
+    await click('.case-row', 'Rename it');
+    await page.keyboard.press('1');
+
+    w.read('update', '2', '--state', 'open');
+    await sees('article', /#2 Rename it.*This no longer needs you. Task 2 is now ready/);
+    await page.keyboard.press('1');
+    assert.equal(await count('article .answer'), 0);
+    await click('article .more', 'Next');
+    await sees('article', /#1 Drop the table.*Let agents take it/);
+  });
+
+  scene('a step of a hold is refused if an agent has claimed the task meanwhile', async w => {
+    w.read('update', w.add('Drop the table'), '--state', 'held');
+    await sees('article', 'Drop the table');
+
+    // Only the step's own read gets through, so the dashboard stays behind.
+    let catchUp = () => {};
+    const mayCatchUp = new Promise(resolve => (catchUp = () => resolve(undefined)));
+    await page.route('**/api/read', async route => {
+      if (route.request().postData()?.includes('["status"')) await mayCatchUp;
+      await route.continue();
+    });
+    w.read('update', '1', '--state', 'open');
+    w.as('bob', 'claim', '1');
+    await click('article .answer', 'Cancel it');
+    await sees('article .notice', 'Task 1 has changed, and is now claimed. Nothing was done.');
+    catchUp();
+    await sees('article', 'Your answer came too late');
+    await page.unrouteAll({ behavior: 'wait' });
+    assert.equal(w.read('show', '1').state, 'claimed');
+  });
 }
 
 export function stalledTasks() {
@@ -123,15 +188,21 @@ export function stalledTasks() {
   });
 
   scene(
-    'a step raises the budget that has stopped a run',
+    'a step raises the budget that has stopped a run; its item stays while the limit is too low',
     async w => {
       w.type('strata budget set llm 0.25 USD');
       for (const title of ['Sell tickets', 'Print tickets']) w.add(title);
       w.attempt('crew', ...RUN, '--budget', 'llm');
       await click('.case-row', '#2 Print tickets');
-      await page.locator('article').getByLabel('Amount').fill('5');
-      await press('', 'article .action:has(input)');
+      await page.getByLabel('New total limit (now 0.25 USD)').fill('0.1');
+      await press('Set a higher limit for the next run', 'article');
+      await sees('article', /#2 Print tickets.*still needs you/);
+      await sees('.case-row', '#2 Print tickets');
+
+      await page.getByLabel('New total limit (now 0.10 USD)').fill('5');
+      await press('Set a higher limit for the next run', 'article');
       await sees('#budgets', '4.75 of 5 USD');
+      await sees('#needs', '1 task could start');
     },
     shop,
   );

@@ -49,4 +49,19 @@ export function markdown() {
     assert.equal(await page.locator('dialog :is(img, script)').count(), 0);
     await assertAccessible();
   });
+
+  scene('a long summary is shown whole, and a reason stays plain text', async w => {
+    for (const title of ['report', 'build']) w.as('bob', 'claim', w.add(title));
+    w.as('bob', 'done', '1', '--result', 'A paragraph.\n\n'.repeat(40));
+    w.as('bob', 'fail', '2', '--reason', '# FAILED *test_a*\n1 failed');
+
+    await click('nav a', 'Report');
+    await sees('.reported .markdown p', 'A paragraph.');
+    await sees('.reported', '# FAILED *test_a*');
+    assert.equal(await page.locator('.reported :is(h4, h5)').count(), 0);
+
+    await click('dialog .task-link', 'report');
+    await sees('#story .markdown p', 'A paragraph.');
+    assert.equal(await page.$eval('#story .block', block => block.scrollHeight - block.clientHeight), 0);
+  });
 }

@@ -13,6 +13,7 @@ export function pauses() {
 
     w.as('ann', 'next');
     w.as('ann', 'release', '1', '--ask', 'Postgres or <b>SQLite</b>?');
+    await click('.case-row', 'Question');
     await sees('article', 'Postgres or <b>SQLite</b>?');
     await page.locator('article').getByLabel('What is your answer?').fill('-1 for Postgres');
     await page.locator('article .answer[aria-disabled=true]').first().waitFor({ state: 'detached' });

@@ -11,6 +11,7 @@ import { draw, health, refresh } from './store.js';
  * @property {string} place The part of the page that shows its outcome.
  * @property {Word[]} words
  * @property {Word[]} [undo]
+ * @property {() => Promise<Failure | undefined>} [check] Called before it is sent. A failure stops it.
  * @property {() => void} [done] Called if it succeeds.
  */
 
@@ -66,7 +67,8 @@ export async function act(action) {
   if (sending || health.error) return;
   sending = true;
   draw();
-  const { error } = await post('api/run', action.words.map(plain));
+  const refusal = await action.check?.();
+  const error = refusal ?? (await post('api/run', action.words.map(plain))).error;
   sending = false;
   last = { ...action, error };
   if (!error) action.done?.();

@@ -4,7 +4,7 @@ import { h } from './dom.js';
 import { icon } from './icons.js';
 import { age, failure, href, more, section, taskLink, text } from './parts.js';
 import { read, update } from './store.js';
-import { agents, board, cases, reservedBy, running, status } from './workspace.js';
+import { agents, board, cases, coordinatorIsElsewhere, reservedBy, running, status } from './workspace.js';
 
 const AGENTS_SHOWN = 8;
 const HOLDINGS_SHOWN = 4;
@@ -14,6 +14,8 @@ const state = { all: false };
 const isQuiet = one => one.state !== 'alive';
 /** @param {Agent} one */
 const isStuck = one => isQuiet(one) && one.tasks > 0;
+/** @param {Agent} one */
+const isElsewhere = one => one.replica !== '' && one.replica !== status().data?.name;
 /** @param {Agent} one */
 const caseOf = ({ agent }) =>
   cases().find(({ evidence: { operation } }) => (operation?.holder || operation?.asked_by) === agent);
@@ -46,7 +48,6 @@ function holdings({ agent, tasks, claimed_at, status: report }) {
 function row(one) {
   const waits = caseOf(one);
   const attempt = running().find(({ job }) => job === one.agent);
-  const elsewhere = one.replica && one.replica !== status().data?.name;
   return h(
     'li',
     { key: `${one.agent}@${one.replica}` },
@@ -54,7 +55,7 @@ function row(one) {
       'p.name',
       {},
       h('a.cut', { href: href({ agent: one.agent }) }, text(one.agent)),
-      elsewhere && h('span.soft.cut', {}, 'on ', text(one.replica)),
+      isElsewhere(one) && h('span.soft.cut', {}, 'on ', text(one.replica)),
       h(
         'span.end',
         { class: isStuck(one) ? 'you' : 'soft' },
@@ -75,6 +76,14 @@ function row(one) {
   );
 }
 
+/** What this replica cannot know.
+ * @param {Agent[]} shown */
+function caveats(shown) {
+  const lag = 'Agents on other replicas are shown as of the last sync.';
+  if (coordinatorIsElsewhere()) return h('p.soft', {}, 'Claims and runs are known only on the coordinator. ', lag);
+  return shown.some(isElsewhere) && h('p.soft', {}, lag);
+}
+
 export function agentsSection() {
   const { data, error } = read('agent list');
   const sorted = [...agents()].sort(
@@ -89,7 +98,8 @@ export function agentsSection() {
     h('ul', {}, (state.all ? sorted : sorted.slice(0, AGENTS_SHOWN)).map(row)),
     data &&
       sorted.length === 0 &&
-      h('p.soft', {}, 'No agent is active. An agent appears here once it starts a session or claims a task.'),
+      h('p.soft', {}, 'No agent is active here. An agent appears here once it starts a session or claims a task.'),
+    caveats(sorted),
     rest > 0 && more(state.all ? 'Fewer' : `${rest} more`, () => update(state, { all: !state.all })),
     h(
       'datalist',

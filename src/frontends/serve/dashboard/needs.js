@@ -6,10 +6,21 @@ import { find, h } from './dom.js';
 import { evidence } from './evidence.js';
 import { icon } from './icons.js';
 import { age, count, failure, group, href, more, phone, section, taskLink, text, time, withCode } from './parts.js';
-import { stalledDetails, stalledItems, stalledRow } from './stalled.js';
+import { blocksWork, isSameItem, stalledDetails, stalledItems, stalledRow } from './stalled.js';
 import { stepList } from './steps.js';
-import { draw, read, update } from './store.js';
-import { agents, cases, limits, needsCount, pending, stalled, status, taskOf, titleOf } from './workspace.js';
+import { draw, read, readOnce, update } from './store.js';
+import {
+  agents,
+  cases,
+  coordinatorIsElsewhere,
+  limits,
+  needsCount,
+  pending,
+  stalled,
+  status,
+  taskOf,
+  titleOf,
+} from './workspace.js';
 
 /** A click must not answer a case that has just appeared under the pointer. */
 const GUARD_MS = 700;
@@ -46,13 +57,15 @@ const KINDS = {
 };
 
 const state = {
-  /** A pending item stays open even if it is settled elsewhere. @type {Need | undefined} */
+  /** An item stays open even if it is settled elsewhere. @type {Need | undefined} */
   open: undefined,
   /** The list does not change while the pointer moves over it. @type {Need[] | undefined} */
   frozen: undefined,
   thaw: 0,
   /** The case that this page has answered, until the list lacks it. @type {Need | undefined} */
   answered: undefined,
+  /** Whether the open item has outlasted an answer. */
+  persists: false,
   /** The id that a link asks for. */
   linked: '',
   /** While this timer runs, no answer counts. */
@@ -63,18 +76,25 @@ const state = {
 const isStalled = one => 'tasks' in one;
 
 /** The id of a conflict comes back with the next conflict of that value.
- * @param {Need} one */
-const identity = one => (isStalled(one) ? one.id : `${one.id} ${one.since} ${one.evidence.exact_id}`);
+ * @param {Case} one */
+const identity = one => `${one.id} ${one.since} ${one.evidence.exact_id}`;
 
 /** @param {Need} one @param {Need | undefined} other */
-const same = (one, other) => other !== undefined && identity(one) === identity(other);
+function same(one, other) {
+  if (other === undefined) return false;
+  if (isStalled(one)) return isStalled(other) && isSameItem(one, other);
+  return !isStalled(other) && identity(one) === identity(other);
+}
 
 /** @param {Need} one */
-const isBlocking = one => isStalled(one) || one.blocking;
+const isBlocking = one => (isStalled(one) ? blocksWork(one) : one.blocking);
 
 /** In the order of the list.
  * @returns {Need[]} */
-const needs = () => [...cases().filter(isBlocking), ...stalledItems(), ...cases().filter(one => !isBlocking(one))];
+function needs() {
+  const all = [...cases(), ...stalledItems()];
+  return [...all.filter(isBlocking), ...all.filter(one => !isBlocking(one))];
+}
 
 const unanswered = () => needs().filter(one => !same(one, state.answered));
 
@@ -87,7 +107,7 @@ function guard() {
 function choose(one) {
   if (phone.matches) guard();
   if (refusalAt('case')) forget('case');
-  update(state, { open: one });
+  update(state, { open: one, persists: false });
   find('.case-row[aria-expanded=true]')?.focus();
 }
 
@@ -102,11 +122,26 @@ export function stepCase(by) {
 }
 
 /** @param {Need} one */
-function moveOn(one) {
+async function stillNeedsYou(one) {
+  if (!isStalled(one)) return same(one, (await readOnce('pending', ['--', one.id])).data?.case ?? undefined);
+
+  const [{ seq, cause }] = one.tasks;
+  return (await readOnce('show', ['--', String(seq)])).data?.diagnosis?.cause === cause;
+}
+
+/** An answer may succeed and leave the cause, as a limit that is still too low does. Then its item comes back.
+ * @param {Need} one */
+async function moveOn(one) {
   const index = needs().findIndex(other => same(other, one));
   Object.assign(state, { answered: one, frozen: undefined });
   guard();
   choose(phone.matches ? undefined : unanswered()[index]);
+
+  if (!(await stillNeedsYou(one)) || state.answered !== one) return;
+  state.answered = undefined;
+  guard();
+  choose(one);
+  update(state, { persists: true });
 }
 
 /** Brings the open case up to date with the list. */
@@ -115,17 +150,16 @@ function follow() {
   if (!state.guarded && !needs().some(one => same(one, state.answered))) state.answered = undefined;
   const list = unanswered();
   const current = list.find(one => one.id === state.linked) ?? list.find(one => same(one, state.open));
-  // A stalled task has no answer to report, so it just leaves.
-  const stays = state.open !== undefined && !isStalled(state.open);
-  state.open = current ?? (stays ? state.open : undefined);
+  if (current && !same(current, state.open)) state.persists = false;
+  state.open = current ?? state.open;
   state.linked = '';
   if (state.open || phone.matches || list.length === 0) return;
   state.open = list[0];
   guard();
 }
 
-/** @param {Case} one @param {Reads['pending']} fate */
-function settled(one, { settled: entry, case: newer }) {
+/** @param {Need} one @param {View} news What has become of it. @param {Case | null} [newer] */
+function settled(one, news, newer) {
   const refused = refusalAt('case');
   const late = refused && refused.code !== 'outcome_unknown';
   const over = late ? 'Your answer came too late. ' : 'This no longer needs you. ';
@@ -138,7 +172,7 @@ function settled(one, { settled: entry, case: newer }) {
       {},
       h('b', {}, newer ? 'The values have changed. ' : over),
       newer && late && 'Your answer did not count.',
-      entry && [text(entry.text), ', ', time(entry.time)],
+      news,
     ),
     more(newer ? 'Show them' : 'Next', () => choose(newer ?? undefined)),
   );
@@ -160,15 +194,26 @@ function heldUp(one) {
   );
 }
 
+/** Why the last answer has not settled the open item. */
+function setback() {
+  const persists =
+    state.persists && h('p.notice.warn', { role: 'status' }, 'The command ran, but this still needs you.');
+  return failure(refusalAt('case')) ?? persists;
+}
+
 /** @param {StalledItem} one */
 function stalledArticle(one) {
-  const steps = stepList(one.tasks[0].steps, { place: 'case', disabled: state.guarded !== 0, done: () => moveOn(one) });
+  const [first] = one.tasks;
+  // As a case can, it may leave the list because others have moved in front of it.
+  const isListed = stalledItems().some(other => same(other, one));
+  const task = isListed ? undefined : read('show', ['--', String(first.seq)]).data;
+  const gone = task && task.diagnosis?.cause !== first.cause;
+  const steps = stepList(first, { place: 'case', disabled: state.guarded !== 0, done: () => moveOn(one) });
   return h(
     'article',
     { key: one.id, 'aria-label': 'Stalled task' },
     stalledDetails(one),
-    steps,
-    failure(refusalAt('case')),
+    gone ? settled(one, text(`Task ${task.seq} is now ${task.state}.`)) : [steps, setback()],
   );
 }
 
@@ -179,6 +224,7 @@ function article(one) {
   // A case can also leave the list because others have moved in front of it.
   const fate = cases().some(other => same(other, one)) ? undefined : read('pending', ['--', one.id]).data;
   const gone = fate && !same(one, fate.case ?? undefined);
+  const news = fate?.settled && [text(fate.settled.text), ', ', time(fate.settled.time)];
   return h(
     'article',
     { key: one.id, 'aria-label': 'Pending item' },
@@ -191,7 +237,7 @@ function article(one) {
     ),
     heldUp(one),
     evidence(one),
-    gone ? settled(one, fate) : [answers(one, state.guarded !== 0, () => moveOn(one)), failure(refusalAt('case'))],
+    gone ? settled(one, news, fate.case) : [answers(one, state.guarded !== 0, () => moveOn(one)), setback()],
   );
 }
 
@@ -226,6 +272,11 @@ const note = (title, advice, words) => h('div.calm', {}, h('b', {}, title), h('p
 
 /** In place of an empty list. */
 function calm() {
+  if (coordinatorIsElsewhere()) {
+    const advice = 'Agents take tasks on the coordinator, and more may be pending there. To find it:';
+    return note('Nothing needs you on this replica.', advice, ['coordinator', 'show']);
+  }
+
   const { run, tasks } = status().data ?? {};
   const someoneWorks = run?.active || agents().some(one => one.state === 'alive');
   if (tasks?.ready && !someoneWorks) {

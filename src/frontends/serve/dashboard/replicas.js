@@ -1,8 +1,13 @@
 // "Replicas": when each one last synced. A workspace that is not shared has no such section.
 
 import { h } from './dom.js';
-import { count, duration, section, text } from './parts.js';
+import { age, count, duration, section, text } from './parts.js';
 import { status } from './workspace.js';
+
+/** @param {Backlog} backlog */
+const failedSync = ({ remote, failed_at, failure }) =>
+  failed_at &&
+  h('p.bad', {}, 'The last sync with ', text(remote), ` failed ${age(failed_at)} ago: `, text(failure ?? ''));
 
 /** @param {Reads['status']} all @param {Replica} one */
 function row({ stats, unsent }, { id, name, self }) {
@@ -18,6 +23,7 @@ function row({ stats, unsent }, { id, name, self }) {
       self && h('span.soft', {}, 'this one'),
       h('span.end', {}, sync ? `synced ${duration(sync.age_ms)} ago` : 'no sync known'),
     ),
+    self && unsent.map(failedSync),
     unsentRecords > 0 && h('p.soft', {}, `${count(unsentRecords, 'record')} not sent yet`),
   );
 }

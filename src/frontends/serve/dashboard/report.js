@@ -84,6 +84,7 @@ function figures(report) {
   const { time } = report;
   const rows = details([
     ['Cost', cost(report)],
+    ['Still set aside', report.set_aside && text(amounts(report.set_aside))],
     ['Work', span(time.work_ms)],
     ['Checks', span(time.check_ms)],
     ['Pauses', span(time.pause_ms)],

@@ -3,7 +3,7 @@
 import { commandLine } from './actions.js';
 import { h } from './dom.js';
 import { markdown } from './markdown.js';
-import { capital, changeSize, group, href, more, sentence, taskLink, text, withCode } from './parts.js';
+import { block, capital, changeSize, group, href, more, sentence, taskLink, text, withCode } from './parts.js';
 import { partLinks, reviewInOrder } from './review.js';
 import { update } from './store.js';
 
@@ -49,7 +49,7 @@ function endedRow(task) {
   return [
     h('div.report-row', {}, taskLink(task), h('p.holds', {}, partLinks(String(task.seq)))),
     task.summary && markdown(task.summary),
-    task.reason && markdown(task.reason),
+    task.reason && block(task.reason),
     task.last_words && h('div.last-words', {}, h('span.soft', {}, 'Last words: '), markdown(task.last_words)),
     h('p.soft', {}, text(notes.filter(Boolean).join(' · '))),
     advice(task.steps?.[0]),

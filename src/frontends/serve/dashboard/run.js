@@ -9,7 +9,9 @@ import { status } from './workspace.js';
 /** The causes of tasks that are on their way. */
 const MOVING = ['running', 'merging'];
 /** In the order of the bar. */
-const TONES = ['done', 'failed', 'needs-you', 'moving', 'to-do'];
+const TONES = ['done', 'failed', 'cancelled', 'needs-you', 'moving', 'to-do'];
+/** Neighbours of one tone take turns with this many shades. */
+const SHADES = 3;
 
 /** What changes if a report may have changed. Only an active run adds costs. */
 export function reportSigns() {
@@ -48,38 +50,70 @@ function toneOf({ cause, needs_you }) {
   return MOVING.includes(cause) ? 'moving' : 'to-do';
 }
 
-/** Each task of the report but the cancelled ones is in one part.
+/** Each task of the report is in one part.
  * @param {PeriodReport} report */
-function partsOf({ done, failed, causes = [] }) {
+function partsOf({ done, failed, cancelled, causes = [] }) {
   const groups = causes.map(group => ({ label: group.heading, count: group.count, tone: toneOf(group) }));
   const ended = [
     { label: 'Done', count: done.count, tone: 'done' },
     { label: 'Failed', count: failed.count, tone: 'failed' },
+    { label: 'Cancelled', count: cancelled.count, tone: 'cancelled' },
   ];
   const parts = [...ended, ...groups].filter(part => part.count > 0);
   return parts.sort((a, b) => TONES.indexOf(a.tone) - TONES.indexOf(b.tone));
 }
 
+/** The ended tasks are those of the run, but the unfinished ones are all that the workspace has.
+ * @param {PeriodReport} report */
+function counts({ done, failed, cancelled, causes = [] }) {
+  const unfinished = causes.reduce((sum, group) => sum + group.count, 0);
+  return [
+    h(
+      'span',
+      {},
+      h('b', {}, count(done.count, 'task')),
+      ' done',
+      failed.count > 0 && `, ${failed.count.toLocaleString('en')} failed`,
+      cancelled.count > 0 && `, ${cancelled.count.toLocaleString('en')} cancelled`,
+    ),
+    unfinished > 0 && h('span', {}, h('b', {}, unfinished.toLocaleString('en')), ' unfinished in the workspace'),
+  ];
+}
+
+/** What is set aside may yet be spent, so with it the cost is not final.
+ * @param {PeriodReport} report */
+function costs({ cost_totals, set_aside, run }) {
+  const isFinal = !run?.active && !set_aside;
+  return [
+    cost_totals?.length
+      ? h('span', {}, h('b', {}, text(amounts(cost_totals))), isFinal ? ' in total' : ' so far')
+      : null,
+    set_aside && h('span', {}, h('b', {}, text(amounts(set_aside))), ' still set aside'),
+  ];
+}
+
 /** @param {PeriodReport} report */
 function progress(report) {
   const parts = partsOf(report);
-  const total = parts.reduce((sum, part) => sum + part.count, 0);
-  const cost = amounts(report.cost_totals);
   const remarks = [report.remarks, report.unchecked, report.no_code, report.not_landed].some(Boolean);
 
-  const bar = parts.map(part => h('span', { 'data-tone': part.tone, style: { flexGrow: part.count } }));
-  const legend = parts.map(part =>
-    h('li', { 'data-tone': part.tone }, capital(part.label), ' ', h('b', {}, part.count.toLocaleString('en'))),
+  const colours = parts.map(({ tone }, index) => ({
+    'data-tone': tone,
+    'data-shade': (index - parts.findIndex(part => part.tone === tone)) % SHADES,
+  }));
+  const bar = parts.map((part, index) => h('span', { ...colours[index], style: { flexGrow: part.count } }));
+  const legend = parts.map((part, index) =>
+    h('li', colours[index], capital(part.label), ' ', h('b', {}, part.count.toLocaleString('en'))),
   );
   return [
     h(
       'p.totals',
       {},
-      h('span', {}, h('b', {}, report.done.count.toLocaleString('en')), ` of ${count(total, 'task')} done`),
-      cost && h('span', {}, h('b', {}, text(cost)), report.run?.active ? ' so far' : ' in total'),
+      counts(report),
+      costs(report),
       remarks && h('a.link', { href: '#report' }, 'Some work is worth a look'),
     ),
-    total > 0 && [h('div.progress', { 'aria-hidden': true }, bar), h('ul.progress-legend', {}, legend)],
+    parts.length > 0 && [h('div.progress', { 'aria-hidden': true }, bar), h('ul.progress-legend', {}, legend)],
   ];
 }
 

@@ -3,7 +3,7 @@
 import { h } from './dom.js';
 import { icon } from './icons.js';
 import { count, href, sentence, taskLink, text } from './parts.js';
-import { stalled } from './workspace.js';
+import { board, stalled } from './workspace.js';
 
 /** A pause stalls many tasks in the same way. They form one item.
  * @returns {StalledItem[]} */
@@ -15,6 +15,25 @@ export function stalledItems() {
     groups.set(key, [...(groups.get(key) ?? []), task]);
   }
   return [...groups.values()].map(tasks => ({ id: `${tasks[0].cause} ${tasks[0].seq}`, tasks }));
+}
+
+/** Tasks may join or leave an item, and it is still the same one.
+ * @param {StalledItem} one @param {StalledItem} other */
+export function isSameItem(one, other) {
+  const sharesTask = one.tasks.some(task => other.tasks.some(({ seq }) => seq === task.seq));
+  return sharesTask && one.tasks[0].cause === other.tasks[0].cause;
+}
+
+/** A hold is deliberate, so it blocks work only if another task waits for it. In doubt, it counts as blocking.
+ * @param {StalledItem} item */
+export function blocksWork({ tasks: [{ seq, cause }] }) {
+  const { waiting, stopped } = board().data ?? {};
+  const held = stopped?.tasks.find(task => task.seq === seq);
+  if (cause !== 'on_hold' || !held || !waiting) return true;
+
+  const isCut = waiting.count > waiting.tasks.length;
+  const isInGroup = held.group || held.parent !== null;
+  return isCut || isInGroup || waiting.tasks.some(task => task.depends.includes(seq));
 }
 
 /** @param {StalledItem} item */

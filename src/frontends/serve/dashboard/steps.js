@@ -3,7 +3,8 @@
 import { button, commandLine } from './actions.js';
 import { h } from './dom.js';
 import { bound, discard, draft } from './fields.js';
-import { capital, href, withCode } from './parts.js';
+import { capital, href, text, withCode } from './parts.js';
+import { read, readOnce } from './store.js';
 
 /** The commands of steps that the server runs. */
 const ACTIONS = 'accept add assign budget cancel dep landing reject release reopen reply resume update'.split(' ');
@@ -11,7 +12,7 @@ const ACTIONS = 'accept add assign budget cancel dep landing reject release reop
 const PLACEHOLDERS = new Map([
   ['TEXT', 'Your text'],
   ['TITLE', 'Title'],
-  ['AMOUNT', 'Amount'],
+  ['AMOUNT', 'New total limit'],
 ]);
 
 /** Only a terminal can approve changes to guarded files.
@@ -40,14 +41,41 @@ export function terminalStep(step) {
 
 /** @typedef {{place: 'case' | 'sheet', disabled?: boolean, done?: () => void}} StepOptions */
 
-/** @param {NextStep} step @param {number} number Its key. @param {StepOptions} options */
-function stepButton(step, number, { place, disabled, done }) {
+/** A step's command works in other states too, and the dashboard may be behind. So this reads the task again.
+ * @param {Diagnosis} shown @returns {Promise<Failure | undefined>} */
+async function refuseIfChanged({ seq, cause }) {
+  const { data: task, error } = await readOnce('show', ['--', String(seq)]);
+  if (!task) return error;
+  if (task.diagnosis?.cause === cause) return undefined;
+  return { code: 'changed', message: `task ${seq} has changed, and is now ${task.state}`, hint: 'nothing was done' };
+}
+
+/** The limit of the whole budget, not one for some agents or tasks.
+ * @param {string} name */
+function presentLimit(name) {
+  const budget = read('budget').data?.budgets.find(one => one.name === name && !one.agents && !one.tasks);
+  if (!budget) return null;
+
+  const period = budget.per === 'total' ? '' : ` per ${budget.per}`;
+  return text(` (now ${budget.limit} ${budget.unit}${period})`);
+}
+
+/** @param {string[]} argv @param {string} label @param {Record<string, string>} form */
+function stepInput(argv, label, form) {
+  const props = { ...bound(form, 'text'), required: true };
+  if (argv[0] !== 'budget') return h('input', { ...props, 'aria-label': label, placeholder: label });
+
+  // An amount could be taken for an increase, so its label stays in view.
+  return h('label', {}, h('span', {}, label, presentLimit(argv[2])), h('input', props));
+}
+
+/** @param {Diagnosis} diagnosis @param {NextStep} step @param {number} number Its key. @param {StepOptions} options */
+function stepButton(diagnosis, step, number, { place, disabled, done }) {
   const argv = step.argv ?? [];
   const form = draft(step.command);
   const blank = argv.findLastIndex(word => PLACEHOLDERS.has(word));
   const label = PLACEHOLDERS.get(argv[blank]);
-  const input =
-    label && h('input', { ...bound(form, 'text'), 'aria-label': label, placeholder: label, required: true });
+  const input = label && stepInput(argv, label, form);
   const words = argv.map((word, index) => (index === blank && form.text ? { text: form.text } : word));
 
   function succeeded() {
@@ -56,14 +84,16 @@ function stepButton(step, number, { place, disabled, done }) {
   }
 
   const key = h('kbd', { 'aria-hidden': true }, number);
-  return button([key, h('span', {}, labelOf(step))], { place, words, done: succeeded }, { input, disabled });
+  const action = { place, words, check: () => refuseIfChanged(diagnosis), done: succeeded };
+  return button([key, h('span', {}, labelOf(step))], action, { input, disabled });
 }
 
-/** @param {NextStep[]} steps @param {StepOptions} options */
-export function stepList(steps, options) {
+/** @param {Diagnosis} diagnosis @param {StepOptions} options */
+export function stepList(diagnosis, options) {
+  const { steps } = diagnosis;
   const buttons = steps.filter(step => !needsTerminal(step));
   const views = steps.map(step =>
-    needsTerminal(step) ? terminalStep(step) : stepButton(step, buttons.indexOf(step) + 1, options),
+    needsTerminal(step) ? terminalStep(step) : stepButton(diagnosis, step, buttons.indexOf(step) + 1, options),
   );
   return steps.length > 0 && h('div.decide', { id: `${options.place}-answers` }, views);
 }

@@ -110,9 +110,10 @@ function waitsForYou(task) {
 /** The answers to a pending item cover most steps, but not a fix by hand.
  * @param {WholeTask} task */
 function nextSteps(task) {
-  const steps = task.diagnosis?.steps ?? [];
-  if (!ownCase(task)) return stepList(steps, { place: 'sheet', done: keepFocus });
+  if (!task.diagnosis) return null;
+  if (!ownCase(task)) return stepList(task.diagnosis, { place: 'sheet', done: keepFocus });
 
+  const { steps } = task.diagnosis;
   const offered = offeredCommands(task);
   return steps.filter(step => needsTerminal(step) && !offered.includes(step.argv?.[0] ?? '')).map(terminalStep);
 }

@@ -9,7 +9,7 @@ import { landingQueue } from './landing.js';
 import { capital, clock, count, failure, group, href, more, phone, section, taskLink, text } from './parts.js';
 import { pauseButton, pauseNotices } from './pauses.js';
 import { read, update } from './store.js';
-import { board, caseBefore, limits, openCount } from './workspace.js';
+import { board, caseBefore, coordinatorIsElsewhere, limits, openCount } from './workspace.js';
 
 /** The title of an empty column. @type {Record<Column, string>} */
 const TITLES = { waiting: 'Waiting', ready: 'Ready', claimed: 'Claimed', stopped: 'Held', closed: 'Done' };
@@ -113,6 +113,7 @@ function column(columns, name) {
   const length = lengths[name] ?? (phone.matches || name === 'closed' || name === 'stopped' ? 4 : FIRST_CARDS);
   const list = (name === 'ready' && drag.among) || columns[name].tasks;
   const rest = columns[name].count - length;
+  const isUnknown = name === 'claimed' && coordinatorIsElsewhere();
   function extend() {
     limits.board = Math.max(limits.board, length + MORE_CARDS);
     update(lengths, { [name]: length + MORE_CARDS });
@@ -120,7 +121,7 @@ function column(columns, name) {
   return h(
     'div.column',
     { id: name },
-    group(titleOf(columns, name), columns[name].count),
+    group(titleOf(columns, name), isUnknown ? undefined : columns[name].count),
     h(
       'ul',
       {},
@@ -128,7 +129,7 @@ function column(columns, name) {
         .slice(0, length)
         .map(task => h('li', { key: task.seq, ...(name === 'ready' && movable(list, task)) }, card(task, name))),
     ),
-    list.length === 0 && h('p.soft', {}, 'None'),
+    isUnknown ? h('p.soft', {}, 'Known only on the coordinator') : list.length === 0 && h('p.soft', {}, 'None'),
     rest > 0 && more(`${rest.toLocaleString('en')} more`, extend),
     length > MORE_CARDS && more('Fewer', () => update(lengths, { [name]: undefined })),
   );

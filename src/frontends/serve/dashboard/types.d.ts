@@ -248,6 +248,25 @@ interface Replica {
   self: boolean;
 }
 
+interface Backlog {
+  remote: string;
+  records: number;
+  failed_at: string | null;
+  failure: string | null;
+}
+
+interface Budget {
+  name: string;
+  agents: string;
+  tasks: string;
+  limit: string;
+  unit: string;
+  per: string;
+  text: string;
+  low: boolean;
+  frozen: boolean;
+}
+
 interface Pause {
   channel: string | null;
   by: string;
@@ -322,6 +341,7 @@ interface PeriodReport {
   not_landed?: TaskNumbers;
   costs: (Amount & { budget: string })[];
   cost_totals?: Amount[];
+  set_aside?: Amount[];
   remarks?: { count: number; tasks: { seq: TaskId; text: string }[] };
   attempts: number;
   time: Record<'work_ms' | 'check_ms' | 'pause_ms' | 'wait_ms' | 'job_ms', number>;
@@ -351,10 +371,11 @@ interface Reads {
     stalled?: { count: number };
     run?: Run;
     replicas: Replica[];
-    unsent: { records: number }[];
+    unsent: Backlog[];
     stats: { syncs: { id: string; age_ms: number }[] };
   };
-  budget: { budgets: { name: string; text: string; low: boolean; frozen: boolean }[] };
+  'coordinator show': { here: boolean; remote?: string };
+  budget: { budgets: Budget[] };
   pending: {
     cases: Case[];
     total: number;

@@ -14,6 +14,15 @@ export const stalled = () => pending().data?.stalled?.tasks ?? [];
 export const agents = () => read('agent list').data?.agents.filter(one => one.state !== 'gone' || one.tasks > 0) ?? [];
 export const board = () => read('board', [`--limit=${limits.board}`], 'board');
 
+/** Whether claims and runs are unknown here. In a cluster, or with the ledger on a Git remote, all replicas know them. */
+export function coordinatorIsElsewhere() {
+  const { cluster, replicas = [] } = status().data ?? {};
+  if (cluster || replicas.every(one => one.self)) return false;
+
+  const coordinator = read('coordinator show').data;
+  return coordinator !== undefined && !coordinator.here && !coordinator.remote;
+}
+
 /** How many pending items and stalled tasks there are. */
 export function needsCount() {
   const { total = 0, stalled } = pending().data ?? {};
