@@ -6,6 +6,7 @@
  * is lost or torn, the agent does not count as ended, and the terms of its claims decide.
  */
 #include "api/coordination/agent_heartbeats.h"
+#include "base/os/utf8_snprintf.h"
 
 #include "api/coordination/claims.h"
 #include "base/os/job_note.h"
@@ -168,8 +169,8 @@ static strata_presence described(int state, uint64_t since_ms, uint64_t now_ms, 
     size_t i = 0;
     while (units[i].seconds > 1 && seconds < 2 * units[i].seconds)
         i++;
-    snprintf(p.text, sizeof p.text, "%s %" PRIu64 " %s%s", before, seconds / units[i].seconds,
-             units[i].name, after);
+    st_format_whole(p.text, sizeof p.text, "%s %" PRIu64 " %s%s", before,
+                    seconds / units[i].seconds, units[i].name, after);
     return p;
 }
 
