@@ -71,7 +71,9 @@ static int diagnose(const struct action_call *call, const char *id, json_t **out
     ST_AUTO(diagnoser_release) struct diagnoser d = {.s = call->s};
     struct task_facts facts = task_facts_of(&t);
     int code = task_diagnose(&d, &facts, out);
-    if (*out != NULL && task_caller_is_agent(call))
+
+    bool is_text_for_agent = call->out != NULL && task_caller_is_agent(call);
+    if (*out != NULL && is_text_for_agent)
         (void)json_array_clear(json_object_get(*out, "steps"));
     return code;
 }

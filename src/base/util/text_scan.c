@@ -4,6 +4,8 @@
 #include <stdarg.h>
 #include <stdio.h>
 
+#include <strings.h>
+
 struct st_buf st_buf_new(void)
 {
     return (struct st_buf){.alloc = st_alloc_libc()};
@@ -38,6 +40,14 @@ struct st_str st_text_from(struct st_str s, size_t size)
 const char *st_text_find(struct st_str s, const char *wanted)
 {
     return s.n > 0 ? memmem(s.p, s.n, wanted, strlen(wanted)) : NULL;
+}
+
+bool st_text_is_one_of(struct st_str s, const char *const *words)
+{
+    for (; *words != NULL; words++)
+        if (s.n == strlen(*words) && strncasecmp(s.p, *words, s.n) == 0)
+            return true;
+    return false;
 }
 
 struct st_str st_text_cut(struct st_str s, size_t size)

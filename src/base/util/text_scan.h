@@ -16,6 +16,8 @@ static inline bool st_text_starts(struct st_str s, const char *prefix)
 }
 /* The first place of `wanted`; NULL. */
 const char *st_text_find(struct st_str s, const char *wanted);
+/* Whether the text equals one of the words, in any ASCII case. The list ends with NULL. */
+bool st_text_is_one_of(struct st_str s, const char *const *words);
 /* At most `size` bytes, cut between two characters. */
 struct st_str st_text_cut(struct st_str s, size_t size);
 /* From the start of one part of a text to the end of a later part. */

@@ -3,7 +3,6 @@
 
 #include "base/os/file_io.h"
 #include "base/util/text_scan.h"
-#include "engine/markdown/task_words.h"
 #include "engine/merge/checkboxes.h"
 
 #include <ctype.h>
@@ -23,12 +22,18 @@ static bool is_numeral(struct st_str word)
     return st_text_trim(word, "0123456789.").n == 0;
 }
 
+static bool announces_number(struct st_str word)
+{
+    static const char *const nouns[] = {"task", "subtask", "step", "phase", NULL};
+    return st_text_is_one_of(word, nouns);
+}
+
 /* A bare number may be a word of the title, as in "404 page". So it needs a further sign. */
 static struct st_str take_number(struct st_str *title)
 {
     struct st_str rest = *title;
     struct st_str word = st_take_until(&rest, ' ');
-    bool is_announced = st_word_in(st_text_trim(word, MARKS), "task,subtask,step,phase");
+    bool is_announced = announces_number(st_text_trim(word, MARKS));
     if (is_announced)
         word = st_take_until(&rest, ' ');
 

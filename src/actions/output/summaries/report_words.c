@@ -86,10 +86,7 @@ static bool is_empty_heading(struct st_str heading)
 {
     static const char *const words[] = {"summary", "overview", "result", "summary of changes",
                                         NULL};
-    for (const char *const *word = words; *word != NULL; word++)
-        if (heading.n == strlen(*word) && strncasecmp(heading.p, *word, heading.n) == 0)
-            return true;
-    return false;
+    return st_text_is_one_of(heading, words);
 }
 
 struct out_excerpt report_summary_of(struct st_str result)
