@@ -6,10 +6,10 @@
  * is lost or torn, the agent does not count as ended, and the terms of its claims decide.
  */
 #include "api/coordination/agent_heartbeats.h"
-#include "base/os/utf8_snprintf.h"
 
 #include "api/coordination/claims.h"
 #include "base/os/job_note.h"
+#include "base/os/utf8_snprintf.h"
 
 #include <errno.h>
 #include <inttypes.h>

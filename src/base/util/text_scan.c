@@ -3,7 +3,6 @@
 
 #include <stdarg.h>
 #include <stdio.h>
-
 #include <strings.h>
 
 struct st_buf st_buf_new(void)

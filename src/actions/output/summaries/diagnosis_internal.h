@@ -10,10 +10,13 @@ json_t *diagnosis_new(const struct task_facts *t, enum task_cause cause, json_t 
 void diagnosis_add_step_words(json_t *diagnosis, const char *label, const char *const *words);
 #define DIAGNOSIS_ADD_STEP(diagnosis, label, ...)                                                  \
     diagnosis_add_step_words(diagnosis, label, (const char *const[]){__VA_ARGS__, NULL})
+void diagnosis_add_cancel_step(json_t *diagnosis, const struct task_facts *t);
 
+/* For a task in the stage "landing", once the workspace is read. */
+int diagnose_landing(struct diagnoser *d, const struct task_facts *t, json_t **out);
 /* For a task in the stage "waiting". */
 int diagnose_waiting(struct diagnoser *d, const struct task_facts *t, json_t **out);
-/* For a task in any other stage. */
+/* For a task that does not wait for others. */
 int diagnose_own_cause(struct diagnoser *d, const struct task_facts *t, json_t **out);
 
 #endif

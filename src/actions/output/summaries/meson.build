@@ -1,5 +1,6 @@
 program_sources += files(
   'diagnosis.c',
+  'diagnosis_landing.c',
   'diagnosis_lists.c',
   'diagnosis_waiting.c',
   'idle_advice.c',
