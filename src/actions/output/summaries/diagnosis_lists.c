@@ -6,8 +6,8 @@
 #include <sys/param.h>
 
 /* A waiting task rarely needs an operator, and a large plan has many. `status` and `pending` must stay quick,
- * so they read this many. The report reads all. */
-#define WAITING_READ_MAX 500
+ * so they read only a few, unless no task is ready, failed or held. The report reads all. */
+#define WAITING_READ_MAX 20
 
 static int count_state(void *counts, const strata_task *t)
 {
@@ -43,8 +43,11 @@ static int collect_candidates(struct diagnoser *d, struct task_facts_list *list)
     bool ready_tasks_may_stall = json_array_size(d->pauses) > 0 || d->empty_budget.text[0] != '\0';
     if (code == STRATA_OK && ready_tasks_may_stall)
         code = collect(d->s, STRATA_TASKS_READY, totals.available, list);
+
+    bool has_other_cause = totals.ready > 0 || totals.failed > 0 || totals.held > 0;
+    uint64_t waiting = has_other_cause ? MIN(totals.waiting, WAITING_READ_MAX) : totals.waiting;
     if (code == STRATA_OK)
-        code = collect(d->s, STRATA_TASKS_BLOCKED, MIN(totals.waiting, WAITING_READ_MAX), list);
+        code = collect(d->s, STRATA_TASKS_BLOCKED, waiting, list);
     return code;
 }
 
