@@ -176,7 +176,7 @@ report_after_slow_check() {
     land_on main
     report_after_slow_check
     json '.data.queue_delay_ms >= 12000 and .data.queue_delay_ms <= .data.time.check_ms'
-    "$STRATA_MORTAL" report | grep '^Queue: .* up by .* --check-jobs N'
+    "$STRATA_MORTAL" report | grep '^Queue: .* delayed the work by .* --check-jobs N'
 }
 
 @test "under pull requests, the report does not advise more checks at once" {

@@ -24,7 +24,7 @@ retries_are() { # retries_are TASK COUNT
         try 5 land
         has "$output" "$task: waits for its pull request $ADDRESS/$task"
         has "$(strata show $task)$(strata status)" "waits for its pull request $ADDRESS/$task"
-        has "$(strata report)" "$method  $ADDRESS/$task"
+        has "$(strata report)" "$method: waits for its pull request $ADDRESS/$task"
         try 0 landing list --json
         json ".data.queue[0].request | .state == \"waiting\" and .address == \"$ADDRESS/$task\""
 

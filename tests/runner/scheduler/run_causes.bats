@@ -135,7 +135,7 @@ END
     agent '[ "$N" -gt 1 ] || { '"$STOPS_AFTER_A_STEP"'; }; '"$SUCCEEDS"
     night 0 --retry-in 10ms
     try 0 report
-    has "$output" "10000 estimated-tokens, 500 tokens"
+    has "$output" "10000 estimated-tokens and 500 tokens"
 }
 
 @test "a budget counts that estimate, and its spend says so" {

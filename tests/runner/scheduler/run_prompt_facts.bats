@@ -56,10 +56,10 @@ has_both_ends() {
 
 @test "the report points out partial work" {
     add_tasks 2
-    agent 'touch "task-$T"; [ "$T" = 2 ] || printf "**Partial:** no rows are migrated\nMore.\n"'
+    agent 'touch "task-$T"; [ "$T" = 2 ] || printf "**Partial:** no rows are migrated.\nMore.\n"'
     night 0
     try 0 report --json
-    json '.data.remarks.tasks == [{seq: 1, kind: "partial", text: "is only partly finished, says its agent: no rows are migrated"}]'
+    json '.data.remarks.tasks == [{seq: 1, kind: "partial", text: "is only partly finished, says its agent: no rows are migrated. More."}]'
 }
 
 @test "it names no absent file, does not append to a changelog, and says how to report partial work" {
