@@ -240,7 +240,7 @@ check: [ -e file ]|in quotes
 check: ! grep TODO file|in quotes
 guard: *.mk|in quotes
 guard: ../x|would guard nothing
-folder: ../x|no folder
+folder: ../x|not a folder
 confine: ture|true or false
 check: a\033[2K|control character \x1b
 check: "a\\0b"|control character

@@ -97,7 +97,7 @@ outcomes_of() { # outcomes_of TASK
     [ "$(du -sk "$STATE/attempts" | cut -f1)" -lt 30000 ]
 
     "$STRATA" output 1 --attempt 1 | cut -c1-60 | grep -E 'FIRST|LAST|middle' >"$TOP/seen"
-    same "$(tr -d ' |\n' <"$TOP/seen")" "FIRSTnotethemiddleisnotkept:itwastoolongLAST"
+    same "$(tr -d ' |\n' <"$TOP/seen")" "FIRSTnotetheoutputwastoolong,soitsmiddlewasnotkeptLAST"
 
     "$STRATA" output 1 --attempt 1 --json >"$TOP/page"
     [ "$(wc -c <"$TOP/page")" -lt 200000 ]

@@ -335,7 +335,7 @@ ann on desk: api port = 1"
     try 0 status --json
     json '.data.tasks | .ready == 0 and .claimed == 2 and .deferred == 1'
     try 0 status
-    has "$output" "tasks      2 claimed, 1 waiting, 1 deferred, 1 held, 1 done, 1 failed, 1 cancelled"
+    has "$output" "tasks      2 claimed, 1 waiting, 1 deferred, 1 blocked, 1 done, 1 failed, 1 cancelled"
 }
 
 # --- reading a list of others ------------------------------------------------------------------------
