@@ -14,6 +14,7 @@
 
 #include <stdlib.h>
 
+#define CAN_WAIT   .needs_you = false
 #define NEEDS_YOU  .needs_you = true
 #define IS_PENDING .needs_you = true, .has_pending_item = true
 
@@ -39,17 +40,17 @@ const struct task_cause_row task_causes[TASK_CAUSES] = {
     [TASK_UNKNOWN_DEPENDENCY] = {"unknown_dependency", "Waiting for an unknown task", IS_PENDING},
     [TASK_NOT_SYNCED] = {"not_synced", "Waiting for another replica", NEEDS_YOU},
     [TASK_EMPTY_GROUP] = {"empty_group", "Groups without open subtasks", NEEDS_YOU},
-    [TASK_BLOCKED] = {"blocked", "Blocked by a task that needs you"},
-    [TASK_RUNNING] = {"running", "In progress"},
-    [TASK_MERGING] = {"merging", "In the merge queue"},
-    [TASK_SUBMITTED] = {"submitted", "Submitted to the merge queue"},
-    [TASK_DEFERRED] = {"deferred", "Starting later"},
-    [TASK_ASSIGNED] = {"assigned", "Assigned to an agent"},
-    [TASK_READY] = {"ready", "Ready to start"},
-    [TASK_WAITING] = {"waiting", "Waiting for other tasks"},
-    [TASK_NOT_ARRIVED] = {"not_arrived", "Waiting for a task of another replica"},
-    [TASK_DUPLICATE] = {"duplicate", "Duplicates"},
-    [TASK_RECURRING] = {"recurring", "Recurring"},
+    [TASK_BLOCKED] = {"blocked", "Blocked by a task that needs you", CAN_WAIT},
+    [TASK_RUNNING] = {"running", "In progress", CAN_WAIT},
+    [TASK_MERGING] = {"merging", "In the merge queue", CAN_WAIT},
+    [TASK_SUBMITTED] = {"submitted", "Submitted to the merge queue", CAN_WAIT},
+    [TASK_DEFERRED] = {"deferred", "Starting later", CAN_WAIT},
+    [TASK_ASSIGNED] = {"assigned", "Assigned to an agent", CAN_WAIT},
+    [TASK_READY] = {"ready", "Ready to start", CAN_WAIT},
+    [TASK_WAITING] = {"waiting", "Waiting for other tasks", CAN_WAIT},
+    [TASK_NOT_ARRIVED] = {"not_arrived", "Waiting for a task of another replica", CAN_WAIT},
+    [TASK_DUPLICATE] = {"duplicate", "Duplicates", CAN_WAIT},
+    [TASK_RECURRING] = {"recurring", "Recurring", CAN_WAIT},
 };
 
 enum task_cause diagnosis_cause(const json_t *diagnosis)
