@@ -279,11 +279,11 @@ bool run_recorder_end(strata *s, struct run_recorder *recorder, const struct run
         return true;
 
     const struct run_record *run = &recorder->record;
-    bool is_early = other_active_run(s, recorder) != 0;
+    const char *work = ending->is_idle ? "idle" : "worked";
+    const char *order = other_active_run(s, recorder) != 0 ? "early" : "last";
     char text[RECORD_SIZE_MAX];
-    (void)snprintf(text, sizeof text, "%" PRIu64 " %s %s %s\n%s\n%s\n%s\n", run->ended_ms,
-                   ending->is_idle ? "idle" : "worked", is_early ? "early" : "last", ending->cause,
-                   ending->text, ending->hint, ending->budget);
+    (void)snprintf(text, sizeof text, "%" PRIu64 " %s %s %s\n%s\n%s\n%s\n", run->ended_ms, work,
+                   order, ending->cause, ending->text, ending->hint, ending->budget);
     bool is_stored = st_fd_write(recorder->fd, st_str_of(text));
     st_fd_close(&recorder->fd);
     if (is_stored)

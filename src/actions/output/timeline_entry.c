@@ -29,9 +29,11 @@ static json_t *entry_of(struct sentence x)
 {
     const char *verb = x.verb != NULL ? x.verb : x.action;
     const char *agent = x.passive ? "" : x.agent;
-    json_t *text = out_json_line("%s %s%s%s%s%s%s%s", noun_of(x.kind), x.name,
-                                 x.name[0] != '\0' ? " " : "", verb, agent[0] != '\0' ? " by " : "",
-                                 agent, x.detail[0] != '\0' ? ": " : "", x.detail);
+    const char *after_name = x.name[0] != '\0' ? " " : "";
+    const char *before_agent = agent[0] != '\0' ? " by " : "";
+    const char *before_detail = x.detail[0] != '\0' ? ": " : "";
+    json_t *text = out_json_line("%s %s%s%s%s%s%s%s", noun_of(x.kind), x.name, after_name, verb,
+                                 before_agent, agent, before_detail, x.detail);
     json_t *entry = json_pack("{s:s,s:o,s:s,s:s,s:s,s:s,s:o}", "id", x.id, "time",
                               out_json_time(x.time_ms), "kind", x.kind, "action", x.action, "agent",
                               agent, "replica", x.replica, "text", text);

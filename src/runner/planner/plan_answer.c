@@ -20,6 +20,8 @@
 #include "engine/merge/code_fences.h"
 #include "engine/merge/wording.h"
 
+#include <sys/param.h>
+
 void plan_fault(struct plan *p, const char *format, ...)
 {
     if (p->fault_count == PLAN_FAULTS_MAX)
@@ -157,7 +159,7 @@ static void read_range(struct plan *p, struct plan_part *part, struct st_str ran
 
     /* Models count from 0, or take the end of the last line for one more. Any other miscount leaves a gap. */
     if (is_sound && left.n == 0 && from <= to && to <= p->line_count + 1)
-        take_range(p, part, from > 0 ? from : 1, to <= p->line_count ? to : p->line_count);
+        take_range(p, part, MAX(from, 1), MIN(to, p->line_count));
     else
         plan_fault(p, "%s has the range `%.*s`, but the plan has the lines 1-%zu", part->name,
                    (int)st_text_cut(range, 40).n, range.p, p->line_count);
