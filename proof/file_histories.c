@@ -13,7 +13,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "api/files/tracked.h"
+#include "api/files/tracked/tracked.h"
 #include "base/util/alloc.h"
 #include "engine/markdown/text_edit.h"
 #include "support/memkv.h"

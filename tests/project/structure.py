@@ -25,6 +25,8 @@ PARTS = {
 ORDER = [str(PurePath(part, name)) for part, names in PARTS.items() for name in names.split()]
 # One record can carry operations of both layers, and one state machine applies it. So these count as engine/core.
 IN_CORE = ("engine/eventual", "engine/eventual/v0_1", "engine/causal")
+# One update brings views and tracked files up to date together. So these count as api/files.
+IN_FILES = ("api/files/views", "api/files/tracked", "api/files/merges")
 PURE = ("base/pure", "engine/core", "engine/strong/rules")
 # These reach a workspace through strata.h only, and through the headers for our own programs, which are not installed.
 FRONT = ("actions", "runner", "frontends")
@@ -55,6 +57,8 @@ PROSE = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])+'|"(?:\\.|[^"\\])*\"""", re.S)
 
 def folder(path: str) -> str:
     name = str(PurePath(path).parent)
+    if name in IN_FILES:
+        return "api/files"
     return "engine/core" if name in IN_CORE else name
 
 

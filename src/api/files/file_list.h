@@ -24,7 +24,7 @@
  * rendering  hash of the block that was last written or recorded (view.h)
  * content    checksum of the whole file as it was last looked at, hex; 0: never; 1: not since a restore
  * stamp      <size> <inode> <mtime ns> <ctime ns> <when it was looked at, ns>
- * base       tracked file: what it shows (api/files/tracked.h); empty: that is not known
+ * base       tracked file: what it shows (api/files/tracked/tracked.h); empty: that is not known
  * last line  of that text, as "cut" names it (engine/eventual/tracked_text.h)
  *
  * After a stamp or a <directory ns>, these may follow with spaces. Versions before 0.7.0 skip them:

@@ -1,7 +1,7 @@
 /*
  * files.c - finds and locks the views and tracked files of a work tree.
  */
-#include "api/files/tracked.h"
+#include "api/files/tracked/tracked.h"
 
 #include "api/tasks/task_duplicates.h"
 #include "base/os/path_names.h"

@@ -5,8 +5,8 @@
  */
 #include "api/coordination/claims.h"
 #include "api/files/inherited_files.h"
-#include "api/files/tracked_merge.h"
-#include "api/files/tracked_rules.h"
+#include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/tracked_rules.h"
 
 #include <stdio.h>
 

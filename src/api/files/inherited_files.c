@@ -14,8 +14,8 @@
 #include "api/files/inherited_files.h"
 
 #include "api/commits/git_task_tree.h"
-#include "api/files/adopted_queue.h"
-#include "api/files/tracked_rules.h"
+#include "api/files/tracked/tracked_rules.h"
+#include "api/files/views/adopted_queue.h"
 #include "base/os/trace.h"
 
 #include <stdio.h>

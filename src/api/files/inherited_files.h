@@ -2,7 +2,7 @@
 #ifndef ST_INHERITED_FILES_H
 #define ST_INHERITED_FILES_H
 
-#include "api/files/tracked.h"
+#include "api/files/tracked/tracked.h"
 
 /* For a work tree without a list of files. Takes the lock. */
 int st_files_inherit(strata *s);

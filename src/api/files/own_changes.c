@@ -7,7 +7,7 @@
  */
 #include "api/files/uncommitted.h"
 
-#include "api/files/adopted_queue.h"
+#include "api/files/views/adopted_queue.h"
 #include "base/os/path_names.h"
 #include "base/pure/text_encoding.h"
 #include "engine/markdown/view_renderings.h"

@@ -8,7 +8,7 @@
  * After any event, all files are checked (one stat(2) each). The kind of event only shows whether
  * the watches need renewing, and whether events were lost.
  */
-#include "api/files/tracked_rules.h"
+#include "api/files/tracked/tracked_rules.h"
 
 #include <errno.h>
 #include <limits.h>

@@ -1,6 +1,6 @@
 /* redact_files.c - a sweep over the work trees, and over the files that Strata keeps beside the logs. */
 #include "api/coordination/kept_output.h"
-#include "api/files/tracked.h"
+#include "api/files/tracked/tracked.h"
 #include "api/storage/redact_internal.h"
 #include "engine/sync/sync.h"
 

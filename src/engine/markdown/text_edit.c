@@ -176,7 +176,7 @@ static enum st_code find_changes(struct finding *f, const struct st_compared *ol
 }
 
 /* An author who removes the older of two equal lines means the other to stay. If that is a
- * stand-in, its finder may take it out at the same time (api/files/tracked_commit_lines.c): so it
+ * stand-in, its finder may take it out at the same time (api/files/tracked/tracked_commit_lines.c): so it
  * is written anew. */
 static void renew_standins(const struct finding *f, struct st_compared *old,
                            struct st_compared *new)

@@ -1,8 +1,8 @@
 /* test_lib_saves.c - saves without hooks, kills, and the names that a tracked directory skips. */
 #include "support/file_tools.h"
 
-#include "api/files/tracked_base.h"
-#include "api/files/tracked_skipped_names.h"
+#include "api/files/tracked/tracked_base.h"
+#include "api/files/tracked/tracked_skipped_names.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -1,0 +1,124 @@
+/* tracked_repair.c - see tracked_repair.h. */
+#include "api/files/merges/tracked_repair.h"
+
+#include "base/util/hash_map.h"
+#include "engine/markdown/text_edit.h"
+
+static void cut(struct st_saves *h, struct st_buf *cuts)
+{
+    if (cuts->n > 0 || cuts->failed)
+        st_tracked_add(h->t, (struct st_op){.kind = ST_OP_EDIT, .cuts = st_buf_str(cuts)}, cuts);
+    st_buf_reset(cuts);
+}
+
+/* Counts the wanted lines of the tree that begins with span *i, less its other lines. */
+static int64_t score_tree(const struct st_document *d, size_t *i, const struct st_map *wanted)
+{
+    int64_t score = 0;
+    for (uint32_t root = d->spans[*i].root; *i < d->span_count && d->spans[*i].root == root; ++*i) {
+        const struct st_span *span = &d->spans[*i];
+        for (uint32_t k = 0; k < span->count; k++) {
+            struct st_str line = st_run_line(&d->runs[span->run], span->first + k);
+            score += st_map_get(wanted, 0, line) > 0 ? 1 : -1;
+        }
+    }
+    return score;
+}
+
+static uint32_t most_similar_tree(struct st_saves *h, struct st_str text)
+{
+    const struct st_document *d = &h->text;
+    struct st_map wanted = {0};
+    while (text.n > 0)
+        *st_map_at(&wanted, 0, st_take_until(&text, '\n')) = 1;
+
+    uint32_t best = d->spans[0].root;
+    int64_t best_score = INT64_MIN;
+    for (size_t i = 0; i < d->span_count;) {
+        uint32_t root = d->spans[i].root;
+        int64_t score = score_tree(d, &i, &wanted);
+        bool is_older = st_hlc_compare(d->runs[root].time, d->runs[best].time) < 0;
+        if (score > best_score || (score == best_score && is_older)) {
+            best = root;
+            best_score = score;
+        }
+    }
+    st_saves_check(h, st_map_release(&wanted) ? ST_OK : ST_NO_MEMORY);
+    return best;
+}
+
+static void cut_other_trees(struct st_saves *h, uint32_t root)
+{
+    ST_AUTO(st_buf_release) struct st_buf cuts = st_buf_new();
+    struct st_document *d = &h->text;
+    size_t kept = 0;
+    for (size_t i = 0; i < d->span_count; i++) {
+        struct st_span span = d->spans[i];
+        struct st_lines_id lines = {d->runs[span.run].id, span.first, span.first + span.count - 1};
+        if (span.root == root)
+            d->spans[kept++] = span;
+        else
+            st_document_twins(d, &lines, &cuts);
+        if (cuts.n >= ST_VALUE_SIZE_MAX)
+            cut(h, &cuts);
+    }
+    d->span_count = kept;
+    cut(h, &cuts);
+}
+
+void st_repair_text(struct st_saves *h, struct st_str text)
+{
+    (void)st_saves_text(h, h->all);
+    if (h->code != ST_OK)
+        return;
+    if (st_shows_several_trees(&h->text))
+        cut_other_trees(h, most_similar_tree(h, text));
+    st_saves_check(h, st_edit_find(&h->text, st_str_of(h->t->entity), text, true, &h->t->ops));
+}
+
+/* --- conflicts between lines ------------------------------------------------------------------ */
+
+struct closing {
+    struct st_saves *h;
+    bool all;
+};
+
+static bool is_repair(const struct st_saves *h, const struct st_rival *rival)
+{
+    const struct st_run *r = rival->changed ? st_document_run(&h->t->text, rival->by) : NULL;
+    for (size_t i = 0; i < h->count; i++) {
+        const struct st_save *save = &h->list[i];
+        bool added_it = r != NULL && r->found && st_hlc_compare(r->time, save->time) == 0;
+        if (save->is_repair && (added_it || st_dot_compare(save->dot, rival->by.dot) == 0))
+            return true;
+    }
+    return false;
+}
+
+/* A second removal, by an author who has seen both sides, ends a case. */
+static enum st_code close_case(void *arg, const struct st_case *c)
+{
+    const struct closing *closing = arg;
+    size_t authors = 0;
+    for (size_t i = 0; !closing->all && i < c->rival_count; i++)
+        authors += !is_repair(closing->h, &c->rivals[i]);
+    if (authors > 1)
+        return ST_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf cuts = st_buf_new();
+    for (size_t i = 0; i < c->line_count; i++) {
+        st_lines_add(&cuts, c->lines[i]);
+        if (cuts.n >= ST_VALUE_SIZE_MAX)
+            cut(closing->h, &cuts);
+    }
+    cut(closing->h, &cuts);
+    return ST_OK;
+}
+
+void st_repair_close_cases(struct st_saves *h, bool all)
+{
+    struct closing closing = {h, all};
+    const struct st_kv *kv = st_index_kv(h->t->s->index);
+    st_saves_check(
+        h, st_document_cases(kv, st_str_of(h->t->entity), st_alloc_libc(), close_case, &closing));
+}

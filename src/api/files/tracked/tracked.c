@@ -1,0 +1,187 @@
+/*
+ * tracked.c - tracked files: texts that people and agents edit with any editor.
+ *
+ * A file shows the lines that all copies share (engine/eventual/tracked_text.h). If it has changed, the difference
+ * is recorded as an edit (tracked_edits.c). The file then gets the shared text, with the edits of
+ * other authors. The work tree's list notes what each file shows: how many edits, and in which
+ * form.
+ *
+ * This file reads the shared text and that note. tracked_update.c takes the steps.
+ */
+#include "api/files/tracked/tracked.h"
+
+#include "api/facts/facts.h"
+#include "base/os/job_note.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+struct st_tracked st_tracked_begin_unlisted(strata *s, const char *path)
+{
+    struct st_tracked t = {.s = s, .author = s->files->agent, .file = st_buf_new()};
+    snprintf(t.entity, sizeof t.entity, ST_DOCUMENT_PREFIX "%s", path);
+    return t;
+}
+
+struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e)
+{
+    struct st_tracked t = st_tracked_begin_unlisted(s, e->path);
+    t.e = e;
+    return t;
+}
+
+void st_tracked_end(struct st_tracked *t)
+{
+    st_document_release(&t->text);
+    st_buf_release(&t->file);
+    st_file_ops_release(&t->ops);
+}
+
+bool st_tracked_caller_may_track(const struct st_tracked *t)
+{
+    struct st_job_note job;
+    return !st_job_note_of_caller(t->s->log.dir, t->s->agent, &job);
+}
+
+/* --- what a file shows ------------------------------------------------------------------------ */
+
+/* "<edits>:<form>:<dot>" */
+bool st_shown_parse(const char *base, struct st_shown *out)
+{
+    char *rest;
+    out->edits = strtoull(base, &rest, 10);
+    if (rest == base || *rest != ':')
+        return false;
+    out->form = (unsigned)strtoul(rest + 1, &rest, 10);
+    return *rest == ':' && st_dot_parse(st_str_of(rest + 1), &out->at);
+}
+
+int st_tracked_shows(struct st_tracked *t, const struct st_shown *shown,
+                     const struct st_line_id *last)
+{
+    struct st_file_list *r = &t->s->files->registry;
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_buf_printf(&text, "%" PRIu64 ":%u:", shown->edits, shown->form);
+    st_dot_add(&text, shown->at);
+    const char *base = text.failed ? NULL : st_arena_text(&r->arena, st_buf_str(&text));
+    st_buf_reset(&text);
+    if (last != NULL)
+        st_lines_add(&text, (struct st_lines_id){last->run, last->line, last->line});
+    const char *end = text.failed ? NULL : st_arena_text(&r->arena, st_buf_str(&text));
+    if (base == NULL || end == NULL)
+        return st_lib_no_memory(t->s);
+    t->e->base = base;
+    t->e->last = end;
+    st_files_changed(t->s, t->e);
+    return STRATA_OK;
+}
+
+bool st_tracked_base(struct st_tracked *t, struct st_shown *out)
+{
+    struct st_dot dot;
+    struct st_past_op past;
+    *out = (struct st_shown){0};
+    if (st_shown_parse(t->e->base, out))
+        return true;
+    /* An entry of version 0.1.0 has the dot of a version. Find the number of that edit. */
+    if (!st_dot_parse(st_str_of(t->e->base), &dot) || st_lib_begin(t->s) != STRATA_OK)
+        return false;
+    enum st_code code = st_history_find(t->s, st_str_of(t->entity), ST_STR(ST_DOCUMENT_TEXT), dot,
+                                        ST_ANY_OP, &past);
+    st_lib_end(t->s);
+    out->edits = t->now.edits - past.newer_count;
+    return code == ST_OK;
+}
+
+bool st_tracked_is_current(const struct st_tracked *t)
+{
+    struct st_shown base;
+    return st_shown_parse(t->e->base, &base) && base.edits == t->now.edits &&
+           base.form == t->now.form;
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+int st_tracked_read_at(struct st_tracked *t, uint64_t edits, struct st_document *out)
+{
+    *out = (struct st_document){0};
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+    enum st_code got = st_document_read(st_index_kv(t->s->index), st_str_of(t->entity), edits,
+                                        st_alloc_libc(), out);
+    return st_lib_end_with(t->s, got);
+}
+
+int st_tracked_look(struct st_tracked *t)
+{
+    struct st_str name = st_str_of(t->entity);
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+    const struct st_kv *kv = st_index_kv(t->s->index);
+    enum st_code got = st_document_edits(kv, name, &t->s->read, &t->now.edits, &t->now.latest);
+    if (got == ST_OK)
+        got = st_document_form(kv, name, st_alloc_libc(), &t->now.form);
+    if (got == ST_OK)
+        got = st_file_presence_read(kv, name, &t->s->read, &t->presence);
+    t->now.at = st_index_applied(t->s->index);
+    return st_lib_end_with(t->s, got);
+}
+
+int st_tracked_read(struct st_tracked *t)
+{
+    st_document_release(&t->text);
+    int code = st_tracked_look(t);
+    /* Edits that arrive between the two reads are left for the next update. */
+    return code == STRATA_OK ? st_tracked_read_at(t, t->now.edits, &t->text) : code;
+}
+
+static int file_of(struct st_tracked *t, const struct st_document *text, unsigned form,
+                   struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    st_document_text(text, &lines);
+    st_form_put_on(st_buf_str(&lines), form, out);
+    bool failed = lines.failed || out->failed;
+    return failed ? st_lib_no_memory(t->s) : STRATA_OK;
+}
+
+int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out)
+{
+    ST_AUTO(st_document_release) struct st_document text = {0};
+    int code = st_tracked_read_at(t, edits, &text);
+    return code == STRATA_OK ? file_of(t, &text, form, out) : code;
+}
+
+int st_tracked_file_now(struct st_tracked *t, struct st_buf *out)
+{
+    return file_of(t, &t->text, t->now.form, out);
+}
+
+struct st_line_place st_tracked_last(const struct st_tracked *t)
+{
+    const struct st_document *d = &t->text;
+    if (d->span_count == 0)
+        return (struct st_line_place){.side = ST_SIDE_START};
+    const struct st_span *span = &d->spans[d->span_count - 1];
+    return (struct st_line_place){ST_SIDE_RIGHT,
+                                  {d->runs[span->run].id, span->first + span->count - 1}};
+}
+
+bool st_tracked_is_as_left(struct st_tracked *t)
+{
+    return st_files_read(t->s, t->path, &t->file, &t->stamp) == STRATA_OK &&
+           st_checksum(t->file.p, t->file.n) == t->e->content;
+}
+
+bool st_document_base_moved(strata *s, struct st_file_entry *e)
+{
+    struct st_shown base;
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    return !e->held && e->content != 0 && st_shown_parse(e->base, &base) &&
+           st_tracked_look(&t) == STRATA_OK &&
+           st_tracked_file_at(&t, base.edits, base.form, &t.file) == STRATA_OK &&
+           (base.edits > t.now.edits || st_checksum(t.file.p, t.file.n) != e->content);
+}

@@ -1,0 +1,112 @@
+/*
+ * tracked_append.c - appends a line to a tracked file. The line is recorded first, so it survives
+ * whatever other processes do to the file.
+ *
+ * Usually the file is current and unedited. Then the work tree's list names the last line, and
+ * there is no need to read the shared lines or to rewrite the file.
+ */
+#include "api/files/tracked/tracked.h"
+
+static int record(struct st_tracked *t, struct st_line_place end, struct st_str lines)
+{
+    ST_AUTO(st_buf_release) struct st_buf place = st_buf_new();
+    st_line_place_add(&place, end);
+    if (t->s->agent[0] != '\0')
+        t->author = t->s->agent;
+    struct st_op op = {.kind = ST_OP_EDIT, .place = st_buf_str(&place), .value = lines};
+    st_tracked_add(t, op, &place);
+    if ((t->now.form & ST_FORM_OPEN) != 0)
+        st_tracked_reform(t, t->now.form & ~(unsigned)ST_FORM_OPEN);
+    st_tracked_undo_deletions(t);
+    int code = st_tracked_write(t);
+    return code == STRATA_OK ? st_files_flush(t->s) : code;
+}
+
+/* Whether the file is current and its stamp unchanged. Then *end is behind its last line. */
+static bool is_untouched(struct st_tracked *t, struct st_line_place *end)
+{
+    struct st_fault fault;
+    struct st_lines_id line;
+    struct st_str text = st_str_of(t->e->last);
+    if (t->e->held || t->e->problem != ST_PROBLEM_NONE || !st_tracked_is_current(t) ||
+        t->now.form != 0 || text.n == 0 || !st_lines_take(&text, &line) ||
+        st_files_path(t->s, t->e->path, t->path) != STRATA_OK ||
+        st_file_stamp_get(t->path, &t->stamp, &fault) != ST_OK ||
+        !st_file_stamp_equal(&t->stamp, &t->e->stamp))
+        return false;
+    *end = (struct st_line_place){ST_SIDE_RIGHT, {line.run, line.first}};
+    return true;
+}
+
+/* If the file is unchanged, appends the lines to it and to t->file, and returns true. */
+static bool add_to_file(struct st_tracked *t, struct st_str lines)
+{
+    struct st_appending file;
+    st_file_await_writers(t->s->log.env, t->path);
+    if (!st_tracked_is_as_left(t))
+        return false;
+    size_t size = t->file.n;
+    st_buf_add_str(&t->file, lines);
+    st_buf_add_char(&t->file, '\n');
+    if (t->file.failed || !st_appending_open(&file, t->path, false))
+        return false;
+    bool good = st_appending_write(&file, t->path, (struct st_str){t->file.p + size, lines.n + 1});
+    st_fd_close(&file.fd);
+    return good;
+}
+
+/* Puts the recorded lines into an untouched file. If anything else has changed, updates it. */
+static int show_lines(struct st_tracked *t, struct st_str lines)
+{
+    const struct st_shown before = t->now;
+    int code = st_tracked_look(t);
+    if (code != STRATA_OK)
+        return code;
+    if (t->now.edits != before.edits + 1 || t->now.form != before.form ||
+        st_run_id_compare(t->now.latest.id, before.latest.id) == 0 || !add_to_file(t, lines))
+        return st_tracked_update(t, true, false);
+    /* The file shows this now; what an editor has put there meanwhile is an edit of it. */
+    struct st_line_id last = {t->now.latest.id, 0};
+    for (size_t i = 0; i < lines.n; i++)
+        last.line += lines.p[i] == '\n';
+    code = st_tracked_shows(t, &t->now, &last);
+    t->e->content = st_checksum(t->file.p, t->file.n);
+    t->e->looked_ns = 0;
+    if (st_tracked_is_as_left(t))
+        st_files_looked(t->s, t->e, &t->stamp, st_buf_str(&t->file));
+    else if (code == STRATA_OK)
+        code = st_tracked_update(t, true, false);
+    return code;
+}
+
+static int append(struct st_tracked *t, struct st_str lines)
+{
+    struct st_line_place end;
+    int code = st_tracked_check(t, "the text to append", lines);
+    if (code == STRATA_OK)
+        code = st_tracked_look(t);
+    if (code == STRATA_OK && is_untouched(t, &end)) {
+        code = record(t, end, lines);
+        return code == STRATA_OK ? show_lines(t, lines) : code;
+    }
+    if (code == STRATA_OK)
+        code = st_tracked_update(t, true, false);
+    if (code == STRATA_OK)
+        code = record(t, st_tracked_last(t), lines);
+    t->e->is_dropped &= code != STRATA_OK; /* the line brings back a file that was just deleted */
+    return code == STRATA_OK ? st_tracked_update(t, true, false) : code;
+}
+
+/* The lines get the endings of the file, whatever they came with. */
+int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    struct st_str line;
+    while (st_line_next(&text, &line)) {
+        st_buf_add_str(&lines, line);
+        if (text.n > 0)
+            st_buf_add_char(&lines, '\n');
+    }
+    return lines.failed ? st_lib_no_memory(s) : append(&t, st_lib_text(lines.p, lines.n));
+}

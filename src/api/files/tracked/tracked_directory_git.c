@@ -1,0 +1,284 @@
+/* tracked_directory_git.c - what tracked directories and patterns ask of Git. */
+#include "api/files/tracked/tracked_rules.h"
+
+#include "base/git/git.h"
+#include "base/util/hash_map.h"
+
+/* Git writes the files, then its index, then the reflog. The last step takes less than this. */
+#define GIT_STEP_MS 100
+/* A Git command that is still at work after so many steps counts as one that moves HEAD. */
+#define GIT_STEPS_MAX 20
+
+/* All 0 if it is missing. */
+static struct st_file_stamp git_file_stamp(const strata *s, const char *name)
+{
+    char path[ST_PATH_SIZE];
+    bool has_git = st_find_git_file(s->files->root, name, path);
+    return has_git ? st_file_stamp_follow(path) : (struct st_file_stamp){0};
+}
+
+static int run_git(strata *s, struct st_git_call *call)
+{
+    struct st_git git;
+    struct st_fault fault;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, s->files->root, &fault);
+    return st_git_must(&git, call) == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
+}
+
+/* --- HEAD ------------------------------------------------------------------------------------- */
+
+uint64_t st_git_head_mark(strata *s)
+{
+    const struct st_file_list *r = &s->files->registry;
+    size_t i = 0;
+    while (i < r->count && r->list[i].scope != ST_SCOPE_DIRECTORY)
+        i++;
+    if (i == r->count)
+        return 0;
+
+    struct st_file_stamp reflog = git_file_stamp(s, "logs/HEAD");
+    if (reflog.inode != 0)
+        return reflog.size;
+
+    /* Without that file, a checkout, reset or merge still changes one of these. */
+    return (uint64_t)git_file_stamp(s, "HEAD").mtime_ns +
+           (uint64_t)git_file_stamp(s, "ORIG_HEAD").mtime_ns +
+           (uint64_t)git_file_stamp(s, "reftable").mtime_ns;
+}
+
+static bool is_git_at_work(const strata *s)
+{
+    int64_t index_ns = git_file_stamp(s, "index").mtime_ns;
+    int64_t age_ms = (st_clock_ns(ST_CLOCK_WALL) - index_ns) / (int64_t)ST_NS_PER_MS;
+    return git_file_stamp(s, "index.lock").inode != 0 || (age_ms >= 0 && age_ms < GIT_STEP_MS);
+}
+
+bool st_git_is_merging(const strata *s)
+{
+    static const char *const signs[] = {"MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD",
+                                        "rebase-merge", "rebase-apply"};
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+        if (git_file_stamp(s, signs[i]).inode != 0)
+            return true;
+    return false;
+}
+
+/* A commit moves HEAD too, but touches no file. */
+static bool has_only_commits(struct st_str reflog)
+{
+    struct st_str line;
+    while (st_line_next(&reflog, &line)) {
+        (void)st_take_until(&line, '\t');
+        if (!st_text_starts(line, "commit") || st_text_starts(line, "commit (merge)"))
+            return false;
+    }
+    return true;
+}
+
+bool st_git_head_moved(strata *s)
+{
+    for (int i = 0; is_git_at_work(s); i++) {
+        if (i == GIT_STEPS_MAX)
+            return true;
+        s->log.env->sleep_ns(s->log.env->ctx, GIT_STEP_MS * ST_NS_PER_MS);
+    }
+
+    /* An unfinished merge has changed files, and may still be aborted. */
+    if (st_git_is_merging(s))
+        return true;
+
+    uint64_t mark = s->files->registry.git_mark;
+    if (st_git_head_mark(s) == mark)
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf reflog = st_buf_new();
+    char path[ST_PATH_SIZE];
+    if (!st_find_git_file(s->files->root, "logs/HEAD", path) ||
+        st_files_read(s, path, &reflog, NULL) != STRATA_OK || reflog.n == 0)
+        return true;
+
+    /* If the mark is beyond the end, the reflog is new or was pruned. */
+    size_t start = mark < reflog.n ? (size_t)mark : 0;
+    return !has_only_commits(st_text_from(st_buf_str(&reflog), start));
+}
+
+/* --- ignored files ---------------------------------------------------------------------------- */
+
+/* Git refuses a path behind a symbolic link, and with it all others. Strata writes no such path. */
+static bool is_behind_link(const char *directory, struct st_str path)
+{
+    for (size_t i = 0; i < path.n; i++)
+        if (path.p[i] == '/' && st_is_link(st_path_in(directory, "%.*s", (int)i, path.p).text))
+            return true;
+    return false;
+}
+
+/* Asks about `prefix` and each of the paths, in a worktree whose top is `top`. */
+static int check_ignore(strata *s, const char *top, const char *prefix, struct st_str paths,
+                        struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf asked = st_buf_new(), ignored = st_buf_new();
+    while (paths.n > 0) {
+        /* With "./", a leading colon is no pathspec magic. */
+        struct st_str path = st_take_until(&paths, '\0');
+        struct st_pathname name = st_path_in(".", "%s%.*s", prefix, (int)path.n, path.p);
+        if (!is_behind_link(top, st_str_of(name.text)))
+            st_buf_add(&asked, name.text, strlen(name.text) + 1);
+    }
+
+    const char *const args[] = {
+        "--work-tree=.", "check-ignore", "--no-index", "-z", "--stdin", NULL};
+    struct st_git_call call = {args, .dir = top, .input = st_buf_str(&asked), .out = &ignored,
+                               .may_say_no = true};
+    int code = asked.failed ? st_lib_no_memory(s) : run_git(s, &call);
+    for (struct st_str rest = st_buf_str(&ignored); code == STRATA_OK && rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        (void)st_take_text(&path, "./");
+        (void)st_take_text(&path, prefix);
+        st_buf_add_str(out, path);
+        st_buf_add_char(out, '\0');
+    }
+    return out->failed ? st_lib_no_memory(s) : code;
+}
+
+int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
+{
+    const char *root = s->files->root;
+    if (git_file_stamp(s, "HEAD").inode == 0)
+        return STRATA_OK;
+
+    int code = check_ignore(s, root, folder, paths, out);
+    if (code != STRATA_OK || out->n == 0 || folder[0] == '\0' || !st_git_ignores(s, folder))
+        return code;
+
+    /* Git ignores the whole directory, and yet the operator tracks it. So only the ignore files
+     * within it count. */
+    struct st_pathname top = st_path_in(root, "%s", folder);
+    st_buf_reset(out);
+    return st_is_directory(top.text) ? check_ignore(s, top.text, "", paths, out) : STRATA_OK;
+}
+
+/* --- the index -------------------------------------------------------------------------------- */
+
+bool st_git_index_paths(strata *s, struct st_buf *out)
+{
+    const char *const args[] = {"ls-files", "-z", NULL};
+    struct st_git_call call = {args, .out = out};
+    return run_git(s, &call) == STRATA_OK;
+}
+
+static bool has_git_records(const strata *s)
+{
+    return st_exists(st_path_in(s->log.dir, "git-records").text);
+}
+
+/* Gives the index these files as they are on disk, also if they are missing. */
+static int update_index(strata *s, const struct st_buf *paths)
+{
+    if (paths->failed)
+        return st_lib_no_memory(s);
+    if (paths->n == 0)
+        return STRATA_OK;
+
+    for (int i = 0; i < GIT_STEPS_MAX && git_file_stamp(s, "index.lock").inode != 0; i++)
+        s->log.env->sleep_ns(s->log.env->ctx, GIT_STEP_MS * ST_NS_PER_MS);
+    const char *const args[] = {"update-index", "--add", "--remove", "-z", "--stdin", NULL};
+    return run_git(s, &(struct st_git_call){args, .input = st_buf_str(paths)});
+}
+
+/* Whether the records have deleted the file, or have the text that is on disk. */
+static bool is_decided(strata *s, const char *path)
+{
+    const struct st_file_entry *e = st_files_entry(s, path);
+    if (e != NULL)
+        return e->scope == ST_SCOPE_DIRECTORY && e->problem == ST_PROBLEM_NONE;
+
+    struct st_file_stamp stamp;
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    return st_files_stamp(s, path, &stamp) == ST_TYPE_MISSING && st_tracked_read(&t) == STRATA_OK &&
+           st_tracked_is_deleted(&t);
+}
+
+/* To Git, what Strata writes or deletes is a local change. If a pull has the other of the two, Git
+ * runs no merge driver, and the unmerged file blocks each later pull. */
+void st_git_settle_autostash(strata *s)
+{
+    if (!has_git_records(s) || st_git_is_merging(s))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf stages = st_buf_new(), decided = st_buf_new();
+    const char *const args[] = {"ls-files", "--unmerged", "-z", NULL};
+    int code = run_git(s, &(struct st_git_call){args, .out = &stages});
+    for (struct st_str rest = st_buf_str(&stages); code == STRATA_OK && rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        (void)st_take_until(&path, '\t');
+        if (path.n > 0 && is_decided(s, path.p))
+            st_buf_add(&decided, path.p, path.n + 1);
+    }
+    if (code != STRATA_OK || update_index(s, &decided) != STRATA_OK)
+        st_lib_notice(s, "check `git status` for unmerged files: %s", s->error.message);
+}
+
+/* `git pull` refuses to overwrite an untracked file, even with the same text. But its autostash
+ * carries a staged one along, and the merge driver then joins the two. */
+static int stage(strata *s, const struct st_map *paths)
+{
+    ST_AUTO(st_buf_release) struct st_buf untracked = st_buf_new(), wanted = st_buf_new();
+    const char *const list[] = {"ls-files", "--others", "--exclude-standard", "-z", NULL};
+    int code = run_git(s, &(struct st_git_call){list, .out = &untracked});
+    for (struct st_str rest = st_buf_str(&untracked); code == STRATA_OK && rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (st_map_get(paths, 0, path) != 0)
+            st_buf_add(&wanted, path.p, path.n + 1);
+    }
+    return code == STRATA_OK ? update_index(s, &wanted) : code;
+}
+
+/* An autostash would bring back a file that is staged and missing. */
+static void stage_deletions(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_file_entry *e = &r->list[i];
+        struct st_file_stamp stamp;
+        bool has_gone = e->is_dropped && e->scope == ST_SCOPE_DIRECTORY && e->base[0] != '\0';
+        if (has_gone && st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
+            st_buf_add(&paths, e->path, strlen(e->path) + 1);
+    }
+    if (paths.n > 0 && has_git_records(s) && update_index(s, &paths) != STRATA_OK)
+        st_lib_notice(s,
+                      "run `git add` for the deleted files, or `git pull` may bring them back: %s",
+                      s->error.message);
+}
+
+void st_git_stage_new_files(strata *s)
+{
+    struct st_file_list *r = &s->files->registry;
+    struct st_map paths = {0};
+    for (size_t i = 0; i < r->count; i++) {
+        struct st_file_entry *e = &r->list[i];
+        if (e->is_new && e->scope != ST_SCOPE_LOCAL && e->content != 0 && !e->is_dropped)
+            *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
+        e->is_new = false;
+    }
+
+    bool is_wanted = paths.count > 0 && has_git_records(s);
+    if (is_wanted && stage(s, &paths) != STRATA_OK)
+        st_lib_notice(s, "run `git add` for the new shared files, or they may block `git pull`: %s",
+                      s->error.message);
+    (void)st_map_release(&paths);
+    stage_deletions(s);
+}
+
+int st_shared_files_stage(strata *s)
+{
+    int code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        r->list[i].is_new = r->list[i].kind == ST_ENTRY_FILE;
+    return st_files_end(s, STRATA_OK);
+}

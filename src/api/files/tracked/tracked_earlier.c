@@ -1,0 +1,94 @@
+/*
+ * tracked_earlier.c - whether a tracked file had a text at some time. A fresh clone often has an
+ * earlier text, and that is not an edit.
+ *
+ * Each edit changes the sum of the checksums of all lines. So one pass over what was ever there
+ * tells after which edits the sum was that of the text; only those texts are put together and
+ * compared.
+ */
+#include "api/files/merges/tracked_merge.h"
+#include "api/files/merges/tracked_saves.h"
+
+#include <stdlib.h>
+
+uint64_t st_run_line_end(const struct st_run *r, uint32_t line)
+{
+    struct st_cuts cuts = r->cuts;
+    struct st_cut cut;
+    uint64_t end = 0;
+    while (st_cut_take(&cuts, &cut))
+        if (cut.first <= line && line - cut.first < cut.count && (end == 0 || cut.edit < end))
+            end = cut.edit;
+    return end;
+}
+
+/* What each edit adds to the sum. */
+static uint64_t *changes_of(const struct st_document *d, uint64_t edits)
+{
+    uint64_t *changes = calloc(edits + 1, sizeof *changes);
+    for (size_t i = 0; changes != NULL && i < d->run_count; i++) {
+        const struct st_run *r = &d->runs[i];
+        for (uint32_t k = 0; k < r->line_count; k++) {
+            struct st_str line = st_run_line(r, k);
+            uint64_t sum = st_checksum(line.p, line.n), end = st_run_line_end(r, k);
+            if (r->edit <= edits)
+                changes[r->edit] += sum;
+            if (end != 0 && end <= edits)
+                changes[end] -= sum;
+        }
+    }
+    return changes;
+}
+
+/* The edits of a record arrive together, so no file ever had the text between two of them. */
+static bool is_within_record(const struct st_document *d, uint64_t edits)
+{
+    for (size_t i = 1; i < d->run_count; i++) {
+        const struct st_run *before = &d->runs[i - 1], *after = &d->runs[i];
+        bool spans = before->edit <= edits && edits < after->edit;
+        if (spans && st_dot_compare(before->id.dot, after->id.dot) == 0)
+            return true;
+    }
+    return false;
+}
+
+int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
+{
+    uint64_t *changes = changes_of(&t->text, t->now.edits), sum = 0, wanted = st_lines_sum(text);
+    int code = changes != NULL ? STRATA_OK : st_lib_no_memory(t->s);
+    *edits = 0;
+    for (uint64_t i = 1; code == STRATA_OK && i <= t->now.edits; i++)
+        sum += changes[i];
+    for (uint64_t i = t->now.edits; code == STRATA_OK && *edits == 0 && i > 0; i--) {
+        if (sum == wanted && !is_within_record(&t->text, i)) {
+            ST_AUTO(st_buf_release) struct st_buf was = st_buf_new();
+            code = st_tracked_file_at(t, i, 0, &was);
+            *edits = st_str_equal(st_buf_str(&was), text) ? i : 0;
+        }
+        sum -= changes[i];
+    }
+    free(changes);
+    return code;
+}
+
+bool st_tracked_was_saved(struct st_tracked *t, struct st_str text, uint64_t after)
+{
+    uint64_t edits = 0;
+    if (st_tracked_find(t, text, &edits) == STRATA_OK && edits > after)
+        return true;
+    if (!st_tracked_knows(t, text) || st_lib_begin(t->s) != STRATA_OK)
+        return false;
+
+    ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
+    bool found = false;
+    st_saves_read(&h, true);
+    for (size_t age = 0; !found && age < h.count && age < ST_SAVES_SEARCHED_MAX; age++) {
+        size_t index = h.count - 1 - age;
+        if (h.list[index].edits <= after)
+            break;
+        ST_AUTO(st_buf_release) struct st_buf saved = st_saves_text_of(&h, index);
+        found = st_str_equal(st_buf_str(&saved), text);
+    }
+    st_lib_end(t->s);
+    return found && h.code == ST_OK;
+}

@@ -1,0 +1,100 @@
+/* tracked_presence.c - records that a tracked file is created or deleted (engine/eventual/tracked_text_presence.h). */
+#include "api/files/tracked/tracked.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+bool st_tracked_was_created(const struct st_tracked *t)
+{
+    return t->now.edits > 0 || (t->presence.is_written && !t->presence.is_view);
+}
+
+bool st_tracked_is_deleted(const struct st_tracked *t)
+{
+    return st_document_is_deleted(&t->text, &t->presence);
+}
+
+enum st_file_problem st_tracked_presence_problem(const struct st_tracked *t)
+{
+    if (t->presence.is_view && t->e->scope != ST_SCOPE_LOCAL)
+        return ST_PROBLEM_VIEW;
+
+    bool was_deleted = t->presence.deletion_count > 0 || t->presence.has_returned;
+    return was_deleted && t->e->scope == ST_SCOPE_DIRECTORY ? ST_PROBLEM_RETURNED : ST_PROBLEM_NONE;
+}
+
+/* --- writing ---------------------------------------------------------------------------------- */
+
+/* Replaces the members. NULL: with none. */
+static void set_presence(struct st_tracked *t, const char *member)
+{
+    const struct st_buf none = {0};
+    struct st_op op = {.kind = ST_OP_UNSET, .attribute = ST_STR(ST_DOCUMENT_PRESENCE)};
+    if (member == NULL || t->presence.is_written)
+        st_tracked_add(t, op, &none);
+
+    op.kind = ST_OP_ADD;
+    op.value = st_str_of(member);
+    if (member != NULL)
+        st_tracked_add(t, op, &none);
+}
+
+void st_tracked_create(struct st_tracked *t)
+{
+    set_presence(t, NULL);
+}
+
+void st_tracked_undo_deletions(struct st_tracked *t)
+{
+    if (t->presence.deletion_count > 0)
+        set_presence(t, ST_PRESENCE_RETURNED);
+}
+
+int st_document_keep(strata *s, struct st_file_entry *e, bool *changed)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    int code = st_tracked_look(&t);
+    *changed = code == STRATA_OK && st_tracked_presence_problem(&t) != ST_PROBLEM_NONE;
+    if (!*changed)
+        return code;
+
+    st_tracked_create(&t);
+    return st_tracked_write(&t);
+}
+
+int st_document_announce_view(strata *s, const char *path, bool is_view)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    int code = st_tracked_look(&t);
+    if (code != STRATA_OK || t.presence.is_view == is_view)
+        return code;
+
+    struct st_op op = {.kind = is_view ? ST_OP_ADD : ST_OP_REMOVE,
+                       .attribute = ST_STR(ST_DOCUMENT_PRESENCE),
+                       .value = ST_STR(ST_PRESENCE_VIEW)};
+    st_tracked_add(&t, op, &(struct st_buf){0});
+    return st_tracked_write(&t);
+}
+
+int st_document_delete(strata *s, struct st_file_entry *e)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    ST_AUTO(st_document_release) struct st_document seen = {0};
+    struct st_shown shown;
+    int code = st_tracked_read(&t);
+    if (!st_tracked_base(&t, &shown))
+        shown = t.now;
+    if (code == STRATA_OK)
+        code = st_tracked_read_at(&t, shown.edits, &seen);
+
+    if (code == STRATA_OK && !st_tracked_is_deleted(&t)) {
+        char member[sizeof ST_PRESENCE_DELETED + 16];
+        snprintf(member, sizeof member, ST_PRESENCE_DELETED "%016" PRIx64,
+                 st_document_line_sum(&seen));
+        set_presence(&t, member);
+        code = st_tracked_write(&t);
+    }
+
+    /* This drops the entry, or brings the file back for the edits that it did not show. */
+    return code == STRATA_OK ? st_tracked_update(&t, true, false) : code;
+}

@@ -1,0 +1,221 @@
+/* tracked_rules.c - decides which rule of the worktree takes a name. */
+#include "api/files/tracked/tracked_rules.h"
+
+#include "api/files/tracked/tracked_skipped_names.h"
+#include "base/util/hash_map.h"
+#include "engine/strong/rules/glob.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+bool st_path_is_directory(const char *path)
+{
+    return path[0] != '\0' && path[strlen(path) - 1] == '/';
+}
+
+static size_t folder_size(const struct st_file_entry *e)
+{
+    if (strcmp(e->path, "./") == 0)
+        return 0;
+
+    size_t size = st_path_is_directory(e->path) ? strlen(e->path) : strcspn(e->path, "*?[");
+    while (size > 0 && e->path[size - 1] != '/')
+        size--;
+    return size;
+}
+
+struct st_pathname st_folder_of(const struct st_file_entry *e)
+{
+    struct st_pathname folder;
+    snprintf(folder.text, sizeof folder.text, "%.*s", (int)folder_size(e), e->path);
+    return folder;
+}
+
+bool st_path_is_within(const char *path, const char *file_or_directory)
+{
+    if (!st_path_is_directory(file_or_directory))
+        return strcmp(path, file_or_directory) == 0;
+    return strcmp(file_or_directory, "./") == 0 ||
+           st_text_starts(st_str_of(path), file_or_directory);
+}
+
+/* --- candidates ------------------------------------------------------------------------------- */
+
+void st_path_candidates_add(struct st_path_candidates *all, struct st_path_candidate candidate)
+{
+    candidate.path = st_arena_text(&all->arena, st_str_of(candidate.path));
+    candidate.scope = ST_SCOPE_NONE;
+    if (candidate.path != NULL && st_grow(&all->list, &all->cap, all->count + 1, sizeof *all->list))
+        all->list[all->count++] = candidate;
+    else
+        all->failed = true;
+}
+
+void st_path_candidates_release(struct st_path_candidates *all)
+{
+    free(all->list);
+    st_arena_reset(&all->arena);
+    *all = (struct st_path_candidates){0};
+}
+
+struct st_file_entry *st_path_candidate_track(strata *s, const struct st_path_candidate *candidate)
+{
+    struct st_file_entry entry = {.kind = ST_ENTRY_FOLDER, .path = candidate->path};
+    if (!st_path_is_directory(candidate->path)) {
+        entry.kind = ST_ENTRY_FILE;
+        entry.scope = candidate->scope;
+        entry.is_new = true;
+        entry.has_news = candidate->is_received;
+    }
+    return st_files_add(s, &entry);
+}
+
+/* --- one rule --------------------------------------------------------------------------------- */
+
+/* Whether the rule reaches into directories that it does not name. */
+static bool is_recursive(const struct st_file_entry *rule)
+{
+    const char *rest = rule->path + folder_size(rule);
+    return rule->scope == ST_SCOPE_DIRECTORY || strchr(rest, '/') != NULL ||
+           strcmp(rest, "**") == 0;
+}
+
+/* Whether the pattern can match a path below the directory. */
+static bool reaches_into(struct st_str pattern, struct st_str directory)
+{
+    while (directory.n > 0) {
+        struct st_str part = st_take_until(&pattern, '/');
+        if (st_str_equal(part, ST_STR("**")))
+            return true;
+        if (pattern.n == 0 || !st_glob_match(part, st_take_until(&directory, '/')))
+            return false;
+    }
+    return true;
+}
+
+static bool covers(const struct st_file_entry *rule, const char *path)
+{
+    size_t size = folder_size(rule);
+    if (strncmp(path, rule->path, size) != 0 || path[size] == '\0')
+        return false;
+    if (rule->scope == ST_SCOPE_DIRECTORY)
+        return true;
+    if (st_path_is_directory(path))
+        return reaches_into(st_str_of(rule->path), st_str_of(path));
+    return st_glob_match(st_str_of(rule->path), st_str_of(path));
+}
+
+/* Looks at each directory of the path after the first `start` bytes. */
+static const char *foreign_folder_reason(strata *s, const char *path, size_t start)
+{
+    static const struct {
+        const char *name, *reason;
+    } signs[] = {{".git", "nested repository"},
+                 {".strata", "nested workspace"},
+                 {"pyvenv.cfg", "dependency folder"}};
+
+    for (const char *end = strchr(path + start, '/'); end != NULL; end = strchr(end + 1, '/')) {
+        struct st_pathname folder = st_path_in(s->files->root, "%.*s", (int)(end - path), path);
+        if (strcmp(folder.text, s->log.dir) == 0)
+            return "Strata's state";
+        for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+            if (st_exists(st_path_in(folder.text, "%s", signs[i].name).text))
+                return signs[i].reason;
+    }
+    return NULL;
+}
+
+static const char *skip_reason(strata *s, const struct st_file_entry *rule,
+                               const struct st_path_candidate *candidate)
+{
+    size_t start = folder_size(rule);
+    const char *below = candidate->path + start;
+
+    /* Whoever gives a pattern for one directory has chosen its local files. */
+    if (!is_recursive(rule) && !candidate->is_received)
+        return below[0] == '.' ? "dot file" : NULL;
+
+    const char *reason = st_name_skip_reason(below);
+    if (reason != NULL)
+        return reason;
+    if (rule->scope == ST_SCOPE_DIRECTORY && !st_path_is_directory(below) &&
+        !st_name_is_shared_type(below))
+        return "other file type";
+    return foreign_folder_reason(s, candidate->path, start);
+}
+
+/* Sets the value of each path that Git ignores to 0. */
+static int drop_ignored(strata *s, const struct st_file_entry *rule, struct st_map *taken)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new(), ignored = st_buf_new();
+    for (size_t i = 0; i < taken->count; i++) {
+        st_buf_add_str(&paths, taken->list[i].text);
+        st_buf_add_char(&paths, '\0');
+    }
+    if (paths.failed)
+        return st_lib_no_memory(s);
+
+    int code = st_git_ignored_below(s, st_folder_of(rule).text, st_buf_str(&paths), &ignored);
+    for (struct st_str rest = st_buf_str(&ignored); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (st_map_get(taken, 0, path) != 0)
+            *st_map_at(taken, 0, path) = 0;
+    }
+    return code;
+}
+
+static int apply_rule(strata *s, const struct st_file_entry *rule, struct st_path_candidates *all)
+{
+    /* The paths below the rule's directory. With its slash, Git would take a directory for one of the
+     * names in it. */
+    struct st_map taken = {0};
+    size_t start = folder_size(rule);
+    for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
+        if (!covers(rule, c->path))
+            continue;
+        c->skipped = skip_reason(s, rule, c);
+        if (c->skipped == NULL)
+            *st_map_at(&taken, 0, st_text_trim(st_str_of(c->path + start), "/")) = 1;
+    }
+
+    int code = taken.count > 0 && is_recursive(rule) ? drop_ignored(s, rule, &taken) : STRATA_OK;
+    for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
+        if (c->skipped != NULL || !covers(rule, c->path))
+            continue;
+        if (st_map_get(&taken, 0, st_text_trim(st_str_of(c->path + start), "/")) == 0) {
+            c->skipped = "ignored by Git";
+        } else if (c->scope == ST_SCOPE_NONE || c->scope <= rule->scope) {
+            c->scope = rule->scope;
+            c->rule = rule->path;
+        }
+    }
+    return st_map_release(&taken) ? code : st_lib_no_memory(s);
+}
+
+/* A rule for a place within the exception is more specific, so it wins. */
+static void apply_exception(const struct st_file_entry *exception, struct st_path_candidates *all)
+{
+    for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
+        if (c->scope == ST_SCOPE_NONE || !st_path_is_within(c->path, exception->path) ||
+            st_path_is_within(c->rule, exception->path))
+            continue;
+        c->scope = ST_SCOPE_NONE;
+        c->skipped = "excluded by you";
+    }
+}
+
+int st_path_candidates_judge(strata *s, struct st_path_candidates *all)
+{
+    const struct st_file_list *r = &s->files->registry;
+    int code = all->failed ? st_lib_no_memory(s) : STRATA_OK;
+    if (all->count == 0)
+        return code;
+
+    for (size_t i = 0; code == STRATA_OK && i < r->count; i++)
+        if (r->list[i].kind == ST_ENTRY_RULE && r->list[i].scope != ST_SCOPE_NONE)
+            code = apply_rule(s, &r->list[i], all);
+    for (size_t i = 0; i < r->count; i++)
+        if (r->list[i].kind == ST_ENTRY_RULE && r->list[i].scope == ST_SCOPE_NONE)
+            apply_exception(&r->list[i], all);
+    return code;
+}

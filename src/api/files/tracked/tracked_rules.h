@@ -1,0 +1,102 @@
+/*
+ * tracked_rules.h - tracked directories and patterns: the rules by which files become tracked.
+ *
+ * A name comes from a folder on disk (tracked_scan.c) or from a record (tracked_news.c). Either way
+ * it becomes an entry only if st_path_candidates_judge() finds a local rule for it. Functions that change
+ * entries need the lock, and those that add some may move the others.
+ */
+#ifndef ST_TRACKED_RULES_H
+#define ST_TRACKED_RULES_H
+
+#include "api/files/tracked/tracked.h"
+
+/* --- tracked_rules.c -------------------------------------------------------------------------- */
+
+/* Whether it ends with a slash. */
+bool st_path_is_directory(const char *path);
+/* The directory of a rule or folder, with its slash; "" for the top of the worktree. */
+struct st_pathname st_folder_of(const struct st_file_entry *e);
+/* Whether `path` is this file, or is at or below this directory, which ends with a slash. */
+bool st_path_is_within(const char *path, const char *file_or_directory);
+
+struct st_path_candidate {
+    const char *path; /* that of a directory ends with a slash */
+    bool is_received; /* it comes from a record */
+    size_t source;    /* for the caller */
+    /* The verdict. */
+    enum st_scope scope; /* the widest of the rules that take it; ST_SCOPE_NONE: none does */
+    const char *rule;    /* that rule */
+    const char *skipped; /* why a rule that covers it does not take it; NULL */
+};
+
+/* All zero: empty. */
+struct st_path_candidates {
+    struct st_path_candidate *list;
+    size_t count, cap;
+    struct st_arena arena;
+    bool failed; /* out of memory; st_path_candidates_judge() reports it */
+};
+
+/* Copies the path. */
+void st_path_candidates_add(struct st_path_candidates *all, struct st_path_candidate candidate);
+void st_path_candidates_release(struct st_path_candidates *all);
+/* Runs Git at most twice for each rule. */
+int st_path_candidates_judge(strata *s, struct st_path_candidates *all);
+/* Adds the entry of a candidate that a rule takes. NULL: see the error. */
+struct st_file_entry *st_path_candidate_track(strata *s, const struct st_path_candidate *candidate);
+
+/* --- tracked_scan.c --------------------------------------------------------------------------- */
+
+/* Whether names may have come into the directory of a rule or folder since its last scan. */
+bool st_folder_changed(strata *s, const struct st_file_entry *e);
+/* Adds the new files and folders of those that have changed, or of all. */
+int st_folders_scan(strata *s, bool all);
+/* Visits the names on disk that the rules skip. */
+int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg);
+
+/* --- tracked_news.c --------------------------------------------------------------------------- */
+
+/* All zero: empty. */
+struct st_file_news {
+    struct st_path_candidates unlisted; /* files with records, but without an entry */
+    uint64_t cursor;                    /* of the last event */
+};
+
+void st_file_news_release(struct st_file_news *news);
+/* Finds the files with records after the list's cursor, and sets `has_news` of their entries. */
+int st_file_news_read(strata *s, struct st_file_news *news);
+/* Adds entries for the unlisted files that a rule receives. */
+int st_file_news_admit(strata *s, struct st_file_news *news);
+/* Visits the files of other replicas that a rule covers, but does not receive. */
+int st_file_news_each_missed(strata *s, st_track_remark_visit *visit, void *arg);
+
+/* --- tracked_deletions.c ----------------------------------------------------------------------- */
+
+/* Records the deletion of the files with `has_vanished`, or asks the operator about them. */
+int st_vanished_settle(strata *s);
+
+/* --- tracked_directory_git.c ------------------------------------------------------------------ */
+
+/* A number that changes when Git's HEAD moves. 0: no directory is tracked, or there is no Git. */
+uint64_t st_git_head_mark(strata *s);
+/* Whether Git has moved HEAD since the list's mark in a way that can add or remove files. Waits
+ * briefly for a Git command that is at work. */
+bool st_git_head_moved(strata *s);
+/* Whether a merge, rebase, cherry-pick or revert waits to be continued. */
+bool st_git_is_merging(const strata *s);
+/* Ends the conflicts that an autostash has left between shared deletions and shared edits. */
+void st_git_settle_autostash(strata *s);
+/* Of `paths`, appends to `out` those that Git ignores below `folder`. They are relative to that
+ * folder, and each ends with a NUL. */
+int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out);
+/* Appends the paths of Git's index, each with a NUL. False: Git has failed. */
+bool st_git_index_paths(strata *s, struct st_buf *out);
+
+/* --- tracked_list.c --------------------------------------------------------------------------- */
+
+/* A view has been added to this file. If a rule has tracked the file, that ends. */
+void st_tracked_yield_to_view(strata *s, const char *path);
+/* A view has been removed from this file, so a rule may track it again. */
+void st_tracked_follow_view(strata *s, const char *path);
+
+#endif

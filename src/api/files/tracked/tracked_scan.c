@@ -1,0 +1,188 @@
+/*
+ * tracked_scan.c - finds new files on disk.
+ *
+ * A new name changes the times of its directory. So each directory that a rule reaches has an entry,
+ * and only one whose time has changed is read.
+ */
+#include "api/files/tracked/tracked_rules.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+/* As `looked_ns`: the next update has to read the directory again. */
+#define SCAN_AGAIN (-1)
+
+static bool is_scanned(const struct st_file_entry *e)
+{
+    bool is_folder = e->kind == ST_ENTRY_FOLDER || e->kind == ST_ENTRY_RULE;
+    return is_folder && e->scope != ST_SCOPE_NONE && !e->is_dropped;
+}
+
+/* 0: it is no directory. */
+static int64_t changed_ns(strata *s, const struct st_file_entry *e)
+{
+    struct st_pathname folder = st_folder_of(e);
+    size_t size = strlen(folder.text);
+    if (size > 0)
+        folder.text[size - 1] = '\0'; /* with its slash, a link would be followed */
+
+    struct st_file_stamp stamp;
+    enum st_file_type type = st_files_stamp(s, size > 0 ? folder.text : ".", &stamp);
+    return type == ST_TYPE_DIRECTORY ? stamp.ctime_ns : 0;
+}
+
+bool st_folder_changed(strata *s, const struct st_file_entry *e)
+{
+    return is_scanned(e) && changed_ns(s, e) != e->looked_ns;
+}
+
+/* --- reading one directory -------------------------------------------------------------------- */
+
+struct folder_reading {
+    strata *s;
+    struct st_pathname folder;
+    size_t index; /* of its entry */
+    struct st_path_candidates *found;
+};
+
+static int add_name(void *arg, const char *name)
+{
+    struct folder_reading *reading = arg;
+    char path[2 * ST_PATH_SIZE];
+    int size = snprintf(path, sizeof path, "%s%s", reading->folder.text, name);
+    struct st_file_stamp stamp;
+    if (st_files_stamp(reading->s, path, &stamp) == ST_TYPE_DIRECTORY)
+        memcpy(path + size, "/", sizeof "/");
+    if (st_files_entry(reading->s, path) == NULL)
+        st_path_candidates_add(reading->found,
+                               (struct st_path_candidate){path, .source = reading->index});
+    return 0;
+}
+
+/* Adds the names that have no entry. */
+static int read_folder(strata *s, size_t index, struct st_path_candidates *found)
+{
+    struct folder_reading reading = {s, st_folder_of(&s->files->registry.list[index]), index,
+                                     found};
+    char path[ST_PATH_SIZE];
+    int code = st_files_path(s, reading.folder.text, path);
+    if (code != STRATA_OK)
+        return code;
+
+    int result = s->log.env->list(s->log.env->ctx, path, add_name, &reading);
+    bool is_read = result == 0 || result == -ENOENT || result == -ENOTDIR;
+    return is_read ? STRATA_OK : st_lib_fail_system(s, result, "read", path);
+}
+
+static bool is_file_or_directory(strata *s, const char *path)
+{
+    struct st_file_stamp stamp;
+    enum st_file_type type = st_files_stamp(s, path, &stamp);
+    return type == ST_TYPE_FILE || type == ST_TYPE_DIRECTORY;
+}
+
+/* --- tracking what is new --------------------------------------------------------------------- */
+
+static int track_found(strata *s, const struct st_path_candidate *c)
+{
+    if (c->scope == ST_SCOPE_NONE || st_files_entry(s, c->path) != NULL ||
+        !is_file_or_directory(s, c->path))
+        return STRATA_OK;
+
+    if (strlen(c->path) > ST_FILE_PATH_MAX)
+        return st_lib_fail(s, ST_LIMIT, "the path '%.120s...' is over %d bytes; shorten it",
+                           c->path, ST_FILE_PATH_MAX);
+    if (st_name_check(st_str_of(c->path)) != ST_OK)
+        return st_lib_fail(s, ST_INVALID,
+                           "the path '%.120s' has control characters, invalid UTF-8, or a space at "
+                           "an end; rename it",
+                           c->path);
+    return st_path_candidate_track(s, c) != NULL ? STRATA_OK : s->error.code;
+}
+
+static void note_failure(strata *s, size_t index)
+{
+    struct st_file_entry *e = &s->files->registry.list[index];
+    e->looked_ns = SCAN_AGAIN;
+    e->has_news = false;
+    st_entry_set_problem(s, e, ST_PROBLEM_FOLDER, s->error.message);
+}
+
+/* Sets `has_news` of the entry, which stays unless a step of its scan fails. */
+static void begin_scan(strata *s, size_t index, struct st_path_candidates *found)
+{
+    struct st_file_entry *e = &s->files->registry.list[index];
+    int64_t ns = changed_ns(s, e);
+    bool is_settled = ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL);
+    e->looked_ns = is_settled ? ns : SCAN_AGAIN;
+    e->has_news = true;
+    e->is_dropped = ns == 0 && e->kind == ST_ENTRY_FOLDER;
+    st_files_changed(s, e);
+
+    if (ns != 0 && read_folder(s, index, found) != STRATA_OK)
+        note_failure(s, index);
+}
+
+/* Scans the entries from `first` on. New folders go to the end of the list, for the next call. So Git
+ * is asked once for each level, not for each folder. */
+static int scan_level(strata *s, size_t first, bool all)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
+    struct st_file_list *r = &s->files->registry;
+    size_t end = r->count;
+    for (size_t i = first; i < end; i++)
+        if (is_scanned(&r->list[i]) && (all || st_folder_changed(s, &r->list[i])))
+            begin_scan(s, i, &found);
+
+    int code = st_path_candidates_judge(s, &found);
+    for (size_t i = 0; code == STRATA_OK && i < found.count; i++)
+        if (track_found(s, &found.list[i]) != STRATA_OK)
+            note_failure(s, found.list[i].source);
+
+    for (size_t i = first; i < end; i++) {
+        if (!is_scanned(&r->list[i]) || !r->list[i].has_news)
+            continue;
+        if (code == STRATA_OK)
+            st_entry_set_problem(s, &r->list[i], ST_PROBLEM_NONE, "");
+        else
+            note_failure(s, i);
+    }
+    return code;
+}
+
+int st_folders_scan(strata *s, bool all)
+{
+    int code = STRATA_OK;
+    for (size_t first = 0; code == STRATA_OK && first < s->files->registry.count;) {
+        size_t end = s->files->registry.count;
+        code = scan_level(s, first, all);
+        first = end;
+    }
+    return code;
+}
+
+/* --- naming what is skipped ------------------------------------------------------------------- */
+
+int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (is_scanned(&r->list[i]))
+            (void)read_folder(s, i, &found); /* the scan has made a failure a pending item */
+
+    int code = st_path_candidates_judge(s, &found);
+    for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
+        const struct st_path_candidate *c = &found.list[i];
+        bool is_taken = c->scope != ST_SCOPE_NONE;
+        bool is_covered = is_taken || c->skipped != NULL;
+        if (!is_covered || strcmp(c->path, ".git/") == 0 || strcmp(c->path, ".strata/") == 0)
+            continue;
+
+        if (!is_file_or_directory(s, c->path))
+            visit(arg, ST_REMARK_SKIPPED, c->path, "symbolic link or special file");
+        else if (!is_taken)
+            visit(arg, ST_REMARK_SKIPPED, c->path, c->skipped);
+    }
+    return code;
+}

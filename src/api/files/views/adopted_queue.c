@@ -1,0 +1,498 @@
+/*
+ * adopted_queue.c - records the edits of an adopted queue, and makes its next version.
+ *
+ * Three texts count: the one that an author saved, its *base*, which the marker names, and the
+ * *latest* version that Strata wrote. Mostly the base is the latest. If it is older, the author has
+ * overwritten what others added meanwhile, and that is put back.
+ */
+#include "api/files/views/adopted_queue.h"
+
+#include "engine/markdown/view_renderings.h"
+#include "engine/store/log/redaction.h"
+
+struct update {
+    strata *s;
+    struct st_file_entry *e;
+    struct st_adopted_next *next;
+    char key[ST_BLOCK_KEY_SIZE];
+    struct st_buf saved;      /* the author's text */
+    struct st_buf renumbered; /* the text of `file`, unless that is `saved` */
+    struct st_queue_file file;
+    struct st_queue_version latest, older;
+    struct st_queue_version *base; /* one of these two; an empty one if it is unknown */
+    const char *base_name;         /* "": it is unknown */
+    bool edited;
+    struct st_view_call call; /* has the numbers of the file's tasks */
+};
+
+static void update_end(struct update *u)
+{
+    st_view_call_end(&u->call);
+    st_queue_file_release(&u->file);
+    st_queue_version_release(&u->latest);
+    st_queue_version_release(&u->older);
+    st_buf_release(&u->saved);
+    st_buf_release(&u->renumbered);
+}
+
+static int memory_code(strata *s, enum st_code code)
+{
+    return code == ST_OK ? STRATA_OK : st_lib_no_memory(s);
+}
+
+static bool is_known(const struct st_queue_version *v)
+{
+    return v->kept.line_count > 0;
+}
+
+static int put_aside(struct update *u, struct st_str text, const char *why)
+{
+    return st_files_put_aside(u->s, u->e->path, text, why);
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+/* Fills only v->kept and v->text. An unknown version is an empty one. */
+static int load_version(struct update *u, const char *name, struct st_queue_version *v)
+{
+    enum st_code code = st_kept_load(u->s->files->kept, u->key, name, &v->kept);
+    if (code != ST_OK && code != ST_NOT_FOUND)
+        return st_lib_fail(
+            u->s, code,
+            "cannot read what the queue showed before the edit, from Strata's saved copy: %s",
+            st_code_text(code));
+    if (code == ST_NOT_FOUND) {
+        st_rendering_release(&v->kept);
+        st_rendering_init(&v->kept);
+    }
+
+    v->text = st_queue_version_text(&v->kept);
+    return STRATA_OK;
+}
+
+/* A file that is missing or empty gets its latest text back. Strata keeps each version, so it must
+ * not take a redacted secret in again. */
+static int take_text(struct update *u, struct st_str text)
+{
+    ST_AUTO(st_redactions_release) struct st_redactions redactions = st_redactions_load(&u->s->log);
+    bool is_empty = st_text_trim(text, " \t\n").n == 0;
+    if (is_empty && is_known(&u->latest))
+        st_queue_file_rename(u->latest.text, u->e->rendering, &u->saved);
+    else
+        st_buf_add_str(&u->saved, text);
+
+    if (!u->saved.failed && u->saved.n > 0)
+        st_redact_bytes(&redactions, u->saved.p, u->saved.n);
+    return u->saved.failed || redactions.failed ? st_lib_no_memory(u->s) : STRATA_OK;
+}
+
+/* Whether two texts are equal, apart from their markers. */
+static bool is_same_text(struct st_str a, struct st_str b)
+{
+    ST_AUTO(st_buf_release) struct st_buf bare_a = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf bare_b = st_buf_new();
+    st_queue_file_rename(a, NULL, &bare_a);
+    st_queue_file_rename(b, NULL, &bare_b);
+    return !bare_a.failed && !bare_b.failed &&
+           st_str_equal(st_buf_str(&bare_a), st_buf_str(&bare_b));
+}
+
+/* Most updates follow a change of the state, and find the file as Strata wrote it. */
+static bool is_latest_text(const struct update *u)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_queue_file_rename(u->latest.text, u->e->rendering, &text);
+    return is_known(&u->latest) && st_str_equal(st_buf_str(&text), st_buf_str(&u->saved));
+}
+
+/* A merge may leave two markers, and then each line may be of either version. */
+static int find_base(struct update *u)
+{
+    const struct st_queue_file *f = &u->file;
+    bool names_latest = f->marker_count == 1 && strcmp(f->name, u->e->rendering) == 0;
+    bool lost_marker = f->marker_count == 0 && st_queue_file_resembles(f, &u->latest);
+    int code = STRATA_OK;
+    if (names_latest || lost_marker) {
+        u->base = &u->latest;
+        u->base_name = u->e->rendering;
+    } else {
+        u->base = &u->older;
+        u->base_name = f->marker_count == 1 ? f->name : "";
+        code = load_version(u, u->base_name, &u->older);
+        if (code == STRATA_OK)
+            code = memory_code(u->s, st_queue_version_read(&u->older));
+    }
+
+    if (!is_known(u->base))
+        u->base_name = "";
+    u->edited = !is_same_text(st_buf_str(&u->saved), u->base->text);
+    return code;
+}
+
+static int renumber(struct update *u)
+{
+    int code = st_lib_begin(u->s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_view_source source = st_view_source(u->s, u->e->subject);
+    struct st_view_call call = st_view_call_begin(&source, NULL);
+    u->renumbered = st_buf_new();
+    st_queue_file_renumber(&call, &u->file, u->base, &u->renumbered);
+    code = st_lib_end_with(u->s, st_view_call_end(&call));
+    if (code != STRATA_OK || u->renumbered.n == 0)
+        return code;
+
+    st_queue_file_release(&u->file);
+    return memory_code(u->s, st_queue_file_read(st_buf_str(&u->renumbered), &u->file));
+}
+
+/* --- recording -------------------------------------------------------------------------------- */
+
+/* Reports the lines that may be meant as tasks, or that were read with a doubt. Once is enough. */
+static void report_unread(struct update *u)
+{
+    const struct st_plan *plan = &u->file.plan;
+    struct st_map old = {0};
+    size_t count = 0;
+    for (size_t i = 0; i < u->base->file.line_count; i++)
+        *st_map_at(&old, 0, u->base->file.lines[i].text) = true;
+
+    for (size_t i = 0; i < plan->md.count; i++) {
+        const struct st_file_line *line = &u->file.lines[plan->md.lines[i].number - 1];
+        bool is_new_task = line->task != 0 && u->file.tasks[line->task - 1].fate != ST_FATE_KNOWN;
+        bool has_bracket = st_text_find(st_text_cut(line->text, 16), "[") != NULL;
+        if (plan->list.left_out[i] == NULL || !(is_new_task || (line->task == 0 && has_bracket)))
+            continue;
+        if (!st_map_get(&old, 0, line->text) && count++ < ST_EDITS_NAMED_MAX)
+            st_lib_notice(u->s, "%s, line %u: %s", u->e->path, plan->md.lines[i].number,
+                          plan->list.left_out[i]);
+    }
+    if (count > ST_EDITS_NAMED_MAX)
+        st_lib_notice(u->s, "%s: there are notes on %zu more lines", u->e->path,
+                      count - ST_EDITS_NAMED_MAX);
+    st_map_release(&old);
+}
+
+/* The boxes below a heading such as "PR-7: title" are that task's checklist. An author who appends
+ * one to the file may mean a task of its own. */
+static void report_appended_box(struct update *u)
+{
+    const struct st_md *md = &u->file.plan.md;
+    if (md->count == 0 || u->next->adoption != NULL)
+        return;
+    const struct st_md_line *last = &md->lines[md->count - 1];
+    const struct st_file_line *line = &u->file.lines[last->number - 1];
+    bool is_box = line->part == ST_PART_NOTE && st_text_starts(line->text, "- [ ] ");
+    if (!is_box || u->file.tasks[line->task - 1].fate != ST_FATE_KNOWN ||
+        memmem(u->base->text.p, u->base->text.n, line->text.p, line->text.n) != NULL)
+        return;
+
+    struct st_str number = u->file.tasks[line->task - 1].number;
+    st_lib_notice(u->s,
+                  "%s, line %u is in the checklist of task %.*s; for a task of its own, write "
+                  "`## [ ] title`",
+                  u->e->path, last->number, (int)number.n, number.p);
+}
+
+/* `echo >>` puts a line below the last heading, whatever that says. */
+static void report_appended_state(struct update *u, const struct st_new_tasks *new)
+{
+    if (new->count == 0 || u->next->adoption != NULL)
+        return;
+    const struct st_file_task *task = new->list[new->count - 1].task;
+    const struct st_file_section *section = &u->file.sections[task->section];
+    const char *state = new->items[new->count - 1].state;
+    bool is_last = task == &u->file.tasks[u->file.task_count - 1];
+    bool from_heading =
+        state != NULL && st_str_equal(st_str_of(state), st_str_of(section->state)) &&
+        !st_str_equal(st_str_of(state), st_str_of(st_queue_file_box(&u->file, task)));
+    if (is_last && from_heading && st_task_state_of(st_str_of(state)) != ST_TASK_OPEN)
+        st_lib_notice(u->s, "%s, line %zu: the new task is %s, because it stands below `%.*s`",
+                      u->e->path, task->line + 1, state, (int)section->words.n, section->words.p);
+}
+
+/* A text of an unknown version may have come through Git, ahead of its records. But if it was here before the
+ * state was put back, its records may be lost, and the queue would wait for ever. */
+static bool may_be_ahead(const struct update *u)
+{
+    bool is_unknown = u->base_name[0] == '\0' && u->file.marker_count > 0;
+    bool was_written_here = u->base == &u->latest && u->e->rendering[0] != '\0';
+    return is_unknown && !was_written_here && !u->next->follows_restore;
+}
+
+/* Finds what to record, in one read of the state. */
+static int find_changes(struct update *u, const struct st_edits *edits, struct st_file_ops *ops,
+                        struct st_new_tasks *new)
+{
+    int code = st_view_begin(u->s, &st_view_adopted_queue);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_view_source source = st_view_source(u->s, u->e->subject);
+    u->call.src = &source;
+    u->call.out = ops;
+    st_view_check(&u->call, st_queue_apply(&source, edits, ops));
+    st_queue_file_note_edits(&u->call, &u->file, u->base);
+    bool is_latest = u->base == &u->latest && is_known(u->base) && u->file.marker_count == 1;
+    struct st_queue_origin origin = {.base_name = u->base_name,
+                                     .is_latest = is_latest,
+                                     .is_adopted_now = u->next->adoption != NULL,
+                                     .may_be_ahead = may_be_ahead(u)};
+    st_queue_file_new_tasks(&u->call, &u->file, origin, new);
+    u->call.src = NULL;
+    u->call.out = NULL;
+    return st_lib_end_with(u->s, u->call.code);
+}
+
+static int refuse_adoption(strata *s, int code)
+{
+    if (code != STRATA_CONFLICT && code != STRATA_INVALID && code != STRATA_LIMIT)
+        return code;
+
+    s->error.code = STRATA_INVALID; /* to a view's steps, a conflict means a displaced text */
+    return st_lib_hint(s, "nothing was changed; fix the file, and run this again");
+}
+
+/* Once the file is adopted, refused lines stay as text, and the next edit tries them again. */
+static int add_tasks(struct update *u, const struct st_new_tasks *new, size_t *added)
+{
+    int code = st_adopted_add_tasks(u->s, u->e->path, new, &u->call.arena);
+    *added = code == STRATA_OK ? new->count : 0;
+    if (!st_files_is_refusal(code))
+        return code;
+    if (u->next->adoption != NULL)
+        return refuse_adoption(u->s, code);
+
+    st_lib_notice(u->s, "%s: new lines are not added as tasks until you fix this: %s", u->e->path,
+                  u->s->error.message);
+    return STRATA_OK;
+}
+
+static int report(struct update *u, const struct st_edits *edits, size_t changes, bool incomplete)
+{
+    strata *s = u->s;
+    s->files->result.taken_in += changes;
+    if (changes > 0 && u->next->adoption == NULL)
+        st_lib_notice(s, "%s: %zu edited %s recorded", u->e->path, changes,
+                      changes == 1 ? "line was" : "lines were");
+    if (edits->stay_count > 0)
+        st_lib_notice(
+            s, "%s: Strata kept %zu missing %s, because unrecognised text may be an edit of %s",
+            u->e->path, edits->stay_count, st_view_queue.things[edits->stay_count > 1],
+            edits->stay_count > 1 ? "them" : "it");
+    for (size_t i = 0; i < edits->below_count && i < ST_EDITS_NAMED_MAX; i++)
+        st_lib_notice(s, "%s, line %u was not read: %s", u->e->path, edits->unread[i].line,
+                      edits->unread[i].why);
+
+    if (!incomplete)
+        return STRATA_OK;
+    return put_aside(
+        u, st_buf_str(&u->saved),
+        u->base_name[0] == '\0'
+            ? "some lines differ from their tasks, which stay as the workspace has them"
+            : "some of the edit could not be applied");
+}
+
+static void count_adopted(const struct update *u, size_t added)
+{
+    strata_adoption *adoption = u->next->adoption;
+    size_t shown = 0;
+    for (size_t i = 0; i < u->file.task_count; i++)
+        shown += u->file.tasks[i].fate == ST_FATE_KNOWN;
+    adoption->added = added;
+    adoption->known = shown - added;
+}
+
+static int await_records(struct update *u, size_t count)
+{
+    st_lib_fail(
+        u->s, ST_INVALID,
+        "the file shows %zu %s from another replica that this one lacks; run `strata sync` first",
+        count, st_view_queue.things[count > 1]);
+    return st_lib_hint(
+        u->s, "if they are of another workspace, delete the file's `strata:queue` comment");
+}
+
+static int record(struct update *u)
+{
+    ST_AUTO(st_edits_release) struct st_edits edits = {0};
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    struct st_new_tasks new = {0};
+    strata *s = u->s;
+    int code = memory_code(s, st_queue_file_compare(&u->file, u->base, &edits));
+    if (code == STRATA_OK)
+        code = find_changes(u, &edits, &ops, &new);
+    if (code != STRATA_OK)
+        return code;
+    if (new.awaited > 0)
+        return await_records(u, new.awaited);
+    report_unread(u);
+    report_appended_box(u);
+    report_appended_state(u, &new);
+
+    size_t added = 0, refused = 0;
+    code = add_tasks(u, &new, &added);
+    if (code == STRATA_OK && edits.held_count > 0)
+        code = st_view_missing_ask(s, u->e, &edits);
+    if (code == STRATA_OK && edits.held_count > 0)
+        code = put_aside(u, u->base->text, "the notes of the missing tasks are not put back");
+    if (code == STRATA_OK)
+        code = st_files_record(s, u->e->path, &ops, &refused);
+    if (code != STRATA_OK)
+        return code;
+
+    if (u->next->adoption != NULL)
+        count_adopted(u, added);
+    size_t applied = ops.count + ops.wish_count > refused ? edits.changes : 0;
+    size_t omitted = refused + ops.unknown + edits.unknown + edits.below_count + new.differing;
+    return report(u, &edits, added + applied, omitted > 0);
+}
+
+/* --- the next version ------------------------------------------------------------------------- */
+
+/* The state that a restore has replaced has these tasks. If their lines stayed, the next edit would add them
+ * a second time. */
+static void drop_newer_tasks(const struct st_view_source *source, struct st_queue_file *f)
+{
+    ST_AUTO(st_view_call_end) struct st_view_call call = st_view_call_begin(source, NULL);
+    for (size_t i = 0; i < f->task_count; i++) {
+        struct st_file_task *task = &f->tasks[i];
+        if (task->fate != ST_FATE_KNOWN)
+            continue;
+
+        struct st_queue_task found;
+        bool exists = st_queue_task_read(&call, st_queue_entity(&call, task->number), NULL, &found);
+        if (!exists && call.code == ST_OK)
+            task->fate = ST_FATE_DOUBLE;
+    }
+}
+
+static int write_version(struct update *u, struct st_queue_file *f, bool all,
+                         struct st_rendering *out, struct st_str *text)
+{
+    uint64_t version = u->latest.file.version;
+    if (u->file.version > version)
+        version = u->file.version;
+
+    int code = st_view_begin(u->s, &st_view_adopted_queue);
+    if (code != STRATA_OK)
+        return code;
+    struct st_view_source source = st_view_source(u->s, u->e->subject);
+    if (u->next->follows_restore)
+        drop_newer_tasks(&source, f);
+    return st_lib_end_with(u->s, st_queue_file_write(&source, f, version + 1, all, out, text));
+}
+
+/* The author's tasks get their numbers first, so that none of them is put back a second time. */
+static int write_with_unseen(struct update *u, struct st_str *text)
+{
+    ST_AUTO(st_queue_version_release) struct st_queue_version own = {0};
+    ST_AUTO(st_buf_release) struct st_buf whole = st_buf_new();
+    ST_AUTO(st_queue_file_release) struct st_queue_file merged = {0};
+    size_t count = 0;
+    int code = write_version(u, &u->file, false, &own.kept, text);
+    if (code != STRATA_OK)
+        return code;
+
+    bool good = st_queue_version_read(&own) == ST_OK &&
+                st_queue_file_restore(&own.file, &u->base->file, &u->latest.file, &whole, &count) ==
+                    ST_OK &&
+                st_queue_file_read(st_buf_str(&whole), &merged) == ST_OK &&
+                st_queue_file_recognise(&merged, &own.kept) &&
+                st_queue_file_recognise(&merged, &u->latest.kept);
+    if (!good)
+        return st_lib_no_memory(u->s);
+
+    if (count > 0)
+        st_lib_notice(u->s, "%s was saved from an older text; Strata put back %zu newer %s",
+                      u->e->path, count, count == 1 ? "line" : "lines");
+    return write_version(u, &merged, true, u->next->version, text);
+}
+
+/* An old text without an edit may come from a checkout, and then its prose is meant. Of a text with
+ * an unknown base, nobody can tell what it left out on purpose. */
+static int save_lost_prose(struct update *u)
+{
+    ST_AUTO(st_buf_release) struct st_buf whole = st_buf_new();
+    size_t count = 0;
+    enum st_code code =
+        st_queue_file_restore(&u->file, &u->base->file, &u->latest.file, &whole, &count);
+    if (code != ST_OK || count == 0)
+        return memory_code(u->s, code);
+    return put_aside(u, u->latest.text,
+                     "another text has replaced it, and lacks some of its prose");
+}
+
+static int write_next(struct update *u, struct st_str *text)
+{
+    bool is_other_text = u->base != &u->latest && is_known(&u->latest);
+    bool is_older = is_known(u->base) && u->base->file.version < u->latest.file.version;
+    if (is_other_text && is_older && (u->edited || !st_git_has(u->s, u->e->path)))
+        return write_with_unseen(u, text);
+
+    int code = is_other_text ? save_lost_prose(u) : STRATA_OK;
+    return code == STRATA_OK ? write_version(u, &u->file, true, u->next->version, text) : code;
+}
+
+static int name_next(struct update *u, struct st_str text)
+{
+    struct st_adopted_next *next = u->next;
+    st_rendering_hash(u->key, st_buf_str(&next->version->text), next->name);
+    st_queue_file_rename(text, next->name, next->text);
+    return next->text->failed ? st_lib_no_memory(u->s) : STRATA_OK;
+}
+
+/* --- an update -------------------------------------------------------------------------------- */
+
+static int update_unedited(struct update *u, struct st_str in_file, bool forced)
+{
+    struct st_str text;
+    bool is_in_file = st_str_equal(in_file, st_buf_str(&u->saved));
+    int code = memory_code(u->s, st_queue_version_read_layout(&u->latest));
+    if (code == STRATA_OK)
+        code = write_version(u, &u->latest.file, true, u->next->version, &text);
+    if (code != STRATA_OK)
+        return code;
+
+    bool stays = (u->e->committed && !forced) || is_same_text(text, u->latest.text);
+    return is_in_file && stays ? STRATA_OK : name_next(u, text);
+}
+
+static int update_edited(struct update *u)
+{
+    int code = memory_code(u->s, st_queue_version_read(&u->latest));
+    if (code == STRATA_OK)
+        code = memory_code(u->s, st_queue_file_read(st_buf_str(&u->saved), &u->file));
+    if (code == STRATA_OK && u->file.conflict_line != 0)
+        return st_lib_fail(u->s, ST_INVALID,
+                           "line %zu begins a Git conflict; Strata leaves the queue file alone "
+                           "until that is resolved",
+                           u->file.conflict_line);
+    if (code == STRATA_OK)
+        code = find_base(u);
+    if (code == STRATA_OK && is_known(u->base))
+        code = renumber(u);
+    if (code == STRATA_OK)
+        code = record(u);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_str text;
+    code = write_next(u, &text);
+    return code == STRATA_OK ? name_next(u, text) : code;
+}
+
+int st_adopted_update(strata *s, struct st_file_entry *e, struct st_str text, bool forced,
+                      struct st_adopted_next *next)
+{
+    ST_AUTO(update_end) struct update u = {.s = s, .e = e, .next = next, .saved = st_buf_new()};
+    u.call = st_view_call_begin(NULL, NULL);
+    st_view_key(&st_view_adopted_queue, e->subject, u.key);
+    int code = load_version(&u, e->rendering, &u.latest);
+    if (code == STRATA_OK)
+        code = take_text(&u, text);
+    if (code != STRATA_OK)
+        return code;
+    return is_latest_text(&u) ? update_unedited(&u, text, forced) : update_edited(&u);
+}
