@@ -1,0 +1,124 @@
+/*
+ * entries.h - a text as a tree of entries, which is what a merge works on. Pure, except for memory.
+ *
+ * A reader cuts the text into nodes, and changes no byte. A node's bytes are its head, then the lead
+ * and the bytes of each child, then its tail. So the root's bytes are the whole text.
+ *
+ *     "jobs": [          the head of a member that holds elements
+ *       "mail",          a leaf, whose lead is a line break and two spaces
+ *       "prices"         a leaf, whose lead begins with the comma
+ *     ]                  the tail
+ *
+ * A lead only separates: blank lines, commas, or a line such as "§". All that an author can change
+ * is in the heads. docs/internals/merge-design.md has the design.
+ */
+#ifndef ST_ENTRIES_H
+#define ST_ENTRIES_H
+
+#include "base/util/arena.h"
+#include "base/util/text_scan.h"
+
+/* Merges recurse, so a reader makes a leaf of anything deeper. */
+#define ST_NODE_DEPTH_MAX 64
+
+enum st_format {
+    ST_FORMAT_LINES, /* any other text */
+    ST_FORMAT_MARKDOWN,
+    ST_FORMAT_JSON,
+    ST_FORMAT_JSON_LINES,
+    ST_FORMAT_YAML,
+    ST_FORMAT_CSV,
+};
+
+/* What a node is known by. */
+enum st_node_kind {
+    ST_NODE_LINE,    /* its text: prose, a code block, a comment, a row without an id */
+    ST_NODE_HEADING, /* its text */
+    ST_NODE_ELEMENT, /* its whole value: an element of an array without an id. Always a leaf. */
+    ST_NODE_MEMBER,  /* its key. The root is a member too. */
+    ST_NODE_RECORD,  /* its id: an element or a row that has one */
+};
+
+/* What the children of a node are. Two nodes merge child by child only if they hold the same. */
+enum st_node_holds {
+    ST_HOLDS_VALUE,    /* none: the node is one value */
+    ST_HOLDS_NOTHING,  /* none yet, and it could hold anything: an empty value of YAML */
+    ST_HOLDS_LINES,    /* prose or rows, in a meaningful order; there may be none */
+    ST_HOLDS_MEMBERS,  /* an object or a mapping */
+    ST_HOLDS_ELEMENTS, /* an array or a sequence */
+};
+
+struct st_node {
+    /* --- set by the reader */
+    enum st_node_kind kind;
+    enum st_node_holds holds;
+    struct st_str head;  /* except in JSON: whole lines, each with its \n */
+    struct st_str tail;  /* empty, or what follows the last child */
+    struct st_str key;   /* of a member, as it is written */
+    struct st_str value; /* of a leaf of JSON or YAML that is a scalar: without quotes */
+    uint64_t name;       /* a hash of its key or id. Otherwise 0, and then it gets head_hash. */
+    uint64_t head_hash;  /* of what the head means. 0: it gets the hash of the head's bytes. */
+    unsigned rank;       /* prose: a line becomes the parent of later lines with a greater rank */
+    bool is_separated;   /* prose: its lead has a separator, such as "§" or "---" */
+    bool is_title;       /* prose: the only heading of level 1, if it has sections */
+    /* Prose: an earlier node that is not its parent, but that it is read with. That is the line above
+     * it in a paragraph, or the heading above a separated entry. */
+    struct st_node *context;
+
+    /* --- set by st_entries_add() and st_entries_close() */
+    struct st_str lead, source; /* `source` is all its bytes, without the lead */
+    uint64_t hash;              /* of what it means, with all its children */
+    struct st_node *parent, *first, *last, *previous, *next;
+    uint32_t child_count, depth;
+    uint32_t index; /* in the order of the text; the root has 0 */
+};
+
+/* A zeroed one is empty. It borrows the text. */
+struct st_entries {
+    struct st_node *root;
+    uint32_t count;
+    bool is_valid;       /* the text is well-formed in its format. If not, `root` means nothing. */
+    bool has_duplicates; /* some key or id appears twice among siblings */
+    bool failed;         /* out of memory */
+    struct st_arena arena;
+};
+
+/* By the extension of a file's name. */
+enum st_format st_format_of(const char *path);
+
+/* Each line of the text ends with \n. Release the result, whatever its flags say. */
+struct st_entries st_entries_read(enum st_format format, struct st_str text);
+void st_entries_release(struct st_entries *tree);
+
+/* The node after this one in the order of the text; NULL: none. */
+struct st_node *st_node_following(const struct st_node *node);
+/* The same, but it skips the node's children. */
+struct st_node *st_node_behind(const struct st_node *node);
+bool st_node_has_key(const struct st_node *node);
+
+/* --- for readers ------------------------------------------------------------------------------ */
+
+uint64_t st_hash_text(struct st_str text);
+uint64_t st_hash_both(uint64_t first, uint64_t second);
+/* Whether a key or a column of this name identifies its record. */
+bool st_is_id_name(struct st_str name);
+
+/* Adds a node behind the other children of `parent`, or the root if that is NULL. Add nodes in the
+ * order of the text. NULL: out of memory, and tree->failed is set. */
+struct st_node *st_entries_add(struct st_entries *tree, struct st_node *parent,
+                               struct st_node node);
+/* Completes a node once it has its tail, and its children are closed. Records that share an id lose
+ * it, and become leaves. */
+void st_entries_close(struct st_entries *tree, struct st_node *node);
+
+/* Each of these adds the root and all below it, and returns whether the text is valid. */
+bool st_read_markdown(struct st_entries *tree, struct st_str text);
+bool st_read_json(struct st_entries *tree, struct st_str text);
+bool st_read_json_lines(struct st_entries *tree, struct st_str text);
+bool st_read_yaml(struct st_entries *tree, struct st_str text);
+bool st_read_csv(struct st_entries *tree, struct st_str text);
+/* Adds the top-level entries of a YAML text to `parent`, and sets what it holds. It does not close
+ * `parent`. False: the text is no valid block mapping, and nothing was added. */
+bool st_read_yaml_members(struct st_entries *tree, struct st_node *parent, struct st_str text);
+
+#endif
