@@ -9,7 +9,7 @@
 # that changed last.
 set -eu
 
-last_release=2788bb7721cdb37330264d8363102fe04335d273
+last_release=e5bb427c78236ab08693adbf3480a01422897511
 analyzed_max=15
 
 cd "$(dirname "$0")/.."
