@@ -14,7 +14,7 @@ import layout
 # So no cycle can span two folders.
 PARTS = {
     "base": "pure util os git",
-    "engine": "core strong/rules store/log store/index store/archive strong/ledger merge markdown sync",
+    "engine": "core strong/rules store/log store/index store/archive strong/ledger merge markdown entries sync",
     "api": "commits internal handle facts coordination tasks landing recurring imports files storage cluster .",
     "actions": """output import_export audit pending output/summaries machine
         dispatch facts agents coordination tasks operator . remote""",

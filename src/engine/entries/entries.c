@@ -152,7 +152,8 @@ static bool read_lines(struct st_entries *tree, struct st_str text)
     while (!tree->failed && st_line_next(&text, &line)) {
         if (st_line_trim(line).n == 0)
             continue;
-        struct st_node node = {.holds = ST_HOLDS_LINES, .head = {line.p, (size_t)(text.p - line.p)}};
+        struct st_node node = {.holds = ST_HOLDS_LINES,
+                               .head = {line.p, (size_t)(text.p - line.p)}};
         struct st_node *added = st_entries_add(tree, root, node);
         if (added != NULL)
             st_entries_close(tree, added);

@@ -48,6 +48,9 @@ enum st_node_holds {
     ST_HOLDS_ELEMENTS, /* an array or a sequence */
 };
 
+/* Headings have their level as their rank. Each column of indentation adds one to ST_RANK_LINE. */
+enum { ST_RANK_TITLE = 1, ST_RANK_LABEL = 7, ST_RANK_LINE };
+
 struct st_node {
     /* --- set by the reader */
     enum st_node_kind kind;
@@ -61,9 +64,8 @@ struct st_node {
     unsigned rank;       /* prose: a line becomes the parent of later lines with a greater rank */
     bool is_separated;   /* prose: its lead has a separator, such as "§" or "---" */
     bool is_title;       /* prose: the only heading of level 1, if it has sections */
-    /* Prose: an earlier node that is not its parent, but that it is read with. That is the line above
-     * it in a paragraph, or the heading above a separated entry. */
-    struct st_node *context;
+    bool is_listed;      /* prose: an item, a table or a code block, which a label introduces */
+    bool continues; /* prose: it is in one paragraph or separated entry with its previous sibling */
 
     /* --- set by st_entries_add() and st_entries_close() */
     struct st_str lead, source; /* `source` is all its bytes, without the lead */
@@ -95,6 +97,10 @@ struct st_node *st_node_following(const struct st_node *node);
 /* The same, but it skips the node's children. */
 struct st_node *st_node_behind(const struct st_node *node);
 bool st_node_has_key(const struct st_node *node);
+
+/* Whether a line only separates entries of prose, as "§" and "---" do. */
+bool st_is_separator(struct st_str line);
+bool st_has_separator(struct st_str text);
 
 /* --- for readers ------------------------------------------------------------------------------ */
 

@@ -11,6 +11,9 @@
 
 /* The pointer of a conflict in JSON becomes part of the name of an attribute. Bytes. */
 #define ST_JSON_POINTER_SIZE_MAX 200
+/* An operator can answer this many conflicts of one merge. More become one, about the whole file. */
+#define ST_JSON_CONFLICTS_MAX 8
+#define ST_LINE_CONFLICTS_MAX 64
 
 /* The earlier save is side A, and the later one side B. */
 enum { ST_BASE, ST_A, ST_B, ST_TEXT_COUNT };
@@ -22,6 +25,7 @@ struct st_merge_input {
     /* Another merge of the same texts, or empty. It is the result if it has the same lines, and the
      * check accepts it. So lines keep their authors wherever the CRDT's order is right. */
     struct st_str proposal;
+    bool are_records_whole; /* an element with an id is one value too */
 };
 
 /* One way to answer a conflict. */
@@ -43,10 +47,13 @@ struct st_merge_conflict {
     enum st_conflict_kind kind;
     uint64_t name;          /* equal for conflicts about the same entry */
     struct st_str pointer;  /* RFC 6901 */
+    bool is_of_new_entries; /* the versions are different things with one key or id */
     struct st_str original; /* what the base has */
     struct st_str context;  /* the heads above it */
     struct st_merge_version versions[3];
     size_t version_count;
+    size_t
+        kept; /* the version that the file has in place of all; SIZE_MAX: each has its own lines */
 };
 
 /* Everything lives in the arena, or is borrowed from the input. */

@@ -1,0 +1,143 @@
+/*
+ * first_texts.c - makes up a base for two texts that were created independently. See merging.h.
+ *
+ * Two daily notes begin alike, and go on with entries of one form. Their equal lines are chance, so
+ * only the common start is their base. Two copies of one document have long equal parts, which must
+ * not appear twice.
+ */
+#include "engine/entries/merging.h"
+
+/* More equal entries than this are no chance. */
+#define CHANCE_COUNT_MAX 8
+
+/* Front matter is merged by its keys, and needs no base. */
+static const struct st_node *first_line(const struct st_entries *tree)
+{
+    const struct st_node *node = tree->root->first;
+    return node != NULL && node->kind == ST_NODE_MEMBER ? node->next : node;
+}
+
+/* A record is one line, whatever is inside it. */
+static const struct st_node *next_line(const struct st_node *node)
+{
+    return st_node_has_key(node) ? st_node_behind(node) : st_node_following(node);
+}
+
+static struct st_str line_of(const struct st_node *node)
+{
+    return st_node_has_key(node) ? node->source : node->head;
+}
+
+/* --- the common start ------------------------------------------------------------------------- */
+
+/* One node of each side, at the same place. NULL: the end of its text. */
+struct pair {
+    const struct st_node *a, *b;
+};
+
+static struct pair find_parting(const struct st_merging *m)
+{
+    struct pair p = {first_line(&m->trees[ST_A]), first_line(&m->trees[ST_B])};
+    while (p.a != NULL && p.b != NULL && st_str_equal(line_of(p.a), line_of(p.b)))
+        p = (struct pair){next_line(p.a), next_line(p.b)};
+    return p;
+}
+
+/* If the texts part within a paragraph, its first lines belong to both versions. So does the heading of
+ * a section, unless both texts end with it. */
+static const struct st_node *start_of_entry(struct pair p)
+{
+    const struct st_node *start = p.a;
+    if (p.b->continues)
+        while (start->continues)
+            start = start->previous;
+
+    while (p.a->depth > p.b->depth)
+        p.a = p.a->parent;
+    while (p.b->depth > p.a->depth)
+        p.b = p.b->parent;
+    for (p = (struct pair){p.a->parent, p.b->parent}; p.a->parent != NULL;
+         p = (struct pair){p.a->parent, p.b->parent}) {
+        bool is_last = st_node_behind(p.a) == NULL && st_node_behind(p.b) == NULL;
+        if (!is_last && p.a->rank > ST_RANK_TITLE)
+            start = p.a;
+    }
+    return start;
+}
+
+static struct st_str common_start(const struct st_merging *m, struct pair parting)
+{
+    const struct st_node *end = parting.a;
+    if (parting.a != NULL && parting.b != NULL) {
+        const struct st_node *start = start_of_entry(parting);
+        if (parting.a->index - start->index <= CHANCE_COUNT_MAX)
+            end = start;
+    }
+
+    const struct st_node *first = first_line(&m->trees[ST_A]), *last = NULL;
+    for (const struct st_node *node = first; node != end; node = next_line(node))
+        last = node;
+    return last != NULL ? st_text_through(first->head, line_of(last)) : ST_STR("");
+}
+
+/* --- all equal lines -------------------------------------------------------------------------- */
+
+static size_t count_lines(const struct st_node *node)
+{
+    size_t count = 0;
+    for (; node != NULL; node = next_line(node))
+        count++;
+    return count;
+}
+
+/* Appends the lines of side A that side B has under the same parents. Returns how many of them are
+ * behind the common start. */
+static size_t add_equal_lines(struct st_merging *m, const struct st_node *parting,
+                              struct st_buf *out)
+{
+    struct st_merging sides = {.input = m->input, .format = m->format};
+    sides.trees[ST_BASE] = m->trees[ST_A];
+    sides.trees[ST_B] = m->trees[ST_B];
+    if (st_merging_begin(&sides))
+        st_match(&sides, ST_B, m->trees[ST_A].root, m->trees[ST_B].root);
+
+    size_t count = 0;
+    for (const struct st_node *node = first_line(&m->trees[ST_A]); node != NULL && !sides.failed;) {
+        const struct st_node *other = st_fate_of(&sides, ST_BASE, node)->match[ST_B];
+        if (other == NULL || !st_str_equal(line_of(node), line_of(other))) {
+            node = st_node_behind(node);
+            continue;
+        }
+        if (out->n > 0)
+            st_buf_add_str(out, node->lead);
+        st_buf_add_str(out, line_of(node));
+        count += node->index >= parting->index;
+        node = next_line(node);
+    }
+    m->failed = m->failed || sides.failed || out->failed;
+    st_arena_reset(&sides.arena);
+    return count;
+}
+
+struct st_str st_make_up_base(struct st_merging *m, bool *are_alike)
+{
+    struct pair parting = find_parting(m);
+    *are_alike = false;
+    if (parting.a == NULL || parting.b == NULL)
+        return common_start(m, parting);
+
+    ST_AUTO(st_buf_release) struct st_buf equal = st_buf_new();
+    size_t equal_count = add_equal_lines(m, parting.a, &equal);
+    size_t a_count = count_lines(parting.a), b_count = count_lines(parting.b);
+    size_t shorter_count = a_count < b_count ? a_count : b_count;
+
+    /* If one text has all lines of the other, there is nothing to guess. */
+    bool is_contained = equal_count >= shorter_count;
+    *are_alike = !is_contained && 3 * equal_count >= 2 * shorter_count;
+    if (!is_contained && !(*are_alike && equal_count > CHANCE_COUNT_MAX))
+        return common_start(m, parting);
+
+    const char *copy = st_arena_text(&m->arena, st_buf_str(&equal));
+    m->failed = m->failed || copy == NULL;
+    return copy != NULL ? (struct st_str){copy, equal.n} : ST_STR("");
+}

@@ -1,0 +1,2 @@
+test('text-merge', executable('test_text_merge', 'test_text_merge.c',
+    include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))

@@ -1,0 +1,404 @@
+/* test_text_merge.c - the merge of texts, and its check. table_text.h explains how texts are written. */
+#include "engine/entries/merge_check.h"
+#include "table_text.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+/* 2026-05-04T12:00:00Z */
+#define SAVED_MS UINT64_C(1777896000000)
+
+/* `asks` has each conflict as "POINTER<ANSWER / ANSWER>", or "file" for one about the whole text. */
+struct row {
+    const char *base, *a, *b, *merged, *asks;
+};
+
+static void describe(const struct st_merged *merged, struct st_buf *out)
+{
+    for (size_t i = 0; i < merged->conflict_count; i++) {
+        const struct st_merge_conflict *c = &merged->conflicts[i];
+        if (c->kind == ST_CONFLICT_FILE) {
+            st_buf_add_text(out, merged->rejection != NULL ? merged->rejection : "file");
+            continue;
+        }
+        st_buf_add_str(out, c->pointer);
+        for (size_t k = 0; k < c->version_count; k++) {
+            st_buf_add_text(out, k == 0 ? "<" : " / ");
+            table_add(out, c->versions[k].answer);
+        }
+        st_buf_add_char(out, '>');
+    }
+}
+
+static bool merges_as(enum st_format format, const struct row *row)
+{
+    ST_AUTO(st_arena_reset) struct st_arena arena = {0};
+    struct st_merge_input input = {
+        format,
+        {table_text(&arena, row->base), table_text(&arena, row->a), table_text(&arena, row->b)},
+        .saved_ms = {0, SAVED_MS, SAVED_MS}};
+    ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), asks = st_buf_new();
+    table_add(&text, merged.text);
+    describe(&merged, &asks);
+    bool is_right =
+        strcmp(st_buf_text(&text), row->merged) == 0 && strcmp(st_buf_text(&asks), row->asks) == 0;
+    if (!is_right)
+        print_error("base %s\n   a %s\n   b %s\n got %s\nasks %s\n\n", row->base, row->a, row->b,
+                    st_buf_text(&text), st_buf_text(&asks));
+
+    /* Which save is the later one decides no question. */
+    input.texts[ST_A] = input.texts[ST_B];
+    input.texts[ST_B] = table_text(&arena, row->a);
+    ST_AUTO(st_merged_release) struct st_merged swapped = st_text_merge(&input);
+    bool asks_alike = swapped.conflict_count == merged.conflict_count &&
+                      (swapped.rejection == NULL) == (merged.rejection == NULL);
+    if (!asks_alike)
+        print_error("with the sides swapped: %s\n%.*s\n", row->a, (int)swapped.text.n,
+                    swapped.text.p);
+    return is_right && asks_alike;
+}
+
+static void check_rows(enum st_format format, const struct row *rows, size_t count)
+{
+    size_t wrong_count = 0;
+    for (size_t i = 0; i < count; i++)
+        wrong_count += !merges_as(format, &rows[i]);
+    assert_int_equal(wrong_count, 0);
+}
+
+#define CHECK_ROWS(format, rows) check_rows(format, rows, sizeof(rows) / sizeof *(rows))
+
+static void test_additions_keep_their_parents_and_stay_whole(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"- a|- b", "- b|- c", "- a|- b|- d", "- b|- c|- d", ""},
+        {"- paper", "- paper|- disk", "- paper|  - approved", "- paper|  - approved|- disk", ""},
+        {"## S|- s", "## S|- s||## T|- t", "## S|- s|- b", "## S|- s|- b||## T|- t", ""},
+        {"# D|- s", "# D|- s|- a|## X|- x", "# D|- s|- b|## Y|- y",
+         "# D|- s|- a|- b|## Y|- y|## X|- x", ""},
+        {"## S|- s", "## S|- s|- a|## X", "## S|- s|- b", "## S|- s|- b|- a|## X", ""},
+        {"Open:|- s", "Open:|- s|Done:|- a", "Open:|- s|- b", "Open:|- s|- b|Done:|- a", ""},
+        {"- s", "- s|Done:|- a", "- s|- b", "- s|- b|Done:|- a", ""},
+        {"# R||paper", "# R||paper||disk", "# R||paper|approved", "# R||paper|approved||disk", ""},
+        {"- s", "- s|- 9:00|- done", "- s|- 9:30|- done", "- s|- 9:00|- done|- 9:30|- done", ""},
+        {"- s", "- s|- mail|- 2 new", "- s|- mail|- 5 new", "- s|- mail|- 2 new|- mail|- 5 new",
+         ""},
+        {"- s", "- s|- milk", "- s|- milk|- tea", "- s|- milk|- tea", ""},
+        {"## S", "## S||## N|- x", "## S||## N|- x|- y", "## S||## N|- x|- y", ""},
+        {"# T||- s", "# T||- a|- s", "# T||- b|- s", "# T||- a|- b|- s", ""},
+        {"## A|- a|## B|- b", "## B|- b|## A|- a", "## A|- a|## B|- b|- c", "## B|- b|- c|## A|- a",
+         ""},
+        {"## M|Ida|## M|Olaf", "## M|Olaf|seen", "## M|Ida|## M|Olaf|paid", "## M|Olaf|seen|paid",
+         ""},
+        {"!a!b!|!-!-!|!1!2!", "!a!b!|!-!-!|!1!2!||end", "!a!b!|!-!-!|!1!2!|!3!4!",
+         "!a!b!|!-!-!|!1!2!|!3!4!||end", ""},
+        {"x", "x|```|# a|```", "x|```|# b|```", "x|```|# a|```|```|# b|```", ""},
+    };
+    CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
+}
+
+static void test_separators(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"a|§|b|§|c", "a|§|c", "a|§|b", "a", ""},
+        {"a|§|b|§|c", "b|§|c", "a|§|c", "c", ""},
+        {"a", "a|§|x", "a|§|y", "a|§|x|§|y", ""},
+        {"a|§|b", "x|§|a|§|b", "y|§|a|§|b", "x|§|y|§|a|§|b", ""},
+        {"a|§|b", "x|§|a|§|b", "b", "x|§|b", ""},
+        {"a|§|b", "a", "a|§|b|§|c", "a|§|c", ""},
+        {"a|§|b", "a|§|b|§|c", "a|§|b|more", "a|§|b|more|§|c", ""},
+        {"a|§|one", "a|§|uno", "a|§|eins", "a|§|uno|§|eins", "<uno / eins>"},
+        {"one|§|b", "uno|§|b", "eins|§|b", "uno|§|eins|§|b", "<uno / eins>"},
+        {"a|§|paper", "a", "a|§|paper|approved", "a|§|approved", "< / paper|approved>"},
+        {"a|§|paper", "a|§|disk", "a|§|paper|approved", "a|§|disk|§|approved",
+         "< / paper|approved>"},
+        {"## S", "## S|---|## A", "## S|---|## B", "## S|---|## A|---|## B", ""},
+        {"## S||---", "## S||---||## A||---", "## S||---||## B||---",
+         "## S||---||## A||---||## B||---", ""},
+        {"# T", "# T||## A||---", "# T||## B||---", "# T||## A||---|## B||---", ""},
+        {"## S|- s|---|end", "## S|- s|## A|---|end", "## S|- s|## B|---|end 2",
+         "## S|- s|## A|## B|---|end 2", ""},
+        {"p||a|b|c", "p||b|c", "p||a|c", "p||c", ""},
+    };
+    CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
+}
+
+static void test_changes_of_one_entry(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"one|two|three", "uno|two|three", "one|due|three", "uno|due|three", ""},
+        {"one", "uno", "one|two", "uno|two", ""},
+        {"- on Monday", "- on Wednesday", "- on Friday", "- on Wednesday|- on Friday",
+         "<- on Wednesday / - on Friday>"},
+        {"a|b", "a", "a|B", "a|B", "< / B>"},
+        {"a|b|c", "c", "a", "", ""},
+        {"- [ ] a|- [ ] b|- [ ] c", "- [x] a|- [x] b|- [ ] c", "- [ ] a|- [x] b|- [x] c",
+         "- [x] a|- [x] b|- [x] c", ""},
+        {"a|b|c", "A|B|c", "a|B|C", "A|B|C", ""},
+        {"a|z", "A|z", "A|more|z", "A|more|z", ""},
+        {"- [ ] a", "- [x] a", "- [ ] a|  - remark", "- [x] a|  - remark", ""},
+        {"- [ ] a b", "- [x] a b", "- [ ] a b c", "- [x] a b|- [ ] a b c",
+         "<- [x] a b / - [ ] a b c>"},
+        {"- paper", "- disk", "- paper|  - approved", "- disk|- paper|  - approved",
+         "<- disk|  - approved / - paper|  - approved / - disk|- paper|  - approved>"},
+        {"## S|- s|## Z", "## Z", "## S|- s|- b|## Z", "## S|- b|## Z", "< / ## S|- s|- b>"},
+        {"## S|- s|- t|## Z", "## Z", "## S|- s|## Z", "## Z", ""},
+        {"## At 1|- s", "## At 2|- s", "## At 3|- s|- b", "## At 2|## At 3|- s|- b",
+         "<## At 2 / ## At 3>"},
+        {"## (1)|- s|- t", "## (2)|- a|- s|- t", "## (2)|- b|- s", "## (2)|- a|- b|- s", ""},
+        {"# Paper|## N|- n", "# Disk|## N|- n", "# Paper|## N|- n|- approved",
+         "# Disk|## N|- n|- approved", "<# Disk / # Paper>"},
+        {"```|a|b|```", "```|A|b|```", "```|a|B|```", "```|A|b|```|```|a|B|```",
+         "<```|A|b|``` / ```|a|B|```>"},
+        {"at 1 on a|at 1 on b", "at 2 on a|at 1 on b", "at 2 on b", "at 2 on a|at 2 on b",
+         "<at 2 on a|at 1 on b / at 2 on b>"},
+    };
+    CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
+}
+
+static void test_a_move_is_a_change(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"## R|- [ ] pay rent|## D|## E", "## R|## D|- [ ] pay rent @ann|## E",
+         "## R|## D|## E|- [x] pay rent", "## R|## D|- [ ] pay rent @ann|## E|- [x] pay rent",
+         "<- [ ] pay rent @ann / - [x] pay rent>"},
+        {"## R|- x|## D", "## R|## D|- x", "## R|## D", "## R|## D|- x", "<- x / >"},
+        {"## R|- x y|## D", "## R|## D|- x y", "## R|- x y z|## D", "## R|- x y z|## D|- x y",
+         "<- x y / - x y z>"},
+        {"## R|- x|## D", "## R|## D|- x", "## R|- x|  - ok|## D", "## R|- x|  - ok|## D|- x",
+         "<- x / - x|  - ok>"},
+        {"## R|- a|- b|- c|## D", "## R|- c|## D|- a|- b", "## R|- a|## D|- b|- c",
+         "## R|## D|- a|- b|- c", ""},
+        {"## R|- a|- b|## D", "## R|- b|## D|- a", "## R|- a|## D|- b", "## R|## D|- a|- b", ""},
+        {"- a|- b|- c", "- c|- a|- b", "- a|- b", "- c|- a|- b", "<- c / >"},
+        {"- 9 all is ok|- 10 all is ok", "- 10 all is ok|- 11 all is ok",
+         "- 10 all is ok|- 12 all is ok", "- 10 all is ok|- 11 all is ok|- 12 all is ok", ""},
+    };
+    CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
+}
+
+#define TEN "- 0|- 1|- 2|- 3|- 4|- 5|- 6|- 7|- 8|- 9"
+
+static void test_first_texts(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"", "# T|- a|## S|- s", "# T|- b", "# T|- b|- a|## S|- s", ""},
+        {"", "# D|## M|9:00||Ida|keys||yes", "# D|## M|9:30||Ida|loan||no",
+         "# D|## M|9:00||Ida|keys||yes|9:30||Ida|loan||no", ""},
+        {"", "# D|## M|keys|## Say|yes", "# D|## M|loan|## Say|no",
+         "# D|## M|keys|## Say|yes|## M|loan|## Say|no", ""},
+        {"", "# D||Ida|keys", "# D||Ida|loan", "# D||Ida|keys||Ida|loan", ""},
+        {"", "- 7|  - paid", "- 8|  - paid", "- 7|  - paid|- 8|  - paid", ""},
+        {"", "one|two|a", "one|two|b", "one|two|a|b", ""},
+        {"", "- a|- c", "- a|- b|- c|- d", "- a|- b|- c|- d", ""},
+        {"", "- x|- 1|- 2", "- y|- 1|- 2", "- x|- 1|- 2|- y|- 1|- 2", "file"},
+        {"", "- x|" TEN, "- y|" TEN, "- x|- y|" TEN, "file"},
+        {"", "a|§|b", "c|§|d", "a|§|b|§|c|§|d", ""},
+    };
+    CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
+}
+
+static void test_front_matter(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"# R", "---|t: r|at: 1|---||# R", "---|t: r|at: 2|x: y|---||# R",
+         "---|t: r|at: 2|x: y|---||# R", "<at: 1 / at: 2>"},
+        {"# R", "top|# R", "---|t: r|---|# R", "---|t: r|---|top|# R", ""},
+        {"---|m: 2026-05-04T09:00:00Z|---|a", "---|m: 2026-05-04T11:00:00Z|---|a|b",
+         "---|m: 2026-05-04T10:00:00Z|---|a|c", "---|m: 2026-05-04T11:00:00Z|---|a|b|c", ""},
+        {"", "---|a: 1|---|# D|- a", "---|b: 1|---|# D|- b", "---|a: 1|b: 1|---|# D|- a|- b", ""},
+    };
+    CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
+}
+
+static void test_json(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"{'a':1}", "{'a':1,'b':1.50}", "{'a':1,'c':1e400}", "{'a':1,'b':1.50,'c':1e400}", ""},
+        {"{'n':{'x':1,'y':1}}", "{'n':{'x':2,'y':1}}", "{'n':{'x':1}}", "{'n':{'x':2}}", ""},
+        {"{'a':1,'b':1}", "{'b':1}", "{'a':1}", "{}", ""},
+        {"{'a':1,'b':1}", "{'a':2,'b':1}", "{|\t'b': 1,|\t'a': 1|}", "{|\t'b': 1,|\t'a':2|}", ""},
+        {"{}", "{'é😀':1}", "{'\\u00e9\\ud83d\\ude00':1,'b':2}", "{'é😀':1,'b':2}", ""},
+        {"{'l': []}", "{'l': [|  'a'|]}", "{'l': [|  'b'|]}", "{'l': [|  'a',|  'b'|]}", ""},
+        {"{'a/b':{'c':0}}", "{'a/b':{'c':1}}", "{'a/b':{'c':2}}", "{'a/b':{'c':2}}",
+         "/a~1b/c<1 / 2>"},
+        {"{'a':0}", "{'a':1}", "{}", "{}", "/a<1 / >"},
+        {"[1, 2]", "[2, 3]", "[1, 2, 4]", "[2, 3, 4]", ""},
+        {"['a']", "['a','b','c']", "['a','c','d']", "['a','b','c','d']", ""},
+        {"{'l':[0]}", "{'l':[1]}", "{'l':[2]}", "{'l':[2]}", "/l<[1] / [2]>"},
+        {"[0,0]", "[1,0]", "[0,1]", "[0,1]", "<[1,0] / [0,1]>"},
+        {"[{'id':1},{'id':2}]", "[{'id':2,'a':1}]", "[{'id':1},{'id':2,'b':1}]",
+         "[{'id':2,'a':1,'b':1}]", ""},
+        {"[{'do':'mail','s':0}]", "[{'do':'rent','s':0}]", "[{'do':'mail','s':1}]",
+         "[{'do':'mail','s':1}]", "<[{'do':'rent','s':0}] / [{'do':'mail','s':1}]>"},
+        {"{'c':{'id':7,'s':0}}", "{'c':{'id':8,'s':0}}", "{'c':{'id':7,'s':1}}",
+         "{'c':{'id':7,'s':1}}", "/c<{'id':8,'s':0} / {'id':7,'s':1}>"},
+        {"[]", "[{'id':2,'do':'milk','ok':1}]", "[{'id':2,'do':'drop'}]", "[{'id':2,'do':'drop'}]",
+         "<[{'id':2,'do':'milk','ok':1}] / [{'id':2,'do':'drop'}]>"},
+        {"{}", "{'2':{'do':'milk','ok':1}}", "{'2':{'do':'drop'}}", "{'2':{'do':'drop'}}",
+         "/2<{'do':'milk','ok':1} / {'do':'drop'}>"},
+        {"{}", "{'d':{'mail':1}}", "{'d':{'disk':2}}", "{'d':{'mail':1,'disk':2}}", ""},
+        {"", "{'s':['ida']}", "{'s':['olaf']}", "{'s':['ida','olaf']}",
+         "/s<['ida'] / ['olaf'] / ['ida','olaf']>"},
+        {"", "{'e':[{'a':1}]}", "{'e':[{'b':1}]}", "{'e':[{'a':1},{'b':1}]}", ""},
+        {"{'r':['x'],'d':[],'e':[]}", "{'r':[],'d':['x'],'e':[]}", "{'r':[],'d':[],'e':['x']}",
+         "{'r':[],'d':[],'e':['x']}", "<{'r':[],'d':['x'],'e':[]} / {'r':[],'d':[],'e':['x']}>"},
+        {"{|'a': 1|}", "{|'a': 1|}|broken", "{|'b': 1,|'a': 1|}", "{|'b': 1,|'a': 1|}|broken", ""},
+    };
+    CHECK_ROWS(ST_FORMAT_JSON, rows);
+}
+
+static void test_timestamps(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"{'t':'2026-05-04T09:00Z'}", "{'t':'2026-05-04T13:00+02:00'}",
+         "{'t':'2026-05-04T10:00:00.5Z'}", "{'t':'2026-05-04T13:00+02:00'}", ""},
+        {"{'t':1777800000}", "{'t':1777890000}", "{'t':1777880000}", "{'t':1777890000}", ""},
+        {"{'t':0}", "{'t':1777880000000}", "{'t':1777890000000}", "{'t':1777890000000}", ""},
+        {"{'t':1777800000}", "{'t':1777896001}", "{'t':1777880000}", "{'t':1777880000}",
+         "/t<1777896001 / 1777880000>"},
+        {"{'t':1777800000}", "{'t':1777890000}", "{'t':1777700000}", "{'t':1777700000}",
+         "/t<1777890000 / 1777700000>"},
+        {"{'t':'2026-05-01'}", "{'t':'2026-05-03'}", "{'t':'2026-05-02'}", "{'t':'2026-05-02'}",
+         "/t<'2026-05-03' / '2026-05-02'>"},
+        {"{'t':5}", "{'t':7}", "{'t':6}", "{'t':6}", "/t<7 / 6>"},
+    };
+    CHECK_ROWS(ST_FORMAT_JSON, rows);
+}
+
+static void test_yaml(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"n: s", "n: s|port: 80", "n: s|port: 90", "n: s|port: 90", "<port: 80 / port: 90>"},
+        {"d:|  a: 1", "d:|  a: 1|e:|  a: 1", "d:|  a: 1|  b: 2", "d:|  a: 1|  b: 2|e:|  a: 1", ""},
+        {"j: []", "j:|  - a", "j:|  - b", "j:|  - a|  - b", ""},
+        {"j:|  - a", "j: []", "j:|  - a|  - b", "j:|  - b", ""},
+        {"a: 1|b: 1", "a: 2|b: 1", "b: 1", "a: 2|b: 1", "<a: 2 / >"},
+        {"- id: 1|  s: 0|  t: 0", "- id: 1|  s: 1|  t: 0", "- id: 1|  s: 0|  t: 1",
+         "- id: 1|  s: 1|  t: 1", ""},
+        {"d:|  a: 1", "d:|    a: 1", "d:|  a: 1|  b: 2", "d:|  a: 1|  b: 2",
+         "the text is not valid"},
+        {"a: &x 1|b: 1", "b: 1", "a: &x 1|b: *x", "a: &x 1|b: *x", "the text is not valid"},
+    };
+    CHECK_ROWS(ST_FORMAT_YAML, rows);
+}
+
+static void test_rows(void **state)
+{
+    (void)state;
+    static const struct row json_lines[] = {
+        {"{'e':1}", "{'e':1}|{'e':2}", "{'e':1}|{'e':3}", "{'e':1}|{'e':2}|{'e':3}", ""},
+        {"{'id':1,'e':1}", "{'id':1,'e':1}|{'id':1,'e':2}", "{'id':1,'e':1}|{'id':1,'e':3}",
+         "{'id':1,'e':1}|{'id':1,'e':2}|{'id':1,'e':3}", ""},
+        {"{'id':1,'a':0,'b':0}", "{'id':1,'a':1,'b':0}", "{'id':1,'a':0,'b':1}",
+         "{'id':1,'a':1,'b':1}", ""},
+        {"{'id':1,'a':0,'b':0}", "{'id':1,'a':1,'b':1}", "{'id':1,'a':2,'b':0}",
+         "{'id':1,'a':2,'b':1}", "<{'id':1,'a':1,'b':1} / {'id':1,'a':2,'b':1}>"},
+        {"{'id':1}", "{'id':1}|{'id':2,'a':1}", "{'id':1}|{'id':2,'b':1}",
+         "{'id':1}|{'id':2,'a':1}|{'id':2,'b':1}", "<{'id':2,'a':1} / {'id':2,'b':1}>"},
+    };
+    static const struct row csv[] = {
+        {"", "day,sum|1,5", "day,sum|2,7", "day,sum|1,5|2,7", ""},
+        {"id,s|1,a", "id,s|1,b", "id,s|1,c", "id,s|1,c", "<1,b / 1,c>"},
+        {"day,sum|1,5", "sum,day|5,1", "day,sum|1,5|2,7", "day,sum|1,5|2,7",
+         "an entry is under parents that no author gave it"},
+    };
+    CHECK_ROWS(ST_FORMAT_JSON_LINES, json_lines);
+    CHECK_ROWS(ST_FORMAT_CSV, csv);
+}
+
+/* --- the check -------------------------------------------------------------------------------- */
+
+static void must_reject(enum st_format format, struct row row)
+{
+    ST_AUTO(st_arena_reset) struct st_arena arena = {0};
+    const char *const texts[] = {row.base, row.a, row.b};
+    struct st_entries trees[ST_TEXT_COUNT];
+    bool nothing[100] = {0}, failed = false;
+    for (int text = 0; text < ST_TEXT_COUNT; text++)
+        trees[text] = st_entries_read(format, table_text(&arena, texts[text]));
+
+    struct st_check_input input = {format, trees, {nothing, nothing, nothing}};
+    const char *rule = st_merge_check(&input, table_text(&arena, row.merged), &failed);
+    if (rule == NULL || strstr(rule, row.asks) == NULL)
+        fail_msg("%s: %s", row.merged, rule != NULL ? rule : "accepted");
+    for (int text = 0; text < ST_TEXT_COUNT; text++)
+        st_entries_release(&trees[text]);
+}
+
+static void test_the_check_rejects(void **state)
+{
+    (void)state;
+    static const struct row prose[] = {
+        {"- p", "- p|- d", "- p|  - ok", "- p|- d|  - ok", "parents"},
+        {"- s", "- s|- a", "- s|- b", "- s|- a", "missing"},
+        {"- s|- t", "- t", "- s|- t|- b", "- s|- t|- b", "back"},
+        {"- s", "- s|- a", "- s|- b", "- s|- a|- b|- a", "doubled"},
+        {"s", "s|a|done", "s|b|done", "s|a|b|done", "torn"},
+        {"a|§|b|§|c", "a|§|c", "a|§|b", "a|§", "left over"},
+        {"a|§|z", "a|§|x|§|z", "a|§|y|§|z", "a|§|x|y|§|z", "grown together"},
+    };
+    for (size_t i = 0; i < sizeof prose / sizeof *prose; i++)
+        must_reject(ST_FORMAT_MARKDOWN, prose[i]);
+    must_reject(ST_FORMAT_YAML,
+                (struct row){"n: s", "n: s|p: 1", "n: s|p: 2", "n: s|p: 1|p: 2", "key is doubled"});
+    must_reject(ST_FORMAT_JSON, (struct row){"[]", "[1]", "[2]", "[1 2]", "not valid"});
+    must_reject(ST_FORMAT_JSON, (struct row){"[{'j':1,'s':0}]", "[{'j':2,'s':0}]",
+                                             "[{'j':1,'s':1}]", "[{'j':2,'s':1}]", "parents"});
+    must_reject(ST_FORMAT_JSON, (struct row){"[]", "[{'id':2,'a':1}]", "[{'id':2,'b':1}]",
+                                             "[{'id':2,'a':1,'b':1}]", "fused"});
+}
+
+static void test_a_proposal_counts_only_if_it_is_as_good(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *a, *b, *proposal;
+        bool is_taken;
+    } rows[] = {
+        {"s|a", "s|b", "s|b|a", true},
+        {"s|a|c", "s|b", "s|a|b|c", false},
+        {"s||a", "s|b", "s||a|b", false},
+        {"s|a", "s|  b", "s|a|  b", false},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        ST_AUTO(st_arena_reset) struct st_arena arena = {0};
+        struct st_merge_input input = {
+            ST_FORMAT_MARKDOWN,
+            {ST_STR("s\n"), table_text(&arena, rows[i].a), table_text(&arena, rows[i].b)},
+            .proposal = table_text(&arena, rows[i].proposal)};
+        ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
+        assert_int_equal(st_str_equal(merged.text, input.proposal), rows[i].is_taken);
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_additions_keep_their_parents_and_stay_whole),
+        cmocka_unit_test(test_separators),
+        cmocka_unit_test(test_changes_of_one_entry),
+        cmocka_unit_test(test_a_move_is_a_change),
+        cmocka_unit_test(test_first_texts),
+        cmocka_unit_test(test_front_matter),
+        cmocka_unit_test(test_json),
+        cmocka_unit_test(test_timestamps),
+        cmocka_unit_test(test_yaml),
+        cmocka_unit_test(test_rows),
+        cmocka_unit_test(test_the_check_rejects),
+        cmocka_unit_test(test_a_proposal_counts_only_if_it_is_as_good),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
