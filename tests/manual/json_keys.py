@@ -197,6 +197,9 @@ def conflicts(story):
     story.row("pending ID", conflict["id"])
     story.row("resolve ID", f"{conflict['id']} --take 1")
     story.row("resolve --all", "--take latest")
+    story.shell("echo old >both.md; strata track both.md; strata -C ../b merge-state .; strata -C ../b track both.md")
+    story.shell("echo here >both.md; echo there >../b/both.md; strata -C ../b status; strata merge-state ../b")
+    story.row("resolve --file", "both.md --take latest")
 
     # Ann has read 1. Bob sets 2, which she has not seen when she sets 3.
     story.shell("strata fact set x y 1; strata fact set x y 2 --agent bob; strata fact set x y 3")

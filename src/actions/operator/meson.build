@@ -3,4 +3,5 @@ program_sources += files(
   'pending_cases.c',
   'period_report.c',
   'resolve.c',
+  'resolve_file.c',
 )

@@ -209,11 +209,7 @@ static int find_any(void *found, const strata_pending *entry)
 static void cases_text(struct action_call *call, FILE *f)
 {
     const json_t *cases = json_object_get(call->result, "cases");
-    for (size_t i = 0; i < json_array_size(cases); i++) {
-        if (i > 0)
-            (void)fputc('\n', f);
-        case_put(f, json_array_get(cases, i), CASE_LINES_LISTED);
-    }
+    cases_put(f, cases, CASE_LINES_LISTED);
 
     const json_t *stalled = json_object_get(call->result, "stalled");
     if (json_array_size(cases) > 0 && stalled != NULL)
@@ -247,7 +243,11 @@ static int pending(struct action_call *call)
         return list_unseen(call);
 
     json_auto_t *waiting = NULL;
-    struct case_query query = {.id = case_id(call), .limit = action_limit(call)};
+    struct case_query query = {
+        .id = case_id(call),
+        .limit = action_limit(call),
+        .by_file = call->out != NULL,
+    };
     int code = cases_list(call->s, &query, &waiting);
     if (code != STRATA_OK)
         return code;
@@ -282,13 +282,14 @@ const struct action pending_actions[] = {
         .run = pending,
         .text = pending_text,
         .summary = "list the decisions that wait for you, with possible answers",
-        .details = "Lists conflicts, overlaps in files, missing lines, operations in doubt, "
+        .details = "Lists conflicts, missing lines, operations in doubt, "
                    "approvals, failed tasks and commands, reviews, budgets, and silent agents "
                    "that have claims. It ends with the tasks that only you can move, such as those "
                    "on hold. "
                    "Problems that stop the whole replica, such as a restore or a "
                    "cluster outage, come first, then the item that blocks the most tasks. With "
-                   "an ID, it prints all evidence for one item, or how it was settled.\n\n"
+                   "an ID, it prints all evidence for one item, or how it was settled. The "
+                   "conflicts in a file are listed together, with answers for the whole file.\n\n"
                    "Each answer is a command to copy; replace TEXT and NAME in it. With --case "
                    "ID, a command runs only while that item is still pending. If another answer "
                    "was faster, the error names that answer, and the exit code is 3.",

@@ -8,6 +8,7 @@
 
 #include "actions/dispatch/parse_times.h"
 #include "actions/facts/fact_params.h"
+#include "actions/operator/resolve_file.h"
 #include "actions/pending/cases.h"
 
 #include <ctype.h>
@@ -48,6 +49,27 @@ static const struct param param_under = {
     .placeholder = "ENTITY",
     .help = "with --all: only the conflicts of this entity",
     .type = PARAM_NAME,
+};
+static const struct param param_file = {
+    .name = "file",
+    .option = "--file",
+    .placeholder = "PATH",
+    .help = "settle all conflicts in this file, with --from or --take latest",
+    .type = PARAM_WORD,
+};
+static const struct param param_from = {
+    .name = "from",
+    .option = "--from",
+    .placeholder = "REPLICA",
+    .help = "keep this replica's versions; where it has none, or several, the conflict stays open",
+    .type = PARAM_WORD,
+};
+static const struct param param_checksum = {
+    .name = "checksum",
+    .option = "--checksum",
+    .placeholder = "SUM",
+    .help = "exit with 3 if the file's conflicts have changed since `strata pending` printed this",
+    .type = PARAM_WORD,
 };
 
 /* --- how the parameters fit together ---------------------------------------------------------- */
@@ -268,19 +290,6 @@ static int refuse_changed(struct action_call *call, const char *id)
     return code;
 }
 
-/* The merge has written the file already, and settling changes only the state. */
-static void note_if_merged(struct action_call *call, const struct settled_entry *entry)
-{
-    bool is_file = strata_entity_kind(entry->entity) == STRATA_ENTITY_DOCUMENT;
-    size_t size = strlen(entry->attribute);
-    size_t ending_size = strlen(STRATA_MERGE_MARK);
-    if (!is_file || size <= ending_size)
-        return;
-
-    if (strcmp(entry->attribute + size - ending_size, STRATA_MERGE_MARK) == 0)
-        action_note(call, "the file is as the merge left it; to change its text, edit it");
-}
-
 static int resolve_one(struct action_call *call)
 {
     strata_resolution resolution;
@@ -307,7 +316,8 @@ static int resolve_one(struct action_call *call)
         return action_pack(call, "{s:s,s:s,s:s,s:s}", "seen", entry.id, "entity", entry.entity,
                            "attribute", entry.attribute, "id", written.id);
 
-    note_if_merged(call, &entry);
+    if (strata_entity_kind(entry.entity) == STRATA_ENTITY_DOCUMENT)
+        resolve_note_if_merged(call, entry.attribute);
     return action_pack(call, "{s:s,s:s,s:s,s:s,s:s,s:o}", "settled", entry.id, "entity",
                        entry.entity, "attribute", entry.attribute, "value", entry.taken, "id",
                        written.id, "time", out_json_time(written.time_ms));
@@ -390,17 +400,50 @@ static void say_all_settled(struct action_call *call)
                         digits);
 }
 
+/* --- settling a file -------------------------------------------------------------------------- */
+
+static struct file_answer file_answer_of(const struct action_call *call)
+{
+    return (struct file_answer){
+        .path = action_text(call, &param_file),
+        .replica = action_text(call, &param_from),
+        .checksum = action_text(call, &param_checksum),
+    };
+}
+
+static int check_for_file(struct action_call *call)
+{
+    if (action_given(call, &param_case) || action_given(call, &param_all_conflicts) ||
+        action_given(call, &param_under))
+        return action_usage(call, "--file goes without ID, --all and --under");
+
+    bool has_replica = action_given(call, &param_from);
+    int ways = count_ways(call) + has_replica + action_given(call, &param_link);
+    if (ways != 1 || !(has_replica || takes_latest(call)))
+        return action_usage(call, "--file goes with either --from REPLICA or --take latest");
+    return STRATA_OK;
+}
+
 /* --- the action ------------------------------------------------------------------------------- */
 
 static int resolve(struct action_call *call)
 {
+    struct file_answer answer = file_answer_of(call);
+    if (answer.path != NULL)
+        return check_for_file(call) == STRATA_OK ? resolve_file(call, &answer) : call->error.code;
+    if (answer.replica != NULL || answer.checksum != NULL)
+        return action_usage(call, "--from and --checksum go with --file");
+
     return action_given(call, &param_all_conflicts) ? resolve_all(call) : resolve_one(call);
 }
 
 static void resolve_text(struct action_call *call, FILE *f)
 {
     (void)f;
-    if (action_given(call, &param_all_conflicts))
+    struct file_answer answer = file_answer_of(call);
+    if (answer.path != NULL)
+        resolve_file_text(call, &answer);
+    else if (action_given(call, &param_all_conflicts))
         say_all_settled(call);
     else if (action_given(call, &param_seen))
         action_say_done(call, out_json_get(call->result, "id"), "marked %s as seen",
@@ -413,18 +456,19 @@ const struct action resolve_actions[] = {
     {
         .name = "resolve",
         .params = {&param_case, &param_link, &param_take, &param_new_value, &param_seen,
-                   &param_all_conflicts, &param_under},
+                   &param_all_conflicts, &param_under, &param_file, &param_from, &param_checksum},
         .offered = TO_CLI | TO_PAGE,
         .who = WHO_DEPENDS,
         .run = resolve,
         .text = resolve_text,
         .summary = "settle a pending conflict",
-        .details = "ID comes from `strata pending`. The values that were not taken stay in the "
-                   "history.",
+        .details =
+            "ID and PATH come from `strata pending`. The values that were not taken stay in the "
+            "history.",
         .examples = {{"strata resolve ID --take 2", "the second value"},
-                     {"strata resolve ID --take latest", "the latest"},
                      {"strata resolve ID --value 9091", "another one"},
                      {"strata resolve ID --seen", "mark an overwritten value as seen"},
+                     {"strata resolve --file MEMORY.md --from laptop", "a whole file"},
                      {"strata resolve --all --take latest --under api",
                       "all conflicts of one entity"}},
     },

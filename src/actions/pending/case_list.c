@@ -6,6 +6,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+/* Of one file, in a list with a limit. They fill about a screen. */
+#define OVERLAPS_LISTED 10
+
 /* An operation blocks its caller, and a question its own task, even if no other task waits. */
 static bool is_blocking(const struct found_case *c)
 {
@@ -54,13 +57,40 @@ static int describe(strata *s, struct found_case *c)
     return c->failed ? STRATA_NO_MEMORY : code;
 }
 
-static json_t *page_of(const struct case_search *all, size_t shown)
+/* The cases must be in order. */
+static int apply_limit(struct case_search *all)
+{
+    size_t limit = all->query->limit, entries = 0;
+    json_auto_t *listed_by_path = json_object();
+    for (size_t i = 0; i < all->count; i++) {
+        struct found_case *c = &all->list[i];
+        bool is_grouped = all->query->by_file && c->kind == CASE_OVERLAP;
+        json_int_t of_file = 0;
+        if (is_grouped)
+            of_file = json_integer_value(json_object_get(listed_by_path, c->subject));
+
+        bool has_room = of_file > 0 ? of_file < OVERLAPS_LISTED : entries < limit;
+        c->is_listed = limit == 0 || has_room;
+        if (!c->is_listed)
+            continue;
+
+        if (of_file == 0)
+            entries++;
+        if (is_grouped)
+            case_set(c, listed_by_path, c->subject, json_integer(of_file + 1));
+        if (is_grouped && c->failed)
+            return STRATA_NO_MEMORY;
+    }
+    return STRATA_OK;
+}
+
+static json_t *page_of(const struct case_search *all)
 {
     json_int_t count[CASE_KINDS] = {0};
     json_t *cases = json_array(), *counts = json_object();
     for (size_t i = 0; i < all->count; i++) {
         count[all->list[i].kind]++;
-        if (i < shown)
+        if (all->list[i].is_listed)
             cases = out_json_append(cases, json_incref(all->list[i].json));
     }
     for (int kind = 0; kind < CASE_KINDS; kind++) {
@@ -69,7 +99,8 @@ static json_t *page_of(const struct case_search *all, size_t shown)
         if (is_always_shown || count[kind] > 0)
             counts = out_json_set(counts, case_kind_names[kind], json_integer(count[kind]));
     }
-    return json_pack("{s:o,s:b,s:I,s:o}", "cases", cases, "more", shown < all->count, "total",
+    bool has_more = json_array_size(cases) < all->count;
+    return json_pack("{s:o,s:b,s:I,s:o}", "cases", cases, "more", has_more, "total",
                      (json_int_t)all->count, "counts", counts);
 }
 
@@ -80,14 +111,16 @@ int cases_list(strata *s, const struct case_query *query, json_t **out)
     if (code == STRATA_DAMAGED && all.ledger_damaged)
         code = STRATA_OK;
 
-    size_t shown = query->limit != 0 && query->limit < all.count ? query->limit : all.count;
     for (size_t i = 0; i < all.count && code == STRATA_OK && !query->brief; i++)
         code = weigh(s, &all.list[i]);
     if (all.count > 1)
         qsort(all.list, all.count, sizeof *all.list, compare_cases);
-    for (size_t i = 0; i < shown && code == STRATA_OK && !query->brief; i++)
-        code = describe(s, &all.list[i]);
-    *out = code == STRATA_OK ? page_of(&all, shown) : NULL;
+    if (code == STRATA_OK)
+        code = apply_limit(&all);
+    for (size_t i = 0; i < all.count && code == STRATA_OK && !query->brief; i++)
+        if (all.list[i].is_listed)
+            code = describe(s, &all.list[i]);
+    *out = code == STRATA_OK ? page_of(&all) : NULL;
     case_search_release(&all);
     return code == STRATA_OK && *out == NULL ? STRATA_NO_MEMORY : code;
 }

@@ -1,11 +1,11 @@
 /* case_text.c - a case as lines for people. Each line of a user's text stands behind a label or
  * a bar, so that it cannot pass for an answer. */
 #include "actions/output/escapes_and_times.h"
-#include "actions/pending/cases.h"
+#include "actions/output/print_lines.h"
+#include "actions/pending/cases_internal.h"
+#include "actions/pending/overlaps.h"
 #include "base/util/text_scan.h"
 
-/* Enough of a line to decide about it. Bytes. */
-#define LINE_SHOWN 500
 /* Blocked tasks that fit one line. */
 #define TASKS_SHOWN 3
 /* Lines that name a failure, from the part of a text that is left out. */
@@ -23,7 +23,7 @@ void case_put_candidate(FILE *f, const json_t *item, bool whole)
         (void)fputs("no value (unset)", f);
     if (json_is_true(json_object_get(item, "link")))
         (void)fputs("-> ", f);
-    put_member(f, item, "value", whole ? 0 : LINE_SHOWN);
+    put_member(f, item, "value", whole ? 0 : CASE_LINE_SHOWN);
     (void)fputs(" (", f);
     out_put_origin(f, out_now_ms(), out_json_get(item, "agent"), out_json_get(item, "replica"),
                    out_json_get_ms(item, "time"), true);
@@ -75,7 +75,7 @@ static void put_shown(FILE *f, const json_t *shown, size_t lines_max)
         if (!is_shown)
             continue;
         (void)fputs(count > 1 ? "\n    | " : " ", f);
-        out_put_text(f, text, strcspn(text, "\n"), lines_max != 0 ? LINE_SHOWN : 0);
+        out_put_text(f, text, strcspn(text, "\n"), lines_max != 0 ? CASE_LINE_SHOWN : 0);
     }
     (void)fputc('\n', f);
 }
@@ -95,35 +95,83 @@ static void put_blocked(FILE *f, const json_t *holds_up)
         (void)fputc('\n', f);
 }
 
+static void put_values(FILE *f, const json_t *items, size_t lines_max)
+{
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        (void)fprintf(f, "  %zu) ", i + 1);
+        case_put_candidate(f, json_array_get(items, i), lines_max == 0);
+    }
+}
+
 void case_put_evidence(FILE *f, const json_t *one, size_t lines_max)
 {
-    bool values = strcmp(out_json_get(one, "kind"), "conflict") == 0;
-    const json_t *list =
-        json_object_get(json_object_get(one, "evidence"), values ? "items" : "shown");
+    const char *kind = out_json_get(one, "kind");
+    const json_t *evidence = json_object_get(one, "evidence");
+    const json_t *shown = json_object_get(evidence, "shown");
+
     put_blocked(f, json_object_get(one, "holds_up"));
-    for (size_t i = 0; i < json_array_size(list); i++) {
-        if (values) {
-            (void)fprintf(f, "  %zu) ", i + 1);
-            case_put_candidate(f, json_array_get(list, i), lines_max == 0);
-        } else {
-            put_shown(f, json_array_get(list, i), lines_max);
-        }
+    if (strcmp(kind, case_kind_names[CASE_CONFLICT]) == 0) {
+        put_values(f, json_object_get(evidence, "items"), lines_max);
+    } else if (strcmp(kind, case_kind_names[CASE_OVERLAP]) == 0) {
+        overlap_put_evidence(f, one, 2, lines_max);
+    } else {
+        for (size_t i = 0; i < json_array_size(shown); i++)
+            put_shown(f, json_array_get(shown, i), lines_max);
     }
     (void)fprintf(f, "  without an answer: %s\n", out_json_get(one, "meanwhile"));
 }
 
-void case_put(FILE *f, const json_t *one, size_t lines_max)
+void case_put_answers(FILE *f, const json_t *answers)
 {
-    const json_t *answers = json_object_get(one, "answers");
-    char age[OUT_AGE_SIZE];
-    out_age(out_now_ms(), out_json_get_ms(one, "since"), age);
-    (void)fprintf(f, "%s (%s)\n", out_json_get(one, "title"), age);
-    case_put_evidence(f, one, lines_max);
     for (size_t i = 0; i < json_array_size(answers); i++) {
         (void)fputs("  > ", f);
         put_member(f, json_array_get(answers, i), "label", 0);
         (void)fputs(": ", f);
         put_member(f, json_array_get(answers, i), "command", 0);
         (void)fputc('\n', f);
+    }
+}
+
+void case_put(FILE *f, const json_t *one, size_t lines_max)
+{
+    char age[OUT_AGE_SIZE];
+    out_age(out_now_ms(), out_json_get_ms(one, "since"), age);
+    (void)fprintf(f, "%s (%s)\n", out_json_get(one, "title"), age);
+    case_put_evidence(f, one, lines_max);
+    case_put_answers(f, json_object_get(one, "answers"));
+}
+
+/* A new object: by path, the cases that have answers for their whole file. */
+static json_t *group_by_file(const json_t *cases)
+{
+    json_t *files = json_object();
+    for (size_t i = 0; i < json_array_size(cases); i++) {
+        json_t *one = json_array_get(cases, i);
+        const char *path = out_json_get(one, "subject");
+        if (json_object_get(one, "whole_file") == NULL)
+            continue;
+        if (json_object_get(files, path) == NULL)
+            out_need_memory(json_object_set_new(files, path, json_array()) == 0);
+        out_need_memory(json_array_append(json_object_get(files, path), one) == 0);
+    }
+    return files;
+}
+
+void cases_put(FILE *f, const json_t *cases, size_t lines_max)
+{
+    json_auto_t *files = group_by_file(cases);
+    for (size_t i = 0; i < json_array_size(cases); i++) {
+        const json_t *one = json_array_get(cases, i);
+        const json_t *of_file = json_object_get(files, out_json_get(one, "subject"));
+        bool is_grouped = json_object_get(one, "whole_file") != NULL;
+        if (is_grouped && one != json_array_get(of_file, 0))
+            continue;
+
+        if (i > 0)
+            (void)fputc('\n', f);
+        if (is_grouped)
+            overlap_put_file(f, of_file, lines_max);
+        else
+            case_put(f, one, lines_max);
     }
 }

@@ -24,6 +24,7 @@
  *   kind_*.c          the steps of one kind, or of a few related ones
  *   case_building.c   what those share
  *   case_text.c       a case as lines, into the caller's stream
+ *   overlaps.h        the conflicts of one file, which are shown and answered together
  *
  * A new kind needs a value below, its name in case_kind_names, a file, and a row in that table.
  */
@@ -74,6 +75,8 @@ struct case_query {
     const char *id; /* only this case; NULL: all */
     size_t limit;   /* 0: all */
     bool brief;     /* skips the costly parts: blocked tasks, evidence and answers */
+    bool
+        by_file; /* the overlaps of a file count once towards the limit, as cases_put() shows them */
 };
 
 /* Sets *out to a new {"cases", "more", "total", "counts"}, the most blocking and oldest case first.
@@ -89,7 +92,9 @@ int case_settled(strata *s, const char *id, json_t **out);
 
 /* A case for people, with its answers. Shows at most `lines_max` lines of each text (0: all). */
 void case_put(FILE *f, const json_t *one, size_t lines_max);
-/* The same without the title and the answers. */
+/* The same for an array of cases. The overlaps of a file stand together, with answers for all of them. */
+void cases_put(FILE *f, const json_t *cases, size_t lines_max);
+/* One case without the title and the answers. */
 void case_put_evidence(FILE *f, const json_t *one, size_t lines_max);
 
 /* --- parts of cases --------------------------------------------------------------------------- */

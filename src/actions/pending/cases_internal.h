@@ -10,6 +10,8 @@
 
 /* Blocked tasks that a case names; it counts all of them. */
 #define CASE_BLOCKED_NAMED 20
+/* Enough of a line to decide about it. Bytes. */
+#define CASE_LINE_SHOWN 500
 
 struct found_case {
     enum case_kind kind;
@@ -19,7 +21,8 @@ struct found_case {
     json_t *evidence, *answers;
     json_t *blocked; /* the tasks by their ids; the first ones have their titles */
     size_t blocked_count;
-    bool failed; /* memory ran out; as with st_buf, the caller checks it once */
+    bool is_listed; /* within the limit of the query */
+    bool failed;    /* memory ran out; as with st_buf, the caller checks it once */
 };
 
 struct case_search {
@@ -144,7 +147,7 @@ int case_blocks_task(strata *s, struct found_case *c, const char *id);
 
 /* The subject of the case goes between the command and its options. */
 struct case_call {
-    const char *command[3], *options[6];
+    const char *command[3], *options[7];
     const char *subject; /* in place of that of the case; "": none */
     bool unguarded;      /* it is safe at any time, so it goes without --case */
 };
@@ -158,6 +161,17 @@ struct case_answer {
 };
 /* The list ends with a NULL name. */
 void case_offer(struct found_case *c, const struct case_answer *answers);
+
+/* --- case_text.c ------------------------------------------------------------------------------ */
+
+void case_put_answers(FILE *f, const json_t *answers);
+
+/* --- overlaps.c ------------------------------------------------------------------------------- */
+
+/* Counts an overlap for its file. `tallies` begins as an empty object. */
+int overlap_tally(json_t *tallies, const strata_pending *p);
+/* After all are counted: adds "whole_file" to those that were found, if their file has several. */
+int overlaps_add_whole_files(struct case_search *all, const json_t *tallies);
 
 /* --- refused_push.c --------------------------------------------------------------------------- */
 

@@ -2,6 +2,7 @@
  * the same text, and lines that went missing from a view. */
 #include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
+#include "actions/pending/overlaps.h"
 #include "engine/core/own_entities.h"
 #include "engine/eventual/merge_items.h"
 #include "engine/eventual/missing_lines.h"
@@ -51,9 +52,8 @@ static bool asks_about_heading(const struct found_case *c)
     return c->kind == CASE_OVERLAP && is_about_heading(out_json_get(c->evidence, "attribute"));
 }
 
-static int add_conflict(void *arg, const strata_pending *p)
+static int add_conflict(struct case_search *all, const strata_pending *p)
 {
-    struct case_search *all = arg;
     json_t *evidence = all->query->brief ? json_null() : conflict_evidence(p);
     uint64_t since_ms = 0;
     for (size_t i = 0; i < p->count; i++)
@@ -65,7 +65,7 @@ static int add_conflict(void *arg, const strata_pending *p)
                                       p->attribute, p->count),
                         evidence);
     const char *path = strchr(p->entity, ':') + 1;
-    if (out_ends_with(p->attribute, STRATA_MISSING_MARK))
+    if (overlap_path(p) == NULL)
         return case_add(all, CASE_REMOVAL, p->id, path, since_ms,
                         out_json_line("%.*s went missing from %s: remove them, or keep them?",
                                       (int)strcspn(p->attribute, ","), p->attribute, path),
@@ -73,36 +73,65 @@ static int add_conflict(void *arg, const strata_pending *p)
     return case_add(all, CASE_OVERLAP, p->id, path, since_ms, overlap_title(path, p), evidence);
 }
 
-int conflict_cases_find(struct case_search *all)
+struct conflict_search {
+    struct case_search *all;
+    json_t *tallies; /* of all files, also if the query wants only one case */
+};
+
+static int visit_conflict(void *arg, const strata_pending *p)
 {
-    return strata_pending_each(all->s, STRATA_PENDING_CONFLICT, 0, add_conflict, all);
+    struct conflict_search *search = arg;
+    int code = add_conflict(search->all, p);
+    if (code == STRATA_OK && overlap_path(p) != NULL && !search->all->query->brief)
+        code = overlap_tally(search->tallies, p);
+    return code;
 }
 
-static void offer_item(struct found_case *c, const json_t *item, size_t number)
+int conflict_cases_find(struct case_search *all)
 {
-    const char *value = out_json_get(item, "value");
-    char name[32], label[256];
-    (void)snprintf(label, sizeof label, "%zu) %s on %s", number,
-                   out_holder(out_json_get(item, "agent")), out_json_get(item, "replica"));
-    if (asks_about_heading(c)) {
-        bool is_shown = json_is_true(json_object_get(item, "shown"));
-        (void)snprintf(label, sizeof label, "%zu) as %s", number, is_shown ? "merged" : "written");
-    }
+    json_auto_t *tallies = json_object();
+    int code = strata_pending_each(all->s, STRATA_PENDING_CONFLICT, 0, visit_conflict,
+                                   &(struct conflict_search){all, tallies});
+    return code == STRATA_OK ? overlaps_add_whole_files(all, tallies) : code;
+}
 
-    struct st_str lines = st_str_of(value);
-    bool removes = st_take_text(&lines, ST_MISSING_REMOVE);
-    if (c->kind != CASE_REMOVAL)
-        case_show(c, label, value[0] != '\0' ? value : "(nothing)");
-    else if (removes)
-        case_show(c, "missing", lines.p + strspn(lines.p, ": "));
-
+static void offer_number(struct found_case *c, size_t number, const char *label)
+{
+    char name[32], usual_label[32];
     (void)snprintf(name, sizeof name, "take-%zu", number);
-    (void)snprintf(label, sizeof label, "Take %zu", number);
-    const char *removal = removes ? "Remove them" : "Keep them";
+    (void)snprintf(usual_label, sizeof usual_label, "Take %zu", number);
     case_offer(c, (struct case_answer[]){
-                      {name, c->kind == CASE_REMOVAL ? removal : label,
+                      {name, label != NULL ? label : usual_label,
                        .call = {{"resolve"}, .options = {"--take", name + strlen("take-")}}},
                       {0}});
+}
+
+static void offer_missing_lines(struct found_case *c, const json_t *item, size_t number)
+{
+    struct st_str lines = st_str_of(out_json_get(item, "value"));
+    bool removes = st_take_text(&lines, ST_MISSING_REMOVE);
+    if (removes)
+        case_show(c, "missing", lines.p + strspn(lines.p, ": "));
+    offer_number(c, number, removes ? "Remove them" : "Keep them");
+}
+
+static void offer_version(struct found_case *c, const json_t *item, size_t number)
+{
+    const char *agent = out_json_get(item, "agent");
+    bool is_in_file = c->kind == CASE_OVERLAP && json_is_true(json_object_get(item, "shown"));
+    bool is_merged = c->kind == CASE_OVERLAP && overlap_is_merged_text(agent);
+
+    char label[256];
+    if (is_merged || asks_about_heading(c))
+        (void)snprintf(label, sizeof label, "%zu) as %s", number,
+                       is_merged || is_in_file ? "merged" : "written");
+    else
+        (void)snprintf(label, sizeof label, "%zu) %s on %s%s", number, out_holder(agent),
+                       out_json_get(item, "replica"), is_in_file ? ", in the file" : "");
+
+    const char *value = out_json_get(item, "value");
+    case_show(c, label, value[0] != '\0' ? value : "(nothing)");
+    offer_number(c, number, is_merged ? "Keep the file as it is merged now" : NULL);
 }
 
 static const char *meanwhile_of(enum case_kind kind)
@@ -126,8 +155,12 @@ int conflict_case_describe(strata *s, struct found_case *c)
         {0},
     };
     const json_t *items = json_object_get(c->evidence, "items");
-    for (size_t i = 0; i < json_array_size(items); i++)
-        offer_item(c, json_array_get(items, i), i + 1);
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        if (c->kind == CASE_REMOVAL)
+            offer_missing_lines(c, json_array_get(items, i), i + 1);
+        else
+            offer_version(c, json_array_get(items, i), i + 1);
+    }
 
     const struct st_own_entity *own = st_own_entity(st_str_of(out_json_get(c->evidence, "entity")));
     bool takes_any_value = own == NULL || own->writers != ST_WRITTEN_BY_ITS_COMMAND;

@@ -21,5 +21,7 @@ program_sources += files(
   'kind_silent.c',
   'kind_stop.c',
   'kind_task.c',
+  'overlap_text.c',
+  'overlaps.c',
   'refused_push.c',
 )

@@ -10,4 +10,7 @@
 /* A hash follows. */
 #define ST_ITEM_HEADING "heading:"
 
+/* The agent of a repair, and of a version that the merge has made. It is stored too. */
+#define ST_REPAIR_AGENT "strata-merge"
+
 #endif

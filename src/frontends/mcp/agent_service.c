@@ -88,7 +88,7 @@ static int read_pending(FILE *f, strata *s)
     json_t *waiting = NULL, *one;
     size_t i;
     int code = cases_list(s, &(struct case_query){.limit = LISTED_MAX}, &waiting);
-    json_array_foreach(json_object_get(waiting, "cases"), i, one) case_put(f, one, CASE_LINES_MAX);
+    cases_put(f, json_object_get(waiting, "cases"), CASE_LINES_MAX);
     json_decref(waiting);
 
     /* The steps are for an operator, and an agent would take them. */

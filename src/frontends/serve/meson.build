@@ -49,6 +49,7 @@ page_files = files(
   'dashboard/tasks.js',
   'dashboard/timeline.js',
   'dashboard/transcript.js',
+  'dashboard/whole_file.js',
   'dashboard/workspace.js',
 )
 

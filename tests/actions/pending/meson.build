@@ -3,3 +3,4 @@ command_tests += {'operator-cases': files('cases.bats')}
 command_tests += {'pending-commands': files('failed_commands.bats')}
 command_tests += {'pending-stops': files('stops.bats')}
 command_tests += {'pending-answers': files('answers.bats')}
+command_tests += {'pending-whole-file': files('whole_file.bats')}

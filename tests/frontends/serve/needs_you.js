@@ -76,6 +76,29 @@ export function values() {
       ['top\nstaging is emptied on Friday\nend\n', 'top\n- one\n- two\nend\n'],
     );
   });
+
+  scene('a file with several conflicts has one row: answer one of them, and then the whole file', async w => {
+    /** @param {string} word */
+    const notes = word => ['one', 'two', 'three'].map(place => `${place} is <b>${word}</b>\nafter ${place}\n`).join('');
+    track(w, 'a.md', notes('old'));
+    overlap(w, 'a.md', notes('old'), notes('here'), notes('there'));
+    await sees('.case-row', 'a.md has 3 conflicts');
+    assert.equal(await page.locator('.case-row').count(), 1);
+    for (const place of ['one', 'two', 'three']) await sees('article .versions', `${place} is <b>there</b>`);
+
+    await click('.more', 'Answer this one');
+    await press('finn’s');
+    await sees('.case-row', 'a.md has 2 conflicts');
+    await press('Keep the versions from build-box');
+    await page.locator('.case-row').waitFor({ state: 'detached' });
+    assert.deepEqual(
+      w
+        .text('a.md')
+        .match(/\w*here/g)
+        ?.sort(),
+      ['here', 'there', 'there'],
+    );
+  });
 }
 
 export function operations() {

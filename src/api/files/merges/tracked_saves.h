@@ -13,9 +13,7 @@
 #define ST_TRACKED_SAVES_H
 
 #include "api/files/tracked/tracked.h"
-
-/* The agent of a repair. It is stored in records, and can never change. */
-#define ST_REPAIR_AGENT "strata-merge"
+#include "engine/eventual/merge_items.h"
 
 /* How many of the newest saves are searched for a text or a value. Each costs one text. */
 #define ST_SAVES_SEARCHED_MAX 256

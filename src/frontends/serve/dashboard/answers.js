@@ -2,6 +2,7 @@
 
 import { button } from './actions.js';
 import { h } from './dom.js';
+import { isMerged } from './evidence.js';
 import { bound, discard, draft, field } from './fields.js';
 import { text } from './parts.js';
 import { terminalStep } from './steps.js';
@@ -17,7 +18,9 @@ const LABELS = {
 /** The editor of an overlap begins with all versions in it.
  * @param {Case} one */
 const firstText = one =>
-  one.kind === 'overlap' ? (one.evidence.items ?? []).flatMap(item => item.value ?? []).join('\n') : '';
+  one.kind === 'overlap'
+    ? (one.evidence.items ?? []).flatMap(item => (isMerged(one, item) ? [] : (item.value ?? []))).join('\n')
+    : '';
 
 /** @param {Answer} answer @param {string} typed @returns {Word[]} */
 function wordsOf({ argv, input }, typed) {
@@ -39,6 +42,7 @@ function sharedLabel(one) {
 /** @param {Case} one @param {Answer} answer @param {number} index */
 function labelOf(one, answer, index) {
   const item = one.kind !== 'removal' && one.evidence.items?.[index];
+  if (item && isMerged(one, item)) return text(answer.label);
   // Two copies often use the same name. Then only the number tells the values apart.
   if (item && item.agent && one.evidence.items?.every(other => other === item || other.agent !== item.agent))
     return h('span', {}, 'Take ', text(item.agent), '’s');

@@ -26,8 +26,32 @@ function marked(version, other) {
   });
 }
 
-/** @param {Item[]} items */
-function versions(items) {
+/** Such a version of a file is the merge's own text, which no author has saved.
+ * @param {Case} one @param {Item} item */
+export const isMerged = (one, item) => one.kind === 'overlap' && item.agent === 'strata-merge';
+
+/** @param {Case} one @param {Item} item @param {number} index */
+function origin(one, item, index) {
+  if (isMerged(one, item)) return h('p', {}, h('b', {}, `${index + 1}. As merged`));
+  return h(
+    'p',
+    {},
+    h('b', {}, `${index + 1}. `, text(item.agent)),
+    ' on ',
+    text(item.replica),
+    h('span.soft', {}, ' · ', time(item.time), one.kind === 'overlap' && item.shown && ' · in the file'),
+  );
+}
+
+/** @param {Case['evidence']} evidence */
+const background = ({ context, original }) =>
+  details([
+    ['Context', context && block(context)],
+    ['Original', original && block(original)],
+  ]);
+
+/** @param {Case} one @param {Item[]} items */
+function versions(one, items) {
   const short = items.every(item => (item.value ?? '').length <= SHORT_MAX);
   return h(
     'div.versions',
@@ -36,14 +60,7 @@ function versions(items) {
       h(
         'div',
         {},
-        h(
-          'p',
-          {},
-          h('b', {}, `${index + 1}. `, text(item.agent)),
-          ' on ',
-          text(item.replica),
-          h('span.soft', {}, ' · ', time(item.time)),
-        ),
+        origin(one, item, index),
         item.value === null
           ? h('p.soft', {}, 'Removed it')
           : block(marked(item.value, items[index === 0 ? 1 : 0]?.value ?? '')),
@@ -78,7 +95,7 @@ export const shownDetails = rows =>
 /** @param {Case} one */
 export function evidence(one) {
   const { items, output, shown } = one.evidence;
-  if (items && one.kind !== 'removal') return versions(items);
+  if (items && one.kind !== 'removal') return [background(one.evidence), versions(one, items)];
   if (one.evidence.operation) return operation(one.evidence.operation, output);
   return [
     terminal('', output),

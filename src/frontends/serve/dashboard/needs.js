@@ -9,6 +9,7 @@ import { age, count, failure, group, href, more, phone, section, taskLink, text,
 import { blocksWork, isSameItem, stalledDetails, stalledItems, stalledRow } from './stalled.js';
 import { stepList } from './steps.js';
 import { draw, read, readOnce, update } from './store.js';
+import { fileTitle, inSameFile, oncePerFile, wholeFile } from './whole_file.js';
 import {
   agents,
   cases,
@@ -64,6 +65,8 @@ const state = {
   thaw: 0,
   /** The case that this page has answered, until the list lacks it. @type {Need | undefined} */
   answered: undefined,
+  /** Whether that answer was for all conflicts of its file. */
+  answeredFile: false,
   /** Whether the open item has outlasted an answer. */
   persists: false,
   /** The id that a link asks for. */
@@ -87,6 +90,9 @@ function same(one, other) {
 }
 
 /** @param {Need} one */
+const isOpenRow = one => same(one, state.open) || inSameFile(one, state.open);
+
+/** @param {Need} one */
 const isBlocking = one => (isStalled(one) ? blocksWork(one) : one.blocking);
 
 /** In the order of the list.
@@ -96,7 +102,10 @@ function needs() {
   return [...all.filter(isBlocking), ...all.filter(one => !isBlocking(one))];
 }
 
-const unanswered = () => needs().filter(one => !same(one, state.answered));
+/** @param {Need} one */
+const isAnswered = one => same(one, state.answered) || (state.answeredFile && inSameFile(one, state.answered));
+
+const unanswered = () => needs().filter(one => !isAnswered(one));
 
 function guard() {
   clearTimeout(state.guarded);
@@ -111,13 +120,20 @@ function choose(one) {
   find('.case-row[aria-expanded=true]')?.focus();
 }
 
+/** Its answers appear where the pointer may be.
+ * @param {Case} one */
+function chooseInFile(one) {
+  guard();
+  choose(one);
+}
+
 /** @param {string} id */
 export const showCase = id => update(state, { linked: id });
 
 /** @param {number} by */
 export function stepCase(by) {
-  const list = unanswered();
-  const next = list[Math.max(0, list.findIndex(one => same(one, state.open)) + by)];
+  const list = oncePerFile(unanswered());
+  const next = list[Math.max(0, list.findIndex(isOpenRow) + by)];
   if (next) choose(next);
 }
 
@@ -131,9 +147,9 @@ async function stillNeedsYou(one) {
 
 /** An answer may succeed and leave the cause, as a limit that is still too low does. Then its item comes back.
  * @param {Need} one */
-async function moveOn(one) {
+async function moveOn(one, answeredFile = false) {
   const index = needs().findIndex(other => same(other, one));
-  Object.assign(state, { answered: one, frozen: undefined });
+  Object.assign(state, { answered: one, answeredFile, frozen: undefined });
   guard();
   choose(phone.matches ? undefined : unanswered()[index]);
 
@@ -225,6 +241,8 @@ function article(one) {
   const fate = cases().some(other => same(other, one)) ? undefined : read('pending', ['--', one.id]).data;
   const gone = fate && !same(one, fate.case ?? undefined);
   const news = fate?.settled && [text(fate.settled.text), ', ', time(fate.settled.time)];
+  const disabled = state.guarded !== 0;
+  const file = wholeFile(one, cases(), { disabled, choose: chooseInFile, done: () => moveOn(one, true) });
   return h(
     'article',
     { key: one.id, 'aria-label': 'Pending item' },
@@ -237,14 +255,14 @@ function article(one) {
     ),
     heldUp(one),
     evidence(one),
-    gone ? settled(one, news, fate.case) : [answers(one, state.guarded !== 0, () => moveOn(one)), setback()],
+    gone ? settled(one, news, fate.case) : [answers(one, disabled, () => moveOn(one)), setback(), file],
   );
 }
 
 /** @param {Case} one */
 const pendingRow = one => [
   icon(one.kind),
-  h('span.clamp', {}, text(titleOf(one))),
+  h('span.clamp', {}, text(fileTitle(one) ?? titleOf(one))),
   h('span.soft', {}, age(one.since)),
   h(
     'span.soft.below',
@@ -256,14 +274,14 @@ const pendingRow = one => [
 
 /** @param {Need} one */
 function row(one) {
-  const open = same(one, state.open);
+  const open = isOpenRow(one);
   const onclick = () => choose(open && phone.matches ? undefined : one);
   const content = isStalled(one) ? stalledRow(one) : pendingRow(one);
   return h(
     'li',
     { key: one.id },
     h('button.case-row', { 'aria-expanded': String(open), onclick }, content),
-    open && phone.matches && article(one),
+    open && phone.matches && article(state.open ?? one),
   );
 }
 
@@ -304,7 +322,8 @@ function list() {
   const shown = [...(state.frozen ?? unanswered())];
   if (state.open && phone.matches && !shown.some(one => same(one, state.open))) shown.unshift(state.open);
   /** @param {string} title @param {Need[]} part */
-  const rows = (title, part) => part.length > 0 && [group(title, sizeOf(part)), h('ul', {}, part.map(row))];
+  const rows = (title, part) =>
+    part.length > 0 && [group(title, sizeOf(part)), h('ul', {}, oncePerFile(part).map(row))];
   return shown.length === 0
     ? calm()
     : h(

@@ -226,6 +226,8 @@ interface Case {
   evidence: {
     exact_id?: string;
     attribute?: string;
+    context?: string;
+    original?: string;
     task?: Task;
     items?: Item[];
     operation?: Operation;
@@ -233,6 +235,7 @@ interface Case {
     shown: { label: string; text: string }[];
   };
   answers: Answer[];
+  whole_file?: { count: number; answers: Answer[] };
 }
 
 /** Stalled tasks with the same state, cause and steps. */
