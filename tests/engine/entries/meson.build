@@ -1,2 +1,4 @@
 test('text-merge', executable('test_text_merge', 'test_text_merge.c',
     include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))
+test('readers', executable('test_readers', 'test_readers.c',
+    include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))
