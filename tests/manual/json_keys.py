@@ -261,6 +261,12 @@ def files(story):
     story.row("revert", "doc.md --to 2100-01-01")
     story.row("untrack", "doc.md")
 
+    story.shell("mkdir notes; seq 30 >notes/long.md; strata track notes/; : >notes/long.md")
+    story.row("revert DIR/", "notes/ --to 2100-01-01")
+    deletion = next(case for case in story.ask("pending")["cases"] if case["kind"] == "deletion")
+    story.row("resolve --restore", deletion["id"])
+    story.shell("strata untrack notes/")
+
 
 def storage(story):
     story.shell("git init -q --bare ../hub")

@@ -26,7 +26,7 @@ ORDER = [str(PurePath(part, name)) for part, names in PARTS.items() for name in 
 # One record can carry operations of both layers, and one state machine applies it. So these count as engine/core.
 IN_CORE = ("engine/eventual", "engine/eventual/v0_1", "engine/causal")
 # One update brings views and tracked files up to date together. So these count as api/files.
-IN_FILES = ("api/files/views", "api/files/tracked", "api/files/merges")
+IN_FILES = ("api/files/views", "api/files/tracked", "api/files/merges", "api/files/removals")
 PURE = ("base/pure", "engine/core", "engine/strong/rules")
 # These reach a workspace through strata.h only, and through the headers for our own programs, which are not installed.
 FRONT = ("actions", "runner", "frontends")

@@ -1,9 +1,11 @@
 /* revert.c - the action `revert`. */
 #include "actions/dispatch/action.h"
 
+#include "api/internal/front_files.h"
+
 static const struct param param_file = {
     .name = "file",
-    .placeholder = "FILE",
+    .placeholder = "FILE|DIR/",
     .type = PARAM_WORD,
     .traits = PARAM_REQUIRED,
 };
@@ -14,12 +16,121 @@ static const struct param param_back_to = {
     .help = "the time of the text that comes back: 2h, 2026-11-23, or RFC 3339",
     .type = PARAM_PAST_END,
 };
+static const struct param param_dry_run = {
+    .name = "dry_run",
+    .option = "--dry-run",
+    .help = "list what would change, and change nothing",
+    .type = PARAM_FLAG,
+};
+
+/* --- a list of files -------------------------------------------------------------------------- */
+
+static const char *const change_names[] = {
+    [ST_REVERT_RESTORED] = "restored",
+    [ST_REVERT_REPLACED] = "reverted",
+    [ST_REVERT_KEPT] = "kept",
+};
+
+static bool lists_files(const struct action_call *call)
+{
+    return out_ends_with(action_text(call, &param_file), "/") || action_given(call, &param_dry_run);
+}
+
+static int add_file(void *files, const struct st_reverted_file *file)
+{
+    json_t *authors = json_array();
+    for (struct st_str rest = st_str_of(file->authors); rest.n > 0;) {
+        struct st_str author = st_take_until(&rest, '\n');
+        authors = out_json_append(authors, out_json_text(author.p, author.n));
+    }
+    json_t *entry =
+        json_pack("{s:s,s:s,s:I,s:I,s:o}", "file", file->path, "change", change_names[file->change],
+                  "lines_restored", (json_int_t)file->lines_restored, "lines_replaced",
+                  (json_int_t)file->lines_replaced, "authors", authors);
+    return json_array_append_new(files, entry) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+static size_t count_files(const json_t *files, enum st_revert_change change)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(files); i++)
+        count +=
+            strcmp(out_json_get(json_array_get(files, i), "change"), change_names[change]) == 0;
+    return count;
+}
+
+static int revert_files(struct action_call *call)
+{
+    json_auto_t *files = json_array();
+    const struct st_revert_request request = {
+        .path = action_text(call, &param_file),
+        .as_of_ms = action_number(call, &param_back_to, 0),
+        .is_dry_run = action_given(call, &param_dry_run),
+        .visit = add_file,
+        .arg = files,
+    };
+    int code = st_files_revert(call->s, &request);
+    if (code != STRATA_OK)
+        return code;
+
+    bool differs = count_files(files, ST_REVERT_KEPT) < json_array_size(files);
+    return action_pack(
+        call, "{s:o,s:b,s:b,s:O}", "file", out_json_text(request.path, strlen(request.path)),
+        "changed", differs && !request.is_dry_run, "dry_run", request.is_dry_run, "files", files);
+}
+
+/* ", replacing 2 lines by ann, bob" */
+static const char *replaced_words(struct action_call *call, const json_t *file)
+{
+    json_int_t count = json_integer_value(json_object_get(file, "lines_replaced"));
+    if (count == 0)
+        return "";
+
+    const char *words =
+        action_format(call, ", replacing %s", say_count((uint64_t)count, "line", "lines").text);
+    const json_t *authors = json_object_get(file, "authors");
+    for (size_t i = 0; i < json_array_size(authors); i++)
+        words = action_format(call, "%s%s%s", words, i == 0 ? " by " : ", ",
+                              json_string_value(json_array_get(authors, i)));
+    return words;
+}
+
+static void put_file(struct action_call *call, FILE *f, const json_t *file)
+{
+    const char *change = out_json_get(file, "change");
+    struct say_words name = say_name(out_json_get(file, "file"));
+    json_int_t restored = json_integer_value(json_object_get(file, "lines_restored"));
+    if (strcmp(change, change_names[ST_REVERT_KEPT]) == 0)
+        say_line(f, "%-8s  %s: created later", change, name.text);
+    else
+        say_line(f, "%-8s  %s: %s back%s", change, name.text,
+                 say_count((uint64_t)restored, "line", "lines").text, replaced_words(call, file));
+}
+
+static void put_files(struct action_call *call, FILE *f)
+{
+    const json_t *files = json_object_get(call->result, "files");
+    for (size_t i = 0; !call->caller.quiet && i < json_array_size(files); i++)
+        put_file(call, f, json_array_get(files, i));
+
+    const char *outcome = action_given(call, &param_dry_run) ? "dry run: nothing was changed"
+                                                             : "later edits stay in the history";
+    action_say_done(call, NULL, "%s as of %s: %zu restored, %zu reverted, %zu newer kept; %s",
+                    action_text(call, &param_file),
+                    say_stamp(action_number(call, &param_back_to, 0)).text,
+                    count_files(files, ST_REVERT_RESTORED), count_files(files, ST_REVERT_REPLACED),
+                    count_files(files, ST_REVERT_KEPT), outcome);
+}
+
+/* --- the action ------------------------------------------------------------------------------- */
 
 static int revert(struct action_call *call)
 {
     if (!action_given(call, &param_back_to))
         return action_usage(call, "--to TIME is missing: which version of the file should come "
                                   "back? To revert a task, use `strata undo`");
+    if (lists_files(call))
+        return revert_files(call);
 
     const char *file = action_text(call, &param_file);
     bool changed;
@@ -32,8 +143,12 @@ static int revert(struct action_call *call)
 
 static void revert_text(struct action_call *call, FILE *f)
 {
+    if (lists_files(call)) {
+        put_files(call, f);
+        return;
+    }
+
     bool changed = json_is_true(json_object_get(call->result, "changed"));
-    (void)f;
     action_say_done(call, NULL, "%s has the text of %s %s", action_text(call, &param_file),
                     say_stamp(action_number(call, &param_back_to, 0)).text,
                     changed ? "again; the later edits stay in the history" : "already");
@@ -42,14 +157,17 @@ static void revert_text(struct action_call *call, FILE *f)
 const struct action revert_actions[] = {
     {
         .name = "revert",
-        .params = {&param_file, &param_back_to},
+        .params = {&param_file, &param_back_to, &param_dry_run},
         .offered = TO_CLI | TO_PAGE,
         .run = revert,
         .text = revert_text,
-        .summary = "bring back an older text of a tracked file",
-        .details = "Records a new edit under your name, so you can revert that too. `strata blame "
-                   "FILE --as-of T` shows the text first.",
-        .examples = {{"strata revert MEMORY.md --to 2h", "the text of two hours ago"}},
+        .summary = "bring back an older text of a tracked file or directory",
+        .details =
+            "Records a new edit under your name, so you can revert that too. `strata blame "
+            "FILE --as-of T` shows the text first.\n\n"
+            "With DIR/, deleted files come back too. Files created after T stay as they are.",
+        .examples = {{"strata revert MEMORY.md --to 2h", "the text of two hours ago"},
+                     {"strata revert ./ --to 1d --dry-run", "what would come back from yesterday"}},
     },
     {0},
 };

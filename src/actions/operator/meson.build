@@ -4,4 +4,5 @@ program_sources += files(
   'period_report.c',
   'resolve.c',
   'resolve_file.c',
+  'resolve_deletion.c',
 )

@@ -8,6 +8,7 @@
 
 #include "actions/dispatch/parse_times.h"
 #include "actions/facts/fact_params.h"
+#include "actions/operator/resolve_deletion.h"
 #include "actions/operator/resolve_file.h"
 #include "actions/pending/cases.h"
 
@@ -429,6 +430,9 @@ static int check_for_file(struct action_call *call)
 static int resolve(struct action_call *call)
 {
     struct file_answer answer = file_answer_of(call);
+    bool is_for_many = action_given(call, &param_all_conflicts) || answer.path != NULL;
+    if (resolve_is_about_deletion(call))
+        return resolve_deletion(call, is_for_many || count_ways(call) > 0);
     if (answer.path != NULL)
         return check_for_file(call) == STRATA_OK ? resolve_file(call, &answer) : call->error.code;
     if (answer.replica != NULL || answer.checksum != NULL)
@@ -443,6 +447,8 @@ static void resolve_text(struct action_call *call, FILE *f)
     struct file_answer answer = file_answer_of(call);
     if (answer.path != NULL)
         resolve_file_text(call, &answer);
+    else if (resolve_is_about_deletion(call))
+        resolve_say_deletion(call);
     else if (action_given(call, &param_all_conflicts))
         say_all_settled(call);
     else if (action_given(call, &param_seen))
@@ -456,7 +462,8 @@ const struct action resolve_actions[] = {
     {
         .name = "resolve",
         .params = {&param_case, &param_link, &param_take, &param_new_value, &param_seen,
-                   &param_all_conflicts, &param_under, &param_file, &param_from, &param_checksum},
+                   &param_all_conflicts, &param_under, &param_file, &param_from, &param_checksum,
+                   &param_restore_deletion, &param_accept_deletion},
         .offered = TO_CLI | TO_PAGE,
         .who = WHO_DEPENDS,
         .run = resolve,

@@ -13,7 +13,7 @@ const char *const case_kind_names[CASE_KINDS] = {
     "conflict",   "overlap",  "doubt",   "approval", "failed",    "review",      "silent",
     "removal",    "budget",   "cost",    "command",  "storage",   "coordinator", "cluster",
     "cycle",      "question", "stopped", "key",      "recurring", "landing",     "unlanded",
-    "quarantine", "bypass",   "guarded", "request",  "file",      "dependency"};
+    "quarantine", "bypass",   "guarded", "request",  "file",      "dependency",  "deletion"};
 
 bool case_is_wanted(const struct case_search *all, enum case_kind kind)
 {

@@ -20,6 +20,7 @@ static const struct case_family families[] = {
     {KIND(CASE_CONFLICT) | KIND(CASE_OVERLAP) | KIND(CASE_REMOVAL), conflict_cases_find, NULL,
      conflict_case_describe},
     {KIND(CASE_FILE), file_cases_find, NULL, file_case_describe},
+    {KIND(CASE_DELETION), deletion_cases_find, NULL, deletion_case_describe},
     {KIND(CASE_DOUBT) | KIND(CASE_APPROVAL), operation_cases_find, operation_case_weigh,
      operation_case_describe},
     {KIND(CASE_COMMAND), command_cases_find, NULL, command_case_describe},

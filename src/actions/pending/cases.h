@@ -62,11 +62,14 @@ enum case_kind {
     CASE_REQUEST,
     CASE_FILE,
     CASE_DEPENDENCY,
+    CASE_DELETION,
     CASE_KINDS
 };
 extern const char *const case_kind_names[CASE_KINDS]; /* "conflict", ... */
 /* Of the diff that a case of guarded files shows. */
 #define CASE_LABEL_GUARDED "guarded changes"
+/* The id of a deletion is this, and its key. */
+#define CASE_DELETION_PREFIX "deletion:"
 /* The kinds that stop a whole copy. */
 #define CASE_STOP_KINDS (1U << CASE_STORAGE | 1U << CASE_COORDINATOR | 1U << CASE_CLUSTER)
 

@@ -63,6 +63,9 @@ int cycle_case_describe(strata *s, struct found_case *c);
 int file_cases_find(struct case_search *all);
 int file_case_describe(strata *s, struct found_case *c);
 
+int deletion_cases_find(struct case_search *all);
+int deletion_case_describe(strata *s, struct found_case *c);
+
 int dependency_cases_find(struct case_search *all);
 int dependency_case_weigh(strata *s, struct found_case *c);
 int dependency_case_describe(strata *s, struct found_case *c);

@@ -8,6 +8,7 @@ program_sources += files(
   'kind_command.c',
   'kind_conflict.c',
   'kind_cycle.c',
+  'kind_deletion.c',
   'kind_dependency.c',
   'kind_file.c',
   'kind_guarded.c',

@@ -327,8 +327,10 @@ int st_files_append(strata *s, const struct st_file_ops *ops, size_t *written)
                 st_lib_append(s, &last, NULL, NULL, STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE));
         s->files->recorded = s->files->recorded || code == STRATA_OK;
         *written += code == STRATA_OK ? n : 0;
-        if (code == STRATA_OK)
+        if (code == STRATA_OK) {
             s->files->unflushed = last.dot;
+            st_removals_note_record(s, &last);
+        }
     }
     free(batch);
     return code;
@@ -427,6 +429,8 @@ static int load_and_recover(strata *s)
     if (code != STRATA_OK)
         return code;
     s->files->is_busy = s->files->was_interrupted = st_exists(busy_mark(s).text);
+    int64_t interrupted_ns = s->files->was_interrupted ? st_file_mtime_ns(busy_mark(s).text) : 0;
+    st_removals_watch(s, (uint64_t)interrupted_ns / ST_NS_PER_MS);
     forget_moved_bases(s);
     return st_files_recover(s);
 }
@@ -485,6 +489,8 @@ bool st_files_is_temporary(int code)
 int st_files_end(strata *s, int code)
 {
     struct st_files *f = s->files;
+    if (!st_removals_review(s))
+        f->was_interrupted = true;
     st_git_stage_new_files(s);
     int saved = st_files_flush(s);
     f->unflushed.counter = 0;

@@ -34,6 +34,14 @@ struct st_watch {
     bool blind; /* some directory is not watched */
 };
 
+/* What removals/removal_review.c needs to know of the time under the lock. */
+struct st_removal_watch {
+    uint64_t locked_ms;
+    uint64_t interrupted_ms;    /* since when a process that died was busy; 0: none did */
+    struct st_dot first_record; /* that removes lines or a file; counter 0: none */
+    bool is_ordered;
+};
+
 struct st_files {
     char root[ST_PATH_SIZE];           /* of the work tree */
     char home[ST_PATH_SIZE];           /* list, lock, journal */
@@ -56,6 +64,7 @@ struct st_files {
     bool recorded;           /* this call has written a record, or appended to a file */
     strata_files_result result; /* of the current strata_files_update() */
     struct st_watch watch;
+    struct st_removal_watch removals;
 };
 
 /* --- view_staleness.c ------------------------------------------------------------------------- */
@@ -201,6 +210,15 @@ bool st_git_has_unchanged(strata *s, const char *path);
 /* If records travel with commits, adds the files with `is_new` to Git's index, and removes the
  * deleted ones. Clears that flag. */
 void st_git_stage_new_files(strata *s);
+
+/* --- removals/removal_review.c: under the lock ------------------------------------------------ */
+
+void st_removals_watch(strata *s, uint64_t interrupted_ms);
+void st_removals_note_record(strata *s, const struct st_record *record);
+/* An operator has asked for what is removed under this lock, so it is not reported. */
+void st_removals_are_ordered(strata *s);
+/* Reports large removals, and closes the reports of repaired ones. False: try again later. */
+bool st_removals_review(strata *s);
 
 /* --- git_exclude.c ---------------------------------------------------------------------------- */
 

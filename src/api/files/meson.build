@@ -1,4 +1,5 @@
 subdir('merges')
+subdir('removals')
 subdir('tracked')
 subdir('views')
 

@@ -59,6 +59,49 @@ struct st_problem_file {
 int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_problem_file *file),
                          void *arg);
 
+/* --- large removals --------------------------------------------------------------------------- */
+
+struct st_removed_file {
+    const char *key; /* of its pending item */
+    const char *path;
+    bool is_deleted; /* otherwise a save has removed most of its lines */
+    size_t line_count;
+    const char *agent, *replica;
+    uint64_t time_ms;
+};
+
+/* The files of one item are adjacent, the latest first. */
+int st_removed_file_each(strata *s, int (*visit)(void *arg, const struct st_removed_file *file),
+                         void *arg);
+/* Closes the item. *count gets the number of its files; 0: it was not open. */
+int st_removal_answer(strata *s, const char *key, bool restore, size_t *count);
+
+/* --- reverting a directory -------------------------------------------------------------------- */
+
+enum st_revert_change {
+    ST_REVERT_RESTORED, /* it was deleted since */
+    ST_REVERT_REPLACED, /* it was edited since */
+    ST_REVERT_KEPT,     /* it was created since */
+};
+
+struct st_reverted_file {
+    const char *path;
+    enum st_revert_change change;
+    size_t lines_restored, lines_replaced;
+    const char *authors; /* of the replaced lines, one on a line */
+};
+
+struct st_revert_request {
+    const char *path; /* DIR/, or one file */
+    uint64_t as_of_ms;
+    bool is_dry_run;
+    /* Gets each file that differs from that time. Returns a code. */
+    int (*visit)(void *arg, const struct st_reverted_file *file);
+    void *arg;
+};
+
+int st_files_revert(strata *s, const struct st_revert_request *request);
+
 /* --- what `track` points out ------------------------------------------------------------------ */
 
 enum st_track_remark {

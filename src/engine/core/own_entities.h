@@ -50,6 +50,8 @@
 #define ST_REMARKS_ENTITY "strata:remarks"
 /* The numbers that lines of a queue were written with; see engine/markdown/queue_names.h. */
 #define ST_LINES_ENTITY "strata:lines"
+/* Large removals from tracked files; see api/files/removals/removals.h. */
+#define ST_DELETIONS_ENTITY "strata:deletions"
 /* The hashes of secrets. Every version refuses to write facts of a name that looks like a number, and
  * no task has this one. */
 #define ST_SECRETS_ENTITY "#0:secrets"

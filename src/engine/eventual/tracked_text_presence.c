@@ -1,25 +1,28 @@
 /* tracked_text_presence.c - see tracked_text_presence.h. */
 #include "engine/eventual/tracked_text_presence.h"
 
+void st_file_presence_add(struct st_file_presence *out, struct st_str member, uint64_t time_ms)
+{
+    out->has_returned |= st_str_equal(member, ST_STR(ST_PRESENCE_RETURNED));
+    out->is_view |= st_str_equal(member, ST_STR(ST_PRESENCE_VIEW));
+
+    uint64_t sum;
+    bool is_deletion = st_take_text(&member, ST_PRESENCE_DELETED) && member.n == 16 &&
+                       st_parse_hex64(member.p, &sum);
+    if (is_deletion && time_ms > out->deleted_ms)
+        out->deleted_ms = time_ms;
+    if (is_deletion && out->deletion_count < ST_DELETIONS_MAX)
+        out->deletions[out->deletion_count++] = sum;
+}
+
 enum st_code st_file_presence_read(const struct st_kv *kv, struct st_str entity,
                                    struct st_read_scratch *scratch, struct st_file_presence *out)
 {
     struct st_attribute a;
     enum st_code code = st_attribute_read(kv, entity, ST_STR(ST_DOCUMENT_PRESENCE), scratch, &a);
     *out = (struct st_file_presence){.is_written = code == ST_OK && a.count > 0};
-    for (size_t i = 0; code == ST_OK && i < a.count; i++) {
-        struct st_str value = a.items[i].value;
-        out->has_returned |= st_str_equal(value, ST_STR(ST_PRESENCE_RETURNED));
-        out->is_view |= st_str_equal(value, ST_STR(ST_PRESENCE_VIEW));
-
-        uint64_t sum;
-        bool is_deletion = st_take_text(&value, ST_PRESENCE_DELETED) && value.n == 16 &&
-                           st_parse_hex64(value.p, &sum);
-        if (is_deletion && a.items[i].time.ms > out->deleted_ms)
-            out->deleted_ms = a.items[i].time.ms;
-        if (is_deletion && out->deletion_count < ST_DELETIONS_MAX)
-            out->deletions[out->deletion_count++] = sum;
-    }
+    for (size_t i = 0; code == ST_OK && i < a.count; i++)
+        st_file_presence_add(out, a.items[i].value, a.items[i].time.ms);
     return code;
 }
 

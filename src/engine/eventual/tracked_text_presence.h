@@ -37,6 +37,8 @@ struct st_file_presence {
     uint64_t deletions[ST_DELETIONS_MAX]; /* their sums */
 };
 
+/* Takes note of one member of the attribute. */
+void st_file_presence_add(struct st_file_presence *out, struct st_str member, uint64_t time_ms);
 enum st_code st_file_presence_read(const struct st_kv *kv, struct st_str entity,
                                    struct st_read_scratch *scratch, struct st_file_presence *out);
 /* The sum is of ids, not of text, so a redaction does not change it. Records store it. */

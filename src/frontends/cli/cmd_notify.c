@@ -9,7 +9,8 @@
 #define EVENTS                                                                                     \
     "needs-you, done:TASK, failed, silent, doubt, approval, review, conflict, overlap, removal, "  \
     "budget, cost, command, storage, coordinator, cluster, cycle, question, stopped, "             \
-    "dependency, key, landing, unlanded, bypass, guarded, quarantine, recurring, file, run"
+    "dependency, key, landing, unlanded, bypass, guarded, quarantine, recurring, file, "           \
+    "deletion, run"
 
 static const struct cli_option opt_on = {"--on", 0, "EVENT[,EVENT]",
                                          "which events (default: needs-you)", 0};

@@ -2,6 +2,7 @@
  * cmd_sync.c - `strata sync`: exchange with other copies through a Git repository, once or again
  * and again.
  */
+#include "actions/pending/cases.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/sync_progress.h"
@@ -76,6 +77,23 @@ static bool something(const strata_sync_result *r)
     return r->sent > 0 || r->taken > 0 || r->ledger_sent > 0 || r->ledger_taken > 0;
 }
 
+/* The result counts only conflicts. But "0 pending" would mislead after a large removal. */
+static unsigned long long count_pending(struct syncing *y, const strata_sync_result *r)
+{
+    json_auto_t *deletions = NULL;
+    const struct case_query query = {.kinds = 1U << CASE_DELETION, .brief = true};
+    if (r->refused_count == 0) /* a read would replace their texts */
+        (void)cases_list(y->c->s, &query, &deletions);
+    return r->pending_after + json_array_size(json_object_get(deletions, "cases"));
+}
+
+static void put_exchange(struct syncing *y, const strata_sync_result *r)
+{
+    unsigned long long pending = count_pending(y, r);
+    (void)printf(": sent %llu, received %llu; %llu pending%s\n", (unsigned long long)r->sent,
+                 (unsigned long long)r->taken, pending, pending > 0 ? " (strata pending)" : "");
+}
+
 static void put_result(struct syncing *y, const strata_sync_result *r)
 {
     out_put_text(stdout, r->remote, strlen(r->remote), 0);
@@ -86,9 +104,7 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
     else if (!something(r) && r->waiting == 0 && r->refused_count == 0)
         (void)puts(": nothing new here or there");
     else
-        (void)printf(": sent %llu, received %llu; %llu pending%s\n", (unsigned long long)r->sent,
-                     (unsigned long long)r->taken, (unsigned long long)r->pending_after,
-                     r->pending_after > 0 ? " (strata pending)" : "");
+        put_exchange(y, r);
     if (r->ledger_sent > 0)
         (void)printf("  the ledger: %s %s\n", cli_given(y->c, &opt_dry_run) ? "would send" : "sent",
                      say_count(r->ledger_sent, "entry", "entries").text);
@@ -154,10 +170,10 @@ static int sync_one(struct syncing *y, const char *remote)
     int code = strata_sync(y->c->s, &options, &result);
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(y->c, code);
-    if (code == STRATA_OK || result.refused_count > 0)
-        tell(y, &result);
     if (code == STRATA_OK && cli_given(y->c, &opt_sync_unit))
         prepare_unit(y, &result);
+    if (code == STRATA_OK || result.refused_count > 0)
+        tell(y, &result);
     for (size_t i = 1; i < result.refused_count; i++) /* the first is the error below */
         cli_warn(y->c, "%s cannot be used: %s", result.refused[i].ref, result.refused[i].why);
     return code == STRATA_OK ? git_records(y, remote) : cli_fail(y->c, code);

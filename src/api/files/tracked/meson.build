@@ -16,6 +16,7 @@ library_sources += files(
   'tracked_presence.c',
   'tracked_problems.c',
   'tracked_read_marks.c',
+  'tracked_revert_directory.c',
   'tracked_rules.c',
   'tracked_scan.c',
   'tracked_skipped_names.c',

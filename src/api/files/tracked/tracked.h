@@ -134,6 +134,14 @@ void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_probl
 /* Keeps a saved text that the file will not have, and lists it in `pending --unseen`. */
 int st_tracked_list_saved(struct st_tracked *t, struct st_str saved, const char *reason);
 
+/* --- tracked_blame_revert.c ------------------------------------------------------------------- */
+
+/* Records `lines` as the text, by the handle's agent, with the line endings of that time. Restores
+ * the file if it is deleted. Needs t->text, and no entry. */
+int st_tracked_put_back(struct st_tracked *t, struct st_str lines, uint64_t as_of_ms);
+/* Within a read: appends each path with records that begins with `prefix`, and a NUL. "./": all. */
+enum st_code st_tracked_paths_below(strata *s, const char *prefix, struct st_buf *out);
+
 /* --- tracked_commit_lines.c ------------------------------------------------------------------- */
 
 /* Removes the lines that this copy found in commits, if their authors' records have arrived. */

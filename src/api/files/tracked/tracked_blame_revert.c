@@ -50,6 +50,75 @@ int strata_file_lines(strata *s, const char *path, uint64_t as_of_ms,
     return code < 0 ? code : STRATA_OK;
 }
 
+/* --- going back ------------------------------------------------------------------------------- */
+
+struct path_listing {
+    struct st_buf *paths;
+    size_t last; /* where the last path begins */
+};
+
+static enum st_code list_path(void *arg, struct st_str key, struct st_str value)
+{
+    struct path_listing *listing = arg;
+    struct st_buf *paths = listing->paths;
+    struct st_str path, attribute;
+    (void)value;
+    if (!st_key_split(key, &path, &attribute) || !st_take_text(&path, ST_DOCUMENT_PREFIX))
+        return ST_OK;
+    if (paths->n > 0 && st_str_equal(path, st_str_of(paths->p + listing->last)))
+        return ST_OK;
+
+    listing->last = paths->n;
+    st_buf_add_str(paths, path);
+    st_buf_add_char(paths, '\0');
+    return paths->failed ? ST_NO_MEMORY : ST_OK;
+}
+
+enum st_code st_tracked_paths_below(strata *s, const char *prefix, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
+    st_buf_printf(&key, "f" ST_DOCUMENT_PREFIX "%s", strcmp(prefix, "./") != 0 ? prefix : "");
+    if (key.failed)
+        return ST_NO_MEMORY;
+
+    const struct st_kv *kv = st_index_kv(s->index);
+    return kv->scan(kv->ctx, st_buf_str(&key), ST_STR(""), list_path,
+                    &(struct path_listing){out, 0});
+}
+
+/* An archive with that time may be missing. The lines matter more, so then the form stays. */
+static unsigned form_as_of(struct st_tracked *t, uint64_t as_of_ms)
+{
+    unsigned form = t->now.form;
+    if (as_of_ms == 0 || st_lib_begin(t->s) != STRATA_OK)
+        return form;
+
+    strata_attribute then;
+    if (st_history_as_of(t->s, t->entity, ST_DOCUMENT_FORM, as_of_ms, &then) == ST_OK)
+        form = then.shown != NULL ? st_form_read(st_str_of(then.shown->value)) : 0;
+    st_lib_end(t->s);
+    return form;
+}
+
+static void collect_text(struct st_tracked *t, struct st_str lines, uint64_t as_of_ms)
+{
+    t->failed = st_edit_find(&t->text, st_str_of(t->entity), lines, false, &t->ops) != ST_OK;
+    unsigned form = form_as_of(t, as_of_ms);
+    if (form != t->now.form)
+        st_tracked_reform(t, form);
+    if (t->presence.deletion_count > 0)
+        st_tracked_create(t);
+
+    for (size_t i = 0; i < t->ops.count; i++)
+        t->ops.list[i].agent = st_str_of(t->s->agent);
+}
+
+int st_tracked_put_back(struct st_tracked *t, struct st_str lines, uint64_t as_of_ms)
+{
+    collect_text(t, lines, as_of_ms);
+    return st_tracked_apply(t);
+}
+
 static int record_revert(strata *s, struct st_file_entry *e, uint64_t as_of_ms, bool *changed)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
@@ -60,11 +129,11 @@ static int record_revert(strata *s, struct st_file_entry *e, uint64_t as_of_ms, 
         code = st_tracked_read(&t);
     if (code != STRATA_OK)
         return code;
+
     st_document_text(&then, &text);
-    t.failed = text.failed || st_edit_find(&t.text, st_str_of(t.entity), st_buf_str(&text), false,
-                                           &t.ops) != ST_OK;
-    for (size_t i = 0; i < t.ops.count; i++)
-        t.ops.list[i].agent = st_str_of(s->agent);
+    if (text.failed)
+        return st_lib_no_memory(s);
+    collect_text(&t, st_buf_str(&text), as_of_ms);
     *changed = t.ops.count > 0;
     return st_tracked_apply(&t);
 }
@@ -77,6 +146,7 @@ int strata_file_revert(strata *s, const char *path, uint64_t as_of_ms, bool *cha
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
+    st_removals_are_ordered(s);
     code = st_tracked_entry(s, path, &e);
     if (code == STRATA_OK) /* an edit that is not recorded yet belongs in the history */
         code = st_document_update(s, e, ST_VIEW_DIRTY);

@@ -378,6 +378,8 @@ int strata_file_take(strata *s, const char *given)
     int code = st_files_begin(s);
     if (code != STRATA_OK)
         return code;
+
+    st_removals_are_ordered(s);
     return st_files_end(s, st_path_is_directory(given) ? take_directory(s, given)
                                                        : take_file(s, given));
 }

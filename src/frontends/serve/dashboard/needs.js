@@ -53,6 +53,7 @@ const KINDS = {
   bypass: 'An agent moved the target branch',
   guarded: 'Guarded files',
   file: 'Shared file',
+  deletion: 'Large removal',
   request: 'Pull request',
   quarantine: 'Ledger in quarantine',
 };

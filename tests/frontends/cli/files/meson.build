@@ -7,6 +7,7 @@ command_tests += {'merge': files('merge.bats')}
 command_tests += {'queue': files('queue.bats')}
 command_tests += {'queue-order': files('queue_order.bats')}
 command_tests += {'refused-edits': files('refused_edits.bats')}
+command_tests += {'removals': files('removals.bats')}
 command_tests += {'saves': files('saves.bats')}
 
 test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata, timeout: 300)

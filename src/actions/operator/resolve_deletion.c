@@ -1,0 +1,73 @@
+/* resolve_deletion.c - see resolve_deletion.h. */
+#include "actions/operator/resolve_deletion.h"
+
+#include "actions/operator/case_option.h"
+#include "actions/pending/cases.h"
+#include "api/internal/front_files.h"
+
+const struct param param_restore_deletion = {
+    .name = "restore",
+    .option = "--restore",
+    .help = "undo a large removal from tracked files",
+    .type = PARAM_FLAG,
+};
+const struct param param_accept_deletion = {
+    .name = "accept",
+    .option = "--accept",
+    .help = "accept such a removal",
+    .type = PARAM_FLAG,
+};
+
+/* NULL: the id is not that of a deletion. */
+static const char *key_of(const struct action_call *call)
+{
+    struct st_str id = st_str_of(action_text(call, &param_case));
+    return id.n > 0 && st_take_text(&id, CASE_DELETION_PREFIX) ? id.p : NULL;
+}
+
+static int count_answers(const struct action_call *call)
+{
+    return action_given(call, &param_restore_deletion) + action_given(call, &param_accept_deletion);
+}
+
+bool resolve_is_about_deletion(const struct action_call *call)
+{
+    return key_of(call) != NULL || count_answers(call) > 0;
+}
+
+int resolve_deletion(struct action_call *call, bool has_other_options)
+{
+    const char *key = key_of(call);
+    if (key == NULL)
+        return action_usage(call, "--restore and --accept need the ID of a deletion from "
+                                  "`strata pending`");
+    if (count_answers(call) != 1 || has_other_options)
+        return action_usage(call, "answer a deletion with either --restore or --accept");
+
+    const char *id = action_text(call, &param_case);
+    bool restores = action_given(call, &param_restore_deletion);
+    size_t count;
+    int code = st_removal_answer(call->s, key, restores, &count);
+    if (code != STRATA_OK)
+        return code;
+
+    if (count == 0) {
+        action_refuse(call, STRATA_NOT_FOUND, CASE_GONE_HINT, "%s",
+                      case_gone_message(call->s, id).text);
+        return action_recommend(call, "pending");
+    }
+    return action_pack(call, "{s:s,s:b,s:I}", "settled", id, "restored", restores, "count",
+                       (json_int_t)count);
+}
+
+void resolve_say_deletion(struct action_call *call)
+{
+    const char *id = out_json_get(call->result, "settled");
+    json_int_t count = json_integer_value(json_object_get(call->result, "count"));
+    struct say_words files = say_count((uint64_t)count, "file", "files");
+    if (action_given(call, &param_restore_deletion))
+        action_say_done(call, id, "restored %s", files.text);
+    else
+        action_say_done(call, id, "accepted the removal from %s; the text stays in the history",
+                        files.text);
+}

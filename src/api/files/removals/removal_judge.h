@@ -1,0 +1,59 @@
+/*
+ * removal_judge.h - which removals from tracked files are large enough to report. Pure.
+ *
+ * A file is *gone* if it was deleted, or if a save took most of its lines and put little in their
+ * place. It is *lost* if, besides, most of its lines are in no other file. So a rename, a rotation
+ * or a consolidation loses nothing. A removal is large if it loses a long file, a whole folder or
+ * nearly all of one, or most of the workspace.
+ *
+ * Agents rewrite state files and prune dated notes all day. The exceptions for that were chosen by
+ * replaying the histories of public workspaces.
+ */
+#ifndef ST_REMOVAL_JUDGE_H
+#define ST_REMOVAL_JUDGE_H
+
+#include "base/pure/buffer.h"
+
+/* A file with this many lines is long: about a screen. */
+#define ST_LONG_FILE_LINES 20
+/* The lost files that make a large removal of a whole folder, and of a whole workspace. */
+#define ST_FOLDER_FILES_MIN    2
+#define ST_WORKSPACE_FILES_MIN 3
+/* The same if some files stay. */
+#define ST_MOST_FILES_MIN 10
+
+enum st_file_fate {
+    ST_FATE_KEPT,
+    ST_FATE_NEW, /* it came with the removal, so its folder has not kept it */
+    ST_FATE_CUT, /* a save has removed lines */
+    ST_FATE_DELETED,
+    ST_FATE_ON_HOLD, /* missing here, and another pending item asks about that */
+};
+
+/* Only lines with a letter or a digit count. */
+struct st_line_loss {
+    size_t had;
+    size_t removed; /* of those: no longer in the file */
+    size_t missing; /* of those: in no other file either */
+    size_t added;
+};
+
+/* A file of the worktree, or one that was deleted a short time ago. */
+struct st_judged_file {
+    const char *path;
+    enum st_file_fate fate;
+    bool is_fresh; /* it met that fate in this update */
+    struct st_line_loss lines;
+    size_t size_before, size_after;
+    const char *reason; /* the verdict: why it is part of a large removal; NULL: it is not */
+};
+
+/* Sets the reasons. False: out of memory. */
+bool st_removals_judge(struct st_judged_file *files, size_t count);
+
+/* Whether a file of a reported removal has nearly all of its lines again. */
+bool st_loss_is_repaired(struct st_line_loss lines);
+/* Whether most of its removed lines have turned up in other files. */
+bool st_loss_is_moved(struct st_line_loss lines);
+
+#endif

@@ -1,0 +1,98 @@
+/* removal_lines.c - counts the lines that a removal took from a file, and looks for them elsewhere. */
+#include "api/files/removals/removals.h"
+
+#include "base/util/hash_map.h"
+
+static bool is_part_of_word(char c)
+{
+    bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    return is_letter || (c >= '0' && c <= '9') || (unsigned char)c >= 0x80;
+}
+
+struct st_str st_line_words(struct st_str line)
+{
+    while (line.n > 0 && !is_part_of_word(line.p[0]))
+        st_take_front(&line, 1);
+    while (line.n > 0 && !is_part_of_word(line.p[line.n - 1]))
+        line.n--;
+    return line;
+}
+
+/* Takes the words of the next line that has any. */
+static bool next_words(struct st_str *rest, struct st_str *words)
+{
+    struct st_str line;
+    *words = ST_STR("");
+    while (words->n == 0 && st_line_next(rest, &line))
+        *words = st_line_words(line);
+    return words->n > 0;
+}
+
+/* Adds the lines to the map. Each has the value 1. */
+static void note_lines(struct st_map *lines, const struct st_buf *text)
+{
+    struct st_str words;
+    for (struct st_str rest = st_buf_str(text); next_words(&rest, &words);)
+        *st_map_at(lines, 0, words) = 1;
+}
+
+/* Counts the lines of `text` that `other` lacks. False: out of memory. */
+static bool count_lacking(const struct st_buf *text, const struct st_buf *other, size_t *count)
+{
+    struct st_map lines = {0};
+    note_lines(&lines, other);
+
+    struct st_str words;
+    *count = 0;
+    for (struct st_str rest = st_buf_str(text); next_words(&rest, &words);)
+        *count += st_map_get(&lines, 0, words) == 0;
+    return st_map_release(&lines);
+}
+
+bool st_removal_count_lines(struct st_removal_texts *texts)
+{
+    const struct st_buf nothing = {0};
+    struct st_line_loss *lines = &texts->lines;
+    bool counted = count_lacking(&texts->undone, &nothing, &lines->had) &&
+                   count_lacking(&texts->undone, &texts->now, &lines->removed) &&
+                   count_lacking(&texts->now, &texts->undone, &lines->added);
+    lines->missing = lines->removed;
+    return counted;
+}
+
+/* Sets the lines of the map that the file has to 0. A file that cannot be read has none. */
+static void strike_lines_of(strata *s, const char *relative, struct st_map *wanted)
+{
+    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
+    char path[ST_PATH_SIZE];
+    if (st_files_path(s, relative, path) != STRATA_OK ||
+        st_files_read(s, path, &file, NULL) != STRATA_OK)
+        return;
+
+    struct st_str words;
+    for (struct st_str rest = st_buf_str(&file); next_words(&rest, &words);)
+        if (st_map_get(wanted, 0, words) != 0)
+            *st_map_at(wanted, 0, words) = 0;
+}
+
+int st_removals_search_files(strata *s, struct st_removal_texts *texts, size_t count)
+{
+    struct st_map wanted = {0};
+    for (size_t i = 0; i < count; i++)
+        note_lines(&wanted, &texts[i].undone);
+
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if ((e->kind == ST_ENTRY_FILE || e->kind == ST_ENTRY_VIEW) && !e->is_dropped)
+            strike_lines_of(s, e->path, &wanted);
+
+    for (size_t i = 0; i < count; i++) {
+        struct st_str words;
+        size_t missing = 0;
+        for (struct st_str rest = st_buf_str(&texts[i].undone); next_words(&rest, &words);)
+            missing += st_map_get(&wanted, 0, words);
+        if (missing < texts[i].lines.missing)
+            texts[i].lines.missing = missing;
+    }
+    return st_map_release(&wanted) ? STRATA_OK : st_lib_no_memory(s);
+}

@@ -1,0 +1,96 @@
+/* removal_repair.c - closes the report of a removal whose lines are back, or have turned up elsewhere. */
+#include "api/files/removals/removals.h"
+
+#include "api/files/merges/tracked_saves.h"
+
+#include <stdlib.h>
+
+static bool has_file(strata *s, const struct st_file_removal *removal)
+{
+    const struct st_file_entry *e = st_files_entry(s, removal->path);
+    return e != NULL && !e->is_dropped;
+}
+
+static int find_repaired(strata *s, const struct st_file_removal *removal, bool *is_repaired)
+{
+    *is_repaired = false;
+    if (!has_file(s, removal))
+        return STRATA_OK;
+
+    ST_AUTO(st_removal_texts_release) struct st_removal_texts texts;
+    int code = st_removal_texts_read(s, removal, &texts);
+    *is_repaired = code == STRATA_OK && !texts.is_deleted && st_loss_is_repaired(texts.lines);
+    return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+}
+
+static int find_all_moved(strata *s, const struct st_file_removal *list, size_t count,
+                          bool *are_moved)
+{
+    struct st_removal_texts *texts = calloc(count, sizeof *texts);
+    if (texts == NULL)
+        return st_lib_no_memory(s);
+
+    int code = STRATA_OK;
+    for (size_t i = 0; code == STRATA_OK && i < count; i++)
+        code = st_removal_texts_read(s, &list[i], &texts[i]);
+    if (code == STRATA_OK)
+        code = st_removals_search_files(s, texts, count);
+
+    *are_moved = code == STRATA_OK;
+    for (size_t i = 0; i < count; i++) {
+        *are_moved &= st_loss_is_moved(texts[i].lines) || st_loss_is_repaired(texts[i].lines);
+        st_removal_texts_release(&texts[i]);
+    }
+    free(texts);
+    return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+}
+
+/* A move may add its new files after it has removed the old ones. Only the replica that made it can
+ * tell, and only for a while: the search reads every file. */
+static bool may_be_moving(strata *s, const struct st_file_removal *latest)
+{
+    bool is_own = latest->replica == st_log_writer(&s->log).replica;
+    bool is_recent = s->files->removals.locked_ms < latest->reported_ms + ST_REMOVAL_WINDOW_MS;
+    return is_own && is_recent && s->files->recorded;
+}
+
+static int review_item(strata *s, const struct st_file_removal *list, size_t count,
+                       struct st_file_ops *closing)
+{
+    size_t closed_before = closing->count;
+    for (size_t i = 0; i < count; i++) {
+        bool is_repaired;
+        int code = find_repaired(s, &list[i], &is_repaired);
+        if (code != STRATA_OK)
+            return code;
+        if (is_repaired && !st_removal_close(closing, &list[i], ST_REPAIR_AGENT))
+            return st_lib_no_memory(s);
+    }
+
+    size_t repaired_count = closing->count - closed_before;
+    if (repaired_count == count || (repaired_count == 0 && !may_be_moving(s, &list[0])))
+        return STRATA_OK;
+
+    bool are_moved = false;
+    int code = find_all_moved(s, list, count, &are_moved);
+    if (code != STRATA_OK || !are_moved)
+        return code;
+
+    closing->count = closed_before;
+    for (size_t i = 0; i < count; i++)
+        if (!st_removal_close(closing, &list[i], ST_REPAIR_AGENT))
+            return st_lib_no_memory(s);
+    return STRATA_OK;
+}
+
+int st_removals_close_repaired(strata *s)
+{
+    ST_AUTO(st_removals_release) struct st_removals open = {0};
+    ST_AUTO(st_file_ops_release) struct st_file_ops closing = {0};
+    int code = st_removals_read(s, &open);
+    for (size_t first = 0, end; code == STRATA_OK && first < open.count; first = end) {
+        end = st_removals_item_end(&open, first);
+        code = review_item(s, &open.list[first], end - first, &closing);
+    }
+    return code == STRATA_OK && closing.count > 0 ? st_files_write(s, &closing) : code;
+}

@@ -1,0 +1,415 @@
+/*
+ * removal_review.c - before the lock of a worktree is released, reports what was removed under it.
+ *
+ * The removals are read from the log, so it does not matter which code has recorded them. After a
+ * process has died, the next one reads from the time of its mark (st_files_busy()).
+ */
+#include "api/files/removals/removals.h"
+
+#include "api/facts/facts.h"
+#include "api/files/merges/tracked_saves.h"
+#include "base/os/trace.h"
+#include "base/util/hash_map.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+struct removal_review {
+    strata *s;
+    uint64_t replica, now_ms;
+    struct st_removals found; /* the first `fresh_count` happened under this lock */
+    size_t fresh_count;
+    bool has_deletion;
+    struct st_map places;           /* from a path to its index in `found`, plus one */
+    struct st_removal_texts *texts; /* of those */
+    struct st_judged_file *files;   /* those, then the other files of the worktree */
+    size_t file_count;
+};
+
+static void review_release(struct removal_review *v)
+{
+    for (size_t i = 0; v->texts != NULL && i < v->found.count; i++)
+        st_removal_texts_release(&v->texts[i]);
+    free(v->texts);
+    free(v->files);
+    (void)st_map_release(&v->places);
+    st_removals_release(&v->found);
+}
+
+/* --- what was removed ------------------------------------------------------------------------- */
+
+static bool is_deletion(struct st_str attribute, struct st_str member)
+{
+    return st_str_equal(attribute, ST_STR(ST_DOCUMENT_PRESENCE)) &&
+           st_text_starts(member, ST_PRESENCE_DELETED);
+}
+
+void st_removals_note_record(strata *s, const struct st_record *record)
+{
+    struct st_dot *first = &s->files->removals.first_record;
+    for (size_t i = 0; first->counter == 0 && i < record->op_count; i++) {
+        const struct st_op *op = &record->ops[i];
+        if (op->cuts.n > 0 || is_deletion(op->attribute, op->value))
+            *first = record->dot;
+    }
+}
+
+static struct st_file_removal *find_removal(struct removal_review *v, struct st_str path)
+{
+    size_t place = st_map_get(&v->places, 0, path);
+    return place != 0 ? &v->found.list[place - 1] : NULL;
+}
+
+/* NULL: out of memory. */
+static struct st_file_removal *add_removal(struct removal_review *v, struct st_str path,
+                                           struct st_str agent)
+{
+    struct st_file_removal removal = {.path = st_arena_text(&v->s->arena, path),
+                                      .agent = st_arena_text(&v->s->arena, agent)};
+    if (removal.path == NULL || removal.agent == NULL || !st_removals_add(&v->found, removal))
+        return NULL;
+
+    struct st_file_removal *added = &v->found.list[v->found.count - 1];
+    *st_map_at(&v->places, 0, st_str_of(added->path)) = v->found.count;
+    return v->places.failed ? NULL : added;
+}
+
+static size_t count_cut_lines(struct st_str cuts)
+{
+    size_t count = 0;
+    for (struct st_lines_id lines; st_lines_take(&cuts, &lines);)
+        count += lines.last - lines.first + 1;
+    return count;
+}
+
+/* The operations come from the newest to the oldest. */
+static enum st_code note_operation(struct removal_review *v, const struct st_record *record,
+                                   uint32_t index)
+{
+    const struct st_op *op = &record->ops[index];
+    struct st_str path = op->entity;
+    bool deletes = op->kind == ST_OP_ADD && is_deletion(op->attribute, op->value);
+    if ((!deletes && op->kind != ST_OP_EDIT) || !st_take_text(&path, ST_DOCUMENT_PREFIX))
+        return ST_OK;
+
+    struct st_run_id id = {record->dot, index};
+    struct st_file_removal *removal = find_removal(v, path);
+    if (removal == NULL) {
+        removal = add_removal(v, path, record->agent);
+        if (removal == NULL)
+            return ST_NO_MEMORY;
+        removal->last = id;
+        removal->deleted_ms = deletes ? record->time.ms : 0;
+    }
+    if (!deletes)
+        removal->first = id;
+    removal->line_count += count_cut_lines(op->cuts);
+    v->has_deletion |= deletes;
+    return ST_OK;
+}
+
+static bool is_before_lock(const struct removal_review *v, const struct st_record *record)
+{
+    const struct st_removal_watch *watch = &v->s->files->removals;
+    if (watch->interrupted_ms != 0)
+        return record->time.ms < watch->interrupted_ms;
+    return st_writer_compare(record->dot.writer, watch->first_record.writer) != 0 ||
+           record->dot.counter < watch->first_record.counter;
+}
+
+static enum st_code read_fresh_removals(struct removal_review *v)
+{
+    struct st_index_totals totals;
+    st_index_totals(v->s->index, &totals);
+
+    enum st_code code = ST_OK;
+    for (uint64_t number = totals.entries; code == ST_OK && number > totals.base.entries;) {
+        struct st_past_op past;
+        code = st_history_read(v->s, number, &past);
+        if (code != ST_OK)
+            break;
+
+        bool is_own = past.record.dot.writer.replica == v->replica;
+        if (is_own && is_before_lock(v, &past.record))
+            break;
+
+        uint32_t op_count = past.entry.op + 1;
+        bool is_by_author = is_own && !st_str_equal(past.record.agent, ST_STR(ST_REPAIR_AGENT));
+        for (uint32_t i = op_count; is_by_author && code == ST_OK && i > 0; i--)
+            code = note_operation(v, &past.record, i - 1);
+        number -= op_count < number ? op_count : number;
+    }
+    return code;
+}
+
+static enum st_code note_earlier_deletion(struct removal_review *v, const char *path,
+                                          uint64_t since_ms)
+{
+    char entity[ST_NAME_SIZE_MAX + 1];
+    snprintf(entity, sizeof entity, ST_DOCUMENT_PREFIX "%s", path);
+    struct st_attribute presence;
+    enum st_code code = st_attribute_read(st_index_kv(v->s->index), st_str_of(entity),
+                                          ST_STR(ST_DOCUMENT_PRESENCE), &v->s->read, &presence);
+
+    for (size_t i = 0; code == ST_OK && i < presence.count; i++) {
+        const struct st_item *item = &presence.items[i];
+        bool is_recent = item->dot.writer.replica == v->replica && item->time.ms > since_ms;
+        if (!is_recent || !is_deletion(presence.attribute, item->value) ||
+            find_removal(v, st_str_of(path)) != NULL)
+            continue;
+
+        struct st_file_removal *removal = add_removal(v, st_str_of(path), item->agent);
+        if (removal == NULL)
+            return ST_NO_MEMORY;
+        removal->deleted_ms = item->time.ms;
+    }
+    return code;
+}
+
+/* Other commands may have run during an `rm -r`, and each has recorded a part of it. */
+static enum st_code read_earlier_deletions(struct removal_review *v)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    uint64_t since_ms;
+    enum st_code code = st_removals_decided_ms(v->s, &since_ms);
+    if (v->now_ms > since_ms + ST_REMOVAL_WINDOW_MS)
+        since_ms = v->now_ms - ST_REMOVAL_WINDOW_MS;
+    if (code == ST_OK)
+        code = st_tracked_paths_below(v->s, "./", &paths);
+
+    for (size_t at = 0; code == ST_OK && at < paths.n; at += strlen(paths.p + at) + 1)
+        if (st_files_entry(v->s, paths.p + at) == NULL)
+            code = note_earlier_deletion(v, paths.p + at, since_ms);
+    return code;
+}
+
+static bool is_on_hold(const struct st_file_entry *e)
+{
+    return e->problem == ST_PROBLEM_VANISHED;
+}
+
+static bool is_freshly_on_hold(const strata *s, const struct st_file_entry *e)
+{
+    return is_on_hold(e) && e->problem_ms >= s->files->removals.locked_ms;
+}
+
+static bool has_fresh_hold(const strata *s)
+{
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (is_freshly_on_hold(s, &r->list[i]))
+            return true;
+    return false;
+}
+
+static bool may_have_removed(const strata *s)
+{
+    const struct st_removal_watch *watch = &s->files->removals;
+    return watch->first_record.counter != 0 || watch->interrupted_ms != 0;
+}
+
+static int read_removals(struct removal_review *v)
+{
+    int code = st_lib_begin(v->s);
+    if (code != STRATA_OK)
+        return code;
+
+    enum st_code got = may_have_removed(v->s) ? read_fresh_removals(v) : ST_OK;
+    v->fresh_count = v->found.count;
+    if (got == ST_OK && (v->has_deletion || has_fresh_hold(v->s)))
+        got = read_earlier_deletions(v);
+    return st_lib_end_with(v->s, got);
+}
+
+/* --- judging ---------------------------------------------------------------------------------- */
+
+/* Most saves change a few lines of a file. Those need not be read again. */
+static bool may_be_gone(const struct removal_review *v, const struct st_file_removal *removal)
+{
+    bool is_alone = v->found.count == 1 && !has_fresh_hold(v->s);
+    size_t lines_min = is_alone ? ST_LONG_FILE_LINES / 2 : 1;
+    return removal->deleted_ms != 0 || removal->line_count >= lines_min;
+}
+
+static int observe_removal(struct removal_review *v, size_t index)
+{
+    struct st_file_removal *removal = &v->found.list[index];
+    struct st_removal_texts *texts = &v->texts[index];
+    struct st_judged_file *file = &v->files[index];
+    *file = (struct st_judged_file){.path = removal->path, .is_fresh = index < v->fresh_count};
+    const struct st_file_entry *e = st_files_entry(v->s, removal->path);
+    if (e != NULL && e->is_new)
+        file->fate = ST_FATE_NEW;
+    if (!may_be_gone(v, removal))
+        return STRATA_OK;
+
+    int code = st_removal_texts_read(v->s, removal, texts);
+    file->fate = texts->is_deleted ? ST_FATE_DELETED : ST_FATE_CUT;
+    file->lines = texts->lines;
+    file->size_before = texts->undone.n;
+    file->size_after = texts->now.n;
+    removal->line_count = texts->lines.removed;
+    return code;
+}
+
+static void observe_other_files(struct removal_review *v)
+{
+    const struct st_file_list *r = &v->s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        if (e->kind != ST_ENTRY_FILE || e->is_dropped || e->is_new ||
+            find_removal(v, st_str_of(e->path)) != NULL)
+            continue;
+        v->files[v->file_count++] =
+            (struct st_judged_file){e->path, is_on_hold(e) ? ST_FATE_ON_HOLD : ST_FATE_KEPT,
+                                    .is_fresh = is_freshly_on_hold(v->s, e)};
+    }
+}
+
+static bool any_is_large(const struct removal_review *v)
+{
+    for (size_t i = 0; i < v->found.count; i++)
+        if (v->files[i].reason != NULL)
+            return true;
+    return false;
+}
+
+/* The search reads every file. So it runs only if the removal would be large without it. */
+static int judge(struct removal_review *v)
+{
+    size_t count = v->found.count;
+    v->texts = calloc(count, sizeof *v->texts);
+    v->files = calloc(count + v->s->files->registry.count, sizeof *v->files);
+    if (v->texts == NULL || v->files == NULL)
+        return st_lib_no_memory(v->s);
+
+    int code = STRATA_OK;
+    bool may_be_large = false;
+    for (size_t i = 0; code == STRATA_OK && i < count; i++) {
+        code = observe_removal(v, i);
+        may_be_large |= v->files[i].lines.removed > 0;
+    }
+    if (code != STRATA_OK || !may_be_large)
+        return code;
+
+    v->file_count = count;
+    observe_other_files(v);
+    if (!st_removals_judge(v->files, v->file_count))
+        return st_lib_no_memory(v->s);
+    if (!any_is_large(v))
+        return STRATA_OK;
+
+    code = st_removals_search_files(v->s, v->texts, count);
+    for (size_t i = 0; i < count; i++)
+        v->files[i].lines = v->texts[i].lines;
+    return st_removals_judge(v->files, v->file_count) ? code : st_lib_no_memory(v->s);
+}
+
+/* --- reporting -------------------------------------------------------------------------------- */
+
+static bool is_same_removal(const struct st_file_removal *a, const struct st_file_removal *b)
+{
+    bool is_same_cut = a->deleted_ms != 0 || st_run_id_compare(a->first, b->first) == 0;
+    return a->deleted_ms == b->deleted_ms && is_same_cut;
+}
+
+/* A removal that goes on, or is repeated, stays one item. Returns that item's key, or NULL. */
+static const char *join_open_items(struct removal_review *v, const struct st_removals *open,
+                                   struct st_file_ops *ops, bool *failed)
+{
+    const char *key = NULL;
+    for (const struct st_file_removal *old = open->list; old < open->list + open->count; old++) {
+        struct st_file_removal *new = find_removal(v, st_str_of(old->path));
+        if (new == NULL || v->files[new - v->found.list].reason == NULL)
+            continue;
+
+        if (key == NULL)
+            key = old->key;
+        if (is_same_removal(old, new) && strcmp(old->key, key) == 0)
+            new->key = key;
+        else if (is_same_removal(old, new))
+            *failed |= !st_removal_close(ops, old, old->agent);
+    }
+    return key;
+}
+
+static int report(struct removal_review *v)
+{
+    ST_AUTO(st_removals_release) struct st_removals open = {0};
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    int code = st_removals_read(v->s, &open);
+    if (code != STRATA_OK)
+        return code;
+
+    char new_key[32];
+    snprintf(new_key, sizeof new_key, "%08" PRIx32 ":%" PRIx64, (uint32_t)v->replica, v->now_ms);
+    bool failed = false;
+    const char *open_key = join_open_items(v, &open, &ops, &failed);
+
+    for (size_t i = 0; i < v->found.count; i++) {
+        const struct st_file_removal *removal = &v->found.list[i];
+        if (v->files[i].reason == NULL || removal->key != NULL)
+            continue;
+        ST_TRACE("removal: %s: %s", removal->path, v->files[i].reason);
+        failed |= !st_removal_report(&ops, removal, open_key != NULL ? open_key : new_key);
+    }
+    code = failed ? st_lib_no_memory(v->s) : st_files_write(v->s, &ops);
+    if (code == STRATA_OK && open_key == NULL)
+        st_lib_notice(v->s, "a large removal from tracked files is recorded for every replica; "
+                            "to undo or accept it, see: strata pending");
+    return code;
+}
+
+static int note_decision(strata *s)
+{
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    return st_removals_note_decision(&ops, s->agent) ? st_files_write(s, &ops)
+                                                     : st_lib_no_memory(s);
+}
+
+static int report_large_removals(strata *s)
+{
+    ST_AUTO(review_release)
+    struct removal_review v = {.s = s,
+                               .replica = st_log_writer(&s->log).replica,
+                               .now_ms = s->log.env->wall_ms(s->log.env->ctx)};
+    st_point(&s->log, "removals.review");
+    int code = read_removals(&v);
+    if (code != STRATA_OK || v.found.count == 0)
+        return code;
+    if (s->files->removals.is_ordered)
+        return v.has_deletion ? note_decision(s) : STRATA_OK;
+
+    code = judge(&v);
+    return code == STRATA_OK && any_is_large(&v) ? report(&v) : code;
+}
+
+/* --- the lock --------------------------------------------------------------------------------- */
+
+void st_removals_watch(strata *s, uint64_t interrupted_ms)
+{
+    s->files->removals = (struct st_removal_watch){
+        .locked_ms = s->log.env->wall_ms(s->log.env->ctx), .interrupted_ms = interrupted_ms};
+}
+
+void st_removals_are_ordered(strata *s)
+{
+    s->files->removals.is_ordered = true;
+}
+
+bool st_removals_review(strata *s)
+{
+    const struct st_files *f = s->files;
+    if (!f->loaded || !(f->is_busy || f->changed_tracked))
+        return true;
+
+    /* The caller may have an error of its own to return. */
+    strata_error callers_error = s->error;
+    int code = f->is_busy ? st_removals_close_repaired(s) : STRATA_OK;
+    if (code == STRATA_OK && (may_have_removed(s) || has_fresh_hold(s)))
+        code = report_large_removals(s);
+    if (code != STRATA_OK)
+        st_lib_notice(s, "cannot check for large removals: %s", s->error.message);
+    s->error = callers_error;
+    return !st_files_is_temporary(code);
+}

@@ -1,0 +1,125 @@
+/* test_removal_judge.c - which removals from tracked files are large. */
+#include "api/files/removals/removal_judge.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+#define GROUPS_MAX 4
+#define FILES_MAX  100
+
+/* Equal files, and the reason that each of them is to get. */
+struct group {
+    size_t count;
+    struct st_judged_file file;
+    const char *reason;
+};
+
+#define KEPT(name)    .file = {name, .fate = ST_FATE_KEPT}
+#define NEW(name)     .file = {name, ST_FATE_NEW, .is_fresh = true}
+#define ON_HOLD(name) .file = {name, ST_FATE_ON_HOLD, .is_fresh = true}
+#define MOVED(name, had, missing)                                                                  \
+    .file = {name, ST_FATE_DELETED, true, .lines = {had, had, missing, 0}}
+#define DELETED(name, had) MOVED(name, had, had)
+#define DELETED_EARLIER(name, had)                                                                 \
+    .file = {name, ST_FATE_DELETED, false, .lines = {had, had, had, 0}}
+/* All lines have one size. */
+#define SAVED(name, had, removed, missing, added)                                                  \
+    .file = {name, ST_FATE_CUT,                                                                    \
+             true, {had, removed, missing, added},                                                 \
+             had,  .size_after = (had) - (removed) + (added)}
+
+#define LONG      "most of a long file"
+#define FOLDER    "a whole folder"
+#define MOST      "nearly a whole folder"
+#define WORKSPACE "the whole workspace"
+
+static const struct row {
+    const char *name;
+    struct group groups[GROUPS_MAX];
+} rows[] = {
+    {"a long file is emptied", {{1, SAVED("M", 20, 20, 20, 0), LONG}}},
+    {"a short file is emptied", {{1, SAVED("M", 19, 19, 19, 0)}}},
+    {"a template replaces a long file", {{1, SAVED("M", 40, 39, 39, 8), LONG}}},
+    {"half of a long file goes", {{1, SAVED("M", 40, 20, 20, 0)}}},
+    {"more than half goes", {{1, SAVED("M", 40, 21, 21, 0), LONG}}},
+    {"a status page is rewritten", {{1, SAVED("M", 40, 40, 40, 20)}}},
+    {"a page is condensed", {{1, SAVED("M", 60, 60, 60, 15)}}},
+    {"a long memory gets a long template", {{1, SAVED("M", 61, 61, 61, 15), LONG}}},
+    {"a state file shrinks", {{1, SAVED("s.json", 40, 36, 36, 0)}}},
+    {"a state file is emptied", {{1, SAVED("s.json", 40, 40, 40, 1), LONG}}},
+    {"a dated note is emptied", {{1, SAVED("2026-01-01", 40, 40, 40, 0), LONG}}},
+    {"a log is rotated", {{1, SAVED("log", 40, 40, 0, 1)}, {1, NEW("log-1")}}},
+    {"a long file is deleted", {{1, DELETED("M", 20), LONG}, {1, KEPT("x")}}},
+    {"a long file is renamed and edited", {{1, MOVED("M", 40, 20)}}},
+    {"a long file was deleted earlier", {{1, DELETED_EARLIER("M", 40)}, {1, DELETED("d/x", 1)}}},
+
+    {"a folder is removed", {{2, DELETED("d/x", 1), FOLDER}, {9, KEPT("x")}}},
+    {"its only file is deleted", {{1, DELETED("d/x", 5)}, {1, KEPT("x")}}},
+    {"a file stays in it", {{9, DELETED("d/x", 5)}, {1, KEPT("d/e/x")}}},
+    {"a file stays in a folder of a similar name",
+     {{2, DELETED("d/x", 1), FOLDER}, {1, KEPT("dd/x")}}},
+    {"only an inner folder goes",
+     {{2, DELETED("d/e/x", 1), FOLDER}, {1, DELETED("d/x", 1)}, {1, KEPT("d/y")}}},
+    {"a new note comes in its place",
+     {{2, DELETED("d/x", 1), FOLDER}, {1, NEW("d/y")}, {1, KEPT("x")}}},
+    {"its files are emptied", {{2, SAVED("d/x", 3, 3, 3, 0), FOLDER}, {1, KEPT("x")}}},
+    {"its files were empty", {{5, DELETED("d/x", 0)}, {1, KEPT("x")}}},
+    {"it is moved", {{30, MOVED("d/x", 50, 0)}, {30, NEW("archive/x")}}},
+    {"it is moved in part",
+     {{2, DELETED("d/x", 1), FOLDER}, {3, MOVED("d/y", 5, 1), FOLDER}, {1, KEPT("x")}}},
+    {"it goes in two steps",
+     {{1, DELETED_EARLIER("d/x", 1), FOLDER}, {1, DELETED("d/y", 1), FOLDER}, {1, KEPT("x")}}},
+    {"it went earlier", {{2, DELETED_EARLIER("d/x", 1)}, {1, DELETED("y", 1)}, {1, KEPT("x")}}},
+    {"its rest is on hold",
+     {{1, DELETED_EARLIER("d/x", 1), FOLDER}, {12, ON_HOLD("d/y")}, {20, KEPT("x")}}},
+    {"nearly all of it goes", {{10, DELETED("d/x", 1), MOST}, {2, KEPT("d/y")}, {9, KEPT("x")}}},
+    {"its old notes are pruned",
+     {{40, DELETED("d/2026-01-01", 50)}, {10, KEPT("d/y")}, {40, KEPT("x")}}},
+
+    {"most of the workspace goes",
+     {{10, DELETED("x", 1), "most of the workspace"}, {9, KEPT("y")}}},
+    {"half of the workspace goes", {{10, DELETED("x", 1)}, {10, KEPT("y")}}},
+    {"a workspace of three files is wiped", {{3, DELETED("x", 1), WORKSPACE}}},
+    {"one of two files is wiped", {{2, DELETED("x", 1)}}},
+};
+
+static void judge_row(void **state)
+{
+    const struct row *row = *state;
+    struct st_judged_file files[FILES_MAX];
+    const char *reasons[FILES_MAX];
+    size_t count = 0;
+    for (const struct group *group = row->groups; group < row->groups + GROUPS_MAX; group++) {
+        for (size_t i = 0; i < group->count; i++) {
+            files[count] = group->file;
+            reasons[count++] = group->reason;
+        }
+    }
+
+    assert_true(st_removals_judge(files, count));
+    for (size_t i = 0; i < count; i++)
+        assert_string_equal(files[i].reason != NULL ? files[i].reason : "none",
+                            reasons[i] != NULL ? reasons[i] : "none");
+}
+
+static void test_a_report_needs_nearly_all_lines_back(void **state)
+{
+    (void)state;
+    assert_true(st_loss_is_repaired((struct st_line_loss){40, 4, 4, 0}));
+    assert_false(st_loss_is_repaired((struct st_line_loss){40, 5, 5, 0}));
+    assert_true(st_loss_is_moved((struct st_line_loss){40, 30, 15, 0}));
+    assert_false(st_loss_is_moved((struct st_line_loss){40, 30, 16, 0}));
+}
+
+int main(void)
+{
+    enum { ROW_COUNT = sizeof rows / sizeof *rows };
+    struct CMUnitTest tests[ROW_COUNT + 1] = {
+        cmocka_unit_test(test_a_report_needs_nearly_all_lines_back)};
+    for (size_t i = 0; i < ROW_COUNT; i++)
+        tests[i + 1] = (struct CMUnitTest){
+            .name = rows[i].name, .test_func = judge_row, .initial_state = (void *)&rows[i]};
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,241 @@
+#!/usr/bin/env bats
+# removals.bats - large removals from tracked files: their pending item, and `revert DIR/`.
+
+load ../../../support/helpers
+load ../../../support/shared_directory
+
+setup_file() {
+    make_hub
+}
+
+setup() {
+    two_clones
+}
+
+# A long memory, three daily notes, and enough other files that no deletion is put on hold.
+workspace() {
+    local i
+    { echo '# Memory' && seq -f '- fact %g' 39; } >a/MEMORY.md
+    for i in 1 2 3; do put "a/memory/day$i.md" "# Day $i" "- met guest $i"; done
+    for i in 1 2 3 4; do put "a/docs/page$i.md" "page $i"; done
+    share ./
+    cp -r a before
+}
+
+deletions() { # deletions REPLICA: their titles
+    on "$1" pending --json | jq -r '.data.cases[] | select(.kind == "deletion") | .title'
+}
+
+is_as_before() {
+    diff -r -x .git -x .strata before "$1"
+}
+
+# A time after all records so far, and before all later ones.
+now() {
+    sleep 0.01
+    date -u +%Y-%m-%dT%H:%M:%S.%3NZ
+    sleep 0.01
+}
+
+@test "a removed folder is one item on every replica, and one answer restores it" {
+    workspace
+    rm -r b/memory
+    syncs b
+    has "$(on a sync)" "1 pending"
+    [ ! -e a/memory/day1.md ]
+    same "$(deletions a)" "memory/: someone on b deleted 3 files, with 6 lines"
+    same "$(deletions b)" "$(deletions a)"
+
+    answer a restore
+    syncs a b
+    is_as_before a
+    is_as_before b
+    same "$(deletions a)$(deletions b)$(problems a)$(problems b)" ""
+}
+
+@test "an emptied file names its author, and restoring keeps later edits" {
+    workspace
+    on a track --seen MEMORY.md --agent cleaner
+    put a/MEMORY.md '# Memory' '(empty)'
+    syncs a b
+    same "$(deletions b)" "MEMORY.md: cleaner on a removed 39 lines"
+
+    on b append MEMORY.md '- a later fact'
+    on b append MEMORY.md '- fact 39'
+    answer b restore
+    syncs b a
+    same "$(sort a/MEMORY.md)" "$( (cat before/MEMORY.md && echo '- a later fact') | sort)"
+    cmp a/MEMORY.md b/MEMORY.md
+    same "$(deletions a)$(deletions b)" ""
+}
+
+@test "restoring brings back line endings and valid JSON, also if two replicas answer" {
+    seq -f 'line %g' 30 | sed 's/$/\r/' >a/dos.txt
+    jq -n '[range(30) | {key: "key\(.)", value: .}] | from_entries' >a/state.json
+    workspace
+    : >a/dos.txt
+    echo '{}' >a/state.json
+    syncs a b
+
+    answer a restore
+    answer b restore
+    syncs a b a
+    is_as_before a
+    is_as_before b
+    same "$(on a pending --json | jq .data.total)" 0
+}
+
+@test "restoring a folder keeps a file that was created again" {
+    workspace
+    rm -r a/memory
+    syncs a b
+    put b/memory/day1.md '- a new thought'
+    syncs b a
+
+    answer a restore
+    same "$(sort a/memory/day1.md)" "$( (cat before/memory/day1.md && echo '- a new thought') | sort)"
+    cmp a/memory/day2.md before/memory/day2.md
+}
+
+@test "a file that is emptied again stays one item, and gets both texts back" {
+    workspace
+    : >a/MEMORY.md
+    syncs a b
+    seq -f '- newer fact %g' 20 >b/MEMORY.md
+    syncs b
+    : >b/MEMORY.md
+    same "$(deletions b)" "MEMORY.md: someone on b and others removed 60 lines"
+
+    answer b restore
+    same "$(wc -l <b/MEMORY.md)" 60
+}
+
+@test "an accepted removal is closed on every replica, and is not reported again" {
+    workspace
+    rm -r a/memory
+    syncs a b
+    id=$(on b pending --json | jq -r '.data.cases[0].id')
+    answer b accept
+    syncs b a
+    run ! on a resolve "$id" --restore
+    has "$output" "is not pending"
+
+    put a/memory/day4.md '- alone'
+    syncs a
+    rm a/memory/day4.md
+    syncs a b
+    same "$(deletions a)$(deletions b)" ""
+    [ ! -e b/memory/day1.md ]
+}
+
+@test "restoring by hand closes the item" {
+    workspace
+    rm -r a/memory
+    : >a/MEMORY.md
+    syncs a b
+
+    on b track memory/day1.md
+    cat before/MEMORY.md >b/MEMORY.md
+    same "$(deletions b)" "memory/: someone on a deleted 2 files, with 4 lines"
+    on b track memory/day2.md memory/day3.md
+    syncs b a
+    same "$(deletions a)$(deletions b)" ""
+}
+
+@test "content that is elsewhere is no large removal" {
+    workspace
+    mv a/memory a/archive
+    mv a/MEMORY.md a/MEMORY-1.md
+    put a/MEMORY.md '# Memory'
+    same "$(deletions a)" ""
+
+    sed 's/^/* /' a/archive/* >a/summary.md
+    syncs a
+    rm -r a/archive
+    same "$(deletions a)" ""
+
+    mv a/docs elsewhere
+    has "$(deletions a)" "docs/"
+    mv elsewhere a/manual
+    same "$(deletions a)" ""
+}
+
+@test "a removal that several commands have seen is one item" {
+    put a/memory/old/1.md one
+    put a/memory/old/2.md two
+    workspace
+    for file in a/memory/old/* a/memory/*.md; do
+        rm "$file"
+        on a status >/dev/null
+    done
+    same "$(deletions a)" "memory/: someone on a deleted 5 files, with 8 lines"
+
+    answer a restore
+    is_as_before a
+}
+
+@test "the start of a mass deletion is reported, and an ordered deletion is not" {
+    for i in {1..14}; do put "a/notes/$i.md" "note $i"; done
+    put a/other.md other
+    share ./
+    rm a/notes/1.md
+    same "$(deletions a)" ""
+    rm -r a/notes
+    has "$(problems a)" vanished
+    same "$(deletions a)" "notes/1.md: someone on a deleted it, with 1 line"
+
+    on a resolve "$(on a pending --json | jq -r '.data.cases[] | select(.kind == "deletion") | .id')" --accept
+    on a track --take ./
+    rm a/other.md
+    same "$(on a pending --json | jq .data.total)" 0
+}
+
+@test "a removal is reported although its process has died" {
+    workspace
+    rm -r a/memory
+    STRATA_DIE_AT=removals.review STRATA=$STRATA_MORTAL run ! on a status
+    same "$(deletions a)" "memory/: someone on a deleted 3 files, with 6 lines"
+}
+
+@test "revert DIR/ restores files and texts, keeps newer files, and names what it replaces" {
+    put a/memory/gone.md 'deleted earlier'
+    touch a/memory/empty.md
+    workspace
+    rm a/memory/gone.md before/memory/gone.md
+    syncs a b
+    time=$(now)
+
+    rm b/memory/day1.md b/memory/empty.md
+    on b append memory/day2.md '- wrong' --agent bob
+    on b append docs/page1.md outside
+    put b/memory/new.md new
+    syncs b a
+
+    plan=$(on a revert memory/ --to "$time" --dry-run --json)
+    same "$(jq -c '.data | [.changed, (.files[] | [.file, .change, .lines_restored, .lines_replaced] + .authors)]' <<<"$plan")" \
+        '[false,["memory/day1.md","restored",2,0],["memory/day2.md","reverted",0,1,"bob"],["memory/empty.md","restored",0,0],["memory/new.md","kept",0,0]]'
+    [ ! -e a/memory/day1.md ]
+
+    said=$(on a revert memory/ --to "$time")
+    has "$said" "replacing 1 line by bob"
+    has "$said" "memory/new.md: created later"
+    syncs a b
+    diff -r -x new.md before/memory b/memory
+    text_is b/memory/new.md new
+    text_is b/docs/page1.md 'page 1|outside'
+    run ! on a revert nowhere/ --to "$time"
+}
+
+@test "revert ./ closes the item, and writes the files of a deletion on hold" {
+    for i in {1..12}; do put "a/notes/$i.md" "note $i"; done
+    workspace
+    time=$(now)
+    : >a/MEMORY.md
+    syncs a
+    rm -r a/notes
+    same "$(on a pending --json | jq .data.total)" 2
+
+    on a revert ./ --to "$time"
+    is_as_before a
+    same "$(on a pending --json | jq .data.total)" 0
+}
