@@ -77,9 +77,10 @@ struct addition {
     int side;
     struct st_siblings rest; /* that is not placed yet */
     const struct st_node *last;
-    struct st_str own;   /* its bytes */
-    struct st_str whole; /* with the new lines around it that have other parents */
-    struct st_str after; /* the lead of what follows it */
+    struct st_str own;              /* its bytes */
+    struct st_str whole;            /* with the new lines around it that have other parents */
+    struct st_str after;            /* the lead of what follows it */
+    bool follows_new, precedes_new; /* its side has further new lines next to it */
 };
 
 static bool is_new(const struct st_merging *m, int side, const struct st_node *node)
@@ -118,6 +119,8 @@ static struct addition addition_of(const struct st_merging *m, int side, struct 
     while (is_new(m, side, st_node_behind(last)) && st_node_behind(last)->parent != x.last->parent)
         last = st_node_behind(last);
     x.whole = st_text_through(first->head, last->source);
+    x.follows_new = is_new(m, side, preceding(nodes.first));
+    x.precedes_new = is_new(m, side, st_node_behind(x.last));
     return x;
 }
 
@@ -153,8 +156,8 @@ static unsigned pull_to_front(const struct addition *x, const struct addition *o
         x->rest.first->kind == ST_NODE_MEMBER, /* front matter */
         !adopts_other(x, other),
         x->rest.first->lead.n == 0 && x->rest.first->previous != NULL,
-        x->whole.p < x->own.p,
-        x->whole.p + x->whole.n == x->own.p + x->own.n,
+        x->follows_new,
+        !x->precedes_new,
         !st_has_separator(x->after),
     };
     unsigned pull = 0;

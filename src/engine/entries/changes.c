@@ -49,11 +49,20 @@ static void replace(struct guessing *g, struct free_entries old, struct free_ent
     }
 }
 
+/* Otherwise, what the other side adds between two old paragraphs would land inside a new one. */
+static bool have_same_shape(struct free_entries old, struct free_entries new)
+{
+    for (size_t i = 1; i < old.count && i < new.count; i++)
+        if (new.list[i].node->continues && !old.list[i].node->continues)
+            return false;
+    return old.count == new.count;
+}
+
 static void pair_by_position(struct guessing *g, struct free_entries old, struct free_entries new)
 {
     if (old.count == 0 || new.count == 0)
         return;
-    if (old.count != new.count) {
+    if (!have_same_shape(old, new)) {
         replace(g, old, new);
         return;
     }

@@ -3,7 +3,8 @@
  *
  * Only what an entry is known by makes a match, and only among the children of two matched parents.
  * Equal entries come first, and then those with the same first child. So a heading that repeats does not
- * take the place of its namesake.
+ * take the place of its namesake. For the same reason, a line inside a paragraph is first sought with
+ * the line above it.
  */
 #include "engine/entries/merging.h"
 
@@ -55,6 +56,8 @@ static struct st_buf key_lines(const struct matching *x, struct st_nodes nodes, 
         uint64_t key = *key_of(x, node, by);
         if (by == BY_START && node->first != NULL)
             key = st_hash_both(key, node->first->name);
+        if (by == BY_CONTENT && node->continues)
+            key = st_hash_both(key, node->previous->hash);
 
         bool repeats = st_map_get(&counts, 0, key_bytes(x, node, by)) > 1;
         if (repeats || (by == BY_START && node->first == NULL))
@@ -74,8 +77,7 @@ static void match_in_order(const struct matching *x, struct st_nodes old, struct
         return;
 
     ST_AUTO(st_buf_release)
-    struct st_buf before = key_lines(x, old, by),
-                  after = key_lines(x, new, by);
+    struct st_buf before = key_lines(x, old, by), after = key_lines(x, new, by);
     size_t *match = NULL;
     if (before.failed || after.failed ||
         st_lines_match(st_buf_str(&before), st_buf_str(&after), &match) != ST_OK)

@@ -114,6 +114,10 @@ static const struct st_node *find_similar(struct search *s, int side, const stru
     s->comparison_count += s->new[side].count;
     for (size_t i = 0; i < s->new[side].count; i++) {
         const struct st_node *node = s->new[side].list[i];
+        bool text_repeats = node->name == old->name; /* or st_find_moves() would have taken it */
+        if (text_repeats)
+            return NULL;
+
         unsigned likeness = st_likeness(&words, &s->words[side][i]);
         if (likeness <= best || node->kind != old->kind)
             continue;
@@ -199,7 +203,10 @@ static bool decide_move(struct search *s, const struct st_node *old)
         clash.nodes[side] = clash.changed[side] = st_nodes_of(m, nodes[side]);
     }
 
-    bool are_alike = nodes[ST_A] != NULL && nodes[ST_B] != NULL &&
+    /* A similar text is a guess, so it must not make one of two entries. */
+    const struct st_fate *fate = st_fate_of(m, ST_BASE, old);
+    bool are_certain = fate->moved[ST_A] != NULL && fate->moved[ST_B] != NULL;
+    bool are_alike = are_certain && nodes[ST_A] != NULL && nodes[ST_B] != NULL &&
                      nodes[ST_A]->hash == nodes[ST_B]->hash &&
                      have_same_parents(nodes[ST_A], nodes[ST_B]);
     if (are_alike)

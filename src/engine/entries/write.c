@@ -70,17 +70,22 @@ static bool find_later_lead(const struct writer *w, const struct st_placed *plac
     const struct st_node *node = placed->nodes[placed->side], *next = node->next;
     while (next != NULL && st_base_of(w->m, placed->side, next) == NULL)
         next = next->next;
+
+    bool is_prose = node->parent->holds == ST_HOLDS_LINES;
     if (next != NULL) {
-        *lead = next->lead;
+        bool needs_blank_line = is_prose && !node->is_listed && next->is_listed;
+        *lead = needs_blank_line && next->lead.n == 0 ? node->lead : next->lead;
         return true;
     }
 
-    bool is_prose = node->parent->holds == ST_HOLDS_LINES;
     for (int text = ST_TEXT_COUNT - 1; text >= 0; text--) {
         const struct st_node *parent = placed->parent->nodes[text];
-        if (parent == NULL || parent->child_count < 2 || (is_prose && !parent->last->is_separated))
+        const struct st_node *last = parent != NULL ? parent->last : NULL;
+        while (last != NULL && last->continues)
+            last = last->previous;
+        if (last == NULL || last->previous == NULL || (is_prose && !last->is_separated))
             continue;
-        *lead = parent->last->lead;
+        *lead = last->lead;
         return true;
     }
     return false;

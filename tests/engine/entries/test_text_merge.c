@@ -97,6 +97,8 @@ static void test_additions_keep_their_parents_and_stay_whole(void **state)
         {"!a!b!|!-!-!|!1!2!", "!a!b!|!-!-!|!1!2!||end", "!a!b!|!-!-!|!1!2!|!3!4!",
          "!a!b!|!-!-!|!1!2!|!3!4!||end", ""},
         {"x", "x|```|# a|```", "x|```|# b|```", "x|```|# a|```|```|# b|```", ""},
+        {"# T||- s", "# T||- a|- s", "# T||b||- s", "# T||- a||b||- s", ""},
+        {"- s 1", "- s 1|- a", "- s 2|- b", "- s 2|- b|- a", ""},
     };
     CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
 }
@@ -106,6 +108,9 @@ static void test_separators(void **state)
     (void)state;
     static const struct row rows[] = {
         {"a|§|b|§|c", "a|§|c", "a|§|b", "a", ""},
+        {"a|§|b|ok|§|c|ok|§|d", "b|ok|§|d", "a|§|b|ok|§|d", "b|ok|§|d", ""},
+        {"a|§|b|§|c", "a|§|x|more", "a|§|b|§|y|§|c", "a|§|x|more|§|y", ""},
+        {"", "a|§|b|more", "c|§|d|more", "a|§|b|more|§|c|§|d|more", ""},
         {"a|§|b|§|c", "b|§|c", "a|§|c", "c", ""},
         {"a", "a|§|x", "a|§|y", "a|§|x|§|y", ""},
         {"a|§|b", "x|§|a|§|b", "y|§|a|§|b", "x|§|y|§|a|§|b", ""},
@@ -180,6 +185,11 @@ static void test_a_move_is_a_change(void **state)
         {"- a|- b|- c", "- c|- a|- b", "- a|- b", "- c|- a|- b", "<- c / >"},
         {"- 9 all is ok|- 10 all is ok", "- 10 all is ok|- 11 all is ok",
          "- 10 all is ok|- 12 all is ok", "- 10 all is ok|- 11 all is ok|- 12 all is ok", ""},
+        {"## A|- ok|## B|- ok|  - x|## C", "## A2|- ok|## B|- ok|  - x|## C|- a",
+         "## A2|- ok|## B|- ok|  - x|## C|- b|  - ok",
+         "## A2|- ok|## B|- ok|  - x|## C|- a|- b|  - ok", ""},
+        {"- ok|## S|- s", "## S|- s|  - a|  - ok", "## S|- s|  - b|  - ok",
+         "## S|- s|  - a|  - ok|  - b|  - ok", "<  - ok /   - ok>"},
     };
     CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
 }
