@@ -138,6 +138,29 @@ int strata_pending_each(strata *s, int kind, size_t limit,
     return st_lib_end_visit(s, got, result);
 }
 
+int st_file_conflict_background(strata *s, const strata_pending *p,
+                                struct st_conflict_background *out)
+{
+    *out = (struct st_conflict_background){"", ""};
+    if (p->kind != STRATA_PENDING_CONFLICT ||
+        strata_entity_kind(p->entity) != STRATA_ENTITY_DOCUMENT)
+        return STRATA_OK;
+
+    /* The rows of one file follow one another, so the search starts at them. */
+    struct pending_row row = {.wanted = p->id};
+    row.key_size = (size_t)snprintf(row.key, sizeof row.key, "p%s", p->entity);
+    struct st_str entity, attribute;
+    enum st_code code = next_row(s, &row);
+    if (code != ST_OK || !st_key_split(key_of(&row), &entity, &attribute))
+        return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
+
+    if (st_is_case(entity, attribute))
+        code = st_case_background(s, entity, attribute, out);
+    else if (st_is_merge_item(entity, attribute))
+        code = st_merge_item_background(s, entity, attribute, out);
+    return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
+}
+
 /* --- settling --------------------------------------------------------------------------------- */
 
 void strata_pending_exact_id(const strata_pending *p, char out[80])
@@ -216,9 +239,20 @@ static int check_new_value(strata *s, const strata_pending *p, const strata_reso
     return st_lib_hint(s, "nothing was recorded; choose another state, and then run `strata done`");
 }
 
+/* The answer to a conflict in a tracked file. */
+struct file_choice {
+    char attribute[ST_NAME_SIZE_MAX + 1]; /* "": it is another kind of item */
+    struct st_buf text;
+};
+
+static void file_choice_release(struct file_choice *choice)
+{
+    st_buf_release(&choice->text);
+}
+
 /* The operation that settles a conflict: an edit for lines of a tracked file, else one value. */
 static int settle_conflict(strata *s, const struct pending_row *row, const strata_resolution *r,
-                           struct st_op *op, struct st_merge_choice *choice)
+                           struct st_op *op, struct file_choice *choice)
 {
     strata_pending p;
     size_t chosen;
@@ -244,10 +278,17 @@ static int settle_conflict(strata *s, const struct pending_row *row, const strat
         op->value = (struct st_str){p.items[chosen].value, p.items[chosen].value_size};
         op->value_kind = p.items[chosen].link ? ST_VALUE_LINK : ST_VALUE_TEXT;
     }
-    if (st_is_case(op->entity, op->attribute))
-        code = st_case_settle(s, op->entity, op->attribute, chosen, op->value, op);
-    else if (st_is_merge_item(op->entity, op->attribute))
-        code = st_merge_item_settle(s, op, choice);
+
+    bool is_case = st_is_case(op->entity, op->attribute);
+    if (!is_case && !st_is_merge_item(op->entity, op->attribute))
+        return STRATA_OK;
+    if (choice != NULL) {
+        snprintf(choice->attribute, sizeof choice->attribute, "%.*s", (int)op->attribute.n,
+                 op->attribute.p);
+        st_buf_add_str(&choice->text, op->value);
+    }
+    code = is_case ? st_case_settle(s, op->entity, op->attribute, chosen, op->value, op)
+                   : st_merge_item_settle(s, op);
     return code == ST_OK ? STRATA_OK : st_lib_index_fault(s, code);
 }
 
@@ -255,7 +296,7 @@ struct settlement {
     struct pending_row row;
     const strata_resolution *resolution;
     struct st_op op;
-    struct st_merge_choice *choice; /* gets the effect on a tracked file; may be NULL */
+    struct file_choice *choice; /* may be NULL */
 };
 
 /* Fills the operation under the append lock. So if two processes settle the same conflict at once,
@@ -288,23 +329,24 @@ static int act_on(strata *s, struct settlement x, bool *is_of_rule)
     if (code != STRATA_OK)
         return code;
 
-    /* The file has the latest value, or an even newer one. So that choice changes nothing. */
-    ST_AUTO(st_merge_choice_release) struct st_merge_choice choice = {0};
-    if (x.resolution != NULL && x.resolution->take != STRATA_TAKE_LATEST)
-        x.choice = &choice;
+    ST_AUTO(file_choice_release) struct file_choice choice = {.text = st_buf_new()};
+    x.choice = &choice;
     code = settle(s, &x);
     *is_of_rule = st_str_equal(x.op.entity, ST_STR(ST_LANDING_ENTITY)) ||
                   st_str_equal(x.op.entity, ST_STR(ST_ONCE_TOOLS_ENTITY));
 
     bool sets = code == STRATA_OK && x.op.kind == ST_OP_SET;
-    if (sets) {
+    bool is_of_file = code == STRATA_OK && choice.attribute[0] != '\0';
+    if (sets || is_of_file) {
         snprintf(entity, sizeof entity, "%.*s", (int)x.op.entity.n, x.op.entity.p);
         snprintf(attribute, sizeof attribute, "%.*s", (int)x.op.attribute.n, x.op.attribute.p);
         snprintf(chosen, sizeof chosen, "%.*s", (int)x.op.value.n, x.op.value.p);
     }
     st_lib_end(s);
-    if (sets && choice.edits)
-        return st_merge_choice_apply(s, entity, attribute, &choice);
+    if (is_of_file && choice.text.failed)
+        return st_lib_no_memory(s);
+    if (is_of_file)
+        return st_merge_choice_apply(s, entity, choice.attribute, st_buf_str(&choice.text));
     return sets ? st_view_missing_settle(s, entity, attribute, st_str_of(chosen)) : code;
 }
 

@@ -73,7 +73,7 @@ void st_place_added(struct st_merging *m, struct st_placed *parent, int side,
 
 /* --- lines that a side added together --------------------------------------------------------- */
 
-struct addition {
+struct added_lines {
     int side;
     struct st_siblings rest; /* that is not placed yet */
     const struct st_node *last;
@@ -105,9 +105,10 @@ static struct st_str gap_behind(const struct st_entries *tree, const struct st_n
     return next != NULL ? next->lead : tree->root->tail;
 }
 
-static struct addition addition_of(const struct st_merging *m, int side, struct st_siblings nodes)
+static struct added_lines addition_of(const struct st_merging *m, int side,
+                                      struct st_siblings nodes)
 {
-    struct addition x = {.side = side, .rest = nodes, .last = nodes.first};
+    struct added_lines x = {.side = side, .rest = nodes, .last = nodes.first};
     for (size_t i = 1; i < nodes.count; i++)
         x.last = x.last->next;
     x.own = st_text_through(nodes.first->source, x.last->source);
@@ -124,7 +125,7 @@ static struct addition addition_of(const struct st_merging *m, int side, struct 
     return x;
 }
 
-static bool is_start_of(const struct addition *x, const struct addition *longer)
+static bool is_start_of(const struct added_lines *x, const struct added_lines *longer)
 {
     bool starts = x->own.n <= longer->own.n && memcmp(x->own.p, longer->own.p, x->own.n) == 0;
     return starts && memmem(longer->whole.p, longer->whole.n, x->whole.p, x->whole.n) != NULL;
@@ -140,7 +141,7 @@ static bool would_adopt(const struct st_node *above, bool is_adjacent, const str
     return is_adjacent && (node->is_listed || node->rank > ST_RANK_LINE);
 }
 
-static bool adopts_other(const struct addition *x, const struct addition *other)
+static bool adopts_other(const struct added_lines *x, const struct added_lines *other)
 {
     const struct st_node *node = x->rest.first;
     for (; node != x->last; node = node->next)
@@ -150,7 +151,7 @@ static bool adopts_other(const struct addition *x, const struct addition *other)
 }
 
 /* How strongly an addition belongs to what is in front of it. Each reason outweighs the later ones. */
-static unsigned pull_to_front(const struct addition *x, const struct addition *other)
+static unsigned pull_to_front(const struct added_lines *x, const struct added_lines *other)
 {
     const bool reasons[] = {
         x->rest.first->kind == ST_NODE_MEMBER, /* front matter */
@@ -166,14 +167,14 @@ static unsigned pull_to_front(const struct addition *x, const struct addition *o
     return pull;
 }
 
-static void place_next(struct st_merging *m, struct st_placed *parent, struct addition *x)
+static void place_next(struct st_merging *m, struct st_placed *parent, struct added_lines *x)
 {
     st_place_added(m, parent, x->side, x->rest.first);
     x->rest.first = x->rest.first->next;
     x->rest.count--;
 }
 
-static void place_rest(struct st_merging *m, struct st_placed *parent, struct addition *x)
+static void place_rest(struct st_merging *m, struct st_placed *parent, struct added_lines *x)
 {
     while (x->rest.count > 0)
         place_next(m, parent, x);
@@ -181,8 +182,8 @@ static void place_rest(struct st_merging *m, struct st_placed *parent, struct ad
 
 /* If both sides end their lines with a new separator, the result needs two. What follows the second
  * addition has one as its lead, so the other goes between the additions. */
-static void separate(struct st_merging *m, const struct addition *first, const struct st_node *node,
-                     int side)
+static void separate(struct st_merging *m, const struct added_lines *first,
+                     const struct st_node *node, int side)
 {
     struct st_placed *placed = st_fate_of(m, side, node)->placed;
     struct st_str *lead = st_merging_take(m, 1, sizeof *lead);
@@ -192,12 +193,12 @@ static void separate(struct st_merging *m, const struct addition *first, const s
     placed->lead = lead;
 }
 
-static void place_lines(struct st_merging *m, struct st_placed *parent, struct addition *first,
-                        struct addition *second, bool was_separated)
+static void place_lines(struct st_merging *m, struct st_placed *parent, struct added_lines *first,
+                        struct added_lines *second, bool was_separated)
 {
     while (first->rest.count > 0) {
         if (would_adopt(first->rest.first, first->rest.count == 1, second->rest.first)) {
-            struct addition *waiting = first;
+            struct added_lines *waiting = first;
             first = second;
             second = waiting;
         }
@@ -223,8 +224,8 @@ static bool is_separated_in_base(const struct st_merging *m, const struct st_pla
 void st_place_additions(struct st_merging *m, struct st_placed *parent,
                         const struct st_siblings added[ST_TEXT_COUNT], const struct st_node *next)
 {
-    struct addition a = {.side = ST_A, .rest = added[ST_A]};
-    struct addition b = {.side = ST_B, .rest = added[ST_B]};
+    struct added_lines a = {.side = ST_A, .rest = added[ST_A]};
+    struct added_lines b = {.side = ST_B, .rest = added[ST_B]};
     bool are_lines = parent->nodes[parent->side]->holds == ST_HOLDS_LINES;
     if (a.rest.count > 0 && b.rest.count > 0) {
         a = addition_of(m, ST_A, a.rest);

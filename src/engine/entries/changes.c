@@ -119,11 +119,11 @@ static struct free_entries list_free(struct guessing *g, int text, size_t from, 
 }
 
 /* Children that lie between two matches. */
-struct gap {
+struct child_gap {
     size_t old_from, old_to, new_from, new_to;
 };
 
-static void fill_gap(struct guessing *g, struct gap gap)
+static void fill_gap(struct guessing *g, struct child_gap gap)
 {
     for (size_t j = gap.new_from; j < gap.new_to; j++)
         g->slot_of[j] = NO_SLOT;
@@ -158,7 +158,7 @@ struct st_changes st_changes_of(struct st_merging *m, int side, struct st_nodes 
     if (m->failed)
         return g.changes;
 
-    struct gap gap = {0};
+    struct child_gap gap = {0};
     for (size_t i = 0; i < old.count; i++) {
         const struct st_node *kept = st_fate_of(m, ST_BASE, old.list[i])->match[side];
         if (kept == NULL || st_fate_of(m, side, kept)->is_reordered)
@@ -168,7 +168,7 @@ struct st_changes st_changes_of(struct st_merging *m, int side, struct st_nodes 
             gap.new_to++;
         fill_gap(&g, gap);
         g.slot_of[gap.new_to] = 2 * i + 1;
-        gap = (struct gap){.old_from = i + 1, .new_from = gap.new_to + 1};
+        gap = (struct child_gap){.old_from = i + 1, .new_from = gap.new_to + 1};
     }
     gap.old_to = old.count;
     gap.new_to = g.new.count;

@@ -3,12 +3,8 @@
 
 #include "base/util/hash_map.h"
 #include "engine/core/record.h"
+#include "engine/entries/spots.h"
 #include "engine/merge/json_parts.h"
-
-/* So many lines in front of a version tell it from an equal one elsewhere. */
-#define BEFORE_LINE_COUNT 3
-/* How much of a head is quoted as context. Bytes. */
-#define HEAD_SIZE_MAX 200
 
 struct describing {
     struct st_merging *m;
@@ -118,20 +114,10 @@ static struct st_str text_of(const struct describing *d, struct st_nodes nodes, 
     return st_merged_keep(d->out, &text);
 }
 
-static void add_heads(const struct st_node *node, struct st_buf *text)
-{
-    if (node == NULL || node->parent == NULL)
-        return;
-    add_heads(node->parent, text);
-    struct st_str head = node->head;
-    st_buf_add_str(text, st_text_cut(st_take_until(&head, '\n'), HEAD_SIZE_MAX));
-    st_buf_add_char(text, '\n');
-}
-
 static struct st_str context_of(const struct describing *d, const struct st_node *node)
 {
     struct st_buf text = st_buf_new();
-    add_heads(node->parent, &text);
+    st_node_add_context(node, &text);
     return st_merged_keep(d->out, &text);
 }
 
@@ -147,9 +133,7 @@ static struct st_str text_at(const struct describing *d, struct extent e)
 
 static struct st_str before_of(const struct describing *d, struct extent e)
 {
-    struct st_str front = {d->out->text.p, e.start};
-    struct st_str lines = st_text_last_lines(front, BEFORE_LINE_COUNT);
-    return lines.n > 0 ? st_text_from(front, (size_t)(lines.p - front.p)) : ST_STR("");
+    return st_lines_before(d->out->text, e.start);
 }
 
 static const struct st_placed *next_shown(const struct st_placed *placed)
@@ -184,6 +168,14 @@ static bool find_extent(const struct describing *d, const struct st_clash *clash
         e->end = st_clash_has_children(clash) ? placed->end : placed->start + node->head.n;
         last = placed;
     }
+    return true;
+}
+
+static bool are_short(const struct st_merge_conflict *c)
+{
+    for (size_t i = 0; i < c->version_count; i++)
+        if (c->versions[i].answer.n + c->versions[i].shown.n > ST_VERSION_SIZE_MAX)
+            return false;
     return true;
 }
 
@@ -228,7 +220,7 @@ static bool describe_lines(const struct describing *d, const struct st_clash *cl
     struct extent both = {a.start < b.start ? a.start : b.start, a.end > b.end ? a.end : b.end};
     if (clash->shape == ST_CLASH_PARENT || clash->shape == ST_CLASH_COMBINED)
         show_one(c, text_at(d, both), before_of(d, both));
-    return a.end > a.start || b.end > b.start;
+    return (a.end > a.start || b.end > b.start) && are_short(c);
 }
 
 /* The row of JSON Lines that has the clash. */
@@ -252,7 +244,7 @@ static bool describe_row(const struct describing *d, struct st_placed *row,
             c, (struct st_merge_version){.side = side, .answer = st_merged_keep(d->out, &text)});
     }
     show_one(c, text_at(d, e), before_of(d, e));
-    return e.end > e.start;
+    return e.end > e.start && are_short(c);
 }
 
 /* --- all clashes ------------------------------------------------------------------------------ */

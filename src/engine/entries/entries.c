@@ -4,6 +4,9 @@
 #include "base/os/file_io.h"
 #include "base/util/hash_map.h"
 
+/* How much of a head is quoted as context. Bytes. */
+#define CONTEXT_LINE_SIZE_MAX 200
+
 uint64_t st_hash_text(struct st_str text)
 {
     return st_checksum(text.n > 0 ? text.p : "", text.n);
@@ -37,6 +40,16 @@ struct st_node *st_node_following(const struct st_node *node)
 bool st_node_has_key(const struct st_node *node)
 {
     return node->kind == ST_NODE_MEMBER || node->kind == ST_NODE_RECORD;
+}
+
+void st_node_add_context(const struct st_node *node, struct st_buf *out)
+{
+    if (node->depth < 2)
+        return;
+    st_node_add_context(node->parent, out);
+    struct st_str head = node->parent->head;
+    st_buf_add_str(out, st_text_cut(st_take_until(&head, '\n'), CONTEXT_LINE_SIZE_MAX));
+    st_buf_add_char(out, '\n');
 }
 
 /* --- building --------------------------------------------------------------------------------- */

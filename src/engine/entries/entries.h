@@ -97,6 +97,8 @@ struct st_node *st_node_following(const struct st_node *node);
 /* The same, but it skips the node's children. */
 struct st_node *st_node_behind(const struct st_node *node);
 bool st_node_has_key(const struct st_node *node);
+/* Appends the first line of each head above the node, the outermost first. */
+void st_node_add_context(const struct st_node *node, struct st_buf *out);
 
 /* Whether a line only separates entries of prose, as "§" and "---" do. */
 bool st_is_separator(struct st_str line);

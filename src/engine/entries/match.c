@@ -16,13 +16,13 @@
 /* The passes, in their order. */
 enum match_by { BY_CONTENT, BY_START, BY_NAME };
 
-struct matching {
+struct list_match {
     struct st_merging *m;
     int side;
     bool has_titles; /* both lists have one */
 };
 
-static const uint64_t *key_of(const struct matching *x, const struct st_node *node,
+static const uint64_t *key_of(const struct list_match *x, const struct st_node *node,
                               enum match_by by)
 {
     static const uint64_t title = 0;
@@ -36,7 +36,7 @@ static struct st_nodes part_of(struct st_nodes all, size_t from, size_t to)
     return (struct st_nodes){all.list + from, to - from};
 }
 
-static struct st_str key_bytes(const struct matching *x, const struct st_node *node,
+static struct st_str key_bytes(const struct list_match *x, const struct st_node *node,
                                enum match_by by)
 {
     return (struct st_str){(const char *)key_of(x, node, by), sizeof(uint64_t)};
@@ -44,7 +44,7 @@ static struct st_str key_bytes(const struct matching *x, const struct st_node *n
 
 /* One line for each key. If a name repeats, only position could tell its bearers apart, so they get
  * keys that nothing has. */
-static struct st_buf key_lines(const struct matching *x, struct st_nodes nodes, enum match_by by)
+static struct st_buf key_lines(const struct list_match *x, struct st_nodes nodes, enum match_by by)
 {
     struct st_buf lines = st_buf_new();
     struct st_map counts = {0};
@@ -70,7 +70,7 @@ static struct st_buf key_lines(const struct matching *x, struct st_nodes nodes, 
 }
 
 /* Matches the longest common subsequence. The next pass gets the gaps. */
-static void match_in_order(const struct matching *x, struct st_nodes old, struct st_nodes new,
+static void match_in_order(const struct list_match *x, struct st_nodes old, struct st_nodes new,
                            enum match_by by)
 {
     if (old.count == 0 || new.count == 0)
@@ -100,7 +100,7 @@ static void match_in_order(const struct matching *x, struct st_nodes old, struct
 
 /* A text that repeats in the base may have been removed here and added there by chance. So only an
  * entry that is alone of its kind counts as reordered. */
-static void match_reordered(const struct matching *x, struct st_nodes old, struct st_nodes new,
+static void match_reordered(const struct list_match *x, struct st_nodes old, struct st_nodes new,
                             enum match_by by)
 {
     enum { OLD_COUNT, NEW_COUNT, NEW_INDEX };
@@ -149,7 +149,7 @@ void st_match(struct st_merging *m, int side, const struct st_node *old, const s
     }
 
     struct st_nodes before = st_children_of(m, old), after = st_children_of(m, new);
-    struct matching x = {m, side, has_title(before) && has_title(after)};
+    struct list_match x = {m, side, has_title(before) && has_title(after)};
     match_in_order(&x, before, after, BY_CONTENT);
     match_reordered(&x, before, after, BY_CONTENT);
     match_reordered(&x, before, after, BY_NAME);

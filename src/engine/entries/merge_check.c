@@ -73,7 +73,7 @@ static struct tally *tally_of(struct checking *c, enum subject subject, uint64_t
 
 /* --- walking ---------------------------------------------------------------------------------- */
 
-struct visit {
+struct checked {
     int text;
     const struct st_node *node;
     uint64_t parents; /* a hash of their names */
@@ -88,12 +88,13 @@ static uint64_t head_of(const struct st_node *node)
                                                                          : node->head_hash;
 }
 
-static uint64_t entry_of(struct visit v)
+static uint64_t entry_of(struct checked v)
 {
     return st_hash_both(v.parents, v.is_whole ? v.node->hash : head_of(v.node));
 }
 
-static void walk(struct checking *c, struct visit v, void (*visit)(struct checking *, struct visit))
+static void walk(struct checking *c, struct checked v,
+                 void (*visit)(struct checking *, struct checked))
 {
     v.is_disputed =
         v.is_disputed || (v.text != RESULT && c->input->is_disputed[v.text][v.node->index]);
@@ -108,10 +109,11 @@ static void walk(struct checking *c, struct visit v, void (*visit)(struct checki
         walk(c, v, visit);
 }
 
-static void walk_text(struct checking *c, int text, void (*visit)(struct checking *, struct visit))
+static void walk_text(struct checking *c, int text,
+                      void (*visit)(struct checking *, struct checked))
 {
     if (c->trees[text]->root != NULL)
-        walk(c, (struct visit){.text = text, .node = c->trees[text]->root}, visit);
+        walk(c, (struct checked){.text = text, .node = c->trees[text]->root}, visit);
 }
 
 /* --- counting --------------------------------------------------------------------------------- */
@@ -134,13 +136,13 @@ static uint64_t neighbours_of(const struct st_node *node)
     return st_hash_both(node->head_hash, node->next->head_hash);
 }
 
-static void count_without_id(struct checking *c, struct visit v)
+static void count_without_id(struct checking *c, struct checked v)
 {
     if (!st_node_has_key(v.node))
         tally_of(c, WITHOUT_ID, v.node->hash)->counts[RESULT]++;
 }
 
-static void count_node(struct checking *c, struct visit v)
+static void count_node(struct checking *c, struct checked v)
 {
     const struct st_node *node = v.node;
     struct tally *entry = tally_of(c, ENTRY, entry_of(v));
@@ -151,7 +153,7 @@ static void count_node(struct checking *c, struct visit v)
             entry->is_unseparated || (node->previous != NULL && !node->is_separated);
 
     if (node->parent != NULL && node->parent->holds == ST_HOLDS_LINES)
-        tally_of(c, HEAD, node->name)->counts[v.text]++;
+        tally_of(c, HEAD, v.is_whole ? node->hash : node->name)->counts[v.text]++;
     if (v.text != ST_BASE && stays_with_next(c, node))
         tally_of(c, NEIGHBOURS, neighbours_of(node))->counts[v.text]++;
     if (node->kind == ST_NODE_RECORD)
@@ -191,7 +193,7 @@ static int64_t count_max(const struct tally *t)
     return a + b - old;
 }
 
-static bool has_later_time(struct checking *c, struct visit v)
+static bool has_later_time(struct checking *c, struct checked v)
 {
     const struct st_node *kept = tally_of(c, KEY, st_hash_both(v.parents, v.node->name))->in_result;
     struct st_timestamp own = st_timestamp_of(v.node->value);
@@ -199,14 +201,14 @@ static bool has_later_time(struct checking *c, struct visit v)
 }
 
 /* If both sides rewrite a heading alike, its old lines are new entries. Either side may remove them. */
-static bool is_removed_by_other(struct checking *c, struct visit v)
+static bool is_removed_by_other(struct checking *c, struct checked v)
 {
     const struct tally *head = tally_of(c, HEAD, v.node->name);
     return head->counts[v.text == ST_A ? ST_B : ST_A] < head->counts[ST_BASE];
 }
 
 /* New lines that replace old ones can get the other side's lines between them. */
-static void find_removal(struct checking *c, struct visit v)
+static void find_removal(struct checking *c, struct checked v)
 {
     const struct tally entry = *tally_of(c, ENTRY, entry_of(v));
     for (int side = ST_A; side <= ST_B; side++)
@@ -214,7 +216,7 @@ static void find_removal(struct checking *c, struct visit v)
             tally_of(c, NEIGHBOURS, v.parents)->counts[side]++;
 }
 
-static void check_side(struct checking *c, struct visit v)
+static void check_side(struct checking *c, struct checked v)
 {
     const struct tally entry = *tally_of(c, ENTRY, entry_of(v));
     if (entry.is_disputed)
@@ -232,7 +234,7 @@ static void check_side(struct checking *c, struct visit v)
               "lines that were added together are torn apart");
 }
 
-static void check_result(struct checking *c, struct visit v)
+static void check_result(struct checking *c, struct checked v)
 {
     const struct st_node *node = v.node;
     const struct tally entry = *tally_of(c, ENTRY, entry_of(v));

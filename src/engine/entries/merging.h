@@ -181,7 +181,7 @@ bool st_clash_has_children(const struct st_clash *clash);
 /* Sets the views of the clashes' nodes. */
 void st_clashes_show(struct st_merging *m);
 /* Describes the clashes in out->conflicts, once out->text is written. False: they are too many,
- * or one of them is not in one piece there. */
+ * or one of them is too long, or not in one piece. */
 bool st_clashes_describe(struct st_merging *m, struct st_merged *out);
 
 /* --- first_texts.c ---------------------------------------------------------------------------- */

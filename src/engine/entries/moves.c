@@ -67,14 +67,14 @@ void st_find_moves(struct st_merging *m, int side)
 
 /* --- a similar text --------------------------------------------------------------------------- */
 
-struct search {
+struct move_search {
     struct st_merging *m;
     struct st_nodes new[ST_TEXT_COUNT];
     struct st_words *words[ST_TEXT_COUNT]; /* of these; NULL: not listed yet */
     size_t comparison_count;
 };
 
-static bool list_words(struct search *s, int side)
+static bool list_words(struct move_search *s, int side)
 {
     if (s->words[side] != NULL)
         return true;
@@ -103,7 +103,8 @@ static bool is_as_like_a_neighbour(const struct st_node *old, const struct st_wo
     return false;
 }
 
-static const struct st_node *find_similar(struct search *s, int side, const struct st_node *old)
+static const struct st_node *find_similar(struct move_search *s, int side,
+                                          const struct st_node *old)
 {
     if (st_node_has_key(old) || s->comparison_count > COMPARISONS_MAX || !list_words(s, side))
         return NULL;
@@ -145,7 +146,7 @@ static bool is_in_clash(const struct st_merging *m, int side, const struct st_no
 }
 
 /* Where a side has put an entry that it no longer has in its place. NULL: nowhere. */
-static const struct st_node *destination(struct search *s, int side, const struct st_node *old)
+static const struct st_node *destination(struct move_search *s, int side, const struct st_node *old)
 {
     const struct st_fate *fate = st_fate_of(s->m, ST_BASE, old);
     if (fate->match[side] != NULL || fate->has_similar[side])
@@ -159,7 +160,7 @@ static bool can_clash(struct st_merging *m, int side, const struct st_node *node
 }
 
 /* The clash took a move for a removal, or an unrelated entry for its successor. */
-static void extend_clash(struct search *s, struct st_clash *clash, const struct st_node *old)
+static void extend_clash(struct move_search *s, struct st_clash *clash, const struct st_node *old)
 {
     for (int side = ST_A; side <= ST_B; side++) {
         const struct st_node *node = destination(s, side, old);
@@ -189,7 +190,7 @@ static void show_once(struct st_merging *m, const struct st_node *const nodes[ST
 }
 
 /* Neither side has added to the entry in its place. Returns whether one of them has moved it. */
-static bool decide_move(struct search *s, const struct st_node *old)
+static bool decide_move(struct move_search *s, const struct st_node *old)
 {
     struct st_merging *m = s->m;
     const struct st_node *nodes[] = {old, destination(s, ST_A, old), destination(s, ST_B, old)};
@@ -216,7 +217,7 @@ static bool decide_move(struct search *s, const struct st_node *old)
     return true;
 }
 
-static void decide_below(struct search *s, const struct st_node *parent)
+static void decide_below(struct move_search *s, const struct st_node *parent)
 {
     for (const struct st_node *old = parent->first; old != NULL && !s->m->failed; old = old->next) {
         if (!st_is_touched(s->m, ST_A, old) || !st_is_touched(s->m, ST_B, old))
@@ -239,5 +240,5 @@ static void decide_below(struct search *s, const struct st_node *parent)
 
 void st_decide_moves(struct st_merging *m)
 {
-    decide_below(&(struct search){.m = m}, m->trees[ST_BASE].root);
+    decide_below(&(struct move_search){.m = m}, m->trees[ST_BASE].root);
 }

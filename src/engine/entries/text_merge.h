@@ -14,6 +14,9 @@
 /* An operator can answer this many conflicts of one merge. More become one, about the whole file. */
 #define ST_JSON_CONFLICTS_MAX 8
 #define ST_LINE_CONFLICTS_MAX 64
+/* A version of lines is stored in one value, with a mark on each line. A conflict with a longer one is
+ * about the whole file. Bytes. */
+#define ST_VERSION_SIZE_MAX (24 * 1024)
 
 /* The earlier save is side A, and the later one side B. */
 enum { ST_BASE, ST_A, ST_B, ST_TEXT_COUNT };

@@ -1,13 +1,15 @@
 /*
  * merge_items.h - how the attributes begin that hold what a merge of a tracked file has left for an
- * operator (api/files/merges/tracked_items.h). They are stored in records, and can never change.
+ * operator (api/files/merges/item_values.h). They are stored in records, and can never change.
  */
 #ifndef ST_CORE_MERGE_ITEMS_H
 #define ST_CORE_MERGE_ITEMS_H
 
 /* A JSON pointer follows. */
 #define ST_ITEM_JSON "json:"
-/* A hash follows. */
+/* A hash follows each of these. Only 0.7.0 writes the last. */
+#define ST_ITEM_LINES   "lines:"
+#define ST_ITEM_FILE    "text-of-file:"
 #define ST_ITEM_HEADING "heading:"
 
 /* The agent of a repair, and of a version that the merge has made. It is stored too. */

@@ -2,7 +2,6 @@ library_sources += files(
   'markdown_blocks.c',
   'markdown_inline.c',
   'outline.c',
-  'outline_merge.c',
   'queue_edits.c',
   'queue_file_edits.c',
   'queue_file_new.c',

@@ -90,51 +90,6 @@ struct st_outline st_outline_of(struct st_str text, bool is_prose)
     return o;
 }
 
-/* `firsts` has the first lines of paragraphs, each with a bit for every text that has it so. */
-static void find_continued(const struct st_outline *o, size_t bit, const struct st_map *firsts,
-                           struct st_map *plain)
-{
-    for (size_t i = 0; i < o->count; i++) {
-        const struct st_outline_piece *p = &o->list[i];
-        if (p->head == NULL || p->head->rank != RANK_PARAGRAPH)
-            continue;
-        size_t section = (size_t)id_of(p->heading);
-        if ((st_map_get(firsts, section, p->text) & ~bit) == 0)
-            continue;
-        *st_map_at(plain, section, p->text) = 1;
-        *st_map_at(plain, section, p->head->text) = 1;
-    }
-}
-
-static void demote(struct st_outline *o, const struct st_map *plain)
-{
-    size_t count = o->count;
-    for (o->count = 0; o->count < count;) {
-        struct st_outline_piece p = o->list[o->count];
-        if (p.rank == RANK_PARAGRAPH && st_map_get(plain, (size_t)id_of(p.heading), p.text) > 0)
-            p.rank = RANK_LINE;
-        add_piece(o, p);
-    }
-}
-
-bool st_outline_align(struct st_outline *const *texts, size_t count)
-{
-    struct st_map firsts = {0}, plain = {0};
-    for (size_t k = 0; k < count; k++)
-        for (size_t i = 0; i < texts[k]->count; i++) {
-            const struct st_outline_piece *p = &texts[k]->list[i];
-            if (p->rank == RANK_PARAGRAPH)
-                *st_map_at(&firsts, (size_t)id_of(p->heading), p->text) |= (size_t)1 << k;
-        }
-    for (size_t k = 0; k < count; k++)
-        find_continued(texts[k], (size_t)1 << k, &firsts, &plain);
-    for (size_t k = 0; plain.count > 0 && k < count; k++)
-        demote(texts[k], &plain);
-
-    bool good = st_map_release(&firsts);
-    return st_map_release(&plain) && good;
-}
-
 void st_outline_release(struct st_outline *o)
 {
     free(o->list);
@@ -178,80 +133,6 @@ static void count_content(const struct st_outline *o, struct st_map *counts)
     for (size_t i = 0; i < o->count; i++)
         if (is_content(&o->list[i]))
             ++*st_map_at(counts, section_of(&o->list[i]), o->list[i].text);
-}
-
-struct range {
-    const struct st_outline_piece *next, *end;
-};
-
-struct strays {
-    const struct st_outline *merged;
-    struct st_map placed;  /* the lines of the merged text, by section */
-    struct st_map numbers; /* from a line that no side has in its section to its index, plus one */
-    st_misplaced_visit *visit;
-    void *arg;
-};
-
-/* Where the merged text has a piece of a side, if that is in another section. Else NULL. */
-static const struct st_outline_piece *stray_of(const struct strays *s,
-                                               const struct st_outline_piece *p)
-{
-    size_t number = st_map_get(&s->numbers, 0, p->text);
-    bool is_in_place = st_map_get(&s->placed, section_of(p), p->text) > 0;
-    return number > 0 && !is_in_place ? &s->merged->list[number - 1] : NULL;
-}
-
-/* Reports a piece, and the others that went from its section to the same one. */
-static bool report_strays(struct strays *s, struct range side,
-                          const struct st_outline_piece *heading)
-{
-    ST_AUTO(st_buf_release) struct st_buf written = st_buf_new(), merged = st_buf_new();
-    add_headings(side.next->heading, &written);
-    add_headings(heading, &merged);
-    for (const struct st_outline_piece *p = side.next; p < side.end && !is_heading(p); p++) {
-        const struct st_outline_piece *stray = stray_of(s, p);
-        if (stray == NULL || stray->heading != heading)
-            continue;
-        add_line(&written, p->text);
-        add_line(&merged, p->text);
-        *st_map_at(&s->numbers, 0, p->text) = 0;
-    }
-    if (written.failed || merged.failed)
-        return false;
-    s->visit(s->arg, side.next->id, st_buf_str(&written), st_buf_str(&merged));
-    return true;
-}
-
-bool st_outline_misplaced(const struct st_str *sides, size_t count, struct st_str merged,
-                          st_misplaced_visit *visit, void *arg)
-{
-    ST_AUTO(st_outline_release) struct st_outline result = st_outline_of(merged, true);
-    struct strays s = {.merged = &result, .visit = visit, .arg = arg};
-    struct st_map written = {0};
-    count_content(&result, &s.placed);
-    for (size_t k = 0; k < count; k++) {
-        ST_AUTO(st_outline_release) struct st_outline side = st_outline_of(sides[k], true);
-        count_content(&side, &written);
-    }
-    for (size_t i = 0; i < result.count; i++) {
-        const struct st_outline_piece *p = &result.list[i];
-        if (is_content(p) && st_map_get(&written, section_of(p), p->text) == 0)
-            *st_map_at(&s.numbers, 0, p->text) = i + 1;
-    }
-
-    bool good = st_map_release(&written);
-    for (size_t k = 0; good && s.numbers.count > 0 && k < count; k++) {
-        ST_AUTO(st_outline_release) struct st_outline side = st_outline_of(sides[k], true);
-        good = side.list != NULL;
-        for (size_t i = 0; good && i < side.count; i++) {
-            const struct st_outline_piece *stray = stray_of(&s, &side.list[i]);
-            struct range rest = {side.list + i, side.list + side.count};
-            if (stray != NULL && is_content(rest.next))
-                good = report_strays(&s, rest, stray->heading);
-        }
-    }
-    good = st_map_release(&s.placed) && good;
-    return st_map_release(&s.numbers) && good;
 }
 
 /* The heading under which a line after this piece stands. */

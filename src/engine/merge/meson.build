@@ -1,7 +1,6 @@
 library_sources += files(
   'checkboxes.c',
   'code_fences.c',
-  'json_merge.c',
   'json_parts.c',
   'json_scan.c',
   'line_merge.c',

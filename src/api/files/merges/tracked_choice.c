@@ -1,5 +1,4 @@
-/* tracked_choice.c - puts the candidate that an operator has chosen into a tracked file. The rest of
- * the file stays as it is now. */
+/* tracked_choice.c - puts an operator's answer into a tracked file. The rest of the file stays as it is. */
 #include "api/files/merges/tracked_items.h"
 
 #include "api/files/merges/tracked_merge.h"
@@ -8,90 +7,195 @@
 #include "engine/markdown/outline.h"
 #include "engine/markdown/text_edit.h"
 #include "engine/merge/json_parts.h"
-#include "engine/merge/json_scan.h"
 
-static int find_long_value(struct st_tracked *t, struct st_str pointer, uint64_t checksum,
-                           struct st_buf *out)
+struct answering {
+    struct st_tracked *t;
+    struct st_conflicts all;
+    struct st_conflict *conflict;
+    struct st_version *chosen; /* NULL: the answer is the operator's own */
+    struct st_buf text;        /* of the file */
+};
+
+static void answering_release(struct answering *x)
 {
-    ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = true};
-    int code = st_lib_begin(t->s);
-    if (code != STRATA_OK)
-        return code;
+    st_conflicts_release(&x->all);
+    st_buf_release(&x->text);
+}
 
-    bool found = false;
+/* --- reading the conflict --------------------------------------------------------------------- */
+
+static bool is_whole_answer(struct answering *x, struct st_str text, struct st_version *v)
+{
+    ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();
+    if (x->conflict->kind == ST_CONFLICT_JSON) {
+        st_json_get(text, x->conflict->pointer, &value);
+        text = st_buf_str(&value);
+    }
+    if (st_hash_text(text) != v->checksum)
+        return false;
+    v->answer = st_conflicts_copy(&x->all, text);
+    v->checksum = 0;
+    return true;
+}
+
+/* A long answer is not stored again, so this looks for it in the file and in the latest saves. */
+static enum st_code complete_answer(struct answering *x, struct st_version *v)
+{
+    if (v->checksum == 0 || is_whole_answer(x, st_buf_str(&x->text), v))
+        return ST_OK;
+
+    ST_AUTO(st_saves_release) struct st_saves h = {.t = x->t, .is_json = st_tracked_is_json(x->t)};
     st_saves_read(&h, true);
-    for (size_t age = 0; !found && age < h.count && age < ST_SAVES_SEARCHED_MAX; age++) {
+    for (size_t age = 0; v->checksum != 0 && age < h.count && age < ST_SAVES_SEARCHED_MAX; age++) {
         ST_AUTO(st_buf_release) struct st_buf saved = st_saves_text_of(&h, h.count - 1 - age);
-        st_buf_reset(out);
-        st_json_get(st_buf_str(&saved), pointer, out);
-        found = st_checksum(out->p, out->n) == checksum;
+        (void)is_whole_answer(x, st_buf_str(&saved), v);
     }
-    code = st_lib_end_with(t->s, h.code);
-    if (code != STRATA_OK || found)
+    return h.code;
+}
+
+static enum st_code read_conflict(struct answering *x, struct st_str attribute,
+                                  struct st_str answer)
+{
+    struct st_tracked *t = x->t;
+    struct st_str entity = st_str_of(t->entity);
+    enum st_code code;
+    if (st_is_case(entity, attribute)) {
+        code = st_cases_load(t, &x->all);
+        for (size_t i = 0; i < x->all.count; i++)
+            if (x->all.list[i]->name == st_case_name(attribute))
+                x->conflict = x->all.list[i];
+        return code;
+    }
+
+    struct st_conflict item;
+    code = st_merge_item_load(t->s, entity, attribute, &x->all, &item);
+    x->conflict =
+        code == ST_OK && item.version_count > 0 ? st_conflicts_append(&x->all, &item) : NULL;
+    for (size_t i = 0; x->conflict != NULL && i < item.version_count; i++)
+        if (st_str_equal(st_item_text_of(&x->all, &item, &item.versions[i]), answer))
+            x->chosen = &x->conflict->versions[i];
+
+    bool needs_texts = x->chosen != NULL && !x->chosen->is_kept;
+    for (size_t i = 0; code == ST_OK && needs_texts && i < item.version_count; i++) {
+        struct st_version *v = &x->conflict->versions[i];
+        if (v == x->chosen || v->is_kept)
+            code = complete_answer(x, v);
+    }
+    return code;
+}
+
+/* --- editing the text ------------------------------------------------------------------------- */
+
+/* An operator gives lines without the last newline. */
+static struct st_str own_answer(struct answering *x, struct st_str text)
+{
+    if (x->conflict->kind == ST_CONFLICT_JSON)
+        return st_json_trim(text);
+
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    st_buf_add_str(&lines, text);
+    if (text.n > 0 && text.p[text.n - 1] != '\n')
+        st_buf_add_char(&lines, '\n');
+    x->all.failed = x->all.failed || lines.failed;
+    return st_conflicts_copy(&x->all, st_buf_str(&lines));
+}
+
+static bool is_valid(enum st_format format, struct st_str text)
+{
+    ST_AUTO(st_entries_release) struct st_entries tree = st_entries_read(format, text);
+    return tree.is_valid;
+}
+
+/* 0.7.0 lists lines that its merge has put under another heading. */
+static void move_to_heading(struct answering *x)
+{
+    const struct st_version *kept = st_conflict_kept(x->conflict);
+    if (x->chosen == NULL || kept == NULL || x->chosen == kept)
+        return;
+
+    struct st_buf moved = st_buf_new();
+    st_outline_move(st_buf_str(&x->text), own_answer(x, kept->answer),
+                    own_answer(x, x->chosen->answer), &moved);
+    st_buf_release(&x->text);
+    x->text = moved;
+}
+
+static int refuse(struct answering *x, enum st_code code, const char *reason)
+{
+    st_lib_fail(x->t->s, code, "the answer cannot be put into %s: %s", x->t->e->path, reason);
+    return st_lib_hint(x->t->s,
+                       "edit the file by hand, then take the version that was in the file");
+}
+
+static int edit_text(struct answering *x, struct st_str attribute, struct st_str given)
+{
+    strata *s = x->t->s;
+    enum st_format format = x->all.format;
+    bool is_json = x->conflict->kind == ST_CONFLICT_JSON;
+    bool changes_nothing =
+        x->chosen != NULL && x->chosen->is_kept && x->conflict->kind != ST_CONFLICT_LINES;
+    if (changes_nothing)
+        return STRATA_OK;
+    if (x->chosen != NULL && x->chosen->checksum != 0)
+        return refuse(x, ST_LIMIT, "it is too long to store, and none of the latest saves has it");
+    if (st_text_starts(attribute, ST_ITEM_HEADING)) {
+        move_to_heading(x);
+        return STRATA_OK;
+    }
+
+    struct st_str answer = x->chosen != NULL ? x->chosen->answer : own_answer(x, given);
+    bool was_valid = is_valid(format, st_buf_str(&x->text));
+    if (is_json && !was_valid)
+        return st_lib_fail(s, ST_INVALID, "%s is not valid JSON now; fix it first", x->t->e->path);
+    if (is_json && answer.n > 0 && !is_valid(format, answer))
+        return st_lib_fail(s, ST_INVALID, "the value is not JSON; a string needs double quotes");
+
+    if (!st_conflict_answer(&x->all, x->conflict, x->chosen, answer, &x->text))
+        return refuse(x, ST_CONFLICT, "its lines have changed");
+    bool breaks_file = was_valid && !x->text.failed && !is_valid(format, st_buf_str(&x->text));
+    return breaks_file ? refuse(x, ST_INVALID, "the file would no longer be valid") : STRATA_OK;
+}
+
+/* --- recording -------------------------------------------------------------------------------- */
+
+static int record_choice(struct st_tracked *t, struct st_str attribute, struct st_str given)
+{
+    ST_AUTO(answering_release)
+    struct answering x = {.t = t, .all.format = st_format_of(t->entity), .text = st_buf_new()};
+    st_document_text(&t->text, &x.text);
+    int code = st_lib_begin(t->s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(t->s,
+                               x.text.failed ? ST_NO_MEMORY : read_conflict(&x, attribute, given));
+    if (code != STRATA_OK || x.conflict == NULL)
         return code;
 
-    st_lib_fail(t->s, ST_LIMIT, "that value is not in the last %d edits of %s",
-                ST_SAVES_SEARCHED_MAX, t->e->path);
-    return st_lib_hint(t->s, "`strata history` has it; edit the file, then use --take latest");
-}
-
-static int set_json(struct st_tracked *t, struct st_str text, struct st_str pointer,
-                    const struct st_merge_choice *choice, struct st_buf *out)
-{
-    ST_AUTO(st_buf_release) struct st_buf whole = st_buf_new();
-    struct st_str value = st_json_trim(st_buf_str(&choice->text));
-    if (text.n == 0 || !st_json_valid(text))
-        return st_lib_fail(t->s, ST_INVALID, "%s is not valid JSON now; fix it first", t->e->path);
-
-    if (choice->checksum != 0) {
-        int code = find_long_value(t, pointer, choice->checksum, &whole);
-        if (code != STRATA_OK)
-            return code;
-        value = st_buf_str(&whole);
+    /* The CRDT's own conflict is settled by an edit, so it needs only its outcome here. */
+    if (x.conflict->origin == ST_ORIGIN_CRDT) {
+        st_conflict_locate(x.conflict, st_buf_str(&x.text));
+        st_conflicts_add_outcome(&x.all, x.conflict, own_answer(&x, given));
+    } else {
+        code = edit_text(&x, attribute, given);
     }
-    st_json_set(text, pointer, value, out);
-    if (out->failed)
-        return st_lib_no_memory(t->s);
-
-    bool is_value = value.n == 0 || st_json_valid(value);
-    if (!is_value || !st_json_valid(st_buf_str(out)))
-        return st_lib_fail(t->s, ST_INVALID, "the value is not JSON; a string needs double quotes");
-    return STRATA_OK;
-}
-
-static int record_choice(struct st_tracked *t, struct st_str place,
-                         const struct st_merge_choice *choice)
-{
-    ST_AUTO(st_buf_release) struct st_buf old = st_buf_new(), new = st_buf_new();
-    struct st_str kept = st_buf_str(&choice->kept), chosen = st_buf_str(&choice->text);
-    st_document_text(&t->text, &old);
-    if (old.failed || choice->text.failed || choice->kept.failed)
-        return st_lib_no_memory(t->s);
-
-    int code = STRATA_OK;
-    if (st_take_text(&place, ST_ITEM_JSON))
-        code = set_json(t, st_buf_str(&old), place, choice, &new);
-    else if (choice->checksum != 0)
-        code = st_lib_fail(t->s, ST_LIMIT,
-                           "too many lines to move; edit %s, then use --take latest", t->e->path);
-    else
-        st_outline_move(st_buf_str(&old), kept, chosen, &new);
     if (code == STRATA_OK)
-        code = st_tracked_check(t, t->e->path, st_buf_str(&new));
+        code = st_tracked_check(t, t->e->path, st_buf_str(&x.text));
+    if (code == STRATA_OK)
+        code = st_lib_begin(t->s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(t->s, x.text.failed ? ST_NO_MEMORY : st_conflicts_store(t, &x.all));
     if (code != STRATA_OK)
         return code;
 
-    t->failed = new.failed || st_edit_find(&t->text, st_str_of(t->entity), st_buf_str(&new), false,
-                                           &t->ops) != ST_OK;
+    enum st_code got =
+        st_edit_find(&t->text, st_str_of(t->entity), st_buf_str(&x.text), false, &t->ops);
+    t->failed = t->failed || got != ST_OK;
     for (size_t i = 0; i < t->ops.count; i++)
         t->ops.list[i].agent = st_str_of(t->s->agent);
     return st_tracked_apply(t);
 }
 
-int st_merge_choice_apply(strata *s, const char *entity, const char *attribute,
-                          const struct st_merge_choice *choice)
+int st_merge_choice_apply(strata *s, const char *entity, const char *attribute, struct st_str text)
 {
-    struct st_str place = {attribute, strlen(attribute) - strlen(STRATA_MERGE_MARK)};
     /* Only the shared text changes, so this worktree need not track the file. */
     struct st_file_entry e = {
         .kind = ST_ENTRY_FILE, .path = entity + strlen(ST_DOCUMENT_PREFIX), .base = "", .last = ""};
@@ -101,9 +205,9 @@ int st_merge_choice_apply(strata *s, const char *entity, const char *attribute,
 
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &e);
     code = st_tracked_read(&t);
-    if (code == STRATA_OK)
+    if (code == STRATA_OK && !st_is_case(st_str_of(entity), st_str_of(attribute)))
         code = st_tracked_reconcile(&t);
     if (code == STRATA_OK)
-        code = record_choice(&t, place, choice);
+        code = record_choice(&t, st_str_of(attribute), text);
     return st_files_end(s, code);
 }

@@ -1,62 +1,56 @@
 /*
- * tracked_items.h - the pending items that a merge of a tracked file opens.
+ * tracked_items.h - loads and stores the open conflicts of a tracked file (engine/entries/conflicts.h).
  *
- * An item is a conflict between the values of one attribute of file:PATH. So every release lists and
- * exchanges it, and a new conflict at the same place supersedes the one before.
- *
- *   attribute   "json:POINTER (merge)", or "heading:HASH (merge)"
- *   candidate   "TEXT\n-- kept|other REPLICA TIME_MS CHECKSUM AGENT"
- *   settlement  "settled", and " CHECKSUM" for each candidate that was on offer, sorted
- *
- * TEXT is a JSON value, nothing for a removed one, or an excerpt (engine/markdown/outline.h). A candidate's
- * CHECKSUM is 0, unless TEXT is only the start of a long value, which a save has in full.
- *
- * Replicas that see the same merge write the same candidates, and these are listed once. A candidate
- * that a settlement names stays settled, however late it arrives.
+ * A conflict is stored as a pending item (item_values.h). The line CRDT finds plain conflicts by itself,
+ * in every release. Wherever one of those has the right lines, it stands in for the item.
  */
 #ifndef ST_TRACKED_ITEMS_H
 #define ST_TRACKED_ITEMS_H
 
+#include "api/files/merges/item_values.h"
 #include "api/files/tracked/tracked.h"
+#include "api/internal/file_conflicts.h"
 
-/* Leaves room for the last line of a candidate. Bytes. */
-#define ST_CANDIDATE_SIZE_MAX (ST_VALUE_SIZE_MAX - 256)
+/* --- within a read; these need t->text -------------------------------------------------------- */
 
-/* A text, and who saved it. */
-struct st_candidate {
-    struct st_str text, agent;
-    uint64_t replica, time_ms; /* 0: unknown */
-    bool is_kept;              /* the merge has put it into the file */
-};
+/* Release *out in any case. */
+enum st_code st_conflicts_load(struct st_tracked *t, struct st_conflicts *out);
+/* Collects the operations that store what has changed in t->ops. */
+enum st_code st_conflicts_store(struct st_tracked *t, struct st_conflicts *all);
 
 /* --- within a read ---------------------------------------------------------------------------- */
 
-/* Collects the operations that open an item in t->ops, unless it is open or settled already. */
-enum st_code st_merge_item_open(struct st_tracked *t, const char *prefix, struct st_str place,
-                                const struct st_candidate *list, size_t count);
-/* The same for the lines that `merged` has under another heading than the sides. */
-enum st_code st_merge_items_of_headings(struct st_tracked *t, const struct st_str *sides,
-                                        size_t count, struct st_str merged);
-
-bool st_is_merge_item(struct st_str entity, struct st_str attribute);
+/* Reads one item. Its texts live in `all`. */
+enum st_code st_merge_item_load(strata *s, struct st_str entity, struct st_str attribute,
+                                struct st_conflicts *all, struct st_conflict *out);
+/* Copies the background into the handle's arena. */
+enum st_code st_conflict_lend_background(strata *s, const struct st_conflict *c,
+                                         struct st_conflict_background *out);
 /* Replaces the stored attribute and values by those that an operator sees; lent. */
 enum st_code st_merge_item_present(strata *s, strata_pending *p);
+enum st_code st_merge_item_background(strata *s, struct st_str entity, struct st_str attribute,
+                                      struct st_conflict_background *out);
+/* Turns `op`, which sets or unsets the chosen text, into the settlement; lent. */
+enum st_code st_merge_item_settle(strata *s, struct st_op *op);
 
-/* What settling an item does to the file. */
-struct st_merge_choice {
-    struct st_buf text, kept; /* of the chosen candidate, and of the one in the file */
-    uint64_t checksum;        /* of the chosen one, if its text is cut short */
-    bool edits;
-};
+/* --- tracked_cases.c: the conflicts of the line CRDT, within a read --------------------------- */
 
-/* Turns `op`, which sets or unsets the chosen text, into the settlement; lent. `choice` may be NULL. */
-enum st_code st_merge_item_settle(strata *s, struct st_op *op, struct st_merge_choice *choice);
-void st_merge_choice_release(struct st_merge_choice *choice);
+uint64_t st_case_name(struct st_str attribute);
+enum st_code st_cases_load(struct st_tracked *t, struct st_conflicts *all);
+/* After an edit of the text: notes which conflicts the CRDT no longer has. */
+enum st_code st_cases_recheck(struct st_tracked *t, struct st_conflicts *all);
+/* After a merge: lets the CRDT's conflicts stand in for new ones. Collects the end of all the others,
+ * except for those that the list has open. */
+enum st_code st_cases_adopt(struct st_tracked *t, struct st_conflicts *all);
+/* Collects the end of those that the list has changed or taken over. */
+enum st_code st_cases_hand_over(struct st_tracked *t, struct st_conflicts *all);
+enum st_code st_case_background(strata *s, struct st_str entity, struct st_str attribute,
+                                struct st_conflict_background *out);
 
 /* --- tracked_choice.c: outside a read --------------------------------------------------------- */
 
-/* Records the edit that puts the choice into the file. It can be retried. */
-int st_merge_choice_apply(strata *s, const char *entity, const char *attribute,
-                          const struct st_merge_choice *choice);
+/* Records the edit that puts an answer into the file. `text` is a version as an operator sees it, or the
+ * operator's own. It can be retried. */
+int st_merge_choice_apply(strata *s, const char *entity, const char *attribute, struct st_str text);
 
 #endif

@@ -1,104 +1,26 @@
-/* tracked_merge.c - see tracked_merge.h. */
+/* tracked_merge.c - merges the concurrent saves that have arrived. See tracked_merge.h. */
 #include "api/files/merges/tracked_merge.h"
 
 #include "api/files/merges/tracked_repair.h"
 #include "api/files/merges/tracked_sides.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "base/os/trace.h"
-#include "engine/markdown/outline.h"
-#include "engine/merge/json_parts.h"
 #include "engine/merge/json_scan.h"
 
 /* The base of a merge may itself be a merge that no replica has recorded. Below this depth, its lines
  * are taken as they are. A wrong base gives a needless conflict. */
 #define BASE_DEPTH_MAX 4
+/* A replica repairs the same saves so often by its own rules: once when it has them, and once more
+ * against a repair that crossed its own. After that the latest repair stands, so that repairs end. */
+#define OWN_REPAIRS_MAX 2
+/* Saves can arrive while a repair is written. They are merged at once, so many times. */
+#define ROUNDS_MAX 3
 
 bool st_tracked_is_json(const struct st_tracked *t)
 {
-    return st_name_has_extension(t->e->path, "json");
+    return st_format_of(t->entity) == ST_FORMAT_JSON;
 }
 
-bool st_tracked_is_prose(const struct st_tracked *t)
-{
-    return st_name_has_extension(t->e->path, "md markdown mdx txt");
-}
-
-/* --- the sides of a version ------------------------------------------------------------------- */
-
-struct save_merge {
-    struct st_heads heads;
-    struct st_merge_sides sides;
-    unsigned depth;
-    bool joins;        /* two sides began with different texts */
-    bool meets_repair; /* a side was saved without knowing of a repair */
-};
-
-static struct st_str merged_text(struct st_saves *h, const bool *version, unsigned depth);
-
-/* The last text of `side` alone that no author typed: a first text, or JSON from a commit. */
-static struct st_str found_text(struct st_saves *h, const bool *side, const bool *other)
-{
-    for (size_t i = h->count; i-- > 0;) {
-        if (!side[i] || other[i])
-            continue;
-        const struct st_save *save = st_saves_get(h, i);
-        bool is_found = save->adds_found || (save->adds_standins && h->is_json);
-        if (is_found && !save->is_repair)
-            return st_saves_text(h, st_saves_version(h, i));
-    }
-    return ST_STR("");
-}
-
-/* Git carries texts without their records. So if one side found a text that the other once had, that
- * text is their base. */
-static struct st_str base_of(struct st_saves *h, struct save_merge *m, const bool *a, const bool *b)
-{
-    bool *common = st_saves_none(h);
-    bool are_related = false;
-    for (size_t i = 0; i < h->count; i++) {
-        common[i] = a[i] && b[i];
-        are_related = are_related || common[i];
-        if (!common[i] && (a[i] || b[i]) && st_saves_get(h, i)->is_repair)
-            m->meets_repair = true;
-    }
-
-    if (!are_related || h->is_json) {
-        struct st_str of_a = found_text(h, a, b), of_b = found_text(h, b, a);
-        bool differ = of_a.n > 0 && of_b.n > 0 && !st_str_equal(of_a, of_b);
-        m->joins = m->joins || (differ && !are_related);
-        if (of_b.n > 0 && st_saves_had(h, a, b, of_b))
-            return of_b;
-        if (of_a.n > 0 && st_saves_had(h, b, a, of_a))
-            return of_a;
-    }
-    return are_related ? merged_text(h, common, m->depth + 1) : ST_STR("");
-}
-
-/* False after an error. */
-static bool read_sides(struct st_saves *h, struct save_merge *m)
-{
-    m->sides.count = m->heads.count;
-    m->sides.list = st_arena_take(&h->arena, m->sides.count * sizeof *m->sides.list);
-    if (m->sides.list == NULL) {
-        st_saves_check(h, ST_NO_MEMORY);
-        return false;
-    }
-
-    bool *earlier = st_saves_none(h);
-    for (size_t k = 0; k < m->heads.count; k++) {
-        const struct st_save *save = st_saves_get(h, m->heads.list[k]);
-        const bool *version = st_saves_version(h, m->heads.list[k]);
-        struct st_merge_side *side = &m->sides.list[k];
-        side->saved = (struct st_candidate){.text = st_saves_text(h, version),
-                                            .agent = save->agent,
-                                            .replica = save->dot.writer.replica,
-                                            .time_ms = save->time.ms};
-        side->base = k > 0 ? base_of(h, m, earlier, version) : ST_STR("");
-        for (size_t i = 0; i < h->count; i++)
-            earlier[i] = earlier[i] || version[i];
-    }
-    return h->code == ST_OK;
-}
+/* --- repairs that replicas have recorded ------------------------------------------------------ */
 
 /* Whether a repair had seen these heads, and no further author's save. */
 static bool repairs(struct st_saves *h, size_t index, const struct st_heads *heads)
@@ -113,12 +35,15 @@ static bool repairs(struct st_saves *h, size_t index, const struct st_heads *hea
     return true;
 }
 
-/* If replicas have merged these heads, the latest result stands. So even two that merge differently
- * do not go on repairing each other's repairs. */
-static bool find_recorded(struct st_saves *h, const struct st_heads *heads, struct st_str *text)
+struct recorded {
+    const struct st_save *latest; /* NULL: there is none */
+    size_t own_count;
+};
+
+static struct recorded find_recorded(struct st_saves *h, const struct st_heads *heads)
 {
     ST_AUTO(st_vector_release) struct st_vector moved_on = {.alloc = st_alloc_libc()};
-    const struct st_save *latest = NULL;
+    struct recorded found = {0};
     size_t first = h->count;
     while (first > 0 && !heads->seen[first - 1])
         first--;
@@ -128,225 +53,272 @@ static bool find_recorded(struct st_saves *h, const struct st_heads *heads, stru
         if (st_vector_get(&moved_on, writer) > 0)
             continue;
         const struct st_save *save = st_saves_get(h, i);
-        bool is_later = latest == NULL || st_save_is_later(save, latest);
         if (!save->is_repair)
             st_saves_check(h, st_vector_raise(&moved_on, writer, 1) ? ST_OK : ST_NO_MEMORY);
-        else if (is_later && !save->is_join && repairs(h, i, heads))
-            latest = save;
+        if (!save->is_repair || save->is_join || !repairs(h, i, heads))
+            continue;
+
+        found.own_count += writer.replica == st_log_writer(&h->t->s->log).replica;
+        if (found.latest == NULL || st_save_is_later(save, found.latest))
+            found.latest = save;
     }
-    if (latest == NULL)
-        return false;
 
-    *text = st_saves_text(h, latest->version);
-    return !h->is_json || st_json_valid(*text);
+    bool is_broken = found.latest != NULL && h->is_json &&
+                     !st_json_valid(st_saves_text(h, found.latest->version));
+    return is_broken ? (struct recorded){0} : found;
 }
 
-static struct st_str merge_sides(struct st_saves *h, const struct save_merge *m, bool *overlap)
+/* --- the sides of a version ------------------------------------------------------------------- */
+
+static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads *heads,
+                                      unsigned depth);
+
+/* The last text of `side` alone that no author typed: a first text, or one from a commit. */
+static struct st_str found_text(struct st_saves *h, const bool *side, const bool *other)
 {
-    struct st_buf text;
-    if (h->is_json && st_sides_are_json(m->sides))
-        text = st_sides_merge_json(m->sides);
-    else
-        text = st_sides_merge_lines(m->sides, st_tracked_is_prose(h->t), overlap);
-    return st_saves_keep(h, &text);
+    for (size_t i = h->count; i-- > 0;) {
+        if (!side[i] || other[i])
+            continue;
+        const struct st_save *save = st_saves_get(h, i);
+        if ((save->adds_found || save->adds_standins) && !save->is_repair)
+            return st_saves_text(h, st_saves_version(h, i));
+    }
+    return ST_STR("");
 }
 
-/* The text that a replica with this version shows. */
-static struct st_str merged_text(struct st_saves *h, const bool *version, unsigned depth)
+/* The text that both sides started from. If `common` has concurrent saves itself, that is their merge. */
+static struct st_str common_text(struct st_saves *h, const bool *common, const bool *const sides[2],
+                                 unsigned depth)
 {
-    struct save_merge m = {.heads = st_saves_heads(h, version), .depth = depth};
-    struct st_str text;
-    bool overlap = false;
-    if (m.heads.count <= 1)
-        return st_saves_text(h, m.heads.seen);
-    if (find_recorded(h, &m.heads, &text))
+    struct st_heads heads = st_saves_heads(h, common);
+    const struct st_save *repair = heads.count > 1 ? find_recorded(h, &heads).latest : NULL;
+    const bool *version = repair != NULL ? repair->version : heads.seen;
+
+    enum st_format format = st_format_of(h->t->entity);
+    bool is_data = format == ST_FORMAT_JSON || format == ST_FORMAT_YAML;
+    struct st_str text =
+        is_data ? st_saves_text(h, version) : st_saves_text_with_twins(h, version, sides);
+
+    /* Usually both sides have merged these saves, and needed no repair. */
+    bool may_be_wrong = is_data || (h->code == ST_OK && st_shows_several_trees(&h->text));
+    if (heads.count <= 1 || repair != NULL || !may_be_wrong || depth >= BASE_DEPTH_MAX)
         return text;
 
-    text = st_saves_text(h, version);
-    bool may_be_wrong = h->is_json || (h->code == ST_OK && st_shows_several_trees(&h->text));
-    if (may_be_wrong && depth < BASE_DEPTH_MAX && read_sides(h, &m))
-        return merge_sides(h, &m, &overlap);
-    return text;
+    struct st_merge_sides inner = sides_of(h, &heads, depth + 1);
+    if (h->code != ST_OK)
+        return text;
+    struct st_buf merged = st_sides_merge(h->t, inner, NULL);
+    return st_saves_keep(h, &merged);
 }
 
-/* --- saves that have arrived ------------------------------------------------------------------ */
-
-static void list_misplaced(struct st_saves *h, const struct save_merge *m, struct st_str text)
+/* Git carries texts without their records. So if one side found a text that the other once had, that
+ * text is their base. */
+static struct st_str base_of(struct st_saves *h, const bool *a, const bool *b, unsigned depth)
 {
-    ST_AUTO(st_buf_release) struct st_buf texts = st_buf_new();
-    for (size_t i = 0; i < m->sides.count; i++)
-        st_buf_add(&texts, &m->sides.list[i].saved.text, sizeof text);
-    if (st_saves_check(h, texts.failed ? ST_NO_MEMORY : ST_OK))
-        st_saves_check(h, st_merge_items_of_headings(h->t, (void *)texts.p, m->sides.count, text));
-}
+    struct st_str of_a = found_text(h, a, b), of_b = found_text(h, b, a);
+    if (of_b.n > 0 && st_saves_had(h, a, b, of_b))
+        return of_b;
+    if (of_a.n > 0 && st_saves_had(h, b, a, of_a))
+        return of_a;
 
-/* These two return the text that the file is to have in place of `shared`. */
-static struct st_str reconcile_json(struct st_saves *h, const struct save_merge *m,
-                                    struct st_str shared)
-{
-    struct st_str text;
-    if (!find_recorded(h, &m->heads, &text)) {
-        struct st_buf merged = st_sides_merge_json(m->sides);
-        text = st_saves_keep(h, &merged);
-        st_saves_check(h, st_sides_list_conflicts(h->t, m->sides));
+    bool *common = st_saves_none(h);
+    bool are_related = false;
+    for (size_t i = 0; i < h->count; i++) {
+        common[i] = a[i] && b[i];
+        are_related = are_related || common[i];
     }
-    st_repair_close_cases(h, true);
-
-    bool lines_merged_well =
-        m->sides.count > 1 && st_json_valid(shared) && st_json_same(shared, text);
-    return lines_merged_well ? shared : text;
+    return are_related ? common_text(h, common, (const bool *const[]){a, b}, depth) : ST_STR("");
 }
 
-static struct st_str reconcile_lines(struct st_saves *h, const struct save_merge *m,
-                                     struct st_str shared)
+static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads *heads,
+                                      unsigned depth)
 {
-    struct st_str text = shared, recorded;
-    if (m->joins || m->meets_repair) {
-        bool overlap = false;
-        text = merge_sides(h, m, &overlap);
-        /* A conflict between lines ends when one of them is moved. So their order is left alone. */
-        bool keeps_order = overlap && !st_shows_several_trees(&h->t->text);
-        if (find_recorded(h, &m->heads, &recorded))
-            text = recorded;
-        else if (keeps_order && st_lines_sum(text) == st_lines_sum(shared))
-            text = shared;
-        if (!overlap)
-            st_repair_close_cases(h, false);
+    struct st_merge_sides sides = {.count = heads->count};
+    sides.list = st_arena_take(&h->arena, sides.count * sizeof *sides.list);
+    if (!st_saves_check(h, sides.list != NULL ? ST_OK : ST_NO_MEMORY))
+        return sides;
+
+    bool *earlier = st_saves_none(h);
+    for (size_t k = 0; k < heads->count; k++) {
+        const struct st_save *save = st_saves_get(h, heads->list[k]);
+        const bool *version = st_saves_version(h, heads->list[k]);
+        sides.list[k] = (struct st_merge_side){
+            .author = {save->agent, save->dot.writer.replica, save->time.ms},
+            .text = st_saves_text(h, version),
+            .base = k > 0 ? base_of(h, earlier, version, depth) : ST_STR("")};
+        for (size_t i = 0; i < h->count; i++)
+            earlier[i] = earlier[i] || version[i];
     }
-    if (st_tracked_is_prose(h->t))
-        list_misplaced(h, m, text);
-    return text;
+    sides.proposal = st_saves_text(h, heads->seen);
+    return sides;
 }
 
-static void reconcile(struct st_saves *h)
-{
-    struct save_merge m = {.heads = st_saves_heads(h, h->all)};
-    for (size_t i = 0; i < h->count; i++)
-        m.meets_repair = m.meets_repair || !m.heads.seen[i];
+/* --- conflicts that this merge finds anew ----------------------------------------------------- */
 
-    bool is_sequential = m.heads.count == 0 || (m.heads.count == 1 && !m.meets_repair);
-    if (is_sequential || !read_sides(h, &m))
+/* Returns the heads that lack an author's save, as bits. 0: all have it, or it is not known. */
+static uint64_t heads_without(struct st_saves *h, const struct st_heads *heads,
+                              struct st_author author)
+{
+    for (size_t i = h->count; i-- > 0;) {
+        uint64_t lacking = 0;
+        for (size_t k = 0; k < heads->count; k++)
+            lacking |= (uint64_t)!st_saves_version(h, heads->list[k])[i] << (k % 64);
+        if (lacking == 0)
+            continue;
+
+        const struct st_save *save = st_saves_get(h, i);
+        bool is_by_replica = author.replica == 0 || author.replica == save->dot.writer.replica;
+        if (save->time.ms == author.time_ms && is_by_replica)
+            return lacking;
+    }
+    return 0;
+}
+
+/* If no head has seen all versions of a conflict, it stems from the saves that are being merged, perhaps
+ * from earlier ones of their authors. Only the latest texts count, so the merge decides anew. */
+static void mark_outdated(struct st_saves *h, const struct st_heads *heads, struct st_conflict *c)
+{
+    uint64_t all_heads = heads->count < 64 ? (UINT64_C(1) << heads->count) - 1 : UINT64_MAX;
+    uint64_t lacking[ST_VERSIONS_MAX], lacking_any = 0;
+    for (size_t i = 0; i < c->version_count; i++) {
+        lacking[i] = heads_without(h, heads, c->versions[i].author);
+        lacking_any |= lacking[i];
+    }
+
+    c->is_outdated = lacking_any == all_heads;
+    for (size_t i = 0; c->is_outdated && i < c->version_count; i++)
+        c->versions[i].is_concurrent = lacking[i] != 0;
+}
+
+/* --- merging ---------------------------------------------------------------------------------- */
+
+struct reconciling {
+    struct st_conflicts conflicts;
+    struct st_buf text; /* that the file is to have */
+    bool has_merged;
+};
+
+static void reconciling_release(struct reconciling *r)
+{
+    st_conflicts_release(&r->conflicts);
+    st_buf_release(&r->text);
+}
+
+/* Another replica merges by other rules, and insists. Unless its text is as good, both are on offer. */
+static void give_in(struct st_saves *h, struct st_merge_sides sides, const struct st_save *repair,
+                    struct reconciling *r)
+{
+    sides.proposal = st_saves_text(h, repair->version);
+    if (st_str_equal(sides.proposal, st_buf_str(&r->text)))
         return;
 
-    struct st_str shared = st_saves_text(h, h->all);
-    bool is_json = h->is_json && st_sides_are_json(m.sides);
-    struct st_str text = is_json ? reconcile_json(h, &m, shared) : reconcile_lines(h, &m, shared);
-    bool needs_repair = !st_str_equal(text, shared);
-    ST_TRACE("merge: %s has %zu concurrent saves; %s", h->t->e->path, m.heads.count,
-             needs_repair ? "recording a repair" : "the shared text is right");
-    if (needs_repair)
-        st_repair_text(h, text);
+    ST_AUTO(st_buf_release) struct st_buf accepted = st_sides_merge(h->t, sides, NULL);
+    st_saves_check(h, accepted.failed ? ST_NO_MEMORY : ST_OK);
+    struct st_conflict c = {
+        .kind = ST_CONFLICT_FILE, .name = st_hash_text(st_buf_str(&r->text)), .is_changed = true};
+    struct st_author author = sides.list[sides.count - 1].author;
+    author.agent = ST_STR(ST_REPAIR_AGENT);
+    st_conflict_add_version(
+        &c, (struct st_version){.author = {ST_STR(""), author.replica, author.time_ms},
+                                .answer = st_conflicts_copy(&r->conflicts, st_buf_str(&r->text))});
+    st_conflict_add_version(
+        &c, (struct st_version){.author = author,
+                                .answer = st_conflicts_copy(&r->conflicts, sides.proposal),
+                                .is_kept = true});
+    if (!st_str_equal(st_buf_str(&accepted), sides.proposal))
+        (void)st_conflicts_append(&r->conflicts, &c);
+
+    st_buf_reset(&r->text);
+    st_buf_add_str(&r->text, sides.proposal);
 }
 
-/* Ends a read, and writes what it has collected. */
-static int end_with_repair(struct st_tracked *t, enum st_code got)
+/* Collects the repair, if one is needed. */
+static void merge_saves(struct st_saves *h, struct reconciling *r)
+{
+    struct st_heads heads = st_saves_heads(h, h->all);
+    bool meets_repair = false;
+    for (size_t i = 0; i < h->count; i++)
+        meets_repair = meets_repair || !heads.seen[i];
+    if (heads.count == 0 || (heads.count == 1 && !meets_repair))
+        return;
+
+    struct st_merge_sides sides = sides_of(h, &heads, 0);
+    if (h->code != ST_OK || !st_saves_check(h, st_conflicts_load(h->t, &r->conflicts)))
+        return;
+    for (size_t i = 0; i < r->conflicts.count; i++)
+        mark_outdated(h, &heads, r->conflicts.list[i]);
+
+    r->text = st_sides_merge(h->t, sides, &r->conflicts);
+    struct recorded recorded = find_recorded(h, &heads);
+    if (recorded.own_count >= OWN_REPAIRS_MAX && recorded.latest != NULL)
+        give_in(h, sides, recorded.latest, r);
+
+    r->has_merged = st_saves_check(h, r->text.failed || r->conflicts.failed ? ST_NO_MEMORY : ST_OK);
+    bool needs_repair =
+        r->has_merged && !st_str_equal(st_buf_str(&r->text), st_saves_text(h, h->all));
+    ST_TRACE("merge: %s has %zu concurrent saves; %s", h->t->e->path, heads.count,
+             needs_repair ? "recording a repair" : "the shared text is right");
+    if (needs_repair)
+        st_repair_text(h, st_buf_str(&r->text));
+}
+
+/* Ends a read, and writes what it has collected. Sets *has_news if other edits have arrived meanwhile. */
+static int end_with_repair(struct st_tracked *t, enum st_code got, bool *has_news)
 {
     if (got != ST_OK)
         st_file_ops_release(&t->ops);
-    for (size_t i = 0; i < t->ops.count; i++)
+    uint64_t edits = t->now.edits;
+    for (size_t i = 0; i < t->ops.count; i++) {
         t->ops.list[i].agent = ST_STR(ST_REPAIR_AGENT);
+        edits += t->ops.list[i].op.kind == ST_OP_EDIT;
+    }
 
     int code = st_lib_end_with(t->s, got == ST_VERSION ? ST_OK : got);
-    return code == STRATA_OK ? st_tracked_apply(t) : code;
+    if (code == STRATA_OK)
+        code = st_tracked_apply(t);
+    *has_news = t->now.edits != edits;
+    return code;
 }
 
-int st_tracked_reconcile(struct st_tracked *t)
+/* A repair can end conflicts of the CRDT. So only now is it known which conflicts need an item. */
+static enum st_code list_conflicts(struct st_tracked *t, struct reconciling *r)
 {
-    if (t->now.edits < 2 || st_tracked_is_current(t))
-        return STRATA_OK;
+    enum st_code code = st_cases_recheck(t, &r->conflicts);
+    st_conflicts_prune(&r->conflicts, st_buf_str(&r->text));
+    if (code == ST_OK)
+        code = st_cases_adopt(t, &r->conflicts);
+    return code == ST_OK ? st_conflicts_store(t, &r->conflicts) : code;
+}
+
+static int reconcile(struct st_tracked *t, bool is_retry, bool *has_news)
+{
+    ST_AUTO(reconciling_release) struct reconciling r = {.text = st_buf_new()};
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
 
-    ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
-    st_saves_read(&h, false);
+    struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
+    st_saves_read(&h, is_retry);
     if (h.count > 1)
-        reconcile(&h);
-    return end_with_repair(t, h.code);
-}
-
-/* --- a save from an older text ---------------------------------------------------------------- */
-
-static struct st_candidate current_side(struct st_tracked *t, struct st_str text)
-{
-    const struct st_run *r = st_document_run(&t->text, t->now.latest.id);
-    return (struct st_candidate){.text = text,
-                                 .agent = r != NULL ? r->agent : ST_STR(""),
-                                 .replica = t->now.latest.id.dot.writer.replica,
-                                 .time_ms = t->now.latest.time_ms};
-}
-
-static struct st_candidate saved_side(struct st_tracked *t, struct st_str text)
-{
-    const struct st_env *env = t->s->log.env;
-    return (struct st_candidate){.text = text,
-                                 .agent = st_str_of(t->author),
-                                 .replica = st_log_writer(&t->s->log).replica,
-                                 .time_ms = env->wall_ms(env->ctx)};
-}
-
-static int rebase_json(struct st_tracked *t, uint64_t edits, struct st_buf *base,
-                       struct st_merge_sides sides, struct st_buf *out)
-{
-    int code = base->n == 0 ? st_tracked_file_at(t, edits, 0, base) : STRATA_OK;
-    if (code == STRATA_OK)
-        code = st_lib_begin(t->s);
-    if (code != STRATA_OK)
+        merge_saves(&h, &r);
+    st_saves_release(&h);
+    code = end_with_repair(t, h.code, has_news);
+    if (code != STRATA_OK || h.code != ST_OK || !r.has_merged)
         return code;
 
-    sides.list[1].base = st_buf_str(base);
-    *out = st_sides_merge_json(sides);
-    return st_lib_end_with(t->s, st_sides_list_conflicts(t, sides));
-}
-
-int st_tracked_rebase(struct st_tracked *t, bool known, struct st_document *base,
-                      struct st_buf *json_base, struct st_buf *text)
-{
-    if (base->edits >= t->now.edits || (known && !st_tracked_is_json(t)))
-        return STRATA_OK;
-
-    ST_AUTO(st_buf_release) struct st_buf current = st_buf_new(), merged = st_buf_new();
-    st_document_text(&t->text, &current);
-    if (current.failed)
-        return st_lib_no_memory(t->s);
-
-    struct st_merge_side list[] = {{.saved = current_side(t, st_buf_str(&current))},
-                                   {.saved = saved_side(t, st_buf_str(text))}};
-    struct st_merge_sides sides = {list, 2};
-    int code = STRATA_OK;
-    if (st_tracked_is_json(t) && st_sides_are_json(sides))
-        code = rebase_json(t, base->edits, json_base, sides, &merged);
-    else if (!known)
-        (void)st_outline_merge(ST_STR(""), st_buf_str(text), st_buf_str(&current),
-                               st_tracked_is_prose(t), &merged);
-    else
-        return STRATA_OK;
-
-    st_buf_reset(text);
-    st_buf_add_str(text, st_buf_str(&merged));
-    st_document_release(base);
-    if (code == STRATA_OK && (merged.failed || text->failed))
-        code = st_lib_no_memory(t->s);
+    bool had_news = *has_news;
+    code = st_lib_begin(t->s);
     if (code == STRATA_OK)
-        code = st_tracked_read_at(t, t->now.edits, base);
-    if (code != STRATA_OK)
-        st_file_ops_release(&t->ops);
+        code = end_with_repair(t, list_conflicts(t, &r), has_news);
+    *has_news = *has_news || had_news;
     return code;
 }
 
-int st_tracked_list_misplaced(struct st_tracked *t, uint64_t edits, struct st_str saved)
+int st_tracked_reconcile(struct st_tracked *t)
 {
-    if (!st_tracked_is_prose(t) || edits == t->now.edits)
-        return STRATA_OK;
-
-    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), after = st_buf_new();
-    st_document_text(&t->text, &after);
-    int code = after.failed ? st_lib_no_memory(t->s) : st_tracked_file_at(t, edits, 0, &before);
-    if (code == STRATA_OK)
-        code = st_lib_begin(t->s);
-    if (code != STRATA_OK)
-        return code;
-
-    const struct st_str sides[] = {st_buf_str(&before), saved};
-    return end_with_repair(t, st_merge_items_of_headings(t, sides, 2, st_buf_str(&after)));
+    bool has_news = t->now.edits >= 2 && !st_tracked_is_current(t);
+    int code = STRATA_OK;
+    for (int round = 0; code == STRATA_OK && has_news && round < ROUNDS_MAX; round++)
+        code = reconcile(t, round > 0, &has_news);
+    return code;
 }

@@ -1,8 +1,8 @@
 /*
  * tracked_merge.h - keeps the meaning of a tracked file when its edits are concurrent.
  *
- * The CRDT merges lines. That can break JSON, mix two first texts, or put a line under another
- * heading. So Strata merges the texts that the authors saved (tracked_saves.h). If the shared text
+ * The CRDT merges lines, which can break JSON or put a line under another heading. So Strata merges
+ * the texts that the authors saved (tracked_saves.h, engine/entries/text_merge.h). If the shared text
  * differs from the result, it records a repair. What needs an operator becomes a pending item.
  *
  * The result depends only on the authors' saves, and the lines of a repair are named after their text.
@@ -17,22 +17,22 @@
 
 /* By the name of the file. */
 bool st_tracked_is_json(const struct st_tracked *t);
-bool st_tracked_is_prose(const struct st_tracked *t);
 
 /* Merges what has arrived. Call it before the file is written. An edit counts as having seen all that
  * this replica has, so also call it before one is recorded. */
 int st_tracked_reconcile(struct st_tracked *t);
 
+/* --- tracked_rebase.c: before a save is recorded; operations go into t->ops ------------------- */
+
 /*
- * Prepares a saved `text` whose `base` is not the current text. If it is JSON, or if the base is not
- * `known`, this merges it with the current text, which becomes the base. Conflicts go into t->ops.
- * JSON is merged from `json_base`, which gets the text of the base if it is empty.
+ * If the `base` of a saved `text` is not the current text, or is not `known`, merges the save with the
+ * current text, which becomes the base. JSON is merged from `json_base`, which gets the text of the base
+ * if it is empty.
  */
 int st_tracked_rebase(struct st_tracked *t, bool known, struct st_document *base,
                       struct st_buf *json_base, struct st_buf *text);
-/* After a stale text is recorded: lists the lines that are under another heading now. `edits` is the
- * number before it. */
-int st_tracked_list_misplaced(struct st_tracked *t, uint64_t edits, struct st_str saved);
+/* Lets the open conflicts follow a save that turns the current text into `text`, and may edit that. */
+int st_tracked_follow_conflicts(struct st_tracked *t, struct st_buf *text);
 
 /* Whether the file had this text later than edit `after`: here, or lately on another replica.
  * False after an error. */

@@ -2,16 +2,16 @@
  * tracked_merge_driver.c - merges two commits of a tracked file for Git.
  *
  * If this copy has the records of both, the shared text is the result, so nothing is decided twice.
- * Otherwise JSON is merged by keys, and other texts by lines, and the next command records the result.
+ * Otherwise the two texts are merged as concurrent saves are, and the next command records the result.
  * What needs an operator becomes a pending item. So a tracked file never stops a merge.
  */
 #include "api/files/merges/tracked_merge.h"
 
 #include "api/files/inherited_files.h"
 #include "api/files/merges/tracked_sides.h"
-#include "engine/markdown/outline.h"
 #include "engine/merge/code_fences.h"
 #include "engine/merge/json_scan.h"
+#include "engine/merge/line_merge.h"
 
 #include <stdlib.h>
 
@@ -105,49 +105,37 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text)
     return known;
 }
 
-/* A merge that keeps both sides of an overlap repeats lines, and keeps some that one side removed.
- * Appends it without those. Only lines that no side has twice are judged. */
-static bool add_once(const struct sums sides[3], struct st_str text, struct st_buf *out)
+static void add_line(struct st_buf *out, struct st_str line)
 {
-    struct st_str line;
-    bool *added = calloc(sides[1].count + 1, sizeof *added), good = added != NULL;
-    for (const char *p = text.p; good && st_line_next(&text, &line); p = text.p) {
-        uint64_t sum = st_checksum(line.p, line.n);
-        size_t at, base = count_line(&sides[0], sum, &at), theirs = count_line(&sides[2], sum, &at);
-        size_t ours = count_line(&sides[1], sum, &at);
-        bool both = ours == 1 && theirs == 1;
-        if (line.n == 0 || !(both ? added[at] : base == 1 && ours + theirs == 1))
-            st_buf_add(out, p, (size_t)(text.p - p));
-        added[at] = added[at] || both;
-    }
-    free(added);
-    return good;
+    st_buf_add_str(out, line);
+    st_buf_add_char(out, '\n');
 }
 
-/* Without the records. Code blocks stay whole. */
-static bool merge_lines(const struct st_str sides[3], struct st_buf *out)
+/* Git carries lines without their records, and merges them in any order. So a line that both sides add is
+ * one line if the records have it once. Appends the base, with these lines where our side has them. */
+static void add_base(const struct st_tracked *t, const struct st_str sides[3], struct st_buf *out)
 {
-    struct st_buf folded[3], all = st_buf_new();
-    struct sums sums[3] = {0};
-    bool good = true;
-    for (int i = 0; i < 3; i++) {
-        st_buf_init(&folded[i], st_alloc_libc());
-        st_buf_add_str(&folded[i], sides[i]);
-        st_blocks_fold(&folded[i]);
-        good = good && !folded[i].failed && sum_text(st_buf_str(&folded[i]), &sums[i]);
+    struct sums ever = {0}, base = {0}, theirs = {0};
+    size_t *match = NULL, at, number = 0;
+    bool good = sum_runs(&t->text, &ever) && sum_text(sides[0], &base) &&
+                sum_text(sides[2], &theirs) && st_lines_match(sides[1], sides[0], &match) == ST_OK;
+    struct st_str old = sides[0], ours = sides[1];
+    for (size_t i = 0; good && ours.n > 0; i++) {
+        struct st_str line = st_take_until(&ours, '\n');
+        for (; match[i] != ST_NO_LINE && number <= match[i]; number++)
+            add_line(out, st_take_until(&old, '\n'));
+
+        uint64_t sum = st_checksum(line.p, line.n);
+        bool is_one_line = count_line(&ever, sum, &at) == 1 && count_line(&theirs, sum, &at) == 1;
+        if (is_one_line && line.n > 0 && !st_is_fence(line) && !has_line(&base, line))
+            add_line(out, line);
     }
-    size_t overlaps;
-    good = good &&
-           st_lines_merge(st_buf_str(&folded[0]), st_buf_str(&folded[1]), st_buf_str(&folded[2]),
-                          ST_KEEP_BOTH, &all, &overlaps) == ST_OK &&
-           add_once(sums, st_buf_str(&all), out);
-    st_blocks_unfold(out);
-    for (int i = 0; i < 3; i++) {
-        st_buf_release(&folded[i]);
-        free(sums[i].list);
-    }
-    st_buf_release(&all);
-    return good;
+    st_buf_add_str(out, old);
+    out->failed = out->failed || !good;
+    free(match);
+    free(ever.list);
+    free(base.list);
+    free(theirs.list);
 }
 
 /* A side may add a line that the records have removed. Either the removal came later, or the commit
@@ -193,55 +181,38 @@ static bool was_saved_after(struct st_tracked *t, struct st_str side, struct st_
 
 /* A lander applies a change again to learn whether a commit has it. The answer must not depend on lines
  * that were shared since. */
-static bool changes_nothing(const struct st_str sides[3])
+static bool changes_nothing(const struct st_tracked *t, const struct st_str sides[3])
 {
-    ST_AUTO(st_buf_release) struct st_buf merged = st_buf_new();
-    return merge_lines(sides, &merged) && st_str_equal(st_buf_str(&merged), sides[1]);
-}
-
-/* Theirs is the change that Git applies. So it counts as the later save, and wins a conflict. */
-static struct st_merge_sides sides_of(const struct st_tracked *t, const struct st_str texts[3],
-                                      struct st_merge_side list[2])
-{
-    const struct st_env *env = t->s->log.env;
-    uint64_t now_ms = env->wall_ms(env->ctx);
-    struct st_candidate ours = {.text = texts[1], .agent = ST_STR("ours"), .time_ms = now_ms};
-    struct st_candidate theirs = {.text = texts[2], .agent = ST_STR("theirs"), .time_ms = now_ms};
-    list[0] = (struct st_merge_side){.saved = ours};
-    list[1] = (struct st_merge_side){.saved = theirs, .base = texts[0]};
-    return (struct st_merge_sides){list, 2};
+    struct st_merge_input input = {.format = st_format_of(t->entity),
+                                   .texts = {sides[0], sides[1], sides[2]}};
+    ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
+    return !merged.failed && st_str_equal(merged.text, sides[1]);
 }
 
 static bool are_json(const struct st_tracked *t, const struct st_str sides[3])
 {
-    struct st_merge_side list[2];
-    return st_tracked_is_json(t) && st_sides_are_json(sides_of(t, sides, list));
+    return st_tracked_is_json(t) && st_json_valid(sides[1]) && st_json_valid(sides[2]);
 }
 
-/* `out` is empty, and has no memory yet. */
+/* Theirs is the change that Git applies. So it counts as the later save, and wins a conflict. */
 static int merge_without_records(struct st_tracked *t, const struct st_str sides[3],
                                  struct st_buf *out)
 {
-    int code = st_lib_begin(t->s);
-    if (code != STRATA_OK)
-        return code;
+    ST_AUTO(st_buf_release) struct st_buf base = st_buf_new();
+    enum st_format format = st_format_of(t->entity);
+    if (sides[0].n == 0 || format == ST_FORMAT_JSON || format == ST_FORMAT_YAML)
+        st_buf_add_str(&base, sides[0]);
+    else
+        add_base(t, sides, &base);
 
-    struct st_merge_side list[2];
-    enum st_code got = ST_OK;
-    bool needs_outline = sides[0].n == 0 || (st_tracked_is_prose(t) &&
-                                             st_outline_add_alike(sides[0], sides[1], sides[2]));
-    if (are_json(t, sides)) {
-        *out = st_sides_merge_json(sides_of(t, sides, list));
-        got = st_sides_list_conflicts(t, sides_of(t, sides, list));
-    } else if (needs_outline) {
-        (void)st_outline_merge(sides[0], sides[1], sides[2], st_tracked_is_prose(t), out);
-    } else if (!merge_lines(sides, out)) {
-        got = ST_NO_MEMORY;
-    }
-    if (got == ST_OK && !out->failed && st_tracked_is_prose(t))
-        got = st_merge_items_of_headings(t, sides + 1, 2, st_buf_str(out));
-
-    code = st_lib_end_with(t->s, t->failed ? ST_NO_MEMORY : got);
+    const struct st_env *env = t->s->log.env;
+    uint64_t now_ms = env->wall_ms(env->ctx);
+    struct st_merge_side list[] = {
+        {.author = {ST_STR("ours"), 0, now_ms}, .text = sides[1]},
+        {.author = {ST_STR("theirs"), 0, now_ms}, .text = sides[2], .base = st_buf_str(&base)}};
+    int code = base.failed ? st_lib_no_memory(t->s) : st_sides_merge_unrecorded(t, list, out);
+    if (code == STRATA_OK && t->failed)
+        code = st_lib_no_memory(t->s);
     if (code == STRATA_OK && t->ops.count > 0) {
         st_lib_notice(t->s, "%s: check the merge; see: strata pending", t->e->path);
         code = st_files_write(t->s, &t->ops);
@@ -265,13 +236,12 @@ static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, 
         known = lines.n > 0 && st_json_valid(st_buf_str(&lines)) &&
                 st_tracked_was_saved(t, sides[1], 0) && st_tracked_was_saved(t, sides[2], 0);
     if (known && is_landing)
-        known = was_shared(t, sides[2]) && !changes_nothing(sides);
+        known = was_shared(t, sides[2]) && !changes_nothing(t, sides);
     if (known)
         report_left_out(t, sides, &now);
     free(ever.list);
     free(now.list);
     if (good && !known) {
-        st_buf_release(&lines);
         int code = merge_without_records(t, sides, &lines);
         if (code != STRATA_OK)
             return code;

@@ -7,7 +7,5 @@
 /* Turns the shared text into `text`. Of several first texts, the most similar one keeps its lines, so
  * that further edits of it still apply. */
 void st_repair_text(struct st_saves *h, struct st_str text);
-/* Closes the conflicts between lines: all, or only those in which a repair is a rival. */
-void st_repair_close_cases(struct st_saves *h, bool all);
 
 #endif

@@ -203,7 +203,10 @@ static bool has_receipt(struct st_saves *h, const struct st_save *later, const s
 
 static bool context_has(struct st_saves *h, struct save_context *c, const struct st_save *save)
 {
-    if (c->is_lost || segment_has(h, c, c->of->entry.segment, save->dot))
+    /* A save is later than all that it has seen. Without its context, nothing else is known. */
+    if (c->is_lost)
+        return st_hlc_compare(save->time, c->of->time) <= 0;
+    if (segment_has(h, c, c->of->entry.segment, save->dot))
         return true;
     bool is_complete = c->counter == c->of->dot.counter;
     if (is_complete)
@@ -384,6 +387,42 @@ static void replay_version(struct st_saves *h, const bool *version)
 struct st_str st_saves_text(struct st_saves *h, const bool *version)
 {
     replay_version(h, version);
+    return replayed_text(h);
+}
+
+static bool is_whole(const struct st_run *r)
+{
+    return memchr(r->states, ST_LINE_GONE, r->line_count) == NULL;
+}
+
+/* Sets a bit for the first twin of each run that a side has only added, and still has. */
+static void mark_additions(struct st_saves *h, const bool *version, const bool *side, unsigned bit,
+                           unsigned char *marks)
+{
+    replay_version(h, side);
+    for (size_t i = 0; h->code == ST_OK && i < h->count; i++) {
+        const struct st_save *save = side[i] && !version[i] ? st_saves_get(h, i) : NULL;
+        for (size_t k = 0; save != NULL && !save->is_repair && k < save->count; k++) {
+            struct st_save_edit edit = save->list[k];
+            const struct st_run *r =
+                edit.run != NULL ? st_document_run(&h->text, edit.run->id) : NULL;
+            if (r != NULL && edit.cuts.n == 0 && is_whole(r))
+                marks[r->first_twin] |= (unsigned char)bit;
+        }
+    }
+}
+
+struct st_str st_saves_text_with_twins(struct st_saves *h, const bool *version,
+                                       const bool *const sides[2])
+{
+    unsigned char *marks = take_zeroed(h, h->t->text.run_count);
+    for (unsigned i = 0; marks != NULL && i < 2; i++)
+        mark_additions(h, version, sides[i], 1U << i, marks);
+
+    replay_version(h, version);
+    for (size_t i = 0; h->code == ST_OK && marks != NULL && i < h->text.run_count; i++)
+        if (marks[i] == 3)
+            memset(h->text.runs[i].states, ST_LINE_SHOWN, h->text.runs[i].line_count);
     return replayed_text(h);
 }
 

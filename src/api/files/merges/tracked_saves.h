@@ -64,6 +64,10 @@ bool st_save_is_later(const struct st_save *a, const struct st_save *b);
 bool *st_saves_none(struct st_saves *h);
 const bool *st_saves_version(struct st_saves *h, size_t index);
 struct st_str st_saves_text(struct st_saves *h, const bool *version);
+/* The same, with the lines that both sides have added alike, and still have. Each of them may have got
+ * those through Git, so they must not appear twice. */
+struct st_str st_saves_text_with_twins(struct st_saves *h, const bool *version,
+                                       const bool *const sides[2]);
 /* The text of one save, for a search through many: the caller releases it. */
 struct st_buf st_saves_text_of(struct st_saves *h, size_t index);
 /* Whether a version had this text after one of its saves that `except` lacks. */

@@ -11,6 +11,7 @@
 #include "api/files/merges/tracked_sides.h"
 #include "base/util/hash_map.h"
 #include "engine/markdown/text_edit.h"
+#include "engine/merge/json_scan.h"
 #include "engine/merge/line_merge.h"
 
 #include <stdio.h>
@@ -143,14 +144,13 @@ static int replay_own_json(struct st_new_save *save, uint64_t read, const struct
         if (code == STRATA_OK)
             code = st_tracked_file_at(save->t, mark->own[i].last, 0, &after);
 
-        struct st_merge_side list[] = {
-            {.saved.text = st_buf_str(&save->json_base)},
-            {.saved.text = st_buf_str(&after), .base = st_buf_str(&before)}};
-        struct st_merge_sides sides = {list, 2};
-        if (code != STRATA_OK || !st_sides_are_json(sides))
+        struct st_merge_side list[] = {{.text = st_buf_str(&save->json_base)},
+                                       {.text = st_buf_str(&after), .base = st_buf_str(&before)}};
+        if (code != STRATA_OK || !st_json_valid(list[0].text) || !st_json_valid(list[1].text))
             continue;
 
-        struct st_buf replayed = st_sides_merge_json(sides);
+        struct st_merge_sides sides = {.list = list, .count = 2};
+        struct st_buf replayed = st_sides_merge(save->t, sides, NULL);
         st_buf_release(&save->json_base);
         save->json_base = replayed;
         if (replayed.failed)

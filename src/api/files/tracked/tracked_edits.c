@@ -328,6 +328,8 @@ int st_tracked_record_exactly(struct st_tracked *t, struct st_str file)
     st_document_release(&save.base);
     save.base_form = t->now.form;
     code = st_tracked_read_at(t, t->now.edits, &save.base);
+    if (code == STRATA_OK)
+        code = st_tracked_follow_conflicts(t, &save.lines);
     if (code != STRATA_OK)
         return code;
 
@@ -364,10 +366,11 @@ int st_tracked_record(struct st_tracked *t, struct st_str file)
     bool known = save.has_marked_base || save.is_shown_known;
     if (code == STRATA_OK)
         code = rebase(&save, known || may_be_restored(t));
+    if (code == STRATA_OK)
+        code = st_tracked_follow_conflicts(t, &save.lines);
     if (code != STRATA_OK)
         return code;
 
-    uint64_t edits_before = t->now.edits;
     find_changes(&save, !known);
     list_doubted(&save);
 
@@ -378,11 +381,6 @@ int st_tracked_record(struct st_tracked *t, struct st_str file)
         st_tracked_undo_deletions(t);
 
     code = apply_save(t, is_first);
-
-    /* A guess hides lines of the base, and leaves its count as it is. */
-    bool was_merged = save.base.edits < edits_before || save.reason != NULL;
-    if (code == STRATA_OK && was_merged)
-        code = st_tracked_list_misplaced(t, edits_before, st_buf_str(&save.lines));
     if (code == STRATA_OK && t->e->held && !known)
         st_lib_notice(t->s,
                       "%s was edited from another commit's version: its new lines are now shared, "

@@ -265,7 +265,7 @@ class FirstTexts(Replicas):
         a.save(self.title + self.eight)
         b.take(a.path)
         b.save(self.title + self.seven)
-        self.assert_clean(self.title + self.seven + self.eight)
+        self.assert_clean(self.title + self.eight + self.seven)
 
     def test_earlier_text_gives_way(self) -> None:
         for self.file in ("day.md", "day.json"):
@@ -280,6 +280,8 @@ class FirstTexts(Replicas):
     def test_long_texts_with_the_same_start(self) -> None:
         start, end = ("".join(f"- {word} {n}\n" for n in range(2000)) for word in ("start", "end"))
         self.merge(None, start + "- a\n" + end, start + "- b\n" + end)
+        self.assertEqual(self.all[0].text(), start + "- a\n- b\n" + end)
+        self.all[0].resolve("--take", "latest")
         self.assert_clean(start + "- a\n- b\n" + end)
 
     def test_edits_during_the_join(self) -> None:
@@ -311,11 +313,16 @@ class Headings(Replicas):
     file = "MEMORY.md"
     fine, never, line = "## Fine\n- read\n- search\n- ask\n", "## Never\n- push\n", "- delete\n"
 
-    def test_listed_once_and_moved_back(self) -> None:
+    def test_line_follows_its_section(self) -> None:
         self.merge(self.fine + self.never, self.never + self.fine, self.fine + self.never + self.line)
-        self.assertEqual(self.all[0].candidates(), [["## Never\n- delete", "## Fine\n- delete"]])
-        self.all[0].resolve("--take", "1")
         self.assert_clean(self.never + self.line + self.fine)
+
+    def test_renamed_heading_is_listed_once(self) -> None:
+        self.merge(self.never, "## Fine\n- push\n", self.never + self.line)
+        self.assertEqual(self.all[0].text(), "## Fine\n- push\n## Never\n- delete\n")
+        self.assertEqual(len(self.all[0].pending()), 1)
+        self.all[0].resolve("--take", "1")
+        self.assert_clean("## Fine\n- push\n- delete\n")
 
     def test_entry_that_replaces_another_stays_whole(self) -> None:
         entry = "## Invoice 8\n\n- late\n- paid\n"
@@ -324,11 +331,11 @@ class Headings(Replicas):
 
     def test_stays_settled(self) -> None:
         a, b = self.start(self.never)
-        a.save(self.never + self.fine)
+        a.save("## Fine\n- push\n")
         b.save(self.never + self.line)
         self.cross()
-        a.resolve("--take", "2")
-        self.assert_clean(self.never + self.fine + self.line)
+        a.resolve("--take", "3")
+        self.assert_clean("## Fine\n- push\n## Never\n- delete\n")
 
     def test_sequential_edits_open_nothing(self) -> None:
         a, b = self.start(self.never)
@@ -343,14 +350,15 @@ class Headings(Replicas):
         a.save(self.never + self.fine)
         a.write(self.never + self.line)
         a.strata("status", "--agent", "slow")
-        self.assertEqual(len(a.pending()), 1)
+        self.assert_clean(self.never + self.line + self.fine)
 
     def test_line_that_a_guess_keeps(self) -> None:
         a, b = self.start(self.never)
         b.save(self.never + self.line)
         a.take(b.path)
         a.save("## Fine\n- push\n")
-        self.assertEqual(a.candidates(), [["## Never\n- delete", "## Fine\n- delete"]])
+        self.assertEqual(a.text(), "## Fine\n- push\n## Never\n- delete\n")
+        self.assertEqual(len(a.pending()), 1)
 
     def test_equal_line_of_another_entry(self) -> None:
         a, b = self.start("# Invoices\n")

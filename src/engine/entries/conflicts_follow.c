@@ -1,0 +1,246 @@
+/* conflicts_follow.c - what a later save does to an open conflict. See conflicts.h. */
+#include "engine/entries/conflicts.h"
+
+#include "engine/merge/json_parts.h"
+#include "engine/merge/json_scan.h"
+
+struct following {
+    struct st_conflicts *all;
+    struct st_author author;
+    struct st_str old;
+    struct st_buf *text, *replaced;
+};
+
+void st_conflicts_add_outcome(struct st_conflicts *all, const struct st_conflict *c,
+                              struct st_str left)
+{
+    struct st_conflict outcome = {
+        .kind = ST_CONFLICT_LINES, .is_outcome = true, .is_changed = true};
+    struct st_version version = {.answer = st_conflicts_copy(all, left)};
+    size_t start = SIZE_MAX;
+    for (size_t i = 0; i < c->version_count; i++) {
+        const struct st_version *v = &c->versions[i];
+        outcome.name += st_hash_text(v->shown);
+        if (v->spot.end > 0 && v->spot.start < start) {
+            start = v->spot.start;
+            version.before = v->before;
+        }
+    }
+
+    if (left.n == 0 || left.n > ST_VERSION_SIZE_MAX || st_conflict_shown_count(c) < 2)
+        return;
+    st_conflict_add_version(&outcome, version);
+    (void)st_conflicts_append(all, &outcome);
+}
+
+/* --- the file has one version ----------------------------------------------------------------- */
+
+static bool is_other_answer(const struct st_conflict *c, struct st_str text)
+{
+    for (size_t i = 0; i < c->version_count; i++) {
+        const struct st_version *v = &c->versions[i];
+        bool is_same = c->kind == ST_CONFLICT_JSON ? st_json_same(v->answer, text)
+                                                   : st_str_equal(v->answer, text);
+        if (!v->is_kept && (v->checksum != 0 ? v->checksum == st_hash_text(text) : is_same))
+            return true;
+    }
+    return false;
+}
+
+/* The save has turned the version in the file into `new`. */
+static bool ends_conflict(const struct following *f, const struct st_conflict *c, struct st_str new)
+{
+    bool removes_entry = new.n == 0 && !c->is_of_new_entries && c->kind != ST_CONFLICT_FILE;
+    return removes_entry || st_conflict_is_about_value(f->all, c) || is_other_answer(c, new);
+}
+
+/* An answer is merged with the value that the file has by then. So the versions can stay. */
+static void follow_json(const struct following *f, struct st_conflict *c)
+{
+    ST_AUTO(st_buf_release) struct st_buf was = st_buf_new(), is = st_buf_new();
+    if (!st_json_valid(st_buf_str(f->text)) || !st_json_valid(f->old))
+        return;
+    st_json_get(f->old, c->pointer, &was);
+    st_json_get(st_buf_str(f->text), c->pointer, &is);
+    f->all->failed = f->all->failed || was.failed || is.failed;
+    if (!st_json_same(st_buf_str(&was), st_buf_str(&is)))
+        c->is_closed = ends_conflict(f, c, st_buf_str(&is));
+}
+
+/* An answer replaces the lines that the file has. So each answer gets the save's changes now. */
+static void follow_one(const struct following *f, struct st_conflict *c, struct st_version *kept,
+                       struct st_spot spot)
+{
+    struct st_str text = st_buf_str(f->text), new = st_spot_text(text, spot), old = kept->shown;
+    c->is_closed = ends_conflict(f, c, new);
+    if (c->is_closed || new.n > ST_VERSION_SIZE_MAX / 2)
+        return;
+
+    new = st_conflicts_copy(f->all, new);
+    for (size_t i = 0; i < c->version_count; i++) {
+        struct st_version *v = &c->versions[i];
+        if (st_str_equal(v->answer, old))
+            v->answer = new;
+        else
+            (void)st_conflict_rebase(f->all, c, old, new, &v->answer);
+    }
+    kept->shown = new;
+    kept->is_kept = new.n > 0;
+    c->is_changed = true;
+}
+
+/* --- versions stand side by side -------------------------------------------------------------- */
+
+/* Agents of one replica can conflict with each other. Otherwise the replica counts. */
+static bool is_by(const struct st_conflict *c, const struct st_version *v, struct st_author author)
+{
+    bool is_local = true;
+    for (size_t i = 0; i < c->version_count; i++)
+        is_local = is_local && c->versions[i].author.replica == author.replica;
+    return v->author.replica == author.replica &&
+           (!is_local || st_str_equal(v->author.agent, author.agent));
+}
+
+static struct st_str first_word(struct st_str text)
+{
+    text = st_text_trim(text, " \t-*+#>|[]x");
+    return st_take_until(&text, ' ');
+}
+
+/* The author has written over another's version, so its own older one leaves the file. That one stays on
+ * offer unless both begin alike, as two states of one line do. */
+static void replace_older(const struct following *f, struct st_conflict *c, size_t older,
+                          struct st_str newer)
+{
+    struct st_version *v = &c->versions[older];
+    st_buf_add_str(f->replaced, v->shown);
+    st_spot_replace(f->text, v->spot, ST_STR(""));
+    bool is_older_state = st_str_equal(first_word(v->shown), first_word(newer));
+    v->shown = ST_STR("");
+    v->is_kept = false;
+    if (is_older_state)
+        memmove(v, v + 1, (--c->version_count - older) * sizeof *v);
+}
+
+static bool is_taken(const struct st_conflict *c, struct st_spot spot)
+{
+    for (size_t i = 0; i < c->version_count; i++)
+        if (st_spots_overlap(c->versions[i].spot, spot))
+            return true;
+    return false;
+}
+
+/* The conflict with the versions that the save has left. Sets *newer to one that the author has written
+ * over another's. */
+static struct st_conflict versions_left(const struct following *f, const struct st_conflict *c,
+                                        const struct st_spot *spots, struct st_str *newer)
+{
+    struct st_str text = st_buf_str(f->text);
+    struct st_conflict left = *c;
+    left.version_count = 0;
+    for (size_t i = 0; i < c->version_count; i++) {
+        struct st_version v = c->versions[i];
+        struct st_str lines = st_spot_text(text, spots[i]);
+        if (v.is_kept && (lines.n == 0 || is_taken(&left, spots[i])))
+            continue;
+
+        v.spot = spots[i];
+        if (v.is_kept)
+            v.before = st_conflicts_copy(f->all, st_lines_before(text, v.spot.start));
+        if (v.is_kept && !st_str_equal(lines, v.shown)) {
+            v.answer = v.shown = st_conflicts_copy(f->all, lines);
+            *newer = is_by(c, &v, f->author) ? *newer : v.shown;
+            v.author = f->author;
+        }
+        left.versions[left.version_count++] = v;
+    }
+    return left;
+}
+
+static void follow_several(const struct following *f, struct st_conflict *c,
+                           const struct st_spot *spots)
+{
+    struct st_str newer = ST_STR("");
+    struct st_conflict left = versions_left(f, c, spots, &newer);
+    bool are_rivals = !c->is_of_new_entries && newer.n > 0;
+    for (size_t i = 0; are_rivals && i < left.version_count; i++) {
+        const struct st_version *v = &left.versions[i];
+        bool is_older =
+            v->is_kept && v->author.time_ms != f->author.time_ms && is_by(c, v, f->author);
+        if (is_older && v->place.n == 0) {
+            replace_older(f, &left, i, newer);
+            break;
+        }
+    }
+
+    const struct st_version *kept = st_conflict_kept(&left);
+    bool leaves_one = st_conflict_shown_count(&left) < 2;
+    bool is_replaced = f->replaced->n > 0 && left.version_count > 1;
+    if (leaves_one && kept != NULL)
+        st_conflicts_add_outcome(f->all, c, kept->shown);
+    *c = left;
+    c->is_changed = true;
+    c->is_closed = leaves_one && !is_replaced;
+}
+
+/* --- all conflicts ---------------------------------------------------------------------------- */
+
+static void follow_lines(const struct following *f, struct st_conflict *c)
+{
+    struct st_str text = st_buf_str(f->text);
+    struct st_spot spots[ST_VERSIONS_MAX];
+    st_conflict_locate(c, f->old);
+    for (size_t i = 0; i < c->version_count; i++) {
+        if (c->versions[i].is_kept && c->versions[i].spot.end == 0)
+            return;
+        spots[i] = c->versions[i].spot;
+    }
+    f->all->failed = !st_spots_follow(f->old, text, spots, c->version_count) || f->all->failed;
+
+    /* A version that the save has moved is still there. */
+    struct st_version *changed = NULL;
+    for (size_t i = 0; i < c->version_count; i++) {
+        struct st_version *v = &c->versions[i];
+        if (st_str_equal(st_spot_text(text, spots[i]), v->shown))
+            continue;
+        if (st_lines_count(text, v->shown) >= st_lines_count(f->old, v->shown))
+            spots[i] = st_spot_find(text, v->shown, v->before);
+        else
+            changed = v;
+    }
+
+    if (changed != NULL && st_conflict_shown_count(c) > 1)
+        follow_several(f, c, spots);
+    else if (changed != NULL)
+        follow_one(f, c, changed, spots[changed - c->versions]);
+}
+
+/* Most saves leave a conflict alone, and this is quicker to see than what they did. */
+static bool loses_version(const struct following *f, const struct st_conflict *c)
+{
+    for (size_t i = 0; i < c->version_count; i++) {
+        struct st_str lines = c->versions[i].shown;
+        if (st_lines_count(st_buf_str(f->text), lines) < st_lines_count(f->old, lines))
+            return true;
+    }
+    return false;
+}
+
+void st_conflicts_follow(struct st_conflicts *all, struct st_author author, struct st_str old,
+                         struct st_buf *text, struct st_buf *replaced)
+{
+    const struct following f = {all, author, old, text, replaced};
+    for (size_t i = 0, count = all->count; i < count && !text->failed && !all->failed; i++) {
+        struct st_conflict *c = all->list[i];
+        if (c->is_closed)
+            continue;
+        if (c->is_outcome)
+            c->is_closed = st_conflict_has_answer(c, st_buf_str(text));
+        else if (c->kind == ST_CONFLICT_JSON)
+            follow_json(&f, c);
+        else if (c->kind == ST_CONFLICT_FILE)
+            c->is_closed = is_other_answer(c, st_buf_str(text));
+        else if (loses_version(&f, c))
+            follow_lines(&f, c);
+    }
+}

@@ -1,0 +1,34 @@
+/*
+ * spots.h - finds the lines of an open conflict in a text that has changed since, and edits them.
+ * Pure, except for memory. Each line of a text ends with \n.
+ */
+#ifndef ST_SPOTS_H
+#define ST_SPOTS_H
+
+#include "base/util/text_scan.h"
+
+/* Whole lines of a text, by their bytes. */
+struct st_spot {
+    size_t start, end;
+};
+
+struct st_str st_spot_text(struct st_str text, struct st_spot spot);
+bool st_spots_overlap(struct st_spot a, struct st_spot b);
+
+#define ST_BEFORE_LINE_COUNT 4
+/* A few lines in front of a place. They tell its lines from equal ones elsewhere. */
+struct st_str st_lines_before(struct st_str text, size_t start);
+/* Where the text has these lines. If it has them several times, `before` chooses. Empty: nowhere. */
+struct st_spot st_spot_find(struct st_str text, struct st_str lines, struct st_str before);
+/* How often the text has these lines. */
+size_t st_lines_count(struct st_str text, struct st_str lines);
+/* The place behind `before`. False: the text has none of those lines. */
+bool st_spot_behind(struct st_str text, struct st_str before, struct st_spot *out);
+
+/* Turns spots of `old` into those that have their place in `new`. False: out of memory. */
+bool st_spots_follow(struct st_str old, struct st_str new, struct st_spot *spots, size_t count);
+
+/* Replaces a spot. If `lines` is empty, the separator or blank line of that entry goes too. */
+void st_spot_replace(struct st_buf *text, struct st_spot spot, struct st_str lines);
+
+#endif
