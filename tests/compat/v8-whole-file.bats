@@ -6,7 +6,7 @@ load ../support/helpers
 setup() {
     program_alone
     in_workspace
-    printf 'one\nStays 1\ntwo\nStays 2\nthree\n' >NOTES.md
+    printf '# Notes\none\nStays 1\ntwo\nStays 2\nthree\n' >NOTES.md
     strata track NOTES.md
     mkdir ../pi
     strata -C ../pi init --new --name pi
@@ -25,6 +25,8 @@ setup() {
     json '.data | .total == 3 and .counts.overlap == 3 and (.pending | length == 3)'
     json 'all(.data.cases[]; [.answers[].name] == ["take-1", "take-2", "value"])'
     json 'all(.data.cases[].whole_file; .count == 3 and ([.answers[].name] | sort == ["from-desk", "from-pi", "latest"]))'
+    json '[.data.cases[].evidence.original] | sort == ["one", "three", "two"]'
+    json 'all(.data.cases[].evidence; .context == "# Notes" and (.shown | length == 2))'
     json '.data.cases[0] | (.whole_file.answers[0] | keys) == (.answers[0] | keys)'
 
     mapfile -t one < <(jq -r '.data.cases[0].answers[0].argv[]' <<<"$output")

@@ -3,6 +3,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
 #include "actions/pending/overlaps.h"
+#include "api/internal/file_conflicts.h"
 #include "engine/core/own_entities.h"
 #include "engine/eventual/merge_items.h"
 #include "engine/eventual/missing_lines.h"
@@ -52,6 +53,21 @@ static bool asks_about_heading(const struct found_case *c)
     return c->kind == CASE_OVERLAP && is_about_heading(out_json_get(c->evidence, "attribute"));
 }
 
+/* It may take a read of the file's text, so only a case that the query wants gets it. */
+static int add_background(strata *s, const strata_pending *p, struct found_case *c)
+{
+    struct st_conflict_background background;
+    int code = st_file_conflict_background(s, p, &background);
+    if (code != STRATA_OK)
+        return code;
+
+    if (background.context[0] != '\0')
+        case_set(c, c->evidence, "context", json_string(background.context));
+    if (background.original[0] != '\0')
+        case_set(c, c->evidence, "original", json_string(background.original));
+    return c->failed ? STRATA_NO_MEMORY : STRATA_OK;
+}
+
 static int add_conflict(struct case_search *all, const strata_pending *p)
 {
     json_t *evidence = all->query->brief ? json_null() : conflict_evidence(p);
@@ -81,10 +97,16 @@ struct conflict_search {
 static int visit_conflict(void *arg, const strata_pending *p)
 {
     struct conflict_search *search = arg;
-    int code = add_conflict(search->all, p);
-    if (code == STRATA_OK && overlap_path(p) != NULL && !search->all->query->brief)
-        code = overlap_tally(search->tallies, p);
-    return code;
+    struct case_search *all = search->all;
+    size_t index = all->count;
+    int code = add_conflict(all, p);
+    if (code != STRATA_OK || overlap_path(p) == NULL || all->query->brief)
+        return code;
+
+    bool is_wanted = index < all->count;
+    if (is_wanted)
+        code = add_background(all->s, p, &all->list[index]);
+    return code == STRATA_OK ? overlap_tally(search->tallies, p) : code;
 }
 
 int conflict_cases_find(struct case_search *all)

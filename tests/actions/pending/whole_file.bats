@@ -83,6 +83,39 @@ give() { # STATUS COMMAND
     nothing_waits
 }
 
+@test "each conflict has its context and its original text" {
+    two_sections() { printf '# Ops\n\n- Staging\n  - emptied on %s\n\n# People\n\n- Ida is in %s\n' "$@"; }
+    two_sections Monday Oslo >a.md
+    strata track ./
+    replica pi
+    two_sections Friday Rome | save work a.md
+    two_sections Sunday Bern | save pi a.md
+    strata merge-state ../pi
+
+    try 0 pending
+    has "$output" $'    context:\n      | # Ops\n      | - Staging\n    original:   - emptied on Monday\n'
+    has "$output" $'    context: # People\n    original: - Ida is in Oslo\n'
+}
+
+@test "the merge's own text is labelled so, and is no replica's version" {
+    echo '{"port": 1, "mail": {}}' >a.json
+    strata track ./
+    replica pi
+    echo '{"port": 2, "mail": {"sent": ["ida"]}}' | save work a.json
+    echo '{"port": 3, "mail": {"sent": ["olaf"]}}' | save pi a.json
+    strata merge-state ../pi
+
+    try 0 pending --json
+    json 'any(.data.cases[].answers[]; .label == "Keep the file as it is merged now")'
+    json 'any(.data.cases[].evidence; has("original") | not)'
+    try 0 pending
+    has "$output" ') as merged: ["ida",'
+    hasnt "$output" strata-merge
+    hasnt "$output" "(settles"
+    give 0 "$(command_for_file from-pi)"
+    same "$(jq -c . a.json)" '{"port":3,"mail":{"sent":["olaf"]}}'
+}
+
 @test "a conflict without a version of the replica stays open, and the answer says so" {
     notes Monday Tuesday >a.md
     strata track ./
@@ -162,19 +195,21 @@ give() { # STATUS COMMAND
 }
 
 @test "a long version is shown from where the versions differ, and stays text" {
-    echo '{"list": 0}' >a.json
+    echo 'text: old' >a.yaml
     strata track ./
     replica pi
-    jq -n '{list: ([range(20)] + ["here\u202e"] + [range(20)])}' | save work a.json
-    jq -n '{list: ([range(20)] + ["  > there"] + [range(20)])}' | save pi a.json
+    long() { printf 'text: |\n' && printf '  %s\n' {1..20} "$1" {101..120}; }
+    long $'here\xe2\x80\xae' | save work a.yaml
+    long '> there' | save pi a.yaml
     strata merge-state ../pi
 
     try 0 pending
-    same "$(grep -c '(lines 22 to 29 of 43):$' <<<"$output")" 2
-    same "$(grep -c -E '^    \| +"(here|  > there)' <<<"$output")" 2
+    has "$output" $'(lines 22 to 29 of 42):\n    |   here'
+    has "$output" $'(lines 22 to 29 of 42):\n    |   > there'
+    hasnt "$output" '|   120'
     hasnt "$output" $'\xe2\x80\xae'
     try 0 pending "$(strata pending --json | jq -r '.data.cases[0].id')"
-    same "$(grep -c '^    | ' <<<"$output")" 86
+    same "$(grep -c -E '^    \|   (1|120)$' <<<"$output")" 4
 }
 
 @test "wrong calls change nothing" {
