@@ -17,15 +17,15 @@ link_signed() {
     exec '@ZIG@' build-exe -target $target -OReleaseFast -fstrip -dead_strip -lc --entitlements "$0.plist" "$@"
 }
 
-# Commands spend most of their own time on strings and on applying records. Strata's other
-# sources are optimized for size.
+# Commands spend most of their own time on strings, records, the log, the index and merges. Strata's other
+# sources are optimized for size. The first pattern that matches decides.
 is_cold() {
     for argument; do
         case $argument in
-        */src/engine/core/snapshot_*.c) return 0 ;;
-        */src/base/pure/*.c | */src/base/util/*.c | */src/engine/core/*.c) return 1 ;;
-        */src/actions/*.c | */src/runner/*.c | */src/frontends/*.c | */src/api/*.c) return 0 ;;
-        */src/base/git/*.c | */src/base/os/*.c | */src/engine/*.c) return 0 ;;
+        */src/engine/sync/*.c | */src/engine/strong/ledger/*.c | */src/engine/store/archive/*.c) return 0 ;;
+        */src/engine/eventual/v0_1/*.c) return 0 ;;
+        */src/engine/*.c | */src/api/files/merges/*.c) return 1 ;;
+        */src/base/git/*.c | */src/api/*.c | */src/actions/*.c | */src/runner/*.c | */src/frontends/*.c) return 0 ;;
         esac
     done
     return 1

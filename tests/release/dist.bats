@@ -44,8 +44,8 @@ start_registry() {
         run ! grep -E 'INTERP|DYNAMIC|symtab|debug_' <(readelf -lS "$program")
         run ! grep -F -e "$root/" -e "$cache" "$program"
     done
-    [ "$(stat -c %s linux-x86_64/bin/strata)" -lt 4500000 ]
-    [ "$(stat -c %s linux-x86_64/bin/strata-serve)" -lt 6000000 ]
+    [ "$(stat -c %s linux-x86_64/bin/strata)" -le "$STRATA_SIZE_MAX" ]
+    [ "$(stat -c %s linux-x86_64/bin/strata-serve)" -le "$SERVE_SIZE_MAX" ]
 }
 
 @test "each strata-serve has TLS and its licences, and strata has none" {

@@ -2,6 +2,10 @@
 # release.bash - the start of each test of a release. DIST has its files, DIST_BUILD its build directories.
 load ../support/helpers
 
+# Each new sandbox or CI job downloads the programs, so they must not grow unnoticed. strata-serve also has TLS. Bytes.
+STRATA_SIZE_MAX=6000000
+SERVE_SIZE_MAX=7500000
+
 setup() {
     root=$(realpath "$BATS_TEST_DIRNAME/../..")
     # shellcheck source=packaging/common.sh

@@ -134,12 +134,12 @@ all_packages_work() {
     "$BATS_TEST_DIRNAME/cluster.sh" "$PWD/linux-x86_64/bin/strata" "$PWD/linux-arm64/bin/strata" 3>&-
 }
 
-@test "strata is under 4.5 MB, and strata-serve with its TLS under 6 MB" {
+@test "on each platform, both programs are within their limits of size" {
     for platform in {linux,macos}-{x86_64,arm64}; do
         unpack "$platform"
     done
-    same "$(find . ! -name strata-serve -size +4499999c)" ""
-    same "$(find . -size +5999999c)" ""
+    same "$(find . ! -name strata-serve -size "+${STRATA_SIZE_MAX}c")" ""
+    same "$(find . -size "+${SERVE_SIZE_MAX}c")" ""
 }
 
 @test "lintian finds nothing, and the formula is Ruby" {
