@@ -6,8 +6,8 @@ SMALL ?=
 # These tests compile programs with the flags of the usual build, so other builds leave them out.
 OWN_PROGRAMS_OUT = --no-suite defects --no-suite proof
 
-.PHONY: all test-programs demo check check-long check-all check-dist dist judges soak proof screenshots pictures bench asan tidy fuzz format \
-    lint manual docs install coverage experiment uninstall clean
+.PHONY: all test-programs demo check check-long check-all check-dist dist judges soak proof screenshots pictures bench asan asan-programs tidy \
+    fuzz format lint manual docs install coverage experiment uninstall clean
 
 all:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
@@ -87,10 +87,13 @@ bench:
 	./scripts/bench.sh $(BUILD) $(if $(SMALL),--small) $(ONLY)
 
 # The tests of `check` under AddressSanitizer and UndefinedBehaviorSanitizer; TESTS: these instead.
-asan:
+asan: asan-programs
+	./scripts/sanitize.sh $(if $(TESTS),meson test -C $(BUILD)-asan --print-errorlogs -t 4 $(TESTS),./scripts/test.sh $(BUILD)-asan quick)
+
+asan-programs:
 	./scripts/deps.sh check
 	./scripts/setup.sh $(BUILD)-asan -Doptimization=0 -Dc_args=-g1 -Db_sanitize=address,undefined -Db_lundef=false $(MESON_ARGS)
-	./scripts/sanitize.sh $(if $(TESTS),meson test -C $(BUILD)-asan --print-errorlogs -t 4 $(TESTS),./scripts/test.sh $(BUILD)-asan quick)
+	ninja -C $(BUILD)-asan programs
 
 # Any finding fails. It takes minutes, so it is not part of check.
 tidy: all
