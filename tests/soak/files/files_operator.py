@@ -21,6 +21,8 @@ def pending(replica: Replica) -> Iterator[Item]:
             yield Item(entry["id"], kind, entry["entity"].removeprefix("file:"), text)
 
     for case in listed["cases"]:
+        if case["kind"] == "deletion":
+            yield Item(case["id"], "deletion", case["subject"])
         if case["kind"] == "file":
             for path in case["evidence"]["files"]:
                 yield Item(path, case["evidence"]["problem"], path)
@@ -67,6 +69,9 @@ class Operator:
         for path in sorted({save.path for save in journal.saves}):
             self.transport.site.trace(f"the round ends with {path}: {self.first.read(path)!r}")
 
+    def forget_guesses(self) -> None:
+        self.old_guesses |= {item.id for item in pending(self.first) if item.kind == "unseen"}
+
     def answer(self) -> None:
         """One answer may settle or change other items, so it lists them again each time."""
         answered: set[Item] = set()
@@ -74,6 +79,8 @@ class Operator:
             answered.add(item)
             if item.kind == "returned":
                 self.first.ask("track", item.path)
+            elif item.kind == "deletion":
+                self.first.ask("resolve", item.id, "--restore")
             else:
                 self.first.ask("resolve", item.id, "--take", "1")
         if answered:
@@ -81,6 +88,6 @@ class Operator:
 
     def next_item(self, answered: set[Item]) -> Item | None:
         for item in pending(self.first):
-            if item.kind in ("returned", "conflict") and item not in answered:
+            if item.kind in ("returned", "conflict", "deletion") and item not in answered:
                 return item
         return None

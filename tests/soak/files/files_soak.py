@@ -14,8 +14,10 @@ from pathlib import Path
 TESTS = Path(__file__).resolve().parents[2]
 sys.path += [str(TESTS / "soak"), str(TESTS / "frontends/cli/cluster")]
 
+import files_accident_rules
 import files_checker
 import machines
+from files_accidents import ACCIDENTS, Scene
 from files_journal import Round
 from files_operator import Operator
 from files_round import Play
@@ -30,6 +32,16 @@ def play_round(operator: Operator, play: Play) -> list[str]:
         return [f"valid_json: an agent has read {error.doc!r}"]
     operator.inspect(play.journal)
     return list(dict.fromkeys(files_checker.breaches(play.journal)))
+
+
+def play_accidents(operator: Operator, texts: Texts, names: list[str], seed: str) -> list[str]:
+    operator.answer()
+    breaches: list[str] = []
+    for name in texts.chance.sample(names, len(names)):
+        texts.chance.seed(f"{seed} {name}")
+        breaches += files_accident_rules.breaches(Scene(operator.transport, texts, name).play())
+    operator.forget_guesses()
+    return breaches
 
 
 def simulate(transport: Transport, args: argparse.Namespace) -> None:
@@ -51,7 +63,13 @@ def simulate(transport: Transport, args: argparse.Namespace) -> None:
         if args.focus:
             play.focus(args.focus)
 
-        breaches = [breach for breach in play_round(operator, play) if breach.startswith(args.rule)]
+        breaches = play_round(operator, play)
+        if args.accidents is not None:
+            names = args.accidents or list(ACCIDENTS)[number % 3::3]
+            breaches += play_accidents(operator, texts, names, f"{args.seed} {number}")
+            tally["accidents"] += len(names)
+
+        breaches = [breach for breach in breaches if breach.startswith(args.rule)]
         for breach in breaches:
             print(f"VIOLATION in round {number}, {breach}")
         if breaches:
@@ -72,7 +90,11 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=6, help="six have each mix of hooks and kills")
     parser.add_argument("--rule", default="", help="report only the breaches of this rule")
     parser.add_argument("--focus", metavar="FILE", help="short rounds on one file, such as state.json or QUEUE.md")
+    parser.add_argument("--accidents", nargs="*", choices=ACCIDENTS, metavar="NAME",
+                        help=f"after each round, play these, or else a third of all in turn: {', '.join(ACCIDENTS)}")
     args = parser.parse_args()
+    if args.accidents is not None and (args.watch or args.over != "sync"):
+        parser.error("--accidents needs --over sync, without --watch")
     if args.watch and args.over != "sync":
         parser.error("--watch needs --over sync")
     if args.over == "cluster":

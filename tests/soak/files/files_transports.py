@@ -38,20 +38,20 @@ class Transport(ABC):
         self.hours_behind = HOURS
         self.replicas = [Replica(site.add(name)) for name in NAMES]
 
-        hub = str(site.home / "hub.git")
+        self.hub = str(site.home / "hub.git")
         for replica in self.replicas:
             (replica.machine.disk.path / ".gitconfig").write_text(GIT_CONFIG)
             replica.machine.set_clock(-3600 * HOURS)
         first, *others = self.replicas
-        first.must("git", "init", "--bare", hub)
-        first.must("git", "clone", hub, ".")
+        first.must("git", "init", "--bare", self.hub)
+        first.must("git", "clone", self.hub, ".")
         first.write(".gitignore", f"{IGNORED}\n")
         first.write(QUEUE, "# Queue\n")
         first.must("git", "add", ".")
         first.must("git", "commit", "-m", "Begin")
         first.must("git", "push", "-u", "origin", "main")
         for replica in others:
-            replica.must("git", "clone", hub, ".")
+            replica.must("git", "clone", self.hub, ".")
 
     @abstractmethod
     def connect(self) -> None:
