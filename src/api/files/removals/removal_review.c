@@ -367,21 +367,27 @@ static int note_decision(strata *s)
                                                      : st_lib_no_memory(s);
 }
 
+static int review(struct removal_review *v)
+{
+    int code = read_removals(v);
+    if (code != STRATA_OK || v->found.count == 0)
+        return code;
+    if (v->s->files->removals.is_ordered)
+        return v->has_deletion ? note_decision(v->s) : STRATA_OK;
+
+    code = judge(v);
+    return code == STRATA_OK && any_is_large(v) ? report(v) : code;
+}
+
 static int report_large_removals(strata *s)
 {
-    ST_AUTO(review_release)
+    st_point(&s->log, "removals.review");
     struct removal_review v = {.s = s,
                                .replica = st_log_writer(&s->log).replica,
                                .now_ms = s->log.env->wall_ms(s->log.env->ctx)};
-    st_point(&s->log, "removals.review");
-    int code = read_removals(&v);
-    if (code != STRATA_OK || v.found.count == 0)
-        return code;
-    if (s->files->removals.is_ordered)
-        return v.has_deletion ? note_decision(s) : STRATA_OK;
-
-    code = judge(&v);
-    return code == STRATA_OK && any_is_large(&v) ? report(&v) : code;
+    int code = review(&v);
+    review_release(&v);
+    return code;
 }
 
 /* --- the lock --------------------------------------------------------------------------------- */

@@ -224,6 +224,8 @@ now() {
     text_is b/memory/new.md new
     text_is b/docs/page1.md 'page 1|outside'
     run ! on a revert nowhere/ --to "$time"
+    run ! on a revert memory --to "$time"
+    has "$output" "end it with a slash"
 }
 
 @test "revert ./ closes the item, and writes the files of a deletion on hold" {
