@@ -6,7 +6,7 @@ Each is played on the workspace that the rounds have left, between two moments a
 import os
 import shutil
 import time
-from typing import Callable
+from typing import Any, Callable
 
 from files_accident_journal import Accident, Case, Look
 from files_journal import QUEUE, Files
@@ -150,12 +150,12 @@ class Scene:
         return bool(found)
 
 
-def cases_of(replica: Replica) -> list[dict]:
-    return replica.ask("pending", "--limit", "0")["cases"]
+def cases_of(replica: Replica) -> list[dict[str, Any]]:
+    return list(replica.ask("pending", "--limit", "0")["cases"])
 
 
-def alarms_of(replica: Replica) -> list[dict]:
-    return replica.ask("pending", "--unseen", "--limit", "0")["pending"]
+def alarms_of(replica: Replica) -> list[dict[str, Any]]:
+    return list(replica.ask("pending", "--unseen", "--limit", "0")["pending"])
 
 
 def shared_files(replica: Replica) -> Files:
