@@ -100,12 +100,15 @@ static void join_versions(struct st_merging *m, const struct st_clash *c)
         c->changed[ST_B].count == 0)
         return;
 
-    const struct st_placed *a = st_placed_of(m, ST_A, c->changed[ST_A].list[0]);
+    const struct st_node *last = c->changed[ST_A].list[c->changed[ST_A].count - 1];
+    const struct st_placed *a =
+        st_placed_of(m, ST_A, last->continues ? last : c->changed[ST_A].list[0]);
     struct st_placed *b = st_placed_of(m, ST_B, c->changed[ST_B].list[0]);
     const struct st_node *node = c->changed[ST_B].list[0];
     bool are_single = a != NULL && a->next == b && c->changed[ST_B].count == 1;
     bool is_entry = node->is_separated || (node->next != NULL && node->next->is_separated);
-    if (are_single && (!is_entry || node->first != NULL))
+    bool goes_on = node->first != NULL || (node->next != NULL && node->next->continues);
+    if (are_single && (!is_entry || goes_on))
         b->lead = &none;
 }
 

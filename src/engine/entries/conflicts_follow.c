@@ -47,11 +47,52 @@ static bool is_other_answer(const struct st_conflict *c, struct st_str text)
     return false;
 }
 
-/* The save has turned the version in the file into `new`. */
-static bool ends_conflict(const struct following *f, const struct st_conflict *c, struct st_str new)
+/* A member of JSON or a cell of a row, roughly: a text with a comma counts as two. */
+static struct st_str take_field(struct st_str *text)
+{
+    size_t size = 0;
+    while (size < text->n && strchr(",;\t", text->p[size]) == NULL)
+        size++;
+    return st_take_front(text, size < text->n ? size + 1 : size);
+}
+
+/* Whether the save has changed just those fields of a row or array in which the versions differ. Then no
+ * version has work of its own left. */
+static bool rewrites_disputed_fields(const struct st_conflict *c, struct st_str old,
+                                     struct st_str new)
+{
+    if (c->is_of_new_entries || c->version_count < 2)
+        return false;
+
+    struct st_str answers[ST_VERSIONS_MAX];
+    for (size_t i = 0; i < c->version_count; i++)
+        answers[i] = c->versions[i].answer;
+    for (bool has_more = true; has_more;) {
+        bool is_changed = !st_str_equal(take_field(&old), take_field(&new));
+        struct st_str first = take_field(&answers[0]);
+        bool is_disputed = false;
+        for (size_t i = 1; i < c->version_count; i++)
+            is_disputed = !st_str_equal(take_field(&answers[i]), first) || is_disputed;
+        if (is_changed != is_disputed)
+            return false;
+
+        has_more = old.n > 0;
+        for (size_t i = 0; i < c->version_count; i++)
+            if ((answers[i].n > 0) != has_more || (new.n > 0) != has_more)
+                return false;
+    }
+    return true;
+}
+
+/* The save has turned the version in the file from `old` into `new`. */
+static bool ends_conflict(const struct following *f, const struct st_conflict *c, struct st_str old,
+                          struct st_str new)
 {
     bool removes_entry = new.n == 0 && !c->is_of_new_entries && c->kind != ST_CONFLICT_FILE;
-    return removes_entry || st_conflict_is_about_value(f->all, c) || is_other_answer(c, new);
+    bool has_fields = c->kind == ST_CONFLICT_JSON || f->all->format == ST_FORMAT_JSON_LINES ||
+                      f->all->format == ST_FORMAT_CSV;
+    return removes_entry || st_conflict_is_about_value(f->all, c) || is_other_answer(c, new) ||
+           (has_fields && rewrites_disputed_fields(c, old, new));
 }
 
 /* An answer is merged with the value that the file has by then. So the versions can stay. */
@@ -64,7 +105,7 @@ static void follow_json(const struct following *f, struct st_conflict *c)
     st_json_get(st_buf_str(f->text), c->pointer, &is);
     f->all->failed = f->all->failed || was.failed || is.failed;
     if (!st_json_same(st_buf_str(&was), st_buf_str(&is)))
-        c->is_closed = ends_conflict(f, c, st_buf_str(&is));
+        c->is_closed = ends_conflict(f, c, st_buf_str(&was), st_buf_str(&is));
 }
 
 /* An answer replaces the lines that the file has. So each answer gets the save's changes now. */
@@ -72,7 +113,7 @@ static void follow_one(const struct following *f, struct st_conflict *c, struct 
                        struct st_spot spot)
 {
     struct st_str text = st_buf_str(f->text), new = st_spot_text(text, spot), old = kept->shown;
-    c->is_closed = ends_conflict(f, c, new);
+    c->is_closed = ends_conflict(f, c, old, new);
     if (c->is_closed || new.n > ST_VERSION_SIZE_MAX / 2)
         return;
 

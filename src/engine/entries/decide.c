@@ -32,13 +32,25 @@ struct stretch {
     size_t from, to;
 };
 
+/* Whether a side has removed this line together with the next one of its paragraph. */
+static bool is_removed_with_next(const struct lists *l, int side, size_t index)
+{
+    if (index + 1 == l->old.count || !l->old.list[index + 1]->continues)
+        return false;
+    const size_t *replaced_end = l->changes[side].replaced_end;
+    return match_of(l, side, index) == NULL && match_of(l, side, index + 1) == NULL &&
+           replaced_end[index] == 0 && replaced_end[index + 1] == 0;
+}
+
 static struct stretch stretch_at(const struct lists *l, size_t from)
 {
     struct stretch s = {from, from + 1};
     for (size_t i = from; i < s.to; i++)
-        for (int side = ST_A; side <= ST_B; side++)
-            if (l->changes[side].replaced_end[i] > s.to)
-                s.to = l->changes[side].replaced_end[i];
+        for (int side = ST_A; side <= ST_B; side++) {
+            size_t end =
+                is_removed_with_next(l, side, i) ? i + 2 : l->changes[side].replaced_end[i];
+            s.to = end > s.to ? end : s.to;
+        }
     return s;
 }
 

@@ -14,7 +14,7 @@
 #include <stdlib.h>
 
 /* The passes, in their order. */
-enum match_by { BY_CONTENT, BY_START, BY_NAME };
+enum match_by { BY_CONTENT, BY_START, BY_NAME, BY_REPEATED_CONTENT };
 
 struct list_match {
     struct st_merging *m;
@@ -26,7 +26,7 @@ static const uint64_t *key_of(const struct list_match *x, const struct st_node *
                               enum match_by by)
 {
     static const uint64_t title = 0;
-    if (by == BY_CONTENT)
+    if (by == BY_CONTENT || by == BY_REPEATED_CONTENT)
         return &node->hash;
     return x->has_titles && node->is_title ? &title : &node->name;
 }
@@ -42,13 +42,13 @@ static struct st_str key_bytes(const struct list_match *x, const struct st_node 
     return (struct st_str){(const char *)key_of(x, node, by), sizeof(uint64_t)};
 }
 
-/* One line for each key. If a name repeats, only position could tell its bearers apart, so they get
- * keys that nothing has. */
+/* One line for each key. If a key repeats, only position could tell its bearers apart, so they get
+ * keys that nothing has. Equal entries are matched in the last pass, between all others. */
 static struct st_buf key_lines(const struct list_match *x, struct st_nodes nodes, enum match_by by)
 {
     struct st_buf lines = st_buf_new();
     struct st_map counts = {0};
-    for (size_t i = 0; by == BY_NAME && i < nodes.count; i++)
+    for (size_t i = 0; (by == BY_CONTENT || by == BY_NAME) && i < nodes.count; i++)
         ++*st_map_at(&counts, 0, key_bytes(x, nodes.list[i], by));
 
     for (size_t i = 0; i < nodes.count; i++) {
@@ -56,7 +56,7 @@ static struct st_buf key_lines(const struct list_match *x, struct st_nodes nodes
         uint64_t key = *key_of(x, node, by);
         if (by == BY_START && node->first != NULL)
             key = st_hash_both(key, node->first->name);
-        if (by == BY_CONTENT && node->continues)
+        if ((by == BY_CONTENT || by == BY_REPEATED_CONTENT) && node->continues)
             key = st_hash_both(key, node->previous->hash);
 
         bool repeats = st_map_get(&counts, 0, key_bytes(x, node, by)) > 1;
@@ -88,7 +88,7 @@ static void match_in_order(const struct list_match *x, struct st_nodes old, stru
         size_t j = i < old.count ? match[i] : new.count;
         if (j == ST_NO_LINE)
             continue;
-        if (by != BY_NAME)
+        if (by != BY_REPEATED_CONTENT)
             match_in_order(x, part_of(old, old_from, i), part_of(new, new_from, j), by + 1);
         if (i < old.count)
             st_match(x->m, x->side, old.list[i], new.list[j]);

@@ -64,3 +64,15 @@ void st_case_side(struct st_document *d, const struct st_case *c, size_t chosen,
     if (out->n > 0)
         st_buf_truncate(out, out->n - 1);
 }
+
+size_t st_case_cut_count(const struct st_document *d, const struct st_case *c)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < d->run_count; i++) {
+        const struct st_run *r = &d->runs[i];
+        for (uint32_t k = 0; r->removals.n > 0 && k < r->line_count; k++)
+            if (r->states[k] == ST_LINE_GONE && taken_by(r, k, c, SIZE_MAX) == TAKEN_OTHER)
+                count += st_run_line(r, k).n > 0;
+    }
+    return count;
+}

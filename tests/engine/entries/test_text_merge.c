@@ -98,6 +98,8 @@ static void test_additions_keep_their_parents_and_stay_whole(void **state)
          "!a!b!|!-!-!|!1!2!|!3!4!||end", ""},
         {"x", "x|```|# a|```", "x|```|# b|```", "x|```|# a|```|```|# b|```", ""},
         {"# T||- s", "# T||- a|- s", "# T||b||- s", "# T||- a||b||- s", ""},
+        {"- s|- ok", "- a|- ok|- s|  - x|- ok|- b|- ok", "- s|- ok|- c",
+         "- a|- ok|- s|  - x|- ok|- b|- ok|- c", ""},
         {"- s 1", "- s 1|- a", "- s 2|- b", "- s 2|- b|- a", ""},
     };
     CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
@@ -110,6 +112,8 @@ static void test_separators(void **state)
         {"a|§|b|§|c", "a|§|c", "a|§|b", "a", ""},
         {"a|§|b|ok|§|c|ok|§|d", "b|ok|§|d", "a|§|b|ok|§|d", "b|ok|§|d", ""},
         {"a|§|b|§|c", "a|§|x|more", "a|§|b|§|y|§|c", "a|§|x|more|§|y", ""},
+        {"a|§|one|more", "a|§|uno|more", "a|§|eins|more", "a|§|uno|eins|more", "<uno / eins>"},
+        {"a|§|one|more", "a", "a|§|uno|more", "a|§|uno", "< / uno|more>"},
         {"", "a|§|b|more", "c|§|d|more", "a|§|b|more|§|c|§|d|more", ""},
         {"a|§|b|§|c", "b|§|c", "a|§|c", "c", ""},
         {"a", "a|§|x", "a|§|y", "a|§|x|§|y", ""},

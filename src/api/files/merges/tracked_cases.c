@@ -231,11 +231,12 @@ static bool is_within(const struct st_conflict *c, const struct st_map *lines, s
     return true;
 }
 
-/* Whether the case has just the lines of some new conflicts. Then it stands in for those. */
+/* Whether the case has just the lines of some new conflicts. Then it stands in for those. If its rivals
+ * took out more than those are about, its answers would bring that back. */
 static bool stands_in(const struct case_walk *w, const struct st_case *c)
 {
     struct st_map lines = {0};
-    size_t own_count = 0, line_count = 0;
+    size_t own_count = 0, line_count = 0, original_count = 0;
     for (size_t i = 0; i < c->rival_count; i++) {
         const struct st_run *r =
             c->rivals[i].changed ? st_document_run(&w->t->text, c->rivals[i].by) : NULL;
@@ -246,9 +247,10 @@ static bool stands_in(const struct case_walk *w, const struct st_case *c)
     }
 
     for (size_t i = 0; i < w->all->count; i++)
-        if (is_plain(w->all->list[i]))
-            (void)is_within(w->all->list[i], &lines, &line_count);
-    bool is_same = own_count > 0 && line_count == own_count;
+        if (is_plain(w->all->list[i]) && is_within(w->all->list[i], &lines, &line_count))
+            original_count += st_line_count(w->all->list[i]->original);
+    bool is_same = own_count > 0 && line_count == own_count &&
+                   st_case_cut_count(&w->t->text, c) <= original_count;
     for (size_t i = 0; is_same && i < w->all->count; i++)
         if (is_plain(w->all->list[i]))
             w->all->list[i]->is_in_crdt = is_within(w->all->list[i], &lines, &line_count);
