@@ -25,3 +25,4 @@ test('growth-aging', bats, args: files('aging.bats'), depends: [strata, strata_c
   env: cli_env + in_memory + {'STRATA': strata_counted.full_path(), 'AGED': aged.full_path()}, timeout: 600)
 test('growth-plans', bats, args: files('plans.bats'), depends: strata_counted,
   env: cli_env + in_memory + {'STRATA': strata_counted.full_path()}, timeout: 600)
+test('growth-merges', bats, args: files('merges.bats'), depends: strata, env: cli_env + in_memory, timeout: 600)

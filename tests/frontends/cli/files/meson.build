@@ -18,3 +18,4 @@ foreach view : ['queue', 'facts']
 endforeach
 command_tests += {'adopt-restored': files('adopt_restored.bats')}
 test('concurrent-saves', files('concurrent_saves.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
+test('merge-properties', files('merge_properties.py'), env: cli_env + in_memory, depends: strata, timeout: 600)
