@@ -10,7 +10,7 @@
 #define NO_COLUMN SIZE_MAX
 #define BLANKS    " \t\r\n"
 
-struct table {
+struct csv_table {
     struct st_str rest;
     char separator;
     size_t column_count, id_column;
@@ -35,7 +35,7 @@ static char separator_of(struct st_str text)
 }
 
 /* Moves behind the closing quote. Two quotes in a row stand for one. */
-static void skip_quoted(struct table *table)
+static void skip_quoted(struct csv_table *table)
 {
     do {
         const char *quote = memchr(table->rest.p, '"', table->rest.n);
@@ -46,7 +46,7 @@ static void skip_quoted(struct table *table)
 }
 
 /* Takes a cell, without the quotes and blanks around it. Returns whether its row has another. */
-static bool take_cell(struct table *table, struct st_str *cell)
+static bool take_cell(struct csv_table *table, struct st_str *cell)
 {
     struct st_str *rest = &table->rest;
     const char *start = rest->p;
@@ -64,7 +64,7 @@ static bool take_cell(struct table *table, struct st_str *cell)
 }
 
 /* Returns whether a row follows. */
-static bool skip_blank_lines(struct table *table)
+static bool skip_blank_lines(struct csv_table *table)
 {
     struct st_str rest = table->rest, line;
     while (st_line_next(&rest, &line) && st_line_trim(line).n == 0)
@@ -79,10 +79,10 @@ static bool could_name_column(struct st_str cell)
     return cell.n > 0 && (cell.p[0] < '0' || cell.p[0] > '9');
 }
 
-static void study_first_row(struct table *table)
+static void study_first_row(struct csv_table *table)
 {
     table->separator = separator_of(table->rest);
-    struct table ahead = *table;
+    struct csv_table ahead = *table;
     bool has_only_names = true;
     for (bool has_more = true; has_more; table->column_count++) {
         struct st_str cell;
@@ -98,7 +98,7 @@ static void study_first_row(struct table *table)
 }
 
 /* Returns whether the row is valid. */
-static bool take_row(struct table *table, struct st_node *row)
+static bool take_row(struct csv_table *table, struct st_node *row)
 {
     *row = (struct st_node){.kind = ST_NODE_LINE, .holds = ST_HOLDS_LINES, .head = table->rest};
     size_t column = 0;
@@ -122,7 +122,7 @@ bool st_read_csv(struct st_entries *tree, struct st_str text)
     if (root == NULL)
         return false;
 
-    struct table table = {.rest = text, .id_column = NO_COLUMN};
+    struct csv_table table = {.rest = text, .id_column = NO_COLUMN};
     if (skip_blank_lines(&table))
         study_first_row(&table);
 

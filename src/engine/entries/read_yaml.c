@@ -34,7 +34,7 @@ struct span {
     uint64_t hash;      /* of a scalar's value; otherwise 0 */
 };
 
-struct reader {
+struct yaml_reader {
     struct st_entries *tree;
     struct st_buf lines; /* where each one begins, and then where the text ends */
     struct st_buf spans; /* in the order of the text */
@@ -54,7 +54,7 @@ struct reader {
 
 /* --- lines ------------------------------------------------------------------------------------ */
 
-static void find_lines(struct reader *r, struct st_str text)
+static void find_lines(struct yaml_reader *r, struct st_str text)
 {
     struct st_str line;
     st_buf_add(&r->lines, &text.p, sizeof text.p);
@@ -62,19 +62,19 @@ static void find_lines(struct reader *r, struct st_str text)
         st_buf_add(&r->lines, &text.p, sizeof text.p);
 }
 
-static const char *line_start(const struct reader *r, size_t line)
+static const char *line_start(const struct yaml_reader *r, size_t line)
 {
     const char *const *starts = (const void *)r->lines.p;
     return starts[line < r->line_count ? line : r->line_count];
 }
 
-static struct st_str lines_between(const struct reader *r, size_t first, size_t end)
+static struct st_str lines_between(const struct yaml_reader *r, size_t first, size_t end)
 {
     const char *start = line_start(r, first);
     return (struct st_str){start, (size_t)(line_start(r, end) - start)};
 }
 
-static struct st_str line_at(const struct reader *r, size_t line)
+static struct st_str line_at(const struct yaml_reader *r, size_t line)
 {
     return lines_between(r, line, line + 1);
 }
@@ -110,7 +110,7 @@ static bool has_other_line_ends(struct st_str text)
     return false;
 }
 
-static const char *byte_at(const struct reader *r, yaml_mark_t mark)
+static const char *byte_at(const struct yaml_reader *r, yaml_mark_t mark)
 {
     struct st_str line = line_at(r, mark.line);
     size_t size = 0;
@@ -123,7 +123,7 @@ static const char *byte_at(const struct reader *r, yaml_mark_t mark)
 }
 
 /* A scalar as it is written. Empty if the span is something else, or has several lines. */
-static struct st_str written_scalar(const struct reader *r, const struct span *span)
+static struct st_str written_scalar(const struct yaml_reader *r, const struct span *span)
 {
     if (span->kind != SPAN_SCALAR || span->start.line != span->end.line)
         return (struct st_str){0};
@@ -133,18 +133,18 @@ static struct st_str written_scalar(const struct reader *r, const struct span *s
 
 /* --- parsing ---------------------------------------------------------------------------------- */
 
-static struct span *span_at(const struct reader *r, size_t index)
+static struct span *span_at(const struct yaml_reader *r, size_t index)
 {
     return (struct span *)(void *)r->spans.p + index;
 }
 
-static size_t span_count(const struct reader *r)
+static size_t span_count(const struct yaml_reader *r)
 {
     return r->spans.n / sizeof(struct span);
 }
 
 /* False: out of memory. */
-static bool add_span(struct reader *r, const yaml_event_t *event, struct span span,
+static bool add_span(struct yaml_reader *r, const yaml_event_t *event, struct span span,
                      const yaml_char_t *anchor)
 {
     span.start = event->start_mark;
@@ -162,7 +162,7 @@ static bool add_span(struct reader *r, const yaml_event_t *event, struct span sp
     return !r->spans.failed && name != NULL;
 }
 
-static bool on_scalar(struct reader *r, const yaml_event_t *event)
+static bool on_scalar(struct yaml_reader *r, const yaml_event_t *event)
 {
     /* libyaml may place a missing value at the next token, so that place says nothing. */
     if (event->start_mark.index == event->end_mark.index)
@@ -189,7 +189,7 @@ static bool on_scalar(struct reader *r, const yaml_event_t *event)
     return add_span(r, event, span, event->data.scalar.anchor);
 }
 
-static bool on_alias(struct reader *r, const yaml_event_t *event)
+static bool on_alias(struct yaml_reader *r, const yaml_event_t *event)
 {
     struct st_str anchor = st_str_of((const char *)event->data.alias.anchor);
     r->content_end = event->end_mark.line + 1;
@@ -197,8 +197,8 @@ static bool on_alias(struct reader *r, const yaml_event_t *event)
            add_span(r, event, (struct span){.kind = SPAN_OTHER}, NULL);
 }
 
-static bool on_collection_start(struct reader *r, const yaml_event_t *event, enum span_kind kind,
-                                const yaml_char_t *anchor)
+static bool on_collection_start(struct yaml_reader *r, const yaml_event_t *event,
+                                enum span_kind kind, const yaml_char_t *anchor)
 {
     if (r->depth == NESTING_MAX)
         return false;
@@ -206,7 +206,7 @@ static bool on_collection_start(struct reader *r, const yaml_event_t *event, enu
     return add_span(r, event, (struct span){.kind = kind}, anchor);
 }
 
-static void on_collection_end(struct reader *r, const yaml_event_t *event)
+static void on_collection_end(struct yaml_reader *r, const yaml_event_t *event)
 {
     size_t index = r->open[--r->depth];
     struct span *span = span_at(r, index);
@@ -219,7 +219,7 @@ static void on_collection_end(struct reader *r, const yaml_event_t *event)
 }
 
 /* Returns whether to go on. */
-static bool on_event(struct reader *r, const yaml_event_t *event)
+static bool on_event(struct yaml_reader *r, const yaml_event_t *event)
 {
     bool is_block;
     switch (event->type) {
@@ -251,7 +251,7 @@ static bool on_event(struct reader *r, const yaml_event_t *event)
 }
 
 /* Finds the lines and spans. Returns whether the text is valid. */
-static bool parse(struct reader *r, struct st_str text)
+static bool parse(struct yaml_reader *r, struct st_str text)
 {
     find_lines(r, text);
     if (r->lines.failed || !yaml_parser_initialize(&r->parser)) {
@@ -279,7 +279,7 @@ static bool parse(struct reader *r, struct st_str text)
 /* --- the entries of a block collection -------------------------------------------------------- */
 
 /* A key with its value, or an element. */
-struct entry {
+struct yaml_entry {
     const struct span *collection;
     const struct span *key;   /* NULL in a sequence */
     const struct span *value; /* NULL: the collection has no more entries */
@@ -287,7 +287,7 @@ struct entry {
     size_t indent;            /* that all entries of the collection have */
 };
 
-static struct entry entry_at(struct entry entry, const struct span *span)
+static struct yaml_entry entry_at(struct yaml_entry entry, const struct span *span)
 {
     bool is_at_end = span == entry.collection + entry.collection->size;
     bool has_key = entry.collection->kind == SPAN_MAPPING && !is_at_end;
@@ -298,19 +298,19 @@ static struct entry entry_at(struct entry entry, const struct span *span)
     return entry;
 }
 
-static struct entry first_entry(const struct reader *r, const struct span *collection)
+static struct yaml_entry first_entry(const struct yaml_reader *r, const struct span *collection)
 {
-    struct entry entry = {.collection = collection, .line = collection->end.line};
+    struct yaml_entry entry = {.collection = collection, .line = collection->end.line};
     bool is_mapping = collection->kind == SPAN_MAPPING;
     entry.indent = is_mapping ? collection->end.column : indent_of(line_at(r, entry.line));
     return entry_at(entry, collection + 1);
 }
 
 /* libyaml does not report a "-" or "?". It is the nearest thing at the collection's indent. */
-static struct entry next_entry(const struct reader *r, struct entry entry)
+static struct yaml_entry next_entry(const struct yaml_reader *r, struct yaml_entry entry)
 {
     const struct span *span = entry.value + entry.value->size;
-    struct entry next = entry_at(entry, span);
+    struct yaml_entry next = entry_at(entry, span);
     if (next.value == NULL)
         return next;
 
@@ -323,13 +323,13 @@ static struct entry next_entry(const struct reader *r, struct entry entry)
 }
 
 /* Whether the span is a block collection, and no two of its entries share a line. */
-static bool can_cut(const struct reader *r, const struct span *span)
+static bool can_cut(const struct yaml_reader *r, const struct span *span)
 {
     if (span->kind != SPAN_MAPPING && span->kind != SPAN_SEQUENCE)
         return false;
 
-    struct entry entry = first_entry(r, span);
-    for (struct entry next; entry.value != NULL; entry = next) {
+    struct yaml_entry entry = first_entry(r, span);
+    for (struct yaml_entry next; entry.value != NULL; entry = next) {
         next = next_entry(r, entry);
         bool is_below = next.line > entry.line && next.line >= entry.value->content_end;
         if (next.value != NULL && !is_below)
@@ -339,11 +339,11 @@ static bool can_cut(const struct reader *r, const struct span *span)
 }
 
 /* The scalar that identifies an element; NULL: none. */
-static const struct span *id_of(const struct reader *r, const struct span *element)
+static const struct span *id_of(const struct yaml_reader *r, const struct span *element)
 {
     if (element->kind != SPAN_MAPPING)
         return NULL;
-    for (struct entry e = first_entry(r, element); e.value != NULL; e = next_entry(r, e))
+    for (struct yaml_entry e = first_entry(r, element); e.value != NULL; e = next_entry(r, e))
         if (e.key->is_id_name && e.value->kind == SPAN_SCALAR)
             return e.value;
     return NULL;
@@ -353,7 +353,7 @@ static const struct span *id_of(const struct reader *r, const struct span *eleme
 
 /* Takes the lines up to `limit`. It leaves the blank lines and comments at their end, except for those
  * before `content_end`, which are a part of a scalar. */
-static struct st_str take_head(struct reader *r, size_t content_end, size_t limit)
+static struct st_str take_head(struct yaml_reader *r, size_t content_end, size_t limit)
 {
     size_t first = r->next_line;
     size_t end = limit > first ? limit : first;
@@ -364,7 +364,7 @@ static struct st_str take_head(struct reader *r, size_t content_end, size_t limi
 }
 
 /* The lines up to `limit` are comments or blank. */
-static void add_comments(struct reader *r, struct st_node *parent, size_t limit)
+static void add_comments(struct yaml_reader *r, struct st_node *parent, size_t limit)
 {
     for (; r->next_line < limit; r->next_line++) {
         struct st_str line = line_at(r, r->next_line);
@@ -377,7 +377,7 @@ static void add_comments(struct reader *r, struct st_node *parent, size_t limit)
     }
 }
 
-static struct st_str value_of(const struct reader *r, const struct span *span)
+static struct st_str value_of(const struct yaml_reader *r, const struct span *span)
 {
     struct st_str written = written_scalar(r, span);
     if (span->has_properties || written.n == 0)
@@ -391,7 +391,7 @@ static enum st_node_holds holds_of(const struct span *collection)
     return collection->kind == SPAN_MAPPING ? ST_HOLDS_MEMBERS : ST_HOLDS_ELEMENTS;
 }
 
-static struct st_node leaf_of(struct reader *r, struct entry entry, size_t limit)
+static struct st_node leaf_of(struct yaml_reader *r, struct yaml_entry entry, size_t limit)
 {
     struct st_node leaf = {.kind = ST_NODE_ELEMENT, .value = value_of(r, entry.value)};
     leaf.head = take_head(r, entry.value->content_end, limit);
@@ -401,7 +401,8 @@ static struct st_node leaf_of(struct reader *r, struct entry entry, size_t limit
 }
 
 /* A record's head has the member on the line of the dash, so no sibling reveals that it repeats. */
-static void note_repeated_key(struct reader *r, const struct span *key, struct entry entry)
+static void note_repeated_key(struct yaml_reader *r, const struct span *key,
+                              struct yaml_entry entry)
 {
     for (; entry.value != NULL; entry = next_entry(r, entry))
         if (key->hash != 0 && entry.key->hash == key->hash)
@@ -409,8 +410,8 @@ static void note_repeated_key(struct reader *r, const struct span *key, struct e
 }
 
 /* Takes the head of an entry whose value can be cut, and finds its first child. */
-static struct st_node container_of(struct reader *r, struct entry entry, size_t limit,
-                                   struct entry *child)
+static struct st_node container_of(struct yaml_reader *r, struct yaml_entry entry, size_t limit,
+                                   struct yaml_entry *child)
 {
     *child = first_entry(r, entry.value);
     size_t content_end = entry.key != NULL ? entry.key->content_end : 0;
@@ -426,7 +427,7 @@ static struct st_node container_of(struct reader *r, struct entry entry, size_t 
 }
 
 /* Whether the entries of a member's value begin their lines. After "? key", they may follow ":". */
-static bool begins_line(const struct reader *r, const struct span *collection)
+static bool begins_line(const struct yaml_reader *r, const struct span *collection)
 {
     struct st_str line = line_at(r, collection->end.line);
     size_t indent = indent_of(line);
@@ -435,16 +436,18 @@ static bool begins_line(const struct reader *r, const struct span *collection)
     return st_text_starts(st_text_from(line, indent), "-");
 }
 
-static void add_entries(struct reader *r, struct st_node *parent, struct entry entry, size_t limit);
+static void add_entries(struct yaml_reader *r, struct st_node *parent, struct yaml_entry entry,
+                        size_t limit);
 
-static void add_entry(struct reader *r, struct st_node *parent, struct entry entry, size_t limit)
+static void add_entry(struct yaml_reader *r, struct st_node *parent, struct yaml_entry entry,
+                      size_t limit)
 {
     const struct span *id = entry.key == NULL ? id_of(r, entry.value) : NULL;
     bool may_hold = entry.key != NULL ? begins_line(r, entry.value) : id != NULL;
     bool has_room = parent->depth + 2 < ST_NODE_DEPTH_MAX;
     bool is_container = may_hold && has_room && can_cut(r, entry.value);
 
-    struct entry child = {0};
+    struct yaml_entry child = {0};
     struct st_node node =
         is_container ? container_of(r, entry, limit, &child) : leaf_of(r, entry, limit);
     if (entry.key != NULL) {
@@ -463,9 +466,10 @@ static void add_entry(struct reader *r, struct st_node *parent, struct entry ent
 }
 
 /* Adds this entry and the later ones of its collection, which ends before the line `limit`. */
-static void add_entries(struct reader *r, struct st_node *parent, struct entry entry, size_t limit)
+static void add_entries(struct yaml_reader *r, struct st_node *parent, struct yaml_entry entry,
+                        size_t limit)
 {
-    for (struct entry next; entry.value != NULL && !r->tree->failed; entry = next) {
+    for (struct yaml_entry next; entry.value != NULL && !r->tree->failed; entry = next) {
         next = next_entry(r, entry);
         add_comments(r, parent, entry.line);
         add_entry(r, parent, entry, next.value != NULL ? next.line : limit);
@@ -474,33 +478,33 @@ static void add_entries(struct reader *r, struct st_node *parent, struct entry e
 
 /* --- documents -------------------------------------------------------------------------------- */
 
-static struct reader reader_new(struct st_entries *tree)
+static struct yaml_reader reader_new(struct st_entries *tree)
 {
-    return (struct reader){.tree = tree, .lines = st_buf_new(), .spans = st_buf_new()};
+    return (struct yaml_reader){.tree = tree, .lines = st_buf_new(), .spans = st_buf_new()};
 }
 
-static void reader_release(struct reader *r)
+static void reader_release(struct yaml_reader *r)
 {
     st_buf_release(&r->lines);
     st_buf_release(&r->spans);
 }
 
 /* Whether the text is one document, which ends with its last entry or with comments. */
-static bool is_plain_document(const struct reader *r, struct st_str text)
+static bool is_plain_document(const struct yaml_reader *r, struct st_str text)
 {
     return r->document_count <= 1 && !r->has_end_marker && !has_other_line_ends(text);
 }
 
 bool st_read_yaml(struct st_entries *tree, struct st_str text)
 {
-    ST_AUTO(reader_release) struct reader r = reader_new(tree);
+    ST_AUTO(reader_release) struct yaml_reader r = reader_new(tree);
     if (!parse(&r, text))
         return false;
 
     const struct span *top = r.document_count > 0 ? span_at(&r, 0) : NULL;
     bool is_plain = is_plain_document(&r, text);
     struct st_node node = {.kind = ST_NODE_MEMBER};
-    struct entry first = {0};
+    struct yaml_entry first = {0};
     if (is_plain && (top == NULL || top->kind == SPAN_EMPTY)) {
         node.holds = ST_HOLDS_NOTHING;
         node.head = take_head(&r, 0, r.line_count);
@@ -528,14 +532,14 @@ bool st_read_yaml(struct st_entries *tree, struct st_str text)
 
 bool st_read_yaml_members(struct st_entries *tree, struct st_node *parent, struct st_str text)
 {
-    ST_AUTO(reader_release) struct reader r = reader_new(tree);
+    ST_AUTO(reader_release) struct yaml_reader r = reader_new(tree);
     if (!parse(&r, text) || r.document_count == 0 || !is_plain_document(&r, text))
         return false;
 
     const struct span *top = span_at(&r, 0);
     if (top->kind != SPAN_MAPPING || !can_cut(&r, top))
         return false;
-    struct entry first = first_entry(&r, top);
+    struct yaml_entry first = first_entry(&r, top);
     if (take_head(&r, 0, first.line).n > 0)
         return false;
 
