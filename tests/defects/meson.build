@@ -55,10 +55,8 @@ endforeach
 
 # Some defects show only if a log has several segments. So these tests are built again with small ones, and
 # must pass that way too.
-small_log = static_library('small_log', log_sources, dependencies: small_segments)
 foreach name, folder : {'handles': 'api', 'merge': 'api', 'tasks': 'api/tasks', 'task_ends': 'api/tasks',
     'index': 'engine/store/index', 'identity': 'engine/store/log', 'mend': 'engine/store/log'}
   test(f'lib-@name@-small-segments', executable(f'test_lib_@name@_small', f'../@folder@/test_lib_@name@.c',
-      objects: small_log.extract_all_objects(recursive: false),
-      dependencies: library_test, link_args: lib_wraps.get(name, [])), timeout: 600)
+      objects: small_log, dependencies: library_test, link_args: lib_wraps.get(name, [])), timeout: 600)
 endforeach

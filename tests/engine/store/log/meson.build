@@ -7,9 +7,10 @@ library_tests += {'lib-mend': files('test_lib_mend.c')}
 # With small segments, so that a log has several.
 small_segments = declare_dependency(include_directories: test_inc, dependencies: xxhash, link_with: libstrata,
   compile_args: '-DST_SEGMENT_SIZE=4096')
-test('log-sim', executable('test_log_sim', 'test_log_sim.c', 'log_model.c', 'log_cases.c', sim_sources, log_sources,
-    dependencies: small_segments), timeout: 600, priority: 90)
-test('kill-log', executable('kill_log', 'kill_log.c', log_sources, dependencies: small_segments),
+small_log = static_library('small_log', log_sources, dependencies: small_segments).extract_all_objects(recursive: false)
+test('log-sim', executable('test_log_sim', 'test_log_sim.c', 'log_model.c', 'log_cases.c', sim_sources,
+    objects: small_log, dependencies: small_segments), timeout: 600, priority: 90)
+test('kill-log', executable('kill_log', 'kill_log.c', objects: small_log, dependencies: small_segments),
   timeout: 300, priority: 80)
 
 # Few epochs are allowed.
