@@ -93,7 +93,7 @@ static void unseen_text(struct action_call *call, FILE *f)
 {
     const json_t *entries = json_object_get(call->result, "pending");
     if (json_array_size(entries) == 0) {
-        (void)fputs("nothing was overwritten unseen\n", f);
+        (void)fputs("no unseen changes are listed\n", f);
         return;
     }
 

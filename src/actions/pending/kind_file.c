@@ -9,8 +9,12 @@
 #define FILES_NAMED 100
 
 #define COVERS_BOTH                                                                                \
-    "An answer for a directory covers its missing files and those that Git has put back; name "    \
-    "files in its place to decide one by one."
+    "An answer for a directory covers its missing files and those on hold; name files in its "     \
+    "place to decide one by one."
+#define TAKES_DIRECTORY "With DIR/ in place of the file, an answer covers all such files below it."
+
+/* An item about a join quotes so many bytes of its lines. */
+#define JOINED_LINES_SIZE 4096
 
 struct file_answer {
     const char *name, *label, *command, *option;
@@ -66,6 +70,39 @@ static const struct file_wording {
         {.name = "folder",
          .title = "has files that cannot be shared",
          .meanwhile = "Those stay local until you fix the cause. The other files are shared."},
+    [ST_PROBLEM_MARKERS] = {"markers",
+                            "has Git's conflict markers, so it is not shared",
+                            "The file stays as it is, and receives nothing. Sharing resumes once "
+                            "you remove the markers.",
+                            false,
+                            {{"restore", "Write the shared text", "track", NULL},
+                             {"take", "Share it with the markers", "track", "--take"}}},
+    [ST_PROBLEM_OLD_TEXT] =
+        {"old",
+         "an earlier text is back, perhaps from a backup; share it?",
+         "Such a file stays as it is, and receives nothing, until it is edited. " COVERS_BOTH,
+         true,
+         {{"restore", "Go back to the shared state", "track", NULL},
+          {"take", "Share the earlier text", "track", "--take"}}},
+    [ST_PROBLEM_REWRITTEN] = {"rewritten",
+                              "written anew while most files are missing; share it?",
+                              "The file stays as it is, and the other replicas keep their text.",
+                              false,
+                              {{"restore", "Write the shared text", "track", NULL},
+                               {"take", "Share the new text", "track", "--take"}}},
+    [ST_PROBLEM_COMBINED] = {"combined",
+                             "combined with the text of a joining replica; keep its lines?",
+                             "Every replica has the combined text. " TAKES_DIRECTORY,
+                             false,
+                             {{"keep", "Keep them", "track", "--with-joined"},
+                              {"undo", "Undo the combination", "track", "--without-joined"}}},
+    [ST_PROBLEM_OFFERED] =
+        {"offered",
+         "a joining replica's commit has lines that were never shared; add them?",
+         "The shared text is unchanged. " TAKES_DIRECTORY,
+         false,
+         {{"add", "Add them", "track", "--with-joined"},
+          {"leave", "Leave them out", "track", "--without-joined"}}},
 };
 
 /* Collects the evidence of each item, under "<problem> <subject>". */
@@ -77,8 +114,9 @@ static int collect(void *items, const struct st_problem_file *file)
     char key[2 * STRATA_NAME_SIZE_MAX];
     (void)snprintf(key, sizeof key, "%s %s", wording->name, subject);
     if (json_object_get(items, key) == NULL) {
-        /* The time is a part of the id, and one update can find two problems of a directory. */
-        json_int_t since_ms = (json_int_t)file->since_ms - (file->problem == ST_PROBLEM_HELD);
+        /* The time is a part of the id, and one update can find several problems of a directory. */
+        json_int_t since_ms = (json_int_t)file->since_ms - (file->problem == ST_PROBLEM_HELD) -
+                              2 * (json_int_t)(file->problem == ST_PROBLEM_OLD_TEXT);
         struct st_pathname path =
             st_path_in(file->root, "%s", strcmp(subject, "./") != 0 ? subject : "");
         json_t *item = json_pack("{s:s,s:o,s:o,s:I,s:i,s:[]}", "problem", wording->name, "path",
@@ -141,12 +179,33 @@ static void show_files(struct found_case *c)
         case_show(c, "files", names.p);
 }
 
+static int show_joined_lines(strata *s, struct found_case *c)
+{
+    struct st_join_lines join = {st_buf_new(), st_buf_new()};
+    int code = st_join_lines(s, c->subject, &join);
+    if (code == STRATA_OK && join.lines.n > 0) {
+        ST_AUTO(st_buf_release) struct st_buf quote = st_buf_new();
+        struct st_str start = st_text_cut(st_buf_str(&join.lines), JOINED_LINES_SIZE);
+        st_buf_printf(&quote, "%.*s%s", (int)start.n, start.p, start.n < join.lines.n ? "..." : "");
+        case_show(c, "joined", join.replicas.p);
+        case_show(c, "lines", quote.failed ? "" : quote.p);
+    }
+    st_buf_release(&join.replicas);
+    st_buf_release(&join.lines);
+    return code;
+}
+
 int file_case_describe(strata *s, struct found_case *c)
 {
-    (void)s;
     const struct file_wording *wording = wording_of(c->evidence);
     case_show(c, "reason", out_json_get(c->evidence, "reason"));
     show_files(c);
+
+    bool is_join =
+        wording == &wordings[ST_PROBLEM_COMBINED] || wording == &wordings[ST_PROBLEM_OFFERED];
+    int code = is_join ? show_joined_lines(s, c) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
 
     /* With the whole path, an answer works from any directory of the worktree. */
     for (size_t i = 0; i < 2 && wording->answers[i].name != NULL; i++) {

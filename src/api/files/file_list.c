@@ -69,12 +69,22 @@ bool st_file_list_compact(struct st_file_list *r)
     return true;
 }
 
+/* The oldest format that can hold the list of tracked files. */
+static int format_of(const struct st_file_list *r)
+{
+    int format = 1;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        if (e->problem > ST_PROBLEM_FOLDER)
+            return 3;
+        if (e->scope != ST_SCOPE_LOCAL || e->kind == ST_ENTRY_FOLDER)
+            format = 2;
+    }
+    return format;
+}
+
 bool st_file_list_has_new_rules(const struct st_file_list *r)
 {
-    for (size_t i = 0; i < r->count; i++)
-        if (r->list[i].scope != ST_SCOPE_LOCAL || r->list[i].kind == ST_ENTRY_FOLDER)
-            return true;
-    return false;
+    return format_of(r) > 1;
 }
 
 bool st_entry_unchanged(const struct st_file_entry *e, const struct st_file_stamp *now)
@@ -185,7 +195,9 @@ static bool take_look(char *text, struct st_file_entry *e)
 
     e->scope = (enum st_scope)scope;
     e->problem = (enum st_file_problem)problem;
-    e->arrivals = strsep(&text, " ");
+    char *adopted = strsep(&text, " ");
+    e->arrivals = strsep(&adopted, "j");
+    e->adopted_edits = adopted != NULL ? strtoull(adopted, NULL, 10) : 0;
     e->reason = text != NULL ? text : "";
     return scope <= ST_SCOPE_NONE && problem < ST_PROBLEM_KINDS;
 }
@@ -245,7 +257,8 @@ static enum st_code parse(struct st_file_list *r, char *text, const char *path,
                           struct st_fault *fault)
 {
     char *head = cut_line(&text), *f[FIELDS_MAX];
-    bool good = strcmp(head, "strata-files 1") == 0 || strcmp(head, "strata-files 2") == 0;
+    bool good = strcmp(head, "strata-files 1") == 0 || strcmp(head, "strata-files 2") == 0 ||
+                strcmp(head, "strata-files 3") == 0;
     if (!good && strncmp(head, "strata-files ", 13) == 0)
         return st_fail(fault, ST_VERSION,
                        "%s was made by a newer version of Strata; update Strata on this machine",
@@ -293,9 +306,14 @@ enum st_code st_file_list_load(struct st_file_list *r, const char *path, struct 
 static void add_look(struct st_buf *out, const struct st_file_entry *e)
 {
     st_buf_printf(out, "%" PRId64, e->looked_ns);
-    if (e->scope != ST_SCOPE_LOCAL || e->problem != ST_PROBLEM_NONE || e->arrivals[0] != '\0')
-        st_buf_printf(out, " %d %d %" PRIu64 " %s %s", (int)e->scope, (int)e->problem,
-                      e->problem_ms, e->arrivals, e->reason);
+    if (e->scope != ST_SCOPE_LOCAL || e->problem != ST_PROBLEM_NONE || e->arrivals[0] != '\0' ||
+        e->adopted_edits > 0) {
+        st_buf_printf(out, " %d %d %" PRIu64 " %s", (int)e->scope, (int)e->problem, e->problem_ms,
+                      e->arrivals);
+        if (e->adopted_edits > 0)
+            st_buf_printf(out, "j%" PRIu64, e->adopted_edits);
+        st_buf_printf(out, " %s", e->reason);
+    }
     st_buf_printf(out, "\t%s\n", e->path);
 }
 
@@ -322,7 +340,7 @@ enum st_code st_file_list_save(const struct st_file_list *r, const struct st_env
 {
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
     if (!views && st_file_list_has_new_rules(r))
-        st_buf_printf(&out, "strata-files 2\ngit\t%" PRIu64 "\n", r->git_mark);
+        st_buf_printf(&out, "strata-files %d\ngit\t%" PRIu64 "\n", format_of(r), r->git_mark);
     else
         st_buf_printf(&out,
                       "strata-files 1\nstate\t%016" PRIx64 "\t%" PRIu64 "\t%" PRIu64 "\t%" PRIu64

@@ -28,7 +28,8 @@
  * last line  of that text, as "cut" names it (engine/eventual/tracked_text.h)
  *
  * After a stamp or a <directory ns>, these may follow with spaces. Versions before 0.7.0 skip them:
- *   <scope> <problem> <since ms> <arrivals> <reason>
+ *   <scope> <problem> <since ms> <arrivals>[j<adopted edits>] <reason>
+ * A list with a problem that 0.7.0 does not know begins with "strata-files 3".
  *
  * <home>/files has the views, <home>/tracked the rest: version 0.1.0 keeps all in the first, and
  * would write texts of its own into tracked files that it finds there. Its entries move to the
@@ -74,8 +75,10 @@ struct st_file_entry {
     const char *name, *subject; /* view */
     const char *path;           /* relative to the work tree; a directory ends with a slash */
     const char *base, *last;    /* file; never NULL */
-    const char *arrivals;       /* file: see tracked_guess.c; never NULL */
+    const char *arrivals;       /* file: see tracked_guess.h; never NULL */
     const char *reason;         /* for the problem; never NULL */
+    /* file: the edits that `track` recorded as its first text, until another replica saves it */
+    uint64_t adopted_edits;
     uint64_t problem_ms;
     enum st_file_problem problem;
     bool held;      /* file: left as it is until it is edited */

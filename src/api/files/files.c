@@ -405,6 +405,7 @@ static void forget_moved_bases(strata *s)
         if (e->kind == ST_ENTRY_FILE && st_shown_parse(e->base, &base) &&
             (!st_fork_keeps(&s->log, base.at) || st_document_base_moved(s, e))) {
             e->base = e->arrivals = "";
+            e->adopted_edits = 0;
             st_files_changed(s, e);
         }
     }

@@ -187,6 +187,21 @@ void st_files_update_locked(strata *s, unsigned flags);
 /* Records an edit, then writes the file if the shared text differs. ST_VIEW_FORCE also writes a
  * missing file. */
 int st_document_update(strata *s, struct st_file_entry *e, unsigned why);
+
+struct st_document_job {
+    struct st_file_entry *e;
+    unsigned why;
+};
+
+struct st_documents_update {
+    const struct st_document_job *jobs;
+    size_t count;
+    void (*report)(void *arg, const char *path, int code); /* the outcome of a step for one file */
+    void *arg;
+};
+
+/* The same for all files of an update, which are judged together. */
+int st_documents_update(strata *s, const struct st_documents_update *call);
 /* Makes the file's text the shared text. */
 int st_document_take(strata *s, struct st_file_entry *e);
 /* Whether the base of the entry names another text than the file had. A restore of the state does

@@ -9,6 +9,7 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 /* Whether the log has changed since the views were last rendered. */
 static bool state_moved(strata *s, const struct st_file_list *r, struct st_tail *tail)
@@ -59,6 +60,7 @@ static bool entry_dirty(strata *s, unsigned flags, const struct st_file_entry *e
 }
 
 struct work {
+    strata *s;
     unsigned flags;
     bool moved;    /* what the files show may have changed */
     bool log_only; /* and only new records can be the cause */
@@ -73,7 +75,7 @@ static struct work look(strata *s, unsigned flags)
 {
     const struct st_file_list *r = &s->files->registry;
     uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
-    struct work w = {.flags = flags, .beside = beside_of(s, r), .now_ms = now};
+    struct work w = {.s = s, .flags = flags, .beside = beside_of(s, r), .now_ms = now};
     bool aged = now < r->checked_ms || now - r->checked_ms > ST_FILES_BOARD_MS;
     bool beside_moved = w.beside != 0 && (w.beside != r->beside || aged);
     bool log_moved = state_moved(s, r, &w.tail);
@@ -96,9 +98,12 @@ static unsigned why_of(strata *s, const struct work *w, const struct st_file_ent
         why |= ST_VIEW_DIRTY;
     if (is_stale(s, w, e))
         why |= ST_VIEW_STALE;
-    /* A file that is missing from a tracked directory is deleted, or the operator is asked. */
-    if ((w->flags & STRATA_FILES_RENDER) != 0)
-        why |= e->scope == ST_SCOPE_DIRECTORY ? ST_VIEW_STALE : ST_VIEW_STALE | ST_VIEW_FORCE;
+    if ((w->flags & STRATA_FILES_RENDER) == 0)
+        return why;
+
+    /* Only a restored state has files without a base. Other missing files were deleted. */
+    bool is_restored = e->scope != ST_SCOPE_DIRECTORY && e->content != 0 && e->base[0] == '\0';
+    why |= e->kind == ST_ENTRY_VIEW || is_restored ? ST_VIEW_STALE | ST_VIEW_FORCE : ST_VIEW_STALE;
     return why;
 }
 
@@ -109,20 +114,75 @@ static void report(strata *s, struct work *w, const char *subject, int code)
     w->later = w->later || st_files_is_temporary(code) || code == ST_OUTCOME_UNKNOWN;
 }
 
-/* If one file fails, reports that and continues with the others. */
-static void update_entries(strata *s, struct work *w, size_t first)
+static void report_file(void *arg, const char *path, int code)
+{
+    struct work *w = arg;
+    report(w->s, w, path, code);
+}
+
+static bool is_tracked_file(const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_FILE && !e->is_dropped;
+}
+
+/* Files may go on vanishing after the first one is found. Then the update covers those, too. */
+static void add_vanished(strata *s, unsigned *whys)
+{
+    struct st_file_list *r = &s->files->registry;
+    bool any = false;
+    for (size_t i = 0; i < r->count; i++) {
+        r->list[i].has_vanished = whys[i] != 0 && st_entry_has_vanished(s, &r->list[i]);
+        any = any || r->list[i].has_vanished;
+    }
+    if (any)
+        st_vanished_await(s);
+    for (size_t i = 0; any && i < r->count; i++)
+        whys[i] |= r->list[i].has_vanished ? ST_VIEW_DIRTY : 0;
+}
+
+/* `whys` is all zero. Both arrays have room for each entry. */
+static int update_listed(strata *s, struct work *w, size_t first, unsigned *whys,
+                         struct st_document_job *jobs)
 {
     struct st_file_list *r = &s->files->registry;
     for (size_t i = first; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        bool is_view = e->kind == ST_ENTRY_VIEW;
-        bool is_file = e->kind == ST_ENTRY_FILE && !e->is_dropped;
-        unsigned why = is_view || is_file ? why_of(s, w, e) : 0;
+        whys[i] = e->kind == ST_ENTRY_VIEW || is_tracked_file(e) ? why_of(s, w, e) : 0;
         e->has_news = false;
-        if (why != 0)
-            report(s, w, e->path,
-                   is_view ? st_view_update(s, e, why) : st_document_update(s, e, why));
     }
+    if (first == 0 && scans(w->flags))
+        add_vanished(s, whys);
+
+    struct st_documents_update files = {jobs, .report = report_file, .arg = w};
+    for (size_t i = first; i < r->count; i++) {
+        struct st_file_entry *e = &r->list[i];
+        if (whys[i] != 0 && e->kind == ST_ENTRY_VIEW)
+            report(s, w, e->path, st_view_update(s, e, whys[i]));
+        else if (whys[i] != 0)
+            jobs[files.count++] = (struct st_document_job){e, whys[i]};
+    }
+
+    int code = st_documents_update(s, &files);
+    for (size_t i = 0; i < files.count; i++)
+        jobs[i].e->has_vanished = false;
+    return code;
+}
+
+/* If one file fails, reports that and continues with the others. */
+static void update_entries(strata *s, struct work *w, size_t first)
+{
+    size_t count = s->files->registry.count;
+    if (first == count)
+        return;
+
+    unsigned *whys = calloc(count, sizeof *whys);
+    struct st_document_job *jobs = calloc(count, sizeof *jobs);
+    bool has_memory = whys != NULL && jobs != NULL;
+    int code = has_memory ? update_listed(s, w, first, whys, jobs) : st_lib_no_memory(s);
+    report(s, w, "tracked files", code);
+    w->later = w->later || code != STRATA_OK;
+    free(whys);
+    free(jobs);
 }
 
 void st_files_update_locked(strata *s, unsigned flags)
@@ -138,8 +198,6 @@ void st_files_update_locked(strata *s, unsigned flags)
     if (w.moved && st_files_has_tracked(f))
         report(s, &w, "received files", st_file_news_read(s, &news));
     update_entries(s, &w, 0);
-    if (scans(flags))
-        report(s, &w, "missing files", st_vanished_settle(s));
 
     /* A deleted file may be in the way of a received one, so these come last. */
     size_t first_received = r->count;

@@ -38,11 +38,16 @@ enum st_file_problem {
     ST_PROBLEM_NONE,
     ST_PROBLEM_UNSHARED, /* it cannot be recorded or written */
     ST_PROBLEM_RETURNED, /* it was deleted, and is back for an edit that the deletion had not seen */
-    ST_PROBLEM_VANISHED, /* it is missing from a tracked directory, perhaps by accident */
-    ST_PROBLEM_HELD,     /* Git has put another text there */
-    ST_PROBLEM_MISSING,  /* it is deleted only here, and has new edits */
-    ST_PROBLEM_VIEW,     /* it is a view on another replica, which ignores its lines */
-    ST_PROBLEM_FOLDER,   /* a directory cannot be read, or has a name that cannot be shared */
+    ST_PROBLEM_VANISHED,  /* it is missing from a tracked directory, perhaps by accident */
+    ST_PROBLEM_HELD,      /* Git has put another text there */
+    ST_PROBLEM_MISSING,   /* it is deleted only here, and has new edits */
+    ST_PROBLEM_VIEW,      /* it is a view on another replica, which ignores its lines */
+    ST_PROBLEM_FOLDER,    /* a directory cannot be read, or has a name that cannot be shared */
+    ST_PROBLEM_MARKERS,   /* it is on hold for new conflict markers */
+    ST_PROBLEM_OLD_TEXT,  /* it is on hold for an earlier text with its old time */
+    ST_PROBLEM_REWRITTEN, /* it is on hold for a new text during a mass deletion */
+    ST_PROBLEM_COMBINED,  /* a joining replica has added its own text */
+    ST_PROBLEM_OFFERED,   /* a joining replica had lines that were never shared */
     ST_PROBLEM_KINDS
 };
 
@@ -58,6 +63,16 @@ struct st_problem_file {
 /* Visits what the last update of this worktree has found. */
 int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_problem_file *file),
                          void *arg);
+
+struct st_join_lines {
+    struct st_buf replicas; /* the names of those that joined */
+    struct st_buf lines;    /* "+LINE" that the file has with their text, "-LINE" without it */
+};
+
+/* Appends what ST_PROBLEM_COMBINED or ST_PROBLEM_OFFERED is about. `path` is below the root. */
+int st_join_lines(strata *s, const char *path, struct st_join_lines *out);
+/* Answers these items for a file or DIR/, on all replicas. */
+int st_join_answer(strata *s, const char *given, bool with_lines);
 
 /* --- large removals --------------------------------------------------------------------------- */
 

@@ -5,6 +5,10 @@ void st_file_presence_add(struct st_file_presence *out, struct st_str member, ui
 {
     out->has_returned |= st_str_equal(member, ST_STR(ST_PRESENCE_RETURNED));
     out->is_view |= st_str_equal(member, ST_STR(ST_PRESENCE_VIEW));
+    out->is_restored |= st_str_equal(member, ST_STR(ST_PRESENCE_RESTORED));
+    out->is_combined |= st_take_text(&member, ST_PRESENCE_COMBINED);
+    out->has_offer |= st_take_text(&member, ST_PRESENCE_OFFERED);
+    out->creation_count += st_take_text(&member, ST_PRESENCE_ANEW);
 
     uint64_t sum;
     bool is_deletion = st_take_text(&member, ST_PRESENCE_DELETED) && member.n == 16 &&

@@ -6,6 +6,12 @@
  *   deleted <sum>   an author deleted the file while it had the lines whose ids have this sum
  *   returned        an edit undid a deletion, and no operator has confirmed that yet
  *   view            the file is a view on some replica
+ *   restored        an operator has brought the deleted file back
+ *   anew <n>        an edit has created another file with the deleted one's name
+ *   combined <n>    an edit has added the text of a joining replica, and no operator has confirmed that
+ *   offered <n>     an edit has removed such a text again, and no operator has confirmed that
+ *
+ * Such an edit is in its author's records after number <n>, up to the one that adds the member.
  *
  * The file is deleted while its lines are those of a deletion. So a line that the deleting side had
  * not seen brings it back, on each replica and without a further record. A deletion removes no line:
@@ -22,6 +28,10 @@
 #define ST_PRESENCE_DELETED  "deleted "
 #define ST_PRESENCE_RETURNED "returned"
 #define ST_PRESENCE_VIEW     "view"
+#define ST_PRESENCE_RESTORED "restored"
+#define ST_PRESENCE_ANEW     "anew "
+#define ST_PRESENCE_COMBINED "combined "
+#define ST_PRESENCE_OFFERED  "offered "
 
 /* With a replica's id: the attribute whose history has the saves that were not taken as written. */
 #define ST_DOCUMENT_SAVED "saved on "
@@ -31,8 +41,9 @@
 
 struct st_file_presence {
     bool is_written; /* the attribute has an item */
-    bool has_returned, is_view;
-    uint64_t deleted_ms; /* of the latest deletion */
+    bool has_returned, is_view, is_restored, is_combined, has_offer;
+    size_t creation_count; /* members "anew" */
+    uint64_t deleted_ms;   /* of the latest deletion */
     size_t deletion_count;
     uint64_t deletions[ST_DELETIONS_MAX]; /* their sums */
 };

@@ -115,7 +115,7 @@ two_copies() {
     id=${output%%:*}
     try 0 resolve "$id" --seen
     try 0 pending --unseen
-    same "$output" "nothing was overwritten unseen"
+    same "$output" "no unseen changes are listed"
     try 1 resolve "$id" --seen
 }
 

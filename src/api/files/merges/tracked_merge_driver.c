@@ -256,19 +256,14 @@ static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, 
  * stays as it is. */
 static void record_ours(strata *s, const char *path, struct st_str ours)
 {
-    bool held;
     if (st_files_begin(s) != STRATA_OK)
         return;
     const struct st_file_entry *listed = st_files_entry(s, path);
     if (listed != NULL && !listed->held && listed->content != st_checksum(ours.p, ours.n)) {
         struct st_file_entry e = *listed; /* the list stays, too */
         ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &e);
-        if (st_files_path(s, path, t.path) == STRATA_OK &&
-            st_files_read(s, t.path, &t.file, &t.stamp) == STRATA_OK &&
-            st_str_equal(st_buf_str(&t.file), ours) && st_tracked_committed_here(&t) &&
-            st_tracked_read(&t) == STRATA_OK && st_tracked_hold(&t, &held) == STRATA_OK &&
-            t.found && !held)
-            (void)st_tracked_record(&t, ours);
+        if (st_tracked_committed_here(&t))
+            st_tracked_record_committed(&t, ours);
     }
     (void)st_files_end(s, STRATA_OK);
 }
@@ -311,7 +306,7 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     code = st_tracked_read(&t);
     /* If Git rebases or applies a stash, the pulled commit is "ours". */
-    for (int i = 1; code == STRATA_OK && i < 3; i++)
+    for (int i = 1; code == STRATA_OK && i < 3 && st_tracked_was_pulled(&t); i++)
         code = st_tracked_ask(&t, sides[i]);
     if (code == STRATA_OK)
         code = st_tracked_reconcile(&t);

@@ -44,6 +44,21 @@ bool st_tracked_caller_may_track(const struct st_tracked *t)
     return !st_job_note_of_caller(t->s->log.dir, t->s->agent, &job);
 }
 
+bool st_tracked_is_adopted(const struct st_tracked *t)
+{
+    return t->s->files->is_adopting && t->e->content == 0 && t->e->base[0] == '\0';
+}
+
+enum st_file_problem st_entry_hold(const struct st_file_entry *e)
+{
+    if (!e->held)
+        return ST_PROBLEM_NONE;
+
+    bool has_own_reason = e->problem == ST_PROBLEM_MARKERS || e->problem == ST_PROBLEM_OLD_TEXT ||
+                          e->problem == ST_PROBLEM_REWRITTEN;
+    return has_own_reason ? e->problem : ST_PROBLEM_HELD;
+}
+
 /* --- what a file shows ------------------------------------------------------------------------ */
 
 /* "<edits>:<form>:<dot>" */

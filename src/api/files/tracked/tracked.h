@@ -38,9 +38,8 @@ struct st_tracked {
     bool failed;            /* memory ran out while they were collected */
     const char *author;
     struct st_file_writer writer;
-    bool is_refused; /* the file is no text that can be recorded */
-    bool merged;     /* Git may have put lines of others into it */
-    bool found;      /* the file's text comes from a commit */
+    bool is_refused;  /* the file is no text that can be recorded */
+    bool is_from_git; /* Git may have merged the save */
     /* The text as it is now; read anew by st_tracked_read(). */
     struct st_document text;
     struct st_shown now;
@@ -76,14 +75,37 @@ int st_tracked_shows(struct st_tracked *t, const struct st_shown *shown,
                      const struct st_line_id *last);
 /* An agent of `run` may not run `strata track`, so no notice may advise that. */
 bool st_tracked_caller_may_track(const struct st_tracked *t);
+/* Whether `track` is adding this file, which was there before. */
+bool st_tracked_is_adopted(const struct st_tracked *t);
+/* Why the file is on hold; ST_PROBLEM_NONE: it is not. */
+enum st_file_problem st_entry_hold(const struct st_file_entry *e);
 /* What the file shows. False: that is not known. */
 bool st_tracked_base(struct st_tracked *t, struct st_shown *out);
 
 /* --- tracked_update.c ------------------------------------------------------------------------- */
 
-/* Records an edit, and writes the file. `restore`: also writes a missing or held file. `take`: even
- * a text from Git is an edit. */
-int st_tracked_update(struct st_tracked *t, bool restore, bool take);
+enum st_file_request {
+    ST_REQUEST_NONE,
+    ST_REQUEST_RESTORE, /* the operator wants the shared text in the file */
+    ST_REQUEST_TAKE,    /* the operator wants the file's text shared */
+    ST_REQUEST_RECORD,  /* the text is no longer on disk, so it cannot be put on hold */
+};
+
+/* Updates one file by itself. Leaves t->text up to date. */
+int st_tracked_update(struct st_tracked *t, enum st_file_request request);
+/* Records a text that was in the file until Strata replaced it. Needs t->text. */
+int st_tracked_record_displaced(struct st_tracked *t, struct st_str file);
+/* Records the file if it has this text, HEAD has it too, and it is an edit. Does not write it. */
+void st_tracked_record_committed(struct st_tracked *t, struct st_str file);
+
+/* --- tracked_show.c --------------------------------------------------------------------------- */
+
+/* Ends a hold, and gives the file the shared text, or removes it. Needs t->text and t->file. */
+int st_tracked_show(struct st_tracked *t, bool is_missing);
+/* The part of that which writes. */
+int st_tracked_write_file(struct st_tracked *t, bool missing);
+/* Drops the entry. */
+void st_tracked_forget(struct st_tracked *t);
 /* Whether a directory has taken the name of a file in a tracked directory. That file is missing. */
 bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e);
 
@@ -91,13 +113,6 @@ bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e);
 
 /* Refuses what a tracked file cannot have. The error calls the text `path`. */
 int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text);
-/* After a restore, the file may show records that only Git still has. Receives them. If that fails,
- * the edit has to wait: it would add their lines a second time. */
-int st_tracked_receive_restored(struct st_tracked *t);
-/* Records `file` as the next text, without a merge or a guess. */
-int st_tracked_record_exactly(struct st_tracked *t, struct st_str file);
-/* Records the changes in `file` as an edit. */
-int st_tracked_record(struct st_tracked *t, struct st_str file);
 /* Collects an operation of the author on the file. `op` points into `text`. */
 void st_tracked_add(struct st_tracked *t, struct st_op op, const struct st_buf *text);
 /* Collects the operation that gives the file another form. */
@@ -114,8 +129,12 @@ bool st_tracked_was_created(const struct st_tracked *t);
 bool st_tracked_is_deleted(const struct st_tracked *t);
 /* What an operator has to know of a file that is not deleted. */
 enum st_file_problem st_tracked_presence_problem(const struct st_tracked *t);
+/* The same, or else the pending item of a join. */
+enum st_file_problem st_tracked_shared_problem(const struct st_tracked *t);
 /* Collects the operation that creates the file, or restores it. */
 void st_tracked_create(struct st_tracked *t);
+/* The same for a new file with the name of a deleted one. Collect its edit first. */
+void st_tracked_create_anew(struct st_tracked *t);
 /* The same for an edit of a file that was deleted elsewhere. Otherwise a later edit could return to
  * the deleted lines, and the file would go. */
 void st_tracked_undo_deletions(struct st_tracked *t);
@@ -123,10 +142,24 @@ void st_tracked_undo_deletions(struct st_tracked *t);
 int st_document_keep(strata *s, struct st_file_entry *e, bool *changed);
 /* Records that the missing file was deleted, as it last showed. */
 int st_document_delete(strata *s, struct st_file_entry *e);
+/* The same; needs t->text. */
+int st_tracked_delete(struct st_tracked *t);
 /* Tells the replicas that share this path as a plain file. */
 int st_document_announce_view(strata *s, const char *path, bool is_view);
 
+/* --- tracked_notes.c -------------------------------------------------------------------------- */
+
+/* Collects the member of the presence that names the collected edit. */
+void st_tracked_note_edit(struct st_tracked *t, const char *kind);
+/* Collects the removal of such a member, if it names the latest edit. */
+void st_tracked_drop_own_note(struct st_tracked *t, const char *kind);
+/* If several replicas have created or restored a deleted file, records that it has all their lines. */
+int st_tracked_settle_creations(struct st_tracked *t);
+
 /* --- tracked_problems.c ----------------------------------------------------------------------- */
+
+/* The list stores it, and so tells a mass deletion from other missing files. */
+#define ST_REASON_MASS_DELETION "that is over half of its files"
 
 /* Copies the reason. */
 void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_problem problem,
@@ -173,12 +206,8 @@ bool st_tracked_knows(const struct st_tracked *t, struct st_str text);
 
 /* --- tracked_git.c ---------------------------------------------------------------------------- */
 
-/* If Git has put t->file there and it is not an edit, holds the file. */
-int st_tracked_hold(struct st_tracked *t, bool *held);
-/* Whether t->file is an earlier text of a deleted file, and not a new file. That is so if it was there
- * before `track`, or if Git has brought it. Holds it if that may be on purpose, as with a checkout. */
-int st_tracked_find_leftover(struct st_tracked *t, bool *is_leftover);
-
+/* Whether a pull may have changed the file since it was last looked at. */
+bool st_tracked_was_pulled(const struct st_tracked *t);
 /* Whether HEAD last moved by `git commit`, and the merge has no autostash. Otherwise lines that the
  * file lacks may be in a stash: no author has removed them. */
 bool st_tracked_committed_here(const struct st_tracked *t);

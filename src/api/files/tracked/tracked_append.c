@@ -5,7 +5,7 @@
  * Usually the file is current and unedited. Then the work tree's list names the last line, and
  * there is no need to read the shared lines or to rewrite the file.
  */
-#include "api/files/tracked/tracked.h"
+#include "api/files/tracked/tracked_observe.h"
 
 static int record(struct st_tracked *t, struct st_line_place end, struct st_str lines)
 {
@@ -64,7 +64,7 @@ static int show_lines(struct st_tracked *t, struct st_str lines)
         return code;
     if (t->now.edits != before.edits + 1 || t->now.form != before.form ||
         st_run_id_compare(t->now.latest.id, before.latest.id) == 0 || !add_to_file(t, lines))
-        return st_tracked_update(t, true, false);
+        return st_tracked_update(t, ST_REQUEST_RESTORE);
     /* The file shows this now; what an editor has put there meanwhile is an edit of it. */
     struct st_line_id last = {t->now.latest.id, 0};
     for (size_t i = 0; i < lines.n; i++)
@@ -75,8 +75,40 @@ static int show_lines(struct st_tracked *t, struct st_str lines)
     if (st_tracked_is_as_left(t))
         st_files_looked(t->s, t->e, &t->stamp, st_buf_str(&t->file));
     else if (code == STRATA_OK)
-        code = st_tracked_update(t, true, false);
+        code = st_tracked_update(t, ST_REQUEST_RESTORE);
     return code;
+}
+
+/* The line begins a new file, and does not bring back the deleted one. */
+static int create_with(struct st_tracked *t, struct st_str lines)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_buf_add_str(&text, lines);
+    st_buf_add_char(&text, '\n');
+    if (text.failed)
+        return st_lib_no_memory(t->s);
+
+    if (t->s->agent[0] != '\0')
+        t->author = t->s->agent;
+    struct st_file_order order = {ST_ACTION_CREATE,
+                                  .base = {ST_BASE_CURRENT, .form = t->now.form, .is_known = true}};
+    int code = st_tracked_record_order(t, st_buf_str(&text), &order, NULL);
+    return code == STRATA_OK ? st_files_flush(t->s) : code;
+}
+
+/* A text that awaits the operator's answer stays. The line goes both there and into the shared text. */
+static int append_while_held(struct st_tracked *t, struct st_str lines)
+{
+    int code = record(t, st_tracked_last(t), lines);
+    if (code != STRATA_OK)
+        return code;
+    (void)add_to_file(t, lines);
+    return st_tracked_update(t, ST_REQUEST_NONE);
+}
+
+static bool awaits_answer(const struct st_file_entry *e)
+{
+    return st_entry_hold(e) == ST_PROBLEM_MARKERS || st_entry_hold(e) == ST_PROBLEM_REWRITTEN;
 }
 
 static int append(struct st_tracked *t, struct st_str lines)
@@ -90,11 +122,16 @@ static int append(struct st_tracked *t, struct st_str lines)
         return code == STRATA_OK ? show_lines(t, lines) : code;
     }
     if (code == STRATA_OK)
-        code = st_tracked_update(t, true, false);
-    if (code == STRATA_OK)
-        code = record(t, st_tracked_last(t), lines);
-    t->e->is_dropped &= code != STRATA_OK; /* the line brings back a file that was just deleted */
-    return code == STRATA_OK ? st_tracked_update(t, true, false) : code;
+        code = st_tracked_update(t, awaits_answer(t->e) ? ST_REQUEST_NONE : ST_REQUEST_RESTORE);
+    if (code != STRATA_OK)
+        return code;
+    if (awaits_answer(t->e))
+        return append_while_held(t, lines);
+
+    bool is_deleted = t->e->scope == ST_SCOPE_DIRECTORY && st_tracked_is_deleted(t);
+    code = is_deleted ? create_with(t, lines) : record(t, st_tracked_last(t), lines);
+    t->e->is_dropped &= code != STRATA_OK; /* the update had found no such file */
+    return code == STRATA_OK ? st_tracked_update(t, ST_REQUEST_RESTORE) : code;
 }
 
 /* The lines get the endings of the file, whatever they came with. */

@@ -1,10 +1,4 @@
-/*
- * tracked_base.c - finds the writer of a save, and the text that it had, from the file's marks.
- *
- *   a hook has announced a whole text   the agent's last read, with its own edits since
- *   a hook has announced a patch        the text on disk
- *   `track --seen`                      the marked text that the save is closest to
- */
+/* tracked_base.c - reads the base that an order names, with the later lines that its writer had too. */
 #include "api/files/tracked/tracked_base.h"
 
 #include "api/files/merges/tracked_merge.h"
@@ -12,15 +6,8 @@
 #include "base/util/hash_map.h"
 #include "engine/markdown/text_edit.h"
 #include "engine/merge/json_scan.h"
-#include "engine/merge/line_merge.h"
 
-#include <stdio.h>
 #include <stdlib.h>
-
-/* An agent that has not saved this long after `track --seen` has probably only read. */
-#define SEEN_MS (60u * 60 * 1000)
-/* A tool writes within this time after its hook, unless the call is denied or awaits an approval. */
-#define ANNOUNCED_MS (60u * 1000)
 
 /* --- later edits that the writer knew --------------------------------------------------------- */
 
@@ -51,15 +38,19 @@ static bool apply_known_cuts(struct st_document *base, bool *known, uint64_t las
     return has_grown;
 }
 
-/* `mark` has the writer's own edits, and may be NULL. */
-static int complete(const struct st_new_save *save, struct st_document *base,
-                    const struct st_file_mark *mark)
+/* Adds the later lines that the save has too, or has moved to another file, and the writer's own. Takes
+ * out the lines that those replaced. */
+static int complete(struct st_new_save *save)
 {
     struct st_tracked *t = save->t;
+    struct st_document *base = &save->base;
+    const struct st_file_mark *mark = save->order->base.own_edits;
+    struct st_str moved = st_buf_str(&save->order->moved);
     uint64_t last = t->now.edits;
     if (base->edits >= last || base->run_count == 0)
         return STRATA_OK;
-    if (st_edit_complete(base, &t->text, st_buf_str(&save->lines), true) != ST_OK)
+    if (st_edit_complete(base, &t->text, st_buf_str(&save->lines), true) != ST_OK ||
+        (moved.n > 0 && st_edit_complete(base, &t->text, moved, false) != ST_OK))
         return st_lib_no_memory(t->s);
 
     bool *known = calloc(last + 1, sizeof *known);
@@ -83,43 +74,22 @@ static int complete(const struct st_new_save *save, struct st_document *base,
     return STRATA_OK;
 }
 
-int st_new_save_complete(const struct st_new_save *save, struct st_document *base)
-{
-    return complete(save, base, NULL);
-}
-
-/* --- a marked text as the base ---------------------------------------------------------------- */
-
-/* How many lines only one of the save and the text after so many edits has. */
-static int distance_to(const struct st_new_save *save, uint64_t edits, size_t *distance)
-{
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    struct st_str saved = st_buf_str(&save->lines);
-    int code = st_tracked_file_at(save->t, edits, 0, &text);
-    size_t *match = NULL, count = st_line_count(st_buf_str(&text));
-    if (code == STRATA_OK && st_lines_match(st_buf_str(&text), saved, &match) != ST_OK)
-        code = st_lib_no_memory(save->t->s);
-
-    *distance = count + st_line_count(saved);
-    for (size_t i = 0; code == STRATA_OK && i < count; i++)
-        *distance -= match[i] != ST_NO_LINE ? 2 : 0;
-    free(match);
-    return code;
-}
+/* --- a marked text ---------------------------------------------------------------------------- */
 
 struct staleness {
     bool keeps_lines; /* the file showed lines that the base lacks */
     bool drops_lines; /* the save has lines of the base that the file did not show any more */
 };
 
-static int measure_staleness(const struct st_new_save *save, struct staleness *out)
+static int measure_staleness(const struct st_new_save *save, uint64_t shown_edits,
+                             struct staleness *out)
 {
     struct st_map saved = {0};
     for (struct st_str rest = st_buf_str(&save->lines); rest.n > 0;)
         *st_map_at(&saved, 0, st_take_until(&rest, '\n')) = 1;
 
     ST_AUTO(st_document_release) struct st_document shown = {0};
-    int code = st_tracked_read_at(save->t, save->shown.edits, &shown);
+    int code = st_tracked_read_at(save->t, shown_edits, &shown);
     for (size_t i = 0; code == STRATA_OK && i < save->base.run_count; i++) {
         const struct st_run *r = &save->base.runs[i], *then = st_document_run(&shown, r->id);
         for (uint32_t k = 0; then != NULL && r->edit <= shown.edits && k < r->line_count; k++) {
@@ -159,152 +129,109 @@ static int replay_own_json(struct st_new_save *save, uint64_t read, const struct
     return code;
 }
 
-/* `is_certain`: the save is known to be that of the mark's agent. */
-static int take_base(struct st_new_save *save, const struct st_shown *had,
-                     const struct st_file_mark *mark, bool is_certain)
+static int complete_marked(struct st_new_save *save)
 {
-    save->has_marked_base = true;
-    save->base_form = mark != NULL && mark->own_count > 0 ? save->shown.form : had->form;
-    int code = st_tracked_read_at(save->t, had->edits, &save->base);
-    if (code == STRATA_OK)
-        code = complete(save, &save->base, mark);
-
+    const struct st_save_base *base = &save->order->base;
+    struct st_shown shown;
     struct staleness stale = {0};
-    if (code == STRATA_OK && had->edits < save->shown.edits)
-        code = measure_staleness(save, &stale);
+    int code = complete(save);
+    if (code == STRATA_OK && st_tracked_base(save->t, &shown) && base->edits < shown.edits)
+        code = measure_staleness(save, shown.edits, &stale);
 
-    bool replays = st_tracked_is_json(save->t) && mark != NULL && mark->own_count > 0;
-    if (code == STRATA_OK && replays)
-        code = replay_own_json(save, had->edits, mark);
+    bool has_own_edits = base->own_edits != NULL && base->own_edits->own_count > 0;
+    if (code == STRATA_OK && has_own_edits && st_tracked_is_json(save->t))
+        code = replay_own_json(save, base->edits, base->own_edits);
+
     if (stale.drops_lines)
-        save->reason = "the save had lines that another writer had changed or removed since they "
-                       "were read; that change stays";
-    else if (stale.keeps_lines && !is_certain)
-        save->reason = "the save lacked lines that came after a marked read; they were kept";
+        save->doubt = "the save had lines that another writer had changed or removed since they "
+                      "were read; that change stays";
+    else if (stale.keeps_lines && !base->is_certain)
+        save->doubt = "the save lacked lines that came after a marked read; they were kept";
     return code;
 }
 
-static void name_writer(struct st_tracked *t, const struct st_file_mark *mark)
-{
-    snprintf(t->writer.agent, sizeof t->writer.agent, "%s", mark->agent);
-    t->writer.is_announced = st_file_mark_is_of_call(mark);
-    t->author = t->writer.agent;
-}
+/* --- an unmarked text ------------------------------------------------------------------------- */
 
-/* --- hooks ------------------------------------------------------------------------------------ */
-
-/* A call can be denied after its hook, so an announcement lapses, unless it has this very text. */
-static const struct st_file_mark *find_announcement(const struct st_new_save *save,
-                                                    const struct st_file_marks *marks,
-                                                    bool *is_certain)
+static bool has_removed_line(const struct st_run *r, struct st_str text)
 {
-    const struct st_file_mark *latest = NULL;
-    size_t count = 0;
-    *is_certain = true;
-    for (const struct st_file_mark *m = marks->list; m < marks->list + marks->count; m++) {
-        if (m->kind != ST_MARK_WHOLE && m->kind != ST_MARK_PATCH)
-            continue;
-        if (m->coming == save->t->writer.content)
-            return m;
-        if (m->time_ms + ANNOUNCED_MS < save->time_ms)
-            continue;
-        count++;
-        if (latest == NULL || m->time_ms >= latest->time_ms)
-            latest = m;
+    for (uint32_t k = 0; k < r->line_count; k++) {
+        struct st_str line = st_run_line(r, k);
+        if (r->states[k] != ST_LINE_SHOWN && line.n > 0 &&
+            memmem(text.p, text.n, line.p, line.n) != NULL)
+            return true;
     }
-    *is_certain = count == 1 && latest->coming == 0;
-    return latest;
+    return false;
 }
 
-/* The tool reads the file after its hook. Strata may have replaced the file before that, or after. */
-static int take_patch_base(struct st_new_save *save, const struct st_file_mark *patch)
+/* After a restore the file may show any text between the base and now, with edits that are lost. So
+ * each line that came since the base is known: also a part of a run, and one that is removed by
+ * now. */
+static int complete_restored(struct st_tracked *t, struct st_document *base, struct st_str text)
 {
-    struct st_shown at_hook;
-    size_t to_hook = 0, to_shown = 0;
-    int code = STRATA_OK;
-    if (st_file_mark_shown(save->t, patch, &at_hook) && at_hook.edits < save->shown.edits) {
-        code = distance_to(save, at_hook.edits, &to_hook);
-        if (code == STRATA_OK)
-            code = distance_to(save, save->shown.edits, &to_shown);
-    }
-    bool is_stale = to_hook > 0 && to_hook <= to_shown;
-    const struct st_shown *had = is_stale ? &at_hook : &save->shown;
-    return code == STRATA_OK ? take_base(save, had, NULL, false) : code;
-}
-
-static int take_announced_base(struct st_new_save *save, struct st_file_marks *marks,
-                               const struct st_file_mark *write, bool is_certain)
-{
-    if (write->kind == ST_MARK_PATCH)
-        return save->is_shown_known ? take_patch_base(save, write) : STRATA_OK;
-
-    struct st_shown had;
-    const struct st_file_mark *read = st_file_marks_find(marks, write->agent, false);
-    save->is_blind = read == NULL || !st_file_mark_shown(save->t, read, &had);
-    if (save->is_blind)
-        return STRATA_OK;
-    return take_base(save, &had, read, is_certain && read->kind != ST_MARK_RACED);
-}
-
-/* --- `track --seen` --------------------------------------------------------------------------- */
-
-/* Any process may record the save, so the text has to tell whose it is. */
-static int take_closest_base(struct st_new_save *save, const struct st_file_marks *marks)
-{
-    const struct st_file_mark *best = NULL;
-    struct st_shown best_shown = {0};
-    size_t best_distance = 0, tied = 0;
-    int code = distance_to(save, save->shown.edits, &best_distance);
-    for (size_t i = 0; code == STRATA_OK && i < marks->count; i++) {
-        const struct st_file_mark *mark = &marks->list[i];
-        struct st_shown had;
-        if (mark->kind != ST_MARK_SEEN || mark->time_ms + SEEN_MS < save->time_ms ||
-            !st_file_mark_shown(save->t, mark, &had))
+    int code =
+        st_edit_complete(base, &t->text, text, false) == ST_OK ? STRATA_OK : st_lib_no_memory(t->s);
+    for (size_t i = 0; code == STRATA_OK && i < t->text.run_count; i++) {
+        const struct st_run *r = &t->text.runs[i];
+        ST_AUTO(st_document_release) struct st_document then = {0};
+        if (r->edit <= base->edits || !has_removed_line(r, text))
             continue;
-
-        /* No agent saves a text as it has read it: such a save sets a later change back. */
-        size_t distance;
-        code = distance_to(save, had.edits, &distance);
-        if (distance == 0 || distance > best_distance)
-            continue;
-
-        tied = distance == best_distance ? tied + 1 : 1;
-        if (tied == 1 || had.edits < best_shown.edits) {
-            best = mark;
-            best_shown = had;
-            best_distance = distance;
-        }
+        code = st_tracked_read_at(t, r->edit, &then);
+        if (code == STRATA_OK && st_edit_complete(base, &then, text, false) != ST_OK)
+            code = st_lib_no_memory(t->s);
     }
-    if (code != STRATA_OK || best == NULL)
-        return code;
-
-    if (tied == 1)
-        name_writer(save->t, best);
-    return take_base(save, &best_shown, NULL, false);
+    return code;
 }
 
-int st_new_save_read_marks(struct st_new_save *save)
+/* A merge in Git may put the later lines of others anywhere. That is no edit. */
+static int leave_out_merged(struct st_new_save *save)
 {
     struct st_tracked *t = save->t;
-    struct st_file_marks marks;
-    st_file_marks_load(t->s, t->e->path, &marks);
-    if (marks.count == 0)
-        return STRATA_OK;
+    size_t size = save->lines.n;
+    if (st_edit_complete(&save->base, &t->text, st_buf_str(&save->lines), true) != ST_OK ||
+        st_edit_leave_out(&save->base, &save->lines) != ST_OK)
+        return st_lib_no_memory(t->s);
 
-    bool is_certain;
-    const struct st_file_mark *write = find_announcement(save, &marks, &is_certain);
-    if (write != NULL) {
-        name_writer(t, write);
-        return take_announced_base(save, &marks, write, is_certain);
-    }
+    /* If a commit has the text, Git keeps it. */
+    if (save->lines.n != size && (!save->order->base.is_committed || st_tracked_committed_here(t)))
+        save->doubt =
+            "some lines seemed to come from a Git merge, and were not added a second time";
+    return STRATA_OK;
+}
 
-    /* An agent that has marked a read, and whose own command finds the save, is its writer. */
-    struct st_shown had;
-    const struct st_file_mark *own = st_file_marks_find(&marks, t->s->agent, false);
-    bool has_marked = own != NULL && (own->kind == ST_MARK_SEEN || own->kind == ST_MARK_SPENT);
-    if (has_marked && st_file_mark_shown(t, own, &had)) {
-        name_writer(t, own);
-        return take_base(save, &had, NULL, false);
+static void hide_unseen_additions(struct st_document *base, const struct st_guess *guess)
+{
+    for (size_t i = 0; i < guess->count; i++) {
+        const struct st_run *r = st_document_run(base, guess->runs[i].id);
+        if (r == NULL || !guess->runs[i].is_kept)
+            continue;
+        for (uint32_t twin = r->first_twin; twin != ST_NO_RUN; twin = base->runs[twin].next_twin)
+            memset(base->runs[twin].states, ST_LINE_GONE, r->line_count);
     }
-    return save->is_shown_known ? take_closest_base(save, &marks) : STRATA_OK;
+    if (guess->keeps_lines)
+        st_document_order(base);
+}
+
+int st_new_save_read_base(struct st_new_save *save, struct st_document *shown)
+{
+    struct st_tracked *t = save->t;
+    const struct st_save_base *base = &save->order->base;
+    uint64_t edits = base->kind == ST_BASE_CURRENT ? t->now.edits : base->edits;
+    int code = STRATA_OK;
+    if (shown != NULL && shown->run_count > 0 && shown->edits == edits && edits == t->now.edits) {
+        save->base = *shown;
+        *shown = (struct st_document){0};
+    } else {
+        code = st_tracked_read_at(t, edits, &save->base);
+    }
+    bool is_exact = base->kind == ST_BASE_NONE || base->kind == ST_BASE_CURRENT ||
+                    base->kind == ST_BASE_EARLIER;
+    if (code != STRATA_OK || is_exact)
+        return code;
+
+    hide_unseen_additions(&save->base, &save->order->guess);
+    if (base->kind == ST_BASE_MARKED)
+        return complete_marked(save);
+    if (base->kind == ST_BASE_RESTORED)
+        return complete_restored(t, &save->base, st_buf_str(&save->lines));
+    return base->is_merged && !st_tracked_is_json(t) ? leave_out_merged(save) : complete(save);
 }

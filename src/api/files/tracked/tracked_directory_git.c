@@ -1,6 +1,7 @@
 /* tracked_directory_git.c - what tracked directories and patterns ask of Git. */
 #include "api/files/tracked/tracked_rules.h"
 
+#include "api/files/tracked/tracked_observe.h"
 #include "base/git/git.h"
 #include "base/util/hash_map.h"
 
@@ -165,6 +166,40 @@ bool st_git_index_paths(strata *s, struct st_buf *out)
     const char *const args[] = {"ls-files", "-z", NULL};
     struct st_git_call call = {args, .out = out};
     return run_git(s, &call) == STRATA_OK;
+}
+
+static struct st_str folder_of(struct st_str path)
+{
+    while (path.n > 0 && path.p[path.n - 1] != '/')
+        path.n--;
+    return path;
+}
+
+/* With the last committed file of a folder, Git also removes the ignored ones. */
+int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count)
+{
+    if (git_file_stamp(s, "info/sparse-checkout").inode == 0)
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf index = st_buf_new();
+    const char *const args[] = {"ls-files", "-t", "-z", NULL};
+    int code = run_git(s, &(struct st_git_call){args, .out = &index});
+
+    enum { SKIPPED = 1, CHECKED_OUT = 2 };
+    struct st_map states = {0};
+    for (struct st_str rest = st_buf_str(&index); code == STRATA_OK && rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        size_t state = st_str_equal(st_take_until(&path, ' '), ST_STR("S")) ? SKIPPED : CHECKED_OUT;
+        *st_map_at(&states, 0, path) = state;
+        *st_map_at(&states, 0, folder_of(path)) |= state;
+    }
+
+    for (struct st_file_facts *f = files; f < files + count; f++) {
+        struct st_str path = st_str_of(f->path);
+        f->git.is_sparse = st_map_get(&states, 0, path) == SKIPPED ||
+                           st_map_get(&states, 0, folder_of(path)) == SKIPPED;
+    }
+    return st_map_release(&states) ? code : st_lib_no_memory(s);
 }
 
 static bool has_git_records(const strata *s)

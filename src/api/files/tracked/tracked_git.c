@@ -1,29 +1,13 @@
 /*
- * tracked_git.c - recognises a text that a checkout, reset, stash or rebase has put into a tracked
- * file.
+ * tracked_git.c - asks Git what it has done to a tracked file: see struct st_git_facts.
  *
- * Such a text is not an edit. It lacks lines because they came later or on another branch; no
- * author removed them. So the file is left alone ("held") until it is edited. A file is held if all
- * of this is true:
- *
- * - Git's index has the file's current times, and HEAD has its text. If an author types an earlier
- *   text again, the times differ.
- *
- * - The text that the file showed before is not in its history up to HEAD. A commit on top of that
- *   text is an edit, even a revert.
- *
- * - The new text is an earlier shared text, or was committed before the shown text was written, or
- *   the shown text was committed elsewhere. None of this holds for an edit that was committed
- *   before Strata saw it.
- *
- * - No commit has taken the text from the file since it was written. That would make it an edit.
- *
- * A file with an unresolved merge is held too. If Git cannot answer, the file waits, because
- * recording it could remove lines on every replica.
+ * Git has written a file if its index has the file's current times, and HEAD has its text. If an author
+ * types an earlier text again, the times differ.
  */
-#include "api/files/tracked/tracked_rules.h"
+#include "api/files/tracked/tracked_observe.h"
 
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/tracked_rules.h"
 #include "base/git/git.h"
 
 #include <stdio.h>
@@ -110,15 +94,6 @@ bool st_git_has_unchanged(strata *s, const char *path)
     return st_git_ask_args(&q.git, NULL, same);
 }
 
-static bool has_marker(struct st_str text)
-{
-    struct st_str line;
-    while (st_line_next(&text, &line))
-        if (line.n >= 8 && memcmp(line.p, "<<<<<<< ", 8) == 0)
-            return true;
-    return false;
-}
-
 static bool is_unmerged(struct question *q)
 {
     char stages[4 * ST_PATH_SIZE]; /* up to three lines, each with the quoted path */
@@ -160,43 +135,6 @@ static bool is_older(struct question *q, uint64_t time_ms)
            strtoull(seconds, NULL, 10) < time_ms / 1000;
 }
 
-/* `shown`: what the file had, since time_ms. */
-static bool is_no_edit(struct question *q, struct st_str shown, uint64_t time_ms, bool known)
-{
-    char id[ST_OBJECT_ID_SIZE];
-    return object_of(q, shown, id) && !is_in_history(q, id) &&
-           (known || is_older(q, time_ms) || is_known_to_git(q, id));
-}
-
-static int hold(struct st_tracked *t, uint64_t known)
-{
-    struct st_shown shown = {.edits = known, .form = t->now.form, .at = t->now.at};
-    t->e->held = true;
-    t->e->base = "";
-    st_files_changed(t->s, t->e);
-    const char *path = t->e->path;
-    if (st_tracked_caller_may_track(t))
-        st_lib_notice(t->s,
-                      "%s has %s, written by Git: the file stays unchanged, and no shared line is "
-                      "removed; `strata track %s` writes the shared text, `strata track --take %s` "
-                      "shares this one instead",
-                      path, known != 0 ? "an older text" : "a text of another commit", path, path);
-    return known != 0 ? st_tracked_shows(t, &shown, NULL) : STRATA_OK;
-}
-
-/* The text that the file showed before, and when it got it. */
-static int read_shown(struct st_tracked *t, struct st_buf *out, uint64_t *time_ms)
-{
-    struct st_shown shown;
-    if (!st_tracked_base(t, &shown))
-        shown = t->now;
-    *time_ms = 0;
-    for (size_t i = 0; i < t->text.run_count; i++)
-        if (t->text.runs[i].edit <= shown.edits && t->text.runs[i].time.ms > *time_ms)
-            *time_ms = t->text.runs[i].time.ms;
-    return st_tracked_file_at(t, shown.edits, shown.form, out);
-}
-
 /* Whether the newest entry of the reflog begins so. `command` has six letters at most. */
 static bool last_moved_by(struct question *q, const char *command)
 {
@@ -218,73 +156,107 @@ static bool was_just_committed(const struct st_tracked *t, struct question *q)
            prints_line(q, args, name, sizeof name);
 }
 
-static bool has_git_brought(const struct st_tracked *t, struct question *q)
+/* Whether Git has written this file of its own since the tracked file was looked at. */
+static bool has_git_written(const struct st_tracked *t, const char *name)
+{
+    char path[ST_PATH_SIZE];
+    return st_find_git_file(t->s->files->root, name, path) && st_exists(path) &&
+           st_file_mtime_ns(path) + ST_STAMP_GRAIN_NS > t->e->looked_ns;
+}
+
+/* A fetch alone changes no file. Whatever does, writes the index. */
+bool st_tracked_was_pulled(const struct st_tracked *t)
+{
+    return has_git_written(t, "FETCH_HEAD") &&
+           (has_git_written(t, "index") || has_git_written(t, "index.lock") ||
+            has_git_written(t, "ORIG_HEAD"));
+}
+
+/* --- the facts -------------------------------------------------------------------------------- */
+
+static void observe_namesake(const struct st_tracked *t, struct question *q,
+                             struct st_git_facts *git)
 {
     if (!index_is_newer(t) || !st_git_head_moved(t->s))
-        return false;
-    return is_unmerged(q) || (is_as_committed(q) && !was_just_committed(t, q));
+        return;
+
+    git->is_unmerged = is_unmerged(q);
+    git->has_written = !git->is_unmerged && is_as_committed(q);
+    git->was_just_committed = git->has_written && was_just_committed(t, q);
+    if (!git->is_unmerged && !git->has_written)
+        return;
+
+    git->is_older = is_older(q, t->presence.deleted_ms + 1000); /* Git counts whole seconds */
+    git->was_pulled = last_moved_by(q, "pull") && !st_git_is_merging(t->s);
 }
 
-int st_tracked_find_leftover(struct st_tracked *t, bool *is_leftover)
+static uint64_t time_of_text(const struct st_document *d, uint64_t edits)
 {
-    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
-    uint64_t known = 0;
-    (void)st_form_take_off(st_buf_str(&t->file), &lines);
-    int code =
-        lines.failed ? st_lib_no_memory(t->s) : st_tracked_find(t, st_buf_str(&lines), &known);
+    uint64_t time_ms = 0;
+    for (size_t i = 0; i < d->run_count; i++)
+        if (d->runs[i].edit <= edits && d->runs[i].time.ms > time_ms)
+            time_ms = d->runs[i].time.ms;
+    return time_ms;
+}
+
+static int observe_commit(struct st_tracked *t, struct question *q, struct st_str file,
+                          struct st_file_facts *f)
+{
+    ST_AUTO(st_buf_release) struct st_buf was = st_buf_new();
+    struct st_shown shown = f->has_shown ? f->shown : t->now;
+    char id[ST_OBJECT_ID_SIZE];
+    int code = st_tracked_file_at(t, shown.edits, shown.form, &was);
     if (code != STRATA_OK)
         return code;
 
-    bool is_recorded =
-        known != 0 || t->file.n == 0 || st_tracked_was_saved(t, st_buf_str(&lines), 0);
-    struct question q;
-    *is_leftover = is_recorded && t->s->files->is_adopting;
-    if (*is_leftover || !begin(&q, t->s, t->e->path))
+    struct st_git_facts *git = &f->git;
+    git->follows_shown = st_str_equal(st_buf_str(&was), file) ||
+                         !object_of(q, st_buf_str(&was), id) || is_in_history(q, id);
+    if (git->follows_shown)
         return STRATA_OK;
-    if (!has_git_brought(t, &q))
-        return check_answered(t, &q);
 
-    /* Commits often lag behind the records. Git counts whole seconds. */
-    bool precedes_deletion = is_older(&q, t->presence.deleted_ms + 1000);
-    bool is_pulled = last_moved_by(&q, "pull") && !st_git_is_merging(t->s);
-    code = check_answered(t, &q);
-    if (code != STRATA_OK)
-        return code;
-
-    bool can_go = is_recorded && precedes_deletion && is_pulled;
-    *is_leftover = is_recorded || precedes_deletion;
-    return *is_leftover && !can_go ? hold(t, known) : STRATA_OK;
+    git->was_just_committed = was_just_committed(t, q);
+    git->is_older = is_older(q, time_of_text(&t->text, shown.edits));
+    git->knows_shown = is_known_to_git(q, id);
+    return STRATA_OK;
 }
 
-int st_tracked_hold(struct st_tracked *t, bool *held)
+int st_git_observe(struct st_tracked *t, const struct st_observation *seen, struct st_file_facts *f)
 {
-    struct st_str file = st_buf_str(&t->file);
     struct question q;
-    ST_AUTO(st_buf_release) struct st_buf was = st_buf_new(), lines = st_buf_new();
-    uint64_t known = 0, time_ms;
-    *held = false;
-    if (t->now.edits == 0 || !begin(&q, t->s, t->e->path))
+    bool is_new_here = f->past == ST_PAST_UNLISTED;
+    f->git.has_pulled = st_tracked_was_pulled(t);
+    if (f->request == ST_REQUEST_RECORD || f->shared == ST_SHARED_NONE ||
+        !begin(&q, t->s, t->e->path))
         return STRATA_OK;
-    if (has_marker(file) && is_unmerged(&q)) {
-        *held = t->e->held = true;
-        st_lib_notice(
-            t->s, "%s has an unresolved merge conflict: resolve it, then Strata records the result",
-            t->e->path);
+
+    int code = STRATA_OK;
+    if (st_facts_are_of_namesake(f)) {
+        observe_namesake(t, &q, &f->git);
+    } else if (!is_new_here && t->now.edits > 0) {
+        f->git.is_unmerged = st_text_find(f->text, "<<<<<<< ") != NULL && is_unmerged(&q);
+        f->git.has_written = !f->git.is_unmerged && index_is_newer(t) && is_as_committed(&q);
+        if (f->git.has_written)
+            code = observe_commit(t, &q, st_buf_str(&seen->file), f);
+    }
+    return code == STRATA_OK ? check_answered(t, &q) : code;
+}
+
+int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned form, bool *has)
+{
+    struct question q;
+    char index[ST_PATH_SIZE], id[ST_OBJECT_ID_SIZE];
+    *has = false;
+    if (!st_find_git_file(t->s->files->root, "index", index) || !st_exists(index) ||
+        !begin(&q, t->s, t->e->path))
         return STRATA_OK;
-    }
-    if (!index_is_newer(t) || !is_as_committed(&q))
-        return check_answered(t, &q);
-    t->found = true;
-    (void)st_form_take_off(file, &lines);
-    int code = read_shown(t, &was, &time_ms);
-    if (code == STRATA_OK && !st_str_equal(st_buf_str(&was), file)) {
-        code = st_tracked_find(t, st_buf_str(&lines), &known);
-        *held = code == STRATA_OK && is_no_edit(&q, st_buf_str(&was), time_ms, known != 0) &&
-                !was_just_committed(t, &q);
-    }
-    if (code == STRATA_OK)
-        code = check_answered(t, &q);
-    return code == STRATA_OK && *held ? hold(t, known) : code;
+
+    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
+    st_form_put_on(lines, form, &file);
+    if (file.failed)
+        return st_lib_no_memory(t->s);
+    *has = object_of(&q, st_buf_str(&file), id) && is_in_history(&q, id);
+    return check_answered(t, &q);
 }
 
 bool st_tracked_committed_here(const struct st_tracked *t)
@@ -299,22 +271,6 @@ bool st_tracked_committed_here(const struct st_tracked *t)
 
 /* The longest wait for a fetch that the user did not ask for. Milliseconds. */
 #define ASK_MS 5000
-
-/* Whether Git has written this file of its own since the tracked file was looked at. */
-static bool has_git_written(const struct st_tracked *t, const char *name)
-{
-    char path[ST_PATH_SIZE];
-    return st_find_git_file(t->s->files->root, name, path) && st_exists(path) &&
-           st_file_mtime_ns(path) + ST_STAMP_GRAIN_NS > t->e->looked_ns;
-}
-
-/* A fetch alone changes no file. Whatever does, writes the index. */
-static bool has_pulled(const struct st_tracked *t)
-{
-    return has_git_written(t, "FETCH_HEAD") &&
-           (has_git_written(t, "index") || has_git_written(t, "index.lock") ||
-            has_git_written(t, "ORIG_HEAD"));
-}
 
 static void fetch_records(struct question *q, const char *remote)
 {
@@ -332,12 +288,12 @@ int st_tracked_ask(struct st_tracked *t, struct st_str text)
     char remotes[ST_PATH_SIZE + 2];
     struct question q;
     bool received = false;
-    t->merged = t->found || has_pulled(t);
-    if (!t->merged || t->s->files->has_asked_remotes || st_tracked_knows(t, text))
+    if (t->s->files->has_asked_remotes)
         return STRATA_OK;
     ssize_t size =
         st_file_head(st_path_in(t->s->log.dir, "git-records").text, remotes, sizeof remotes);
-    if (size < 0 || size > ST_PATH_SIZE || !begin(&q, t->s, t->e->path))
+    if (size < 0 || size > ST_PATH_SIZE || st_tracked_knows(t, text) ||
+        !begin(&q, t->s, t->e->path))
         return STRATA_OK;
     t->s->files->has_asked_remotes = true;
     st_git_limit(&q.git, ASK_MS);

@@ -1,20 +1,11 @@
-/*
- * tracked_guess.c - guesses what a writer without a mark has not seen.
- *
- * A save that lacks a line of another writer either removes it, or was made from an older text. The
- * second is possible only if the line has come into this file lately. Then an addition is kept, and a
- * replacement goes to the later writer. Either guess is listed.
- *
- * A line may arrive days after it was written. So the file's entry has its recent arrivals, the
- * oldest first: "<edits before>@<time, ms>,".
- */
-#include "api/files/tracked/tracked_base.h"
+/* tracked_guess.c - see tracked_guess.h. */
+#include "api/files/tracked/tracked_guess.h"
 
-#include "api/files/merges/tracked_merge.h"
 #include "api/files/tracked/tracked_skipped_names.h"
+#include "base/util/hash_map.h"
+#include "base/util/text_scan.h"
 #include "engine/merge/line_merge.h"
 
-#include <ctype.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -25,6 +16,8 @@
 #define CORRECTION_REACH 200
 /* The entries of two writers can have this many lines in common by chance. */
 #define COMMON_LINES_MAX 2
+/* A save that removes this many older lines in a row rewrites a passage. */
+#define REWRITTEN_LINES_MIN 3
 
 /* --- arrivals --------------------------------------------------------------------------------- */
 
@@ -42,87 +35,24 @@ static bool take_recent(struct st_str *list, uint64_t time_ms, struct arrival *o
     return false;
 }
 
-void st_tracked_note_arrival(struct st_tracked *t, uint64_t edits)
+void st_arrivals_extend(const char *arrivals, uint64_t edits, uint64_t now_ms, struct st_buf *out)
 {
-    ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
-    uint64_t now_ms = t->s->log.env->wall_ms(t->s->log.env->ctx);
-    struct st_str rest = st_str_of(t->e->arrivals);
+    struct st_str rest = st_str_of(arrivals);
     for (struct arrival old; take_recent(&rest, now_ms, &old);) {
         /* The arrival of the file itself stays apart: each reader has seen those lines. */
         if (old.edits == 0 || old.time_ms / ARRIVAL_GRAIN_MS < now_ms / ARRIVAL_GRAIN_MS)
-            st_buf_printf(&list, "%" PRIu64 "@%" PRIu64 ",", old.edits, old.time_ms);
+            st_buf_printf(out, "%" PRIu64 "@%" PRIu64 ",", old.edits, old.time_ms);
         else if (old.edits < edits)
             edits = old.edits;
     }
-    st_buf_printf(&list, "%" PRIu64 "@%" PRIu64 ",", edits, now_ms);
-
-    const char *copy = st_arena_text(&t->s->files->registry.arena, st_buf_str(&list));
-    if (copy != NULL)
-        t->e->arrivals = copy;
+    st_buf_printf(out, "%" PRIu64 "@%" PRIu64 ",", edits, now_ms);
 }
 
-/* --- corrections ------------------------------------------------------------------------------ */
-
-/* Takes the start of a line, up to the end of a date or time of day that comes before any word. */
-static struct st_str take_timestamp(struct st_str *line)
+/* A line of JSON gains or loses its comma when its neighbour changes. */
+static struct st_str bare(struct st_str line)
 {
-    size_t end = 0;
-    bool has_time = false;
-    for (size_t i = 0; i < line->n; i++) {
-        unsigned char c = (unsigned char)line->p[i];
-        bool follows_digit = end == i && i > 0;
-        bool is_separator = follows_digit && strchr(":-/TZ", c) != NULL;
-        if (isdigit(c))
-            end = i + 1;
-        else if (!is_separator && (isalpha(c) || c >= 0x80))
-            break;
-        has_time |= is_separator && i + 1 < line->n && isdigit((unsigned char)line->p[i + 1]);
-    }
-    return st_take_front(line, has_time ? end : 0);
-}
-
-/* What is left of `old` without the start and the end that it shares with `new`. */
-static struct st_str changed_part(struct st_str old, struct st_str new)
-{
-    size_t shorter = old.n < new.n ? old.n : new.n, start = 0, end = 0;
-    while (start < shorter && old.p[start] == new.p[start])
-        start++;
-    while (end < shorter - start && old.p[old.n - 1 - end] == new.p[new.n - 1 - end])
-        end++;
-    return (struct st_str){old.p + start, old.n - start - end};
-}
-
-static bool share_over_half(struct st_str old, struct st_str new)
-{
-    size_t longer = old.n > new.n ? old.n : new.n;
-    return 2 * (old.n - changed_part(old, new).n) > longer;
-}
-
-/* Entries of a log resemble each other by their times alone, and the headings of two entries often
- * differ in one word. */
-static bool corrects_line(struct st_str old, struct st_str new)
-{
-    if (st_text_starts(old, "#"))
-        return false;
-
-    struct st_str old_time = take_timestamp(&old), new_time = take_timestamp(&new);
-    return st_str_equal(old_time, new_time) && share_over_half(old, new);
-}
-
-static bool has_digit(struct st_str text)
-{
-    for (size_t i = 0; i < text.n; i++)
-        if (isdigit((unsigned char)text.p[i]))
-            return true;
-    return false;
-}
-
-/* All rows of a table resemble each other. Their ids and times tell them apart. */
-static bool corrects_row(struct st_str old, struct st_str new)
-{
-    struct st_str changed = changed_part(old, new);
-    bool extends_number = has_digit(st_text_cut(changed_part(new, old), 1));
-    return share_over_half(old, new) && has_digit(old) && !has_digit(changed) && !extends_number;
+    line.n -= line.n > 1 && line.p[line.n - 1] == ',';
+    return line;
 }
 
 /* --- what the save has of each run ------------------------------------------------------------ */
@@ -130,61 +60,75 @@ static bool corrects_row(struct st_str old, struct st_str new)
 /* Empty lines do not count. */
 struct run_fate {
     uint32_t kept, missing;
-    bool has_head;   /* its first line is kept */
-    bool is_recent;  /* it is another writer's, and has come lately */
-    bool is_section; /* that line is a heading */
+    uint32_t unexplained; /* missing, and nothing shows that the writer knew them */
+    uint32_t edited;      /* missing, but the save has a similar line nearby */
+    bool has_head;        /* its first line is kept */
+    bool is_recent;       /* it is another writer's, and has come lately */
+    bool is_section;      /* that line is a heading */
     bool is_corrected;
+    bool is_rewritten; /* the save replaces the passage that it stands in */
 };
 
+/* The scopes of `known`. From OWN_LINE on: plus the edit that removed the line. */
+enum { ADDED_LINE, MOVED_LINE, OWN_LINE };
+
 struct guess {
-    struct st_new_save *save;
+    const struct st_guess_facts *facts;
+    const struct st_document *shown;
     uint64_t recent_after; /* the edits after so many have arrived lately */
     uint64_t first_text;   /* the edits that the file had when it came */
+    uint64_t read;         /* the writer has seen so many edits */
     struct run_fate *fates;
-    size_t *match;        /* for each line of the base: that of the save, or ST_NO_LINE */
+    size_t *match;        /* for each line of `shown`: that of the save, or ST_NO_LINE */
     struct st_str *added; /* for each line of the save: its text if it is new, else empty */
-    size_t line_count;
+    struct st_map known;
+    size_t line_count, kept, missing;
     bool adds_lines;
+    bool is_stale;  /* the save has a line that another writer has removed lately */
     bool *replaces; /* for each edit: it removed lines that the writer has surely seen */
 };
 
 static void read_arrivals(struct guess *g)
 {
-    const struct st_new_save *save = g->save;
-    struct st_str rest = st_str_of(save->t->e->arrivals);
+    struct st_str rest = st_str_of(g->facts->arrivals);
     struct arrival first, second;
-    g->recent_after = take_recent(&rest, save->time_ms, &first) ? first.edits : UINT64_MAX;
+    g->recent_after = take_recent(&rest, g->facts->time_ms, &first) ? first.edits : UINT64_MAX;
     if (g->recent_after == 0)
         g->first_text = take_recent(&rest, 0, &second) ? second.edits : UINT64_MAX;
 }
 
-static bool is_of_this_replica(const struct st_tracked *t, const struct st_run *r)
+static bool is_of_this_replica(const struct guess *g, const struct st_run *r)
 {
-    return r->id.dot.writer.replica == st_log_writer(&t->s->log).replica;
+    return r->id.dot.writer.replica == g->facts->replica;
 }
 
 /* A writer is a name on a replica. */
-static bool is_own(const struct st_tracked *t, const struct st_run *r)
+static bool is_written_by(const struct guess *g, const struct st_run *r, const char *agent)
 {
-    return is_of_this_replica(t, r) && st_str_equal(r->agent, st_str_of(t->author));
+    return is_of_this_replica(g, r) && st_str_equal(r->agent, st_str_of(agent));
+}
+
+/* The finder of a save is usually its writer. That alone proves nothing: see is_excused(). */
+static bool is_known_to_finder(const struct guess *g, const struct st_run *r)
+{
+    return r->edit <= g->facts->finder_has_read || is_written_by(g, r, g->facts->finder);
 }
 
 static bool is_recent(const struct guess *g, const struct st_run *r)
 {
-    const struct st_tracked *t = g->save->t;
     if (r->edit > g->recent_after)
-        return !is_own(t, r);
+        return !is_written_by(g, r, g->facts->author);
 
     /* An edit that another agent has made in this file arrived when it was written. */
-    return r->time.ms + ST_RECENT_MS >= g->save->time_ms &&
-           !st_str_equal(r->agent, st_str_of(t->author));
+    return r->time.ms + ST_RECENT_MS >= g->facts->time_ms &&
+           !st_str_equal(r->agent, st_str_of(g->facts->author));
 }
 
 static bool compare(struct guess *g)
 {
     ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
-    struct st_str rest = st_buf_str(&g->save->lines);
-    st_document_text(&g->save->base, &before);
+    struct st_str rest = g->facts->text;
+    st_document_text(g->shown, &before);
     g->line_count = st_line_count(rest);
     g->added = calloc(g->line_count + 1, sizeof *g->added);
     if (g->added == NULL || before.failed ||
@@ -196,45 +140,92 @@ static bool compare(struct guess *g)
     for (size_t i = st_line_count(st_buf_str(&before)); i-- > 0;)
         if (g->match[i] != ST_NO_LINE)
             g->added[g->match[i]].n = 0;
-    for (size_t j = 0; j < g->line_count; j++)
+
+    for (size_t j = 0; j < g->line_count; j++) {
         g->adds_lines |= g->added[j].n > 0;
+        if (g->added[j].n > 0)
+            *st_map_at(&g->known, ADDED_LINE, bare(g->added[j])) = 1;
+    }
+    for (rest = g->facts->moved; rest.n > 0;)
+        *st_map_at(&g->known, MOVED_LINE, st_take_until(&rest, '\n')) = 1;
     return true;
 }
 
-/* Whether the save has moved the line, or corrected it. */
-static bool has_correction(const struct guess *g, struct st_str line, size_t near)
+/* A merge, or another writer's comma, removes a line and writes it again. It is still its author's. */
+static void note_removed_lines(struct guess *g, const struct st_run *r)
 {
-    bool has_rows = st_name_has_extension(g->save->t->e->path, "jsonl ndjson csv");
+    bool is_own = is_written_by(g, r, g->facts->author);
+    struct st_cuts cuts = r->cuts;
+    for (struct st_cut cut; st_cut_take(&cuts, &cut);) {
+        bool is_news = cut.edit > g->recent_after && cut.edit > g->facts->finder_has_read;
+        for (uint32_t k = 0; (is_own || is_news) && k < cut.count; k++) {
+            struct st_str line = bare(st_run_line(r, cut.first + k));
+            g->is_stale |= is_news && st_map_get(&g->known, ADDED_LINE, line) != 0;
+            if (is_own && cut.edit > g->recent_after)
+                *st_map_at(&g->known, OWN_LINE + cut.edit, line) = 1;
+        }
+    }
+}
+
+/* Whether the save has moved the line, or corrected it. */
+static bool has_correction(const struct guess *g, struct st_str line, size_t near, bool by_label)
+{
+    bool has_rows = st_name_has_extension(g->facts->path, "jsonl ndjson csv");
     size_t first = near > CORRECTION_REACH ? near - CORRECTION_REACH : 0;
     for (size_t j = first; j < g->line_count && j < near + CORRECTION_REACH; j++) {
         struct st_str added = g->added[j];
-        bool corrects = has_rows ? corrects_row(line, added) : corrects_line(line, added);
-        if (corrects || st_str_equal(line, added))
+        if (added.n == 0)
+            continue;
+        bool corrects = has_rows ? st_corrects_row(line, added) : st_corrects_line(line, added);
+        if (corrects || st_str_equal(line, added) ||
+            (by_label && !has_rows && st_lines_share_label(line, added)))
             return true;
     }
     return false;
 }
 
+static void note_line(struct guess *g, uint32_t run, struct st_str line, bool is_kept, size_t near)
+{
+    const struct st_run *r = &g->shown->runs[run];
+    struct run_fate *fate = &g->fates[run];
+    bool is_head = fate->kept + fate->missing == 0;
+    is_kept = is_kept || st_map_get(&g->known, MOVED_LINE, line) != 0;
+    if (is_head) {
+        fate->has_head = is_kept;
+        fate->is_section = line.p[0] == '#';
+    }
+    fate->kept += is_kept;
+    fate->missing += !is_kept;
+    g->kept += is_kept;
+    g->missing += !is_kept;
+    if (is_kept)
+        return;
+
+    bool is_familiar = is_known_to_finder(g, r);
+    if (is_head && fate->is_recent)
+        fate->is_corrected = has_correction(g, line, near, is_familiar);
+    if (st_map_get(&g->known, ADDED_LINE, bare(line)) != 0 ||
+        st_map_get(&g->known, OWN_LINE + r->edit, bare(line)) != 0)
+        return;
+
+    /* One line without a similar one settles the question, so the search ends there. */
+    if (fate->is_recent && fate->edited == fate->unexplained)
+        fate->edited += has_correction(g, line, near, true);
+    fate->unexplained++;
+}
+
 static void find_fates(struct guess *g)
 {
-    const struct st_document *base = &g->save->base;
+    const struct st_document *shown = g->shown;
     size_t i = 0, near = 0;
-    for (const struct st_span *span = base->spans; span < base->spans + base->span_count; span++) {
-        struct run_fate *fate = &g->fates[span->run];
+    for (const struct st_span *span = shown->spans; span < shown->spans + shown->span_count;
+         span++) {
         for (uint32_t k = 0; k < span->count; k++, i++) {
-            struct st_str line = st_run_line(&base->runs[span->run], span->first + k);
+            struct st_str line = st_run_line(&shown->runs[span->run], span->first + k);
             bool is_kept = g->match[i] != ST_NO_LINE;
             near = is_kept ? g->match[i] : near;
-            if (line.n == 0)
-                continue;
-
-            if (fate->kept + fate->missing == 0) {
-                fate->has_head = is_kept;
-                fate->is_section = line.p[0] == '#';
-                fate->is_corrected = !is_kept && fate->is_recent && has_correction(g, line, near);
-            }
-            fate->kept += is_kept;
-            fate->missing += !is_kept;
+            if (line.n > 0)
+                note_line(g, span->run, line, is_kept, near);
         }
     }
 }
@@ -257,10 +248,9 @@ static bool is_absent(const struct run_fate *fate)
 /* Whoever has read a run has seen all that had arrived before it, and the rest of its record. */
 static uint64_t last_edit_read(const struct guess *g)
 {
-    const struct st_document *base = &g->save->base;
     const struct st_run *newest = NULL;
-    for (size_t i = 0; i < base->run_count; i++) {
-        const struct st_run *r = &base->runs[i];
+    for (size_t i = 0; i < g->shown->run_count; i++) {
+        const struct st_run *r = &g->shown->runs[i];
         bool is_proof = g->fates[i].is_recent && was_read(&g->fates[i]);
         bool is_same_record = newest != NULL && st_dot_compare(newest->id.dot, r->id.dot) == 0;
         if ((is_proof || is_same_record) && (newest == NULL || r->edit > newest->edit))
@@ -271,25 +261,25 @@ static uint64_t last_edit_read(const struct guess *g)
 
 static bool is_first_text(const struct guess *g, const struct st_run *r)
 {
-    if (is_of_this_replica(g->save->t, r))
+    if (is_of_this_replica(g, r))
         return false;
     return r->edit <= g->first_text || (r->found && r->edit <= g->recent_after);
 }
 
 /* An edit that changes a line of such an edit replaces, too. True: it has found another one. */
-static bool find_replacements(struct guess *g, uint64_t read)
+static bool find_replacements(struct guess *g)
 {
-    const struct st_document *base = &g->save->base;
+    const struct st_document *shown = g->shown;
     bool has_grown = false;
-    for (size_t i = 0; i < base->run_count; i++) {
-        const struct st_run *r = &base->runs[i];
-        if (r->edit > base->edits)
+    for (size_t i = 0; i < shown->run_count; i++) {
+        const struct st_run *r = &shown->runs[i];
+        if (r->edit > shown->edits)
             continue;
 
-        bool is_old = !g->fates[i].is_recent || r->edit <= read || is_first_text(g, r);
+        bool is_old = !g->fates[i].is_recent || r->edit <= g->read || is_first_text(g, r);
         struct st_cuts cuts = r->cuts;
         for (struct st_cut cut; (is_old || g->replaces[r->edit]) && st_cut_take(&cuts, &cut);) {
-            if (cut.edit > base->edits || g->replaces[cut.edit])
+            if (cut.edit > shown->edits || g->replaces[cut.edit])
                 continue;
             g->replaces[cut.edit] = has_grown = true;
         }
@@ -300,90 +290,156 @@ static bool find_replacements(struct guess *g, uint64_t read)
 /* The parts of a long text are consecutive operations at one place, and only one removes lines. */
 static void spread_to_parts(struct guess *g)
 {
-    const struct st_document *base = &g->save->base;
-    for (size_t first = 0, end = 0; first < base->run_count; first = end) {
-        const struct st_run *head = &base->runs[first];
+    const struct st_document *shown = g->shown;
+    for (size_t first = 0, end = 0; first < shown->run_count; first = end) {
+        const struct st_run *head = &shown->runs[first];
         bool replaces = false;
-        for (end = first; end < base->run_count; end++) {
-            const struct st_run *r = &base->runs[end];
+        for (end = first; end < shown->run_count; end++) {
+            const struct st_run *r = &shown->runs[end];
             if (st_dot_compare(r->id.dot, head->id.dot) != 0 || r->parent != head->parent ||
                 r->place.line.line != head->place.line.line)
                 break;
-            replaces |= r->edit <= base->edits && g->replaces[r->edit];
+            replaces |= r->edit <= shown->edits && g->replaces[r->edit];
         }
-        for (size_t i = first; replaces && i < end && base->runs[i].edit <= base->edits; i++)
-            g->replaces[base->runs[i].edit] = true;
+        for (size_t i = first; replaces && i < end && shown->runs[i].edit <= shown->edits; i++)
+            g->replaces[shown->runs[i].edit] = true;
     }
 }
 
-static void decide(struct guess *g)
+static bool is_unread_addition(const struct guess *g, size_t run)
 {
-    struct st_new_save *save = g->save;
-    uint64_t read = last_edit_read(g);
-    while (find_replacements(g, read))
-        ;
-    spread_to_parts(g);
+    const struct st_run *r = &g->shown->runs[run];
+    const struct run_fate *fate = &g->fates[run];
+    return fate->is_recent && r->edit > g->read && !is_first_text(g, r) && !g->replaces[r->edit] &&
+           is_absent(fate);
+}
 
-    /* If nothing is new, the removal was the purpose. Lines cannot be put back into JSON. */
-    bool may_keep = g->adds_lines && !st_tracked_is_json(save->t);
-    for (size_t i = 0; i < save->base.run_count; i++) {
-        struct st_run *r = &save->base.runs[i];
-        const struct run_fate *fate = &g->fates[i];
-        if (fate->missing == 0)
-            continue;
+static void mark_rewritten(struct guess *g, size_t first_span, size_t end_span, size_t removed)
+{
+    for (size_t i = first_span; removed >= REWRITTEN_LINES_MIN && i < end_span; i++)
+        g->fates[g->shown->spans[i].run].is_rewritten = true;
+}
 
-        bool is_addition = !is_first_text(g, r) && !g->replaces[r->edit];
-        if (may_keep && fate->is_recent && r->edit > read && is_addition && is_absent(fate)) {
-            for (uint32_t twin = r->first_twin; twin != ST_NO_RUN;
-                 twin = save->base.runs[twin].next_twin)
-                memset(save->base.runs[twin].states, ST_LINE_GONE, r->line_count);
-            save->reason =
-                "the save lacked lines that another writer had just added; they were kept";
-        } else if (save->is_blind) {
-            save->doubted[i] = !is_own(save->t, r);
-        } else {
-            /* Two writers' values can share most lines, such as brackets. Two whole files do not. */
-            bool has_read_file = is_first_text(g, r) && was_read(fate);
-            save->doubted[i] = fate->is_recent && !has_read_file;
+/* An addition means little without the passage around it. So it goes if the save replaces that. */
+static void find_rewritten(struct guess *g)
+{
+    const struct st_document *shown = g->shown;
+    size_t line = 0, first_span = 0, removed = 0;
+    for (size_t i = 0; i < shown->span_count; i++) {
+        const struct st_span *span = &shown->spans[i];
+        for (uint32_t k = 0; k < span->count; k++, line++) {
+            if (st_run_line(&shown->runs[span->run], span->first + k).n == 0)
+                continue;
+            if (g->match[line] == ST_NO_LINE) {
+                removed += !is_unread_addition(g, span->run);
+                continue;
+            }
+            mark_rewritten(g, first_span, i + 1, removed);
+            first_span = i;
+            removed = 0;
         }
     }
-    st_document_order(&save->base);
+    mark_rewritten(g, first_span, shown->span_count, removed);
+}
+
+/* Whether the writer must have seen the lines of the run that it removes. */
+static bool is_excused(const struct guess *g, size_t run)
+{
+    const struct st_run *r = &g->shown->runs[run];
+    const struct run_fate *fate = &g->fates[run];
+    if (fate->unexplained == 0 || is_written_by(g, r, g->facts->author))
+        return true;
+    if (g->facts->is_blind)
+        return false;
+
+    /* A save from an older text would not have a new version of the very line. */
+    bool is_edited = fate->edited == fate->unexplained;
+    bool is_deliberate = !g->is_stale && (is_edited || !g->adds_lines);
+    if (!fate->is_recent || (is_known_to_finder(g, r) && is_deliberate))
+        return true;
+
+    /* Two writers' values can share most lines, such as brackets. Two whole files do not. */
+    bool keeps_rest = g->kept > g->missing || (g->kept > 0 && (g->missing == 1 || is_edited));
+    return is_first_text(g, r) && (keeps_rest || was_read(fate));
+}
+
+static void judge_runs(struct guess *g, struct st_guess *out)
+{
+    /* If nothing is new, the removal was the purpose. Lines cannot be put back into JSON. */
+    bool may_keep = g->adds_lines && !st_name_has_extension(g->facts->path, "json");
+    for (size_t i = 0; i < g->shown->run_count; i++) {
+        if (g->fates[i].missing == 0)
+            continue;
+
+        bool is_kept = may_keep && is_unread_addition(g, i) && !g->fates[i].is_rewritten;
+        if (is_kept || !is_excused(g, i))
+            out->runs[out->count++] = (struct st_unseen_run){g->shown->runs[i].id, is_kept};
+        out->keeps_lines |= is_kept;
+    }
 }
 
 /* False: out of memory. */
-static bool guess(struct guess *g)
+static bool guess(struct guess *g, struct st_guess *out)
 {
-    struct st_new_save *save = g->save;
-    const struct st_document *base = &save->base;
-    bool has_doubt = save->is_blind;
+    const struct st_document *shown = g->shown;
+    bool has_doubt = g->facts->is_blind;
     read_arrivals(g);
-    for (size_t i = 0; i < base->run_count; i++) {
-        g->fates[i].is_recent = base->runs[i].edit <= base->edits && is_recent(g, &base->runs[i]);
+    for (size_t i = 0; i < shown->run_count; i++) {
+        g->fates[i].is_recent =
+            shown->runs[i].edit <= shown->edits && is_recent(g, &shown->runs[i]);
         has_doubt |= g->fates[i].is_recent;
     }
     if (!has_doubt)
         return true;
 
-    g->replaces = calloc(base->edits + 1, sizeof *g->replaces);
-    save->doubted = calloc(base->run_count, sizeof *save->doubted);
-    if (g->replaces == NULL || save->doubted == NULL || !compare(g))
+    g->replaces = calloc(shown->edits + 1, sizeof *g->replaces);
+    out->runs = calloc(shown->run_count, sizeof *out->runs);
+    if (g->replaces == NULL || out->runs == NULL || !compare(g))
         return false;
 
+    for (size_t i = 0; i < shown->run_count; i++)
+        note_removed_lines(g, &shown->runs[i]);
     find_fates(g);
-    decide(g);
+    g->read = last_edit_read(g);
+    while (find_replacements(g))
+        ;
+    spread_to_parts(g);
+    find_rewritten(g);
+    judge_runs(g, out);
     return true;
 }
 
-int st_new_save_guess(struct st_new_save *save)
+bool st_guess_unseen(const struct st_guess_facts *facts, struct st_guess *out)
 {
-    if (save->base.span_count == 0 || save->base.run_count == 0)
-        return STRATA_OK;
+    *out = (struct st_guess){0};
+    if (facts->shown->span_count == 0 || facts->shown->run_count == 0)
+        return true;
 
-    struct guess g = {.save = save, .fates = calloc(save->base.run_count, sizeof *g.fates)};
-    bool has_memory = g.fates != NULL && guess(&g);
+    struct guess g = {facts, facts->shown,
+                      .fates = calloc(facts->shown->run_count, sizeof *g.fates)};
+    bool has_memory = g.fates != NULL && guess(&g, out);
     free(g.fates);
     free(g.match);
     free(g.added);
     free(g.replaces);
-    return has_memory ? STRATA_OK : st_lib_no_memory(save->t->s);
+    return st_map_release(&g.known) && has_memory;
+}
+
+void st_guess_release(struct st_guess *guess)
+{
+    free(guess->runs);
+    *guess = (struct st_guess){0};
+}
+
+static int compare_with_run(const void *id, const void *run)
+{
+    return st_run_id_compare(*(const struct st_run_id *)id,
+                             ((const struct st_unseen_run *)run)->id);
+}
+
+const struct st_unseen_run *st_guess_find(const struct st_guess *guess, struct st_run_id id)
+{
+    if (guess->count == 0)
+        return NULL;
+    return bsearch(&id, guess->runs, guess->count, sizeof *guess->runs, compare_with_run);
 }

@@ -312,6 +312,7 @@ static int track_file(strata *s, const char *given)
     if (e == NULL)
         return s->error.code;
 
+    s->files->is_adopting = true;
     code = st_document_keep(s, e, &is_restored);
     if (code == STRATA_OK)
         code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);

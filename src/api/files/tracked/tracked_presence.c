@@ -23,6 +23,14 @@ enum st_file_problem st_tracked_presence_problem(const struct st_tracked *t)
     return was_deleted && t->e->scope == ST_SCOPE_DIRECTORY ? ST_PROBLEM_RETURNED : ST_PROBLEM_NONE;
 }
 
+enum st_file_problem st_tracked_shared_problem(const struct st_tracked *t)
+{
+    enum st_file_problem problem = st_tracked_presence_problem(t);
+    if (problem != ST_PROBLEM_NONE || !(t->presence.is_combined || t->presence.has_offer))
+        return problem;
+    return t->presence.is_combined ? ST_PROBLEM_COMBINED : ST_PROBLEM_OFFERED;
+}
+
 /* --- writing ---------------------------------------------------------------------------------- */
 
 /* Replaces the members. NULL: with none. */
@@ -41,7 +49,13 @@ static void set_presence(struct st_tracked *t, const char *member)
 
 void st_tracked_create(struct st_tracked *t)
 {
+    set_presence(t, t->presence.deletion_count > 0 ? ST_PRESENCE_RESTORED : NULL);
+}
+
+void st_tracked_create_anew(struct st_tracked *t)
+{
     set_presence(t, NULL);
+    st_tracked_note_edit(t, ST_PRESENCE_ANEW);
 }
 
 void st_tracked_undo_deletions(struct st_tracked *t)
@@ -76,25 +90,29 @@ int st_document_announce_view(strata *s, const char *path, bool is_view)
     return st_tracked_write(&t);
 }
 
-int st_document_delete(strata *s, struct st_file_entry *e)
+int st_tracked_delete(struct st_tracked *t)
 {
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     ST_AUTO(st_document_release) struct st_document seen = {0};
     struct st_shown shown;
-    int code = st_tracked_read(&t);
-    if (!st_tracked_base(&t, &shown))
-        shown = t.now;
-    if (code == STRATA_OK)
-        code = st_tracked_read_at(&t, shown.edits, &seen);
+    if (!st_tracked_base(t, &shown))
+        shown = t->now;
+    int code = st_tracked_read_at(t, shown.edits, &seen);
 
-    if (code == STRATA_OK && !st_tracked_is_deleted(&t)) {
+    if (code == STRATA_OK && !st_tracked_is_deleted(t)) {
         char member[sizeof ST_PRESENCE_DELETED + 16];
         snprintf(member, sizeof member, ST_PRESENCE_DELETED "%016" PRIx64,
                  st_document_line_sum(&seen));
-        set_presence(&t, member);
-        code = st_tracked_write(&t);
+        set_presence(t, member);
+        code = st_tracked_write(t);
     }
 
     /* This drops the entry, or brings the file back for the edits that it did not show. */
-    return code == STRATA_OK ? st_tracked_update(&t, true, false) : code;
+    return code == STRATA_OK ? st_tracked_update(t, ST_REQUEST_RESTORE) : code;
+}
+
+int st_document_delete(strata *s, struct st_file_entry *e)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    int code = st_tracked_read(&t);
+    return code == STRATA_OK ? st_tracked_delete(&t) : code;
 }

@@ -210,9 +210,7 @@ void st_file_marks_advance(struct st_tracked *t)
     struct st_file_mark *read = st_file_marks_find(&marks, t->writer.agent, false);
     if (t->writer.is_announced)
         advance_announced(t, &marks);
-    else if (strcmp(t->writer.agent, t->s->agent) == 0)
-        st_file_marks_drop(&marks, read);
     else if (read != NULL)
-        read->kind = ST_MARK_SPENT;
+        read->kind = strcmp(t->writer.agent, t->s->agent) == 0 ? ST_MARK_USED : ST_MARK_SPENT;
     (void)st_file_marks_save(t->s, t->e->path, &marks);
 }

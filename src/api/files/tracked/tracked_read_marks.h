@@ -26,6 +26,7 @@ enum st_file_mark_kind {
         'x',            /* the same, but the file changed during the read; this is the older text */
     ST_MARK_SEEN = 's', /* by `track --seen`: the next save is probably this agent's */
     ST_MARK_SPENT = 'u',   /* the same, after another process took a save for this agent's */
+    ST_MARK_USED = 'k',    /* the same after its save: it still tells what the agent has seen */
     ST_MARK_READING = 'b', /* its tool is about to read the file */
     ST_MARK_WHOLE = 'w',   /* its tool is about to write the whole file */
     ST_MARK_PATCH = 'p',   /* its tool is about to change a part */

@@ -70,10 +70,12 @@ int st_file_news_admit(strata *s, struct st_file_news *news);
 /* Visits the files of other replicas that a rule covers, but does not receive. */
 int st_file_news_each_missed(strata *s, st_track_remark_visit *visit, void *arg);
 
-/* --- tracked_deletions.c ----------------------------------------------------------------------- */
+/* --- tracked_observe.c ------------------------------------------------------------------------ */
 
-/* Records the deletion of the files with `has_vanished`, or asks the operator about them. */
-int st_vanished_settle(strata *s);
+/* Whether the file has left a tracked directory since the last update. */
+bool st_entry_has_vanished(strata *s, const struct st_file_entry *e);
+/* Waits until files stop vanishing, and sets `has_vanished` of all entries. */
+void st_vanished_await(strata *s);
 
 /* --- tracked_directory_git.c ------------------------------------------------------------------ */
 

@@ -14,6 +14,11 @@ static const struct cli_option opt_take_file = {
     "record the text of FILE as the next version, without a merge; missing lines are removed; with "
     "DIR/: also delete its missing files on all replicas",
     0};
+static const struct cli_option opt_with_joined = {
+    "--with-joined", 0, NULL, "keep or add the lines that a joining replica had in FILE or DIR/",
+    0};
+static const struct cli_option opt_without_joined = {
+    "--without-joined", 0, NULL, "remove those lines again, or leave them out", 0};
 static const struct cli_option opt_except = {
     "--except", 0, "PATH", "never share this file or DIR/ of the directory; can be repeated",
     CLI_OPTION_REPEATS};
@@ -28,7 +33,7 @@ static int visit_file(void *arg, const strata_tracked *file)
         return cli_append(c->list,
                           file->directory ? out_json_set(one, "directory", json_true()) : one);
     }
-    const char *held = file->held ? " (as Git has put it there, until it is edited)" : "";
+    const char *held = file->held ? " (on hold: its text is not shared)" : "";
     cli_line("%s%s", file->path, file->pattern ? " (and what matches later)" : held);
     return 0;
 }
@@ -95,24 +100,48 @@ static int track_given(struct cli *c)
     return track_answer(c);
 }
 
+static int with_joined(strata *s, const char *path)
+{
+    return st_join_answer(s, path, true);
+}
+
+static int without_joined(strata *s, const char *path)
+{
+    return st_join_answer(s, path, false);
+}
+
+static const struct track_mode {
+    const struct cli_option *option;
+    int (*call)(strata *s, const char *path);
+    const char *did;
+} modes[] = {
+    {&opt_seen_file, strata_file_seen, "is marked as read"},
+    {&opt_take_file, strata_file_take, "is now the current version"},
+    {&opt_with_joined, with_joined, "has the joining lines"},
+    {&opt_without_joined, without_joined, "is without the joining lines"},
+};
+
 static int cmd_track(struct cli *c)
 {
-    bool seen = cli_given(c, &opt_seen_file), take = cli_given(c, &opt_take_file);
-    if (seen && take)
-        return cli_usage(c, "give either --seen or --take");
-    if (c->arg_count == 0 && (seen || take))
-        return cli_usage(c, "%s needs a FILE", seen ? "--seen" : "--take");
-    if (c->repeat_count > 0 && (c->arg_count == 0 || seen || take))
+    const struct track_mode *mode = NULL;
+    for (size_t i = 0; i < sizeof modes / sizeof *modes; i++) {
+        if (!cli_given(c, modes[i].option))
+            continue;
+        if (mode != NULL)
+            return cli_usage(c, "give either %s or %s", mode->option->name, modes[i].option->name);
+        mode = &modes[i];
+    }
+    if (c->arg_count == 0 && mode != NULL)
+        return cli_usage(c, "%s needs a FILE", mode->option->name);
+    if (c->repeat_count > 0 && (c->arg_count == 0 || mode != NULL))
         return cli_usage(c, "--except needs a directory or pattern to track");
     int status = cli_open(c);
     if (status != 0)
         return status;
     if (c->arg_count == 0)
         return list_tracked(c);
-    if (seen)
-        return each_file(c, strata_file_seen, "is marked as read");
-    if (take)
-        return each_file(c, strata_file_take, "is now the current version");
+    if (mode != NULL)
+        return each_file(c, mode->call, mode->did);
     status = track_given(c);
     /* Where a person has agreed that records travel with commits, Git merges the file with us,
      * too. */
@@ -143,7 +172,8 @@ static int cmd_append(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_track_commands[] = {
-    {"track", "[FILE ...]", 0, 1024, {&opt_seen_file, &opt_take_file, &opt_except},
+    {"track", "[FILE ...]", 0, 1024,
+     {&opt_seen_file, &opt_take_file, &opt_with_joined, &opt_without_joined, &opt_except},
      "share files or a directory, merged by lines; without FILE, list them",
      "You can change a tracked file with any editor. The next strata command records the edit, "
      "and merges it with the edits of other writers and replicas. If two edits change the same "
@@ -155,8 +185,8 @@ const struct cli_command cli_track_commands[] = {
      "A pattern in quotes tracks the matching files, also future and received ones; ** stands for "
      "any directories. There a deletion stays local. `track FILE` restores a deleted file. A file "
      "can hold 64 MB of UTF-8, and a line 240 KiB.\n\n"
-     "If Git restores an older text (checkout, stash, reset), Strata leaves the file alone until "
-     "it is edited. `track FILE` brings it up to date. `track --take FILE` makes the older text "
+     "Strata puts a file on hold if its text is no edit: an older one from Git or a backup, or one "
+     "with conflict markers. `track FILE` brings it up to date. `track --take FILE` makes that text "
      "current on all replicas. Both also take DIR/.",
      {{"strata track ./", "the notes and state files here, now and later"},
       {"strata track MEMORY.md", "one file"},

@@ -1,0 +1,75 @@
+/* tracked_corrections.c - whether a new line is another version of an old one. See tracked_guess.h. */
+#include "api/files/tracked/tracked_guess.h"
+
+#include "base/util/text_scan.h"
+
+#include <ctype.h>
+
+/* Takes the start of a line, up to the end of a date or time of day that comes before any word. */
+static struct st_str take_timestamp(struct st_str *line)
+{
+    size_t end = 0;
+    bool has_time = false;
+    for (size_t i = 0; i < line->n; i++) {
+        unsigned char c = (unsigned char)line->p[i];
+        bool follows_digit = end == i && i > 0;
+        bool is_separator = follows_digit && strchr(":-/TZ", c) != NULL;
+        if (isdigit(c))
+            end = i + 1;
+        else if (!is_separator && (isalpha(c) || c >= 0x80))
+            break;
+        has_time |= is_separator && i + 1 < line->n && isdigit((unsigned char)line->p[i + 1]);
+    }
+    return st_take_front(line, has_time ? end : 0);
+}
+
+/* What is left of `old` without the start and the end that it shares with `new`. */
+static struct st_str changed_part(struct st_str old, struct st_str new)
+{
+    size_t shorter = old.n < new.n ? old.n : new.n, start = 0, end = 0;
+    while (start < shorter && old.p[start] == new.p[start])
+        start++;
+    while (end < shorter - start && old.p[old.n - 1 - end] == new.p[new.n - 1 - end])
+        end++;
+    return (struct st_str){old.p + start, old.n - start - end};
+}
+
+static bool share_over_half(struct st_str old, struct st_str new)
+{
+    size_t longer = old.n > new.n ? old.n : new.n;
+    return 2 * (old.n - changed_part(old, new).n) > longer;
+}
+
+/* Entries of a log resemble each other by their times alone, and the headings of two entries often
+ * differ in one word. */
+bool st_corrects_line(struct st_str old, struct st_str new)
+{
+    if (st_text_starts(old, "#"))
+        return false;
+
+    struct st_str old_time = take_timestamp(&old), new_time = take_timestamp(&new);
+    return st_str_equal(old_time, new_time) && share_over_half(old, new);
+}
+
+static bool has_digit(struct st_str text)
+{
+    for (size_t i = 0; i < text.n; i++)
+        if (isdigit((unsigned char)text.p[i]))
+            return true;
+    return false;
+}
+
+/* All rows of a table resemble each other. Their ids and times tell them apart. */
+bool st_corrects_row(struct st_str old, struct st_str new)
+{
+    struct st_str changed = changed_part(old, new);
+    bool extends_number = has_digit(st_text_cut(changed_part(new, old), 1));
+    return share_over_half(old, new) && has_digit(old) && !has_digit(changed) && !extends_number;
+}
+
+bool st_lines_share_label(struct st_str old, struct st_str new)
+{
+    const char *colon = st_text_find(old, ": ");
+    size_t size = colon != NULL ? (size_t)(colon - old.p) + 1 : 0;
+    return size > 0 && new.n >= size &&memcmp(old.p, new.p, size) == 0;
+}

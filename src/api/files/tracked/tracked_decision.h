@@ -1,0 +1,190 @@
+/*
+ * tracked_decision.h - decides what an update of the tracked files means. Pure: facts go in, and
+ * orders come out. tracked_observe.c gathers the facts, and tracked_update.c carries out the orders.
+ *
+ * The decision sees all files of the update at once, because a missing file or line may have moved to
+ * another one. For each file it gives an action, a reason, and the *base* of a save: the text that
+ * its writer started from. The recorded edit is the difference from that text.
+ */
+#ifndef ST_TRACKED_DECISION_H
+#define ST_TRACKED_DECISION_H
+
+#include "api/files/tracked/tracked_guess.h"
+#include "api/files/tracked/tracked_read_marks.h"
+
+/* --- facts ------------------------------------------------------------------------------------ */
+
+enum st_disk_state {
+    ST_DISK_UNCHANGED,
+    ST_DISK_CHANGED,
+    ST_DISK_MISSING,
+    ST_DISK_VANISHED, /* it has left a tracked directory since the last update, and stays away */
+};
+
+/* What the last update found. */
+enum st_file_past {
+    ST_PAST_PRESENT,
+    ST_PAST_MISSING,
+    ST_PAST_UNLISTED, /* nothing: the file is new to this worktree's list */
+};
+
+enum st_shared_state {
+    ST_SHARED_PRESENT,
+    ST_SHARED_DELETED,
+    ST_SHARED_NONE, /* no replica has created the file */
+};
+
+/* Git is asked only if it may have written the file. Otherwise all are false. */
+struct st_git_facts {
+    bool is_unmerged;
+    bool is_sparse;          /* a sparse checkout leaves the file out */
+    bool has_pulled;         /* since the last update */
+    bool has_written;        /* HEAD has the text, and the index has the file's times */
+    bool was_just_committed; /* HEAD took this very text from the file */
+    bool follows_shown;      /* the text that the file showed is in the history of HEAD */
+    bool knows_shown;        /* that text is in some commit */
+    bool is_older;           /* the commit precedes that text, or the file's deletion */
+    bool was_pulled;         /* HEAD last moved by a finished pull */
+};
+
+/* A file was there before `track`, and other replicas have a text of their own. */
+struct st_join_facts {
+    bool is_joining;
+    bool has_company; /* another replica has saved the file, so no later update can find a join */
+    /* If `track` ran before their records came: the edits that it recorded. Otherwise 0. */
+    uint64_t recorded_edits;
+    /* About the text that `track` found. */
+    bool is_committed;
+    bool has_unknown_lines; /* the history of the other replicas never had them */
+};
+
+struct st_mark_facts {
+    struct st_file_mark mark;
+    bool has_text; /* the marked text can still be read */
+    struct st_shown shown;
+    size_t distance; /* of the save from that text, in lines; for `--seen` and patches */
+};
+
+/* Texts are lines without the file's form. Everything is borrowed. */
+struct st_file_facts {
+    const char *path;
+    enum st_scope scope;
+    enum st_file_request request;
+    enum st_disk_state disk;
+    enum st_file_past past;
+    enum st_file_problem hold; /* why the file is on hold; ST_PROBLEM_NONE: it is not */
+    enum st_shared_state shared;
+    struct st_shown now; /* the shared text */
+
+    /* The text that the file last showed. */
+    bool has_shown;
+    struct st_shown shown;
+    uint64_t shown_content;
+    struct st_str shown_text;
+    const struct st_document *shown_lines; /* the same with their authors; may be NULL */
+    const char *arrivals;                  /* see tracked_guess.h */
+    bool is_of_other_epoch; /* the state was restored since, so the file may show any later text */
+    bool may_be_later;      /* an update died, perhaps after it wrote a later text */
+
+    /* The text on disk. */
+    struct st_str text;
+    unsigned form;
+    uint64_t content; /* its checksum */
+    uint64_t time_ms;
+    bool has_old_mtime; /* it is from before the text that it replaces, or before the deletion */
+    /* Looked up only if a rule can depend on them. */
+    uint64_t earlier_edits; /* the shared text was this one after so many edits; 0: never */
+    bool was_saved;         /* some replica saved it, later than the shown text */
+
+    const struct st_mark_facts *marks;
+    size_t mark_count;
+    size_t shown_distance; /* as that of a mark */
+    struct st_git_facts git;
+    struct st_join_facts join;
+};
+
+/* Whether the file is on disk under the name of a deleted one, which it does not continue. */
+bool st_facts_are_of_namesake(const struct st_file_facts *file);
+
+struct st_directory_facts {
+    const char *path;
+    size_t file_count;  /* at the last update */
+    bool awaits_answer; /* about a mass deletion */
+};
+
+struct st_update_facts {
+    const struct st_file_facts *files;
+    size_t file_count;
+    const struct st_directory_facts *directories; /* the tracked ones */
+    size_t directory_count;
+    uint64_t replica;
+    const char *author; /* of a save that no mark names */
+    const char *finder; /* the agent whose command runs the update */
+    bool head_moved;    /* other than by a commit; asked only if files have vanished */
+    bool was_interrupted;
+};
+
+/* --- orders ----------------------------------------------------------------------------------- */
+
+enum st_file_action {
+    ST_ACTION_LEAVE,  /* the file stays as it is, or stays missing */
+    ST_ACTION_SHOW,   /* write the shared text, or remove a deleted file */
+    ST_ACTION_FORGET, /* drop the entry of a missing file */
+    ST_ACTION_ASK,    /* whether a missing file is to be deleted everywhere */
+    ST_ACTION_DELETE,
+    ST_ACTION_HOLD, /* leave the text unshared, and ask */
+    /* These end with ST_ACTION_SHOW. */
+    ST_ACTION_RECORD,
+    ST_ACTION_CREATE,   /* record a new file in place of a deleted one */
+    ST_ACTION_COMBINE,  /* add a joining text, with a pending item to undo that */
+    ST_ACTION_OFFER,    /* add nothing, but offer its unknown lines in a pending item */
+    ST_ACTION_GIVE_WAY, /* add nothing */
+};
+
+enum st_base_kind {
+    ST_BASE_NONE,     /* the save is combined with the shared text, and removes nothing */
+    ST_BASE_CURRENT,  /* the shared text, so the save is taken as written */
+    ST_BASE_SHOWN,    /* what the file showed, less the lines that the writer has not seen */
+    ST_BASE_EARLIER,  /* exactly the shared text after so many edits */
+    ST_BASE_MARKED,   /* what a mark says that the writer read */
+    ST_BASE_RESTORED, /* any text since the shown one */
+};
+
+struct st_save_base {
+    enum st_base_kind kind;
+    uint64_t edits;
+    unsigned form;
+    bool is_known;                        /* false: it is the empty text, for want of another */
+    bool is_certain;                      /* the save is surely that of the mark's agent */
+    bool is_merged;                       /* Git may have put lines of others into the save */
+    bool is_committed;                    /* and HEAD has it */
+    const struct st_file_mark *own_edits; /* the writer's edits since its read; may be NULL */
+};
+
+/* Points into the facts. */
+struct st_file_order {
+    enum st_file_action action;
+    const char *reason;                /* a clause, for the trace and for pending items */
+    enum st_file_problem problem;      /* of a hold */
+    const char *directory;             /* that is asked about */
+    struct st_save_base base;          /* of a held file: what its next save starts from */
+    const struct st_file_mark *writer; /* NULL: unknown */
+    const char *doubt;                 /* why the saved text is listed as unseen; may be NULL */
+    struct st_buf moved;               /* lines that went from this file to another */
+    struct st_guess guess;
+};
+
+/* Fills one order for each file. Release them in any case. False: out of memory. */
+bool st_update_decide(const struct st_update_facts *update, struct st_file_order *orders);
+void st_file_order_release(struct st_file_order *order);
+/* Appends "ACTION[ from BASE]: REASON". */
+void st_file_order_describe(const struct st_file_order *order, struct st_buf *out);
+
+/* --- tracked_decision_base.c ------------------------------------------------------------------ */
+
+/* For a text that is to be recorded: sets the base, the writer and the guess of the order, and a
+ * reason unless it has one. False: out of memory. */
+bool st_decide_base(const struct st_update_facts *update, const struct st_file_facts *file,
+                    struct st_file_order *order);
+
+#endif

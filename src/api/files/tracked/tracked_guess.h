@@ -1,0 +1,64 @@
+/*
+ * tracked_guess.h - the part of the decision that guesses what a writer without a mark has not seen.
+ *
+ * A save that lacks a line of another writer either removes it, or was made from an older text. The
+ * second is possible only if the line has come into this file lately. Then an addition is kept, and a
+ * replacement goes to the later writer. Either guess is listed, unless the writer must have seen the
+ * line.
+ *
+ * A line may arrive days after it was written. So the file's entry has its recent *arrivals*, the
+ * oldest first: "<edits before>@<time, ms>,".
+ */
+#ifndef ST_TRACKED_GUESS_H
+#define ST_TRACKED_GUESS_H
+
+#include "engine/eventual/tracked_text.h"
+
+/* A writer may have read the file so long before it saves. */
+#define ST_RECENT_MS (10u * 60 * 1000)
+
+struct st_guess_facts {
+    const char *path;
+    const struct st_document *shown;
+    struct st_str text;
+    struct st_str moved; /* lines that the save lacks, and that another file has gained */
+    uint64_t time_ms;
+    const char *arrivals;
+    uint64_t replica;
+    const char *author;
+    const char *finder;       /* whose command found the save; it may well be the writer */
+    uint64_t finder_has_read; /* the edits that its read mark covers */
+    bool is_blind;            /* the hooks know that the writer has never read the file */
+};
+
+/* A run of which the save lacks lines that its writer may not have seen. */
+struct st_unseen_run {
+    struct st_run_id id;
+    bool is_kept; /* false: its lines go, and are listed */
+};
+
+/* All zero: the writer has seen everything. */
+struct st_guess {
+    struct st_unseen_run *runs; /* sorted by id */
+    size_t count;
+    bool keeps_lines;
+};
+
+/* Release *out in any case. False: out of memory. */
+bool st_guess_unseen(const struct st_guess_facts *facts, struct st_guess *out);
+void st_guess_release(struct st_guess *guess);
+/* NULL: the writer has seen that run. */
+const struct st_unseen_run *st_guess_find(const struct st_guess *guess, struct st_run_id id);
+
+/* Appends the arrivals after the file has received the edits that follow its first `edits`. */
+void st_arrivals_extend(const char *arrivals, uint64_t edits, uint64_t now_ms, struct st_buf *out);
+
+/* --- tracked_corrections.c -------------------------------------------------------------------- */
+
+bool st_corrects_line(struct st_str old, struct st_str new);
+/* The same for the rows of JSON Lines and CSV. */
+bool st_corrects_row(struct st_str old, struct st_str new);
+/* "- box: idle" and "- box: working" do. */
+bool st_lines_share_label(struct st_str old, struct st_str new);
+
+#endif

@@ -1,0 +1,236 @@
+/*
+ * tracked_join.c - a file that exists on both sides when a replica starts to track it.
+ *
+ * `track` often runs before the first sync, and so has recorded the file as a text of its own. When the
+ * records of the others come, the later replica withdraws that text. From there on, all is as if the
+ * records had come first.
+ *
+ * The joining lines are one edit, which a member of the file's presence names. So every replica lists
+ * the pending item, and can undo that edit. Lines that are only offered are added and removed again,
+ * and accepting them undoes the removal.
+ */
+#include "api/files/tracked/tracked_observe.h"
+
+#include "api/files/merges/tracked_merge.h"
+#include "api/files/merges/tracked_saves.h"
+#include "base/util/hash_map.h"
+
+/* --- observing -------------------------------------------------------------------------------- */
+
+struct other_saves {
+    bool *version;    /* the saves that were made without this replica's first one */
+    bool exist;       /* another replica has saved the file */
+    bool have_met;    /* one of its authors had seen this replica's text */
+    bool are_earlier; /* or several replicas share them already */
+};
+
+static struct other_saves find_others(struct st_saves *h)
+{
+    struct other_saves others = {.version = st_saves_none(h)};
+    uint64_t own = st_log_writer(&h->t->s->log).replica, author = 0;
+    for (size_t i = h->count; i-- > 1 && !others.have_met;) {
+        uint64_t replica = h->list[i].entry.writer.replica;
+        others.exist |= replica != own;
+        if (replica == own || others.version[i])
+            continue;
+
+        const bool *version = st_saves_version(h, i);
+        others.have_met = version[0] && !st_saves_get(h, i)->is_repair;
+        for (size_t k = 0; !version[0] && k <= i; k++)
+            others.version[k] |= version[k];
+    }
+
+    for (size_t i = 1; i < h->count && !others.are_earlier && !others.have_met; i++) {
+        if (!others.version[i])
+            continue;
+        const struct st_save *save = st_saves_get(h, i);
+        bool is_second_author = author != 0 && author != save->dot.writer.replica;
+        others.are_earlier = is_second_author || st_save_is_later(st_saves_get(h, 0), save);
+        author = save->dot.writer.replica;
+    }
+    return others;
+}
+
+/* Lists the lines of the shared text that `others` does not show. */
+static void list_own_lines(const struct st_document *all, const struct st_document *others,
+                           struct st_buf *out)
+{
+    for (const struct st_span *span = all->spans; span < all->spans + all->span_count; span++) {
+        struct st_run_id id = all->runs[span->run].id;
+        const struct st_run *theirs = st_document_run(others, id);
+        uint32_t end = span->first + span->count;
+        for (uint32_t k = span->first; k < end; k++) {
+            uint32_t first = k;
+            while (k < end && (theirs == NULL || theirs->states[k] == ST_LINE_GONE))
+                k++;
+            if (k > first)
+                st_buf_add(out, &(struct st_lines_id){id, first, k - 1},
+                           sizeof(struct st_lines_id));
+        }
+    }
+}
+
+/* Whether the records of others have overtaken the text that `track` recorded. */
+static int observe_overtaken(struct st_tracked *t, struct st_observation *seen,
+                             struct st_file_facts *f)
+{
+    int code = st_tracked_file_at(t, t->e->adopted_edits, 0, &seen->first_text);
+    if (code == STRATA_OK)
+        code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
+    st_saves_read(&h, true);
+    struct other_saves others = find_others(&h);
+    f->join.has_company = others.exist;
+
+    /* If the others once had the same text, the merge takes that as its base. */
+    if (others.are_earlier && !others.have_met &&
+        !st_saves_had(&h, others.version, st_saves_none(&h), st_buf_str(&seen->first_text))) {
+        st_buf_add_str(&seen->others_text, st_saves_text(&h, others.version));
+        list_own_lines(&t->text, &h.text, &seen->own_lines);
+        f->join.is_joining = true;
+        f->join.recorded_edits = t->e->adopted_edits;
+        f->earlier_edits = 0;
+        f->was_saved = false;
+        if (h.code == ST_OK && st_document_is_deleted(&h.text, &t->presence))
+            f->shared = ST_SHARED_DELETED;
+    }
+    st_saves_check(&h, seen->others_text.failed || seen->own_lines.failed ? ST_NO_MEMORY : ST_OK);
+    return st_lib_end_with(t->s, h.code == ST_VERSION ? ST_OK : h.code);
+}
+
+static void add_lines(struct st_map *lines, struct st_str text)
+{
+    while (text.n > 0)
+        *st_map_at(lines, 0, st_take_until(&text, '\n')) = 1;
+}
+
+/* Appends the lines of `text` that are in `current`, or that no edit in the range has added. Returns
+ * the number of the latter. */
+static size_t without_removed_lines(const struct st_document *d, struct st_edit_range history,
+                                    struct st_str current, struct st_str text, struct st_buf *out)
+{
+    struct st_map once = {0}, now = {0};
+    for (const struct st_run *r = d->runs; r < d->runs + d->run_count; r++)
+        if (r->edit >= history.first && r->edit <= history.last)
+            add_lines(&once, r->text);
+    add_lines(&now, current);
+
+    size_t unknown = 0;
+    while (text.n > 0) {
+        struct st_str line = st_take_until(&text, '\n');
+        bool is_current = line.n == 0 || st_map_get(&now, 0, line) != 0;
+        if (!is_current && st_map_get(&once, 0, line) != 0)
+            continue;
+        unknown += !is_current;
+        st_buf_add_str(out, line);
+        st_buf_add_char(out, '\n');
+    }
+    out->failed |= !st_map_release(&once);
+    out->failed |= !st_map_release(&now);
+    return unknown;
+}
+
+static struct st_str joining_text(const struct st_observation *seen, const struct st_file_facts *f)
+{
+    return f->join.recorded_edits > 0 ? st_buf_str(&seen->first_text) : f->text;
+}
+
+static struct st_edit_range edits_of_others(const struct st_file_facts *f)
+{
+    return (struct st_edit_range){f->join.recorded_edits > 0 ? f->shown.edits + 1 : 0,
+                                  f->now.edits};
+}
+
+int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
+{
+    int code = STRATA_OK;
+    if (st_tracked_is_adopted(t))
+        f->join.is_joining = t->now.edits > 0 || f->shared == ST_SHARED_DELETED;
+    else if (t->e->adopted_edits > 0 && !t->e->held && f->has_shown &&
+             f->shown.edits < t->now.edits)
+        code = observe_overtaken(t, seen, f);
+    if (code != STRATA_OK || !f->join.is_joining || f->earlier_edits != 0 || f->was_saved)
+        return code;
+
+    if (f->join.recorded_edits == 0)
+        st_document_text(&t->text, &seen->others_text);
+    ST_AUTO(st_buf_release) struct st_buf kept = st_buf_new();
+    struct st_str text = joining_text(seen, f), others = st_buf_str(&seen->others_text);
+    f->join.has_unknown_lines =
+        without_removed_lines(&t->text, edits_of_others(f), others, text, &kept) > 0;
+    if (kept.failed || seen->others_text.failed)
+        return st_lib_no_memory(t->s);
+    return st_git_has_committed(t, text, f->form, &f->join.is_committed);
+}
+
+/* --- carrying out ----------------------------------------------------------------------------- */
+
+int st_join_withdraw(struct st_tracked *t, const struct st_observation *seen)
+{
+    /* A comparison of the texts could keep this replica's copy of a line, and remove the others'. */
+    const struct st_lines_id *own = (const void *)seen->own_lines.p;
+    for (size_t i = 0; i < seen->own_lines.n / sizeof *own; i++) {
+        ST_AUTO(st_buf_release) struct st_buf cuts = st_buf_new();
+        st_lines_add(&cuts, own[i]);
+        st_tracked_add(t, (struct st_op){.kind = ST_OP_EDIT, .cuts = st_buf_str(&cuts)}, &cuts);
+    }
+
+    /* Long texts with the same start share their first lines, and this replica may have removed some. */
+    int code = st_tracked_apply(t);
+    if (code != STRATA_OK)
+        return code;
+    return st_tracked_record_lines(t, st_buf_str(&seen->others_text), ST_ACTION_GIVE_WAY,
+                                   ST_BASE_CURRENT, 0);
+}
+
+/* Replaces `text` by its combination with the shared text. Conflicts are not opened. */
+static int preview_combination(struct st_tracked *t, struct st_buf *text)
+{
+    ST_AUTO(st_document_release) struct st_document none = {0};
+    ST_AUTO(st_buf_release) struct st_buf no_json = st_buf_new();
+    int code = st_tracked_read_at(t, 0, &none);
+    if (code == STRATA_OK)
+        code = st_tracked_rebase(t, false, &none, &no_json, text);
+    st_file_ops_release(&t->ops);
+    return code;
+}
+
+static int offer(struct st_tracked *t, const struct st_observation *seen,
+                 const struct st_file_facts *f)
+{
+    ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new(), offered = st_buf_new();
+    st_document_text(&t->text, &shared);
+    if (st_tracked_is_json(t))
+        st_buf_add_str(&offered, joining_text(seen, f)); /* it would not be valid with gaps */
+    else
+        (void)without_removed_lines(&t->text, edits_of_others(f), st_buf_str(&shared),
+                                    joining_text(seen, f), &offered);
+    if (shared.failed || offered.failed)
+        return st_lib_no_memory(t->s);
+
+    int code = preview_combination(t, &offered);
+    if (code == STRATA_OK)
+        code =
+            st_tracked_record_lines(t, st_buf_str(&offered), ST_ACTION_COMBINE, ST_BASE_CURRENT, 0);
+    if (code == STRATA_OK)
+        code = st_tracked_record_lines(t, st_buf_str(&shared), ST_ACTION_OFFER, ST_BASE_CURRENT, 0);
+    return code;
+}
+
+int st_join_record(struct st_tracked *t, const struct st_observation *seen,
+                   const struct st_file_facts *f, enum st_file_action action)
+{
+    if (action == ST_ACTION_COMBINE)
+        return st_tracked_record_lines(t, f->text, action, ST_BASE_NONE, 0);
+
+    int code = action == ST_ACTION_OFFER ? offer(t, seen, f) : STRATA_OK;
+    if (code != STRATA_OK || st_str_equal(joining_text(seen, f), f->text))
+        return code;
+
+    /* What was written here between `track` and the first sync is an edit. */
+    return st_tracked_record_lines(t, f->text, ST_ACTION_RECORD, ST_BASE_EARLIER,
+                                   f->join.recorded_edits);
+}

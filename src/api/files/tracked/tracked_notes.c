@@ -1,0 +1,276 @@
+/*
+ * tracked_notes.c - the members of a file's presence that name an edit (tracked_text_presence.h).
+ *
+ * They let any replica answer the pending item of a join, and repair two creations of one deleted file.
+ */
+#include "api/files/tracked/tracked_observe.h"
+
+#include "api/files/merges/tracked_merge.h"
+#include "api/files/merges/tracked_saves.h"
+#include "api/files/tracked/tracked_rules.h"
+#include "engine/merge/line_merge.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Further notes of a file are read once these are answered. */
+#define NOTES_MAX 16
+
+struct edit_note {
+    const char *kind; /* one of `note_kinds` */
+    uint64_t counter;
+    uint64_t replica;
+    uint64_t before, after; /* the edits that the file had, as this replica counts; 0, 0: unknown */
+    struct st_buf saved;    /* the text of that replica after the edit */
+};
+
+struct edit_notes {
+    struct edit_note list[NOTES_MAX];
+    size_t count;
+};
+
+static const char *const note_kinds[] = {ST_PRESENCE_COMBINED, ST_PRESENCE_OFFERED,
+                                         ST_PRESENCE_ANEW};
+
+static bool is_kind(const struct edit_note *note, const char *kind)
+{
+    return strcmp(note->kind, kind) == 0;
+}
+
+static void collect(struct st_tracked *t, enum st_op_kind op, const char *kind, uint64_t counter)
+{
+    ST_AUTO(st_buf_release) struct st_buf member = st_buf_new();
+    st_buf_printf(&member, "%s%" PRIu64, kind, counter);
+    struct st_op change = {
+        .kind = op, .attribute = ST_STR(ST_DOCUMENT_PRESENCE), .value = st_buf_str(&member)};
+    st_tracked_add(t, change, &member);
+}
+
+void st_tracked_note_edit(struct st_tracked *t, const char *kind)
+{
+    collect(t, ST_OP_ADD, kind, t->now.at.counter);
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+static void edit_notes_release(struct edit_notes *notes)
+{
+    for (size_t i = 0; i < notes->count; i++)
+        st_buf_release(&notes->list[i].saved);
+}
+
+static bool parse_note(struct st_str member, struct edit_note *note)
+{
+    for (size_t i = 0; i < sizeof note_kinds / sizeof *note_kinds; i++) {
+        *note = (struct edit_note){.kind = note_kinds[i], .saved = st_buf_new()};
+        if (st_take_text(&member, note->kind))
+            return st_take_digits(&member, ST_NUMBER_MAX, &note->counter) && member.n == 0;
+    }
+    return false;
+}
+
+/* A long edit takes several records. The note is in the last one. */
+static void find_edit(struct st_saves *h, struct st_dot last, struct edit_note *note)
+{
+    note->replica = last.writer.replica;
+    for (size_t i = h->count; i-- > 0;) {
+        if (st_writer_compare(h->list[i].entry.writer, last.writer) != 0)
+            continue;
+        uint64_t counter = st_saves_get(h, i)->dot.counter;
+        if (counter <= note->counter)
+            return;
+        if (counter > last.counter)
+            continue;
+
+        if (note->after == 0 && is_kind(note, ST_PRESENCE_ANEW))
+            note->saved = st_saves_text_of(h, i);
+        if (note->after == 0)
+            note->after = h->list[i].edits;
+        note->before = i > 0 ? h->list[i - 1].edits : 0;
+    }
+}
+
+/* Needs t->text. Release *notes in any case. */
+static int read_notes(struct st_tracked *t, struct edit_notes *notes)
+{
+    struct st_attribute a;
+    struct st_dot dots[NOTES_MAX];
+    notes->count = 0;
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
+    st_saves_check(&h, st_attribute_read(st_index_kv(t->s->index), st_str_of(t->entity),
+                                         ST_STR(ST_DOCUMENT_PRESENCE), &t->s->read, &a));
+    size_t count = 0;
+    for (size_t i = 0; h.code == ST_OK && i < a.count && count < NOTES_MAX; i++)
+        if (parse_note(a.items[i].value, &notes->list[count]))
+            dots[count++] = a.items[i].dot;
+
+    notes->count = count;
+    st_saves_read(&h, true);
+    for (size_t i = 0; i < count; i++)
+        find_edit(&h, dots[i], &notes->list[i]);
+    return st_lib_end_with(t->s, h.code == ST_VERSION ? ST_OK : h.code);
+}
+
+void st_tracked_drop_own_note(struct st_tracked *t, const char *kind)
+{
+    ST_AUTO(edit_notes_release) struct edit_notes notes = {0};
+    t->failed |= read_notes(t, &notes) != STRATA_OK;
+    for (const struct edit_note *note = notes.list; note < notes.list + notes.count; note++)
+        if (is_kind(note, kind) && note->after == t->now.edits)
+            collect(t, ST_OP_REMOVE, kind, note->counter);
+}
+
+/* --- a deleted file that two replicas have brought back --------------------------------------- */
+
+static int add_missing_lines(struct st_tracked *t, struct st_str text)
+{
+    return st_tracked_record_lines(t, text, ST_ACTION_RECORD, ST_BASE_NONE, 0);
+}
+
+/* Creating a file removes the lines of its deleted namesake. But its writer never saw them, so the
+ * removal must not hit what another replica restored or wrote meanwhile. */
+int st_tracked_settle_creations(struct st_tracked *t)
+{
+    if (t->presence.creation_count + t->presence.is_restored < 2 || t->presence.deletion_count > 0)
+        return STRATA_OK;
+
+    ST_AUTO(edit_notes_release) struct edit_notes notes = {0};
+    ST_AUTO(st_buf_release) struct st_buf restored = st_buf_new();
+    uint64_t before = t->now.edits;
+    int code = read_notes(t, &notes);
+    for (const struct edit_note *note = notes.list; note < notes.list + notes.count; note++) {
+        if (!is_kind(note, ST_PRESENCE_ANEW) || note->after == 0)
+            continue;
+        before = note->before < before ? note->before : before;
+        if (code == STRATA_OK && t->presence.creation_count > 1)
+            code = add_missing_lines(t, st_buf_str(&note->saved));
+    }
+
+    if (code == STRATA_OK && t->presence.is_restored) {
+        code = st_tracked_file_at(t, before, 0, &restored);
+        if (code == STRATA_OK)
+            code = add_missing_lines(t, st_buf_str(&restored));
+    }
+    if (code != STRATA_OK)
+        return code;
+
+    st_tracked_create(t);
+    return st_tracked_apply(t);
+}
+
+/* --- the pending item of a join --------------------------------------------------------------- */
+
+static int undo_edit(struct st_tracked *t, const struct edit_note *note)
+{
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
+    int code = st_tracked_file_at(t, note->before, 0, &before);
+    if (code != STRATA_OK || note->after == 0)
+        return code;
+    return st_tracked_record_lines(t, st_buf_str(&before), ST_ACTION_RECORD, ST_BASE_EARLIER,
+                                   note->after);
+}
+
+static int answer_file(strata *s, struct st_file_entry *e, bool with_lines)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    ST_AUTO(edit_notes_release) struct edit_notes notes = {0};
+    int code = st_tracked_update(&t, ST_REQUEST_NONE);
+    if (code == STRATA_OK)
+        code = read_notes(&t, &notes);
+
+    t.author = s->agent[0] != '\0' ? s->agent : s->files->agent;
+    const char *to_undo = with_lines ? ST_PRESENCE_OFFERED : ST_PRESENCE_COMBINED;
+    for (size_t i = 0; code == STRATA_OK && i < notes.count; i++) {
+        const struct edit_note *note = &notes.list[i];
+        if (is_kind(note, to_undo))
+            code = undo_edit(&t, note);
+        if (code != STRATA_OK || is_kind(note, ST_PRESENCE_ANEW))
+            continue;
+        collect(&t, ST_OP_REMOVE, note->kind, note->counter);
+        code = st_tracked_apply(&t);
+    }
+    return code == STRATA_OK ? st_tracked_update(&t, ST_REQUEST_NONE) : code;
+}
+
+static bool has_join_item(const struct st_file_entry *e)
+{
+    return !e->is_dropped &&
+           (e->problem == ST_PROBLEM_COMBINED || e->problem == ST_PROBLEM_OFFERED);
+}
+
+int st_join_answer(strata *s, const char *given, bool with_lines)
+{
+    char path[ST_PATH_SIZE];
+    int code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_file_list *r = &s->files->registry;
+    size_t count = 0;
+    code = st_files_relative_any(s, given, path);
+    for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
+        if (!has_join_item(&r->list[i]) || !st_path_is_within(r->list[i].path, path))
+            continue;
+        code = answer_file(s, &r->list[i], with_lines);
+        count++;
+    }
+    if (code == STRATA_OK && count == 0) {
+        st_lib_fail(s, ST_NOT_FOUND, "%s has no joining lines that await an answer", path);
+        code = st_lib_hint(s, "`strata pending` lists such files");
+    }
+    return st_files_end(s, code);
+}
+
+/* Appends the lines that only `text` has, each after `sign`. */
+static bool add_difference(struct st_str text, struct st_str other, const char *sign,
+                           struct st_buf *out)
+{
+    size_t *match = NULL;
+    bool has_memory = st_lines_match(text, other, &match) == ST_OK;
+    for (size_t i = 0; has_memory && text.n > 0; i++) {
+        struct st_str line = st_take_until(&text, '\n');
+        if (match[i] == ST_NO_LINE && line.n > 0)
+            st_buf_printf(out, "%s%.*s\n", sign, (int)line.n, line.p);
+    }
+    free(match);
+    return has_memory;
+}
+
+static int describe_note(struct st_tracked *t, const struct edit_note *note,
+                         struct st_join_lines *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf with = st_buf_new(), without = st_buf_new();
+    bool is_offer = is_kind(note, ST_PRESENCE_OFFERED);
+    int code = st_tracked_file_at(t, is_offer ? note->before : note->after, 0, &with);
+    if (code == STRATA_OK)
+        code = st_tracked_file_at(t, is_offer ? note->after : note->before, 0, &without);
+    if (code != STRATA_OK)
+        return code;
+
+    st_buf_printf(&out->replicas, "%s%s", out->replicas.n > 0 ? ", " : "",
+                  st_lib_replica_name(t->s, note->replica));
+    bool has_memory = add_difference(st_buf_str(&without), st_buf_str(&with), "-", &out->lines) &&
+                      add_difference(st_buf_str(&with), st_buf_str(&without), "+", &out->lines);
+    if (!has_memory || out->lines.failed || out->replicas.failed)
+        return st_lib_no_memory(t->s);
+    return STRATA_OK;
+}
+
+int st_join_lines(strata *s, const char *path, struct st_join_lines *out)
+{
+    struct st_file_entry e = {.kind = ST_ENTRY_FILE, .path = path, .base = "", .last = ""};
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &e);
+    ST_AUTO(edit_notes_release) struct edit_notes notes = {0};
+    int code = st_tracked_read(&t);
+    if (code == STRATA_OK)
+        code = read_notes(&t, &notes);
+    for (size_t i = 0; code == STRATA_OK && i < notes.count; i++)
+        if (!is_kind(&notes.list[i], ST_PRESENCE_ANEW))
+            code = describe_note(&t, &notes.list[i], out);
+    return code;
+}

@@ -1,0 +1,89 @@
+/*
+ * tracked_observe.h - the code around tracked_decision.h: it gathers the facts, and carries out orders.
+ *
+ * Observing records nothing, and writes no file. Git and the history are slow to ask. So a fact stays zero if no rule can depend on it.
+ */
+#ifndef ST_TRACKED_OBSERVE_H
+#define ST_TRACKED_OBSERVE_H
+
+#include "api/files/tracked/tracked_decision.h"
+
+/* Owns what the facts of one file borrow, and so must not move. All zero: empty. */
+struct st_observation {
+    struct st_buf file; /* as on disk */
+    struct st_file_stamp stamp;
+    int64_t read_ns;
+    struct st_buf text, shown_text;
+    struct st_document shown_lines;
+    struct st_mark_facts *marks;
+    /* If `track` ran before the records of other replicas came. */
+    struct st_buf first_text;  /* what it recorded */
+    struct st_buf others_text; /* the shared text without this replica's edits */
+    struct st_buf own_lines;   /* the ids of the lines that are not in that text */
+};
+
+void st_observation_release(struct st_observation *seen);
+
+/* --- tracked_observe.c ------------------------------------------------------------------------ */
+
+/* Reads the file, and sets t->path. May receive records that Git has, and release t->text. */
+int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
+                       struct st_observation *seen, struct st_file_facts *facts);
+/* The same for a text that was displaced from the file. Needs t->text, and keeps it. */
+int st_tracked_observe_displaced(struct st_tracked *t, struct st_str file,
+                                 struct st_observation *seen, struct st_file_facts *facts);
+/* Completes the facts of an update that has its files. The caller frees *directories. */
+int st_update_observe(strata *s, struct st_file_facts *files, size_t count,
+                      struct st_update_facts *update, struct st_directory_facts **directories);
+
+/* --- tracked_git.c ---------------------------------------------------------------------------- */
+
+/* Sets facts->git for a changed file. If Git cannot answer, the file has to wait: recording it could
+ * remove lines on every replica. */
+int st_git_observe(struct st_tracked *t, const struct st_observation *seen,
+                   struct st_file_facts *facts);
+/* Whether HEAD, or a commit before it, has these lines as the file. */
+int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned form, bool *has);
+
+/* --- tracked_directory_git.c ------------------------------------------------------------------ */
+
+/* Sets `git.is_sparse` of the files. */
+int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count);
+
+/* --- tracked_join.c --------------------------------------------------------------------------- */
+
+/* Sets facts->join. Needs t->text. */
+int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *facts);
+/* Takes back what `track` recorded before the records of other replicas came. */
+int st_join_withdraw(struct st_tracked *t, const struct st_observation *seen);
+/* Carries out ST_ACTION_COMBINE, ST_ACTION_OFFER or ST_ACTION_GIVE_WAY. */
+int st_join_record(struct st_tracked *t, const struct st_observation *seen,
+                   const struct st_file_facts *facts, enum st_file_action action);
+
+/* --- tracked_orders.c ------------------------------------------------------------------------- */
+
+struct st_step {
+    struct st_tracked *t;
+    struct st_observation *seen;
+    const struct st_file_facts *facts;
+    const struct st_file_order *order;
+};
+
+/* Records, writes or removes the file, and updates its entry. Reads t->text anew. */
+int st_step_carry_out(struct st_step step);
+/* Only records the save of ST_ACTION_RECORD. Needs a reconciled t->text. */
+int st_step_record(struct st_step step);
+/* Sets the entry's problem after an update that ended with this code. */
+void st_tracked_note_outcome(struct st_tracked *t, int code);
+
+/* --- tracked_edits.c -------------------------------------------------------------------------- */
+
+/* Records `file` as an edit of the order's base. Needs a reconciled t->text. May take `shown`, the
+ * lines that the file showed, which may be NULL. */
+int st_tracked_record_order(struct st_tracked *t, struct st_str file,
+                            const struct st_file_order *order, struct st_document *shown);
+/* The same for lines, which leaves the form as it is. `action` says what the record notes besides. */
+int st_tracked_record_lines(struct st_tracked *t, struct st_str lines, enum st_file_action action,
+                            enum st_base_kind kind, uint64_t base_edits);
+
+#endif

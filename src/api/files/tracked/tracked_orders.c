@@ -1,0 +1,245 @@
+/* tracked_orders.c - carries out the order for one tracked file (tracked_decision.h). */
+#include "api/files/tracked/tracked_observe.h"
+
+#include "api/files/merges/tracked_merge.h"
+
+#include <stdio.h>
+
+static void note_writer(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    const struct st_file_mark *mark = step.order->writer;
+    if (t->writer.content != 0)
+        return;
+
+    t->writer = (struct st_file_writer){.content = step.facts->content, .replaced = t->e->content};
+    if (mark == NULL)
+        return;
+    snprintf(t->writer.agent, sizeof t->writer.agent, "%s", mark->agent);
+    t->writer.is_announced = st_file_mark_is_of_call(mark);
+    t->author = t->writer.agent;
+}
+
+int st_step_record(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    const struct st_file_order *order = step.order;
+    bool is_first_text = t->now.edits == 0 && st_tracked_is_adopted(t);
+    note_writer(step);
+    t->is_from_git = order->base.is_merged;
+    int code =
+        st_tracked_record_order(t, st_buf_str(&step.seen->file), order, &step.seen->shown_lines);
+    if (code != STRATA_OK)
+        return code;
+
+    if (is_first_text)
+        t->e->adopted_edits = t->now.edits;
+    if (step.facts->hold == ST_PROBLEM_HELD && !order->base.is_known)
+        st_lib_notice(t->s,
+                      "%s was edited from another commit's version: its new lines are now shared, "
+                      "and the lines that it lacked are restored",
+                      t->e->path);
+    return STRATA_OK;
+}
+
+static void report_hold(struct st_step step)
+{
+    const char *path = step.t->e->path;
+    if (step.facts->git.is_unmerged)
+        st_lib_notice(
+            step.t->s,
+            "%s has an unresolved merge conflict: resolve it, then Strata records the result",
+            path);
+    else if (!st_tracked_caller_may_track(step.t))
+        return;
+    else if (step.order->problem != ST_PROBLEM_HELD)
+        st_lib_notice(step.t->s, "%s is not shared, because %s; see: strata pending", path,
+                      step.order->reason);
+    else
+        st_lib_notice(step.t->s,
+                      "%s has %s, written by Git: the file stays unchanged, and no shared line is "
+                      "removed; `strata track %s` writes the shared text, `strata track --take %s` "
+                      "shares this one instead",
+                      path,
+                      step.order->base.is_known ? "an older text" : "a text of another commit",
+                      path, path);
+}
+
+static int hold(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    const struct st_file_order *order = step.order;
+    report_hold(step);
+    t->e->held = true;
+    t->e->base = "";
+
+    /* Git moves a file that is tracked by name all the time, so a notice is enough there. */
+    bool is_pending = order->problem != ST_PROBLEM_HELD || t->e->scope != ST_SCOPE_LOCAL;
+    st_entry_set_problem(t->s, t->e, is_pending ? order->problem : ST_PROBLEM_NONE,
+                         order->problem != ST_PROBLEM_HELD ? order->reason : "");
+
+    struct st_shown shown = {.edits = order->base.edits, .form = order->base.form, .at = t->now.at};
+    return order->base.is_known ? st_tracked_shows(t, &shown, NULL) : STRATA_OK;
+}
+
+/* No commit and no record has such a text. */
+static int keep_held_text(struct st_step step)
+{
+    enum st_file_problem problem = step.order->problem;
+    if (problem != ST_PROBLEM_MARKERS && problem != ST_PROBLEM_REWRITTEN)
+        return STRATA_OK;
+    return st_files_put_aside(step.t->s, step.t->e->path, st_buf_str(&step.seen->file),
+                              "it gets the shared text");
+}
+
+static int act_on_text(struct st_step step)
+{
+    const struct st_file_order *order = step.order;
+    struct st_str file = st_buf_str(&step.seen->file);
+    if (order->action == ST_ACTION_RECORD || order->action == ST_ACTION_CREATE)
+        return st_step_record(step);
+    if (order->action == ST_ACTION_HOLD)
+        return hold(step);
+
+    int code = order->doubt != NULL ? st_tracked_list_saved(step.t, file, order->doubt) : STRATA_OK;
+    if (code != STRATA_OK || order->action == ST_ACTION_LEAVE)
+        return code;
+    if (order->action == ST_ACTION_SHOW)
+        return keep_held_text(step);
+    return st_join_record(step.t, step.seen, step.facts, order->action);
+}
+
+/* Repairs that follow from the records alone. */
+static int tidy(struct st_tracked *t)
+{
+    int code = st_tracked_reconcile(t);
+    if (code == STRATA_OK)
+        code = st_tracked_drop_standins(t);
+    return code == STRATA_OK ? st_tracked_settle_creations(t) : code;
+}
+
+static int update_present(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    enum st_file_action action = step.order->action;
+    const struct st_join_facts *join = &step.facts->join;
+    int code = join->recorded_edits > 0 ? st_join_withdraw(t, step.seen) : STRATA_OK;
+    if (code == STRATA_OK && step.facts->disk == ST_DISK_CHANGED)
+        code = st_tracked_reconcile(t);
+    if (code == STRATA_OK)
+        code = act_on_text(step);
+    if (code == STRATA_OK)
+        code = tidy(t);
+    if (code != STRATA_OK)
+        return code;
+
+    if (join->has_company)
+        t->e->adopted_edits = 0;
+    if (!st_tracked_was_created(t) && t->e->scope == ST_SCOPE_LOCAL && action != ST_ACTION_HOLD)
+        return STRATA_OK;
+
+    st_buf_release(&t->file);
+    t->file = step.seen->file;
+    step.seen->file = st_buf_new();
+    st_files_looked(t->s, t->e, &t->stamp, st_buf_str(&t->file));
+    t->e->looked_ns = step.seen->read_ns;
+    return action == ST_ACTION_HOLD || action == ST_ACTION_LEAVE ? STRATA_OK
+                                                                 : st_tracked_show(t, false);
+}
+
+/* A checkout or a clean-up may have removed it. A tracked directory is judged by a full update only. */
+static void leave_missing(struct st_step step)
+{
+    struct st_file_entry *e = step.t->e;
+    if (e->scope == ST_SCOPE_DIRECTORY || step.facts->request == ST_REQUEST_RESTORE)
+        return;
+
+    if (e->content != 0 && st_tracked_caller_may_track(step.t))
+        st_lib_notice(step.t->s,
+                      "%s is gone; its text is kept, and `strata track %s` writes it again",
+                      e->path, e->path);
+    e->content = 0;
+    st_files_changed(step.t->s, e);
+}
+
+static int update_missing(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    int code = tidy(t);
+    if (code != STRATA_OK)
+        return code;
+
+    st_buf_reset(&t->file);
+    switch (step.order->action) {
+    case ST_ACTION_SHOW:
+        return st_tracked_show(t, true);
+    case ST_ACTION_DELETE:
+        return st_tracked_delete(t);
+    case ST_ACTION_FORGET:
+        st_tracked_forget(t);
+        return STRATA_OK;
+    case ST_ACTION_ASK:
+        t->e->content = 0;
+        t->e->looked_ns = 0;
+        st_entry_set_problem(t->s, t->e, ST_PROBLEM_VANISHED, step.order->reason);
+        return STRATA_OK;
+    default:
+        leave_missing(step);
+        return STRATA_OK;
+    }
+}
+
+static enum st_file_problem problem_of(struct st_tracked *t)
+{
+    const struct st_file_entry *e = t->e;
+    struct st_shown shown;
+    if (e->content == 0 && e->scope == ST_SCOPE_DIRECTORY)
+        return ST_PROBLEM_VANISHED;
+    if (e->content == 0) {
+        bool has_unshown_edits =
+            !e->held && st_tracked_base(t, &shown) && shown.edits < t->now.edits;
+        return has_unshown_edits ? ST_PROBLEM_MISSING : ST_PROBLEM_NONE;
+    }
+    if (e->held)
+        return e->scope != ST_SCOPE_LOCAL || st_entry_hold(e) != ST_PROBLEM_HELD ? st_entry_hold(e)
+                                                                                 : ST_PROBLEM_NONE;
+    return st_tracked_shared_problem(t);
+}
+
+void st_tracked_note_outcome(struct st_tracked *t, int code)
+{
+    struct st_file_entry *e = t->e;
+    if (code == STRATA_OK) {
+        enum st_file_problem problem = problem_of(t);
+        st_entry_set_problem(t->s, e, problem, problem == e->problem ? e->reason : "");
+        return;
+    }
+
+    /* A refused text needs no second look until it changes. After any other failure, each update
+     * tries again. */
+    bool waits_for_change = t->is_refused && e->scope != ST_SCOPE_LOCAL;
+    e->stamp = waits_for_change ? t->stamp : (struct st_file_stamp){0};
+    if (waits_for_change)
+        e->looked_ns = st_clock_ns(ST_CLOCK_WALL);
+    st_files_changed(t->s, e);
+    st_entry_set_problem(t->s, e, ST_PROBLEM_UNSHARED, t->s->error.message);
+}
+
+int st_step_carry_out(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    t->stamp = step.seen->stamp;
+    int code = st_files_path(t->s, t->e->path, t->path);
+    if (code == STRATA_OK)
+        code = st_tracked_read(t);
+
+    bool is_missing = step.facts->disk == ST_DISK_MISSING || step.facts->disk == ST_DISK_VANISHED;
+    if (code == STRATA_OK)
+        code = is_missing ? update_missing(step) : update_present(step);
+    st_tracked_note_outcome(t, code);
+
+    /* Not earlier: after a kill or a full disk, the next command reads the same edit again. */
+    if (code == STRATA_OK)
+        st_file_marks_advance(t);
+    return code;
+}
