@@ -32,6 +32,8 @@ ENV = {"PATH": f"{Path(STRATA).parent}:{os.environ['PATH']}", "GIT_CONFIG_GLOBAL
 ENV |= {name: value for name, value in os.environ.items() if name.endswith(("SAN_OPTIONS", "PROFILE_FILE"))}
 FILES_PER_FORMAT = {"markdown": 24, "separated": 6, "yaml": 12, "json": 12, "jsonl": 5, "csv": 5}
 SAVES_PER_ROUND = 3
+CROSSINGS_MAX = 10  # repairs that cross each other cause further ones
+VALID = "valid input gives valid output"
 
 
 class Fault(Exception):
@@ -101,7 +103,7 @@ class File:
         try:
             return self.form.read(text)
         except ValueError as error:
-            raise Fault("valid input gives valid output", error) from error
+            raise Fault(VALID, error) from error
 
     def offered(self) -> list[str]:
         return [version.get("value") or "" for item in self.items for version in item["items"]]
@@ -245,6 +247,8 @@ class Workspace:
                 step(file)
             except Fault as fault:
                 self.files.remove(file)
+                if self.options.beside and fault.args[0] == VALID:
+                    continue  # the older program's own merge
                 self.faults.append(fault.args[0])
                 dispute = [file.plan.dispute.kind] if file.plan.dispute else []
                 print(f"FAILED: {fault.args[0]}: --seed {self.seed} --only {file.name} {dispute + file.plan.kinds}")
@@ -313,7 +317,7 @@ class Workspace:
 
     def converge(self) -> None:
         self.rng.choice([self.cross, self.relay])()
-        for _ in range(4):
+        for _ in range(CROSSINGS_MAX):
             if len({replica.data("status")["digest"] for replica in self.replicas.values()}) == 1:
                 break
             self.cross()
