@@ -17,7 +17,7 @@ from files_transports import GIT_CONFIG, Transport
 
 WEEK_S = 7 * 24 * 3600
 # The operator gives the first of these that an item offers. All go back to the shared text.
-UNDOING_ANSWERS = ("restore", "undo", "drop", "keep", "take-1")
+UNDOING_ANSWERS = ("restore", "undo", "leave", "keep", "take-1")
 ACCIDENTS: dict[str, tuple[Callable[["Scene"], None], str]] = {}
 
 

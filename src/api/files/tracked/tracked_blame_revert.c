@@ -148,7 +148,7 @@ int strata_file_revert(strata *s, const char *path, uint64_t as_of_ms, bool *cha
         return code;
     st_removals_are_ordered(s);
     code = st_tracked_entry(s, path, &e);
-    if (code == STRATA_NOT_FOUND && st_is_directory(st_path_in(s->dir, "%s", path).text))
+    if (code != STRATA_OK && st_is_directory(st_path_in(s->dir, "%s", path).text))
         st_lib_hint_format(s, "to name a directory, end it with a slash: %s/",
                            st_lib_shell_word(s, path));
     if (code == STRATA_OK) /* an edit that is not recorded yet belongs in the history */
