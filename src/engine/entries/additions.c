@@ -180,16 +180,13 @@ static void place_rest(struct st_merging *m, struct st_placed *parent, struct ad
         place_next(m, parent, x);
 }
 
-/* If both sides end their lines with a new separator, the result needs two. What follows the second
- * addition has one as its lead, so the other goes between the additions. */
-static void separate(struct st_merging *m, const struct added_lines *first,
-                     const struct st_node *node, int side)
+static void set_lead(struct st_merging *m, int side, const struct st_node *node, struct st_str text)
 {
     struct st_placed *placed = st_fate_of(m, side, node)->placed;
     struct st_str *lead = st_merging_take(m, 1, sizeof *lead);
-    if (placed == NULL || lead == NULL || node->is_separated)
+    if (placed == NULL || lead == NULL)
         return;
-    *lead = first->after;
+    *lead = text;
     placed->lead = lead;
 }
 
@@ -207,8 +204,16 @@ static void place_lines(struct st_merging *m, struct st_placed *parent, struct a
 
     const struct st_node *joined = second->rest.first;
     place_rest(m, parent, second);
-    if (!was_separated && st_has_separator(first->after) && st_has_separator(second->after))
-        separate(m, first, joined, second->side);
+
+    /* If both sides end their lines with a new separator, the result needs two. If both begin with the
+     * one that the base has here, it needs one. */
+    bool both_end_with_one = st_has_separator(first->after) && st_has_separator(second->after);
+    bool neither_ends_with_one =
+        !st_has_separator(first->after) && !st_has_separator(second->after);
+    bool lacks_one = !joined->is_separated && !was_separated && both_end_with_one;
+    bool has_one_too_many = joined->is_separated && was_separated && neither_ends_with_one;
+    if (lacks_one || has_one_too_many)
+        set_lead(m, second->side, joined, first->after);
 }
 
 /* Whether the base has a separator at this place. */

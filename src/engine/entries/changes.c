@@ -6,8 +6,6 @@
  */
 #include "engine/entries/merging.h"
 
-/* In the same place, half of the words suffice. Percent. */
-#define LIKENESS_MIN 50
 /* Each removed entry is compared with each new one. So a larger gap goes by position alone. */
 #define PAIRS_MAX 4096
 #define NO_SLOT   SIZE_MAX
@@ -75,7 +73,7 @@ static size_t count_alike(const struct free_entry *entry, struct free_entries ot
 {
     size_t count = 0;
     for (size_t i = 0; i < others.count; i++) {
-        if (st_likeness(&entry->words, &others.list[i].words) < LIKENESS_MIN)
+        if (st_likeness(&entry->words, &others.list[i].words) < ST_LIKENESS_IN_PLACE_MIN)
             continue;
         *found = i;
         count++;

@@ -49,13 +49,19 @@ static void hide_unchanged(struct st_merging *m, int side, const struct st_node 
     }
 }
 
+/* A new entry may share a few lines with the one that it replaces, and means nothing without them. */
+static bool is_short_rewrite(const struct st_node *old, const struct st_node *node)
+{
+    return node->head_hash != old->head_hash && st_line_count(old->source) <= ST_CHANCE_COUNT_MAX;
+}
+
 /* Whether the file needs the side's unchanged children, since no other version has them. */
 static bool keeps_children(const struct st_merging *m, const struct st_clash *c, int side,
                            const struct st_node *node)
 {
     const struct st_node *old = st_base_of(m, side, node);
     if (c->shape == ST_CLASH_PARENT)
-        return side == c->keeper;
+        return side == c->keeper || is_short_rewrite(c->nodes[ST_BASE].list[0], node);
     return c->shape != ST_CLASH_ENTRIES || old == NULL || old->head_hash != node->head_hash ||
            st_fate_of(m, side, node)->is_reordered;
 }
@@ -105,7 +111,8 @@ static void join_versions(struct st_merging *m, const struct st_clash *c)
         st_placed_of(m, ST_A, last->continues ? last : c->changed[ST_A].list[0]);
     struct st_placed *b = st_placed_of(m, ST_B, c->changed[ST_B].list[0]);
     const struct st_node *node = c->changed[ST_B].list[0];
-    bool are_single = a != NULL && a->next == b && c->changed[ST_B].count == 1;
+    bool are_single = a != NULL && a->next == b && c->changed[ST_B].count == 1 &&
+                      (last->first == NULL || c->shape == ST_CLASH_HEADS);
     bool is_entry = node->is_separated || (node->next != NULL && node->next->is_separated);
     bool goes_on = node->first != NULL || (node->next != NULL && node->next->continues);
     if (are_single && (!is_entry || goes_on))

@@ -7,9 +7,6 @@
  */
 #include "engine/entries/merging.h"
 
-/* More equal entries than this are no chance. */
-#define CHANCE_COUNT_MAX 8
-
 /* Front matter is merged by its keys, and needs no base. */
 static const struct st_node *first_line(const struct st_entries *tree)
 {
@@ -44,7 +41,7 @@ static struct pair find_parting(const struct st_merging *m)
 }
 
 /* If the texts part within a paragraph, its first lines belong to both versions. So does the heading of
- * a section, unless both texts end with it. */
+ * a section, unless it has a list with which both texts end. */
 static const struct st_node *start_of_entry(struct pair p)
 {
     const struct st_node *start = p.a;
@@ -59,7 +56,8 @@ static const struct st_node *start_of_entry(struct pair p)
     for (p = (struct pair){p.a->parent, p.b->parent}; p.a->parent != NULL;
          p = (struct pair){p.a->parent, p.b->parent}) {
         bool is_last = st_node_behind(p.a) == NULL && st_node_behind(p.b) == NULL;
-        if (!is_last && p.a->rank > ST_RANK_TITLE)
+        bool is_shared_list = is_last && p.a->first->is_listed && p.b->first->is_listed;
+        if (!is_shared_list && p.a->rank > ST_RANK_TITLE)
             start = p.a;
     }
     return start;
@@ -70,7 +68,7 @@ static struct st_str common_start(const struct st_merging *m, struct pair partin
     const struct st_node *end = parting.a;
     if (parting.a != NULL && parting.b != NULL) {
         const struct st_node *start = start_of_entry(parting);
-        if (parting.a->index - start->index <= CHANCE_COUNT_MAX)
+        if (parting.a->index - start->index <= ST_CHANCE_COUNT_MAX)
             end = start;
     }
 
@@ -134,10 +132,28 @@ struct st_str st_make_up_base(struct st_merging *m, bool *are_alike)
     /* If one text has all lines of the other, there is nothing to guess. */
     bool is_contained = equal_count >= shorter_count;
     *are_alike = !is_contained && 3 * equal_count >= 2 * shorter_count;
-    if (!is_contained && !(*are_alike && equal_count > CHANCE_COUNT_MAX))
+    if (!is_contained && !(*are_alike && equal_count > ST_CHANCE_COUNT_MAX))
         return common_start(m, parting);
 
-    const char *copy = st_arena_text(&m->arena, st_buf_str(&equal));
-    m->failed = m->failed || copy == NULL;
-    return copy != NULL ? (struct st_str){copy, equal.n} : ST_STR("");
+    return st_merging_keep(m, &equal);
+}
+
+struct st_str st_with_title_of_other(struct st_merging *m, int side)
+{
+    const struct st_node *own = first_line(&m->trees[side]);
+    const struct st_node *title = first_line(&m->trees[st_other_side(side)]);
+    struct st_str text = m->trees[side].root->source;
+    bool lacks_title = own != NULL && title != NULL && title->rank == ST_RANK_TITLE;
+    for (const struct st_node *node = own; node != NULL; node = node->next)
+        lacks_title = lacks_title && node->rank != ST_RANK_TITLE;
+    if (!lacks_title)
+        return ST_STR("");
+
+    ST_AUTO(st_buf_release) struct st_buf titled = st_buf_new();
+    st_buf_add_str(&titled, st_take_front(&text, (size_t)(own->lead.p - text.p)));
+    st_buf_add_str(&titled, title->head);
+    if (own->lead.n == 0 && title->first != NULL && !title->first->is_separated)
+        st_buf_add_str(&titled, title->first->lead);
+    st_buf_add_str(&titled, text);
+    return st_merging_keep(m, &titled);
 }

@@ -10,6 +10,13 @@ void *st_merging_take(struct st_merging *m, size_t count, size_t size)
     return NULL;
 }
 
+struct st_str st_merging_keep(struct st_merging *m, const struct st_buf *text)
+{
+    const char *copy = st_arena_text(&m->arena, st_buf_str(text));
+    m->failed = m->failed || copy == NULL || text->failed;
+    return copy != NULL ? (struct st_str){copy, text->n} : ST_STR("");
+}
+
 bool st_merging_begin(struct st_merging *m)
 {
     for (int text = 0; text < ST_TEXT_COUNT; text++)
@@ -21,6 +28,7 @@ void st_merging_release(struct st_merging *m)
 {
     for (int text = 0; text < ST_TEXT_COUNT; text++)
         st_entries_release(&m->trees[text]);
+    (void)st_map_release(&m->old_lines);
     st_arena_reset(&m->arena);
 }
 

@@ -8,7 +8,11 @@
 #ifndef ST_MERGING_H
 #define ST_MERGING_H
 
+#include "base/util/hash_map.h"
 #include "engine/entries/text_merge.h"
+
+/* If two sides have written more equal lines than this, it is no chance: one has copied them. */
+#define ST_CHANCE_COUNT_MAX 8
 
 /* Nodes of one text. */
 struct st_nodes {
@@ -54,8 +58,9 @@ struct st_fate {
     struct st_placed *placed;                   /* of a side's node */
     struct st_clash *clash;                     /* that has the node */
     bool is_reordered;                          /* a side's node: it has left its neighbours */
-    bool is_successor;               /* a side's node: it may replace nodes of the base */
-    bool is_replaced;                /* a base node: it has a successor in some side */
+    bool is_successor; /* a side's node: it may replace nodes of the base */
+    bool is_contested; /* a side's node: the other side has touched what it replaces */
+    bool is_replaced;  /* a base node: it has a successor in some side */
     bool has_similar[ST_TEXT_COUNT]; /* a base node: a similar one has taken its place */
 };
 
@@ -66,6 +71,7 @@ struct st_merging {
     struct st_fate *fates[ST_TEXT_COUNT]; /* by the index of a node */
     struct st_placed top;                 /* its children are the roots */
     struct st_clash *clashes, *last_clash;
+    struct st_map old_lines; /* of the base, once they are needed */
     struct st_arena arena;
     bool failed; /* out of memory. The steps end early then, and their results mean nothing. */
 };
@@ -92,6 +98,8 @@ static inline const struct st_node *st_base_of(const struct st_merging *m, int s
 
 /* Zeroed memory that lives as long as the merge. NULL sets m->failed. */
 void *st_merging_take(struct st_merging *m, size_t count, size_t size);
+/* A copy that lives as long. */
+struct st_str st_merging_keep(struct st_merging *m, const struct st_buf *text);
 /* Gives each node of the trees a fate. False: out of memory. */
 bool st_merging_begin(struct st_merging *m);
 void st_merging_release(struct st_merging *m);
@@ -127,6 +135,10 @@ struct st_words {
     uint64_t bits[8];
 };
 
+/* An entry is like another if it has this share of its words. Its place is evidence too. Percent. */
+#define ST_LIKENESS_IN_PLACE_MIN  50
+#define ST_LIKENESS_ELSEWHERE_MIN 60
+
 struct st_words st_words_of(const struct st_node *node);
 /* The percentage of the words that both have. */
 unsigned st_likeness(const struct st_words *a, const struct st_words *b);
@@ -150,11 +162,14 @@ struct st_changes {
 struct st_changes st_changes_of(struct st_merging *m, int side, struct st_nodes old,
                                 const struct st_node *parent);
 
-/* --- decide.c, additions.c -------------------------------------------------------------------- */
+/* --- decide_*.c, additions.c ------------------------------------------------------------------ */
 
 /* Places one entry that both sides have. nodes[ST_BASE] is NULL if both have added it. */
 void st_decide_entry(struct st_merging *m, struct st_placed *parent,
                      const struct st_node *const nodes[ST_TEXT_COUNT]);
+/* Places the children of such an entry below it. */
+void st_decide_children(struct st_merging *m, struct st_placed *parent,
+                        const struct st_node *const nodes[ST_TEXT_COUNT]);
 /* Matches the new children of two parents that have the same key, or the same value of data. */
 void st_match_additions(struct st_merging *m, const struct st_node *a, const struct st_node *b);
 /* Places what the sides have in one even slot. `next` is the base's node behind it, or NULL. */
@@ -163,6 +178,21 @@ void st_place_additions(struct st_merging *m, struct st_placed *parent,
 /* Places a side's node that is not at the place of a match. */
 void st_place_added(struct st_merging *m, struct st_placed *parent, int side,
                     const struct st_node *node);
+
+/* --- rivals.c --------------------------------------------------------------------------------- */
+
+/* Adds a clash if the additions that were just placed between two nodes of the base look like two
+ * versions of one text. Those nodes may be NULL. */
+void st_find_rivals(struct st_merging *m, const struct st_siblings added[ST_TEXT_COUNT],
+                    const struct st_node *previous, const struct st_node *next);
+
+/* --- tidy.c: for a parent of lines, once its children are placed ------------------------------ */
+
+/* Both sides may rewrite a line and add the same one next to it. If that one counts as a successor in
+ * one side only, it is placed twice. This leaves it once. */
+void st_drop_repeated_successors(struct st_merging *m, struct st_placed *parent);
+/* Moves each line in front of the other side's headings that would otherwise become its parent. */
+void st_keep_out_of_sections(struct st_placed *parent);
 
 /* --- moves.c ---------------------------------------------------------------------------------- */
 
@@ -189,6 +219,10 @@ bool st_clashes_describe(struct st_merging *m, struct st_merged *out);
 /* Makes up the base of two texts that have none. It lives as long as the merge. Sets *are_alike if they
  * may be two versions of one text, which the merge can only guess at. */
 struct st_str st_make_up_base(struct st_merging *m, bool *are_alike);
+
+/* A note that was begun with `>>` has no title, and its lines belong below the other side's. Returns the
+ * side's text with that title; empty: it needs none. */
+struct st_str st_with_title_of_other(struct st_merging *m, int side);
 
 /* --- text_merge.c ----------------------------------------------------------------------------- */
 

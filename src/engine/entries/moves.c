@@ -8,8 +8,6 @@
 
 #include "base/util/hash_map.h"
 
-/* In another place, an entry needs more of its words than in its own. Percent. */
-#define LIKENESS_MIN 60
 /* How many siblings on each side tell whether the base is full of such entries. */
 #define NEIGHBOURS_MAX 8
 /* Each lost entry is compared with each new one. This bounds the time for all of them. */
@@ -110,7 +108,7 @@ static const struct st_node *find_similar(struct move_search *s, int side,
         return NULL;
 
     struct st_words words = st_words_of(old);
-    unsigned best = LIKENESS_MIN - 1;
+    unsigned best = ST_LIKENESS_ELSEWHERE_MIN - 1;
     size_t found = SIZE_MAX;
     s->comparison_count += s->new[side].count;
     for (size_t i = 0; i < s->new[side].count; i++) {

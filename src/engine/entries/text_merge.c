@@ -29,6 +29,17 @@ static bool read_text(struct st_merging *m, int text, struct st_str bytes)
     return m->trees[text].is_valid;
 }
 
+/* Returns their base. */
+static struct st_str read_first_texts(struct st_merging *m, bool *are_alike)
+{
+    for (int side = ST_A; side <= ST_B && !m->failed; side++) {
+        struct st_str titled = st_with_title_of_other(m, side);
+        if (titled.n > 0)
+            (void)read_text(m, side, titled);
+    }
+    return m->failed ? ST_STR("") : st_make_up_base(m, are_alike);
+}
+
 /* A side that is not valid in its format is merged by lines. So is a base, except that JSON does
  * without one. */
 static void read_texts(struct st_merging *m, bool *are_alike)
@@ -38,7 +49,7 @@ static void read_texts(struct st_merging *m, bool *are_alike)
         st_text_trim(texts[ST_BASE], " \t\r\n").n > 0 ? texts[ST_BASE] : ST_STR("");
     bool are_valid = read_text(m, ST_A, texts[ST_A]) && read_text(m, ST_B, texts[ST_B]);
     if (are_valid && base.n == 0 && m->trees[ST_A].root->holds == ST_HOLDS_LINES)
-        base = st_make_up_base(m, are_alike);
+        base = read_first_texts(m, are_alike);
 
     if (are_valid && read_text(m, ST_BASE, base))
         return;

@@ -78,7 +78,9 @@ static bool find_later_lead(const struct writer *w, const struct st_placed *plac
         return true;
     }
 
-    for (int text = ST_TEXT_COUNT - 1; text >= 0; text--) {
+    /* Below a heading, a rule may be there for other reasons than to separate entries. */
+    bool may_need_separator = !is_prose || (node->kind != ST_NODE_HEADING && node->depth == 1);
+    for (int text = ST_TEXT_COUNT - 1; may_need_separator && text >= 0; text--) {
         const struct st_node *parent = placed->parent->nodes[text];
         const struct st_node *last = parent != NULL ? parent->last : NULL;
         while (last != NULL && last->continues)

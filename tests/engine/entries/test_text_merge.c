@@ -87,6 +87,8 @@ static void test_additions_keep_their_parents_and_stay_whole(void **state)
         {"- s", "- s|- 9:00|- done", "- s|- 9:30|- done", "- s|- 9:00|- done|- 9:30|- done", ""},
         {"- s", "- s|- mail|- 2 new", "- s|- mail|- 5 new", "- s|- mail|- 2 new|- mail|- 5 new",
          ""},
+        {"# T|- o", "# T|## A|- a", "# T|- o|- b", "# T|- b|## A|- a", ""},
+        {"# T|## O|---|end", "# T|## A", "# T|## O|---|end|### B", "# T|### B|## A", ""},
         {"- s", "- s|- milk", "- s|- milk|- tea", "- s|- milk|- tea", ""},
         {"## S", "## S||## N|- x", "## S||## N|- x|- y", "## S||## N|- x|- y", ""},
         {"# T||- s", "# T||- a|- s", "# T||- b|- s", "# T||- a|- b|- s", ""},
@@ -132,6 +134,8 @@ static void test_separators(void **state)
         {"# T", "# T||## A||---", "# T||## B||---", "# T||## A||---|## B||---", ""},
         {"## S|- s|---|end", "## S|- s|## A|---|end", "## S|- s|## B|---|end 2",
          "## S|- s|## A|## B|---|end 2", ""},
+        {"top||---||o", "top||---||a||o", "top||---||b||o", "top||---||a||b||o", ""},
+        {"## S|---|a|b", "## S|---|b", "## S|- s|---|a|b", "## S|- s|---|b", ""},
         {"p||a|b|c", "p||b|c", "p||a|c", "p||c", ""},
     };
     CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
@@ -150,6 +154,8 @@ static void test_changes_of_one_entry(void **state)
         {"- [ ] a|- [ ] b|- [ ] c", "- [x] a|- [x] b|- [ ] c", "- [ ] a|- [x] b|- [x] c",
          "- [x] a|- [x] b|- [x] c", ""},
         {"a|b|c", "A|B|c", "a|B|C", "A|B|C", ""},
+        {"pay the rent|z", "pay the rent now|call Ida|z", "pay the rent now|call Ida|pay the tax|z",
+         "pay the rent now|call Ida|pay the tax|z", ""},
         {"a|z", "A|z", "A|more|z", "A|more|z", ""},
         {"- [ ] a", "- [x] a", "- [ ] a|  - remark", "- [x] a|  - remark", ""},
         {"- [ ] a b", "- [x] a b", "- [ ] a b c", "- [x] a b|- [ ] a b c",
@@ -160,13 +166,15 @@ static void test_changes_of_one_entry(void **state)
         {"## S|- s|- t|## Z", "## Z", "## S|- s|## Z", "## Z", ""},
         {"## At 1|- s", "## At 2|- s", "## At 3|- s|- b", "## At 2|## At 3|- s|- b",
          "<## At 2 / ## At 3>"},
+        {"## O|o|paid", "## A|a|paid", "## B|b", "## B|b|## A|a|paid",
+         "<## A|a|b / ## B|a|b / ## B|b|## A|a|paid>"},
         {"## (1)|- s|- t", "## (2)|- a|- s|- t", "## (2)|- b|- s", "## (2)|- a|- b|- s", ""},
         {"# Paper|## N|- n", "# Disk|## N|- n", "# Paper|## N|- n|- approved",
          "# Disk|## N|- n|- approved", "<# Disk / # Paper>"},
         {"```|a|b|```", "```|A|b|```", "```|a|B|```", "```|A|b|```|```|a|B|```",
          "<```|A|b|``` / ```|a|B|```>"},
         {"at 1 on a|at 1 on b", "at 2 on a|at 1 on b", "at 2 on b", "at 2 on a|at 2 on b",
-         "<at 2 on a|at 1 on b / at 2 on b>"},
+         "<at 2 on a / at 2 on b>"},
     };
     CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
 }
@@ -206,7 +214,7 @@ static void test_first_texts(void **state)
     static const struct row rows[] = {
         {"", "# T|- a|## S|- s", "# T|- b", "# T|- b|- a|## S|- s", ""},
         {"", "# D|## M|9:00||Ida|keys||yes", "# D|## M|9:30||Ida|loan||no",
-         "# D|## M|9:00||Ida|keys||yes|9:30||Ida|loan||no", ""},
+         "# D|## M|9:00||Ida|keys||yes|## M|9:30||Ida|loan||no", ""},
         {"", "# D|## M|keys|## Say|yes", "# D|## M|loan|## Say|no",
          "# D|## M|keys|## Say|yes|## M|loan|## Say|no", ""},
         {"", "# D||Ida|keys", "# D||Ida|loan", "# D||Ida|keys||Ida|loan", ""},
@@ -215,7 +223,26 @@ static void test_first_texts(void **state)
         {"", "- a|- c", "- a|- b|- c|- d", "- a|- b|- c|- d", ""},
         {"", "- x|- 1|- 2", "- y|- 1|- 2", "- x|- 1|- 2|- y|- 1|- 2", "file"},
         {"", "- x|" TEN, "- y|" TEN, "- x|- y|" TEN, "file"},
+        {"", "# D||- a", "- b", "# D||- a||- b", ""},
+        {"", "## B", "# D|## A", "# D|## B|## A", ""},
         {"", "a|§|b", "c|§|d", "a|§|b|§|c|§|d", ""},
+    };
+    CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
+}
+
+static void test_two_drafts_of_one_text(void **state)
+{
+    (void)state;
+    static const struct row rows[] = {
+        {"s", "s|" TEN "|- a", "s|" TEN "|- b", "s|" TEN "|- a|" TEN "|- b",
+         "<" TEN "|- a / " TEN "|- b>"},
+        {"## 8|" TEN, "## 8|" TEN "|## A|" TEN, "## 8|" TEN "|## B|" TEN,
+         "## 8|" TEN "|## A|" TEN "|## B|" TEN, ""},
+        {"use the key", "ask Ida now|use the new key", "ask Ida later|use the new key",
+         "ask Ida now|ask Ida later|use the new key", "<ask Ida now / ask Ida later>"},
+        {"# T|a|b", "c", "d", "c|d", "<c / d>"},
+        {"## old plan", "## A|## new plan", "## B|## new plan", "## A|## B|## new plan",
+         "<## A / ## B>"},
     };
     CHECK_ROWS(ST_FORMAT_MARKDOWN, rows);
 }
@@ -279,6 +306,7 @@ static void test_timestamps(void **state)
         {"{'t':'2026-05-04T09:00Z'}", "{'t':'2026-05-04T13:00+02:00'}",
          "{'t':'2026-05-04T10:00:00.5Z'}", "{'t':'2026-05-04T13:00+02:00'}", ""},
         {"{'t':1777800000}", "{'t':1777890000}", "{'t':1777880000}", "{'t':1777890000}", ""},
+        {"{'t':null}", "{'t':1777890000}", "{'t':1777880000}", "{'t':1777890000}", ""},
         {"{'t':0}", "{'t':1777880000000}", "{'t':1777890000000}", "{'t':1777890000000}", ""},
         {"{'t':1777800000}", "{'t':1777896001}", "{'t':1777880000}", "{'t':1777880000}",
          "/t<1777896001 / 1777880000>"},
@@ -406,6 +434,7 @@ int main(void)
         cmocka_unit_test(test_changes_of_one_entry),
         cmocka_unit_test(test_a_move_is_a_change),
         cmocka_unit_test(test_first_texts),
+        cmocka_unit_test(test_two_drafts_of_one_text),
         cmocka_unit_test(test_front_matter),
         cmocka_unit_test(test_json),
         cmocka_unit_test(test_timestamps),

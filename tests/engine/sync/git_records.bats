@@ -226,12 +226,11 @@ exchange() {
     same "$(cat a/file)" $'one\ntwo\n\n~~~\nmake\n~~~'
 }
 
-@test "an author removes a line that is there twice, while the other copy does so, too: one stays" {
+@test "both copies take out the doubled lines at the same time: one of each stays" {
     commit_comes_first two three
     "$STRATA" -C b sync -q
     "$STRATA" -C a sync -q
-    same "$(xargs <a/file)" "one two three two three"
-    printf '%s\n' one two three three >a/file
+    same "$(xargs <a/file)" "one two three"
     exchange
     same "$(xargs <a/file)" "one two three"
 }

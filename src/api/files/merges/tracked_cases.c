@@ -51,6 +51,12 @@ static struct st_str keep_lines(struct st_conflicts *all, struct st_buf *text)
     return copy;
 }
 
+/* NULL: the rival has only removed lines. */
+static const struct st_run *run_of(const struct st_document *d, const struct st_rival *rival)
+{
+    return rival->changed ? st_document_run(d, rival->by) : NULL;
+}
+
 /* What is left of the lines that a rival has written. */
 static struct st_str lines_of(struct st_conflicts *all, const struct st_run *r)
 {
@@ -124,7 +130,7 @@ static enum st_code load_case(void *arg, const struct st_case *c)
                                  .original = original_of(w->all, d, c),
                                  .is_in_crdt = true};
     for (size_t i = 0; i < c->rival_count; i++) {
-        const struct st_run *r = c->rivals[i].changed ? st_document_run(d, c->rivals[i].by) : NULL;
+        const struct st_run *r = run_of(d, &c->rivals[i]);
         struct st_version v = {0};
         v.answer = v.shown = lines_of(w->all, r);
         v.is_kept = v.shown.n > 0;
@@ -216,44 +222,67 @@ static bool is_plain(const struct st_conflict *c)
     return true;
 }
 
-/* Whether a case has all lines of the conflict. Then this adds their number to *line_count. */
-static bool is_within(const struct st_conflict *c, const struct st_map *lines, size_t *line_count)
+/* Lines that are not blank, in a map with these scopes. */
+enum { OLD_LINES, NEW_LINES };
+
+static size_t note_lines(struct st_map *lines, size_t scope, struct st_str text)
 {
     size_t count = 0;
-    for (size_t i = 0; i < c->version_count; i++) {
-        for (struct st_str rest = c->versions[i].shown, line; st_line_next(&rest, &line);) {
-            if (line.n > 0 && st_map_get(lines, 0, line) == 0)
-                return false;
-            count += line.n > 0;
-        }
+    for (struct st_str line; st_line_next(&text, &line);) {
+        *st_map_at(lines, scope, line) = 1;
+        count += line.n > 0;
     }
-    *line_count += count;
-    return true;
+    return count;
+}
+
+/* Returns their number, or 0 unless the map has them all. */
+static size_t count_known(const struct st_map *lines, size_t scope, struct st_str text)
+{
+    size_t count = 0;
+    for (struct st_str line; st_line_next(&text, &line);) {
+        if (line.n > 0 && st_map_get(lines, scope, line) == 0)
+            return 0;
+        count += line.n > 0;
+    }
+    return count;
+}
+
+/* The number of the conflict's new lines, if it is plain and the case has all its lines. Else 0. */
+static size_t count_within(const struct st_conflict *c, const struct st_map *lines)
+{
+    if (!is_plain(c) || count_known(lines, OLD_LINES, c->original) == 0)
+        return 0;
+
+    size_t count = 0;
+    for (size_t i = 0; i < c->version_count; i++) {
+        size_t known_count = count_known(lines, NEW_LINES, c->versions[i].shown);
+        if (known_count == 0 && c->versions[i].is_kept)
+            return 0;
+        count += known_count;
+    }
+    return count;
 }
 
 /* Whether the case has just the lines of some new conflicts. Then it stands in for those. If its rivals
  * took out more than those are about, its answers would bring that back. */
 static bool stands_in(const struct case_walk *w, const struct st_case *c)
 {
+    const struct st_document *d = &w->t->text;
     struct st_map lines = {0};
-    size_t own_count = 0, line_count = 0, original_count = 0;
-    for (size_t i = 0; i < c->rival_count; i++) {
-        const struct st_run *r =
-            c->rivals[i].changed ? st_document_run(&w->t->text, c->rivals[i].by) : NULL;
-        for (struct st_str rest = lines_of(w->all, r), line; st_line_next(&rest, &line);) {
-            *st_map_at(&lines, 0, line) = 1;
-            own_count += line.n > 0;
-        }
-    }
+    size_t own_count = 0, count = 0, original_count = 0;
+    (void)note_lines(&lines, OLD_LINES, original_of(w->all, d, c));
+    for (size_t i = 0; i < c->rival_count; i++)
+        own_count += note_lines(&lines, NEW_LINES, lines_of(w->all, run_of(d, &c->rivals[i])));
 
-    for (size_t i = 0; i < w->all->count; i++)
-        if (is_plain(w->all->list[i]) && is_within(w->all->list[i], &lines, &line_count))
-            original_count += st_line_count(w->all->list[i]->original);
-    bool is_same = own_count > 0 && line_count == own_count &&
-                   st_case_cut_count(&w->t->text, c) <= original_count;
+    for (size_t i = 0; i < w->all->count; i++) {
+        size_t within_count = count_within(w->all->list[i], &lines);
+        count += within_count;
+        original_count += within_count > 0 ? st_line_count(w->all->list[i]->original) : 0;
+    }
+    bool is_same = own_count > 0 && count == own_count && st_case_cut_count(d, c) <= original_count;
     for (size_t i = 0; is_same && i < w->all->count; i++)
-        if (is_plain(w->all->list[i]))
-            w->all->list[i]->is_in_crdt = is_within(w->all->list[i], &lines, &line_count);
+        if (count_within(w->all->list[i], &lines) > 0)
+            w->all->list[i]->is_in_crdt = true;
     w->all->failed = !st_map_release(&lines) || w->all->failed;
     return is_same;
 }

@@ -35,6 +35,21 @@ static bool repairs(struct st_saves *h, size_t index, const struct st_heads *hea
     return true;
 }
 
+bool st_tracked_is_repair(struct st_tracked *t, uint64_t edit)
+{
+    if (st_lib_begin(t->s) != STRATA_OK)
+        return false;
+
+    ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
+    st_saves_read(&h, true);
+    size_t index = h.count;
+    while (index > 0 && h.list[index - 1].edits >= edit)
+        index--;
+    bool is_repair = index < h.count && st_saves_get(&h, index)->is_repair;
+    st_lib_end(t->s);
+    return is_repair;
+}
+
 struct recorded {
     const struct st_save *latest; /* NULL: there is none */
     size_t own_count;

@@ -22,6 +22,9 @@ bool st_tracked_is_json(const struct st_tracked *t);
  * this replica has, so also call it before one is recorded. */
 int st_tracked_reconcile(struct st_tracked *t);
 
+/* Whether the edit with this number is part of a repair. False after an error. */
+bool st_tracked_is_repair(struct st_tracked *t, uint64_t edit);
+
 /* --- tracked_rebase.c: before a save is recorded; operations go into t->ops ------------------- */
 
 /*

@@ -134,6 +134,13 @@ static bool is_standin(const struct st_tracked *t, const struct st_run *r)
            r->time.ms <= env->wall_ms(env->ctx);
 }
 
+/* A repair leaves one of two equal pieces. If that is the stand-in, it has to stay. */
+static bool is_merged_away(struct st_tracked *t, const struct text_piece *original)
+{
+    uint64_t end = st_run_line_end(original->run, original->first);
+    return end != 0 && st_tracked_is_repair(t, end);
+}
+
 /* Pairs stand-ins and originals among pieces with the same text. */
 static void pair(struct st_tracked *t, struct text_piece *same, size_t count)
 {
@@ -147,7 +154,7 @@ static void pair(struct st_tracked *t, struct text_piece *same, size_t count)
             same[k].paired = true;
             const struct text_piece *p = &same[removed ? k : i];
             uint32_t gone = gone_before(p, UINT64_MAX);
-            if (gone == p->count)
+            if (gone == p->count || (!removed && is_merged_away(t, &same[k])))
                 continue;
             if (gone > 0 || is_written_into(&t->text, p))
                 report_block(t, &same[k]);

@@ -174,7 +174,7 @@ static int cmd_append(struct cli *c)
 const struct cli_command cli_track_commands[] = {
     {"track", "[FILE ...]", 0, 1024,
      {&opt_seen_file, &opt_take_file, &opt_with_joined, &opt_without_joined, &opt_except},
-     "share files or a directory, merged by lines; without FILE, list them",
+     "share files or a directory, and merge edits; without FILE, list them",
      "You can change a tracked file with any editor. The next strata command records the edit, "
      "and merges it with the edits of other writers and replicas. If two edits change the same "
      "lines, Strata keeps both versions; see `strata pending`.\n\n"

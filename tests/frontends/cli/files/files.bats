@@ -714,10 +714,10 @@ exchange() {
     try 0 pending
     has "$output" "there"
     has "$output" "here"
-    same "$(strata pending --json | jq -c '[.data.pending[] | .items[].value] | sort')" '["1\nthere","one\nhere"]'
+    same "$(strata pending --json | jq -c '[.data.pending[] | .items[].value] | sort')" '["here","there"]'
     local id
     id=$(strata pending --json | jq -r '.data.pending[0].id')
-    strata resolve "$id" --value "$(printf "1\neverywhere")" >/dev/null
+    strata resolve "$id" --value everywhere >/dev/null
     same "$(tr '\n' ' ' <MEMORY.md)" "1 everywhere three 4 "
     exchange
     (cd ../other && "$STRATA" status) >/dev/null

@@ -1,12 +1,10 @@
 /*
- * decide.c - decides about the entries that both sides have changed. See merging.h.
+ * decide_children.c - merges the children of an entry that both sides have changed. See merging.h.
  *
  * It walks through the base's children. A *stretch* is the shortest run of them that no replacement
  * crosses. If both sides touched an entry of a stretch, and they do not agree, that is a clash.
  */
 #include "engine/entries/merging.h"
-
-#include "engine/entries/times.h"
 
 /* The children of one entry, in each text. */
 struct lists {
@@ -66,6 +64,14 @@ static bool is_contested(const struct lists *l, struct stretch s)
     return false;
 }
 
+/* A line that this side left alone, and of which the other has a newer state. No answer brings it back. */
+static bool is_superseded(const struct lists *l, int side, size_t index)
+{
+    const struct st_node *old = l->old.list[index];
+    bool has_newer = st_fate_of(l->m, ST_BASE, old)->has_similar[st_other_side(side)];
+    return has_newer && old->kind == ST_NODE_LINE && !st_is_touched(l->m, side, old);
+}
+
 /* What a side has in the place of a stretch, and what it has kept of it elsewhere. */
 static struct st_nodes nodes_in(const struct lists *l, int side, struct stretch s)
 {
@@ -76,7 +82,7 @@ static struct st_nodes nodes_in(const struct lists *l, int side, struct stretch 
     struct st_nodes nodes = {st_merging_take(l->m, count, sizeof(struct st_node *)), 0};
     for (size_t i = s.from; nodes.list != NULL && i < s.to; i++) {
         bool both_have_it = match_of(l, ST_A, i) != NULL && match_of(l, ST_B, i) != NULL;
-        if (match_of(l, side, i) != NULL && !both_have_it)
+        if (match_of(l, side, i) != NULL && !both_have_it && !is_superseded(l, side, i))
             nodes.list[nodes.count++] = match_of(l, side, i);
 
         struct st_siblings slot = l->changes[side].slots[2 * i + 1];
@@ -238,8 +244,11 @@ static void decide_stretch(const struct lists *l, struct stretch s)
         c.nodes[side] = nodes_in(l, side, s);
     for (int side = ST_A; side <= ST_B; side++) {
         c.changed[side] = changed_of(l, &c, side);
-        for (size_t i = 0; i < c.nodes[side].count; i++)
-            c.is_apart = c.is_apart || st_fate_of(l->m, side, c.nodes[side].list[i])->is_reordered;
+        for (size_t i = 0; i < c.nodes[side].count; i++) {
+            struct st_fate *fate = st_fate_of(l->m, side, c.nodes[side].list[i]);
+            fate->is_contested = true;
+            c.is_apart = c.is_apart || fate->is_reordered;
+        }
     }
 
     if (l->m->failed || place_agreed(l, &c))
@@ -329,11 +338,15 @@ static void place_gap(const struct lists *l, size_t index)
         {0}, l->changes[ST_A].slots[2 * index], l->changes[ST_B].slots[2 * index]};
     for (int side = ST_A; side <= ST_B; side++)
         ask_about_lost_paragraph(l, side, index);
-    st_place_additions(l->m, l->parent, added, index < l->old.count ? l->old.list[index] : NULL);
+
+    const struct st_node *previous = index > 0 ? l->old.list[index - 1] : NULL;
+    const struct st_node *next = index < l->old.count ? l->old.list[index] : NULL;
+    st_place_additions(l->m, l->parent, added, next);
+    st_find_rivals(l->m, added, previous, next);
 }
 
-static void decide_children(struct st_merging *m, struct st_placed *parent,
-                            const struct st_node *const nodes[ST_TEXT_COUNT])
+void st_decide_children(struct st_merging *m, struct st_placed *parent,
+                        const struct st_node *const nodes[ST_TEXT_COUNT])
 {
     struct lists l = {m, parent, st_children_of(m, nodes[ST_BASE]), {{0}}};
     for (int side = ST_A; side <= ST_B; side++)
@@ -355,210 +368,4 @@ static void decide_children(struct st_merging *m, struct st_placed *parent,
             place_slot(&l, i, contested);
         }
     }
-}
-
-/* --- one entry -------------------------------------------------------------------------------- */
-
-static struct st_placed *place_as(struct st_merging *m, struct st_placed *parent, int side,
-                                  const struct st_node *const nodes[ST_TEXT_COUNT])
-{
-    struct st_placed *placed = st_place(m, parent, side, nodes[side]);
-    if (placed == NULL)
-        return NULL;
-    memcpy(placed->nodes, nodes, sizeof placed->nodes);
-    st_fate_of(m, st_other_side(side), nodes[st_other_side(side)])->placed = placed;
-    return placed;
-}
-
-static void add_clash(struct st_merging *m, enum st_clash_shape shape, int keeper,
-                      const struct st_node *const nodes[ST_TEXT_COUNT])
-{
-    struct st_clash c = {.shape = shape, .keeper = keeper};
-    for (int text = 0; text < ST_TEXT_COUNT; text++)
-        c.nodes[text] = c.changed[text] = st_nodes_of(m, nodes[text]);
-    st_clash_add(m, c);
-}
-
-/* The side with the later time, if both have moved it forward, and neither beyond its own save. A
- * later time is a plan, and an earlier one a correction. ST_BASE: there is no such side. */
-static int later_timestamp(const struct st_merging *m,
-                           const struct st_node *const nodes[ST_TEXT_COUNT])
-{
-    if (nodes[ST_BASE] == NULL || nodes[ST_BASE]->kind != ST_NODE_MEMBER)
-        return ST_BASE;
-
-    struct st_timestamp times[ST_TEXT_COUNT];
-    for (int text = 0; text < ST_TEXT_COUNT; text++)
-        times[text] = st_timestamp_of(nodes[text]->value);
-    if (st_str_equal(nodes[ST_BASE]->value, ST_STR("0")))
-        times[ST_BASE].form = ST_TIME_UNIX;
-
-    for (int side = ST_A; side <= ST_B; side++) {
-        bool compares = times[side].form != ST_TIME_NONE && times[side].form == times[ST_BASE].form;
-        bool is_past = times[side].us / 1000 <= (int64_t)m->input->saved_ms[side];
-        if (!compares || !is_past || times[side].us <= times[ST_BASE].us)
-            return ST_BASE;
-    }
-    return times[ST_A].us > times[ST_B].us ? ST_A : ST_B;
-}
-
-static bool has_only(const struct st_node *array, bool (*test)(const struct st_node *element))
-{
-    for (const struct st_node *element = array->first; element != NULL; element = element->next)
-        if (!test(element))
-            return false;
-    return array->holds == ST_HOLDS_ELEMENTS && array->first != NULL;
-}
-
-static bool is_scalar(const struct st_node *element)
-{
-    return element->value.p != NULL;
-}
-
-static bool is_number(const struct st_node *element)
-{
-    return is_scalar(element) && st_text_trim(element->value, "0123456789+-.eE").n == 0;
-}
-
-/* Numbers that keep their count are coordinates or counters, whose position is their meaning. */
-static bool is_tuple(const struct st_node *const nodes[ST_TEXT_COUNT])
-{
-    for (int text = 0; text < ST_TEXT_COUNT; text++) {
-        const struct st_node *node = nodes[text];
-        if (node != NULL &&
-            (node->child_count != nodes[ST_A]->child_count || !has_only(node, is_number)))
-            return false;
-    }
-    return true;
-}
-
-/* Whether two new objects have no key with different values. If they have, they are probably two
- * things with one name, and must not be fused. */
-static bool fit_together(struct st_merging *m, const struct st_node *a, const struct st_node *b)
-{
-    if (a->hash == b->hash)
-        return true;
-    if (a->holds != b->holds || a->holds == ST_HOLDS_VALUE || a->kind == ST_NODE_RECORD)
-        return false;
-    if (a->holds != ST_HOLDS_MEMBERS)
-        return true;
-
-    st_match_additions(m, a, b);
-    for (const struct st_node *child = a->first; child != NULL; child = child->next) {
-        const struct st_node *twin = st_fate_of(m, ST_A, child)->match[ST_B];
-        if (twin != NULL && !fit_together(m, child, twin))
-            return false;
-    }
-    return true;
-}
-
-/* An object with another id is another thing, also where a key names it. */
-static bool has_new_id(const struct st_merging *m, const struct st_node *old)
-{
-    for (const struct st_node *child = old->first; child != NULL; child = child->next) {
-        if (child->kind != ST_NODE_MEMBER || !st_is_id_name(st_text_trim(child->key, "\"'")))
-            continue;
-        const struct st_fate *fate = st_fate_of(m, ST_BASE, child);
-        if (fate->match[ST_A] == NULL || fate->match[ST_B] == NULL)
-            return true;
-        if (fate->match[ST_A]->hash != fate->match[ST_B]->hash)
-            return true;
-    }
-    return false;
-}
-
-static bool can_merge_children(struct st_merging *m,
-                               const struct st_node *const nodes[ST_TEXT_COUNT])
-{
-    const struct st_node *old = nodes[ST_BASE], *a = nodes[ST_A], *b = nodes[ST_B];
-    enum st_node_holds holds = a->holds != ST_HOLDS_NOTHING ? a->holds : b->holds;
-    bool b_fits = b->holds == holds || b->holds == ST_HOLDS_NOTHING;
-    if (holds == ST_HOLDS_VALUE || holds == ST_HOLDS_NOTHING || !b_fits || is_tuple(nodes))
-        return false;
-    if ((a->kind == ST_NODE_RECORD && m->input->are_records_whole) ||
-        (old != NULL && has_new_id(m, old)))
-        return false;
-
-    bool is_new = old == NULL || old->holds != holds || old->first == NULL;
-    bool is_whole_file =
-        a->parent == NULL || (a->parent->holds == ST_HOLDS_LINES && a->kind == ST_NODE_MEMBER);
-    if (!is_new || holds == ST_HOLDS_LINES || is_whole_file)
-        return true;
-    return (old != NULL && a->kind == ST_NODE_RECORD) || fit_together(m, a, b);
-}
-
-/* The side whose head the entry gets. ST_BASE: both have changed it. */
-static int side_of_head(const struct st_node *const nodes[ST_TEXT_COUNT])
-{
-    const struct st_node *old = nodes[ST_BASE], *a = nodes[ST_A], *b = nodes[ST_B];
-    if (a->holds == ST_HOLDS_NOTHING || b->holds == ST_HOLDS_NOTHING)
-        return a->holds == ST_HOLDS_NOTHING ? ST_B : ST_A;
-    if (old != NULL && st_str_equal(old->head, a->head))
-        return ST_B;
-    if (a->head_hash == b->head_hash || (old != NULL && old->head_hash == b->head_hash))
-        return ST_A;
-    return old != NULL && old->head_hash == a->head_hash ? ST_B : ST_BASE;
-}
-
-static void decide_container(struct st_merging *m, struct st_placed *parent,
-                             const struct st_node *const given[ST_TEXT_COUNT])
-{
-    const struct st_node *nodes[] = {given[ST_BASE], given[ST_A], given[ST_B]};
-    int side = side_of_head(nodes);
-    enum st_clash_shape shape = side == ST_BASE ? ST_CLASH_HEADS : ST_CLASH_TITLE;
-    if (side == ST_BASE)
-        side = ST_B;
-
-    /* Only the title is matched with another name, and the other side may have meant the old one. */
-    int other = st_other_side(side);
-    bool is_retitled =
-        nodes[ST_A]->name != nodes[ST_B]->name && st_adds_something(m, other, nodes[other]);
-    bool heads_clash = shape == ST_CLASH_HEADS || is_retitled;
-    struct st_placed *bare = heads_clash ? st_place(m, parent, other, nodes[other]) : NULL;
-    struct st_placed *placed = place_as(m, parent, side, nodes);
-    if (placed == NULL)
-        return;
-    if (bare != NULL) {
-        bare->has_children = true;
-        st_fate_of(m, other, nodes[other])->placed = bare;
-        add_clash(m, shape, side, nodes);
-    }
-
-    const struct st_node *old = nodes[ST_BASE];
-    bool was_value = old == NULL || old->holds == ST_HOLDS_VALUE;
-    if (was_value && has_only(nodes[ST_A], is_scalar) && has_only(nodes[ST_B], is_scalar))
-        add_clash(m, ST_CLASH_COMBINED, side, nodes);
-    if (old != NULL && old->holds != nodes[placed->side]->holds)
-        nodes[ST_BASE] = NULL;
-    placed->has_children = true;
-    decide_children(m, placed, nodes);
-}
-
-void st_decide_entry(struct st_merging *m, struct st_placed *parent,
-                     const struct st_node *const nodes[ST_TEXT_COUNT])
-{
-    const struct st_node *old = nodes[ST_BASE], *a = nodes[ST_A], *b = nodes[ST_B];
-    bool a_is_as_before = old != NULL && st_str_equal(old->source, a->source);
-    bool b_is_as_before = old != NULL && st_str_equal(old->source, b->source);
-    int side = ST_BASE;
-    if (a_is_as_before) {
-        side = ST_B;
-    } else if (b_is_as_before || (a->hash == b->hash && a->holds != ST_HOLDS_LINES)) {
-        side = ST_A;
-    } else if (can_merge_children(m, nodes)) {
-        decide_container(m, parent, nodes);
-        return;
-    } else if (old != NULL && (old->hash == a->hash || old->hash == b->hash)) {
-        side = old->hash == a->hash ? ST_B : ST_A;
-    } else {
-        side = later_timestamp(m, nodes);
-    }
-
-    if (side != ST_BASE) {
-        (void)place_as(m, parent, side, nodes);
-        return;
-    }
-    (void)st_place(m, parent, ST_A, a);
-    (void)st_place(m, parent, ST_B, b);
-    add_clash(m, ST_CLASH_ENTRIES, ST_B, nodes);
 }

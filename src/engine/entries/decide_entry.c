@@ -1,0 +1,218 @@
+/*
+ * decide_entry.c - decides about one entry that both sides have. See merging.h.
+ *
+ * If both have changed it, it is merged child by child, or its later timestamp wins, or it is a clash.
+ */
+#include "engine/entries/merging.h"
+
+#include "engine/entries/times.h"
+
+static struct st_placed *place_as(struct st_merging *m, struct st_placed *parent, int side,
+                                  const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    struct st_placed *placed = st_place(m, parent, side, nodes[side]);
+    if (placed == NULL)
+        return NULL;
+    memcpy(placed->nodes, nodes, sizeof placed->nodes);
+    st_fate_of(m, st_other_side(side), nodes[st_other_side(side)])->placed = placed;
+    return placed;
+}
+
+static void add_clash(struct st_merging *m, enum st_clash_shape shape, int keeper,
+                      const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    struct st_clash c = {.shape = shape, .keeper = keeper};
+    for (int text = 0; text < ST_TEXT_COUNT; text++)
+        c.nodes[text] = c.changed[text] = st_nodes_of(m, nodes[text]);
+    st_clash_add(m, c);
+}
+
+/* The side with the later time, if both have moved it forward, and neither beyond its own save. A
+ * later time is a plan, and an earlier one a correction. ST_BASE: there is no such side. */
+static int later_timestamp(const struct st_merging *m,
+                           const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    if (nodes[ST_BASE] == NULL || nodes[ST_BASE]->kind != ST_NODE_MEMBER)
+        return ST_BASE;
+
+    struct st_timestamp times[ST_TEXT_COUNT];
+    for (int text = 0; text < ST_TEXT_COUNT; text++)
+        times[text] = st_timestamp_of(nodes[text]->value);
+    bool was_never =
+        st_text_is_one_of(nodes[ST_BASE]->value, (const char *const[]){"0", "null", NULL});
+    if (was_never)
+        times[ST_BASE].form = times[ST_A].form;
+
+    for (int side = ST_A; side <= ST_B; side++) {
+        bool compares = times[side].form != ST_TIME_NONE && times[side].form == times[ST_BASE].form;
+        bool is_past = times[side].us / 1000 <= (int64_t)m->input->saved_ms[side];
+        if (!compares || !is_past || times[side].us <= times[ST_BASE].us)
+            return ST_BASE;
+    }
+    return times[ST_A].us > times[ST_B].us ? ST_A : ST_B;
+}
+
+static bool has_only(const struct st_node *array, bool (*test)(const struct st_node *element))
+{
+    for (const struct st_node *element = array->first; element != NULL; element = element->next)
+        if (!test(element))
+            return false;
+    return array->holds == ST_HOLDS_ELEMENTS && array->first != NULL;
+}
+
+static bool is_scalar(const struct st_node *element)
+{
+    return element->value.p != NULL;
+}
+
+static bool is_number(const struct st_node *element)
+{
+    return is_scalar(element) && st_text_trim(element->value, "0123456789+-.eE").n == 0;
+}
+
+/* Numbers that keep their count are coordinates or counters, whose position is their meaning. */
+static bool is_tuple(const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    for (int text = 0; text < ST_TEXT_COUNT; text++) {
+        const struct st_node *node = nodes[text];
+        if (node != NULL &&
+            (node->child_count != nodes[ST_A]->child_count || !has_only(node, is_number)))
+            return false;
+    }
+    return true;
+}
+
+/* Whether two new objects have no key with different values. If they have, they are probably two
+ * things with one name, and must not be fused. */
+static bool fit_together(struct st_merging *m, const struct st_node *a, const struct st_node *b)
+{
+    if (a->hash == b->hash)
+        return true;
+    if (a->holds != b->holds || a->holds == ST_HOLDS_VALUE || a->kind == ST_NODE_RECORD)
+        return false;
+    if (a->holds != ST_HOLDS_MEMBERS)
+        return true;
+
+    st_match_additions(m, a, b);
+    for (const struct st_node *child = a->first; child != NULL; child = child->next) {
+        const struct st_node *twin = st_fate_of(m, ST_A, child)->match[ST_B];
+        if (twin != NULL && !fit_together(m, child, twin))
+            return false;
+    }
+    return true;
+}
+
+/* An object with another id is another thing, also where a key names it. */
+static bool has_new_id(const struct st_merging *m, const struct st_node *old)
+{
+    for (const struct st_node *child = old->first; child != NULL; child = child->next) {
+        if (child->kind != ST_NODE_MEMBER || !st_is_id_name(st_text_trim(child->key, "\"'")))
+            continue;
+        const struct st_fate *fate = st_fate_of(m, ST_BASE, child);
+        if (fate->match[ST_A] == NULL || fate->match[ST_B] == NULL)
+            return true;
+        if (fate->match[ST_A]->hash != fate->match[ST_B]->hash)
+            return true;
+    }
+    return false;
+}
+
+static bool can_merge_children(struct st_merging *m,
+                               const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    const struct st_node *old = nodes[ST_BASE], *a = nodes[ST_A], *b = nodes[ST_B];
+    enum st_node_holds holds = a->holds != ST_HOLDS_NOTHING ? a->holds : b->holds;
+    bool b_fits = b->holds == holds || b->holds == ST_HOLDS_NOTHING;
+    if (holds == ST_HOLDS_VALUE || holds == ST_HOLDS_NOTHING || !b_fits || is_tuple(nodes))
+        return false;
+    if ((a->kind == ST_NODE_RECORD && m->input->are_records_whole) ||
+        (old != NULL && has_new_id(m, old)))
+        return false;
+
+    bool is_new = old == NULL || old->holds != holds || old->first == NULL;
+    bool is_whole_file =
+        a->parent == NULL || (a->parent->holds == ST_HOLDS_LINES && a->kind == ST_NODE_MEMBER);
+    if (!is_new || holds == ST_HOLDS_LINES || is_whole_file)
+        return true;
+    return (old != NULL && a->kind == ST_NODE_RECORD) || fit_together(m, a, b);
+}
+
+/* The side whose head the entry gets. ST_BASE: both have changed it. */
+static int side_of_head(const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    const struct st_node *old = nodes[ST_BASE], *a = nodes[ST_A], *b = nodes[ST_B];
+    if (a->holds == ST_HOLDS_NOTHING || b->holds == ST_HOLDS_NOTHING)
+        return a->holds == ST_HOLDS_NOTHING ? ST_B : ST_A;
+    if (old != NULL && st_str_equal(old->head, a->head))
+        return ST_B;
+    if (a->head_hash == b->head_hash || (old != NULL && old->head_hash == b->head_hash))
+        return ST_A;
+    return old != NULL && old->head_hash == a->head_hash ? ST_B : ST_BASE;
+}
+
+static void decide_container(struct st_merging *m, struct st_placed *parent,
+                             const struct st_node *const given[ST_TEXT_COUNT])
+{
+    const struct st_node *nodes[] = {given[ST_BASE], given[ST_A], given[ST_B]};
+    int side = side_of_head(nodes);
+    enum st_clash_shape shape = side == ST_BASE ? ST_CLASH_HEADS : ST_CLASH_TITLE;
+    if (side == ST_BASE)
+        side = ST_B;
+
+    /* Only the title is matched with another name, and the other side may have meant the old one. */
+    int other = st_other_side(side);
+    bool is_retitled =
+        nodes[ST_A]->name != nodes[ST_B]->name && st_adds_something(m, other, nodes[other]);
+    bool heads_clash = shape == ST_CLASH_HEADS || is_retitled;
+    struct st_placed *bare = heads_clash ? st_place(m, parent, other, nodes[other]) : NULL;
+    struct st_placed *placed = place_as(m, parent, side, nodes);
+    if (placed == NULL)
+        return;
+    if (bare != NULL) {
+        bare->has_children = true;
+        st_fate_of(m, other, nodes[other])->placed = bare;
+        add_clash(m, shape, side, nodes);
+    }
+
+    const struct st_node *old = nodes[ST_BASE];
+    bool was_value = old == NULL || old->holds == ST_HOLDS_VALUE;
+    if (was_value && has_only(nodes[ST_A], is_scalar) && has_only(nodes[ST_B], is_scalar))
+        add_clash(m, ST_CLASH_COMBINED, side, nodes);
+    if (old != NULL && old->holds != nodes[placed->side]->holds)
+        nodes[ST_BASE] = NULL;
+    placed->has_children = true;
+    st_decide_children(m, placed, nodes);
+    if (nodes[side]->holds != ST_HOLDS_LINES)
+        return;
+    st_drop_repeated_successors(m, placed);
+    st_keep_out_of_sections(placed);
+}
+
+void st_decide_entry(struct st_merging *m, struct st_placed *parent,
+                     const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    const struct st_node *old = nodes[ST_BASE], *a = nodes[ST_A], *b = nodes[ST_B];
+    bool a_is_as_before = old != NULL && st_str_equal(old->source, a->source);
+    bool b_is_as_before = old != NULL && st_str_equal(old->source, b->source);
+    int side = ST_BASE;
+    if (a_is_as_before) {
+        side = ST_B;
+    } else if (b_is_as_before || (a->hash == b->hash && a->holds != ST_HOLDS_LINES)) {
+        side = ST_A;
+    } else if (can_merge_children(m, nodes)) {
+        decide_container(m, parent, nodes);
+        return;
+    } else if (old != NULL && (old->hash == a->hash || old->hash == b->hash)) {
+        side = old->hash == a->hash ? ST_B : ST_A;
+    } else {
+        side = later_timestamp(m, nodes);
+    }
+
+    if (side != ST_BASE) {
+        (void)place_as(m, parent, side, nodes);
+        return;
+    }
+    (void)st_place(m, parent, ST_A, a);
+    (void)st_place(m, parent, ST_B, b);
+    add_clash(m, ST_CLASH_ENTRIES, ST_B, nodes);
+}

@@ -1,0 +1,172 @@
+#!/usr/bin/env bats
+# merges.bats - concurrent edits of tracked files keep their meaning, or ask once.
+# tests/engine/entries/ has the merge's rules as tables. These tests take them through two replicas.
+
+load ../../../support/helpers
+load ../../../support/shared_directory
+
+setup_file() {
+    make_hub
+}
+
+setup() {
+    two_clones
+    share ./
+}
+
+lines() { # lines FILE 'LINE|LINE'
+    tr '|' '\n' <<<"$2" >"$1"
+}
+
+# begin FILE BASE A B: the texts to come. An empty base is none.
+begin() {
+    [ -z "$2" ] || lines "a/$1" "$2"
+    sides+=("$1" "$3" "$4")
+}
+
+# Shares the bases, and then merges both sides of each file. The save of b is the later one.
+merge_all() {
+    syncs a b
+    local i
+    for ((i = 0; i < ${#sides[@]}; i += 3)); do
+        lines "a/${sides[i]}" "${sides[i + 1]}"
+        lines "b/${sides[i]}" "${sides[i + 2]}"
+    done
+    syncs a b a b
+}
+
+both_have() { # both_have FILE 'LINE|LINE'
+    text_is "a/$1" "$2"
+    text_is "b/$1" "$2"
+}
+
+# The versions on offer for a file, sorted, with " / " between them.
+versions() { # versions REPLICA FILE
+    on "$1" pending --json | jq -r --arg entity "file:$2" \
+        '[.data.pending[] | select(.entity == $entity) | .items[] | .value // "" | gsub("\n"; "|")] | sort | join(" / ")'
+}
+
+take() { # take REPLICA FILE TEXT: the version that has this text
+    local words
+    read -ra words < <(on "$1" pending --json | jq -r --arg entity "file:$2" --arg text "$3" \
+        '.data.pending[] | select(.entity == $entity) | .id as $id | .items[] | select(.value // "" | contains($text)) | "\($id) --take \(.number)"')
+    on "$1" resolve "${words[@]}"
+}
+
+nothing_is_pending() {
+    same "$(on a pending)" "nothing is pending"
+    same "$(on b pending)" "nothing is pending"
+}
+
+@test "edits that agree or are independent merge without a question" {
+    local hour minute minutes
+    hour=$(date -u -d '-1 hour' +%FT%TZ) minute=$(date -u -d '-1 minute' +%FT%TZ) minutes=$(date -u -d '-2 minutes' +%FT%TZ)
+    begin ticks.md '- [ ] a|- [ ] b|- [ ] c' '- [x] a|- [x] b|- [ ] c' '- [ ] a|- [x] b|- [x] c'
+    begin remark.md '- paper' '- paper|- wipe the disk' '- paper|  - approved by Ida'
+    begin entries.md 'a|§|b|§|c' 'a|§|c' 'a|§|b'
+    begin day.md '' '# Day||## Mail|9:00||From: Ida|keys||yes' '# Day||## Mail|9:30||From: Ida|loan||no'
+    begin state.json "{\"at\":\"$hour\",\"jobs\":[]}" "{\"at\":\"$minute\",\"jobs\":[\"a\"]}" "{\"at\":\"$minutes\",\"jobs\":[\"b\"]}"
+    merge_all
+
+    both_have ticks.md '- [x] a|- [x] b|- [x] c'
+    both_have remark.md '- paper|  - approved by Ida|- wipe the disk'
+    both_have entries.md a
+    both_have day.md '# Day||## Mail|9:00||From: Ida|keys||yes||## Mail|9:30||From: Ida|loan||no'
+    both_have state.json "{\"at\":\"$minute\",\"jobs\":[\"a\",\"b\"]}"
+    nothing_is_pending
+}
+
+@test "a conflict has only entries that an author wrote, and each answer gives one side's" {
+    begin jobs.json '[{"job":"mail","done":0}]' '[{"job":"rent","done":0}]' '[{"job":"mail","done":1}]'
+    begin tasks.json '[]' '[{"id":2,"do":"milk","approved":1}]' '[{"id":2,"do":"drop"}]'
+    begin sent.json '' '{"sent":["ida"]}' '{"sent":["olaf"]}'
+    begin site.yaml 'name: shop' 'name: shop|port: 8080' 'name: shop|port: 9090'
+    begin roof.md '# Roof' '---|at: a|---|# Roof' '---|at: b|---|# Roof'
+    begin queue.md '## R|- [ ] pay rent|## Doing|## Done' '## R|## Doing|- [ ] pay rent @ann|## Done' '## R|## Doing|## Done|- [x] pay rent'
+    merge_all
+
+    both_have jobs.json '[{"job":"mail","done":1}]'
+    same "$(versions a tasks.json)" '[{"id":2,"do":"drop"}] / [{"id":2,"do":"milk","approved":1}]'
+    both_have sent.json '{"sent":["ida","olaf"]}'
+    both_have site.yaml 'name: shop|port: 9090'
+    both_have roof.md '---|at: b|---|# Roof'
+    same "$(versions b queue.md)" '## Doing|- [ ] pay rent @ann / ## Done|- [x] pay rent'
+
+    # A later save is kept by the answer, but an approval of one new task is not meant for the other.
+    lines a/tasks.json '[{"id":2,"do":"drop","urgent":1},{"id":3}]'
+    take a tasks.json milk
+    take a jobs.json rent
+    take a site.yaml 8080
+    take b roof.md 'at: a'
+    take b queue.md Done
+    on b resolve --all --take latest --under file:sent.json
+    syncs a b a
+    both_have tasks.json '[{"id":2,"do":"milk","approved":1},{"id":3}]'
+    both_have jobs.json '[{"job":"rent","done":0}]'
+    both_have sent.json '{"sent":["ida","olaf"]}'
+    both_have site.yaml 'name: shop|port: 8080'
+    both_have roof.md '---|at: a|---|# Roof'
+    both_have queue.md '## R|## Doing|## Done|- [x] pay rent'
+    nothing_is_pending
+}
+
+@test "a second edit hides no conflict, before or after the merge" {
+    lines a/plan.md '# Plan|- on Monday'
+    syncs a b
+    lines a/plan.md '# Plan|- on Tuesday'
+    on a status
+    lines a/plan.md '# Plan|- on Wednesday'
+    lines b/plan.md '# Plan|- on Friday'
+    syncs a b a
+    same "$(versions a plan.md)" '- on Friday / - on Wednesday'
+    run on a pending --json
+    json '.data.cases[0].evidence | .original == "- on Monday" and .context == "# Plan"'
+
+    sed -i s/Wednesday/Thursday/ a/plan.md
+    syncs a b
+    same "$(versions b plan.md)" '- on Friday / - on Thursday'
+
+    sed -i /Friday/d b/plan.md
+    syncs b a
+    both_have plan.md '# Plan|- on Thursday'
+    nothing_is_pending
+}
+
+@test "a status line has one version of each replica at most" {
+    lines a/beat.md '# Beat|Last check: never||- inbox'
+    syncs a b
+    for round in 1 2 3; do
+        for replica in a b; do
+            sed -i "0,/^Last check.*/s//Last check: 10:0$round on $replica/" $replica/beat.md
+        done
+        syncs a b a
+        same "$(grep Last a/beat.md | sort | paste -sd'|')" "Last check: 10:0$round on a|Last check: 10:0$round on b"
+        same "$(versions a beat.md)" "Last check: 10:0$round on a / Last check: 10:0$round on b"
+    done
+}
+
+@test "two opposite answers do not lose both versions silently" {
+    begin plan.md '# Plan|- on Monday|- lunch' '# Plan|- on Tuesday|- lunch' '# Plan|- on Friday|- lunch'
+    merge_all
+    sed -i /Friday/d a/plan.md
+    take b plan.md Friday
+    syncs a b a
+    same "$(versions a plan.md)" '- on Friday / - on Tuesday'
+
+    take a plan.md Friday
+    syncs a b
+    both_have plan.md '# Plan|- on Friday|- lunch'
+    nothing_is_pending
+}
+
+@test "if the check rejects a merge, the file has the later save, and the other is on offer" {
+    begin site.yaml 'db:|  host: x' 'db:|    host: x' 'db:|  host: x|  port: 1'
+    merge_all
+    both_have site.yaml 'db:|  host: x|  port: 1'
+    same "$(versions a site.yaml)" 'db:|    host: x / db:|  host: x|  port: 1'
+
+    take a site.yaml '    host'
+    syncs a b
+    both_have site.yaml 'db:|    host: x'
+    nothing_is_pending
+}
