@@ -403,9 +403,9 @@ static void say_all_settled(struct action_call *call)
 
 /* --- settling a file -------------------------------------------------------------------------- */
 
-static struct file_answer file_answer_of(const struct action_call *call)
+static struct whole_file_answer file_answer_of(const struct action_call *call)
 {
-    return (struct file_answer){
+    return (struct whole_file_answer){
         .path = action_text(call, &param_file),
         .replica = action_text(call, &param_from),
         .checksum = action_text(call, &param_checksum),
@@ -429,7 +429,7 @@ static int check_for_file(struct action_call *call)
 
 static int resolve(struct action_call *call)
 {
-    struct file_answer answer = file_answer_of(call);
+    struct whole_file_answer answer = file_answer_of(call);
     bool is_for_many = action_given(call, &param_all_conflicts) || answer.path != NULL;
     if (resolve_is_about_deletion(call))
         return resolve_deletion(call, is_for_many || count_ways(call) > 0);
@@ -444,7 +444,7 @@ static int resolve(struct action_call *call)
 static void resolve_text(struct action_call *call, FILE *f)
 {
     (void)f;
-    struct file_answer answer = file_answer_of(call);
+    struct whole_file_answer answer = file_answer_of(call);
     if (answer.path != NULL)
         resolve_file_text(call, &answer);
     else if (resolve_is_about_deletion(call))

@@ -10,21 +10,21 @@
 #include "actions/pending/overlaps.h"
 
 /* The conflicts of the file at one moment. */
-struct round {
-    const struct file_answer *answer;
+struct file_round {
+    const struct whole_file_answer *answer;
     size_t count;
     uint32_t checksum;
     json_t *choices; /* [exact id, number of the version, attribute] of each that the answer fits */
 };
 
-static void round_release(struct round *round)
+static void round_release(struct file_round *round)
 {
     json_decref(round->choices);
 }
 
 static int note_conflict(void *arg, const strata_pending *p)
 {
-    struct round *round = arg;
+    struct file_round *round = arg;
     const char *path = overlap_path(p);
     if (path == NULL || strcmp(path, round->answer->path) != 0)
         return 0;
@@ -45,16 +45,16 @@ static int note_conflict(void *arg, const strata_pending *p)
     return json_array_append_new(round->choices, choice) == 0 ? 0 : STRATA_NO_MEMORY;
 }
 
-static int look_up(strata *s, struct round *round)
+static int look_up(strata *s, struct file_round *round)
 {
     json_decref(round->choices);
-    *round = (struct round){.answer = round->answer, .choices = json_array()};
+    *round = (struct file_round){.answer = round->answer, .choices = json_array()};
     return strata_pending_each(s, STRATA_PENDING_CONFLICT, 0, note_conflict, round);
 }
 
-static int check_first_round(struct action_call *call, const struct round *round)
+static int check_first_round(struct action_call *call, const struct file_round *round)
 {
-    const struct file_answer *answer = round->answer;
+    const struct whole_file_answer *answer = round->answer;
     char checksum[16];
     (void)snprintf(checksum, sizeof checksum, OVERLAP_CHECKSUM_FORMAT, round->checksum);
 
@@ -76,8 +76,8 @@ static int check_first_round(struct action_call *call, const struct round *round
 }
 
 /* Stops when *answered has reached `answered_max`. */
-static int answer_round(struct action_call *call, const struct round *round, size_t answered_max,
-                        size_t *answered)
+static int answer_round(struct action_call *call, const struct file_round *round,
+                        size_t answered_max, size_t *answered)
 {
     for (size_t i = 0; i < json_array_size(round->choices) && *answered < answered_max; i++) {
         const json_t *choice = json_array_get(round->choices, i);
@@ -102,9 +102,9 @@ static int answer_round(struct action_call *call, const struct round *round, siz
     return STRATA_OK;
 }
 
-int resolve_file(struct action_call *call, const struct file_answer *answer)
+int resolve_file(struct action_call *call, const struct whole_file_answer *answer)
 {
-    ST_AUTO(round_release) struct round round = {.answer = answer};
+    ST_AUTO(round_release) struct file_round round = {.answer = answer};
     int code = look_up(call->s, &round);
     if (code == STRATA_OK)
         code = check_first_round(call, &round);
@@ -129,7 +129,7 @@ int resolve_file(struct action_call *call, const struct file_answer *answer)
                        "open", (json_int_t)round.count);
 }
 
-void resolve_file_text(struct action_call *call, const struct file_answer *answer)
+void resolve_file_text(struct action_call *call, const struct whole_file_answer *answer)
 {
     json_int_t count = json_integer_value(json_object_get(call->result, "count"));
     json_int_t open = json_integer_value(json_object_get(call->result, "open"));
