@@ -69,6 +69,8 @@ compat_tests += {'compat-v7-directories': files('v7-directories.bats')}
 compat_tests += {'compat-v8-merges': files('v8-merges.bats')}
 tests_in_memory += ['compat-v8-merges']
 compat_tests += {'compat-v8-removals': files('v8-removals.bats')}
+compat_tests += {'compat-v8-saves': files('v8-saves.bats')}
+tests_in_memory += ['compat-v8-saves']
 
 if is_variable('strata_serve')
   compat_tests += {'compat-v3-notify': files('v3-notify.bats')}

@@ -9,7 +9,7 @@
  *   state <epoch, hex> <counter> <board ns> <checked ms and cursor>     what the files last showed
  *   view <name> <subject> <flags> <rendering> <content> <stamp> <path>
  *   file <base> <last line> <content> <stamp> <path>
- *   held <base> <last line> <content> <stamp> <path>         a file that is as Git has put it there
+ *   held <base> <last line> <content> <stamp> <path>         a file whose text is not shared
  *   glob <directory ns> <pattern>
  *   end <number of lines between>
  *

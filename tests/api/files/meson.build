@@ -1,3 +1,4 @@
+library_tests += {'lib-decision': files('test_lib_decision.c')}
 library_tests += {'lib-documents': files('test_lib_documents.c')}
 library_tests += {'lib-files': files('test_lib_files.c')}
 library_tests += {'lib-queue': files('test_lib_queue.c')}

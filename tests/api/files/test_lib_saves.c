@@ -87,6 +87,27 @@ static void test_guesses(void **state)
     }
 }
 
+static void test_rewritten_passages(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *arrives, *saved, *result;
+    } rows[] = {
+        /* An addition goes with its passage, and so does the rest of its save. */
+        {"top\n1\n2\nnew\n3\nend\n", "top\nother\nend\n", "top\nother\nend\n"},
+        {"top\n1\n2\nnew\n3\nend\nmore\n", "top\nother\nend\n", "top\nother\nend\n"},
+        /* Elsewhere it stays. */
+        {"top\n1\n2\n3\nend\nmore\n", "top\nother\nend\n", "top\nother\nend\nmore\n"},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        share("top\n1\n2\n3\nend\n");
+        world_clock_ms += DAY_MS;
+        file_put_text(world_path(A "/M.md"), rows[i].arrives);
+        receive(B, A);
+        save_gives(rows[i].saved, rows[i].result, 1 + (i == 1));
+    }
+}
+
 static void test_recent_counts_from_the_arrival(void **state)
 {
     (void)state;
@@ -209,6 +230,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
     const struct CMUnitTest tests[] = {
         TEST(test_guesses),
+        TEST(test_rewritten_passages),
         TEST(test_recent_counts_from_the_arrival),
         TEST(test_killed_at_each_step),
         TEST(test_saved_while_it_is_deleted),

@@ -202,7 +202,7 @@ enum prime_list {
         [BUDGETS] = ("## Budgets (pay with " spend ")\n"), [READY] = "## Ready tasks\n",           \
         [PAUSES] = "## Paused: finish your task, and begin no other of these\n",                   \
         [REVIEWS] = ("## Review (" review ")\n"), [CONFLICTS] = ("## Conflicts (" pending ")\n"),  \
-        [PUT_BACK] = "## Files that Git has put back: they lack later edits\n",                    \
+        [PUT_BACK] = "## Files on hold: they lack later edits\n",                                  \
     }
 static const char *const headings_for[][LISTS] = {
     [OUT_TOOLS] = HEADINGS("strata://task/N", "`message`", "`next` with id and how review",

@@ -59,11 +59,25 @@ static bool has_digit(struct st_str text)
     return false;
 }
 
+/* The first member "id" of a row of JSON Lines, up to the end of its value; empty if there is none. */
+static struct st_str id_of(struct st_str row)
+{
+    const char *key = st_text_find(row, "\"id\":");
+    if (key == NULL)
+        return ST_STR("");
+
+    struct st_str member = st_text_from(row, (size_t)(key - row.p));
+    member = st_take_until(&member, ',');
+    return st_take_until(&member, '}');
+}
+
 /* All rows of a table resemble each other. Their ids and times tell them apart. */
 bool st_corrects_row(struct st_str old, struct st_str new)
 {
     struct st_str changed = changed_part(old, new);
     bool extends_number = has_digit(st_text_cut(changed_part(new, old), 1));
+    if (id_of(old).n > 0 && st_str_equal(id_of(old), id_of(new)))
+        return true;
     return share_over_half(old, new) && has_digit(old) && !has_digit(changed) && !extends_number;
 }
 

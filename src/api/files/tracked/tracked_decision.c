@@ -18,7 +18,8 @@ enum { CONTENT_CAME, CONTENT_WENT, LINE_CAME };
 struct update_survey {
     const struct st_update_facts *update;
     struct st_map moves;
-    size_t *lost; /* for each directory: its vanished files that have not been renamed */
+    size_t *lost;         /* for each directory: its vanished files that have not been renamed */
+    bool restores_backup; /* then the files that vanish are those that the backup lacks */
 };
 
 static struct st_file_order order_to(enum st_file_action action, const char *reason)
@@ -208,6 +209,8 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
         return ask_about(directory, "Git's sparse checkout leaves them out");
     if (directory != NULL && survey->update->head_moved)
         return ask_about(directory, "Git has moved HEAD");
+    if (directory != NULL && emptied == NULL && survey->restores_backup)
+        return ask_about(directory, "other files are back from a backup");
     if (emptied != NULL)
         return ask_about(emptied, ST_REASON_MASS_DELETION);
     return order_to(ST_ACTION_DELETE, "it has left a tracked directory");
@@ -430,8 +433,17 @@ bool st_update_decide(const struct st_update_facts *update, struct st_file_order
     bool has_memory = survey.lost != NULL && survey_moves(&survey);
     if (has_memory)
         survey_losses(&survey);
+
+    /* What the files on disk mean bears on those that have vanished, so they come first. */
+    for (size_t i = 0; has_memory && i < update->file_count; i++) {
+        if (update->files[i].disk != ST_DISK_VANISHED)
+            has_memory = decide_file(&survey, &update->files[i], &orders[i]);
+        survey.restores_backup |=
+            orders[i].action == ST_ACTION_HOLD && orders[i].problem == ST_PROBLEM_OLD_TEXT;
+    }
     for (size_t i = 0; has_memory && i < update->file_count; i++)
-        has_memory = decide_file(&survey, &update->files[i], &orders[i]);
+        if (update->files[i].disk == ST_DISK_VANISHED)
+            has_memory = decide_file(&survey, &update->files[i], &orders[i]);
 
     free(survey.lost);
     return st_map_release(&survey.moves) && has_memory;

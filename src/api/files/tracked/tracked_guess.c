@@ -342,6 +342,22 @@ static void find_rewritten(struct guess *g)
     mark_rewritten(g, first_span, shown->span_count, removed);
 }
 
+/* The runs of a record were one save. If a part of it goes with its passage, the rest means little. */
+static void spread_to_records(struct guess *g)
+{
+    const struct st_run *runs = g->shown->runs;
+    for (size_t first = 0, end = 0; first < g->shown->run_count; first = end) {
+        bool is_rewritten = false;
+        for (end = first; end < g->shown->run_count; end++) {
+            if (st_dot_compare(runs[end].id.dot, runs[first].id.dot) != 0)
+                break;
+            is_rewritten |= g->fates[end].is_rewritten && g->fates[end].missing > 0;
+        }
+        for (size_t i = first; i < end; i++)
+            g->fates[i].is_rewritten = is_rewritten;
+    }
+}
+
 /* Whether the writer must have seen the lines of the run that it removes. */
 static bool is_excused(const struct guess *g, size_t run)
 {
@@ -405,6 +421,7 @@ static bool guess(struct guess *g, struct st_guess *out)
         ;
     spread_to_parts(g);
     find_rewritten(g);
+    spread_to_records(g);
     judge_runs(g, out);
     return true;
 }

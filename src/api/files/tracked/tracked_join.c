@@ -14,6 +14,9 @@
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/merges/tracked_saves.h"
 #include "base/util/hash_map.h"
+#include "engine/merge/line_merge.h"
+
+#include <stdlib.h>
 
 /* --- observing -------------------------------------------------------------------------------- */
 
@@ -186,32 +189,56 @@ int st_join_withdraw(struct st_tracked *t, const struct st_observation *seen)
                                    ST_BASE_CURRENT, 0);
 }
 
-/* Replaces `text` by its combination with the shared text. Conflicts are not opened. */
-static int preview_combination(struct st_tracked *t, struct st_buf *text)
+/* Appends the shared text with the keys of `text`. Conflicts are not opened. */
+static int add_keys(struct st_tracked *t, struct st_str text, struct st_buf *out)
 {
     ST_AUTO(st_document_release) struct st_document none = {0};
     ST_AUTO(st_buf_release) struct st_buf no_json = st_buf_new();
-    int code = st_tracked_read_at(t, 0, &none);
+    st_buf_add_str(out, text);
+    int code = out->failed ? st_lib_no_memory(t->s) : st_tracked_read_at(t, 0, &none);
     if (code == STRATA_OK)
-        code = st_tracked_rebase(t, false, &none, &no_json, text);
+        code = st_tracked_rebase(t, false, &none, &no_json, out);
     st_file_ops_release(&t->ops);
     return code;
+}
+
+/* Appends `shared` with the lines that only `text` has, each before the next common line. */
+static bool add_further_lines(struct st_str shared, struct st_str text, struct st_buf *out)
+{
+    size_t *match = NULL, taken = 0;
+    if (st_lines_match(text, shared, &match) != ST_OK)
+        return false;
+
+    for (size_t i = 0; text.n > 0; i++) {
+        struct st_str line = st_take_until(&text, '\n');
+        if (match[i] == ST_NO_LINE)
+            st_buf_printf(out, "%.*s\n", (int)line.n, line.p);
+        for (; match[i] != ST_NO_LINE && taken <= match[i]; taken++) {
+            line = st_take_until(&shared, '\n');
+            st_buf_printf(out, "%.*s\n", (int)line.n, line.p);
+        }
+    }
+    st_buf_add_str(out, shared);
+    free(match);
+    return !out->failed;
 }
 
 static int offer(struct st_tracked *t, const struct st_observation *seen,
                  const struct st_file_facts *f)
 {
-    ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new(), offered = st_buf_new();
+    ST_AUTO(st_buf_release)
+    struct st_buf shared = st_buf_new(),
+                  own = st_buf_new(), offered = st_buf_new();
     st_document_text(&t->text, &shared);
-    if (st_tracked_is_json(t))
-        st_buf_add_str(&offered, joining_text(seen, f)); /* it would not be valid with gaps */
-    else
-        (void)without_removed_lines(&t->text, edits_of_others(f), st_buf_str(&shared),
-                                    joining_text(seen, f), &offered);
-    if (shared.failed || offered.failed)
-        return st_lib_no_memory(t->s);
+    (void)without_removed_lines(&t->text, edits_of_others(f), st_buf_str(&shared),
+                                joining_text(seen, f), &own);
+    int code = shared.failed || own.failed ? st_lib_no_memory(t->s) : STRATA_OK;
+    if (code == STRATA_OK && st_tracked_is_json(t))
+        code = add_keys(t, joining_text(seen, f), &offered); /* it would not be valid with gaps */
+    else if (code == STRATA_OK &&
+             !add_further_lines(st_buf_str(&shared), st_buf_str(&own), &offered))
+        code = st_lib_no_memory(t->s);
 
-    int code = preview_combination(t, &offered);
     if (code == STRATA_OK)
         code =
             st_tracked_record_lines(t, st_buf_str(&offered), ST_ACTION_COMBINE, ST_BASE_CURRENT, 0);

@@ -196,7 +196,7 @@ static int track_pattern(strata *s, const char *pattern)
     return code == STRATA_OK ? adopt_files(s) : code;
 }
 
-/* Answers for the files of a directory that are missing, or that Git has put back. With `take`, what
+/* Answers for the files of a directory that are missing, or on hold. With `take`, what
  * is on disk counts. Otherwise the shared state does. */
 static int settle_directory(strata *s, const char *directory, bool take)
 {
@@ -209,9 +209,10 @@ static int settle_directory(strata *s, const char *directory, bool take)
             !(is_missing || e->held) || !st_path_is_within(e->path, directory))
             continue;
 
-        if (!take)
+        /* Nobody has been asked yet about a file that this very call has put on hold. */
+        if (!take && !(e->is_new && e->held))
             code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
-        else
+        else if (take)
             code = is_missing ? st_document_delete(s, e) : st_document_take(s, e);
     }
     return code;

@@ -878,7 +878,7 @@ shared() {
     try 0 track --json
     json '.data.files == [{file: "NOTES.md", pattern: false, held: true}]'
     try 0 prime
-    has "$output" "## Files that Git has put back"
+    has "$output" "## Files on hold"
     has "$output" '- "NOTES.md"'
     git stash pop -q
     try 0 track

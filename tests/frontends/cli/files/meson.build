@@ -1,3 +1,4 @@
+command_tests += {'accidents': files('accidents.bats')}
 command_tests += {'adopt': files('adopt.bats')}
 command_tests += {'directory': files('directory.bats')}
 command_tests += {'adopt-heartbeat': files('adopt_heartbeat.bats')}
@@ -20,3 +21,4 @@ endforeach
 command_tests += {'adopt-restored': files('adopt_restored.bats')}
 test('concurrent-saves', files('concurrent_saves.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
 test('merge-properties', files('merge_properties.py'), env: cli_env + in_memory, depends: strata, timeout: 600)
+tests_in_memory += ['accidents']

@@ -149,9 +149,9 @@ arrives() {
     syncs a b
     put a/log.jsonl '{"id": 1, "status": "open"}'
     syncs a b
-    put b/log.jsonl '{"id": 1, "status": "done"}'
+    put b/log.jsonl '{"id": 1, "status": "done at 9"}'
     syncs b a
-    text_is a/log.jsonl '{"id": 1, "status": "done"}'
+    text_is a/log.jsonl '{"id": 1, "status": "done at 9"}'
 
     echo '{"id": 2, "status": "open"}' >>a/log.jsonl
     syncs a b

@@ -1,0 +1,78 @@
+#!/usr/bin/env bats
+# v8-saves.bats - the pending items of holds and joins, and how they work beside the real 0.7.0.
+
+load ../support/helpers
+load ../support/shared_directory
+
+setup_file() {
+    OLD=$("$BATS_TEST_DIRNAME/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}" 0.7.0) || [ $? = 77 ]
+    export OLD
+    make_hub
+}
+
+setup() {
+    two_clones
+    put a/M.md '# Memory' '- tea'
+    put b/M.md '# Memory' '- blank'
+}
+
+old() { # old REPLICA ARGUMENT...
+    [ -n "$OLD" ] || skip "version 0.7.0 is not in this history"
+    STRATA=$OLD on "$@"
+}
+
+@test "the fields of a join's item, and its stored form" {
+    share ./
+    cd b
+    [[ $(strata fact get file:M.md presence) =~ ^combined\ [0-9]+$ ]]
+    try 0 pending --json
+    json '.data.cases[] | select(.kind == "file") | .evidence.problem == "combined" and .evidence.files == ["M.md"] and
+        [.answers[] | [.name, .argv[-1]]] == [["keep", "--with-joined"], ["undo", "--without-joined"]]'
+    json 'all(.data.pending[]; .attribute != "presence")'
+    try 0 track --without-joined M.md --json
+    json '.data == {files: ["M.md"]}'
+    try 2 track --with-joined
+    try 2 track --with-joined --take M.md
+}
+
+@test "the fields of a hold" {
+    on a track M.md
+    put a/M.md '<<<<<<< ours' ======= '>>>>>>> theirs'
+    cd a
+    try 0 pending --json
+    json '.data.cases[0] | .evidence.problem == "markers" and [.answers[].name] == ["restore", "take"]'
+    try 0 track --json
+    json '.data.files == [{file: "M.md", pattern: false, held: true}]'
+}
+
+@test "0.7.0 follows a join, its undoing, and a file that is created again" {
+    old a track ./
+    old a sync
+    syncs b
+    on b track ./
+    syncs b
+    old a sync
+    cmp a/M.md b/M.md
+    on b track --without-joined M.md
+    syncs b
+    old a sync
+    text_is a/M.md '# Memory|- tea'
+
+    rm b/M.md
+    on b append M.md anew
+    syncs b
+    old a sync
+    text_is a/M.md anew
+    same "$(old a pending)" "nothing is pending"
+    old a doctor
+}
+
+@test "0.7.0 reads the list of files, unless it has a new kind of item" {
+    on a track ./
+    has "$(old a track)" M.md
+    put a/M.md '<<<<<<< ours' ======= '>>>>>>> theirs'
+    on a status
+    has "$(old a track 2>&1)" "made by a newer version"
+    on a track M.md
+    has "$(old a track)" M.md
+}
