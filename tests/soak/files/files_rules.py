@@ -6,6 +6,20 @@ from typing import Iterator
 from files_journal import TOKEN, Round, Save, tokens
 
 
+def superseded(saves: list[Save]) -> set[str]:
+    """Two saves have replaced one line. If the replica of one then edits the other's version, its own older one goes."""
+    replaced: list[set[str]] = []  # by each save, also through the lines that it removed
+    found: set[str] = set()
+    for save in saves:
+        edited = [lines for earlier, lines in zip(saves, replaced) if earlier.added & save.removed]
+        for own, lines in zip(saves, replaced):
+            is_kept = own.replica == save.replica and not own.added & save.removed
+            if is_kept and save.added and any(lines & rival for rival in edited):
+                found |= own.added & tokens(save.base)
+        replaced.append(save.removed.union(*edited))
+    return found
+
+
 class Story:
     def __init__(self, journal: Round, path: str) -> None:
         self.journal = journal
@@ -19,7 +33,7 @@ class Story:
 
         self.written = tokens(self.start).union(*(save.added for save in self.saves))
         self.removed = {token for save in self.saves for token in save.removed}
-        self.lost = self.written - self.removed - tokens(self.end)
+        self.lost = self.written - self.removed - tokens(self.end) - superseded(self.saves)
 
     def has(self, *kinds: str) -> bool:
         return any(item.kind in kinds for item in self.items)

@@ -5,7 +5,7 @@ if linking == 'static'
 endif
 
 file_soaks = {
-  'sync': ['--seed', '1', '--rounds', '3'],
+  'sync': ['--seed', '1', '--rounds', '3', '--accidents'],
   'watch': ['--watch', '--seed', '6', '--rounds', '2'],
   'commits': ['--over', 'commits', '--seed', '4', '--rounds', '2'],
 }
