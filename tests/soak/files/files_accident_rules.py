@@ -3,7 +3,7 @@
 from typing import Iterator
 
 from files_accident_journal import Accident, Look
-from files_journal import QUEUE, TOKEN, tokens
+from files_journal import TOKEN, tokens
 
 
 def without_later(accident: Accident, path: str, text: str | None) -> str | None:
@@ -34,7 +34,7 @@ def unapplied(accident: Accident, look: Look) -> Iterator[str]:
 def large_removals_are_reported(accident: Accident) -> Iterator[str]:
     yield from unapplied(accident, accident.after)
     for replica, cases in accident.after.cases.items():
-        if len(cases) != 1 or set(cases[0].files) != set(accident.left):
+        if len(cases) != 1 or set(cases[0].files) & set(accident.before) != set(accident.left):
             yield f"{replica} has no single item for {sorted(accident.left)}, but {[case.title for case in cases]}"
             return
         if f" on {accident.replica} " not in cases[0].title:
@@ -108,8 +108,10 @@ def alarms_have_reasons(accident: Accident) -> Iterator[str]:
 
 
 def other_files_stay(accident: Accident) -> Iterator[str]:
+    # A large removal includes the files that its replica has deleted just before, and restores them too.
+    reported = {path for case in accident.after.cases[accident.replica] if case.kind == "deletion" for path in case.files}
     for replica, files in accident.end.files.items():
-        for path in sorted({*files, *accident.before} - {*accident.left, QUEUE}):
+        for path in sorted({*files, *accident.before} - set(accident.left) - (reported - set(accident.before))):
             if without_later(accident, path, files.get(path)) != accident.before.get(path):
                 yield f"{path} on {replica} is {files.get(path)!r}, not {accident.before.get(path)!r}"
 

@@ -8,6 +8,7 @@ from files_replica import Replica
 from files_round import BUSY
 from files_texts import Texts
 from files_transports import Transport
+from process import Stuck
 
 QUESTIONS = ("vanished", "held", "missing")  # the replicas differ until these are answered
 
@@ -82,9 +83,17 @@ class Operator:
             elif item.kind == "deletion":
                 self.first.ask("resolve", item.id, "--restore")
             else:
-                self.first.ask("resolve", item.id, "--take", "1")
+                self.resolve(item)
         if answered:
             self.transport.settle()
+
+    def resolve(self, item: Item) -> None:
+        """An earlier answer may have changed the lines of this conflict. Then only the file's text can be taken."""
+        answer = self.first.machine.strata("resolve", item.id, "--take", "1", "--wait", "150s")
+        if "its lines have changed" in answer.err:
+            self.first.ask("resolve", item.id, "--take", "latest")
+        elif answer.status != 0:
+            raise Stuck(f"`resolve {item.id}`: exit {answer.status}: {answer.err}")
 
     def next_item(self, answered: set[Item]) -> Item | None:
         for item in pending(self.first):

@@ -80,7 +80,7 @@ static const char *reason_of_folder(const struct st_map *counts, struct st_str f
 {
     size_t kept = st_map_get(counts, KEPT, folder);
     size_t lost = st_map_get(counts, LOST, folder);
-    if (lost == 0 || st_map_get(counts, FRESH, folder) == 0)
+    if (lost < ST_FOLDER_FILES_MIN || st_map_get(counts, FRESH, folder) == 0)
         return NULL;
 
     /* One `rm -r` may be seen in two parts, of which only the second is put on hold. */
@@ -88,7 +88,7 @@ static const char *reason_of_folder(const struct st_map *counts, struct st_str f
     bool is_top = folder.n == 0;
     if (kept == 0 && is_top && absent >= ST_WORKSPACE_FILES_MIN)
         return "the whole workspace";
-    if (kept == 0 && !is_top && absent >= ST_FOLDER_FILES_MIN)
+    if (kept == 0 && !is_top)
         return "a whole folder";
     if (absent < ST_MOST_FILES_MIN)
         return NULL;

@@ -15,6 +15,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+/* Deletions this long before a mass deletion is put on hold are taken for its start. Milliseconds. */
+#define HOLD_WINDOW_MS 30000
+
 struct removal_review {
     strata *s;
     uint64_t replica, now_ms;
@@ -173,8 +176,9 @@ static enum st_code read_earlier_deletions(struct removal_review *v)
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
     uint64_t since_ms;
     enum st_code code = st_removals_decided_ms(v->s, &since_ms);
-    if (v->now_ms > since_ms + ST_REMOVAL_WINDOW_MS)
-        since_ms = v->now_ms - ST_REMOVAL_WINDOW_MS;
+    uint64_t window_ms = v->has_deletion ? ST_REMOVAL_WINDOW_MS : HOLD_WINDOW_MS;
+    if (v->now_ms > since_ms + window_ms)
+        since_ms = v->now_ms - window_ms;
     if (code == ST_OK)
         code = st_tracked_paths_below(v->s, "./", &paths);
 

@@ -178,11 +178,11 @@ now() {
     for i in {1..14}; do put "a/notes/$i.md" "note $i"; done
     put a/other.md other
     share ./
-    rm a/notes/1.md
+    rm a/notes/1.md a/notes/2.md
     same "$(deletions a)" ""
     rm -r a/notes
     has "$(problems a)" vanished
-    same "$(deletions a)" "notes/1.md: someone on a deleted it, with 1 line"
+    same "$(deletions a)" "notes/: someone on a deleted 2 files, with 2 lines"
 
     on a resolve "$(on a pending --json | jq -r '.data.cases[] | select(.kind == "deletion") | .id')" --accept
     on a track --take ./
