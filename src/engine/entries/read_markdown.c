@@ -53,16 +53,21 @@ static bool begins_with_key(struct st_str text)
     return key.n > 0 && st_text_find(key, " ") == NULL;
 }
 
+static bool is_front_matter_fence(struct st_str line)
+{
+    return st_take_text(&line, "---") && st_line_trim(line).n == 0;
+}
+
 /* Returns the lines between the two "---", and takes the whole block off. Empty: there is none. */
 static struct st_str take_front_matter(struct st_str *text)
 {
     struct st_str rest = *text, line;
-    if (!st_line_next(&rest, &line) || !st_str_equal(line, ST_STR("---")) || !begins_with_key(rest))
+    if (!st_line_next(&rest, &line) || !is_front_matter_fence(line) || !begins_with_key(rest))
         return ST_STR("");
 
     const char *start = rest.p;
     while (st_line_next(&rest, &line)) {
-        if (!st_str_equal(line, ST_STR("---")))
+        if (!is_front_matter_fence(line))
             continue;
         *text = rest;
         return (struct st_str){start, (size_t)(line.p - start)};

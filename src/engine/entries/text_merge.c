@@ -1,6 +1,7 @@
 /* text_merge.c - takes the steps of a merge. See text_merge.h, and merging.h for the steps. */
 #include "engine/entries/merging.h"
 
+#include "base/util/hash_map.h"
 #include "engine/core/limits.h"
 #include "engine/entries/merge_check.h"
 #include "engine/merge/json_parts.h"
@@ -137,6 +138,23 @@ static uint64_t paragraphs_sum(struct st_str text)
     return sum + (paragraph != 0 ? st_hash_both(paragraph, 0) : 0);
 }
 
+/* A line that repeats, such as "- done", gets its meaning from the line above it. The sum is equal for
+ * texts that have each such line below the same lines. */
+static uint64_t repeats_sum(struct st_merging *m, struct st_str text)
+{
+    struct st_map counts = {0};
+    struct st_str line, above = ST_STR("");
+    for (struct st_str rest = text; st_line_next(&rest, &line);)
+        ++*st_map_at(&counts, 0, line);
+
+    uint64_t sum = 0;
+    for (; st_line_next(&text, &line); above = line)
+        if (line.n > 0 && !st_is_separator(line) && st_map_get(&counts, 0, line) > 1)
+            sum += st_hash_both(st_hash_text(above), st_hash_text(line));
+    m->failed = !st_map_release(&counts) || m->failed;
+    return sum;
+}
+
 /* Answers find a version by its lines, so the proposal must have each in one piece. */
 static bool has_all_versions(const struct st_merged *out, struct st_str text)
 {
@@ -149,14 +167,14 @@ static bool has_all_versions(const struct st_merged *out, struct st_str text)
     return true;
 }
 
-static bool is_as_good(const struct st_merging *m, const struct st_merged *out,
-                       struct st_str proposal)
+static bool is_as_good(struct st_merging *m, const struct st_merged *out, struct st_str proposal)
 {
     if (proposal.n == 0 || st_str_equal(proposal, out->text))
         return false;
     if (m->format == ST_FORMAT_JSON)
         return st_json_same(proposal, out->text);
-    return paragraphs_sum(proposal) == paragraphs_sum(out->text) && has_all_versions(out, proposal);
+    return paragraphs_sum(proposal) == paragraphs_sum(out->text) &&
+           repeats_sum(m, proposal) == repeats_sum(m, out->text) && has_all_versions(out, proposal);
 }
 
 /* --- the result ------------------------------------------------------------------------------- */

@@ -410,10 +410,9 @@ static void test_a_proposal_counts_only_if_it_is_as_good(void **state)
         const char *a, *b, *proposal;
         bool is_taken;
     } rows[] = {
-        {"s|a", "s|b", "s|b|a", true},
-        {"s|a|c", "s|b", "s|a|b|c", false},
-        {"s||a", "s|b", "s||a|b", false},
-        {"s|a", "s|  b", "s|a|  b", false},
+        {"s|a", "s|b", "s|b|a", true},          {"s|a|c", "s|b", "s|a|b|c", false},
+        {"s||a", "s|b", "s||a|b", false},       {"s|a", "s|  b", "s|a|  b", false},
+        {"s|a|s", "s|b|s", "s|a|b|s|s", false},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         ST_AUTO(st_arena_reset) struct st_arena arena = {0};

@@ -114,8 +114,11 @@ static struct st_str common_text(struct st_saves *h, const bool *common, const b
     struct st_str text =
         is_data ? st_saves_text(h, version) : st_saves_text_with_twins(h, version, sides);
 
-    /* Usually both sides have merged these saves, and needed no repair. */
-    bool may_be_wrong = is_data || (h->code == ST_OK && st_shows_several_trees(&h->text));
+    /* Usually both sides have merged these saves, and needed no repair. But that may be owed to a repair
+     * of only some of them, which `text` lacks. */
+    bool lacks_repair = h->code == ST_OK && memcmp(common, heads.seen, h->count) != 0;
+    bool may_be_wrong =
+        is_data || lacks_repair || (h->code == ST_OK && st_shows_several_trees(&h->text));
     if (heads.count <= 1 || repair != NULL || !may_be_wrong || depth >= BASE_DEPTH_MAX)
         return text;
 

@@ -329,6 +329,19 @@ class Headings(Replicas):
         self.merge("## Invoice 7\n\n- paid\n", "## Invoice 7\n\n- checked\n- paid\n", entry)
         self.assertIn(entry, self.converge())
 
+    def test_base_has_the_repair_of_some_saves(self) -> None:
+        added = ["- first\n- paper\n- disk\n", "- first\n- paper\n  - by Ida\n"]
+        for texts in (added, added[::-1]):
+            a, b, c = self.start("- first\n- paper\n", "abc")
+            for replica, text in zip(self.all, [*texts, "- zero\n- first\n- paper\n"]):
+                replica.save(text)
+            for receiver, sender in ((a, b), (a, c), (b, a)):
+                receiver.take(sender.path)
+            for replica, old, new in ((a, "Ida", "Olaf"), (b, "zero", "null")):
+                replica.strata("track", "--seen", self.file)
+                replica.save(replica.text().replace(old, new))
+            self.assert_clean("- null\n- first\n- paper\n  - by Olaf\n- disk\n")
+
     def test_stays_settled(self) -> None:
         a, b = self.start(self.never)
         a.save("## Fine\n- push\n")
