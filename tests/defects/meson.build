@@ -19,6 +19,7 @@ defect_folders = {
   'machines': 1,
   'mcp': 2,
   'merge': 1,
+  'merges': 1,
   'night': 1,
   'operator': 1,
   'plans': 2,
@@ -50,6 +51,7 @@ endif
 foreach folder, jobs : defect_folders
   test('defects-' + folder, files('try.py'),
     args: ['--build', meson.project_build_root(), '--jobs', jobs.to_string(), folder],
+    env: {'STRATA_OLD_DIR': old_dir},
     depends: programs, suite: folder == 'directories' ? ['defects', 'simulations'] : 'defects', timeout: 900, priority: 100)
 endforeach
 
