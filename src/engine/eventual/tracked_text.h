@@ -254,7 +254,5 @@ enum st_code st_document_cases(const struct st_kv *kv, struct st_str entity,
  * afterwards. */
 void st_case_side(struct st_document *d, const struct st_case *c, size_t chosen, struct st_buf *out,
                   bool *restored);
-/* How many lines the rivals took out in all, apart from empty ones. */
-size_t st_case_cut_count(const struct st_document *d, const struct st_case *c);
 
 #endif

@@ -2,6 +2,8 @@
  * tracked_text_side.c - one author's version of lines that several authors changed at the same time:
  * that part of the text as if only this author had changed it.
  */
+#include "engine/eventual/tracked_text_side.h"
+
 #include "engine/eventual/tracked_text_internal.h"
 
 static bool is_by(const struct st_removal *removal, const struct st_rival *rival)

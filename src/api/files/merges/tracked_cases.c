@@ -3,6 +3,7 @@
 
 #include "api/facts/facts.h"
 #include "base/util/hash_map.h"
+#include "engine/eventual/tracked_text_side.h"
 
 #include <stdio.h>
 
