@@ -85,6 +85,7 @@ struct st_file_entry {
     bool committed; /* view: Git has the file; written after edits and by render only */
     /* Steps of the current update. Not saved. */
     bool is_new, has_news, has_vanished, is_dropped;
+    bool cuts_unshown; /* its edits remove only dead lines, or those of a join */
     char rendering[ST_BLOCK_HASH_SIZE];
     uint64_t content;
     struct st_file_stamp stamp;

@@ -223,7 +223,7 @@ bool st_git_ignores(strata *s, const char *path);
 bool st_git_has_unchanged(strata *s, const char *path);
 
 /* If records travel with commits, adds the files with `is_new` to Git's index, and removes the
- * deleted ones. Clears that flag. */
+ * deleted ones. Clears that flag, and `cuts_unshown`. */
 void st_git_stage_new_files(strata *s);
 
 /* --- removals/removal_review.c: under the lock ------------------------------------------------ */

@@ -96,6 +96,12 @@ static enum st_code note_operation(struct removal_review *v, const struct st_rec
     if ((!deletes && op->kind != ST_OP_EDIT) || !st_take_text(&path, ST_DOCUMENT_PREFIX))
         return ST_OK;
 
+    char name[ST_NAME_SIZE_MAX + 1];
+    snprintf(name, sizeof name, "%.*s", (int)path.n, path.p);
+    const struct st_file_entry *e = st_files_entry(v->s, name);
+    if (e != NULL && e->cuts_unshown && !deletes)
+        return ST_OK;
+
     struct st_run_id id = {record->dot, index};
     struct st_file_removal *removal = find_removal(v, path);
     if (removal == NULL) {

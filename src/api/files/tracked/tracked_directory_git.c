@@ -295,7 +295,7 @@ void st_git_stage_new_files(strata *s)
         struct st_file_entry *e = &r->list[i];
         if (e->is_new && e->scope != ST_SCOPE_LOCAL && e->content != 0 && !e->is_dropped)
             *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
-        e->is_new = false;
+        e->is_new = e->cuts_unshown = false;
     }
 
     bool is_wanted = paths.count > 0 && has_git_records(s);

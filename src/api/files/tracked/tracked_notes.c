@@ -212,6 +212,7 @@ int st_join_answer(strata *s, const char *given, bool with_lines)
 
     struct st_file_list *r = &s->files->registry;
     size_t count = 0;
+    st_removals_are_ordered(s);
     code = st_files_relative_any(s, given, path);
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         if (!has_join_item(&r->list[i]) || !st_path_is_within(r->list[i].path, path))

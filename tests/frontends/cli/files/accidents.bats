@@ -107,7 +107,7 @@ nothing_pending() {
 
 # --- joining ----------------------------------------------------------------------------------------
 
-# c and d are clones. c tracks its files before the records of a come, and d after.
+# c tracks its files before the records of a come, and d after.
 
 @test "a fresh clone adds nothing old, offers what was never shared, and keeps its own edit" {
     put a/N.md '# Notes' '- port: 70' '- tea' '- host: elm'
@@ -171,6 +171,20 @@ nothing_pending() {
     answer_file a keep
     syncs a c
     same "$(sort c/day.md | paste -sd'|')$(problems c)" '# Day|- of a|- of b|- of c'
+}
+
+@test "long joining texts that are left out or undone are no large removal" {
+    join_hub c
+    put a/N.md shared
+    syncs a
+    seq -f '- committed %g' 30 >c/N.md
+    commit_all c
+    seq -f '- template %g' 30 >c/M.md
+    on c track ./
+    syncs c a
+    on a track --without-joined ./
+    syncs a b
+    nothing_pending
 }
 
 @test "a fresh clone does not bring back a deleted file" {
