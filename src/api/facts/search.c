@@ -4,6 +4,7 @@
 #include "api/facts/search_lines.h"
 #include "engine/causal/task.h"
 #include "engine/core/own_entities.h"
+#include "engine/eventual/merge_items.h"
 #include "engine/eventual/tracked_text_presence.h"
 #include "engine/store/index/full_text.h"
 
@@ -28,13 +29,20 @@ static bool is_for_others(strata *s, struct st_str agent, const char *entity, co
     return !st_str_equal(item->value, agent) && !st_str_equal(item->agent, agent);
 }
 
+/* Those that the file shows are found in its text. */
+static bool is_version_of_conflict(struct st_str attribute)
+{
+    return st_text_starts(attribute, ST_ITEM_LINES) || st_text_starts(attribute, ST_ITEM_FILE) ||
+           st_text_starts(attribute, ST_ITEM_JSON);
+}
+
 /* A deleted file keeps its lines, and a renamed one would be found twice. */
 static bool is_in_no_file(strata *s, struct st_str entity, struct st_str attribute)
 {
     if (st_entity_kind(entity) != ST_ENTITY_DOCUMENT)
         return false;
     if (st_str_equal(attribute, ST_STR(ST_DOCUMENT_PRESENCE)) ||
-        st_text_starts(attribute, ST_DOCUMENT_SAVED))
+        st_text_starts(attribute, ST_DOCUMENT_SAVED) || is_version_of_conflict(attribute))
         return true;
 
     ST_AUTO(st_document_release) struct st_document text = {0};

@@ -129,6 +129,7 @@ nothing_is_pending() {
     sed -i /Friday/d b/plan.md
     syncs b a
     both_have plan.md '# Plan|- on Thursday'
+    same "$(on a search Thursday)" "file:plan.md:2: - on Thursday"
     nothing_is_pending
 }
 
