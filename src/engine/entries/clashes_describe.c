@@ -114,6 +114,23 @@ static struct st_str text_of(const struct describing *d, struct st_nodes nodes, 
     return st_merged_keep(d->out, &text);
 }
 
+/* A side's nodes, without the children that the other side has moved elsewhere. */
+static struct st_str view_of(const struct describing *d, const struct st_clash *clash, int side)
+{
+    struct st_buf text = st_buf_new();
+    for (size_t i = 0; i < clash->nodes[side].count; i++) {
+        const struct st_node *node = clash->nodes[side].list[i];
+        struct st_placed *placed = st_fate_of(d->m, side, node)->placed;
+        if (i > 0)
+            st_buf_add_str(&text, node->lead);
+        if (placed != NULL)
+            st_write_placed(d->m, placed, 1U << side, &text);
+        else
+            st_buf_add_str(&text, node->source);
+    }
+    return st_merged_keep(d->out, &text);
+}
+
 static struct st_str context_of(const struct describing *d, const struct st_node *node)
 {
     struct st_buf text = st_buf_new();
@@ -209,6 +226,8 @@ static bool describe_lines(const struct describing *d, const struct st_clash *cl
                                      .before = before_of(d, extents[side])};
         if (clash->shape == ST_CLASH_PARENT)
             v.answer = fused(d, clash, side);
+        else if (clash->shape == ST_CLASH_ENTRIES)
+            v.answer = view_of(d, clash, side);
         else
             v.answer = text_of(d, clash->nodes[side], !st_clash_has_children(clash));
         if (clash->is_apart && clash->nodes[side].count > 0)

@@ -23,11 +23,18 @@ static bool keeps_both(const struct st_merging *m, const struct st_clash *c)
            node->kind == ST_NODE_HEADING;
 }
 
+/* Its head is the header and the rule, and it can have only one. */
+static bool is_table(const struct st_node *node)
+{
+    return node->is_listed && st_line_count(node->head) == 2 &&
+           st_text_find(node->head, "|") != NULL;
+}
+
 /* An answer finds its place by the lines that the file has. So outside JSON, a change outlasts a
  * removal. */
 static bool is_shown(const struct st_merging *m, const struct st_clash *c, int side)
 {
-    if (c->shape == ST_CLASH_TITLE)
+    if (c->shape == ST_CLASH_TITLE || (c->shape == ST_CLASH_HEADS && is_table(st_clash_node(c))))
         return side == c->keeper;
     if (side == ST_B || keeps_both(m, c))
         return true;
@@ -42,8 +49,12 @@ static void hide_unchanged(struct st_merging *m, int side, const struct st_node 
         struct st_placed *placed = st_placed_of(m, side, node);
         if (placed == NULL || st_base_of(m, side, node) == NULL)
             continue;
+        bool is_moved =
+            st_fate_of(m, ST_BASE, st_base_of(m, side, node))->moved[st_other_side(side)] != NULL;
         if (st_adds_something(m, side, node))
             hide_unchanged(m, side, node);
+        else if (is_moved)
+            placed->views = 0;
         else
             placed->views &= ~(unsigned)ST_VIEW_SHOWN;
     }
@@ -88,16 +99,6 @@ static void show_side(struct st_merging *m, const struct st_clash *c, int side)
     }
 }
 
-/* Each side's view has only its own elements. */
-static void show_combined(struct st_merging *m, const struct st_clash *c)
-{
-    struct st_placed *array = st_placed_of(m, ST_A, c->nodes[ST_A].list[0]);
-    for (struct st_placed *element = array->first; element != NULL; element = element->next)
-        for (int side = ST_A; side <= ST_B; side++)
-            if (element->nodes[side] == NULL)
-                element->views &= ~(1U << side);
-}
-
 /* Two versions of a paragraph stand together, so that nobody takes them for two paragraphs. */
 static void join_versions(struct st_merging *m, const struct st_clash *c)
 {
@@ -122,13 +123,11 @@ static void join_versions(struct st_merging *m, const struct st_clash *c)
 void st_clashes_show(struct st_merging *m)
 {
     for (const struct st_clash *c = m->clashes; c != NULL && !m->failed; c = c->next) {
-        if (c->shape == ST_CLASH_COMBINED) {
-            show_combined(m, c);
+        if (c->shape == ST_CLASH_COMBINED)
             continue;
-        }
         show_side(m, c, ST_A);
         show_side(m, c, ST_B);
-        if (keeps_both(m, c))
+        if (keeps_both(m, c) && is_shown(m, c, ST_A) && is_shown(m, c, ST_B))
             join_versions(m, c);
     }
 }

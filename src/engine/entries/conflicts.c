@@ -124,7 +124,7 @@ bool st_conflict_rebase(struct st_conflicts *all, const struct st_conflict *c, s
     bool is_collection =
         c->kind == ST_CONFLICT_JSON && (c->pointer.n == 0 || st_text_starts(old, "["));
     if ((c->is_of_new_entries && !is_collection) || version->n == 0 || new.n == 0)
-        return c->is_of_new_entries;
+        return c->is_of_new_entries || st_str_equal(old, new);
 
     struct st_merge_input input = {.format = all->format,
                                    .texts = {old, new, *version},

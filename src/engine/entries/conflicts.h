@@ -99,14 +99,16 @@ void st_conflicts_prune(struct st_conflicts *all, struct st_str text);
  * and appends it to `replaced`. */
 void st_conflicts_follow(struct st_conflicts *all, struct st_author author, struct st_str old,
                          struct st_buf *text, struct st_buf *replaced);
+/* Follows the changes from one side of a merge to its result, which stays as it is. */
+void st_conflicts_follow_merge(struct st_conflicts *all, struct st_str side, struct st_buf *merged);
 /* Adds the outcome of a conflict whose versions stood side by side, now that only `left` is there. */
 void st_conflicts_add_outcome(struct st_conflicts *all, const struct st_conflict *c,
-                              struct st_str left);
+                              struct st_version left);
 
 /* --- conflicts_answer.c ----------------------------------------------------------------------- */
 
 /* Edits the text so that it has `answer`, which is that of `chosen` unless this is NULL. All answers
- * must be whole. False: the text no longer has the conflict's lines. */
+ * must be whole. False: later saves have changed the text too much. */
 bool st_conflict_answer(struct st_conflicts *all, struct st_conflict *c,
                         const struct st_version *chosen, struct st_str answer, struct st_buf *text);
 

@@ -37,16 +37,19 @@ static bool answer_lines(struct st_conflicts *all, struct st_conflict *c,
         struct st_spot spot;
         if (chosen != NULL && chosen->is_kept)
             return true;
-        if (st_conflict_kept(c) != NULL ||
-            !st_spot_behind(st_buf_str(text), c->versions[0].before, &spot))
+        struct st_str before = chosen != NULL ? chosen->before : c->versions[0].before;
+        if (st_conflict_kept(c) != NULL || !st_spot_behind(st_buf_str(text), before, &spot))
             return false;
         if (answer.n > 0)
             st_spot_replace(text, spot, answer);
         return true;
     }
 
+    struct st_version left = chosen != NULL ? *chosen : *target;
+    left.answer = answer;
+    st_conflicts_add_outcome(all, c, left);
+
     /* From the end on, so that the other spots stay right. */
-    st_conflicts_add_outcome(all, c, answer);
     size_t done = SIZE_MAX;
     for (struct st_version *v; (v = last_version(c)) != NULL; v->spot = (struct st_spot){0}) {
         if (v->spot.end > done)
@@ -65,22 +68,27 @@ bool st_conflict_answer(struct st_conflicts *all, struct st_conflict *c,
     if (chosen != NULL && chosen->is_kept)
         return true;
 
-    ST_AUTO(st_buf_release) struct st_buf now = st_buf_new(), old = *text;
+    ST_AUTO(st_buf_release) struct st_buf now = st_buf_new(), new = st_buf_new();
     if (c->kind == ST_CONFLICT_JSON)
-        st_json_get(st_buf_str(&old), c->pointer, &now);
+        st_json_get(st_buf_str(text), c->pointer, &now);
     else
-        st_buf_add_str(&now, st_buf_str(&old));
+        st_buf_add_str(&now, st_buf_str(text));
 
-    /* Saves since the merge have changed the version that the file has. Their changes stay. */
+    /* Saves since the merge have changed the version that the file has. Their changes stay. If they
+     * are to the very value that the operator has chosen, the choice wins. A whole text has many. */
     const struct st_version *kept = st_conflict_kept(c);
+    bool keeps_saves = chosen == NULL;
     if (chosen != NULL && kept != NULL && kept->checksum == 0)
-        (void)st_conflict_rebase(all, c, kept->answer, st_buf_str(&now), &answer);
+        keeps_saves = st_conflict_rebase(all, c, kept->answer, st_buf_str(&now), &answer);
+    if (c->kind == ST_CONFLICT_FILE && !keeps_saves)
+        return false;
 
-    *text = st_buf_new();
     if (c->kind == ST_CONFLICT_JSON)
-        st_json_set(st_buf_str(&old), c->pointer, answer, text);
+        st_json_set(st_buf_str(text), c->pointer, answer, &new);
     else
-        st_buf_add_str(text, answer);
-    text->failed = text->failed || now.failed || old.failed;
+        st_buf_add_str(&new, answer);
+    st_buf_reset(text);
+    st_buf_add_str(text, st_buf_str(&new));
+    text->failed = text->failed || now.failed || new.failed;
     return true;
 }

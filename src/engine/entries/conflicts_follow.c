@@ -9,27 +9,22 @@ struct following {
     struct st_author author;
     struct st_str old;
     struct st_buf *text, *replaced;
+    bool is_merge; /* it is no author's word on a conflict, so it closes none */
 };
 
 void st_conflicts_add_outcome(struct st_conflicts *all, const struct st_conflict *c,
-                              struct st_str left)
+                              struct st_version left)
 {
+    if (left.answer.n == 0 || left.answer.n > ST_VERSION_SIZE_MAX || st_conflict_shown_count(c) < 2)
+        return;
+
     struct st_conflict outcome = {
         .kind = ST_CONFLICT_LINES, .is_outcome = true, .is_changed = true};
-    struct st_version version = {.answer = st_conflicts_copy(all, left)};
-    size_t start = SIZE_MAX;
-    for (size_t i = 0; i < c->version_count; i++) {
-        const struct st_version *v = &c->versions[i];
-        outcome.name += st_hash_text(v->shown);
-        if (v->spot.end > 0 && v->spot.start < start) {
-            start = v->spot.start;
-            version.before = v->before;
-        }
-    }
-
-    if (left.n == 0 || left.n > ST_VERSION_SIZE_MAX || st_conflict_shown_count(c) < 2)
-        return;
-    st_conflict_add_version(&outcome, version);
+    for (size_t i = 0; i < c->version_count; i++)
+        outcome.name += st_hash_text(c->versions[i].shown);
+    left.is_kept = false;
+    left.shown = ST_STR("");
+    st_conflict_add_version(&outcome, left);
     (void)st_conflicts_append(all, &outcome);
 }
 
@@ -108,13 +103,20 @@ static void follow_json(const struct following *f, struct st_conflict *c)
         c->is_closed = ends_conflict(f, c, st_buf_str(&was), st_buf_str(&is));
 }
 
+/* Whether a version is still there, with lines added below it. */
+static bool starts_with(struct st_str new, struct st_str old)
+{
+    return new.n >= old.n &&memcmp(new.p, old.p, old.n) == 0;
+}
+
 /* An answer replaces the lines that the file has. So each answer gets the save's changes now. */
 static void follow_one(const struct following *f, struct st_conflict *c, struct st_version *kept,
                        struct st_spot spot)
 {
     struct st_str text = st_buf_str(f->text), new = st_spot_text(text, spot), old = kept->shown;
-    c->is_closed = ends_conflict(f, c, old, new);
-    if (c->is_closed || new.n > ST_VERSION_SIZE_MAX / 2)
+    bool ends = !starts_with(new, old) && ends_conflict(f, c, old, new);
+    c->is_closed = ends && !f->is_merge;
+    if (ends || new.n > ST_VERSION_SIZE_MAX / 2)
         return;
 
     new = st_conflicts_copy(f->all, new);
@@ -189,13 +191,23 @@ static struct st_conflict versions_left(const struct following *f, const struct 
         if (v.is_kept)
             v.before = st_conflicts_copy(f->all, st_lines_before(text, v.spot.start));
         if (v.is_kept && !st_str_equal(lines, v.shown)) {
+            bool is_rewritten = !starts_with(lines, v.shown);
             v.answer = v.shown = st_conflicts_copy(f->all, lines);
-            *newer = is_by(c, &v, f->author) ? *newer : v.shown;
-            v.author = f->author;
+            if (is_rewritten && !is_by(c, &v, f->author))
+                *newer = v.shown;
+            if (is_rewritten)
+                v.author = f->author;
         }
         left.versions[left.version_count++] = v;
     }
     return left;
+}
+
+static struct st_version as_shown(const struct st_version *v)
+{
+    struct st_version shown = *v;
+    shown.answer = v->shown;
+    return shown;
 }
 
 static void follow_several(const struct following *f, struct st_conflict *c,
@@ -218,7 +230,7 @@ static void follow_several(const struct following *f, struct st_conflict *c,
     bool leaves_one = st_conflict_shown_count(&left) < 2;
     bool is_replaced = f->replaced->n > 0 && left.version_count > 1;
     if (leaves_one && kept != NULL)
-        st_conflicts_add_outcome(f->all, c, kept->shown);
+        st_conflicts_add_outcome(f->all, c, as_shown(kept));
     *c = left;
     c->is_changed = true;
     c->is_closed = leaves_one && !is_replaced;
@@ -226,51 +238,91 @@ static void follow_several(const struct following *f, struct st_conflict *c,
 
 /* --- all conflicts ---------------------------------------------------------------------------- */
 
-static void follow_lines(const struct following *f, struct st_conflict *c)
+static bool is_lost(const struct following *f, const struct st_version *v)
+{
+    return st_lines_count(st_buf_str(f->text), v->shown) < st_lines_count(f->old, v->shown);
+}
+
+/* A line that is added below a version belongs to it. But if it had children before, those are shared. */
+static struct st_spot with_new_children(const struct following *f, struct st_spot old,
+                                        struct st_spot new)
 {
     struct st_str text = st_buf_str(f->text);
-    struct st_spot spots[ST_VERSIONS_MAX];
+    if (new.end == new.start ||
+        st_str_equal(st_line_behind(f->old, old), st_line_behind(text, new)))
+        return new;
+
+    bool *failed = &f->all->failed;
+    struct st_spot grown = st_spot_with_children(f->all->format, text, new, failed);
+    if (grown.end == new.end ||
+        st_spot_with_children(f->all->format, f->old, old, failed).end > old.end)
+        return new;
+    return grown;
+}
+
+/* Sets where the save has each version. A version that it has only moved is still there. False: the
+ * conflict cannot be followed. */
+static bool find_versions(const struct following *f, struct st_conflict *c, struct st_spot *spots)
+{
+    struct st_str text = st_buf_str(f->text);
+    bool loses_version = false;
     st_conflict_locate(c, f->old);
     for (size_t i = 0; i < c->version_count; i++) {
         if (c->versions[i].is_kept && c->versions[i].spot.end == 0)
-            return;
+            return false;
         spots[i] = c->versions[i].spot;
+        loses_version = loses_version || is_lost(f, &c->versions[i]);
     }
-    f->all->failed = !st_spots_follow(f->old, text, spots, c->version_count) || f->all->failed;
 
-    /* A version that the save has moved is still there. */
-    struct st_version *changed = NULL;
-    for (size_t i = 0; i < c->version_count; i++) {
-        struct st_version *v = &c->versions[i];
-        if (st_str_equal(st_spot_text(text, spots[i]), v->shown))
-            continue;
-        if (st_lines_count(text, v->shown) >= st_lines_count(f->old, v->shown))
+    /* If the other side has changed one of several versions, the merge has a new conflict about it. */
+    if (loses_version && f->is_merge && st_conflict_shown_count(c) > 1)
+        return false;
+    if (loses_version && !st_spots_follow(f->old, text, spots, c->version_count))
+        f->all->failed = true;
+
+    for (size_t i = 0; !f->all->failed && i < c->version_count; i++) {
+        const struct st_version *v = &c->versions[i];
+        bool is_followed = loses_version && st_str_equal(st_spot_text(text, spots[i]), v->shown);
+        if (!is_followed && !is_lost(f, v))
             spots[i] = st_spot_find(text, v->shown, v->before);
-        else
-            changed = v;
+        spots[i] = with_new_children(f, v->spot, spots[i]);
     }
-
-    if (changed != NULL && st_conflict_shown_count(c) > 1)
-        follow_several(f, c, spots);
-    else if (changed != NULL)
-        follow_one(f, c, changed, spots[changed - c->versions]);
+    return !f->all->failed;
 }
 
-/* Most saves leave a conflict alone, and this is quicker to see than what they did. */
-static bool loses_version(const struct following *f, const struct st_conflict *c)
+static void follow_lines(const struct following *f, struct st_conflict *c)
 {
+    struct st_spot spots[ST_VERSIONS_MAX];
+    if (!find_versions(f, c, spots))
+        return;
+
     for (size_t i = 0; i < c->version_count; i++) {
-        struct st_str lines = c->versions[i].shown;
-        if (st_lines_count(st_buf_str(f->text), lines) < st_lines_count(f->old, lines))
-            return true;
+        if (st_str_equal(st_spot_text(st_buf_str(f->text), spots[i]), c->versions[i].shown))
+            continue;
+        if (st_conflict_shown_count(c) > 1)
+            follow_several(f, c, spots);
+        else
+            follow_one(f, c, &c->versions[i], spots[i]);
+        return;
     }
-    return false;
+}
+
+void st_conflicts_follow_merge(struct st_conflicts *all, struct st_str side, struct st_buf *merged)
+{
+    ST_AUTO(st_buf_release) struct st_buf replaced = st_buf_new();
+    const struct following f = {
+        .all = all, .old = side, .text = merged, .replaced = &replaced, .is_merge = true};
+    for (size_t i = 0, count = all->count; i < count && !all->failed; i++) {
+        struct st_conflict *c = all->list[i];
+        if (c->kind == ST_CONFLICT_LINES && !c->is_closed && !c->is_outcome && !c->is_outdated)
+            follow_lines(&f, c);
+    }
 }
 
 void st_conflicts_follow(struct st_conflicts *all, struct st_author author, struct st_str old,
                          struct st_buf *text, struct st_buf *replaced)
 {
-    const struct following f = {all, author, old, text, replaced};
+    const struct following f = {all, author, old, text, replaced, .is_merge = false};
     for (size_t i = 0, count = all->count; i < count && !text->failed && !all->failed; i++) {
         struct st_conflict *c = all->list[i];
         if (c->is_closed)
@@ -281,7 +333,7 @@ void st_conflicts_follow(struct st_conflicts *all, struct st_author author, stru
             follow_json(&f, c);
         else if (c->kind == ST_CONFLICT_FILE)
             c->is_closed = is_other_answer(c, st_buf_str(text));
-        else if (loses_version(&f, c))
+        else
             follow_lines(&f, c);
     }
 }

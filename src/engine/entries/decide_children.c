@@ -40,13 +40,34 @@ static bool is_removed_with_next(const struct lists *l, int side, size_t index)
            replaced_end[index] == 0 && replaced_end[index + 1] == 0;
 }
 
+/* Whether the sides have put different lines in the place of this one. */
+static bool is_rewritten_twice(const struct lists *l, size_t index)
+{
+    const struct st_node *old = l->old.list[index];
+    const struct st_node *a = l->changes[ST_A].slots[2 * index + 1].first;
+    const struct st_node *b = l->changes[ST_B].slots[2 * index + 1].first;
+    bool is_replaced =
+        l->changes[ST_A].replaced_end[index] > 0 && l->changes[ST_B].replaced_end[index] > 0;
+    bool is_line = old->kind == ST_NODE_LINE && old->first == NULL;
+    return is_line && is_replaced && a != NULL && b != NULL && a->hash != b->hash;
+}
+
+/* Two conflicts in a row would make the sides' lines alternate. As one, each side's stay together. */
+static bool is_rewritten_with_next(const struct lists *l, size_t index)
+{
+    return index + 1 < l->old.count && l->old.list[index + 1]->lead.n == 0 &&
+           is_rewritten_twice(l, index) && is_rewritten_twice(l, index + 1);
+}
+
 static struct stretch stretch_at(const struct lists *l, size_t from)
 {
     struct stretch s = {from, from + 1};
     for (size_t i = from; i < s.to; i++)
         for (int side = ST_A; side <= ST_B; side++) {
-            size_t end =
-                is_removed_with_next(l, side, i) ? i + 2 : l->changes[side].replaced_end[i];
+            bool has_next = is_removed_with_next(l, side, i) || is_rewritten_with_next(l, i);
+            size_t end = l->changes[side].replaced_end[i];
+            if (has_next && end < i + 2)
+                end = i + 2;
             s.to = end > s.to ? end : s.to;
         }
     return s;
@@ -64,11 +85,14 @@ static bool is_contested(const struct lists *l, struct stretch s)
     return false;
 }
 
-/* A line that this side left alone, and of which the other has a newer state. No answer brings it back. */
-static bool is_superseded(const struct lists *l, int side, size_t index)
+/* A line that this side left alone, while the other has put one similar line in place of it and its
+ * neighbour. These were two states of one line, so no answer brings it back. */
+static bool is_superseded(const struct lists *l, int side, struct stretch s, size_t index)
 {
     const struct st_node *old = l->old.list[index];
-    bool has_newer = st_fate_of(l->m, ST_BASE, old)->has_similar[st_other_side(side)];
+    int other = st_other_side(side);
+    bool has_newer = st_fate_of(l->m, ST_BASE, old)->has_similar[other] &&
+                     l->changes[other].slots[2 * s.from + 1].count == 1;
     return has_newer && old->kind == ST_NODE_LINE && !st_is_touched(l->m, side, old);
 }
 
@@ -82,7 +106,7 @@ static struct st_nodes nodes_in(const struct lists *l, int side, struct stretch 
     struct st_nodes nodes = {st_merging_take(l->m, count, sizeof(struct st_node *)), 0};
     for (size_t i = s.from; nodes.list != NULL && i < s.to; i++) {
         bool both_have_it = match_of(l, ST_A, i) != NULL && match_of(l, ST_B, i) != NULL;
-        if (match_of(l, side, i) != NULL && !both_have_it && !is_superseded(l, side, i))
+        if (match_of(l, side, i) != NULL && !both_have_it && !is_superseded(l, side, s, i))
             nodes.list[nodes.count++] = match_of(l, side, i);
 
         struct st_siblings slot = l->changes[side].slots[2 * i + 1];

@@ -82,8 +82,17 @@ static bool is_tuple(const struct st_node *const nodes[ST_TEXT_COUNT])
     return true;
 }
 
-/* Whether two new objects have no key with different values. If they have, they are probably two
- * things with one name, and must not be fused. */
+/* A key with a digit, or below another key, may be the id of a record. Others name a group. */
+static bool may_be_record(const struct st_node *node)
+{
+    bool has_digit = false;
+    for (size_t i = 0; i < node->key.n; i++)
+        has_digit = has_digit || (node->key.p[i] >= '0' && node->key.p[i] <= '9');
+    return has_digit || node->depth > 1;
+}
+
+/* Whether two new objects can be one. If they have a key with different values, or are records with
+ * keys of their own, they are probably two things with one name. */
 static bool fit_together(struct st_merging *m, const struct st_node *a, const struct st_node *b)
 {
     if (a->hash == b->hash)
@@ -93,13 +102,15 @@ static bool fit_together(struct st_merging *m, const struct st_node *a, const st
     if (a->holds != ST_HOLDS_MEMBERS)
         return true;
 
+    size_t shared_count = 0;
     st_match_additions(m, a, b);
     for (const struct st_node *child = a->first; child != NULL; child = child->next) {
         const struct st_node *twin = st_fate_of(m, ST_A, child)->match[ST_B];
         if (twin != NULL && !fit_together(m, child, twin))
             return false;
+        shared_count += twin != NULL;
     }
-    return true;
+    return shared_count == a->child_count || shared_count == b->child_count || !may_be_record(a);
 }
 
 /* An object with another id is another thing, also where a key names it. */
@@ -134,7 +145,7 @@ static bool can_merge_children(struct st_merging *m,
         a->parent == NULL || (a->parent->holds == ST_HOLDS_LINES && a->kind == ST_NODE_MEMBER);
     if (!is_new || holds == ST_HOLDS_LINES || is_whole_file)
         return true;
-    return (old != NULL && a->kind == ST_NODE_RECORD) || fit_together(m, a, b);
+    return (old != NULL && old->holds == holds) || fit_together(m, a, b);
 }
 
 /* The side whose head the entry gets. ST_BASE: both have changed it. */
@@ -148,6 +159,17 @@ static int side_of_head(const struct st_node *const nodes[ST_TEXT_COUNT])
     if (a->head_hash == b->head_hash || (old != NULL && old->head_hash == b->head_hash))
         return ST_A;
     return old != NULL && old->head_hash == a->head_hash ? ST_B : ST_BASE;
+}
+
+/* Each side's view has its own node. */
+static void place_alternatives(struct st_merging *m, struct st_placed *parent,
+                               const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    for (int side = ST_A; side <= ST_B; side++) {
+        struct st_placed *own = st_place(m, parent, side, nodes[side]);
+        if (own != NULL)
+            own->views = 1U << side;
+    }
 }
 
 static void decide_container(struct st_merging *m, struct st_placed *parent,
@@ -164,6 +186,13 @@ static void decide_container(struct st_merging *m, struct st_placed *parent,
     bool is_retitled =
         nodes[ST_A]->name != nodes[ST_B]->name && st_adds_something(m, other, nodes[other]);
     bool heads_clash = shape == ST_CLASH_HEADS || is_retitled;
+    const struct st_node *old = nodes[ST_BASE];
+    bool was_value = old == NULL || old->holds == ST_HOLDS_VALUE;
+    bool are_combined =
+        was_value && has_only(nodes[ST_A], is_scalar) && has_only(nodes[ST_B], is_scalar);
+    if (are_combined)
+        place_alternatives(m, parent, nodes);
+
     struct st_placed *bare = heads_clash ? st_place(m, parent, other, nodes[other]) : NULL;
     struct st_placed *placed = place_as(m, parent, side, nodes);
     if (placed == NULL)
@@ -174,10 +203,10 @@ static void decide_container(struct st_merging *m, struct st_placed *parent,
         add_clash(m, shape, side, nodes);
     }
 
-    const struct st_node *old = nodes[ST_BASE];
-    bool was_value = old == NULL || old->holds == ST_HOLDS_VALUE;
-    if (was_value && has_only(nodes[ST_A], is_scalar) && has_only(nodes[ST_B], is_scalar))
+    if (are_combined) {
+        placed->views = ST_VIEW_SHOWN;
         add_clash(m, ST_CLASH_COMBINED, side, nodes);
+    }
     if (old != NULL && old->holds != nodes[placed->side]->holds)
         nodes[ST_BASE] = NULL;
     placed->has_children = true;

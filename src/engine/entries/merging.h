@@ -30,7 +30,7 @@ struct st_placed {
     bool has_children;                          /* false: it is nodes[side] with all its bytes */
     const struct st_str *lead;                  /* NULL: one of its own */
     struct st_placed *parent, *first, *last, *next;
-    size_t start, end; /* in the view that was written last */
+    size_t start, end; /* in the shown text, once that is written */
 };
 
 enum st_clash_shape {

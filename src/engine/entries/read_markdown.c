@@ -10,6 +10,9 @@
 #include "engine/merge/checkboxes.h"
 #include "engine/merge/code_fences.h"
 
+/* CommonMark allows nine digits. */
+#define ITEM_NUMBER_MAX 999999999
+
 struct markdown_reader {
     struct st_entries *tree;
     struct st_md md;
@@ -133,10 +136,22 @@ static bool is_label(struct st_str line)
     return words.n > 0 && (words.p[words.n - 1] == ':' || is_bold);
 }
 
-/* Ticking a box does not make an item another one. */
-static uint64_t name_of(struct st_str head, struct st_str first_line)
+/* An item is renumbered whenever another is inserted, so its number means nothing. Ticking its box is a
+ * change, but does not make it another item. */
+static void name_node(struct st_node *node, struct st_str first_line)
 {
-    return st_line_checkbox(first_line) != ST_CHECKBOX_NONE ? st_hash_but_ticks(head) : 0;
+    struct st_str text = node->head,
+                  rest =
+                      st_text_from(text, node->rank > ST_RANK_LINE ? node->rank - ST_RANK_LINE : 0);
+    uint64_t number;
+    bool is_numbered = node->is_listed && st_take_digits(&rest, ITEM_NUMBER_MAX, &number) &&
+                       (st_text_starts(rest, ". ") || st_text_starts(rest, ") "));
+    if (is_numbered) {
+        text = rest;
+        node->head_hash = st_hash_both(node->rank, st_hash_text(text));
+    }
+    if (st_line_checkbox(first_line) != ST_CHECKBOX_NONE)
+        node->name = st_hash_both(node->rank, st_hash_but_ticks(text));
 }
 
 /* Describes the piece that was just taken, and takes the line that underlines it. To CommonMark,
@@ -164,7 +179,7 @@ static struct st_node node_of(struct markdown_reader *r, struct st_str piece, st
     if (!is_heading && !node.is_listed && indentation == 0 && is_label(words))
         node.rank = ST_RANK_LABEL;
     node.head = (struct st_str){piece.p, (size_t)(r->rest.p - piece.p)};
-    node.name = name_of(node.head, piece);
+    name_node(&node, piece);
     node.is_separated = r->is_separated;
     return node;
 }

@@ -1,7 +1,6 @@
 /* spots.c - see spots.h. */
 #include "engine/entries/spots.h"
 
-#include "engine/entries/entries.h"
 #include "engine/merge/line_merge.h"
 
 #include <stdlib.h>
@@ -122,6 +121,30 @@ bool st_spot_behind(struct st_str text, struct st_str before, struct st_spot *ou
     }
     out->start = out->end;
     return out->end > 0 || before.n == 0;
+}
+
+struct st_str st_line_behind(struct st_str text, struct st_spot spot)
+{
+    struct st_str rest = st_text_from(text, spot.end), line;
+    while (st_line_next(&rest, &line))
+        if (st_line_trim(line).n > 0)
+            return line;
+    return ST_STR("");
+}
+
+struct st_spot st_spot_with_children(enum st_format format, struct st_str text, struct st_spot spot,
+                                     bool *failed)
+{
+    ST_AUTO(st_entries_release) struct st_entries tree = st_entries_read(format, text);
+    *failed = *failed || tree.failed;
+    struct st_spot whole = spot;
+    for (const struct st_node *node = tree.is_valid ? tree.root->first : NULL; node != NULL;
+         node = st_node_following(node)) {
+        size_t start = (size_t)(node->source.p - text.p);
+        if (start >= spot.start && start < spot.end && start + node->source.n > whole.end)
+            whole.end = start + node->source.n;
+    }
+    return whole;
 }
 
 /* --- following an edit ------------------------------------------------------------------------ */

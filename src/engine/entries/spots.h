@@ -5,7 +5,7 @@
 #ifndef ST_SPOTS_H
 #define ST_SPOTS_H
 
-#include "base/util/text_scan.h"
+#include "engine/entries/entries.h"
 
 /* Whole lines of a text, by their bytes. */
 struct st_spot {
@@ -24,6 +24,12 @@ struct st_spot st_spot_find(struct st_str text, struct st_str lines, struct st_s
 size_t st_lines_count(struct st_str text, struct st_str lines);
 /* The place behind `before`. False: the text has none of those lines. */
 bool st_spot_behind(struct st_str text, struct st_str before, struct st_spot *out);
+
+/* The first line behind a spot that is not blank; empty: none. */
+struct st_str st_line_behind(struct st_str text, struct st_spot spot);
+/* The spot with all that is below its entries. Sets *failed if memory runs out. */
+struct st_spot st_spot_with_children(enum st_format format, struct st_str text, struct st_spot spot,
+                                     bool *failed);
 
 /* Turns spots of `old` into those that have their place in `new`. False: out of memory. */
 bool st_spots_follow(struct st_str old, struct st_str new, struct st_spot *spots, size_t count);

@@ -166,8 +166,10 @@ static void write_node(const struct writer *w, struct st_placed *placed)
     }
     if (placed->has_children)
         st_buf_add_str(w->out, tail_of(placed, last));
-    placed->start = start;
-    placed->end = w->out->n;
+    if (w->view == ST_VIEW_SHOWN) {
+        placed->start = start;
+        placed->end = w->out->n;
+    }
 }
 
 void st_write_placed(struct st_merging *m, struct st_placed *placed, unsigned view,

@@ -165,6 +165,25 @@ static void test_an_answer_keeps_what_was_added_since(void **state)
     must_be(&f, "## New|- later|- s|- b", "");
 }
 
+static void test_a_line_added_below_a_version_goes_with_it(void **state)
+{
+    (void)state;
+    FILE_OF(ST_FORMAT_MARKDOWN, "- v 1", "- v 2", "- v 3");
+    save(&f, 2, "- v 2|  - approved|- v 3");
+    must_be(&f, "- v 2|  - approved|- v 3", "- v 2|  - approved / - v 3");
+    take(&f, 2);
+    must_be(&f, "- v 3", "");
+}
+
+static void test_a_whole_text_is_refused_if_it_would_undo_a_later_save(void **state)
+{
+    (void)state;
+    FILE_OF(ST_FORMAT_CSV, "day,sum|1,5", "day,to,sum|1,a,5", "day,sum|1,5|2,7");
+    save(&f, 2, "day,sum|1,5|2,7|3,9");
+    struct st_conflict *c = open_conflict(&f);
+    assert_false(st_conflict_answer(&f.all, c, &c->versions[0], c->versions[0].answer, &f.text));
+}
+
 static void test_a_new_value_closes(void **state)
 {
     (void)state;
@@ -204,6 +223,8 @@ int main(void)
         cmocka_unit_test(test_one_line_for_both_closes),
         cmocka_unit_test(test_an_answer_takes_the_separator_along),
         cmocka_unit_test(test_an_answer_keeps_what_was_added_since),
+        cmocka_unit_test(test_a_line_added_below_a_version_goes_with_it),
+        cmocka_unit_test(test_a_whole_text_is_refused_if_it_would_undo_a_later_save),
         cmocka_unit_test(test_a_new_value_closes),
         cmocka_unit_test(test_a_hidden_record_outlasts_saves_and_merges),
         cmocka_unit_test(test_a_hidden_record_of_yaml_outlasts_its_rival),

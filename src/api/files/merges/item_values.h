@@ -13,7 +13,7 @@
  * TEXT is a JSON value or a whole text, or nothing for a removal. For "lines:", it has the answer's lines
  * behind "+ ", the file's behind "= " if they differ, the place's behind "@ ", and those in front behind
  * "^ ". A candidate's CHECKSUM is 0, unless TEXT is only the start of a long one, which a save has in full.
- * An outcome (conflicts.h) is one candidate without a time. 0.7.0 also writes "heading:HASH (merge)",
+ * An outcome (conflicts.h) is one candidate that begins with "! left". 0.7.0 also writes "heading:HASH (merge)",
  * whose TEXT is an excerpt (engine/markdown/outline.h).
  *
  * Replicas that see the same merge write the same candidates, and these are listed once. A candidate

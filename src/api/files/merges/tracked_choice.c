@@ -103,7 +103,9 @@ static struct st_str own_answer(struct answering *x, struct st_str text)
 static bool is_valid(enum st_format format, struct st_str text)
 {
     ST_AUTO(st_entries_release) struct st_entries tree = st_entries_read(format, text);
-    return tree.is_valid;
+    bool has_key_twice =
+        tree.has_duplicates && (format == ST_FORMAT_YAML || format == ST_FORMAT_MARKDOWN);
+    return tree.is_valid && !has_key_twice;
 }
 
 /* 0.7.0 lists lines that its merge has put under another heading. */
@@ -151,12 +153,26 @@ static int edit_text(struct answering *x, struct st_str attribute, struct st_str
         return st_lib_fail(s, ST_INVALID, "the value is not JSON; a string needs double quotes");
 
     if (!st_conflict_answer(&x->all, x->conflict, x->chosen, answer, &x->text))
-        return refuse(x, ST_CONFLICT, "its lines have changed");
+        return refuse(x, ST_CONFLICT, "later edits have changed the same lines");
     bool breaks_file = was_valid && !x->text.failed && !is_valid(format, st_buf_str(&x->text));
     return breaks_file ? refuse(x, ST_INVALID, "the file would no longer be valid") : STRATA_OK;
 }
 
 /* --- recording -------------------------------------------------------------------------------- */
+
+/* What an answer leaves of a conflict of the CRDT, whose versions are all in one place. */
+static struct st_version left_of_case(struct answering *x, struct st_str given)
+{
+    struct st_version left = {.answer = own_answer(x, given)};
+    for (size_t i = 0; i < x->conflict->version_count; i++) {
+        const struct st_version *v = &x->conflict->versions[i];
+        if (st_str_equal(v->answer, left.answer))
+            return *v;
+        if (v->is_kept)
+            left.before = v->before;
+    }
+    return left;
+}
 
 static int record_choice(struct st_tracked *t, struct st_str attribute, struct st_str given)
 {
@@ -172,8 +188,7 @@ static int record_choice(struct st_tracked *t, struct st_str attribute, struct s
 
     /* The CRDT's own conflict is settled by an edit, so it needs only its outcome here. */
     if (x.conflict->origin == ST_ORIGIN_CRDT) {
-        st_conflict_locate(x.conflict, st_buf_str(&x.text));
-        st_conflicts_add_outcome(&x.all, x.conflict, own_answer(&x, given));
+        st_conflicts_add_outcome(&x.all, x.conflict, left_of_case(&x, given));
     } else {
         code = edit_text(&x, attribute, given);
     }

@@ -4,12 +4,15 @@
 #include "base/os/trace.h"
 #include "engine/eventual/merge_items.h"
 
-/* Side A is a merge of the sides before `count`. Its version is by the latest of them that has it. */
+/* Side A is a merge of the sides before `count`. Its version is by the latest of them that has its first
+ * line. */
 static struct st_author author_of(struct st_merge_sides sides, size_t count, struct st_str answer)
 {
-    for (size_t i = count; count > 1 && answer.n > 0 && i-- > 0;) {
+    const char *end = answer.n > 0 ? memchr(answer.p, '\n', answer.n) : NULL;
+    struct st_str line = {answer.p, end != NULL ? (size_t)(end + 1 - answer.p) : answer.n};
+    for (size_t i = count; count > 1 && line.n > 0 && i-- > 0;) {
         struct st_str text = sides.list[i].text;
-        if (text.n > 0 && memmem(text.p, text.n, answer.p, answer.n) != NULL)
+        if (text.n > 0 && memmem(text.p, text.n, line.p, line.n) != NULL)
             return sides.list[i].author;
     }
     return sides.list[count - 1].author;
@@ -44,12 +47,15 @@ struct st_buf st_sides_merge(const struct st_tracked *t, struct st_merge_sides s
         ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
         if (merged.rejection != NULL)
             ST_TRACE("merge: %s gets the later text, since %s", t->entity, merged.rejection);
-        if (conflicts != NULL && !merged.failed)
-            add_conflicts(sides, i, &merged, conflicts);
 
         struct st_buf next = st_buf_new();
         st_buf_add_str(&next, merged.text);
         next.failed = next.failed || merged.failed;
+        if (conflicts != NULL && !next.failed) {
+            st_conflicts_follow_merge(conflicts, st_buf_str(&text), &next);
+            st_conflicts_follow_merge(conflicts, side->text, &next);
+            add_conflicts(sides, i, &merged, conflicts);
+        }
         st_buf_release(&text);
         text = next;
     }

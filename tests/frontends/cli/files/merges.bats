@@ -160,6 +160,18 @@ nothing_is_pending() {
     nothing_is_pending
 }
 
+@test "two opposite answers about a move lose no task, and each version keeps its place" {
+    begin queue.md '## R|- pay|## Doing|## Done' '## R|## Doing|- pay|## Done' '## R|## Doing|## Done|- pay'
+    merge_all
+    take a queue.md Done
+    take b queue.md Doing
+    syncs a b a
+    take a queue.md Done
+    syncs a b
+    both_have queue.md '## R|## Doing|## Done|- pay'
+    nothing_is_pending
+}
+
 @test "if the check rejects a merge, the file has the later save, and the other is on offer" {
     begin site.yaml 'db:|  host: x' 'db:|    host: x' 'db:|  host: x|  port: 1'
     merge_all
