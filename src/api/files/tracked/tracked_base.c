@@ -81,26 +81,48 @@ struct staleness {
     bool drops_lines; /* the save has lines of the base that the file did not show any more */
 };
 
+enum { ONLY_SAVED, ONLY_SHOWN };
+
+/* A move removes a line and adds an equal one, which loses nothing. So this counts by text how many
+ * more of each line the save has, or the shown text. */
+static void count_surplus(struct st_str saved, const struct st_document *shown, struct st_map *out)
+{
+    while (saved.n > 0)
+        ++*st_map_at(out, ONLY_SAVED, st_take_until(&saved, '\n'));
+
+    for (size_t i = 0; i < shown->span_count; i++) {
+        const struct st_span *span = &shown->spans[i];
+        for (uint32_t k = span->first; k < span->first + span->count; k++) {
+            struct st_str line = st_run_line(&shown->runs[span->run], k);
+            if (st_map_get(out, ONLY_SAVED, line) > 0)
+                --*st_map_at(out, ONLY_SAVED, line);
+            else
+                ++*st_map_at(out, ONLY_SHOWN, line);
+        }
+    }
+}
+
 static int measure_staleness(const struct st_new_save *save, uint64_t shown_edits,
                              struct staleness *out)
 {
-    struct st_map saved = {0};
-    for (struct st_str rest = st_buf_str(&save->lines); rest.n > 0;)
-        *st_map_at(&saved, 0, st_take_until(&rest, '\n')) = 1;
-
+    struct st_map surplus = {0};
     ST_AUTO(st_document_release) struct st_document shown = {0};
     int code = st_tracked_read_at(save->t, shown_edits, &shown);
+    if (code == STRATA_OK)
+        count_surplus(st_buf_str(&save->lines), &shown, &surplus);
+
     for (size_t i = 0; code == STRATA_OK && i < save->base.run_count; i++) {
         const struct st_run *r = &save->base.runs[i], *then = st_document_run(&shown, r->id);
         for (uint32_t k = 0; then != NULL && r->edit <= shown.edits && k < r->line_count; k++) {
-            bool was_shown = then->states[k] != ST_LINE_GONE,
-                 is_in_base = r->states[k] != ST_LINE_GONE;
-            out->keeps_lines |= was_shown && !is_in_base;
-            out->drops_lines |=
-                !was_shown && is_in_base && st_map_get(&saved, 0, st_run_line(r, k)) != 0;
+            bool was_shown = then->states[k] != ST_LINE_GONE;
+            bool is_in_base = r->states[k] != ST_LINE_GONE;
+            if (was_shown && !is_in_base)
+                out->keeps_lines |= st_map_get(&surplus, ONLY_SHOWN, st_run_line(r, k)) != 0;
+            if (!was_shown && is_in_base)
+                out->drops_lines |= st_map_get(&surplus, ONLY_SAVED, st_run_line(r, k)) != 0;
         }
     }
-    return st_map_release(&saved) ? code : st_lib_no_memory(save->t->s);
+    return st_map_release(&surplus) ? code : st_lib_no_memory(save->t->s);
 }
 
 /* The writer's earlier saves were merged by keys, so their lines may hold keys that it has never

@@ -282,3 +282,15 @@ publish() {
     put a/N.md start
     same "$(listed a)" "first|second"
 }
+
+@test "a save from an older text is not listed for a line that has only moved" {
+    put a/n.md '- one' '- two' '- three'
+    share ./
+    on a track --seen n.md --agent ann
+    put b/n.md '- three' '- one' '- two'
+    syncs b a
+    put a/n.md '- zero' '- one' '- two' '- three'
+    on a status --agent ann
+    same "$(sort a/n.md | xargs)" "- one - three - two - zero"
+    same "$(listed a)" ""
+}
