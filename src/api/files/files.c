@@ -7,6 +7,7 @@
 #include "base/os/path_names.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -416,11 +417,26 @@ static struct st_pathname busy_mark(const strata *s)
     return st_path_in(s->files->home, "busy");
 }
 
+/* The mark has its time as text, because the clock of the file system may differ from that of records. */
 void st_files_busy(strata *s)
 {
-    if (!s->files->is_busy)
+    if (s->files->is_busy)
+        return;
+
+    char now_ms[24];
+    struct st_fault fault;
+    snprintf(now_ms, sizeof now_ms, "%" PRIu64, s->log.env->wall_ms(s->log.env->ctx));
+    if (st_file_put(s->log.env, busy_mark(s).text, st_str_of(now_ms), false, &fault) != ST_OK)
         st_file_create(busy_mark(s).text);
     s->files->is_busy = true;
+}
+
+static uint64_t busy_since_ms(const strata *s)
+{
+    char *text = st_file_read(busy_mark(s).text, 24, NULL);
+    uint64_t since_ms = text != NULL ? strtoull(text, NULL, 10) : 0;
+    free(text);
+    return since_ms != 0 ? since_ms : (uint64_t)st_file_mtime_ns(busy_mark(s).text) / ST_NS_PER_MS;
 }
 
 /* The first steps under the lock. */
@@ -430,8 +446,7 @@ static int load_and_recover(strata *s)
     if (code != STRATA_OK)
         return code;
     s->files->is_busy = s->files->was_interrupted = st_exists(busy_mark(s).text);
-    int64_t interrupted_ns = s->files->was_interrupted ? st_file_mtime_ns(busy_mark(s).text) : 0;
-    st_removals_watch(s, (uint64_t)interrupted_ns / ST_NS_PER_MS);
+    st_removals_watch(s, s->files->was_interrupted ? busy_since_ms(s) : 0);
     forget_moved_bases(s);
     return st_files_recover(s);
 }
