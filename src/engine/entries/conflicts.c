@@ -87,7 +87,7 @@ void st_conflict_find_context(struct st_conflicts *all, struct st_conflict *c, s
 {
     st_conflict_locate(c, text);
     const struct st_version *kept = st_conflict_kept(c);
-    if (kept == NULL || kept->spot.end == 0)
+    if (kept == NULL || kept->spot.end == 0 || !st_format_nests_lines(all->format))
         return;
 
     ST_AUTO(st_entries_release) struct st_entries tree = st_entries_read(all->format, text);

@@ -2,7 +2,6 @@
 #include "engine/entries/entries.h"
 
 #include "base/os/file_io.h"
-#include "base/util/hash_map.h"
 
 /* How much of a head is quoted as context. Bytes. */
 #define CONTEXT_LINE_SIZE_MAX 200
@@ -199,9 +198,20 @@ enum st_format st_format_of(const char *path)
     return ST_FORMAT_LINES;
 }
 
+bool st_format_nests_lines(enum st_format format)
+{
+    return format != ST_FORMAT_LINES && format != ST_FORMAT_JSON_LINES;
+}
+
 struct st_entries st_entries_read(enum st_format format, struct st_str text)
 {
-    struct st_entries tree = {0};
+    return st_entries_read_changed(format, text, NULL);
+}
+
+struct st_entries st_entries_read_changed(enum st_format format, struct st_str text,
+                                          const struct st_map *unchanged_rows)
+{
+    struct st_entries tree = {.unchanged_rows = unchanged_rows};
     bool is_valid = formats[format].read(&tree, text.n > 0 ? text : ST_STR(""));
     tree.is_valid = is_valid && !tree.failed;
     return tree;

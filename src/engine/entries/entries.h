@@ -16,6 +16,7 @@
 #define ST_ENTRIES_H
 
 #include "base/util/arena.h"
+#include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 
 /* Merges recurse, so a reader makes a leaf of anything deeper. */
@@ -82,14 +83,22 @@ struct st_entries {
     bool is_valid;       /* the text is well-formed in its format. If not, `root` means nothing. */
     bool has_duplicates; /* some key or id appears twice among siblings */
     bool failed;         /* out of memory */
+    const struct st_map *unchanged_rows; /* may be NULL */
     struct st_arena arena;
 };
 
 /* By the extension of a file's name. */
 enum st_format st_format_of(const char *path);
 
+/* Whether one line can be below another. If not, there is no need to read a long log to find out. */
+bool st_format_nests_lines(enum st_format format);
+
 /* Each line of the text ends with \n. Release the result, whatever its flags say. */
 struct st_entries st_entries_read(enum st_format format, struct st_str text);
+/* The same, but the rows of JSON Lines that the map has are leaves. No merge looks inside a row that no
+ * side has changed, and a long log would take six times the memory. The tree borrows the map. */
+struct st_entries st_entries_read_changed(enum st_format format, struct st_str text,
+                                          const struct st_map *unchanged_rows);
 void st_entries_release(struct st_entries *tree);
 
 /* The node after this one in the order of the text; NULL: none. */

@@ -298,7 +298,9 @@ static void check_all(struct checking *c)
 
 const char *st_merge_check(const struct st_check_input *input, struct st_str text, bool *failed)
 {
-    ST_AUTO(st_entries_release) struct st_entries result = st_entries_read(input->format, text);
+    ST_AUTO(st_entries_release)
+    struct st_entries result =
+        st_entries_read_changed(input->format, text, input->trees[ST_B].unchanged_rows);
     struct checking c = {
         .input = input,
         .trees = {&input->trees[ST_BASE], &input->trees[ST_A], &input->trees[ST_B], &result}};

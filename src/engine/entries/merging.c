@@ -28,6 +28,7 @@ void st_merging_release(struct st_merging *m)
 {
     for (int text = 0; text < ST_TEXT_COUNT; text++)
         st_entries_release(&m->trees[text]);
+    (void)st_map_release(&m->unchanged_rows);
     (void)st_map_release(&m->old_lines);
     st_arena_reset(&m->arena);
 }

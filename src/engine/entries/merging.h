@@ -71,7 +71,8 @@ struct st_merging {
     struct st_fate *fates[ST_TEXT_COUNT]; /* by the index of a node */
     struct st_placed top;                 /* its children are the roots */
     struct st_clash *clashes, *last_clash;
-    struct st_map old_lines; /* of the base, once they are needed */
+    struct st_map unchanged_rows; /* see st_entries_read_changed() */
+    struct st_map old_lines;      /* of the base, once they are needed */
     struct st_arena arena;
     bool failed; /* out of memory. The steps end early then, and their results mean nothing. */
 };

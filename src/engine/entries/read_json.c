@@ -62,6 +62,13 @@ static void add_container(struct st_entries *tree, struct st_node *parent, struc
     st_entries_close(tree, added);
 }
 
+static void add_leaf(struct st_entries *tree, struct st_node *parent, struct st_node node)
+{
+    struct st_node *added = st_entries_add(tree, parent, node);
+    if (added != NULL)
+        st_entries_close(tree, added);
+}
+
 static void add_value(struct st_entries *tree, struct st_node *parent, struct st_node node,
                       struct st_str value)
 {
@@ -74,9 +81,7 @@ static void add_value(struct st_entries *tree, struct st_node *parent, struct st
     node.head_hash = st_hash_both(node.name, st_json_hash(value));
     if (!is_container(value))
         node.value = without_quotes(value);
-    struct st_node *added = st_entries_add(tree, parent, node);
-    if (added != NULL)
-        st_entries_close(tree, added);
+    add_leaf(tree, parent, node);
 }
 
 static bool add_child(void *arg, struct st_str key, struct st_str value)
@@ -121,7 +126,10 @@ bool st_read_json_lines(struct st_entries *tree, struct st_str text)
         struct st_node row = {.head = from_to(line.p, text.p), .name = id_of(value)};
         row.kind = row.name != 0 ? ST_NODE_RECORD : ST_NODE_LINE;
         row.holds = ST_HOLDS_LINES;
-        add_value(tree, root, row, value);
+        if (tree->unchanged_rows != NULL && st_map_get(tree->unchanged_rows, 0, line) > 0)
+            add_leaf(tree, root, row);
+        else
+            add_value(tree, root, row, value);
         root->tail = text;
     }
     if (!tree->failed)

@@ -135,6 +135,9 @@ struct st_str st_line_behind(struct st_str text, struct st_spot spot)
 struct st_spot st_spot_with_children(enum st_format format, struct st_str text, struct st_spot spot,
                                      bool *failed)
 {
+    if (!st_format_nests_lines(format))
+        return spot;
+
     ST_AUTO(st_entries_release) struct st_entries tree = st_entries_read(format, text);
     *failed = *failed || tree.failed;
     struct st_spot whole = spot;

@@ -22,10 +22,27 @@ void st_merged_release(struct st_merged *merged)
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
+/* Leaves a number above 0 only for the lines that all three texts have. */
+static void find_unchanged_rows(struct st_merging *m)
+{
+    struct st_map *rows = &m->unchanged_rows;
+    struct st_str line;
+    for (struct st_str rest = m->input->texts[ST_BASE]; st_line_next(&rest, &line);)
+        *st_map_at(rows, 0, line) = ST_A;
+    for (size_t side = ST_A; side <= ST_B; side++)
+        for (struct st_str rest = m->input->texts[side]; st_line_next(&rest, &line);)
+            if (st_map_get(rows, 0, line) == side)
+                *st_map_at(rows, 0, line) = side + 1;
+
+    for (size_t i = 0; i < rows->count; i++)
+        rows->list[i].value = rows->list[i].value > ST_B;
+    m->failed = m->failed || rows->failed;
+}
+
 static bool read_text(struct st_merging *m, int text, struct st_str bytes)
 {
     st_entries_release(&m->trees[text]);
-    m->trees[text] = st_entries_read(m->format, bytes);
+    m->trees[text] = st_entries_read_changed(m->format, bytes, &m->unchanged_rows);
     m->failed = m->failed || m->trees[text].failed;
     return m->trees[text].is_valid;
 }
@@ -254,6 +271,8 @@ struct st_merged st_text_merge(const struct st_merge_input *input)
     ST_AUTO(st_merging_release) struct st_merging m = {.input = input, .format = input->format};
     struct st_merged out = {0};
     bool are_alike = false;
+    if (m.format == ST_FORMAT_JSON_LINES)
+        find_unchanged_rows(&m);
     read_texts(&m, &are_alike);
     if (!m.failed && st_merging_begin(&m))
         decide(&m);
