@@ -77,13 +77,13 @@ def remove(name: str) -> Change:
 
 def insert(parent: Entry, index: int, entries: list[Entry]) -> Change:
     """In front of the first that is left of the entries from `index` on."""
-    parent_label, later = label(parent), {label(entry) for entry in parent.children[index:]}
+    parent_label, later = label(parent), {entry.name for entry in parent.children[index:] if entry.name}
 
     def change(root: Entry) -> None:
         siblings = find(root, parent_label)[0][1].children
         if entries[0].name and any(sibling.head == entries[0].head for sibling in siblings):
             return  # another replica has made the same addition
-        at = next((i for i, sibling in enumerate(siblings) if label(sibling) in later), len(siblings))
+        at = next((i for i, sibling in enumerate(siblings) if sibling.name in later), len(siblings))
         siblings[at:at] = [entry.copy() for entry in entries]
     return change
 
