@@ -69,6 +69,14 @@ static struct st_buf key_lines(const struct list_match *x, struct st_nodes nodes
     return lines;
 }
 
+/* If a side has rewritten some lines in place, those between them are still the same. */
+static void match_in_place(const struct list_match *x, struct st_nodes old, struct st_nodes new)
+{
+    for (size_t i = 0; old.count == new.count &&i < old.count; i++)
+        if (old.list[i]->hash == new.list[i]->hash)
+            st_match(x->m, x->side, old.list[i], new.list[i]);
+}
+
 /* Matches the longest common subsequence. The next pass gets the gaps. */
 static void match_in_order(const struct list_match *x, struct st_nodes old, struct st_nodes new,
                            enum match_by by)
@@ -90,6 +98,8 @@ static void match_in_order(const struct list_match *x, struct st_nodes old, stru
             continue;
         if (by != BY_REPEATED_CONTENT)
             match_in_order(x, part_of(old, old_from, i), part_of(new, new_from, j), by + 1);
+        else
+            match_in_place(x, part_of(old, old_from, i), part_of(new, new_from, j));
         if (i < old.count)
             st_match(x->m, x->side, old.list[i], new.list[j]);
         old_from = i + 1;

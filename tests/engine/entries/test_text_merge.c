@@ -116,6 +116,8 @@ static void test_separators(void **state)
         {"a|§|b|§|c", "a|§|x|more", "a|§|b|§|y|§|c", "a|§|x|more|§|y", ""},
         {"a|§|one|more", "a|§|uno|more", "a|§|eins|more", "a|§|uno|eins|more", "<uno / eins>"},
         {"a|§|one|more", "a", "a|§|uno|more", "a|§|uno", "< / uno|more>"},
+        {"a 1|ok|§|b 1|ok|§|c 1|ok", "a 2|ok|§|b 2|ok|§|c 1|ok", "a 1|ok|§|b 2|ok|§|c 2|ok",
+         "a 2|ok|§|b 2|ok|§|c 2|ok", ""},
         {"", "a|§|b|more", "c|§|d|more", "a|§|b|more|§|c|§|d|more", ""},
         {"a|§|b|§|c", "b|§|c", "a|§|c", "c", ""},
         {"a", "a|§|x", "a|§|y", "a|§|x|§|y", ""},
