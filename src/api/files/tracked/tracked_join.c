@@ -227,8 +227,7 @@ static int offer(struct st_tracked *t, const struct st_observation *seen,
                  const struct st_file_facts *f)
 {
     ST_AUTO(st_buf_release)
-    struct st_buf shared = st_buf_new(),
-                  own = st_buf_new(), offered = st_buf_new();
+    struct st_buf shared = st_buf_new(), own = st_buf_new(), offered = st_buf_new();
     st_document_text(&t->text, &shared);
     (void)without_removed_lines(&t->text, edits_of_others(f), st_buf_str(&shared),
                                 joining_text(seen, f), &own);

@@ -266,11 +266,11 @@ nothing_pending() {
 # --- alarms -----------------------------------------------------------------------------------------
 
 @test "no alarm for a line of the first text, or for the writer's own" {
-    sed -i 's/tea/coffee/' b/M.md
+    sed -i 's/Memory/Notes/' b/M.md
     on b --agent box append M.md '- box: idle'
     sed -i 's/box: idle/box: at work on the plan/' b/M.md
     on b --agent box status
-    text_is b/M.md '# Memory|- port: 80|- coffee|- box: at work on the plan'
+    text_is b/M.md '# Notes|- port: 80|- tea|- box: at work on the plan'
     same "$(listed b)" ""
 }
 
