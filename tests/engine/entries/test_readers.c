@@ -24,7 +24,7 @@ static void write_node(const struct st_node *node, struct st_buf *out)
         [ST_NODE_LINE] = 'l',   [ST_NODE_HEADING] = 'h', [ST_NODE_ELEMENT] = 'e',
         [ST_NODE_MEMBER] = 'm', [ST_NODE_RECORD] = 'r',
     };
-    static const char *const brackets[] = {
+    static const char brackets[][3] = {
         [ST_HOLDS_LINES] = "()", [ST_HOLDS_MEMBERS] = "{}", [ST_HOLDS_ELEMENTS] = "[]"};
 
     st_buf_printf(out, "%c<", kinds[node->kind]);
