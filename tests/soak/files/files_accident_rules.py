@@ -27,7 +27,10 @@ def other_replicas(accident: Accident) -> list[str]:
 def unapplied(accident: Accident, look: Look) -> Iterator[str]:
     for replica, files in look.files.items():
         for path, left in accident.left.items():
-            if without_later(accident, path, files.get(path)) != left:
+            text = without_later(accident, path, files.get(path))
+            if text and left and path in accident.later:
+                text = text.rstrip("\n") + "\n"  # a merge puts a blank line between a title and the later line
+            if text != left:
                 yield f"{path} on {replica} is {files.get(path)!r}, although it was left as {left!r}"
 
 
