@@ -7,7 +7,11 @@ from files_journal import TOKEN, tokens
 
 
 def without_later(accident: Accident, path: str, text: str | None) -> str | None:
-    return text.replace(accident.later[path], "", 1) if text and path in accident.later else text
+    """If the later line comes to stand below a title, the merge gives it a blank line."""
+    if not text or path not in accident.later:
+        return text
+    line = accident.later[path]
+    return text.replace(f"\n\n{line}", f"\n{line}").replace(line, "", 1)
 
 
 def changes(accident: Accident, look: Look, replicas: list[str]) -> Iterator[str]:
@@ -27,10 +31,7 @@ def other_replicas(accident: Accident) -> list[str]:
 def unapplied(accident: Accident, look: Look) -> Iterator[str]:
     for replica, files in look.files.items():
         for path, left in accident.left.items():
-            text = without_later(accident, path, files.get(path))
-            if text and left and path in accident.later:
-                text = text.rstrip("\n") + "\n"  # a merge puts a blank line between a title and the later line
-            if text != left:
+            if without_later(accident, path, files.get(path)) != left:
                 yield f"{path} on {replica} is {files.get(path)!r}, although it was left as {left!r}"
 
 
