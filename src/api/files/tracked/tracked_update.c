@@ -216,30 +216,36 @@ static void report_questions(strata *s, const struct file_batch *batch)
     }
 }
 
+static int update_batch(strata *s, struct file_batch *batch)
+{
+    const struct st_documents_update *call = batch->call;
+    for (const struct st_document_job *job = call->jobs; job < call->jobs + call->count; job++)
+        call->report(call->arg, job->e->path, observe_next(s, batch, job));
+
+    int code = decide(s, batch->facts, batch->count, batch->orders);
+    if (code != STRATA_OK)
+        return code;
+
+    /* If the process dies in between, a renamed file has both names, and not neither. */
+    carry_out_all(s, batch, false);
+    carry_out_all(s, batch, true);
+    report_questions(s, batch);
+    return STRATA_OK;
+}
+
 int st_documents_update(strata *s, const struct st_documents_update *call)
 {
     if (call->count == 0)
         return STRATA_OK;
 
-    ST_AUTO(file_batch_release)
     struct file_batch batch = {.call = call,
                                .entries = calloc(call->count, sizeof(struct st_file_entry *)),
                                .seen = calloc(call->count, sizeof *batch.seen),
                                .facts = calloc(call->count, sizeof *batch.facts),
                                .orders = calloc(call->count, sizeof *batch.orders)};
-    if (batch.entries == NULL || batch.seen == NULL || batch.facts == NULL || batch.orders == NULL)
-        return st_lib_no_memory(s);
-
-    for (const struct st_document_job *job = call->jobs; job < call->jobs + call->count; job++)
-        call->report(call->arg, job->e->path, observe_next(s, &batch, job));
-
-    int code = decide(s, batch.facts, batch.count, batch.orders);
-    if (code != STRATA_OK)
-        return code;
-
-    /* If the process dies in between, a renamed file has both names, and not neither. */
-    carry_out_all(s, &batch, false);
-    carry_out_all(s, &batch, true);
-    report_questions(s, &batch);
-    return STRATA_OK;
+    bool has_memory =
+        batch.entries != NULL && batch.seen != NULL && batch.facts != NULL && batch.orders != NULL;
+    int code = has_memory ? update_batch(s, &batch) : st_lib_no_memory(s);
+    file_batch_release(&batch);
+    return code;
 }
