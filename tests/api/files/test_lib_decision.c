@@ -9,8 +9,8 @@
 /* The file showed edit 5, which is the shared text. */
 #define SHOWN(lines)                                                                               \
     .scope = ST_SCOPE_DIRECTORY, .has_shown = true, .shown.edits = 5, .now.edits = 5,              \
-    .shown_text = {lines, sizeof lines - 1}
-#define SAVED(lines) .disk = ST_DISK_CHANGED, .text = {lines, sizeof lines - 1}
+    .shown_text = {(lines), sizeof(lines) - 1}
+#define SAVED(lines) .disk = ST_DISK_CHANGED, .text = {(lines), sizeof(lines) - 1}
 #define EDITED       SHOWN("a\nb\nc\n"), SAVED("a\nb\nd\n")
 /* It is new to the list, and other replicas have five edits. */
 #define UNLISTED .scope = ST_SCOPE_DIRECTORY, .past = ST_PAST_UNLISTED, .now.edits = 5, SAVED("x\n")
@@ -175,7 +175,7 @@ static void test_missing_files(void **state)
 static void test_marks(void **state)
 {
     (void)state;
-#define MARK(k, name, read, ...) {{k, name, .time_ms = NOW_MS}, true, .shown.edits = read, __VA_ARGS__}
+#define MARK(k, name, read, ...) {{(k), name, .time_ms = NOW_MS}, true, .shown.edits = (read), __VA_ARGS__}
     static const struct st_mark_facts
         written[] = {MARK(ST_MARK_READ, "bob", 3), MARK(ST_MARK_WHOLE, "bob", 5)},
         patched[] = {MARK(ST_MARK_PATCH, "bob", 4, .distance = 9)},
