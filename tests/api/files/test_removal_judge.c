@@ -67,8 +67,9 @@ static const struct row {
     {"its files are emptied", {{2, SAVED("d/x", 3, 3, 3, 0), FOLDER}, {1, KEPT("x")}}},
     {"its files were empty", {{5, DELETED("d/x", 0)}, {1, KEPT("x")}}},
     {"it is moved", {{30, MOVED("d/x", 50, 0)}, {30, NEW("archive/x")}}},
+    {"its notes share a template with others", {{2, MOVED("d/x", 5, 1), FOLDER}, {1, KEPT("x")}}},
     {"it is moved in part",
-     {{2, DELETED("d/x", 1), FOLDER}, {3, MOVED("d/y", 5, 1), FOLDER}, {1, KEPT("x")}}},
+     {{2, DELETED("d/x", 1), FOLDER}, {3, MOVED("d/y", 5, 0), FOLDER}, {1, KEPT("x")}}},
     {"it goes in two steps",
      {{1, DELETED_EARLIER("d/x", 1), FOLDER}, {1, DELETED("d/y", 1), FOLDER}, {1, KEPT("x")}}},
     {"it went earlier", {{2, DELETED_EARLIER("d/x", 1)}, {1, DELETED("y", 1)}, {1, KEPT("x")}}},
@@ -110,8 +111,8 @@ static void test_a_report_needs_nearly_all_lines_back(void **state)
     (void)state;
     assert_true(st_loss_is_repaired((struct st_line_loss){40, 4, 4, 0}));
     assert_false(st_loss_is_repaired((struct st_line_loss){40, 5, 5, 0}));
-    assert_true(st_loss_is_moved((struct st_line_loss){40, 30, 15, 0}));
-    assert_false(st_loss_is_moved((struct st_line_loss){40, 30, 16, 0}));
+    assert_true(st_loss_is_moved((struct st_line_loss){40, 30, 5, 0}));
+    assert_false(st_loss_is_moved((struct st_line_loss){40, 30, 6, 0}));
 }
 
 int main(void)

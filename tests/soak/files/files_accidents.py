@@ -170,7 +170,8 @@ def shared_files(replica: Replica) -> Files:
 def emptied_file(scene: Scene) -> None:
     path = scene.note(scene.chance.randint(24, 60))
     scene.share()
-    start = scene.accident.before[path].splitlines(keepends=True)[: scene.chance.choice([0, 0, 1, 6])]
+    title_size = int(path.endswith(".md"))  # without its title, a concurrent line is a conflict of its own
+    start = scene.accident.before[path].splitlines(keepends=True)[: scene.chance.choice([title_size, title_size, 1, 6])]
     scene.victim.write(path, "".join(start), by_rename=scene.chance.random() < 0.3)
     scene.leave(path)
     scene.add_later(path)

@@ -34,9 +34,10 @@ static bool is_gone(const struct st_judged_file *file)
     return file->fate == ST_FATE_DELETED;
 }
 
+/* Notes from one template share many lines. So a file has not moved unless nearly all have. */
 static bool is_lost(const struct st_judged_file *file)
 {
-    return is_gone(file) && 2 * file->lines.missing > file->lines.had;
+    return is_gone(file) && !st_loss_is_moved(file->lines);
 }
 
 bool st_loss_is_repaired(struct st_line_loss lines)
@@ -46,7 +47,7 @@ bool st_loss_is_repaired(struct st_line_loss lines)
 
 bool st_loss_is_moved(struct st_line_loss lines)
 {
-    return 2 * lines.missing <= lines.removed;
+    return lines.missing == 0 || 5 * lines.missing < lines.removed;
 }
 
 /* --- folders ---------------------------------------------------------------------------------- */
@@ -112,7 +113,8 @@ static const char *reason_of_file(const struct st_map *counts, const struct st_j
 
     bool is_long = file->lines.had >= ST_LONG_FILE_LINES;
     bool is_news = file->is_fresh && !is_pruned(file);
-    return is_news && is_long && is_lost(file) ? "most of a long file" : NULL;
+    bool misses_most = 2 * file->lines.missing > file->lines.had;
+    return is_news && is_long && misses_most ? "most of a long file" : NULL;
 }
 
 bool st_removals_judge(struct st_judged_file *files, size_t count)

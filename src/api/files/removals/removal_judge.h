@@ -2,7 +2,7 @@
  * removal_judge.h - which removals from tracked files are large enough to report. Pure.
  *
  * A file is *gone* if it was deleted, or if a save took most of its lines and put little in their
- * place. It is *lost* if, besides, most of its lines are in no other file. So a rename, a rotation
+ * place. It is *lost* if, besides, a good part of them is in no other file. So a rename, a rotation
  * or a consolidation loses nothing. A removal is large if it loses a long file, a whole folder or
  * nearly all of one, or most of the workspace.
  *
@@ -53,7 +53,7 @@ bool st_removals_judge(struct st_judged_file *files, size_t count);
 
 /* Whether a file of a reported removal has nearly all of its lines again. */
 bool st_loss_is_repaired(struct st_line_loss lines);
-/* Whether most of its removed lines have turned up in other files. */
+/* Whether nearly all of its removed lines have turned up in other files. */
 bool st_loss_is_moved(struct st_line_loss lines);
 
 #endif

@@ -96,10 +96,29 @@ static void show_removed_lines(struct st_run *run, struct undone_edits edits, st
             continue;
         for (uint32_t line = cut.first; line < cut.first + cut.count; line++) {
             struct st_str text = st_run_line(run, line);
-            if (st_map_get(later, 0, text) > 0)
+            bool is_heading = st_text_starts(text, "#"); /* the lines below it need it */
+            if (!is_heading && st_map_get(later, 0, text) > 0)
                 --*st_map_at(later, 0, text);
             else
                 run->states[line] = ST_LINE_SHOWN;
+        }
+    }
+}
+
+/* A new text of the file may have begun with the old title. Then the text has that once. */
+static void drop_repeated_title(struct st_buf *text, const struct st_map *later)
+{
+    struct st_str rest = st_buf_str(text);
+    struct st_str title = st_take_until(&rest, '\n');
+    if (!st_text_starts(title, "# ") || st_map_get(later, 0, title) == 0)
+        return;
+
+    while (rest.n > 0) {
+        size_t start = text->n - rest.n;
+        if (st_str_equal(st_take_until(&rest, '\n'), title)) {
+            memmove(text->p + start, rest.p, rest.n);
+            st_buf_truncate(text, start + rest.n);
+            return;
         }
     }
 }
@@ -121,6 +140,7 @@ static int write_undone(struct st_tracked *t, struct undone_edits edits, struct 
     }
     st_document_order(&d);
     st_document_text(&d, out);
+    drop_repeated_title(out, &later);
     return st_map_release(&later) && !out->failed ? STRATA_OK : st_lib_no_memory(t->s);
 }
 

@@ -97,6 +97,15 @@ now() {
     cmp a/memory/day2.md before/memory/day2.md
 }
 
+@test "restoring puts the title first, although a merge has kept it for a concurrent line" {
+    workspace
+    : >a/MEMORY.md
+    echo '- a concurrent fact' >>b/MEMORY.md
+    syncs a b a
+    on a resolve "$(on a pending --json | jq -r '.data.cases[] | select(.kind == "deletion") | .id')" --restore
+    same "$(grep . a/MEMORY.md)" "$(cat before/MEMORY.md && echo '- a concurrent fact')"
+}
+
 @test "a file that is emptied again stays one item, and gets both texts back" {
     workspace
     : >a/MEMORY.md
