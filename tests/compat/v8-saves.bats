@@ -45,6 +45,34 @@ old() { # old REPLICA ARGUMENT...
     json '.data.files == [{file: "M.md", pattern: false, held: true}]'
 }
 
+@test "an answer for a directory leaves the files of other items alone" {
+    rm b/M.md
+    for i in {1..12}; do put "a/days/$i.md" "day $i"; done
+    share ./
+    rm -r b/days
+    put b/M.md blank
+    on b status
+    on b track ./ --only vanished
+    text_is b/days/1.md 'day 1'
+    same "$(problems b)" "rewritten M.md"
+
+    rm -r b/days
+    cd b
+    try 0 pending --json
+    json '[.data.cases[] | select(.evidence.problem == "vanished") | .answers[].argv[2:]] ==
+        [["--only", "vanished"], ["--take", "--only", "vanished"]]'
+    try 0 track ./ --take --only vanished --json
+    json '.data == {files: ["./"]}'
+    try 2 track ./ --only lost
+    try 2 track M.md --only held
+    try 2 track ./ --only held --seen
+    cd ..
+    syncs b a
+    [ ! -e a/days/1.md ]
+    text_is a/M.md '# Memory|- tea'
+    same "$(problems b)" "rewritten M.md"
+}
+
 @test "0.7.0 follows a join, its undoing, and a file that is created again" {
     old a track ./
     old a sync

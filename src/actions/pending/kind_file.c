@@ -8,9 +8,7 @@
 /* An item about a directory names this many of its files, and counts all. */
 #define FILES_NAMED 100
 
-#define COVERS_BOTH                                                                                \
-    "An answer for a directory covers its missing files and those on hold; name files in its "     \
-    "place to decide one by one."
+#define ONE_BY_ONE      "To decide one by one, name a file in place of the directory and --only."
 #define TAKES_DIRECTORY "With DIR/ in place of the file, an answer covers all such files below it."
 
 /* An item about a join quotes so many bytes of its lines. */
@@ -42,14 +40,14 @@ static const struct file_wording {
          {{"keep", "Keep it", "track", NULL}}},
     [ST_PROBLEM_VANISHED] = {"vanished",
                              "missing here; delete on all replicas?",
-                             "The other replicas keep these files. " COVERS_BOTH,
+                             "The other replicas keep these files. " ONE_BY_ONE,
                              true,
                              {{"restore", "Restore here", "track", NULL},
                               {"delete", "Delete everywhere", "track", "--take"}}},
     [ST_PROBLEM_HELD] =
         {"held",
          "Git replaced it with a version that differs from the shared one",
-         "Such a file stays as Git has it, and receives nothing, until it is edited. " COVERS_BOTH,
+         "Such a file stays as Git has it, and receives nothing, until it is edited. " ONE_BY_ONE,
          true,
          {{"restore", "Write the shared text", "track", NULL},
           {"take", "Share Git's text", "track", "--take"}}},
@@ -80,7 +78,7 @@ static const struct file_wording {
     [ST_PROBLEM_OLD_TEXT] =
         {"old",
          "an earlier text is back, perhaps from a backup; share it?",
-         "Such a file stays as it is, and receives nothing, until it is edited. " COVERS_BOTH,
+         "Such a file stays as it is, and receives nothing, until it is edited. " ONE_BY_ONE,
          true,
          {{"restore", "Go back to the shared state", "track", NULL},
           {"take", "Share the earlier text", "track", "--take"}}},
@@ -208,10 +206,17 @@ int file_case_describe(strata *s, struct found_case *c)
         return code;
 
     /* With the whole path, an answer works from any directory of the worktree. */
+    const char *path = out_json_get(c->evidence, "path");
     for (size_t i = 0; i < 2 && wording->answers[i].name != NULL; i++) {
         const struct file_answer *a = &wording->answers[i];
-        struct case_call call = {
-            {a->command}, {a->option}, out_json_get(c->evidence, "path"), .unguarded = true};
+        struct case_call call = {{a->command}, {a->option}, path, .unguarded = true};
+
+        /* Other files of the directory may have other items. */
+        if (wording->by_directory && out_ends_with(path, "/")) {
+            const char **option = &call.options[a->option != NULL];
+            option[0] = "--only";
+            option[1] = wording->name;
+        }
         case_offer(c, (struct case_answer[]){{a->name, a->label, call, .terminal = true}, {0}});
     }
     case_say_meanwhile(c, wording->meanwhile);

@@ -64,6 +64,10 @@ struct st_problem_file {
 int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_problem_file *file),
                          void *arg);
 
+/* Answers the item about the files of a directory that have this problem, and no other item. With
+ * `take`, what is on disk counts. Otherwise the shared state does. */
+int st_problem_answer(strata *s, const char *given, enum st_file_problem problem, bool take);
+
 struct st_join_lines {
     struct st_buf replicas; /* the names of those that joined */
     struct st_buf lines;    /* "+LINE" that the file has with their text, "-LINE" without it */

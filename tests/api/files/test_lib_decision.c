@@ -113,6 +113,7 @@ static void test_git(void **state)
     (void)state;
     static const struct decision_row rows[] = {
         {{EDITED, .git.is_unmerged = true},                    "hold: it has an unresolved merge conflict"},
+        {{SHOWN("a\n"), SAVED(CONFLICT), .git.is_unmerged = true}, "hold: it has new conflict markers"},
         {{EDITED, .git.has_written = true, .earlier_edits = 2}, "hold: Git has put back another text"},
         {{EDITED, .git = {.has_written = true, .is_older = true}},    "hold: Git has put back another text"},
         {{EDITED, .git = {.has_written = true, .knows_shown = true}}, "hold: Git has put back another text"},
@@ -247,16 +248,25 @@ static void test_moves(void **state)
           "create: it only has the name of a deleted file");
 }
 
-static void test_backup_without_newer_files(void **state)
+/* The first file is judged while another one is back from a backup. */
+static void test_beside_a_backup(void **state)
 {
     (void)state;
+    static const char held[] = "hold: it lacks lines, and others are back from a backup";
+    static const struct decision_row rows[] = {
+        {{SHOWN("newer\n"), .disk = ST_DISK_VANISHED}, "ask: other files are back from a backup"},
+        {{SHOWN("a\nb\n"), SAVED("a\n"), .has_old_mtime = true}, held},
+        {{SHOWN("a\nb\n"), SAVED("a\nedited since\n")}, held},
+        {{SHOWN("a\n"), SAVED("a\nb\n"), .has_old_mtime = true}, FROM_SHOWN},
+    };
     const struct st_directory_facts notes = {"notes/", .file_count = 20};
-    struct st_file_facts files[] = {{SHOWN("newer\n"), .disk = ST_DISK_VANISHED},
-                                    {EDITED, .earlier_edits = 2, .has_old_mtime = true}};
-    complete(&files[0], 0);
-    complete(&files[1], 0);
-    check((struct st_update_facts){files, 2, &notes, .directory_count = 1},
-          "ask: other files are back from a backup");
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct st_file_facts files[] = {rows[i].file,
+                                        {EDITED, .earlier_edits = 2, .has_old_mtime = true}};
+        complete(&files[0], 0);
+        complete(&files[1], 0);
+        check((struct st_update_facts){files, 2, &notes, .directory_count = 1}, rows[i].order);
+    }
 }
 
 int main(void)
@@ -266,7 +276,7 @@ int main(void)
         cmocka_unit_test(test_git),       cmocka_unit_test(test_joins),
         cmocka_unit_test(test_namesakes), cmocka_unit_test(test_missing_files),
         cmocka_unit_test(test_marks),     cmocka_unit_test(test_mass_deletions),
-        cmocka_unit_test(test_moves),     cmocka_unit_test(test_backup_without_newer_files),
+        cmocka_unit_test(test_moves),     cmocka_unit_test(test_beside_a_backup),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -108,6 +108,36 @@ static void test_rewritten_passages(void **state)
     }
 }
 
+static void test_first_text_of_one_line(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *saved;
+        size_t listed;
+    } rows[] = {
+        {"{\"agent\": \"moss\", \"beat\": 2}\n", 0},
+        {"{\"agent\": \"fern\", \"status\": \"new\"}\n", 1},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        share("{\"agent\": \"moss\", \"beat\": 1}\n");
+        save_gives(rows[i].saved, rows[i].saved, rows[i].listed);
+    }
+}
+
+static void test_conflict_settled_by_hand(void **state)
+{
+    (void)state;
+    share("# Todo\n- report\n  - due\n- call\n# Done\n- milk\n");
+    file_put_text(world_path(B "/M.md"), "# Todo\n- call\n# Done\n- milk\n- report\n  - due\n");
+    files_update_by(B);
+    file_put_text(world_path(A "/M.md"),
+                  "# Todo\n- report\n  - due\n  - approved\n- call\n# Done\n- milk\n");
+    receive(B, A);
+
+    const char *settled = "# Todo\n- call\n# Done\n- milk\n- report\n  - due\n  - approved\n";
+    save_gives(settled, settled, 1);
+}
+
 static void test_recent_counts_from_the_arrival(void **state)
 {
     (void)state;
@@ -231,6 +261,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_guesses),
         TEST(test_rewritten_passages),
+        TEST(test_first_text_of_one_line),
+        TEST(test_conflict_settled_by_hand),
         TEST(test_recent_counts_from_the_arrival),
         TEST(test_killed_at_each_step),
         TEST(test_saved_while_it_is_deleted),

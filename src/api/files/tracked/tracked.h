@@ -164,6 +164,8 @@ int st_tracked_settle_creations(struct st_tracked *t);
 /* Copies the reason. */
 void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_problem problem,
                           const char *reason);
+/* The tracked directory whose pending items list the file; NULL. */
+const char *st_entry_directory(const struct st_file_list *r, const struct st_file_entry *e);
 /* Keeps a saved text that the file will not have, and lists it in `pending --unseen`. */
 int st_tracked_list_saved(struct st_tracked *t, struct st_str saved, const char *reason);
 

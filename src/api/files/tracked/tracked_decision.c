@@ -19,7 +19,7 @@ struct update_survey {
     const struct st_update_facts *update;
     struct st_map moves;
     size_t *lost;         /* for each directory: its vanished files that have not been renamed */
-    bool restores_backup; /* then the files that vanish are those that the backup lacks */
+    bool restores_backup; /* then any file or line that goes may be one that the backup lacks */
 };
 
 static struct st_file_order order_to(enum st_file_action action, const char *reason)
@@ -311,11 +311,11 @@ static struct st_file_order decide_join(const struct st_file_facts *f)
 static struct st_file_order decide_changed(const struct update_survey *survey,
                                            const struct st_file_facts *f)
 {
+    if (has_new_markers(f) && f->earlier_edits == 0)
+        return hold_as(ST_PROBLEM_MARKERS, "it has new conflict markers");
     if (f->git.is_unmerged && !st_facts_are_of_namesake(f))
         return hold_as(f->scope == ST_SCOPE_LOCAL ? ST_PROBLEM_MARKERS : ST_PROBLEM_HELD,
                        "it has an unresolved merge conflict");
-    if (has_new_markers(f) && f->earlier_edits == 0)
-        return hold_as(ST_PROBLEM_MARKERS, "it has new conflict markers");
     if (st_facts_are_of_namesake(f))
         return decide_namesake(survey, f);
     if (f->join.is_joining && f->earlier_edits == 0 && !f->was_saved)
@@ -332,6 +332,10 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
         return hold_as(ST_PROBLEM_OLD_TEXT, "an earlier text is back with its old time");
     if (is_written_anew(survey, f))
         return hold_as(ST_PROBLEM_REWRITTEN, "it was written anew while most files are missing");
+
+    /* A backup may have a text that no update saw, or the file was edited after its return. */
+    if (survey->restores_backup && count_beyond(f->shown_text, f->text) > 0)
+        return hold_as(ST_PROBLEM_OLD_TEXT, "it lacks lines, and others are back from a backup");
     return order_to(ST_ACTION_RECORD, NULL);
 }
 
@@ -424,6 +428,20 @@ static bool decide_file(const struct update_survey *survey, const struct st_file
     return !order->moved.failed && st_decide_base(survey->update, &file, order);
 }
 
+static bool finds_backup(const struct update_survey *survey)
+{
+    const struct st_update_facts *u = survey->update;
+    for (const struct st_file_facts *f = u->files; f < u->files + u->file_count; f++) {
+        if (f->disk != ST_DISK_CHANGED || !f->has_old_mtime)
+            continue;
+
+        struct st_file_order order = decide_action(survey, f);
+        if (order.action == ST_ACTION_HOLD && order.problem == ST_PROBLEM_OLD_TEXT)
+            return true;
+    }
+    return false;
+}
+
 bool st_update_decide(const struct st_update_facts *update, struct st_file_order *orders)
 {
     struct update_survey survey = {.update = update};
@@ -431,19 +449,12 @@ bool st_update_decide(const struct st_update_facts *update, struct st_file_order
     memset(orders, 0, update->file_count * sizeof *orders);
 
     bool has_memory = survey.lost != NULL && survey_moves(&survey);
-    if (has_memory)
+    if (has_memory) {
         survey_losses(&survey);
-
-    /* What the files on disk mean bears on those that have vanished, so they come first. */
-    for (size_t i = 0; has_memory && i < update->file_count; i++) {
-        if (update->files[i].disk != ST_DISK_VANISHED)
-            has_memory = decide_file(&survey, &update->files[i], &orders[i]);
-        survey.restores_backup |=
-            orders[i].action == ST_ACTION_HOLD && orders[i].problem == ST_PROBLEM_OLD_TEXT;
+        survey.restores_backup = finds_backup(&survey);
     }
     for (size_t i = 0; has_memory && i < update->file_count; i++)
-        if (update->files[i].disk == ST_DISK_VANISHED)
-            has_memory = decide_file(&survey, &update->files[i], &orders[i]);
+        has_memory = decide_file(&survey, &update->files[i], &orders[i]);
 
     free(survey.lost);
     return st_map_release(&survey.moves) && has_memory;

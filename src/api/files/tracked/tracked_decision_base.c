@@ -146,6 +146,7 @@ static bool guess_unseen(const struct st_update_facts *update, const struct st_f
         .shown = f->shown_lines,
         .text = f->text,
         .moved = st_buf_str(&order->moved),
+        .contested = f->contested,
         .time_ms = f->time_ms,
         .arrivals = f->arrivals,
         .replica = update->replica,

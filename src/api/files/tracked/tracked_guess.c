@@ -67,10 +67,11 @@ struct run_fate {
     bool is_section;      /* that line is a heading */
     bool is_corrected;
     bool is_rewritten; /* the save replaces the passage that it stands in */
+    bool is_contested; /* a missing line is a version of an open conflict */
 };
 
 /* The scopes of `known`. From OWN_LINE on: plus the edit that removed the line. */
-enum { ADDED_LINE, MOVED_LINE, OWN_LINE };
+enum { ADDED_LINE, MOVED_LINE, CONTESTED_LINE, OWN_LINE };
 
 struct guess {
     const struct st_guess_facts *facts;
@@ -148,6 +149,8 @@ static bool compare(struct guess *g)
     }
     for (rest = g->facts->moved; rest.n > 0;)
         *st_map_at(&g->known, MOVED_LINE, st_take_until(&rest, '\n')) = 1;
+    for (rest = g->facts->contested; rest.n > 0;)
+        *st_map_at(&g->known, CONTESTED_LINE, st_take_until(&rest, '\n')) = 1;
     return true;
 }
 
@@ -201,6 +204,7 @@ static void note_line(struct guess *g, uint32_t run, struct st_str line, bool is
     if (is_kept)
         return;
 
+    fate->is_contested |= st_map_get(&g->known, CONTESTED_LINE, line) != 0;
     bool is_familiar = is_known_to_finder(g, r);
     if (is_head && fate->is_recent)
         fate->is_corrected = has_correction(g, line, near, is_familiar);
@@ -376,7 +380,8 @@ static bool is_excused(const struct guess *g, size_t run)
 
     /* Two writers' values can share most lines, such as brackets. Two whole files do not. */
     bool keeps_rest = g->kept > g->missing || (g->kept > 0 && (g->missing == 1 || is_edited));
-    return is_first_text(g, r) && (keeps_rest || was_read(fate));
+    bool keeps_rest_of_line = fate->is_corrected && is_edited;
+    return is_first_text(g, r) && (keeps_rest || keeps_rest_of_line || was_read(fate));
 }
 
 static void judge_runs(struct guess *g, struct st_guess *out)
@@ -387,8 +392,10 @@ static void judge_runs(struct guess *g, struct st_guess *out)
         if (g->fates[i].missing == 0)
             continue;
 
-        bool is_kept = may_keep && is_unread_addition(g, i) && !g->fates[i].is_rewritten;
-        if (is_kept || !is_excused(g, i))
+        /* Removing a version is how a writer settles a conflict, so that is only listed. */
+        bool seems_unread = may_keep && is_unread_addition(g, i) && !g->fates[i].is_rewritten;
+        bool is_kept = seems_unread && !g->fates[i].is_contested;
+        if (seems_unread || !is_excused(g, i))
             out->runs[out->count++] = (struct st_unseen_run){g->shown->runs[i].id, is_kept};
         out->keeps_lines |= is_kept;
     }

@@ -21,7 +21,8 @@ struct st_guess_facts {
     const char *path;
     const struct st_document *shown;
     struct st_str text;
-    struct st_str moved; /* lines that the save lacks, and that another file has gained */
+    struct st_str moved;     /* lines that the save lacks, and that another file has gained */
+    struct st_str contested; /* lines that are versions of open conflicts */
     uint64_t time_ms;
     const char *arrivals;
     uint64_t replica;

@@ -196,9 +196,17 @@ static int track_pattern(strata *s, const char *pattern)
     return code == STRATA_OK ? adopt_files(s) : code;
 }
 
-/* Answers for the files of a directory that are missing, or on hold. With `take`, what
- * is on disk counts. Otherwise the shared state does. */
-static int settle_directory(strata *s, const char *directory, bool take)
+/* A tracked directory further down may have an item of its own. */
+static bool is_in_item(const struct st_file_list *r, const struct st_file_entry *e,
+                       const char *directory, enum st_file_problem problem)
+{
+    const char *subject = e->problem == problem ? st_entry_directory(r, e) : NULL;
+    return subject != NULL && st_path_is_within(directory, subject);
+}
+
+/* Answers for the files of a directory that are missing, or on hold: all, or `only` those with one
+ * problem. With `take`, what is on disk counts. Otherwise the shared state does. */
+static int settle_directory(strata *s, const char *directory, enum st_file_problem only, bool take)
 {
     struct st_file_list *r = &s->files->registry;
     int code = STRATA_OK;
@@ -207,6 +215,8 @@ static int settle_directory(strata *s, const char *directory, bool take)
         bool is_missing = e->content == 0 && e->problem != ST_PROBLEM_UNSHARED;
         if (e->kind != ST_ENTRY_FILE || e->scope != ST_SCOPE_DIRECTORY || e->is_dropped ||
             !(is_missing || e->held) || !st_path_is_within(e->path, directory))
+            continue;
+        if (only != ST_PROBLEM_NONE && !is_in_item(r, e, directory, only))
             continue;
 
         /* Nobody has been asked yet about a file that this very call has put on hold. */
@@ -249,7 +259,7 @@ static int track_directory(strata *s, const char *given)
     if (code == STRATA_OK)
         code = adopt_files(s);
     if (code == STRATA_OK)
-        code = settle_directory(s, path, false);
+        code = settle_directory(s, path, ST_PROBLEM_NONE, false);
     if (code == STRATA_OK && !st_is_directory(st_path_in(s->files->root, "%s", path).text))
         st_lib_notice(s, "there is no directory %s yet; it is created with its first received file",
                       path);
@@ -343,7 +353,7 @@ int strata_track(strata *s, const char *given)
     return st_files_end(s, code);
 }
 
-static int take_directory(strata *s, const char *given)
+static int answer_directory(strata *s, const char *given, enum st_file_problem only, bool take)
 {
     char path[ST_PATH_SIZE];
     enum st_scope scope = ST_SCOPE_DIRECTORY;
@@ -356,7 +366,7 @@ static int take_directory(strata *s, const char *given)
         return not_tracked(s, path);
 
     st_files_update_locked(s, 0);
-    return settle_directory(s, path, true);
+    return settle_directory(s, path, only, take);
 }
 
 static int take_file(strata *s, const char *given)
@@ -382,8 +392,20 @@ int strata_file_take(strata *s, const char *given)
         return code;
 
     st_removals_are_ordered(s);
-    return st_files_end(s, st_path_is_directory(given) ? take_directory(s, given)
-                                                       : take_file(s, given));
+    code = st_path_is_directory(given) ? answer_directory(s, given, ST_PROBLEM_NONE, true)
+                                       : take_file(s, given);
+    return st_files_end(s, code);
+}
+
+int st_problem_answer(strata *s, const char *given, enum st_file_problem problem, bool take)
+{
+    int code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    if (take)
+        st_removals_are_ordered(s);
+    return st_files_end(s, answer_directory(s, given, problem, take));
 }
 
 /* If a rule would take the path again, it gets an exception. */

@@ -1,6 +1,7 @@
 /* tracked_observe.c - see tracked_observe.h. */
 #include "api/files/tracked/tracked_observe.h"
 
+#include "api/files/merges/tracked_items.h"
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/tracked/tracked_rules.h"
 #include "engine/merge/line_merge.h"
@@ -17,7 +18,8 @@
 void st_observation_release(struct st_observation *seen)
 {
     struct st_buf *texts[] = {&seen->file,       &seen->text,        &seen->shown_text,
-                              &seen->first_text, &seen->others_text, &seen->own_lines};
+                              &seen->first_text, &seen->others_text, &seen->own_lines,
+                              &seen->contested};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
         st_buf_release(texts[i]);
     st_document_release(&seen->shown_lines);
@@ -29,7 +31,7 @@ void st_observation_release(struct st_observation *seen)
 static void begin_facts(const struct st_file_entry *e, enum st_file_request request,
                         struct st_observation *seen, struct st_file_facts *f)
 {
-    seen->file = seen->text = seen->shown_text = st_buf_new();
+    seen->file = seen->text = seen->shown_text = seen->contested = st_buf_new();
     seen->first_text = seen->others_text = seen->own_lines = st_buf_new();
     *f = (struct st_file_facts){.path = e->path,
                                 .scope = e->scope,
@@ -229,6 +231,25 @@ static int search_history(struct st_tracked *t, struct st_file_facts *f)
     return STRATA_OK;
 }
 
+/* Only a guess about missing lines depends on them. */
+static int read_contested(struct st_tracked *t, struct st_observation *seen,
+                          struct st_file_facts *f)
+{
+    if (st_str_equal(st_text_cut(f->text, f->shown_text.n), f->shown_text))
+        return STRATA_OK;
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_conflicts_release) struct st_conflicts all = {0};
+    enum st_code got = st_conflicts_load(t, &all);
+    for (size_t i = 0; got == ST_OK && i < all.count; i++)
+        for (size_t k = 0; k < all.list[i]->version_count; k++)
+            st_buf_add_str(&seen->contested, all.list[i]->versions[k].shown);
+    f->contested = st_buf_str(&seen->contested);
+    return st_lib_end_with(t->s, seen->contested.failed ? ST_NO_MEMORY : got);
+}
+
 static int observe_save(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
 {
     int code = read_shown_text(t, seen, f);
@@ -236,6 +257,8 @@ static int observe_save(struct st_tracked *t, struct st_observation *seen, struc
         code = st_git_observe(t, seen, f);
     if (code == STRATA_OK && f->request != ST_REQUEST_TAKE)
         code = search_history(t, f);
+    if (code == STRATA_OK && f->has_shown)
+        code = read_contested(t, seen, f);
     f->is_of_other_epoch = is_of_other_epoch(t);
 
     /* Only the first save of an update can be the one that a mark is about. */

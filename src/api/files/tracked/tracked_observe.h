@@ -13,7 +13,7 @@ struct st_observation {
     struct st_buf file; /* as on disk */
     struct st_file_stamp stamp;
     int64_t read_ns;
-    struct st_buf text, shown_text;
+    struct st_buf text, shown_text, contested;
     struct st_document shown_lines;
     struct st_mark_facts *marks;
     /* If `track` ran before the records of other replicas came. */

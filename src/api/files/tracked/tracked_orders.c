@@ -86,7 +86,8 @@ static int hold(struct st_step step)
 static int keep_held_text(struct st_step step)
 {
     enum st_file_problem problem = step.order->problem;
-    if (problem != ST_PROBLEM_MARKERS && problem != ST_PROBLEM_REWRITTEN)
+    bool is_unknown_backup = problem == ST_PROBLEM_OLD_TEXT && step.facts->earlier_edits == 0;
+    if (problem != ST_PROBLEM_MARKERS && problem != ST_PROBLEM_REWRITTEN && !is_unknown_backup)
         return STRATA_OK;
     return st_files_put_aside(step.t->s, step.t->e->path, st_buf_str(&step.seen->file),
                               "it gets the shared text");

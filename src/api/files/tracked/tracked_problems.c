@@ -36,7 +36,7 @@ void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_probl
     st_files_changed(s, e);
 }
 
-static const char *directory_of(const struct st_file_list *r, const struct st_file_entry *e)
+const char *st_entry_directory(const struct st_file_list *r, const struct st_file_entry *e)
 {
     for (size_t i = 0; e->scope == ST_SCOPE_DIRECTORY && i < r->count; i++) {
         const struct st_file_entry *rule = &r->list[i];
@@ -58,9 +58,9 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         const struct st_file_entry *e = &r->list[i];
         if (e->problem != ST_PROBLEM_NONE)
-            code =
-                visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path,
-                                                     directory_of(r, e), e->reason, e->problem_ms});
+            code = visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path,
+                                                        st_entry_directory(r, e), e->reason,
+                                                        e->problem_ms});
     }
     return code;
 }

@@ -14,6 +14,9 @@ static const struct cli_option opt_take_file = {
     "record the text of FILE as the next version, without a merge; missing lines are removed; with "
     "DIR/: also delete its missing files on all replicas",
     0};
+static const struct cli_option opt_only_problem = {
+    "--only", 0, "vanished|held|old", "answer only for the files of DIR/ with this pending item",
+    0};
 static const struct cli_option opt_with_joined = {
     "--with-joined", 0, NULL, "keep or add the lines that a joining replica had in FILE or DIR/",
     0};
@@ -110,6 +113,31 @@ static int without_joined(strata *s, const char *path)
     return st_join_answer(s, path, false);
 }
 
+static int answer_item(struct cli *c, const char *name, bool take)
+{
+    static const char *const names[ST_PROBLEM_KINDS] = {[ST_PROBLEM_VANISHED] = "vanished",
+                                                        [ST_PROBLEM_HELD] = "held",
+                                                        [ST_PROBLEM_OLD_TEXT] = "old"};
+    enum st_file_problem problem = ST_PROBLEM_NONE;
+    for (int i = 0; i < ST_PROBLEM_KINDS; i++)
+        if (names[i] != NULL && strcmp(names[i], name) == 0)
+            problem = (enum st_file_problem)i;
+    if (problem == ST_PROBLEM_NONE)
+        return cli_usage(c, "--only takes vanished, held or old");
+    if (c->arg_count != 1 || !out_ends_with(c->args[0], "/") || c->repeat_count > 0)
+        return cli_usage(c, "--only needs one DIR/, and goes with --take only");
+    if (cli_open(c) != 0)
+        return c->status;
+
+    int code = st_problem_answer(c->s, c->args[0], problem, take);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+    if (c->json)
+        return cli_pack(c, "{s:[o]}", "files", cli_string(c->args[0]));
+    return cli_done(c, NULL, "%s: %s the %s files", c->args[0],
+                    take ? "shared the state of" : "restored", name);
+}
+
 static const struct track_mode {
     const struct cli_option *option;
     int (*call)(strata *s, const char *path);
@@ -131,6 +159,12 @@ static int cmd_track(struct cli *c)
             return cli_usage(c, "give either %s or %s", mode->option->name, modes[i].option->name);
         mode = &modes[i];
     }
+
+    const char *only = cli_value(c, &opt_only_problem);
+    if (only != NULL && mode != NULL && mode->option != &opt_take_file)
+        return cli_usage(c, "give either %s or --only", mode->option->name);
+    if (only != NULL)
+        return answer_item(c, only, mode != NULL);
     if (c->arg_count == 0 && mode != NULL)
         return cli_usage(c, "%s needs a FILE", mode->option->name);
     if (c->repeat_count > 0 && (c->arg_count == 0 || mode != NULL))
@@ -173,7 +207,8 @@ static int cmd_append(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_track_commands[] = {
     {"track", "[FILE ...]", 0, 1024,
-     {&opt_seen_file, &opt_take_file, &opt_with_joined, &opt_without_joined, &opt_except},
+     {&opt_seen_file, &opt_take_file, &opt_only_problem, &opt_with_joined, &opt_without_joined,
+      &opt_except},
      "share files or a directory, and merge edits; without FILE, list them",
      "You can change a tracked file with any editor. The next strata command records the edit, "
      "and merges it with the edits of other writers and replicas. If two edits change the same "
