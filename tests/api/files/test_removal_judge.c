@@ -20,15 +20,19 @@ struct group {
 #define NEW(name)     .file = {name, ST_FATE_NEW, .is_fresh = true}
 #define ON_HOLD(name) .file = {name, ST_FATE_ON_HOLD, .is_fresh = true}
 #define MOVED(name, had, missing)                                                                  \
-    .file = {name, ST_FATE_DELETED, true, .lines = {had, had, missing, 0}}
+    .file = {name, ST_FATE_DELETED, true, .lines = {had, had, missing}}
 #define DELETED(name, had) MOVED(name, had, had)
-#define DELETED_EARLIER(name, had)                                                                 \
-    .file = {name, ST_FATE_DELETED, false, .lines = {had, had, had, 0}}
-/* All lines have one size. */
-#define SAVED(name, had, removed, missing, added)                                                  \
+#define RENAMED(name, had)                                                                         \
+    .file = {name, ST_FATE_DELETED, true, .lines = {had, had, .in_new_files = (had)}}
+#define MOVED_EARLIER(name, had, missing)                                                          \
+    .file = {name, ST_FATE_DELETED, false, .lines = {had, had, missing}}
+#define DELETED_EARLIER(name, had) MOVED_EARLIER(name, had, had)
+/* All lines have one size. The removed ones are from that many saves. */
+#define GROWN(name, saves, had, removed, missing, added)                                           \
     .file = {name, ST_FATE_CUT,                                                                    \
-             true, {had, removed, missing, added},                                                 \
+             true, {had, removed, missing, added, 0, saves},                                       \
              had,  .size_after = (had) - (removed) + (added)}
+#define SAVED(name, had, removed, missing, added) GROWN(name, 1, had, removed, missing, added)
 
 #define LONG      "most of a long file"
 #define FOLDER    "a whole folder"
@@ -45,8 +49,13 @@ static const struct row {
     {"half of a long file goes", {{1, SAVED("M", 40, 20, 20, 0)}}},
     {"more than half goes", {{1, SAVED("M", 40, 21, 21, 0), LONG}}},
     {"a status page is rewritten", {{1, SAVED("M", 40, 40, 40, 20)}}},
-    {"a page is condensed", {{1, SAVED("M", 60, 60, 60, 15)}}},
-    {"a long memory gets a long template", {{1, SAVED("M", 61, 61, 61, 15), LONG}}},
+    {"a long memory gets a long template", {{1, SAVED("M", 61, 61, 61, 30), LONG}}},
+    {"the template has longer lines",
+     {{1, .file = {"M", ST_FATE_CUT, true, {61, 61, 61, 16}, 600, .size_after = 900}, LONG}}},
+    {"a memory of many saves is replaced", {{1, GROWN("M", 5, 40, 36, 36, 50), LONG}}},
+    {"a memory of many saves is revised", {{1, GROWN("M", 5, 40, 35, 35, 50)}}},
+    {"a page of few saves is rewritten", {{1, GROWN("M", 4, 40, 40, 40, 50)}}},
+    {"a state file of many saves is rewritten", {{1, GROWN("s.json", 9, 40, 40, 40, 40)}}},
     {"a state file shrinks", {{1, SAVED("s.json", 40, 36, 36, 0)}}},
     {"a state file is emptied", {{1, SAVED("s.json", 40, 40, 40, 1), LONG}}},
     {"a dated note is emptied", {{1, SAVED("2026-01-01", 40, 40, 40, 0), LONG}}},
@@ -64,6 +73,17 @@ static const struct row {
      {{2, DELETED("d/e/x", 1), FOLDER}, {1, DELETED("d/x", 1)}, {1, KEPT("d/y")}}},
     {"a new note comes in its place",
      {{2, DELETED("d/x", 1), FOLDER}, {1, NEW("d/y")}, {1, KEPT("x")}}},
+    {"today's note is written again",
+     {{6, DELETED("d/x", 2), FOLDER}, {1, SAVED("d/y", 2, 1, 1, 1), FOLDER}, {9, KEPT("x")}}},
+    {"it is written again with all its lines",
+     {{2, DELETED("d/x", 2), FOLDER}, {1, SAVED("d/y", 1, 0, 0, 1)}, {9, KEPT("x")}}},
+    {"as many files are saved as deleted", {{2, DELETED("d/x", 2)}, {2, SAVED("d/y", 2, 1, 1, 1)}}},
+    {"one of its files is renamed",
+     {{2, DELETED("d/x", 1), FOLDER}, {1, RENAMED("d/y", 3)}, {1, NEW("d/z")}, {1, KEPT("x")}}},
+    {"one was renamed earlier",
+     {{2, DELETED("d/x", 1), FOLDER}, {1, MOVED_EARLIER("d/y", 3, 0)}, {1, KEPT("x")}}},
+    {"one has an old duplicate",
+     {{2, DELETED("d/x", 1), FOLDER}, {1, MOVED("d/y", 3, 0), FOLDER}, {1, KEPT("x")}}},
     {"its files are emptied", {{2, SAVED("d/x", 3, 3, 3, 0), FOLDER}, {1, KEPT("x")}}},
     {"its files were empty", {{5, DELETED("d/x", 0)}, {1, KEPT("x")}}},
     {"it is moved", {{30, MOVED("d/x", 50, 0)}, {30, NEW("archive/x")}}},
@@ -109,10 +129,10 @@ static void judge_row(void **state)
 static void test_a_report_needs_nearly_all_lines_back(void **state)
 {
     (void)state;
-    assert_true(st_loss_is_repaired((struct st_line_loss){40, 4, 4, 0}));
-    assert_false(st_loss_is_repaired((struct st_line_loss){40, 5, 5, 0}));
-    assert_true(st_loss_is_moved((struct st_line_loss){40, 30, 5, 0}));
-    assert_false(st_loss_is_moved((struct st_line_loss){40, 30, 6, 0}));
+    assert_true(st_loss_is_repaired((struct st_line_loss){40, 4, .missing = 4}));
+    assert_false(st_loss_is_repaired((struct st_line_loss){40, 5, .missing = 5}));
+    assert_true(st_loss_is_moved((struct st_line_loss){40, 30, .missing = 5}));
+    assert_false(st_loss_is_moved((struct st_line_loss){40, 30, .missing = 6}));
 }
 
 int main(void)

@@ -3,21 +3,19 @@
 
 #include "base/util/hash_map.h"
 
-#define REWRITE_LINES_MIN 15
-
-/* A status page gets a new text of some length. A blank template is shorter. */
-static bool is_rewritten(const struct st_judged_file *file)
-{
-    bool has_new_text = file->lines.added >= REWRITE_LINES_MIN;
-    return has_new_text && 4 * file->lines.added >= file->lines.removed;
-}
-
-/* The size of a program's state varies widely, so a JSON file has to be almost empty. */
-static bool has_shrunk(const struct st_judged_file *file)
+/* A status page gets a new text of a similar size, but a memory has grown over many saves. The size
+ * of a program's state varies widely, so a JSON file has to be almost empty. */
+static bool is_more_than_rewritten(const struct st_judged_file *file)
 {
     const char *extension = strrchr(file->path, '.');
-    bool is_state = extension != NULL && strcmp(extension, ".json") == 0;
-    return (is_state ? 10 : 2) * file->size_after < file->size_before;
+    if (extension != NULL && strcmp(extension, ".json") == 0)
+        return 10 * file->size_after < file->size_before;
+
+    struct st_line_loss lines = file->lines;
+    size_t lines_after = lines.had - lines.removed + lines.added;
+    bool is_halved = 2 * file->size_after < file->size_before || 2 * lines_after < lines.had;
+    bool is_replaced = 10 * lines.removed >= 9 * lines.had;
+    return is_halved || (is_replaced && lines.saves >= ST_ACCUMULATED_SAVES);
 }
 
 /* A date or a number in its path makes a file one of a series, whose old ones are deleted. */
@@ -30,7 +28,7 @@ static bool is_gone(const struct st_judged_file *file)
 {
     bool lacks_most_lines = 2 * file->lines.removed > file->lines.had;
     if (file->fate == ST_FATE_CUT)
-        return lacks_most_lines && has_shrunk(file) && !is_rewritten(file);
+        return lacks_most_lines && is_more_than_rewritten(file);
     return file->fate == ST_FATE_DELETED;
 }
 
@@ -50,10 +48,22 @@ bool st_loss_is_moved(struct st_line_loss lines)
     return lines.missing == 0 || 5 * lines.missing < lines.removed;
 }
 
+bool st_loss_is_renamed(struct st_line_loss lines)
+{
+    return lines.had > 0 && lines.in_new_files == lines.had;
+}
+
+/* The new name of a file that was deleted earlier is not new any more. So any file will do then. */
+static bool is_renamed(const struct st_judged_file *file)
+{
+    bool is_elsewhere = file->lines.had > 0 && file->lines.missing == 0;
+    return file->is_fresh ? st_loss_is_renamed(file->lines) : is_elsewhere;
+}
+
 /* --- folders ---------------------------------------------------------------------------------- */
 
 /* The map counts the files at any depth of each folder, in these scopes. The top is "". */
-enum { KEPT, LOST, ON_HOLD, FRESH };
+enum { UNTOUCHED, SAVED, DELETED, LOST, ON_HOLD, FRESH };
 
 /* Goes from a folder of the path to the next deeper one. False: there is none. */
 static bool descend(struct st_str *folder)
@@ -68,9 +78,11 @@ static void count_in_folders(struct st_map *counts, const struct st_judged_file 
 {
     bool is_on_hold = file->fate == ST_FATE_ON_HOLD;
     bool has_left = is_on_hold || is_gone(file);
+    bool stays = !has_left && file->fate != ST_FATE_NEW;
     struct st_str folder = {file->path, 0};
     do {
-        *st_map_at(counts, KEPT, folder) += !has_left && file->fate != ST_FATE_NEW;
+        *st_map_at(counts, file->is_fresh ? SAVED : UNTOUCHED, folder) += stays;
+        *st_map_at(counts, DELETED, folder) += file->fate == ST_FATE_DELETED;
         *st_map_at(counts, LOST, folder) += is_lost(file);
         *st_map_at(counts, ON_HOLD, folder) += is_on_hold;
         *st_map_at(counts, FRESH, folder) += has_left && file->is_fresh;
@@ -79,10 +91,13 @@ static void count_in_folders(struct st_map *counts, const struct st_judged_file 
 
 static const char *reason_of_folder(const struct st_map *counts, struct st_str folder)
 {
-    size_t kept = st_map_get(counts, KEPT, folder);
     size_t lost = st_map_get(counts, LOST, folder);
     if (lost < ST_FOLDER_FILES_MIN || st_map_get(counts, FRESH, folder) == 0)
         return NULL;
+
+    /* A file that is deleted and written again looks saved. So a few of those prove nothing. */
+    size_t saved = st_map_get(counts, SAVED, folder);
+    size_t kept = st_map_get(counts, UNTOUCHED, folder) + (saved < lost ? 0 : saved);
 
     /* One `rm -r` may be seen in two parts, of which only the second is put on hold. */
     size_t absent = lost + st_map_get(counts, ON_HOLD, folder);
@@ -98,23 +113,34 @@ static const char *reason_of_folder(const struct st_map *counts, struct st_str f
     return absent > 4 * kept ? "nearly a whole folder" : NULL;
 }
 
-/* A guess may take a file for moved. So the report of a folder has all of its files that are gone. */
-static const char *reason_of_file(const struct st_map *counts, const struct st_judged_file *file)
+/* A guess may take a file for moved. So the report of a folder has every file that lacks lines,
+ * unless it was renamed. */
+static void judge_by_folder(const struct st_map *counts, struct st_judged_file *file)
 {
-    if (!is_gone(file))
-        return NULL;
+    bool lacks_lines = file->fate == ST_FATE_DELETED || !st_loss_is_repaired(file->lines);
+    if (!lacks_lines || is_renamed(file))
+        return;
 
     struct st_str folder = {file->path, 0};
     do {
-        const char *reason = reason_of_folder(counts, folder);
-        if (reason != NULL)
-            return reason;
-    } while (descend(&folder));
+        file->reason = reason_of_folder(counts, folder);
+    } while (file->reason == NULL && descend(&folder));
+
+    bool follows_deletion = file->reason != NULL && st_map_get(counts, DELETED, folder) > 0;
+    file->is_recreated = follows_deletion && file->fate == ST_FATE_CUT && file->lines.added > 0;
+}
+
+static void judge_file(const struct st_map *counts, struct st_judged_file *file)
+{
+    file->reason = NULL;
+    file->is_recreated = false;
+    judge_by_folder(counts, file);
 
     bool is_long = file->lines.had >= ST_LONG_FILE_LINES;
     bool is_news = file->is_fresh && !is_pruned(file);
-    bool misses_most = 2 * file->lines.missing > file->lines.had;
-    return is_news && is_long && misses_most ? "most of a long file" : NULL;
+    bool misses_most = is_gone(file) && 2 * file->lines.missing > file->lines.had;
+    if (file->reason == NULL && is_news && is_long && misses_most)
+        file->reason = "most of a long file";
 }
 
 bool st_removals_judge(struct st_judged_file *files, size_t count)
@@ -123,6 +149,6 @@ bool st_removals_judge(struct st_judged_file *files, size_t count)
     for (size_t i = 0; i < count; i++)
         count_in_folders(&counts, &files[i]);
     for (size_t i = 0; i < count; i++)
-        files[i].reason = reason_of_file(&counts, &files[i]);
+        judge_file(&counts, &files[i]);
     return st_map_release(&counts);
 }

@@ -1,10 +1,10 @@
 /*
  * removal_judge.h - which removals from tracked files are large enough to report. Pure.
  *
- * A file is *gone* if it was deleted, or if a save took most of its lines and put little in their
- * place. It is *lost* if, besides, a good part of them is in no other file. So a rename, a rotation
- * or a consolidation loses nothing. A removal is large if it loses a long file, a whole folder or
- * nearly all of one, or most of the workspace.
+ * A file is *gone* if it was deleted, or if a save took most of its lines and either halved it or
+ * replaced what many saves had built up. It is *lost* if, besides, a good part of its lines is in no
+ * other file. So a rename, a rotation or a consolidation loses nothing. A removal is large if it
+ * loses most of a long file, a whole folder or nearly all of one, or most of the workspace.
  *
  * Agents rewrite state files and prune dated notes all day. The exceptions for that were chosen by
  * replaying the histories of public workspaces.
@@ -16,6 +16,8 @@
 
 /* A file with this many lines is long: about a screen. */
 #define ST_LONG_FILE_LINES 20
+/* The lines of this many saves have accumulated: nobody writes them anew as a routine. */
+#define ST_ACCUMULATED_SAVES 5
 /* The lost files that make a large removal of a whole folder, and of a whole workspace. */
 #define ST_FOLDER_FILES_MIN    2
 #define ST_WORKSPACE_FILES_MIN 3
@@ -36,6 +38,8 @@ struct st_line_loss {
     size_t removed; /* of those: no longer in the file */
     size_t missing; /* of those: in no other file either */
     size_t added;
+    size_t in_new_files; /* of those that it had: in files that came with this update */
+    size_t saves;        /* how many had written the removed lines */
 };
 
 /* A file of the worktree, or one that was deleted a short time ago. */
@@ -46,6 +50,7 @@ struct st_judged_file {
     struct st_line_loss lines;
     size_t size_before, size_after;
     const char *reason; /* the verdict: why it is part of a large removal; NULL: it is not */
+    bool is_recreated;  /* with a reason: it went with its folder, and was written anew */
 };
 
 /* Sets the reasons. False: out of memory. */
@@ -55,5 +60,7 @@ bool st_removals_judge(struct st_judged_file *files, size_t count);
 bool st_loss_is_repaired(struct st_line_loss lines);
 /* Whether nearly all of its removed lines have turned up in other files. */
 bool st_loss_is_moved(struct st_line_loss lines);
+/* Whether new files have all of its lines. */
+bool st_loss_is_renamed(struct st_line_loss lines);
 
 #endif

@@ -28,12 +28,15 @@ static bool next_words(struct st_str *rest, struct st_str *words)
     return words->n > 0;
 }
 
-/* Adds the lines to the map. Each has the value 1. */
+/* Where a line was found. A higher value replaces a lower one. */
+enum { MISSING = 1, IN_OLD_FILE, IN_NEW_FILE };
+
+/* Adds the lines to the map, as missing. */
 static void note_lines(struct st_map *lines, const struct st_buf *text)
 {
     struct st_str words;
     for (struct st_str rest = st_buf_str(text); next_words(&rest, &words);)
-        *st_map_at(lines, 0, words) = 1;
+        *st_map_at(lines, 0, words) = MISSING;
 }
 
 /* Counts the lines of `text` that `other` lacks. False: out of memory. */
@@ -60,19 +63,22 @@ bool st_removal_count_lines(struct st_removal_texts *texts)
     return counted;
 }
 
-/* Sets the lines of the map that the file has to 0. A file that cannot be read has none. */
-static void strike_lines_of(strata *s, const char *relative, struct st_map *wanted)
+/* Marks the lines of the map that the file has. A file that cannot be read has none. */
+static void find_lines_in(strata *s, const struct st_file_entry *e, struct st_map *wanted)
 {
     ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
     char path[ST_PATH_SIZE];
-    if (st_files_path(s, relative, path) != STRATA_OK ||
+    if (st_files_path(s, e->path, path) != STRATA_OK ||
         st_files_read(s, path, &file, NULL) != STRATA_OK)
         return;
 
+    size_t place = e->is_new ? IN_NEW_FILE : IN_OLD_FILE;
     struct st_str words;
-    for (struct st_str rest = st_buf_str(&file); next_words(&rest, &words);)
-        if (st_map_get(wanted, 0, words) != 0)
-            *st_map_at(wanted, 0, words) = 0;
+    for (struct st_str rest = st_buf_str(&file); next_words(&rest, &words);) {
+        size_t known = st_map_get(wanted, 0, words);
+        if (known != 0 && known < place)
+            *st_map_at(wanted, 0, words) = place;
+    }
 }
 
 int st_removals_search_files(strata *s, struct st_removal_texts *texts, size_t count)
@@ -84,13 +90,16 @@ int st_removals_search_files(strata *s, struct st_removal_texts *texts, size_t c
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
         if ((e->kind == ST_ENTRY_FILE || e->kind == ST_ENTRY_VIEW) && !e->is_dropped)
-            strike_lines_of(s, e->path, &wanted);
+            find_lines_in(s, e, &wanted);
 
     for (size_t i = 0; i < count; i++) {
         struct st_str words;
         size_t missing = 0;
-        for (struct st_str rest = st_buf_str(&texts[i].undone); next_words(&rest, &words);)
-            missing += st_map_get(&wanted, 0, words);
+        for (struct st_str rest = st_buf_str(&texts[i].undone); next_words(&rest, &words);) {
+            size_t place = st_map_get(&wanted, 0, words);
+            missing += place == MISSING;
+            texts[i].lines.in_new_files += place == IN_NEW_FILE;
+        }
         if (missing < texts[i].lines.missing)
             texts[i].lines.missing = missing;
     }

@@ -23,8 +23,16 @@ static int find_repaired(strata *s, const struct st_file_removal *removal, bool 
     return code == STRATA_NOT_FOUND ? STRATA_OK : code;
 }
 
-static int find_all_moved(strata *s, const struct st_file_removal *list, size_t count,
-                          bool *are_moved)
+static bool is_moved_or_repaired(const struct st_removal_texts *texts, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (!st_loss_is_moved(texts[i].lines) && !st_loss_is_repaired(texts[i].lines))
+            return false;
+    return true;
+}
+
+/* Adds the files to `is_over` that were renamed, or all if the whole item was a move. */
+static int find_moved(strata *s, const struct st_file_removal *list, size_t count, bool *is_over)
 {
     struct st_removal_texts *texts = calloc(count, sizeof *texts);
     if (texts == NULL)
@@ -36,9 +44,9 @@ static int find_all_moved(strata *s, const struct st_file_removal *list, size_t 
     if (code == STRATA_OK)
         code = st_removals_search_files(s, texts, count);
 
-    *are_moved = code == STRATA_OK;
+    bool is_move = code == STRATA_OK && is_moved_or_repaired(texts, count);
     for (size_t i = 0; i < count; i++) {
-        *are_moved &= st_loss_is_moved(texts[i].lines) || st_loss_is_repaired(texts[i].lines);
+        is_over[i] |= is_move || st_loss_is_renamed(texts[i].lines);
         st_removal_texts_release(&texts[i]);
     }
     free(texts);
@@ -57,30 +65,26 @@ static bool may_be_moving(strata *s, const struct st_file_removal *latest)
 static int review_item(strata *s, const struct st_file_removal *list, size_t count,
                        struct st_file_ops *closing)
 {
-    size_t closed_before = closing->count;
-    for (size_t i = 0; i < count; i++) {
-        bool is_repaired;
-        int code = find_repaired(s, &list[i], &is_repaired);
-        if (code != STRATA_OK)
-            return code;
-        if (is_repaired && !st_removal_close(closing, &list[i], ST_REPAIR_AGENT))
-            return st_lib_no_memory(s);
+    bool *is_over = calloc(count, sizeof *is_over);
+    if (is_over == NULL)
+        return st_lib_no_memory(s);
+
+    int code = STRATA_OK;
+    size_t repaired_count = 0;
+    for (size_t i = 0; code == STRATA_OK && i < count; i++) {
+        code = find_repaired(s, &list[i], &is_over[i]);
+        repaired_count += is_over[i];
     }
 
-    size_t repaired_count = closing->count - closed_before;
-    if (repaired_count == count || (repaired_count == 0 && !may_be_moving(s, &list[0])))
-        return STRATA_OK;
+    bool may_have_moved = repaired_count > 0 || may_be_moving(s, &list[0]);
+    if (code == STRATA_OK && repaired_count < count && may_have_moved)
+        code = find_moved(s, list, count, is_over);
 
-    bool are_moved = false;
-    int code = find_all_moved(s, list, count, &are_moved);
-    if (code != STRATA_OK || !are_moved)
-        return code;
-
-    closing->count = closed_before;
-    for (size_t i = 0; i < count; i++)
-        if (!st_removal_close(closing, &list[i], ST_REPAIR_AGENT))
-            return st_lib_no_memory(s);
-    return STRATA_OK;
+    for (size_t i = 0; code == STRATA_OK && i < count; i++)
+        if (is_over[i] && !st_removal_close(closing, &list[i], ST_REPAIR_AGENT))
+            code = st_lib_no_memory(s);
+    free(is_over);
+    return code;
 }
 
 int st_removals_close_repaired(strata *s)

@@ -111,8 +111,10 @@ static enum st_code note_operation(struct removal_review *v, const struct st_rec
         removal->last = id;
         removal->deleted_ms = deletes ? record->time.ms : 0;
     }
-    if (!deletes)
+    if (!deletes) {
         removal->first = id;
+        removal->first_ms = record->time.ms;
+    }
     removal->line_count += count_cut_lines(op->cuts);
     v->has_deletion |= deletes;
     return ST_OK;
@@ -343,6 +345,14 @@ static const char *join_open_items(struct removal_review *v, const struct st_rem
     return key;
 }
 
+/* Reported as deleted, such a file keeps its new lines when the old ones are restored. */
+static void date_recreated_files(struct removal_review *v)
+{
+    for (size_t i = 0; i < v->found.count; i++)
+        if (v->files[i].is_recreated && v->found.list[i].deleted_ms == 0)
+            v->found.list[i].deleted_ms = v->found.list[i].first_ms;
+}
+
 static int report(struct removal_review *v)
 {
     ST_AUTO(st_removals_release) struct st_removals open = {0};
@@ -353,6 +363,7 @@ static int report(struct removal_review *v)
 
     char new_key[32];
     snprintf(new_key, sizeof new_key, "%08" PRIx32 ":%" PRIx64, (uint32_t)v->replica, v->now_ms);
+    date_recreated_files(v);
     bool failed = false;
     const char *open_key = join_open_items(v, &open, &ops, &failed);
 

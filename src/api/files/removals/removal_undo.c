@@ -2,14 +2,18 @@
  * removal_undo.c - the text that a file would have without a removal, and the edit that restores it.
  *
  * A removed line keeps its place among the others (engine/eventual/tracked_text.h). So showing it
- * again needs no merge, and every later edit stays.
+ * again needs no merge, and every later edit stays. Two kinds of later lines give way to the old order:
+ * one that repeats a restored line goes, and one that would precede a restored passage follows it.
  */
 #include "api/files/removals/removals.h"
 
 #include "api/facts/facts.h"
+#include "api/files/merges/tracked_saves.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 #include "base/util/hash_map.h"
 #include "engine/merge/json_scan.h"
+
+#include <stdlib.h>
 
 /* The edits of a removal, as this replica counts them. */
 struct undone_edits {
@@ -75,73 +79,168 @@ static int find_edits(struct st_tracked *t, const struct st_file_removal *remova
     return st_lib_hint(t->s, "run `strata sync`, or use `strata revert FILE --to TIME`");
 }
 
-/* Counts the lines that came after the removal. One may be a removed line that someone put back. */
-static void count_later_lines(const struct st_document *d, struct undone_edits edits,
-                              struct st_map *later)
+/* --- the text --------------------------------------------------------------------------------- */
+
+/* What a line is to the removal. Twins count as one line, with the highest of their roles. */
+enum line_role {
+    ROLE_NONE,
+    ROLE_REMOVED_LATER, /* it stays out, but it marks the place of a line that has replaced it */
+    ROLE_LATER,
+    ROLE_RESTORED,
+    ROLE_KEPT,
+};
+
+struct restoration {
+    struct st_document d;
+    unsigned char *roles;   /* of all lines, in the order of their states */
+    struct st_map restored; /* how often each restored line occurs */
+    struct st_buf waiting;  /* later lines that are to follow the current passage */
+    size_t written_size;    /* of those */
+};
+
+static unsigned char *roles_of(const struct restoration *r, const struct st_run *run)
 {
-    for (const struct st_run *run = d->runs; run < d->runs + d->run_count; run++) {
-        bool is_later = edits.keeps_their_lines ? run->edit >= edits.first : run->edit > edits.last;
-        for (uint32_t line = 0; is_later && line < run->line_count; line++)
-            if (run->states[line] == ST_LINE_SHOWN && st_line_words(st_run_line(run, line)).n > 0)
-                ++*st_map_at(later, 0, st_run_line(run, line));
-    }
+    return r->roles + (r->d.runs[run->first_twin].states - r->d.runs[0].states);
 }
 
-static void show_removed_lines(struct st_run *run, struct undone_edits edits, struct st_map *later)
+static void give_role(unsigned char *role, enum line_role new_role)
 {
+    if (*role < new_role)
+        *role = (unsigned char)new_role;
+}
+
+/* Shows the lines of the run that have a role. Returns whether any of them is restored. */
+static bool assign_roles(struct restoration *r, struct st_run *run, struct undone_edits edits)
+{
+    bool is_old = run->edit < edits.first;
+    if (!is_old && run->edit <= edits.last && !edits.keeps_their_lines)
+        memset(run->states, ST_LINE_GONE, run->line_count);
+
+    unsigned char *roles = roles_of(r, run);
+    for (uint32_t line = 0; line < run->line_count; line++)
+        if (run->states[line] != ST_LINE_GONE)
+            give_role(&roles[line], is_old ? ROLE_KEPT : ROLE_LATER);
+
+    bool has_restored = false;
     struct st_cuts cuts = run->cuts;
-    struct st_cut cut;
-    while (st_cut_take(&cuts, &cut)) {
-        if (cut.edit < edits.first || cut.edit > edits.last)
+    for (struct st_cut cut; is_old && st_cut_take(&cuts, &cut);) {
+        if (cut.edit < edits.first)
             continue;
+        bool is_undone = cut.edit <= edits.last;
+        has_restored |= is_undone;
         for (uint32_t line = cut.first; line < cut.first + cut.count; line++) {
+            run->states[line] = ST_LINE_SHOWN;
+            give_role(&roles[line], is_undone ? ROLE_RESTORED : ROLE_REMOVED_LATER);
+        }
+    }
+    return has_restored;
+}
+
+/* Returns the number of saves that have restored lines. The runs of one save are adjacent. */
+static size_t assign_all_roles(struct restoration *r, struct undone_edits edits)
+{
+    size_t saves = 0;
+    const struct st_run *counted = NULL;
+    for (struct st_run *run = r->d.runs; run < r->d.runs + r->d.run_count; run++) {
+        if (!assign_roles(r, run, edits))
+            continue;
+        saves += counted == NULL || st_dot_compare(counted->id.dot, run->id.dot) != 0;
+        counted = run;
+    }
+    st_document_order(&r->d);
+    return saves;
+}
+
+static void count_restored_lines(struct restoration *r)
+{
+    for (const struct st_span *span = r->d.spans; span < r->d.spans + r->d.span_count; span++) {
+        const struct st_run *run = &r->d.runs[span->run];
+        for (uint32_t line = span->first; line < span->first + span->count; line++) {
             struct st_str text = st_run_line(run, line);
-            bool is_heading = st_text_starts(text, "#"); /* the lines below it need it */
-            if (!is_heading && st_map_get(later, 0, text) > 0)
-                --*st_map_at(later, 0, text);
-            else
-                run->states[line] = ST_LINE_SHOWN;
+            if (roles_of(r, run)[line] == ROLE_RESTORED && st_line_words(text).n > 0)
+                ++*st_map_at(&r->restored, 0, text);
         }
     }
 }
 
-/* A new text of the file may have begun with the old title. Then the text has that once. */
-static void drop_repeated_title(struct st_buf *text, const struct st_map *later)
+static void add_line(struct st_buf *out, struct st_str text)
 {
-    struct st_str rest = st_buf_str(text);
-    struct st_str title = st_take_until(&rest, '\n');
-    if (!st_text_starts(title, "# ") || st_map_get(later, 0, title) == 0)
-        return;
-
-    while (rest.n > 0) {
-        size_t start = text->n - rest.n;
-        if (st_str_equal(st_take_until(&rest, '\n'), title)) {
-            memmove(text->p + start, rest.p, rest.n);
-            st_buf_truncate(text, start + rest.n);
-            return;
-        }
-    }
+    st_buf_add_str(out, text);
+    st_buf_add_char(out, '\n');
 }
 
-static int write_undone(struct st_tracked *t, struct undone_edits edits, struct st_buf *out)
+/* Writes that many of the waiting lines, at most. */
+static void write_waiting(struct restoration *r, size_t count, struct st_buf *out)
 {
-    ST_AUTO(st_document_release) struct st_document d = {0};
-    int code = st_tracked_read_at(t, t->now.edits, &d);
-    if (code != STRATA_OK || d.run_count == 0)
+    struct st_str rest = st_buf_str(&r->waiting);
+    st_take_front(&rest, r->written_size);
+    for (; count > 0 && rest.n > 0; count--)
+        add_line(out, st_take_until(&rest, '\n'));
+    r->written_size = r->waiting.n - rest.n;
+}
+
+/* An author's subheading may appear twice, since the later lines below it need it. */
+static bool repeats_restored_line(const struct restoration *r, const struct st_run *run,
+                                  struct st_str text)
+{
+    bool is_by_author = !st_str_equal(run->agent, ST_STR(ST_REPAIR_AGENT));
+    bool is_needed = is_by_author && st_text_starts(text, "##");
+    return !is_needed && st_map_get(&r->restored, 0, text) > 0;
+}
+
+/* A passage is what stands between two lines that the removal has left. A later line inside it was
+ * written by someone who still had the passage, so it is at its place. */
+static void write_lines(struct restoration *r, struct st_buf *out)
+{
+    bool is_in_passage = false;
+    for (const struct st_span *span = r->d.spans; span < r->d.spans + r->d.span_count; span++) {
+        const struct st_run *run = &r->d.runs[span->run];
+        for (uint32_t line = span->first; line < span->first + span->count; line++) {
+            struct st_str text = st_run_line(run, line);
+            enum line_role role = roles_of(r, run)[line];
+            if (role == ROLE_LATER && repeats_restored_line(r, run, text)) {
+                --*st_map_at(&r->restored, 0, text);
+            } else if (role == ROLE_LATER) {
+                add_line(is_in_passage ? out : &r->waiting, text);
+            } else if (role == ROLE_REMOVED_LATER) {
+                write_waiting(r, 1, out);
+                is_in_passage = false;
+            } else {
+                write_waiting(r, role == ROLE_KEPT ? SIZE_MAX : 0, out);
+                add_line(out, text);
+                is_in_passage = role == ROLE_RESTORED;
+            }
+        }
+    }
+    write_waiting(r, SIZE_MAX, out);
+}
+
+static void restoration_release(struct restoration *r)
+{
+    st_document_release(&r->d);
+    free(r->roles);
+    (void)st_map_release(&r->restored);
+    st_buf_release(&r->waiting);
+}
+
+/* Sets *saves to the number of saves that had written the restored lines. */
+static int write_undone(struct st_tracked *t, struct undone_edits edits, struct st_buf *out,
+                        size_t *saves)
+{
+    ST_AUTO(restoration_release) struct restoration r = {.waiting = st_buf_new()};
+    int code = st_tracked_read_at(t, t->now.edits, &r.d);
+    if (code != STRATA_OK || r.d.run_count == 0)
         return code;
 
-    struct st_map later = {0};
-    count_later_lines(&d, edits, &later);
-    for (struct st_run *run = d.runs; run < d.runs + d.run_count; run++) {
-        if (run->edit < edits.first)
-            show_removed_lines(run, edits, &later);
-        else if (run->edit <= edits.last && !edits.keeps_their_lines)
-            memset(run->states, ST_LINE_GONE, run->line_count);
-    }
-    st_document_order(&d);
-    st_document_text(&d, out);
-    drop_repeated_title(out, &later);
-    return st_map_release(&later) && !out->failed ? STRATA_OK : st_lib_no_memory(t->s);
+    r.roles = calloc(r.d.line_count, sizeof *r.roles);
+    if (r.roles == NULL)
+        return st_lib_no_memory(t->s);
+
+    *saves = assign_all_roles(&r, edits);
+    count_restored_lines(&r);
+    write_lines(&r, out);
+    bool failed = r.restored.failed || r.waiting.failed || out->failed;
+    return failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 
 int st_removal_texts_read(strata *s, const struct st_file_removal *removal,
@@ -154,7 +253,7 @@ int st_removal_texts_read(strata *s, const struct st_file_removal *removal,
     if (code == STRATA_OK)
         code = find_edits(&t, removal, &edits);
     if (code == STRATA_OK)
-        code = write_undone(&t, edits, &out->undone);
+        code = write_undone(&t, edits, &out->undone, &out->lines.saves);
     if (code != STRATA_OK)
         return code;
 
@@ -197,8 +296,9 @@ int st_removal_undo(strata *s, const struct st_file_removal *removal)
     int code = st_tracked_read(&t);
     if (code == STRATA_OK)
         code = find_edits(&t, removal, &edits);
+    size_t saves;
     if (code == STRATA_OK)
-        code = write_undone(&t, edits, &text);
+        code = write_undone(&t, edits, &text, &saves);
     if (code == STRATA_OK)
         code = keep_json_valid(&t, removal->path, edits, &text);
     return code == STRATA_OK ? st_tracked_put_back(&t, st_buf_str(&text), edits.before_ms) : code;

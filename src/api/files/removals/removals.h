@@ -29,6 +29,7 @@ struct st_file_removal {
     size_t line_count;
     uint64_t deleted_ms;          /* 0: it was cut, */
     struct st_run_id first, last; /* by these edits */
+    uint64_t first_ms;            /* the time of the first; only before it is reported */
     const char *agent;
     /* Of a reported one: */
     const char *member;
@@ -75,7 +76,8 @@ struct st_removal_texts {
 
 /* Compares the two texts. All removed lines count as missing. False: out of memory. */
 bool st_removal_count_lines(struct st_removal_texts *texts);
-/* Lowers the counts of missing lines by those that any file of the worktree has. */
+/* Lowers the counts of missing lines by those that any file of the worktree has, and counts those
+ * in new files. */
 int st_removals_search_files(strata *s, struct st_removal_texts *texts, size_t count);
 
 /* --- removal_repair.c ------------------------------------------------------------------------- */

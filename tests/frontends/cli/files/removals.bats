@@ -64,7 +64,7 @@ now() {
     on b append MEMORY.md '- fact 39'
     answer b restore
     syncs b a
-    same "$(sort a/MEMORY.md)" "$( (cat before/MEMORY.md && echo '- a later fact') | sort)"
+    same "$(cat a/MEMORY.md)" "$(cat before/MEMORY.md && echo '- a later fact')"
     cmp a/MEMORY.md b/MEMORY.md
     same "$(deletions a)$(deletions b)" ""
 }
@@ -93,8 +93,45 @@ now() {
     syncs b a
 
     answer a restore
-    same "$(sort a/memory/day1.md)" "$( (cat before/memory/day1.md && echo '- a new thought') | sort)"
+    same "$(cat a/memory/day1.md)" "$(cat before/memory/day1.md && echo '- a new thought')"
     cmp a/memory/day2.md before/memory/day2.md
+}
+
+@test "later lines keep their headings, and a changed title stays first" {
+    { printf '# Plan\n## Steps\n' && seq -f '- step %g' 30; } >a/plan.md
+    workspace
+    put a/plan.md '# Plan'
+    syncs a
+    put a/plan.md '# New plan'
+    syncs a
+    printf '## Steps\n- later\n' >>a/plan.md
+
+    answer a restore
+    same "$(cat a/plan.md)" "$(sed 's/Plan/New plan/' before/plan.md && printf '## Steps\n- later')"
+}
+
+@test "a note that is written again hides no removal, and a renamed one is no part of it" {
+    put a/memory/early.md '- renamed at once'
+    put a/memory/late.md '- renamed in two steps'
+    workspace
+    mv a/memory/early.md a/early.md
+    mv a/memory/late.md late.md
+    rm -r a/memory
+    put a/memory/day3.md '# Day 3' '- woke up'
+    has "$(deletions a)" "deleted 4 files"
+    mv late.md a/late.md
+    has "$(deletions a)" "deleted 3 files"
+
+    answer a restore
+    same "$(cd a/memory && echo *)" "day1.md day2.md day3.md"
+    text_is a/memory/day3.md '# Day 3|- met guest 3|- woke up'
+}
+
+@test "replacing the lines of many saves is a large removal, whatever the new length" {
+    workspace
+    for i in 1 2 3 4; do on a append MEMORY.md -- "- new fact $i"; done
+    seq -f 'Template hint %g' 50 >a/MEMORY.md
+    has "$(deletions a)" "removed 44 lines"
 }
 
 @test "restoring puts the title first, although a merge has kept it for a concurrent line" {
