@@ -15,6 +15,10 @@
 /* It is new to the list, and other replicas have five edits. */
 #define UNLISTED .scope = ST_SCOPE_DIRECTORY, .past = ST_PAST_UNLISTED, .now.edits = 5, SAVED("x\n")
 #define NAMESAKE UNLISTED, .shared = ST_SHARED_DELETED
+#define REPEATED(...)                                                                              \
+    EDITED,                                                                                        \
+        .earlier_edits = 4,                                                                        \
+        .git = {.has_written = true, .follows_shown = true, .repeats_undone = true, __VA_ARGS__}
 #define CONFLICT "<<<<<<< HEAD\nb\n=======\nc\n>>>>>>> theirs\n"
 
 #define FROM_SHOWN "record from the shown text (edit 5): it was edited"
@@ -122,6 +126,12 @@ static void test_git(void **state)
         {{EDITED, .git = {.has_written = true, .was_just_committed = true}, .earlier_edits = 2}, FROM_SHOWN},
         {{EDITED, .git.has_written = true},                    FROM_SHOWN},
         {{EDITED, .git.has_pulled = true, .was_saved = true},  "show: its records are here already"},
+        /* The replicas have made the commit's edit, and undone it. */
+        {{REPEATED(.was_pulled = true, .is_older = true)},     "show: the pulled commit lags behind a later edit"},
+        {{REPEATED(.was_pulled = true)},                       "hold: Git has brought an edit that was undone"},
+        {{REPEATED(.is_older = true)},                         "hold: Git has brought an edit that was undone"},
+        {{REPEATED(.was_pulled = true, .is_revert = true)},    FROM_SHOWN},
+        {{REPEATED(.was_pulled = true, .is_revert = true, .is_older = true)}, "hold: Git has brought an edit that was undone"},
     };
     CHECK_ROWS(rows);
 }
@@ -135,6 +145,8 @@ static void test_joins(void **state)
         {{UNLISTED, .join = {true, .is_committed = true, .has_unknown_lines = true}},
                                                                        "offer: it is as committed, with lines that were never shared"},
         {{UNLISTED, .join = {true, .has_unknown_lines = true}},        "combine: it had a text of its own before `track`"},
+        {{UNLISTED, .join = {true, .head_text = {"x\n", 2}}},          "combine: it is an edit of a committed text that was shared"},
+        {{UNLISTED, .join = {true, .head_text = {"y\n", 2}}},          "combine: it had a text of its own before `track`"},
         /* `track` ran before the first sync. */
         {{SHOWN("x\n"), .join = {true, .recorded_edits = 1}},          "combine: it had a text of its own before `track`"},
     };
@@ -168,6 +180,7 @@ static void test_missing_files(void **state)
         {{SHOWN("a\n"), .disk = ST_DISK_VANISHED, .shared = ST_SHARED_DELETED}, "forget: it is deleted"},
         {{SHOWN("a\n"), .disk = ST_DISK_MISSING, .request = ST_REQUEST_RESTORE}, "show: the operator wants it back"},
         {{.scope = ST_SCOPE_PATTERN, .disk = ST_DISK_MISSING, .past = ST_PAST_UNLISTED}, "show: it is new here"},
+        {{.scope = ST_SCOPE_DIRECTORY, .disk = ST_DISK_MISSING, .git.was_deleted = true}, "ask: another replica has only their committed text"},
         {{.scope = ST_SCOPE_PATTERN, .disk = ST_DISK_MISSING, .has_shown = true}, "leave: it is missing only here"},
     };
     CHECK_ROWS(rows);

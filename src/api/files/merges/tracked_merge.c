@@ -88,7 +88,7 @@ static struct recorded find_recorded(struct st_saves *h, const struct st_heads *
 static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads *heads,
                                       unsigned depth);
 
-/* The last text of `side` alone that no author typed: a first text, or one from a commit. */
+/* The last text of `side` alone that no author typed: a first text, a copy, or one from a commit. */
 static struct st_str found_text(struct st_saves *h, const bool *side, const bool *other)
 {
     for (size_t i = h->count; i-- > 0;) {
@@ -129,7 +129,7 @@ static struct st_str common_text(struct st_saves *h, const bool *common, const b
     return st_saves_keep(h, &merged);
 }
 
-/* Git carries texts without their records. So if one side found a text that the other once had, that
+/* Git and copying tools carry texts without their records. So if one side found a text that the other once had, that
  * text is their base. */
 static struct st_str base_of(struct st_saves *h, const bool *a, const bool *b, unsigned depth)
 {

@@ -34,6 +34,8 @@ bool st_tracked_is_repair(struct st_tracked *t, uint64_t edit);
  */
 int st_tracked_rebase(struct st_tracked *t, bool known, struct st_document *base,
                       struct st_buf *json_base, struct st_buf *text);
+/* The same for the text of a joining replica, whose base is a text, and may be empty. */
+int st_tracked_merge_joining(struct st_tracked *t, struct st_str base, struct st_buf *text);
 /* Lets the open conflicts follow a save that turns the current text into `text`, and may edit that. */
 int st_tracked_follow_conflicts(struct st_tracked *t, struct st_buf *text);
 

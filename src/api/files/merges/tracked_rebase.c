@@ -1,6 +1,7 @@
 /* tracked_rebase.c - what a new save means for concurrent edits and open conflicts. See tracked_merge.h. */
 #include "api/files/merges/tracked_merge.h"
 
+#include "api/files/merges/tracked_saves.h"
 #include "api/files/merges/tracked_sides.h"
 
 static struct st_author saving_author(const struct st_tracked *t)
@@ -52,6 +53,48 @@ int st_tracked_rebase(struct st_tracked *t, bool known, struct st_document *base
     st_document_release(base);
     if (code == STRATA_OK)
         code = st_tracked_read_at(t, t->now.edits, base);
+    if (code != STRATA_OK)
+        st_file_ops_release(&t->ops);
+    return code;
+}
+
+/* The author of the newest line. The latest edit may only have withdrawn the joining replica's text. */
+static int find_last_writer(struct st_tracked *t, struct st_author *author)
+{
+    const struct st_run *newest = NULL;
+    for (size_t i = 0; i < t->text.span_count; i++) {
+        const struct st_run *r = &t->text.runs[t->text.spans[i].run];
+        if (newest == NULL || r->edit > newest->edit)
+            newest = r;
+    }
+
+    *author = latest_author(t);
+    int code = newest != NULL ? st_lib_begin(t->s) : STRATA_OK;
+    if (code != STRATA_OK || newest == NULL)
+        return code;
+
+    ST_AUTO(st_saves_release) struct st_saves h = {.t = t};
+    st_saves_read(&h, true);
+    size_t index = 0;
+    while (index < h.count && h.list[index].edits < newest->edit)
+        index++;
+    if (index < h.count)
+        *author =
+            (struct st_author){newest->agent, h.list[index].entry.writer.replica, newest->time.ms};
+    return st_lib_end_with(t->s, h.code == ST_VERSION ? ST_OK : h.code);
+}
+
+int st_tracked_merge_joining(struct st_tracked *t, struct st_str base, struct st_buf *text)
+{
+    ST_AUTO(st_buf_release) struct st_buf current = st_buf_new();
+    st_document_text(&t->text, &current);
+    struct st_merge_side list[] = {
+        {.text = st_buf_str(&current)},
+        {.author = saving_author(t), .text = st_buf_str(text), .base = base}};
+    int code = current.failed || text->failed ? st_lib_no_memory(t->s)
+                                              : find_last_writer(t, &list[0].author);
+    if (code == STRATA_OK)
+        code = st_sides_merge_unrecorded(t, list, text);
     if (code != STRATA_OK)
         st_file_ops_release(&t->ops);
     return code;

@@ -32,7 +32,7 @@ struct st_save {
     bool is_repair;
     bool is_join;       /* a repair by a release up to 0.6.0, which joined first texts by lines */
     bool adds_written;  /* lines that are named after the record */
-    bool adds_found;    /* lines of a file that was not tracked yet */
+    bool adds_found;    /* lines of a file that was not tracked yet, or of a copy */
     bool adds_standins; /* lines of a commit */
     const bool *version;
 };

@@ -155,6 +155,8 @@ void st_tracked_note_edit(struct st_tracked *t, const char *kind);
 void st_tracked_drop_own_note(struct st_tracked *t, const char *kind);
 /* If several replicas have created or restored a deleted file, records that it has all their lines. */
 int st_tracked_settle_creations(struct st_tracked *t);
+/* Closes the pending item of a join once both answers would give the same lines. */
+int st_tracked_settle_joins(struct st_tracked *t);
 
 /* --- tracked_problems.c ----------------------------------------------------------------------- */
 
@@ -188,6 +190,8 @@ int st_tracked_drop_standins(struct st_tracked *t);
 uint64_t st_run_line_end(const struct st_run *r, uint32_t line);
 /* Finds the latest edit after which the file had this text; 0: it never had. */
 int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits);
+/* The same among the edits up to `last`. */
+int st_tracked_find_until(struct st_tracked *t, struct st_str text, uint64_t last, uint64_t *edits);
 
 /* --- tracked_conflicts.c: within a read ------------------------------------------------------- */
 

@@ -230,6 +230,9 @@ static struct st_file_order decide_missing(const struct update_survey *survey,
         return order_to(ST_ACTION_FORGET, "no replica has it");
     if (f->shared != ST_SHARED_NONE && restores)
         return order_to(ST_ACTION_SHOW, "the operator wants it back");
+    if (is_received && f->git.was_deleted)
+        return ask_about(find_directory(survey, f, ANY_DIRECTORY),
+                         "another replica has only their committed text");
     if (is_received)
         return order_to(ST_ACTION_SHOW, "it is new here");
     if (f->disk == ST_DISK_VANISHED)
@@ -301,6 +304,13 @@ static struct st_file_order decide_namesake(const struct update_survey *survey,
 static struct st_file_order decide_join(const struct st_file_facts *f)
 {
     const struct st_join_facts *join = &f->join;
+
+    /* A template that has replaced the committed text must not remove its lines. */
+    struct st_file_facts from_head = {.shown_text = join->head_text, .text = f->text};
+    if (join->head_text.n > 0 && keeps_most_lines(&from_head))
+        return (struct st_file_order){.action = ST_ACTION_COMBINE,
+                                      .reason = "it is an edit of a committed text that was shared",
+                                      .base.kind = ST_BASE_COMMITTED};
     if (!join->is_committed)
         return order_to(ST_ACTION_COMBINE, "it had a text of its own before `track`");
     if (join->has_unknown_lines)
@@ -326,6 +336,11 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
         return hold_as(ST_PROBLEM_HELD, "Git has put back another text");
     if (is_later_text(survey->update, f))
         return order_to(ST_ACTION_SHOW, "its records are here already");
+
+    if (f->git.repeats_undone && !f->git.is_revert && f->git.is_older && f->git.was_pulled)
+        return order_to(ST_ACTION_SHOW, "the pulled commit lags behind a later edit");
+    if (f->git.repeats_undone && (!f->git.is_revert || f->git.is_older))
+        return hold_as(ST_PROBLEM_HELD, "Git has brought an edit that was undone");
 
     bool is_earlier = f->has_shown && f->earlier_edits < f->shown.edits;
     if (is_earlier && is_from_backup(survey, f))
@@ -477,9 +492,13 @@ void st_file_order_describe(const struct st_file_order *order, struct st_buf *ou
         [ST_ACTION_GIVE_WAY] = "give way",
     };
     static const char *const bases[] = {
-        [ST_BASE_NONE] = "no",         [ST_BASE_CURRENT] = "the current",
-        [ST_BASE_SHOWN] = "the shown", [ST_BASE_EARLIER] = "an earlier",
-        [ST_BASE_MARKED] = "a marked", [ST_BASE_RESTORED] = "a restored",
+        [ST_BASE_NONE] = "no",
+        [ST_BASE_CURRENT] = "the current",
+        [ST_BASE_SHOWN] = "the shown",
+        [ST_BASE_EARLIER] = "an earlier",
+        [ST_BASE_MARKED] = "a marked",
+        [ST_BASE_RESTORED] = "a restored",
+        [ST_BASE_COMMITTED] = "the committed",
     };
 
     st_buf_add_text(out, actions[order->action]);

@@ -37,14 +37,17 @@ enum st_shared_state {
 /* Git is asked only if it may have written the file. Otherwise all are false. */
 struct st_git_facts {
     bool is_unmerged;
-    bool is_sparse;          /* a sparse checkout leaves the file out */
-    bool has_pulled;         /* since the last update */
-    bool has_written;        /* HEAD has the text, and the index has the file's times */
+    bool is_sparse;   /* a sparse checkout leaves the file out */
+    bool was_deleted; /* it is missing here, and the shared text is that of an earlier commit */
+    bool has_pulled;  /* since the last update */
+    bool has_written; /* HEAD has the text, and the index has the file's times */
     bool was_just_committed; /* HEAD took this very text from the file */
     bool follows_shown;      /* the text that the file showed is in the history of HEAD */
     bool knows_shown;        /* that text is in some commit */
     bool is_older;           /* the commit precedes that text, or the file's deletion */
     bool was_pulled;         /* HEAD last moved by a finished pull */
+    bool repeats_undone;     /* HEAD has moved to an edit that the replicas have made and undone */
+    bool is_revert;          /* and an earlier commit had that text too */
 };
 
 /* A file was there before `track`, and other replicas have a text of their own. */
@@ -56,6 +59,8 @@ struct st_join_facts {
     /* About the text that `track` found. */
     bool is_committed;
     bool has_unknown_lines; /* the history of the other replicas never had them */
+    struct st_str
+        head_text; /* if it is not committed, and that history has had all lines of HEAD */
 };
 
 struct st_mark_facts {
@@ -93,6 +98,7 @@ struct st_file_facts {
     uint64_t content; /* its checksum */
     uint64_t time_ms;
     bool has_old_mtime; /* it is from before the text that it replaces, or before the deletion */
+    bool has_set_mtime; /* a tool has set it, as one does that copies the file */
     /* Looked up only if a rule can depend on them. */
     uint64_t earlier_edits; /* the shared text was this one after so many edits; 0: never */
     bool was_saved;         /* some replica saved it, later than the shown text */
@@ -143,12 +149,13 @@ enum st_file_action {
 };
 
 enum st_base_kind {
-    ST_BASE_NONE,     /* the save is combined with the shared text, and removes nothing */
-    ST_BASE_CURRENT,  /* the shared text, so the save is taken as written */
-    ST_BASE_SHOWN,    /* what the file showed, less the lines that the writer has not seen */
-    ST_BASE_EARLIER,  /* exactly the shared text after so many edits */
-    ST_BASE_MARKED,   /* what a mark says that the writer read */
-    ST_BASE_RESTORED, /* any text since the shown one */
+    ST_BASE_NONE,      /* the save is combined with the shared text, and removes nothing */
+    ST_BASE_CURRENT,   /* the shared text, so the save is taken as written */
+    ST_BASE_SHOWN,     /* what the file showed, less the lines that the writer has not seen */
+    ST_BASE_EARLIER,   /* exactly the shared text after so many edits */
+    ST_BASE_MARKED,    /* what a mark says that the writer read */
+    ST_BASE_RESTORED,  /* any text since the shown one */
+    ST_BASE_COMMITTED, /* the text in HEAD, for a join */
 };
 
 struct st_save_base {
@@ -159,6 +166,7 @@ struct st_save_base {
     bool is_certain;                      /* the save is surely that of the mark's agent */
     bool is_merged;                       /* Git may have put lines of others into the save */
     bool is_committed;                    /* and HEAD has it */
+    bool is_copy;                         /* another replica may have saved the same text first */
     const struct st_file_mark *own_edits; /* the writer's edits since its read; may be NULL */
 };
 

@@ -177,6 +177,7 @@ static void take_unmarked_base(const struct st_file_facts *f, struct st_file_ord
 
     order->base.is_merged = f->git.has_written || f->git.has_pulled;
     order->base.is_committed = f->git.has_written;
+    order->base.is_copy = f->has_set_mtime;
     if (f->is_of_other_epoch && !order->base.is_merged)
         order->base.kind = ST_BASE_RESTORED;
 }

@@ -159,6 +159,77 @@ int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, str
     return st_is_directory(top.text) ? check_ignore(s, top.text, "", paths, out) : STRATA_OK;
 }
 
+/* --- files that were deleted before tracking began -------------------------------------------- */
+
+static bool is_received(const struct st_file_facts *f)
+{
+    return f->scope == ST_SCOPE_DIRECTORY && f->disk == ST_DISK_MISSING && !f->has_shown &&
+           f->shared == ST_SHARED_PRESENT && f->request == ST_REQUEST_NONE;
+}
+
+/* Appends the paths that this worktree or its recent commits have deleted, each with a NUL. The limit
+ * keeps a long history from slowing down each new file. Without a commit, Git fails and lists none. */
+static void list_deleted(strata *s, struct st_buf *out)
+{
+    const char *const uncommitted[] = {
+        "diff-index", "--diff-filter=D", "--name-only", "-z", "HEAD", "--", NULL};
+    const char *const committed[] = {"log",
+                                     "--since=90.days.ago",
+                                     "--diff-filter=D",
+                                     "--no-renames",
+                                     "--format=",
+                                     "--name-only",
+                                     "-z",
+                                     "HEAD",
+                                     "--",
+                                     NULL};
+    ST_AUTO(st_buf_release) struct st_buf more = st_buf_new();
+    struct st_git git;
+    struct st_fault fault;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, s->files->root, &fault);
+    if (st_git_must(&git, &(struct st_git_call){uncommitted, .out = out}) == ST_OK &&
+        st_git_must(&git, &(struct st_git_call){committed, .out = &more}) == ST_OK)
+        st_buf_add_str(out, st_buf_str(&more));
+}
+
+/* Whoever has edited or restored the file wants it. */
+static int has_only_committed_text(strata *s, const char *path, bool *has)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, st_files_entry(s, path));
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    int code = st_tracked_read(&t);
+    bool is_untouched = code == STRATA_OK && !t.presence.is_written;
+    for (size_t i = 0; is_untouched && i < t.text.run_count; i++)
+        is_untouched = t.text.runs[i].found;
+    if (!is_untouched)
+        return code;
+
+    st_document_text(&t.text, &text);
+    return text.failed ? st_lib_no_memory(s)
+                       : st_git_has_committed(&t, st_buf_str(&text), t.now.form, has);
+}
+
+int st_git_observe_deleted(strata *s, struct st_file_facts *files, size_t count)
+{
+    size_t first = 0;
+    while (first < count && !is_received(&files[first]))
+        first++;
+    if (first == count || git_file_stamp(s, "index").inode == 0)
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    struct st_map deleted = {0};
+    list_deleted(s, &paths);
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
+        *st_map_at(&deleted, 0, st_take_until(&rest, '\0')) = 1;
+
+    int code = STRATA_OK;
+    for (struct st_file_facts *f = files + first; code == STRATA_OK && f < files + count; f++)
+        if (is_received(f) && st_map_get(&deleted, 0, st_str_of(f->path)) != 0)
+            code = has_only_committed_text(s, f->path, &f->git.was_deleted);
+    return st_map_release(&deleted) && !paths.failed ? code : st_lib_no_memory(s);
+}
+
 /* --- the index -------------------------------------------------------------------------------- */
 
 bool st_git_index_paths(strata *s, struct st_buf *out)

@@ -52,14 +52,14 @@ static bool is_within_record(const struct st_document *d, uint64_t edits)
     return false;
 }
 
-int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
+int st_tracked_find_until(struct st_tracked *t, struct st_str text, uint64_t last, uint64_t *edits)
 {
-    uint64_t *changes = changes_of(&t->text, t->now.edits), sum = 0, wanted = st_lines_sum(text);
+    uint64_t *changes = changes_of(&t->text, last), sum = 0, wanted = st_lines_sum(text);
     int code = changes != NULL ? STRATA_OK : st_lib_no_memory(t->s);
     *edits = 0;
-    for (uint64_t i = 1; code == STRATA_OK && i <= t->now.edits; i++)
+    for (uint64_t i = 1; code == STRATA_OK && i <= last; i++)
         sum += changes[i];
-    for (uint64_t i = t->now.edits; code == STRATA_OK && *edits == 0 && i > 0; i--) {
+    for (uint64_t i = last; code == STRATA_OK && *edits == 0 && i > 0; i--) {
         if (sum == wanted && !is_within_record(&t->text, i)) {
             ST_AUTO(st_buf_release) struct st_buf was = st_buf_new();
             code = st_tracked_file_at(t, i, 0, &was);
@@ -69,6 +69,11 @@ int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
     }
     free(changes);
     return code;
+}
+
+int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
+{
+    return st_tracked_find_until(t, text, t->now.edits, edits);
 }
 
 bool st_tracked_was_saved(struct st_tracked *t, struct st_str text, uint64_t after)

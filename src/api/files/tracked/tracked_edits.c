@@ -135,9 +135,11 @@ static void find_changes(struct st_new_save *save)
     const struct st_save_base *base = &save->order->base;
     struct st_str entity = st_str_of(t->entity), text = st_buf_str(&save->lines);
 
-    /* Other replicas may find the same text in a file that they start to track, or have restored. */
+    /* Other replicas may find the same text in a file that they start to track, or have restored.
+     * And a merge takes a found text as its base, if the other side has saved it on its way. */
     bool is_first = t->now.edits == 0 && (!base->is_known || base->kind == ST_BASE_CURRENT);
-    bool is_found = is_first || (base->kind == ST_BASE_RESTORED && !base->is_known);
+    bool is_found =
+        is_first || base->is_copy || (base->kind == ST_BASE_RESTORED && !base->is_known);
     enum st_code got = base->is_merged && t->now.edits > 0
                            ? st_edit_find_standins(&save->base, entity, text,
                                                    st_log_writer(&t->s->log).replica, &t->ops)

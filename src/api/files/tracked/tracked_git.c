@@ -120,6 +120,16 @@ static bool is_in_history(struct question *q, const char *id)
     return prints_line(q, args, commit, sizeof commit);
 }
 
+/* The same, but without the last commit that changed the file. */
+static bool was_committed_before(struct question *q, const char *id)
+{
+    char find[ST_OBJECT_ID_SIZE + 16], commit[ST_OBJECT_ID_SIZE];
+    snprintf(find, sizeof find, "--find-object=%s", id);
+    const char *const args[] = {"log", "--skip=1", "-1", "--format=%H", "-s",
+                                find,  "HEAD",     "--", q->spec,       NULL};
+    return prints_line(q, args, commit, sizeof commit);
+}
+
 static bool is_known_to_git(struct question *q, const char *id)
 {
     const char *const args[] = {"cat-file", "-e", id, NULL};
@@ -199,6 +209,34 @@ static uint64_t time_of_text(const struct st_document *d, uint64_t edits)
     return time_ms;
 }
 
+/* If the shared text went from the shown one to this one and back, a commit on top of the shown text may
+ * stem from the first of these steps. */
+static int observe_repetition(struct st_tracked *t, struct question *q, struct st_str file,
+                              struct st_file_facts *f)
+{
+    uint64_t done = 0, before = 0;
+    int code = f->has_shown ? st_tracked_find_until(t, f->text, f->shown.edits, &done) : STRATA_OK;
+    if (code == STRATA_OK && done > 0 && done < f->shown.edits)
+        code = st_tracked_find_until(t, f->shown_text, done, &before);
+    if (before == 0 || !st_git_head_moved(t->s) || was_just_committed(t, q))
+        return code;
+
+    char id[ST_OBJECT_ID_SIZE];
+    struct st_git_facts *git = &f->git;
+    git->repeats_undone = true;
+    git->is_revert = object_of(q, file, id) && was_committed_before(q, id);
+    git->was_pulled = last_moved_by(q, "pull") && !st_git_is_merging(t->s);
+
+    /* The undoing precedes both the latest edit and the writing of the shown text. */
+    uint64_t undone_ms = (uint64_t)t->e->stamp.mtime_ns / ST_NS_PER_MS;
+    if (undone_ms == 0 || t->now.latest.time_ms < undone_ms)
+        undone_ms = t->now.latest.time_ms;
+
+    /* Git counts whole seconds. Within the same one, a revert counts as later. */
+    git->is_older = is_older(q, git->is_revert ? undone_ms : undone_ms + 1000);
+    return code;
+}
+
 static int observe_commit(struct st_tracked *t, struct question *q, struct st_str file,
                           struct st_file_facts *f)
 {
@@ -213,7 +251,7 @@ static int observe_commit(struct st_tracked *t, struct question *q, struct st_st
     git->follows_shown = st_str_equal(st_buf_str(&was), file) ||
                          !object_of(q, st_buf_str(&was), id) || is_in_history(q, id);
     if (git->follows_shown)
-        return STRATA_OK;
+        return observe_repetition(t, q, file, f);
 
     git->was_just_committed = was_just_committed(t, q);
     git->is_older = is_older(q, time_of_text(&t->text, shown.edits));
@@ -257,6 +295,24 @@ int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned for
         return st_lib_no_memory(t->s);
     *has = object_of(&q, st_buf_str(&file), id) && is_in_history(&q, id);
     return check_answered(t, &q);
+}
+
+int st_git_read_head(struct st_tracked *t, struct st_buf *lines)
+{
+    struct question q;
+    char index[ST_PATH_SIZE], name[ST_PATH_SIZE + 8], id[ST_OBJECT_ID_SIZE];
+    if (!st_find_git_file(t->s->files->root, "index", index) || !st_exists(index) ||
+        !begin(&q, t->s, t->e->path))
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
+    snprintf(name, sizeof name, "HEAD:%s", q.path);
+    const char *const there[] = {"rev-parse", "--verify", "--quiet", name, NULL};
+    const char *const blob[] = {"cat-file", "blob", id, NULL};
+    if (prints_line(&q, there, id, sizeof id) &&
+        st_git_must(&q.git, &(struct st_git_call){blob, .out = &file}) == ST_OK)
+        (void)st_form_take_off(st_buf_str(&file), lines);
+    return file.failed || lines->failed ? st_lib_no_memory(t->s) : check_answered(t, &q);
 }
 
 bool st_tracked_committed_here(const struct st_tracked *t)

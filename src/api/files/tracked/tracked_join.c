@@ -147,6 +147,17 @@ static struct st_edit_range edits_of_others(const struct st_file_facts *f)
                                   f->now.edits};
 }
 
+/* With a line that was never shared, HEAD is no base: the merge would take that line for removed. */
+static int observe_head(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
+{
+    ST_AUTO(st_buf_release) struct st_buf kept = st_buf_new();
+    int code = st_git_read_head(t, &seen->head_text);
+    struct st_str head = st_buf_str(&seen->head_text), others = st_buf_str(&seen->others_text);
+    if (without_removed_lines(&t->text, edits_of_others(f), others, head, &kept) == 0)
+        f->join.head_text = head;
+    return kept.failed ? st_lib_no_memory(t->s) : code;
+}
+
 int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
 {
     int code = STRATA_OK;
@@ -166,7 +177,9 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
         without_removed_lines(&t->text, edits_of_others(f), others, text, &kept) > 0;
     if (kept.failed || seen->others_text.failed)
         return st_lib_no_memory(t->s);
-    return st_git_has_committed(t, text, f->form, &f->join.is_committed);
+
+    code = st_git_has_committed(t, text, f->form, &f->join.is_committed);
+    return code == STRATA_OK && !f->join.is_committed ? observe_head(t, seen, f) : code;
 }
 
 /* --- carrying out ----------------------------------------------------------------------------- */
@@ -246,11 +259,26 @@ static int offer(struct st_tracked *t, const struct st_observation *seen,
     return code;
 }
 
-int st_join_record(struct st_tracked *t, const struct st_observation *seen,
-                   const struct st_file_facts *f, enum st_file_action action)
+static int combine(struct st_tracked *t, const struct st_file_facts *f, struct st_str base)
 {
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_buf_add_str(&text, f->text);
+    int code = st_tracked_check(t, t->e->path, f->text);
+    t->is_refused = code != STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_tracked_merge_joining(t, base, &text);
+    if (code != STRATA_OK)
+        return code;
+    return st_tracked_record_lines(t, st_buf_str(&text), ST_ACTION_COMBINE, ST_BASE_CURRENT, 0);
+}
+
+int st_join_record(struct st_tracked *t, const struct st_observation *seen,
+                   const struct st_file_facts *f, const struct st_file_order *order)
+{
+    enum st_file_action action = order->action;
     if (action == ST_ACTION_COMBINE)
-        return st_tracked_record_lines(t, f->text, action, ST_BASE_NONE, 0);
+        return combine(t, f,
+                       order->base.kind == ST_BASE_COMMITTED ? f->join.head_text : ST_STR(""));
 
     int code = action == ST_ACTION_OFFER ? offer(t, seen, f) : STRATA_OK;
     if (code != STRATA_OK || st_str_equal(joining_text(seen, f), f->text))

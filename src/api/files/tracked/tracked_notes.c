@@ -7,6 +7,7 @@
 
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/merges/tracked_saves.h"
+#include "api/files/merges/tracked_sides.h"
 #include "api/files/tracked/tracked_rules.h"
 #include "engine/merge/line_merge.h"
 
@@ -165,14 +166,40 @@ int st_tracked_settle_creations(struct st_tracked *t)
 
 /* --- the pending item of a join --------------------------------------------------------------- */
 
+/* Appends the shared text without the note's edit. Where a later edit has changed the same entry, that
+ * one stays. Sets *is_merged unless the texts cannot be merged. */
+static int text_without(struct st_tracked *t, const struct edit_note *note, struct st_buf *out,
+                        bool *is_merged)
+{
+    ST_AUTO(st_buf_release)
+    struct st_buf before = st_buf_new(),
+                  after = st_buf_new(), now = st_buf_new();
+    int code = st_tracked_file_at(t, note->before, 0, &before);
+    if (code == STRATA_OK)
+        code = st_tracked_file_at(t, note->after, 0, &after);
+    if (code != STRATA_OK)
+        return code;
+
+    st_document_text(&t->text, &now);
+    struct st_merge_input input = {
+        .format = st_format_of(t->entity),
+        .texts = {st_buf_str(&after), st_buf_str(&before), st_buf_str(&now)}};
+    ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
+    *is_merged = merged.rejection == NULL;
+    st_buf_add_str(out, *is_merged ? merged.text : st_buf_str(&before));
+    return now.failed || merged.failed || out->failed ? st_lib_no_memory(t->s) : STRATA_OK;
+}
+
+/* If the texts cannot be merged, the undoing is a save from an older text, and opens a conflict. */
 static int undo_edit(struct st_tracked *t, const struct edit_note *note)
 {
-    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
-    int code = st_tracked_file_at(t, note->before, 0, &before);
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    bool is_merged = false;
+    int code = text_without(t, note, &text, &is_merged);
     if (code != STRATA_OK || note->after == 0)
         return code;
-    return st_tracked_record_lines(t, st_buf_str(&before), ST_ACTION_RECORD, ST_BASE_EARLIER,
-                                   note->after);
+    return st_tracked_record_lines(t, st_buf_str(&text), ST_ACTION_RECORD, ST_BASE_EARLIER,
+                                   is_merged ? t->now.edits : note->after);
 }
 
 static int answer_file(strata *s, struct st_file_entry *e, bool with_lines)
@@ -240,6 +267,42 @@ static bool add_difference(struct st_str text, struct st_str other, const char *
     }
     free(match);
     return has_memory;
+}
+
+/* Whether later edits have left nothing to undo, except for empty lines. */
+static int is_moot(struct st_tracked *t, const struct edit_note *note, bool *moot)
+{
+    ST_AUTO(st_buf_release)
+    struct st_buf undone = st_buf_new(),
+                  now = st_buf_new(), lines = st_buf_new();
+    bool is_merged = false;
+    int code = text_without(t, note, &undone, &is_merged);
+    if (code != STRATA_OK || !is_merged)
+        return code;
+
+    st_document_text(&t->text, &now);
+    bool has_memory = add_difference(st_buf_str(&now), st_buf_str(&undone), "-", &lines) &&
+                      add_difference(st_buf_str(&undone), st_buf_str(&now), "+", &lines);
+    *moot = lines.n == 0;
+    return has_memory && !now.failed && !lines.failed ? STRATA_OK : st_lib_no_memory(t->s);
+}
+
+int st_tracked_settle_joins(struct st_tracked *t)
+{
+    if (!t->presence.is_combined && !t->presence.has_offer)
+        return STRATA_OK;
+
+    ST_AUTO(edit_notes_release) struct edit_notes notes = {0};
+    int code = read_notes(t, &notes);
+    for (size_t i = 0; code == STRATA_OK && i < notes.count; i++) {
+        const struct edit_note *note = &notes.list[i];
+        bool moot = false;
+        if (!is_kind(note, ST_PRESENCE_ANEW) && note->after != 0 && note->after < t->now.edits)
+            code = is_moot(t, note, &moot);
+        if (code == STRATA_OK && moot)
+            collect(t, ST_OP_REMOVE, note->kind, note->counter);
+    }
+    return code == STRATA_OK ? st_tracked_apply(t) : code;
 }
 
 static int describe_note(struct st_tracked *t, const struct edit_note *note,

@@ -14,12 +14,14 @@
 #define SETTLE_TRIES 80
 /* Some file systems round the modification time, but not the change time, by this much. */
 #define MTIME_GRAIN_NS (INT64_C(2000) * (int64_t)ST_NS_PER_MS)
+/* An editor renames its new file within this time after writing it. */
+#define RENAME_NS (INT64_C(500) * (int64_t)ST_NS_PER_MS)
 
 void st_observation_release(struct st_observation *seen)
 {
     struct st_buf *texts[] = {&seen->file,       &seen->text,        &seen->shown_text,
                               &seen->first_text, &seen->others_text, &seen->own_lines,
-                              &seen->contested};
+                              &seen->contested,  &seen->head_text};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
         st_buf_release(texts[i]);
     st_document_release(&seen->shown_lines);
@@ -32,7 +34,7 @@ static void begin_facts(const struct st_file_entry *e, enum st_file_request requ
                         struct st_observation *seen, struct st_file_facts *f)
 {
     seen->file = seen->text = seen->shown_text = seen->contested = st_buf_new();
-    seen->first_text = seen->others_text = seen->own_lines = st_buf_new();
+    seen->first_text = seen->others_text = seen->own_lines = seen->head_text = st_buf_new();
     *f = (struct st_file_facts){.path = e->path,
                                 .scope = e->scope,
                                 .request = request,
@@ -161,6 +163,13 @@ static bool has_old_mtime(const struct st_tracked *t, const struct st_file_stamp
     /* Another clock has dated the deletion. So the file's own times must show a copy or move, too. */
     return st_tracked_is_deleted(t) && is->mtime_ns < is->ctime_ns &&
            is->mtime_ns / (int64_t)ST_NS_PER_MS < (int64_t)t->presence.deleted_ms;
+}
+
+/* Writing gives a file equal times. Renaming a new file into its place adds a moment to the change time. */
+static bool has_set_mtime(const struct st_file_stamp *was, const struct st_file_stamp *is)
+{
+    int64_t moment_ns = is->inode == was->inode ? 0 : RENAME_NS;
+    return is->mtime_ns + moment_ns < is->ctime_ns;
 }
 
 static int note_text(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
@@ -310,6 +319,7 @@ static int observe_present(struct st_tracked *t, struct st_observation *seen,
         code = note_interruption(t, seen, f);
 
     f->has_old_mtime = has_old_mtime(t, &seen->stamp);
+    f->has_set_mtime = has_set_mtime(&t->e->stamp, &seen->stamp);
     if (code == STRATA_OK && f->disk == ST_DISK_CHANGED)
         code = observe_save(t, seen, f);
     else if (code == STRATA_OK && f->hold != ST_PROBLEM_NONE)
@@ -405,10 +415,15 @@ int st_update_observe(strata *s, struct st_file_facts *files, size_t count,
                                        .was_interrupted = s->files->was_interrupted};
     *directories = NULL;
 
+    int code = st_git_observe_deleted(s, files, count);
+    if (code != STRATA_OK)
+        return code;
+
     bool any_vanished = false, any_returned = false;
     for (const struct st_file_facts *f = files; f < files + count; f++) {
         any_vanished |= f->disk == ST_DISK_VANISHED;
         any_returned |= f->past == ST_PAST_MISSING || f->hold == ST_PROBLEM_REWRITTEN;
+        any_returned |= f->git.was_deleted;
     }
     if (!any_vanished && !any_returned)
         return STRATA_OK;

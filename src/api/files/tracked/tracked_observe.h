@@ -16,6 +16,7 @@ struct st_observation {
     struct st_buf text, shown_text, contested;
     struct st_document shown_lines;
     struct st_mark_facts *marks;
+    struct st_buf head_text; /* of a joining file */
     /* If `track` ran before the records of other replicas came. */
     struct st_buf first_text;  /* what it recorded */
     struct st_buf others_text; /* the shared text without this replica's edits */
@@ -44,11 +45,15 @@ int st_git_observe(struct st_tracked *t, const struct st_observation *seen,
                    struct st_file_facts *facts);
 /* Whether HEAD, or a commit before it, has these lines as the file. */
 int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned form, bool *has);
+/* Appends the lines that HEAD has as the file, if any. */
+int st_git_read_head(struct st_tracked *t, struct st_buf *lines);
 
 /* --- tracked_directory_git.c ------------------------------------------------------------------ */
 
 /* Sets `git.is_sparse` of the files. */
 int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count);
+/* Sets `git.was_deleted` of the files that are new to a tracked directory. */
+int st_git_observe_deleted(strata *s, struct st_file_facts *files, size_t count);
 
 /* --- tracked_join.c --------------------------------------------------------------------------- */
 
@@ -58,7 +63,7 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
 int st_join_withdraw(struct st_tracked *t, const struct st_observation *seen);
 /* Carries out ST_ACTION_COMBINE, ST_ACTION_OFFER or ST_ACTION_GIVE_WAY. */
 int st_join_record(struct st_tracked *t, const struct st_observation *seen,
-                   const struct st_file_facts *facts, enum st_file_action action);
+                   const struct st_file_facts *facts, const struct st_file_order *order);
 
 /* --- tracked_orders.c ------------------------------------------------------------------------- */
 

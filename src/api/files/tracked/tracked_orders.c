@@ -110,7 +110,7 @@ static int act_on_text(struct st_step step)
         return code;
     if (order->action == ST_ACTION_SHOW)
         return keep_held_text(step);
-    return st_join_record(step.t, step.seen, step.facts, order->action);
+    return st_join_record(step.t, step.seen, step.facts, order);
 }
 
 /* Repairs that follow from the records alone. */
@@ -119,6 +119,8 @@ static int tidy(struct st_tracked *t)
     int code = st_tracked_reconcile(t);
     if (code == STRATA_OK)
         code = st_tracked_drop_standins(t);
+    if (code == STRATA_OK)
+        code = st_tracked_settle_joins(t);
     return code == STRATA_OK ? st_tracked_settle_creations(t) : code;
 }
 

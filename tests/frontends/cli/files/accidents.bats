@@ -74,6 +74,29 @@ nothing_pending() {
     text_is a/old.md one
 }
 
+@test "a pull of a commit that lags brings no removed line back, and a revert does" {
+    commit_all a
+    git -C a push -q
+    git -C b fetch -q
+    git -C b reset -q --hard '@{u}'
+    echo '- plumber' >>a/M.md
+    commit_all a
+    git -C a push -q
+    syncs a b
+    sed -i /plumber/d a/M.md
+    syncs a b
+    git -C b pull -q
+    syncs b a
+    text_is a/M.md '# Memory|- port: 80|- tea'
+    cmp a/M.md b/M.md
+    nothing_pending
+
+    commit_all a
+    git -C a revert --no-edit HEAD
+    syncs a b
+    text_is b/M.md '# Memory|- port: 80|- tea|- plumber'
+}
+
 @test "a sparse checkout deletes nothing elsewhere" {
     put a/notes/day.md one
     commit_all a
@@ -202,6 +225,74 @@ nothing_pending() {
     syncs d c a
     [ ! -e a/draft.md ]
     same "$(problems c), $(problems d)" "held draft.md, held draft.md"
+}
+
+@test "a clone's file that was deleted before tracking is asked about, and a new one is not" {
+    join_hub c
+    put c/gone.md one
+    put c/dropped.md two
+    commit_all c
+    git -C c push -q
+    join_hub d
+    git -C c rm -q dropped.md
+    git -C c commit -qm less
+    rm c/gone.md
+    on c track ./
+    put d/new.md three
+    commit_all d
+    on d track ./
+    syncs d c c
+    same "$(cd c && echo *.md)" "M.md new.md"
+    same "$(problems c)" "vanished dropped.md gone.md"
+
+    on c track gone.md
+    answer c delete
+    syncs c d
+    same "$(cd d && echo *.md)$(problems c)" "M.md gone.md new.md"
+}
+
+@test "a clone's edit before it tracks is taken from HEAD" {
+    commit_all a
+    git -C a push -q
+    join_hub c
+    put a/M.md '# Memory' '- tea' '- milk'
+    syncs a c
+    echo '- of c' >>c/M.md
+    on c track ./
+    syncs c a
+    text_is a/M.md '# Memory|- tea|- milk|- of c'
+    same "$(problems a)" "combined M.md"
+
+    sed -i '/of c/d' a/M.md
+    syncs a b
+    nothing_pending
+}
+
+@test "a join's conflict names both replicas, and undoing the join keeps a later value" {
+    join_hub c
+    put a/s.json '{"name": "Moss", "runs": 1}'
+    syncs a
+    put c/s.json '{"name": "", "runs": 0}'
+    on c track ./
+    syncs c a
+    has "$(on a pending)" 'on a: 1'
+
+    sed -i 's/"runs": 0/"runs": 7/' a/s.json
+    on a track --without-joined ./
+    syncs a b
+    same "$(jq -c . b/s.json)" '{"name":"Moss","runs":7}'
+    nothing_pending
+}
+
+@test "a copy with its modification time is the base of later edits" {
+    printf '%s\n' '- tmp' '- [ ] pay' >>a/M.md
+    on a status
+    cp -p a/M.md b/M.md
+    on b status
+    sed -i '/tmp/d; s/\[ \]/[x]/' a/M.md
+    syncs a b a
+    text_is a/M.md '# Memory|- port: 80|- tea|- [x] pay'
+    nothing_pending
 }
 
 @test "lines that another tool copies too appear once" {
