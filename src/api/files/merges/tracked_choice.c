@@ -76,7 +76,8 @@ static enum st_code read_conflict(struct answering *x, struct st_str attribute,
             x->chosen = &x->conflict->versions[i];
 
     bool needs_texts = x->chosen != NULL && !x->chosen->is_kept;
-    for (size_t i = 0; code == ST_OK && needs_texts && i < item.version_count; i++) {
+    for (size_t i = 0;
+         code == ST_OK && x->conflict != NULL && needs_texts && i < item.version_count; i++) {
         struct st_version *v = &x->conflict->versions[i];
         if (v == x->chosen || v->is_kept)
             code = complete_answer(x, v);

@@ -153,8 +153,10 @@ static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads 
 {
     struct st_merge_sides sides = {.count = heads->count};
     sides.list = st_arena_take(&h->arena, sides.count * sizeof *sides.list);
-    if (!st_saves_check(h, sides.list != NULL ? ST_OK : ST_NO_MEMORY))
+    if (sides.list == NULL) {
+        st_saves_check(h, ST_NO_MEMORY);
         return sides;
+    }
 
     bool *earlier = st_saves_none(h);
     for (size_t k = 0; k < heads->count; k++) {
