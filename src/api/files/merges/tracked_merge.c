@@ -215,6 +215,7 @@ static void mark_outdated(struct st_saves *h, const struct st_heads *heads, stru
 struct reconciling {
     struct st_conflicts conflicts;
     struct st_buf text; /* that the file is to have */
+    struct st_buf copy; /* a side that may be a copy of the other's earlier text */
     bool has_merged;
 };
 
@@ -222,6 +223,7 @@ static void reconciling_release(struct reconciling *r)
 {
     st_conflicts_release(&r->conflicts);
     st_buf_release(&r->text);
+    st_buf_release(&r->copy);
 }
 
 /* Another replica merges by other rules, and insists. Unless its text is as good, both are on offer. */
@@ -252,6 +254,36 @@ static void give_in(struct st_saves *h, struct st_merge_sides sides, const struc
     st_buf_add_str(&r->text, sides.proposal);
 }
 
+/* If one side's text is one that the other saved on its way, a tool may have copied it. Then the other's
+ * latest text would be right. But two authors may have typed the same, so this is only listed: by the
+ * replica of either side, when the other side is new to its file. */
+static void find_possible_copy(struct st_saves *h, const struct st_heads *heads,
+                               struct st_merge_sides sides, struct reconciling *r)
+{
+    struct st_shown shown;
+    if (heads->count != 2 || h->t->e->held || h->t->e->content == 0 ||
+        !st_tracked_base(h->t, &shown))
+        return;
+
+    uint64_t own = st_log_writer(&h->t->s->log).replica;
+    bool is_party = false, is_news = false;
+    for (size_t k = 0; k < 2; k++) {
+        bool is_own = sides.list[k].author.replica == own;
+        is_party |= is_own;
+        is_news |= !is_own && h->list[heads->list[k]].edits > shown.edits;
+    }
+
+    for (size_t k = 0; is_party && is_news && k < 2 && r->copy.n == 0; k++) {
+        struct st_str text = sides.list[k].text;
+        bool matters = !st_str_equal(st_buf_str(&r->text), sides.list[1 - k].text) &&
+                       !st_str_equal(text, sides.list[1].base);
+        if (matters && st_saves_had(h, st_saves_version(h, heads->list[1 - k]),
+                                    st_saves_version(h, heads->list[k]), text))
+            st_buf_add_str(&r->copy, text);
+    }
+    st_saves_check(h, r->copy.failed ? ST_NO_MEMORY : ST_OK);
+}
+
 /* Collects the repair, if one is needed. */
 static void merge_saves(struct st_saves *h, struct reconciling *r)
 {
@@ -269,6 +301,9 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
         mark_outdated(h, &heads, r->conflicts.list[i]);
 
     r->text = st_sides_merge(h->t, sides, &r->conflicts);
+    if (r->conflicts.count == 0)
+        find_possible_copy(h, &heads, sides, r);
+
     struct recorded recorded = find_recorded(h, &heads);
     if (recorded.own_count >= OWN_REPAIRS_MAX && recorded.latest != NULL)
         give_in(h, sides, recorded.latest, r);
@@ -312,7 +347,8 @@ static enum st_code list_conflicts(struct st_tracked *t, struct reconciling *r)
 
 static int reconcile(struct st_tracked *t, bool is_retry, bool *has_news)
 {
-    ST_AUTO(reconciling_release) struct reconciling r = {.text = st_buf_new()};
+    ST_AUTO(reconciling_release)
+    struct reconciling r = {.text = st_buf_new(), .copy = st_buf_new()};
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
@@ -331,7 +367,11 @@ static int reconcile(struct st_tracked *t, bool is_retry, bool *has_news)
     if (code == STRATA_OK)
         code = end_with_repair(t, list_conflicts(t, &r), has_news);
     *has_news = *has_news || had_news;
-    return code;
+    if (code != STRATA_OK || r.copy.n == 0 || is_retry)
+        return code;
+    return st_tracked_list_saved(t, st_buf_str(&r.copy),
+                                 "two replicas saved this text, and one edited it further; if a "
+                                 "tool copied it, old lines are back");
 }
 
 int st_tracked_reconcile(struct st_tracked *t)

@@ -295,6 +295,16 @@ nothing_pending() {
     nothing_pending
 }
 
+@test "a save that may be such a copy is listed" {
+    echo '- tmp' | tee -a a/M.md >>b/M.md
+    on a status
+    sed -i /tmp/d a/M.md
+    syncs b a
+    text_is a/M.md '# Memory|- port: 80|- tea|- tmp'
+    syncs a a
+    same "$(listed a)" '# Memory|- port: 80|- tea|- tmp'
+}
+
 @test "lines that another tool copies too appear once" {
     for line in one two; do
         echo "- $line" >>a/M.md
