@@ -241,6 +241,10 @@ void st_place_additions(struct st_merging *m, struct st_placed *parent,
             b.rest.count = 0;
     }
     if (!are_lines || a.rest.count == 0 || b.rest.count == 0) {
+        /* A comment is about the entry below it. */
+        bool ends_with_comment = !are_lines && a.last != NULL && a.last->kind == ST_NODE_LINE;
+        if (ends_with_comment)
+            place_rest(m, parent, &b);
         place_rest(m, parent, &a);
         place_rest(m, parent, &b);
         return;

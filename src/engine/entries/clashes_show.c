@@ -60,8 +60,7 @@ static void hide_unchanged(struct st_merging *m, int side, const struct st_node 
     }
 }
 
-/* A new entry may share a few lines with the one that it replaces, and means nothing without them. */
-static bool is_short_rewrite(const struct st_node *old, const struct st_node *node)
+bool st_is_short_rewrite(const struct st_node *old, const struct st_node *node)
 {
     return node->head_hash != old->head_hash && st_line_count(old->source) <= ST_CHANCE_COUNT_MAX;
 }
@@ -72,7 +71,7 @@ static bool keeps_children(const struct st_merging *m, const struct st_clash *c,
 {
     const struct st_node *old = st_base_of(m, side, node);
     if (c->shape == ST_CLASH_PARENT)
-        return side == c->keeper || is_short_rewrite(c->nodes[ST_BASE].list[0], node);
+        return side == c->keeper || st_is_short_rewrite(c->nodes[ST_BASE].list[0], node);
     return c->shape != ST_CLASH_ENTRIES || old == NULL || old->head_hash != node->head_hash ||
            st_fate_of(m, side, node)->is_reordered;
 }

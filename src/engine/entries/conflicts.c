@@ -295,6 +295,17 @@ bool st_conflict_has_answer(const struct st_conflict *c, struct st_str text)
     return false;
 }
 
+/* Whether two versions still stand side by side. */
+static bool has_several_in(struct st_conflict *c, struct st_str text)
+{
+    size_t count = 0;
+    st_conflict_locate(c, text);
+    for (size_t i = 0; i < c->version_count; i++)
+        count +=
+            c->versions[i].spot.end > 0 && version_at(c, c->versions[i].spot) == &c->versions[i];
+    return count > 1;
+}
+
 static void prune_lines(const struct st_conflicts *all, struct st_conflict *c, struct st_str text)
 {
     struct st_conflict left = *c;
@@ -320,7 +331,7 @@ void st_conflicts_prune(struct st_conflicts *all, struct st_str text)
             continue;
         if (c->is_outcome)
             c->is_closed = st_conflict_has_answer(c, text);
-        else if (c->is_outdated)
+        else if (c->is_outdated && (c->origin == ST_ORIGIN_CRDT || !has_several_in(c, text)))
             c->is_closed = !has_hidden_work(all, c);
         else if (c->kind == ST_CONFLICT_LINES && !c->is_in_crdt)
             prune_lines(all, c, text);

@@ -99,8 +99,9 @@ void st_conflicts_prune(struct st_conflicts *all, struct st_str text);
  * and appends it to `replaced`. */
 void st_conflicts_follow(struct st_conflicts *all, struct st_author author, struct st_str old,
                          struct st_buf *text, struct st_buf *replaced);
-/* Follows the changes from one side of a merge to its result, which stays as it is. */
-void st_conflicts_follow_merge(struct st_conflicts *all, struct st_str side, struct st_buf *merged);
+/* Follows the `other` side's changes from one side of a merge to its result, which stays as it is. */
+void st_conflicts_follow_merge(struct st_conflicts *all, struct st_str side, struct st_author other,
+                               struct st_buf *merged);
 /* Adds the outcome of a conflict whose versions stood side by side, now that only `left` is there. */
 void st_conflicts_add_outcome(struct st_conflicts *all, const struct st_conflict *c,
                               struct st_version left);

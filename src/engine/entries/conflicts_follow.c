@@ -144,25 +144,78 @@ static bool is_by(const struct st_conflict *c, const struct st_version *v, struc
            (!is_local || st_str_equal(v->author.agent, author.agent));
 }
 
-static struct st_str first_word(struct st_str text)
+/* What a save has written in place of another author's version. */
+struct overwrite {
+    struct st_str old, new;
+};
+
+static size_t count_common_ends(struct st_str a, struct st_str b)
 {
-    text = st_text_trim(text, " \t-*+#>|[]x");
-    return st_take_until(&text, ' ');
+    size_t size = a.n < b.n ? a.n : b.n, front = 0, back = 0;
+    while (front < size && a.p[front] == b.p[front])
+        front++;
+    while (front + back < size && a.p[a.n - 1 - back] == b.p[b.n - 1 - back])
+        back++;
+    return front + back;
 }
 
-/* The author has written over another's version, so its own older one leaves the file. That one stays on
- * offer unless both begin alike, as two states of one line do. */
-static void replace_older(const struct following *f, struct st_conflict *c, size_t older,
-                          struct st_str newer)
+/* If the new text is more like the one that it replaces, the save may only have corrected that one. */
+static bool is_next_state(struct st_str own, struct overwrite over)
 {
-    struct st_version *v = &c->versions[older];
-    st_buf_add_str(f->replaced, v->shown);
-    st_spot_replace(f->text, v->spot, ST_STR(""));
-    bool is_older_state = st_str_equal(first_word(v->shown), first_word(newer));
-    v->shown = ST_STR("");
-    v->is_kept = false;
-    if (is_older_state)
-        memmove(v, v + 1, (--c->version_count - older) * sizeof *v);
+    return st_lines_begin_alike(own, over.new) &&
+           count_common_ends(own, over.new) >= count_common_ends(over.old, over.new);
+}
+
+static void remove_version(const struct following *f, struct st_conflict *c, size_t index)
+{
+    struct st_version *v = &c->versions[index];
+    if (v->is_kept)
+        st_spot_replace(f->text, v->spot, ST_STR(""));
+    memmove(v, v + 1, (--c->version_count - index) * sizeof *v);
+}
+
+/* The author has written over another's version, so its own older one leaves the file. Unless the new one
+ * is its next state, it stays on offer, in place of any that left before. */
+static void replace_older(const struct following *f, struct st_conflict *c, size_t older,
+                          struct overwrite over)
+{
+    struct st_version leaving = c->versions[older];
+    st_buf_add_str(f->replaced, leaving.shown);
+    remove_version(f, c, older);
+    if (is_next_state(leaving.shown, over))
+        return;
+
+    for (size_t i = c->version_count; i-- > 0;) {
+        const struct st_version *v = &c->versions[i];
+        if (!v->is_kept && v->answer.n > 0 && v->author.replica == leaving.author.replica)
+            remove_version(f, c, i);
+    }
+    leaving.shown = ST_STR("");
+    leaving.is_kept = false;
+    st_conflict_add_version(c, leaving);
+}
+
+/* A version that the file also has further up. SIZE_MAX: there is none. If there are several, the last. */
+static size_t find_repeat(const struct st_conflict *c)
+{
+    size_t last = SIZE_MAX;
+    for (size_t i = 0; i < c->version_count; i++)
+        for (size_t k = 0; k < c->version_count; k++) {
+            const struct st_version *v = &c->versions[i], *above = &c->versions[k];
+            bool is_same =
+                st_str_equal(v->shown, above->shown) && st_str_equal(v->place, above->place);
+            bool is_last = last == SIZE_MAX || v->spot.start > c->versions[last].spot.start;
+            if (is_same && is_last && v->spot.start > above->spot.start)
+                last = i;
+        }
+    return last;
+}
+
+/* A script may give each version the same new text. Versions that agree are one. */
+static void remove_repeats(const struct following *f, struct st_conflict *c)
+{
+    for (size_t repeat; (repeat = find_repeat(c)) != SIZE_MAX;)
+        remove_version(f, c, repeat);
 }
 
 static bool is_taken(const struct st_conflict *c, struct st_spot spot)
@@ -173,10 +226,9 @@ static bool is_taken(const struct st_conflict *c, struct st_spot spot)
     return false;
 }
 
-/* The conflict with the versions that the save has left. Sets *newer to one that the author has written
- * over another's. */
+/* The conflict with the versions that the save has left. Sets *over if it has written over another's. */
 static struct st_conflict versions_left(const struct following *f, const struct st_conflict *c,
-                                        const struct st_spot *spots, struct st_str *newer)
+                                        const struct st_spot *spots, struct overwrite *over)
 {
     struct st_str text = st_buf_str(f->text);
     struct st_conflict left = *c;
@@ -194,7 +246,7 @@ static struct st_conflict versions_left(const struct following *f, const struct 
             bool is_rewritten = !starts_with(lines, v.shown);
             v.answer = v.shown = st_conflicts_copy(f->all, lines);
             if (is_rewritten && !is_by(c, &v, f->author))
-                *newer = v.shown;
+                *over = (struct overwrite){c->versions[i].shown, v.shown};
             if (is_rewritten)
                 v.author = f->author;
         }
@@ -210,21 +262,30 @@ static struct st_version as_shown(const struct st_version *v)
     return shown;
 }
 
+/* The author's version from an earlier save, among those `left` of a conflict. SIZE_MAX: there is none. */
+static size_t find_older(const struct following *f, const struct st_conflict *c,
+                         const struct st_conflict *left)
+{
+    for (size_t i = 0; i < left->version_count; i++) {
+        const struct st_version *v = &left->versions[i];
+        bool is_earlier = v->author.time_ms != f->author.time_ms;
+        if (v->is_kept && v->place.n == 0 && is_earlier && is_by(c, v, f->author))
+            return i;
+    }
+    return SIZE_MAX;
+}
+
 static void follow_several(const struct following *f, struct st_conflict *c,
                            const struct st_spot *spots)
 {
-    struct st_str newer = ST_STR("");
-    struct st_conflict left = versions_left(f, c, spots, &newer);
-    bool are_rivals = !c->is_of_new_entries && newer.n > 0;
-    for (size_t i = 0; are_rivals && i < left.version_count; i++) {
-        const struct st_version *v = &left.versions[i];
-        bool is_older =
-            v->is_kept && v->author.time_ms != f->author.time_ms && is_by(c, v, f->author);
-        if (is_older && v->place.n == 0) {
-            replace_older(f, &left, i, newer);
-            break;
-        }
-    }
+    struct overwrite over = {0};
+    struct st_conflict left = versions_left(f, c, spots, &over);
+    bool are_rivals = !c->is_of_new_entries && over.new.n > 0;
+    size_t older = are_rivals ? find_older(f, c, &left) : SIZE_MAX;
+    if (older != SIZE_MAX)
+        replace_older(f, &left, older, over);
+    else if (are_rivals)
+        remove_repeats(f, &left);
 
     const struct st_version *kept = st_conflict_kept(&left);
     bool leaves_one = st_conflict_shown_count(&left) < 2;
@@ -274,9 +335,6 @@ static bool find_versions(const struct following *f, struct st_conflict *c, stru
         loses_version = loses_version || is_lost(f, &c->versions[i]);
     }
 
-    /* If the other side has changed one of several versions, the merge has a new conflict about it. */
-    if (loses_version && f->is_merge && st_conflict_shown_count(c) > 1)
-        return false;
     if (loses_version && !st_spots_follow(f->old, text, spots, c->version_count))
         f->all->failed = true;
 
@@ -307,14 +365,41 @@ static void follow_lines(const struct following *f, struct st_conflict *c)
     }
 }
 
-void st_conflicts_follow_merge(struct st_conflicts *all, struct st_str side, struct st_buf *merged)
+/* Each side may have followed the conflict, so it has versions of both. If the merge has changed one that
+ * this side has, the other side has rewritten it. What is not in the merged text is pruned later. */
+static void follow_several_in_merge(const struct following *f, struct st_conflict *c)
 {
-    ST_AUTO(st_buf_release) struct st_buf replaced = st_buf_new();
-    const struct following f = {
-        .all = all, .old = side, .text = merged, .replaced = &replaced, .is_merge = true};
-    for (size_t i = 0, count = all->count; i < count && !all->failed; i++) {
+    struct st_str text = st_buf_str(f->text);
+    st_conflict_locate(c, text);
+    for (size_t i = 0; i < c->version_count; i++) {
+        struct st_version *v = &c->versions[i];
+        if (!v->is_kept || v->spot.end > 0)
+            continue;
+
+        struct st_spot spot = st_spot_find(f->old, v->shown, v->before);
+        f->all->failed = !st_spots_follow(f->old, text, &spot, 1) || f->all->failed;
+        if (f->all->failed || spot.start == spot.end || is_taken(c, spot))
+            continue;
+        v->spot = spot;
+        v->answer = v->shown = st_conflicts_copy(f->all, st_spot_text(text, spot));
+        v->before = st_conflicts_copy(f->all, st_lines_before(text, spot.start));
+        v->author = f->author;
+        c->is_changed = true;
+    }
+}
+
+void st_conflicts_follow_merge(struct st_conflicts *all, struct st_str side, struct st_author other,
+                               struct st_buf *merged)
+{
+    other.agent = st_conflicts_copy(all, other.agent);
+    const struct following f = {all, other, side, merged, .is_merge = true};
+    for (size_t i = 0; i < all->count && !all->failed; i++) {
         struct st_conflict *c = all->list[i];
-        if (c->kind == ST_CONFLICT_LINES && !c->is_closed && !c->is_outcome && !c->is_outdated)
+        if (c->kind != ST_CONFLICT_LINES || c->is_closed || c->is_outcome)
+            continue;
+        if (st_conflict_shown_count(c) > 1)
+            follow_several_in_merge(&f, c);
+        else if (!c->is_outdated)
             follow_lines(&f, c);
     }
 }

@@ -196,6 +196,30 @@ static bool has_same_children(const struct st_node *a, const struct st_node *b)
     return a == b;
 }
 
+static bool has_child(const struct st_node *parent, const struct st_node *child)
+{
+    for (const struct st_node *node = parent->first; node != NULL; node = node->next)
+        if (node->hash == child->hash)
+            return true;
+    return false;
+}
+
+/* Each side has rewritten the head of a short entry, and one same line below it. So these are two states
+ * of the entry, and no mix of them is an answer. */
+static bool are_two_states(const struct st_clash *c)
+{
+    const struct st_node *old = c->nodes[ST_BASE].list[0];
+    const struct st_node *a = c->nodes[ST_A].list[0], *b = c->nodes[ST_B].list[0];
+    bool heads_differ = a->head_hash != b->head_hash;
+    if (!heads_differ || !st_is_short_rewrite(old, a) || !st_is_short_rewrite(old, b))
+        return false;
+
+    for (const struct st_node *child = old->first; child != NULL; child = child->next)
+        if (!has_child(a, child) && !has_child(b, child))
+            return true;
+    return false;
+}
+
 /* One entry of prose, for which each side has one. At least one side has rewritten its head. */
 static void decide_rewritten(const struct lists *l, struct st_clash c)
 {
@@ -277,7 +301,7 @@ static void decide_stretch(const struct lists *l, struct stretch s)
 
     if (l->m->failed || place_agreed(l, &c))
         return;
-    if (is_one_entry_of_prose(&c))
+    if (is_one_entry_of_prose(&c) && !are_two_states(&c))
         decide_rewritten(l, c);
     else
         place_clash(l, c);

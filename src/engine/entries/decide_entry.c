@@ -128,6 +128,36 @@ static bool has_new_id(const struct st_merging *m, const struct st_node *old)
     return false;
 }
 
+static bool reorders(const struct st_merging *m, int side, const struct st_node *array)
+{
+    for (const struct st_node *node = array->first; node != NULL; node = node->next)
+        if (node->kind == ST_NODE_ELEMENT && st_fate_of(m, side, node)->is_reordered)
+            return true;
+    return false;
+}
+
+static bool may_replace(const struct st_merging *m, int side, const struct st_node *old,
+                        const struct st_node *array)
+{
+    size_t kept_count = 0;
+    for (const struct st_node *node = array->first; node != NULL; node = node->next)
+        kept_count += st_base_of(m, side, node) != NULL;
+    return kept_count < old->child_count && kept_count < array->child_count;
+}
+
+/* If two elements change places, either may count as the one that has moved. So only position could tell
+ * where the other side's replacement of one belongs. */
+static bool has_lost_positions(const struct st_merging *m,
+                               const struct st_node *const nodes[ST_TEXT_COUNT])
+{
+    for (int side = ST_A; side <= ST_B; side++) {
+        int other = st_other_side(side);
+        if (reorders(m, side, nodes[side]) && may_replace(m, other, nodes[ST_BASE], nodes[other]))
+            return true;
+    }
+    return false;
+}
+
 static bool can_merge_children(struct st_merging *m,
                                const struct st_node *const nodes[ST_TEXT_COUNT])
 {
@@ -136,8 +166,9 @@ static bool can_merge_children(struct st_merging *m,
     bool b_fits = b->holds == holds || b->holds == ST_HOLDS_NOTHING;
     if (holds == ST_HOLDS_VALUE || holds == ST_HOLDS_NOTHING || !b_fits || is_tuple(nodes))
         return false;
-    if ((a->kind == ST_NODE_RECORD && m->input->are_records_whole) ||
-        (old != NULL && has_new_id(m, old)))
+    if (a->kind == ST_NODE_RECORD && m->input->are_records_whole)
+        return false;
+    if (old != NULL && (has_new_id(m, old) || has_lost_positions(m, nodes)))
         return false;
 
     bool is_new = old == NULL || old->holds != holds || old->first == NULL;

@@ -117,6 +117,19 @@ static size_t add_equal_lines(struct st_merging *m, const struct st_node *partin
     return count;
 }
 
+/* Whether one text ends with these lines, and the other begins with them. Then both can stay whole. */
+static bool is_overlap(const struct st_merging *m, struct st_str lines)
+{
+    for (int side = ST_A; side <= ST_B; side++) {
+        struct st_str front = m->trees[side].root->source;
+        struct st_str back = m->trees[st_other_side(side)].root->source;
+        if (lines.n < front.n && st_str_equal(st_text_from(front, front.n - lines.n), lines) &&
+            lines.n < back.n && st_str_equal(st_take_front(&back, lines.n), lines))
+            return true;
+    }
+    return false;
+}
+
 struct st_str st_make_up_base(struct st_merging *m, bool *are_alike)
 {
     struct pair parting = find_parting(m);
@@ -130,9 +143,11 @@ struct st_str st_make_up_base(struct st_merging *m, bool *are_alike)
     size_t shorter_count = a_count < b_count ? a_count : b_count;
 
     /* If one text has all lines of the other, there is nothing to guess. */
-    bool is_contained = equal_count >= shorter_count;
-    *are_alike = !is_contained && 3 * equal_count >= 2 * shorter_count;
-    if (!is_contained && !(*are_alike && equal_count > ST_CHANCE_COUNT_MAX))
+    bool is_mostly_equal = 3 * equal_count >= 2 * shorter_count;
+    bool is_certain =
+        equal_count >= shorter_count || (is_mostly_equal && is_overlap(m, st_buf_str(&equal)));
+    *are_alike = !is_certain && is_mostly_equal;
+    if (!is_certain && !(*are_alike && equal_count > ST_CHANCE_COUNT_MAX))
         return common_start(m, parting);
 
     return st_merging_keep(m, &equal);

@@ -165,10 +165,19 @@ void st_match(struct st_merging *m, int side, const struct st_node *old, const s
     match_reordered(&x, before, after, BY_NAME);
 }
 
+/* A comment of YAML is about the entry below it, and would be wrong above the next one. */
+static bool has_new_comment(const struct st_merging *m, int side, const struct st_node *node)
+{
+    const struct st_node *above = node->previous;
+    bool is_data = node->kind != ST_NODE_LINE && above != NULL && node->lead.n == 0 &&
+                   node->parent->holds != ST_HOLDS_LINES;
+    return is_data && above->kind == ST_NODE_LINE && st_base_of(m, side, above) == NULL;
+}
+
 bool st_is_touched(const struct st_merging *m, int side, const struct st_node *old)
 {
     const struct st_node *new = st_fate_of(m, ST_BASE, old)->match[side];
-    if (new == NULL || new->hash != old->hash)
+    if (new == NULL || new->hash != old->hash || has_new_comment(m, side, new))
         return true;
     return st_fate_of(m, side, new)->is_reordered && new->kind != ST_NODE_MEMBER;
 }

@@ -209,6 +209,8 @@ void st_write_placed(struct st_merging *m, struct st_placed *placed, unsigned vi
                      struct st_buf *out);
 /* Whether the clash is also about what is below its nodes. */
 bool st_clash_has_children(const struct st_clash *clash);
+/* A new entry may share a few lines with the one that it replaces, and means nothing without them. */
+bool st_is_short_rewrite(const struct st_node *old, const struct st_node *node);
 /* Sets the views of the clashes' nodes. */
 void st_clashes_show(struct st_merging *m);
 /* Describes the clashes in out->conflicts, once out->text is written. False: they are too many,

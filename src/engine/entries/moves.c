@@ -15,10 +15,11 @@
 
 /* --- the same text ---------------------------------------------------------------------------- */
 
-/* A key with a plain value, such as "state", is no thing that could move. */
-static bool can_move(const struct st_node *node)
+/* Many things have a key such as "state". So a key with a plain value has moved only with that value. */
+static bool can_be_moved(const struct st_node *old, const struct st_node *new)
 {
-    return node->parent != NULL && (node->kind != ST_NODE_MEMBER || node->first != NULL);
+    return old->kind != ST_NODE_MEMBER || (old->first != NULL && new->first != NULL) ||
+           old->hash == new->hash;
 }
 
 static struct st_str name_bytes(const struct st_node *node)
@@ -31,7 +32,7 @@ static struct st_nodes list_new(struct st_merging *m, int side)
     struct st_nodes nodes = {st_merging_take(m, m->trees[side].count, sizeof(struct st_node *)), 0};
     const struct st_node *node = m->trees[side].root;
     for (; nodes.list != NULL && node != NULL; node = st_node_following(node))
-        if (can_move(node) && st_base_of(m, side, node) == NULL)
+        if (node->parent != NULL && st_base_of(m, side, node) == NULL)
             nodes.list[nodes.count++] = node;
     return nodes;
 }
@@ -55,10 +56,13 @@ void st_find_moves(struct st_merging *m, int side)
          old = st_node_following(old)) {
         struct st_fate *fate = st_fate_of(m, ST_BASE, old);
         bool is_unique = st_map_get(&names, OLD_COUNT, name_bytes(old)) == 1;
-        if (!is_unique || fate->match[side] != NULL || !can_move(old))
+        if (!is_unique || fate->match[side] != NULL)
             continue;
-        fate->moved[side] = new.list[st_map_get(&names, NEW_INDEX, name_bytes(old))];
-        st_fate_of(m, side, fate->moved[side])->moved[ST_BASE] = old;
+        const struct st_node *found = new.list[st_map_get(&names, NEW_INDEX, name_bytes(old))];
+        if (!can_be_moved(old, found))
+            continue;
+        fate->moved[side] = found;
+        st_fate_of(m, side, found)->moved[ST_BASE] = old;
     }
     m->failed = !st_map_release(&names) || m->failed;
 }

@@ -180,6 +180,35 @@ static struct st_spot without_gaps(struct st_str text, struct st_spot spot)
     return spot;
 }
 
+static struct st_str first_word(struct st_str lines)
+{
+    struct st_str line = st_text_trim(st_take_until(&lines, '\n'), " \t-*+#>|[]x{\"");
+    size_t size = 0;
+    while (size < line.n && strchr(" ,;:\t\"", line.p[size]) == NULL)
+        size++;
+    return (struct st_str){line.p, size};
+}
+
+bool st_lines_begin_alike(struct st_str a, struct st_str b)
+{
+    return st_str_equal(first_word(a), first_word(b));
+}
+
+/* A save may change one line, and add others next to it. If just one of them begins as the old line did,
+ * that is its successor. */
+static struct st_spot narrowed(struct st_str text, struct st_spot spot, struct st_str old_line)
+{
+    struct st_spot found = spot;
+    size_t count = 0;
+    for (size_t at = spot.start; at < spot.end; at = line_at(text, at).end) {
+        if (!st_lines_begin_alike(old_line, st_spot_text(text, line_at(text, at))))
+            continue;
+        found = line_at(text, at);
+        count++;
+    }
+    return count == 1 ? found : spot;
+}
+
 struct line_diff {
     size_t *match; /* for each old line: the new one, or ST_NO_LINE */
     size_t old_count, new_count;
@@ -211,10 +240,13 @@ bool st_spots_follow(struct st_str old, struct st_str new, struct st_spot *spots
     for (size_t i = 0; is_compared && i < count; i++) {
         if (spots[i].start == spots[i].end)
             continue;
+        struct st_str lines = st_spot_text(old, spots[i]);
         size_t first = follow_line(&d, count_lines(old, spots[i].start), false);
         size_t end = follow_line(&d, count_lines(old, spots[i].end) - 1, true);
         spots[i] =
             without_gaps(new, (struct st_spot){start_of_line(new, first), start_of_line(new, end)});
+        if (st_line_count(lines) == 1)
+            spots[i] = narrowed(new, spots[i], lines);
     }
     free(d.match);
     return is_compared;

@@ -31,6 +31,8 @@ struct st_str st_line_behind(struct st_str text, struct st_spot spot);
 struct st_spot st_spot_with_children(enum st_format format, struct st_str text, struct st_spot spot,
                                      bool *failed);
 
+/* Whether two texts begin with the same word, as two states of a status line do. */
+bool st_lines_begin_alike(struct st_str a, struct st_str b);
 /* Turns spots of `old` into those that have their place in `new`. False: out of memory. */
 bool st_spots_follow(struct st_str old, struct st_str new, struct st_spot *spots, size_t count);
 

@@ -156,7 +156,7 @@ static uint64_t paragraphs_sum(struct st_str text)
 }
 
 /* A line that repeats, such as "- done", gets its meaning from the line above it. The sum is equal for
- * texts that have each such line below the same lines. */
+ * texts that have each such line below the same lines, and each comment of YAML above the same. */
 static uint64_t repeats_sum(struct st_merging *m, struct st_str text)
 {
     struct st_map counts = {0};
@@ -165,9 +165,12 @@ static uint64_t repeats_sum(struct st_merging *m, struct st_str text)
         ++*st_map_at(&counts, 0, line);
 
     uint64_t sum = 0;
-    for (; st_line_next(&text, &line); above = line)
-        if (line.n > 0 && !st_is_separator(line) && st_map_get(&counts, 0, line) > 1)
+    for (; st_line_next(&text, &line); above = line) {
+        bool repeats = line.n > 0 && !st_is_separator(line) && st_map_get(&counts, 0, line) > 1;
+        bool is_commented = m->format == ST_FORMAT_YAML && st_text_starts(st_line_trim(above), "#");
+        if (repeats || is_commented)
             sum += st_hash_both(st_hash_text(above), st_hash_text(line));
+    }
     m->failed = !st_map_release(&counts) || m->failed;
     return sum;
 }

@@ -17,7 +17,6 @@ static struct st_str changed_of(const struct st_str *const texts[ST_TEXT_COUNT],
 {
     const struct st_str *mine = texts[preferred], *other = texts[st_other_side(preferred)];
     ST_ASSERT(mine != NULL || other != NULL);
-    ST_ASSERT(mine != NULL || other != NULL);
     if (mine == NULL || other == NULL)
         return mine != NULL ? *mine : *other;
     bool is_as_before = texts[ST_BASE] != NULL && st_str_equal(*texts[ST_BASE], *mine);

@@ -144,7 +144,7 @@ static void test_tracked_with_an_older_text(void **state)
     s = world_open("d", "dan");
     ok(s, strata_track(s, FILE_NAME));
     strata_close(s);
-    must_be("d", "1\n2\n3\nnew\n4\n");
+    must_be("d", "1\n2\n3\n4\nnew\n");
     assert_int_equal(pending_of("d"), 0);
 }
 

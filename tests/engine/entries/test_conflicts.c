@@ -123,7 +123,53 @@ static void test_a_replaced_version_that_is_unlike_stays_on_offer(void **state)
     (void)state;
     FILE_OF(ST_FORMAT_MARKDOWN, "- none", "- Ida caled", "- pay rent");
     save(&f, 2, "- Ida called|- pay rent");
-    must_be(&f, "- Ida called", "- Ida called / - pay rent");
+    must_be(&f, "- Ida called", "- pay rent / - Ida called");
+}
+
+static void test_a_correction_of_the_other_version_leaves_the_own_on_offer(void **state)
+{
+    (void)state;
+    FILE_OF(ST_FORMAT_MARKDOWN, "- day: none", "- day: Mondy, Ida", "- day: Friday, Bob");
+    save(&f, 2, "- day: Monday, Ida|- day: Friday, Bob");
+    must_be(&f, "- day: Monday, Ida", "- day: Friday, Bob / - day: Monday, Ida");
+}
+
+static void test_versions_that_a_save_makes_equal_are_one(void **state)
+{
+    (void)state;
+    FILE_OF(ST_FORMAT_MARKDOWN, "x|at 0", "x|at 1", "x|at 2");
+    save(&f, 1, "x|at 3|at 3");
+    must_be(&f, "x|at 3", "");
+}
+
+static void test_a_line_added_above_a_version_is_no_part_of_it(void **state)
+{
+    (void)state;
+    FILE_OF(ST_FORMAT_MARKDOWN, "at 0", "at 1", "at 2");
+    save(&f, 1, "news|at 3|at 2");
+    must_be(&f, "news|at 3|at 2", "at 3 / at 2");
+}
+
+static void test_a_newer_state_replaces_an_item_with_its_sub_item(void **state)
+{
+    (void)state;
+    FILE_OF(ST_FORMAT_MARKDOWN, "- job 0|  - load 0", "- job 1|  - load 1", "- job 2|  - load 2");
+    save(&f, 2, "- job 3|  - load 3|- job 2|  - load 2");
+    must_be(&f, "- job 3|  - load 3", "");
+}
+
+static void test_a_conflict_follows_a_version_through_a_merge(void **state)
+{
+    (void)state;
+    FILE_OF(ST_FORMAT_MARKDOWN, "- at 0", "- at 1", "- at 2");
+    ST_AUTO(st_buf_release) struct st_buf side = f.text;
+    f.text = st_buf_new();
+    st_buf_add_text(&f.text, "- at 3\n- at 2\n");
+    struct st_author other = {ST_STR("a"), 1, 9};
+    st_conflicts_follow_merge(&f.all, st_buf_str(&side), other, &f.text);
+    f.all.list[0]->is_outdated = true;
+    st_conflicts_prune(&f.all, st_buf_str(&f.text));
+    must_be(&f, "- at 3|- at 2", "- at 3 / - at 2");
 }
 
 static void test_one_line_for_both_closes(void **state)
@@ -220,6 +266,11 @@ int main(void)
         cmocka_unit_test(test_a_save_beside_a_conflict_or_a_move_leaves_it),
         cmocka_unit_test(test_a_newer_version_replaces_the_older),
         cmocka_unit_test(test_a_replaced_version_that_is_unlike_stays_on_offer),
+        cmocka_unit_test(test_a_correction_of_the_other_version_leaves_the_own_on_offer),
+        cmocka_unit_test(test_versions_that_a_save_makes_equal_are_one),
+        cmocka_unit_test(test_a_line_added_above_a_version_is_no_part_of_it),
+        cmocka_unit_test(test_a_newer_state_replaces_an_item_with_its_sub_item),
+        cmocka_unit_test(test_a_conflict_follows_a_version_through_a_merge),
         cmocka_unit_test(test_one_line_for_both_closes),
         cmocka_unit_test(test_an_answer_takes_the_separator_along),
         cmocka_unit_test(test_an_answer_keeps_what_was_added_since),

@@ -173,8 +173,7 @@ static void test_changes_of_one_entry(void **state)
         {"## S|- s|- t|## Z", "## Z", "## S|- s|## Z", "## Z", ""},
         {"## At 1|- s", "## At 2|- s", "## At 3|- s|- b", "## At 2|## At 3|- s|- b",
          "<## At 2 / ## At 3>"},
-        {"## O|o|paid", "## A|a|paid", "## B|b", "## B|b|## A|a|paid",
-         "<## A|a|b / ## B|a|b / ## B|b|## A|a|paid>"},
+        {"## O|o|paid", "## A|a|paid", "## B|b", "## A|a|paid|## B|b", "<## A|a|paid / ## B|b>"},
         {"## (1)|- s|- t", "## (2)|- a|- s|- t", "## (2)|- b|- s", "## (2)|- a|- b|- s", ""},
         {"# Paper|## N|- n", "# Disk|## N|- n", "# Paper|## N|- n|- approved",
          "# Disk|## N|- n|- approved", "<# Disk / # Paper>"},
@@ -343,6 +342,12 @@ static void test_yaml(void **state)
         {"d:|  a: 1", "d:|    a: 1", "d:|  a: 1|  b: 2", "d:|  a: 1|  b: 2",
          "the text is not valid"},
         {"a: &x 1|b: 1", "b: 1", "a: &x 1|b: *x", "a: &x 1|b: *x", "the text is not valid"},
+        {"a: 1|b: 2", "a: 1|# ok|b: 2", "a: 1|x: 5|b: 2", "a: 1|x: 5|# ok|b: 2", ""},
+        {"a: 1|b: 2|c: 3", "a: 1|# ok|b: 2|c: 3", "a: 1|c: 3", "a: 1|# ok|b: 2|c: 3", "<b: 2 / >"},
+        {"new:|  x: 1|run:|done:", "new:|run:|  x: 1|done:", "new:|run:|done:|  x: 1",
+         "new:|run:|  x: 1|done:|  x: 1", "<  x: 1 /   x: 1>"},
+        {"do:|- cp|- a|- b", "do:|- cp|- b|- a", "do:|- cp|- a|- c", "do:|- cp|- a|- c",
+         "<do:|- cp|- b|- a / do:|- cp|- a|- c>"},
     };
     CHECK_ROWS(ST_FORMAT_YAML, rows);
 }

@@ -83,6 +83,12 @@ static struct recorded find_recorded(struct st_saves *h, const struct st_heads *
     return is_broken ? (struct recorded){0} : found;
 }
 
+/* An archived save counts as having seen all earlier ones. So it may hide a concurrent one. */
+static bool may_be_concurrent(const struct st_saves *h, const struct st_heads *heads)
+{
+    return heads->count > 1 || (heads->count == 1 && h->list[heads->list[0]].entry.segment == 0);
+}
+
 /* --- the sides of a version ------------------------------------------------------------------- */
 
 static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads *heads,
@@ -106,7 +112,8 @@ static struct st_str common_text(struct st_saves *h, const bool *common, const b
                                  unsigned depth)
 {
     struct st_heads heads = st_saves_heads(h, common);
-    const struct st_save *repair = heads.count > 1 ? find_recorded(h, &heads).latest : NULL;
+    const struct st_save *repair =
+        may_be_concurrent(h, &heads) ? find_recorded(h, &heads).latest : NULL;
     const bool *version = repair != NULL ? repair->version : heads.seen;
 
     enum st_format format = st_format_of(h->t->entity);
@@ -140,7 +147,7 @@ static struct st_str base_of(struct st_saves *h, const bool *a, const bool *b, u
         return of_a;
 
     bool *common = st_saves_none(h);
-    bool are_related = false;
+    bool are_related = st_saves_have_standins(h, a, b) || st_saves_have_standins(h, b, a);
     for (size_t i = 0; i < h->count; i++) {
         common[i] = a[i] && b[i];
         are_related = are_related || common[i];
@@ -194,6 +201,19 @@ static uint64_t heads_without(struct st_saves *h, const struct st_heads *heads,
     return 0;
 }
 
+/* The CRDT lists equal versions once. So if all are by one author, another head has one of them too. */
+static bool hides_an_author(const struct st_conflict *c, const uint64_t *lacking)
+{
+    struct st_author first = c->versions[0].author;
+    for (size_t i = 0; i < c->version_count; i++) {
+        struct st_author author = c->versions[i].author;
+        bool is_same = author.replica == first.replica && st_str_equal(author.agent, first.agent);
+        if (!is_same || lacking[i] == 0)
+            return false;
+    }
+    return c->origin == ST_ORIGIN_CRDT;
+}
+
 /* If no head has seen all versions of a conflict, it stems from the saves that are being merged, perhaps
  * from earlier ones of their authors. Only the latest texts count, so the merge decides anew. */
 static void mark_outdated(struct st_saves *h, const struct st_heads *heads, struct st_conflict *c)
@@ -205,7 +225,7 @@ static void mark_outdated(struct st_saves *h, const struct st_heads *heads, stru
         lacking_any |= lacking[i];
     }
 
-    c->is_outdated = lacking_any == all_heads;
+    c->is_outdated = lacking_any == all_heads || hides_an_author(c, lacking);
     for (size_t i = 0; c->is_outdated && i < c->version_count; i++)
         c->versions[i].is_concurrent = lacking[i] != 0;
 }
@@ -294,6 +314,11 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
     if (heads.count == 0 || (heads.count == 1 && !meets_repair))
         return;
 
+    /* The replica that made the later save knows that the other one arrived afterwards. */
+    struct recorded recorded = find_recorded(h, &heads);
+    if (heads.count == 1 && may_be_concurrent(h, &heads) && recorded.latest != NULL)
+        return;
+
     struct st_merge_sides sides = sides_of(h, &heads, 0);
     if (h->code != ST_OK || !st_saves_check(h, st_conflicts_load(h->t, &r->conflicts)))
         return;
@@ -304,7 +329,6 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
     if (r->conflicts.count == 0)
         find_possible_copy(h, &heads, sides, r);
 
-    struct recorded recorded = find_recorded(h, &heads);
     if (recorded.own_count >= OWN_REPAIRS_MAX && recorded.latest != NULL)
         give_in(h, sides, recorded.latest, r);
 

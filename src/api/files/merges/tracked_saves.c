@@ -412,6 +412,67 @@ static void mark_additions(struct st_saves *h, const bool *version, const bool *
     }
 }
 
+bool st_saves_have_standins(struct st_saves *h, const bool *version, const bool *except)
+{
+    for (size_t i = 0; i < h->count; i++) {
+        const struct st_save *save = version[i] && !except[i] ? st_saves_get(h, i) : NULL;
+        if (save != NULL && save->adds_standins && !save->is_repair)
+            return true;
+    }
+    return false;
+}
+
+/* The scopes of a map of lines: the first two are those of the sides. */
+enum { SHOWN_LINES = 2 };
+
+static void note_written(struct st_saves *h, const bool *side, size_t scope, struct st_map *lines)
+{
+    for (size_t i = 0; i < h->count; i++) {
+        const struct st_save *save = side[i] ? st_saves_get(h, i) : NULL;
+        for (size_t k = 0; save != NULL && k < save->count; k++) {
+            const struct st_run *r = save->list[k].run;
+            for (uint32_t line = 0; r != NULL && line < r->line_count; line++)
+                *st_map_at(lines, scope, st_run_line(r, line)) = 1;
+        }
+    }
+}
+
+/* Shows the found lines of a save that the other side has written, unless they are shown elsewhere. */
+static void show_written(struct st_saves *h, const struct st_save *save, size_t side,
+                         struct st_map *lines)
+{
+    for (size_t k = 0; k < save->count; k++) {
+        const struct st_run *run = save->list[k].run;
+        const struct st_run *r = run != NULL ? st_document_run(&h->text, run->id) : NULL;
+        for (uint32_t i = 0; r != NULL && r->found && i < r->line_count; i++) {
+            struct st_str line = st_run_line(r, i);
+            size_t shown_by = st_map_get(lines, SHOWN_LINES, line);
+            bool is_missing = shown_by == 0 || shown_by == side + 1 || line.n == 0;
+            if (!is_missing || st_map_get(lines, 1 - side, line) == 0)
+                continue;
+            r->states[i] = ST_LINE_SHOWN;
+            *st_map_at(lines, SHOWN_LINES, line) = side + 1;
+        }
+    }
+}
+
+/* A commit can bring a side the other's lines without their records. It has not added those. */
+static void show_standins(struct st_saves *h, const bool *version, const bool *const sides[2])
+{
+    struct st_map lines = {0};
+    struct st_str line;
+    for (struct st_str text = replayed_text(h); st_line_next(&text, &line);)
+        *st_map_at(&lines, SHOWN_LINES, line) = SIZE_MAX;
+    for (size_t side = 0; side < 2; side++)
+        note_written(h, sides[side], side, &lines);
+
+    for (size_t side = 0; side < 2; side++)
+        for (size_t i = 0; h->code == ST_OK && i < h->count; i++)
+            if (sides[side][i] && !version[i] && !st_saves_get(h, i)->is_repair)
+                show_written(h, st_saves_get(h, i), side, &lines);
+    st_saves_check(h, st_map_release(&lines) ? ST_OK : ST_NO_MEMORY);
+}
+
 struct st_str st_saves_text_with_twins(struct st_saves *h, const bool *version,
                                        const bool *const sides[2])
 {
@@ -423,6 +484,9 @@ struct st_str st_saves_text_with_twins(struct st_saves *h, const bool *version,
     for (size_t i = 0; h->code == ST_OK && marks != NULL && i < h->text.run_count; i++)
         if (marks[i] == 3)
             memset(h->text.runs[i].states, ST_LINE_SHOWN, h->text.runs[i].line_count);
+    if (st_saves_have_standins(h, sides[0], version) ||
+        st_saves_have_standins(h, sides[1], version))
+        show_standins(h, version, sides);
     return replayed_text(h);
 }
 

@@ -64,7 +64,9 @@ bool st_save_is_later(const struct st_save *a, const struct st_save *b);
 bool *st_saves_none(struct st_saves *h);
 const bool *st_saves_version(struct st_saves *h, size_t index);
 struct st_str st_saves_text(struct st_saves *h, const bool *version);
-/* The same, with the lines that both sides have added alike, and still have. Each of them may have got
+/* Whether a save that `except` lacks has recorded lines that it found in a commit. */
+bool st_saves_have_standins(struct st_saves *h, const bool *version, const bool *except);
+/* The text of a version, with the lines that both sides have added alike, and still have. Each of them may have got
  * those through Git, so they must not appear twice. */
 struct st_str st_saves_text_with_twins(struct st_saves *h, const bool *version,
                                        const bool *const sides[2]);

@@ -52,8 +52,8 @@ struct st_buf st_sides_merge(const struct st_tracked *t, struct st_merge_sides s
         st_buf_add_str(&next, merged.text);
         next.failed = next.failed || merged.failed;
         if (conflicts != NULL && !next.failed) {
-            st_conflicts_follow_merge(conflicts, st_buf_str(&text), &next);
-            st_conflicts_follow_merge(conflicts, side->text, &next);
+            st_conflicts_follow_merge(conflicts, st_buf_str(&text), side->author, &next);
+            st_conflicts_follow_merge(conflicts, side->text, sides.list[i - 1].author, &next);
             add_conflicts(sides, i, &merged, conflicts);
         }
         st_buf_release(&text);

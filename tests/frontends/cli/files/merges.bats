@@ -183,3 +183,44 @@ nothing_is_pending() {
     both_have site.yaml 'db:|    host: x'
     nothing_is_pending
 }
+
+@test "a conflict stays open while each replica syncs once after its save" {
+    begin beat.md '# H|Last check: never' '# H|Last check: 1 on a' '# H|Last check: 1 on b'
+    syncs a b
+    local round replica
+    for round in 1 2; do
+        for replica in a b; do
+            sed -i "0,/^Last.*/s//Last check: $round on $replica/" "$replica/beat.md"
+            on "$replica" status
+        done
+        syncs a b
+    done
+    syncs a b
+    same "$(versions a beat.md)" 'Last check: 2 on a / Last check: 2 on b'
+}
+
+@test "rows that both replicas update in each round do not pile up" {
+    lines a/jobs.jsonl '{"job":"mail","last":"0"}|{"job":"cal"}'
+    syncs a b
+    local round replica
+    for round in 1 2 3; do
+        for replica in a b; do
+            sed -i "1s/\"last\":\"[^\"]*/\"last\":\"$round$replica/" "$replica/jobs.jsonl"
+            on "$replica" status
+        done
+        syncs a b a
+    done
+    same "$(grep -c mail a/jobs.jsonl)" 2
+}
+
+@test "a merge stays right if one save was archived before it" {
+    lines a/q.md '- t|- u'
+    syncs a b
+    lines a/q.md '- t'
+    on a status
+    lines b/q.md '- t|- u|  - by Ida'
+    on b status
+    on b archive --older-than 0
+    syncs a b a b a b
+    both_have q.md '- t|- u|  - by Ida'
+}
