@@ -175,8 +175,9 @@ static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads 
             .base = k > 0 ? base_of(h, earlier, version, depth) : ST_STR("")};
         for (size_t i = 0; i < h->count; i++)
             earlier[i] = earlier[i] || version[i];
+        if (k > 0)
+            sides.list[k].proposal = st_saves_text(h, earlier);
     }
-    sides.proposal = st_saves_text(h, heads->seen);
     return sides;
 }
 
@@ -250,10 +251,11 @@ static void reconciling_release(struct reconciling *r)
 static void give_in(struct st_saves *h, struct st_merge_sides sides, const struct st_save *repair,
                     struct reconciling *r)
 {
-    sides.proposal = st_saves_text(h, repair->version);
-    if (st_str_equal(sides.proposal, st_buf_str(&r->text)))
+    struct st_str repaired = st_saves_text(h, repair->version);
+    if (st_str_equal(repaired, st_buf_str(&r->text)))
         return;
 
+    sides.list[sides.count - 1].proposal = repaired;
     ST_AUTO(st_buf_release) struct st_buf accepted = st_sides_merge(h->t, sides, NULL);
     st_saves_check(h, accepted.failed ? ST_NO_MEMORY : ST_OK);
     struct st_conflict c = {
@@ -265,13 +267,13 @@ static void give_in(struct st_saves *h, struct st_merge_sides sides, const struc
                                 .answer = st_conflicts_copy(&r->conflicts, st_buf_str(&r->text))});
     st_conflict_add_version(
         &c, (struct st_version){.author = author,
-                                .answer = st_conflicts_copy(&r->conflicts, sides.proposal),
+                                .answer = st_conflicts_copy(&r->conflicts, repaired),
                                 .is_kept = true});
-    if (!st_str_equal(st_buf_str(&accepted), sides.proposal))
+    if (!st_str_equal(st_buf_str(&accepted), repaired))
         (void)st_conflicts_append(&r->conflicts, &c);
 
     st_buf_reset(&r->text);
-    st_buf_add_str(&r->text, sides.proposal);
+    st_buf_add_str(&r->text, repaired);
 }
 
 /* If one side's text is one that the other saved on its way, a tool may have copied it. Then the other's

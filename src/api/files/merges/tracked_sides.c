@@ -43,7 +43,7 @@ struct st_buf st_sides_merge(const struct st_tracked *t, struct st_merge_sides s
             .format = st_format_of(t->entity),
             .texts = {side->base, st_buf_str(&text), side->text},
             .saved_ms = {0, sides.list[i - 1].author.time_ms, side->author.time_ms},
-            .proposal = i + 1 == sides.count ? sides.proposal : ST_STR("")};
+            .proposal = side->proposal};
         ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
         if (merged.rejection != NULL)
             ST_TRACE("merge: %s gets the later text, since %s", t->entity, merged.rejection);

@@ -7,14 +7,14 @@
 struct st_merge_side {
     struct st_author author;
     struct st_str text;
-    struct st_str base; /* of this side and those before it; empty: they have none */
+    struct st_str base;     /* of this side and those before it; empty: they have none */
+    struct st_str proposal; /* for the merge of the same; see text_merge.h */
 };
 
 /* The earliest comes first. */
 struct st_merge_sides {
     struct st_merge_side *list;
     size_t count;
-    struct st_str proposal; /* see text_merge.h */
 };
 
 /* Returns the merged text; check `failed`. Adds its conflicts to `conflicts`, unless that is NULL. */
