@@ -172,8 +172,7 @@ static int text_without(struct st_tracked *t, const struct edit_note *note, stru
                         bool *is_merged)
 {
     ST_AUTO(st_buf_release)
-    struct st_buf before = st_buf_new(),
-                  after = st_buf_new(), now = st_buf_new();
+    struct st_buf before = st_buf_new(), after = st_buf_new(), now = st_buf_new();
     int code = st_tracked_file_at(t, note->before, 0, &before);
     if (code == STRATA_OK)
         code = st_tracked_file_at(t, note->after, 0, &after);
@@ -273,8 +272,7 @@ static bool add_difference(struct st_str text, struct st_str other, const char *
 static int is_moot(struct st_tracked *t, const struct edit_note *note, bool *moot)
 {
     ST_AUTO(st_buf_release)
-    struct st_buf undone = st_buf_new(),
-                  now = st_buf_new(), lines = st_buf_new();
+    struct st_buf undone = st_buf_new(), now = st_buf_new(), lines = st_buf_new();
     bool is_merged = false;
     int code = text_without(t, note, &undone, &is_merged);
     if (code != STRATA_OK || !is_merged)
