@@ -39,6 +39,9 @@ int st_tracked_merge_joining(struct st_tracked *t, struct st_str base, struct st
 /* Lets the open conflicts follow a save that turns the current text into `text`, and may edit that. */
 int st_tracked_follow_conflicts(struct st_tracked *t, struct st_buf *text);
 
+/* Closes the conflicts about removals since that time, because those are being undone. */
+int st_tracked_close_removal_conflicts(struct st_tracked *t, uint64_t since_ms);
+
 /* Whether the file had this text later than edit `after`: here, or lately on another replica.
  * False after an error. */
 bool st_tracked_was_saved(struct st_tracked *t, struct st_str text, uint64_t after);

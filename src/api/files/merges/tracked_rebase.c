@@ -149,3 +149,21 @@ int st_tracked_follow_conflicts(struct st_tracked *t, struct st_buf *text)
         report_replaced(t, st_buf_str(&replaced));
     return code;
 }
+
+int st_tracked_close_removal_conflicts(struct st_tracked *t, uint64_t since_ms)
+{
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_conflicts_release) struct st_conflicts all = {0};
+    enum st_code got = st_conflicts_load(t, &all);
+    for (size_t i = 0; i < all.count; i++) {
+        struct st_conflict *c = all.list[i];
+        for (const struct st_version *v = c->versions; v < c->versions + c->version_count; v++)
+            if (v->answer.n == 0 && v->author.time_ms >= since_ms)
+                c->is_closed = c->is_taken_over = true;
+    }
+    code = st_lib_end_with(t->s, got == ST_OK ? st_conflicts_store(t, &all) : got);
+    return code == STRATA_OK && t->ops.count > 0 ? st_tracked_apply(t) : code;
+}

@@ -8,6 +8,7 @@
 #include "api/files/removals/removals.h"
 
 #include "api/facts/facts.h"
+#include "api/files/merges/tracked_merge.h"
 #include "api/files/merges/tracked_saves.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 #include "base/util/hash_map.h"
@@ -301,5 +302,7 @@ int st_removal_undo(strata *s, const struct st_file_removal *removal)
         code = write_undone(&t, edits, &text, &saves);
     if (code == STRATA_OK)
         code = keep_json_valid(&t, removal->path, edits, &text);
-    return code == STRATA_OK ? st_tracked_put_back(&t, st_buf_str(&text), edits.before_ms) : code;
+    if (code == STRATA_OK)
+        code = st_tracked_put_back(&t, st_buf_str(&text), edits.before_ms);
+    return code == STRATA_OK ? st_tracked_close_removal_conflicts(&t, edits.before_ms) : code;
 }

@@ -23,7 +23,7 @@ struct edit_note {
     uint64_t counter;
     uint64_t replica;
     uint64_t before, after; /* the edits that the file had, as this replica counts; 0, 0: unknown */
-    struct st_buf saved;    /* the text of that replica after the edit */
+    struct st_buf saved;    /* of a creation: the text of that replica's latest save */
 };
 
 struct edit_notes {
@@ -74,6 +74,7 @@ static bool parse_note(struct st_str member, struct edit_note *note)
 /* A long edit takes several records. The note is in the last one. */
 static void find_edit(struct st_saves *h, struct st_dot last, struct edit_note *note)
 {
+    bool has_text = false;
     note->replica = last.writer.replica;
     for (size_t i = h->count; i-- > 0;) {
         if (st_writer_compare(h->list[i].entry.writer, last.writer) != 0)
@@ -81,11 +82,14 @@ static void find_edit(struct st_saves *h, struct st_dot last, struct edit_note *
         uint64_t counter = st_saves_get(h, i)->dot.counter;
         if (counter <= note->counter)
             return;
+        bool is_save = !st_saves_get(h, i)->is_repair;
+        if (is_save && !has_text && is_kind(note, ST_PRESENCE_ANEW)) {
+            note->saved = st_saves_text_of(h, i);
+            has_text = true;
+        }
         if (counter > last.counter)
             continue;
 
-        if (note->after == 0 && is_kind(note, ST_PRESENCE_ANEW))
-            note->saved = st_saves_text_of(h, i);
         if (note->after == 0)
             note->after = h->list[i].edits;
         note->before = i > 0 ? h->list[i - 1].edits : 0;

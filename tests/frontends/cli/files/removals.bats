@@ -69,6 +69,18 @@ now() {
     same "$(deletions a)$(deletions b)" ""
 }
 
+@test "restoring an emptied file ends its conflict with a concurrent addition" {
+    workspace
+    : >a/MEMORY.md
+    on a status
+    echo '- a later fact' >>b/MEMORY.md
+    syncs a b a
+    answer b restore
+    syncs b a
+    same "$(cat a/MEMORY.md)" "$(cat before/MEMORY.md && echo '- a later fact')"
+    same "$(on a pending)" "nothing is pending"
+}
+
 @test "restoring brings back line endings and valid JSON, also if two replicas answer" {
     seq -f 'line %g' 30 | sed 's/$/\r/' >a/dos.txt
     jq -n '[range(30) | {key: "key\(.)", value: .}] | from_entries' >a/state.json
