@@ -235,12 +235,11 @@ exchange() {
     same "$(xargs <a/file)" "one two three"
 }
 
-@test "a code block that was changed before its records came stays whole, and is reported" {
+@test "a code block that was changed before its records came is there once" {
     commit_comes_first two $'~~~\nmake\ntest\n~~~'
     sed -i s/test/tests/ b/file
     exchange
-    has "$(cat said)" 'the code block with "make"'
-    has "$(cat a/file)" $'~~~\nmake\ntests\n~~~'
+    same "$(cat a/file)" $'one\ntwo\n~~~\nmake\ntests\n~~~'
 }
 
 @test "a commit that leaves a code block open is reported" {

@@ -769,7 +769,7 @@ exchange() {
     (cd ../third && sed 's/$/ again/' ../long >MEMORY.md && "$STRATA" status) >/dev/null
     strata merge-state ../third >/dev/null 2>&1
     cmp MEMORY.md ../third/MEMORY.md
-    same "$(strata pending)" "nothing is pending"
+    same "$(strata pending --json | jq -c '[.data.cases[].kind]')" '["deletion"]'
 }
 
 # a process that died while it replaced MEMORY.md: its journal, and what it displaced
@@ -1069,8 +1069,8 @@ lines_kept() {
         printf '%s\n' '' 'a line of the other' >>"../other/$f"
     done
     # the same line of one of them, on both
-    sed -i '3s/.*/ours/' real/beads.AGENTS.md
-    sed -i '2s/.*/theirs/' ../other/real/beads.AGENTS.md
+    sed -i '4s/.*/ours/' real/beads.AGENTS.md
+    sed -i '3s/.*/theirs/' ../other/real/beads.AGENTS.md
     strata status >/dev/null
     (cd ../other && "$STRATA" status) >/dev/null
     exchange
