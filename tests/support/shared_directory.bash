@@ -46,7 +46,7 @@ text_is() {
 
 # "PROBLEM FILE..." for each pending item about files
 problems() {
-    on "$1" pending --json | jq -r '.data.cases[] | select(.kind == "file") | .evidence | [.problem] + .files | join(" ")'
+    on "$1" pending --json | jq -r '.data.cases[] | select(.kind == "file") | .evidence | [.problem] + (.files | sort) | join(" ")'
 }
 
 # answer REPLICA NAME: runs that answer of the first pending item

@@ -502,10 +502,21 @@ bool st_files_is_temporary(int code)
            code == ST_READ_ONLY || code == ST_IO || code == ST_NO_MEMORY;
 }
 
+/* A read empties the handle's arena, which may lend the caller's results by now. So this has its own. */
+static bool review_removals(strata *s)
+{
+    struct st_arena lent = s->arena;
+    s->arena = (struct st_arena){0};
+    bool is_done = st_removals_review(s);
+    st_arena_reset(&s->arena);
+    s->arena = lent;
+    return is_done;
+}
+
 int st_files_end(strata *s, int code)
 {
     struct st_files *f = s->files;
-    if (!st_removals_review(s))
+    if (!review_removals(s))
         f->was_interrupted = true;
     st_git_stage_new_files(s);
     int saved = st_files_flush(s);
