@@ -106,6 +106,14 @@ provoke_removal() {
     cp ../cut FACTS.md
 }
 
+provoke_deletion() {
+    in_workspace
+    seq -f '- fact %g' 40 >NOTES.md
+    strata track NOTES.md
+    : >NOTES.md
+    strata status
+}
+
 provoke_cycle() {
     in_workspace
     add_tasks 2
@@ -151,6 +159,7 @@ provoke_key_twice() {
     each_answer conflict take-1 take-2 value
     each_answer overlap take-1 take-2 value
     each_answer removal take-1 take-2
+    each_answer deletion restore accept
 }
 
 @test "an unknown or ambiguous dependency" {
