@@ -278,7 +278,8 @@ static void give_in(struct st_saves *h, struct st_merge_sides sides, const struc
 
 /* If one side's text is one that the other saved on its way, a tool may have copied it. Then the other's
  * latest text would be right. But two authors may have typed the same, so this is only listed: by the
- * replica of either side, when the other side is new to its file. */
+ * replica of either side, when the other side is new to its file. A status that only goes back and
+ * forth repeats its texts by itself. */
 static void find_possible_copy(struct st_saves *h, const struct st_heads *heads,
                                struct st_merge_sides sides, struct reconciling *r)
 {
@@ -297,8 +298,8 @@ static void find_possible_copy(struct st_saves *h, const struct st_heads *heads,
 
     for (size_t k = 0; is_party && is_news && k < 2 && r->copy.n == 0; k++) {
         struct st_str text = sides.list[k].text;
-        bool matters = !st_str_equal(st_buf_str(&r->text), sides.list[1 - k].text) &&
-                       !st_str_equal(text, sides.list[1].base);
+        bool adds_lines = st_line_count(text) > st_line_count(sides.list[1].base);
+        bool matters = adds_lines && !st_str_equal(st_buf_str(&r->text), sides.list[1 - k].text);
         if (matters && st_saves_had(h, st_saves_version(h, heads->list[1 - k]),
                                     st_saves_version(h, heads->list[k]), text))
             st_buf_add_str(&r->copy, text);

@@ -224,3 +224,12 @@ nothing_is_pending() {
     syncs a b a b a b
     both_have q.md '- t|- u|  - by Ida'
 }
+
+@test "a conflict lists the edited version only" {
+    begin beat.md '- at 0' '- at 1' '- at 2'
+    merge_all
+    sed -i 's/at 1/at 3/' a/beat.md
+    on a status
+    sed -i 's/at 3/at 4/' a/beat.md
+    same "$(versions a beat.md)" '- at 2 / - at 4'
+}
