@@ -136,8 +136,8 @@ int deletion_case_describe(strata *s, struct found_case *c)
 
     const char *id = out_json_get(c->json, "id");
     const struct case_answer answers[] = {
-        {"restore", "Restore everything", .call = {{"resolve"}, {"--restore"}, id}},
-        {"accept", "Accept the removal", .call = {{"resolve"}, {"--accept"}, id}},
+        {"restore", "Restore everything", .call = {{"resolve"}, {"--restore"}, .subject = id}},
+        {"accept", "Accept the removal", .call = {{"resolve"}, {"--accept"}, .subject = id}},
         {0},
     };
     case_offer(c, answers);
