@@ -125,14 +125,7 @@ int deletion_cases_find(struct case_search *all)
 int deletion_case_describe(strata *s, struct found_case *c)
 {
     (void)s;
-    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
-    const json_t *files = json_object_get(c->evidence, "files");
-    for (size_t i = 0; i < json_array_size(files); i++)
-        st_buf_printf(&names, "%s\n", json_string_value(json_array_get(files, i)));
-
-    c->failed |= names.failed;
-    if (!names.failed && json_array_size(files) > 1)
-        case_show(c, "files", names.p);
+    case_show_files(c);
 
     const char *id = out_json_get(c->json, "id");
     const struct case_answer answers[] = {

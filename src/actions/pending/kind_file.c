@@ -165,7 +165,7 @@ int file_cases_find(struct case_search *all)
     return code;
 }
 
-static void show_files(struct found_case *c)
+void case_show_files(struct found_case *c)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     const json_t *files = json_object_get(c->evidence, "files");
@@ -197,7 +197,7 @@ int file_case_describe(strata *s, struct found_case *c)
 {
     const struct file_wording *wording = wording_of(c->evidence);
     case_show(c, "reason", out_json_get(c->evidence, "reason"));
-    show_files(c);
+    case_show_files(c);
 
     bool is_join =
         wording == &wordings[ST_PROBLEM_COMBINED] || wording == &wordings[ST_PROBLEM_OFFERED];
