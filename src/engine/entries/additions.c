@@ -19,11 +19,6 @@ static bool can_have_twin(const struct st_merging *m, int side, const struct st_
            !st_fate_of(m, side, node)->is_successor;
 }
 
-static struct st_str name_bytes(const struct st_node *node)
-{
-    return (struct st_str){(const char *)&node->name, sizeof node->name};
-}
-
 void st_match_additions(struct st_merging *m, const struct st_node *a, const struct st_node *b)
 {
     /* Equal elements are told apart by counting. Scope 0 has the counts, and scope n the nth. */
@@ -32,16 +27,16 @@ void st_match_additions(struct st_merging *m, const struct st_node *a, const str
     for (size_t i = of_a.count; i-- > 0;) {
         if (!can_have_twin(m, ST_A, of_a.list[i]))
             continue;
-        size_t number = ++*st_map_at(&added, 0, name_bytes(of_a.list[i]));
-        *st_map_at(&added, number, name_bytes(of_a.list[i])) = i;
+        size_t number = ++*st_map_at(&added, 0, st_name_bytes(of_a.list[i]));
+        *st_map_at(&added, number, st_name_bytes(of_a.list[i])) = i;
     }
 
     for (const struct st_node *node = b->first; node != NULL && !added.failed; node = node->next) {
-        size_t number = st_map_get(&added, 0, name_bytes(node));
+        size_t number = st_map_get(&added, 0, st_name_bytes(node));
         if (number == 0 || !can_have_twin(m, ST_B, node))
             continue;
-        const struct st_node *twin = of_a.list[st_map_get(&added, number, name_bytes(node))];
-        --*st_map_at(&added, 0, name_bytes(node));
+        const struct st_node *twin = of_a.list[st_map_get(&added, number, st_name_bytes(node))];
+        --*st_map_at(&added, 0, st_name_bytes(node));
         st_fate_of(m, ST_A, twin)->match[ST_B] = node;
         st_fate_of(m, ST_B, node)->match[ST_A] = twin;
     }
@@ -251,6 +246,7 @@ void st_place_additions(struct st_merging *m, struct st_placed *parent,
     }
 
     bool is_b_first = pull_to_front(&b, &a) > pull_to_front(&a, &b);
-    place_lines(m, parent, is_b_first ? &b : &a, is_b_first ? &a : &b,
-                is_separated_in_base(m, parent, next));
+    struct added_lines *first = is_b_first ? &b : &a;
+    struct added_lines *second = is_b_first ? &a : &b;
+    place_lines(m, parent, first, second, is_separated_in_base(m, parent, next));
 }

@@ -239,7 +239,9 @@ static bool describe_lines(const struct describing *d, const struct st_clash *cl
     if (a.end == a.start)
         c->versions[0].before = c->versions[1].before;
 
-    struct extent both = {a.start < b.start ? a.start : b.start, a.end > b.end ? a.end : b.end};
+    struct extent both;
+    both.start = a.start < b.start ? a.start : b.start;
+    both.end = a.end > b.end ? a.end : b.end;
     if (clash->shape == ST_CLASH_PARENT || clash->shape == ST_CLASH_COMBINED)
         show_one(c, text_at(d, both), before_of(d, both));
     return (a.end > a.start || b.end > b.start) && are_short(c);

@@ -82,6 +82,12 @@ static inline int st_other_side(int side)
     return side == ST_A ? ST_B : ST_A;
 }
 
+/* A node's name as the key of a map. */
+static inline struct st_str st_name_bytes(const struct st_node *node)
+{
+    return (struct st_str){(const char *)&node->name, sizeof node->name};
+}
+
 static inline struct st_fate *st_fate_of(const struct st_merging *m, int text,
                                          const struct st_node *node)
 {

@@ -22,11 +22,6 @@ static bool can_be_moved(const struct st_node *old, const struct st_node *new)
            old->hash == new->hash;
 }
 
-static struct st_str name_bytes(const struct st_node *node)
-{
-    return (struct st_str){(const char *)&node->name, sizeof node->name};
-}
-
 static struct st_nodes list_new(struct st_merging *m, int side)
 {
     struct st_nodes nodes = {st_merging_take(m, m->trees[side].count, sizeof(struct st_node *)), 0};
@@ -43,22 +38,22 @@ void st_find_moves(struct st_merging *m, int side)
     struct st_map names = {0};
     struct st_nodes new = list_new(m, side);
     for (size_t i = 0; i < new.count; i++) {
-        ++*st_map_at(&names, NEW_COUNT, name_bytes(new.list[i]));
-        *st_map_at(&names, NEW_INDEX, name_bytes(new.list[i])) = i;
+        ++*st_map_at(&names, NEW_COUNT, st_name_bytes(new.list[i]));
+        *st_map_at(&names, NEW_INDEX, st_name_bytes(new.list[i])) = i;
     }
 
     const struct st_node *root = m->trees[ST_BASE].root;
     for (const struct st_node *old = root; old != NULL; old = st_node_following(old))
-        if (st_map_get(&names, NEW_COUNT, name_bytes(old)) == 1)
-            ++*st_map_at(&names, OLD_COUNT, name_bytes(old));
+        if (st_map_get(&names, NEW_COUNT, st_name_bytes(old)) == 1)
+            ++*st_map_at(&names, OLD_COUNT, st_name_bytes(old));
 
     for (const struct st_node *old = root; old != NULL && !names.failed;
          old = st_node_following(old)) {
         struct st_fate *fate = st_fate_of(m, ST_BASE, old);
-        bool is_unique = st_map_get(&names, OLD_COUNT, name_bytes(old)) == 1;
+        bool is_unique = st_map_get(&names, OLD_COUNT, st_name_bytes(old)) == 1;
         if (!is_unique || fate->match[side] != NULL)
             continue;
-        const struct st_node *found = new.list[st_map_get(&names, NEW_INDEX, name_bytes(old))];
+        const struct st_node *found = new.list[st_map_get(&names, NEW_INDEX, st_name_bytes(old))];
         if (!can_be_moved(old, found))
             continue;
         fate->moved[side] = found;
