@@ -6,4 +6,5 @@ library_sources += files(
   'git_layout.c',
   'git_objects.c',
   'git_reflog.c',
+  'git_url.c',
 )
