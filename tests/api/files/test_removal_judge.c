@@ -16,22 +16,27 @@ struct group {
     const char *reason;
 };
 
-#define KEPT(name)    .file = {name, .fate = ST_FATE_KEPT}
-#define NEW(name)     .file = {name, ST_FATE_NEW, .is_fresh = true}
-#define ON_HOLD(name) .file = {name, ST_FATE_ON_HOLD, .is_fresh = true}
-#define MOVED(name, had, missing)                                                                  \
-    .file = {name, ST_FATE_DELETED, true, .lines = {had, had, missing}}
-#define DELETED(name, had) MOVED(name, had, had)
-#define RENAMED(name, had)                                                                         \
-    .file = {name, ST_FATE_DELETED, true, .lines = {had, had, .in_new_files = (had)}}
-#define MOVED_EARLIER(name, had, missing)                                                          \
-    .file = {name, ST_FATE_DELETED, false, .lines = {had, had, missing}}
-#define DELETED_EARLIER(name, had) MOVED_EARLIER(name, had, had)
+#define KEPT(name)    .file = {.path = (name), .fate = ST_FATE_KEPT}
+#define NEW(name)     .file = {.path = (name), .fate = ST_FATE_NEW, .is_fresh = true}
+#define ON_HOLD(name) .file = {.path = (name), .fate = ST_FATE_ON_HOLD, .is_fresh = true}
+#define GONE(name, fresh, count, ...)                                                              \
+    .file = {.path = (name),                                                                       \
+             .fate = ST_FATE_DELETED,                                                              \
+             .is_fresh = (fresh),                                                                  \
+             .lines = {.had = (count), .removed = (count), __VA_ARGS__}}
+#define MOVED(name, had, lost)         GONE(name, true, had, .missing = (lost))
+#define DELETED(name, had)             MOVED(name, had, had)
+#define RENAMED(name, had)             GONE(name, true, had, .in_new_files = (had))
+#define MOVED_EARLIER(name, had, lost) GONE(name, false, had, .missing = (lost))
+#define DELETED_EARLIER(name, had)     MOVED_EARLIER(name, had, had)
 /* All lines have one size. The removed ones are from that many saves. */
 #define GROWN(name, saves, had, removed, missing, added)                                           \
-    .file = {name, ST_FATE_CUT,                                                                    \
-             true, {had, removed, missing, added, 0, saves},                                       \
-             had,  .size_after = (had) - (removed) + (added)}
+    .file = {.path = (name),                                                                       \
+             .fate = ST_FATE_CUT,                                                                  \
+             .is_fresh = true,                                                                     \
+             .lines = {had, removed, missing, added, 0, saves},                                    \
+             .size_before = (had),                                                                 \
+             .size_after = (had) - (removed) + (added)}
 #define SAVED(name, had, removed, missing, added) GROWN(name, 1, had, removed, missing, added)
 
 #define LONG      "most of a long file"
@@ -51,7 +56,7 @@ static const struct row {
     {"a status page is rewritten", {{1, SAVED("M", 40, 40, 40, 20)}}},
     {"a long memory gets a long template", {{1, SAVED("M", 61, 61, 61, 30), LONG}}},
     {"the template has longer lines",
-     {{1, .file = {"M", ST_FATE_CUT, true, {61, 61, 61, 16}, 600, .size_after = 900}, LONG}}},
+     {{1, .file = {"M", ST_FATE_CUT, true, {61, 61, 61, 16, 0, 0}, 600, .size_after = 900}, LONG}}},
     {"a memory of many saves is replaced", {{1, GROWN("M", 5, 40, 36, 36, 50), LONG}}},
     {"a memory of many saves is revised", {{1, GROWN("M", 5, 40, 35, 35, 50)}}},
     {"a page of few saves is rewritten", {{1, GROWN("M", 4, 40, 40, 40, 50)}}},
