@@ -128,7 +128,7 @@ Definition text doc := sort (position (runs doc)) (nodup line_eq (map (shown_as 
 
 (* A member of a file's attribute "presence", which is a set of Model.v. A deletion removes no line: it lists the
    lines that the file had. The C code stores a hash of that list. *)
-Inductive mark := Deleted (ids : list line_id) | Returned | View.
+Inductive mark := Deleted (ids : list line_id) | Returned | Restored | View.
 
 (* All that is ever written. A record has operations on facts, and edits of any number of files. *)
 Record history := { records : dot -> record; edits : dot -> file -> list edit; meaning : nat -> mark }.

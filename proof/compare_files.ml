@@ -49,6 +49,7 @@ let member base =
     match word () with
     | "deleted" -> (word (), Deleted (List.sort compare (List.map id_of (text base))))
     | "returned" -> ("returned", Returned)
+    | "restored" -> ("restored", Restored)
     | "view" -> ("view", View)
     | name -> failwith ("unknown member: " ^ name)
   in
