@@ -11,6 +11,7 @@ import sys
 
 SOURCES = pathlib.Path(__file__).resolve().parents[3] / "src"
 FUNCTION = re.compile(r"^[a-z][^\n;={]*?\b(\w+)\([^;{]*?\)\n\{\n(.*?)^\}", re.M | re.S)
+STATIC_ARRAY = re.compile(r"(\w+)\[\] = \{\n(.*?)^\};", re.M | re.S)
 TABLE = re.compile(r"_commands\[\] = \{\n(.*?)^\};", re.M | re.S)
 COMMAND = re.compile(r'^    \{"([a-z -]+)", ".*?\b(cmd_\w+), [A-Z0_| ]+\}', re.M | re.S)
 ACTION = re.compile(r'^        \.name = "([a-z -]+)",\n(.*?)^    \},', re.M | re.S)
@@ -70,6 +71,10 @@ def dropped_parameters():
 def dropped_options():
     table = source_of("frontends/cli")
     bodies = bodies_of(table)
+    # A function may look at its options through an array of them.
+    for name, rows in STATIC_ARRAY.findall(table):
+        if re.match(r"\s*\{&opt_", rows):
+            bodies[name] = bodies.get(name, "") + rows
     repeated = set(re.findall(r"(opt_\w+) = \{[^}]*CLI_OPTION_REPEATS\}", table))
     commands = [command for rows in TABLE.findall(table) for command in COMMAND.finditer(rows)]
     if len(commands) < 50:
