@@ -2,6 +2,7 @@
 #include "actions/tasks/job_limits.h"
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/next_claim.h"
+#include "api/internal/front_landing.h"
 
 /* The library tells when it cuts a text. It can only do so if it gets one byte too many. */
 #define END_TEXT_SIZE_MAX (STRATA_VALUE_SIZE_MAX + 1)
@@ -143,6 +144,10 @@ static int finish_failed(struct action_call *call, const strata_task_end *end)
         return finish(call, end);
 
     const char *reason = action_format(call, "%s", t.reason);
+    code = st_task_check_revision(call->s, end->commit);
+    if (code != STRATA_OK)
+        return code;
+
     strata_task_change change = strata_task_no_change();
     change.reopen = true;
     change.not_before_ms = out_now_ms() + REOPENED_MS;

@@ -11,4 +11,7 @@
  * The value is a link to its task. */
 #define ST_OWN_REVERT "revert "
 
+/* Refuses a `commit` of strata_task_end that Git does not know, and records nothing. */
+int st_task_check_revision(strata *s, const char *revision);
+
 #endif

@@ -4,6 +4,7 @@
  * The attribute `commit` is "ID BRANCH"; the branch may be missing.
  */
 #include "api/commits/git_tree.h"
+#include "api/internal/front_landing.h"
 #include "api/tasks/tasks.h"
 #include "base/git/git_changes.h"
 
@@ -68,6 +69,26 @@ static int record_head(strata *s, const char *entity, const struct st_git_tree *
     return code == STRATA_EXISTS ? STRATA_OK : code;
 }
 
+static int resolve_revision(strata *s, struct st_git_tree *t, bool in_git, const char *revision)
+{
+    bool names_commit = revision != NULL && revision[0] != '\0';
+    if (!names_commit || (in_git && st_git_tree_resolve(t, revision)))
+        return STRATA_OK;
+    if (in_git && st_git_answered(&t->git) != ST_OK)
+        return st_lib_fault(s, &t->fault);
+
+    st_lib_fail(s, ST_INVALID, "'%.100s' is not a commit of this repository", revision);
+    st_lib_hint(s, "nothing was recorded; `git log --oneline` lists the commits");
+    return STRATA_INVALID;
+}
+
+int st_task_check_revision(strata *s, const char *revision)
+{
+    struct st_git_tree t;
+    bool in_git = st_git_tree_open(s->dir, &t);
+    return resolve_revision(s, &t, in_git, revision);
+}
+
 int st_task_record_done(strata *s, const struct st_task_now *now, const char *revision)
 {
     struct st_git_tree t;
@@ -76,13 +97,10 @@ int st_task_record_done(strata *s, const struct st_task_now *now, const char *re
         st_git_tree_read_head(&t);
     if (revision == NULL && t.head[0] == '\0')
         return STRATA_OK;
-    if (revision != NULL && revision[0] != '\0' && !(in_git && st_git_tree_resolve(&t, revision))) {
-        if (in_git && st_git_answered(&t.git) != ST_OK)
-            return st_lib_fault(s, &t.fault);
-        st_lib_fail(s, ST_INVALID, "'%.100s' is not a commit of this repository", revision);
-        st_lib_hint(s, "nothing was recorded; `git log --oneline` lists the commits");
-        return STRATA_INVALID;
-    }
+
+    int code = resolve_revision(s, &t, in_git, revision);
+    if (code != STRATA_OK)
+        return code;
     return record_head(s, now->entity, &t, now->rules.review == STRATA_YES);
 }
 

@@ -221,6 +221,11 @@ cause_is() { # cause_is TASK CAUSE
     person 3 done 1
     has "$output" "strata done 1 --reopen"
 
+    local before
+    before=$(strata history '#1')
+    person 2 done 1 --reopen --commit nowhere
+    [ "$(strata history '#1')" = "$before" ]
+
     echo uncommitted >>one
     person 3 done 1 --reopen
     states_are failed
