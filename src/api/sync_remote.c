@@ -86,7 +86,7 @@ static enum st_code ledger_open(struct round *r)
  * its seal. A copy that only reads has nothing to add. */
 static bool publishes_head(strata *s, const struct st_sync *y, const struct st_ledger_head *head)
 {
-    if (st_ledger_remote(s->ledger) != NULL) /* it has its own ref */
+    if (st_ledger_traits(s->ledger).carries_records)
         return false;
     return st_catalog_has_ledger(&y->base) || head->sealed || st_ledger_here(s->ledger);
 }

@@ -179,7 +179,7 @@ int quarantine_cases_find(struct case_search *all)
 {
     bool is_in_cluster =
         st_exists(st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/machine").text);
-    if (!is_in_cluster && st_remote_ledger_name(all->s) == NULL)
+    if (!is_in_cluster && !st_lib_carries_records(all->s))
         return STRATA_OK;
     return strata_quarantine_each(all->s, add_if_ledger, all);
 }

@@ -177,7 +177,7 @@ static bool has_newer_file(struct action_call *call, struct st_git *git, const c
 void rules_file_compare_target(struct action_call *call, struct rules_file *file, bool fetches)
 {
     strata_landing_rule rule;
-    if (st_remote_ledger_name(call->s) == NULL ||
+    if (!st_lib_carries_records(call->s) ||
         strata_landing_rule_get(call->s, NULL, &rule) != STRATA_OK)
         return;
 

@@ -14,7 +14,7 @@
 static bool renewal_is_asked(strata *s, const struct st_lease *lease)
 {
     struct st_deadline end = st_ledger_term(s->ledger, &lease->term).deadline;
-    return st_ledger_remote(s->ledger) != NULL && st_ledger_lease_holds(s->ledger, lease) &&
+    return st_ledger_traits(s->ledger).is_slow && st_ledger_lease_holds(s->ledger, lease) &&
            st_background_renewal_asked_ms(s, lease->token) * ST_NS_PER_MS + end.term_ns > end.ns;
 }
 
@@ -29,7 +29,7 @@ static bool is_kept_by_holder(strata *s, const struct st_lease *lease)
 
 static bool is_active(strata *s, const struct st_lease *lease)
 {
-    return st_ledger_remote(s->ledger) != NULL &&
+    return st_ledger_traits(s->ledger).is_slow &&
            strata_agent_presence(s, lease->holder.p).state == STRATA_PRESENCE_ACTIVE;
 }
 
@@ -43,7 +43,7 @@ static void tend_lease(strata *s, const struct st_lease *lease, struct st_tendin
                            .token = lease->token,
                            .deadline = term.deadline};
     bool is_half_over = term.left_ms * ST_NS_PER_MS < term.deadline.term_ns / 2;
-    bool may_renew = is_half_over || st_ledger_remote(s->ledger) != NULL;
+    bool may_renew = is_half_over || st_ledger_traits(s->ledger).is_slow;
     bool is_kept = may_renew && is_kept_by_holder(s, lease);
     bool ends_with_client = lease->kind == ST_LEASE_CLAIM || lease->kind == ST_LEASE_PATH;
     progress->has_agents |= is_kept || (ends_with_client && is_active(s, lease));
@@ -175,7 +175,7 @@ void st_tend_holdings(strata *s, struct st_tending *progress)
 {
     progress->has_commands = progress->has_agents = false;
     tend_leases(s, ST_LEASE_LOCK, progress);
-    if (st_ledger_remote(s->ledger) == NULL) {
+    if (!st_ledger_traits(s->ledger).is_slow) {
         tend_claims(s, progress);
     } else { /* the background process exits if it finds nothing, so it has to see all */
         tend_leases(s, ST_LEASE_CLAIM, progress);

@@ -328,7 +328,7 @@ static int choose_surely(strata *s, struct choice *x, struct st_request *e)
     *x = before;
     e->count = count;
     /* A request to a remote is slow, and the caller has refreshed the ledger before it chose the names. */
-    code = st_ledger_remote(s->ledger) != NULL ? st_remote_ledger_refresh(s) : st_lib_confirm(s);
+    code = st_ledger_traits(s->ledger).is_slow ? st_remote_ledger_refresh(s) : st_lib_confirm(s);
     return code == STRATA_OK ? choose(s, x, e) : code;
 }
 

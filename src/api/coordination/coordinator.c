@@ -181,8 +181,7 @@ int strata_restored(strata *s, const char *by, const char *reason)
     code = st_lib_ledger_open(s);
     if (code == STRATA_OK)
         code = st_lib_ledger_code(s, st_ledger_restored(s->ledger, by, reason));
-    bool has_member = strata_ledger_is_shared(s) && st_remote_ledger_name(s) == NULL;
-    return code == STRATA_OK && has_member ? distrust_member(s) : code;
+    return code == STRATA_OK && st_lib_has_service(s) ? distrust_member(s) : code;
 }
 
 int strata_coordinator_clear(strata *s, const char *person, const char *evidence)

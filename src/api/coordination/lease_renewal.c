@@ -122,7 +122,7 @@ bool st_leases_kept_by_call(strata *s, const struct st_lease *lease)
 bool st_leases_kept_by_sign(strata *s, const struct st_lease *lease)
 {
     struct renewal_note note;
-    if (!lease->held || st_ledger_remote(s->ledger) == NULL)
+    if (!lease->held || !st_ledger_traits(s->ledger).is_slow)
         return false;
 
     note_read(s, lease->holder.p, &note);
@@ -153,7 +153,7 @@ static void add_renewal(strata *s, struct st_request *r, const struct st_lease *
  * renews these leases: see st_leases_kept_by_sign(). */
 static int submit_renewals(strata *s, struct st_request *r)
 {
-    if (st_ledger_remote(s->ledger) == NULL)
+    if (!st_ledger_traits(s->ledger).is_slow)
         return st_request_submit(s, r);
     st_background_wake(s);
     return STRATA_OK;
@@ -166,7 +166,7 @@ static void extend(strata *s, bool short_terms)
     struct st_lease registration;
     uint64_t term_ns_min = UINT64_MAX, registration_ns = UINT64_MAX;
     if (st_lib_leases(s, ST_LEASE_CLAIM, s->agent, &claims) != STRATA_OK ||
-        (st_ledger_remote(s->ledger) == NULL && st_ledger_reach(s->ledger) != ST_OK) ||
+        (!st_ledger_traits(s->ledger).is_slow && st_ledger_reach(s->ledger) != ST_OK) ||
         st_lib_lease_read(s, ST_LEASE_AGENT, s->agent, &registration) != STRATA_OK)
         return;
     if (registration.held && (s->incarnation == 0 || s->incarnation == registration.token))

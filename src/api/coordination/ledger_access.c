@@ -83,7 +83,7 @@ int st_lib_ledger_end(strata *s, enum st_code got)
 
 static int check_may_wait(strata *s)
 {
-    if (s->stays_local && st_ledger_remote(s->ledger) != NULL)
+    if (s->stays_local && st_ledger_traits(s->ledger).is_slow)
         return st_lib_fail(s, ST_UNAVAILABLE,
                            "this change needs the ledger on the Git remote, which an edit of a "
                            "file does not wait for; use a strata command instead");
@@ -100,7 +100,7 @@ int st_lib_submit(strata *s, struct st_command *commands, size_t count,
 
     enum st_code code =
         st_ledger_submit(s->ledger, st_str_of(s->agent), s->incarnation, commands, count, results);
-    if (st_ledger_remote(s->ledger) != NULL)
+    if (st_ledger_traits(s->ledger).is_slow)
         st_background_wake(s);
     return st_lib_ledger_code(s, code);
 }
@@ -130,7 +130,7 @@ int strata_ledger_catch_up(strata *s, bool surely)
     int code = st_lib_ledger_open(s);
     if (code != STRATA_OK)
         return code;
-    if (!surely && st_ledger_remote(s->ledger) != NULL) {
+    if (!surely && st_ledger_traits(s->ledger).is_slow) {
         code = st_remote_ledger_refresh(s);
         return code == STRATA_OK ? st_lib_decides(s) : code;
     }

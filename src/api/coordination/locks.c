@@ -77,7 +77,7 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
     uint64_t start = env->boot_ns(env->ctx);
 
     /* Asking a Git remote for a lock that is held would cost a push. */
-    if (code == STRATA_OK && st_ledger_remote(s->ledger) != NULL) {
+    if (code == STRATA_OK && st_ledger_traits(s->ledger).is_slow) {
         code = st_lib_confirm(s);
         if (code == STRATA_OK)
             code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);

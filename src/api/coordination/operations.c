@@ -70,13 +70,13 @@ static struct st_command propose_of(const struct begin *b)
     };
 }
 
-/* Whether an accepted start repeats a keyed call too late. On a Git remote, no other machine vouches for
- * the time, and the push may have taken long. So this machine looks at its own clock again. */
+/* Whether an accepted start repeats a keyed call too late. If no other machine vouches for
+ * the time, the request may have taken long unnoticed. So this machine looks at its own clock again. */
 static bool start_is_late(strata *s, struct st_str key, const struct st_ledger_result *start)
 {
     if (start->count == ST_START_LATE)
         return true;
-    if (start->verdict != ST_VERDICT_DONE || st_ledger_remote(s->ledger) == NULL)
+    if (start->verdict != ST_VERDICT_DONE || !st_ledger_traits(s->ledger).trusts_own_clock)
         return false;
     if (st_ledger_peek(s->ledger) != ST_OK)
         return true;

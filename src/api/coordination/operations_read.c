@@ -124,7 +124,7 @@ int st_operation_unknown(strata *s, const char *key)
             "%s was known before (%s); its result was pruned (deleted because it was old)", key,
             st_operation_state_name(state));
     if (code == STRATA_NOT_FOUND)
-        code = st_ledger_remote(s->ledger) != NULL ? STRATA_OK : st_lib_reaches(s);
+        code = st_ledger_traits(s->ledger).is_slow ? STRATA_OK : st_lib_reaches(s);
     return code == STRATA_OK
                ? st_lib_fail(
                      s, ST_NOT_FOUND,

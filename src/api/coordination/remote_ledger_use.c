@@ -8,16 +8,42 @@
 /* A lease is renewed this many times in its duration, so that some attempts may fail. */
 #define RENEWALS_IN_TERM 6
 
-const char *st_remote_ledger_name(strata *s)
+/* A ledger on a remote changes what many commands do, so it is opened for the question. */
+static bool is_open(strata *s)
 {
     if (s == NULL)
-        return NULL;
+        return false;
     if (s->ledger == NULL && st_git_ledger_is_used(s->log.dir)) {
         strata_error kept = s->error;
         (void)st_lib_ledger_open(s);
         s->error = kept;
     }
-    return s->ledger != NULL ? st_ledger_remote(s->ledger) : NULL;
+    return s->ledger != NULL;
+}
+
+const char *st_remote_ledger_name(strata *s)
+{
+    return is_open(s) ? st_ledger_remote(s->ledger) : NULL;
+}
+
+static struct st_engine_traits traits_of(strata *s)
+{
+    return is_open(s) ? st_ledger_traits(s->ledger) : (struct st_engine_traits){0};
+}
+
+bool st_lib_is_slow(strata *s)
+{
+    return traits_of(s).is_slow;
+}
+
+bool st_lib_carries_records(strata *s)
+{
+    return traits_of(s).carries_records;
+}
+
+bool st_lib_has_service(strata *s)
+{
+    return traits_of(s).has_service;
 }
 
 int st_lib_refresh(strata *s, uint64_t age_ms)
@@ -48,7 +74,7 @@ int st_remote_ledger_send(strata *s)
 
 bool st_lib_leave_upkeep(strata *s)
 {
-    if (st_remote_ledger_name(s) == NULL)
+    if (!st_lib_is_slow(s))
         return false;
     s->has_left_upkeep = true;
     st_background_wake(s);
@@ -82,12 +108,14 @@ uint64_t st_remote_ledger_fetched_ms(strata *s)
 
 uint64_t st_lease_default_ms(strata *s, uint64_t usual_ms)
 {
-    return st_remote_ledger_name(s) != NULL ? MAX(usual_ms, ST_GIT_PRESENCE_MS) : usual_ms;
+    uint64_t presence_ms = traits_of(s).presence_ms;
+    return MAX(usual_ms, presence_ms);
 }
 
 uint64_t st_lease_renewal_ms(strata *s, uint64_t term_ms, uint64_t renewed_ms)
 {
-    if (term_ms >= ST_GIT_PRESENCE_MS && st_remote_ledger_name(s) != NULL)
-        return (renewed_ms / ST_GIT_ROUND_MS + 1) * ST_GIT_ROUND_MS;
+    struct st_engine_traits traits = traits_of(s);
+    if (traits.round_ms != 0 && term_ms >= traits.presence_ms)
+        return (renewed_ms / traits.round_ms + 1) * traits.round_ms;
     return renewed_ms + term_ms / RENEWALS_IN_TERM;
 }

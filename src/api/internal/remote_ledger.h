@@ -5,7 +5,13 @@
 
 #include "strata.h"
 
-/* Lends the name of the remote that has the ledger, or NULL. Keeps the handle's error. */
+/* The traits of engine.h. These keep the handle's error. */
+bool st_lib_is_slow(strata *s);
+bool st_lib_carries_records(strata *s);
+bool st_lib_has_service(strata *s);
+
+/* Lends the name of the remote that has the ledger, or NULL. It is for messages and for calls of Git;
+ * to choose a behaviour, use a trait. Keeps the handle's error. */
 const char *st_remote_ledger_name(strata *s);
 /* Fetches new entries and records. A handle that calls it in a loop asks only every few seconds. */
 int st_remote_ledger_refresh(strata *s);

@@ -89,7 +89,7 @@ static int note_event(void *arg, const strata_event *e)
 int st_work_elsewhere_read(strata *s, const char *id, struct st_work_elsewhere *out)
 {
     *out = (struct st_work_elsewhere){.commit = ""};
-    if (st_remote_ledger_name(s) == NULL && !strata_ledger_is_shared(s))
+    if (!st_lib_carries_records(s) && !st_lib_has_service(s))
         return STRATA_OK;
 
     char entity[ST_NUMBERED_SIZE + 1];

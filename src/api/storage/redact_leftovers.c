@@ -36,7 +36,7 @@ static void tell_local(const struct st_sweep *w, const strata_redaction *how)
     if (w->set.old_texts > 0)
         tell(how, "state", state,
              "a tracked file had it under version 0.1.0; Strata cannot change those records");
-    if (strata_ledger_is_shared(w->s) && st_remote_ledger_name(w->s) == NULL)
+    if (st_lib_has_service(w->s))
         tell(how, "cluster", "etcd",
              "if the ledger had it, the members' write-ahead logs keep it; `strata cluster end` "
              "and a new cluster remove these");

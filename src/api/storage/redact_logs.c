@@ -144,7 +144,7 @@ int st_sweep_logs(struct st_sweep *w)
 int st_lib_republish_due(strata *s)
 {
     struct st_pathname due = st_path_in(s->log.dir, CLUSTER_DUE_FILE);
-    bool follows_sync = s->is_syncing && st_remote_ledger_name(s) != NULL;
+    bool follows_sync = s->is_syncing && st_lib_carries_records(s);
     if (!st_exists(due.text) || follows_sync)
         return STRATA_OK;
     int code = st_lib_ledger_open(s);

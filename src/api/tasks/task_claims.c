@@ -26,7 +26,7 @@ static int find_entity(strata *s, const char *id, char entity[ST_NUMBERED_SIZE +
 static int await_records(strata *s, const char *id, char entity[ST_NUMBERED_SIZE + 1])
 {
     int code = find_entity(s, id, entity);
-    int patience_ms = st_ledger_remote(s->ledger) == NULL ? ST_RECORDS_DUE_MS : 0;
+    int patience_ms = st_ledger_traits(s->ledger).is_slow ? 0 : ST_RECORDS_DUE_MS;
     for (int ms = 0; code == STRATA_NOT_FOUND && ms < patience_ms; ms += ST_RECORDS_LOOK_MS) {
         s->log.env->sleep_ns(s->log.env->ctx, ST_RECORDS_LOOK_MS * ST_NS_PER_MS);
         code = find_entity(s, id, entity);

@@ -93,10 +93,10 @@ static bool is_awaited(strata *s, const struct st_claim_kept *kept, uint64_t pat
     if (kept->machine == 0 || st_ledger_is_own(s->ledger, kept->machine))
         return false;
 
-    /* On a Git remote, the record of a checkpoint travels with the next renewal. */
+    /* The record of a checkpoint travels with the next round of renewals. */
     bool is_unhurried = is_checkpoint(kept) && patience_ms == ST_RECORDS_OVERDUE_MS;
-    if (is_unhurried && st_ledger_remote(s->ledger) != NULL)
-        patience_ms += ST_GIT_ROUND_MS;
+    if (is_unhurried)
+        patience_ms += st_ledger_traits(s->ledger).round_ms;
 
     struct st_deadline now = st_ledger_deadline(s->ledger, 0);
     uint64_t since_ns = kept->learnt.clock == now.clock ? kept->learnt.ns : 0;
@@ -271,7 +271,7 @@ static int mirror_list(strata *s, struct claim_changes *c)
     code = mirror_locked(s, c);
     st_log_unlock(&s->log);
     st_lib_log_notices(s);
-    if (st_ledger_remote(s->ledger) != NULL) {
+    if (st_ledger_traits(s->ledger).is_slow) {
         if (has_due_outcome(c))
             st_background_note(s, ST_NOTE_URGENT);
         st_background_wake(s);
@@ -335,7 +335,7 @@ int st_task_mirror_all(strata *s)
 static bool is_in_progress(strata *s, const struct claim_change *c)
 {
     struct st_claim claim;
-    if (st_ledger_remote(s->ledger) == NULL || !is_checkpoint(&c->kept))
+    if (!st_ledger_traits(s->ledger).is_slow || !is_checkpoint(&c->kept))
         return false;
     return st_claims_look(s, c->entity, &claim) == STRATA_OK && claim.held &&
            claim.token == c->kept.checkpoint_token;
@@ -355,7 +355,7 @@ int st_task_mirror_one(strata *s, const char *entity, bool needed)
     if (visit_unmirrored(&c, st_str_of(entity), &kept) != ST_OK || c.count == 0)
         return st_lib_no_memory(s);
     /* A command that has not asked the remote for anything else does not wait for it here. */
-    if (needed && st_ledger_remote(s->ledger) != NULL) {
+    if (needed && st_ledger_traits(s->ledger).is_slow) {
         c.patience_ms = ST_RECORDS_PUSHED_MS;
         needed = st_git_ledger_was_asked(s->ledger) && !s->stays_local;
     }
@@ -398,7 +398,7 @@ enum st_sender st_task_sender(strata *s, const char *id)
     snprintf(entity, sizeof entity, "#%s", id);
 
     struct st_claim_kept kept;
-    if (st_remote_ledger_name(s) == NULL || st_claims_kept(s, entity, &kept) != STRATA_OK ||
+    if (!st_lib_carries_records(s) || st_claims_kept(s, entity, &kept) != STRATA_OK ||
         st_ledger_is_own(s->ledger, kept.machine))
         return ST_SENDER_HERE;
     return st_ledger_is_gone(s->ledger, kept.machine) ? ST_SENDER_GONE : ST_SENDER_PRESENT;

@@ -410,7 +410,7 @@ static int take_blocking_review(struct taking *t)
 /* A Git remote may have tasks that this replica lacks. So "nothing is ready" needs its answer too. */
 static int begin_tries(struct taking *t)
 {
-    if (st_remote_ledger_name(t->s) == NULL)
+    if (!st_lib_carries_records(t->s))
         return TRY_AGAIN;
 
     bool polls = t->has_waited || t->run != 0;

@@ -39,15 +39,14 @@ int st_task_follow_reopening(strata *s, const char *entity, bool *opened)
 void st_task_offer_reopening(strata *s, const char *entity)
 {
     bool opened;
-    if (st_remote_ledger_name(s) == NULL)
+    if (!st_lib_is_slow(s))
         (void)st_task_follow_reopening(s, entity, &opened);
 }
 
 int st_task_complete_reopening(strata *s, const char *entity)
 {
     bool opened;
-    return st_remote_ledger_name(s) != NULL ? st_task_follow_reopening(s, entity, &opened)
-                                            : STRATA_OK;
+    return st_lib_is_slow(s) ? st_task_follow_reopening(s, entity, &opened) : STRATA_OK;
 }
 
 /* A cancellation leaves the claim as it is, and takes the open parts of a group along. Those parts

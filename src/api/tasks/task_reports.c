@@ -150,7 +150,7 @@ static int report_unclaimed(strata *s, const struct st_claim_end *end)
         code = st_claims_look(s, end->name, &claim);
     if (code != STRATA_OK)
         return code;
-    return claim.token == 0 || st_ledger_remote(s->ledger) != NULL
+    return claim.token == 0 || st_ledger_traits(s->ledger).is_slow
                ? st_claims_finish(s, end)
                : st_lib_fail(s, ST_CONFLICT,
                              "%s was claimed meanwhile, so the outcome reported without a claim "

@@ -138,7 +138,7 @@ static void tell_lost_machine_id(struct examination *x)
 {
     const char *state_dir = strata_state_dir(x->c->s);
     bool is_in_cluster = st_exists(cluster_file(state_dir, ST_CLUSTER_LEDGER_FILE).text);
-    if (!is_in_cluster || machine_is_named(state_dir) || st_remote_ledger_name(x->c->s) != NULL)
+    if (!is_in_cluster || machine_is_named(state_dir) || st_lib_carries_records(x->c->s))
         return;
 
     visit_missing(

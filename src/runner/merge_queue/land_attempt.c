@@ -613,8 +613,7 @@ static struct land_step_event obey(struct land_job *job, struct land_order order
 {
     switch (order.step) {
     case LAND_TAKE_TURN:
-        return st_remote_ledger_name(job->lander->host->s) != NULL ? take_turn_at_remote(job)
-                                                                   : take_turn(job);
+        return st_lib_is_slow(job->lander->host->s) ? take_turn_at_remote(job) : take_turn(job);
     case LAND_READ_TARGET:
         return read_target(job);
     case LAND_FIND_WORK:

@@ -135,7 +135,7 @@ static bool is_too_early_to_end(struct leader_process *p)
 {
     strata *s = p->h->s;
     bool would_end = p->report.outcome.news == JOB_NOTHING && p->leader->is_last_ask;
-    if (!would_end || !p->settings->is_run || st_remote_ledger_name(s) == NULL ||
+    if (!would_end || !p->settings->is_run || !st_lib_carries_records(s) ||
         strata_ledger_catch_up(s, true) != STRATA_OK)
         return false;
 

@@ -168,7 +168,7 @@ static void renew(struct worker *w)
         return;
 
     /* A checkpoint renews the claim too, and a second entry would cost a push. */
-    if (a->term.until_ms > until_ms && st_remote_ledger_name(w->h->s) != NULL)
+    if (a->term.until_ms > until_ms && st_lib_is_slow(w->h->s))
         return;
 
     uint64_t asked_ms = st_clock_ms(ST_CLOCK_BOOT);
@@ -219,7 +219,7 @@ void work_tick(void *worker)
     } else if (renewal_is_due(w, now_ms)) {
         a->renewed_ms = now_ms;
         renew(w);
-    } else if (a->let_go_ms == 0 && st_remote_ledger_name(w->h->s) == NULL) {
+    } else if (a->let_go_ms == 0 && !st_lib_is_slow(w->h->s)) {
         work_store_small_checkpoint(w);
     }
 }

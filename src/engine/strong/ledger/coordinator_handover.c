@@ -203,7 +203,7 @@ enum st_code st_ledger_follow(struct st_ledger *s, struct st_ledger *other, uint
 {
     enum st_lineage lineage;
     *count = 0;
-    if (in_cluster(s) && st_ledger_remote(s) == NULL)
+    if (st_ledger_traits(s).has_service)
         return follow_cluster(s, other);
     if (in_cluster(s)) {
         enum st_code left = leave_remote_for(s, other);

@@ -119,8 +119,28 @@ struct st_cluster_engine {
     uint64_t (*heard_ns)(struct st_order *o);
 };
 
+/* What callers may assume of an engine. They branch on these, never on which engine it is. All are zero
+ * for an engine on one machine. */
+struct st_engine_traits {
+    /* A request takes seconds, and an entry costs a push. So callers read before they ask, never wait
+     * for what they do not need, and leave renewals to the background process. */
+    bool is_slow;
+    /* A service on each machine is a member of the cluster, and brings entries and records at once. */
+    bool has_service;
+    /* The records travel with the entries. So a fetch can bring tasks, and a sync leaves the ledger out. */
+    bool carries_records;
+    /* No other machine checks the time in an entry. */
+    bool trusts_own_clock;
+    /* A machine counts as present for this long after its last entry, so no default lease is shorter.
+     * 0: presence does not depend on entries. */
+    uint64_t presence_ms;
+    /* Leases of at least presence_ms are renewed together, at each multiple of this. 0: each alone. */
+    uint64_t round_ms;
+};
+
 struct st_order_engine {
-    const char *name;                        /* "file" */
+    const char *name; /* "file" */
+    struct st_engine_traits traits;
     const struct st_cluster_engine *cluster; /* NULL: one machine decides alone */
     enum st_code (*decides)(struct st_order *o);
     enum st_code (*append)(struct st_order *o, const struct st_entry *e, struct st_mark *mark);

@@ -193,6 +193,7 @@ enum st_code st_etcd_open(struct st_file *f)
     st_etcd_client_open(&e->client, f->log.alloc, f->state_dir);
     e->engine = st_file_engine;
     e->engine.name = "etcd";
+    e->engine.traits = (struct st_engine_traits){.has_service = true};
     e->engine.cluster = &cluster;
     e->engine.decides = etcd_decides;
     e->engine.append = etcd_append;

@@ -30,7 +30,7 @@ enum st_code st_etcd_serve(struct st_ledger *s, struct st_etcd **out)
     enum st_code code = st_engine_follow(st_file_of(s->order));
     if (code != ST_OK)
         return code;
-    if (s->order->engine->cluster == NULL || st_ledger_remote(s) != NULL) {
+    if (!st_ledger_traits(s).has_service) {
         st_fail(s->fault, ST_NOT_FOUND, "this replica is not in a cluster");
         return st_hint(s->fault, "see `strata help cluster start` and `strata help cluster join`");
     }

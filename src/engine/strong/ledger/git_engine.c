@@ -261,6 +261,13 @@ static struct st_git_engine *engine_new(struct st_file *f)
     g->synced_ends = st_buf_new();
     g->engine = st_file_engine;
     g->engine.name = "remote";
+    g->engine.traits = (struct st_engine_traits){
+        .is_slow = true,
+        .carries_records = true,
+        .trusts_own_clock = true,
+        .presence_ms = ST_GIT_PRESENCE_MS,
+        .round_ms = ST_GIT_ROUND_MS,
+    };
     g->engine.cluster = &cluster;
     g->engine.decides = git_decides;
     g->engine.append = git_append;

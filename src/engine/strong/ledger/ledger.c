@@ -346,12 +346,13 @@ static enum st_code collect_due(struct st_ledger *s, const struct st_command *la
     return code;
 }
 
-/* On a Git remote, workers store their checkpoints when they renew, and all share one push. */
+/* With rounds, workers store their checkpoints when they renew, and all share one entry. */
 static uint64_t renewal_ms(const struct st_ledger *s, const struct st_command *c)
 {
     uint64_t term_ms = c->deadline.term_ns / ST_NS_PER_MS;
-    if (c->kind == ST_CMD_CLAIM_CHECKPOINT && st_ledger_remote(s) != NULL)
-        return term_ms != 0 ? term_ms : ST_GIT_PRESENCE_MS;
+    struct st_engine_traits traits = st_ledger_traits(s);
+    if (c->kind == ST_CMD_CLAIM_CHECKPOINT && traits.round_ms != 0)
+        return term_ms != 0 ? term_ms : traits.presence_ms;
     return c->kind == ST_CMD_LEASE_RENEW ? term_ms : 0;
 }
 

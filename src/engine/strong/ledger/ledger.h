@@ -210,6 +210,8 @@ bool st_ledger_expire(struct st_ledger *s, const struct st_lease *lease, struct 
 
 /* Whether several machines share the ledger. */
 bool st_ledger_is_shared(const struct st_ledger *s);
+/* Also within a read. */
+struct st_engine_traits st_ledger_traits(const struct st_ledger *s);
 /* Whether the machine in a row is this one. Outside a cluster, every machine is. */
 bool st_ledger_is_own(struct st_ledger *s, uint64_t machine);
 /* Whether the holder of a lease may be on this machine. */

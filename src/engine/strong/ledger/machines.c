@@ -26,6 +26,11 @@ bool st_ledger_is_shared(const struct st_ledger *s)
     return cluster_of(s) != NULL;
 }
 
+struct st_engine_traits st_ledger_traits(const struct st_ledger *s)
+{
+    return s->order->engine->traits;
+}
+
 static uint64_t this_machine(struct st_ledger *s)
 {
     return st_ledger_is_shared(s) ? cluster_of(s)->machine(s->order) : 0;

@@ -141,7 +141,7 @@ void hook_session_end(struct hook *h)
     strata_session_end(c->s, &c->session);
 
     /* The background process frees the claims and reservations of a session that has ended. */
-    if (st_remote_ledger_name(c->s) != NULL)
+    if (st_lib_is_slow(c->s))
         st_remote_ledger_keep_current(c->s);
     else if (c->named_by == CLI_NAMED_BY_SESSION)
         (void)strata_agent_free(c->s, c->agent, "its session ended", &(strata_freed){0});

@@ -122,7 +122,7 @@ static int cmd_restored(struct cli *c)
         return cli_pack(c, "{s:b}", "here", (int)here);
     if (c->quiet)
         return 0;
-    if (st_remote_ledger_name(c->s) != NULL)
+    if (st_lib_carries_records(c->s))
         return cli_done(c, NULL,
                         "this replica counts as restored; `strata sync` brings back the ledger and "
                         "the records");

@@ -42,7 +42,7 @@ static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, i
         .tick_arg = &h,
         .tick_ms = ttl_ms / 4,
     };
-    if (st_remote_ledger_name(c->s) != NULL && child.tick_ms > REMOTE_TICK_MS) {
+    if (st_lib_is_slow(c->s) && child.tick_ms > REMOTE_TICK_MS) {
         child.tick_ms = REMOTE_TICK_MS;
         h.renewed_ms = st_clock_ms(ST_CLOCK_BOOT);
     }

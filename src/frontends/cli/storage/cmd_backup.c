@@ -177,7 +177,7 @@ static void report_lost_guards(struct cli *c, const strata_restore_result *r)
 
 static const char *ledger_words(strata *s, const strata_restore_result *r, bool forced)
 {
-    if (st_remote_ledger_name(s) != NULL)
+    if (st_lib_carries_records(s))
         return "the ledger is on the Git remote, so no once-only operation runs again";
     if (forced)
         return "this replica is now the coordinator; an idempotency key that it does not know is "
