@@ -38,7 +38,7 @@ Theorem deletion_takes_only_seen_lines s f : reachable h s -> deleted h s f = tr
 Proof.
   intros S (w & [I K%same_eq]%filter_In & D)%existsb_exists.
   apply (only_live _ _ (reachable_valid h s S)) in I as [[X G] _].
-  unfold deletes in D. destruct (mark_of h w) as [[ids| |]|] eqn:M; try easy.
+  unfold deletes in D. destruct (mark_of h w) as [[ids| | |]|] eqn:M; try easy.
   rewrite andb_true_iff, !forallb_forall in D. setoid_rewrite among_in in D. destruct D as [all_had all_left].
   assert (F : deletes_file h (origin w) f ids) by now exists w.
   destruct (deletion_from_base h W _ _ _ F) as (base & B & E). exists (origin w), ids, base. do 3 (split; trivial).
