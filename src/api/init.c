@@ -2,6 +2,9 @@
 #include "api/workspace.h"
 
 #include "api/internal/service_joining.h"
+#include "api/ledger_file.h"
+#include "api/remote_ledger_sync.h"
+#include "base/os/file_replace.h"
 #include "base/os/mount_check.h"
 #include "base/os/this_process.h"
 #include "engine/strong/ledger/ledger.h"
@@ -10,6 +13,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* A replica's name for people: the host's, made to fit. */
 static void default_name(char out[ST_AGENT_SIZE_MAX + 1])
@@ -72,6 +76,16 @@ static void make_index(const char *state)
     st_log_close(&log);
 }
 
+/* It comes before the log, so a new replica that lacks the file has finished joining. */
+static enum st_code note_join(const strata_init_result *result, struct st_fault *fault)
+{
+    struct st_pathname path = st_path_in(result->state_dir, ST_JOINING_FILE);
+    if (result->remote[0] != '\0')
+        return st_file_put(st_env_posix(), path.text, st_str_of(result->remote), false, fault);
+    (void)st_file_remove(path.text);
+    return ST_OK;
+}
+
 static enum st_code init_locked(uint64_t workspace, strata_init_result *result,
                                 struct st_fault *fault)
 {
@@ -86,6 +100,8 @@ static enum st_code init_locked(uint64_t workspace, strata_init_result *result,
      * that joins does not decide. */
     enum st_code code = st_ledger_found(st_env_posix(), st_alloc_libc(), state, id.workspace, name,
                                         workspace == 0, fault);
+    if (code == ST_OK)
+        code = note_join(result, fault);
     if (code == ST_OK)
         code = st_log_create(st_env_posix(), st_alloc_libc(), state, &id, fault);
     result->created = code == ST_OK;
@@ -115,13 +131,41 @@ static enum st_code init_report(const char *state, strata_init_result *result,
     return code;
 }
 
+#define NEW_LEDGER_CHOICE                                                                          \
+    "for a separate project, `strata init --new` starts an empty ledger, on which every "          \
+    "once-only "                                                                                   \
+    "operation can run again"
+
+static enum st_code refuse_other_ledger(const struct st_ledger_file *project,
+                                        const struct st_found *found, struct st_fault *fault)
+{
+    if (found->workspace != 0 && found->workspace != project->workspace) {
+        st_fail(fault, ST_CONFLICT,
+                ST_LEDGER_FILE " says that this project's ledger is at %s, but %.100s has another "
+                               "workspace; nothing was created",
+                project->home, found->remote);
+        return st_hint(
+            fault,
+            "to share that ledger, add its URL as a remote, and run `strata init` again; "
+            "for a separate project, `strata init --join %.100s` joins the other one",
+            found->remote);
+    }
+
+    st_fail(fault, ST_NOT_FOUND,
+            ST_LEDGER_FILE " says that this project's ledger is at %s, and no remote here has it, "
+                           "as in a fork or an import; nothing was created",
+            project->home);
+    return st_hint(fault,
+                   "to share that ledger, add its URL with `git remote add upstream URL`, and "
+                   "run `strata init` again; " NEW_LEDGER_CHOICE);
+}
+
 /* The workspace that the clone around `dir` already belongs to; 0: none. */
 static enum st_code init_discover(const char *dir, const strata_init_options *options, bool dry,
                                   strata_init_result *result, uint64_t *workspace,
                                   struct st_fault *fault)
 {
     char repository[ST_PATH_SIZE];
-    struct st_found found;
     const char *join = ST_HAS(options, join) ? options->join : NULL;
     uint64_t wait_ms = ST_HAS(options, network_ms) ? options->network_ms : 0;
     struct st_progress progress = {0};
@@ -130,16 +174,33 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
     *workspace = 0;
     if (ST_HAS(options, found) && options->found)
         return ST_OK;
-    if (!st_find_repository(dir, repository))
-        return join == NULL ? ST_OK
-                            : st_fail(fault, ST_INVALID, "%s is not in a Git repository", dir);
-    enum st_code code = st_sync_discover(st_env_posix(), st_alloc_libc(), repository, join, dry,
-                                         wait_ms, progress, &found, fault);
+
+    struct st_ledger_file project = {0};
+    if (join == NULL && st_ledger_file_read(dir, &project, fault) != ST_OK)
+        return st_hint(fault,
+                       "nothing was created; restore that file from Git; " NEW_LEDGER_CHOICE);
+
+    struct st_found found = {.wanted = project.workspace};
+    enum st_code code = ST_OK;
+    if (st_find_repository(dir, repository))
+        code = st_sync_discover(st_env_posix(), st_alloc_libc(), repository, join, dry, wait_ms,
+                                progress, &found, fault);
+    else if (join != NULL)
+        code = st_fail(fault, ST_INVALID, "%s is not in a Git repository", dir);
     if (code != ST_OK)
         return code;
     if (found.workspace == 0 && join != NULL)
         return st_fail(fault, ST_NOT_FOUND,
                        "%.200s has no Strata workspace to join; nothing was created", join);
+    bool lacks_own_ledger = project.workspace != 0 && !st_sync_has_found(&found);
+    if (lacks_own_ledger && found.unreached[0] != '\0') {
+        st_fail(fault, ST_UNAVAILABLE,
+                "this project has a ledger, but %.200s cannot be reached; nothing was created",
+                found.unreached);
+        return st_hint(fault, "try again when `git fetch` works without a prompt");
+    }
+    if (lacks_own_ledger)
+        return refuse_other_ledger(&project, &found, fault);
     if (found.workspace == 0 && found.unreached[0] != '\0') {
         st_fail(fault, ST_UNAVAILABLE,
                 "cannot check whether %.200s has a Strata workspace to join; nothing was created",
@@ -171,6 +232,24 @@ static enum st_code init_state(const char *dir, const strata_init_options *optio
         code = init_locked(workspace, result, fault);
     st_fd_close(&fd);
     return code == ST_OK ? init_report(result->state_dir, result, fault) : code;
+}
+
+/* After `--new`, or if the workspace was made before the file arrived. */
+static void warn_of_other_ledger(const char *dir, const strata_init_result *result,
+                                 struct st_fault *warning)
+{
+    struct st_ledger_file project;
+    struct st_fault ignored;
+    (void)st_ledger_file_read(dir, &project, &ignored);
+    if (project.workspace == 0 || project.workspace == strtoull(result->workspace, NULL, 16))
+        return;
+
+    st_fail(warning, ST_CONFLICT,
+            "this workspace does not know what ran on the ledger at %s, which " ST_LEDGER_FILE
+            " names",
+            project.home);
+    st_hint(warning, "in a separate project, remove that file, or replace it with `strata "
+                     "coordinator move --to-remote REMOTE`");
 }
 
 int strata_init(const char *dir, const strata_init_options *options, strata_init_result *result,
@@ -207,6 +286,8 @@ int st_service_init_copy(const char *dir, const strata_init_options *options, ui
         return st_lib_error_of(error, &warning);
     code = exists ? init_report(result->state_dir, result, &fault)
                   : init_state(dir, options, dry, workspace, result, &fault);
+    if (code == ST_OK && warning.message[0] == '\0' && !dry)
+        warn_of_other_ledger(dir, result, &warning);
     warning.code = ST_OK;
     return st_lib_error_of(error, code == ST_OK ? &warning : &fault);
 }

@@ -14,6 +14,8 @@ library_sources += files(
   'doctor.c',
   'epochs.c',
   'init.c',
+  'init_join.c',
+  'ledger_file.c',
   'line_repair.c',
   'line_sources.c',
   'merge_state.c',

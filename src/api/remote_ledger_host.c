@@ -9,10 +9,13 @@
 #include "api/coordination/operations.h"
 #include "api/handle/background_wake.h"
 #include "api/internal/service_ledger.h"
+#include "api/ledger_file.h"
+#include "api/remote_ledger_sync.h"
 #include "api/storage/redact.h"
 #include "api/workspace.h"
-#include "engine/sync/sync.h"
+#include "base/git/git_address.h"
 
+#include <errno.h>
 #include <stdio.h>
 
 /* --- struct st_git_host ----------------------------------------------------------------------- */
@@ -161,26 +164,48 @@ static bool was_renamed_to(strata *s, const char *remote)
     return is_gone && check_consent(s, remote, &fault) == ST_OK;
 }
 
-void st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options, const char *tip,
-                                 uint64_t *count)
+/* If the new URL is another repository, the ledger moves there, so that the old one stops deciding. */
+static int follow_new_url(strata *s, const char *remote, const char *former_address)
 {
-    const char *remote = options->remote;
+    struct st_ledger_home before = st_ledger_home_get(s);
+    struct st_git_ledger_move move = {.kind = ST_GIT_MOVE_APPROVED,
+                                      .remote = remote,
+                                      .person = s->agent[0] != '\0' ? s->agent : "sync",
+                                      .former_address = former_address};
+    int code = st_lib_ledger_code(s, st_git_ledger_move_to(s->ledger, &move));
+    if (code != STRATA_OK || !move.has_sealed)
+        return code;
+
+    st_lib_notice(s, "the ledger has moved to %s, and is sealed at %s", remote,
+                  before.address[0] != '\0' ? before.address : "its old URL");
+    st_ledger_file_save(s);
+    return STRATA_OK;
+}
+
+int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
+                                const struct st_ledger_sync *ledger, uint64_t *count)
+{
+    const char *remote = options->remote, *tip = ledger->tip;
+    bool is_attached = st_remote_ledger_name(s) != NULL;
+    if (is_attached && ledger->precedes_move)
+        return STRATA_OK;
+
     int code = STRATA_OK;
-    if (tip[0] != '\0' && st_remote_ledger_name(s) == NULL) {
+    if (tip[0] != '\0' && !is_attached) {
         code = st_lib_ledger_found(s);
         if (code == STRATA_OK)
             code = st_lib_ledger_code(s, st_git_ledger_join(s->ledger, remote, tip));
-        if (code == STRATA_OK && st_lib_ledger_is_on(s, remote))
+        if (code == STRATA_OK && st_lib_ledger_is_on(s, remote) && !options->take_only)
             st_lib_notice(s, "the ledger is on %s now", remote);
     } else if (tip[0] != '\0' && was_renamed_to(s, remote)) {
         code = st_lib_ledger_code(s, st_git_ledger_rename(s->ledger, remote));
     }
-    if (code == STRATA_OK && st_lib_ledger_is_on(s, remote))
-        code = receive_entries(s, options, count);
-    if (code != STRATA_OK)
-        st_lib_notice(s, "%s", s->error.message);
-    if (code != STRATA_OK && st_lib_ledger_is_on(s, remote) && s->error.hint[0] != '\0')
-        st_lib_notice(s, "%s", s->error.hint);
+    if (code != STRATA_OK || !st_lib_ledger_is_on(s, remote))
+        return code;
+
+    if (is_attached && ledger->is_newly_approved)
+        code = follow_new_url(s, remote, ledger->former_address);
+    return code == STRATA_OK ? receive_entries(s, options, count) : code;
 }
 
 /* --- moving and joining ----------------------------------------------------------------------- */
@@ -215,12 +240,46 @@ int st_remote_ledger_consent(strata *s)
     return remote != NULL ? select_remote(s, remote, true) : STRATA_OK;
 }
 
-int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *person,
-                             const char *reason)
+int st_remote_helper_allow(strata *s, const char *remote)
 {
-    strata_sync_result result;
+    char git_dir[ST_PATH_SIZE], address[ST_PATH_SIZE];
     struct st_fault fault;
-    sync.ledger = true;
+    struct st_git git;
+    int code = select_remote(s, remote, false);
+    if (code != STRATA_OK)
+        return code;
+
+    (void)find_repository(s, git_dir);
+    if (st_git_init(&git, s->log.alloc, git_dir, &fault) != ST_OK ||
+        st_git_remote_address(&git, remote, ST_GIT_FOR_PUSH, address) != ST_OK)
+        return st_lib_fault(s, &fault);
+
+    struct st_pathname path = st_path_in(s->log.dir, ST_GIT_HELPERS_FILE);
+    bool is_listed = st_file_has_line(path.text, address) ||
+                     st_file_print(path.text, ST_FILE_APPEND, "%s\n", address);
+    return is_listed ? STRATA_OK : st_lib_fail_system(s, -errno, "write", path.text);
+}
+
+struct st_ledger_home st_ledger_home_get(strata *s)
+{
+    struct st_ledger_home out = {0};
+    struct st_ledger_head head;
+    if (st_remote_ledger_name(s) == NULL || st_ledger_head(s->ledger, &head) != ST_OK)
+        return out;
+
+    const char *address = st_git_place_home(head.successor);
+    if (address == NULL || address[0] == '\0')
+        return out;
+
+    (void)snprintf(out.address, sizeof out.address, "%s", address);
+    out.is_sealed_for_it = head.sealed;
+    out.is_remote = st_git_ledger_is_at(s->ledger, address);
+    return out;
+}
+
+int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *person,
+                             const char *reason, bool is_same_repository)
+{
     int code = st_lib_text_check(s, "operator's name", person, true);
     if (code == STRATA_OK && reason != NULL)
         code = st_lib_text_check(s, "reason", reason, true);
@@ -229,19 +288,37 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
     if (code != STRATA_OK)
         return code;
 
-    size_t notices_before = s->notice_count;
-    bool was_attached = st_lib_ledger_is_on(s, sync.remote);
-    code = strata_sync(s, &sync, &result);
-    if (was_attached) /* the sync has reported the very state that this call ends */
-        s->notice_count = notices_before;
-
+    struct st_ledger_sync ledger = {.precedes_move = true};
+    strata_sync_result result;
+    struct st_fault fault;
+    sync.ledger = true;
+    code = st_lib_sync(s, &sync, &result, &ledger);
     if (code == STRATA_OK && check_consent(s, sync.remote, &fault) != ST_OK)
         code = st_lib_fault(s, &fault);
     if (code == STRATA_OK)
         code = st_lib_ledger_found(s);
     if (code != STRATA_OK)
         return code;
-    return st_lib_ledger_code(s, st_git_ledger_move_in(s->ledger, sync.remote, person, reason));
+    if (is_same_repository && (ledger.tip[0] == '\0' || st_remote_ledger_name(s) == NULL)) {
+        st_lib_fail(s, ST_CONFLICT, "%s has no ledger that this replica uses", sync.remote);
+        return st_lib_hint(s, "to move the ledger there, leave out --same-repository");
+    }
+
+    struct st_git_ledger_move move = {.kind = is_same_repository ? ST_GIT_MOVE_CONFIRMS
+                                                                 : ST_GIT_MOVE_ASKED,
+                                      .remote = sync.remote,
+                                      .person = person,
+                                      .reason = reason,
+                                      .former_address = ledger.former_address};
+    code = st_lib_ledger_code(s, st_git_ledger_move_to(s->ledger, &move));
+    if (move.left_open[0] != '\0')
+        st_lib_notice(s,
+                      "the ledger at %s could not be sealed; if that repository comes back, delete "
+                      "it or make it read-only, or its clones can run operations again",
+                      move.left_open);
+    if (code == STRATA_OK && !is_same_repository)
+        st_ledger_file_save(s);
+    return code;
 }
 
 static enum st_code refuse_if_elsewhere(void *handle, const struct st_operation *o)
@@ -280,6 +357,8 @@ int st_remote_ledger_move_out(strata *s, const char *person)
     int code = check_nothing_runs_elsewhere(s);
     if (code == STRATA_OK)
         code = st_cluster_move_out(s, person);
+    if (code == STRATA_OK)
+        st_ledger_file_remove(s);
     if (code != STRATA_OK || remote[0] == '\0')
         return code;
 

@@ -1,6 +1,7 @@
 /* sync_remote.c - exchange through Git. A round that loses a race is repeated. */
 #include "api/coordination/ledger_access.h"
 
+#include "api/remote_ledger_sync.h"
 #include "api/storage/redact.h"
 #include "api/storage/retired_replicas.h"
 #include "api/workspace.h"
@@ -17,6 +18,7 @@ struct round {
     struct st_sync y;
     char url[ST_REMOTE_SIZE]; /* where records go */
     enum st_sync_consent consent;
+    struct st_ledger_sync *for_ledger;
     struct st_log ledger; /* open while y.ledger points here */
     bool ledger_behind;   /* a published ledger is ahead of ours, and could not be received */
     bool ledger_own;      /* and this copy published it, before a restore */
@@ -204,6 +206,8 @@ static int agree(struct round *r)
     if (!r->o->agreed && (r->o->ask == NULL || r->o->ask(r->o->arg, &offer) != 1))
         return no_consent(r, &offer);
     r->consent = wanted;
+    r->for_ledger->is_newly_approved = wanted == ST_SYNC_LEDGER;
+    st_sync_agreed_address(&r->y, r->for_ledger->former_address);
     return st_sync_agree(&r->y, r->url, wanted) == ST_OK ? STRATA_OK : sync_fault(r);
 }
 
@@ -431,12 +435,12 @@ static int describe(struct round *r)
     return good ? STRATA_OK : st_lib_no_memory(s);
 }
 
-int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out)
+int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_result *out,
+                struct st_ledger_sync *ledger)
 {
-    ST_ENTER(s);
     char repository[ST_PATH_SIZE];
     struct st_fault fault;
-    struct round r = {.s = s, .o = options, .out = out};
+    struct round r = {.s = s, .o = options, .out = out, .for_ledger = ledger};
     memset(out, 0, sizeof *out);
     out->remote = out->url = "";
     if (!ST_HAS(options, arg) || options->remote == NULL)
@@ -465,8 +469,11 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     /* The ledger may need a sync of its own, so the lock goes first. */
     ledger_close(&r);
     st_sync_unlock(&r.y);
-    if (r.has_collected && r.y.named && !s->is_nested)
-        st_lib_ledger_follow_remote(s, options, r.y.ledger_tip, &out->ledger_taken);
+    memcpy(ledger->tip, r.y.ledger_tip, sizeof ledger->tip);
+    bool follows_ledger = r.has_collected && r.y.named && !s->is_nested;
+    if (follows_ledger &&
+        st_lib_ledger_follow_remote(s, options, ledger, &out->ledger_taken) != STRATA_OK)
+        ledger->error = s->error;
 
     int after = st_lib_pending(s, &out->pending_after);
     if (after == STRATA_OK)
@@ -475,6 +482,22 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     if (code == STRATA_OK)
         return after;
     s->error = error;
+    return code;
+}
+
+/* A failure of the ledger is only a notice, because the records have been exchanged. */
+int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out)
+{
+    ST_ENTER(s);
+    struct st_ledger_sync ledger = {0};
+    int code = st_lib_sync(s, options, out, &ledger);
+    bool has_failed = ledger.error.code != STRATA_OK;
+    if (has_failed)
+        st_lib_notice(s, "%s", ledger.error.message);
+    if (has_failed && ledger.error.hint[0] != '\0')
+        st_lib_notice(s, "%s", ledger.error.hint);
+    if (code == STRATA_OK && !has_failed && !options->take_only && !options->dry_run)
+        (void)st_file_remove(st_path_in(s->log.dir, ST_JOINING_FILE).text);
     return code;
 }
 

@@ -27,9 +27,5 @@ bool st_lib_repository(const strata *s, const char *dir, char out[ST_PATH_SIZE])
 
 extern const struct st_git_host st_lib_git_host;
 bool st_lib_ledger_is_on(strata *s, const char *remote);
-/* After a sync that has listed `tip` ("": no ledger): attaches this replica, and receives the new entries.
- * Adds them to *count. A failure is only a notice, because the records have been exchanged. */
-void st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options, const char *tip,
-                                 uint64_t *count);
 
 #endif

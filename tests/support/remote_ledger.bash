@@ -27,8 +27,8 @@ on() { # on CLONE
 }
 
 # A lock that cannot be opened keeps the background process from starting.
-clone() { # clone NAME
-    git clone -q "$TOP/hub" "$TOP/$1"
+clone() { # clone NAME [REPOSITORY]
+    git clone -q "$TOP/${2:-hub}" "$TOP/$1"
     on "$1"
     strata init --name "$1" >/dev/null 2>&1
     mkdir -p .git/strata/strong/git/background.lock
@@ -86,4 +86,18 @@ eval "\$script"
 END
     chmod +x "$TOP/shim/git"
     PATH=$TOP/shim:$PATH
+}
+
+mirror() { # mirror NAME: a copy of the hub with all its refs
+    git clone -q --mirror "$TOP/hub" "$TOP/$1"
+}
+
+# This clone's `origin` becomes a new, empty repository.
+new_host() { # new_host NAME
+    git init -q --bare --template= "$TOP/$1"
+    git remote set-url origin "$TOP/$1"
+}
+
+move_ledger() { # move_ledger STATUS [OPTION...]
+    person "$1" coordinator move --to-remote origin --yes "${@:2}"
 }

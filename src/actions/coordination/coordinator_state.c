@@ -2,6 +2,7 @@
 #include "actions/coordination/ledger_actions.h"
 
 #include "actions/pending/cases.h"
+#include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/service_recovery.h"
 
@@ -25,18 +26,26 @@ static int coordinator_show(struct action_call *call)
     if (code != STRATA_OK)
         return code;
 
+    struct st_ledger_home home = st_ledger_home_get(call->s);
     call->shown = state;
-    return action_pack(call, "{s:b,s:I,s:I,s:s,s:b,s:b,s:s,s:s,s:s*}", "here", state->here,
+    return action_pack(call, "{s:b,s:I,s:I,s:s,s:b,s:b,s:s,s:s,s:s*,s:s*}", "here", state->here,
                        "generation", (json_int_t)state->generation, "position",
                        (json_int_t)state->position, "head", state->head, "doubt", state->doubt,
                        "sealed", state->sealed, "successor", state->successor, "place",
-                       state->place, "remote", st_remote_ledger_name(call->s));
+                       state->place, "remote", st_remote_ledger_name(call->s), "home",
+                       home.address[0] != '\0' ? home.address : NULL);
 }
 
 static void put_who_decides(struct action_call *call, FILE *f, const strata_coordinator *state)
 {
     const char *remote = st_remote_ledger_name(call->s);
-    if (remote != NULL && !state->sealed) {
+    struct st_ledger_home home = st_ledger_home_get(call->s);
+    if (home.is_sealed_for_it) {
+        say_line(f, "the ledger was sealed for a move to %s", home.address);
+    } else if (home.address[0] != '\0' && !home.is_remote) {
+        say_line(f, "the ledger is at %s, and %s is not known to be that repository", home.address,
+                 remote);
+    } else if (remote != NULL && !state->sealed) {
         say_line(f, "the ledger is on the Git remote %s, %s", remote,
                  st_remote_ledger_is_stopped(call->s) ? "and is stopped: see `strata pending`"
                                                       : "and every clone can use it");

@@ -1,6 +1,7 @@
 /* kind_stop.c - the cases in which a whole copy refuses work: of its state on disk, of the role
  * of the coordinator, and of its cluster. */
 #include "actions/pending/cases_internal.h"
+#include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/file_replace.h"
 #include "engine/strong/rules/cluster_state.h"
@@ -26,6 +27,7 @@
 /* The ledger is on a Git remote. Their answers name it, so offer_remote_move() adds them. */
 #define STOP_REMOTE_STOPPED (STRATA_STOPS + 6)
 #define STOP_REMOTE_MOVING  (STRATA_STOPS + 7)
+#define STOP_REMOTE_MOVED   (STRATA_STOPS + 8)
 
 /* A restart or an update takes less, and needs no operator. */
 #define MEMBER_DOWN_MS 60000
@@ -170,6 +172,12 @@ static const struct stop_text {
                             "",
                             NO_LEDGER,
                             {{0}}},
+    [STOP_REMOTE_MOVED] = {CASE_COORDINATOR,
+                           "remote-moved",
+                           "the ledger has moved to another repository",
+                           "",
+                           NO_LEDGER,
+                           {{0}}},
     [STOP_NO_MAJORITY] = {CASE_CLUSTER,
                           "unavailable",
                           "the cluster is unavailable",
@@ -326,16 +334,31 @@ static int add_epochs(struct case_search *all, const struct stops *stops)
 /* A ledger that is sealed for the remote needs no `--accept`. */
 static int add_remote_stop(struct case_search *all, struct stops *stops)
 {
-    bool is_moving = stops->present[STRATA_STOP_SEALED_FOR_HERE];
-    if (st_remote_ledger_name(all->s) == NULL ||
-        !(is_moving || st_remote_ledger_is_stopped(all->s)))
+    const char *remote = st_remote_ledger_name(all->s);
+    if (remote == NULL)
         return STRATA_OK;
 
-    int stop = is_moving ? STOP_REMOTE_MOVING : STOP_REMOTE_STOPPED;
+    struct st_ledger_home home = {0};
+    if (stops->present[STRATA_STOP_SEALED])
+        home = st_ledger_home_get(all->s);
+    bool is_moving = stops->present[STRATA_STOP_SEALED_FOR_HERE] || home.is_sealed_for_it;
+    if (!is_moving && !st_remote_ledger_is_stopped(all->s))
+        return STRATA_OK;
+
     struct st_pathname page = st_path_in(strata_state_dir(all->s), "strong/page");
+    uint64_t since_ms = (uint64_t)st_file_mtime_ns(page.text) / ST_NS_PER_MS;
     stops->present[STRATA_STOP_SEALED_FOR_HERE] = false;
-    return add_stop(all, stop, (uint64_t)st_file_mtime_ns(page.text) / ST_NS_PER_MS,
-                    texts[stop].advice);
+    stops->present[STRATA_STOP_SEALED] &= !home.is_sealed_for_it;
+    if (home.is_sealed_for_it && !home.is_remote) {
+        char advice[1024];
+        (void)snprintf(advice, sizeof advice,
+                       "run `git remote set-url %s %s`, and then `strata sync %s --ledger`", remote,
+                       home.address, remote);
+        return add_stop(all, STOP_REMOTE_MOVED, since_ms, advice);
+    }
+
+    int stop = is_moving ? STOP_REMOTE_MOVING : STOP_REMOTE_STOPPED;
+    return add_stop(all, stop, since_ms, texts[stop].advice);
 }
 
 int stop_cases_find(struct case_search *all)

@@ -6,6 +6,7 @@
 #include "actions/tasks/pull_request_setting.h"
 #include "actions/tasks/rules_yaml.h"
 #include "api/commits/git_target.h"
+#include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "base/git/git.h"
 #include "base/os/file_replace.h"
@@ -365,9 +366,12 @@ int rules_file_save(struct action_call *call)
     code = approve(call, &file);
     if (code == STRATA_OK)
         code = st_rules_drop_local(call->s);
-    if (code == STRATA_OK)
-        action_note(call, "saved " ST_RULES_FILE "; commit it to share these rules");
-    return code;
+    if (code != STRATA_OK)
+        return code;
+
+    action_note(call, "saved " ST_RULES_FILE "; commit it to share these rules");
+    st_ledger_file_save(call->s);
+    return STRATA_OK;
 }
 
 /* --- listing ---------------------------------------------------------------------------------- */

@@ -4,6 +4,7 @@
 #include "api/commits/git_task_tree.h"
 #include "api/commits/git_tree.h"
 #include "api/files/inherited_files.h"
+#include "api/internal/ledger_home.h"
 #include "base/git/git_changes.h"
 
 #include <stdio.h>
@@ -142,12 +143,19 @@ static enum verdict judge_own_file(struct tree_survey *v, const struct st_git_ch
 
 /* --- the survey ------------------------------------------------------------------------------- */
 
+/* A move of the ledger writes or removes it, whoever works in the tree. */
+static bool is_ledger_file(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return strcmp(slash != NULL ? slash + 1 : path, ST_LEDGER_FILE) == 0;
+}
+
 /* In doubt, a change is work. */
 static enum verdict judge(struct tree_survey *v, const struct st_git_change *change)
 {
     if (st_git_change_is_conflict(change))
         return IS_WORK;
-    if (is_of_setup(v, change->path))
+    if (is_of_setup(v, change->path) || is_ledger_file(change->path))
         return IS_NO_WORK;
 
     bool is_of_check = st_map_get(&v->left, LEFT_BY_CHECK, st_str_of(change->path));

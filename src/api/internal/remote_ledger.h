@@ -40,9 +40,10 @@ uint64_t st_lease_renewal_ms(strata *s, uint64_t term_ms, uint64_t renewed_ms);
 bool st_lease_renew_later(strata *s, uint64_t token);
 void st_lease_forget(strata *s, uint64_t token);
 
-/* Syncs, which asks for consent, and moves the ledger to that remote. With a `reason`, it is a recovery. */
+/* Syncs, which asks for consent, and moves the ledger to that remote. With a `reason`, it is a recovery.
+ * `is_same_repository` only confirms that the remote is the ledger's home. */
 int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *person,
-                             const char *reason);
+                             const char *reason, bool is_same_repository);
 /* Makes this replica the coordinator. It refuses while an operation runs on another machine. */
 int st_remote_ledger_move_out(strata *s, const char *person);
 /* For a new replica: joining such a workspace is the consent to push there. */

@@ -1,5 +1,6 @@
 library_sources += files(
   'git.c',
+  'git_address.c',
   'git_ask.c',
   'git_changes.c',
   'git_command.c',

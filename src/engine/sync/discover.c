@@ -2,6 +2,7 @@
 #include "engine/sync/sync_internal.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 /* How long a remote may take to say which references it has. Milliseconds: a slow line with a login
  * takes some seconds. */
@@ -36,23 +37,28 @@ static enum st_code look_at(struct st_sync *y, const char *remote, bool look_onl
                             struct st_found *out)
 {
     char url[ST_REMOTE_SIZE];
+    y->ledger_tip[0] = '\0';
     enum st_code code = st_sync_remote(y, remote, url);
     if (code == ST_OK)
         code = list_soon(y);
     if (code != ST_OK || y->ref_count == 0)
         return code;
-    out->workspace = look_only ? 1 : 0;
+
+    uint64_t here = look_only ? MAX(out->wanted, 1) : 0;
     if (!look_only)
         code = st_sync_fetch(y);
     for (size_t i = 0; !look_only && code == ST_OK && i < y->ref_count; i++) {
         uint64_t workspace = workspace_of(y, y->refs[i].fetched);
-        if (workspace != 0 && out->workspace != 0 && workspace != out->workspace)
+        if (workspace != 0 && here != 0 && workspace != here)
             return several(y);
         if (workspace != 0)
-            out->workspace = workspace;
+            here = workspace;
     }
-    if (out->workspace != 0)
+    if (here != 0) {
+        out->workspace = here;
+        out->has_ledger = y->ledger_tip[0] != '\0';
         snprintf(out->remote, sizeof out->remote, "%s", y->remote);
+    }
     return code;
 }
 
@@ -66,16 +72,23 @@ static enum st_code ask(struct st_sync *y, const char *remote, bool look_only, s
     return ST_OK;
 }
 
+bool st_sync_has_found(const struct st_found *found)
+{
+    if (found->wanted == 0)
+        return found->workspace != 0;
+    return found->workspace == found->wanted && found->has_ledger;
+}
+
 static enum st_code ask_all(struct st_sync *y, bool look_only, struct st_found *out)
 {
     const char *const args[] = {"remote", NULL};
     struct st_buf names = {.alloc = y->log->alloc};
     struct st_git_call call = {.args = args, .out = &names};
-    enum st_code code = ask(y, y->git.dir, look_only, out);
+    enum st_code code = out->wanted == 0 ? ask(y, y->git.dir, look_only, out) : ST_OK;
     if (code == ST_OK)
         code = st_git_must(&y->git, &call);
     char *rest = names.p, *name;
-    while (code == ST_OK && out->workspace == 0 && (name = strsep(&rest, "\n")) != NULL)
+    while (code == ST_OK && !st_sync_has_found(out) && (name = strsep(&rest, "\n")) != NULL)
         if (name[0] != '\0')
             code = ask(y, name, look_only, out);
     st_buf_release(&names);
@@ -90,7 +103,7 @@ enum st_code st_sync_discover(const struct st_env *env, const struct st_alloc *a
     /* There is no log yet; only these members are used. */
     struct st_log log = {.env = env, .alloc = alloc};
     struct st_sync y = {.log = &log, .lock_fd = -1};
-    memset(out, 0, sizeof *out);
+    *out = (struct st_found){.wanted = out->wanted};
     enum st_code code = st_git_init(&y.git, alloc, git_dir, &y.fault);
     y.git.network_ms = network_ms;
     y.git.progress = progress;

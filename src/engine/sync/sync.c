@@ -226,6 +226,21 @@ enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_con
     return code;
 }
 
+void st_sync_agreed_address(struct st_sync *y, char out[ST_REMOTE_SIZE])
+{
+    char *text = st_file_read(st_path_in(y->dir, "remotes").text, SIZE_MAX, NULL);
+    out[0] = '\0';
+    for (struct st_str rest = st_str_of(text); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        if (!st_take_text(&line, y->remote) || !st_take_text(&line, "\t"))
+            continue;
+
+        struct st_str address = st_take_until(&line, '\t');
+        (void)snprintf(out, ST_REMOTE_SIZE, "%.*s", (int)address.n, address.p);
+    }
+    free(text);
+}
+
 enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, const char *remote,
                                      bool *out)
 {

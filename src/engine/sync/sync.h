@@ -154,6 +154,8 @@ void st_sync_clear_locks(struct st_sync *y, const char *url);
  */
 enum st_sync_consent { ST_SYNC_NOTHING, ST_SYNC_RECORDS, ST_SYNC_LEDGER };
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out);
+/* The address that the remote had when it got consent. "": it has none. */
+void st_sync_agreed_address(struct st_sync *y, char out[ST_REMOTE_SIZE]);
 enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_consent to);
 /* Whether a push to the remote would reach only an address that may have the ledger. Needs no lock. */
 enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, const char *remote,
@@ -223,10 +225,14 @@ void st_sync_keep_sent(struct st_sync *y, const char *url, const struct st_tail 
 
 /* The workspace that a clone belongs to already. */
 struct st_found {
-    uint64_t workspace;           /* 0: none was found; with look_only: 1 when there is one */
+    uint64_t wanted; /* in: if not 0, the search is for a remote with the ledger of that one */
+    bool has_ledger;
+    uint64_t workspace; /* 0: none was found; with look_only: any other number if there is one */
     char remote[ST_REMOTE_SIZE];  /* where */
     char unreached[ST_PATH_SIZE]; /* a remote that could not be asked; "": all were */
 };
+
+bool st_sync_has_found(const struct st_found *found);
 
 /*
  * Looks at the clone itself and then at its remotes (or only at `remote`, if that is not NULL).

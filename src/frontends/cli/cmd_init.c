@@ -1,4 +1,5 @@
 /* cmd_init.c - init, uninit. */
+#include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/cli.h"
@@ -19,22 +20,48 @@ static const struct cli_option opt_agents = {
 static const struct cli_option opt_join = {"--join", 0, "REMOTE",
                                            "join the workspace on this remote", 0};
 static const struct cli_option opt_new = {
-    "--new", 0, NULL, "create a new workspace; do not look for one on the remotes", 0};
+    "--new", 0, NULL,
+    "create a new workspace with an empty ledger, even in a fork; do not ask the remotes", 0};
 static const struct cli_option opt_git_merge = {
     "--git-merge", 0, "PATTERN", "have Git merge files like '*.jsonl' with strata; may be repeated",
     CLI_OPTION_REPEATS};
 
-/* A joining copy receives the records at once. It sends none until a person agrees, unless the
- * workspace has its ledger on that remote: no replica could claim without sending. */
-static void receive_first(struct cli *c, const strata_init_result *joined,
-                          struct sync_progress *progress)
+static void note_joined(struct cli *c, strata *s, const char *remote, uint64_t record_count)
 {
+    for (const char *notice = strata_next_notice(s); notice != NULL; notice = strata_next_notice(s))
+        cli_note(c, "%s", notice);
+
+    struct st_ledger_home home = st_ledger_home_get(s);
+    if (st_remote_ledger_name(s) == NULL)
+        cli_note(c, "received %s of %s; `strata sync %s` sends what is written here",
+                 say_count(record_count, "record", "records").text, remote, remote);
+    else if (home.address[0] != '\0' && !home.is_remote)
+        cli_note(
+            c,
+            "this workspace has its ledger at %s; the first claim, lock or `once` checks that "
+            "%s is the same repository, and then all that this replica records is pushed there",
+            home.address, remote);
+    else
+        cli_note(c,
+                 "this workspace has its ledger on %s, so this replica can claim, lock and run "
+                 "once; all that it records is pushed there, for every reader of that repository",
+                 remote);
+}
+
+/* A joining replica receives the records at once. It sends none until an operator agrees, unless the
+ * workspace has its ledger on that remote: no replica could claim without sending. */
+static int finish_join(struct cli *c, strata_init_result *made, struct sync_progress *progress)
+{
+    char remote[STRATA_PATH_SIZE];
+    if (!st_join_is_unfinished(made->state_dir, remote))
+        return 0;
+
+    const char *chosen = cli_value(c, &opt_join);
     strata_options open = {
-        .size = sizeof open, .state_dir = joined->state_dir, .program = "strata init"};
+        .size = sizeof open, .state_dir = made->state_dir, .program = "strata init"};
     strata_sync_options options = {.size = sizeof options,
                                    .dir = c->dir,
-                                   .remote = joined->remote,
-                                   .take_only = true,
+                                   .remote = chosen != NULL && !made->created ? chosen : remote,
                                    .progress = sync_progress_show,
                                    .arg = progress,
                                    .network_ms = c->wait_ms};
@@ -43,22 +70,22 @@ static void receive_first(struct cli *c, const strata_init_result *joined,
     strata *s = NULL;
     int code = strata_open(c->dir, &open, &s, &error);
     if (code == STRATA_OK) {
-        code = strata_sync(s, &options, &result);
-        if (code == STRATA_OK)
-            code = st_remote_ledger_consent(s);
+        code = st_join_finish(s, options, &result);
         error = *strata_last_error(s);
     }
-    if (code == STRATA_OK && st_remote_ledger_name(s) != NULL)
-        cli_note(c,
-                 "this workspace has its ledger on %s, so this replica can claim, lock and run "
-                 "once; all that it records is pushed there, for every reader of that repository",
-                 joined->remote);
-    else if (code == STRATA_OK)
-        cli_note(c, "received %s of %s; `strata sync %s` sends what is written here",
-                 say_count(result.taken, "record", "records").text, joined->remote, joined->remote);
-    else
-        cli_warn(c, "its records are not here yet: %s; try `strata sync`", error.message);
+    if (code == STRATA_OK)
+        note_joined(c, s, options.remote, result.taken);
     strata_close(s);
+    if (code != STRATA_OK) {
+        const char *first = error.hint[0] != '\0' ? cli_format(c, "%s; ", error.hint) : "";
+        return cli_error(c, code, cli_format(c, "%s`strata init` then completes the join", first),
+                         "the join is not finished: %s", error.message);
+    }
+
+    made->joined = true;
+    (void)snprintf(made->remote, sizeof made->remote, "%.*s", (int)sizeof made->remote - 1,
+                   options.remote);
+    return 0;
 }
 
 static bool ask_git_records(const struct cli *c, const char *remote)
@@ -125,7 +152,7 @@ static int init_json(struct cli *c, const strata_init_result *made,
 static void put_init(struct cli *c, const strata_init_result *made, bool dry_run,
                      bool clients_set_up)
 {
-    if (!made->created)
+    if (!made->created && !made->joined)
         cli_line("the workspace is there already: %s", made->state_dir);
     else if (dry_run)
         cli_line("would %s workspace, with its state in %s", made->joined ? "join the" : "make a",
@@ -190,10 +217,11 @@ static int cmd_init(struct cli *c)
     if (c->state_dir == NULL && strata_work_tree(c->dir, after) && strcmp(before, after) != 0)
         cli_warn(c, "this repository now has its own workspace, and no longer uses that of %s",
                  before);
-    if (result.joined && !options.dry_run)
-        receive_first(c, &result, &progress);
+    int status = options.dry_run ? 0 : finish_join(c, &result, &progress);
+    if (status != 0)
+        return status;
     struct client_report report = {0};
-    int status = cli_given(c, &opt_agents) ? client_setup_add(c, &result, &report) : 0;
+    status = cli_given(c, &opt_agents) ? client_setup_add(c, &result, &report) : 0;
     if (status != 0)
         return status;
     if (options.name != NULL && !result.created && strcmp(options.name, result.name) != 0)
@@ -318,7 +346,9 @@ const struct cli_command cli_init_commands[] = {
      "with the command that takes each in.\n\n"
      "If a remote of the clone already has a workspace (see `strata sync`), init joins it as "
      "another replica and receives its records. If a remote cannot be reached, init creates "
-     "nothing.\n\n"
+     "nothing. If the join fails later, run init again.\n\n"
+     "If the file " ST_LEDGER_FILE " names a ledger that no remote has, as in a fork, init refuses. "
+     "Add that ledger's repository as a remote, or use --new.\n\n"
      "--git-merge sets up `merge-driver` in the clone's configuration and in "
      ".git/info/attributes. `strata uninit` undoes that.\n\n"
      "--git-records sends the records to the joined remote, or to origin. All readers of that "

@@ -3,6 +3,7 @@
  * and again.
  */
 #include "actions/pending/cases.h"
+#include "api/internal/ledger_home.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/sync_progress.h"
@@ -301,6 +302,11 @@ static int cmd_sync(struct cli *c)
                      cli_given(c, &opt_retire);
     if (mode_count > 1)
         cli_usage(c, "give only one of --watch (or --unit), --no-unit, --dry-run and --retire");
+    bool allows_helper = cli_given(c, &opt_allow_helper);
+    if (allows_helper &&
+        (c->arg_count == 0 || !cli_given(c, &opt_ledger) || cli_given(c, &opt_dry_run)))
+        cli_usage(
+            c, "--allow-remote-helper needs REMOTE and --ledger, and does not go with --dry-run");
     if (cli_open(c) != 0)
         return c->status;
     if (cli_given(c, &opt_no_unit))
@@ -309,6 +315,8 @@ static int cmd_sync(struct cli *c)
     struct syncing y = {.c = c};
     int code =
         c->arg_count > 0 ? add_remote(&y, c->args[0]) : strata_sync_remotes(c->s, add_remote, &y);
+    if (code == STRATA_OK && allows_helper)
+        code = st_remote_helper_allow(c->s, c->args[0]);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (y.count == 0)
@@ -323,7 +331,7 @@ static int cmd_sync(struct cli *c)
 const struct cli_command cli_sync_commands[] = {
     {"sync", "[REMOTE]", 0, 1,
      {&opt_dry_run, &opt_yes, &opt_watch, &opt_sync_unit, &opt_no_unit, &opt_ledger,
-      &opt_git_records, &opt_retire, &opt_before_push},
+      &opt_git_records, &opt_retire, &opt_before_push, &opt_allow_helper},
      "exchange records with other replicas through a Git repository",
      "REMOTE is a remote of the clone, or the address or path of a repository. A plain bare "
      "repository is enough. Without REMOTE, Strata syncs with every remote that you agreed to "
@@ -338,7 +346,8 @@ const struct cli_command cli_sync_commands[] = {
      "All readers of the remote can read the records. So the first sync with a remote asks for "
      "your consent. Without a terminal, it needs --yes. The ledger holds claims and operations, "
      "including their output. It is sent only after --ledger, which also asks once. Other "
-     "replicas can then read the ledger, and continue it after `strata coordinator move`.\n\n"
+     "replicas can then read the ledger, and continue it after `strata coordinator move`. If the "
+     "ledger is on REMOTE, approving a new URL that is another repository moves it there.\n\n"
      "--git-records makes records travel with commits. `git fetch` then receives them from "
      "REMOTE, and the clone's pre-push hook sends them before the commits. It also makes Git "
      "merge tracked files with Strata, and turns on merge.autoStash and rebase.autoStash unless "

@@ -21,6 +21,8 @@
 
 /* The ends of what this replica's last sync has left on the remote. */
 #define ST_GIT_SYNCED_FILE "synced"
+/* The commit with the last seal. The ledger's next home does not have it. */
+#define ST_GIT_SEALED_FILE "sealed"
 
 /* What the machine has read. It is only a cache: without it, a turn reads the whole ref again. */
 struct st_git_cursor {
@@ -55,8 +57,9 @@ struct st_git_engine {
 
     /* Of this handle. */
     bool has_turn;
-    uint64_t reached_ns; /* when the remote last answered it */
-    uint64_t gave_up_ns; /* when it last gave up on the remote, and why: */
+    bool is_visiting, is_forcing; /* a move is at the old home, or makes a new one by force */
+    uint64_t reached_ns;          /* when the remote last answered it */
+    uint64_t gave_up_ns;          /* when it last gave up on the remote, and why: */
     struct st_fault outage;
 
     /* What a turn leaves for the time after it. */
@@ -123,6 +126,13 @@ void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
 /* Replaces the cursor's tip, and no other. */
 enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *push);
 
+/* --- git_home.c -------------------------------------------------------------------------------- */
+
+/* Fails unless the remote is the home that the copy names. Under a new address, it pushes a marker. */
+enum st_code st_git_home_check(struct st_git_engine *g);
+/* The error for st_git_is_moving(). */
+enum st_code st_git_moving(struct st_git_engine *g);
+
 /* --- git_receive.c ----------------------------------------------------------------------------- */
 
 enum st_code st_git_copy_read(struct st_git_engine *g);
@@ -137,6 +147,7 @@ enum st_code st_git_receive_own(struct st_git_engine *g, const struct st_git_pus
 /* Pushes the waiting entries. If there are none, it pushes only with `always`. */
 enum st_code st_git_send_waiting(struct st_git_engine *g, bool always);
 enum st_code st_git_send_stop(struct st_git_engine *g);
+enum st_code st_git_send_seal(struct st_git_engine *g, const struct st_command *seal);
 /* Replaces the ref by the copy. `generation` is NULL, or the command of one more entry. */
 enum st_code st_git_send_snapshot(struct st_git_engine *g, const struct st_command *generation);
 
@@ -211,7 +222,7 @@ enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal);
 
 /* The usual start of a turn: receives, and fails unless entries can be ordered. */
 enum st_code st_git_turn_begin(struct st_git_engine *g);
-/* Whether the copy is sealed for the remote, which does not have it yet. */
+/* Whether the copy is sealed for a remote, and has not arrived there. */
 bool st_git_is_moving(struct st_git_engine *g);
 enum st_code st_git_stopped(struct st_git_engine *g);
 

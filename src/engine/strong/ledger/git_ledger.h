@@ -13,6 +13,8 @@
 #define ST_GIT_LEDGER_DIR "strong/git"
 /* Exists once the replica has had such a ledger. */
 #define ST_GIT_LEDGER_USED_FILE "sync/relays"
+/* The addresses at which an operator has allowed a remote helper, one on each line. */
+#define ST_GIT_HELPERS_FILE "sync/helpers"
 
 /* A machine that has pushed nothing for this long is gone. No default lease is shorter. */
 #define ST_GIT_PRESENCE_MS (5ull * 60 * 1000)
@@ -42,18 +44,35 @@ bool st_git_ledger_is_used(const char *state_dir);
 /* Lends the name of the remote. NULL: another engine has the ledger. Also within a read. */
 const char *st_ledger_remote(const struct st_ledger *s);
 
+/* Lends the address in a head's successor (git_home.h). "": it has none; NULL: that is no remote. */
+const char *st_git_place_home(const char *place);
+
 /* --- moving: if one of these is interrupted, the same call completes it -------------------------- */
 
-/* With a `reason`, this is a recovery: the remote gets this replica's copy, in a forced generation. */
-enum st_code st_git_ledger_move_in(struct st_ledger *s, const char *remote, const char *person,
-                                   const char *reason);
+enum st_git_move_kind {
+    ST_GIT_MOVE_ASKED,
+    ST_GIT_MOVE_APPROVED, /* a new URL has got consent: moves only from a home that is certainly another */
+    ST_GIT_MOVE_CONFIRMS, /* an operator says that the remote is the home: moves nothing */
+};
+struct st_git_ledger_move {
+    enum st_git_move_kind kind;
+    const char *remote, *person;
+    const char *reason; /* if set, a recovery: the remote gets this copy, in a forced generation */
+    const char *former_address;           /* that the remote had until now; "": none */
+    bool has_sealed;                      /* out: the ledger at its old home */
+    char left_open[ST_NAME_SIZE_MAX + 1]; /* out: a home that a recovery could not seal; "": none */
+};
+/* From this replica, or from another repository, where it seals the ledger. */
+enum st_code st_git_ledger_move_to(struct st_ledger *s, struct st_git_ledger_move *move);
 /* Attaches this replica if the remote has the current ledger of its workspace. `tip` is what the remote
  * has listed. */
 enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const char *tip);
 
 /* --- only if st_ledger_remote() is set --------------------------------------------------------- */
 
-/* The same repository has another name in this clone now. */
+/* Whether the remote is known to be that home. Does not use the network. */
+bool st_git_ledger_is_at(struct st_ledger *s, const char *home);
+/* The ledger's repository has another name in this clone now. */
 enum st_code st_git_ledger_rename(struct st_ledger *s, const char *remote);
 
 /* Fetches, unless the machine has done so within `age_ms`. A handle's first call always does. */

@@ -4,7 +4,9 @@
  * The generation that begins on the remote is only pushed, and reaches the copy like any other entry.
  * So a move that is interrupted leaves either a sealed copy, or a complete move.
  */
-#include "engine/strong/ledger/git_engine.h"
+#include "engine/strong/ledger/git_leave.h"
+
+#include "engine/strong/rules/command.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -35,21 +37,36 @@ static enum st_code open_for(struct st_file *f, const char *remote)
 }
 
 /* Sets the cursor's tip and header, but receives nothing. Without the ref, the header is all zeros. */
-static enum st_code read_tip(struct st_git_engine *g)
+static enum st_code read_tip(struct st_git_engine *g, struct st_git_batch *last)
 {
     char *tip = g->cursor.tip;
-    struct st_git_batch last = {0};
     enum st_code code = st_ledger_ref_fetch(g, tip);
     if (code == ST_OK && tip[0] != '\0')
-        code = st_ledger_ref_read(g, st_str_of(tip), &last);
-    g->cursor.header = last.header;
+        code = st_ledger_ref_read(g, st_str_of(tip), last);
+    g->cursor.header = last->header;
     return code == ST_OK ? st_git_copy_read(g) : code;
 }
 
-static enum st_code look_turn(struct st_git_engine *g, void *header)
+/* Whether the batch seals the ledger for another repository, and not for a replica. */
+static bool seals_for_remote(const struct st_git_batch *batch)
 {
-    enum st_code code = read_tip(g);
-    *(struct st_git_header *)header = g->cursor.header;
+    ST_AUTO(st_buf_release) struct st_buf scratch = st_buf_new();
+    struct st_str lines = batch->entries;
+    struct st_entry_line line;
+    struct st_command c;
+    while (batch->header.state == ST_BATCH_SEALED && st_entry_line_take(&lines, &line))
+        for (size_t i = 0; i < line.entry.count; i++)
+            if (st_command_decode(line.commands[i], &scratch, &c) == ST_OK &&
+                c.kind == ST_CMD_SEAL && st_text_starts(c.successor, ST_GIT_PLACE_PREFIX))
+                return true;
+    return false;
+}
+
+static enum st_code look_turn(struct st_git_engine *g, void *has_new_home)
+{
+    struct st_git_batch last = {0};
+    enum st_code code = read_tip(g, &last);
+    *(bool *)has_new_home = code == ST_OK && seals_for_remote(&last);
     return code == ST_OK ? st_git_cursor_store(g) : code;
 }
 
@@ -57,7 +74,8 @@ static enum st_code look_turn(struct st_git_engine *g, void *header)
 static enum st_code stop_outdated_turn(struct st_git_engine *g, void *unused)
 {
     (void)unused;
-    enum st_code code = read_tip(g);
+    struct st_git_batch last = {0};
+    enum st_code code = read_tip(g, &last);
     bool is_outdated = code == ST_OK && g->cursor.header.generation < g->head.generation;
     return is_outdated ? st_git_send_stop(g) : code;
 }
@@ -66,6 +84,7 @@ static enum st_code attach(struct st_git_engine *g)
 {
     (void)st_file_remove(st_git_path(g, "cursor").text);
     (void)st_file_remove(st_git_path(g, ST_GIT_SYNCED_FILE).text);
+    (void)st_file_remove(st_git_path(g, ST_GIT_SEALED_FILE).text);
     st_file_create(st_path_in(g->file->state_dir, ST_GIT_LEDGER_USED_FILE).text);
     enum st_code code = st_engine_fence(g->file, &g->settings);
     return code == ST_OK ? st_engine_follow(g->file) : code;
@@ -84,10 +103,14 @@ enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const c
     /* After a move out, the ref stays. Each later sync lists it, and need not fetch it. */
     struct st_git_engine *g = f->git;
     st_git_cursor_load(g);
+    bool has_new_home = false;
+    if (strcmp(tip, g->cursor.tip) != 0 || g->cursor.header.state != ST_BATCH_SEALED)
+        code = pursue_patiently(g, look_turn, &has_new_home);
+
+    /* At an old home, the replica attaches too, so that it learns the new address. */
     struct st_git_header there = g->cursor.header;
-    if (strcmp(tip, g->cursor.tip) != 0 || there.state != ST_BATCH_SEALED)
-        code = pursue_patiently(g, look_turn, &there);
-    if (code != ST_OK || there.format == 0 || there.state == ST_BATCH_SEALED)
+    bool has_moved_out = there.state == ST_BATCH_SEALED && !has_new_home;
+    if (code != ST_OK || there.format == 0 || has_moved_out)
         return code;
 
     /* The server was restored to before a move out, or has come back after a forced move. */
@@ -103,23 +126,24 @@ enum st_code st_git_ledger_rename(struct st_ledger *s, const char *remote)
     struct st_file *f = st_file_of(s->order);
     struct st_shared_settings settings = f->git->settings;
     (void)snprintf(settings.remote, sizeof settings.remote, "%s", remote);
+    (void)st_file_remove(st_git_path(f->git, ST_GIT_SYNCED_FILE).text);
     enum st_code code = st_engine_fence(f, &settings);
     return code == ST_OK ? st_engine_follow(f) : code;
 }
 
 /* --- moving in -------------------------------------------------------------------------------- */
 
-static enum st_code refuse_other_ledger(struct st_git_engine *g)
-{
-    st_fail(g->fault, ST_CONFLICT, "%s has a ledger that is not an earlier version of this one",
-            g->settings.remote);
-    return st_hint(g->fault, "nothing was changed; to replace it, add --force --reason TEXT");
-}
+struct new_generation {
+    struct st_command command;
+    char place[ST_NAME_SIZE_MAX + 1];
+    bool is_refused;
+};
 
 /* The turn after a lost reply finds the generation in the copy, and has nothing left to do. */
 static enum st_code generation_turn(struct st_git_engine *g, void *arg)
 {
-    struct st_command *c = arg;
+    struct new_generation *next = arg;
+    struct st_command *c = &next->command;
     enum st_code code = st_git_receive(g);
     if (code != ST_OK)
         return code;
@@ -129,53 +153,94 @@ static enum st_code generation_turn(struct st_git_engine *g, void *arg)
     if (!is_needed)
         return st_git_turn_begin(g);
 
-    if (!c->forced && g->cursor.header.generation > g->head.generation)
-        return refuse_other_ledger(g);
+    next->is_refused = !c->forced && g->cursor.header.generation > g->head.generation;
+    if (next->is_refused)
+        return ST_OK;
 
+    if (!c->forced) /* the seal may spell the address in another way */
+        memcpy(next->place, g->head.successor, sizeof next->place);
+    c->successor = st_str_of(next->place);
     c->generation = MAX(g->head.generation, g->cursor.header.generation) + 1;
     c->position = g->end.position;
     return st_git_send_snapshot(g, c);
 }
 
-/* The remote is asked first, so that a remote that cannot take the ledger leaves it unsealed. */
-static enum st_code seal_for_remote(struct st_git_engine *g, const char *place, const char *person)
+static enum st_code arrive(struct st_git_engine *g, const struct st_git_departure *d)
 {
-    struct st_git_header there;
-    enum st_code code = pursue_patiently(g, look_turn, &there);
-    if (code != ST_OK)
-        return code;
-
-    if (there.format != 0 && there.generation >= g->head.generation &&
-        st_ledger_here(st_git_ledger(g)))
-        return refuse_other_ledger(g);
-    return st_ledger_seal(st_git_ledger(g), place, person, "the ledger moves to a Git remote");
+    const struct st_git_ledger_move *move = d->move;
+    struct new_generation next = {.command = {.kind = ST_CMD_GENERATION,
+                                              .forced = move->reason != NULL,
+                                              .person = st_str_of(move->person),
+                                              .evidence = st_str_of(move->reason)}};
+    memcpy(next.place, d->to.place, sizeof next.place);
+    g->is_forcing = next.command.forced;
+    enum st_code code = pursue_patiently(g, generation_turn, &next);
+    g->is_forcing = false;
+    return next.is_refused ? st_git_refuse_other_ledger(g, move->remote) : code;
 }
 
-enum st_code st_git_ledger_move_in(struct st_ledger *s, const char *remote, const char *person,
-                                   const char *reason)
+static enum st_code destination_turn(struct st_git_engine *g, void *destination)
+{
+    return st_git_destination_find(g, destination);
+}
+
+/* The remote is asked first, so that a remote that cannot take the ledger leaves it unsealed. */
+static enum st_code leave_replica(struct st_git_engine *g, struct st_git_departure *d)
+{
+    struct st_ledger *ledger = st_git_ledger(g);
+    enum st_code code = pursue_patiently(g, destination_turn, &d->to);
+    if (code != ST_OK || d->move->reason != NULL || st_git_is_moving(g))
+        return code;
+
+    const struct st_git_header *there = &d->to.header;
+    if (there->format != 0 && there->generation >= g->head.generation && st_ledger_here(ledger))
+        return st_git_refuse_other_ledger(g, d->move->remote);
+    return st_ledger_seal(ledger, d->to.place, d->move->person, "the ledger moves to a Git remote");
+}
+
+static enum st_code leave_home(struct st_git_engine *g, struct st_git_departure *d)
+{
+    enum st_code code = pursue_patiently(g, st_git_leave_turn, d);
+    if (code != ST_OK)
+        return code;
+    if (d->is_refused)
+        return st_git_refuse_other_ledger(g, d->move->remote);
+
+    /* After a failure, the writers of those records send them to the new home. */
+    struct st_fault ignored;
+    if (d->records_from[0] != '\0')
+        (void)g->file->host->sync(g->file->host_arg, d->records_from, false, ST_GIT_NETWORK_WAIT_MS,
+                                  &ignored);
+    return ST_OK;
+}
+
+enum st_code st_git_ledger_move_to(struct st_ledger *s, struct st_git_ledger_move *move)
 {
     struct st_file *f = st_file_of(s->order);
+    struct st_git_departure d = {.move = move, .to.candidate.remote = move->remote};
     enum st_code code = st_engine_follow(f);
-    bool is_attached = st_str_equal(st_str_of(st_ledger_remote(s)), st_str_of(remote));
+    bool is_attached = st_ledger_remote(s) != NULL;
     if (code == ST_OK && !is_attached)
-        code = st_ledger_is_shared(s) ? st_ledger_refuse_move(s) : open_for(f, remote);
+        code = st_ledger_is_shared(s) ? st_ledger_refuse_move(s) : open_for(f, move->remote);
     if (code != ST_OK)
         return code;
 
     struct st_git_engine *g = f->git;
-    char place[ST_PLACE_SIZE];
-    g->engine.place(s->order, place);
-    struct st_command generation = {.kind = ST_CMD_GENERATION,
-                                    .successor = st_str_of(place),
-                                    .forced = reason != NULL,
-                                    .person = st_str_of(person),
-                                    .evidence = st_str_of(reason)};
-    if (!is_attached && !generation.forced)
-        code = seal_for_remote(g, place, person);
-    st_point(&f->log, "git.sealed");
-    if (code == ST_OK && !is_attached)
-        code = attach(g);
-    return code == ST_OK ? pursue_patiently(g, generation_turn, &generation) : code;
+    if (!is_attached) {
+        code = leave_replica(g, &d);
+        st_point(&f->log, "git.sealed");
+        code = code == ST_OK ? attach(g) : code;
+    }
+    if (code == ST_OK && (is_attached || move->reason != NULL))
+        code = leave_home(g, &d);
+    st_point(&f->log, "git.left");
+
+    bool stays = move->kind == ST_GIT_MOVE_APPROVED && !move->has_sealed;
+    if (code != ST_OK || stays)
+        return code;
+    if (strcmp(g->settings.remote, move->remote) != 0)
+        code = st_git_ledger_rename(s, move->remote);
+    return code == ST_OK ? arrive(g, &d) : code;
 }
 
 /* --- stopping and replacing ------------------------------------------------------------------- */

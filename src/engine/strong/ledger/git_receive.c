@@ -251,6 +251,9 @@ static enum st_code move_cursor(struct st_git_engine *g, const char tip[ST_OBJEC
     struct st_git_cursor *c = &g->cursor;
     memcpy(c->tip, tip, sizeof c->tip);
     c->header = batch->header;
+    if (c->header.state == ST_BATCH_SEALED)
+        (void)st_file_write(st_git_path(g, ST_GIT_SEALED_FILE).text, ST_FILE_IN_PLACE,
+                            st_str_of(tip));
     c->has_forked = is_rewound || !st_chain_equal(&g->end, &c->header.after);
     if (c->header.state == ST_BATCH_STOPPED && c->generation_min <= c->header.generation)
         c->generation_min = c->header.generation + 1;
@@ -319,6 +322,13 @@ enum st_code st_git_receive(struct st_git_engine *g)
     st_buf_release(&in.commits);
     if (code != ST_OK)
         return code;
+
+    /* A repository that is not the home may lack anything, so it shows no rewind. */
+    bool seems_rewound = c->has_forked && !st_git_is_moving(g) && !g->is_visiting;
+    if (seems_rewound && st_git_home_check(g) != ST_OK) {
+        st_git_cursor_load(g);
+        return g->fault->code;
+    }
 
     if (c->owes_sync)
         g->needs = ST_GIT_NEEDS_TO_RECEIVE;

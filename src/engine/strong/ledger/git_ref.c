@@ -151,13 +151,13 @@ void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
 }
 
 /* Adds the file to the last commit. The later ones inherit it. */
-static enum st_code add_replaced(struct st_git_engine *g, struct st_buf *script)
+static enum st_code add_replaced(struct st_git_engine *g, const char *tip, struct st_buf *script)
 {
     ST_AUTO(st_buf_release) struct st_buf commits = st_buf_new(), replaced = st_buf_new();
     struct st_str earlier;
-    enum st_code code = read_replaced(g, g->cursor.tip, &earlier);
+    enum st_code code = read_replaced(g, tip, &earlier);
     if (code == ST_OK)
-        code = st_ledger_ref_list(g, "", g->cursor.tip, &commits);
+        code = st_ledger_ref_list(g, "", tip, &commits);
     if (code != ST_OK)
         return code;
 
@@ -170,10 +170,23 @@ static enum st_code add_replaced(struct st_git_engine *g, struct st_buf *script)
     return ST_OK;
 }
 
+/* The first snapshot at a new home continues the commits of the old one. False: it replaces none. */
+static bool find_replaced_tip(struct st_git_engine *g, char tip[ST_OBJECT_ID_SIZE])
+{
+    uint64_t size;
+    (void)st_file_head(st_git_path(g, ST_GIT_SEALED_FILE).text, tip, ST_OBJECT_ID_SIZE);
+    bool has_left_home = st_git_is_moving(g) && st_object_id_valid(tip) &&
+                         st_git_object_size(&g->git, tip, &size) == ST_OK;
+    if (!has_left_home)
+        memcpy(tip, g->cursor.tip, ST_OBJECT_ID_SIZE);
+    return tip[0] != '\0';
+}
+
 static enum st_code make_commits(struct st_git_engine *g, struct st_git_push *push)
 {
-    bool replaces = push->is_snapshot && g->cursor.tip[0] != '\0';
-    if (replaces && add_replaced(g, &push->script) != ST_OK)
+    char tip[ST_OBJECT_ID_SIZE];
+    bool replaces = push->is_snapshot && find_replaced_tip(g, tip);
+    if (replaces && add_replaced(g, tip, &push->script) != ST_OK)
         return g->fault->code;
 
     st_buf_add_text(&push->script, "\nget-mark :1\ndone\n");

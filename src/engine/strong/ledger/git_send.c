@@ -1,4 +1,4 @@
-/* git_send.c - the three kinds of push: waiting entries, a stop, and a snapshot. */
+/* git_send.c - the kinds of push: waiting entries, a stop, a seal, and a snapshot. */
 #include "engine/strong/ledger/git_engine.h"
 
 #include "base/os/trace.h"
@@ -22,10 +22,15 @@ static struct st_git_batch empty_batch(struct st_git_engine *g, struct st_chain 
                                  .name = st_str_of(id->name)};
 }
 
-/* The remote's address may change at any time, so each push checks it. */
+/* The remote's address may change at any time, so each push checks it. A visit only ends the ledger. */
 static enum st_code check_consent(struct st_git_engine *g)
 {
-    return g->file->host->check_consent(g->file->host_arg, g->settings.remote, g->fault);
+    if (g->is_visiting)
+        return ST_OK;
+
+    enum st_code code =
+        g->file->host->check_consent(g->file->host_arg, g->settings.remote, g->fault);
+    return code == ST_OK ? st_git_home_check(g) : code;
 }
 
 /* --- entries ---------------------------------------------------------------------------------- */
@@ -96,6 +101,35 @@ enum st_code st_git_send_stop(struct st_git_engine *g)
     st_git_push_add(g, &push, &batch);
     enum st_code code = check_consent(g);
     return code == ST_OK ? st_ledger_ref_swap(g, &push) : code;
+}
+
+enum st_code st_git_send_seal(struct st_git_engine *g, const struct st_command *seal)
+{
+    struct st_ledger *ledger = st_git_ledger(g);
+    struct st_command commands[] = {st_machine_origin(ledger), *seal};
+    struct st_str raw[ST_ENTRY_COMMANDS_MAX];
+    struct st_entry entry = {.commands = raw, .count = sizeof commands / sizeof *commands};
+    enum st_code code = st_ledger_encode(ledger, commands, entry.count, raw);
+    if (code != ST_OK)
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf line = st_buf_new(), ends = st_buf_new();
+    st_entry_line_add(&line, 0, &entry);
+    st_buf_add_str(&ends, st_buf_str(&g->ends));
+    if (line.failed || ends.failed)
+        return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+
+    struct st_git_batch batch = empty_batch(g, g->end);
+    st_git_batch_step(&batch.header.after, &entry);
+    batch.header.state = ST_BATCH_SEALED;
+    batch.entries = st_buf_str(&line);
+    batch.ends = st_buf_str(&ends);
+
+    ST_AUTO(st_git_push_release) struct st_git_push push = {.script = st_buf_new()};
+    uint64_t began_ns = st_git_now_ns(g);
+    st_git_push_add(g, &push, &batch);
+    code = st_ledger_ref_swap(g, &push);
+    return code == ST_OK ? st_git_receive_own(g, &push, &batch, began_ns) : code;
 }
 
 /* --- snapshots -------------------------------------------------------------------------------- */

@@ -26,9 +26,7 @@
 
 bool st_git_is_moving(struct st_git_engine *g)
 {
-    char place[ST_PLACE_SIZE];
-    g->engine.place(&g->file->order, place);
-    return g->head.sealed && strcmp(g->head.successor, place) == 0;
+    return g->head.sealed && st_git_place_home(g->head.successor) != NULL;
 }
 
 enum st_code st_git_stopped(struct st_git_engine *g)
@@ -46,17 +44,11 @@ enum st_code st_git_stopped(struct st_git_engine *g)
 
 enum st_code st_git_turn_begin(struct st_git_engine *g)
 {
-    const char *remote = g->settings.remote;
     enum st_code code = st_git_receive(g);
     if (code != ST_OK)
         return code;
-    if (st_git_is_moving(g)) {
-        st_fail(g->fault, ST_UNAVAILABLE, "the ledger is moving to %s", remote);
-        return st_hint(g->fault,
-                       "try again; if the move was interrupted, an operator must rerun `strata "
-                       "coordinator move --to-remote %s`",
-                       remote);
-    }
+    if (st_git_is_moving(g))
+        return st_git_moving(g);
 
     struct st_git_backlog ignored;
     if (!g->cursor.has_forked && st_git_queue_settle(g, &ignored) != ST_OK)

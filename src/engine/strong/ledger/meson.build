@@ -23,6 +23,8 @@ library_sources += files(
   'git_batch.c',
   'git_cursor.c',
   'git_engine.c',
+  'git_home.c',
+  'git_leave.c',
   'git_move.c',
   'git_peers.c',
   'git_queue.c',

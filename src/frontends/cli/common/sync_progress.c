@@ -8,6 +8,10 @@
 /* A step that lasts is shown again after this time. */
 #define REPEAT_MS 5000
 
+const struct cli_option opt_allow_helper = {
+    "--allow-remote-helper", 0, NULL,
+    "use REMOTE's Git remote helper for the ledger; unsafe unless it refuses a stale push", 0};
+
 struct sync_progress sync_progress_begin(const struct cli *c)
 {
     return (struct sync_progress){.wanted = !c->quiet && !c->json && st_is_terminal(stderr),

@@ -4,6 +4,8 @@
 
 #include "frontends/cli/common/cli.h"
 
+extern const struct cli_option opt_allow_helper;
+
 struct sync_progress {
     bool wanted;
     uint64_t start_ms, shown_ms;

@@ -2,6 +2,7 @@
  * about the directories and the disk of this machine, so they are no actions. */
 #include "frontends/cli/coordination/cli_ledger.h"
 
+#include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/common/sync_progress.h"
 
@@ -13,6 +14,9 @@ static const struct cli_option opt_to_remote = {
     0};
 static const struct cli_option opt_from_remote = {
     "--from-remote", 0, NULL, "bring the ledger back from the Git remote to this replica", 0};
+static const struct cli_option opt_same_repository = {
+    "--same-repository", 0, NULL,
+    "move nothing: REMOTE is the ledger's home, whose usual URL this machine cannot reach", 0};
 
 static int moved(struct cli *c, int code, const char *note)
 {
@@ -40,14 +44,34 @@ static int move_to_remote(struct cli *c, const char *person)
                                 .ask = ask_consent,
                                 .progress = sync_progress_show,
                                 .arg = &progress};
+    bool is_same = cli_given(c, &opt_same_repository);
+    struct st_ledger_home before = st_ledger_home_get(c->s);
     int code =
-        st_remote_ledger_move_in(c->s, sync, person, is_forced ? cli_value(c, &opt_reason) : NULL);
+        cli_given(c, &opt_allow_helper) ? st_remote_helper_allow(c->s, sync.remote) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_remote_ledger_move_in(c->s, sync, person,
+                                        is_forced ? cli_value(c, &opt_reason) : NULL, is_same);
+    if (is_same)
+        return moved(
+            c, code,
+            cli_format(c,
+                       "this replica takes %s for the ledger's home; to give all clones its "
+                       "URL, repeat this without --same-repository",
+                       sync.remote));
     if (is_forced)
         return moved(c, code,
                      cli_format(c,
                                 "%s has this replica's ledger; unfinished operations and unknown "
                                 "keys are in doubt: see `strata pending`",
                                 sync.remote));
+
+    struct st_ledger_home now = st_ledger_home_get(c->s);
+    if (before.address[0] != '\0' && strcmp(before.address, now.address) != 0)
+        return moved(c, code,
+                     cli_format(c,
+                                "the ledger has moved to %s; a clone with the old URL is refused, "
+                                "and is told the new one",
+                                now.address));
     return moved(c, code,
                  cli_format(c,
                             "the ledger is on %s; a new clone joins with `strata init`, and an "
@@ -83,6 +107,11 @@ static int cmd_coordinator_move(struct cli *c)
         cli_usage(c, "give one of --to DIR (a reachable replica), --to PLACE (an unreachable "
                      "replica), --accept (on that replica), --force (the coordinator is lost for "
                      "good), --to-remote REMOTE (all clones), --from-remote (back to this one)");
+    if (!cli_given(c, &opt_to_remote) &&
+        (cli_given(c, &opt_same_repository) || cli_given(c, &opt_allow_helper)))
+        cli_usage(c, "--same-repository and --allow-remote-helper need --to-remote REMOTE");
+    if (cli_given(c, &opt_same_repository) && cli_given(c, &opt_force))
+        cli_usage(c, "give either --same-repository or --force");
     if (cli_given(c, &opt_to) || cli_given(c, &opt_force))
         cli_need_option(c, &opt_reason, "--reason TEXT");
     if (cli_open(c) != 0)
@@ -159,18 +188,22 @@ static int cmd_background(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_coordinator_commands[] = {
     {"coordinator move", "", 0, 0,
-     {&opt_reason, &opt_by, &opt_force, &opt_to, &opt_accept, &opt_to_remote, &opt_from_remote, &opt_yes},
+     {&opt_reason, &opt_by, &opt_force, &opt_to, &opt_accept, &opt_to_remote, &opt_from_remote, &opt_yes,
+      &opt_same_repository, &opt_allow_helper},
      "move the ledger to a Git remote or another replica (operators only)",
      "With --to-remote, every clone can claim, lock and run once, and any machine may be off. "
      "Run it on the coordinator. Anyone who can read the remote can then read the records and "
-     "the ledger, so it asks first, unless you pass --yes. --from-remote makes this replica the "
-     "only coordinator again. If either is interrupted, repeat it.\n\n"
+     "the ledger, so it asks first, unless you pass --yes. Commit the file " ST_LEDGER_FILE " that it "
+     "writes. --from-remote makes this replica the only coordinator again. If either is "
+     "interrupted, repeat it.\n\n"
+     "To change hosts, give the remote its new URL, and use --to-remote again, in any clone. That "
+     "seals the ledger on the old host, which then tells other clones the new URL. No key is lost.\n\n"
      "--to DIR hands over directly to the replica in DIR. If this machine cannot reach the other "
      "replica, first seal the ledger here with --to PLACE; `strata coordinator show` there "
      "prints its place. Then transfer the ledger with `strata merge-state`, or with `strata sync "
      "REMOTE --ledger` on both, and use --accept there. Until then, there is no coordinator.\n\n"
      "Use --force only if the coordinator or the remote is lost for good. With --to-remote, it "
-     "recovers a ledger whose ref was deleted or rewound. This replica cannot know what ran "
+     "recovers a ledger whose ref was deleted or rewound, and seals an old host that answers. This replica cannot know what ran "
      "last, so every unfinished operation and every unknown key is in doubt from then on, and "
      "does not run. Locks and claims that it does not know may still be held: wait until their "
      "leases expire.",

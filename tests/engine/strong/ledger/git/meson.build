@@ -1,6 +1,8 @@
 command_tests += {
   'git-ledger-order': files('order.bats'),
   'git-ledger-moves': files('moves.bats'),
+  'git-ledger-home': files('home.bats'),
+  'git-ledger-joining': files('joining.bats'),
   'git-ledger-time': files('time.bats'),
   'git-ledger-run': files('run.bats'),
   'git-ledger-handover': files('handover.bats'),

@@ -69,9 +69,10 @@ int __wrap_strata_init(const char *dir, const strata_init_options *options,
 
     if (!make_repositories(result->workspace) || strata_open(dir, NULL, &s, error) != STRATA_OK)
         abort();
+    struct st_git_ledger_move move = {.remote = REMOTE, .person = "test", .former_address = ""};
     code = st_lib_ledger_found(s);
     if (code == STRATA_OK)
-        code = st_lib_ledger_code(s, st_git_ledger_move_in(s->ledger, REMOTE, "test", NULL));
+        code = st_lib_ledger_code(s, st_git_ledger_move_to(s->ledger, &move));
     if (code != STRATA_OK) {
         fprintf(stderr, "cannot move in: %s\n", strata_last_error(s)->message);
         abort();

@@ -192,7 +192,7 @@ proposals_of() { # proposals_of KEY
 }
 
 @test "another URL or name needs new consent" {
-    mv "$TOP/hub" "$TOP/new"
+    ln -s hub "$TOP/new"
     git remote set-url origin "$TOP/new"
     effect 116 mail
     has "$stderr" "strata sync origin --ledger"

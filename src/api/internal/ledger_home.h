@@ -1,0 +1,29 @@
+/* ledger_home.h - where a ledger on a Git remote is at home, and how a project and its clones find it. */
+#ifndef ST_LEDGER_HOME_H
+#define ST_LEDGER_HOME_H
+
+#include "strata.h"
+
+/* At the top of the worktree, to be committed. It names the workspace and its ledger's home. */
+#define ST_LEDGER_FILE ".strata-ledger"
+
+struct st_ledger_home {
+    char address[STRATA_NAME_SIZE_MAX + 1]; /* "": the ledger names none, or is on no remote */
+    bool is_sealed_for_it;
+    bool is_remote; /* this replica's remote is known to be it */
+};
+/* Does not use the network. Keeps the handle's error. */
+struct st_ledger_home st_ledger_home_get(strata *s);
+
+/* Writes ST_LEDGER_FILE if the ledger is on a remote. What it did or could not do is a notice. */
+void st_ledger_file_save(strata *s);
+
+/* Lets the ledger travel through the remote helper of that remote, at its present URL. */
+int st_remote_helper_allow(strata *s, const char *remote);
+
+/* Copies the remote of a join that strata_init() has begun. False: none is unfinished. */
+bool st_join_is_unfinished(const char *state_dir, char remote[STRATA_PATH_SIZE]);
+/* Receives the records and the ledger. If the ledger is on that remote, joining is the consent to push there. */
+int st_join_finish(strata *s, strata_sync_options sync, strata_sync_result *out);
+
+#endif

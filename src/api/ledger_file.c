@@ -1,0 +1,169 @@
+/* ledger_file.c - see ledger_file.h. */
+#include "api/ledger_file.h"
+
+#include "api/internal/remote_ledger.h"
+#include "api/workspace.h"
+#include "base/git/git_address.h"
+#include "base/os/file_replace.h"
+#include "base/util/text_scan.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Far more than three lines need. Bytes. */
+#define FILE_SIZE_MAX 8192
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+/* A merge conflict may leave two workspaces in the file. Then it names none. */
+static bool parse(struct st_str text, struct st_ledger_file *out)
+{
+    *out = (struct st_ledger_file){0};
+    for (struct st_str line; st_line_next(&text, &line);) {
+        if (st_take_text(&line, "home:")) {
+            struct st_str home = st_line_trim(line);
+            if (st_name_check(home) == ST_OK)
+                (void)snprintf(out->home, sizeof out->home, "%.*s", (int)home.n, home.p);
+        } else if (st_take_text(&line, "workspace:")) {
+            uint64_t workspace = 0;
+            struct st_str digits = st_line_trim(line);
+            bool is_valid = digits.n == 16 && st_parse_hex64(digits.p, &workspace);
+            if (!is_valid || (out->workspace != 0 && out->workspace != workspace))
+                return false;
+            out->workspace = workspace;
+        }
+    }
+    return out->workspace != 0;
+}
+
+/* An export of the repository has no .git that would mark its top. So each directory above counts. */
+static bool find_in_tree(const char *dir, struct st_pathname *out)
+{
+    char at[ST_PATH_SIZE];
+    if (!st_real_path(dir, at))
+        return false;
+
+    for (char *end = at + strlen(at); end != NULL; end = strrchr(at, '/')) {
+        *end = '\0';
+        *out = st_path_in(at, ST_LEDGER_FILE);
+        if (st_is_file(out->text))
+            return true;
+        if (st_exists(st_path_in(at, ".git").text))
+            return false;
+    }
+    return false;
+}
+
+/* A sparse checkout lacks the file, and so does a branch that is older than the move. */
+static bool read_committed(const char *dir, struct st_buf *out)
+{
+    static const char *const names[] = {"HEAD:" ST_LEDGER_FILE,
+                                        "refs/remotes/origin/HEAD:" ST_LEDGER_FILE};
+    char repository[ST_PATH_SIZE];
+    struct st_fault ignored;
+    struct st_git git;
+    if (!st_find_repository(dir, repository))
+        return false;
+
+    bool is_found = false;
+    struct st_str text;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, dir, &ignored);
+    for (size_t i = 0; !is_found && i < sizeof names / sizeof *names; i++)
+        is_found = st_git_object_read(&git, names[i], FILE_SIZE_MAX, &text) == ST_OK;
+    if (is_found)
+        st_buf_add_str(out, text);
+    st_git_release(&git);
+    return is_found;
+}
+
+enum st_code st_ledger_file_read(const char *dir, struct st_ledger_file *out,
+                                 struct st_fault *fault)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_pathname path;
+    *out = (struct st_ledger_file){0};
+    if (find_in_tree(dir, &path)) {
+        char *content = st_file_read(path.text, FILE_SIZE_MAX, NULL);
+        st_buf_add_str(&text, st_str_of(content));
+        free(content);
+    } else if (!read_committed(dir, &text)) {
+        return ST_OK;
+    }
+    if (parse(st_buf_str(&text), out))
+        return ST_OK;
+
+    *out = (struct st_ledger_file){0};
+    return st_fail(fault, ST_DAMAGED, ST_LEDGER_FILE " does not name exactly one workspace");
+}
+
+/* --- writing ---------------------------------------------------------------------------------- */
+
+/* False: the handle has no worktree, or this is a second workspace beside the project's own. */
+static bool find_own(strata *s, struct st_pathname *path, struct st_ledger_file *present)
+{
+    char tree[STRATA_PATH_SIZE], usual_state[ST_PATH_SIZE];
+    struct st_fault ignored;
+    if (s->dir == NULL || !strata_work_tree(s->dir, tree))
+        return false;
+
+    *path = st_path_in(tree, ST_LEDGER_FILE);
+    char *text = st_is_file(path->text) ? st_file_read(path->text, FILE_SIZE_MAX, NULL) : NULL;
+    if (!parse(st_str_of(text), present))
+        *present = (struct st_ledger_file){0};
+    free(text);
+
+    bool names_another = present->workspace != 0 && present->workspace != s->log.identity.workspace;
+    bool is_usual = st_find_state(tree, false, usual_state, &ignored) == ST_OK &&
+                    st_is_same_file(usual_state, s->log.dir);
+    bool is_bare =
+        !st_exists(st_path_in(tree, ".git").text) && st_exists(st_path_in(tree, "HEAD").text);
+    return !is_bare && (is_usual || !names_another);
+}
+
+/* A ledger that 0.7.0 began names no home, so the remote stands for it. */
+static bool find_address(strata *s, char out[ST_PATH_SIZE])
+{
+    char repository[ST_PATH_SIZE];
+    struct st_fault ignored;
+    struct st_git git;
+    (void)snprintf(out, ST_PATH_SIZE, "%s", st_ledger_home_get(s).address);
+    return out[0] != '\0' ||
+           (st_lib_repository(s, s->dir, repository) &&
+            st_git_init(&git, s->log.alloc, repository, &ignored) == ST_OK &&
+            st_git_remote_address(&git, st_remote_ledger_name(s), ST_GIT_FOR_PUSH, out) == ST_OK);
+}
+
+void st_ledger_file_save(strata *s)
+{
+    struct st_ledger_file present;
+    struct st_pathname path;
+    char home[ST_PATH_SIZE];
+    if (st_remote_ledger_name(s) == NULL || !find_own(s, &path, &present) || !find_address(s, home))
+        return;
+    if (present.workspace == s->log.identity.workspace && strcmp(present.home, home) == 0)
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_fault fault = {.message = "out of memory"};
+    st_buf_printf(&text,
+                  "# Commit this file: it keeps `strata init` from starting a second ledger.\n"
+                  "workspace: %016" PRIx64 "\nhome: %s\n",
+                  s->log.identity.workspace, home);
+    if (!text.failed &&
+        st_file_put(s->log.env, path.text, st_buf_str(&text), true, &fault) == ST_OK)
+        st_lib_notice(s,
+                      "saved " ST_LEDGER_FILE "; commit it, so that a fork or an import does not "
+                      "start an empty ledger");
+    else
+        st_lib_notice(s, ST_LEDGER_FILE " was not saved: %s", fault.message);
+}
+
+void st_ledger_file_remove(strata *s)
+{
+    struct st_ledger_file present;
+    struct st_pathname path;
+    bool is_ours = find_own(s, &path, &present) && present.workspace == s->log.identity.workspace;
+    if (is_ours && st_file_remove(path.text))
+        st_lib_notice(s, "removed " ST_LEDGER_FILE "; if it was committed, commit its removal");
+}

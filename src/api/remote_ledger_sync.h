@@ -1,0 +1,30 @@
+/* remote_ledger_sync.h - what passes between a sync of the records and the ledger on that remote. */
+#ifndef ST_REMOTE_LEDGER_SYNC_H
+#define ST_REMOTE_LEDGER_SYNC_H
+
+#include "api/handle/handle.h"
+#include "engine/sync/sync.h"
+
+/* In the state directory, until a new replica has received its workspace. It has the remote. */
+#define ST_JOINING_FILE "joining"
+
+struct st_ledger_sync {
+    bool precedes_move; /* the caller deals with a ledger that is on a remote already */
+
+    /* From the sync. */
+    bool is_newly_approved;
+    char former_address[ST_REMOTE_SIZE]; /* that had the consent until then; "": none */
+    char tip[ST_OBJECT_ID_SIZE];         /* "": the remote has no ledger */
+
+    strata_error error; /* of the ledger, for which strata_sync() only leaves a notice */
+};
+
+/* sync_remote.c: strata_sync(), but without that notice. */
+int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_result *out,
+                struct st_ledger_sync *ledger);
+
+/* remote_ledger_host.c: attaches this replica, and receives the new entries. Adds them to *count. */
+int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
+                                const struct st_ledger_sync *ledger, uint64_t *count);
+
+#endif

@@ -1,0 +1,25 @@
+/*
+ * git_address.h - where the URL of a remote leads; see "Git URLs" in git-fetch(1).
+ *
+ * An *address* is a URL after Git's rewriting, without its login. That of a local repository is an
+ * absolute path.
+ */
+#ifndef ST_GIT_ADDRESS_H
+#define ST_GIT_ADDRESS_H
+
+#include "base/git/git.h"
+
+enum st_git_direction { ST_GIT_FOR_FETCH, ST_GIT_FOR_PUSH };
+
+/* `remote` is the name of a remote of the clone. */
+enum st_code st_git_remote_address(struct st_git *g, const char *remote,
+                                   enum st_git_direction direction, char out[ST_PATH_SIZE]);
+/* Equal texts, or two paths of one directory. */
+bool st_git_address_equal(const char *a, const char *b);
+
+/* Whether Git reaches it by itself, without a remote helper. Pure. */
+bool st_git_address_is_native(const char *address);
+/* Whether both name one host and one path there, perhaps over different transports. Pure. */
+bool st_git_address_alike(const char *a, const char *b);
+
+#endif

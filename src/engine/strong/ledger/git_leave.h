@@ -1,0 +1,25 @@
+/* git_leave.h - the first half of a move between repositories. git_move.c has the second. */
+#ifndef ST_GIT_LEAVE_H
+#define ST_GIT_LEAVE_H
+
+#include "engine/strong/ledger/git_home.h"
+
+struct st_git_destination {
+    struct st_git_candidate candidate;
+    struct st_git_header header; /* of its tip; all zeros without one */
+    char place[ST_NAME_SIZE_MAX + 1];
+};
+/* Fills in the rest from candidate.remote. Receives nothing, and leaves the cursor. */
+enum st_code st_git_destination_find(struct st_git_engine *g, struct st_git_destination *to);
+enum st_code st_git_refuse_other_ledger(struct st_git_engine *g, const char *remote);
+
+struct st_git_departure {
+    struct st_git_ledger_move *move;
+    struct st_git_destination to;
+    bool is_refused;                 /* the destination has entries that the ledger lacks */
+    char records_from[ST_PATH_SIZE]; /* the old home, if it has records that this replica lacks */
+};
+/* A turn. Seals the ledger at its home, unless the destination is that home. */
+enum st_code st_git_leave_turn(struct st_git_engine *g, void *departure);
+
+#endif

@@ -1,0 +1,250 @@
+#!/usr/bin/env bats
+# home.bats - only the ledger's home decides: mirrors, other spellings, remote helpers, and moves between hosts.
+# shellcheck disable=SC2016,SC2030,SC2031,SC2154
+
+load ../../../../support/helpers
+load ../../../../support/remote_ledger
+
+setup_file() {
+    make_hub
+}
+
+teardown() {
+    end_clones
+}
+
+# `ssh://HOST/PATH` leads to PATH on this machine, unless $UNREACHED is that HOST.
+mock_ssh() {
+    printf '#!/bin/sh\n[ "$1" != "$UNREACHED" ] || exit 255\nexec sh -c "$2"\n' >"$TOP/ssh"
+    chmod +x "$TOP/ssh"
+    git config --global core.sshCommand "$TOP/ssh"
+    git config --global ssh.variant simple
+}
+
+use_url() { # use_url URL
+    git remote set-url origin "$1"
+    try 0 sync origin --ledger --yes
+}
+
+home() {
+    strata coordinator show --json 2>/dev/null | jq -r .data.home
+}
+
+@test "a mirror decides nothing, also if insteadOf or a push URL leads there" {
+    two_clones
+    mirror copy
+    clone c copy
+    effect 116 mail
+    has "$stderr" "not the ledger's home"
+    try 0 sync origin --ledger --yes
+    move_ledger 6 --same-repository
+    git config "url.$TOP/copy.insteadOf" "$TOP/hub"
+    git remote set-url origin "$TOP/hub"
+    effect 116 mail
+    git config --unset "url.$TOP/copy.insteadOf"
+    git remote set-url --push origin "$TOP/copy"
+    effect 116 mail
+    same "$(git -C "$TOP/copy" for-each-ref 'refs/strata/marker*')" ""
+    same "$(git -C "$TOP/copy" rev-parse "$LEDGER_REF")" "$(tip)"
+    ran 0
+}
+
+@test "a stale mirror does not look like a rewind" {
+    two_clones
+    mirror copy
+    effect 0 first
+    git remote set-url origin "$TOP/copy"
+    effect 116 mail
+    hasnt "$(strata pending)" stopped
+    git remote set-url origin "$TOP/hub"
+    effect 0 mail
+}
+
+@test "another spelling costs one marker, and the same address none" {
+    two_clones
+    mock_ssh
+    mkdir "$TOP/hub/hooks"
+    printf '#!/bin/sh\ngrep marker >>"%s/markers"\nexit 0\n' "$TOP" >"$TOP/hub/hooks/post-receive"
+    chmod +x "$TOP/hub/hooks/post-receive"
+    on b
+    for url in "file://$TOP/hub/" ../hub; do
+        use_url "$url"
+        effect 0 "same${#url}"
+    done
+    [ ! -s "$TOP/markers" ]
+    use_url "ssh://host$TOP/hub"
+    effect 0 one
+    effect 0 two
+    same "$(wc -l <"$TOP/markers")" 2
+    same "$(home)" "$TOP/hub"
+}
+
+@test "if the home is out of reach, the same host and path will do, and another needs an operator" {
+    begin_clones
+    mock_ssh
+    git remote set-url origin "ssh://host$TOP/hub"
+    move_ledger 0
+    clone b
+    export UNREACHED=host
+    effect 116 mail
+    has "$stderr" --same-repository
+    move_ledger 6
+    move_ledger 0 --same-repository
+    effect 0 mail
+
+    unset UNREACHED
+    move_ledger 0
+    same "$(home)" "$TOP/hub"
+    on a
+    effect 0 mail
+    ran 1
+}
+
+@test "a clone that has a login only for its own transport needs no operator" {
+    begin_clones
+    mock_ssh
+    git remote set-url origin "ssh://host$TOP/hub"
+    move_ledger 0
+    export UNREACHED=host
+    git clone -q "ssh://HOST$TOP/hub" "$TOP/b"
+    on b
+    try 0 init
+    effect 0 mail
+}
+
+@test "a move to another host loses no key, and the old host names the new one" {
+    two_clones
+    strata add -q one
+    strata sync
+    on b
+    effect 0 early
+    strata next
+    on a
+    new_host new
+    move_ledger 0
+    has "$(<.strata-ledger)" "home: $TOP/new"
+    effect 0 early
+    effect 0 late
+    try 5 claim 1 --agent bob
+    on b
+    effect 116 late
+    has "$stderr" "git remote set-url origin $TOP/new"
+    has "$(strata pending)" "git remote set-url origin $TOP/new"
+    use_url "$TOP/new"
+    effect 0 late
+    try 0 "done" 1
+    ran 2
+
+    git clone -q "$TOP/hub" "$TOP/c"
+    on c
+    try 6 init
+    has "$stderr" "has moved to $TOP/new"
+    git remote set-url origin "$TOP/new"
+    try 0 init
+    effect 0 late
+    ran 2
+}
+
+@test "approving a new URL moves the ledger, also to a stale mirror and back" {
+    two_clones
+    mirror copy
+    on b
+    effect 0 early
+    on a
+    use_url "$TOP/copy"
+    has "$stderr" "sealed at $TOP/hub"
+    effect 0 early
+    effect 0 late
+    on b
+    effect 116 late
+    on a
+    use_url "$TOP/hub"
+    on b
+    effect 0 late
+    ran 2
+}
+
+@test "a teammate who slept through an archive and a move to a second remote goes on" {
+    two_clones
+    effect 0 early
+    person 0 archive --older-than 1ms --drop --force --yes
+    git init -q --bare "$TOP/new"
+    git remote add new "$TOP/new"
+    person 0 coordinator move --to-remote new --yes
+    effect 0 late
+    on b
+    use_url "$TOP/new"
+    effect 0 late
+    effect 113 early
+    ran 2
+}
+
+@test "a move between hosts that is killed at any step is completed by the same command" {
+    two_clones
+    effect 0 mail
+    for point in git.committed git.pushed git.left; do
+        new_host "$point"
+        STRATA=$STRATA_MORTAL STRATA_DIE_AT=$point move_ledger 137
+        effect 116 other
+        move_ledger 0
+        effect 0 mail
+    done
+    on b
+    effect 116 other
+    use_url "$TOP/git.left"
+    effect 0 other
+    ran 2
+}
+
+@test "a forced move seals an old host that answers, and warns of one that does not" {
+    two_clones
+    on b
+    effect 0 early
+    on a
+    new_host new
+    move_ledger 0 --force --reason moved
+    effect 0 early
+    on b
+    effect 116 late
+
+    on a
+    mv "$TOP/new" "$TOP/away"
+    new_host newer
+    move_ledger 6
+    move_ledger 0 --force --reason lost
+    has "$output" "$TOP/new could not be sealed"
+    effect 0 early
+    ran 1
+}
+
+@test "a remote helper needs its own option, on each replica" {
+    begin_clones
+    git config --global protocol.ext.allow always
+    git remote set-url origin "ext::git %s $TOP/hub"
+    move_ledger 6
+    effect 0 first
+    move_ledger 0 --allow-remote-helper
+    effect 0 second
+    git clone -q "ext::git %s $TOP/hub" "$TOP/b"
+    on b
+    try 0 init
+    try 0 sync origin --ledger --yes
+    effect 116 third
+    try 0 sync origin --ledger --allow-remote-helper
+    effect 0 third
+
+    # The ledger's address must not make a clone start a helper.
+    clone c
+    GIT_TRACE=$TOP/trace effect 116 fourth
+    hasnt "$(<"$TOP/trace")" remote-ext
+}
+
+@test "a helper in the remote's configuration counts too" {
+    two_clones
+    mkdir "$TOP/bin"
+    printf '#!/bin/sh\nexec git remote-ext "$1" "git %%s $2"\n' >"$TOP/bin/git-remote-box"
+    chmod +x "$TOP/bin/git-remote-box"
+    git config remote.origin.vcs box
+    PATH=$TOP/bin:$PATH effect 116 mail
+    has "$stderr" "remote helper"
+}
