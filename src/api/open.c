@@ -124,7 +124,8 @@ static enum st_code open_state(strata *s, const char *dir, const strata_options 
     if (code != ST_OK)
         *fault = s->log.fault;
     s->log.receive_snapshot = st_archive_receive;
-    if (ST_HAS(o, wait_ms) && o->wait_ms != 0)
+    s->has_set_wait = ST_HAS(o, wait_ms) && o->wait_ms != 0;
+    if (s->has_set_wait)
         s->log.wait_ms = o->wait_ms;
     char real[ST_PATH_SIZE];
     s->dir = st_real_path(start_of(dir), real) ? strdup(real) : NULL;

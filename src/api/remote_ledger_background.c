@@ -98,7 +98,7 @@ static void use_remote(struct background *b)
         b->unsent_ms = b->now_ms;
 
     bool wants_news = b->tending.has_commands || is_awaited(b);
-    if (records_are_due(b, pushed_ms)) {
+    if (records_are_due(b, pushed_ms) && !st_git_ledger_is_pausing(s->ledger)) {
         send_records(b);
     } else if (heartbeat_is_due(b, pushed_ms)) {
         exchange(b, true);
@@ -185,6 +185,7 @@ static bool work(struct background *b, int lock)
 void st_background_run(strata *s)
 {
     struct background b = {.s = s};
+    s->is_background = true;
     for (int lock = st_background_lock(s); lock >= 0; lock = st_background_lock(s)) {
         bool is_idle = work(&b, lock);
         st_fd_close(&lock);

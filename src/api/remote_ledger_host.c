@@ -113,12 +113,22 @@ static void records_arrived(void *handle)
     strata_close(nested);
 }
 
+static struct st_git_patience patience_of(void *handle)
+{
+    const strata *s = handle;
+    bool has_only_its_wait = s->has_set_wait && s->deadline_ms == 0;
+    return (struct st_git_patience){.races_ms = has_only_its_wait ? 0 : ST_GIT_RACES_MS,
+                                    .deadline_ms = s->deadline_ms,
+                                    .never_yields = s->is_background};
+}
+
 const struct st_git_host st_lib_git_host = {
     .repository = find_repository,
     .check_consent = check_consent,
     .met = remember_name,
     .sync = sync_records,
     .records_arrived = records_arrived,
+    .patience = patience_of,
 };
 
 /* --- with each sync --------------------------------------------------------------------------- */

@@ -89,6 +89,7 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
         if (code != STRATA_OK || got || env->boot_ns(env->ctx) - start >= wait_ms * ST_NS_PER_MS)
             break;
         st_ledger_pause(s->ledger);
+        (void)st_remote_ledger_await(s, ST_AWAITS_ENTRY);
         strata_agent_sign(s, "lock");
         st_arena_reset(&s->arena);
         code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);

@@ -24,4 +24,5 @@ library_sources += files(
   'reservation_paths.c',
   'reservations.c',
   'spending.c',
+  'waiting.c',
 )

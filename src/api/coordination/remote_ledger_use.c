@@ -61,6 +61,18 @@ int st_remote_ledger_refresh(strata *s)
     return st_lib_refresh(s, ST_GIT_POLL_MS);
 }
 
+bool st_remote_ledger_is_lost(strata *s)
+{
+    uint64_t fetched_ms = st_remote_ledger_fetched_ms(s);
+    return fetched_ms != 0 && st_clock_ms(ST_CLOCK_WALL) >= fetched_ms + ST_GIT_PRESENCE_MS;
+}
+
+void st_remote_ledger_set_deadline(strata *s, uint64_t deadline_ms)
+{
+    if (s != NULL)
+        s->deadline_ms = deadline_ms;
+}
+
 int st_remote_ledger_send(strata *s)
 {
     if (st_remote_ledger_name(s) == NULL)

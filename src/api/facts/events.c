@@ -64,28 +64,3 @@ int strata_events_end(strata *s, uint64_t *cursor)
         *cursor = st_cursor_of_entry(totals.base, totals.entries);
     return code;
 }
-
-/* How often a waiting process polls: too fast for a person to notice, and still cheap. */
-#define POLL_NS 20000000ull
-
-int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms)
-{
-    ST_ENTER(s);
-    const struct st_env *env = s->log.env;
-    uint64_t start = env->boot_ns(env->ctx);
-    uint64_t cursor;
-    struct st_tail first, now;
-    st_remote_ledger_keep_current(s);
-    /* The tail is read first: a record that the cursor misses then changes it. */
-    enum st_code got = st_log_tail(&s->log, &first);
-    int code = strata_events_end(s, &cursor);
-    if (code != STRATA_OK || cursor > after)
-        return code;
-    while (got == ST_OK && env->boot_ns(env->ctx) - start < (uint64_t)wait_ms * 1000000) {
-        env->sleep_ns(env->ctx, POLL_NS);
-        got = st_log_tail(&s->log, &now);
-        if (now.counter != first.counter || now.checksum != first.checksum)
-            break;
-    }
-    return st_lib_log_code(s, got);
-}

@@ -10,9 +10,11 @@
  */
 #include "api/files/tracked/tracked_rules.h"
 
+#include "api/internal/remote_ledger.h"
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 /* An editor writes, renames and touches within this time: one look is enough. Milliseconds. */
 #define SETTLE_MS 50
@@ -92,6 +94,18 @@ static void rearm(strata *s)
     arm(s);
 }
 
+/* As st_file_watch_wait(). The records of other machines come only if this one fetches. */
+static int wait_for_event(strata *s, int timeout_ms)
+{
+    int step_ms = st_lib_carries_records(s) ? POLL_MS : timeout_ms;
+    for (int left_ms = timeout_ms;; left_ms -= step_ms) {
+        (void)st_remote_ledger_await(s, ST_AWAITS_RECORD);
+        int result = st_file_watch_wait(&s->files->watch.events, MIN(left_ms, step_ms));
+        if (result != 0 || left_ms <= step_ms)
+            return result;
+    }
+}
+
 int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
 {
     ST_ENTER(s);
@@ -124,7 +138,7 @@ int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
     int timeout = wait_ms > INT_MAX ? INT_MAX : (int)wait_ms;
     if (w->blind && timeout > POLL_MS)
         timeout = POLL_MS;
-    int r = st_file_watch_wait(&w->events, timeout);
+    int r = wait_for_event(s, timeout);
     if (r < 0 && errno == EINTR)
         return st_lib_fail(s, ST_INTERRUPTED, "interrupted");
     if (r == 0)

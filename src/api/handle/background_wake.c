@@ -61,6 +61,18 @@ static bool has_just_woken(const strata *s)
     return s->woken_ms != 0 && st_clock_ms(ST_CLOCK_BOOT) - s->woken_ms < ST_BACKGROUND_WAKE_MS;
 }
 
+bool st_background_is_missing(strata *s)
+{
+    if (s->woken_ms == 0 || has_just_woken(s) || !is_needed(s))
+        return false;
+
+    const struct st_env *env = s->log.env;
+    int fd = env->open(env->ctx, path_of(s, "background.lock").text, ST_OPEN_WRITE);
+    bool is_missing = fd < 0 || env->lock_try(env->ctx, fd) >= 0;
+    st_fd_close(&fd);
+    return is_missing;
+}
+
 void st_background_wake(strata *s)
 {
     /* In a sandbox, it would hold the lock but lack the credentials. So the run starts it outside. */

@@ -13,10 +13,28 @@ bool st_lib_has_service(strata *s);
 /* Lends the name of the remote that has the ledger, or NULL. It is for messages and for calls of Git;
  * to choose a behaviour, use a trait. Keeps the handle's error. */
 const char *st_remote_ledger_name(strata *s);
+/* Whether that workspace has such a ledger. It is not opened. Both paths may be NULL. */
+bool st_remote_ledger_is_at(const char *dir, const char *state_dir);
 /* Fetches new entries and records. A handle that calls it in a loop asks only every few seconds. */
 int st_remote_ledger_refresh(strata *s);
 /* Has the background process fetch for the next seconds. Never waits. */
 void st_remote_ledger_keep_current(strata *s);
+
+enum st_awaited {
+    /* Only the remote can end the wait. So the caller fetches, even if that takes long. */
+    ST_AWAITS_ENTRY,
+    /* This machine can end it too. So the caller fetches only if no background process does. */
+    ST_AWAITS_RECORD,
+};
+/* Every loop that waits for other agents calls this between two looks, at least every three seconds. Then
+ * the machine fetches every few seconds. Returns the error of a fetch. Not within a read. */
+int st_remote_ledger_await(strata *s, enum st_awaited what);
+/* Whether this machine has not reached the remote for as long as makes it count as gone. */
+bool st_remote_ledger_is_lost(strata *s);
+
+/* For a caller that its client stops: requests go on after lost races until then, and never longer. The
+ * time is on ST_CLOCK_AWAKE; 0: none. */
+void st_remote_ledger_set_deadline(strata *s, uint64_t deadline_ms);
 bool st_remote_ledger_is_stopped(strata *s);
 /* When this machine last had all entries, on the wall clock. 0: not since the boot. */
 uint64_t st_remote_ledger_fetched_ms(strata *s);

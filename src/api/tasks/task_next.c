@@ -414,7 +414,8 @@ static int begin_tries(struct taking *t)
         return TRY_AGAIN;
 
     bool polls = t->has_waited || t->run != 0;
-    int code = st_lib_refresh(t->s, polls ? ST_GIT_POLL_MS : ST_RECORDS_DUE_MS);
+    int code = polls ? st_remote_ledger_await(t->s, ST_AWAITS_ENTRY)
+                     : st_lib_refresh(t->s, ST_RECORDS_DUE_MS);
     if (code == STRATA_UNAVAILABLE)
         return take_assigned(t);
     if (code == STRATA_OK)

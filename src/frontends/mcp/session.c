@@ -3,6 +3,7 @@
 
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/summaries/prime.h"
+#include "api/internal/remote_ledger.h"
 #include "base/os/file_io.h"
 #include "frontends/mcp/auto_archive.h"
 
@@ -128,6 +129,18 @@ void mcp_say_news(const struct mcp_tool *tool, struct mcp_call *call)
         out_new_messages(mcp_say(call), s, OUT_TOOLS);
 }
 
+/* A client gives up on a call after a minute. So lost races must not keep it for longer. */
+static int run_in_time(const struct mcp_session *x, const struct mcp_tool *tool,
+                       struct mcp_call *call)
+{
+    strata *s = call->agent->s;
+    if (x->options->wait_ms == 0)
+        st_remote_ledger_set_deadline(s, st_clock_ms(ST_CLOCK_AWAKE) + MCP_WAIT_MS_MAX);
+    int code = tool->run(call);
+    st_remote_ledger_set_deadline(s, 0);
+    return code;
+}
+
 int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call)
 {
     struct mcp_session *x = call->context;
@@ -139,14 +152,16 @@ int mcp_session_run(const struct mcp_tool *tool, struct mcp_call *call)
     if (call->agent == NULL)
         return mcp_call_error(call, &error);
     strata *s = call->agent->s;
-    int code = tool->run(call);
+    int code = run_in_time(x, tool, call);
     if (code < 0)
         code = mcp_call_error(call, strata_last_error(s));
     auto_archive(s);
     if (x->options->memory)
         return code;
     strata_agent_sign(s, code == MCP_WAIT ? tool->name : NULL);
-    if (code != MCP_WAIT)
+    if (code == MCP_WAIT)
+        (void)st_remote_ledger_await(s, ST_AWAITS_RECORD);
+    else
         mcp_say_news(tool, call);
     return code;
 }

@@ -1,4 +1,5 @@
 /* worker_loop.c - a worker's loop. It takes tasks by itself, or when its leader says so. */
+#include "api/internal/remote_ledger.h"
 #include "base/os/job_note.h"
 #include "base/os/process_link.h"
 #include "engine/causal/stage.h"
@@ -102,6 +103,7 @@ static bool outlast_recovery(struct worker *w, uint64_t wait_ms)
 
         strata_agent_sign(w->h->s, "next");
         st_sleep_ms(WAIT_STEP_MS);
+        (void)st_remote_ledger_await(w->h->s, ST_AWAITS_RECORD);
     }
     return true;
 }

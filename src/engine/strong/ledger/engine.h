@@ -77,6 +77,7 @@ struct st_entry {
     uint64_t
         if_gone; /* for append() in a cluster: ST_CONFLICT if this machine is present; 0: none */
     uint64_t renews_ms; /* for append(): it renews a lease of this duration, so it is in no hurry */
+    uint64_t lease_ms;  /* for append(): it begins or renews a lease of this duration; 0: none */
 };
 
 struct st_order_machine {

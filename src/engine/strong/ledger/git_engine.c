@@ -9,6 +9,8 @@
 
 /* For so long after an answer, a handle takes the remote for reachable, and the tip for current. */
 #define REACHED_MS 1000
+/* Only a fetch brings the signal of a machine that keeps losing. So none is skipped for longer. */
+#define UNFETCHED_MS_MAX 15000
 /* The jobs of a run look at the clock twice a second. So their renewals meet within this time. */
 #define GATHER_MS 1000
 
@@ -31,13 +33,19 @@ static bool is_ready(const struct st_git_cursor *c)
 /* --- appending -------------------------------------------------------------------------------- */
 
 /* A push on an old tip only fails. So a handle that has just fetched does not fetch again. */
+static bool may_skip_fetch(struct st_git_engine *g)
+{
+    bool has_listened = st_clock_ms(ST_CLOCK_AWAKE) - g->rivals.fetched_ms < UNFETCHED_MS_MAX;
+    if (!has_listened || !is_recent(g, g->reached_ns, REACHED_MS) || st_git_has_lost_on_tip(g))
+        return false;
+    return is_ready(&g->cursor) && st_git_copy_read(g) == ST_OK &&
+           st_chain_equal(&g->end, &g->cursor.header.after);
+}
+
 static enum st_code append_turn(struct st_git_engine *g, void *waiter)
 {
     (void)waiter;
-    bool is_current = is_recent(g, g->reached_ns, REACHED_MS) && is_ready(&g->cursor) &&
-                      st_git_copy_read(g) == ST_OK &&
-                      st_chain_equal(&g->end, &g->cursor.header.after);
-    enum st_code code = is_current ? ST_OK : st_git_turn_begin(g);
+    enum st_code code = may_skip_fetch(g) ? ST_OK : st_git_turn_begin(g);
     return code == ST_OK ? st_git_send_waiting(g, false) : code;
 }
 
@@ -67,7 +75,9 @@ static enum st_code git_append(struct st_order *o, const struct st_entry *entry,
     code = st_git_pursue(g, (struct st_git_goal){.is_reached = has_final_fate,
                                                  .turn = append_turn,
                                                  .arg = &waiter,
-                                                 .waiter = &waiter});
+                                                 .waiter = &waiter,
+                                                 .yields = entry->renews_ms == 0,
+                                                 .lease_ms = entry->lease_ms});
 
     struct st_git_ticket ticket = st_git_queue_leave(g, &waiter);
     *mark = (struct st_mark){.number = ticket.chain.position};
@@ -186,10 +196,8 @@ static enum st_code git_catch_up(struct st_order *o, enum st_catch_up how)
 
 static void git_moved(struct st_order *o, struct st_mark seen, uint64_t ms)
 {
-    if (st_file_check_tail(st_file_of(o), seen) == ST_CONFLICT)
-        return;
-    st_sleep_ms(ms);
-    (void)refresh(git_of(o), ST_GIT_POLL_MS);
+    if (st_file_check_tail(st_file_of(o), seen) != ST_CONFLICT)
+        st_sleep_ms(ms);
 }
 
 /* --- git_ledger.h ----------------------------------------------------------------------------- */
@@ -219,10 +227,25 @@ bool st_git_ledger_was_asked(struct st_ledger *s)
     return git_of(s->order)->reached_ns != 0;
 }
 
+static bool is_pausing(const struct st_git_engine *g)
+{
+    return st_clock_ms(ST_CLOCK_AWAKE) < g->rivals.pace.next_ms;
+}
+
+bool st_git_ledger_is_pausing(struct st_ledger *s)
+{
+    st_git_rivals_load(git_of(s->order));
+    return is_pausing(git_of(s->order));
+}
+
+/* During a pause, the entries that wait do so on purpose. */
 static enum st_code exchange_turn(struct st_git_engine *g, void *always_pushes)
 {
+    bool always = *(const bool *)always_pushes;
     enum st_code code = st_git_turn_begin(g);
-    return code == ST_OK ? st_git_send_waiting(g, *(const bool *)always_pushes) : code;
+    if (code != ST_OK || (!always && is_pausing(g)))
+        return code;
+    return st_git_send_waiting(g, always);
 }
 
 enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uint64_t wait_ms)

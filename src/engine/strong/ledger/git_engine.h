@@ -13,6 +13,7 @@
 #include "engine/strong/ledger/file_engine.h"
 #include "engine/strong/ledger/git_batch.h"
 #include "engine/strong/ledger/git_ledger.h"
+#include "engine/strong/ledger/git_pace.h"
 #include "engine/strong/ledger/git_peers.h"
 #include "engine/strong/ledger/shared_settings.h"
 
@@ -38,6 +39,16 @@ struct st_git_cursor {
     struct st_git_peers peers;
 };
 
+/* What the machine knows about races for the ref. Times are on ST_CLOCK_AWAKE; 0: never. */
+struct st_git_rivals {
+    uint64_t clock;
+    struct st_git_pace pace;
+    uint64_t fetched_ms;
+    uint64_t worked_ms; /* when a push last won or lost a race, so the remote worked */
+    char lost_tip[ST_OBJECT_ID_SIZE]; /* that the last lost push expected */
+    char signal[ST_OBJECT_ID_SIZE];   /* the last one that was fetched */
+};
+
 enum st_git_sync_need { ST_GIT_NEEDS_NO_SYNC, ST_GIT_NEEDS_TO_RECEIVE, ST_GIT_NEEDS_TO_SEND };
 
 struct st_git_engine {
@@ -49,6 +60,7 @@ struct st_git_engine {
     struct st_git git;
     struct st_git_cursor cursor;
     struct st_buf ends; /* of the tip; stored with the cursor */
+    struct st_git_rivals rivals;
 
     /* The copy, as of st_git_copy_read(). */
     struct st_chain end;
@@ -63,7 +75,7 @@ struct st_git_engine {
     struct st_fault outage;
 
     /* What a turn leaves for the time after it. */
-    bool request_failed, got_records;
+    bool request_failed, got_records, has_fetched;
     enum st_git_sync_need needs;
     unsigned sync_count;       /* for the current goal */
     struct st_buf synced_ends; /* of the tip before the last of these syncs */
@@ -116,6 +128,7 @@ enum st_code st_ledger_ref_has_replaced(struct st_git_engine *g, const char *tip
 
 struct st_git_push {
     bool is_snapshot;     /* its first commit has no parent */
+    bool is_signal;       /* the same, and it replaces no tip */
     struct st_buf script; /* for `git fast-import` */
     char commit[ST_OBJECT_ID_SIZE];
     bool may_have_arrived;
@@ -125,6 +138,11 @@ void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
                      const struct st_git_batch *batch);
 /* Replaces the cursor's tip, and no other. */
 enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *push);
+
+/* The signal that the last fetch has brought. False: none. */
+bool st_ledger_ref_signal(struct st_git_engine *g, char commit[ST_OBJECT_ID_SIZE]);
+/* Replaces any earlier signal. A failure does not count against the remote. */
+enum st_code st_ledger_ref_send_signal(struct st_git_engine *g, const struct st_git_batch *batch);
 
 /* --- git_home.c -------------------------------------------------------------------------------- */
 
@@ -144,6 +162,7 @@ enum st_code st_git_receive_own(struct st_git_engine *g, const struct st_git_pus
 
 /* --- git_send.c -------------------------------------------------------------------------------- */
 
+struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain at);
 /* Pushes the waiting entries. If there are none, it pushes only with `always`. */
 enum st_code st_git_send_waiting(struct st_git_engine *g, bool always);
 enum st_code st_git_send_stop(struct st_git_engine *g);
@@ -207,6 +226,18 @@ enum st_code st_git_queue_gather(struct st_git_engine *g, struct st_git_header *
                                  bool only_renewals, struct st_buf *lines);
 void st_git_queue_bounce(struct st_git_engine *g);
 
+/* --- git_rivals.c ------------------------------------------------------------------------------ */
+
+struct st_git_turn {
+    uint64_t began_ms, limit_ms; /* when its request gives up */
+    bool has_fetched, has_won, has_lost;
+};
+void st_git_rivals_load(struct st_git_engine *g);
+/* Whether the machine's last race was lost by a push that expected the cursor's tip. */
+bool st_git_has_lost_on_tip(const struct st_git_engine *g);
+/* Ends a turn: reads or sends a signal, sets the next pause, and stores that. Keeps the fault. */
+void st_git_rivals_note(struct st_git_engine *g, const struct st_git_turn *turn);
+
 /* --- git_turn.c -------------------------------------------------------------------------------- */
 
 struct st_git_goal {
@@ -216,6 +247,8 @@ struct st_git_goal {
     void *arg;
     uint64_t wait_ms;                   /* 0: as long as an entry may take */
     const struct st_git_waiter *waiter; /* the caller's entry, or NULL */
+    bool yields;                        /* it can wait for the turns of other machines */
+    uint64_t lease_ms;                  /* of the lease that it is for; 0: none */
 };
 /* Takes turns until the goal is reached, or the time is up. */
 enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal);

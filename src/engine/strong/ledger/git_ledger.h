@@ -22,6 +22,15 @@
 #define ST_GIT_ROUND_MS (ST_GIT_PRESENCE_MS / 4)
 /* How often a machine fetches while one of its commands waits. */
 #define ST_GIT_POLL_MS 5000
+/* How long a request goes on while it only loses races, unless its caller has set a limit. */
+#define ST_GIT_RACES_MS (2ull * 60 * 1000)
+
+/* How the requests of a handle wait. All zero: they only get twice the handle's wait. */
+struct st_git_patience {
+    uint64_t races_ms;    /* in all, as long as the remote works */
+    uint64_t deadline_ms; /* on ST_CLOCK_AWAKE; no request outlasts it */
+    bool never_yields;    /* the caller renews leases between its requests */
+};
 
 /* What the engine needs from the workspace. Only `sync` and `records_arrived` may take long: the others
  * run within a turn. */
@@ -33,6 +42,7 @@ struct st_git_host {
     enum st_code (*sync)(void *arg, const char *remote, bool sends, uint64_t wait_ms,
                          struct st_fault *fault);
     void (*records_arrived)(void *arg);
+    struct st_git_patience (*patience)(void *arg);
 };
 
 /* Borrows all three. A ledger without a host only reads its copy. */
@@ -82,6 +92,9 @@ bool st_git_ledger_was_asked(struct st_ledger *s);
 /* Fetches, and pushes the entries that wait. A push without any still carries the new records, and shows
  * that this machine is present. With `wait_ms` 0, it waits as long as an entry does. */
 enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uint64_t wait_ms);
+
+/* Whether this machine leaves the remote to others for the moment. */
+bool st_git_ledger_is_pausing(struct st_ledger *s);
 
 /* A sync has left all these records on the remote. */
 void st_git_ledger_note_synced(struct st_ledger *s, const struct st_vector *records);

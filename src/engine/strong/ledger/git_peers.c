@@ -35,6 +35,14 @@ bool st_git_peers_is_gone(const struct st_git_peers *peers, uint64_t machine, ui
     return heard_ms >= sign_ms + ST_GIT_PRESENCE_MS;
 }
 
+uint64_t st_git_peers_count_since(const struct st_git_peers *peers, uint64_t since_ms)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < ST_GIT_PEERS_MAX; i++)
+        count += peers->list[i].absent_ms > since_ms;
+    return count;
+}
+
 static int64_t skew_against(const struct st_git_peer *peer, uint64_t now_ms, uint64_t wall_ms)
 {
     uint64_t earliest_ms = peer->wall_ms + (now_ms - peer->seen_ms);

@@ -7,6 +7,9 @@
 /* In the clone. They keep the objects, and tell a fetch what is here. */
 #define FETCHED_REF "refs/strata-ledger/fetched"
 #define MADE_REF    "refs/strata-ledger/made"
+#define HEARD_REF   "refs/strata-ledger/signal"
+/* On the remote; see git_rivals.c. */
+#define SIGNAL_REF "refs/strata/signal"
 /* The file `replaces` has the start of each commit's id that snapshots have replaced, oldest first. */
 #define REPLACED_DIGITS   15
 #define REPLACED_SIZE_MAX ((size_t)65536 * (REPLACED_DIGITS + 1))
@@ -49,10 +52,13 @@ static enum st_code read_local_ref(struct st_git_engine *g, char id[ST_OBJECT_ID
 enum st_code st_ledger_ref_fetch(struct st_git_engine *g, char tip[ST_OBJECT_ID_SIZE])
 {
     static const char spec[] = "+" ST_GIT_LEDGER_REF ":" FETCHED_REF;
-    struct st_git_call call = {.args = ST_GIT_ARGS(ST_GIT_FETCH, "--", g->settings.remote, spec),
-                               .network = true};
+    static const char signal[] =
+        "+" SIGNAL_REF "*:" HEARD_REF "*"; /* a pattern may match nothing */
+    struct st_git_call call = {
+        .args = ST_GIT_ARGS(ST_GIT_FETCH, "--", g->settings.remote, spec, signal), .network = true};
     tip[0] = '\0';
     remove_stale_lock(g, FETCHED_REF);
+    remove_stale_lock(g, HEARD_REF);
     enum st_code code = st_git_must(&g->git, &call);
     st_point(&g->file->log, "git.fetched");
     if (g->git.lacks_remote_ref)
@@ -132,7 +138,7 @@ void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
                      const struct st_git_batch *batch)
 {
     struct st_buf *script = &push->script;
-    bool follows_tip = script->n == 0 && g->cursor.tip[0] != '\0';
+    bool follows_tip = script->n == 0 && g->cursor.tip[0] != '\0' && !push->is_signal;
     st_buf_printf(script, "commit " MADE_REF "\nmark :1\n");
     st_buf_printf(script, "committer %.*s <%016" PRIx64 "@strata> now\n", (int)batch->name.n,
                   batch->name.p, batch->header.replica);
@@ -253,4 +259,36 @@ enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *pus
     code = st_git_must(&g->git, &call);
     st_point(&g->file->log, "git.pushed");
     return code == ST_OK ? ST_OK : push_failed(g, push, &call);
+}
+
+/* --- signals ---------------------------------------------------------------------------------- */
+
+/* A new signal is a loose file wherever the tip is one. So usually no process is needed. */
+bool st_ledger_ref_signal(struct st_git_engine *g, char commit[ST_OBJECT_ID_SIZE])
+{
+    if (!st_exists(st_path_in(g->git.dir, FETCHED_REF).text))
+        return st_git_line(&g->git, ST_GIT_ARGS("rev-parse", "--verify", HEARD_REF), commit,
+                           ST_OBJECT_ID_SIZE) == ST_OK;
+
+    (void)st_file_head(st_path_in(g->git.dir, HEARD_REF).text, commit, ST_OBJECT_ID_SIZE);
+    commit[strcspn(commit, "\n")] = '\0';
+    return st_object_id_valid(commit);
+}
+
+enum st_code st_ledger_ref_send_signal(struct st_git_engine *g, const struct st_git_batch *batch)
+{
+    const char *remote = g->settings.remote;
+    ST_AUTO(st_git_push_release)
+    struct st_git_push push = {.is_signal = true, .script = st_buf_new()};
+    st_git_push_add(g, &push, batch);
+    enum st_code code = make_commits(g, &push);
+    if (code != ST_OK)
+        return code;
+
+    char mirror[sizeof g->settings.remote + 32], spec[128];
+    (void)snprintf(mirror, sizeof mirror, "remote.%s.mirror=false", remote);
+    (void)snprintf(spec, sizeof spec, "+%s:" SIGNAL_REF, push.commit);
+    struct st_git_call call = {.args = ST_GIT_ARGS("-c", mirror, ST_GIT_PUSH, "--", remote, spec),
+                               .network = true};
+    return st_git_must(&g->git, &call);
 }

@@ -6,7 +6,7 @@
 
 #include <inttypes.h>
 
-static struct st_git_batch empty_batch(struct st_git_engine *g, struct st_chain at)
+struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain at)
 {
     const struct st_identity *id = &g->file->records->identity;
     return (struct st_git_batch){.header = {.format = ST_GIT_BATCH_FORMAT,
@@ -61,7 +61,7 @@ enum st_code st_git_send_waiting(struct st_git_engine *g, bool always)
 
     ST_AUTO(st_git_records_release) struct st_git_records records = {0};
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
-    struct st_git_batch batch = empty_batch(g, g->end);
+    struct st_git_batch batch = st_git_empty_batch(g, g->end);
     uint64_t began_ns = st_git_now_ns(g);
     code = check_consent(g);
     if (code == ST_OK)
@@ -92,7 +92,7 @@ enum st_code st_git_send_stop(struct st_git_engine *g)
     if (g->cursor.header.state != ST_BATCH_OPEN)
         return ST_OK;
 
-    struct st_git_batch batch = empty_batch(g, g->cursor.header.after);
+    struct st_git_batch batch = st_git_empty_batch(g, g->cursor.header.after);
     batch.header.state = ST_BATCH_STOPPED;
     if (g->cursor.tip[0] != '\0')
         batch.header.generation = g->cursor.header.generation;
@@ -119,7 +119,7 @@ enum st_code st_git_send_seal(struct st_git_engine *g, const struct st_command *
     if (line.failed || ends.failed)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 
-    struct st_git_batch batch = empty_batch(g, g->end);
+    struct st_git_batch batch = st_git_empty_batch(g, g->end);
     st_git_batch_step(&batch.header.after, &entry);
     batch.header.state = ST_BATCH_SEALED;
     batch.entries = st_buf_str(&line);
@@ -181,7 +181,7 @@ static enum st_code add_copy(struct git_snapshot *s)
         return code;
 
     code = st_chain_base(ledger, &base);
-    s->batch = empty_batch(s->g, base);
+    s->batch = st_git_empty_batch(s->g, base);
     if (code == ST_OK && base.position > 0)
         code = st_base_each(ledger, add_entry, s);
     if (code == ST_OK)

@@ -3,22 +3,27 @@
 
 #include "base/os/process_sandbox.h"
 #include "base/os/this_process.h"
+#include "base/os/trace.h"
 #include "engine/strong/ledger/etcd_cluster.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
 /* A request takes about a second, and a goal may need several. So it gets twice the handle's time. */
-#define WAIT_FACTOR 2
-#define WAIT_MS_MIN 5000
-#define LOOK_MS     5
+#define WAIT_FACTOR    2
+#define WAIT_MS_MIN    5000
+#define LOOK_MS        5
+#define PAUSED_LOOK_MS 20
 
 /* A sandbox may keep this process from the remote. These pauses let the background process take over. */
 #define FAILURES_MAX     3
 #define FAILURE_PAUSE_MS 300
+#define STUCK_PAUSE_MS   500
 /* One command may ask several times. After an outage, it waits only once. */
-#define OUTAGE_NS      (2000 * ST_NS_PER_MS)
-#define BACKOFF_MS_MAX 2000
+#define OUTAGE_NS (2000 * ST_NS_PER_MS)
+/* A pause would use up too much of a shorter lease. */
+#define YIELDING_LEASE_MS_MIN (2ull * ST_GIT_PAUSE_MS_MAX)
 /* One sync in each direction is enough, unless much is written meanwhile. */
 #define SYNCS_MAX 4
 
@@ -47,6 +52,7 @@ enum st_code st_git_turn_begin(struct st_git_engine *g)
     enum st_code code = st_git_receive(g);
     if (code != ST_OK)
         return code;
+    g->has_fetched = true;
     if (st_git_is_moving(g))
         return st_git_moving(g);
 
@@ -71,7 +77,11 @@ struct pursuit {
     struct st_git_goal goal;
     int lock_fd;
     bool is_attached; /* at its start */
+    bool is_pausing, is_stuck;
     unsigned races, failures;
+
+    /* On ST_CLOCK_AWAKE. It gives up when the remote has not worked for `wait_ms`, or at `limit_ms`. */
+    uint64_t asked_ms, wait_ms, limit_ms;
 };
 
 static uint64_t left_ms(const struct st_git_engine *g)
@@ -85,6 +95,26 @@ static bool is_reached(const struct pursuit *p)
     return p->goal.is_reached != NULL && p->goal.is_reached(p->g, p->goal.arg);
 }
 
+static enum st_code run_turn(struct pursuit *p)
+{
+    struct st_git_engine *g = p->g;
+    struct st_git_turn turn = {.began_ms = st_clock_ms(ST_CLOCK_AWAKE), .limit_ms = p->limit_ms};
+    uint64_t pushed_ns = g->cursor.contact.pushed_ns;
+    g->has_fetched = false;
+    enum st_code code = p->goal.turn(g, p->goal.arg);
+
+    turn.has_fetched = g->has_fetched;
+    turn.has_won = g->cursor.contact.pushed_ns != pushed_ns;
+
+    /* A remote that cannot lock the ref rejects a push as if it had lost a race. But the tip stays. */
+    bool was_rejected = code == ST_CONFLICT && g->needs == ST_GIT_NEEDS_NO_SYNC;
+    p->is_stuck = was_rejected && st_git_has_lost_on_tip(g);
+    turn.has_lost = was_rejected && !p->is_stuck;
+    p->races += turn.has_lost;
+    st_git_rivals_note(g, &turn);
+    return code;
+}
+
 static enum st_code turn_locked(struct pursuit *p)
 {
     struct st_git_engine *g = p->g;
@@ -96,7 +126,7 @@ static enum st_code turn_locked(struct pursuit *p)
 
     st_git_cursor_load(g);
     g->has_turn = true;
-    code = p->goal.turn(g, p->goal.arg);
+    code = run_turn(p);
     g->has_turn = false;
     st_git_release(&g->git);
     g->reached_ns = code == ST_OK ? st_git_now_ns(g) : 0;
@@ -121,18 +151,6 @@ static enum st_code sync_records(struct st_git_engine *g)
                                g->needs == ST_GIT_NEEDS_TO_SEND, MAX(left_ms(g), 1), g->fault);
 }
 
-/* Two machines collide if their turns overlap. So the pause is measured in turns. */
-static void back_off(struct pursuit *p, uint64_t turn_ms)
-{
-    const struct st_env *env = p->g->file->log.env;
-    p->races++;
-
-    uint64_t random = 0;
-    uint64_t window_ms = MIN(turn_ms * p->races, BACKOFF_MS_MAX);
-    (void)env->random(env->ctx, &random, sizeof random);
-    st_sleep_ms(random % (window_ms + 1));
-}
-
 /* An entry that may have arrived is worth asking about until the deadline. In the sandbox of a run,
  * a failure says nothing about the remote, and the background process may be busy for a while. */
 static bool may_ask_again(struct pursuit *p)
@@ -148,7 +166,6 @@ static enum st_code take_turn(struct pursuit *p)
 {
     struct st_git_engine *g = p->g;
     const struct st_env *env = g->file->log.env;
-    uint64_t left_before_ms = left_ms(g);
     g->request_failed = false;
     g->needs = ST_GIT_NEEDS_NO_SYNC;
     bool was_deferred =
@@ -161,8 +178,8 @@ static enum st_code take_turn(struct pursuit *p)
         return ST_OK;
     if (g->needs != ST_GIT_NEEDS_NO_SYNC)
         return sync_records(g) == ST_OK ? ST_CONFLICT : g->fault->code;
-    if (code == ST_CONFLICT)
-        back_off(p, left_before_ms - left_ms(g));
+    if (p->is_stuck)
+        st_sleep_ms(MIN(STUCK_PAUSE_MS, left_ms(g)));
     if (g->request_failed && may_ask_again(p)) {
         st_sleep_ms(MIN((uint64_t)FAILURE_PAUSE_MS * p->failures, left_ms(g)));
         return ST_CONFLICT;
@@ -178,11 +195,42 @@ static enum st_code time_is_up(const struct pursuit *p)
         return last.code;
 
     g->request_failed = true;
+    uint64_t waited_ms = st_clock_ms(ST_CLOCK_AWAKE) - p->asked_ms;
+    if (p->races > 0 && !p->is_stuck &&
+        g->rivals.worked_ms + p->wait_ms > p->asked_ms + waited_ms) {
+        st_fail(g->fault, ST_UNAVAILABLE,
+                "the ledger on %.100s is busy: for %" PRIu64 " s, other machines have pushed first",
+                g->settings.remote, waited_ms / 1000);
+        return st_hint(g->fault, "try again; --wait sets how long Strata keeps trying");
+    }
+
     st_fail(g->fault, ST_UNAVAILABLE, "the ledger on %.100s did not answer in time: %.300s",
             g->settings.remote,
             last.code == ST_CONFLICT ? last.message
                                      : "another process of this machine is waiting for it");
     return st_hint(g->fault, "try again, or allow more time with --wait");
+}
+
+/* Neither a race nor a pause is a failure of the remote. So after them, it gets its full time again. */
+static void extend_time(struct pursuit *p)
+{
+    struct st_git_engine *g = p->g;
+    uint64_t since_ms = g->rivals.worked_ms;
+    if (p->goal.yields)
+        since_ms = MAX(since_ms, g->rivals.pace.next_ms);
+    g->git.until_ms = MAX(g->git.until_ms, MIN(since_ms + p->wait_ms, p->limit_ms));
+}
+
+static bool must_pause(struct pursuit *p)
+{
+    const struct st_git_pace *pace = &p->g->rivals.pace;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    bool was_pausing = p->is_pausing;
+    p->is_pausing = p->goal.yields && st_git_pace_pauses(pace, now_ms, p->asked_ms, p->limit_ms);
+    if (p->is_pausing && !was_pausing)
+        ST_TRACE("ledger: this machine pauses for other machines, for up to %" PRIu64 " ms",
+                 pace->next_ms - now_ms);
+    return p->is_pausing;
 }
 
 static enum st_code take_turns(struct pursuit *p)
@@ -192,18 +240,52 @@ static enum st_code take_turns(struct pursuit *p)
     while (!is_reached(p)) {
         if (code != ST_CONFLICT)
             return code;
-        if (left_ms(p->g) == 0)
-            return time_is_up(p);
 
-        if (env->lock_try(env->ctx, p->lock_fd) >= 0)
+        /* With the lock, this reads what the last turn of any process has left. */
+        bool has_lock = env->lock_try(env->ctx, p->lock_fd) >= 0;
+        if (has_lock || left_ms(p->g) == 0) {
+            st_git_rivals_load(p->g);
+            extend_time(p);
+        }
+
+        bool has_time = left_ms(p->g) > 0;
+        if (has_lock && has_time && !must_pause(p)) {
             code = take_turn(p);
-        else
-            st_sleep_ms(LOOK_MS);
+            continue;
+        }
+        if (has_lock)
+            env->unlock(env->ctx, p->lock_fd);
+        if (!has_time)
+            return time_is_up(p);
+        st_sleep_ms(has_lock ? PAUSED_LOOK_MS : LOOK_MS);
     }
     return ST_OK;
 }
 
-static enum st_code prepare(struct st_git_engine *g, uint64_t wait_ms)
+/* A lease counts from before its request, so a late grant would be worth little. */
+static void set_limits(struct pursuit *p)
+{
+    struct st_file *f = p->g->file;
+    struct st_git_patience patience = {0};
+    p->wait_ms = p->goal.wait_ms;
+    if (p->wait_ms == 0) {
+        p->wait_ms = MAX(WAIT_FACTOR * f->log.wait_ms, WAIT_MS_MIN);
+        patience = f->host->patience(f->host_arg);
+    }
+
+    uint64_t lease_ms = p->goal.lease_ms != 0 ? p->goal.lease_ms : UINT64_MAX;
+    uint64_t races_ms = MIN(patience.races_ms, lease_ms / 2);
+    if (patience.never_yields || lease_ms < YIELDING_LEASE_MS_MIN)
+        p->goal.yields = false;
+
+    p->asked_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    p->limit_ms = p->asked_ms + MAX(p->wait_ms, races_ms);
+    if (patience.deadline_ms != 0)
+        p->limit_ms = MIN(p->limit_ms, patience.deadline_ms);
+    p->g->git.until_ms = MIN(p->asked_ms + p->wait_ms, p->limit_ms);
+}
+
+static enum st_code prepare(struct st_git_engine *g)
 {
     struct st_file *f = g->file;
     char git_dir[ST_PATH_SIZE];
@@ -218,10 +300,7 @@ static enum st_code prepare(struct st_git_engine *g, uint64_t wait_ms)
         return g->fault->code;
     }
 
-    if (wait_ms == 0)
-        wait_ms = MAX(WAIT_FACTOR * f->log.wait_ms, WAIT_MS_MIN);
     enum st_code code = st_git_init(&g->git, f->log.alloc, git_dir, g->fault);
-    st_git_limit(&g->git, wait_ms);
     g->sync_count = 0;
     g->request_failed = g->got_records = false;
     return code;
@@ -230,7 +309,7 @@ static enum st_code prepare(struct st_git_engine *g, uint64_t wait_ms)
 enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal)
 {
     const struct st_env *env = g->file->log.env;
-    enum st_code code = prepare(g, goal.wait_ms);
+    enum st_code code = prepare(g);
     if (code != ST_OK)
         return code;
 
@@ -240,6 +319,7 @@ enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal)
     if (p.lock_fd < 0)
         return st_fail_system(g->fault, p.lock_fd, "cannot open %s", lock.text);
 
+    set_limits(&p);
     code = take_turns(&p);
     st_fd_close(&p.lock_fd);
     if (code == ST_OK) {

@@ -375,6 +375,7 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
     memcpy(all + due, commands, count * sizeof *commands);
     struct st_entry e = {.agent = agent, .incarnation = incarnation};
     e.renews_ms = renewal_ms(s, &commands[count - 1]);
+    e.lease_ms = commands[count - 1].deadline.term_ns / ST_NS_PER_MS;
     code = st_ledger_order(s, e, all, due + count, verdicts);
     if (code != ST_OK)
         return code;

@@ -228,7 +228,7 @@ uint64_t st_ledger_heard_ns(struct st_ledger *s);
 enum st_code st_ledger_reach(struct st_ledger *s);
 /* After ST_OK, the next read has everything that was ordered before this call. */
 enum st_code st_ledger_confirm(struct st_ledger *s);
-/* Sleeps until another read is worth while. */
+/* Sleeps until another read is worth while. It fetches nothing from a Git remote. */
 void st_ledger_pause(struct st_ledger *s);
 /* Two clocks within this distance of the median differ by a minute at most. */
 #define ST_CLOCK_ERROR_MS_MAX 30000

@@ -247,5 +247,6 @@ void hook_idle(struct hook *h)
         if (h->verdict == HOOK_WAKES)
             return;
         st_sleep_ms(IDLE_LOOK_MS);
+        (void)st_remote_ledger_await(c->s, ST_AWAITS_RECORD);
     }
 }

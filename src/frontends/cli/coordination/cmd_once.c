@@ -12,6 +12,7 @@
 #include "actions/output/evidence.h"
 #include "actions/output/once_advice.h"
 #include "actions/remote/remote_settings.h"
+#include "api/internal/remote_ledger.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/typed_numbers.h"
 #include "runner/host/child.h"
@@ -375,6 +376,26 @@ static void pause_for(const struct once *o, uint64_t ms)
     }
 }
 
+/* Only looks, until something changes: the ledger need not be written for that. An error means that
+ * a wait without a limit has lost its Git remote. */
+static int await_end(struct once *o, uint64_t start, uint64_t wait_ms)
+{
+    strata *s = o->c->s;
+    for (;;) {
+        pause_for(o, s != NULL ? POLL_MS : POLL_SERVER_MS);
+        int code = st_remote_ledger_await(s, ST_AWAITS_ENTRY);
+        if (code != STRATA_OK && wait_ms == UINT64_MAX && st_remote_ledger_is_lost(s))
+            return code;
+
+        strata_operation op;
+        if (reach_op_get(s, o->key, &op) != STRATA_OK)
+            return STRATA_OK;
+        bool is_open = op.state == STRATA_OP_GRANTED || op.state == STRATA_OP_EXECUTING;
+        if (!is_open || !op.alive || st_clock_ms(ST_CLOCK_BOOT) - start >= wait_ms)
+            return STRATA_OK;
+    }
+}
+
 static int once_run(struct once *o)
 {
     uint64_t start = st_clock_ms(ST_CLOCK_BOOT), wait_ms = cli_ms(o->c, &opt_wait, UINT64_MAX);
@@ -402,13 +423,9 @@ static int once_run(struct once *o)
         }
         if (a.answer != STRATA_OP_BUSY || st_clock_ms(ST_CLOCK_BOOT) - start >= wait_ms)
             return answered(o, &a);
-        /* Only looking, until something changes: the ledger need not be written for that. */
-        strata_operation op;
-        do {
-            pause_for(o, o->c->s != NULL ? POLL_MS : POLL_SERVER_MS);
-            code = reach_op_get(o->c->s, o->key, &op);
-        } while (code == STRATA_OK && st_clock_ms(ST_CLOCK_BOOT) - start < wait_ms &&
-                 (op.state == STRATA_OP_GRANTED || op.state == STRATA_OP_EXECUTING) && op.alive);
+        code = await_end(o, start, wait_ms);
+        if (code != STRATA_OK)
+            return cli_fail(o->c, code);
     }
 }
 
