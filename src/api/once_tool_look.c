@@ -2,6 +2,9 @@
  * lib/tasks cannot do. */
 #include "api/tasks/once_tool_list.h"
 
+#include "api/internal/remote_ledger.h"
+#include "engine/strong/ledger/git_ledger.h"
+
 /* Asks the rules themselves, and repairs the list for the next hook. If they cannot be read, nothing
  * hints at a rule. So the damage does not stop a tool that never had one. */
 static bool has_rule(const char *dir, const char *state_dir, const char *tool)
@@ -41,4 +44,12 @@ bool strata_once_tool_is_listed(const char *dir, const char *state_dir, const ch
     if (listing.is_sealed || listing.may_fit)
         return listing.may_fit;
     return st_is_state(state) && has_rule(dir, state, tool);
+}
+
+bool st_remote_ledger_is_at(const char *dir, const char *state_dir)
+{
+    char found[ST_PATH_SIZE];
+    if (state_dir != NULL)
+        return st_git_ledger_is_used(state_dir);
+    return find_list(dir != NULL ? dir : ".", found) && st_git_ledger_is_used(found);
 }

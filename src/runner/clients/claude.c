@@ -42,8 +42,8 @@ static const char marketplace[] = "{\"name\":\"<market>\",\"description\":\"Stra
                                   "\"plugins\":[{\"name\":\"strata\",\"source\":\"./\"}]}\n";
 
 /* clang-format off */
-static const char hooks[] = CLIENT_USUAL_HOOKS("", ",\"async\":true,\"asyncRewake\":true", 10,
-    CLIENT_ON("PostToolUseFailure", CLIENT_HOOK("post-tool", 10, "")) ",");
+static const char hooks[] = CLIENT_USUAL_HOOKS("", ",\"async\":true,\"asyncRewake\":true", CLIENT_LONG_HOOK_S, 10,
+    CLIENT_ON("PostToolUseFailure", CLIENT_HOOK("post-tool", CLIENT_LONG_HOOK_S, "")) ",");
 
 #define MAY(command) ",\"Bash(strata " command ":*)\""
 

@@ -23,6 +23,13 @@
 /* An agent that is idle for a day is no longer woken. Seconds. */
 #define CLIENT_IDLE_S 86400
 
+/* Seconds that a client gives the hooks around a tool call. The longer time is only for files that are
+ * Strata's alone: in a merged file, an earlier release would add its entry beside a changed one. */
+#define CLIENT_HOOK_S      10
+#define CLIENT_LONG_HOOK_S 30
+/* Tells a hook its timeout, in seconds. An earlier release would refuse an option. */
+#define CLIENT_TIMEOUT_VARIABLE "STRATA_HOOK_TIMEOUT"
+
 #define CLIENT_COMMANDS_MAX 2
 #define CLIENT_WORDS_MAX    10
 
@@ -100,11 +107,11 @@ struct client_home {
 
 /* clang-format off */
 /* `client` is " --client NAME". `more` has further events, and ends with a comma. */
-#define CLIENT_USUAL_HOOKS(client, idle_options, end_timeout, more) "{\"hooks\":{" more \
+#define CLIENT_USUAL_HOOKS(client, idle_options, tool_timeout, end_timeout, more) "{\"hooks\":{" more \
     CLIENT_ON("SessionStart", CLIENT_HOOK("session-start" client, 10, "")) "," \
     CLIENT_ON("SubagentStart", CLIENT_HOOK("session-start" client, 10, "")) "," \
-    CLIENT_ON("PreToolUse", CLIENT_HOOK("pre-tool" client, 10, "")) "," \
-    CLIENT_ON("PostToolUse", CLIENT_HOOK("post-tool" client, 10, "")) "," \
+    CLIENT_ON("PreToolUse", CLIENT_HOOK("pre-tool" client, tool_timeout, "")) "," \
+    CLIENT_ON("PostToolUse", CLIENT_HOOK("post-tool" client, tool_timeout, "")) "," \
     CLIENT_ON("Stop", CLIENT_HOOK("stop" client, 10, "") "," \
                       CLIENT_HOOK("idle" client, CLIENT_IDLE_S, idle_options)) "," \
     CLIENT_ON("SubagentStop", CLIENT_HOOK("stop" client, 10, "")) "," \

@@ -182,7 +182,7 @@ static const char manifest[] =
     "\"mcpServers\":\"./.mcp.json\",\"hooks\":{}}\n"; /* else Codex runs Claude Code's hooks too */
 
 /* clang-format off */
-static const char hook_settings[] = CLIENT_USUAL_HOOKS(" --client codex", ",\"async\":true", 3, "");
+static const char hook_settings[] = CLIENT_USUAL_HOOKS(" --client codex", ",\"async\":true", CLIENT_HOOK_S, 3, "");
 
 static const struct client_file plugin_files[] = {
     {.path = "<plugin>/.codex-plugin/plugin.json", .text = manifest},

@@ -182,6 +182,7 @@ const struct client client_copilot = {
         .arguments_key = "toolArgs",
         .response_key = "toolResult",
         .foreign_plugin_variable = "COPILOT_PLUGIN_ROOT", /* it can load that of Claude Code */
+        .timeout_s = 30, /* its default */
         .is_refused_by_answer = true,
         .shares_shell_with_sub_agents = true,
         .make_answer = make_answer,

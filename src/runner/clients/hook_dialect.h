@@ -34,6 +34,8 @@ struct hook_dialect {
     const char *exports_variable; /* names a file whose `export` lines reach the session's shell */
     const char *foreign_plugin_variable; /* set while it runs a hook of another client's plugin */
 
+    unsigned timeout_s; /* of a hook, if Strata's settings set none; 0: CLIENT_HOOK_S */
+
     bool starts_with_plain_text;       /* the answer to session-start is no JSON */
     bool is_refused_by_answer;         /* and not by the exit status */
     bool takes_no_text_before_call;    /* so a warning has to follow the call */

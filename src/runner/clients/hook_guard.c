@@ -29,15 +29,21 @@ static bool may_interrupt(const char *bare)
     return st_take_text(&words, "pre-") || st_take_text(&words, "idle");
 }
 
-static json_t *guarded(const char *bare)
+/* A hook must answer before its client gives up. So the guard passes a longer timeout on. */
+static json_t *guarded(const char *bare, const json_t *entry)
 {
+    char timeout[40] = "";
+    if (json_integer_value(json_object_get(entry, "timeout")) == CLIENT_LONG_HOOK_S)
+        (void)snprintf(timeout, sizeof timeout, CLIENT_TIMEOUT_VARIABLE "=%d ", CLIENT_LONG_HOOK_S);
+
     if (!may_interrupt(bare))
-        return json_sprintf("command -v strata >/dev/null || exit 0; %s || exit 0", bare);
+        return json_sprintf("command -v strata >/dev/null || exit 0; %s%s || exit 0", timeout,
+                            bare);
 
     /* An older program also exits with 2 for an unknown option. So the text has to tell. */
-    return json_sprintf("/bin/sh -c '{ said=$(%s 2>&1 >&3); } 3>&1; case $?$said in 2*Strata:*) "
+    return json_sprintf("/bin/sh -c '{ said=$(%s%s 2>&1 >&3); } 3>&1; case $?$said in 2*Strata:*) "
                         "printf %%s \"$said\" >&2; exit 2; esac'",
-                        bare);
+                        timeout, bare);
 }
 
 /* An older program adds its entries beside the guarded ones, and a hook must not run twice. */
@@ -72,7 +78,8 @@ bool hook_guard_add(json_t *settings)
     {
         bool is_command = strcmp(key, "command") == 0 || strcmp(key, "bash") == 0;
         if (is_command && hook_guard_is_missing(json_string_value(value)))
-            changed |= json_object_set_new(settings, key, guarded(json_string_value(value))) == 0;
+            changed |= json_object_set_new(settings, key,
+                                           guarded(json_string_value(value), settings)) == 0;
         else
             changed |= hook_guard_add(value);
     }

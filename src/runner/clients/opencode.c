@@ -169,6 +169,7 @@ const struct client client_opencode = {
                   [TOOL_SHELL] = "bash",
                   [TOOL_ASKS] = "question",
                   [TOOL_STRATA] = "strata_"},
+        .timeout_s = CLIENT_LONG_HOOK_S, /* it waits for a plugin without a limit */
     },
     .add_options = add_options,
     .confined = {

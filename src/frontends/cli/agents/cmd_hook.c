@@ -5,6 +5,7 @@
  */
 #include "frontends/cli/agents/hook.h"
 
+#include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
 
 #include <stdlib.h>
@@ -13,6 +14,8 @@
 #define HOOK_WAIT_MS 2000
 /* For a listed tool, giving up costs a call or its report. Milliseconds. */
 #define HOOK_LISTED_WAIT_MS 5000
+/* A Git remote gets twice this time to answer, so a silent one holds up a call for 7 seconds. */
+#define HOOK_REMOTE_WAIT_MS 3500
 
 static const struct cli_option opt_client = {
     "--client", 0, CLIENT_HOOK_CALLERS, "the client that calls; default: " CLIENT_USUAL_CALLER, 0};
@@ -42,6 +45,13 @@ int hook_run_step(struct hook *h, struct remote_request *step)
     return step_run_at(h->c->s, h->c->agent, step);
 }
 
+static uint32_t wait_ms_of(const struct hook *h)
+{
+    if (!h->is_listed)
+        return HOOK_WAIT_MS;
+    return h->is_ledger_remote && h->is_before_call ? HOOK_REMOTE_WAIT_MS : HOOK_LISTED_WAIT_MS;
+}
+
 static bool open_in(struct hook *h, const char *dir, strata_error *error)
 {
     struct cli *c = h->c;
@@ -51,8 +61,13 @@ static bool open_in(struct hook *h, const char *dir, strata_error *error)
     strata_options options = cli_open_options(c);
     options.program = "strata hook";
     if (c->wait_ms == 0)
-        options.wait_ms = h->is_listed ? HOOK_LISTED_WAIT_MS : HOOK_WAIT_MS;
-    return cli_open_as_agent(c, &options, &c->s, error) == STRATA_OK;
+        options.wait_ms = wait_ms_of(h);
+    if (cli_open_as_agent(c, &options, &c->s, error) != STRATA_OK)
+        return false;
+
+    if (h->is_listed && c->wait_ms == 0)
+        st_remote_ledger_set_deadline(c->s, h->began_ms + hook_once_time_ms(h));
+    return true;
 }
 
 static bool open_for_hook(struct hook *h, strata_error *error)
@@ -139,6 +154,9 @@ static int run_hook(struct hook *h, const struct hook_kind *kind)
     bool is_second_process = strcmp(kind->name, HOOK_LISTED_TOOL) == 0;
     bool is_about_tool = kind->run == hook_pre_tool || kind->run == hook_post_tool;
     h->is_listed = is_second_process || (is_about_tool && find_listing(h, kind));
+    h->is_before_call = kind->run == hook_pre_tool;
+    h->is_ledger_remote =
+        h->is_listed && !remote_is_used() && st_remote_ledger_is_at(h->c->dir, h->c->state_dir);
 
     int status = -1;
     h->say = open_memstream(&text, &size);

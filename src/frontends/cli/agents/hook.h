@@ -22,9 +22,11 @@ struct hook {
     enum tool_kind tool;
     const char *tool_name; /* may be NULL */
     bool is_listed;        /* the tool must not run twice */
+    bool is_before_call;
     uint64_t began_ms;
-    const char *call;   /* the id of the tool call, or else the name of its tool; may be NULL */
-    const char *parent; /* of a sub-agent; else NULL */
+    bool is_ledger_remote; /* only known for a listed tool */
+    const char *call;      /* the id of the tool call, or else the name of its tool; may be NULL */
+    const char *parent;    /* of a sub-agent; else NULL */
 
     /* the answer */
     FILE *say; /* for the model */
@@ -63,6 +65,8 @@ bool hook_once_is_listed(struct hook *h);
 void hook_once_begin(struct hook *h);
 /* Refuses the call because of an error. Needs no workspace. */
 void hook_once_fail(struct hook *h, const char *why);
+/* How long the hook of a listed tool may take. */
+uint64_t hook_once_time_ms(const struct hook *h);
 /* Has a second process run pre-tool, prints its answer, and returns the exit status.
  * -1: there is no answer, and h has a refusal. */
 int hook_once_supervise(struct hook *h);

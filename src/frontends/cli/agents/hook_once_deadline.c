@@ -9,13 +9,32 @@
 #include "base/os/process.h"
 #include "base/os/this_process.h"
 #include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 
 #include <errno.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
-/* Strata's settings give a hook 10 seconds, and the client's clock starts before ours. */
-#define DEADLINE_MS 7000
-#define STEP_MS     20
+/* Strata's settings give a hook at least 10 seconds, and the client's clock starts before ours. */
+#define DEADLINE_MS   7000
+#define STEP_MS       20
+#define TIMEOUT_S_MAX 3600
+
+static uint64_t client_timeout_s(const struct hook *h)
+{
+    struct st_str text = st_str_of(getenv(CLIENT_TIMEOUT_VARIABLE));
+    uint64_t timeout_s = 0;
+    if (st_take_digits(&text, TIMEOUT_S_MAX, &timeout_s) && text.n == 0 && timeout_s != 0)
+        return timeout_s;
+    return h->dialect->timeout_s != 0 ? h->dialect->timeout_s : CLIENT_HOOK_S;
+}
+
+/* On a Git remote, each lost race costs seconds. So there the hook leaves its client only a tenth. */
+uint64_t hook_once_time_ms(const struct hook *h)
+{
+    uint64_t allowed_ms = client_timeout_s(h) * 1000 / 10 * 9;
+    return h->is_ledger_remote ? allowed_ms : MIN(allowed_ms, DEADLINE_MS);
+}
 
 static size_t add_option(const char **argv, size_t count, const char *option, const char *value)
 {
@@ -50,9 +69,10 @@ static const char *run_second(struct hook *h, const char *input, struct st_buf s
     if (!st_process_start(&second))
         return strerror(errno);
 
+    uint64_t time_ms = hook_once_time_ms(h);
     while (!st_process_ended(&second)) {
         /* A process that waits for a disk may not end, so nothing waits for this one. */
-        if (st_clock_ms(ST_CLOCK_AWAKE) - h->began_ms >= DEADLINE_MS) {
+        if (st_clock_ms(ST_CLOCK_AWAKE) - h->began_ms >= time_ms) {
             st_process_stop(&second, true);
             return "the workspace did not answer in time";
         }

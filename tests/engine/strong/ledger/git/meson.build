@@ -6,8 +6,9 @@ command_tests += {
   'git-ledger-time': files('time.bats'),
   'git-ledger-run': files('run.bats'),
   'git-ledger-handover': files('handover.bats'),
+  'git-ledger-waits': files('waits.bats'),
   'git-ledger-no-waiting': files('no_waiting.bats'),
 }
-library_tests += {'git_peers': files('test_git_peers.c')}
+library_tests += {'git_peers': files('test_git_peers.c'), 'git_pace': files('test_git_pace.c')}
 executable('git_history', '../../../../../bench/git_history.c', include_directories: inc, dependencies: [sqlite, xxhash],
   link_with: libstrata)
