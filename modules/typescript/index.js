@@ -13,7 +13,6 @@ const POLL_MS = 500;
 const OUTAGE_MS_MAX = 60_000;
 const DURATION_MS_MAX = 365 * 24 * 3600_000; // stands for infinity
 const EVIDENCE_LENGTH_MAX = 1000; // it must fit on a command line
-const TIMER_MS_MAX = 2 ** 31 - 1; // a longer timer fires immediately
 
 export class StrataError extends Error {
   name = this.constructor.name;
@@ -105,17 +104,38 @@ async function callIn(cwd, words, stdin) {
   return JSON.parse(stdout).data;
 }
 
+/** The monotonic clock stops while the machine sleeps, and the wall clock can be set back. So both count. */
+class Moment {
+  #monotonic = performance.now();
+  #wall = Date.now();
+
+  ageMs() {
+    return Math.max(performance.now() - this.#monotonic, Date.now() - this.#wall);
+  }
+}
+
 class Lease {
   #loss = new AbortController();
   #directory = currentDirectory(); // it selects the workspace, and the caller may leave it
-  signal = this.#loss.signal;
+  lost = this.#loss.signal;
 
-  /** @param {string} name @param {{token: number | null, lease_ms: number}} grant @param {number} askedAt */
+  /** @param {string} name @param {{token: number | null, lease_ms: number}} grant @param {Moment} askedAt */
   constructor(name, grant, askedAt) {
     this.name = name;
     this.token = grant.token;
     this.ms = grant.lease_ms;
     this.renewedAt = askedAt;
+  }
+
+  /** After the machine has slept, the caller's code may run before any timer. */
+  get signal() {
+    this.#noticeExpiry();
+    return this.lost;
+  }
+
+  #noticeExpiry() {
+    if (this.renewedAt.ageMs() >= this.ms)
+      this.#loss.abort(new LeaseLost('lease_lost', `the lease on ${this.name} was not renewed in time`));
   }
 
   /** @param {string[]} words */
@@ -126,7 +146,7 @@ class Lease {
     } catch (error) {
       if (!hasCode(error, 'conflict')) throw error;
       this.#loss.abort(new LeaseLost('lease_lost', error.message));
-      throw this.signal.reason;
+      throw this.lost.reason;
     }
   }
 
@@ -160,25 +180,27 @@ class Lease {
 
     const pauseMs = this.ms / RENEWALS_IN_LEASE;
     const ended = new AbortController();
-    const ageMs = () => performance.now() - this.renewedAt;
     const renew = async () => {
-      const askedAt = performance.now();
+      const askedAt = new Moment();
       await this.step(renewal);
       this.renewedAt = askedAt;
     };
     const keepRenewing = async () => {
-      while (!this.signal.aborted) {
+      while (!this.lost.aborted) {
         await sleep(pauseMs, null, { signal: ended.signal });
         await renew().catch(() => {});
       }
     };
+    // One long timer would not count the time for which the machine sleeps.
     const watchExpiry = async () => {
-      while (ageMs() < this.ms) await sleep(Math.min(this.ms - ageMs(), TIMER_MS_MAX), null, { signal: ended.signal });
-      this.#loss.abort(new LeaseLost('lease_lost', `the lease on ${this.name} was not renewed in time`));
+      while (!this.signal.aborted) {
+        const leftMs = Math.max(this.ms - this.renewedAt.ageMs(), 0);
+        await sleep(Math.min(leftMs, POLL_MS), null, { signal: ended.signal });
+      }
     };
 
     // After a long wait, the age of the grant is unknown.
-    if (ageMs() > pauseMs) await renew();
+    if (this.renewedAt.ageMs() > pauseMs) await renew();
     void Promise.allSettled([keepRenewing(), watchExpiry()]);
     return work().finally(() => ended.abort());
   }
@@ -193,7 +215,7 @@ export async function once(key, effect, { params = '', waitMs = Infinity, leaseM
   const deadline = performance.now() + waitMs;
   let askedAt, begun;
   for (;;) {
-    askedAt = performance.now();
+    askedAt = new Moment();
     begun = await call([...words, ...flags], params);
     if (begun.answer !== 'in_progress' || performance.now() >= deadline) break;
     await awaitEnd(begun.operation.key, deadline);
@@ -278,7 +300,9 @@ function taskOf(lease, grant) {
   const task = {
     id: lease.name,
     token: lease.token,
-    signal: lease.signal,
+    get signal() {
+      return lease.signal;
+    },
     title: grant.title,
     data: grant.data,
     lastCheckpoint: grant.checkpoint,
@@ -295,7 +319,7 @@ function taskOf(lease, grant) {
 /** @type {typeof api.nextTask} */
 export async function nextTask(work, { channel, waitMs, leaseMs, retryInMs } = {}) {
   const options = [...option('--channel', channel), ...duration('--wait', waitMs), ...duration('--term', leaseMs)];
-  const askedAt = performance.now();
+  const askedAt = new Moment();
   let grant;
   try {
     grant = await call(['next', '--renewing', ...options]);
@@ -309,9 +333,9 @@ export async function nextTask(work, { channel, waitMs, leaseMs, retryInMs } = {
   await lease.renewDuring(['renew', ...duration('--term', lease.ms)], async () => {
     try {
       result = await work(taskOf(lease, grant));
-      lease.signal.throwIfAborted();
+      lease.lost.throwIfAborted();
     } catch (error) {
-      if (lease.signal.aborted) await lease.tryEnd(['release']);
+      if (lease.lost.aborted) await lease.tryEnd(['release']);
       else await lease.tryEnd(['fail', '--reason=-', ...duration('--retry-in', retryInMs)], String(error));
       throw error;
     }
@@ -339,7 +363,7 @@ export async function addTask(title, { data, key, channel, after = [], flags = [
 /** @type {typeof api.lock} */
 export async function lock(name, work, { waitMs, leaseMs } = {}) {
   const options = [...duration('--wait', waitMs), ...duration('--ttl', leaseMs)];
-  const askedAt = performance.now();
+  const askedAt = new Moment();
   const grant = await call(['lock', 'acquire', '--renewing', ...options, '--', name]);
   const lease = new Lease(name, grant, askedAt);
   let result;

@@ -131,6 +131,11 @@ class Python(World):
         self.assertEqual(holder.wait(PATIENCE_S), 0)
         self.assertEqual(self.data("show", "1")["holder"], "bob")
 
+    def test_a_lease_is_lost_if_the_machine_sleeps(self) -> None:
+        self.local("add", "slow")
+        self.run_program(*self.program, "sleeps")
+        self.assertEqual(self.data("show", "1")["state"], "ready")
+
     def test_a_lease_is_lost_if_the_server_stays_away(self) -> None:
         self.use_server()
         holder = self.start_holder(LOSS="not renewed in time", STRATA_RETRY_FOR="2s")

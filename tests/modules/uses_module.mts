@@ -145,5 +145,24 @@ async function awaitLoss() {
   await assert.rejects(strata.nextTask(work, options), new RegExp(`LeaseLost.*${process.env.LOSS}`));
 }
 
-const stories = { worker, operations, surprises, tasks_and_facts: tasksAndFacts, await_loss: awaitLoss };
+/** While a machine sleeps, only its wall clock goes on. */
+async function sleeps() {
+  const sleepThroughLease = () => {
+    const wokenAt = Date.now() + LEASE_MS + 1000;
+    Date.now = () => wokenAt;
+  };
+  async function looks(task: strata.Task) {
+    assert.ok(!task.signal.aborted);
+    sleepThroughLease();
+    task.signal.throwIfAborted();
+  }
+  async function listens({ signal }: strata.Lease) {
+    sleepThroughLease();
+    await assert.rejects(sleep(LEASE_MS, null, { signal }), { name: 'AbortError' });
+  }
+  await assert.rejects(strata.nextTask(looks, { leaseMs: LEASE_MS }), /LeaseLost.*not renewed in time/);
+  await strata.lock('db', listens, { leaseMs: LEASE_MS });
+}
+
+const stories = { worker, operations, surprises, sleeps, tasks_and_facts: tasksAndFacts, await_loss: awaitLoss };
 await stories[process.argv[2] as keyof typeof stories]();

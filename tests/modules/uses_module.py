@@ -167,5 +167,13 @@ def await_loss() -> None:
             strata.once("slow", effect, lease=LEASE_SECONDS)
 
 
+def sleeps() -> None:
+    """While a machine sleeps, only its wall clock goes on."""
+    with raises(strata.LeaseLost, "not renewed in time"), strata.next_task(lease=LEASE_SECONDS) as task:
+        task.check()
+        patch("time.time", return_value=time.time() + LEASE_SECONDS + 1).start()
+        task.check()
+
+
 if __name__ == "__main__":
     globals()[sys.argv[1]]()

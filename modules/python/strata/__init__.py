@@ -104,10 +104,21 @@ def _duration(name: str, seconds: float | None) -> list[str]:
     return [f"{name}={round(bounded * 1000)}ms"]
 
 
+class _Moment:
+    """The monotonic clock stops while the machine sleeps, and the wall clock can be set back. So both count."""
+
+    def __init__(self) -> None:
+        self._monotonic = time.monotonic()
+        self._wall = time.time()
+
+    def age(self) -> float:
+        return max(time.monotonic() - self._monotonic, time.time() - self._wall)
+
+
 class Lease:
     """Something that this process holds. `token` is its fencing token, or None for a task that needs no claim."""
 
-    def __init__(self, name: str, grant: Any, asked_at: float) -> None:
+    def __init__(self, name: str, grant: Any, asked_at: _Moment) -> None:
         self.token: int | None = grant["token"]
         self._name = name
         self._seconds: float = grant.get("lease_ms", math.inf) / 1000
@@ -120,7 +131,7 @@ class Lease:
 
     def check(self) -> None:
         """Raises LeaseLost if a renewal was refused, or none succeeded in time. It runs no command."""
-        if self._loss is None and time.monotonic() - self._renewed_at > self._seconds:
+        if self._loss is None and self._renewed_at.age() > self._seconds:
             self._loss = LeaseLost("lease_lost", f"the lease on {self._name} was not renewed in time")
         if self._loss is not None:
             raise self._loss
@@ -160,7 +171,7 @@ class Lease:
         ended = threading.Event()
 
         def renew() -> None:
-            asked_at = time.monotonic()
+            asked_at = _Moment()
             self._step(*command, *_duration(option, self._seconds))
             self._renewed_at = asked_at
 
@@ -170,7 +181,7 @@ class Lease:
                     renew()
 
         # After a long wait, the age of the grant is unknown.
-        if time.monotonic() - self._renewed_at > pause:
+        if self._renewed_at.age() > pause:
             renew()
         if self.token is not None:
             threading.Thread(target=keep_renewing, daemon=True).start()
@@ -195,7 +206,7 @@ def once(key: str, effect: Callable[[], _T], *, params: str = "", wait: float = 
     words = ["op", "begin", f"--key={_text(key)}", "--params=-", "--retry", "--renewing", *_duration("--term", lease), *flags]
     deadline = time.monotonic() + wait
     while True:
-        asked_at = time.monotonic()
+        asked_at = _Moment()
         begun = call(*words, stdin=params)
         answer, operation = begun["answer"], begun["operation"]
         if answer != "in_progress" or time.monotonic() >= deadline:
@@ -264,7 +275,7 @@ def _decode(key: str, text: str) -> Any:
 class Task(Lease):
     """A claimed task. Set `result` to save it when the task is done: a text as it is, another value as JSON."""
 
-    def __init__(self, grant: Any, asked_at: float) -> None:
+    def __init__(self, grant: Any, asked_at: _Moment) -> None:
         self.id = str(grant["seq"])
         self.title: str = grant["title"]
         self.data: str | None = grant["data"]
@@ -295,7 +306,7 @@ def next_task(*, channel: str | None = None, wait: float | None = None, lease: f
     After KeyboardInterrupt or SystemExit, it is released.
     """
     options = [*_option("--channel", channel), *_duration("--wait", wait), *_duration("--term", lease)]
-    asked_at = time.monotonic()
+    asked_at = _Moment()
     try:
         task = Task(call("next", "--renewing", *options), asked_at)
     except StrataError as error:
@@ -332,7 +343,7 @@ def add_task(title: str, *, data: str | None = None, key: str | None = None, cha
 @contextmanager
 def lock(name: str, *, wait: float | None = None, lease: float | None = None) -> Iterator[Lease]:
     """Holds a lock during the block. If it is not free within `wait`, the error has the code "timeout"."""
-    asked_at = time.monotonic()
+    asked_at = _Moment()
     grant = call("lock", "acquire", "--renewing", *_duration("--wait", wait), *_duration("--ttl", lease), "--", name)
     held = Lease(name, grant, asked_at)
     with held._renewed(["lock", "renew"], "--ttl"):
