@@ -12,6 +12,7 @@
 #include "api/ledger_file.h"
 #include "api/remote_ledger_sync.h"
 #include "api/storage/redact.h"
+#include "api/tasks/tasks.h"
 #include "api/workspace.h"
 #include "base/git/git_address.h"
 
@@ -149,6 +150,10 @@ static int receive_entries(strata *s, const strata_sync_options *options, uint64
     int code = st_lib_ledger_code(s, st_git_ledger_exchange(s->ledger, false, wait_ms));
     if (st_ledger_position(s->ledger, &after) == ST_OK && after > before)
         *count += after - before;
+
+    /* Whoever comes back online wants to know now whether a saved `done` counts. */
+    if (code == STRATA_OK && !options->take_only)
+        (void)st_task_reports_decide(s);
 
     /* Other machines read only the ledger's ref for a claim, so it has to name the synced records. */
     bool announces =

@@ -63,6 +63,7 @@ enum case_kind {
     CASE_FILE,
     CASE_DEPENDENCY,
     CASE_DELETION,
+    CASE_LATE,
     CASE_KINDS
 };
 extern const char *const case_kind_names[CASE_KINDS]; /* "conflict", ... */

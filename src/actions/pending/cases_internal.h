@@ -72,6 +72,9 @@ int dependency_case_describe(strata *s, struct found_case *c);
 /* Whether some task waits for a dependency that is or was unclear. */
 bool dependency_any_unclear(strata *s);
 
+int late_cases_find(struct case_search *all);
+int late_case_describe(strata *s, struct found_case *c);
+
 int guarded_cases_find(struct case_search *all);
 int guarded_case_describe(strata *s, struct found_case *c);
 

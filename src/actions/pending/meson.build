@@ -14,6 +14,7 @@ program_sources += files(
   'kind_guarded.c',
   'kind_key.c',
   'kind_landing.c',
+  'kind_late_done.c',
   'kind_operation.c',
   'kind_pull_request.c',
   'kind_question.c',

@@ -5,8 +5,12 @@
  * retry. AGENT is "-" if there is none. tasks.h describes the text of a retry. The report travels
  * with the log. The copy that decides submits it to the ledger, and then removes it, whatever
  * the ledger answers. In a cluster, a machine that is cut off reports, and decides once it is back.
+ * With a slow ledger, the background process usually decides, and nobody watches. So a refused `done`
+ * becomes a message to its author, and a pending item.
  */
 #include "api/tasks/tasks.h"
+
+#include "engine/core/agent_address.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -116,16 +120,6 @@ static int check_decided(strata *s, void *arg)
     return code != STRATA_OK || st_str_equal(v, x->text) ? code : STRATA_EXISTS;
 }
 
-static int report_end(strata *s, struct report *x, const char *refusal)
-{
-    struct st_op ops[] = {st_task_op(ST_OP_UNSET, x->entity, "reported", st_str_of(NULL)),
-                          st_task_op(ST_OP_SET, x->entity, "refused", st_str_of(refusal))};
-    struct st_record r = {
-        .agent = st_str_of(s->agent), .ops = ops, .op_count = refusal != NULL ? 2 : 1};
-    int code = st_lib_append(s, &r, check_decided, x, 0);
-    return code == STRATA_EXISTS ? STRATA_OK : code; /* another process has decided, too */
-}
-
 /* Whether the ledger already has this end: a process submitted it, and died before it removed the
  * report. */
 static bool is_kept(strata *s, const struct st_claim_end *end)
@@ -179,6 +173,73 @@ static bool report_parse(const char *text, bool last, struct st_claim_end *out,
     out->result = reason.p;
     out->result_size = reason.n;
     return i < sizeof words / sizeof *words;
+}
+
+/* What tells the operator and the author of a refused `done`. Several machines may decide one report, so
+ * the fact has nothing but the report. */
+struct refusal_notice {
+    char attribute[ST_NUMBERED_SIZE + 24];
+    struct st_buf fact, message;
+    struct st_address to; /* "": the report names no agent */
+};
+
+static void refusal_notice_release(struct refusal_notice *n)
+{
+    st_buf_release(&n->fact);
+    st_buf_release(&n->message);
+}
+
+/* False: the report is no `done`. */
+static bool spell_notice(const struct report *x, const char *refusal, struct refusal_notice *out)
+{
+    char agent[ST_AGENT_SIZE_MAX + 1];
+    struct st_claim_end end = {0};
+    if (!report_parse(x->text.p, false, &end, agent) || end.outcome != ST_OUTCOME_COMMITTED)
+        return false;
+
+    const char *id = x->entity + 1;
+    const char *author = strcmp(agent, "-") != 0 ? agent : "";
+    if (st_agent_check(st_str_of(author)) == ST_OK)
+        out->to = st_agent_address(author);
+    snprintf(out->attribute, sizeof out->attribute, "%s/%" PRIu64, id, end.token);
+    st_buf_printf(&out->fact, "%s\n%s", author, end.result);
+    st_buf_printf(&out->message,
+                  "Your `done` of task %s was saved offline, and then refused (%s). Undo nothing. "
+                  "The operator sees your result in `strata pending`; say where your work is with "
+                  "`strata comment %s \"...\"`.",
+                  id, refusal, id);
+    return true;
+}
+
+/* One record removes the report and tells of its refusal, so that a crash cannot lose the news. */
+static int report_end(strata *s, struct report *x, const char *refusal)
+{
+    ST_AUTO(refusal_notice_release)
+    struct refusal_notice notice = {.fact = st_buf_new(), .message = st_buf_new()};
+    bool tells = refusal != NULL && st_lib_is_slow(s) && spell_notice(x, refusal, &notice);
+    if (notice.fact.failed || notice.message.failed)
+        return st_lib_no_memory(s);
+
+    struct st_op ops[5];
+    size_t count = 0;
+    if (notice.to.text[0] != '\0') {
+        ops[count++] = st_task_op(ST_OP_SET, NULL, "to", st_str_of(notice.to.text));
+        ops[count++] = st_task_op(ST_OP_SET, NULL, "message", st_buf_str(&notice.message));
+    }
+    ops[count++] = st_task_op(ST_OP_UNSET, x->entity, "reported", st_str_of(NULL));
+    if (refusal != NULL)
+        ops[count++] = st_task_op(ST_OP_SET, x->entity, "refused", st_str_of(refusal));
+    if (tells)
+        ops[count++] = st_task_op(ST_OP_SET, ST_LATE_RESULTS_ENTITY, notice.attribute,
+                                  st_buf_str(&notice.fact));
+
+    /* The agent whose command has found the report is not the sender. */
+    struct st_record r = {.agent = st_str_of(tells ? "" : s->agent),
+                          .ops = ops,
+                          .op_count = count,
+                          .new_count = ops[0].new_entity};
+    int code = st_lib_append(s, &r, check_decided, x, 0);
+    return code == STRATA_EXISTS ? STRATA_OK : code; /* another process has decided, too */
 }
 
 static int decide(strata *s, const char *entity, const char *text, bool last)

@@ -52,6 +52,9 @@
 #define ST_LINES_ENTITY "strata:lines"
 /* Large removals from tracked files; see api/files/removals/removals.h. */
 #define ST_DELETIONS_ENTITY "strata:deletions"
+/* Each attribute is TASK/TOKEN, of a `done` that was saved offline and refused. Its value is the agent,
+ * a newline, and the result. */
+#define ST_LATE_RESULTS_ENTITY "strata:late-results"
 /* The hashes of secrets. Every version refuses to write facts of a name that looks like a number, and
  * no task has this one. */
 #define ST_SECRETS_ENTITY "#0:secrets"

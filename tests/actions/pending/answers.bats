@@ -114,6 +114,12 @@ provoke_deletion() {
     strata status
 }
 
+provoke_late() {
+    in_workspace
+    add_tasks 1
+    strata fact set strata:late-results 1/7 $'ann\nthree hours of work' # as in the ledger's identity.bats
+}
+
 provoke_cycle() {
     in_workspace
     add_tasks 2
@@ -165,6 +171,10 @@ provoke_key_twice() {
 @test "an unknown or ambiguous dependency" {
     each_answer dependency remove-1 link cancel
     each_answer dependency_ambiguous remove-1 remove-2 cancel
+}
+
+@test "a result that was saved offline, and refused" {
+    each_answer late dismiss
 }
 
 @test "a cycle, and two tasks with one key" {

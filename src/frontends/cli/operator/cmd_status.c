@@ -252,6 +252,7 @@ static void put_waiting(const json_t *waiting, const json_t *stalled)
                                                   [CASE_KEY] = "about a key",
                                                   [CASE_FILE] = "about files",
                                                   [CASE_DELETION] = "about a large removal",
+                                                  [CASE_LATE] = "about a refused result",
                                                   [CASE_DEPENDENCY] = "about a dependency",
                                                   [CASE_QUARANTINE] =
                                                       "about a ledger in quarantine",

@@ -30,6 +30,7 @@ const SHAPES = new Map(
     cycle: 'M13 8a5 5 0 1 1-1.5-3.5M12 2v3H9',
     dependency: 'M2 8h2M6 8h2M10 8h4M11 5l3 3-3 3',
     deletion: 'M3 4.5h10M6 4.5v-2h4v2M4.5 4.5l.5 9h6l.5-9',
+    late: `${RING}M8 5v3l2 1.5`,
     question: 'M2 3h12v8H7l-3 3v-3H2zM5 6h6M5 8.3h4',
     stopped: `${RING}M6.2 6.2h3.6v3.6H6.2z`,
     recurring: 'M13 8a5 5 0 1 1-1.5-3.5M12 2v3H9M8 5.5V8l1.5 1',

@@ -54,6 +54,7 @@ const KINDS = {
   guarded: 'Guarded files',
   file: 'Shared file',
   deletion: 'Large removal',
+  late: 'Refused result',
   request: 'Pull request',
   quarantine: 'Ledger in quarantine',
 };
