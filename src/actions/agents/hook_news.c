@@ -1,12 +1,13 @@
 /* hook_news.c - what a hook tells its agent: the task that it still holds, and new messages. */
 #include "actions/dispatch/action.h"
+#include "api/internal/remote_ledger.h"
 
 #include <stdlib.h>
 
 static int answer_if_own(void *arg, const strata_task *task)
 {
     struct action_call *call = arg;
-    if (strcmp(task->holder, call->caller.agent) != 0)
+    if (!st_task_is_claimed_by(call->s, task, call->caller.agent))
         return 0;
 
     (void)action_pack(call, "{s:s}", "task", task->id);

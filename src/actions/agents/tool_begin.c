@@ -6,6 +6,7 @@
  */
 #include "actions/agents/tool_keys.h"
 #include "actions/agents/tool_notes.h"
+#include "api/internal/remote_ledger.h"
 #include "base/os/trace.h"
 #include "engine/core/once_tool_mark.h"
 
@@ -166,7 +167,8 @@ static const char *description_of(const struct listed_call *call)
 /* A wrong guess costs no safety: a late report still ends the doubt. */
 static bool caller_is_gone(strata *s, const strata_operation *o)
 {
-    if (o->state != STRATA_OP_EXECUTING || o->holder[0] == '\0')
+    if (o->state != STRATA_OP_EXECUTING || o->holder[0] == '\0' ||
+        st_operation_is_elsewhere(s, o->key))
         return false;
     return strata_agent_presence(s, o->holder).state == STRATA_PRESENCE_ENDED;
 }

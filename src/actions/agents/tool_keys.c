@@ -13,6 +13,7 @@
  */
 #include "actions/agents/tool_keys.h"
 
+#include "api/internal/remote_ledger.h"
 #include "base/os/file_io.h"
 
 #include <inttypes.h>
@@ -99,7 +100,7 @@ struct caller_task {
 static int take_newest_claim(void *arg, const strata_task *t)
 {
     struct caller_task *found = arg;
-    if (strcmp(t->holder, found->agent) == 0 && t->token >= found->token) {
+    if (st_task_is_claimed_by(found->call->s, t, found->agent) && t->token >= found->token) {
         found->id = action_format(found->call, "%s", t->id);
         found->token = t->token;
     }

@@ -2,6 +2,7 @@
 #include "actions/coordination/ledger_actions.h"
 
 #include "actions/dispatch/access_token_scope.h"
+#include "api/internal/remote_ledger.h"
 
 #include <inttypes.h>
 
@@ -162,7 +163,15 @@ static int find_lock(void *arg, const strata_holding *holding)
     return 1;
 }
 
-/* Without --force, an agent releases only its own lock, or that of an agent that has ended. */
+static bool is_held_here(struct action_call *call, const strata_holding *lock)
+{
+    struct unlock_search here = {.call = call};
+    (void)strata_holding_each(call->s, NULL, STRATA_HOLDS_LOCKS | ST_HOLDS_ONLY_HERE, find_lock,
+                              &here);
+    return here.found.token == lock->token;
+}
+
+/* Without --force, an agent releases only its own lock, or that of an agent that is known to have ended. */
 static int check_may_unlock(struct action_call *call, const strata_holding *lock)
 {
     const char *name = action_text(call, &param_lock);
@@ -174,13 +183,18 @@ static int check_may_unlock(struct action_call *call, const strata_holding *lock
                              out_holder(lock->holder));
 
     const char *agent = call->caller.agent != NULL ? call->caller.agent : "";
+    bool is_here = is_held_here(call, lock);
+    if (strcmp(lock->holder, agent) == 0 && (is_here || !st_names_are_local(call->s)))
+        return STRATA_OK;
+
     strata_presence holder = strata_agent_presence(call->s, lock->holder);
-    if (strcmp(lock->holder, agent) == 0 || holder.state == STRATA_PRESENCE_ENDED)
+    if (is_here && holder.state == STRATA_PRESENCE_ENDED)
         return STRATA_OK;
 
     return action_refuse(call, STRATA_CONFLICT,
                          "ask its holder; if that is gone, see `strata help unlock`",
-                         "%s is held by %s (%s)", name, out_holder(lock->holder), holder.text);
+                         "%s is held by %s (%s)", name, out_holder(lock->holder),
+                         is_here ? holder.text : "on another machine");
 }
 
 static int unlock(struct action_call *call)
@@ -297,9 +311,11 @@ const struct action lock_actions[] = {
         .run = unlock,
         .text = unlock_text,
         .summary = "give a lock back, without its fencing token",
-        .details = "This releases your own lock, or that of an agent whose client has ended. For "
-                   "other locks, the exit code is 3. After --force, a command that runs under "
-                   "the lock goes on until its next renewal, and is then stopped.",
+        .details =
+            "This releases your own lock, or that of an agent whose client has ended on this "
+            "machine. For other locks, the exit code is 3. After --force, a command that runs "
+            "under "
+            "the lock goes on until its next renewal, and is then stopped.",
         .examples = {{"strata unlock deploy", "done"}},
     },
     {

@@ -1,6 +1,7 @@
 /* kind_silent.c - the case of an agent that has claims, locks or reservations, and has gone silent. */
 #include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
+#include "api/internal/remote_ledger.h"
 
 static const struct case_answer silent_answers[] = {
     {"release", "Release its work", .call = {{"free"}, .options = {0}}},
@@ -19,10 +20,19 @@ static int note_owned(json_t *holders, const char *agent, const char *list, json
     return json_array_append_new(things, thing) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
-static int note_claim(void *holders, const strata_task *t)
+struct owner_listing {
+    strata *s;
+    bool only_here;
+    json_t *holders;
+};
+
+static int note_claim(void *arg, const strata_task *t)
 {
+    const struct owner_listing *search = arg;
+    if (search->only_here && !st_task_is_claimed_by(search->s, t, t->holder))
+        return STRATA_OK;
     return note_owned(
-        holders, t->holder, "tasks",
+        search->holders, t->holder, "tasks",
         json_pack("{s:s,s:s,s:s}", "id", t->id, "title", t->title, "checkpoint", t->checkpoint));
 }
 
@@ -32,15 +42,20 @@ static int note_holding(void *holders, const strata_holding *h)
     return h->running ? STRATA_OK : note_owned(holders, h->holder, list, json_string(h->name));
 }
 
-int cases_holders(strata *s, json_t **out)
+static int find_holders(strata *s, bool only_here, json_t **out)
 {
     strata_task_query q = {.size = sizeof q, .view = STRATA_TASKS_CLAIMED};
+    unsigned kinds = STRATA_HOLDS_PATHS | STRATA_HOLDS_LOCKS | (only_here ? ST_HOLDS_ONLY_HERE : 0);
     *out = json_object();
-    int code = strata_task_each(s, &q, note_claim, *out);
+    int code = strata_task_each(s, &q, note_claim, &(struct owner_listing){s, only_here, *out});
     if (code == STRATA_OK)
-        code = strata_holding_each(s, NULL, STRATA_HOLDS_PATHS | STRATA_HOLDS_LOCKS, note_holding,
-                                   *out);
+        code = strata_holding_each(s, NULL, kinds, note_holding, *out);
     return code == STRATA_UNAVAILABLE ? STRATA_OK : code;
+}
+
+int cases_holders(strata *s, json_t **out)
+{
+    return find_holders(s, false, out);
 }
 
 static int add_if_silent(struct case_search *all, const char *agent, json_t *owned)
@@ -61,7 +76,8 @@ static int add_if_silent(struct case_search *all, const char *agent, json_t *own
 int silent_cases_find(struct case_search *all)
 {
     json_auto_t *holders = NULL;
-    int code = cases_holders(all->s, &holders);
+    /* The silence of an agent here says nothing about its namesake on another machine. */
+    int code = find_holders(all->s, st_names_are_local(all->s), &holders);
     for (void *at = json_object_iter(holders); at != NULL && code == STRATA_OK;
          at = json_object_iter_next(holders, at))
         code = add_if_silent(all, json_object_iter_key(at), json_object_iter_value(at));

@@ -42,7 +42,8 @@ static void tend_lease(strata *s, const struct st_lease *lease, struct st_tendin
                            .key = lease->name,
                            .token = lease->token,
                            .deadline = term.deadline};
-    bool is_half_over = term.left_ms * ST_NS_PER_MS < term.deadline.term_ns / 2;
+    bool may_be_over = term.state == ST_TERM_OTHER_CLOCK && st_ledger_traits(s->ledger).is_slow;
+    bool is_half_over = may_be_over || term.left_ms * ST_NS_PER_MS < term.deadline.term_ns / 2;
     bool may_renew = is_half_over || st_ledger_traits(s->ledger).is_slow;
     bool is_kept = may_renew && is_kept_by_holder(s, lease);
     bool ends_with_client = lease->kind == ST_LEASE_CLAIM || lease->kind == ST_LEASE_PATH;
@@ -67,7 +68,7 @@ static void tend_leases(strata *s, enum st_lease_kind kind, struct st_tending *p
     struct st_leases *l;
     for ((void)st_lib_leases(s, kind, NULL, &l); l != NULL && r.count < ST_REQUEST_COMMANDS_MAX;
          l = l->next)
-        if (st_ledger_is_own(s->ledger, l->lease.machine))
+        if (st_ledger_got_lease(s->ledger, &l->lease))
             tend_lease(s, &l->lease, progress, &r);
     if (r.count > 0)
         (void)st_request_submit(s, &r);
@@ -122,7 +123,7 @@ static void tend_claims(strata *s, struct st_tending *progress)
 
     struct st_request r = {.count = 0};
     for (size_t i = 0; i < turn.count; i++) {
-        if (st_ledger_is_own(s->ledger, leases[i].machine))
+        if (st_ledger_got_lease(s->ledger, &leases[i]))
             tend_lease(s, &leases[i], progress, &r);
 
         bool is_due = r.count == ST_REQUEST_COMMANDS_MAX || (r.count > 0 && i + 1 == turn.count);

@@ -3,7 +3,7 @@
 
 /* --- listing ---------------------------------------------------------------------------------- */
 
-static int each_of_kind(strata *s, enum st_lease_kind kind, const char *agent,
+static int each_of_kind(strata *s, enum st_lease_kind kind, const char *agent, bool only_here,
                         int (*visit)(void *arg, const strata_holding *h), void *arg)
 {
     struct st_leases *l;
@@ -14,6 +14,8 @@ static int each_of_kind(strata *s, enum st_lease_kind kind, const char *agent,
         bool lock = kind == ST_LEASE_LOCK;
         if ((agent != NULL && strcmp(lease->holder.p, agent) != 0) ||
             !st_ledger_lease_holds(s->ledger, lease))
+            continue;
+        if (only_here && !st_ledger_may_hold(s->ledger, lease))
             continue;
         strata_holding h = {
             .kind = lock ? STRATA_HOLDS_LOCKS : STRATA_HOLDS_PATHS,
@@ -32,11 +34,12 @@ int strata_holding_each(strata *s, const char *agent, unsigned kinds,
                         int (*visit)(void *arg, const strata_holding *h), void *arg)
 {
     ST_ENTER(s);
+    bool only_here = (kinds & ST_HOLDS_ONLY_HERE) != 0;
     int code = STRATA_OK;
     if (kinds & STRATA_HOLDS_PATHS)
-        code = each_of_kind(s, ST_LEASE_PATH, agent, visit, arg);
+        code = each_of_kind(s, ST_LEASE_PATH, agent, only_here, visit, arg);
     if (code == STRATA_OK && (kinds & STRATA_HOLDS_LOCKS))
-        code = each_of_kind(s, ST_LEASE_LOCK, agent, visit, arg);
+        code = each_of_kind(s, ST_LEASE_LOCK, agent, only_here, visit, arg);
     return code < 0 ? code : STRATA_OK;
 }
 

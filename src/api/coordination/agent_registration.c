@@ -72,6 +72,10 @@ int strata_agent_retire(strata *s)
         st_lib_fail(s, ST_NOT_FOUND, "%s is not registered", s->agent);
         return st_lib_hint(s, "`strata agent list` shows the agents");
     }
+    if (s->incarnation == 0 && st_lib_is_namesakes(s, &lease)) {
+        st_lib_fail(s, ST_CONFLICT, "%s is registered on another machine", s->agent);
+        return st_lib_hint(s, "retire it there, or wait until its lease expires");
+    }
     struct st_command c = {.kind = ST_CMD_LEASE_RELEASE,
                            .lease = ST_LEASE_AGENT,
                            .key = st_str_of(s->agent),

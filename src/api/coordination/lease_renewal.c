@@ -103,7 +103,7 @@ void st_registration_schedule(strata *s, uint64_t ttl_ms)
 /* The term by which the holder's work extends a lease. 0: the holder has to renew it. */
 static uint64_t extension_ns(strata *s, const struct st_lease *lease, bool short_terms)
 {
-    if (!st_ledger_is_own(s->ledger, lease->machine))
+    if (!st_ledger_got_lease(s->ledger, lease))
         return 0; /* an agent with the same name works on another machine */
     uint64_t term_ns = st_ledger_term(s->ledger, &lease->term).deadline.term_ns;
     return lease->run == 0 && (short_terms || term_ns >= ST_TERM_SHORT_MS * ST_NS_PER_MS) ? term_ns
@@ -127,7 +127,9 @@ bool st_leases_kept_by_sign(strata *s, const struct st_lease *lease)
 
     note_read(s, lease->holder.p, &note);
     uint64_t term_ms = extension_ns(s, lease, note.short_terms) / ST_NS_PER_MS;
-    uint64_t left_ms = st_ledger_term(s->ledger, &lease->term).left_ms;
+    struct st_term_now term = st_ledger_term(s->ledger, &lease->term);
+    /* After a restart or under a new host name, the age of the term is unknown. The others count on. */
+    uint64_t left_ms = term.state == ST_TERM_OTHER_CLOCK ? 0 : term.left_ms;
     uint64_t renewed_ms = s->log.env->wall_ms(s->log.env->ctx) - (term_ms - left_ms);
     strata_presence holder = strata_agent_presence(s, lease->holder.p);
     return term_ms != 0 && holder.state != STRATA_PRESENCE_ENDED && holder.since_ms > renewed_ms;

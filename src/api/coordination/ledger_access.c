@@ -145,7 +145,7 @@ bool strata_ledger_is_shared(const strata *s)
 
 bool st_lib_client_ended(strata *s, const struct st_lease *lease)
 {
-    if (!st_ledger_is_own(s->ledger, lease->machine))
+    if (!st_ledger_got_lease(s->ledger, lease))
         return false;
     return lease->run == 0 && strcmp(lease->holder.p, s->agent) != 0 &&
            strata_agent_presence(s, lease->holder.p).state == STRATA_PRESENCE_ENDED;

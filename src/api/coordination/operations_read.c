@@ -14,7 +14,7 @@ static bool has_executor(const struct st_operation *o)
 enum st_run_state st_operation_run(strata *s, const struct st_operation *o)
 {
     return o->run != 0 && (has_executor(o) || o->state == ST_OPERATION_IN_DOUBT)
-               ? st_ledger_run_state(s->ledger, o->machine, o->run)
+               ? st_ledger_run_state(s->ledger, o->machine, o->run, o->token)
                : ST_RUN_ENDED;
 }
 
@@ -86,7 +86,8 @@ int st_operation_look(strata *s, const char *key, strata_operation *out, struct 
 int st_operation_submit_over(strata *s, const struct st_operation *known, struct st_command c)
 {
     struct st_ledger_result result;
-    if (st_operation_run(s, known) == ST_RUN_ENDED || st_ledger_is_own(s->ledger, known->machine))
+    enum st_run_state run = st_operation_run(s, known);
+    if (run == ST_RUN_ENDED || run == ST_RUN_ALIVE || !st_ledger_is_shared(s->ledger))
         return st_lib_submit(s, &c, 1, &result);
     c.agent = st_str_of(s->agent);
     c.incarnation = s->incarnation;
@@ -142,6 +143,20 @@ int strata_op_get(strata *s, const char *key, strata_operation *out)
         code = st_operation_look(s, key, out, &known);
     return code == STRATA_OK && known.state == ST_OPERATION_NONE ? st_operation_unknown(s, key)
                                                                  : code;
+}
+
+bool st_operation_is_elsewhere(strata *s, const char *key)
+{
+    struct st_operation o;
+    if (!strata_ledger_is_shared(s))
+        return false;
+    if (st_ledger_peek(s->ledger) != ST_OK)
+        return true;
+
+    bool is_own = st_operation_read(st_ledger_rules(s->ledger), st_str_of(key), &o) == ST_OK &&
+                  st_ledger_is_own(s->ledger, o.machine);
+    st_ledger_end(s->ledger);
+    return !is_own;
 }
 
 struct operation_listing {

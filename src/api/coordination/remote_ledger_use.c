@@ -93,15 +93,19 @@ bool st_lib_leave_upkeep(strata *s)
     return true;
 }
 
+bool st_names_are_local(strata *s)
+{
+    return st_remote_ledger_name(s) != NULL;
+}
+
 bool st_lib_is_caller(strata *s, const char *holder, bool is_here)
 {
-    return strcmp(holder, s->agent) == 0 && (is_here || st_remote_ledger_name(s) == NULL);
+    return strcmp(holder, s->agent) == 0 && (is_here || !st_names_are_local(s));
 }
 
 bool st_lib_is_namesakes(strata *s, const struct st_lease *lease)
 {
-    return st_ledger_remote(s->ledger) != NULL &&
-           st_str_equal(lease->holder, st_str_of(s->agent)) &&
+    return st_names_are_local(s) && st_str_equal(lease->holder, st_str_of(s->agent)) &&
            !st_ledger_may_hold(s->ledger, lease);
 }
 

@@ -175,7 +175,7 @@ static int add_reserve(strata *s, const strata_reserve_request *r, const char *p
                            .deadline = st_lib_deadline(s, r->ttl_ms)};
     for (; l != NULL; l = l->next) {
         struct st_lease *held = &l->lease;
-        bool own = strcmp(held->holder.p, s->agent) == 0;
+        bool own = strcmp(held->holder.p, s->agent) == 0 && !st_lib_is_namesakes(s, held);
         bool blocks =
             held->held && !own && !(held->shared && r->shared) && overlap(held->name, c.key);
         if (blocks && st_lib_client_ended(s, held)) {
@@ -309,8 +309,8 @@ int strata_reserve_release(strata *s, const char *tree, const char *pattern, uin
     struct st_str top = st_str_of(name.text);
     top.n -= strcmp(top.p + top.n - 3, "/**") == 0 ? 3 : 0;
     for (; l != NULL; l = l->next) {
-        bool meant =
-            token != 0 ? l->lease.token == token : strcmp(l->lease.holder.p, s->agent) == 0;
+        bool own = strcmp(l->lease.holder.p, s->agent) == 0 && !st_lib_is_namesakes(s, &l->lease);
+        bool meant = token != 0 ? l->lease.token == token : own;
         if (meant && is_within(l->lease.name, top))
             list.commands[list.count++] = (struct st_command){
                 .kind = ST_CMD_UNRESERVE, .key = l->lease.name, .token = l->lease.token};

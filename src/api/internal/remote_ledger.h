@@ -49,6 +49,16 @@ enum st_sender st_task_sender(strata *s, const char *id);
 /* Whether another machine has handed it in within the last seconds. */
 bool st_task_has_just_arrived(strata *s, const char *id);
 
+/* Agents on different machines may have one name, and only its own machine knows whether one has ended.
+ * In the `kinds` of strata_holding_each(), this leaves out what other state directories have got. */
+#define ST_HOLDS_ONLY_HERE 0x10000u
+/* Whether an agent's name means the agent of that name on this machine. In a cluster, it means all. */
+bool st_names_are_local(strata *s);
+/* For a task that the handle has just read: whether that agent of this machine has claimed it. */
+bool st_task_is_claimed_by(const strata *s, const strata_task *t, const char *agent);
+/* For an operation that the handle has just read: whether another machine has begun it. */
+bool st_operation_is_elsewhere(strata *s, const char *key);
+
 /* The default duration of a lease that lasts `usual_ms` on the other engines. */
 uint64_t st_lease_default_ms(strata *s, uint64_t usual_ms);
 /* When to renew a lease next, on the boot clock. */

@@ -272,7 +272,7 @@ static bool holds_claim(strata *s, const char *entity)
 
     struct st_claim claim;
     bool holds = st_claims_look(s, entity, &claim) == STRATA_OK && claim.held &&
-                 strcmp(claim.holder, s->agent) == 0;
+                 st_lib_is_caller(s, claim.holder, claim.here);
 
     st_arena_reset(&s->arena);
     s->arena = borrowed;

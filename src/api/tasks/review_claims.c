@@ -32,6 +32,7 @@ static bool still_holds(strata *s, const struct st_lease *lease)
 struct review_lock {
     uint64_t token;                     /* 0: the ledger counts it as free */
     char holder[ST_AGENT_SIZE_MAX + 1]; /* "": no agent holds it, or its agent has ended */
+    bool is_callers;
 };
 
 /* Reading the task has opened the ledger, if this copy has one. Opening it again would end the loan
@@ -52,6 +53,7 @@ static struct review_lock read_lock(strata *s, const char *id)
     lock.token = lease.token;
     if (still_holds(s, &lease))
         snprintf(lock.holder, sizeof lock.holder, "%s", lease.holder.p);
+    lock.is_callers = st_lib_is_caller(s, lock.holder, st_ledger_may_hold(s->ledger, &lease));
     return lock;
 }
 
@@ -87,7 +89,8 @@ static int read_claimed(strata *s, const char *agent, struct claimed_reviews *ou
         if (!st_take_text(&id, ST_REVIEW_LOCK_PREFIX) || !still_holds(s, &l->lease))
             continue;
 
-        bool is_own = st_str_equal(l->lease.holder, st_str_of(agent));
+        bool is_own =
+            st_str_equal(l->lease.holder, st_str_of(agent)) && !st_lib_is_namesakes(s, &l->lease);
         st_buf_printf(is_own ? &out->own : &out->others, "\n%s\n", id.p);
     }
     return out->own.failed || out->others.failed ? st_lib_no_memory(s) : code;
@@ -237,8 +240,7 @@ static int take_lock(strata *s, unsigned flags, uint64_t term_ms, uint64_t run,
     struct review_lock before = read_lock(s, out->id);
     out->left_ms = term_ms;
 
-    bool is_own = strcmp(before.holder, s->agent) == 0;
-    if (is_own && strata_lock_renew(s, name.text, before.token, term_ms) == STRATA_OK) {
+    if (before.is_callers && strata_lock_renew(s, name.text, before.token, term_ms) == STRATA_OK) {
         out->token = before.token;
         return STRATA_OK;
     }
@@ -345,7 +347,7 @@ static int release_own(strata *s, const char *id)
         return STRATA_OK;
 
     struct review_lock lock = read_lock(s, id);
-    if (lock.holder[0] == '\0' || strcmp(lock.holder, s->agent) != 0) {
+    if (lock.holder[0] == '\0' || !lock.is_callers) {
         st_lib_fail(s, ST_CONFLICT, "you have not claimed the review of %s", id);
         return st_lib_hint(s, "`strata list --review` lists the tasks in review; claim one with "
                               "`strata claim N --review`");
@@ -375,10 +377,10 @@ int strata_review_release(strata *s, const char *id)
 
 /* --- a review that blocks all other work ------------------------------------------------------ */
 
-static bool holds_a_task(const strata *s)
+static bool holds_a_task(strata *s)
 {
     for (size_t i = 0; i < s->held.count; i++)
-        if (strcmp(s->held.list[i].holder, s->agent) == 0)
+        if (st_lib_is_caller(s, s->held.list[i].holder, !s->held.list[i].is_in_other_clone))
             return true;
     return false;
 }

@@ -125,8 +125,7 @@ static int keep_held(strata *s, const struct st_leases *l)
             return st_lib_no_memory(s);
         struct st_held_one *one = &s->held.list[s->held.count++];
         one->token = l->lease.token;
-        one->is_in_other_clone =
-            st_ledger_remote(s->ledger) != NULL && !st_ledger_may_hold(s->ledger, &l->lease);
+        one->is_in_other_clone = st_names_are_local(s) && !st_ledger_may_hold(s->ledger, &l->lease);
         one->left_ms = st_ledger_term(s->ledger, &l->lease.term).left_ms;
         snprintf(one->entity, sizeof one->entity, "%s", l->lease.name.p);
         snprintf(one->holder, sizeof one->holder, "%s", l->lease.holder.p);
@@ -198,6 +197,17 @@ const struct st_held_one *st_task_holder(const strata *s, struct st_str entity)
     memcpy(key.entity, entity.p, entity.n);
     key.entity[entity.n] = '\0';
     return bsearch(&key, s->held.list, s->held.count, sizeof key, compare_held);
+}
+
+bool st_task_is_claimed_by(const strata *s, const strata_task *t, const char *agent)
+{
+    if (strcmp(t->holder, agent) != 0)
+        return false;
+
+    char entity[ST_NUMBERED_SIZE + 1];
+    snprintf(entity, sizeof entity, "#%s", t->id);
+    const struct st_held_one *held = st_task_holder(s, st_str_of(entity));
+    return held == NULL || !held->is_in_other_clone;
 }
 
 /* No agent can claim the task on this copy, so the hint must not advise that. */
@@ -340,7 +350,7 @@ static int check_not_paused(strata *s, const char *entity, bool *goes_on)
     strata_error refusal = s->error;
     struct st_claim c;
     *goes_on = st_claims_look(s, entity, &c) == STRATA_OK && (c.held || (c.lapsed && c.run == 0)) &&
-               strcmp(c.holder, s->agent) == 0;
+               st_lib_is_caller(s, c.holder, c.here);
     s->error = refusal;
     return *goes_on ? STRATA_OK : STRATA_TIMEOUT;
 }

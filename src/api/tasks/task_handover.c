@@ -191,7 +191,7 @@ const char *st_task_loss(strata *s, const char *entity)
     strata_task_details d;
     struct st_claim c;
     bool lost = s->agent[0] != '\0' && st_claims_look(s, entity, &c) == STRATA_OK &&
-                (strcmp(c.holder, s->agent) != 0 || c.outcome == ST_CLAIM_RETRY) &&
+                (!st_lib_is_caller(s, c.holder, c.here) || c.outcome == ST_CLAIM_RETRY) &&
                 read_left(s, entity, &d) && strcmp(d.left_by, s->agent) == 0;
     s->error = kept;
     return lost ? d.left_why : NULL;
@@ -327,10 +327,14 @@ int strata_agent_free(strata *s, const char *agent, const char *why, strata_free
     snprintf(freed_by, sizeof freed_by, "freed by %s", st_agent_shown(s->agent));
 
     /* An agent frees itself when its session ends. Sessions that get nowhere must not go on for ever. */
-    enum release_cost cost = strcmp(agent, s->agent) == 0 ? MAY_USE_ATTEMPT : FREE_OF_ATTEMPTS;
-    int code = strata_holding_each(s, agent, kinds, count_holding, out);
+    bool frees_itself = strcmp(agent, s->agent) == 0;
+    enum release_cost cost = frees_itself ? MAY_USE_ATTEMPT : FREE_OF_ATTEMPTS;
+    unsigned scope = frees_itself && st_names_are_local(s) ? ST_HOLDS_ONLY_HERE : 0;
+    int code = strata_holding_each(s, agent, kinds | scope, count_holding, out);
     while (code == STRATA_OK || code == STRATA_CONFLICT) { /* a conflict: it ended meanwhile */
         code = st_lib_leases(s, ST_LEASE_CLAIM, agent, &claims);
+        while (claims != NULL && st_lib_is_namesakes(s, &claims->lease))
+            claims = claims->next;
         if (code != STRATA_OK || claims == NULL)
             break;
         snprintf(entity, sizeof entity, "%s", claims->lease.name.p);

@@ -9,6 +9,7 @@
 #include "actions/output/job_instructions.h"
 #include "actions/output/summaries/idle_advice.h"
 #include "actions/pending/cases.h"
+#include "api/internal/remote_ledger.h"
 #include "base/util/alloc.h"
 #include "engine/strong/rules/glob.h"
 
@@ -340,7 +341,8 @@ static int note_task(void *arg, const strata_task *t)
 
 static int note_own_task(void *arg, const strata_task *t)
 {
-    return strcmp(t->holder, ((struct prime *)arg)->agent) == 0 ? note_task(arg, t) : 0;
+    const struct prime *p = arg;
+    return st_task_is_claimed_by(p->s, t, p->agent) ? note_task(arg, t) : 0;
 }
 
 /* A task for "ann@pi" needs no claim. */

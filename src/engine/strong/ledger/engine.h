@@ -36,7 +36,7 @@
  * off. `append` brings the rows up to date, also with ST_CONFLICT. An entry is applied only after it
  * was ordered for good, because other machines count a term from then on (lease_expiry.c).
  *
- * Only `heard_ns` may be NULL. Codes other than ST_OK leave their text in order->fault. A
+ * Only `heard_ns` and `numbers` may be NULL. Codes other than ST_OK leave their text in order->fault. A
  * handle is for one thread; many handles, in many processes, may share one log.
  */
 #ifndef ST_ENGINE_H
@@ -104,6 +104,14 @@ enum st_catch_up {
     ST_CATCH_UP_SURELY,
 };
 
+/* The numbers that may stand for this state directory, and also for copies of it. */
+struct st_machine_numbers {
+    uint64_t current;
+    uint64_t derived;  /* from the host name; it names the clock, and 0.7.0 goes by it */
+    uint64_t former;   /* 0: none */
+    uint64_t since_ms; /* on the boot clock: since when `current` is known to apply */
+};
+
 struct st_cluster_engine {
     /* This machine. The high half is that of its replica id. Never 0. */
     uint64_t (*machine)(struct st_order *o);
@@ -118,6 +126,8 @@ struct st_cluster_engine {
     void (*moved)(struct st_order *o, struct st_mark seen, uint64_t ms);
     /* Up to when on the boot clock the last read has all entries. NULL: a service keeps the rows current. */
     uint64_t (*heard_ns)(struct st_order *o);
+    /* NULL: the cluster admits each machine once, so no other has its number. */
+    const struct st_machine_numbers *(*numbers)(struct st_order *o);
 };
 
 /* What callers may assume of an engine. They branch on these, never on which engine it is. All are zero

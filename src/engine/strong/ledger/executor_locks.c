@@ -8,6 +8,8 @@
  */
 #include "engine/strong/ledger/ledger_internal.h"
 
+#include "engine/strong/ledger/receipts.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -96,13 +98,14 @@ enum st_code st_ledger_run_begin(struct st_ledger *s, uint64_t *run, int *fd)
     return ST_OK;
 }
 
-bool st_ledger_run_alive(struct st_ledger *s, uint64_t run)
+enum st_run_file st_ledger_run_file(struct st_ledger *s, uint64_t run)
 {
     char path[ST_PATH_SIZE];
     int fd = run_path(s, run, path) ? run_lock(s, path, ST_OPEN_READ) : -ENOENT;
-    if (fd >= 0)
-        s->env->close(s->env->ctx, fd);
-    return fd < 0 && fd != -ENOENT; /* in doubt, the run counts as alive */
+    if (fd < 0)
+        return fd == -ENOENT ? ST_RUN_FILE_MISSING : ST_RUN_FILE_LOCKED;
+    s->env->close(s->env->ctx, fd);
+    return ST_RUN_FILE_FREE;
 }
 
 void st_ledger_run_clear(struct st_ledger *s, uint64_t run)
@@ -112,7 +115,8 @@ void st_ledger_run_clear(struct st_ledger *s, uint64_t run)
     int fd = run != 0 && run_path(s, run, path) ? run_lock(s, path, ST_OPEN_READ) : -ENOENT;
     if (fd < 0)
         return;
-    env->unlink(env->ctx, path);
+    if (st_receipt_end_run(s, run))
+        env->unlink(env->ctx, path);
     env->close(env->ctx, fd);
 }
 

@@ -1,7 +1,7 @@
 /* git_engine.c - where the Git engine differs from the file engine. See git_engine.h. */
 #include "engine/strong/ledger/git_engine.h"
 
-#include "base/os/this_process.h"
+#include "engine/strong/ledger/git_machine.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -161,7 +161,12 @@ static enum st_code refresh(struct st_git_engine *g, uint64_t age_ms)
 
 static uint64_t git_machine(struct st_order *o)
 {
-    return git_of(o)->machine;
+    return git_of(o)->numbers.current;
+}
+
+static const struct st_machine_numbers *git_numbers(struct st_order *o)
+{
+    return &git_of(o)->numbers;
 }
 
 static uint64_t git_heard_ns(struct st_order *o)
@@ -172,8 +177,11 @@ static uint64_t git_heard_ns(struct st_order *o)
 static bool git_gone(struct st_order *o, uint64_t machine)
 {
     const struct st_git_engine *g = git_of(o);
-    return machine != g->machine &&
-           st_git_peers_is_gone(&g->cursor.peers, machine, git_heard_ns(o) / ST_NS_PER_MS);
+    uint64_t heard_ms = git_heard_ns(o) / ST_NS_PER_MS;
+
+    /* A copy's cursor says nothing about the original, which took its own batches for no sign. */
+    bool has_listened = heard_ms >= g->numbers.since_ms + ST_GIT_PRESENCE_MS;
+    return has_listened && st_git_peers_is_gone(&g->cursor.peers, machine, heard_ms);
 }
 
 /* Batches can show that a clock is wrong, but never that it is right. */
@@ -273,6 +281,7 @@ static struct st_git_engine *engine_new(struct st_file *f)
         .catch_up = git_catch_up,
         .moved = git_moved,
         .heard_ns = git_heard_ns,
+        .numbers = git_numbers,
     };
     struct st_git_engine *g = calloc(1, sizeof *g);
     if (g == NULL)
@@ -301,15 +310,6 @@ static struct st_git_engine *engine_new(struct st_file *f)
     return g;
 }
 
-/* Containers that start from one image have equal files, and differ only in their host names. */
-static uint64_t machine_number(const struct st_file *f, struct st_shared_settings settings)
-{
-    char host[256];
-    st_host_name(host, sizeof host);
-    settings.salt ^= st_checksum(host, strlen(host));
-    return st_shared_machine_number(f, &settings);
-}
-
 enum st_code st_git_engine_open(struct st_file *f, const struct st_shared_settings *settings)
 {
     if (f->git == NULL)
@@ -319,7 +319,7 @@ enum st_code st_git_engine_open(struct st_file *f, const struct st_shared_settin
 
     struct st_git_engine *g = f->git;
     g->settings = *settings;
-    g->machine = machine_number(f, *settings);
+    g->numbers = st_git_machine_load(f, settings);
     if (!f->log.read_only) { /* after a failure, the first turn says why */
         (void)st_directory_make(st_git_path(g, "").text, 0777);
         (void)st_directory_make(st_git_path(g, "queue").text, 0777);

@@ -56,7 +56,7 @@ struct st_git_engine {
     struct st_file *file;
     struct st_fault *fault;
     struct st_shared_settings settings;
-    uint64_t machine;
+    struct st_machine_numbers numbers;
     struct st_git git;
     struct st_git_cursor cursor;
     struct st_buf ends; /* of the tip; stored with the cursor */

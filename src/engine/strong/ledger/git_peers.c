@@ -59,7 +59,7 @@ int64_t st_git_peers_skew(const struct st_git_peers *peers, uint64_t now_ms, uin
     int agreeing = 0, disagreeing = 0;
     int64_t found_ms = 0;
     for (const struct st_git_peer *p = peers->list; p < peers->list + ST_GIT_PEERS_MAX; p++) {
-        if (p->machine == 0 || now_ms - p->seen_ms > EVIDENCE_MS)
+        if (p->wall_ms == 0 || now_ms - p->seen_ms > EVIDENCE_MS)
             continue;
 
         int64_t skew_ms = skew_against(p, now_ms, wall_ms);

@@ -11,7 +11,8 @@
 
 /* The last batch of a machine. */
 struct st_git_peer {
-    uint64_t machine, wall_ms;
+    uint64_t machine;
+    uint64_t wall_ms;   /* 0: it does not count */
     uint64_t absent_ms; /* the remote did not have it yet; 0: unknown */
     uint64_t seen_ms;
 };

@@ -8,6 +8,7 @@
 
 #include "base/os/trace.h"
 #include "engine/strong/ledger/file_engine_replace.h"
+#include "engine/strong/ledger/receipts.h"
 #include "engine/strong/ledger/rewrite.h"
 
 #include <inttypes.h>
@@ -69,16 +70,32 @@ static enum st_code append_entries(struct st_git_engine *g, const struct st_git_
     return code;
 }
 
+/* This directory appends what it has pushed without a fetch, unless the reply is lost. So a grant that
+ * arrives under its number may be a clone's. */
+static enum st_code beware_of_clones(struct st_git_engine *g, const struct st_git_batch *batch)
+{
+    struct st_chain chain = batch->header.before;
+    struct st_entry_line line;
+    for (struct st_str lines = batch->entries; st_entry_line_take(&lines, &line);) {
+        st_git_batch_step(&chain, &line.entry);
+        bool is_new = chain.position > g->end.position && !st_entry_is_rows(&line.entry);
+        if (is_new && st_receipt_is_needed(st_git_ledger(g), &line.entry))
+            return st_receipts_require(st_git_ledger(g), &g->head);
+    }
+    return ST_OK;
+}
+
+/* A batch with this machine's number is a sign of life of a clone, if there is one. But its clock may be
+ * this one, and so is no witness. */
 static void note_sender(struct st_git_engine *g, const struct st_git_batch *batch)
 {
     const struct st_git_header *h = &batch->header;
-    if (h->machine == g->machine)
-        return;
-
-    g->file->host->met(g->file->host_arg, h->replica, batch->name);
+    bool is_another = h->machine != g->numbers.current;
+    if (is_another)
+        g->file->host->met(g->file->host_arg, h->replica, batch->name);
     st_git_peers_note(&g->cursor.peers,
                       (struct st_git_peer){.machine = h->machine,
-                                           .wall_ms = h->wall_ms,
+                                           .wall_ms = is_another ? h->wall_ms : 0,
                                            .absent_ms = g->cursor.contact.heard_ns / ST_NS_PER_MS,
                                            .seen_ms = st_git_now_ns(g) / ST_NS_PER_MS});
 }
@@ -93,6 +110,8 @@ static enum st_code take_batches(struct git_arrival *in)
         code = st_ledger_ref_read(g, st_take_until(&rest, '\n'), &batch);
         if (code == ST_OK)
             code = st_git_records_unpack(g, &batch);
+        if (code == ST_OK)
+            code = beware_of_clones(g, &batch);
         if (code == ST_OK)
             code = append_entries(g, &batch);
         if (code == ST_OK)
@@ -121,11 +140,15 @@ static enum st_code pass_on_entries(void *arg, st_entry_visit *add, void *add_ar
     return code;
 }
 
-/* The list has all commits. */
+/* The list has all commits. They may begin with rows, which do not show who has asked for a grant. */
 static enum st_code replace_copy(struct git_arrival *in)
 {
     struct st_order *o = &in->g->file->order;
-    enum st_code code = o->engine->hold(o);
+    bool is_first_copy = in->g->end.position == 0;
+    enum st_code code =
+        is_first_copy ? ST_OK : st_receipts_require(st_git_ledger(in->g), &in->g->head);
+    if (code == ST_OK)
+        code = o->engine->hold(o);
     if (code != ST_OK)
         return code;
 

@@ -53,7 +53,8 @@ static void hear_signal(struct st_git_engine *g, bool was_listening)
     uint64_t turn_ms = 0;
     if (!was_listening || st_ledger_ref_read(g, st_str_of(commit), &batch) != ST_OK)
         return;
-    if (batch.header.machine == g->machine || !st_take_digits(&batch.parcel, UINT32_MAX, &turn_ms))
+    if (batch.header.machine == g->numbers.current ||
+        !st_take_digits(&batch.parcel, UINT32_MAX, &turn_ms))
         return;
 
     ST_TRACE("ledger: another machine keeps losing races, with turns of %" PRIu64 " ms", turn_ms);

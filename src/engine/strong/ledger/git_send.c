@@ -15,7 +15,7 @@ struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain 
                                             .generation = g->head.generation,
                                             .recovery = st_git_last_recovery(g),
                                             .replica = id->replica,
-                                            .machine = g->machine,
+                                            .machine = g->numbers.current,
                                             .wall_ms = g->engine.wall_ms(&g->file->order),
                                             .before = at,
                                             .after = at},

@@ -199,7 +199,7 @@ static bool command_for(struct st_ledger *s, const struct look *l, const struct 
         return false;
     /* While its executor lives, an operation does not lapse (engine/strong/rules/rules.h). */
     if (operation && counts && of->run != 0 &&
-        st_ledger_run_state(s, of->machine, of->run) != ST_RUN_ENDED)
+        st_ledger_run_state(s, of->machine, of->run, of->token) != ST_RUN_ENDED)
         return false;
     if (counts)
         out->deadline = name_of(&of->term, d.clock);
@@ -241,7 +241,7 @@ struct st_deadline st_ledger_deadline(struct st_ledger *s, uint64_t term_ns)
     s->order->engine->clock(s->order, &d.clock, &d.ns);
     /* Clones of a virtual machine may give different clocks one name. */
     if (st_ledger_is_shared(s)) {
-        uint64_t name[] = {d.clock, s->order->engine->cluster->machine(s->order)};
+        uint64_t name[] = {d.clock, st_machine_clock_name(s)};
         d.clock = st_checksum(name, sizeof name) | 1;
     }
     d.ns += term_ns;
@@ -281,7 +281,8 @@ struct st_term_now st_ledger_term(struct st_ledger *s, const struct st_term *ter
 
 static bool run_has_ended(struct st_ledger *s, const struct st_lease *lease)
 {
-    return lease->run != 0 && st_ledger_run_state(s, lease->machine, lease->run) == ST_RUN_ENDED;
+    return lease->run != 0 &&
+           st_ledger_run_state(s, lease->machine, lease->run, lease->token) == ST_RUN_ENDED;
 }
 
 bool st_ledger_lease_holds(struct st_ledger *s, const struct st_lease *lease)

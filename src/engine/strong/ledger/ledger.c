@@ -4,6 +4,7 @@
 #include "base/os/trace.h"
 #include "engine/strong/ledger/git_ledger.h"
 #include "engine/strong/ledger/ledger_trace.h"
+#include "engine/strong/ledger/receipts.h"
 #include "engine/strong/ledger/rewrite.h"
 
 #include <inttypes.h>
@@ -270,17 +271,22 @@ static enum st_code order(struct st_ledger *s, struct st_entry e, struct st_comm
     struct st_mark mark;
     ST_ASSERT(count > 0 && count <= ST_ENTRY_COMMANDS_MAX);
     enum st_code code = st_ledger_encode(s, commands, count, raw);
+    if (code == ST_OK)
+        code = st_receipt_ask(s, e.agent, commands, count);
     if (code != ST_OK)
         return code;
     e.commands = raw;
     e.count = count;
     code = o->engine->append(o, &e, &mark);
+    if (code == ST_UNAVAILABLE || code == ST_CONFLICT)
+        st_receipt_answer(s, e.agent, commands, NULL, count);
     if (code != ST_OK)
         return code;
     code = o->engine->answer(o, mark, results, count);
     if (code == ST_OK)
         code = durable(s, mark);
     if (code == ST_OK) {
+        st_receipt_answer(s, e.agent, commands, results, count);
         st_ledger_trace_entry(commands, results, count);
         return ST_OK;
     }

@@ -212,9 +212,12 @@ bool st_ledger_expire(struct st_ledger *s, const struct st_lease *lease, struct 
 bool st_ledger_is_shared(const struct st_ledger *s);
 /* Also within a read. */
 struct st_engine_traits st_ledger_traits(const struct st_ledger *s);
-/* Whether the machine in a row is this one. Outside a cluster, every machine is. */
+/* Whether a row has a number of this machine. Outside a cluster, every row has. A clone of the machine
+ * may have that number too. */
 bool st_ledger_is_own(struct st_ledger *s, uint64_t machine);
-/* Whether the holder of a lease may be on this machine. */
+/* Whether this state directory has got the lease. Only then can it judge the holder. */
+bool st_ledger_got_lease(struct st_ledger *s, const struct st_lease *lease);
+/* The same, or the lease is from before the ledger was shared, and its machine is no longer known. */
 bool st_ledger_may_hold(struct st_ledger *s, const struct st_lease *lease);
 bool st_ledger_is_gone(struct st_ledger *s, uint64_t machine);
 /* The machine that a row means: what precedes a cluster belongs to its founder. */
@@ -241,7 +244,9 @@ enum st_run_state {
     ST_RUN_ELSEWHERE, /* only its machine can tell */
     ST_RUN_LOST,      /* the same, but that machine is gone */
 };
-enum st_run_state st_ledger_run_state(struct st_ledger *s, uint64_t machine, uint64_t run);
+/* Of the run that has got the token. It has ended only if this state directory has proof. */
+enum st_run_state st_ledger_run_state(struct st_ledger *s, uint64_t machine, uint64_t run,
+                                      uint64_t token);
 /* Submits a command in the name of its agent, unless the machine is back. Then the verdict is
  * REFUSED. */
 enum st_code st_ledger_submit_if_gone(struct st_ledger *s, uint64_t machine, struct st_command *c,
@@ -252,8 +257,9 @@ enum st_code st_ledger_submit_if_gone(struct st_ledger *s, uint64_t machine, str
 /* Creates and locks a run file, and returns its number. *fd is close-on-exec: a caller that starts
  * a child must pass it on. */
 enum st_code st_ledger_run_begin(struct st_ledger *s, uint64_t *run, int *fd);
-/* Whether a process still holds the run file. False if there is no such file. */
-bool st_ledger_run_alive(struct st_ledger *s, uint64_t run);
+enum st_run_file { ST_RUN_FILE_LOCKED, ST_RUN_FILE_FREE, ST_RUN_FILE_MISSING };
+/* A file that cannot be checked counts as locked. */
+enum st_run_file st_ledger_run_file(struct st_ledger *s, uint64_t run);
 void st_ledger_run_end(struct st_ledger *s, uint64_t run, int fd);
 /* Removes the run file if no process holds it. */
 void st_ledger_run_clear(struct st_ledger *s, uint64_t run);

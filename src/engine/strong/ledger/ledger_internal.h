@@ -58,6 +58,10 @@ struct st_command st_tag_command(uint64_t tag);
 
 /* --- machines.c ------------------------------------------------------------------------------- */
 
+/* NULL unless the engine has `numbers`. */
+const struct st_machine_numbers *st_machine_numbers(struct st_ledger *s);
+/* What tells this machine's clock from that of a clone. Only in a cluster. */
+uint64_t st_machine_clock_name(struct st_ledger *s);
 /* The first command of an entry in a cluster. */
 struct st_command st_machine_origin(struct st_ledger *s);
 /* Notes whether the cluster has answered a request. */

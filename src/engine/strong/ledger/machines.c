@@ -7,7 +7,7 @@
  */
 #include "engine/strong/ledger/ledger_internal.h"
 
-#include "engine/strong/ledger/git_ledger.h"
+#include "engine/strong/ledger/receipts.h"
 
 /* A handle asks the cluster this often, however often it reads. */
 #define ASK_MS 250
@@ -41,19 +41,45 @@ uint64_t st_ledger_machine_of(const struct st_ledger *s, uint64_t machine)
     return machine != 0 ? machine : s->founder;
 }
 
-bool st_ledger_is_own(struct st_ledger *s, uint64_t machine)
+const struct st_machine_numbers *st_machine_numbers(struct st_ledger *s)
 {
-    machine = st_ledger_machine_of(s, machine);
-    return !st_ledger_is_shared(s) || machine == 0 || machine == this_machine(s);
+    bool has_numbers = st_ledger_is_shared(s) && cluster_of(s)->numbers != NULL;
+    return has_numbers ? cluster_of(s)->numbers(s->order) : NULL;
 }
 
-/* A machine gets a new number each time that it attaches to a remote. So after a move out and back in,
- * the number in an agent's lease says nothing. */
+uint64_t st_machine_clock_name(struct st_ledger *s)
+{
+    const struct st_machine_numbers *numbers = st_machine_numbers(s);
+    return numbers != NULL ? numbers->derived : this_machine(s);
+}
+
+static bool is_current_number(struct st_ledger *s, uint64_t machine)
+{
+    const struct st_machine_numbers *numbers = st_machine_numbers(s);
+    return machine == this_machine(s) || (numbers != NULL && machine == numbers->derived);
+}
+
+bool st_ledger_is_own(struct st_ledger *s, uint64_t machine)
+{
+    const struct st_machine_numbers *numbers = st_machine_numbers(s);
+    machine = st_ledger_machine_of(s, machine);
+    if (!st_ledger_is_shared(s) || machine == 0)
+        return true;
+    return is_current_number(s, machine) || (numbers != NULL && machine == numbers->former);
+}
+
+bool st_ledger_got_lease(struct st_ledger *s, const struct st_lease *lease)
+{
+    return st_ledger_is_own(s, lease->machine) && st_receipt_shows_lease(s, lease);
+}
+
+/* A lease that names no machine is the founder's. But a move out and back in may change the founder. */
 bool st_ledger_may_hold(struct st_ledger *s, const struct st_lease *lease)
 {
     bool has_moved_twice = (lease->token >> ST_TOKEN_NUMBER_BITS) + 2 <= s->generation;
-    bool is_unknown = has_moved_twice && lease->run == 0 && st_ledger_remote(s) != NULL;
-    return is_unknown || st_ledger_is_own(s, lease->machine);
+    bool names_nothing = lease->machine == 0 && lease->run == 0;
+    bool is_unknown = has_moved_twice && names_nothing && st_machine_numbers(s) != NULL;
+    return is_unknown || st_ledger_got_lease(s, lease);
 }
 
 bool st_ledger_is_gone(struct st_ledger *s, uint64_t machine)
@@ -143,14 +169,20 @@ enum st_code st_ledger_check_clock(struct st_ledger *s)
 
 /* --- runs ------------------------------------------------------------------------------------- */
 
-enum st_run_state st_ledger_run_state(struct st_ledger *s, uint64_t machine, uint64_t run)
+enum st_run_state st_ledger_run_state(struct st_ledger *s, uint64_t machine, uint64_t run,
+                                      uint64_t token)
 {
     /* The file counts first: after a cluster has ended, this machine no longer has a number. */
-    if (st_ledger_run_alive(s, run))
+    enum st_run_file file = st_ledger_run_file(s, run);
+    if (file == ST_RUN_FILE_LOCKED)
         return ST_RUN_ALIVE;
-    if (st_ledger_machine_of(s, machine) != this_machine(s))
-        return st_ledger_is_gone(s, machine) ? ST_RUN_LOST : ST_RUN_ELSEWHERE;
-    return ST_RUN_ENDED;
+
+    /* A copy of the directory has the file, but not its lock. A clone has the number, but not the file. */
+    bool has_ended = is_current_number(s, st_ledger_machine_of(s, machine)) &&
+                     (file == ST_RUN_FILE_FREE || st_receipt_shows_end(s, run, token));
+    if (has_ended)
+        return ST_RUN_ENDED;
+    return st_ledger_is_gone(s, machine) ? ST_RUN_LOST : ST_RUN_ELSEWHERE;
 }
 
 enum st_code st_ledger_submit_if_gone(struct st_ledger *s, uint64_t machine, struct st_command *c,

@@ -239,7 +239,7 @@ void hook_idle(struct hook *h)
             strata_agent_presence(c->s, c->agent).state == STRATA_PRESENCE_ENDED)
             return;
         bool busy = held != NULL && strata_task_get(c->s, held, &t) == STRATA_OK &&
-                    strcmp(t.holder, c->agent) == 0;
+                    st_task_is_claimed_by(c->s, &t, c->agent);
         strata_news news = {sizeof news, SIZE_MAX, wake_for_message, busy ? NULL : wake_for_task,
                             h};
         if (!hook_is_paused(c->s))

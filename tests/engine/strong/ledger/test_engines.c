@@ -1045,8 +1045,8 @@ static void test_a_run_lives_in_its_descendants(void **state)
     OK(a, st_ledger_run_begin(a, &run, &fd));
     assert_int_not_equal(run, first);
     st_ledger_run_end(a, run, fd);
-    assert_true(st_ledger_run_alive(b, first));
-    assert_false(st_ledger_run_alive(b, run));
+    assert_int_equal(st_ledger_run_file(b, first), ST_RUN_FILE_LOCKED);
+    assert_int_not_equal(st_ledger_run_file(b, run), ST_RUN_FILE_LOCKED);
     st_ledger_close(a);
     assert_int_equal(run_files(&p), 1);
     next_number = 0xdef5; /* a new run with the same digit removes nothing that lives */
@@ -1057,7 +1057,7 @@ static void test_a_run_lives_in_its_descendants(void **state)
     struct st_ledger *c = open_runs(&p);
     OK(c, st_ledger_run_begin(c, &run, &fd));
     assert_int_equal(run_files(&p), 1);
-    assert_true(st_ledger_run_alive(b, run));
+    assert_int_equal(st_ledger_run_file(b, run), ST_RUN_FILE_LOCKED);
     st_ledger_run_end(c, run, fd);
     next_number = 0;
     st_ledger_close(b);
@@ -1104,14 +1104,14 @@ static void test_a_run_is_found_by_its_name(void **state)
     before_lock = remove_it;
     OK(a, st_ledger_run_begin(a, &run, &fd));
     assert_null(before_lock);
-    assert_true(st_ledger_run_alive(b, run));
+    assert_int_equal(st_ledger_run_file(b, run), ST_RUN_FILE_LOCKED);
     close(fd);
     next_number = run; /* the taker opens this very file */
     taker = a;
     before_unlink = take_it;
     st_ledger_run_clear(b, run);
     assert_null(before_unlink);
-    assert_true(st_ledger_run_alive(b, taken));
+    assert_int_equal(st_ledger_run_file(b, taken), ST_RUN_FILE_LOCKED);
     st_ledger_run_end(a, taken, taken_fd);
     st_ledger_close(a);
     st_ledger_close(b);

@@ -4,11 +4,13 @@ command_tests += {
   'git-ledger-home': files('home.bats'),
   'git-ledger-joining': files('joining.bats'),
   'git-ledger-time': files('time.bats'),
+  'git-ledger-identity': files('identity.bats'),
   'git-ledger-run': files('run.bats'),
   'git-ledger-handover': files('handover.bats'),
   'git-ledger-waits': files('waits.bats'),
   'git-ledger-no-waiting': files('no_waiting.bats'),
 }
 library_tests += {'git_peers': files('test_git_peers.c'), 'git_pace': files('test_git_pace.c')}
+library_tests += {'git_machine': files('test_git_machine.c')}
 executable('git_history', '../../../../../bench/git_history.c', include_directories: inc, dependencies: [sqlite, xxhash],
   link_with: libstrata)
