@@ -4,6 +4,7 @@
 #include "api/internal/service_joining.h"
 #include "api/ledger_file.h"
 #include "api/remote_ledger_sync.h"
+#include "base/git/git_url.h"
 #include "base/os/file_replace.h"
 #include "base/os/mount_check.h"
 #include "base/os/this_process.h"
@@ -189,24 +190,29 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
         code = st_fail(fault, ST_INVALID, "%s is not in a Git repository", dir);
     if (code != ST_OK)
         return code;
+    char shown[200];
     if (found.workspace == 0 && join != NULL)
         return st_fail(fault, ST_NOT_FOUND,
-                       "%.200s has no Strata workspace to join; nothing was created", join);
+                       "%s has no Strata workspace to join; nothing was created",
+                       st_git_url_without_login(join, shown, sizeof shown));
     bool lacks_own_ledger = project.workspace != 0 && !st_sync_has_found(&found);
     if (lacks_own_ledger && found.unreached[0] != '\0') {
-        st_fail(fault, ST_UNAVAILABLE,
-                "this project has a ledger, but %.200s cannot be reached; nothing was created",
-                found.unreached);
+        st_fail(
+            fault, ST_UNAVAILABLE,
+            "this project has a ledger, but %.100s cannot be asked for it; nothing was created: "
+            "%.300s",
+            found.unreached, found.why_unreached.message);
         return st_hint(fault, "try again when `git fetch` works without a prompt");
     }
     if (lacks_own_ledger)
         return refuse_other_ledger(&project, &found, fault);
     if (found.workspace == 0 && found.unreached[0] != '\0') {
         st_fail(fault, ST_UNAVAILABLE,
-                "cannot check whether %.200s has a Strata workspace to join; nothing was created",
-                found.unreached);
-        return st_hint(fault, "try again when it can be reached; if you are sure that it has none, "
-                              "`strata init --new` creates a new workspace");
+                "cannot check whether %.100s has a Strata workspace to join; nothing was created: "
+                "%.300s",
+                found.unreached, found.why_unreached.message);
+        return st_hint(fault, "try again when `git fetch` works without a prompt; if you are sure "
+                              "that it has none, `strata init --new` creates a new workspace");
     }
     *workspace = found.workspace;
     snprintf(result->remote, sizeof result->remote, "%s", found.remote);

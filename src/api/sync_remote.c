@@ -5,6 +5,8 @@
 #include "api/storage/redact.h"
 #include "api/storage/retired_replicas.h"
 #include "api/workspace.h"
+#include "base/git/git_refusal.h"
+#include "base/git/git_repair.h"
 #include "base/os/trace.h"
 #include "engine/sync/unsent.h"
 
@@ -386,6 +388,22 @@ static int exchange(struct round *r, bool *again)
     return r->y.refusal_count > 0 ? refused(r) : STRATA_OK;
 }
 
+/* The push of the ledger that follows a sync decides about the ledger's remote. */
+static void note_answer(struct round *r, int code)
+{
+    const struct st_sync *y = &r->y;
+    const char *state_dir = r->s->log.dir;
+    if (r->has_collected)
+        st_git_refusal_end(state_dir, y->remote, ST_GIT_A_FETCH);
+    if (code == STRATA_OK && !r->o->take_only && !st_lib_ledger_is_on(r->s, y->remote))
+        st_git_refusal_end(state_dir, y->remote, ST_GIT_A_PUSH);
+
+    bool has_failed = code == STRATA_DENIED || code == STRATA_UNAVAILABLE;
+    if (has_failed && st_git_is_refusal(y->git.answer))
+        st_git_refusal_note(state_dir, y->remote, r->has_collected ? ST_GIT_A_PUSH : ST_GIT_A_FETCH,
+                            y->git.answer, r->s->error.message);
+}
+
 static int run(struct round *r)
 {
     if (st_sync_remote(&r->y, r->o->remote, r->url) != ST_OK)
@@ -399,8 +417,12 @@ static int run(struct round *r)
         return STRATA_OK;
     st_sync_clear_locks(&r->y, r->url);
     bool again = true;
-    for (int i = 0; again && i < ST_SYNC_ATTEMPTS; i++)
+    for (int i = 0; again && i < ST_SYNC_ATTEMPTS; i++) {
         code = exchange(r, &again);
+        if (i == 0 && !again)
+            again = st_git_repair_after(r->y.git.dir, (enum st_code)code, r->y.git.answer);
+    }
+    note_answer(r, code);
     if (again) {
         st_lib_fail(r->s, ST_UNAVAILABLE, "a copy of this clone pushed first, %d times in a row",
                     ST_SYNC_ATTEMPTS);

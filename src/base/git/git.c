@@ -1,6 +1,7 @@
 /* git.c - the runner; see git.h. */
 #include "base/git/git_internal.h"
 
+#include "base/git/git_url.h"
 #include "base/util/alloc.h"
 
 #include <errno.h>
@@ -82,14 +83,6 @@ bool st_git_mentions(const char *output, const char *const *signs)
         if (strstr(output, *signs) != NULL)
             return true;
     return false;
-}
-
-bool st_git_push_lost_race(const char *report)
-{
-    static const char *const signs[] = {
-        "[rejected]",           "fetch first",    "non-fast-forward",    "cannot lock ref",
-        "failed to update ref", "already exists", "incorrect old value", NULL};
-    return st_git_mentions(report, signs);
 }
 
 static enum st_code take_output(struct st_git_running *p, const char *bytes, size_t n)
@@ -202,6 +195,28 @@ void st_git_keep_message(struct st_git_running *p)
     p->call->message[n] = '\0';
 }
 
+/* Git leaves the password out of most messages, but not a token that stands in the user's place. */
+static void remove_logins(struct st_buf *errors)
+{
+    if (!st_buf_allocate(errors) || strstr(errors->p, "://") == NULL)
+        return;
+    st_git_remove_logins(errors->p);
+    errors->n = strlen(errors->p);
+}
+
+static void read_answer(struct st_git_running *p, bool has_failed)
+{
+    struct st_git_call *call = p->call;
+    const char *report = call->out != NULL ? st_buf_text(call->out) : "";
+    const char *errors = st_buf_text(p->err);
+    enum st_git_answer answer = has_failed ? st_git_answer_of(report, errors) : ST_GIT_ACCEPTED;
+    p->git->answer = answer;
+
+    /* The end of what Git prints is only general advice then. */
+    if (answer >= ST_GIT_BUSY && p->git->manner == ST_GIT_FOR_RECORDS)
+        st_git_quote_host(report, errors, call->message, sizeof call->message);
+}
+
 static enum st_code run(struct st_git *g, struct st_git_call *call)
 {
     struct st_process git;
@@ -212,7 +227,10 @@ static enum st_code run(struct st_git *g, struct st_git_call *call)
         return code;
     st_git_serve(&git, &p, 0);
     st_process_end(&git, GRACE_MS);
+    remove_logins(p.err);
     st_git_keep_message(&p);
+    if (call->network)
+        read_answer(&p, p.code != ST_OK || git.status != 0);
     if (!st_buf_allocate(p.err) || (call->out != NULL && !st_buf_allocate(call->out)))
         p.code = st_fail(g->fault, ST_NO_MEMORY, "out of memory");
     st_buf_release(&err);
@@ -226,6 +244,9 @@ static enum st_code run(struct st_git *g, struct st_git_call *call)
 
 enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
 {
+    if (call->network)
+        g->answer = ST_GIT_UNREACHED; /* if Git does not start */
+
     enum st_code code = st_git_answered(g);
     if (code == ST_OK)
         code = run(g, call);

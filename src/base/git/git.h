@@ -2,6 +2,9 @@
  * git.h - the one module that speaks to Git, and its runner. No other code starts the program.
  *
  *   git.h             runs it, with or without hooks, and reads objects
+ *   git_answer.h      what a host has answered; git_refusal.h keeps a refusal
+ *   git_url.h         a URL without its login
+ *   git_repair.h      refs whose objects are gone
  *   git_layout.h      where a work tree's and a repository's own files are
  *   git_tree.h        which commits a work tree has
  *   git_changes.h     what is uncommitted
@@ -26,6 +29,7 @@
 #ifndef ST_GIT_H
 #define ST_GIT_H
 
+#include "base/git/git_answer.h"
 #include "base/os/file_io.h"
 
 /* The first arguments of a fetch of records. It uses no filter: a partial clone would fetch each
@@ -67,10 +71,10 @@ static inline void st_progress_show(const struct st_progress *p)
 }
 
 enum st_git_manner {
-    /* For Strata's own records and references. No hook runs, no window asks for a password, and Git
-     * flushes objects before their reference. */
+    /* For Strata's own records and references. No hook runs, only a program that was set up for Git
+     * supplies a password, and Git flushes objects before their reference. */
     ST_GIT_FOR_RECORDS,
-    /* For landing. The same, but the user's helper may supply a password, and no preference of the user
+    /* For landing. The same, but SSH_ASKPASS may supply a password too, and no preference of the user
      * changes the result. */
     ST_GIT_FOR_LANDING,
     /* As the person would run it: with their hooks, their settings and their language. */
@@ -106,6 +110,7 @@ struct st_git {
 
     int status;                 /* the exit code of the last call; -1: it did not end by itself */
     bool lacks_remote_ref;      /* that is why the last call has failed */
+    enum st_git_answer answer;  /* to the last call over the network */
     struct st_fault unanswered; /* the first question that has failed; ST_OK: none */
     struct st_fault *fault;     /* where errors go */
     struct st_git_reader *sizes, *contents; /* NULL: not running */
@@ -133,8 +138,6 @@ struct st_git_call {
 
 /* Whether Git's output has one of the phrases. The list ends with NULL. */
 bool st_git_mentions(const char *output, const char *const *signs);
-/* Whether the report of a push says that another one has moved the reference first. */
-bool st_git_push_lost_race(const char *report);
 
 /* The variables that would lead Git to another repository, as a list that removes them. */
 extern const char *const st_git_foreign_variables[];
@@ -215,6 +218,13 @@ void st_git_become(const char *dir, const char *const *args);
 /* `take` gets the output as it comes; see struct st_process. Returns the exit status, or -1. */
 int st_git_stream(const char *dir, const char *const *args,
                   void (*take)(void *arg, int stream, struct st_str bytes), void *arg);
+
+/* A host may accept only its members' addresses. So Strata's commits have the user's, like any other. This
+ * variable gives Git one if it has none. */
+struct st_git_email {
+    char variable[sizeof "EMAIL=" + 254]; /* RFC 5321, 4.5.3.1.3 */
+};
+struct st_git_email st_git_fallback_email(uint64_t replica);
 
 /* Whether text is a hash in hex. */
 bool st_object_id_valid(const char *text);

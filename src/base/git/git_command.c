@@ -3,6 +3,10 @@
 
 #include "base/util/text_scan.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
 const char *const st_git_foreign_variables[] = {"GIT_DIR",
                                                 "GIT_WORK_TREE",
                                                 "GIT_INDEX_FILE",
@@ -22,36 +26,54 @@ const char *const st_git_fallback_identity[] = {
     "GIT_AUTHOR_NAME=Strata", "GIT_AUTHOR_EMAIL=strata@localhost", "GIT_COMMITTER_NAME=Strata",
     "GIT_COMMITTER_EMAIL=strata@localhost", NULL};
 
+/* Git prefers GIT_AUTHOR_EMAIL and user.email to this variable. */
+struct st_git_email st_git_fallback_email(uint64_t replica)
+{
+    struct st_git_email address;
+    const char *given = getenv("EMAIL");
+    if (given != NULL && given[0] != '\0')
+        (void)snprintf(address.variable, sizeof address.variable, "EMAIL=%s", given);
+    else
+        (void)snprintf(address.variable, sizeof address.variable, "EMAIL=%016" PRIx64 "@strata",
+                       replica);
+    return address;
+}
+
 /* core.hooksPath does not reach the hooks that the configuration defines, since Git 2.54. So the events
  * that plumbing raises are switched off too. The lander also names each such hook (land_git.c). */
-static const char *const without_hooks[] = {
-    "core.hooksPath=/dev/null",      "hook.reference-transaction.enabled=false",
-    "hook.pre-push.enabled=false",   "hook.post-index-change.enabled=false",
-    "credential.interactive=false",  "core.fsync=committed,reference",
-    "core.filesRefLockTimeout=1000", "core.fsmonitor=",
-    "core.quotePath=false",          NULL};
+static const char *const without_hooks[] = {"core.hooksPath=/dev/null",
+                                            "hook.reference-transaction.enabled=false",
+                                            "hook.pre-push.enabled=false",
+                                            "hook.post-index-change.enabled=false",
+                                            "core.fsync=committed,reference",
+                                            "core.filesRefLockTimeout=1000",
+                                            "core.fsmonitor=",
+                                            "core.quotePath=false",
+                                            NULL};
 /* Upkeep in the background would outlive us, and lock references that others need. */
 static const char *const without_upkeep[] = {"gc.auto=0", "maintenance.auto=false", NULL};
-/* An index is written as one plain file. */
-static const char *const for_records[] = {"core.splitIndex=false", "index.sparse=false", NULL};
+/* An index is written as one plain file. The last setting lets st_git_fallback_email() work. */
+static const char *const for_records[] = {"core.splitIndex=false", "index.sparse=false",
+                                          "user.useConfigOnly=false", NULL};
 /* The merge queue signs in a step of its own, so the commits that it merges are unsigned. */
 static const char *const for_landing[] = {
     "rerere.enabled=false",    "rebase.updateRefs=false",      "submodule.recurse=false",
     "log.showSignature=false", "commit.gpgSign=false",         "commit.cleanup=whitespace",
     "merge.log=false",         "merge.verifySignatures=false", NULL};
 
+/* The variable keeps Git Credential Manager from opening a window. credential.interactive=false would too,
+ * but it also switches GIT_ASKPASS off, since Git 2.47. */
 static const char *const unattended[] = {"GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0",
-                                         "SSH_ASKPASS_REQUIRE=never", "LC_ALL=C", NULL};
-static const char *const records_variables[] = {"GIT_ASKPASS=", NULL};
+                                         "GCM_INTERACTIVE=never", "LC_ALL=C", NULL};
 static const char *const landing_variables[] = {"GIT_LITERAL_PATHSPECS=1", "GIT_EDITOR=:", NULL};
 
-#define LISTS_MAX 4
+#define LISTS_MAX 5
 
 static const struct {
-    const char *const *settings[LISTS_MAX - 1];
-    const char *const *variables[LISTS_MAX - 2];
+    const char *const *settings[3];
+    const char *const *variables[2];
 } manners[] = {
-    [ST_GIT_FOR_RECORDS] = {{without_hooks, for_records}, {unattended, records_variables}},
+    [ST_GIT_FOR_RECORDS] = {{without_hooks, for_records}, {unattended}},
     [ST_GIT_FOR_LANDING] = {{without_hooks, without_upkeep, for_landing},
                             {unattended, landing_variables}},
     [ST_GIT_AS_PERSON] = {{without_upkeep}, {NULL}},
@@ -106,7 +128,8 @@ const char **st_git_arguments(const struct st_git *g, const struct st_git_call *
                               struct st_arena *memory)
 {
     const char *const *const *of_manner = manners[g->manner].settings;
-    const char *const *const settings[] = {of_manner[0], of_manner[1], of_manner[2], g->settings};
+    const char *const *const settings[LISTS_MAX] = {of_manner[0], of_manner[1], of_manner[2],
+                                                    g->settings};
     const char **options = joined(settings, "-c", memory);
     if (options == NULL)
         return NULL;
@@ -122,15 +145,27 @@ const char **st_git_arguments(const struct st_git *g, const struct st_git_call *
         if (program[2] == NULL)
             return NULL;
     }
-    return joined((const char *const *const[]){program, place, options, call->args}, NULL, memory);
+    return joined((const char *const *const[LISTS_MAX]){program, place, options, call->args}, NULL,
+                  memory);
+}
+
+/* A desktop sets SSH_ASKPASS to a window, which both ssh and Git would open. Only a script forces its use. */
+static const char *const *without_windows(enum st_git_manner manner)
+{
+    static const char *const for_ssh[] = {"SSH_ASKPASS_REQUIRE=never", NULL};
+    static const char *const for_both[] = {"SSH_ASKPASS_REQUIRE=never", "SSH_ASKPASS", NULL};
+    bool is_forced = st_str_equal(st_str_of(getenv("SSH_ASKPASS_REQUIRE")), ST_STR("force"));
+    if (is_forced || manner == ST_GIT_AS_PERSON)
+        return NULL;
+    return manner == ST_GIT_FOR_RECORDS ? for_both : for_ssh;
 }
 
 const char **st_git_variables(const struct st_git *g, const struct st_git_call *call,
                               struct st_arena *memory)
 {
     const char *const *const *of_manner = manners[g->manner].variables;
-    const char *const *const lists[] = {of_manner[0], of_manner[1], g->environment,
-                                        call->environment};
+    const char *const *const lists[] = {of_manner[0], of_manner[1], without_windows(g->manner),
+                                        g->environment, call->environment};
     return joined(lists, NULL, memory);
 }
 

@@ -69,6 +69,7 @@ static enum st_code ask(struct st_sync *y, const char *remote, bool look_only, s
     if (code != ST_UNAVAILABLE && code != ST_TIMEOUT)
         return code;
     snprintf(out->unreached, sizeof out->unreached, "%s", remote);
+    out->why_unreached = y->fault;
     return ST_OK;
 }
 

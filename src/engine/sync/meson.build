@@ -17,6 +17,7 @@ library_sources += files(
   'push_splitting.c',
   'old_release_refs.c',
   'stale_locks.c',
+  'stored_logins.c',
   'sync.c',
   'unsent.c',
 )

@@ -2,7 +2,7 @@
  * old_release_refs.c - two references that speak to releases before 0.4.0, which do not see renewed ones.
  *
  * The first has a later format, so their `sync` asks for an update. The second is an empty replica, so
- * their `init` does not found a second workspace. All copies make the same two commits.
+ * their `init` does not found a second workspace. If two copies push them at once, one loses the race.
  */
 #include "engine/sync/sync_internal.h"
 
@@ -10,13 +10,9 @@
 
 static enum st_code commit_make(struct st_sync *y, const char *manifest, char id[ST_OBJECT_ID_SIZE])
 {
-    static const char *const fixed[] = {"GIT_AUTHOR_NAME=strata",
-                                        "GIT_AUTHOR_EMAIL=signpost@strata",
-                                        "GIT_AUTHOR_DATE=@1 +0000",
-                                        "GIT_COMMITTER_NAME=strata",
-                                        "GIT_COMMITTER_EMAIL=signpost@strata",
-                                        "GIT_COMMITTER_DATE=@1 +0000",
-                                        NULL};
+    struct st_git_email address = st_git_fallback_email(y->log->identity.replica);
+    const char *const author[] = {"GIT_AUTHOR_NAME=strata", "GIT_COMMITTER_NAME=strata",
+                                  address.variable, NULL};
     char entry[ST_OBJECT_ID_SIZE + 32], tree[ST_OBJECT_ID_SIZE];
     const char *const make_tree[] = {"mktree", NULL};
     const char *const commit[] = {"commit-tree", tree, "-m", "strata: needs 0.4.0 or later", NULL};
@@ -26,7 +22,7 @@ static enum st_code commit_make(struct st_sync *y, const char *manifest, char id
     snprintf(entry, sizeof entry, "100644 blob %s\tstrata\n", id);
     code = st_git_make(&y->git, (struct st_git_call){.args = make_tree, .input = st_str_of(entry)},
                        tree);
-    struct st_git_call call = {.args = commit, .environment = fixed};
+    struct st_git_call call = {.args = commit, .environment = author};
     return code == ST_OK ? st_git_make(&y->git, call, id) : code;
 }
 

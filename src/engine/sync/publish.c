@@ -172,17 +172,14 @@ static enum st_code tree_make(struct st_sync *y, const struct st_catalog *c, str
 static enum st_code commit_make(struct st_sync *y, const char *root, uint64_t records)
 {
     const struct st_identity *id = &y->log->identity;
-    char message[64], variables[4][128];
+    char message[64], author[128], committer[128];
     const char *args[10] = {"commit-tree", root, "-m", message};
     size_t n = 4;
     snprintf(message, sizeof message, "strata: %" PRIu64 " records", records);
-    static const char *const roles[] = {"GIT_AUTHOR", "GIT_COMMITTER"};
-    const char *environment[5] = {variables[0], variables[1], variables[2], variables[3], NULL};
-    for (int i = 0; i < 2; i++) {
-        snprintf(variables[2 * i], sizeof variables[0], "%s_NAME=%s", roles[i], id->name);
-        snprintf(variables[2 * i + 1], sizeof variables[0], "%s_EMAIL=%016" PRIx64 "@strata",
-                 roles[i], id->replica);
-    }
+    snprintf(author, sizeof author, "GIT_AUTHOR_NAME=%s", id->name);
+    snprintf(committer, sizeof committer, "GIT_COMMITTER_NAME=%s", id->name);
+    struct st_git_email address = st_git_fallback_email(id->replica);
+    const char *const environment[] = {author, committer, address.variable, NULL};
     if (y->remote_ahead) {
         args[n++] = "-p";
         args[n++] = y->remote_own;

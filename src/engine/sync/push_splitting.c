@@ -5,7 +5,7 @@
  * slow, the next ones carry a quarter of it. Each is a valid publication of a part of the log.
  *
  * A push carries all commits that the remote lacks. If one of them must not go there, because it is
- * too large or has the ledger, the next commit builds on the remote's commit instead of on ours. That
+ * too large, was declined or has the ledger, the next commit builds on the remote's commit instead of on ours. That
  * loses nothing, as the log has the records. It needs no force, as the remote's reference only grows.
  */
 #include "base/os/trace.h"
@@ -27,6 +27,7 @@ struct sending {
     struct st_holding there;
     struct st_sent *out;
     uint64_t refused_size; /* of the last push, if it was too large or too slow; else UINT64_MAX */
+    bool has_old_commits;  /* that an earlier sync could not push */
 };
 
 /* Lets the next commit build on the remote's. */
@@ -83,10 +84,10 @@ static bool may_be_smaller(const struct sending *g, enum st_code code, uint64_t 
 {
     const struct st_sync *y = g->y;
     bool has_shrunk = size < g->refused_size;
-    if (y->push_failure == ST_PUSH_TOO_LARGE) /* at first, an earlier commit may be the large one */
+    if (y->push_answer == ST_GIT_TOO_LARGE) /* at first, an earlier commit may be the large one */
         return has_shrunk && (size > PUSH_SIZE_MIN || g->refused_size == UINT64_MAX);
 
-    bool too_slow = code == ST_TIMEOUT || y->push_failure == ST_PUSH_CUT_OFF;
+    bool too_slow = code == ST_TIMEOUT || y->push_answer == ST_GIT_CUT_OFF;
     bool time_is_left = y->git.until_ms == 0;
     return too_slow && time_is_left && has_shrunk && size > SLOW_SIZE_MIN;
 }
@@ -94,7 +95,7 @@ static bool may_be_smaller(const struct sending *g, enum st_code code, uint64_t 
 static enum st_code explain_size(struct st_sync *y, enum st_code code, uint64_t size)
 {
     uint64_t size_kb = (size + 999) / 1000;
-    if (y->push_failure == ST_PUSH_TOO_LARGE)
+    if (y->push_answer == ST_GIT_TOO_LARGE)
         st_hint(&y->fault,
                 "the records are kept here; a push of %" PRIu64
                 " kB is too large for the host, and a record or a snapshot cannot be split; its "
@@ -151,6 +152,13 @@ static enum st_code send_step(struct sending *g, bool *again)
         code = count_as_sent(g, &c, more);
         return code == ST_OK && y->partial ? build_on_remote(y) : code;
     }
+
+    /* The host may object to the author of an old commit, which a new one does not have. */
+    if (y->push_answer == ST_GIT_DECLINED && g->has_old_commits) {
+        *again = true;
+        g->has_old_commits = false;
+        return set_aside(y, &c);
+    }
     if (!may_be_smaller(g, code, more.size))
         return explain_size(y, code, more.size);
 
@@ -174,6 +182,7 @@ enum st_code st_sync_send(struct st_sync *y, bool ledger_allowed, struct st_sent
     if (code == ST_OK && !ledger_allowed)
         code = keep_ledger_back(&g);
 
+    g.has_old_commits = y->local[0] != '\0' && strcmp(y->local, y->remote_own) != 0;
     for (bool again = true; code == ST_OK && again;)
         code = send_step(&g, &again);
     st_holding_release(&g.there);

@@ -1,6 +1,7 @@
 /* refs.c - the references of the replicas: on a remote, fetched from it, and our own. */
 #include "engine/sync/sync_internal.h"
 
+#include "base/git/git_refusal.h"
 #include "base/util/text_scan.h"
 #include "engine/strong/ledger/git_ledger.h"
 
@@ -164,13 +165,15 @@ enum st_code st_sync_list(struct st_sync *y)
 {
     static const char ours[] = ST_REF_PREFIX "*";
     char prefix[] = ST_REF_PREFIX;
-    const char *const args[] = {"ls-remote", "--refs",  "--quiet", "--sort=refname",
-                                "--",        y->remote, ours,      NULL};
+    const char *const args[] = {"ls-remote", "--refs",   "--quiet", "--sort=refname",
+                                "--",        y->address, ours,      NULL};
     struct st_git_call call = {.args = args, .network = true};
     st_sync_forget(y);
     st_sync_say(y, "asking the remote");
     enum st_code code = refs_read(y, call, add_ref, prefix);
-    if (code == ST_UNAVAILABLE)
+    if (code == ST_UNAVAILABLE && st_git_is_refusal(y->git.answer))
+        st_hint(&y->fault, "nothing was exchanged; %s", st_git_refusal_advice(y->git.answer));
+    else if (code == ST_UNAVAILABLE)
         st_hint(&y->fault, "nothing was exchanged; check whether `git ls-remote %.200s` works here",
                 y->remote);
     return code == ST_OK ? st_sync_local_refs(y) : code;

@@ -1,6 +1,7 @@
 /* sync.c - one round of exchange: the lock, the remote, its references and ours. */
 #include "engine/sync/sync_internal.h"
 
+#include "base/git/git_url.h"
 #include "base/os/file_replace.h"
 
 #include <errno.h>
@@ -105,6 +106,8 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
         y->dir[0] = '\0';
         code = st_fail_system(&y->fault, -errno, "cannot create %s", dir);
     }
+    if (code == ST_OK && !here)
+        st_sync_remove_logins(log->env, log->dir);
     st_point(log, "sync.locked");
     if (code != ST_OK) {
         *fault = y->fault;
@@ -152,8 +155,10 @@ void st_sync_end(struct st_sync *y)
 
 static enum st_code check_text(struct st_sync *y, const char *remote)
 {
+    char shown[80];
     if (remote[0] == '\0' || remote[0] == '-')
-        return st_fail(&y->fault, ST_INVALID, "`%.80s` is not a valid remote", remote);
+        return st_fail(&y->fault, ST_INVALID, "`%s` is not a valid remote",
+                       st_git_url_without_login(remote, shown, sizeof shown));
     if (strlen(remote) >= ST_REMOTE_SIZE)
         return st_fail(&y->fault, ST_LIMIT, "the remote is longer than %d bytes",
                        ST_REMOTE_SIZE - 1);
@@ -176,10 +181,11 @@ static enum st_code remote_address(struct st_sync *y, const char *remote, char u
         code = st_hint(&y->fault, "`git remote -v` lists the remotes of the clone");
     }
     if (code == ST_OK) {
-        snprintf(y->remote, sizeof y->remote, "%.*s", ST_REMOTE_SIZE - 1, address);
-        snprintf(url, ST_REMOTE_SIZE, "%.*s", ST_REMOTE_SIZE - 1, address);
+        snprintf(y->address, sizeof y->address, "%.*s", ST_REMOTE_SIZE - 1, address);
+        st_git_url_without_login(address, y->remote, sizeof y->remote);
+        memcpy(url, y->remote, ST_REMOTE_SIZE);
         snprintf(y->space, sizeof y->space, ST_REMOTE_PREFIX "url-%016" PRIx64 "/",
-                 st_checksum(address, strlen(address)));
+                 st_checksum(url, strlen(url)));
     }
     return code;
 }
@@ -197,10 +203,12 @@ enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_R
         return remote_address(y, remote, url);
     if (code != ST_OK)
         return code;
+    st_git_remove_logins(url);
     int n = snprintf(y->space, sizeof y->space, ST_REMOTE_PREFIX "%s/", remote);
     if (n >= (int)sizeof y->space)
         return st_fail(&y->fault, ST_LIMIT, "the name of the remote is too long");
     snprintf(y->remote, sizeof y->remote, "%s", remote);
+    snprintf(y->address, sizeof y->address, "%s", remote);
     return ST_OK;
 }
 
@@ -253,9 +261,17 @@ enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, 
         code = st_hint(git->fault,
                        "use a remote that has a single push URL; `git remote -v` lists them");
     }
-    *out = code == ST_OK && st_file_has_line(st_path_in(state_dir, "sync/remotes").text,
-                                             consent_line(remote, urls, ST_SYNC_LEDGER, line));
-    return code;
+    *out = false;
+    if (code != ST_OK)
+        return code;
+
+    st_git_remove_logins(urls);
+    consent_line(remote, urls, ST_SYNC_LEDGER, line);
+    char *text = st_sync_read_consents(st_env_posix(), state_dir);
+    for (char *rest = text; rest != NULL && !*out;)
+        *out = strcmp(strsep(&rest, "\n"), line) == 0;
+    free(text);
+    return ST_OK;
 }
 
 enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_consent to)
@@ -285,9 +301,7 @@ enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_cons
 
 enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault)
 {
-    char path[ST_PATH_SIZE];
-    enum st_code code = st_path(fault, path, log->dir, "sync", "remotes");
-    char *text = code == ST_OK ? st_file_read(path, SIZE_MAX, NULL) : NULL, *rest = text, *line;
+    char *text = st_sync_read_consents(log->env, log->dir), *rest = text, *line;
     while ((line = strsep(&rest, "\n")) != NULL) {
         size_t n = strcspn(line, "\t");
         if (line[n] != '\t')
@@ -296,7 +310,7 @@ enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_f
         st_buf_add_char(out, '\n');
     }
     free(text);
-    return out->failed ? st_fail(fault, ST_NO_MEMORY, "out of memory") : code;
+    return out->failed ? st_fail(fault, ST_NO_MEMORY, "out of memory") : ST_OK;
 }
 
 /* --- what was received ------------------------------------------------------------------------ */

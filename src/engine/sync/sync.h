@@ -78,9 +78,6 @@ struct st_remote_ref {
     struct st_catalog catalog; /* empty if it was received before */
 };
 
-/* What the host's answer to a failed push suggests. */
-enum st_push_failure { ST_PUSH_OTHER, ST_PUSH_TOO_LARGE, ST_PUSH_CUT_OFF };
-
 struct st_sync {
     struct st_log *log; /* borrowed */
     /* The ledger; borrowed until st_sync_end(). NULL: the published ledger stays as it is. */
@@ -90,10 +87,11 @@ struct st_sync {
     struct st_fault fault;
     char dir[ST_PATH_SIZE]; /* <state>/sync */
     int lock_fd;
-    bool here;                   /* only what was fetched before; no remote is asked */
-    char remote[ST_REMOTE_SIZE]; /* as passed to Git */
-    bool named;                  /* a remote of the clone's configuration, else an address */
-    char space[ST_REMOTE_SIZE];  /* refs/strata-remote/<...>, with a slash at the end */
+    bool here;                    /* only what was fetched before; no remote is asked */
+    char address[ST_REMOTE_SIZE]; /* as passed to Git, so it may have a login */
+    char remote[ST_REMOTE_SIZE];  /* the same without it, to show and to store */
+    bool named;                   /* a remote of the clone's configuration, else an address */
+    char space[ST_REMOTE_SIZE];   /* refs/strata-remote/<...>, with a slash at the end */
     /* what st_sync_look() found */
     struct st_remote_ref *refs; /* by replica, then by generation */
     size_t ref_count, ref_cap;
@@ -124,7 +122,7 @@ struct st_sync {
     bool partial;        /* records are left for the next commit */
     bool renewed;
     char commit[ST_OBJECT_ID_SIZE];
-    enum st_push_failure push_failure; /* of the last push */
+    enum st_git_answer push_answer; /* to the last push */
     /* Whether a person has retired the copy whose last commit this is. Publishing needs it. */
     bool (*is_retired)(void *arg, const char *commit);
     void *retired_arg;
@@ -140,8 +138,8 @@ void st_sync_end(struct st_sync *y);
 /* Shows that a step begins. Borrows the text until the next step. */
 void st_sync_say(struct st_sync *y, const char *step);
 
-/* Selects the remote: a name in the clone, an address or a path. *url: where records would go.
- * ST_NOT_FOUND, ST_INVALID. */
+/* Selects the remote: a name in the clone, an address or a path. *url: where records would go,
+ * without a login. ST_NOT_FOUND, ST_INVALID. */
 enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_REMOTE_SIZE]);
 /* Removes the locks that a killed git left on our references: in the clone, and at `url` if that is
  * the absolute path of a bare repository. */
@@ -150,7 +148,7 @@ void st_sync_clear_locks(struct st_sync *y, const char *url);
 /*
  * What a person has agreed to. <state>/sync/remotes has lines of <remote> <tab> <address>, followed
  * by <tab> `ledger` if the ledger may go there too. If a remote's address changes, a person must
- * agree again.
+ * agree again. No address has a login, so a new access token needs no new consent.
  */
 enum st_sync_consent { ST_SYNC_NOTHING, ST_SYNC_RECORDS, ST_SYNC_LEDGER };
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out);
@@ -162,6 +160,8 @@ enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, 
                                      bool *out);
 /* The remotes of the file, newline after each, appended to *out. */
 enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault);
+/* Up to 0.7.0, the files in <state>/sync had whole URLs. The caller has the lock, or a private copy. */
+void st_sync_remove_logins(const struct st_env *env, const char *state_dir);
 
 enum st_code st_sync_look(struct st_sync *y);
 
@@ -230,6 +230,7 @@ struct st_found {
     uint64_t workspace; /* 0: none was found; with look_only: any other number if there is one */
     char remote[ST_REMOTE_SIZE];  /* where */
     char unreached[ST_PATH_SIZE]; /* a remote that could not be asked; "": all were */
+    struct st_fault why_unreached;
 };
 
 bool st_sync_has_found(const struct st_found *found);

@@ -47,6 +47,8 @@ static inline const char *st_sync_stage_name(const struct st_sync *y)
 {
     return y->here ? "fetched" : "in";
 }
+/* The file `remotes` without logins, or NULL. The caller frees it. */
+char *st_sync_read_consents(const struct st_env *env, const char *state_dir);
 /* Forgets what was found of one remote. */
 void st_sync_forget(struct st_sync *y);
 /* Notes an unusable reference, with the reason in y->fault. ST_NO_MEMORY. */

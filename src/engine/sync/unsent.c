@@ -1,6 +1,7 @@
 /* unsent.c - see unsent.h. */
 #include "engine/sync/unsent.h"
 
+#include "base/git/git_url.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
 #include "engine/sync/sync_internal.h"
@@ -84,8 +85,9 @@ uint64_t st_sync_succeeded_ms(const struct st_log *log)
 
 static void failure_read(const struct st_log *log, const char *remote, struct st_unsent *out)
 {
-    char text[ST_FAULT_TEXT_SIZE + 32];
+    char text[ST_FAULT_TEXT_SIZE + 32] = "";
     (void)st_file_head(note_path(log, "failed", remote).text, text, sizeof text);
+    st_git_remove_logins(text);
 
     struct st_str rest = st_str_of(text);
     if (st_take_digits(&rest, INT64_MAX, &out->failed_ms) && st_take_text(&rest, " "))

@@ -44,7 +44,8 @@ static void note_joined(struct cli *c, strata *s, const char *remote, uint64_t r
     else
         cli_note(c,
                  "this workspace has its ledger on %s, so this replica can claim, lock and run "
-                 "once; all that it records is pushed there, for every reader of that repository",
+                 "once if you may push there; all that it records is pushed, for every reader of "
+                 "that repository",
                  remote);
 }
 
@@ -56,12 +57,12 @@ static int finish_join(struct cli *c, strata_init_result *made, struct sync_prog
     if (!st_join_is_unfinished(made->state_dir, remote))
         return 0;
 
-    const char *chosen = cli_value(c, &opt_join);
+    const char *chosen = cli_value(c, &opt_join); /* `remote` has a URL without its login */
     strata_options open = {
         .size = sizeof open, .state_dir = made->state_dir, .program = "strata init"};
     strata_sync_options options = {.size = sizeof options,
                                    .dir = c->dir,
-                                   .remote = chosen != NULL && !made->created ? chosen : remote,
+                                   .remote = chosen != NULL ? chosen : remote,
                                    .progress = sync_progress_show,
                                    .arg = progress,
                                    .network_ms = c->wait_ms};

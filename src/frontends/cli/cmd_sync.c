@@ -4,6 +4,7 @@
  */
 #include "actions/pending/cases.h"
 #include "api/internal/ledger_home.h"
+#include "base/git/git_url.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/sync_progress.h"
@@ -288,6 +289,13 @@ static int remove_unit(struct cli *c)
                     removed ? "removed the sync unit" : "this replica has no sync unit");
 }
 
+static bool has_login(struct cli *c, const char *url)
+{
+    char *shown = cli_format(c, "%s", url);
+    st_git_remove_logins(shown);
+    return strcmp(shown, url) != 0;
+}
+
 static int cmd_sync(struct cli *c)
 {
     if (cli_given(c, &opt_before_push))
@@ -307,6 +315,10 @@ static int cmd_sync(struct cli *c)
         (c->arg_count == 0 || !cli_given(c, &opt_ledger) || cli_given(c, &opt_dry_run)))
         cli_usage(
             c, "--allow-remote-helper needs REMOTE and --ledger, and does not go with --dry-run");
+    if (c->arg_count > 0 && has_login(c, c->args[0]) &&
+        (adds_unit || cli_given(c, &opt_git_records)))
+        cli_usage(c, "Strata stores no login: add the URL with `git remote add NAME URL`, and use "
+                     "that name");
     if (cli_open(c) != 0)
         return c->status;
     if (cli_given(c, &opt_no_unit))

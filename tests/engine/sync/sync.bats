@@ -985,21 +985,6 @@ forge() { # forge REF MODE NAME FILE: adds an entry to the tree of a reference o
     hasnt "$stderr" "has to allow references"
 }
 
-@test "no window asks for a password" {
-    clones a
-    mkdir bin
-    cat >bin/git <<EOF
-#!/bin/sh
-PATH=$PATH
-case " \$* " in *" credential.interactive=false "*) helper=silent ;; esac
-echo "askpass: \$GIT_ASKPASS; helper: \$helper" >>$PWD/asked
-exec git "\$@"
-EOF
-    chmod +x bin/git
-    GIT_ASKPASS=/usr/bin/window PATH=$PWD/bin:$PATH sync a
-    same "$(sort -u asked)" "askpass: ; helper: silent"
-}
-
 @test "locks that a killed git left on our references do not stop a sync; other locks stay" {
     clones a b
     for c in b a; do "$STRATA" -C $c fact set $c n 1 && sync $c; done

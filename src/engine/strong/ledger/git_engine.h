@@ -9,6 +9,7 @@
 #define ST_GIT_ENGINE_H
 
 #include "base/git/git.h"
+#include "base/git/git_refusal.h"
 #include "base/util/text_scan.h"
 #include "engine/strong/ledger/file_engine.h"
 #include "engine/strong/ledger/git_batch.h"
@@ -115,6 +116,9 @@ enum st_code st_git_cursor_store(struct st_git_engine *g);
 
 /* --- git_ref.c: all calls of Git --------------------------------------------------------------- */
 
+/* Notes that the last call was refused with these words, and fails with the way out. */
+enum st_code st_ledger_ref_refused(struct st_git_engine *g, const char *remote,
+                                   enum st_git_request request, const char *words);
 enum st_code st_ledger_ref_fetch(struct st_git_engine *g, char tip[ST_OBJECT_ID_SIZE]);
 /* The commits after `known` ("": all) up to the tip, oldest first, one on each line. */
 enum st_code st_ledger_ref_list(struct st_git_engine *g, const char *known, const char *tip,
@@ -132,6 +136,7 @@ struct st_git_push {
     struct st_buf script; /* for `git fast-import` */
     char commit[ST_OBJECT_ID_SIZE];
     bool may_have_arrived;
+    bool has_all_records; /* so its success ends a refusal */
 };
 void st_git_push_release(struct st_git_push *push);
 void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
@@ -215,15 +220,26 @@ struct st_git_ticket st_git_queue_look(struct st_git_engine *g, const struct st_
 /* No later push has the entry. Returns its last state. */
 struct st_git_ticket st_git_queue_leave(struct st_git_engine *g, struct st_git_waiter *waiter);
 
+/* The kinds of entries, as bits. All but the last may go ahead of records that cannot be pushed. */
+enum {
+    ST_GIT_RENEWALS = 1,
+    ST_GIT_CHECKPOINTS = 2,
+    ST_GIT_REPORTS = 4, /* of operations that have run */
+    ST_GIT_OTHERS = 8,
+    ST_GIT_ALL_KINDS = 15,
+};
+
 struct st_git_backlog {
+    unsigned kinds;  /* of the entries that have no final fate */
+    bool has_unsure; /* one of them is ST_GIT_SENT */
     bool has_waiting;
     bool has_open_push; /* it has failed, but it expects the current tip */
 };
 /* Settles the entries of pushes that can no longer succeed. */
 enum st_code st_git_queue_settle(struct st_git_engine *g, struct st_git_backlog *out);
-/* Marks the waiting entries as sent, and adds them to `lines` and to the header. */
+/* Marks the waiting entries of these kinds as sent, and adds them to `lines` and to the header. */
 enum st_code st_git_queue_gather(struct st_git_engine *g, struct st_git_header *header,
-                                 bool only_renewals, struct st_buf *lines);
+                                 unsigned kinds, struct st_buf *lines);
 void st_git_queue_bounce(struct st_git_engine *g);
 
 /* --- git_rivals.c ------------------------------------------------------------------------------ */

@@ -193,9 +193,15 @@ static enum st_code push_marker(struct st_git_engine *g, const char *remote, con
     char mirror[sizeof g->settings.remote + 32], spec[2 * ST_OBJECT_ID_SIZE];
     (void)snprintf(mirror, sizeof mirror, "remote.%s.mirror=false", remote);
     (void)snprintf(spec, sizeof spec, "%s:%s", commit, marker);
+
+    ST_AUTO(st_buf_release) struct st_buf report = st_buf_new();
     struct st_git_call call = {.args = ST_GIT_ARGS("-c", mirror, ST_GIT_PUSH, "--", remote, spec),
+                               .out = &report,
                                .network = true};
-    return st_git_must(&g->git, &call);
+    enum st_code code = st_git_must(&g->git, &call);
+    if (commit[0] != '\0' && st_git_is_refusal(g->git.answer))
+        return st_ledger_ref_refused(g, remote, ST_GIT_A_PUSH, call.message);
+    return code;
 }
 
 /* Reading cannot tell a mirror from the home. But a ref that is new there does not show at the home. */
@@ -211,6 +217,9 @@ static enum st_code probe(struct st_git_engine *g, const struct st_git_candidate
     (void)snprintf(marker, sizeof marker, "refs/strata/marker-%016" PRIx64, random);
     if (push_marker(g, c->remote, c->tip, marker) != ST_OK) {
         struct st_fault why = *g->fault;
+        if (st_git_is_refusal(g->git.answer))
+            return why.code;
+
         st_fail(g->fault, ST_UNAVAILABLE,
                 "cannot check whether %.60s is the ledger's home, %.200s: %.200s", c->remote, home,
                 why.message);

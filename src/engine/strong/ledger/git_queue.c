@@ -89,7 +89,7 @@ struct queue_walk {
     struct st_git_backlog *backlog; /* for settling */
     struct st_git_header *header;   /* for gathering */
     struct st_buf *lines;
-    bool only_renewals;
+    unsigned kinds;
 
     /* The current file. */
     int fd;
@@ -162,6 +162,19 @@ static enum st_code look_up_fate(struct queue_walk *w)
     return set_fate(w, st_chain_equal(&there, &w->ticket.chain) ? ST_GIT_ORDERED : ST_GIT_WAITING);
 }
 
+static unsigned kind_of(const struct queue_walk *w)
+{
+    const struct st_entry *entry = &w->line.entry;
+    if (w->ticket.renews && st_entry_has_command(entry, "{\"op\":\"claim-checkpoint\""))
+        return ST_GIT_CHECKPOINTS;
+    if (w->ticket.renews || st_entry_has_command(entry, "{\"op\":\"renew\""))
+        return ST_GIT_RENEWALS;
+
+    bool reports = st_entry_has_command(entry, "{\"op\":\"report\"") ||
+                   st_entry_has_command(entry, "{\"op\":\"refuse\"");
+    return reports ? ST_GIT_REPORTS : ST_GIT_OTHERS;
+}
+
 static enum st_code settle(struct queue_walk *w)
 {
     enum st_code code = ST_OK;
@@ -171,6 +184,9 @@ static enum st_code settle(struct queue_walk *w)
     else if (was_pushed)
         code = look_up_fate(w);
 
+    if (w->ticket.fate < ST_GIT_ORDERED)
+        w->backlog->kinds |= kind_of(w);
+    w->backlog->has_unsure |= w->ticket.fate == ST_GIT_SENT;
     w->backlog->has_waiting |= w->ticket.fate == ST_GIT_WAITING;
     return code;
 }
@@ -196,7 +212,7 @@ static bool condition_holds(const struct queue_walk *w)
 static enum st_code gather(struct queue_walk *w)
 {
     bool has_room = w->header->state == ST_BATCH_OPEN && w->lines->n < ST_GIT_BATCH_SIZE;
-    if (w->ticket.fate != ST_GIT_WAITING || !has_room || (w->only_renewals && !w->ticket.renews))
+    if (w->ticket.fate != ST_GIT_WAITING || !has_room || (kind_of(w) & w->kinds) == 0)
         return ST_OK;
     if (!condition_holds(w))
         return set_fate(w, ST_GIT_OVERTAKEN);
@@ -216,10 +232,10 @@ static enum st_code gather(struct queue_walk *w)
 }
 
 enum st_code st_git_queue_gather(struct st_git_engine *g, struct st_git_header *header,
-                                 bool only_renewals, struct st_buf *lines)
+                                 unsigned kinds, struct st_buf *lines)
 {
     return walk_queue((struct queue_walk){
-        .g = g, .visit = gather, .header = header, .lines = lines, .only_renewals = only_renewals});
+        .g = g, .visit = gather, .header = header, .lines = lines, .kinds = kinds});
 }
 
 static enum st_code bounce(struct queue_walk *w)

@@ -1,6 +1,8 @@
 /* git_ref.c - fetching, reading and swapping the ledger's ref. */
 #include "engine/strong/ledger/git_engine.h"
 
+#include "base/git/git_repair.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -22,6 +24,21 @@ static void remove_stale_lock(const struct st_git_engine *g, const char *ref)
     (void)st_file_remove(st_path_in(g->git.dir, "%s.lock", ref).text);
 }
 
+/* --- failures --------------------------------------------------------------------------------- */
+
+enum st_code st_ledger_ref_refused(struct st_git_engine *g, const char *remote,
+                                   enum st_git_request request, const char *words)
+{
+    enum st_git_answer answer = g->git.answer;
+
+    /* A sandbox may keep this process from its login, so the background process gets a chance. */
+    g->request_failed = answer < ST_GIT_DECLINED;
+    st_fail(g->fault, ST_UNAVAILABLE, "%.60s refuses to %s the ledger: %s", remote,
+            request == ST_GIT_A_PUSH ? "accept a push to" : "serve", words);
+    st_git_refusal_note(g->file->state_dir, remote, request, answer, g->fault->message);
+    return st_hint(g->fault, "%s", st_git_refusal_advice(answer));
+}
+
 static enum st_code request_failed(struct st_git_engine *g)
 {
     struct st_fault why = *g->fault;
@@ -32,8 +49,30 @@ static enum st_code request_failed(struct st_git_engine *g)
         return st_hint(
             g->fault,
             "check `git remote -v`; after a new name or URL, run `strata sync REMOTE --ledger`");
-    return st_hint(g->fault, "try again when `git fetch` and `git push` work there without a "
-                             "password prompt; facts, files and tasks still work");
+    return st_hint(g->fault, "try again when `git fetch` and `git push` work there; facts, files "
+                             "and tasks still work");
+}
+
+/* A `git gc --prune=now` may delete objects of this turn. The next turn fetches them again. */
+static enum st_code pruned(struct st_git_engine *g)
+{
+    return st_fail(g->fault, ST_CONFLICT, "Git has pruned objects of the ledger");
+}
+
+/* `commit` is what the call has needed, or "". */
+static enum st_code local_call_failed(struct st_git_engine *g, const char *commit)
+{
+    const struct st_fault why = *g->fault;
+    uint64_t size;
+    st_git_release(&g->git);
+    bool is_pruned =
+        st_git_repair_after(g->git.dir, why.code, ST_GIT_ACCEPTED) ||
+        (commit[0] != '\0' && st_git_object_size(&g->git, commit, &size) == ST_NOT_FOUND);
+    if (is_pruned)
+        return pruned(g);
+
+    *g->fault = why;
+    return why.code;
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -60,28 +99,39 @@ enum st_code st_ledger_ref_fetch(struct st_git_engine *g, char tip[ST_OBJECT_ID_
     remove_stale_lock(g, FETCHED_REF);
     remove_stale_lock(g, HEARD_REF);
     enum st_code code = st_git_must(&g->git, &call);
+    if (!g->git.lacks_remote_ref && st_git_repair_after(g->git.dir, code, g->git.answer))
+        code = st_git_must(&g->git, &call);
     st_point(&g->file->log, "git.fetched");
-    if (g->git.lacks_remote_ref)
-        return ST_OK;
-    return code == ST_OK ? read_local_ref(g, tip) : request_failed(g);
+    if (st_git_is_refusal(g->git.answer))
+        return st_ledger_ref_refused(g, g->settings.remote, ST_GIT_A_FETCH, call.message);
+    if (code != ST_OK && !g->git.lacks_remote_ref)
+        return request_failed(g);
+
+    st_git_refusal_end(g->file->state_dir, g->settings.remote, ST_GIT_A_FETCH);
+    return code == ST_OK ? read_local_ref(g, tip) : ST_OK;
 }
 
 enum st_code st_ledger_ref_list(struct st_git_engine *g, const char *known, const char *tip,
                                 struct st_buf *out)
 {
     const char *last = known[0] != '\0' ? known : NULL;
-    if (st_git_read(&g->git, out, "rev-list", "--reverse", "--ignore-missing", tip, "--not", last))
+
+    /* Only `known` may be missing: an empty list for a pruned tip would look like a rewound ref. */
+    if (st_git_read(&g->git, out, "rev-list", "--reverse", tip, "--ignore-missing", "--not", last))
         return ST_OK;
-    return g->fault->code;
+    return local_call_failed(g, tip);
 }
 
 enum st_code st_ledger_ref_read(struct st_git_engine *g, struct st_str commit,
                                 struct st_git_batch *out)
 {
-    char name[ST_OBJECT_ID_SIZE + 8];
+    char id[ST_OBJECT_ID_SIZE], name[ST_OBJECT_ID_SIZE + 8];
     struct st_str text;
-    (void)snprintf(name, sizeof name, "%.*s:batch", (int)commit.n, commit.p);
+    (void)snprintf(id, sizeof id, "%.*s", (int)commit.n, commit.p);
+    (void)snprintf(name, sizeof name, "%s:batch", id);
     enum st_code code = st_git_object_read(&g->git, name, BATCH_SIZE_MAX, &text);
+    if (code == ST_NOT_FOUND)
+        code = local_call_failed(g, id);
     if (code != ST_OK && code != ST_NOT_FOUND)
         return code;
 
@@ -105,6 +155,8 @@ static enum st_code read_replaced(struct st_git_engine *g, const char *tip, stru
     char name[ST_OBJECT_ID_SIZE + 16];
     (void)snprintf(name, sizeof name, "%s:replaces", tip);
     enum st_code code = st_git_object_read(&g->git, name, REPLACED_SIZE_MAX, out);
+    if (code == ST_NOT_FOUND)
+        code = local_call_failed(g, tip);
     return code == ST_NOT_FOUND ? ST_OK : code;
 }
 
@@ -134,14 +186,41 @@ static void add_file(struct st_buf *script, const char *name, const struct st_bu
     script->failed |= text->failed;
 }
 
+/* Appends the address that follows a variable in the output of `git var -l`. */
+static void add_email(struct st_git_engine *g, struct st_buf *script, const char *variables,
+                      const char *name)
+{
+    const char *line = strstr(variables, name);
+    const char *start = line != NULL ? strchr(line, '<') : NULL;
+    if (start != NULL)
+        st_buf_printf(script, "%.*s>", (int)strcspn(start, ">\n"), start);
+    else
+        st_buf_printf(script, "<%016" PRIx64 "@strata>", g->file->records->identity.replica);
+}
+
+/* Unlike Git's other commands, fast-import does not look up the user's address. */
+static void add_people(struct st_git_engine *g, struct st_buf *script, struct st_str name)
+{
+    ST_AUTO(st_buf_release) struct st_buf variables = st_buf_new();
+    struct st_git_email email = st_git_fallback_email(g->file->records->identity.replica);
+    (void)st_git_run(&g->git, &(struct st_git_call){.args = ST_GIT_ARGS("var", "-l"),
+                                                    .environment = ST_GIT_ARGS(email.variable),
+                                                    .out = &variables});
+
+    st_buf_printf(script, "author %.*s ", (int)name.n, name.p);
+    add_email(g, script, st_buf_text(&variables), "\nGIT_AUTHOR_IDENT=");
+    st_buf_printf(script, " now\ncommitter %.*s ", (int)name.n, name.p);
+    add_email(g, script, st_buf_text(&variables), "\nGIT_COMMITTER_IDENT=");
+    st_buf_add_text(script, " now\n");
+}
+
 void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
                      const struct st_git_batch *batch)
 {
     struct st_buf *script = &push->script;
     bool follows_tip = script->n == 0 && g->cursor.tip[0] != '\0' && !push->is_signal;
     st_buf_printf(script, "commit " MADE_REF "\nmark :1\n");
-    st_buf_printf(script, "committer %.*s <%016" PRIx64 "@strata> now\n", (int)batch->name.n,
-                  batch->name.p, batch->header.replica);
+    add_people(g, script, batch->name);
 
     st_buf_printf(script, "data <<END\nstrata: the ledger up to entry %" PRIu64 "\n",
                   batch->header.after.position);
@@ -203,37 +282,25 @@ static enum st_code make_commits(struct st_git_engine *g, struct st_git_push *pu
         .args = ST_GIT_ARGS("fast-import", "--quiet", "--force", "--done", "--date-format=now"),
         .input = st_buf_str(&push->script)};
     remove_stale_lock(g, MADE_REF);
-    return st_git_make(&g->git, call, push->commit);
-}
-
-/* Git counts the objects before it sends them. So an error about the connection, with no such count
- * before it, means that nothing has left. */
-static bool has_never_connected(const char *errors)
-{
-    static const char *const signs[] = {"Could not read from remote",
-                                        "unable to access",
-                                        "unable to connect",
-                                        "Authentication failed",
-                                        "could not read Username",
-                                        "could not read Password",
-                                        NULL};
-    return strstr(errors, " objects: ") == NULL && st_git_mentions(errors, signs);
+    if (st_git_make(&g->git, call, push->commit) == ST_OK)
+        return ST_OK;
+    return local_call_failed(g, g->cursor.tip);
 }
 
 /* Git's words only choose the caller's error. Whether an entry was ordered is read from the ref. */
 static enum st_code push_failed(struct st_git_engine *g, struct st_git_push *push,
                                 const struct st_git_call *call)
 {
-    const char *report = st_buf_text(call->out);
-    const char *rejection = strstr(report, "rejected] ");
-    push->may_have_arrived = rejection == NULL && !has_never_connected(st_buf_text(call->err));
-    if (rejection == NULL)
-        return request_failed(g);
+    enum st_git_answer answer = g->git.answer;
+    push->may_have_arrived = st_git_may_have_arrived(answer);
+    if (st_git_is_refusal(answer))
+        return st_ledger_ref_refused(g, g->settings.remote, ST_GIT_A_PUSH, call->message);
+    if (answer == ST_GIT_LOST_RACE)
+        return st_fail(g->fault, ST_CONFLICT,
+                       "another push to " ST_GIT_LEDGER_REF " came first: %s", call->message);
 
-    rejection += strlen("rejected] ");
-    st_fail(g->fault, ST_CONFLICT, "the push to " ST_GIT_LEDGER_REF " was rejected %.*s",
-            (int)strcspn(rejection, "\n"), rejection);
-    return st_git_push_lost_race(report) ? ST_CONFLICT : request_failed(g);
+    bool was_pruned = st_git_repair_after(g->git.dir, g->fault->code, answer);
+    return was_pruned ? pruned(g) : request_failed(g);
 }
 
 enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *push)
@@ -249,16 +316,20 @@ enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *pus
                    g->cursor.tip);
     (void)snprintf(spec, sizeof spec, "%s:" ST_GIT_LEDGER_REF, push->commit);
 
-    ST_AUTO(st_buf_release) struct st_buf report = st_buf_new(), errors = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf report = st_buf_new();
     struct st_git_call call = {
         .args = ST_GIT_ARGS("-c", mirror, ST_GIT_PUSH, "--progress", lease, "--", remote, spec),
         .out = &report,
-        .err = &errors,
         .network = true};
     st_point(&g->file->log, "git.committed");
     code = st_git_must(&g->git, &call);
     st_point(&g->file->log, "git.pushed");
-    return code == ST_OK ? ST_OK : push_failed(g, push, &call);
+    if (code != ST_OK)
+        return push_failed(g, push, &call);
+
+    if (push->has_all_records)
+        st_git_refusal_end(g->file->state_dir, remote, ST_GIT_A_PUSH);
+    return ST_OK;
 }
 
 /* --- signals ---------------------------------------------------------------------------------- */

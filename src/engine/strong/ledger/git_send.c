@@ -36,9 +36,10 @@ static enum st_code check_consent(struct st_git_engine *g)
 /* --- entries ---------------------------------------------------------------------------------- */
 
 static enum st_code push_batch(struct st_git_engine *g, const struct st_git_batch *batch,
-                               uint64_t began_ns)
+                               bool has_all_records, uint64_t began_ns)
 {
-    ST_AUTO(st_git_push_release) struct st_git_push push = {.script = st_buf_new()};
+    ST_AUTO(st_git_push_release)
+    struct st_git_push push = {.script = st_buf_new(), .has_all_records = has_all_records};
     st_git_push_add(g, &push, batch);
     enum st_code code = st_ledger_ref_swap(g, &push);
     ST_TRACE("ledger: push of %" PRIu64 " entries and %zu bytes of records: %s",
@@ -52,6 +53,83 @@ static enum st_code push_batch(struct st_git_engine *g, const struct st_git_batc
     return code;
 }
 
+/* One push. `records` NULL: the batch repeats the tip's ends, so the next one has the records again. */
+static enum st_code send_entries(struct st_git_engine *g, unsigned kinds,
+                                 const struct st_git_records *records, bool always,
+                                 struct st_git_backlog *backlog)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new(), old_ends = st_buf_new();
+    struct st_git_batch batch = st_git_empty_batch(g, g->end);
+    uint64_t began_ns = st_git_now_ns(g);
+
+    /* An earlier push on this tip may still arrive. So this one only moves the ref, which settles that. */
+    enum st_code code =
+        backlog->has_open_push ? ST_OK : st_git_queue_gather(g, &batch.header, kinds, &lines);
+    if (code != ST_OK || !(always || lines.n > 0 || backlog->has_open_push))
+        return code;
+
+    st_buf_add_str(&old_ends, st_buf_str(&g->ends)); /* a push replaces them */
+    batch.entries = st_buf_str(&lines);
+    batch.ends = st_buf_str(records != NULL ? &records->ends : &old_ends);
+    batch.parcel = records != NULL ? st_buf_str(&records->parcel) : ST_STR("");
+    code = push_batch(g, &batch, records != NULL, began_ns);
+    return code == ST_OK ? st_git_queue_settle(g, backlog) : code;
+}
+
+/* Pushes the entries of these kinds. With `always`, it moves the ref even if there are none. */
+static enum st_code send_without_records(struct st_git_engine *g, unsigned kinds, bool always)
+{
+    struct st_git_backlog backlog;
+    enum st_code code = st_git_queue_settle(g, &backlog);
+    if (code != ST_OK || (!always && (backlog.kinds & kinds) == 0))
+        return code;
+
+    if (backlog.has_open_push) {
+        code = send_entries(g, kinds, NULL, always, &backlog);
+        always = false;
+    }
+    return code == ST_OK ? send_entries(g, kinds, NULL, always, &backlog) : code;
+}
+
+/* A sync may take longer than a lease lasts. So renewals and heartbeats go first, also after a lost race. */
+static enum st_code send_before_sync(struct st_git_engine *g, bool always)
+{
+    enum st_code code =
+        send_without_records(g, ST_GIT_RENEWALS | ST_GIT_CHECKPOINTS, always && g->sync_count == 0);
+    if (code == ST_CONFLICT)
+        g->needs = ST_GIT_NEEDS_NO_SYNC;
+    return code;
+}
+
+static bool may_object_to_content(const struct st_git_engine *g, enum st_code code)
+{
+    return code == ST_UNAVAILABLE && g->git.answer >= ST_GIT_FORBIDDEN;
+}
+
+static bool has_pushed_in_this_round(const struct st_git_engine *g)
+{
+    const uint64_t round_ns = ST_GIT_ROUND_MS * ST_NS_PER_MS;
+    uint64_t pushed_ns = g->cursor.contact.pushed_ns;
+    return pushed_ns != 0 && pushed_ns / round_ns == st_git_now_ns(g) / round_ns;
+}
+
+/* The host may object only to a record, or to the text of one entry. Work that is under way must not be lost
+ * because of that. So its entries go without records, one kind at a time, and a heartbeat does too. All other
+ * entries promise the next holder the records before them, so they get the refusal. */
+static enum st_code send_despite_refusal(struct st_git_engine *g, bool always, bool has_unsure)
+{
+    const struct st_fault refusal = *g->fault;
+    bool moves_ref = has_unsure || (always && !has_pushed_in_this_round(g));
+    for (unsigned kind = ST_GIT_RENEWALS; kind < ST_GIT_OTHERS; kind *= 2) {
+        enum st_code code = send_without_records(g, kind, moves_ref && kind == ST_GIT_RENEWALS);
+        if (code != ST_OK && !may_object_to_content(g, code))
+            return code;
+    }
+
+    *g->fault = refusal;
+    return refusal.code;
+}
+
 enum st_code st_git_send_waiting(struct st_git_engine *g, bool always)
 {
     struct st_git_backlog backlog;
@@ -60,31 +138,19 @@ enum st_code st_git_send_waiting(struct st_git_engine *g, bool always)
         return code;
 
     ST_AUTO(st_git_records_release) struct st_git_records records = {0};
-    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
-    struct st_git_batch batch = st_git_empty_batch(g, g->end);
-    uint64_t began_ns = st_git_now_ns(g);
     code = check_consent(g);
     if (code == ST_OK)
         code = st_git_records_pack(g, st_buf_str(&g->ends), &records);
-
-    /* A sync may take longer than a lease lasts. So renewals and heartbeats go ahead, without records. */
-    bool awaits_sync = code == ST_CONFLICT;
-    if (code != ST_OK && !awaits_sync)
-        return code;
-    if (awaits_sync && g->sync_count > 0)
-        always = false;
-
-    /* An earlier push on this tip may still arrive. So this one only moves the ref, which settles that. */
-    code =
-        backlog.has_open_push ? ST_OK : st_git_queue_gather(g, &batch.header, awaits_sync, &lines);
-    if (code != ST_OK || !(always || lines.n > 0 || backlog.has_open_push))
+    if (code != ST_OK && code != ST_CONFLICT)
         return code;
 
-    batch.entries = st_buf_str(&lines);
-    batch.ends = st_buf_str(&records.ends);
-    batch.parcel = st_buf_str(&records.parcel);
-    code = push_batch(g, &batch, began_ns);
-    return code == ST_OK ? st_git_queue_settle(g, &backlog) : code;
+    if (code == ST_CONFLICT)
+        code = send_before_sync(g, always);
+    else
+        code = send_entries(g, ST_GIT_ALL_KINDS, &records, always, &backlog);
+
+    return may_object_to_content(g, code) ? send_despite_refusal(g, always, backlog.has_unsure)
+                                          : code;
 }
 
 enum st_code st_git_send_stop(struct st_git_engine *g)
@@ -209,7 +275,9 @@ enum st_code st_git_send_snapshot(struct st_git_engine *g, const struct st_comma
     ST_AUTO(st_git_records_release) struct st_git_records records = {0};
     ST_AUTO(snapshot_release)
     struct git_snapshot s = {
-        .g = g, .push = {.is_snapshot = true, .script = st_buf_new()}, .lines = st_buf_new()};
+        .g = g,
+        .push = {.is_snapshot = true, .has_all_records = true, .script = st_buf_new()},
+        .lines = st_buf_new()};
     enum st_code code = check_consent(g);
     if (code == ST_OK) /* the earlier parcels go with the earlier commits */
         code = st_git_records_pack(g, ST_STR(""), &records);
