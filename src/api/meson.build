@@ -13,6 +13,7 @@ subdir('cluster')
 library_sources += files(
   'doctor.c',
   'epochs.c',
+  'git_remotes.c',
   'init.c',
   'init_join.c',
   'ledger_file.c',

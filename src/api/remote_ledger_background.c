@@ -7,6 +7,7 @@
 #include "api/coordination/ledger_access.h"
 
 #include "api/handle/background_wake.h"
+#include "api/internal/git_remotes.h"
 #include "api/internal/service_local_reports.h"
 #include "api/storage/redact.h"
 #include "api/tasks/tasks.h"
@@ -27,6 +28,7 @@ struct background {
     uint64_t tried_ms;   /* the end of its last request */
     uint64_t unsent_ms;  /* since when it has seen unsent records; 0: there are none */
     uint64_t failing_ms; /* since when its requests fail; 0: they do not */
+    uint64_t refused_ms; /* since when the remote refuses its records; 0: it does not */
     uint64_t upkeep_ms;  /* when it may next fetch for upkeep that is due */
     uint64_t redact_ms;  /* when to carry out a redaction; 0: none is due */
     uint64_t busy_ms;    /* when it last had a reason to stay */
@@ -57,7 +59,7 @@ static bool records_are_due(const struct background *b, uint64_t pushed_ms)
 {
     if (b->unsent_ms == 0 || b->now_ms < b->unsent_ms + LOOK_MS || pushed_ms > b->unsent_ms)
         return false;
-    if (st_background_noted_ms(b->s, ST_NOTE_URGENT) >= pushed_ms)
+    if (b->refused_ms == 0 && st_background_noted_ms(b->s, ST_NOTE_URGENT) >= pushed_ms)
         return true;
     return !b->tending.has_commands &&
            b->now_ms >= st_background_noted_ms(b->s, ST_NOTE_SENT) + PAUSE_MS;
@@ -72,6 +74,15 @@ static void send_records(struct background *b)
         exchange(b, false);
     if (st_ledger_remote(s->ledger) != NULL && st_git_ledger_has_unsent(s->ledger))
         exchange(b, true);
+
+    /* Renewals may still get through, so this is no outage, during which they would pause. */
+    if (!st_remote_ledger_refuses(s)) {
+        b->refused_ms = 0;
+        return;
+    }
+    b->failing_ms = 0;
+    if (b->refused_ms == 0)
+        b->refused_ms = b->tried_ms;
 }
 
 static bool heartbeat_is_due(const struct background *b, uint64_t pushed_ms)
@@ -93,7 +104,7 @@ static void use_remote(struct background *b)
     struct st_git_contact contact = st_git_ledger_contact(s->ledger);
     uint64_t pushed_ms = contact.pushed_ns / ST_NS_PER_MS;
     if (!st_git_ledger_has_unsent(s->ledger))
-        b->unsent_ms = 0;
+        b->unsent_ms = b->refused_ms = 0;
     else if (b->unsent_ms == 0 || pushed_ms > b->unsent_ms)
         b->unsent_ms = b->now_ms;
 
@@ -142,7 +153,9 @@ static void look(struct background *b)
     /* This process may lack the network or the credentials that the next command has. So it outlasts a
      * long outage only for a running command, or for upkeep such as a kept `done`. */
     bool has_given_up = b->failing_ms != 0 && b->now_ms > b->failing_ms + ST_GIT_PRESENCE_MS;
-    bool has_work = b->tending.has_agents || b->unsent_ms != 0 || b->redact_ms != 0;
+    bool stays_refused = b->refused_ms != 0 && b->now_ms > b->refused_ms + ST_GIT_PRESENCE_MS;
+    bool has_records = b->unsent_ms != 0 && !stays_refused;
+    bool has_work = b->tending.has_agents || has_records || b->redact_ms != 0;
     bool must_stay = b->tending.has_commands || is_awaited(b) || b->s->has_left_upkeep;
     if (must_stay || (has_work && !has_given_up))
         b->busy_ms = b->now_ms;

@@ -8,6 +8,7 @@
 
 #include "api/coordination/operations.h"
 #include "api/handle/background_wake.h"
+#include "api/internal/git_remotes.h"
 #include "api/internal/service_ledger.h"
 #include "api/ledger_file.h"
 #include "api/remote_ledger_sync.h"
@@ -99,6 +100,8 @@ static enum st_code sync_records(void *handle, const char *remote, bool sends, u
 
     st_fail(fault, ST_UNAVAILABLE, "the records could not be synced with %.100s: %.350s", remote,
             error.message);
+    if (st_git_refusal_read(s->log.dir, remote).since_ms != 0)
+        return st_hint(fault, "%s", error.hint);
     return st_hint(fault, "run `strata sync %s`, and try again", remote);
 }
 
@@ -155,9 +158,10 @@ static int receive_entries(strata *s, const strata_sync_options *options, uint64
     if (code == STRATA_OK && !options->take_only)
         (void)st_task_reports_decide(s);
 
-    /* Other machines read only the ledger's ref for a claim, so it has to name the synced records. */
-    bool announces =
-        code == STRATA_OK && !options->take_only && st_git_ledger_has_unsent(s->ledger);
+    /* Other machines read only the ledger's ref for a claim, so it has to name the synced records.
+     * And only a push to that ref shows that a refusal is over. */
+    bool announces = code == STRATA_OK && !options->take_only &&
+                     (st_git_ledger_has_unsent(s->ledger) || st_remote_ledger_refuses(s));
     if (announces)
         code = st_lib_ledger_code(s, st_git_ledger_exchange(s->ledger, true, wait_ms));
     return code == STRATA_OK ? st_lib_republish_due(s) : code;
@@ -238,7 +242,7 @@ static int select_remote(strata *s, const char *remote, bool agrees)
 
     enum st_code code = st_sync_remote(&y, remote, url);
     if (code == ST_OK && !y.named) {
-        st_fail(&y.fault, ST_INVALID, "%.200s is not the name of a remote of this clone", remote);
+        st_fail(&y.fault, ST_INVALID, "%.200s is not the name of a remote of this clone", y.remote);
         code = st_hint(&y.fault, "add one with `git remote add NAME URL`, and use that name");
     }
     if (code == ST_OK && agrees)

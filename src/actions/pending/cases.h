@@ -73,6 +73,8 @@ extern const char *const case_kind_names[CASE_KINDS]; /* "conflict", ... */
 #define CASE_DELETION_PREFIX "deletion:"
 /* The kinds that stop a whole copy. */
 #define CASE_STOP_KINDS (1U << CASE_STORAGE | 1U << CASE_COORDINATOR | 1U << CASE_CLUSTER)
+/* The subject of a stop, of the kind `coordinator` if that remote has the ledger, and otherwise `storage`. */
+#define CASE_REMOTE_REFUSES "remote-refuses"
 
 struct case_query {
     unsigned kinds; /* 1 << CASE_DOUBT | ...; 0: all */

@@ -118,6 +118,10 @@ int quarantine_case_describe(strata *s, struct found_case *c);
 /* Adds what is left, and the answer that settles the unstarted keys, to the case "new-keys". */
 int new_keys_case_describe(strata *s, struct found_case *c);
 
+/* The stops with the subject CASE_REMOTE_REFUSES. */
+int refusal_cases_find(struct case_search *all);
+void refusal_case_describe(struct found_case *c);
+
 static inline bool case_is_stop(const struct found_case *c)
 {
     return (CASE_STOP_KINDS & 1U << c->kind) != 0;

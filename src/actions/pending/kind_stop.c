@@ -371,6 +371,8 @@ int stop_cases_find(struct case_search *all)
         code = add_ledger_loss(all);
     if (code == STRATA_OK)
         code = add_remote_stop(all, &stops);
+    if (code == STRATA_OK)
+        code = refusal_cases_find(all);
     for (int stop = 0; stop < STRATA_STOPS && code == STRATA_OK; stop++)
         if (stops.present[stop] && stop != STRATA_STOP_EPOCHS)
             code = add_stop(all, stop, stops.since_ms[stop], texts[stop].advice);
@@ -409,6 +411,11 @@ static void offer_remote_move(strata *s, struct found_case *c, bool recovers)
 
 int stop_case_describe(strata *s, struct found_case *c)
 {
+    if (strcmp(c->subject, CASE_REMOTE_REFUSES) == 0) {
+        refusal_case_describe(c);
+        return STRATA_OK;
+    }
+
     const struct stop_text *text = texts;
     while (strcmp(text->name, c->subject) != 0)
         text++;

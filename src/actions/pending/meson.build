@@ -20,6 +20,7 @@ program_sources += files(
   'kind_question.c',
   'kind_recovery.c',
   'kind_recurring.c',
+  'kind_refusal.c',
   'kind_silent.c',
   'kind_stop.c',
   'kind_task.c',

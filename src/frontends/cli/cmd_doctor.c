@@ -2,6 +2,7 @@
 #include "actions/machine/machine_files.h"
 #include "actions/machine/notify_stop.h"
 #include "actions/pending/cases.h"
+#include "api/internal/git_remotes.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/cli.h"
@@ -23,7 +24,7 @@ static const struct cli_option opt_fold_epochs = {
 
 struct examination {
     struct cli *c;
-    unsigned bad, fixed, quarantined, stops;
+    unsigned bad, fixed, quarantined, stops, refusals;
 };
 
 static int visit_finding(void *arg, const strata_finding *f)
@@ -149,15 +150,30 @@ static void tell_lost_machine_id(struct examination *x)
                       cluster_file(state_dir, "machine").text));
 }
 
-/* No repair helps against these, so they do not change the exit status. */
+static void tell_refusal(struct examination *x, const json_t *item)
+{
+    const char *advice = out_json_get(json_object_get(item, "evidence"), "advice");
+    const char *what = cli_format(x->c, "%s; %s", out_json_get(item, "title"), advice);
+    (void)visit_finding(x, &(strata_finding){.severity = 2, .what = what});
+    x->refusals++;
+}
+
+/* No repair helps against these. Only a remote's refusal changes the exit code. */
 static void tell_stops(struct examination *x)
 {
     json_auto_t *page = NULL;
+    st_remote_ledger_ask_again(x->c->s);
     (void)cases_list(x->c->s, &(struct case_query){.kinds = CASE_STOP_KINDS}, &page);
 
     const json_t *cases = json_object_get(page, "cases");
     for (size_t i = 0; i < json_array_size(cases); i++) {
         const json_t *one = json_array_get(cases, i);
+        x->stops++;
+        if (strcmp(out_json_get(one, "subject"), CASE_REMOTE_REFUSES) == 0) {
+            tell_refusal(x, one);
+            continue;
+        }
+
         const json_t *answers = json_object_get(one, "answers");
         const json_t *first = json_array_get(answers, 0);
         bool has_plain_way_out = json_array_size(answers) == 1 &&
@@ -167,16 +183,16 @@ static void tell_stops(struct examination *x)
         visit_missing(x, cli_format(x->c, "%s. %s An operator can run `%s`",
                                     out_json_get(one, "title"), out_json_get(one, "meanwhile"),
                                     way_out));
-        x->stops++;
     }
 }
 
 static int conclude(struct examination *x, int code)
 {
     struct cli *c = x->c;
+    bool is_healthy = code == STRATA_OK && x->refusals == 0;
     int printed = 0;
     if (c->json)
-        printed = cli_pack(c, "{s:b,s:O,s:i}", "healthy", code == STRATA_OK, "findings", c->list,
+        printed = cli_pack(c, "{s:b,s:O,s:i}", "healthy", is_healthy, "findings", c->list,
                            "quarantined", (int)x->quarantined);
     else if (code != STRATA_OK)
         (void)printf("%u %s to be repaired%s\n", x->bad, x->bad == 1 ? "thing has" : "things have",
@@ -189,7 +205,7 @@ static int conclude(struct examination *x, int code)
                    "quarantine restore` or `strata quarantine dismiss`");
     else
         (void)puts("the workspace is in order");
-    return printed != 0 ? printed : strata_code_exit(code);
+    return printed != 0 ? printed : strata_code_exit(is_healthy ? STRATA_OK : STRATA_DAMAGED);
 }
 
 static int fold_epochs(struct cli *c)
@@ -238,6 +254,10 @@ static int cmd_doctor(struct cli *c)
         return cli_fail(c, code);
     if (code == STRATA_OK && (x.fixed > 0 || may_have_lost_role_file(c->s)))
         tell_lost_role(&x);
+    if (fix && st_clone_repair_refs(c->s))
+        (void)visit_finding(&x, &(strata_finding){.severity = 2,
+                                                  .fixed = true,
+                                                  .what = "Git had lost objects of Strata's refs"});
     tell_lost_machine_id(&x);
     tell_stops(&x);
     git_records_check(c, visit_missing, &x);
@@ -256,8 +276,8 @@ const struct cli_command cli_doctor_commands[] = {
     {"doctor", "", 0, 0,
      {&opt_fix, &opt_replaced, &opt_with, &opt_from_copy, &opt_give_up_ledger, &opt_fold_epochs},
      "check the workspace, and repair it with --fix",
-     "Reads all logs and compares them with the index. If something needs repair, the exit code "
-     "is 1. --fix moves damaged parts aside, and never deletes them. Doctor also asks each "
+     "Reads all logs and compares them with the index. If something needs repair, or a Git remote "
+     "refuses this replica, the exit code is 1. --fix moves damaged parts aside, and never deletes them. Doctor also asks each "
      "client that `init --agents` has set up whether Strata is live.\n\n"
      "If another program changed lines of the logs, --fix restores them from the index, from "
      "Git, or with the help of --replaced or --from. A checksum proves each restored line. If no "

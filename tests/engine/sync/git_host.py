@@ -2,8 +2,11 @@
 """git_host.py DIRECTORY - serves its repositories over HTTP on the loopback address.
 
 It writes its port to DIRECTORY/port. While DIRECTORY/refusal has "STATUS SIZE", it answers each push
-of more than SIZE bytes with that status, as a proxy before a Git host does.
+of more than SIZE bytes with that status, as a proxy before a Git host does. While DIRECTORY/password exists,
+it asks for that, as the password or as the user. While DIRECTORY/closed has "STATUS TEXT", that is its
+answer to everything.
 """
+import base64
 import http.server
 import os
 import pathlib
@@ -14,10 +17,25 @@ ROOT = pathlib.Path(sys.argv[1]).resolve()
 
 
 class Host(http.server.BaseHTTPRequestHandler):
+    def turn_away(self, status, text):
+        self.send_response(status)
+        self.send_header("Content-Type", "text/plain")
+        self.send_header("WWW-Authenticate", "Basic realm=git")
+        self.end_headers()
+        self.wfile.write(text.encode())
+
     def answer(self):
         body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
         path, _, query = self.path.partition("?")
-        refusal = ROOT / "refusal"
+        refusal, password, closed = ROOT / "refusal", ROOT / "password", ROOT / "closed"
+        login = base64.b64decode(self.headers.get("Authorization", "").removeprefix("Basic ")).decode()
+        if password.exists() and password.read_text().strip() not in login.split(":"):
+            self.turn_away(401, "Invalid token")
+            return
+        if closed.exists():
+            code, text = closed.read_text().split(" ", 1)
+            self.turn_away(int(code), text)
+            return
         if path.endswith("git-receive-pack") and refusal.exists():
             status, size = map(int, refusal.read_text().split())
             if len(body) > size:

@@ -39,8 +39,9 @@ refuse_pushes() {
     write a web
     try_in 0 a sync --dry-run
     has "$output" "would send 4 records"
-    for command in status doctor; do
-        try_in 0 a $command
+    for command in "0 a status" "1 a doctor"; do
+        # shellcheck disable=SC2086
+        try_in $command
         has "$output" "origin lacks 4 records"
         has "$output" "the last sync failed"
     done

@@ -1,6 +1,7 @@
 /* workspace.c - opening the workspace: the agent's name and the options. */
 #include "frontends/cli/common/remote_open.h"
 
+#include "api/internal/git_remotes.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/job_note.h"
 #include "runner/clients/client.h"
@@ -151,6 +152,7 @@ int cli_open(struct cli *c)
     if (c->s == NULL)
         return 0;
 
+    st_clone_check_refs(c->s);
     update_files(c, STRATA_FILES_EDITS);
     c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
     return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;

@@ -12,6 +12,7 @@
 #include "actions/output/evidence.h"
 #include "actions/output/once_advice.h"
 #include "actions/remote/remote_settings.h"
+#include "api/internal/git_remotes.h"
 #include "api/internal/remote_ledger.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/typed_numbers.h"
@@ -198,7 +199,8 @@ static int record_end(struct once *o, uint64_t token, int executor, const char *
         bool unanswered =
             code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT;
         bool is_cluster = c->s != NULL && strata_ledger_is_shared(c->s);
-        if (!unanswered || !is_cluster ||
+        bool is_final = !cli_given(c, &opt_wait) && st_remote_ledger_refuses(c->s);
+        if (!unanswered || !is_cluster || is_final ||
             st_clock_ms(ST_CLOCK_AWAKE) - start >= cli_ms(c, &opt_wait, REPORT_PATIENCE_MS))
             return code;
         if (first)

@@ -7,6 +7,7 @@
 #include "actions/output/summaries/diagnosis.h"
 #include "actions/pending/cases.h"
 #include "api/internal/front_stats.h"
+#include "api/internal/git_remotes.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/cluster/cli_cluster.h"
 #include "frontends/cli/common/unsent_records.h"
@@ -442,6 +443,7 @@ static int cmd_health(struct cli *c)
 {
     json_auto_t *stops = NULL;
     const struct case_query query = {.kinds = CASE_STOP_KINDS, .limit = 1, .brief = true};
+    st_remote_ledger_ask_again(c->s);
     int code = cases_list(c->s, &query, &stops);
     if (code != STRATA_OK)
         return cli_fail(c, code);
@@ -499,8 +501,8 @@ const struct cli_command cli_status_commands[] = {
      cmd_status, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"health", "", 0, 0, {NULL},
      "check that this replica can work, for monitoring",
-     "Fails if the disk is full, a log is damaged, the coordinator needs an operator, or a shared "
-     "ledger has no quorum. `strata serve` offers the same check as /health.",
+     "Fails if the disk is full, a log is damaged, the coordinator needs an operator, a Git remote "
+     "refuses this replica, or a shared ledger has no quorum. `strata serve` offers the same check as /health.",
      {{"strata health --wait 2s", "wait 2 seconds for the quorum"}},
      cmd_health, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"merge-state", "DIR", 1, 1, {&opt_adopt},

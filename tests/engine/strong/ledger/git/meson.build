@@ -3,6 +3,7 @@ command_tests += {
   'git-ledger-moves': files('moves.bats'),
   'git-ledger-home': files('home.bats'),
   'git-ledger-joining': files('joining.bats'),
+  'git-ledger-hosts': files('hosts.bats'),
   'git-ledger-time': files('time.bats'),
   'git-ledger-identity': files('identity.bats'),
   'git-ledger-run': files('run.bats'),

@@ -1,0 +1,18 @@
+/* git_remotes.h - lasting trouble between this replica and Git, for Strata's own programs. */
+#ifndef ST_GIT_REMOTES_H
+#define ST_GIT_REMOTES_H
+
+#include "base/git/git_refusal.h"
+#include "strata.h"
+
+/* Whether the last word of the ledger's remote is a refusal. Also accepts NULL, for a server's workspace. */
+bool st_remote_ledger_refuses(strata *s);
+/* If so, asks it again, which ends a refusal that is over. Keeps the handle's error. */
+void st_remote_ledger_ask_again(strata *s);
+
+/* Removes Strata's refs whose commits are gone (git_repair.h). Starts Git only if something has changed. */
+void st_clone_check_refs(strata *s);
+/* Looks at all objects. Returns whether it has removed a ref. */
+bool st_clone_repair_refs(strata *s);
+
+#endif
