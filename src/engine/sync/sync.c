@@ -236,7 +236,7 @@ enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_con
 
 void st_sync_agreed_address(struct st_sync *y, char out[ST_REMOTE_SIZE])
 {
-    char *text = st_file_read(st_path_in(y->dir, "remotes").text, SIZE_MAX, NULL);
+    char *text = st_sync_read_consents(y->log->env, y->log->dir);
     out[0] = '\0';
     for (struct st_str rest = st_str_of(text); rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');

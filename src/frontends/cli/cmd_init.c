@@ -1,6 +1,7 @@
 /* cmd_init.c - init, uninit. */
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
+#include "base/git/git_url.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/git_call.h"
@@ -66,6 +67,9 @@ static int finish_join(struct cli *c, strata_init_result *made, struct sync_prog
                                    .progress = sync_progress_show,
                                    .arg = progress,
                                    .network_ms = c->wait_ms};
+    char shown[sizeof made->remote];
+    st_git_url_without_login(options.remote, shown, sizeof shown);
+
     strata_sync_result result;
     strata_error error = {0};
     strata *s = NULL;
@@ -75,7 +79,7 @@ static int finish_join(struct cli *c, strata_init_result *made, struct sync_prog
         error = *strata_last_error(s);
     }
     if (code == STRATA_OK)
-        note_joined(c, s, options.remote, result.taken);
+        note_joined(c, s, shown, result.taken);
     strata_close(s);
     if (code != STRATA_OK) {
         const char *first = error.hint[0] != '\0' ? cli_format(c, "%s; ", error.hint) : "";
@@ -84,8 +88,7 @@ static int finish_join(struct cli *c, strata_init_result *made, struct sync_prog
     }
 
     made->joined = true;
-    (void)snprintf(made->remote, sizeof made->remote, "%.*s", (int)sizeof made->remote - 1,
-                   options.remote);
+    memcpy(made->remote, shown, sizeof shown);
     return 0;
 }
 
