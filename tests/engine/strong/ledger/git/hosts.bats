@@ -178,6 +178,16 @@ has_no_token() { # has_no_token TEXT
 
 @test "a clone that may only read learns of init --new" {
     with_ledger
+    serve_hub
+    git clone -q "http://$HUB" "$TOP/b"
+    echo 403 0 >"$TOP/refusal"
+    on b
+    try 0 init
+    effect 116 mail # at the check whether this URL is the ledger's home
+    has "$stderr" "strata init --new"
+    is_refused coordinator "HTTP 403"
+
+    on a
     git config remote.origin.receivepack 'echo "ERROR: Permission denied to eve." >&2; false'
     effect 116 mail
     has "$stderr" "Permission denied to eve"
