@@ -177,12 +177,16 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
         return ST_OK;
 
     struct st_ledger_file project = {0};
-    if (join == NULL && st_ledger_file_read(dir, &project, fault) != ST_OK)
+    enum st_code code = join == NULL ? st_ledger_file_read(dir, &project, fault) : ST_OK;
+    if (code == ST_DAMAGED)
         return st_hint(fault,
                        "nothing was created; restore that file from Git; " NEW_LEDGER_CHOICE);
+    if (code != ST_OK)
+        return st_hint(fault,
+                       "nothing was created; try again when Git works here; if you are sure that "
+                       "the project has no workspace, `strata init --new` creates one");
 
     struct st_found found = {.wanted = project.workspace};
-    enum st_code code = ST_OK;
     if (st_find_repository(dir, repository))
         code = st_sync_discover(st_env_posix(), st_alloc_libc(), repository, join, dry, wait_ms,
                                 progress, &found, fault);
@@ -245,9 +249,8 @@ static void warn_of_other_ledger(const char *dir, const strata_init_result *resu
                                  struct st_fault *warning)
 {
     struct st_ledger_file project;
-    struct st_fault ignored;
-    (void)st_ledger_file_read(dir, &project, &ignored);
-    if (project.workspace == 0 || project.workspace == strtoull(result->workspace, NULL, 16))
+    if (!st_ledger_file_glance(dir, &project) ||
+        project.workspace == strtoull(result->workspace, NULL, 16))
         return;
 
     st_fail(warning, ST_CONFLICT,

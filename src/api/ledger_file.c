@@ -56,25 +56,39 @@ static bool find_in_tree(const char *dir, struct st_pathname *out)
 }
 
 /* A sparse checkout lacks the file, and so does a branch that is older than the move. */
-static bool read_committed(const char *dir, struct st_buf *out)
+static enum st_code read_committed(const char *dir, struct st_buf *out, struct st_fault *fault)
 {
     static const char *const names[] = {"HEAD:" ST_LEDGER_FILE,
                                         "refs/remotes/origin/HEAD:" ST_LEDGER_FILE};
     char repository[ST_PATH_SIZE];
-    struct st_fault ignored;
-    struct st_git git;
     if (!st_find_repository(dir, repository))
-        return false;
+        return ST_NOT_FOUND;
 
-    bool is_found = false;
+    struct st_git git;
     struct st_str text;
-    st_git_init_at(&git, ST_GIT_FOR_RECORDS, dir, &ignored);
-    for (size_t i = 0; !is_found && i < sizeof names / sizeof *names; i++)
-        is_found = st_git_object_read(&git, names[i], FILE_SIZE_MAX, &text) == ST_OK;
-    if (is_found)
+    enum st_code code = ST_NOT_FOUND;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, dir, fault);
+    for (size_t i = 0; code == ST_NOT_FOUND && i < sizeof names / sizeof *names; i++)
+        code = st_git_object_read(&git, names[i], FILE_SIZE_MAX, &text);
+    if (code == ST_OK)
         st_buf_add_str(out, text);
     st_git_release(&git);
-    return is_found;
+    return code;
+}
+
+/* A file that cannot be read names nothing. */
+static bool parse_file(const char *path, struct st_ledger_file *out)
+{
+    char *text = st_is_file(path) ? st_file_read(path, FILE_SIZE_MAX, NULL) : NULL;
+    bool is_valid = parse(st_str_of(text), out);
+    free(text);
+    return is_valid;
+}
+
+bool st_ledger_file_glance(const char *dir, struct st_ledger_file *out)
+{
+    struct st_pathname path;
+    return find_in_tree(dir, &path) && parse_file(path.text, out);
 }
 
 enum st_code st_ledger_file_read(const char *dir, struct st_ledger_file *out,
@@ -82,18 +96,14 @@ enum st_code st_ledger_file_read(const char *dir, struct st_ledger_file *out,
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_pathname path;
+    bool is_in_tree = find_in_tree(dir, &path);
+    enum st_code code = is_in_tree ? ST_OK : read_committed(dir, &text, fault);
     *out = (struct st_ledger_file){0};
-    if (find_in_tree(dir, &path)) {
-        char *content = st_file_read(path.text, FILE_SIZE_MAX, NULL);
-        st_buf_add_str(&text, st_str_of(content));
-        free(content);
-    } else if (!read_committed(dir, &text)) {
-        return ST_OK;
-    }
-    if (parse(st_buf_str(&text), out))
-        return ST_OK;
+    if (code != ST_OK)
+        return code == ST_NOT_FOUND ? ST_OK : code;
 
-    *out = (struct st_ledger_file){0};
+    if (is_in_tree ? parse_file(path.text, out) : parse(st_buf_str(&text), out))
+        return ST_OK;
     return st_fail(fault, ST_DAMAGED, ST_LEDGER_FILE " does not name exactly one workspace");
 }
 
@@ -108,10 +118,8 @@ static bool find_own(strata *s, struct st_pathname *path, struct st_ledger_file 
         return false;
 
     *path = st_path_in(tree, ST_LEDGER_FILE);
-    char *text = st_is_file(path->text) ? st_file_read(path->text, FILE_SIZE_MAX, NULL) : NULL;
-    if (!parse(st_str_of(text), present))
+    if (!parse_file(path->text, present))
         *present = (struct st_ledger_file){0};
-    free(text);
 
     bool names_another = present->workspace != 0 && present->workspace != s->log.identity.workspace;
     bool is_usual = st_find_state(tree, false, usual_state, &ignored) == ST_OK &&

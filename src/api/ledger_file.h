@@ -20,6 +20,8 @@ struct st_ledger_file {
 /* Of the project around `dir`. If the worktree lacks the file, the last commit's counts. ST_DAMAGED. */
 enum st_code st_ledger_file_read(const char *dir, struct st_ledger_file *out,
                                  struct st_fault *fault);
+/* Only from the worktree, so it starts no process. False: there is no valid file. */
+bool st_ledger_file_glance(const char *dir, struct st_ledger_file *out);
 /* If it names this workspace. */
 void st_ledger_file_remove(strata *s);
 

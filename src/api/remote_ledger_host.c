@@ -167,20 +167,27 @@ static int receive_entries(strata *s, const strata_sync_options *options, uint64
     return code == STRATA_OK ? st_lib_republish_due(s) : code;
 }
 
-/* Whether the ledger's remote is no longer in the clone, and an operator has agreed to this one. */
-static bool was_renamed_to(strata *s, const char *remote)
+/* Whether an operator has agreed to this remote, and the ledger's own is gone or is not the home. */
+static bool takes_over_ledger(strata *s, const char *remote)
 {
     const char *old = st_remote_ledger_name(s);
-    char git_dir[ST_PATH_SIZE];
+    char git_dir[ST_PATH_SIZE], address[ST_PATH_SIZE];
     struct st_fault fault;
     struct st_git git;
     if (old == NULL || strcmp(old, remote) == 0 || !find_repository(s, git_dir) ||
-        st_git_init(&git, s->log.alloc, git_dir, &fault) != ST_OK)
+        st_git_init(&git, s->log.alloc, git_dir, &fault) != ST_OK ||
+        check_consent(s, remote, &fault) != ST_OK)
         return false;
 
     bool is_gone =
         !st_git_do(&git, "remote", "get-url", "--", old) && git.status == 2; /* git-remote(1) */
-    return is_gone && check_consent(s, remote, &fault) == ST_OK;
+    if (is_gone)
+        return true;
+
+    struct st_ledger_home home = st_ledger_home_get(s);
+    return !home.is_remote &&
+           st_git_remote_address(&git, remote, ST_GIT_FOR_PUSH, address) == ST_OK &&
+           st_git_address_equal(address, home.address);
 }
 
 /* If the new URL is another repository, the ledger moves there, so that the old one stops deciding. */
@@ -216,7 +223,7 @@ int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
             code = st_lib_ledger_code(s, st_git_ledger_join(s->ledger, remote, tip));
         if (code == STRATA_OK && st_lib_ledger_is_on(s, remote) && !options->take_only)
             st_lib_notice(s, "the ledger is on %s now", remote);
-    } else if (tip[0] != '\0' && was_renamed_to(s, remote)) {
+    } else if (tip[0] != '\0' && takes_over_ledger(s, remote)) {
         code = st_lib_ledger_code(s, st_git_ledger_rename(s->ledger, remote));
     }
     if (code != STRATA_OK || !st_lib_ledger_is_on(s, remote))

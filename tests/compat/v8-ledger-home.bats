@@ -29,7 +29,7 @@ find_old() {
     STRATA=$old clone b
     STRATA=$old effect 0 first
     STRATA=$old effect 0 second
-    STRATA=$old person 0 archive --older-than 1ms --drop --force --yes
+    STRATA=$old archive_all
     on a
     try 0 coordinator show --json
     json --arg hub "$TOP/hub" '.data.home == $hub'

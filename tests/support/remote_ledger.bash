@@ -101,3 +101,7 @@ new_host() { # new_host NAME
 move_ledger() { # move_ledger STATUS [OPTION...]
     person "$1" coordinator move --to-remote origin --yes "${@:2}"
 }
+
+archive_all() {
+    person 0 archive --older-than 1ms --drop --force --yes
+}

@@ -274,12 +274,12 @@ enum st_code st_git_home_refuse(struct st_git_engine *g, const struct st_git_can
             "no ledger can be reached at its home, %s, and %.60s has another host or path, so it "
             "may be a mirror",
             home, c->remote);
-    return st_hint(
-        g->fault,
-        "try again when the home is back; otherwise an operator runs `strata coordinator "
-        "move --to-remote %s`, with --same-repository if it is the home under another "
-        "address, or with --force --reason TEXT if the home is lost for good",
-        c->remote);
+    return st_hint(g->fault,
+                   "try again when the home answers, if need be as another remote with your login; "
+                   "otherwise an operator runs `strata coordinator "
+                   "move --to-remote %s`, with --same-repository if it is the home under another "
+                   "address, or with --force --reason TEXT if the home is lost for good",
+                   c->remote);
 }
 
 enum st_code st_git_home_check(struct st_git_engine *g)

@@ -64,13 +64,26 @@ static bool has_only_our_entries(struct st_git_engine *g, const struct st_git_de
            was_archived;
 }
 
+/* The sync that a turn asks for would go to the usual remote. So the move runs its own. */
+static enum st_code receive_visited(struct st_git_engine *g, bool has_synced)
+{
+    if (has_synced) {
+        g->sync_count = 1;
+        st_buf_reset(&g->synced_ends);
+        st_buf_add_str(&g->synced_ends, st_buf_str(&g->ends));
+    }
+
+    enum st_code code = st_git_receive(g);
+    g->needs = ST_GIT_NEEDS_NO_SYNC;
+    return code;
+}
+
 /* During a visit. ST_CONFLICT: the ledger has moved on, or another push came first. */
 static enum st_code seal_visited(struct st_git_engine *g, struct st_git_departure *d)
 {
     char place[sizeof g->head.successor];
     memcpy(place, g->head.successor, sizeof place);
-    enum st_code code = st_git_receive(g);
-    g->needs = ST_GIT_NEEDS_NO_SYNC; /* it would ask the usual remote */
+    enum st_code code = receive_visited(g, d->has_synced);
     if (code != ST_OK)
         return code;
     if (strcmp(place, g->head.successor) != 0)
@@ -90,6 +103,9 @@ static enum st_code seal_visited(struct st_git_engine *g, struct st_git_departur
         d->is_refused = true;
         return ST_OK;
     }
+    d->needs_sync = g->cursor.owes_sync && !d->has_synced;
+    if (d->needs_sync)
+        return ST_OK;
 
     struct st_command seal = {.kind = ST_CMD_SEAL,
                               .successor = st_str_of(d->to.place),
@@ -97,7 +113,12 @@ static enum st_code seal_visited(struct st_git_engine *g, struct st_git_departur
                               .person = st_str_of(d->move->person),
                               .evidence = ST_STR("the ledger moves to another address")};
     d->move->has_sealed = true; /* the reply may get lost */
-    return st_git_send_seal(g, &seal);
+    code = st_git_send_seal(g, &seal);
+    if (code == ST_OK || code == ST_CONFLICT)
+        return code;
+    return st_hint(g->fault,
+                   "the old host must accept one more push, the seal; repeat the move when it "
+                   "does, or add --force --reason TEXT if it stays read-only");
 }
 
 static enum st_code seal_at(struct st_git_engine *g, struct st_git_departure *d, const char *home)
@@ -109,8 +130,7 @@ static enum st_code seal_at(struct st_git_engine *g, struct st_git_departure *d,
     g->is_visiting = true;
     enum st_code code = seal_visited(g, d);
     g->is_visiting = false;
-    if (g->cursor.owes_sync)
-        memcpy(d->records_from, visit.way, sizeof d->records_from);
+    memcpy(d->way, visit.way, sizeof d->way);
     return code;
 }
 
@@ -159,9 +179,7 @@ static enum st_code receive_later_generation(struct st_git_engine *g, struct st_
 
     ST_AUTO(st_git_visit_end) struct st_git_visit visit;
     st_git_visit_remote(g, d->to.candidate.remote, &visit);
-    enum st_code code = st_git_receive(g);
-    g->needs = ST_GIT_NEEDS_NO_SYNC;
-    return code;
+    return receive_visited(g, false);
 }
 
 static enum st_code leave_by_force(struct st_git_engine *g, struct st_git_departure *d,
@@ -173,7 +191,7 @@ static enum st_code leave_by_force(struct st_git_engine *g, struct st_git_depart
     enum st_code code = relation == ST_GIT_IS_ANOTHER ? seal_at(g, d, home) : ST_UNAVAILABLE;
     if (code == ST_CONFLICT)
         return code;
-    if (code != ST_OK && !g->head.sealed)
+    if (code != ST_OK && strcmp(g->head.successor, d->to.place) != 0)
         (void)snprintf(d->move->left_open, sizeof d->move->left_open, "%.255s", home);
     g->request_failed = false;
     return ST_OK;

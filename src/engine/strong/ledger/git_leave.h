@@ -16,8 +16,11 @@ enum st_code st_git_refuse_other_ledger(struct st_git_engine *g, const char *rem
 struct st_git_departure {
     struct st_git_ledger_move *move;
     struct st_git_destination to;
-    bool is_refused;                 /* the destination has entries that the ledger lacks */
-    char records_from[ST_PATH_SIZE]; /* the old home, if it has records that this replica lacks */
+    bool is_refused; /* the destination has entries that the ledger lacks */
+
+    /* The old home has records that this replica lacks. The caller syncs with `way`, and tries again. */
+    bool needs_sync, has_synced;
+    char way[ST_PATH_SIZE];
 };
 /* A turn. Seals the ledger at its home, unless the destination is that home. */
 enum st_code st_git_leave_turn(struct st_git_engine *g, void *departure);

@@ -201,17 +201,14 @@ static enum st_code leave_replica(struct st_git_engine *g, struct st_git_departu
 static enum st_code leave_home(struct st_git_engine *g, struct st_git_departure *d)
 {
     enum st_code code = pursue_patiently(g, st_git_leave_turn, d);
-    if (code != ST_OK)
-        return code;
-    if (d->is_refused)
-        return st_git_refuse_other_ledger(g, d->move->remote);
-
-    /* After a failure, the writers of those records send them to the new home. */
-    struct st_fault ignored;
-    if (d->records_from[0] != '\0')
-        (void)g->file->host->sync(g->file->host_arg, d->records_from, false, ST_GIT_NETWORK_WAIT_MS,
+    if (code == ST_OK && d->needs_sync) {
+        struct st_fault ignored; /* the writers of those records send them to the new home too */
+        (void)g->file->host->sync(g->file->host_arg, d->way, false, ST_GIT_NETWORK_WAIT_MS,
                                   &ignored);
-    return ST_OK;
+        d->has_synced = true;
+        code = pursue_patiently(g, st_git_leave_turn, d);
+    }
+    return d->is_refused ? st_git_refuse_other_ledger(g, d->move->remote) : code;
 }
 
 enum st_code st_git_ledger_move_to(struct st_ledger *s, struct st_git_ledger_move *move)

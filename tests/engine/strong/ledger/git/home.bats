@@ -167,7 +167,7 @@ home() {
 @test "a teammate who slept through an archive and a move to a second remote goes on" {
     two_clones
     effect 0 early
-    person 0 archive --older-than 1ms --drop --force --yes
+    archive_all
     git init -q --bare "$TOP/new"
     git remote add new "$TOP/new"
     person 0 coordinator move --to-remote new --yes
@@ -177,6 +177,41 @@ home() {
     effect 0 late
     effect 113 early
     ran 2
+}
+
+@test "a move takes along the records that only a sync brings, and a teammate may follow with a second remote" {
+    two_clones
+    on b
+    strata add -q one
+    archive_all
+    strata sync
+    strata add -q two
+    effect 0 early
+    on a
+    new_host new
+    move_ledger 0
+    clone c new
+    has "$(strata list)" one
+    has "$(strata list)" two
+    on b
+    effect 116 late
+    git remote add new "$TOP/new"
+    try 0 sync new --ledger --yes
+    effect 0 late
+}
+
+@test "an old host that declines the seal keeps the ledger" {
+    two_clones
+    mkdir "$TOP/hub/hooks"
+    printf '#!/bin/sh\nexit 1\n' >"$TOP/hub/hooks/pre-receive"
+    chmod +x "$TOP/hub/hooks/pre-receive"
+    new_host new
+    run ! move_ledger 0
+    has "$output" "must accept one more push"
+    effect 116 mail
+    rm "$TOP/hub/hooks/pre-receive"
+    move_ledger 0
+    effect 0 mail
 }
 
 @test "a move between hosts that is killed at any step is completed by the same command" {

@@ -17,10 +17,6 @@ recover() {
     person 0 coordinator move --to-remote origin --force --reason "the server was restored"
 }
 
-archive_all() {
-    person 0 archive --older-than 1ms --drop --force --yes
-}
-
 @test "the move needs an operator's consent, and so does a replica that only synced records" {
     begin_clones
     try 0 sync origin --yes
