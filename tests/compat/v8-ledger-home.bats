@@ -13,11 +13,6 @@ teardown() {
     end_clones
 }
 
-find_old() {
-    old=$("$BATS_TEST_DIRNAME/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}" 0.7.0) || [ $? = 77 ]
-    [ -n "$old" ] || skip "version 0.7.0 is not in this history"
-}
-
 @test "0.7.0 shares the ledger, keeps its home, is refused at the old host, and follows to the new one" {
     find_old
     begin_clones

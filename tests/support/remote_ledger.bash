@@ -105,3 +105,22 @@ move_ledger() { # move_ledger STATUS [OPTION...]
 archive_all() {
     person 0 archive --older-than 1ms --drop --force --yes
 }
+
+hub_checks() { # hub_checks SCRIPT: for each pushed commit $new. What it prints declines the push.
+    mkdir -p "$TOP/hub/hooks"
+    printf '#!/bin/sh\nwhile read -r _ new _; do\n(%s) 2>/dev/null | grep . && exit 1\ndone\nexit 0\n' "$1" \
+        >"$TOP/hub/hooks/pre-receive"
+    chmod +x "$TOP/hub/hooks/pre-receive"
+}
+
+hub_scans_for() { # hub_scans_for TEXT
+    hub_checks "git rev-list --objects \$new --not --all | cut -d' ' -f1 | git cat-file --batch |
+        grep -aq '$1' && echo Push cannot contain secrets"
+}
+
+# For the tests in compat/: sets `old` to the program of 0.7.0.
+# shellcheck disable=SC2034
+find_old() {
+    old=$("$BATS_TEST_DIRNAME/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}" 0.7.0) || [ $? = 77 ]
+    [ -n "$old" ] || skip "version 0.7.0 is not in this history"
+}

@@ -413,6 +413,15 @@ provoke_storage() {
     run ! strata fact set a b f
 }
 
+provoke_storage_refused() {
+    in_workspace git
+    git init -q --bare ../hub
+    git remote add hub "$PWD/../hub"
+    git config remote.hub.receivepack 'echo Permission denied >&2; false'
+    try 6 sync hub --yes
+    git config --unset remote.hub.receivepack
+}
+
 provoke_storage_ledger() {
     in_workspace
     strata once --key first -- true
@@ -449,6 +458,7 @@ provoke_cluster() {
 @test "storage" {
     each_answer storage repair
     each_answer storage_ledger repair give-up
+    each_answer storage_refused retry
     each_answer storage_ledger_gone force
 }
 

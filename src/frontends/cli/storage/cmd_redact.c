@@ -166,8 +166,8 @@ const struct cli_command cli_redact_commands[] = {
      "such as the BEGIN and END lines of a key. Strata also finds a secret as JSON, shells and "
      "URLs spell it. Without VALUE, the command finishes earlier redactions, and names what may "
      "still have their values.\n\n"
-     "Git keeps what earlier syncs have published. When all replicas have synced, run `git gc "
-     "--prune=now` on the remote and in each clone, while no other Git command runs. Strata does "
+     "Git keeps what earlier syncs have published. When all replicas have synced, stop your agents, "
+     "and run `git gc --prune=now` on the remote and in each clone. Strata does "
      "not change your own commits.",
      {{"strata redact -", "type the secret; it is not shown"},
       {"strata redact --fact db password", "this fact's value, wherever it occurs"},

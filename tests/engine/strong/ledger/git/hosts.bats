@@ -27,18 +27,6 @@ serve_hub() { # sets HUB to its address, without the scheme; see git_host.py
     HUB=127.0.0.1:$(<"$TOP/port")/hub
 }
 
-hub_checks() { # hub_checks SCRIPT: for each pushed commit $new. What it prints declines the push.
-    mkdir -p "$TOP/hub/hooks"
-    printf '#!/bin/sh\nwhile read -r _ new _; do\n(%s) 2>/dev/null | grep . && exit 1\ndone\nexit 0\n' "$1" \
-        >"$TOP/hub/hooks/pre-receive"
-    chmod +x "$TOP/hub/hooks/pre-receive"
-}
-
-hub_scans_for() { # hub_scans_for TEXT
-    hub_checks "git rev-list --objects \$new --not --all | cut -d' ' -f1 | git cat-file --batch |
-        grep -aq '$1' && echo Push cannot contain secrets"
-}
-
 is_refused() { # is_refused KIND WORDS
     try 0 pending --json
     json --arg kind "$1" --arg words "$2" '.data.cases | length == 1 and
