@@ -68,6 +68,7 @@ compat_tests += {'compat-v6-handing-in': files('v6-handing-in.bats')}
 compat_tests += {'compat-v7-directories': files('v7-directories.bats')}
 compat_tests += {'compat-v8-hosts': files('v8-hosts.bats')}
 compat_tests += {'compat-v8-ledger-home': files('v8-ledger-home.bats')}
+compat_tests += {'compat-v8-signal': files('v8-signal.bats')}
 compat_tests += {'compat-v8-merges': files('v8-merges.bats')}
 tests_in_memory += ['compat-v8-merges']
 compat_tests += {'compat-v8-removals': files('v8-removals.bats')}

@@ -16,7 +16,8 @@ int st_remote_ledger_await(strata *s, enum st_awaited what)
 }
 
 /* How often a waiting process polls: too fast for a person to notice, and still cheap. */
-#define POLL_NS 20000000ull
+#define POLL_NS         20000000ull
+#define POLLS_IN_SECOND 50
 
 int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms)
 {
@@ -31,9 +32,11 @@ int strata_events_wait(strata *s, uint64_t after, uint32_t wait_ms)
     int code = strata_events_end(s, &cursor);
     if (code != STRATA_OK || cursor > after)
         return code;
-    while (got == ST_OK && env->boot_ns(env->ctx) - start < (uint64_t)wait_ms * 1000000) {
+    for (uint64_t polls = 1;
+         got == ST_OK && env->boot_ns(env->ctx) - start < wait_ms * ST_NS_PER_MS; polls++) {
         env->sleep_ns(env->ctx, POLL_NS);
-        (void)st_remote_ledger_await(s, ST_AWAITS_RECORD);
+        if (polls % POLLS_IN_SECOND == 0)
+            (void)st_remote_ledger_await(s, ST_AWAITS_RECORD);
         got = st_log_tail(&s->log, &now);
         if (now.counter != first.counter || now.checksum != first.checksum)
             break;

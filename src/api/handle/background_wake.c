@@ -63,7 +63,9 @@ static bool has_just_woken(const strata *s)
 
 bool st_background_is_missing(strata *s)
 {
-    if (s->woken_ms == 0 || has_just_woken(s) || !is_needed(s))
+    bool may_have_ended =
+        s->woken_ms == 0 || st_clock_ms(ST_CLOCK_BOOT) - s->woken_ms > ST_GIT_POLL_MS;
+    if (may_have_ended || has_just_woken(s) || !is_needed(s))
         return false;
 
     const struct st_env *env = s->log.env;

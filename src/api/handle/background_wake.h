@@ -10,7 +10,7 @@
 
 /* Starts the process unless it runs. No lock of a log may be held. */
 void st_background_wake(strata *s);
-/* Whether this handle has started it earlier, and yet none runs: the program may be missing. */
+/* Whether this handle has woken it seconds ago, and yet none runs: the program may be missing. */
 bool st_background_is_missing(strata *s);
 /* The descriptor that holds its lock, or -1. */
 int st_background_lock(strata *s);

@@ -87,6 +87,14 @@ class MissingProgram(World):
         self.assertEqual(done.returncode, 0)
         self.assertIn("reservation is shared", json.loads(done.stdout)["hookSpecificOutput"]["additionalContext"])
 
+    def test_a_hook_is_told_no_more_time_than_its_client_gives(self) -> None:
+        self.sh("strata init --agents --yes")
+        self.install("strata", 'echo "${STRATA_HOOK_TIMEOUT:-10}"')
+        for file, seconds in (self.files[0], 30), (self.files[1], 10):
+            for event in "PreToolUse", "PostToolUse":
+                hook = json.loads(file.read_text())["hooks"][event][0]["hooks"][0]
+                self.assertEqual((hook["timeout"], int(self.call("sh", hook["command"]).stdout)), (seconds, seconds))
+
     def test_the_words_of_a_newer_version_block_nothing(self) -> None:
         self.sh("strata hook pre-think --client copilot")
         self.sh("strata hook pre-tool --of-tomorrow")
