@@ -17,21 +17,27 @@ GITEA = os.environ.get("STRATA_GITEA") or shutil.which("gitea")
 class Remote(NamedTuple):
     url: str
     set_reachable: Callable[[bool], None]
+    another: Callable[[str], "Remote"]  # makes a repository with this name, of the same kind
+    hook: Path | None = None  # where its pre-receive hook belongs
+
+
+def make_bare(link: Path) -> Remote:
+    repository = link.with_suffix(".git")
+
+    def set_reachable(is_reachable: bool) -> None:
+        if is_reachable:
+            link.symlink_to(repository)
+        else:
+            link.unlink()
+
+    subprocess.run(["git", "init", "-q", "--bare", repository], check=True)
+    set_reachable(True)
+    return Remote(str(link), set_reachable, lambda name: make_bare(link.with_name(name)), repository / "hooks/pre-receive")
 
 
 @contextmanager
 def bare(home: Path) -> Iterator[Remote]:
-    link = home / "hub"
-
-    def set_reachable(is_reachable: bool) -> None:
-        if is_reachable:
-            link.symlink_to("repository")
-        else:
-            link.unlink()
-
-    subprocess.run(["git", "init", "-q", "--bare", home / "repository"], check=True)
-    set_reachable(True)
-    yield Remote(str(link), set_reachable)
+    yield make_bare(home / "hub")
 
 
 @contextmanager
@@ -43,8 +49,11 @@ def gitea() -> Iterator[Remote]:
         with server.lock:
             server.connections_to_drop = 0 if is_reachable else sys.maxsize
 
+    def make(name: str) -> Remote:
+        return Remote(forge.Repository(server, name).address, set_reachable, make)
+
     try:
         server.start(GITEA)
-        yield Remote(forge.Repository(server, "shop").address, set_reachable)
+        yield make("shop")
     finally:
         server.stop()

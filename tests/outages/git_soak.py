@@ -21,12 +21,12 @@ import checkers
 import git_remotes
 import person
 from agent import LIMIT, Agent
+from git_copies import CopyMishaps
 from git_world import GitWorld, Mishaps
 from journal import say
 from machines import Site
 from process import Stuck
 from recorder import Client, Recording
-from world import Copy
 
 KINDS = ("lock", "claim", "operation")
 WORK = ("once", "spend", "acquire lock", "acquire claim")
@@ -73,18 +73,13 @@ def play_round(mishaps: Mishaps, recording: Recording) -> None:
         spender = Spender(world, copy, copy.root, copy.agents[0], seeds.random())
         actors += [partial(spender.work_in, recording), Client(recording, copy, 0, seeds.random()).work]
 
-    at_rest(world, world.decider, "budget", "set", recording.board, str(LIMIT), "EUR")
+    world.at_rest(world.decider, "budget", "set", recording.board, str(LIMIT), "EUR")
     with world.undecided, operator_present(world, recording.pause_s), world.working(actors):
         for mishap in seeds.sample(mishaps.kinds, len(mishaps.kinds)):
             copy = seeds.choice(world.copies)
             world.trace(f"{mishap.__name__} on {copy.name}")
             mishap(copy)
             world.journal.count(mishap.__name__)
-
-
-def at_rest(world: GitWorld, copy: Copy, *args: str) -> str:
-    """No mishap excuses a refusal here."""
-    return world.must(copy.root, world.strata, "--agent=pat", "--wait=80s", *args).out.strip()
 
 
 def check_progress(world: GitWorld, name: str) -> None:
@@ -94,17 +89,22 @@ def check_progress(world: GitWorld, name: str) -> None:
         world.set_clock(copy, 0)
 
     desk, box, pi = world.copies
-    at_rest(world, desk, "claim", at_rest(world, desk, "add", name), "--term=1s")
-    at_rest(world, box, "lock", "acquire", name, "--ttl=1s")
-    at_rest(world, pi, "once", "--key", name, "--", "true")
+    world.at_rest(desk, "claim", world.at_rest(desk, "add", name), "--term=1s")
+    world.at_rest(box, "lock", "acquire", name, "--ttl=1s")
+    world.at_rest(pi, "once", "--key", name, "--", "true")
     for copy in world.copies:
-        at_rest(world, copy, "log", "verify")
+        world.at_rest(copy, "log", "verify")
 
 
-def soak(world: GitWorld, seconds: int, seed: int, slowness: float) -> None:
+def soak(world: GitWorld, seconds: int, seed: int, slowness: float, only: str | None) -> None:
     journal = world.journal
     mishaps = Mishaps(world, seed, brief=seconds < SHORT_S)
     world.make()
+    mishaps.kinds += CopyMishaps(mishaps).kinds
+    mishaps.kinds = [kind for kind in mishaps.kinds if only in (None, kind.__name__)]
+    if not mishaps.kinds:
+        raise Stuck(f"there is no mishap {only}")
+
     while True:
         recording = Recording(world, KINDS, pause_s=slowness, term_factor=slowness)
         world.guarded(partial(play_round, mishaps, recording))
@@ -140,6 +140,7 @@ def main() -> None:
     parser.add_argument("--seconds", type=int, default=1200, help="0: one round")
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     parser.add_argument("--slowness", type=float, help="stretches pauses and leases; default: 2, with Gitea 15")
+    parser.add_argument("--only", metavar="MISHAP", help="one kind, such as fork or host_move")
     args = parser.parse_args()
     if args.gitea and not git_remotes.GITEA:
         say("SKIP: it needs Gitea: set STRATA_GITEA to the program, which conda-forge has")
@@ -151,7 +152,7 @@ def main() -> None:
     with Site(args.strata) as site, git_remotes.gitea() if args.gitea else git_remotes.bare(site.home) as remote:
         world = GitWorld(site, remote)
         try:
-            world.guarded(partial(soak, world, args.seconds, args.seed, slowness))
+            world.guarded(partial(soak, world, args.seconds, args.seed, slowness, args.only))
         finally:
             world.end()
         if world.journal.faults:

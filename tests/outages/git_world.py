@@ -19,6 +19,7 @@ from process import HANG_S, UNAVAILABLE, UNKNOWN, Door, Stuck, no_door
 from world import GIT_CONFIG, Copy, World
 
 OUTAGES_S = (1, 1, 2, 3, 5, 25)  # the last one outlasts a command's deadline
+BRANCH = "soak"  # Gitea protects its default branch
 
 
 def processes_of(copy: Copy) -> Iterator[Path]:
@@ -52,7 +53,7 @@ class GitWorld(World):
         clocks = copy.disk.path / "clocks"
         clocks.touch()
         with open(clocks, "r+b") as file:
-            file.write(struct.pack("qq", wall_s, 200_000 * self.copies.index(copy)))
+            file.write(struct.pack("qq", wall_s, 200_000 * [*self.copies, copy].index(copy)))
 
     def kill_strata(self, copy: Copy) -> None:
         """Also the background process, which is no child of the soak."""
@@ -61,13 +62,26 @@ class GitWorld(World):
                 if os.readlink(entry / "exe") == self.strata:
                     os.kill(int(entry.name), signal.SIGKILL)
 
-    def end(self) -> None:
+    def end_processes(self, copy: Copy) -> None:
         """The Git of a killed process may still write. So this waits for it."""
         deadline = time.monotonic() + HANG_S
+        while any(processes_of(copy)) and time.monotonic() < deadline:
+            self.kill_strata(copy)
+            time.sleep(0.1)
+
+    def end(self) -> None:
         for copy in self.copies:
-            while any(processes_of(copy)) and time.monotonic() < deadline:
-                self.kill_strata(copy)
-                time.sleep(0.1)
+            self.end_processes(copy)
+
+    def at_rest(self, copy: Copy, *args: str) -> str:
+        """No mishap excuses a refusal here."""
+        return self.must(copy.root, self.strata, "--agent=pat", "--wait=80s", *args).out.strip()
+
+    def commit_files(self, copy: Copy) -> None:
+        """Publishes the files that Strata has written into this clone, for fresh clones."""
+        self.must(copy.root, "git", "add", "--all")
+        self.must(copy.root, "git", "commit", "--allow-empty", "--message", "Name the ledger")
+        self.must(copy.root, "git", "push", "--force", "origin", f"HEAD:refs/heads/{BRANCH}")
 
     def as_operator(self, copy: Copy, *args: str) -> None:
         answer = person.at_terminal(self, copy, *args, "--yes", "--wait=1m")
@@ -86,6 +100,7 @@ class GitWorld(World):
             self.ask(copy.root, "init", "--name", copy.name, "--wait=1m")
             if copy is self.decider:
                 self.as_operator(copy, "coordinator", "move", "--to-remote", "origin")
+                self.commit_files(copy)
 
 
 class Mishaps:
