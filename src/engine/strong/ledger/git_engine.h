@@ -245,7 +245,8 @@ void st_git_queue_bounce(struct st_git_engine *g);
 /* --- git_rivals.c ------------------------------------------------------------------------------ */
 
 struct st_git_turn {
-    uint64_t began_ms, limit_ms; /* when its request gives up */
+    uint64_t began_ms;
+    uint64_t wait_ms, limit_ms; /* of its request: the time for an answer, and when it gives up */
     bool has_fetched, has_won, has_lost;
 };
 void st_git_rivals_load(struct st_git_engine *g);

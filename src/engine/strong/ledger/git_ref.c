@@ -91,8 +91,8 @@ static enum st_code read_local_ref(struct st_git_engine *g, char id[ST_OBJECT_ID
 enum st_code st_ledger_ref_fetch(struct st_git_engine *g, char tip[ST_OBJECT_ID_SIZE])
 {
     static const char spec[] = "+" ST_GIT_LEDGER_REF ":" FETCHED_REF;
-    static const char signal[] =
-        "+" SIGNAL_REF "*:" HEARD_REF "*"; /* a pattern may match nothing */
+    /* Unlike a name, a pattern may match nothing. */
+    static const char signal[] = "+" SIGNAL_REF "*:" HEARD_REF "*";
     struct st_git_call call = {
         .args = ST_GIT_ARGS(ST_GIT_FETCH, "--", g->settings.remote, spec, signal), .network = true};
     tip[0] = '\0';

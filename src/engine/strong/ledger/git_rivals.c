@@ -12,6 +12,7 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 void st_git_rivals_load(struct st_git_engine *g)
 {
@@ -61,7 +62,8 @@ static void hear_signal(struct st_git_engine *g, bool was_listening)
     st_git_pace_hear_signal(&r->pace, turn_ms, st_clock_ms(ST_CLOCK_AWAKE));
 }
 
-static void send_signal(struct st_git_engine *g)
+/* It has a time of its own, so that it takes none from the next turn. */
+static void send_signal(struct st_git_engine *g, const struct st_git_turn *turn)
 {
     char turn_ms[24];
     (void)snprintf(turn_ms, sizeof turn_ms, "%" PRIu64, g->rivals.pace.turn_ms);
@@ -69,7 +71,10 @@ static void send_signal(struct st_git_engine *g)
     batch.parcel = st_str_of(turn_ms);
 
     g->rivals.pace.signalled_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    g->git.until_ms = MIN(g->rivals.pace.signalled_ms + turn->wait_ms, turn->limit_ms);
     enum st_code code = st_ledger_ref_send_signal(g, &batch);
+    if (code == ST_OK)
+        g->rivals.worked_ms = st_clock_ms(ST_CLOCK_AWAKE);
     ST_TRACE("ledger: push of a signal to the other machines: %s", st_code_name(code));
 }
 
@@ -92,7 +97,7 @@ static void note_race(struct st_git_engine *g, const struct st_git_turn *turn, b
     if (!is_won)
         memcpy(r->lost_tip, g->cursor.tip, sizeof r->lost_tip);
     if (st_git_pace_needs_signal(&r->pace, race.ended_ms, turn->limit_ms))
-        send_signal(g);
+        send_signal(g, turn);
 }
 
 bool st_git_has_lost_on_tip(const struct st_git_engine *g)

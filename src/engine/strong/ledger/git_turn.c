@@ -98,7 +98,8 @@ static bool is_reached(const struct pursuit *p)
 static enum st_code run_turn(struct pursuit *p)
 {
     struct st_git_engine *g = p->g;
-    struct st_git_turn turn = {.began_ms = st_clock_ms(ST_CLOCK_AWAKE), .limit_ms = p->limit_ms};
+    struct st_git_turn turn = {
+        .began_ms = st_clock_ms(ST_CLOCK_AWAKE), .wait_ms = p->wait_ms, .limit_ms = p->limit_ms};
     uint64_t pushed_ns = g->cursor.contact.pushed_ns;
     g->has_fetched = false;
     enum st_code code = p->goal.turn(g, p->goal.arg);

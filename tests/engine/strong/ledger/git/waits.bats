@@ -42,8 +42,8 @@ begin_wait() { # begin_wait WORDS...
 }
 
 learns() { # learns TEXT [FILE]
-    pass_time 1
-    grep -q "$1" "${2:-$TOP/answer}"
+    pass_time 6
+    patiently grep -q "$1" "${2:-$TOP/answer}"
 }
 
 # `b` runs the command until the file `end` exists, and `a` waits for that.
@@ -60,7 +60,7 @@ wait_for_once() {
     wait_for_once
     touch "$TOP/end"
     wait "$RUNNER"
-    patiently learns sent
+    learns sent
     wait "$WAITER"
 }
 
@@ -80,18 +80,18 @@ wait_for_once() {
     token=$(in_b lock acquire deploy --agent bob --ttl 1h)
     begin_wait lock acquire deploy --wait 1h
     in_b lock release deploy --agent bob --token "$token"
-    patiently learns '[0-9]'
+    learns '[0-9]'
 
     begin_wait inbox --wait 1h
     in_b send ann first --agent bob --create
     in_b sync
-    patiently learns first
+    learns first
 
     strata view add queue
     begin_wait watch
     in_b add second
     in_b sync
-    patiently learns second QUEUE.md
+    learns second QUEUE.md
 }
 
 @test "a tool that waits for a message fetches, although its agent has a task" {
@@ -106,8 +106,7 @@ wait_for_once() {
 
     in_b send ann hello --agent bob --create
     in_b sync
-    pass_time 6
-    patiently grep -q hello "$TOP/answer"
+    learns hello
 }
 
 # --- races -----------------------------------------------------------------------------------------
