@@ -27,7 +27,7 @@ if [ "$*" = --small ]; then
     for script in bench/*.py; do
         load "$script"
     done
-    set -- --small speeds landing worktrees growth pushes git_ledger
+    set -- --small speeds landing worktrees growth pushes git_ledger contention
 else
     install_tools
 fi
