@@ -10,19 +10,17 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-bool st_remote_ledger_refuses(strata *s)
+struct st_git_refusal st_remote_ledger_refusal(strata *s)
 {
     const char *remote = st_remote_ledger_name(s);
-    return remote != NULL && st_git_refusal_read(s->log.dir, remote).since_ms != 0;
+    return remote != NULL ? st_git_refusal_read(s->log.dir, remote) : (struct st_git_refusal){0};
 }
 
 void st_remote_ledger_ask_again(strata *s)
 {
-    if (!st_remote_ledger_refuses(s))
-        return;
-
-    struct st_git_refusal refusal = st_git_refusal_read(s->log.dir, st_remote_ledger_name(s));
-    (void)st_git_ledger_exchange(s->ledger, refusal.request == ST_GIT_A_PUSH, 0);
+    struct st_git_refusal refusal = st_remote_ledger_refusal(s);
+    if (refusal.since_ms != 0)
+        (void)st_git_ledger_exchange(s->ledger, refusal.request == ST_GIT_A_PUSH, 0);
 }
 
 /* A sandbox may hide objects that are there. */

@@ -3,6 +3,7 @@
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/next_claim.h"
 #include "api/internal/front_landing.h"
+#include "api/internal/git_remotes.h"
 
 /* The library tells when it cuts a text. It can only do so if it gets one byte too many. */
 #define END_TEXT_SIZE_MAX (STRATA_VALUE_SIZE_MAX + 1)
@@ -82,7 +83,13 @@ static strata_task_end end_of(const struct action_call *call, const char *state,
 
 static void note_not_accepted(struct action_call *call)
 {
-    if (strata_ledger_is_shared(call->s))
+    struct st_git_refusal refusal = st_remote_ledger_refusal(call->s);
+    if (refusal.since_ms != 0)
+        action_note(call,
+                    "%s; the outcome is saved, but counts only when that is over, and unless "
+                    "another agent has taken the task; see `strata pending`",
+                    refusal.message);
+    else if (strata_ledger_is_shared(call->s))
         action_note(call, "the shared ledger is unreachable: the outcome is saved, and will be "
                           "accepted later unless another agent has taken the task");
     else

@@ -5,9 +5,15 @@
 #include "base/git/git_refusal.h"
 #include "strata.h"
 
-/* Whether the last word of the ledger's remote is a refusal. Also accepts NULL, for a server's workspace. */
-bool st_remote_ledger_refuses(strata *s);
-/* If so, asks it again, which ends a refusal that is over. Keeps the handle's error. */
+/* What the ledger's remote refuses. Also accepts another engine, and NULL for a server's workspace. */
+struct st_git_refusal st_remote_ledger_refusal(strata *s);
+
+static inline bool st_remote_ledger_refuses(strata *s)
+{
+    return st_remote_ledger_refusal(s).since_ms != 0;
+}
+
+/* If it refuses, asks it again, which ends a refusal that is over. Keeps the handle's error. */
 void st_remote_ledger_ask_again(strata *s);
 
 /* Removes Strata's refs whose commits are gone (git_repair.h). Starts Git only if something has changed. */

@@ -96,11 +96,14 @@ uint64_t st_git_refs_mark(const char *git_dir)
 static bool lacks_objects(struct st_git *git, struct st_str ids, enum st_git_depth depth)
 {
     static const char *const signs[] = {
-        "bad object", "bad tree", "missing blob", "corrupt", "Could not read", "is empty", NULL};
-    struct st_git_call call = {
-        .args = ST_GIT_ARGS("rev-list", "--quiet", "--missing=allow-promisor",
-                            depth == ST_GIT_TIPS ? "--no-walk" : "--objects", "--stdin"),
-        .input = ids};
+        "bad object",     "bad tree", "unexpected missing",   "corrupt",
+        "Could not read", "is empty", "from promisor remote", NULL};
+
+    /* A partial clone may lack files. But with that option, a new Git also accepts a missing tip. */
+    const char *const tips[] = {"rev-list", "--quiet", "--no-walk", "--stdin", NULL};
+    const char *const all[] = {"rev-list",  "--quiet", "--missing=allow-promisor",
+                               "--objects", "--stdin", NULL};
+    struct st_git_call call = {.args = depth == ST_GIT_TIPS ? tips : all, .input = ids};
     bool has_failed = st_git_run(git, &call) == ST_OK && call.status != 0;
 
     /* The objects of a repository that this one borrows from may be back tomorrow. */
@@ -139,8 +142,8 @@ static bool remove_broken(struct st_git *git, const char *const *list, enum st_g
 
 bool st_git_repair_refs(const char *git_dir, enum st_git_depth depth)
 {
-    /* Without it, Git leaves broken refs out of the list. */
-    static const char *const environment[] = {"GIT_REF_PARANOIA=1", NULL};
+    /* Git is to list broken refs too, and a partial clone must not ask its remote for them. */
+    static const char *const environment[] = {"GIT_REF_PARANOIA=1", "GIT_ALLOW_PROTOCOL=", NULL};
     struct st_fault ignored;
     struct st_git git;
     if (st_git_init(&git, st_alloc_libc(), git_dir, &ignored) != ST_OK)

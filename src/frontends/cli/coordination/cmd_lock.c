@@ -1,4 +1,5 @@
 /* cmd_lock.c - `lock NAME -- COMMAND`: the lock is held and renewed while the command lives. */
+#include "api/internal/git_remotes.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/common/cli.h"
 #include "runner/host/child.h"
@@ -47,8 +48,10 @@ static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, i
         h.renewed_ms = st_clock_ms(ST_CLOCK_BOOT);
     }
     child_run(cli_host(c), &child);
-    if (!h.term.lost)
-        (void)reach_lock_release(c->s, c->args[0], h.token);
+    int code = h.term.lost ? STRATA_OK : reach_lock_release(c->s, c->args[0], h.token);
+    if (code != STRATA_OK && st_remote_ledger_refuses(c->s))
+        cli_warn(c, "the lock %s stays until its lease expires: %s", c->args[0],
+                 st_remote_ledger_refusal(c->s).message);
     if (cli_refuse_program(c, c->args[1], child.process.error) != 0)
         return c->status;
     if (!h.term.lost)

@@ -51,9 +51,14 @@ has_no_token() { # has_no_token TEXT
 @test "a declined record fails claims with the host's words, until it is redacted" {
     with_ledger
     strata add -q one
+    strata add -q two
+    strata next
     hub_scans_for demo-secret
-    strata fact set -q api token demo-secret
-    try 6 next
+    try 0 lock deploy -- "$STRATA" fact set -q api token demo-secret
+    has "$stderr" "Push cannot contain secrets"
+    try 0 "done" 1
+    has "$stderr" "Push cannot contain secrets"
+    try 6 next --agent bob
     has "$stderr" "Push cannot contain secrets"
     has "$stderr" "strata redact"
     effect 116 mail
@@ -61,7 +66,7 @@ has_no_token() { # has_no_token TEXT
     is_refused coordinator "Push cannot contain secrets"
 
     person 0 redact --fact api token --yes
-    try 0 next
+    try 0 next --agent bob
     nothing_is_pending
     try 0 health
 }
@@ -311,6 +316,24 @@ has_no_token() { # has_no_token TEXT
     git gc -q
     git fetch -q
     effect 0 mail
+}
+
+@test "a lost tree or file of the ledger or of the records is fetched or made again" {
+    local own object id
+    two_clones
+    own=$(git for-each-ref --format='%(refname)' refs/strata/)
+    for object in "$own^{tree}" "$own:strata" "refs/strata-ledger/made^{tree}" refs/strata-ledger/made:batch; do
+        strata fact set -q lost object "$object"
+        try 0 sync
+        id=$(git rev-parse "$object")
+        rm -f ".git/objects/${id:0:2}/${id:2}"
+        effect 0 "after-$id"
+        strata fact set -q lost object none
+        try 0 sync
+        git fetch -q
+    done
+    try 0 doctor --fix
+    git gc -q
 }
 
 @test "a turn survives the loss of its objects before each call of Git" {
