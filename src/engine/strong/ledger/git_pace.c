@@ -6,7 +6,7 @@
 /* A signal costs a push. So it follows only this many lost races, and this much time. */
 #define SIGNAL_RACES    2
 #define SIGNAL_AFTER_MS 3000
-/* Older wins are forgiven. */
+/* Older wins are forgiven, and older losses forgotten. */
 #define ROUNDS_OWED_MAX 2
 /* A request that has only the time for this many turns is in a hurry. */
 #define TURNS_KEPT 4
@@ -46,10 +46,14 @@ static void yield(struct st_git_pace *pace, struct st_git_race race)
     uint64_t round_ms = turn_ms * (race.rivals + 1);
 
     uint64_t asked_ms = is_losing(pace, now_ms) ? pace->first_lost_ms : race.began_ms;
+    bool has_lost = is_recent(pace->last_lost_ms, now_ms);
+    if (has_lost && pace->owed_ms != 0) /* turns that it missed before its last win count too */
+        asked_ms -= MIN(ROUNDS_OWED_MAX * round_ms, asked_ms);
+
     uint64_t latest_ms = now_ms + MIN(ROUNDS_OWED_MAX * round_ms, ST_GIT_PAUSE_MS_MAX);
     pace->owed_ms = MIN(MAX(pace->owed_ms, asked_ms) + round_ms, latest_ms);
 
-    bool is_contended = has_signal || is_recent(pace->last_lost_ms, now_ms);
+    bool is_contended = has_signal || has_lost;
     pace->next_ms = is_contended ? pace->owed_ms : 0;
     pace->races = 0;
 }
