@@ -88,10 +88,10 @@ static enum st_code git_append(struct st_order *o, const struct st_entry *entry,
     if (code != ST_OK && (ticket.fate == ST_GIT_WAITING || ticket.fate == ST_GIT_BOUNCED))
         return code;
 
-    const struct st_fault last = *g->fault;
+    struct st_git_refusal refusal = st_git_refusal_read(g->file->state_dir, g->settings.remote);
     st_fail(g->fault, ST_OUTCOME_UNKNOWN,
             "an entry was pushed to %.100s, which has not confirmed it%s%.340s", g->settings.remote,
-            code != ST_OK ? "; since then: " : "", code != ST_OK ? last.message : "");
+            refusal.since_ms != 0 ? "; " : "", refusal.message);
     return st_hint(g->fault, "it may have taken effect: when the remote is back, look at `strata "
                              "log --ops` before you retry it");
 }
