@@ -54,6 +54,8 @@ static const struct cli_option opt_run_term = {
 #define TERM_MS_DEFAULT  120000
 #define TERM_MS_MIN      1000
 #define RENEWALS_IN_TERM 8
+/* Far below the five minutes of silence after which a machine counts as gone. */
+#define PRESENCE_TICK_MS 20000
 
 /* With the default pauses, this many retries take most of a day. */
 #define RETRIES_MAX      1000
@@ -292,6 +294,21 @@ static void watch_term(struct once *o, uint64_t left_ms, struct child *child)
     child->tick_ms = o->term.ms / RENEWALS_IN_TERM;
 }
 
+/* Other machines know of a running command only by the heartbeats of the background process. So if that
+ * has ended, another one has to start. */
+static void keep_machine_present(void *arg)
+{
+    const struct once *o = arg;
+    st_remote_ledger_keep_current(o->c->s);
+}
+
+static void watch_presence(struct once *o, struct child *child)
+{
+    child->tick = keep_machine_present;
+    child->tick_arg = o;
+    child->tick_ms = PRESENCE_TICK_MS;
+}
+
 static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
 {
     struct reach_output output = reach_output_begin(o->c->s, STRATA_OUTPUT_OPERATION, o->key);
@@ -311,6 +328,8 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
     o->token = token;
     if (o->request.term_ms != 0)
         watch_term(o, left_ms, &child);
+    else if (st_lib_is_slow(o->c->s))
+        watch_presence(o, &child);
 
     bool succeeded = child_run(cli_host(o->c), &child);
     reach_output_end(&output, succeeded);

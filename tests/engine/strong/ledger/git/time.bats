@@ -87,6 +87,14 @@ push_follows() { # push_follows COMMAND...
     wait "$OPERATION"
 }
 
+@test "a running operation starts a background process if none runs" {
+    start_operation
+    allow_background
+    push_follows pass_time 160
+    touch "$TOP/end"
+    wait "$OPERATION"
+}
+
 @test "an agent's claim is renewed in the background while it works" {
     strata add -q one
     strata next
