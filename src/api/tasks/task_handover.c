@@ -330,7 +330,11 @@ int strata_agent_free(strata *s, const char *agent, const char *why, strata_free
     bool frees_itself = strcmp(agent, s->agent) == 0;
     enum release_cost cost = frees_itself ? MAY_USE_ATTEMPT : FREE_OF_ATTEMPTS;
     unsigned scope = frees_itself && st_names_are_local(s) ? ST_HOLDS_ONLY_HERE : 0;
-    int code = strata_holding_each(s, agent, kinds | scope, count_holding, out);
+
+    /* Another agent may have got its leases on another machine, since this one last fetched. */
+    int code = frees_itself ? STRATA_OK : st_remote_ledger_refresh(s);
+    if (code == STRATA_OK)
+        code = strata_holding_each(s, agent, kinds | scope, count_holding, out);
     while (code == STRATA_OK || code == STRATA_CONFLICT) { /* a conflict: it ended meanwhile */
         code = st_lib_leases(s, ST_LEASE_CLAIM, agent, &claims);
         while (claims != NULL && st_lib_is_namesakes(s, &claims->lease))

@@ -238,3 +238,12 @@ state_of() { # state_of KEY
     json '.data.cases | map([.kind, .subject, .evidence.agent, .evidence.result]) == [["late", "1", "ann", "three hours of work"]]'
     has "$(strata pending "$(jq -r '.data.cases[0].id' <<<"$output")")" "claimed by bob"
 }
+
+@test "free finds what an agent got since this clone last fetched" {
+    clone b
+    on a
+    strata claim 1 --agent gone
+    on b
+    try 0 free gone
+    has "$output" "1 task,"
+}
