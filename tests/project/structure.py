@@ -48,6 +48,12 @@ ONE_PLACE: list[tuple[str, Callable[[str], bool], str]] = [
      "only frontends/ prints: pass an event or use runner/host/host.h"),
 ]
 
+# These run the ledger on a Git remote, or move a ledger between engines. All others ask for a trait of engine.h.
+KNOW_THE_ENGINE = ("engine/strong/ledger/", "api/remote_ledger_", "api/ledger_file.c", "api/coordination/remote_ledger_use.c",
+                   "api/coordination/coordinator.c", "frontends/cli/cmd_init.c", "frontends/cli/cluster/service_launch.c",
+                   "frontends/cli/coordination/cmd_coordinator.c")
+WHICH_ENGINE = r"\b(?:st_remote_ledger_name|st_ledger_remote)\([^()]*\) [!=]= NULL"
+
 Sources = dict[str, str]  # by the path below src/
 DEFINITION = re.compile(r"^(?!static|typedef)[a-z_][^\n(;{}=]*?[ *\n](\w+)\([^;{]*\)\n\{", re.M)
 WEAK_DEFINITION = re.compile(r"^__attribute__\(\(weak\)\) [^(;]*?(\w+)\([^;{]*\)\n\{", re.M)
@@ -92,6 +98,8 @@ def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | 
 
 
 def misplaced(path: str, text: str) -> Iterator[str]:
+    if not path.startswith(KNOW_THE_ENGINE):
+        yield from (f"{at}: ask for a trait of engine.h, not for the engine" for at, _ in matches(WHICH_ENGINE, path, text))
     for pattern, applies, why in ONE_PLACE:
         if applies(folder(path)):
             yield from (f"{at}: {why}" for at, _ in matches(pattern, path, COMMENT.sub("", text)))
@@ -136,6 +144,7 @@ def can_fail() -> bool:
         {"engine/core/a.c": "struct x {", "api/b.c": "struct x {"},
         {"engine/sync/a.c": "st_up();", "runner/scheduler/b.c": function},
         {"new/a.c": ""},
+        {"api/tasks/a.c": "if (st_remote_ledger_name(s) != NULL)"},
         {"runner/merge_queue/a.c": 'const char *argv[] = {"git", "push"};'},
         {"runner/scheduler/a.c": 'printf("done");'},
         {"frontends/serve/a.c": '#include "frontends/cli/b.h"', "frontends/cli/b.h": ""},
