@@ -36,13 +36,17 @@ static int await_records(strata *s, const char *id, char entity[ST_NUMBERED_SIZE
 
 int st_task_now(strata *s, const char *id, struct st_task_now *out)
 {
-    struct st_str ahead = {0};
-    struct st_attribute a;
     int code = st_task_settle(s);
     if (code == STRATA_OK && strata_ledger_is_shared(s))
         code = await_records(s, id, out->entity);
-    if (code == STRATA_OK)
-        code = st_lib_begin(s);
+    return code == STRATA_OK ? st_task_as_logged(s, id, out) : code;
+}
+
+int st_task_as_logged(strata *s, const char *id, struct st_task_now *out)
+{
+    struct st_str ahead = {0};
+    struct st_attribute a;
+    int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
     code = st_task_find(s, id, out->entity);

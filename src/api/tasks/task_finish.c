@@ -125,14 +125,19 @@ static int finish_unclaimed(strata *s, const struct st_task_now *now,
     return code;
 }
 
+/* Work that is handed in counts as done. */
+static enum st_task_state end_of(const strata_task *t)
+{
+    return st_task_is_handed_in(t) ? ST_TASK_DONE : st_task_state_of(st_str_of(t->state));
+}
+
 /* Repeating the same end counts as accepted, but not for an agent that has lost the task. */
 static int finish_again(strata *s, const struct st_task_now *now, const strata_task_end *asked,
                         const char *text)
 {
     const strata_task *t = &now->t;
     bool handed_in = st_task_is_handed_in(t);
-    enum st_task_state had = handed_in ? ST_TASK_DONE : st_task_state_of(st_str_of(t->state));
-    bool same = asked->token == 0 && had == st_task_state_of(st_str_of(asked->state));
+    bool same = asked->token == 0 && end_of(t) == st_task_state_of(st_str_of(asked->state));
     if (handed_in && text != NULL && strcmp(text, t->result) != 0)
         same = false;
     int code = st_task_over(s, t);
@@ -150,6 +155,37 @@ static int still_waits(strata *s, const strata_task *t)
                    "tells you when to submit the task");
     st_lib_recommend(s, "wait");
     return STRATA_CONFLICT;
+}
+
+static int check_may_end(strata *s, const struct st_task_now *now, bool done)
+{
+    const strata_task *t = &now->t;
+    if (st_task_recurs(t))
+        return st_task_refuse_recurring(s, t);
+    if (done && now->ahead)
+        return still_waits(s, t);
+    return STRATA_OK;
+}
+
+int st_task_check_saved_end(strata *s, const struct st_claim_end *end)
+{
+    /* The command was offline, so it has not seen what other machines have done to the task. */
+    struct st_task_now now;
+    int code = st_lib_confirm(s);
+    if (code == STRATA_OK)
+        code = st_task_as_logged(s, end->name, &now);
+    if (code != STRATA_OK)
+        return code;
+
+    const strata_task *t = &now.t;
+    bool done = end->outcome == ST_OUTCOME_COMMITTED;
+    if (!st_task_has_ended(t))
+        return done && t->group ? st_task_refuse_group(s, t->id) : check_may_end(s, &now, done);
+
+    /* Only the ledger can tell a repeat from the same end by another agent. */
+    enum st_task_state asked = done ? ST_TASK_DONE : ST_TASK_FAILED;
+    bool is_same_end = end->outcome != ST_OUTCOME_RETRY && end_of(t) == asked;
+    return is_same_end ? STRATA_OK : st_task_over(s, t);
 }
 
 /* For a resumed request, the task's state and attempts may show its own end already. */
@@ -176,10 +212,10 @@ static int finish(strata *s, const struct st_task_now *now, const strata_task_en
     bool log_decides = t->finished && unclaimed && !retry;
     if (st_task_has_ended(t) && !log_decides)
         return finish_again(s, now, asked, text);
-    if (st_task_recurs(t))
-        return st_task_refuse_recurring(s, t);
-    if (done && now->ahead)
-        return still_waits(s, t);
+    int code = check_may_end(s, now, done);
+    if (code != STRATA_OK)
+        return code;
+
     struct st_claim_end end = {now->entity, asked->token,
                                done ? ST_OUTCOME_COMMITTED : ST_OUTCOME_FAILED, text,
                                st_str_of(text).n};

@@ -193,6 +193,26 @@ static void add_retry(struct outcome_record *t, uint64_t retries, struct st_str 
         add_op(t, "not_before", st_str_of(t->not_before));
 }
 
+static void add_outcome(struct outcome_record *t, const struct claim_change *c)
+{
+    const struct st_claim_kept *k = &c->kept;
+    bool done = k->outcome == ST_CLAIM_DONE;
+    bool review = done && c->rules.review == STRATA_YES;
+    bool under_rule = done && !review && c->done_marker.attribute.n > 0;
+
+    /* Such work is not done yet. If its task was ended meanwhile, nobody is to review or land it. */
+    bool stays_ended = (review || under_rule) && c->finished && !c->open;
+    if (!stays_ended) {
+        const char *state = under_rule ? c->done_state : st_claim_outcome_name(k->outcome);
+        add_end(t, "state", st_str_of(review ? "review" : state), c->finished);
+        if (under_rule)
+            t->ops[t->count++] = c->done_marker;
+        if (review)
+            add_op(t, "submitted", st_task_submitter(k->by.p));
+    }
+    add_end(t, done ? "result" : "reason", k->result, c->finished);
+}
+
 static void add_change(struct outcome_record *t, const struct claim_change *c)
 {
     const struct st_claim_kept *k = &c->kept;
@@ -200,16 +220,7 @@ static void add_change(struct outcome_record *t, const struct claim_change *c)
     snprintf(t->position, sizeof t->position, "%" PRIu64, k->position);
     add_op(t, "copied", st_str_of(t->position));
     if (st_claim_is_over(k->outcome)) {
-        bool done = k->outcome == ST_CLAIM_DONE;
-        bool review = done && c->rules.review == STRATA_YES && !c->finished;
-        bool under_rule = done && !review && !c->finished && c->done_marker.attribute.n > 0;
-        const char *state = under_rule ? c->done_state : st_claim_outcome_name(k->outcome);
-        add_end(t, "state", st_str_of(review ? "review" : state), c->finished);
-        if (under_rule)
-            t->ops[t->count++] = c->done_marker;
-        if (review)
-            add_op(t, "submitted", st_task_submitter(k->by.p));
-        add_end(t, done ? "result" : "reason", k->result, c->finished);
+        add_outcome(t, c);
     } else if (k->outcome == ST_CLAIM_RETRY) {
         /* A later holder's checkpoint comes with the old retry, which is counted already. */
         if (k->checkpoint_token <= k->token)

@@ -251,7 +251,9 @@ static int decide(strata *s, const char *entity, const char *text, bool last)
             s, ST_CONFLICT,
             "the outcome that another replica reported for this task cannot be read");
     struct st_acting reporter = st_act_as(s, agent);
-    int code = end.token != 0 ? st_claims_finish(s, &end) : report_unclaimed(s, &end);
+    int code = st_lib_is_slow(s) ? st_task_check_saved_end(s, &end) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = end.token != 0 ? st_claims_finish(s, &end) : report_unclaimed(s, &end);
     if (code == STRATA_CONFLICT && is_kept(s, &end))
         code = STRATA_OK;
     st_acting_end(&reporter);

@@ -124,6 +124,10 @@ struct st_task_now {
     bool reported; /* the ledger has yet to decide about a report of its end */
 };
 int st_task_now(strata *s, const char *id, struct st_task_now *out);
+/* The same from the log alone. It decides no report. */
+int st_task_as_logged(strata *s, const char *id, struct st_task_now *out);
+/* Refuses a saved end if the task's state would refuse the command now. The ledger knows no states. */
+int st_task_check_saved_end(strata *s, const struct st_claim_end *end);
 /* Refuses a command, because the task is finished or in review. */
 int st_task_over(strata *s, const strata_task *t);
 /* Refuses to claim or finish a group. */

@@ -6,6 +6,7 @@ command_tests += {
   'git-ledger-hosts': files('hosts.bats'),
   'git-ledger-time': files('time.bats'),
   'git-ledger-identity': files('identity.bats'),
+  'git-ledger-outcomes': files('outcomes.bats'),
   'git-ledger-run': files('run.bats'),
   'git-ledger-handover': files('handover.bats'),
   'git-ledger-waits': files('waits.bats'),

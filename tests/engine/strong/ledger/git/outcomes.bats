@@ -1,0 +1,61 @@
+#!/usr/bin/env bats
+# outcomes.bats - a `done` or `fail` that is saved while the remote with the ledger is away.
+# shellcheck disable=SC2016,SC2154
+
+load ../../../../support/helpers
+load ../../../../support/remote_ledger
+
+setup_file() {
+    make_hub
+}
+
+# Ann has claimed task 1 in `a`, where the test goes on.
+setup() {
+    begin_clones
+    strata add -q one
+    person 0 coordinator move --to-remote origin --yes
+    strata claim 1
+    clone b
+    on a
+}
+
+teardown() {
+    end_clones
+}
+
+offline() { # offline COMMAND...
+    mv "$TOP/hub" "$TOP/away"
+    "$@" --wait 100ms
+    mv "$TOP/away" "$TOP/hub"
+}
+
+in_b() { # in_b ARGUMENT...
+    (on b && strata "$@" --agent bob && strata sync)
+}
+
+state_of() { # state_of TASK
+    strata show "$1" --json | jq -r .data.state
+}
+
+@test "a saved done does not undo a cancellation" {
+    offline strata "done" 1 --result "three hours of work"
+    in_b cancel 1
+
+    strata list # nothing has fetched the cancellation yet
+    strata sync
+    same "$(state_of 1)" cancelled
+    has "$(strata inbox)" "1 is cancelled already"
+    try 0 pending --json
+    json '.data.cases | map([.kind, .evidence.result]) == [["late", "three hours of work"]]'
+}
+
+@test "a done that crosses a cancellation does not skip the review" {
+    person 0 rules --review
+    in_b cancel 1
+
+    strata "done" 1 --result "three hours of work" # its push is the first to hear of the cancellation
+    try 0 show 1 --json
+    json '.data | .state == "cancelled" and .result == "three hours of work"'
+    strata reopen 1
+    try 0 claim 1
+}
