@@ -1,4 +1,5 @@
-/* kind_late_done.c - the pending item of a `done` that was saved offline, and that the ledger then refused. */
+/* kind_late_done.c - the pending item of a `done` or `fail` that was saved offline, and then refused.
+ * In the fact, " failed" follows the agent of a `fail`. */
 #include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
 #include "base/util/text_scan.h"
@@ -17,13 +18,18 @@ static int add_late_done(void *all, const strata_attribute *fact)
     (void)snprintf(task, sizeof task, "%.*s", (int)strcspn(fact->attribute, "/"), fact->attribute);
 
     struct st_str result = st_str_of(fact->shown->value);
-    struct st_str author = st_take_until(&result, '\n');
+    struct st_str head = st_take_until(&result, '\n');
+    struct st_str author = st_take_until(&head, ' ');
     json_t *evidence = json_pack("{s:o,s:o}", "agent", out_json_text(author.p, author.n), "result",
                                  out_json_text(result.n > 0 ? result.p : "", result.n));
-    return case_add(all, CASE_LATE, id, task, fact->shown->time_ms,
-                    out_json_line("%s finished task %s offline, but the result was refused",
-                                  out_holder(out_json_get(evidence, "agent")), task),
-                    evidence);
+    bool has_failed = st_str_equal(head, ST_STR("failed"));
+    if (has_failed)
+        evidence = out_json_set(evidence, "failed", json_true());
+
+    json_t *title = out_json_line("%s reported task %s as %s while offline, but that was refused",
+                                  out_holder(out_json_get(evidence, "agent")), task,
+                                  has_failed ? "failed" : "done");
+    return case_add(all, CASE_LATE, id, task, fact->shown->time_ms, title, evidence);
 }
 
 int late_cases_find(struct case_search *all)

@@ -5,8 +5,8 @@
  * retry. AGENT is "-" if there is none. tasks.h describes the text of a retry. The report travels
  * with the log. The copy that decides submits it to the ledger, and then removes it, whatever
  * the ledger answers. In a cluster, a machine that is cut off reports, and decides once it is back.
- * With a slow ledger, the background process usually decides, and nobody watches. So a refused `done`
- * becomes a message to its author, and a pending item.
+ * With a slow ledger, the background process usually decides, and nobody watches. So a refused
+ * report becomes a message to its author, and a pending item.
  */
 #include "api/tasks/tasks.h"
 
@@ -175,7 +175,7 @@ static bool report_parse(const char *text, bool last, struct st_claim_end *out,
     return i < sizeof words / sizeof *words;
 }
 
-/* What tells the operator and the author of a refused `done`. Several machines may decide one report, so
+/* What tells the operator and the author of a refused report. Several machines may decide one report, so
  * the fact has nothing but the report. */
 struct refusal_notice {
     char attribute[ST_NUMBERED_SIZE + 24];
@@ -189,25 +189,26 @@ static void refusal_notice_release(struct refusal_notice *n)
     st_buf_release(&n->message);
 }
 
-/* False: the report is no `done`. */
+/* False: the report cannot be read. */
 static bool spell_notice(const struct report *x, const char *refusal, struct refusal_notice *out)
 {
     char agent[ST_AGENT_SIZE_MAX + 1];
     struct st_claim_end end = {0};
-    if (!report_parse(x->text.p, false, &end, agent) || end.outcome != ST_OUTCOME_COMMITTED)
+    if (!report_parse(x->text.p, true, &end, agent)) /* to the reader, a retry is a failure */
         return false;
 
+    bool done = end.outcome == ST_OUTCOME_COMMITTED;
     const char *id = x->entity + 1;
     const char *author = strcmp(agent, "-") != 0 ? agent : "";
     if (st_agent_check(st_str_of(author)) == ST_OK)
         out->to = st_agent_address(author);
     snprintf(out->attribute, sizeof out->attribute, "%s/%" PRIu64, id, end.token);
-    st_buf_printf(&out->fact, "%s\n%s", author, end.result);
+    st_buf_printf(&out->fact, "%s%s\n%s", author, done ? "" : " failed", end.result);
     st_buf_printf(&out->message,
-                  "Your `done` of task %s was saved offline, and then refused (%s). Undo nothing. "
-                  "The operator sees your result in `strata pending`; say where your work is with "
+                  "Your `%s` of task %s was saved offline, and then refused (%s). Undo nothing. "
+                  "The operator sees your text in `strata pending`; say where your work is with "
                   "`strata comment %s \"...\"`.",
-                  id, refusal, id);
+                  done ? "done" : "fail", id, refusal, id);
     return true;
 }
 

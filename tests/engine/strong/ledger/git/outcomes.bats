@@ -59,3 +59,18 @@ state_of() { # state_of TASK
     strata reopen 1
     try 0 claim 1
 }
+
+@test "a saved fail that is refused reaches its author and the operator" {
+    strata add -q two
+    strata claim 2
+    offline strata fail 1 --reason "it corrupts data"
+    offline strata fail 2 --reason "no database" --retry-in 1m
+    in_b claim 1 --take-over
+    in_b cancel 2
+
+    strata sync
+    has "$(strata inbox)" 'Your `fail` of task 1 was saved offline, and then refused'
+    try 0 pending --json
+    json '.data.cases | map(.evidence | [.agent, .failed, .result]) | sort ==
+        [["ann", true, "it corrupts data"], ["ann", true, "no database"]]'
+}
