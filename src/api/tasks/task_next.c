@@ -6,6 +6,7 @@
  */
 #include "api/tasks/tasks.h"
 
+#include "api/internal/saved_outcomes.h"
 #include "api/tasks/review_claims.h"
 #include "api/tasks/task_pauses.h"
 #include "api/tasks/task_trace.h"
@@ -325,10 +326,21 @@ static int find_own(struct taking *t, struct own_tasks *out)
     return st_lib_end_with(t->s, ST_OK);
 }
 
+static int has_saved_outcome(strata *s, const char *id)
+{
+    st_lib_fail(s, ST_TIMEOUT, "your outcome of %s is saved, and waits for the remote", id);
+    st_lib_hint(s, "nothing is left to do on that task. When the remote is back, run `strata "
+                   "sync`, and ask again");
+    return NONE_FREE;
+}
+
 static int has_a_task(strata *s, const char *id, strata_task_taken *out)
 {
     char hint[400];
     snprintf(out->id, sizeof out->id, "%s", id);
+    if (st_task_waits_for_remote(s, id))
+        return has_saved_outcome(s, id);
+
     st_lib_fail(s, ST_TIMEOUT, "one task at a time: %s is claimed by %s (you)", id, s->agent);
     snprintf(hint, sizeof hint,
              "go on with %s (`strata show %s`), finish it (`strata done`) or give it back (`strata "

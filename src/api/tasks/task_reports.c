@@ -10,6 +10,7 @@
  */
 #include "api/tasks/tasks.h"
 
+#include "api/internal/saved_outcomes.h"
 #include "engine/core/agent_address.h"
 
 #include <inttypes.h>
@@ -33,6 +34,25 @@ static int reported(strata *s, const char *entity, struct st_str *out)
     struct st_attribute a;
     enum st_code code = st_task_shown(s, entity, "reported", out, &a);
     return st_task_code(s, code);
+}
+
+bool st_task_is_reported(const strata_task *t)
+{
+    char word[16], agent[ST_AGENT_SIZE_MAX + 1];
+    uint64_t token;
+    return report_head(strata_task_value(t, "reported"), word, &token, agent) && token >= t->token;
+}
+
+bool st_task_waits_for_remote(strata *s, const char *id)
+{
+    if (!st_lib_is_slow(s))
+        return false;
+
+    strata_error kept = s->error;
+    strata_task t;
+    bool waits = strata_task_get(s, id, &t) == STRATA_OK && st_task_is_reported(&t);
+    s->error = kept;
+    return waits;
 }
 
 /* --- reporting -------------------------------------------------------------------------------- */
@@ -61,6 +81,10 @@ static int check_report(strata *s, void *arg)
     bool named = agent[0] != '\0' && strcmp(agent, "-") != 0;
     st_lib_fail(s, ST_CONFLICT, "not accepted: %s is reported as %s already%s%s", r->entity + 1,
                 word, named ? " by " : "", named ? agent : "");
+    if (st_lib_is_slow(s))
+        return st_lib_hint(s, "nothing was recorded; the first outcome is saved, and waits for the "
+                              "remote. `strata sync` sends it");
+
     st_lib_hint(s, "nothing was recorded; the coordinator has yet to accept that report: run this "
                    "there, or here after a sync has brought its decision");
     return ST_CONFLICT;

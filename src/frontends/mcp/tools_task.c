@@ -7,6 +7,7 @@
 #include "actions/output/summaries/idle_advice.h"
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/task_answers.h"
+#include "api/internal/saved_outcomes.h"
 #include "engine/core/agent_address.h"
 #include "frontends/mcp/actions.h"
 
@@ -272,6 +273,14 @@ static int answer_no_task(struct mcp_call *call, struct action_call *action)
 {
     const char *held = task_answer_of(action)->taken.id;
     bool asks_again = held[0] != '\0' && !argument_is(call, "how", "or_message");
+    if (asks_again && st_task_waits_for_remote(action->s, held)) {
+        (void)fprintf(
+            mcp_say(call),
+            "Your outcome of task %s is saved, and waits for the remote. You have nothing "
+            "more to do for it. Call next again later.",
+            held);
+        return MCP_DONE;
+    }
     if (asks_again && tool_caller_is_nameless(call)) {
         (void)fprintf(mcp_say(call), "Task %s is taken, perhaps by another session. ", held);
         tool_offer_name(call);

@@ -8,6 +8,8 @@
 #include "actions/output/summaries/report.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases.h"
+#include "api/internal/remote_ledger.h"
+#include "api/internal/saved_outcomes.h"
 #include "base/os/terminal.h"
 #include "base/util/alloc.h"
 #include "engine/core/stored_phrases.h"
@@ -81,6 +83,7 @@ struct task_facts task_facts_of(const strata_task *t)
         .is_undone =
             strata_task_value(t, "undone")[0] != '\0' && strata_task_value(t, "landed")[0] == '\0',
         .is_reported = strata_task_value(t, "reported")[0] != '\0',
+        .has_saved_outcome = st_task_is_reported(t),
         .is_undo = strata_task_value(t, "undoes")[0] != '\0',
     };
     (void)snprintf(facts.id, sizeof facts.id, "%s", t->id);
@@ -391,6 +394,15 @@ int diagnose_own_cause(struct diagnoser *d, const struct task_facts *t, json_t *
         *out = diagnosis_new(t, TASK_NOT_SYNCED,
                              json_string("the coordinator has yet to accept its result"));
         DIAGNOSIS_ADD_STEP(*out, "sync here and there, and here again", "sync");
+        return STRATA_OK;
+    }
+
+    bool is_claimed = t->stage == STRATA_STAGE_CLAIMED;
+    bool is_open = is_claimed || t->stage == STRATA_STAGE_READY;
+    if (t->has_saved_outcome && is_open && st_lib_is_slow(d->s)) {
+        *out = diagnosis_new(t, is_claimed ? TASK_RUNNING : TASK_READY,
+                             json_string("its outcome is saved, and waits for the remote"));
+        DIAGNOSIS_ADD_STEP(*out, "send it when the remote is back", "sync");
         return STRATA_OK;
     }
 

@@ -68,7 +68,8 @@ struct task_facts {
     enum strata_stage stage;
     uint64_t not_before_ms;
     bool is_group, is_rule, is_undone, is_undo;
-    bool is_reported; /* its end waits for the coordinator */
+    bool is_reported;       /* its end waits for the coordinator */
+    bool has_saved_outcome; /* the same, and no agent has claimed it since */
 };
 struct task_facts task_facts_of(const strata_task *t);
 

@@ -10,6 +10,7 @@
 #include "actions/output/summaries/idle_advice.h"
 #include "actions/pending/cases.h"
 #include "api/internal/remote_ledger.h"
+#include "api/internal/saved_outcomes.h"
 #include "base/util/alloc.h"
 #include "engine/strong/rules/glob.h"
 
@@ -182,6 +183,7 @@ void out_new_messages(FILE *f, strata *s, enum out_interface interface)
 
 enum prime_list {
     OWN,
+    SAVED,
     MESSAGES,
     DOUBTS,
     LOW_BUDGETS,
@@ -197,6 +199,7 @@ enum prime_list {
 #define HEADINGS(task, inbox, review, pending, spend)                                              \
     {                                                                                              \
         [OWN] = ("## Continue your task (" task ")\n"),                                            \
+        [SAVED] = "## Nothing left to do: your outcome is saved, and waits for the remote\n",      \
         [MESSAGES] = ("## Messages (" inbox ")\n"),                                                \
         [DOUBTS] = "## In doubt: do not retry, even with another key\n",                           \
         [LOW_BUDGETS] = ("## Budgets nearly used up (pay with " spend ")\n"),                      \
@@ -219,8 +222,9 @@ struct prime {
     strata *s;
     const char *agent;
     uint64_t now_ms;
-    bool decides;   /* claims, locks and once-only operations are available here */
-    char stop[256]; /* a line about what stops this copy, or "" */
+    bool decides;    /* claims, locks and once-only operations are available here */
+    bool has_remote; /* the ledger is on a Git remote */
+    char stop[256];  /* a line about what stops this copy, or "" */
     struct prime_entries {
         size_t count, shown; /* count goes one beyond LISTED */
         char *text[LISTED];
@@ -339,10 +343,21 @@ static int note_task(void *arg, const strata_task *t)
     return p->task_count > LISTED;
 }
 
+static enum prime_list list_of_claimed(const struct prime *p, const strata_task *t)
+{
+    if (!st_task_is_claimed_by(p->s, t, p->agent))
+        return LISTS;
+    return p->has_remote && st_task_is_reported(t) ? SAVED : OWN;
+}
+
 static int note_own_task(void *arg, const strata_task *t)
 {
-    const struct prime *p = arg;
-    return st_task_is_claimed_by(p->s, t, p->agent) ? note_task(arg, t) : 0;
+    return list_of_claimed(arg, t) == OWN ? note_task(arg, t) : 0;
+}
+
+static int note_saved_task(void *arg, const strata_task *t)
+{
+    return list_of_claimed(arg, t) == SAVED ? note_task(arg, t) : 0;
 }
 
 /* A task for "ann@pi" needs no claim. */
@@ -399,6 +414,8 @@ static int add_tasks(struct prime *p, enum prime_list list)
     int code;
     if (list == OWN) {
         code = strata_task_each(p->s, &own, note_own_task, p);
+    } else if (list == SAVED) {
+        code = strata_task_each(p->s, &own, note_saved_task, p);
     } else if (list == READY && !p->decides) {
         offered.limit = 0;
         code = strata_task_each(p->s, &offered, note_assigned_task, p);
@@ -439,6 +456,7 @@ static void read_stops(struct prime *p)
 static int read_lists(struct prime *p)
 {
     read_stops(p);
+    p->has_remote = st_lib_is_slow(p->s);
     int code = add_tasks(p, READY);
     if (code == STRATA_OK)
         code = strata_pause_each(p->s, add_pause, p);
@@ -446,6 +464,8 @@ static int read_lists(struct prime *p)
         code = add_tasks(p, REVIEWS);
     if (code == STRATA_OK && p->agent != NULL)
         code = add_tasks(p, OWN);
+    if (code == STRATA_OK && p->agent != NULL && p->has_remote)
+        code = add_tasks(p, SAVED);
     if (code == STRATA_OK && p->agent != NULL)
         code = strata_message_each(p->s, p->agent, LISTED + 1, add_message, p);
     if (code == STRATA_OK)

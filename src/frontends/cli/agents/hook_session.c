@@ -9,6 +9,7 @@
 #include "actions/output/job_instructions.h"
 #include "actions/output/summaries/prime.h"
 #include "api/internal/remote_ledger.h"
+#include "api/internal/saved_outcomes.h"
 #include "frontends/cli/agents/client_setup.h"
 
 #include <inttypes.h>
@@ -166,7 +167,7 @@ void hook_stop(struct hook *h)
     if (h->c->s != NULL)
         strata_agent_tool_call(h->c->s, NULL, false);
     const char *id = asked || is_under_work() ? NULL : held_task(h);
-    if (id == NULL) {
+    if (id == NULL || st_task_waits_for_remote(h->c->s, id)) {
         if (h->parent != NULL)
             hook_session_end(h);
         return;

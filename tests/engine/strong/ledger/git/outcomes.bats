@@ -74,3 +74,25 @@ state_of() { # state_of TASK
     json '.data.cases | map(.evidence | [.agent, .failed, .result]) | sort ==
         [["ann", true, "it corrupts data"], ["ann", true, "no database"]]'
 }
+
+@test "nothing tells an agent to go on with a task whose outcome is saved" {
+    local saved="is saved, and waits for the remote"
+    mv "$TOP/hub" "$TOP/away"
+    strata "done" 1 --wait 100ms
+
+    try 5 next --wait 100ms
+    has "$stderr" "$saved"
+    try 3 "done" 1 --result again --wait 100ms
+    has "$stderr" "$saved"
+    has "$(strata show 1)" "$saved"
+    try 0 prime
+    has "$output" "$saved"
+    hasnt "$output" "Continue your task"
+    hasnt "$(strata hook stop <<<'{"session_id":"s"}' 2>&1)" "claimed by you"
+
+    try 0 mcp <<'END'
+{"jsonrpc":"2.0","id":1,"method":"initialize","params":{"protocolVersion":"2025-06-18","capabilities":{},"clientInfo":{"name":"test","version":"1"}}}
+{"jsonrpc":"2.0","id":2,"method":"tools/call","params":{"name":"next","arguments":{}}}
+END
+    has "$output" "$saved"
+}
