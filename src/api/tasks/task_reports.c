@@ -132,6 +132,9 @@ int st_task_report(strata *s, const struct st_claim_end *end)
 
 /* --- deciding --------------------------------------------------------------------------------- */
 
+/* Of the message about a refusal. */
+#define SENDER "strata"
+
 /* The most reports that one call decides. */
 #define REPORTS_MAX 64
 
@@ -259,12 +262,51 @@ static int report_end(strata *s, struct report *x, const char *refusal)
                                   st_buf_str(&notice.fact));
 
     /* The agent whose command has found the report is not the sender. */
-    struct st_record r = {.agent = st_str_of(tells ? "" : s->agent),
+    struct st_record r = {.agent = st_str_of(tells ? SENDER : s->agent),
                           .ops = ops,
                           .op_count = count,
                           .new_count = ops[0].new_entity};
     int code = st_lib_append(s, &r, check_decided, x, 0);
     return code == STRATA_EXISTS ? STRATA_OK : code; /* another process has decided, too */
+}
+
+/* The ledger's refusal speaks of the claim as it is now. The author reads it later, and needs to know
+ * what has happened to the task. */
+static int explain_lost_claim(strata *s, const struct st_claim_end *end)
+{
+    const char *id = end->name + 1;
+    struct st_claim claim;
+    const char *why = st_task_loss(s, end->name);
+    if (why != NULL)
+        return st_lib_fail(s, ST_CONFLICT, "%s lost task %s meanwhile: %.300s", s->agent, id, why);
+
+    int code = st_claims_look(s, end->name, &claim);
+    if (code != STRATA_OK)
+        return code;
+    if (claim.token == end->token && claim.outcome == ST_CLAIM_RETRY)
+        return st_lib_fail(s, ST_CONFLICT, "task %s was released meanwhile", id);
+    if (st_claim_is_over(claim.outcome))
+        return st_lib_fail(s, ST_CONFLICT, "task %s was ended as %s by %s meanwhile", id,
+                           st_claim_outcome_name(claim.outcome), st_agent_shown(claim.holder));
+    if (claim.held)
+        return st_lib_fail(s, ST_CONFLICT, "task %s was claimed by %s meanwhile", id,
+                           st_agent_shown(claim.holder));
+    return st_lib_fail(s, ST_CONFLICT, "task %s was claimed again meanwhile, and is free now", id);
+}
+
+static int submit(strata *s, const struct st_claim_end *end)
+{
+    return end->token != 0 ? st_claims_finish(s, end) : report_unclaimed(s, end);
+}
+
+static int submit_to_remote(strata *s, const struct st_claim_end *end)
+{
+    int code = st_task_check_saved_end(s, end);
+    if (code != STRATA_OK)
+        return code;
+
+    code = submit(s, end);
+    return code == STRATA_CONFLICT ? explain_lost_claim(s, end) : code;
 }
 
 static int decide(strata *s, const char *entity, const char *text, bool last)
@@ -276,9 +318,7 @@ static int decide(strata *s, const char *entity, const char *text, bool last)
             s, ST_CONFLICT,
             "the outcome that another replica reported for this task cannot be read");
     struct st_acting reporter = st_act_as(s, agent);
-    int code = st_lib_is_slow(s) ? st_task_check_saved_end(s, &end) : STRATA_OK;
-    if (code == STRATA_OK)
-        code = end.token != 0 ? st_claims_finish(s, &end) : report_unclaimed(s, &end);
+    int code = st_lib_is_slow(s) ? submit_to_remote(s, &end) : submit(s, &end);
     if (code == STRATA_CONFLICT && is_kept(s, &end))
         code = STRATA_OK;
     st_acting_end(&reporter);

@@ -79,14 +79,15 @@ static bool something(const strata_sync_result *r)
     return r->sent > 0 || r->taken > 0 || r->ledger_sent > 0 || r->ledger_taken > 0;
 }
 
-/* The result counts only conflicts. But "0 pending" would mislead after a large removal. */
+/* The result counts only conflicts. But "0 pending" would mislead after a large removal, or a refused
+ * outcome. */
 static unsigned long long count_pending(struct syncing *y, const strata_sync_result *r)
 {
-    json_auto_t *deletions = NULL;
-    const struct case_query query = {.kinds = 1U << CASE_DELETION, .brief = true};
+    json_auto_t *others = NULL;
+    const struct case_query query = {.kinds = 1U << CASE_DELETION | 1U << CASE_LATE, .brief = true};
     if (r->refused_count == 0) /* a read would replace their texts */
-        (void)cases_list(y->c->s, &query, &deletions);
-    return r->pending_after + json_array_size(json_object_get(deletions, "cases"));
+        (void)cases_list(y->c->s, &query, &others);
+    return r->pending_after + json_array_size(json_object_get(others, "cases"));
 }
 
 static void put_exchange(struct syncing *y, const strata_sync_result *r)

@@ -96,3 +96,21 @@ state_of() { # state_of TASK
 END
     has "$output" "$saved"
 }
+
+@test "a refusal says what has happened to the task, and sync counts it" {
+    strata add -q two
+    strata claim 2
+    offline strata "done" 1
+    offline strata "done" 2
+    in_b release 1 --force --hold
+    in_b claim 2 --take-over
+    in_b release 2
+
+    has "$(strata sync)" "2 pending"
+    try 0 inbox
+    has "$output" "ann lost task 1 meanwhile: freed by bob"
+    has "$output" "ann lost task 2 meanwhile: bob took it over"
+    try 0 inbox --json
+    json '[.. | objects | select(.text? // "" | contains("refused")) | .from] == ["strata", "strata"]'
+    hasnt "$(strata agent list --json)" '"strata"'
+}
