@@ -2,6 +2,7 @@
 #include "api/internal/git_remotes.h"
 
 #include "api/coordination/ledger_access.h"
+#include "api/handle/background_wake.h"
 #include "api/workspace.h"
 #include "base/git/git_repair.h"
 #include "base/os/process_sandbox.h"
@@ -21,6 +22,12 @@ void st_remote_ledger_ask_again(strata *s)
     struct st_git_refusal refusal = st_remote_ledger_refusal(s);
     if (refusal.since_ms != 0)
         (void)st_git_ledger_exchange(s->ledger, refusal.request == ST_GIT_A_PUSH, 0);
+}
+
+void st_remote_ledger_replace_background(strata *s)
+{
+    if (st_background_noted_ms(s, ST_NOTE_FAILING) != 0)
+        st_background_wake(s);
 }
 
 /* A sandbox may hide objects that are there. */

@@ -35,10 +35,28 @@ struct background {
     uint64_t changes;    /* of the logs, at its last look */
 };
 
+/* A request of any process, since the last exchange. A declined push does not count. */
+static bool request_has_failed(const struct background *b)
+{
+    return st_git_ledger_contact(b->s->ledger).failed_ns / ST_NS_PER_MS > b->tried_ms;
+}
+
+/* The note lets the next command replace this process, also after it has given up. */
+static void note_outcome(const struct background *b, enum st_code code)
+{
+    strata *s = b->s;
+    bool is_noted = st_background_noted_ms(s, ST_NOTE_FAILING) != 0;
+    if (code == ST_OK)
+        (void)st_background_remove_note(s, ST_NOTE_FAILING);
+    else if (!is_noted && st_ledger_remote(s->ledger) != NULL && request_has_failed(b))
+        st_background_note(s, ST_NOTE_FAILING);
+}
+
 static void exchange(struct background *b, bool always_pushes)
 {
     strata *s = b->s;
     enum st_code code = st_git_ledger_exchange(s->ledger, always_pushes, 0);
+    note_outcome(b, code);
     b->tried_ms = st_clock_ms(ST_CLOCK_BOOT);
     if (code != ST_OK) {
         b->failing_ms = b->failing_ms != 0 ? b->failing_ms : b->tried_ms;
@@ -161,12 +179,6 @@ static void look(struct background *b)
         b->busy_ms = b->now_ms;
 }
 
-/* A command that has just failed may be in a sandbox, and this process may not be. */
-static bool another_has_failed(const struct background *b)
-{
-    return st_git_ledger_contact(b->s->ledger).failed_ns / ST_NS_PER_MS > b->tried_ms;
-}
-
 static bool still_applies(strata *s, int lock)
 {
     struct st_file_info info;
@@ -180,11 +192,15 @@ static bool work(struct background *b, int lock)
 {
     b->busy_ms = b->looked_ms = b->tried_ms = st_clock_ms(ST_CLOCK_BOOT);
 
+    /* The login that was refused may have been that of an earlier process. */
+    if (st_remote_ledger_refusal(b->s).answer == ST_GIT_NO_LOGIN)
+        exchange(b, false);
+
     for (bool is_first = true; still_applies(b->s, lock); is_first = false) {
         b->now_ms = st_clock_ms(ST_CLOCK_BOOT);
         if (is_first || b->now_ms >= b->looked_ms + LOOK_MS)
             look(b);
-        else if (another_has_failed(b))
+        else if (request_has_failed(b)) /* perhaps in a sandbox, where this process is not */
             exchange(b, false);
         if (b->looked_ms > b->busy_ms + LOOK_MS)
             return true;

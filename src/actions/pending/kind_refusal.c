@@ -42,6 +42,6 @@ void refusal_case_describe(struct found_case *c)
     case_show(c, "advice", out_json_get(c->evidence, "advice"));
     case_offer(c, answers);
     case_say_meanwhile(c, c->kind == CASE_COORDINATOR
-                              ? "New claims, locks and once-only operations fail on this replica."
+                              ? "Where Git is refused, claims, locks and once-only operations fail."
                               : "The records of this replica do not reach that remote.");
 }

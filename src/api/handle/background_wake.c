@@ -9,6 +9,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+/* A program that keeps waking it must not turn an outage into a stream of requests. */
+#define REPLACE_AGAIN_MS 20000
+
 static bool (*find_program)(char *path);
 
 void st_background_set_program(bool (*find)(char *path))
@@ -75,11 +78,26 @@ bool st_background_is_missing(strata *s)
     return is_missing;
 }
 
+/* The process has the environment of the command that started it: an access token, an SSH agent, a proxy.
+ * If it fails, that of this command may work. It exits when its lock has lost its name. */
+static void dismiss_if_failing(strata *s)
+{
+    uint64_t since_ms = st_background_noted_ms(s, ST_NOTE_FAILING);
+    if (since_ms == 0 || s->is_background || s->is_nested)
+        return;
+
+    bool is_due = s->woken_ms == 0 || st_clock_ms(ST_CLOCK_BOOT) >= since_ms + REPLACE_AGAIN_MS;
+    if (is_due && st_background_remove_note(s, ST_NOTE_FAILING))
+        (void)st_file_remove(path_of(s, "background.lock").text);
+}
+
 void st_background_wake(strata *s)
 {
     /* In a sandbox, it would hold the lock but lack the credentials. So the run starts it outside. */
     if (has_just_woken(s) || getenv(ST_CONFINED_VARIABLE) != NULL)
         return;
+    if (is_needed(s))
+        dismiss_if_failing(s);
     s->woken_ms = st_clock_ms(ST_CLOCK_BOOT);
 
     int lock = is_needed(s) ? st_background_lock(s) : -1;
@@ -94,6 +112,11 @@ void st_background_note(strata *s, const char *note)
     if (is_needed(s))
         (void)st_file_print(path_of(s, note).text, ST_FILE_IN_PLACE, "%020" PRIu64 "\n",
                             st_clock_ms(ST_CLOCK_BOOT));
+}
+
+bool st_background_remove_note(strata *s, const char *note)
+{
+    return st_file_remove(path_of(s, note).text);
 }
 
 uint64_t st_background_noted_ms(strata *s, const char *note)

@@ -8,7 +8,7 @@
 /* A handle wakes it at most this often, so it must stay for longer. */
 #define ST_BACKGROUND_WAKE_MS 1000
 
-/* Starts the process unless it runs. No lock of a log may be held. */
+/* Starts the process unless it runs, or in the place of one that fails. No lock of a log may be held. */
 void st_background_wake(strata *s);
 /* Whether this handle has woken it seconds ago, and yet none runs: the program may be missing. */
 bool st_background_is_missing(strata *s);
@@ -19,7 +19,10 @@ int st_background_lock(strata *s);
 #define ST_NOTE_AWAITED "awaited" /* a command waits for news */
 #define ST_NOTE_URGENT  "urgent"  /* other machines may wait for the records up to now */
 #define ST_NOTE_SENT    "sent"    /* a push carried only records */
+#define ST_NOTE_FAILING "failing" /* since then, the remote has not served the process */
 void st_background_note(strata *s, const char *note);
+/* False: there was no such note. */
+bool st_background_remove_note(strata *s, const char *note);
 /* 0: never. */
 uint64_t st_background_noted_ms(strata *s, const char *note);
 /* The last call of st_lease_renew_later(), by any process. */

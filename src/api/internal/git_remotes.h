@@ -16,6 +16,9 @@ static inline bool st_remote_ledger_refuses(strata *s)
 /* If it refuses, asks it again, which ends a refusal that is over. Keeps the handle's error. */
 void st_remote_ledger_ask_again(strata *s);
 
+/* If the background process cannot use the remote, starts one with the caller's environment. */
+void st_remote_ledger_replace_background(strata *s);
+
 /* Removes Strata's refs whose commits are gone (git_repair.h). Starts Git only if something has changed. */
 void st_clone_check_refs(strata *s);
 /* Looks at all objects. Returns whether it has removed a ref. */

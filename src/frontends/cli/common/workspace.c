@@ -153,6 +153,7 @@ int cli_open(struct cli *c)
         return 0;
 
     st_clone_check_refs(c->s);
+    st_remote_ledger_replace_background(c->s);
     update_files(c, STRATA_FILES_EDITS);
     c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
     return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;

@@ -238,6 +238,27 @@ has_no_token() { # has_no_token TEXT
     effect 0 mail
 }
 
+@test "any command replaces a background process whose token has expired" {
+    with_ledger
+    serve_hub
+    git config "url.http://$HUB.insteadOf" "$TOP/hub"
+    try 0 sync origin --ledger --yes
+    printf '#!/bin/sh\necho $TOKEN\n' >"$TOP/ask"
+    chmod +x "$TOP/ask"
+    export GIT_ASKPASS=$TOP/ask TOKEN=demo-token-2
+    echo $TOKEN >"$TOP/password"
+    allow_background
+    TOKEN=demo-token-1 strata add -q one
+    patiently test -s .git/strata/strong/git/failing
+
+    local before
+    before=$(tip)
+    rm .git/strata/strong/git/sent # ends the pause between two pushes of records
+    try 0 list
+    patiently eval '[ "$(tip)" != "$before" ]'
+    nothing_is_pending
+}
+
 @test "a token in the URL may change, and is neither printed nor stored" {
     with_ledger
     serve_hub
