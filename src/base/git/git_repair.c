@@ -90,6 +90,51 @@ uint64_t st_git_refs_mark(const char *git_dir)
     return mark + stamp_of(git_dir, "objects/pack") + stamp_of(git_dir, "packed-refs");
 }
 
+/* --- empty objects ---------------------------------------------------------------------------- */
+
+struct object_sweep {
+    struct st_pathname dir;
+    bool has_removed;
+};
+
+/* Once another process has removed the file, Git may write the object under that name. So a file is removed
+ * only under its lock, and while it still has its name. */
+static bool remove_if_empty(const char *path)
+{
+    const struct st_env *env = st_env_posix();
+    struct st_file_info info;
+    int fd = env->open(env->ctx, path, ST_OPEN_READ);
+    bool is_locked = fd >= 0 && env->lock_try(env->ctx, fd) >= 0;
+    bool is_empty =
+        is_locked && env->fstat(env->ctx, fd, &info) >= 0 && info.size == 0 && !info.unlinked;
+    bool has_removed = is_empty && st_file_remove(path);
+    st_fd_close(&fd);
+    return has_removed;
+}
+
+static int visit_object(void *arg, const char *name)
+{
+    struct object_sweep *sweep = arg;
+    struct st_pathname path = st_path_in(sweep->dir.text, "%s", name);
+    bool is_object = name[strspn(name, "0123456789abcdef")] == '\0';
+    if (is_object && st_file_stamp_follow(path.text).size == 0)
+        sweep->has_removed |= remove_if_empty(path.text);
+    return 0;
+}
+
+/* Git names an object's file only when it is written, so an empty one comes from a power cut. Git never
+ * replaces it, and fails whenever it reads that object. */
+static bool remove_empty_objects(const char *git_dir)
+{
+    const struct st_env *env = st_env_posix();
+    struct object_sweep sweep = {0};
+    for (unsigned first_byte = 0; first_byte <= UINT8_MAX; first_byte++) {
+        sweep.dir = st_path_in(git_dir, "objects/%02x", first_byte);
+        (void)env->list(env->ctx, sweep.dir.text, visit_object, &sweep);
+    }
+    return sweep.has_removed;
+}
+
 /* --- asking Git ------------------------------------------------------------------------------- */
 
 /* `ids` has one on each line. A Git that fails for another reason proves nothing. */
@@ -156,6 +201,10 @@ bool st_git_repair_refs(const char *git_dir, enum st_git_depth depth)
                                    .has_removed = &has_removed,
                                    .mark = &(uint64_t){0}});
     has_removed |= remove_broken(&git, LIST_REFS("refs/strata/", "refs/strata-*/**"), ST_GIT_TIPS);
+
+    /* It looks at each loose object, so it needs a reason. */
+    if (has_removed || depth == ST_GIT_ALL_OBJECTS)
+        has_removed |= remove_empty_objects(git_dir);
 
     /* The other refs name the user's commits, which cannot be made again. */
     if (depth == ST_GIT_ALL_OBJECTS)

@@ -3,7 +3,8 @@
  *
  * `git gc --prune=now` deletes new objects that no ref names yet. If Strata then writes the ref, every
  * `git fetch` in the clone fails, also the user's. Such a ref keeps nothing, so removing it loses nothing:
- * records and the ledger are fetched or published again.
+ * records and the ledger are fetched or published again. That needs the empty object files of a power cut
+ * gone too.
  */
 #ifndef ST_GIT_REPAIR_H
 #define ST_GIT_REPAIR_H
@@ -18,7 +19,7 @@ enum st_git_depth {
     ST_GIT_ALL_OBJECTS, /* also the history and the files of the records and the ledger */
 };
 
-/* `git_dir` is the common directory. Returns whether a ref was removed. */
+/* `git_dir` is the common directory. Returns whether a ref or an empty file was removed. */
 bool st_git_repair_refs(const char *git_dir, enum st_git_depth depth);
 /* The same for all objects, but only if missing ones could explain this failure. */
 bool st_git_repair_after(const char *git_dir, enum st_code code, enum st_git_answer answer);

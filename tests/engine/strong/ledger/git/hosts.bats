@@ -357,6 +357,24 @@ has_no_token() { # has_no_token TEXT
     git gc -q
 }
 
+@test "object files that a power cut has emptied go, and a damaged one with content stays" {
+    local object id file other=.git/objects/12/34567890123456789012345678901234567890
+    with_ledger
+    mkdir -p "${other%/*}"
+    echo damaged >$other
+    for object in refs/strata-ledger/made "refs/strata-ledger/made^{tree}"; do
+        id=$(git rev-parse "$object")
+        file=.git/objects/${id:0:2}/${id:2}
+        rm -f "$file"
+        : >"$file"
+        [[ $object == *tree* ]] || { try 0 list && [ ! -e "$file" ]; }
+        effect 0 "after-$id"
+        git commit -q --allow-empty -m "after $id"
+        git push -q
+    done
+    same "$(<$other)" damaged
+}
+
 @test "a turn survives the loss of its objects before each call of Git" {
     local call real
     two_clones
