@@ -11,12 +11,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-struct st_git_refusal st_remote_ledger_refusal(strata *s)
-{
-    const char *remote = st_remote_ledger_name(s);
-    return remote != NULL ? st_git_refusal_read(s->log.dir, remote) : (struct st_git_refusal){0};
-}
-
 void st_remote_ledger_ask_again(strata *s)
 {
     struct st_git_refusal refusal = st_remote_ledger_refusal(s);

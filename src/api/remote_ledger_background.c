@@ -6,6 +6,7 @@
  */
 #include "api/coordination/ledger_access.h"
 
+#include "api/coordination/unsent_results.h"
 #include "api/handle/background_wake.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/service_local_reports.h"
@@ -33,6 +34,7 @@ struct background {
     uint64_t redact_ms;  /* when to carry out a redaction; 0: none is due */
     uint64_t busy_ms;    /* when it last had a reason to stay */
     uint64_t changes;    /* of the logs, at its last look */
+    bool owes_results;
 };
 
 /* A request of any process, since the last exchange. A declined push does not count. */
@@ -113,6 +115,7 @@ static void use_remote(struct background *b)
 {
     strata *s = b->s;
     b->tending.renews_all = b->now_ms / ST_GIT_ROUND_MS != b->looked_ms / ST_GIT_ROUND_MS;
+    b->owes_results = st_unsent_results_send(s); /* before their runs are reported as dead */
     st_tend_holdings(s, &b->tending);
     s->has_left_upkeep = false;
     (void)st_task_settle(s);
@@ -173,7 +176,8 @@ static void look(struct background *b)
     bool has_given_up = b->failing_ms != 0 && b->now_ms > b->failing_ms + ST_GIT_PRESENCE_MS;
     bool stays_refused = b->refused_ms != 0 && b->now_ms > b->refused_ms + ST_GIT_PRESENCE_MS;
     bool has_records = b->unsent_ms != 0 && !stays_refused;
-    bool has_work = b->tending.has_agents || has_records || b->redact_ms != 0;
+    bool has_results = b->owes_results && st_remote_ledger_refusal(b->s).answer < ST_GIT_DECLINED;
+    bool has_work = b->tending.has_agents || has_records || has_results || b->redact_ms != 0;
     bool must_stay = b->tending.has_commands || is_awaited(b) || b->s->has_left_upkeep;
     if (must_stay || (has_work && !has_given_up))
         b->busy_ms = b->now_ms;

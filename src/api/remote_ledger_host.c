@@ -7,6 +7,7 @@
 #include "api/coordination/ledger_access.h"
 
 #include "api/coordination/operations.h"
+#include "api/coordination/unsent_results.h"
 #include "api/handle/background_wake.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/service_ledger.h"
@@ -164,6 +165,8 @@ static int receive_entries(strata *s, const strata_sync_options *options, uint64
                      (st_git_ledger_has_unsent(s->ledger) || st_remote_ledger_refuses(s));
     if (announces)
         code = st_lib_ledger_code(s, st_git_ledger_exchange(s->ledger, true, wait_ms));
+    if (code == STRATA_OK && !options->take_only)
+        (void)st_unsent_results_send(s);
     return code == STRATA_OK ? st_lib_republish_due(s) : code;
 }
 

@@ -24,5 +24,6 @@ library_sources += files(
   'reservation_paths.c',
   'reservations.c',
   'spending.c',
+  'unsent_results.c',
   'waiting.c',
 )

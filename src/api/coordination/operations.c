@@ -8,6 +8,7 @@
 #include "api/coordination/operations.h"
 
 #include "api/coordination/spending.h"
+#include "api/coordination/unsent_results.h"
 #include "base/os/trace.h"
 
 #define XXH_INLINE_ALL
@@ -297,8 +298,11 @@ static int answer_by_reading(strata *s, struct begin *b, strata_op_answer *out, 
     if (code != STRATA_OK || !is_known)
         return code;
     code = st_lib_ledger_code(s, st_ledger_confirm(s->ledger));
-    if (code == STRATA_OK)
-        code = st_operation_look(s, b->request->key, &out->operation, &known);
+    if (code != STRATA_OK)
+        return code;
+
+    (void)st_unsent_results_send(s);
+    code = st_operation_look(s, b->request->key, &out->operation, &known);
     if (code != STRATA_OK)
         return code;
     enum st_verdict verdict = ST_VERDICT_SAME;
@@ -479,7 +483,10 @@ int strata_op_report(strata *s, const char *key, uint64_t token, const void *res
                            .key = st_str_of(key),
                            .token = token,
                            .result = {result, result_size}};
-    return end_with(s, &c, executor);
+    int code = end_with(s, &c, executor);
+    if (code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN)
+        st_unsent_result_save(s, &c);
+    return code;
 }
 
 int strata_op_refuse(strata *s, const char *key, uint64_t token, const char *proof, int executor)

@@ -2,6 +2,7 @@
 #include "api/coordination/ledger_access.h"
 
 #include "api/handle/background_wake.h"
+#include "api/internal/git_remotes.h"
 
 #include <sys/param.h>
 
@@ -24,6 +25,12 @@ static bool is_open(strata *s)
 const char *st_remote_ledger_name(strata *s)
 {
     return is_open(s) ? st_ledger_remote(s->ledger) : NULL;
+}
+
+struct st_git_refusal st_remote_ledger_refusal(strata *s)
+{
+    const char *remote = st_remote_ledger_name(s);
+    return remote != NULL ? st_git_refusal_read(s->log.dir, remote) : (struct st_git_refusal){0};
 }
 
 static struct st_engine_traits traits_of(strata *s)

@@ -16,6 +16,9 @@ static inline bool st_remote_ledger_refuses(strata *s)
 /* If it refuses, asks it again, which ends a refusal that is over. Keeps the handle's error. */
 void st_remote_ledger_ask_again(strata *s);
 
+/* Whether that run's result is saved here, to be reported after the refusal. Accepts NULL. */
+bool st_remote_ledger_owes_result(strata *s, uint64_t token);
+
 /* If the background process cannot use the remote, starts one with the caller's environment. */
 void st_remote_ledger_replace_background(strata *s);
 

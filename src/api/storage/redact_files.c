@@ -1,5 +1,6 @@
 /* redact_files.c - a sweep over the work trees, and over the files that Strata keeps beside the logs. */
 #include "api/coordination/kept_output.h"
+#include "api/coordination/unsent_results.h"
 #include "api/files/tracked/tracked.h"
 #include "api/storage/redact_internal.h"
 #include "engine/sync/sync.h"
@@ -201,10 +202,15 @@ static void end_killed_syncs(struct st_log *log)
 int st_sweep_saved_files(struct st_sweep *w)
 {
     struct file_kind kinds[] = {
-        {"quarantine", st_redact_lines},  {"strong/quarantine", st_redact_lines},
-        {"output", st_output_redact},     {"work", st_redact_bytes},
-        {"views/aside", st_redact_bytes}, {"views/missing", st_redact_bytes},
-        {"attempts", st_redact_bytes},    {"runs", st_redact_bytes},
+        {"quarantine", st_redact_lines},
+        {"strong/quarantine", st_redact_lines},
+        {"output", st_output_redact},
+        {"work", st_redact_bytes},
+        {ST_UNSENT_RESULTS_DIR, st_redact_bytes},
+        {"views/aside", st_redact_bytes},
+        {"views/missing", st_redact_bytes},
+        {"attempts", st_redact_bytes},
+        {"runs", st_redact_bytes},
     };
     const char *state = w->s->log.dir;
     if (w->write)

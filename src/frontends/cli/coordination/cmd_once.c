@@ -264,6 +264,12 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
     if (code == STRATA_OK)
         return p->status;
     (void)cli_fail(c, code);
+    if (st_remote_ledger_owes_result(c->s, token))
+        return cli_error(c, STRATA_OUTCOME_UNKNOWN,
+                         "do not use another key; when the refusal is over, `strata sync` or the "
+                         "same command records the result",
+                         "%s: it ran (exit %d), but so far only this replica has its result",
+                         o->key, p->status);
     return in_doubt(o, "it ran, but that could not be recorded");
 }
 

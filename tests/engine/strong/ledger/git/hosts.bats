@@ -191,6 +191,42 @@ has_no_token() { # has_no_token TEXT
     nothing_is_pending
 }
 
+@test "the result of a command outlasts a refusal, and done quotes the host" {
+    local key expire='echo expired >"$TOP/password"; echo "$0" >>"$EFFECTS"; echo sent'
+    with_ledger
+    serve_hub
+    git config "url.http://$HUB.insteadOf" "$TOP/hub"
+    try 0 sync origin --ledger --yes
+    strata add -q one
+    strata next
+    for key in synced repeated unattended; do
+        try 117 once --key $key -- sh -c "$expire" $key
+        has "$stderr" "only this replica has its result"
+        [ $key != synced ] || { try 0 "done" 1 && has "$stderr" "could not read Username"; }
+
+        rm "$TOP/password"
+        case $key in
+        synced) try 0 sync ;;
+        repeated) try 0 once --key $key -- sh -c "$expire" $key && same "$output" sent ;;
+        unattended) allow_background && strata add -q two ;;
+        esac
+        patiently eval '[ -z "$(ls .git/strata/results)" ]'
+        try 0 op show $key --json
+        json '.data.state == "committed"'
+    done
+    ran 3
+}
+
+@test "a result that the host itself declines is tried once more, and then stays in doubt" {
+    with_ledger
+    hub_scans_for '"op":"report"'
+    effect 117 mail
+    try 0 sync
+    same "$(ls .git/strata/results)" ""
+    effect 117 mail
+    ran 1
+}
+
 @test "an unknown outcome stays unknown if the retry is refused" {
     with_ledger
     on_next_pushes 'keep; git config remote.origin.receivepack "echo Permission denied >&2; false"; exit 128'
