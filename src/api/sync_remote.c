@@ -413,6 +413,10 @@ static int run(struct round *r)
         return code;
     if (r->o->dry_run)
         return dry_run(r);
+    if (st_sync_forgets_login(&r->y))
+        st_lib_notice(
+            r->s, "the login in this URL is not kept, so a plain `strata sync` will lack it; to "
+                  "keep it, run `git remote add NAME URL`, and then `strata sync NAME`");
     if (ST_HAS(r->o, if_written) && r->o->if_written && st_sync_is_sent(&r->y, r->url))
         return STRATA_OK;
     st_sync_clear_locks(&r->y, r->url);

@@ -28,6 +28,18 @@ teardown() {
     json --arg url "file://host$TOP/hub" '.data.remotes[0].url == $url'
 }
 
+@test "a URL that 0.7.0 has stored with its token still works for both versions" {
+    local url
+    find_old
+    begin_clones
+    url=file://job:demo-token@host$TOP/hub
+    STRATA=$old try 0 sync "$url" --yes
+    try 0 sync
+    hasnt "$output$stderr" demo-token
+    STRATA=$old try 0 sync
+    has "$output" "$url"
+}
+
 @test "0.7.0 reads the entries that went ahead of a declined record, and gets that record later" {
     find_old
     begin_clones

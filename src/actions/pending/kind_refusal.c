@@ -16,8 +16,9 @@ static int add_if_refused(struct case_search *all, const char *remote)
 
     bool has_ledger = st_str_equal(st_str_of(st_remote_ledger_name(all->s)), st_str_of(remote));
     enum case_kind kind = has_ledger ? CASE_COORDINATOR : CASE_STORAGE;
-    json_t *evidence = json_pack("{s:s,s:o}", "advice", st_git_refusal_advice(refusal.answer),
-                                 "remote", out_json_text(remote, strlen(remote)));
+    json_t *evidence =
+        json_pack("{s:s,s:o}", "advice", st_git_refusal_advice(refusal.answer, remote), "remote",
+                  out_json_text(remote, strlen(remote)));
     return case_add(all, kind, NULL, CASE_REMOTE_REFUSES, refusal.since_ms,
                     out_json_text(refusal.message, strlen(refusal.message)), evidence);
 }
@@ -34,11 +35,10 @@ int refusal_cases_find(struct case_search *all)
 void refusal_case_describe(struct found_case *c)
 {
     const char *remote = out_json_get(c->evidence, "remote");
-    const struct case_answer answers[] = {{"retry",
-                                           "It is fixed; try again",
-                                           {{"sync"}, .subject = remote, .unguarded = true},
-                                           .terminal = true},
-                                          {0}};
+    const char *label = strstr(remote, "://") != NULL ? "Git can now use that very URL; try again"
+                                                      : "It is fixed; try again";
+    const struct case_answer answers[] = {
+        {"retry", label, {{"sync"}, .subject = remote, .unguarded = true}, .terminal = true}, {0}};
     case_show(c, "advice", out_json_get(c->evidence, "advice"));
     case_offer(c, answers);
     case_say_meanwhile(c, c->kind == CASE_COORDINATOR

@@ -156,7 +156,7 @@ static enum st_code copy_once(struct backup_run *b)
     (void)st_directory_make(b->state.text, 0777); /* the next steps report a failure */
     if (code == ST_OK)
         code = st_tree_walk(log->dir, copy_entry, b, &b->fault);
-    st_sync_remove_logins(log->env, b->state.text);
+    st_sync_remove_logins(log->env, b->state.text, ST_SYNC_ALL_LOGINS);
     if (code == ST_OK && st_ledger_exists(log->env, log->dir))
         code = copy_log(b->s, st_path_in(log->dir, "strong").text, ledger.text, &b->fault);
     (void)st_directory_make(st_path_in(ledger.text, "run").text, 0777);

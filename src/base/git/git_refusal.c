@@ -63,8 +63,13 @@ void st_git_refusal_end(const char *state_dir, const char *remote, enum st_git_r
         (void)st_file_remove(note_path(state_dir, remote).text);
 }
 
-const char *st_git_refusal_advice(enum st_git_answer answer)
+const char *st_git_refusal_advice(enum st_git_answer answer, const char *remote)
 {
+    if (answer == ST_GIT_NO_LOGIN && strstr(remote, "://") != NULL)
+        return "Strata keeps no login that is part of a URL: run `git remote add NAME URL` with a "
+               "valid one, and then `strata sync NAME`; or use a credential helper, GIT_ASKPASS or "
+               "an SSH key";
+
     switch (answer) {
     case ST_GIT_NO_LOGIN:
         return "Git needs a valid login that works without a prompt: a credential helper, "

@@ -28,6 +28,6 @@ void st_git_refusal_note(const char *state_dir, const char *remote, enum st_git_
 void st_git_refusal_end(const char *state_dir, const char *remote, enum st_git_request request);
 
 /* The way out of a refusal, as a static hint. */
-const char *st_git_refusal_advice(enum st_git_answer answer);
+const char *st_git_refusal_advice(enum st_git_answer answer, const char *remote);
 
 #endif

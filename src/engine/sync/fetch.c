@@ -55,6 +55,6 @@ enum st_code st_sync_fetch(struct st_sync *y)
     if (code == ST_OK || y->outdated)
         return code;
     if (st_git_is_refusal(y->git.answer))
-        return st_hint(&y->fault, "%s", st_git_refusal_advice(y->git.answer));
+        return st_hint(&y->fault, "%s", st_git_refusal_advice(y->git.answer, y->remote));
     return st_git_repair_after(y->git.dir, code, y->git.answer) ? fetch_again(y) : code;
 }

@@ -172,7 +172,8 @@ enum st_code st_sync_list(struct st_sync *y)
     st_sync_say(y, "asking the remote");
     enum st_code code = refs_read(y, call, add_ref, prefix);
     if (code == ST_UNAVAILABLE && st_git_is_refusal(y->git.answer))
-        st_hint(&y->fault, "nothing was exchanged; %s", st_git_refusal_advice(y->git.answer));
+        st_hint(&y->fault, "nothing was exchanged; %s",
+                st_git_refusal_advice(y->git.answer, y->remote));
     else if (code == ST_UNAVAILABLE)
         st_hint(&y->fault, "nothing was exchanged; check whether `git ls-remote %.200s` works here",
                 y->remote);

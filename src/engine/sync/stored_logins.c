@@ -1,67 +1,110 @@
-/* stored_logins.c - removes the access tokens that releases up to 0.7.0 have stored with a remote's URL. */
+/*
+ * stored_logins.c - the access tokens that releases up to 0.7.0 have stored with a remote's URL.
+ *
+ * Git has the URL of a named remote, so that login goes. But a line of `remotes` that begins with a URL may
+ * have the only copy. It stays, and only Git gets to see it.
+ */
 #include "engine/sync/sync_internal.h"
 
 #include "base/git/git_url.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 struct login_sweep {
     const struct st_env *env;
     struct st_pathname dir;
+    enum st_sync_logins which;
 };
 
-/* Returns the text without logins, or NULL. */
-static char *read_without_logins(const char *path, bool *had_one)
+static bool begins_with_url(const char *line)
 {
-    char *text = st_file_read(path, SIZE_MAX, NULL);
-    *had_one = false;
-    if (text == NULL)
-        return NULL;
+    size_t scheme_size = strcspn(line, ":\t");
+    return st_text_starts(st_str_of(line + scheme_size), "://");
+}
 
+/* Returns whether it has removed a login. */
+static bool remove_logins(char *text, enum st_sync_logins which)
+{
     size_t size = strlen(text);
-    st_git_remove_logins(text);
-    *had_one = strlen(text) < size;
-    return text;
+    char *end = text;
+    for (char *rest = text; rest != NULL;) {
+        char *line = strsep(&rest, "\n");
+        if (which == ST_SYNC_ALL_LOGINS || !begins_with_url(line))
+            st_git_remove_logins(line);
+
+        size_t line_size = strlen(line);
+        memmove(end, line, line_size);
+        end += line_size;
+        *end++ = rest != NULL ? '\n' : '\0';
+    }
+    return strlen(text) < size;
 }
 
 static int sweep_file(void *arg, const char *name)
 {
     const struct login_sweep *sweep = arg;
-    bool may_have_url = strcmp(name, "remotes") == 0 || st_text_starts(st_str_of(name), "sent-") ||
-                        st_text_starts(st_str_of(name), "failed-");
-    if (!may_have_url)
+    bool has_consents = strcmp(name, "remotes") == 0;
+    bool is_note =
+        st_text_starts(st_str_of(name), "sent-") || st_text_starts(st_str_of(name), "failed-");
+    if (!has_consents && !is_note)
         return 0;
 
     struct st_pathname path = st_path_in(sweep->dir.text, "%s", name);
     struct st_fault ignored; /* the next sync tries again */
-    bool had_login;
-    char *text = read_without_logins(path.text, &had_login);
-    if (had_login)
+    char *text = st_file_read(path.text, SIZE_MAX, NULL);
+    if (text != NULL && remove_logins(text, has_consents ? sweep->which : ST_SYNC_ALL_LOGINS))
         (void)st_file_put(sweep->env, path.text, st_str_of(text), true, &ignored);
     free(text);
     return 0;
 }
 
-void st_sync_remove_logins(const struct st_env *env, const char *state_dir)
+void st_sync_remove_logins(const struct st_env *env, const char *state_dir,
+                           enum st_sync_logins which)
 {
-    struct login_sweep sweep = {env, st_path_in(state_dir, "sync")};
+    struct login_sweep sweep = {env, st_path_in(state_dir, "sync"), which};
     (void)env->list(env->ctx, sweep.dir.text, sweep_file, &sweep);
+}
+
+static char *read_with_logins(const char *state_dir)
+{
+    return st_file_read(st_path_in(state_dir, "sync/remotes").text, SIZE_MAX, NULL);
 }
 
 /* A replica whose records travel with the ledger may never sync again. So each reader sweeps too. */
 char *st_sync_read_consents(const struct st_env *env, const char *state_dir)
 {
-    bool had_login;
-    char *text = read_without_logins(st_path_in(state_dir, "sync/remotes").text, &had_login);
-    if (!had_login)
+    char *text = read_with_logins(state_dir);
+    if (text == NULL)
+        return NULL;
+
+    bool needs_sweep = remove_logins(text, ST_SYNC_SPARE_LOGINS);
+    st_git_remove_logins(text);
+    if (!needs_sweep)
         return text;
 
     int lock = env->open(env->ctx, st_path_in(state_dir, "sync.lock").text,
                          ST_OPEN_WRITE | ST_OPEN_CREATE);
     if (lock >= 0 && env->lock_try(env->ctx, lock) >= 0)
-        st_sync_remove_logins(env, state_dir);
+        st_sync_remove_logins(env, state_dir, ST_SYNC_SPARE_LOGINS);
     st_fd_close(&lock);
     return text;
+}
+
+/* 0.7.0 added a line for each new token, so the last one counts. */
+void st_sync_stored_login(const struct st_sync *y, char out[ST_REMOTE_SIZE])
+{
+    char *text = read_with_logins(y->log->dir);
+    (void)snprintf(out, ST_REMOTE_SIZE, "%s", y->remote);
+    for (char *rest = text; rest != NULL;) {
+        char *line = strsep(&rest, "\n");
+        const char *stored = strsep(&line, "\t");
+        char bare[ST_REMOTE_SIZE];
+        st_git_url_without_login(stored, bare, sizeof bare);
+        if (strcmp(bare, y->remote) == 0 && strcmp(bare, stored) != 0)
+            (void)snprintf(out, ST_REMOTE_SIZE, "%s", stored);
+    }
+    free(text);
 }

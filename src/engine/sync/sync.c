@@ -3,6 +3,7 @@
 
 #include "base/git/git_url.h"
 #include "base/os/file_replace.h"
+#include "base/util/text_scan.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -107,7 +108,7 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
         code = st_fail_system(&y->fault, -errno, "cannot create %s", dir);
     }
     if (code == ST_OK && !here)
-        st_sync_remove_logins(log->env, log->dir);
+        st_sync_remove_logins(log->env, log->dir, ST_SYNC_SPARE_LOGINS);
     st_point(log, "sync.locked");
     if (code != ST_OK) {
         *fault = y->fault;
@@ -183,6 +184,8 @@ static enum st_code remote_address(struct st_sync *y, const char *remote, char u
     if (code == ST_OK) {
         snprintf(y->address, sizeof y->address, "%.*s", ST_REMOTE_SIZE - 1, address);
         st_git_url_without_login(address, y->remote, sizeof y->remote);
+        if (strcmp(address, y->remote) == 0)
+            st_sync_stored_login(y, y->address);
         memcpy(url, y->remote, ST_REMOTE_SIZE);
         snprintf(y->space, sizeof y->space, ST_REMOTE_PREFIX "url-%016" PRIx64 "/",
                  st_checksum(url, strlen(url)));
@@ -212,6 +215,13 @@ enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_R
     return ST_OK;
 }
 
+bool st_sync_forgets_login(const struct st_sync *y)
+{
+    char later[ST_REMOTE_SIZE];
+    st_sync_stored_login(y, later);
+    return strcmp(y->address, later) != 0;
+}
+
 /* --- agreement -------------------------------------------------------------------------------- */
 
 #define CONSENT_SIZE (2 * ST_REMOTE_SIZE + 16)
@@ -223,15 +233,24 @@ static const char *consent_line(const char *remote, const char *url, enum st_syn
     return out;
 }
 
+static bool has_consent_line(const char *text, const char *line)
+{
+    for (struct st_str rest = st_str_of(text); rest.n > 0;)
+        if (st_str_equal(st_take_until(&rest, '\n'), st_str_of(line)))
+            return true;
+    return false;
+}
+
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out)
 {
-    char path[ST_PATH_SIZE], line[CONSENT_SIZE];
-    enum st_code code = st_sync_path(y, "remotes", path);
+    char line[CONSENT_SIZE];
+    char *text = st_sync_read_consents(y->log->env, y->log->dir);
     *out = ST_SYNC_NOTHING;
-    for (enum st_sync_consent to = ST_SYNC_RECORDS; code == ST_OK && to <= ST_SYNC_LEDGER; to++)
-        if (st_file_has_line(path, consent_line(y->remote, url, to, line)))
+    for (enum st_sync_consent to = ST_SYNC_RECORDS; to <= ST_SYNC_LEDGER; to++)
+        if (has_consent_line(text, consent_line(y->remote, url, to, line)))
             *out = to;
-    return code;
+    free(text);
+    return ST_OK;
 }
 
 void st_sync_agreed_address(struct st_sync *y, char out[ST_REMOTE_SIZE])
@@ -268,8 +287,7 @@ enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, 
     st_git_remove_logins(urls);
     consent_line(remote, urls, ST_SYNC_LEDGER, line);
     char *text = st_sync_read_consents(st_env_posix(), state_dir);
-    for (char *rest = text; rest != NULL && !*out;)
-        *out = strcmp(strsep(&rest, "\n"), line) == 0;
+    *out = has_consent_line(text, line);
     free(text);
     return ST_OK;
 }
@@ -299,14 +317,35 @@ enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_cons
     return code;
 }
 
+/* Whether a named remote or a later line allows at least as much at this line's URL. They have the newer
+ * login. `line` lies within `text`. */
+static bool is_covered(const char *text, struct st_str line)
+{
+    struct st_str url = st_take_until(&line, '\t');
+    if (st_text_find(url, "://") == NULL)
+        return false;
+
+    for (struct st_str rest = st_str_of(text); rest.n > 0;) {
+        struct st_str other = st_take_until(&rest, '\n');
+        struct st_str remote = st_take_until(&other, '\t');
+        bool is_preferred = remote.p > url.p || !st_str_equal(remote, url);
+        bool allows_as_much = other.n >= line.n;
+        if (is_preferred && allows_as_much && st_str_equal(st_take_until(&other, '\t'), url))
+            return true;
+    }
+    return false;
+}
+
 enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault)
 {
-    char *text = st_sync_read_consents(log->env, log->dir), *rest = text, *line;
-    while ((line = strsep(&rest, "\n")) != NULL) {
-        size_t n = strcspn(line, "\t");
-        if (line[n] != '\t')
+    char *text = st_sync_read_consents(log->env, log->dir);
+    for (struct st_str rest = st_str_of(text); rest.n > 0;) {
+        const struct st_str line = st_take_until(&rest, '\n');
+        struct st_str after = line;
+        struct st_str remote = st_take_until(&after, '\t');
+        if (remote.n == line.n || is_covered(text, line))
             continue;
-        st_buf_add(out, line, n);
+        st_buf_add_str(out, remote);
         st_buf_add_char(out, '\n');
     }
     free(text);

@@ -148,7 +148,7 @@ void st_sync_clear_locks(struct st_sync *y, const char *url);
 /*
  * What a person has agreed to. <state>/sync/remotes has lines of <remote> <tab> <address>, followed
  * by <tab> `ledger` if the ledger may go there too. If a remote's address changes, a person must
- * agree again. No address has a login, so a new access token needs no new consent.
+ * agree again. A login does not count, so a new access token needs no new consent.
  */
 enum st_sync_consent { ST_SYNC_NOTHING, ST_SYNC_RECORDS, ST_SYNC_LEDGER };
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out);
@@ -158,10 +158,14 @@ enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_cons
 /* Whether a push to the remote would reach only an address that may have the ledger. Needs no lock. */
 enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, const char *remote,
                                      bool *out);
-/* The remotes of the file, newline after each, appended to *out. */
+/* The remotes of the file, newline after each, appended to *out. A URL that another line covers is left out. */
 enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault);
 /* Up to 0.7.0, the files in <state>/sync had whole URLs. The caller has the lock, or a private copy. */
-void st_sync_remove_logins(const struct st_env *env, const char *state_dir);
+enum st_sync_logins { ST_SYNC_SPARE_LOGINS, ST_SYNC_ALL_LOGINS };
+void st_sync_remove_logins(const struct st_env *env, const char *state_dir,
+                           enum st_sync_logins which);
+/* Whether the remote is a URL whose login a later sync will lack. */
+bool st_sync_forgets_login(const struct st_sync *y);
 
 enum st_code st_sync_look(struct st_sync *y);
 

@@ -27,15 +27,18 @@ static const struct cli_option opt_git_merge = {
     "--git-merge", 0, "PATTERN", "have Git merge files like '*.jsonl' with strata; may be repeated",
     CLI_OPTION_REPEATS};
 
-static void note_joined(struct cli *c, strata *s, const char *remote, uint64_t record_count)
+static void note_joined(struct cli *c, strata *s, const char *given, uint64_t record_count)
 {
+    char *remote = cli_format(c, "%s", given);
+    st_git_remove_logins(remote);
+    const char *to_sync = strcmp(remote, given) == 0 ? remote : "NAME";
     for (const char *notice = strata_next_notice(s); notice != NULL; notice = strata_next_notice(s))
         cli_note(c, "%s", notice);
 
     struct st_ledger_home home = st_ledger_home_get(s);
     if (st_remote_ledger_name(s) == NULL)
         cli_note(c, "received %s of %s; `strata sync %s` sends what is written here",
-                 say_count(record_count, "record", "records").text, remote, remote);
+                 say_count(record_count, "record", "records").text, remote, to_sync);
     else if (home.address[0] != '\0' && !home.is_remote)
         cli_note(
             c,
@@ -79,7 +82,7 @@ static int finish_join(struct cli *c, strata_init_result *made, struct sync_prog
         error = *strata_last_error(s);
     }
     if (code == STRATA_OK)
-        note_joined(c, s, shown, result.taken);
+        note_joined(c, s, options.remote, result.taken);
     strata_close(s);
     if (code != STRATA_OK) {
         const char *first = error.hint[0] != '\0' ? cli_format(c, "%s; ", error.hint) : "";

@@ -326,6 +326,46 @@ has_no_token() { # has_no_token TEXT
     has_no_token "$output$stderr"
 }
 
+@test "a URL's login is not kept, sync says so at once, and its advice works" {
+    begin_clones
+    serve_hub
+    echo demo-token >"$TOP/password"
+    try 0 sync "http://job:demo-token@$HUB" --yes
+    has "$stderr" "git remote add"
+    try 6 sync
+    has "$stderr" "git remote add"
+    try 0 pending
+    has "$output" "git remote add"
+    has_no_token "$output"
+
+    git remote add named "http://job:demo-token@$HUB"
+    try 0 sync named --yes
+    hasnt "$stderr" "git remote add"
+    try 0 sync
+    nothing_is_pending
+}
+
+@test "a login that only 0.7.0's consent has stays in use, and is neither printed nor backed up" {
+    local url
+    begin_clones
+    serve_hub
+    echo demo-token-2 >"$TOP/password"
+    mkdir -p .git/strata/sync
+    for url in "http://job:demo-token-"{1,2}"@$HUB"; do
+        printf '%s\t%s\n' "$url" "$url" >>.git/strata/sync/remotes
+    done
+    STRATA_TRACE=1 try 0 sync --json
+    json '.data.remotes | length == 1'
+    hasnt "$output$stderr" demo-token
+    try 0 sync "$url"
+    hasnt "$stderr" "not kept"
+    try 0 sync "http://$HUB" --ledger --yes
+    try 0 sync
+    same "$(grep -rla demo-token .git/strata)" .git/strata/sync/remotes
+    try 0 backup "$TOP/backup.tar.gz"
+    hasnt "$(tar -xOf "$TOP/backup.tar.gz" | tr -d '\0')" demo-token
+}
+
 @test "a token that 0.7.0 has stored goes, and its consent stays" {
     with_ledger
     serve_hub
