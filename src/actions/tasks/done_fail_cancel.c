@@ -87,11 +87,11 @@ static void note_not_accepted(struct action_call *call)
     if (refusal.since_ms != 0)
         action_note(call,
                     "%s; the outcome is saved, but counts only when that is over, and unless "
-                    "another agent has taken the task; see `strata pending`",
+                    "the task is taken or cancelled; see `strata pending`",
                     refusal.message);
     else if (strata_ledger_is_shared(call->s))
         action_note(call, "the shared ledger is unreachable: the outcome is saved, and will be "
-                          "accepted later unless another agent has taken the task");
+                          "accepted later unless the task is taken or cancelled");
     else
         action_note(call, "this replica is not the coordinator: the outcome is saved, and the "
                           "coordinator will accept it if the claim is still valid");

@@ -309,6 +309,18 @@ static int submit_to_remote(strata *s, const struct st_claim_end *end)
     return code == STRATA_CONFLICT ? explain_lost_claim(s, end) : code;
 }
 
+/* The push may have brought a cancellation. If that stands, the ledger's "yes" is of no use. */
+static int refuse_if_cancelled(strata *s, const char *entity)
+{
+    struct st_task_now now;
+    int code = st_task_mirror_all(s);
+    if (code == STRATA_OK)
+        code = st_task_as_logged(s, entity, &now);
+    if (code == STRATA_OK && st_task_is(&now.t, ST_TASK_CANCELLED))
+        return st_task_over(s, &now.t);
+    return code;
+}
+
 static int decide(strata *s, const char *entity, const char *text, bool last)
 {
     char agent[ST_AGENT_SIZE_MAX + 1] = "";
@@ -322,6 +334,8 @@ static int decide(strata *s, const char *entity, const char *text, bool last)
     if (code == STRATA_CONFLICT && is_kept(s, &end))
         code = STRATA_OK;
     st_acting_end(&reporter);
+    if (code == STRATA_OK && st_lib_is_slow(s))
+        code = refuse_if_cancelled(s, entity);
     return code;
 }
 

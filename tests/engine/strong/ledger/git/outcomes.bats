@@ -114,3 +114,13 @@ END
     json '[.. | objects | select(.text? // "" | contains("refused")) | .from] == ["strata", "strata"]'
     hasnt "$(strata agent list --json)" '"strata"'
 }
+
+@test "a cancellation that arrives with the push of a saved done is a refusal too" {
+    person 0 rules --review
+    offline strata "done" 1 --result "three hours of work"
+    on_next_pushes 'cd "$TOP/b" && "$STRATA" cancel 1 && "$STRATA" sync; cd "$TOP/a"; push'
+
+    try 5 next --agent cid
+    same "$(state_of 1)" cancelled
+    has "$(strata inbox)" "1 is cancelled already"
+}
