@@ -107,6 +107,20 @@ enum st_code st_ledger_file_read(const char *dir, struct st_ledger_file *out,
     return st_fail(fault, ST_DAMAGED, ST_LEDGER_FILE " does not name exactly one workspace");
 }
 
+/* A handle may have no worktree. Then the repository leads to the main one, or to the last commit. */
+void st_ledger_file_home(strata *s, char out[STRATA_NAME_SIZE_MAX + 1])
+{
+    char repository[ST_PATH_SIZE];
+    struct st_ledger_file file = {0};
+    struct st_fault ignored;
+    bool is_found = s->dir != NULL && st_ledger_file_glance(s->dir, &file);
+    if (!is_found && st_lib_repository(s, s->dir, repository))
+        is_found = st_ledger_file_read(repository, &file, &ignored) == ST_OK;
+
+    bool is_ours = is_found && file.workspace == s->log.identity.workspace;
+    (void)snprintf(out, sizeof file.home, "%s", is_ours ? file.home : "");
+}
+
 /* --- writing ---------------------------------------------------------------------------------- */
 
 /* False: the handle has no worktree, or this is a second workspace beside the project's own. */

@@ -5,7 +5,8 @@
  *   workspace: 16 HEX DIGITS
  *   home: ADDRESS
  *
- * Other lines are skipped. It only keeps `init` from starting an empty ledger: no request goes to its address.
+ * Other lines are skipped. It keeps `init` from starting an empty ledger. Its home counts only for a ledger
+ * that names none.
  */
 #ifndef ST_LEDGER_FILE_H
 #define ST_LEDGER_FILE_H
@@ -22,6 +23,8 @@ enum st_code st_ledger_file_read(const char *dir, struct st_ledger_file *out,
                                  struct st_fault *fault);
 /* Only from the worktree, so it starts no process. False: there is no valid file. */
 bool st_ledger_file_glance(const char *dir, struct st_ledger_file *out);
+/* "": no file names a home for this workspace. */
+void st_ledger_file_home(strata *s, char out[STRATA_NAME_SIZE_MAX + 1]);
 /* If it names this workspace. */
 void st_ledger_file_remove(strata *s);
 

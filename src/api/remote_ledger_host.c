@@ -50,6 +50,11 @@ static enum st_code check_consent(void *handle, const char *remote, struct st_fa
                    remote);
 }
 
+static void find_project_home(void *handle, char out[ST_NAME_SIZE_MAX + 1])
+{
+    st_ledger_file_home(handle, out);
+}
+
 static void remember_name(void *handle, uint64_t replica, struct st_str name)
 {
     char text[ST_AGENT_SIZE_MAX + 1];
@@ -130,6 +135,7 @@ static struct st_git_patience patience_of(void *handle)
 const struct st_git_host st_lib_git_host = {
     .repository = find_repository,
     .check_consent = check_consent,
+    .project_home = find_project_home,
     .met = remember_name,
     .sync = sync_records,
     .records_arrived = records_arrived,
@@ -297,12 +303,17 @@ struct st_ledger_home st_ledger_home_get(strata *s)
         return out;
 
     const char *address = st_git_place_home(head.successor);
-    if (address == NULL || address[0] == '\0')
+    if (address == NULL)
         return out;
 
     (void)snprintf(out.address, sizeof out.address, "%s", address);
+    if (address[0] == '\0' && !head.sealed)
+        st_ledger_file_home(s, out.address);
+    if (out.address[0] == '\0')
+        return out;
+
     out.is_sealed_for_it = head.sealed;
-    out.is_remote = st_git_ledger_is_at(s->ledger, address);
+    out.is_remote = st_git_ledger_is_at(s->ledger, out.address);
     return out;
 }
 

@@ -96,3 +96,25 @@ teardown() {
     STRATA=$old effect 116 mail
     ran 1
 }
+
+@test "the home in the project's file counts for a ledger of 0.7.0" {
+    find_old
+    begin_clones
+    STRATA=$old move_ledger 0
+    person 0 rules --land origin/main --check true --save
+    git add -A
+    git commit -qm "Save the rules"
+    git push -q
+    mirror copy
+    effect 0 early
+    clone c copy
+    effect 116 early
+    person 0 rules --check : --save
+    has "$(<.strata-ledger)" "home: $TOP/hub"
+    move_ledger 0
+    effect 0 early
+    effect 0 late
+    on a
+    effect 116 late
+    ran 2
+}

@@ -8,7 +8,7 @@
 #define ST_LEDGER_FILE ".strata-ledger"
 
 struct st_ledger_home {
-    char address[STRATA_NAME_SIZE_MAX + 1]; /* "": the ledger names none, or is on no remote */
+    char address[STRATA_NAME_SIZE_MAX + 1]; /* "": none is named, or the ledger is on no remote */
     bool is_sealed_for_it;
     bool is_remote; /* this replica's remote is known to be it */
 };

@@ -22,6 +22,15 @@ const char *st_git_place_home(const char *place)
     return space != NULL ? space + 1 : "";
 }
 
+bool st_git_home_find(struct st_git_engine *g, char out[ST_PATH_SIZE])
+{
+    const char *home = st_git_place_home(g->head.successor);
+    (void)snprintf(out, ST_PATH_SIZE, "%s", home != NULL ? home : "");
+    if (home != NULL && home[0] == '\0' && !g->head.sealed)
+        g->file->host->project_home(g->file->host_arg, out);
+    return home != NULL;
+}
+
 /* --- addresses that are known ----------------------------------------------------------------- */
 
 bool st_git_home_recall(const struct st_git_engine *g, const char *home, char out[ST_PATH_SIZE])
@@ -284,10 +293,10 @@ enum st_code st_git_home_refuse(struct st_git_engine *g, const struct st_git_can
 
 enum st_code st_git_home_check(struct st_git_engine *g)
 {
-    const char *home = st_git_place_home(g->head.successor);
+    char home[ST_PATH_SIZE];
     struct st_git_candidate c = {.remote = g->settings.remote};
     enum st_code code = st_git_candidate_locate(g, &c);
-    if (code != ST_OK || home == NULL || g->is_forcing)
+    if (code != ST_OK || g->is_forcing || !st_git_home_find(g, home))
         return code;
     if (home[0] == '\0') {
         st_git_home_remember(g, home, c.address);

@@ -3,7 +3,7 @@
  *
  * A generation on a remote begins at the place "git:WORKSPACE ADDRESS", and a seal names the next place. So
  * the home is in the ledger's head, and every copy of the ref has it too. The place of a ledger that 0.7.0
- * began has no address.
+ * began has no address; then the home in the project's file counts, if it has one.
  *
  * Invariant: a replica pushes the ledger only to the home that its copy names. These functions need a turn.
  */
@@ -14,6 +14,9 @@
 #include "engine/strong/ledger/git_engine.h"
 
 #define ST_GIT_PLACE_PREFIX "git:"
+
+/* Of the copy, or else of the project. "": neither names one. False: the ledger is on no remote. */
+bool st_git_home_find(struct st_git_engine *g, char out[ST_PATH_SIZE]);
 
 /* A repository that may be the home. */
 struct st_git_candidate {

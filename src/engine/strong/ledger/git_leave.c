@@ -146,19 +146,17 @@ static bool names_home(const struct st_git_engine *g)
 static void find_home(struct st_git_engine *g, const struct st_git_departure *d,
                       char out[ST_PATH_SIZE])
 {
-    const char *named = st_git_place_home(g->head.successor);
     const char *usual = g->settings.remote, *former = d->move->former_address;
     bool is_other_remote = strcmp(usual, d->to.candidate.remote) != 0;
-    if (names_home(g)) {
-        (void)snprintf(out, ST_PATH_SIZE, "%s", named);
+    bool is_on_remote = st_git_home_find(g, out);
+    if (out[0] != '\0')
         return;
-    }
 
     if (is_other_remote && st_git_remote_address(&g->git, usual, ST_GIT_FOR_PUSH, out) == ST_OK)
         return;
-    if (named != NULL && former[0] != '\0')
+    if (is_on_remote && former[0] != '\0')
         (void)snprintf(out, ST_PATH_SIZE, "%s", former);
-    else if (named == NULL || !st_git_home_recall(g, "", out))
+    else if (!is_on_remote || !st_git_home_recall(g, "", out))
         memcpy(out, d->to.candidate.address, ST_PATH_SIZE);
 }
 
@@ -167,7 +165,9 @@ static bool has_used(struct st_git_engine *g, const struct st_git_departure *d, 
 {
     char address[ST_PATH_SIZE];
     const char *former = d->move->former_address;
-    return !names_home(g) || st_git_home_recall(g, home, address) ||
+    (void)st_git_home_find(g, address);
+    bool is_named = address[0] != '\0';
+    return !is_named || st_git_home_recall(g, home, address) ||
            st_git_address_equal(former, home) || st_git_address_alike(former, home);
 }
 

@@ -37,6 +37,8 @@ struct st_git_patience {
 struct st_git_host {
     bool (*repository)(void *arg, char git_dir[ST_PATH_SIZE]);
     enum st_code (*check_consent)(void *arg, const char *remote, struct st_fault *fault);
+    /* The home in the project's committed file; "": it names none for this workspace. */
+    void (*project_home)(void *arg, char out[ST_NAME_SIZE_MAX + 1]);
     void (*met)(void *arg, uint64_t replica, struct st_str name);
     /* A normal sync of the records. Without `sends`, it only receives. */
     enum st_code (*sync)(void *arg, const char *remote, bool sends, uint64_t wait_ms,
