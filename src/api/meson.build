@@ -25,6 +25,7 @@ library_sources += files(
   'pending.c',
   'quarantine.c',
   'remote_ledger_background.c',
+  'remote_ledger_consent.c',
   'remote_ledger_host.c',
   'stats.c',
   'status.c',

@@ -29,25 +29,10 @@ static bool find_repository(void *handle, char git_dir[ST_PATH_SIZE])
     return st_lib_repository(s, s->dir, git_dir);
 }
 
-static enum st_code check_consent(void *handle, const char *remote, struct st_fault *fault)
+static enum st_code check_consent(void *handle, const char *remote, const char *home,
+                                  struct st_fault *fault)
 {
-    strata *s = handle;
-    char git_dir[ST_PATH_SIZE] = "";
-    struct st_git git;
-    bool has_consent = false;
-    (void)find_repository(s, git_dir);
-    enum st_code code = st_git_init(&git, s->log.alloc, git_dir, fault);
-    if (code == ST_OK)
-        code = st_sync_may_push_ledger(&git, s->log.dir, remote, &has_consent);
-    if (code != ST_OK || has_consent)
-        return code;
-
-    st_fail(fault, ST_UNAVAILABLE,
-            "the ledger is on %s, and pushing it to that URL has not been approved on this replica",
-            remote);
-    return st_hint(fault,
-                   "nothing was sent; an operator can approve it with `strata sync %s --ledger`",
-                   remote);
+    return st_ledger_consent_check(handle, remote, home, fault);
 }
 
 static void find_project_home(void *handle, char out[ST_NAME_SIZE_MAX + 1])
@@ -185,12 +170,10 @@ static bool takes_over_ledger(strata *s, const char *remote)
     struct st_git git;
     if (old == NULL || strcmp(old, remote) == 0 || !find_repository(s, git_dir) ||
         st_git_init(&git, s->log.alloc, git_dir, &fault) != ST_OK ||
-        check_consent(s, remote, &fault) != ST_OK)
+        check_consent(s, remote, NULL, &fault) != ST_OK)
         return false;
 
-    bool is_gone =
-        !st_git_do(&git, "remote", "get-url", "--", old) && git.status == 2; /* git-remote(1) */
-    if (is_gone)
+    if (st_lib_remote_is_gone(s, old))
         return true;
 
     struct st_ledger_home home = st_ledger_home_get(s);
@@ -200,25 +183,29 @@ static bool takes_over_ledger(strata *s, const char *remote)
 }
 
 /* If the new URL is another repository, the ledger moves there, so that the old one stops deciding. */
-static int follow_new_url(strata *s, const char *remote, const char *former_address)
+static int follow_new_url(strata *s, const char *remote, const struct st_ledger_sync *ledger,
+                          strata_sync_result *out)
 {
     struct st_ledger_home before = st_ledger_home_get(s);
-    struct st_git_ledger_move move = {.kind = ST_GIT_MOVE_APPROVED,
+    struct st_git_ledger_move move = {.kind = ledger->is_for_agent ? ST_GIT_MOVE_FOLLOWS
+                                                                   : ST_GIT_MOVE_APPROVED,
                                       .remote = remote,
                                       .person = s->agent[0] != '\0' ? s->agent : "sync",
-                                      .former_address = former_address};
+                                      .former_address = ledger->former_address};
     int code = st_lib_ledger_code(s, st_git_ledger_move_to(s->ledger, &move));
     if (code != STRATA_OK || !move.has_sealed)
         return code;
 
-    st_lib_notice(s, "the ledger has moved to %s, and is sealed at %s", remote,
+    (void)st_ledger_position(s->ledger, &out->ledger_sent);
+    st_lib_notice(s, "the ledger of all clones has moved to %s, and is sealed at %s",
+                  st_ledger_home_get(s).address,
                   before.address[0] != '\0' ? before.address : "its old URL");
     st_ledger_file_save(s);
     return STRATA_OK;
 }
 
 int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
-                                const struct st_ledger_sync *ledger, uint64_t *count)
+                                const struct st_ledger_sync *ledger, strata_sync_result *out)
 {
     const char *remote = options->remote, *tip = ledger->tip;
     bool is_attached = st_remote_ledger_name(s) != NULL;
@@ -239,8 +226,8 @@ int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
         return code;
 
     if (is_attached && ledger->is_newly_approved)
-        code = follow_new_url(s, remote, ledger->former_address);
-    return code == STRATA_OK ? receive_entries(s, options, count) : code;
+        code = follow_new_url(s, remote, ledger, out);
+    return code == STRATA_OK ? receive_entries(s, options, &out->ledger_taken) : code;
 }
 
 /* --- moving and joining ----------------------------------------------------------------------- */
@@ -333,7 +320,7 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
     struct st_fault fault;
     sync.ledger = true;
     code = st_lib_sync(s, &sync, &result, &ledger);
-    if (code == STRATA_OK && check_consent(s, sync.remote, &fault) != ST_OK)
+    if (code == STRATA_OK && check_consent(s, sync.remote, NULL, &fault) != ST_OK)
         code = st_lib_fault(s, &fault);
     if (code == STRATA_OK)
         code = st_lib_ledger_found(s);

@@ -10,6 +10,7 @@
 
 struct st_ledger_sync {
     bool precedes_move; /* the caller deals with a ledger that is on a remote already */
+    bool is_for_agent;
 
     /* From the sync. */
     bool is_newly_approved;
@@ -23,8 +24,13 @@ struct st_ledger_sync {
 int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_result *out,
                 struct st_ledger_sync *ledger);
 
-/* remote_ledger_host.c: attaches this replica, and receives the new entries. Adds them to *count. */
+/* remote_ledger_host.c: attaches this replica, and receives the new entries. Adds to the counts. */
 int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
-                                const struct st_ledger_sync *ledger, uint64_t *count);
+                                const struct st_ledger_sync *ledger, strata_sync_result *out);
+
+/* remote_ledger_consent.c: see check_consent in struct st_git_host. */
+enum st_code st_ledger_consent_check(strata *s, const char *remote, const char *home,
+                                     struct st_fault *fault);
+bool st_lib_remote_is_gone(strata *s, const char *remote);
 
 #endif

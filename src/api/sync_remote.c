@@ -1,6 +1,8 @@
 /* sync_remote.c - exchange through Git. A round that loses a race is repeated. */
 #include "api/coordination/ledger_access.h"
 
+#include "api/internal/ledger_home.h"
+#include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
 #include "api/storage/redact.h"
 #include "api/storage/retired_replicas.h"
@@ -179,7 +181,20 @@ static void ledger_hold_to(struct round *r, bool put_back)
 
 /* --- agreement -------------------------------------------------------------------------------- */
 
-static int no_consent(struct round *r, const strata_sync_offer *offer)
+/* A move takes the whole ledger along, and the records of all replicas. */
+static void count_for_move(struct round *r, strata_sync_offer *offer)
+{
+    ST_AUTO(st_vector_release) struct st_vector records = {.alloc = r->s->log.alloc};
+    offer->entries = ledger_head(r->s).position;
+    if (st_log_context(&r->s->log, &records) != ST_OK)
+        return;
+
+    offer->records = 0;
+    for (size_t i = 0; i < records.count; i++)
+        offer->records += records.entries[i].counter;
+}
+
+static int no_consent(struct round *r, const strata_sync_offer *offer, const char *move_warning)
 {
     char ledger[80] = "";
     if (offer->entries > 0)
@@ -190,6 +205,12 @@ static int no_consent(struct round *r, const strata_sync_offer *offer)
                 "readable at %.200s",
                 r->y.remote, (unsigned long long)offer->records,
                 offer->records == 1 ? "record" : "records", ledger, r->url);
+    if (move_warning[0] != '\0') {
+        char hint[ST_FAULT_TEXT_SIZE];
+        (void)snprintf(hint, sizeof hint, "nothing was sent; an operator's consent %.460s",
+                       move_warning);
+        return st_lib_hint(r->s, hint);
+    }
     return st_lib_hint(r->s, "nothing was sent; an operator can agree by running `strata sync` "
                              "with this remote at a terminal, or with --yes");
 }
@@ -205,11 +226,18 @@ static int agree(struct round *r)
     if (ledger_offer(r, wanted == ST_SYNC_LEDGER) != ST_OK ||
         st_holding_lacks(&r->y, &(struct st_holding){0}, &offer.records, &offer.entries) != ST_OK)
         return sync_fault(r);
+
+    struct st_move_warning warning = {0};
+    if (wanted == ST_SYNC_LEDGER)
+        warning = st_move_warning_get(r->s, r->y.remote);
+    bool is_asked_to_move = r->for_ledger->precedes_move && st_remote_ledger_name(r->s) != NULL;
+    if (warning.text[0] != '\0' || is_asked_to_move)
+        count_for_move(r, &offer);
     if (!r->o->agreed && (r->o->ask == NULL || r->o->ask(r->o->arg, &offer) != 1))
-        return no_consent(r, &offer);
+        return no_consent(r, &offer, warning.text);
     r->consent = wanted;
     r->for_ledger->is_newly_approved = wanted == ST_SYNC_LEDGER;
-    st_sync_agreed_address(&r->y, r->for_ledger->former_address);
+    st_sync_agreed_address(&r->s->log, r->y.remote, r->for_ledger->former_address);
     return st_sync_agree(&r->y, r->url, wanted) == ST_OK ? STRATA_OK : sync_fault(r);
 }
 
@@ -497,8 +525,7 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     st_sync_unlock(&r.y);
     memcpy(ledger->tip, r.y.ledger_tip, sizeof ledger->tip);
     bool follows_ledger = r.has_collected && r.y.named && !s->is_nested;
-    if (follows_ledger &&
-        st_lib_ledger_follow_remote(s, options, ledger, &out->ledger_taken) != STRATA_OK)
+    if (follows_ledger && st_lib_ledger_follow_remote(s, options, ledger, out) != STRATA_OK)
         ledger->error = s->error;
 
     int after = st_lib_pending(s, &out->pending_after);
@@ -512,10 +539,11 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
 }
 
 /* A failure of the ledger is only a notice, because the records have been exchanged. */
-int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out)
+static int sync_with_notice(strata *s, const strata_sync_options *options, strata_sync_result *out,
+                            bool is_for_agent)
 {
     ST_ENTER(s);
-    struct st_ledger_sync ledger = {0};
+    struct st_ledger_sync ledger = {.is_for_agent = is_for_agent};
     int code = st_lib_sync(s, options, out, &ledger);
     bool has_failed = ledger.error.code != STRATA_OK;
     if (has_failed)
@@ -525,6 +553,16 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     if (code == STRATA_OK && !has_failed && !options->take_only && !options->dry_run)
         (void)st_file_remove(st_path_in(s->log.dir, ST_JOINING_FILE).text);
     return code;
+}
+
+int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out)
+{
+    return sync_with_notice(s, options, out, false);
+}
+
+int st_sync_for_agent(strata *s, const strata_sync_options *options, strata_sync_result *out)
+{
+    return sync_with_notice(s, options, out, true);
 }
 
 /* --- what was fetched before ------------------------------------------------------------------ */

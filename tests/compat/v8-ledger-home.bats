@@ -90,7 +90,7 @@ teardown() {
     STRATA=$old clone b
     on a
     new_host new
-    try 0 sync origin --ledger --yes
+    person 0 sync origin --ledger --yes
     effect 0 mail
     on b
     STRATA=$old effect 116 mail

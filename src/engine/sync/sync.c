@@ -253,13 +253,13 @@ enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_con
     return ST_OK;
 }
 
-void st_sync_agreed_address(struct st_sync *y, char out[ST_REMOTE_SIZE])
+void st_sync_agreed_address(const struct st_log *log, const char *remote, char out[ST_REMOTE_SIZE])
 {
-    char *text = st_sync_read_consents(y->log->env, y->log->dir);
+    char *text = st_sync_read_consents(log->env, log->dir);
     out[0] = '\0';
     for (struct st_str rest = st_str_of(text); rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n');
-        if (!st_take_text(&line, y->remote) || !st_take_text(&line, "\t"))
+        if (!st_take_text(&line, remote) || !st_take_text(&line, "\t"))
             continue;
 
         struct st_str address = st_take_until(&line, '\t');

@@ -153,7 +153,7 @@ void st_sync_clear_locks(struct st_sync *y, const char *url);
 enum st_sync_consent { ST_SYNC_NOTHING, ST_SYNC_RECORDS, ST_SYNC_LEDGER };
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out);
 /* The address that the remote had when it got consent. "": it has none. */
-void st_sync_agreed_address(struct st_sync *y, char out[ST_REMOTE_SIZE]);
+void st_sync_agreed_address(const struct st_log *log, const char *remote, char out[ST_REMOTE_SIZE]);
 enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_consent to);
 /* Whether a push to the remote would reach only an address that may have the ledger. Needs no lock. */
 enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, const char *remote,

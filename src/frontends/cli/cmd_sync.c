@@ -47,7 +47,11 @@ struct syncing {
 static int ask(void *arg, const strata_sync_offer *offer)
 {
     struct syncing *y = arg;
-    y->agreed = sync_consent_ask(offer, cli_given(y->c, &opt_ledger));
+    bool with_ledger = cli_given(y->c, &opt_ledger);
+    struct st_move_warning warning = {0};
+    if (with_ledger)
+        warning = st_move_warning_get(y->c->s, offer->remote);
+    y->agreed = sync_consent_ask(offer, with_ledger, warning.text);
     y->progress = sync_progress_begin(y->c);
     return y->agreed;
 }
@@ -170,7 +174,8 @@ static int sync_one(struct syncing *y, const char *remote)
     };
     strata_sync_result result;
     y->progress = sync_progress_begin(y->c);
-    int code = strata_sync(y->c->s, &options, &result);
+    int code = cli_agent_variable() != NULL ? st_sync_for_agent(y->c->s, &options, &result)
+                                            : strata_sync(y->c->s, &options, &result);
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(y->c, code);
     if (code == STRATA_OK && cli_given(y->c, &opt_sync_unit))
@@ -360,7 +365,7 @@ const struct cli_command cli_sync_commands[] = {
      "your consent. Without a terminal, it needs --yes. The ledger holds claims and operations, "
      "including their output. It is sent only after --ledger, which also asks once. Other "
      "replicas can then read the ledger, and continue it after `strata coordinator move`. If the "
-     "ledger is on REMOTE, approving a new URL that is another repository moves it there.\n\n"
+     "ledger is on REMOTE, an operator who approves another repository's URL moves it there.\n\n"
      "--git-records makes records travel with commits. `git fetch` then receives them from "
      "REMOTE, and the clone's pre-push hook sends them before the commits. It also makes Git "
      "merge tracked files with Strata, and turns on merge.autoStash and rebase.autoStash unless "

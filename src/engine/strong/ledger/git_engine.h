@@ -151,6 +151,8 @@ enum st_code st_ledger_ref_send_signal(struct st_git_engine *g, const struct st_
 
 /* --- git_home.c -------------------------------------------------------------------------------- */
 
+/* Fails unless this replica may push the ledger to the remote's present URL. */
+enum st_code st_git_consent_check(struct st_git_engine *g);
 /* Fails unless the remote is the home that the copy names. Under a new address, it pushes a marker. */
 enum st_code st_git_home_check(struct st_git_engine *g);
 /* The error for st_git_is_moving(). */

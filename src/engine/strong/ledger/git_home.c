@@ -291,6 +291,15 @@ enum st_code st_git_home_refuse(struct st_git_engine *g, const struct st_git_can
                    c->remote);
 }
 
+enum st_code st_git_consent_check(struct st_git_engine *g)
+{
+    const struct st_git_host *host = g->file->host;
+    char home[ST_PATH_SIZE];
+    bool may_move = st_git_home_find(g, home) && !g->head.sealed;
+    return host->check_consent(g->file->host_arg, g->settings.remote, may_move ? home : NULL,
+                               g->fault);
+}
+
 enum st_code st_git_home_check(struct st_git_engine *g)
 {
     char home[ST_PATH_SIZE];
@@ -304,8 +313,7 @@ enum st_code st_git_home_check(struct st_git_engine *g)
     }
 
     bool may_push_marker = !is_known_as(g, home, c.address);
-    if (may_push_marker &&
-        g->file->host->check_consent(g->file->host_arg, c.remote, g->fault) != ST_OK)
+    if (may_push_marker && st_git_consent_check(g) != ST_OK)
         return g->fault->code;
 
     /* A visit changes the engine's remote, which the candidate must not follow. */

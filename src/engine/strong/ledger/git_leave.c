@@ -78,6 +78,16 @@ static enum st_code receive_visited(struct st_git_engine *g, bool has_synced)
     return code;
 }
 
+static enum st_code refuse_agent(struct st_git_engine *g, const struct st_git_departure *d)
+{
+    st_fail(g->fault, ST_DENIED, "moving the ledger to %s needs an operator, not an agent",
+            d->to.candidate.address);
+    return st_hint(g->fault,
+                   "the ledger stays where it is; to use it, restore the URL with `git remote "
+                   "set-url %.60s %.300s`, and run `strata sync %.60s --ledger`",
+                   d->move->remote, d->home, d->move->remote);
+}
+
 /* During a visit. ST_CONFLICT: the ledger has moved on, or another push came first. */
 static enum st_code seal_visited(struct st_git_engine *g, struct st_git_departure *d)
 {
@@ -99,6 +109,8 @@ static enum st_code seal_visited(struct st_git_engine *g, struct st_git_departur
         return code == ST_OK && d->move->reason == NULL ? st_git_stopped(g) : code;
     }
 
+    if (d->move->kind == ST_GIT_MOVE_FOLLOWS)
+        return refuse_agent(g, d);
     if (d->move->reason == NULL && !has_only_our_entries(g, &d->to)) {
         d->is_refused = true;
         return ST_OK;
@@ -229,9 +241,9 @@ enum st_code st_git_leave_turn(struct st_git_engine *g, void *departure)
     if (code != ST_OK)
         return code;
 
-    char home[ST_PATH_SIZE];
-    find_home(g, d, home);
-    if (d->move->kind == ST_GIT_MOVE_APPROVED && !has_used(g, d, home))
+    const char *home = d->home;
+    find_home(g, d, d->home);
+    if (st_git_move_is_implied(d->move) && !has_used(g, d, home))
         return ST_OK;
 
     enum st_git_relation relation;

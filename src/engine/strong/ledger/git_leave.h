@@ -16,7 +16,8 @@ enum st_code st_git_refuse_other_ledger(struct st_git_engine *g, const char *rem
 struct st_git_departure {
     struct st_git_ledger_move *move;
     struct st_git_destination to;
-    bool is_refused; /* the destination has entries that the ledger lacks */
+    char home[ST_PATH_SIZE]; /* that it leaves */
+    bool is_refused;         /* the destination has entries that the ledger lacks */
 
     /* The old home has records that this replica lacks. The caller syncs with `way`, and tries again. */
     bool needs_sync, has_synced;
@@ -24,5 +25,11 @@ struct st_git_departure {
 };
 /* A turn. Seals the ledger at its home, unless the destination is that home. */
 enum st_code st_git_leave_turn(struct st_git_engine *g, void *departure);
+
+/* Whether it only comes with the consent to a new URL. */
+static inline bool st_git_move_is_implied(const struct st_git_ledger_move *move)
+{
+    return move->kind == ST_GIT_MOVE_APPROVED || move->kind == ST_GIT_MOVE_FOLLOWS;
+}
 
 #endif

@@ -36,7 +36,9 @@ struct st_git_patience {
  * run within a turn. */
 struct st_git_host {
     bool (*repository)(void *arg, char git_dir[ST_PATH_SIZE]);
-    enum st_code (*check_consent)(void *arg, const char *remote, struct st_fault *fault);
+    /* `home` is the ledger's, for the hint; "": none is named; NULL: an approval would move nothing. */
+    enum st_code (*check_consent)(void *arg, const char *remote, const char *home,
+                                  struct st_fault *fault);
     /* The home in the project's committed file; "": it names none for this workspace. */
     void (*project_home)(void *arg, char out[ST_NAME_SIZE_MAX + 1]);
     void (*met)(void *arg, uint64_t replica, struct st_str name);
@@ -64,6 +66,7 @@ const char *st_git_place_home(const char *place);
 enum st_git_move_kind {
     ST_GIT_MOVE_ASKED,
     ST_GIT_MOVE_APPROVED, /* a new URL has got consent: moves only from a home that is certainly another */
+    ST_GIT_MOVE_FOLLOWS,  /* the same, from an agent: refuses instead of sealing */
     ST_GIT_MOVE_CONFIRMS, /* an operator says that the remote is the home: moves nothing */
 };
 struct st_git_ledger_move {

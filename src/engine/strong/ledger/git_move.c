@@ -232,7 +232,7 @@ enum st_code st_git_ledger_move_to(struct st_ledger *s, struct st_git_ledger_mov
         code = leave_home(g, &d);
     st_point(&f->log, "git.left");
 
-    bool stays = move->kind == ST_GIT_MOVE_APPROVED && !move->has_sealed;
+    bool stays = st_git_move_is_implied(move) && !move->has_sealed;
     if (code != ST_OK || stays)
         return code;
     if (strcmp(g->settings.remote, move->remote) != 0)

@@ -28,8 +28,7 @@ static enum st_code check_consent(struct st_git_engine *g)
     if (g->is_visiting)
         return ST_OK;
 
-    enum st_code code =
-        g->file->host->check_consent(g->file->host_arg, g->settings.remote, g->fault);
+    enum st_code code = st_git_consent_check(g);
     return code == ST_OK ? st_git_home_check(g) : code;
 }
 

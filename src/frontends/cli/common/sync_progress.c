@@ -30,9 +30,9 @@ void sync_progress_show(void *progress, const char *step)
     (void)fprintf(stderr, "strata: %s (%llu s)\n", step, (unsigned long long)(spent / 1000));
 }
 
-bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger)
+bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger, const char *move_warning)
 {
-    char url[512];
+    char url[512], warning[1024];
     if (!st_is_terminal(stdin) || !st_is_terminal(stderr))
         return false;
     (void)fprintf(stderr, "%s of this replica",
@@ -42,8 +42,12 @@ bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger)
                       say_count(offer->entries, "entry", "entries").text);
     (void)fprintf(stderr, " would become readable at\n  %s\n",
                   out_clean(offer->url, url, sizeof url));
-    (void)fprintf(stderr,
-                  "for all readers of that repository. So would all later records, and the "
-                  "snapshots of `strata archive`, which have those of all replicas. Send them?");
+    (void)fprintf(stderr, "for all readers of that repository. So would all later records, and the "
+                          "snapshots of `strata archive`, which have those of all replicas.");
+    if (move_warning[0] != '\0')
+        (void)fprintf(stderr, "\nThis %s.\nMove the ledger?",
+                      out_clean(move_warning, warning, sizeof warning));
+    else
+        (void)fputs(" Send them?", stderr);
     return cli_confirm();
 }

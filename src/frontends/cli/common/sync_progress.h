@@ -15,7 +15,7 @@ struct sync_progress {
 struct sync_progress sync_progress_begin(const struct cli *c);
 /* Fits the `progress` of the library's options. */
 void sync_progress_show(void *progress, const char *step);
-/* False without a terminal. */
-bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger);
+/* False without a terminal. For `move_warning`, see struct st_move_warning. */
+bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger, const char *move_warning);
 
 #endif

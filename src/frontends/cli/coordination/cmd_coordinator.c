@@ -29,7 +29,7 @@ static int moved(struct cli *c, int code, const char *note)
 static int ask_consent(void *progress, const strata_sync_offer *offer)
 {
     (void)progress;
-    return sync_consent_ask(offer, true);
+    return sync_consent_ask(offer, true, "");
 }
 
 static int move_to_remote(struct cli *c, const char *person)

@@ -26,6 +26,11 @@ use_url() { # use_url URL
     try 0 sync origin --ledger --yes
 }
 
+approve_url() { # approve_url URL: as an operator
+    git remote set-url origin "$1"
+    person 0 sync origin --ledger --yes
+}
+
 home() {
     strata coordinator show --json 2>/dev/null | jq -r .data.home
 }
@@ -151,17 +156,39 @@ home() {
     on b
     effect 0 early
     on a
-    use_url "$TOP/copy"
-    has "$stderr" "sealed at $TOP/hub"
+    approve_url "$TOP/copy"
+    has "$output" "moved to $TOP/copy, and is sealed at $TOP/hub"
+    hasnt "$output" "nothing new"
     effect 0 early
     effect 0 late
     on b
     effect 116 late
     on a
-    use_url "$TOP/hub"
+    approve_url "$TOP/hub"
     on b
     effect 0 late
     ran 2
+}
+
+@test "hint and question say that a new URL moves the ledger, and an agent cannot move it" {
+    two_clones
+    strata add -q one
+    effect 0 early
+    on b
+    effect 0 early
+    new_host fork
+    effect 116 late
+    has "$stderr" "from $TOP/hub to $TOP/fork and seals"
+    has "$stderr" "git remote set-url origin $TOP/hub"
+    person 4 sync origin --ledger
+    has "$output" "This moves the ledger of all clones from $TOP/hub to $TOP/fork and seals"
+    [[ $output =~ ^[1-9][0-9]*\ records?\ of\ this\ replica,\ and\ [1-9] ]]
+
+    use_url "$TOP/fork"
+    has "$stderr" "needs an operator"
+    effect 116 late
+    use_url "$TOP/hub"
+    effect 0 late
 }
 
 @test "a teammate who slept through an archive and a move to a second remote goes on" {
