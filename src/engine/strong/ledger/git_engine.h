@@ -141,6 +141,8 @@ struct st_git_push {
 void st_git_push_release(struct st_git_push *push);
 void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
                      const struct st_git_batch *batch);
+/* Sets push->commit. */
+enum st_code st_ledger_ref_make(struct st_git_engine *g, struct st_git_push *push);
 /* Replaces the cursor's tip, and no other. */
 enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *push);
 
@@ -155,6 +157,9 @@ enum st_code st_ledger_ref_send_signal(struct st_git_engine *g, const struct st_
 enum st_code st_git_consent_check(struct st_git_engine *g);
 /* Fails unless the remote is the home that the copy names. Under a new address, it pushes a marker. */
 enum st_code st_git_home_check(struct st_git_engine *g);
+/* Pushes the commit to a ref that nobody reads. With the commit "", it deletes that marker. */
+enum st_code st_git_marker_push(struct st_git_engine *g, const char *remote, const char *commit,
+                                const char *marker);
 /* The error for st_git_is_moving(). */
 enum st_code st_git_moving(struct st_git_engine *g);
 
@@ -176,6 +181,8 @@ enum st_code st_git_send_stop(struct st_git_engine *g);
 enum st_code st_git_send_seal(struct st_git_engine *g, const struct st_command *seal);
 /* Replaces the ref by the copy. `generation` is NULL, or the command of one more entry. */
 enum st_code st_git_send_snapshot(struct st_git_engine *g, const struct st_command *generation);
+/* Whether that remote would accept a snapshot. Leaves no ref there. */
+enum st_code st_git_send_trial(struct st_git_engine *g, const char *remote);
 
 /* --- git_records.c ----------------------------------------------------------------------------- */
 

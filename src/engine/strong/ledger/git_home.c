@@ -195,8 +195,7 @@ static bool list_at_home(struct st_git_engine *g, const char *home, const char *
     return has_answered;
 }
 
-/* With the commit "", it deletes the marker. */
-static enum st_code push_marker(struct st_git_engine *g, const char *remote, const char *commit,
+enum st_code st_git_marker_push(struct st_git_engine *g, const char *remote, const char *commit,
                                 const char *marker)
 {
     char mirror[sizeof g->settings.remote + 32], spec[2 * ST_OBJECT_ID_SIZE];
@@ -204,9 +203,10 @@ static enum st_code push_marker(struct st_git_engine *g, const char *remote, con
     (void)snprintf(spec, sizeof spec, "%s:%s", commit, marker);
 
     ST_AUTO(st_buf_release) struct st_buf report = st_buf_new();
-    struct st_git_call call = {.args = ST_GIT_ARGS("-c", mirror, ST_GIT_PUSH, "--", remote, spec),
-                               .out = &report,
-                               .network = true};
+    struct st_git_call call = {
+        .args = ST_GIT_ARGS("-c", mirror, ST_GIT_PUSH, "--force", "--", remote, spec),
+        .out = &report,
+        .network = true};
     enum st_code code = st_git_must(&g->git, &call);
     if (commit[0] != '\0' && st_git_is_refusal(g->git.answer))
         return st_ledger_ref_refused(g, remote, ST_GIT_A_PUSH, call.message);
@@ -224,7 +224,7 @@ static enum st_code probe(struct st_git_engine *g, const struct st_git_candidate
         return st_fail(g->fault, ST_IO, "cannot get random numbers");
 
     (void)snprintf(marker, sizeof marker, "refs/strata/marker-%016" PRIx64, random);
-    if (push_marker(g, c->remote, c->tip, marker) != ST_OK) {
+    if (st_git_marker_push(g, c->remote, c->tip, marker) != ST_OK) {
         struct st_fault why = *g->fault;
         if (st_git_is_refusal(g->git.answer))
             return why.code;
@@ -238,7 +238,7 @@ static enum st_code probe(struct st_git_engine *g, const struct st_git_candidate
     bool shows = false;
     if (list_at_home(g, home, marker, &shows))
         *out = shows ? ST_GIT_IS_HOME : ST_GIT_IS_ANOTHER;
-    (void)push_marker(g, c->remote, "", marker);
+    (void)st_git_marker_push(g, c->remote, "", marker);
     return ST_OK;
 }
 

@@ -88,6 +88,23 @@ static enum st_code refuse_agent(struct st_git_engine *g, const struct st_git_de
                    d->move->remote, d->home, d->move->remote);
 }
 
+/* Nothing undoes a seal. So the destination first shows that it takes this much, from this user. */
+static enum st_code try_destination(struct st_git_engine *g, struct st_git_departure *d)
+{
+    if (d->has_passed_trial)
+        return ST_OK;
+
+    enum st_code code = st_git_send_trial(g, d->to.candidate.remote);
+    d->has_passed_trial = code == ST_OK;
+    d->has_failed_trial = code != ST_OK;
+    if (code == ST_OK)
+        return code;
+
+    const struct st_fault why = *g->fault;
+    return st_hint(g->fault, "the ledger has not moved; %s",
+                   why.hint[0] != '\0' ? why.hint : "try again when `git push` works there");
+}
+
 /* During a visit. ST_CONFLICT: the ledger has moved on, or another push came first. */
 static enum st_code seal_visited(struct st_git_engine *g, struct st_git_departure *d)
 {
@@ -118,6 +135,10 @@ static enum st_code seal_visited(struct st_git_engine *g, struct st_git_departur
     d->needs_sync = g->cursor.owes_sync && !d->has_synced;
     if (d->needs_sync)
         return ST_OK;
+
+    code = try_destination(g, d);
+    if (code != ST_OK)
+        return code;
 
     struct st_command seal = {.kind = ST_CMD_SEAL,
                               .successor = st_str_of(d->to.place),
@@ -201,7 +222,7 @@ static enum st_code leave_by_force(struct st_git_engine *g, struct st_git_depart
         return ST_OK;
 
     enum st_code code = relation == ST_GIT_IS_ANOTHER ? seal_at(g, d, home) : ST_UNAVAILABLE;
-    if (code == ST_CONFLICT)
+    if (code == ST_CONFLICT || d->has_failed_trial)
         return code;
     if (code != ST_OK && strcmp(g->head.successor, d->to.place) != 0)
         (void)snprintf(d->move->left_open, sizeof d->move->left_open, "%.255s", home);

@@ -18,6 +18,7 @@ struct st_git_departure {
     struct st_git_destination to;
     char home[ST_PATH_SIZE]; /* that it leaves */
     bool is_refused;         /* the destination has entries that the ledger lacks */
+    bool has_passed_trial, has_failed_trial;
 
     /* The old home has records that this replica lacks. The caller syncs with `way`, and tries again. */
     bool needs_sync, has_synced;

@@ -267,7 +267,7 @@ static bool find_replaced_tip(struct st_git_engine *g, char tip[ST_OBJECT_ID_SIZ
     return tip[0] != '\0';
 }
 
-static enum st_code make_commits(struct st_git_engine *g, struct st_git_push *push)
+enum st_code st_ledger_ref_make(struct st_git_engine *g, struct st_git_push *push)
 {
     char tip[ST_OBJECT_ID_SIZE];
     bool replaces = push->is_snapshot && find_replaced_tip(g, tip);
@@ -306,7 +306,7 @@ static enum st_code push_failed(struct st_git_engine *g, struct st_git_push *pus
 enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *push)
 {
     const char *remote = g->settings.remote;
-    enum st_code code = make_commits(g, push);
+    enum st_code code = st_ledger_ref_make(g, push);
     if (code != ST_OK)
         return code;
 
@@ -352,7 +352,7 @@ enum st_code st_ledger_ref_send_signal(struct st_git_engine *g, const struct st_
     ST_AUTO(st_git_push_release)
     struct st_git_push push = {.is_signal = true, .script = st_buf_new()};
     st_git_push_add(g, &push, batch);
-    enum st_code code = make_commits(g, &push);
+    enum st_code code = st_ledger_ref_make(g, &push);
     if (code != ST_OK)
         return code;
 

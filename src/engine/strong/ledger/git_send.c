@@ -293,3 +293,29 @@ enum st_code st_git_send_snapshot(struct st_git_engine *g, const struct st_comma
     code = st_ledger_ref_swap(g, &s.push);
     return code == ST_OK ? st_git_receive(g) : code;
 }
+
+/* Records that no parcel can carry go by a sync, which a move has run before. */
+enum st_code st_git_send_trial(struct st_git_engine *g, const char *remote)
+{
+    static const char marker[] = "refs/strata/marker-trial";
+    ST_AUTO(st_git_records_release) struct st_git_records records = {0};
+    ST_AUTO(snapshot_release)
+    struct git_snapshot s = {
+        .g = g, .push = {.is_signal = true, .script = st_buf_new()}, .lines = st_buf_new()};
+    enum st_code code = st_git_records_pack(g, ST_STR(""), &records);
+    g->needs = ST_GIT_NEEDS_NO_SYNC;
+    if (code == ST_OK || code == ST_CONFLICT)
+        code = add_copy(&s);
+    if (code != ST_OK)
+        return code;
+
+    s.batch.ends = st_buf_str(&records.ends);
+    s.batch.parcel = st_buf_str(&records.parcel);
+    end_batch(&s);
+    code = st_ledger_ref_make(g, &s.push);
+    if (code == ST_OK)
+        code = st_git_marker_push(g, remote, s.push.commit, marker);
+    if (code == ST_OK)
+        (void)st_git_marker_push(g, remote, "", marker);
+    return code;
+}

@@ -241,6 +241,26 @@ home() {
     effect 0 mail
 }
 
+@test "a new host that declines the ledger leaves the old one open" {
+    two_clones
+    effect 0 early
+    new_host new
+    mkdir "$TOP/new/hooks"
+    printf '#!/bin/sh\nread -r _ new _\n! git cat-file -e "$new:batch"\n' >"$TOP/new/hooks/pre-receive"
+    chmod +x "$TOP/new/hooks/pre-receive"
+    move_ledger 6
+    has "$output" "the ledger has not moved"
+    move_ledger 6 --force --reason moved
+    on b
+    effect 0 late
+    on a
+    rm "$TOP/new/hooks/pre-receive"
+    move_ledger 0
+    effect 0 late
+    same "$(git -C "$TOP/new" for-each-ref 'refs/strata/marker*')" ""
+    ran 2
+}
+
 @test "a move between hosts that is killed at any step is completed by the same command" {
     two_clones
     effect 0 mail
