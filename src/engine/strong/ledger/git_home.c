@@ -176,7 +176,8 @@ bool st_git_visit_home(struct st_git_engine *g, const char *home, struct st_git_
 /* --- the probe -------------------------------------------------------------------------------- */
 
 /* False: the home does not answer. */
-static bool list_at_home(struct st_git_engine *g, const char *home, const char *ref, bool *is_there)
+static bool list_at_home(struct st_git_engine *g, struct st_git_candidate *c, const char *home,
+                         const char *ref, bool *is_there)
 {
     ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
     ST_AUTO(st_git_visit_end) struct st_git_visit visit;
@@ -191,6 +192,10 @@ static bool list_at_home(struct st_git_engine *g, const char *home, const char *
     g->git.network_ms = MIN(left_ms / 2 + 1, ASK_HOME_MS_MAX);
     bool has_answered = st_git_must(&g->git, &call) == ST_OK;
     g->git.network_ms = usual_ms;
+    c->home_wants_login = !has_answered && g->git.answer == ST_GIT_NO_LOGIN;
+    if (!has_answered)
+        (void)snprintf(c->home_says, sizeof c->home_says, "%.159s",
+                       call.message[0] != '\0' ? call.message : g->fault->message);
     *is_there = listing.n > 0;
     return has_answered;
 }
@@ -214,8 +219,8 @@ enum st_code st_git_marker_push(struct st_git_engine *g, const char *remote, con
 }
 
 /* Reading cannot tell a mirror from the home. But a ref that is new there does not show at the home. */
-static enum st_code probe(struct st_git_engine *g, const struct st_git_candidate *c,
-                          const char *home, enum st_git_relation *out)
+static enum st_code probe(struct st_git_engine *g, struct st_git_candidate *c, const char *home,
+                          enum st_git_relation *out)
 {
     const struct st_env *env = g->file->log.env;
     uint64_t random = 0;
@@ -236,13 +241,13 @@ static enum st_code probe(struct st_git_engine *g, const struct st_git_candidate
     }
 
     bool shows = false;
-    if (list_at_home(g, home, marker, &shows))
+    if (list_at_home(g, c, home, marker, &shows))
         *out = shows ? ST_GIT_IS_HOME : ST_GIT_IS_ANOTHER;
     (void)st_git_marker_push(g, c->remote, "", marker);
     return ST_OK;
 }
 
-enum st_code st_git_home_compare(struct st_git_engine *g, const struct st_git_candidate *c,
+enum st_code st_git_home_compare(struct st_git_engine *g, struct st_git_candidate *c,
                                  const char *home, enum st_git_relation *out)
 {
     bool home_has_ledger = false;
@@ -251,7 +256,7 @@ enum st_code st_git_home_compare(struct st_git_engine *g, const struct st_git_ca
         *out = ST_GIT_IS_HOME;
     else if (c->tip[0] != '\0' && probe(g, c, home, out) != ST_OK)
         return g->fault->code;
-    else if (c->tip[0] == '\0' && list_at_home(g, home, ST_GIT_LEDGER_REF, &home_has_ledger))
+    else if (c->tip[0] == '\0' && list_at_home(g, c, home, ST_GIT_LEDGER_REF, &home_has_ledger))
         *out = home_has_ledger ? ST_GIT_IS_ANOTHER : ST_GIT_HOME_IS_UNREACHED;
 
     /* A clone often has a login for only one of a host's transports. */
@@ -279,16 +284,26 @@ enum st_code st_git_home_refuse(struct st_git_engine *g, const struct st_git_can
                        c->remote);
     }
 
+    if (c->home_wants_login) {
+        st_fail(g->fault, ST_UNAVAILABLE, "the ledger's home, %s, wants a login: %s", home,
+                c->home_says);
+        return st_hint(g->fault,
+                       "run `git remote add ledger-home %s`, with your login in that URL, and try "
+                       "again",
+                       home);
+    }
+
     st_fail(g->fault, ST_UNAVAILABLE,
             "no ledger can be reached at its home, %s, and %.60s has another host or path, so it "
-            "may be a mirror",
-            home, c->remote);
+            "may be a mirror%s%s",
+            home, c->remote, c->home_says[0] != '\0' ? "; Git says: " : "", c->home_says);
     return st_hint(g->fault,
-                   "try again when the home answers, if need be as another remote with your login; "
-                   "otherwise an operator runs `strata coordinator "
-                   "move --to-remote %s`, with --same-repository if it is the home under another "
-                   "address, or with --force --reason TEXT if the home is lost for good",
-                   c->remote);
+                   "try again when the home answers; if it is lost for good, an operator runs "
+                   "`strata coordinator move --to-remote %s --force --reason TEXT`%s",
+                   c->remote,
+                   c->tip[0] != '\0' ? "; only if it was renamed, and not copied, see "
+                                       "--same-repository in `strata help coordinator move`"
+                                     : "");
 }
 
 enum st_code st_git_consent_check(struct st_git_engine *g)

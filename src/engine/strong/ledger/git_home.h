@@ -23,13 +23,17 @@ struct st_git_candidate {
     const char *remote;
     char address[ST_PATH_SIZE];  /* where a push goes */
     char tip[ST_OBJECT_ID_SIZE]; /* of its ledger; "": it has none */
+
+    /* After ST_GIT_HOME_IS_UNREACHED. */
+    bool home_wants_login;
+    char home_says[160];
 };
 /* Sets the address. Fails for a remote helper that no operator has allowed. */
 enum st_code st_git_candidate_locate(struct st_git_engine *g, struct st_git_candidate *c);
 
 enum st_git_relation { ST_GIT_IS_HOME, ST_GIT_IS_ANOTHER, ST_GIT_HOME_IS_UNREACHED };
 /* May push a marker. Remembers an address that has turned out to be the home. */
-enum st_code st_git_home_compare(struct st_git_engine *g, const struct st_git_candidate *c,
+enum st_code st_git_home_compare(struct st_git_engine *g, struct st_git_candidate *c,
                                  const char *home, enum st_git_relation *out);
 /* Fails, and tells an operator what to do. */
 enum st_code st_git_home_refuse(struct st_git_engine *g, const struct st_git_candidate *c,

@@ -230,6 +230,24 @@ static enum st_code leave_by_force(struct st_git_engine *g, struct st_git_depart
     return ST_OK;
 }
 
+/* An operator's word counts only where no check is possible, and nothing speaks against it. */
+static enum st_code confirm_unreached(struct st_git_engine *g, struct st_git_departure *d)
+{
+    const struct st_git_candidate *there = &d->to.candidate;
+    bool has_had_login = there->home_wants_login && has_used(g, d, d->home);
+    if (has_had_login)
+        return st_git_home_refuse(g, there, d->home, ST_GIT_HOME_IS_UNREACHED);
+
+    if (d->to.header.after.position < g->end.position) {
+        st_fail(g->fault, ST_UNAVAILABLE,
+                "%.60s lacks entries that this replica has seen at %s, so it is a copy",
+                there->remote, d->home);
+        return st_hint(g->fault, "nothing was changed; repeat the move without --same-repository");
+    }
+    st_git_home_remember(g, d->home, there->address);
+    return ST_OK;
+}
+
 static enum st_code leave_as_planned(struct st_git_engine *g, struct st_git_departure *d,
                                      const char *home, enum st_git_relation relation)
 {
@@ -240,8 +258,8 @@ static enum st_code leave_as_planned(struct st_git_engine *g, struct st_git_depa
     if (relation == ST_GIT_IS_ANOTHER)
         return st_git_home_refuse(g, there, home, relation);
 
-    if (kind == ST_GIT_MOVE_CONFIRMS)
-        st_git_home_remember(g, home, there->address);
+    if (kind == ST_GIT_MOVE_CONFIRMS && relation == ST_GIT_HOME_IS_UNREACHED)
+        return confirm_unreached(g, d);
     if (kind != ST_GIT_MOVE_ASKED)
         return ST_OK;
     if (relation == ST_GIT_HOME_IS_UNREACHED)

@@ -16,7 +16,7 @@ static const struct cli_option opt_from_remote = {
     "--from-remote", 0, NULL, "bring the ledger back from the Git remote to this replica", 0};
 static const struct cli_option opt_same_repository = {
     "--same-repository", 0, NULL,
-    "move nothing: REMOTE is the ledger's home, whose usual URL this machine cannot reach", 0};
+    "move nothing: REMOTE is the ledger's unreachable home under another URL, not a copy", 0};
 
 static int moved(struct cli *c, int code, const char *note)
 {

@@ -105,6 +105,27 @@ home() {
     ran 1
 }
 
+@test "a home that wants a login is quoted, and --same-repository is refused against evidence" {
+    begin_clones
+    mock_ssh
+    git remote set-url origin "ssh://host$TOP/hub"
+    move_ledger 0
+    mirror stale
+    effect 0 early
+    mirror copy
+    git remote set-url origin "$TOP/stale"
+    UNREACHED=host move_ledger 6 --same-repository
+    has "$output" "so it is a copy"
+
+    printf '#!/bin/sh\necho "Permission denied (publickey)." >&2\nexit 255\n' >"$TOP/ssh"
+    git remote set-url origin "$TOP/copy"
+    move_ledger 6
+    has "$output" "Permission denied"
+    has "$output" "git remote add ledger-home ssh://host$TOP/hub"
+    hasnt "$output" --same-repository
+    move_ledger 6 --same-repository
+}
+
 @test "a clone that has a login only for its own transport needs no operator" {
     begin_clones
     mock_ssh
