@@ -3,6 +3,7 @@
 
 #include "api/coordination/ledger_access.h"
 #include "api/handle/background_wake.h"
+#include "api/remote_ledger_sync.h"
 #include "api/workspace.h"
 #include "base/git/git_repair.h"
 #include "base/os/process_sandbox.h"
@@ -13,9 +14,9 @@
 
 void st_remote_ledger_ask_again(strata *s)
 {
-    struct st_git_refusal refusal = st_remote_ledger_refusal(s);
-    if (refusal.since_ms != 0)
-        (void)st_git_ledger_exchange(s->ledger, refusal.request == ST_GIT_A_PUSH, 0);
+    bool needs_push = st_lib_ledger_needs_push(s);
+    if (needs_push || st_remote_ledger_refuses(s))
+        (void)st_git_ledger_exchange(s->ledger, needs_push, 0);
 }
 
 void st_remote_ledger_replace_background(strata *s)

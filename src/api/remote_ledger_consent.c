@@ -4,6 +4,7 @@
 #include "api/remote_ledger_sync.h"
 #include "api/workspace.h"
 #include "base/git/git_address.h"
+#include "base/git/git_refusal.h"
 
 #include <stdio.h>
 
@@ -64,8 +65,13 @@ enum st_code st_ledger_consent_check(strata *s, const char *remote, const char *
     struct st_git git;
     bool has_consent = false;
     enum st_code code = open_clone(s, &git, fault);
-    if (code == ST_OK)
-        code = st_sync_may_push_ledger(&git, s->log.dir, remote, &has_consent);
+    if (code != ST_OK)
+        return code;
+
+    code = st_sync_may_push_ledger(&git, s->log.dir, remote, &has_consent);
+    bool has_several_urls = code == ST_UNAVAILABLE && git.status == 0;
+    if (has_several_urls && home != NULL)
+        return st_git_refusal_note_own(s->log.dir, remote, fault);
     if (code != ST_OK || has_consent)
         return code;
 
@@ -75,9 +81,28 @@ enum st_code st_ledger_consent_check(strata *s, const char *remote, const char *
     st_fail(fault, ST_UNAVAILABLE,
             "the ledger is on %s, and pushing it to that URL has not been approved on this replica",
             remote);
-    if (warning.text[0] != '\0')
-        return st_hint(fault, "an operator's `strata sync %s --ledger` %s", remote, warning.text);
+    if (warning.text[0] != '\0') {
+        st_hint(fault, "an operator's `strata sync %s --ledger` %s", remote, warning.text);
+        return st_git_refusal_note_own(s->log.dir, remote, fault);
+    }
+
+    /* A replica may be meant only to read, so this is no pending item. */
     return st_hint(fault,
                    "nothing was sent; an operator can approve it with `strata sync %s --ledger`",
                    remote);
+}
+
+bool st_lib_ledger_needs_push(strata *s)
+{
+    const char *remote = st_remote_ledger_name(s);
+    if (remote == NULL)
+        return false;
+
+    struct st_ledger_home home = st_ledger_home_get(s);
+    struct st_fault ignored;
+    bool may_be_elsewhere = home.address[0] != '\0' && !home.is_remote && !home.is_sealed_for_it;
+    bool has_consent = !home.is_sealed_for_it &&
+                       st_ledger_consent_check(s, remote, home.address, &ignored) == ST_OK;
+    struct st_git_refusal refusal = st_git_refusal_read(s->log.dir, remote);
+    return (has_consent && may_be_elsewhere) || refusal.request == ST_GIT_A_PUSH;
 }

@@ -152,8 +152,10 @@ static int receive_entries(strata *s, const strata_sync_options *options, uint64
 
     /* Other machines read only the ledger's ref for a claim, so it has to name the synced records.
      * And only a push to that ref shows that a refusal is over. */
+    bool wants_ledger = ST_HAS(options, ledger) && options->ledger;
     bool announces = code == STRATA_OK && !options->take_only &&
-                     (st_git_ledger_has_unsent(s->ledger) || st_remote_ledger_refuses(s));
+                     (st_git_ledger_has_unsent(s->ledger) || st_remote_ledger_refuses(s) ||
+                      (wants_ledger && st_lib_ledger_needs_push(s)));
     if (announces)
         code = st_lib_ledger_code(s, st_git_ledger_exchange(s->ledger, true, wait_ms));
     if (code == STRATA_OK && !options->take_only)

@@ -31,6 +31,8 @@ int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
 /* remote_ledger_consent.c: see check_consent in struct st_git_host. */
 enum st_code st_ledger_consent_check(strata *s, const char *remote, const char *home,
                                      struct st_fault *fault);
+/* Whether only a push can show that this replica may use the ledger. Notes a refusal that needs no network. */
+bool st_lib_ledger_needs_push(strata *s);
 bool st_lib_remote_is_gone(strata *s, const char *remote);
 
 #endif

@@ -15,10 +15,13 @@ static int add_if_refused(struct case_search *all, const char *remote)
         return STRATA_OK;
 
     bool has_ledger = st_str_equal(st_str_of(st_remote_ledger_name(all->s)), st_str_of(remote));
+    if (!has_ledger && st_git_refusal_is_own(&refusal))
+        return STRATA_OK;
+
     enum case_kind kind = has_ledger ? CASE_COORDINATOR : CASE_STORAGE;
     json_t *evidence =
-        json_pack("{s:s,s:o}", "advice", st_git_refusal_advice(refusal.answer, remote), "remote",
-                  out_json_text(remote, strlen(remote)));
+        json_pack("{s:o,s:o}", "advice", out_json_text(refusal.advice, strlen(refusal.advice)),
+                  "remote", out_json_text(remote, strlen(remote)));
     return case_add(all, kind, NULL, CASE_REMOTE_REFUSES, refusal.since_ms,
                     out_json_text(refusal.message, strlen(refusal.message)), evidence);
 }

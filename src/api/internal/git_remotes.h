@@ -13,7 +13,8 @@ static inline bool st_remote_ledger_refuses(strata *s)
     return st_remote_ledger_refusal(s).since_ms != 0;
 }
 
-/* If it refuses, asks it again, which ends a refusal that is over. Keeps the handle's error. */
+/* If it refuses, or is not known to be the ledger's home, asks it again. That ends a refusal that is over.
+ * Keeps the handle's error. */
 void st_remote_ledger_ask_again(strata *s);
 
 /* Whether that run's result is saved here, to be reported after the refusal. Accepts NULL. */

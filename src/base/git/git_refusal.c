@@ -20,7 +20,7 @@ static bool take_number(struct st_str *rest, uint64_t max, uint64_t *out)
 
 struct st_git_refusal st_git_refusal_read(const char *state_dir, const char *remote)
 {
-    char text[ST_FAULT_TEXT_SIZE + 64] = "";
+    char text[2 * ST_FAULT_TEXT_SIZE + 64] = "";
     (void)st_file_head(note_path(state_dir, remote).text, text, sizeof text);
 
     struct st_str rest = st_str_of(text);
@@ -34,7 +34,13 @@ struct st_git_refusal st_git_refusal_read(const char *state_dir, const char *rem
     struct st_git_refusal refusal = {.since_ms = since_ms,
                                      .answer = (enum st_git_answer)answer,
                                      .request = (enum st_git_request)request};
-    (void)snprintf(refusal.message, sizeof refusal.message, "%.*s", (int)rest.n, rest.p);
+    struct st_str message = rest, advice = st_str_of(st_git_refusal_advice(refusal.answer, remote));
+    if (st_git_refusal_is_own(&refusal)) {
+        message = st_take_until(&rest, '\n');
+        advice = rest;
+    }
+    (void)snprintf(refusal.message, sizeof refusal.message, "%.*s", (int)message.n, message.p);
+    (void)snprintf(refusal.advice, sizeof refusal.advice, "%.*s", (int)advice.n, advice.p);
     return refusal;
 }
 
@@ -54,6 +60,15 @@ void st_git_refusal_note(const char *state_dir, const char *remote, enum st_git_
     st_buf_printf(&text, "%" PRIu64 " %d %d %s", since_ms, (int)answer, needs_push, message);
     (void)st_file_put(st_env_posix(), note_path(state_dir, remote).text, st_buf_str(&text), false,
                       &ignored);
+}
+
+enum st_code st_git_refusal_note_own(const char *state_dir, const char *remote,
+                                     const struct st_fault *why)
+{
+    char text[2 * ST_FAULT_TEXT_SIZE];
+    (void)snprintf(text, sizeof text, "%s\n%s", why->message, why->hint);
+    st_git_refusal_note(state_dir, remote, ST_GIT_A_PUSH, ST_GIT_ACCEPTED, text);
+    return why->code;
 }
 
 void st_git_refusal_end(const char *state_dir, const char *remote, enum st_git_request request)

@@ -106,11 +106,12 @@ enum st_code st_git_candidate_locate(struct st_git_engine *g, struct st_git_cand
             "%s is reached through a Git remote helper, which may accept two pushes that race, so "
             "an operation could run twice",
             c->remote);
-    return st_hint(
-        g->fault,
-        "use an ssh, https or file URL; if the helper is known to refuse a stale push, an "
-        "operator can run `strata sync %s --ledger --allow-remote-helper`",
-        c->remote);
+    st_hint(g->fault,
+            "use an ssh, https or file URL; if the helper is known to refuse a stale push, an "
+            "operator can run `strata sync %s --ledger --allow-remote-helper`",
+            c->remote);
+    return c->is_in_use ? st_git_refusal_note_own(g->file->state_dir, c->remote, g->fault)
+                        : g->fault->code;
 }
 
 /* --- visits ----------------------------------------------------------------------------------- */
@@ -318,7 +319,7 @@ enum st_code st_git_consent_check(struct st_git_engine *g)
 enum st_code st_git_home_check(struct st_git_engine *g)
 {
     char home[ST_PATH_SIZE];
-    struct st_git_candidate c = {.remote = g->settings.remote};
+    struct st_git_candidate c = {.remote = g->settings.remote, .is_in_use = true};
     enum st_code code = st_git_candidate_locate(g, &c);
     if (code != ST_OK || g->is_forcing || !st_git_home_find(g, home))
         return code;
@@ -339,7 +340,9 @@ enum st_code st_git_home_check(struct st_git_engine *g)
     code = st_git_home_compare(g, &c, home, &relation);
     if (code != ST_OK || relation == ST_GIT_IS_HOME)
         return code;
-    return st_git_home_refuse(g, &c, home, relation);
+
+    (void)st_git_home_refuse(g, &c, home, relation);
+    return st_git_refusal_note_own(g->file->state_dir, c.remote, g->fault);
 }
 
 enum st_code st_git_moving(struct st_git_engine *g)

@@ -21,6 +21,7 @@ bool st_git_home_find(struct st_git_engine *g, char out[ST_PATH_SIZE]);
 /* A repository that may be the home. */
 struct st_git_candidate {
     const char *remote;
+    bool is_in_use;              /* the replica has the ledger on that remote */
     char address[ST_PATH_SIZE];  /* where a push goes */
     char tip[ST_OBJECT_ID_SIZE]; /* of its ledger; "": it has none */
 

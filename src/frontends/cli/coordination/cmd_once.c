@@ -187,6 +187,13 @@ static int in_doubt(struct once *o, const char *why)
     return cli_error(o->c, STRATA_OUTCOME_UNKNOWN, next, "%s: %s", o->key, why);
 }
 
+/* Strata's own refusal does not count: it may only be the moment between a new URL and its approval. */
+static bool host_refuses(strata *s)
+{
+    struct st_git_refusal refusal = st_remote_ledger_refusal(s);
+    return refusal.since_ms != 0 && !st_git_refusal_is_own(&refusal);
+}
+
 /* Reports a result or, with a proof, that nothing happened. Waits for a cluster that does not answer. */
 static int record_end(struct once *o, uint64_t token, int executor, const char *proof,
                       struct st_str result)
@@ -201,7 +208,7 @@ static int record_end(struct once *o, uint64_t token, int executor, const char *
         bool unanswered =
             code == STRATA_UNAVAILABLE || code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT;
         bool is_cluster = c->s != NULL && strata_ledger_is_shared(c->s);
-        bool is_final = !cli_given(c, &opt_wait) && st_remote_ledger_refuses(c->s);
+        bool is_final = !cli_given(c, &opt_wait) && host_refuses(c->s);
         if (!unanswered || !is_cluster || is_final ||
             st_clock_ms(ST_CLOCK_AWAKE) - start >= cli_ms(c, &opt_wait, REPORT_PATIENCE_MS))
             return code;

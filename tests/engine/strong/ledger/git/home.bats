@@ -39,9 +39,12 @@ home() {
     two_clones
     mirror copy
     clone c copy
+    try 6 health
+    has "$(strata pending)" "coordinator move --to-remote origin"
     effect 116 mail
     has "$stderr" "not the ledger's home"
     try 0 sync origin --ledger --yes
+    has "$stderr" "not the ledger's home"
     move_ledger 6 --same-repository
     git config "url.$TOP/copy.insteadOf" "$TOP/hub"
     git remote set-url origin "$TOP/hub"
@@ -52,6 +55,23 @@ home() {
     same "$(git -C "$TOP/copy" for-each-ref 'refs/strata/marker*')" ""
     same "$(git -C "$TOP/copy" rev-parse "$LEDGER_REF")" "$(tip)"
     ran 0
+}
+
+@test "two push URLs and a renamed home fail health until they are dealt with" {
+    two_clones
+    git remote set-url --add --push origin "$TOP/hub"
+    git remote set-url --add --push origin "$TOP/backup"
+    try 6 health
+    has "$(strata pending)" "single push URL"
+    git config --unset-all remote.origin.pushurl
+    try 0 health
+
+    mv "$TOP/hub" "$TOP/renamed"
+    use_url "$TOP/renamed"
+    has "$stderr" "no ledger can be reached at its home"
+    has "$(strata pending)" --same-repository
+    move_ledger 0 --same-repository
+    try 0 health
 }
 
 @test "a stale mirror does not look like a rewind" {
