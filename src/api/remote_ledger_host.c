@@ -184,6 +184,24 @@ static bool takes_over_ledger(strata *s, const char *remote)
            st_git_address_equal(address, home.address);
 }
 
+static enum st_code warn_if_elsewhere(void *handle, const struct st_operation *o)
+{
+    if (st_operation_run(handle, o) == ST_RUN_ELSEWHERE)
+        st_lib_notice(handle,
+                      "%.*s is running on another machine, which can report its result only when "
+                      "that clone has the new URL",
+                      (int)o->key.n, o->key.p);
+    return ST_OK;
+}
+
+static void warn_of_runs_elsewhere(strata *s)
+{
+    if (st_lib_ledger_read(s) != STRATA_OK)
+        return;
+    (void)st_lib_ledger_end(s, st_operation_each(st_ledger_rules(s->ledger), ST_OPERATION_EXECUTING,
+                                                 ST_STR(""), warn_if_elsewhere, s));
+}
+
 /* If the new URL is another repository, the ledger moves there, so that the old one stops deciding. */
 static int follow_new_url(strata *s, const char *remote, const struct st_ledger_sync *ledger,
                           strata_sync_result *out)
@@ -202,6 +220,7 @@ static int follow_new_url(strata *s, const char *remote, const struct st_ledger_
     st_lib_notice(s, "the ledger of all clones has moved to %s, and is sealed at %s",
                   st_ledger_home_get(s).address,
                   before.address[0] != '\0' ? before.address : "its old URL");
+    warn_of_runs_elsewhere(s);
     st_ledger_file_save(s);
     return STRATA_OK;
 }
@@ -345,6 +364,8 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
                       "the ledger at %s could not be sealed; if that repository comes back, delete "
                       "it or make it read-only, or its clones can run operations again",
                       move.left_open);
+    if (code == STRATA_OK && move.has_sealed && reason == NULL)
+        warn_of_runs_elsewhere(s);
     if (code == STRATA_OK && !is_same_repository)
         st_ledger_file_save(s);
     return code;

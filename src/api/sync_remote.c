@@ -230,7 +230,7 @@ static int agree(struct round *r)
     struct st_move_warning warning = {0};
     if (wanted == ST_SYNC_LEDGER)
         warning = st_move_warning_get(r->s, r->y.remote);
-    bool is_asked_to_move = r->for_ledger->precedes_move && st_remote_ledger_name(r->s) != NULL;
+    bool is_asked_to_move = r->for_ledger->precedes_move && st_lib_carries_records(r->s);
     if (warning.text[0] != '\0' || is_asked_to_move)
         count_for_move(r, &offer);
     if (!r->o->agreed && (r->o->ask == NULL || r->o->ask(r->o->arg, &offer) != 1))

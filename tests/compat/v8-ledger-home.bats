@@ -109,7 +109,8 @@ teardown() {
     effect 0 early
     clone c copy
     effect 116 early
-    person 0 rules --check : --save
+    rm .strata.yaml
+    person 0 rules --land origin/main --check : --save
     has "$(<.strata-ledger)" "home: $TOP/hub"
     move_ledger 0
     effect 0 early

@@ -4,6 +4,8 @@
  */
 #include "api/coordination/ledger_access.h"
 
+#include "api/internal/ledger_home.h"
+
 /* Borrows the strings of the lease. */
 static strata_lock lock_of(strata *s, const struct st_lease *from)
 {
@@ -89,7 +91,9 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
         if (code != STRATA_OK || got || env->boot_ns(env->ctx) - start >= wait_ms * ST_NS_PER_MS)
             break;
         st_ledger_pause(s->ledger);
-        (void)st_remote_ledger_await(s, ST_AWAITS_ENTRY);
+        code = st_remote_ledger_await(s, ST_AWAITS_ENTRY);
+        if (code != STRATA_OK && st_ledger_has_moved_away(s))
+            break;
         strata_agent_sign(s, "lock");
         st_arena_reset(&s->arena);
         code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);

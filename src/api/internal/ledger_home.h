@@ -15,6 +15,13 @@ struct st_ledger_home {
 /* Does not use the network. Keeps the handle's error. */
 struct st_ledger_home st_ledger_home_get(strata *s);
 
+/* Whether the ledger has left this replica's remote for another. Also accepts NULL. */
+static inline bool st_ledger_has_moved_away(strata *s)
+{
+    struct st_ledger_home home = st_ledger_home_get(s);
+    return home.is_sealed_for_it && !home.is_remote;
+}
+
 /* It continues a sentence whose subject is the approval of the remote's URL. "": that would move nothing. */
 struct st_move_warning {
     char text[1024];

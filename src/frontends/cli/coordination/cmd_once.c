@@ -13,6 +13,7 @@
 #include "actions/output/once_advice.h"
 #include "actions/remote/remote_settings.h"
 #include "api/internal/git_remotes.h"
+#include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/typed_numbers.h"
@@ -200,6 +201,7 @@ static int record_end(struct once *o, uint64_t token, int executor, const char *
 {
     struct cli *c = o->c;
     uint64_t start = st_clock_ms(ST_CLOCK_AWAKE);
+    bool has_told_of_move = false;
     for (bool first = true;; first = false) {
         int code = o->cost_unknown ? reach_spend_make_unknown(c->s, o->key) : STRATA_OK;
         if (code == STRATA_OK)
@@ -212,11 +214,19 @@ static int record_end(struct once *o, uint64_t token, int executor, const char *
         if (!unanswered || !is_cluster || is_final ||
             st_clock_ms(ST_CLOCK_AWAKE) - start >= cli_ms(c, &opt_wait, REPORT_PATIENCE_MS))
             return code;
-        if (first)
+
+        if (!has_told_of_move && st_ledger_has_moved_away(c->s)) {
+            has_told_of_move = true;
+            cli_warn(
+                c,
+                "%s has ended, but %s; Strata keeps trying to record that: in another terminal, %s",
+                o->key, strata_last_error(c->s)->message, strata_last_error(c->s)->hint);
+        } else if (first) {
             cli_warn(c,
                      "%s has ended, but the shared ledger does not answer; Strata keeps trying to "
                      "record that",
                      o->key);
+        }
         st_sleep_ms(REPORT_PAUSE_MS);
     }
 }
@@ -411,14 +421,15 @@ static void pause_for(const struct once *o, uint64_t ms)
 }
 
 /* Only looks, until something changes: the ledger need not be written for that. An error means that
- * a wait without a limit has lost its Git remote. */
+ * the ledger has moved, or that a wait without a limit has lost its Git remote. */
 static int await_end(struct once *o, uint64_t start, uint64_t wait_ms)
 {
     strata *s = o->c->s;
     for (;;) {
         pause_for(o, s != NULL ? POLL_MS : POLL_SERVER_MS);
         int code = st_remote_ledger_await(s, ST_AWAITS_ENTRY);
-        if (code != STRATA_OK && wait_ms == UINT64_MAX && st_remote_ledger_is_lost(s))
+        bool is_lost = code != STRATA_OK && wait_ms == UINT64_MAX && st_remote_ledger_is_lost(s);
+        if (is_lost || (code != STRATA_OK && st_ledger_has_moved_away(s)))
             return code;
 
         strata_operation op;

@@ -319,6 +319,36 @@ home() {
     ran 2
 }
 
+@test "a run and its waiters learn of a move, and the result is not lost" {
+    two_clones
+    on b
+    mail=(once --key mail -- sh -c "echo mail >>'$EFFECTS'; until [ -e '$TOP/go' ]; do sleep 0.1; done")
+    strata lock door -- "$STRATA" "${mail[@]}" 2>"$TOP/runner" 3>&- &
+    runner=$!
+    patiently test -s "$EFFECTS"
+    clone d
+    timeout 100 "$STRATA" "${mail[@]}" 2>"$TOP/waiter" 3>&- &
+    waiter=$!
+    timeout 100 "$STRATA" lock door --agent bob --wait 5m -- true 2>"$TOP/locker" 3>&- &
+    locker=$!
+    on a
+    new_host new
+    move_ledger 0
+    touch "$TOP/go"
+    has "$output" "mail is running on another machine"
+    wait "$waiter" "$locker" || true
+    has "$(<"$TOP/waiter")" "has moved to $TOP/new"
+    has "$(<"$TOP/locker")" "has moved to $TOP/new"
+
+    on b
+    patiently grep -q "git remote set-url origin $TOP/new" "$TOP/runner"
+    use_url "$TOP/new"
+    wait "$runner"
+    on a
+    try 0 sync
+    has "$(strata op list --state committed)" mail
+}
+
 @test "a forced move seals an old host that answers, and warns of one that does not" {
     two_clones
     on b
