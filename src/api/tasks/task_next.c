@@ -6,6 +6,7 @@
  */
 #include "api/tasks/tasks.h"
 
+#include "api/internal/git_remotes.h"
 #include "api/internal/saved_outcomes.h"
 #include "api/tasks/review_claims.h"
 #include "api/tasks/task_pauses.h"
@@ -577,6 +578,17 @@ static int end_before_next(const struct taking *t, const strata_task_end *end, b
     return strata_task_finish(t->s, end, accepted);
 }
 
+static void note_reported(strata *s, const char *id)
+{
+    struct st_git_refusal refusal = st_remote_ledger_refusal(s);
+    const char *why = "another replica is the coordinator";
+    if (refusal.since_ms != 0)
+        why = refusal.message;
+    else if (strata_ledger_is_shared(s))
+        why = "the shared ledger does not answer";
+    st_lib_notice(s, "%s: the outcome of %s is kept as reported", why, id);
+}
+
 int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, uint64_t term_ms,
                      uint64_t run, const strata_task_end *end, strata_task_taken *out)
 {
@@ -590,10 +602,7 @@ int strata_task_next(strata *s, const strata_task_query *q, uint64_t wait_ms, ui
         code = end != NULL ? end_before_next(&t, end, &accepted) : st_task_settle(s);
     bool ended = end != NULL && code == STRATA_OK;
     if (ended && !accepted)
-        st_lib_notice(s, "%s: the outcome of %s is kept as reported",
-                      strata_ledger_is_shared(s) ? "the shared ledger does not answer"
-                                                 : "another replica is the coordinator",
-                      end->id);
+        note_reported(s, end->id);
     *out = (strata_task_taken){.ended = ended}; /* not earlier: `end` may point into it */
     if (code == STRATA_OK)
         code = take_next(&t, wait_ms);

@@ -36,9 +36,10 @@ static bool remove_logins(char *text, enum st_sync_logins which)
             st_git_remove_logins(line);
 
         size_t line_size = strlen(line);
-        memmove(end, line, line_size);
+        memmove(end, line, line_size + 1);
         end += line_size;
-        *end++ = rest != NULL ? '\n' : '\0';
+        if (rest != NULL)
+            *end++ = '\n';
     }
     return strlen(text) < size;
 }

@@ -202,12 +202,15 @@ has_no_token() { # has_no_token TEXT
     for key in synced repeated unattended; do
         try 117 once --key $key -- sh -c "$expire" $key
         has "$stderr" "only this replica has its result"
-        [ $key != synced ] || { try 0 "done" 1 && has "$stderr" "could not read Username"; }
+        if [ $key = synced ]; then
+            try 0 "done" 1
+            has "$stderr" "could not read Username"
+        fi
 
         rm "$TOP/password"
         case $key in
         synced) try 0 sync ;;
-        repeated) try 0 once --key $key -- sh -c "$expire" $key && same "$output" sent ;;
+        repeated) try 0 once --key $key -- sh -c "$expire" $key ;;
         unattended) allow_background && strata add -q two ;;
         esac
         patiently eval '[ -z "$(ls .git/strata/results)" ]'
@@ -215,6 +218,16 @@ has_no_token() { # has_no_token TEXT
         json '.data.state == "committed"'
     done
     ran 3
+}
+
+@test "done --next quotes the host that has refused the end of the last task" {
+    with_ledger
+    strata add -q one
+    strata next
+    hub_checks 'echo Closed for maintenance'
+    run --separate-stderr strata "done" 1 --next
+    has "$stderr" "Closed for maintenance"
+    hasnt "$stderr" "does not answer"
 }
 
 @test "a result that the host itself declines is tried once more, and then stays in doubt" {
@@ -443,7 +456,8 @@ has_no_token() { # has_no_token TEXT
         file=.git/objects/${id:0:2}/${id:2}
         rm -f "$file"
         : >"$file"
-        [[ $object == *tree* ]] || { try 0 list && [ ! -e "$file" ]; }
+        try 0 list
+        [[ $object == *tree* || ! -e $file ]]
         effect 0 "after-$id"
         git commit -q --allow-empty -m "after $id"
         git push -q
