@@ -65,6 +65,11 @@ void st_git_refusal_note(const char *state_dir, const char *remote, enum st_git_
 enum st_code st_git_refusal_note_own(const char *state_dir, const char *remote,
                                      const struct st_fault *why)
 {
+    /* The host's refusal comes first, and has its own rule for when it ends. */
+    struct st_git_refusal earlier = st_git_refusal_read(state_dir, remote);
+    if (st_git_is_refusal(earlier.answer))
+        return why->code;
+
     char text[2 * ST_FAULT_TEXT_SIZE];
     (void)snprintf(text, sizeof text, "%s\n%s", why->message, why->hint);
     st_git_refusal_note(state_dir, remote, ST_GIT_A_PUSH, ST_GIT_ACCEPTED, text);
