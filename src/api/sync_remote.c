@@ -432,6 +432,13 @@ static void note_answer(struct round *r, int code)
                             y->git.answer, r->s->error.message);
 }
 
+static int keep_working_login(struct round *r)
+{
+    if (r->consent == ST_SYNC_NOTHING || !st_sync_has_new_login(&r->y))
+        return STRATA_OK;
+    return st_sync_agree(&r->y, r->url, r->consent) == ST_OK ? STRATA_OK : sync_fault(r);
+}
+
 static int run(struct round *r)
 {
     if (st_sync_remote(&r->y, r->o->remote, r->url) != ST_OK)
@@ -441,10 +448,6 @@ static int run(struct round *r)
         return code;
     if (r->o->dry_run)
         return dry_run(r);
-    if (st_sync_forgets_login(&r->y))
-        st_lib_notice(
-            r->s, "the login in this URL is not kept, so a plain `strata sync` will lack it; to "
-                  "keep it, run `git remote add NAME URL`, and then `strata sync NAME`");
     if (ST_HAS(r->o, if_written) && r->o->if_written && st_sync_is_sent(&r->y, r->url))
         return STRATA_OK;
     st_sync_clear_locks(&r->y, r->url);
@@ -455,6 +458,8 @@ static int run(struct round *r)
             again = st_git_repair_after(r->y.git.dir, (enum st_code)code, r->y.git.answer);
     }
     note_answer(r, code);
+    if (code == STRATA_OK && !again)
+        code = keep_working_login(r);
     if (again) {
         st_lib_fail(r->s, ST_UNAVAILABLE, "a copy of this clone pushed first, %d times in a row",
                     ST_SYNC_ATTEMPTS);

@@ -86,9 +86,8 @@ void st_git_refusal_end(const char *state_dir, const char *remote, enum st_git_r
 const char *st_git_refusal_advice(enum st_git_answer answer, const char *remote)
 {
     if (answer == ST_GIT_NO_LOGIN && strstr(remote, "://") != NULL)
-        return "Strata keeps no login that is part of a URL: run `git remote add NAME URL` with a "
-               "valid one, and then `strata sync NAME`; or use a credential helper, GIT_ASKPASS or "
-               "an SSH key";
+        return "run `strata sync URL` with a valid login in the URL, or use a credential helper, "
+               "GIT_ASKPASS or an SSH key";
 
     switch (answer) {
     case ST_GIT_NO_LOGIN:

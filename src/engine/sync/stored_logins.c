@@ -1,8 +1,8 @@
 /*
- * stored_logins.c - the access tokens that releases up to 0.7.0 have stored with a remote's URL.
+ * stored_logins.c - the access tokens that are stored with a remote's URL.
  *
- * Git has the URL of a named remote, so that login goes. But a line of `remotes` that begins with a URL may
- * have the only copy. It stays, and only Git gets to see it.
+ * Git has the URL of a named remote, so the login that 0.7.0 stored for it goes. But a line of `remotes` that
+ * begins with a URL may have the only copy. It stays, and only Git gets to see it.
  */
 #include "engine/sync/sync_internal.h"
 

@@ -215,7 +215,7 @@ enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_R
     return ST_OK;
 }
 
-bool st_sync_forgets_login(const struct st_sync *y)
+bool st_sync_has_new_login(const struct st_sync *y)
 {
     char later[ST_REMOTE_SIZE];
     st_sync_stored_login(y, later);
@@ -292,6 +292,14 @@ enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, 
     return ST_OK;
 }
 
+static bool is_line_of(const char *line, const char *remote)
+{
+    char stored[ST_REMOTE_SIZE];
+    (void)snprintf(stored, sizeof stored, "%.*s", (int)strcspn(line, "\t"), line);
+    st_git_remove_logins(stored);
+    return strcmp(stored, remote) == 0;
+}
+
 enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_consent to)
 {
     char path[ST_PATH_SIZE], agreed[CONSENT_SIZE];
@@ -299,11 +307,12 @@ enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_cons
     enum st_code code = st_sync_path(y, "remotes", path);
     if (code != ST_OK)
         return code;
-    consent_line(y->remote, url, to, agreed);
+
+    /* Without a named remote, this line has the only copy of the login that a plain sync needs. */
+    consent_line(y->address, y->named ? url : y->address, to, agreed);
     char *text = st_file_read(path, SIZE_MAX, NULL), *rest = text, *line;
     while ((line = strsep(&rest, "\n")) != NULL) {
-        bool same_remote = strncmp(line, agreed, strlen(y->remote) + 1) == 0;
-        if (same_remote || strchr(line, '\t') == NULL)
+        if (is_line_of(line, y->remote) || strchr(line, '\t') == NULL)
             continue;
         st_buf_add_text(&fresh, line);
         st_buf_add_char(&fresh, '\n');

@@ -164,8 +164,8 @@ enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_f
 enum st_sync_logins { ST_SYNC_SPARE_LOGINS, ST_SYNC_ALL_LOGINS };
 void st_sync_remove_logins(const struct st_env *env, const char *state_dir,
                            enum st_sync_logins which);
-/* Whether the remote is a URL whose login a later sync will lack. */
-bool st_sync_forgets_login(const struct st_sync *y);
+/* Whether the remote is a URL with another login than st_sync_agree() has stored. */
+bool st_sync_has_new_login(const struct st_sync *y);
 
 enum st_code st_sync_look(struct st_sync *y);
 

@@ -325,11 +325,15 @@ has_no_token() { # has_no_token TEXT
     has_no_token "$output$stderr"
     git remote set-url origin "http://job:demo-token-2@$HUB"
     effect 0 mail
+    has_no_token "$output$stderr"
 
+    # Without a named remote, the consent keeps the login for a plain sync, as released.
     try 0 sync "http://job:demo-token-2@$HUB" --yes --json
-    has_no_token "$output$stderr"
+    hasnt "$output$stderr" demo-token
     try 6 sync "http://job:demo-token-3@$HUB"
-    has_no_token "$output$stderr"
+    hasnt "$output$stderr" demo-token
+    same "$(grep -rlaE 'demo-token-[123]' .git/strata)" .git/strata/sync/remotes
+    run ! grep -q demo-token-3 .git/strata/sync/remotes
     try 2 sync "http://job:demo-token-2@$HUB" --unit
 
     git init -q "$TOP/b"
@@ -339,23 +343,22 @@ has_no_token() { # has_no_token TEXT
     has_no_token "$output$stderr"
 }
 
-@test "a URL's login is not kept, sync says so at once, and its advice works" {
+@test "a plain sync uses the newest login of a URL that has no named remote" {
     begin_clones
     serve_hub
-    echo demo-token >"$TOP/password"
-    try 0 sync "http://job:demo-token@$HUB" --yes
-    has "$stderr" "git remote add"
-    try 6 sync
-    has "$stderr" "git remote add"
-    try 0 pending
-    has "$output" "git remote add"
-    has_no_token "$output"
+    echo demo-token-1 >"$TOP/password"
+    try 0 sync "http://job:demo-token-1@$HUB" --yes
+    try 0 sync
 
-    git remote add named "http://job:demo-token@$HUB"
-    try 0 sync named --yes
-    hasnt "$stderr" "git remote add"
+    echo demo-token-2 >"$TOP/password"
+    try 6 sync
+    has "$stderr" "strata sync URL"
+    try 0 pending
+    hasnt "$output" demo-token
+    try 0 sync "http://job:demo-token-2@$HUB"
     try 0 sync
     nothing_is_pending
+    run ! grep -rla demo-token-1 .git/strata
 }
 
 @test "a login that only 0.7.0's consent has stays in use, and is neither printed nor backed up" {
@@ -371,7 +374,6 @@ has_no_token() { # has_no_token TEXT
     json '.data.remotes | length == 1'
     hasnt "$output$stderr" demo-token
     try 0 sync "$url"
-    hasnt "$stderr" "not kept"
     try 0 sync "http://$HUB" --ledger --yes
     try 0 sync
     same "$(grep -rla demo-token .git/strata)" .git/strata/sync/remotes
