@@ -71,6 +71,7 @@ struct st_git_engine {
     /* Of this handle. */
     bool has_turn;
     bool is_visiting, is_forcing; /* a move is at the old home, or makes a new one by force */
+    char pin[ST_PATH_SIZE];       /* of the address that was checked last */
     uint64_t reached_ns;          /* when the remote last answered it */
     uint64_t gave_up_ns;          /* when it last gave up on the remote, and why: */
     struct st_fault outage;

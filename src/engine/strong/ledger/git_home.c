@@ -1,6 +1,7 @@
 /* git_home.c - whether a remote is the ledger's home. See git_home.h. */
 #include "engine/strong/ledger/git_home.h"
 
+#include "base/git/git_url.h"
 #include "base/os/file_replace.h"
 #include "base/os/this_process.h"
 #include "base/os/trace.h"
@@ -84,11 +85,44 @@ bool st_git_ledger_is_at(struct st_ledger *s, const char *home)
 
 /* --- transports ------------------------------------------------------------------------------- */
 
-static bool has_configured_helper(struct st_git_engine *g, const char *remote)
+/* What Git's configuration says about a remote. The texts lie in the caller's buffer. */
+struct remote_config {
+    struct st_str url;
+    bool has_push_url, has_helper;
+};
+
+static struct remote_config read_config(struct st_git_engine *g, const char *remote,
+                                        struct st_buf *listing)
 {
-    char key[sizeof g->settings.remote + 16];
-    (void)snprintf(key, sizeof key, "remote.%s.vcs", remote);
-    return st_git_ask(&g->git, NULL, "config", "--get", key);
+    struct remote_config config = {0};
+    (void)st_git_ask(&g->git, listing, "config", "--null", "--get-regexp", "^remote\\.");
+    for (struct st_str rest = st_buf_str(listing); rest.n > 0;) {
+        struct st_str item = st_take_until(&rest, '\0');
+        if (!st_take_text(&item, "remote.") || !st_take_text(&item, remote))
+            continue;
+
+        struct st_str key = st_take_until(&item, '\n');
+        config.has_helper |= st_str_equal(key, ST_STR(".vcs"));
+        config.has_push_url |= st_str_equal(key, ST_STR(".pushurl"));
+        if (st_str_equal(key, ST_STR(".url")))
+            config.url = item;
+    }
+    return config;
+}
+
+/* `git remote set-url` may run between the check of an address and the push. So the push gets that URL as a
+ * setting. Git would add it to a configured push URL, and rewrite it differently, so those go without. */
+static void pin_url(struct st_git_candidate *c, struct remote_config config)
+{
+    char url[ST_PATH_SIZE], address[ST_PATH_SIZE];
+    (void)snprintf(url, sizeof url, "%.*s", (int)config.url.n,
+                   config.url.n > 0 ? config.url.p : "");
+    st_git_url_without_login(url, address, sizeof address);
+
+    bool is_plain = !config.has_push_url && st_git_address_equal(address, c->address);
+    int size = snprintf(c->pin, sizeof c->pin, "remote.%s.pushurl=%s", c->remote, url);
+    if (!is_plain || size >= (int)sizeof c->pin)
+        c->pin[0] = '\0';
 }
 
 enum st_code st_git_candidate_locate(struct st_git_engine *g, struct st_git_candidate *c)
@@ -97,7 +131,11 @@ enum st_code st_git_candidate_locate(struct st_git_engine *g, struct st_git_cand
     if (code != ST_OK)
         return code;
 
-    bool uses_helper = !st_git_address_is_native(c->address) || has_configured_helper(g, c->remote);
+    ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
+    struct remote_config config = read_config(g, c->remote, &listing);
+    pin_url(c, config);
+
+    bool uses_helper = !st_git_address_is_native(c->address) || config.has_helper;
     struct st_pathname allowed = st_path_in(g->file->state_dir, ST_GIT_HELPERS_FILE);
     if (!uses_helper || st_file_has_line(allowed.text, c->address))
         return st_git_answered(&g->git);
@@ -321,6 +359,7 @@ enum st_code st_git_home_check(struct st_git_engine *g)
     char home[ST_PATH_SIZE];
     struct st_git_candidate c = {.remote = g->settings.remote, .is_in_use = true};
     enum st_code code = st_git_candidate_locate(g, &c);
+    memcpy(g->pin, c.pin, sizeof g->pin);
     if (code != ST_OK || g->is_forcing || !st_git_home_find(g, home))
         return code;
     if (home[0] == '\0') {

@@ -23,6 +23,7 @@ struct st_git_candidate {
     const char *remote;
     bool is_in_use;              /* the replica has the ledger on that remote */
     char address[ST_PATH_SIZE];  /* where a push goes */
+    char pin[ST_PATH_SIZE];      /* a setting that holds a push to that address, or "" */
     char tip[ST_OBJECT_ID_SIZE]; /* of its ledger; "": it has none */
 
     /* After ST_GIT_HOME_IS_UNREACHED. */

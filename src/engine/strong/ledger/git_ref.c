@@ -316,11 +316,14 @@ enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *pus
                    g->cursor.tip);
     (void)snprintf(spec, sizeof spec, "%s:" ST_GIT_LEDGER_REF, push->commit);
 
+    /* Without a pin, the other setting only appears twice. */
+    const char *pin = g->pin[0] != '\0' && !g->is_visiting ? g->pin : mirror;
+
     ST_AUTO(st_buf_release) struct st_buf report = st_buf_new();
-    struct st_git_call call = {
-        .args = ST_GIT_ARGS("-c", mirror, ST_GIT_PUSH, "--progress", lease, "--", remote, spec),
-        .out = &report,
-        .network = true};
+    struct st_git_call call = {.args = ST_GIT_ARGS("-c", mirror, "-c", pin, ST_GIT_PUSH,
+                                                   "--progress", lease, "--", remote, spec),
+                               .out = &report,
+                               .network = true};
     st_point(&g->file->log, "git.committed");
     code = st_git_must(&g->git, &call);
     st_point(&g->file->log, "git.pushed");

@@ -57,6 +57,20 @@ home() {
     ran 0
 }
 
+@test "a push goes to the URL that was checked, even if the remote gets another just before it" {
+    two_clones
+    mirror copy
+    local copied
+    copied=$(tip)
+    mkdir "$TOP/bin"
+    printf '#!/bin/sh\ncase " $* " in *" push "*) %s remote set-url origin "$TOP/copy" ;; esac\nexec %s "$@"\n' \
+        "$(command -v git) -C '$PWD'" "$(command -v git)" >"$TOP/bin/git"
+    chmod +x "$TOP/bin/git"
+    PATH=$TOP/bin:$PATH run strata lock acquire deploy
+    same "$(git -C "$TOP/copy" rev-parse "$LEDGER_REF")" "$copied"
+    [ "$(tip)" != "$copied" ]
+}
+
 @test "two push URLs and a renamed home fail health until they are dealt with" {
     two_clones
     git remote set-url --add --push origin "$TOP/hub"
