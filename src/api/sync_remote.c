@@ -547,7 +547,6 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
 static int sync_with_notice(strata *s, const strata_sync_options *options, strata_sync_result *out,
                             bool is_for_agent)
 {
-    ST_ENTER(s);
     struct st_ledger_sync ledger = {.is_for_agent = is_for_agent};
     int code = st_lib_sync(s, options, out, &ledger);
     bool has_failed = ledger.error.code != STRATA_OK;
@@ -562,11 +561,13 @@ static int sync_with_notice(strata *s, const strata_sync_options *options, strat
 
 int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out)
 {
+    ST_ENTER(s);
     return sync_with_notice(s, options, out, false);
 }
 
 int st_sync_for_agent(strata *s, const strata_sync_options *options, strata_sync_result *out)
 {
+    ST_ENTER(s);
     return sync_with_notice(s, options, out, true);
 }
 
