@@ -16,7 +16,7 @@ static struct st_pathname path_of(const strata *s, uint64_t token)
 
 void st_unsent_result_save(strata *s, const struct st_command *report)
 {
-    if (!st_remote_ledger_refuses(s))
+    if (!st_lib_is_slow(s))
         return;
 
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
@@ -28,6 +28,12 @@ void st_unsent_result_save(strata *s, const struct st_command *report)
     struct st_fault ignored; /* the operation then stays in doubt */
     if (!text.failed && st_directory_make_above(path.text, 0777))
         (void)st_file_put_shared(s->log.env, path.text, st_buf_str(&text), true, &ignored);
+}
+
+void st_unsent_result_forget(strata *s, uint64_t token)
+{
+    if (st_lib_is_slow(s))
+        (void)st_file_remove(path_of(s, token).text);
 }
 
 bool st_remote_ledger_owes_result(strata *s, uint64_t token)
@@ -74,7 +80,7 @@ static int visit_result(void *arg, const char *name)
 
     walk->has_failed = !send_one(walk->s, token);
     if (!walk->has_failed)
-        (void)st_file_remove(path_of(walk->s, token).text);
+        st_unsent_result_forget(walk->s, token);
     return walk->has_failed;
 }
 

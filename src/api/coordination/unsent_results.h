@@ -1,8 +1,8 @@
 /*
- * unsent_results.h - the results of operations whose report a Git remote has refused.
+ * unsent_results.h - the results of operations whose report has not reached a Git remote.
  *
- * A refusal lasts until somebody acts, so the executor does not wait. It leaves <state>/results/<fencing
- * token>, which has the key, a zero byte and the result. The ledger accepts a report until the operation is
+ * A refusal or an outage may outlast the executor. So it leaves <state>/results/<fencing token>,
+ * which has the key, a zero byte and the result. The ledger accepts a report until the operation is
  * settled or runs again, also while it is in doubt.
  */
 #ifndef ST_UNSENT_RESULTS_H
@@ -12,8 +12,9 @@
 
 #define ST_UNSENT_RESULTS_DIR "results"
 
-/* After the report has failed. Has no effect unless the ledger's remote refuses this replica. */
+/* After the report has failed. Has no effect with another engine. */
 void st_unsent_result_save(strata *s, const struct st_command *report);
+void st_unsent_result_forget(strata *s, uint64_t token);
 /* Reports them, and returns whether some are left. Keeps the handle's error. Needs an open ledger. */
 bool st_unsent_results_send(strata *s);
 

@@ -220,6 +220,15 @@ has_no_token() { # has_no_token TEXT
     ran 3
 }
 
+@test "the result of a command outlasts an outage" {
+    with_ledger
+    try 117 once --key mail --wait 100ms -- sh -c 'mv "$TOP/hub" "$TOP/away"; echo sent'
+    mv "$TOP/away" "$TOP/hub"
+    try 0 sync
+    try 0 once --key mail -- sh -c 'mv "$TOP/hub" "$TOP/away"; echo sent'
+    same "$output" sent
+}
+
 @test "done --next quotes the host that has refused the end of the last task" {
     with_ledger
     strata add -q one
