@@ -350,8 +350,15 @@ enum st_code st_git_consent_check(struct st_git_engine *g)
     const struct st_git_host *host = g->file->host;
     char home[ST_PATH_SIZE];
     bool may_move = st_git_home_find(g, home) && !g->head.sealed;
-    return host->check_consent(g->file->host_arg, g->settings.remote, may_move ? home : NULL,
-                               g->fault);
+    const char *remote = g->settings.remote, *state_dir = g->file->state_dir;
+    if (host->check_consent(g->file->host_arg, remote, may_move ? home : NULL, g->fault) == ST_OK)
+        return ST_OK;
+
+    /* An earlier reason may be about a URL that the remote no longer has. */
+    struct st_git_refusal earlier = st_git_refusal_read(state_dir, remote);
+    if (st_git_refusal_is_own(&earlier))
+        return st_git_refusal_note_own(state_dir, remote, g->fault);
+    return g->fault->code;
 }
 
 enum st_code st_git_home_check(struct st_git_engine *g)

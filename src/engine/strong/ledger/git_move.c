@@ -211,6 +211,15 @@ static enum st_code leave_home(struct st_git_engine *g, struct st_git_departure 
     return d->is_refused ? st_git_refuse_other_ledger(g, d->move->remote) : code;
 }
 
+static enum st_code explain_unfinished_move(struct st_git_engine *g)
+{
+    const struct st_fault why = *g->fault;
+    return st_hint(g->fault,
+                   "the old host is sealed, so no clone can claim until this move is repeated and "
+                   "succeeds%s%.300s",
+                   why.hint[0] != '\0' ? "; " : "", why.hint);
+}
+
 enum st_code st_git_ledger_move_to(struct st_ledger *s, struct st_git_ledger_move *move)
 {
     struct st_file *f = st_file_of(s->order);
@@ -237,7 +246,9 @@ enum st_code st_git_ledger_move_to(struct st_ledger *s, struct st_git_ledger_mov
         return code;
     if (strcmp(g->settings.remote, move->remote) != 0)
         code = st_git_ledger_rename(s, move->remote);
-    return code == ST_OK ? arrive(g, &d) : code;
+    if (code == ST_OK)
+        code = arrive(g, &d);
+    return code != ST_OK && move->has_sealed ? explain_unfinished_move(g) : code;
 }
 
 /* --- stopping and replacing ------------------------------------------------------------------- */

@@ -316,6 +316,35 @@ home() {
     ran 2
 }
 
+@test "a move that fails after the seal says so" {
+    two_clones
+    new_host new
+    mkdir "$TOP/new/hooks"
+    printf '#!/bin/sh\n! grep -q %s\n' "$LEDGER_REF" >"$TOP/new/hooks/pre-receive"
+    chmod +x "$TOP/new/hooks/pre-receive"
+    move_ledger 6
+    has "$output" "the old host is sealed"
+}
+
+@test "back at the home after a failed move, the pending item has the true reason" {
+    two_clones
+    new_host new
+    mkdir "$TOP/new/hooks"
+    printf '#!/bin/sh\nread -r _ new _\n! git cat-file -e "$new:batch"\n' >"$TOP/new/hooks/pre-receive"
+    chmod +x "$TOP/new/hooks/pre-receive"
+    move_ledger 6
+    rm "$TOP/new/hooks/pre-receive"
+    strata sync origin || true
+    effect 116 mail
+
+    git remote set-url origin "$TOP/hub"
+    effect 116 mail
+    try 0 pending
+    hasnt "$output" "another repository"
+    try 0 sync origin --ledger --yes
+    effect 0 mail
+}
+
 @test "a move between hosts that is killed at any step is completed by the same command" {
     two_clones
     effect 0 mail
