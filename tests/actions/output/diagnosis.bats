@@ -222,9 +222,9 @@ cause_is() { # cause_is TASK CAUSE
     has "$output" "strata done 1 --reopen"
 
     local before
-    before=$(strata history '#1')
+    before=$(strata history '#1' --json)
     person 2 done 1 --reopen --commit nowhere
-    [ "$(strata history '#1')" = "$before" ]
+    [ "$(strata history '#1' --json)" = "$before" ]
 
     echo uncommitted >>one
     person 3 done 1 --reopen
