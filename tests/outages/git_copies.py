@@ -104,7 +104,9 @@ class CopyMishaps:
         world = self.world
         new = world.remote.another(self.new_name("host"))
         move = self.mishaps.random.choice((self.move_by_command, self.move_by_mirror))
+        world.must(copy.root, "git", "remote", "add", "ledger-home", world.remote.url)  # it may have a login
         move(copy, new.url)
+        world.must(copy.root, "git", "remote", "remove", "ledger-home")
         world.journal.count(move.__name__)
 
         key = self.new_name("moved")

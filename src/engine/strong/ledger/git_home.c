@@ -119,9 +119,10 @@ static void pin_url(struct st_git_candidate *c, struct remote_config config)
                    config.url.n > 0 ? config.url.p : "");
     st_git_url_without_login(url, address, sizeof address);
 
-    bool is_plain = !config.has_push_url && st_git_address_equal(address, c->address);
     int size = snprintf(c->pin, sizeof c->pin, "remote.%s.pushurl=%s", c->remote, url);
-    if (!is_plain || size >= (int)sizeof c->pin)
+    if (size < 0 || size >= (int)sizeof c->pin)
+        c->pin[0] = '\0';
+    if (config.has_push_url || !st_git_address_equal(address, c->address))
         c->pin[0] = '\0';
 }
 

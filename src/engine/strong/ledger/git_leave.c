@@ -149,6 +149,12 @@ static enum st_code seal_visited(struct st_git_engine *g, struct st_git_departur
     code = st_git_send_seal(g, &seal);
     if (code == ST_OK || code == ST_CONFLICT)
         return code;
+    if (g->git.answer == ST_GIT_NO_LOGIN)
+        return st_hint(
+            g->fault,
+            "the seal needs a login at the old host: run `git remote add ledger-home URL` with one "
+            "in the URL, and then `strata coordinator move --to-remote %.60s`",
+            d->move->remote);
     return st_hint(g->fault,
                    "the old host must accept one more push, the seal; repeat the move when it "
                    "does, or add --force --reason TEXT if it stays read-only");
