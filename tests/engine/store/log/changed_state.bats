@@ -260,9 +260,11 @@ leave_a_stand_in() {
     rm ../hub/hooks/pre-receive
     git update-ref "${ref% *}" "${ref#* }"
     sed -i /seen/d .git/strata/log/"$(jq -r .replica .git/strata/identity)"*/*
-    try 0 doctor --fix
+    try 1 doctor --fix # the declined push is pending until a sync succeeds
+    has "$output" "nothing is damaged"
     try 1 fact get two host
     try 0 sync origin
+    try 0 doctor
     try 0 fact get two host
 }
 
