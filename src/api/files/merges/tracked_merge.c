@@ -94,15 +94,30 @@ static bool may_be_concurrent(const struct st_saves *h, const struct st_heads *h
 static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads *heads,
                                       unsigned depth);
 
+/* Replicas that track equal files each find that first text. If the common saves have it too, and the finder
+ * got some of them only afterwards, then they are the later base. */
+static bool is_overtaken(struct st_saves *h, const bool *found, const bool *common,
+                         struct st_str text)
+{
+    bool lacks_common_save = false;
+    for (size_t i = 0; i < h->count; i++)
+        lacks_common_save |= common[i] && !found[i];
+    return lacks_common_save && st_saves_had(h, common, st_saves_none(h), text);
+}
+
 /* The last text of `side` alone that no author typed: a first text, a copy, or one from a commit. */
-static struct st_str found_text(struct st_saves *h, const bool *side, const bool *other)
+static struct st_str found_text(struct st_saves *h, const bool *side, const bool *common)
 {
     for (size_t i = h->count; i-- > 0;) {
-        if (!side[i] || other[i])
+        if (!side[i] || common[i])
             continue;
         const struct st_save *save = st_saves_get(h, i);
-        if ((save->adds_found || save->adds_standins) && !save->is_repair)
-            return st_saves_text(h, st_saves_version(h, i));
+        if (!(save->adds_found || save->adds_standins) || save->is_repair)
+            continue;
+
+        const bool *version = st_saves_version(h, i);
+        struct st_str text = st_saves_text(h, version);
+        return is_overtaken(h, version, common, text) ? ST_STR("") : text;
     }
     return ST_STR("");
 }
@@ -140,18 +155,18 @@ static struct st_str common_text(struct st_saves *h, const bool *common, const b
  * text is their base. */
 static struct st_str base_of(struct st_saves *h, const bool *a, const bool *b, unsigned depth)
 {
-    struct st_str of_a = found_text(h, a, b), of_b = found_text(h, b, a);
-    if (of_b.n > 0 && st_saves_had(h, a, b, of_b))
-        return of_b;
-    if (of_a.n > 0 && st_saves_had(h, b, a, of_a))
-        return of_a;
-
     bool *common = st_saves_none(h);
     bool are_related = st_saves_have_standins(h, a, b) || st_saves_have_standins(h, b, a);
     for (size_t i = 0; i < h->count; i++) {
         common[i] = a[i] && b[i];
         are_related = are_related || common[i];
     }
+
+    struct st_str of_a = found_text(h, a, common), of_b = found_text(h, b, common);
+    if (of_b.n > 0 && st_saves_had(h, a, b, of_b))
+        return of_b;
+    if (of_a.n > 0 && st_saves_had(h, b, a, of_a))
+        return of_a;
     return are_related ? common_text(h, common, (const bool *const[]){a, b}, depth) : ST_STR("");
 }
 

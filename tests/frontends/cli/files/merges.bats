@@ -233,3 +233,24 @@ nothing_is_pending() {
     sed -i 's/at 3/at 4/' a/beat.md
     same "$(versions a beat.md)" '- at 2 / - at 4'
 }
+
+@test "replicas that each tracked an equal file merge from what they both got from a third" {
+    local replica
+    for replica in x y z; do
+        git clone -q "$(git -C a remote get-url origin)" $replica 2>/dev/null
+        on $replica init --name $replica
+        lines $replica/own.md first
+        on $replica track own.md
+    done
+    lines x/own.md 'first|from x'
+    on x track --seen own.md
+    on y merge-state "$PWD/x/.git/strata"
+    on z merge-state "$PWD/x/.git/strata"
+
+    on y track --seen own.md
+    lines y/own.md 'first'
+    on y track --seen own.md
+    lines z/own.md 'first|from x|from z'
+    on z merge-state "$PWD/y/.git/strata"
+    text_is z/own.md 'first|from z'
+}
