@@ -8,7 +8,7 @@ library_sources += files(
   'conflicts_follow.c',
   'decide_children.c',
   'decide_entry.c',
-  'entries.c',
+  'entries.c', 'entry_order.c',
   'first_texts.c',
   'likeness.c',
   'match.c',

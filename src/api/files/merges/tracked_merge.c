@@ -4,6 +4,7 @@
 #include "api/files/merges/tracked_repair.h"
 #include "api/files/merges/tracked_sides.h"
 #include "base/os/trace.h"
+#include "engine/entries/entry_order.h"
 #include "engine/merge/json_scan.h"
 
 /* The base of a merge may itself be a merge that no replica has recorded. Below this depth, its lines
@@ -322,6 +323,28 @@ static void find_possible_copy(struct st_saves *h, const struct st_heads *heads,
     st_saves_check(h, r->copy.failed ? ST_NO_MEMORY : ST_OK);
 }
 
+/* Two repairs that move one line can double it. The CRDT never tears the lines of one save apart, but a side
+ * has the saves of many authors. So if the shared text has each side in its order, another order of the same
+ * entries is not worth a repair. */
+static void prefer_shared_order(struct st_saves *h, struct st_merge_sides sides,
+                                struct reconciling *r)
+{
+    enum st_format format = st_format_of(h->t->entity);
+    struct st_str shared = st_saves_text(h, h->all), merged = st_buf_str(&r->text);
+    bool is_data = format == ST_FORMAT_JSON || format == ST_FORMAT_YAML;
+    if (is_data || r->conflicts.count > 0 || st_str_equal(shared, merged))
+        return;
+
+    for (size_t k = 0; k < sides.count; k++)
+        if (!st_has_lines_in_order(shared, sides.list[k].text))
+            return;
+    if (!st_differ_only_in_order(format, shared, merged))
+        return;
+
+    st_buf_reset(&r->text);
+    st_buf_add_str(&r->text, shared);
+}
+
 /* Collects the repair, if one is needed. */
 static void merge_saves(struct st_saves *h, struct reconciling *r)
 {
@@ -344,6 +367,7 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
         mark_outdated(h, &heads, r->conflicts.list[i]);
 
     r->text = st_sides_merge(h->t, sides, &r->conflicts);
+    prefer_shared_order(h, sides, r);
     if (r->conflicts.count == 0)
         find_possible_copy(h, &heads, sides, r);
 
