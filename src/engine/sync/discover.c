@@ -88,10 +88,11 @@ static enum st_code ask_all(struct st_sync *y, bool look_only, struct st_found *
     enum st_code code = out->wanted == 0 ? ask(y, y->git.dir, look_only, out) : ST_OK;
     if (code == ST_OK)
         code = st_git_must(&y->git, &call);
-    char *rest = names.p, *name;
-    while (code == ST_OK && !st_sync_has_found(out) && (name = strsep(&rest, "\n")) != NULL)
+    for (char *rest = names.p; code == ST_OK && rest != NULL && !st_sync_has_found(out);) {
+        const char *name = strsep(&rest, "\n");
         if (name[0] != '\0')
             code = ask(y, name, look_only, out);
+    }
     st_buf_release(&names);
     return code;
 }
