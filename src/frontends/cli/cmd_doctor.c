@@ -205,7 +205,10 @@ static int conclude(struct examination *x, int code)
                    "quarantine restore` or `strata quarantine dismiss`");
     else
         (void)puts("the workspace is in order");
-    return printed != 0 ? printed : strata_code_exit(is_healthy ? STRATA_OK : STRATA_DAMAGED);
+
+    if (printed != 0)
+        return printed;
+    return strata_code_exit(is_healthy ? STRATA_OK : STRATA_DAMAGED);
 }
 
 static int fold_epochs(struct cli *c)
