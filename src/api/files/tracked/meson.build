@@ -21,6 +21,7 @@ library_sources += files(
   'tracked_orders.c',
   'tracked_presence.c',
   'tracked_problems.c',
+  'tracked_reach.c',
   'tracked_read_marks.c',
   'tracked_revert_directory.c',
   'tracked_rules.c',

@@ -110,3 +110,10 @@ const char *st_name_skip_reason(const char *path)
     }
     return file_skip_reason(path);
 }
+
+bool st_skip_is_for_type(const char *reason)
+{
+    static const char *const reasons[] = {"other file type", "package manifest",
+                                          "configuration that can run commands", NULL};
+    return st_text_is_one_of(st_str_of(reason), reasons);
+}

@@ -12,6 +12,8 @@
 /* Why a path below a tracked directory is skipped, as a static text; NULL: it is not. The path of a
  * directory ends with a slash. */
 const char *st_name_skip_reason(const char *path);
+/* Whether that reason is only the type of the file, so that a reader may miss it. */
+bool st_skip_is_for_type(const char *reason);
 /* Whether the name has one of ST_SHARED_EXTENSIONS. */
 bool st_name_is_shared_type(const char *path);
 /* `extensions` has spaces between them, and no dots. */
