@@ -1,8 +1,8 @@
 /*
  * own_changes.c - whether Strata has all that distinguishes a view or a tracked file from a commit.
  *
- * Of a tracked file, Strata keeps the whole text. Of a file with views, it keeps only the lines that show
- * the state. The rest is the authors' prose, and only Git can keep that. An edit of a view that Strata
+ * Of a tracked file, Strata keeps the whole text. Of a file with views, other worktrees get only the lines that
+ * show the state. The rest is the authors' prose, and only Git can bring them that. An edit of a view that Strata
  * refuses becomes prose too, or is put aside with a notice (st_files_put_aside()).
  */
 #include "api/files/uncommitted.h"

@@ -52,6 +52,7 @@ const struct st_own_entity st_own_entities[] = {
     {ST_PLANS_ENTITY, ST_WRITTEN_LOCALLY, .imported = true, .exported = true, .searched = true},
     {ST_REMARKS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
     {ST_LINES_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
+    {ST_LAYOUT_ENTITY, ST_WRITTEN_LOCALLY, .searched = false},
     {ST_DELETIONS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
     {ST_LATE_RESULTS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
     /* Its name has the form of a task's. So an export has it only where it would have a task. */

@@ -50,6 +50,8 @@
 #define ST_REMARKS_ENTITY "strata:remarks"
 /* The numbers that lines of a queue were written with; see engine/markdown/queue_names.h. */
 #define ST_LINES_ENTITY "strata:lines"
+/* The headings, prose and order of adopted queues; see engine/markdown/queue_layout.h. */
+#define ST_LAYOUT_ENTITY "strata:layout"
 /* Large removals from tracked files; see api/files/removals/removals.h. */
 #define ST_DELETIONS_ENTITY "strata:deletions"
 /* Each attribute is TASK/TOKEN, of a `done` that was saved offline and refused. Its value is the agent,

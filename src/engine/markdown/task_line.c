@@ -197,7 +197,8 @@ static bool take_marks(struct st_str rest, struct st_buf *title, struct st_task_
             continue;
         }
         struct st_str *to = field(out, mark);
-        if (to != NULL && to->n == 0 && value.n > 0)
+        bool may_repeat = to == &out->depends;
+        if (to != NULL && (to->n == 0 || may_repeat) && value.n > 0)
             *to = value;
         else if (to == NULL && out->priority < 0 && st_word_priority(value) >= 0)
             out->priority = st_word_priority(value);
@@ -212,6 +213,23 @@ static bool take_marks(struct st_str rest, struct st_buf *title, struct st_task_
     return true;
 }
 
+/* The names of all `depends` marks in a line, as one list. */
+static struct st_str add_depends(struct st_buf *out, struct st_str rest)
+{
+    size_t start = out->n;
+    while (rest.n > 0) {
+        struct st_str value;
+        const struct task_mark *mark = take_mark(&rest, &value);
+        if (mark == NULL) {
+            rest = st_text_from(rest, 1);
+        } else if (mark->field == offsetof(struct st_task_line, depends)) {
+            st_buf_add_text(out, out->n > start ? "," : "");
+            add_decoded(out, value);
+        }
+    }
+    return st_text_from(st_buf_str(out), start);
+}
+
 bool st_task_line_marks(struct st_str rest, struct st_buf *text, struct st_task_line *out)
 {
     *out = (struct st_task_line){.box = ST_BOX_OPEN, .priority = -1};
@@ -223,7 +241,7 @@ bool st_task_line_marks(struct st_str rest, struct st_buf *text, struct st_task_
     for (const struct task_mark *mark = marks; mark->start != NULL; mark++) {
         struct st_str *to = field(out, mark);
         if (to != NULL && to->n > 0)
-            *to = add_decoded(text, *to);
+            *to = to == &out->depends ? add_depends(text, rest) : add_decoded(text, *to);
     }
     return !text->failed;
 }

@@ -13,6 +13,7 @@
  * A line without a seq stands for a missing line with the same title or key. So an author who
  * rewrites the list loses no task. Marks that such a line omits keep their values.
  */
+#include "engine/core/own_entities.h"
 #include "engine/markdown/queue_rows.h"
 #include "engine/markdown/view_reading.h"
 
@@ -125,6 +126,11 @@ static bool shows(const struct st_op *op)
     return op->kind != ST_OP_COUNT && st_entity_kind(op->entity) == ST_ENTITY_NUMBERED;
 }
 
+static bool adopted_shows(const struct st_op *op)
+{
+    return shows(op) || st_str_equal(op->entity, ST_STR(ST_LAYOUT_ENTITY));
+}
+
 const struct st_view st_view_queue = {
     .name = "queue",
     .file = "QUEUE.md",
@@ -145,6 +151,6 @@ const struct st_view st_view_adopted_queue = {
     .name = "adopted-queue",
     .shows_claims = true,
     .things = {"task", "tasks"},
-    .shows = shows,
+    .shows = adopted_shows,
     .apply = st_queue_apply,
 };

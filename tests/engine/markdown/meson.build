@@ -12,3 +12,4 @@ test('markdown-formatters', files('formatters.sh'), args: meson.project_build_ro
 command_tests += {'task-lists-structure': files('structure.bats')}
 command_tests += {'task-lists-texts': files('texts.bats')}
 command_tests += {'task-lists-random': files('random_plans.py')}
+test('layout-positions', executable('test_layout_positions', 'test_layout_positions.c', dependencies: library_test))

@@ -5,27 +5,12 @@
  * *latest* version that Strata wrote. Mostly the base is the latest. If it is older, the author has
  * overwritten what others added meanwhile, and that is put back.
  */
-#include "api/files/views/adopted_queue.h"
+#include "api/files/views/adopted_update.h"
 
 #include "engine/markdown/view_renderings.h"
 #include "engine/store/log/redaction.h"
 
-struct update {
-    strata *s;
-    struct st_file_entry *e;
-    struct st_adopted_next *next;
-    char key[ST_BLOCK_KEY_SIZE];
-    struct st_buf saved;      /* the author's text */
-    struct st_buf renumbered; /* the text of `file`, unless that is `saved` */
-    struct st_queue_file file;
-    struct st_queue_version latest, older;
-    struct st_queue_version *base; /* one of these two; an empty one if it is unknown */
-    const char *base_name;         /* "": it is unknown */
-    bool edited;
-    struct st_view_call call; /* has the numbers of the file's tasks */
-};
-
-static void update_end(struct update *u)
+static void update_end(struct st_queue_update *u)
 {
     st_view_call_end(&u->call);
     st_queue_file_release(&u->file);
@@ -35,25 +20,10 @@ static void update_end(struct update *u)
     st_buf_release(&u->renumbered);
 }
 
-static int memory_code(strata *s, enum st_code code)
-{
-    return code == ST_OK ? STRATA_OK : st_lib_no_memory(s);
-}
-
-static bool is_known(const struct st_queue_version *v)
-{
-    return v->kept.line_count > 0;
-}
-
-static int put_aside(struct update *u, struct st_str text, const char *why)
-{
-    return st_files_put_aside(u->s, u->e->path, text, why);
-}
-
 /* --- reading ---------------------------------------------------------------------------------- */
 
 /* Fills only v->kept and v->text. An unknown version is an empty one. */
-static int load_version(struct update *u, const char *name, struct st_queue_version *v)
+static int load_version(struct st_queue_update *u, const char *name, struct st_queue_version *v)
 {
     enum st_code code = st_kept_load(u->s->files->kept, u->key, name, &v->kept);
     if (code != ST_OK && code != ST_NOT_FOUND)
@@ -72,7 +42,7 @@ static int load_version(struct update *u, const char *name, struct st_queue_vers
 
 /* A file that is missing or empty gets its latest text back. Strata keeps each version, so it must
  * not take a redacted secret in again. */
-static int take_text(struct update *u, struct st_str text)
+static int take_text(struct st_queue_update *u, struct st_str text)
 {
     ST_AUTO(st_redactions_release) struct st_redactions redactions = st_redactions_load(&u->s->log);
     bool is_empty = st_text_trim(text, " \t\n").n == 0;
@@ -98,7 +68,7 @@ static bool is_same_text(struct st_str a, struct st_str b)
 }
 
 /* Most updates follow a change of the state, and find the file as Strata wrote it. */
-static bool is_latest_text(const struct update *u)
+static bool is_latest_text(const struct st_queue_update *u)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     st_queue_file_rename(u->latest.text, u->e->rendering, &text);
@@ -106,7 +76,7 @@ static bool is_latest_text(const struct update *u)
 }
 
 /* A merge may leave two markers, and then each line may be of either version. */
-static int find_base(struct update *u)
+static int find_base(struct st_queue_update *u)
 {
     const struct st_queue_file *f = &u->file;
     bool names_latest = f->marker_count == 1 && strcmp(f->name, u->e->rendering) == 0;
@@ -129,7 +99,7 @@ static int find_base(struct update *u)
     return code;
 }
 
-static int renumber(struct update *u)
+static int renumber(struct st_queue_update *u)
 {
     int code = st_lib_begin(u->s);
     if (code != STRATA_OK)
@@ -150,7 +120,7 @@ static int renumber(struct update *u)
 /* --- recording -------------------------------------------------------------------------------- */
 
 /* Reports the lines that may be meant as tasks, or that were read with a doubt. Once is enough. */
-static void report_unread(struct update *u)
+static void report_unread(struct st_queue_update *u)
 {
     const struct st_plan *plan = &u->file.plan;
     struct st_map old = {0};
@@ -176,7 +146,7 @@ static void report_unread(struct update *u)
 
 /* The boxes below a heading such as "PR-7: title" are that task's checklist. An author who appends
  * one to the file may mean a task of its own. */
-static void report_appended_box(struct update *u)
+static void report_appended_box(struct st_queue_update *u)
 {
     const struct st_md *md = &u->file.plan.md;
     if (md->count == 0 || u->next->adoption != NULL)
@@ -196,7 +166,7 @@ static void report_appended_box(struct update *u)
 }
 
 /* `echo >>` puts a line below the last heading, whatever that says. */
-static void report_appended_state(struct update *u, const struct st_new_tasks *new)
+static void report_appended_state(struct st_queue_update *u, const struct st_new_tasks *new)
 {
     if (new->count == 0 || u->next->adoption != NULL)
         return;
@@ -214,7 +184,7 @@ static void report_appended_state(struct update *u, const struct st_new_tasks *n
 
 /* A text of an unknown version may have come through Git, ahead of its records. But if it was here before the
  * state was put back, its records may be lost, and the queue would wait for ever. */
-static bool may_be_ahead(const struct update *u)
+static bool may_be_ahead(const struct st_queue_update *u)
 {
     bool is_unknown = u->base_name[0] == '\0' && u->file.marker_count > 0;
     bool was_written_here = u->base == &u->latest && u->e->rendering[0] != '\0';
@@ -222,8 +192,8 @@ static bool may_be_ahead(const struct update *u)
 }
 
 /* Finds what to record, in one read of the state. */
-static int find_changes(struct update *u, const struct st_edits *edits, struct st_file_ops *ops,
-                        struct st_new_tasks *new)
+static int find_changes(struct st_queue_update *u, const struct st_edits *edits,
+                        struct st_file_ops *ops, struct st_new_tasks *new)
 {
     int code = st_view_begin(u->s, &st_view_adopted_queue);
     if (code != STRATA_OK)
@@ -255,7 +225,7 @@ static int refuse_adoption(strata *s, int code)
 }
 
 /* Once the file is adopted, refused lines stay as text, and the next edit tries them again. */
-static int add_tasks(struct update *u, const struct st_new_tasks *new, size_t *added)
+static int add_tasks(struct st_queue_update *u, const struct st_new_tasks *new, size_t *added)
 {
     int code = st_adopted_add_tasks(u->s, u->e->path, new, &u->call.arena);
     *added = code == STRATA_OK ? new->count : 0;
@@ -269,7 +239,8 @@ static int add_tasks(struct update *u, const struct st_new_tasks *new, size_t *a
     return STRATA_OK;
 }
 
-static int report(struct update *u, const struct st_edits *edits, size_t changes, bool incomplete)
+static int report(struct st_queue_update *u, const struct st_edits *edits, size_t changes,
+                  bool incomplete)
 {
     strata *s = u->s;
     s->files->result.taken_in += changes;
@@ -294,7 +265,7 @@ static int report(struct update *u, const struct st_edits *edits, size_t changes
             : "some of the edit could not be applied");
 }
 
-static void count_adopted(const struct update *u, size_t added)
+static void count_adopted(const struct st_queue_update *u, size_t added)
 {
     strata_adoption *adoption = u->next->adoption;
     size_t shown = 0;
@@ -304,7 +275,7 @@ static void count_adopted(const struct update *u, size_t added)
     adoption->known = shown - added;
 }
 
-static int await_records(struct update *u, size_t count)
+static int await_records(struct st_queue_update *u, size_t count)
 {
     st_lib_fail(
         u->s, ST_INVALID,
@@ -314,7 +285,7 @@ static int await_records(struct update *u, size_t count)
         u->s, "if they are of another workspace, delete the file's `strata:queue` comment");
 }
 
-static int record(struct update *u)
+static int record(struct st_queue_update *u)
 {
     ST_AUTO(st_edits_release) struct st_edits edits = {0};
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
@@ -349,93 +320,9 @@ static int record(struct update *u)
     return report(u, &edits, added + applied, omitted > 0);
 }
 
-/* --- the next version ------------------------------------------------------------------------- */
+/* --- an update -------------------------------------------------------------------------------- */
 
-/* The state that a restore has replaced has these tasks. If their lines stayed, the next edit would add them
- * a second time. */
-static void drop_newer_tasks(const struct st_view_source *source, struct st_queue_file *f)
-{
-    ST_AUTO(st_view_call_end) struct st_view_call call = st_view_call_begin(source, NULL);
-    for (size_t i = 0; i < f->task_count; i++) {
-        struct st_file_task *task = &f->tasks[i];
-        if (task->fate != ST_FATE_KNOWN)
-            continue;
-
-        struct st_queue_task found;
-        bool exists = st_queue_task_read(&call, st_queue_entity(&call, task->number), NULL, &found);
-        if (!exists && call.code == ST_OK)
-            task->fate = ST_FATE_DOUBLE;
-    }
-}
-
-static int write_version(struct update *u, struct st_queue_file *f, bool all,
-                         struct st_rendering *out, struct st_str *text)
-{
-    uint64_t version = u->latest.file.version;
-    if (u->file.version > version)
-        version = u->file.version;
-
-    int code = st_view_begin(u->s, &st_view_adopted_queue);
-    if (code != STRATA_OK)
-        return code;
-    struct st_view_source source = st_view_source(u->s, u->e->subject);
-    if (u->next->follows_restore)
-        drop_newer_tasks(&source, f);
-    return st_lib_end_with(u->s, st_queue_file_write(&source, f, version + 1, all, out, text));
-}
-
-/* The author's tasks get their numbers first, so that none of them is put back a second time. */
-static int write_with_unseen(struct update *u, struct st_str *text)
-{
-    ST_AUTO(st_queue_version_release) struct st_queue_version own = {0};
-    ST_AUTO(st_buf_release) struct st_buf whole = st_buf_new();
-    ST_AUTO(st_queue_file_release) struct st_queue_file merged = {0};
-    size_t count = 0;
-    int code = write_version(u, &u->file, false, &own.kept, text);
-    if (code != STRATA_OK)
-        return code;
-
-    bool good = st_queue_version_read(&own) == ST_OK &&
-                st_queue_file_restore(&own.file, &u->base->file, &u->latest.file, &whole, &count) ==
-                    ST_OK &&
-                st_queue_file_read(st_buf_str(&whole), &merged) == ST_OK &&
-                st_queue_file_recognise(&merged, &own.kept) &&
-                st_queue_file_recognise(&merged, &u->latest.kept);
-    if (!good)
-        return st_lib_no_memory(u->s);
-
-    if (count > 0)
-        st_lib_notice(u->s, "%s was saved from an older text; Strata put back %zu newer %s",
-                      u->e->path, count, count == 1 ? "line" : "lines");
-    return write_version(u, &merged, true, u->next->version, text);
-}
-
-/* An old text without an edit may come from a checkout, and then its prose is meant. Of a text with
- * an unknown base, nobody can tell what it left out on purpose. */
-static int save_lost_prose(struct update *u)
-{
-    ST_AUTO(st_buf_release) struct st_buf whole = st_buf_new();
-    size_t count = 0;
-    enum st_code code =
-        st_queue_file_restore(&u->file, &u->base->file, &u->latest.file, &whole, &count);
-    if (code != ST_OK || count == 0)
-        return memory_code(u->s, code);
-    return put_aside(u, u->latest.text,
-                     "another text has replaced it, and lacks some of its prose");
-}
-
-static int write_next(struct update *u, struct st_str *text)
-{
-    bool is_other_text = u->base != &u->latest && is_known(&u->latest);
-    bool is_older = is_known(u->base) && u->base->file.version < u->latest.file.version;
-    if (is_other_text && is_older && (u->edited || !st_git_has(u->s, u->e->path)))
-        return write_with_unseen(u, text);
-
-    int code = is_other_text ? save_lost_prose(u) : STRATA_OK;
-    return code == STRATA_OK ? write_version(u, &u->file, true, u->next->version, text) : code;
-}
-
-static int name_next(struct update *u, struct st_str text)
+static int name_next(struct st_queue_update *u, struct st_str text)
 {
     struct st_adopted_next *next = u->next;
     st_rendering_hash(u->key, st_buf_str(&next->version->text), next->name);
@@ -443,15 +330,13 @@ static int name_next(struct update *u, struct st_str text)
     return next->text->failed ? st_lib_no_memory(u->s) : STRATA_OK;
 }
 
-/* --- an update -------------------------------------------------------------------------------- */
-
-static int update_unedited(struct update *u, struct st_str in_file, bool forced)
+static int update_unedited(struct st_queue_update *u, struct st_str in_file, bool forced)
 {
     struct st_str text;
     bool is_in_file = st_str_equal(in_file, st_buf_str(&u->saved));
     int code = memory_code(u->s, st_queue_version_read_layout(&u->latest));
     if (code == STRATA_OK)
-        code = write_version(u, &u->latest.file, true, u->next->version, &text);
+        code = st_adopted_write_unedited(u, &text);
     if (code != STRATA_OK)
         return code;
 
@@ -459,7 +344,7 @@ static int update_unedited(struct update *u, struct st_str in_file, bool forced)
     return is_in_file && stays ? STRATA_OK : name_next(u, text);
 }
 
-static int update_edited(struct update *u)
+static int update_edited(struct st_queue_update *u)
 {
     int code = memory_code(u->s, st_queue_version_read(&u->latest));
     if (code == STRATA_OK)
@@ -479,14 +364,15 @@ static int update_edited(struct update *u)
         return code;
 
     struct st_str text;
-    code = write_next(u, &text);
+    code = st_adopted_write_edited(u, &text);
     return code == STRATA_OK ? name_next(u, text) : code;
 }
 
 int st_adopted_update(strata *s, struct st_file_entry *e, struct st_str text, bool forced,
                       struct st_adopted_next *next)
 {
-    ST_AUTO(update_end) struct update u = {.s = s, .e = e, .next = next, .saved = st_buf_new()};
+    ST_AUTO(update_end)
+    struct st_queue_update u = {.s = s, .e = e, .next = next, .saved = st_buf_new()};
     u.call = st_view_call_begin(NULL, NULL);
     st_view_key(&st_view_adopted_queue, e->subject, u.key);
     int code = load_version(&u, e->rendering, &u.latest);

@@ -1,8 +1,10 @@
 library_sources += files(
   'adopted_board.c',
+  'adopted_layout.c',
   'adopted_merge.c',
   'adopted_queue.c',
   'adopted_tasks.c',
+  'adopted_version.c',
   'view_adoption.c',
   'view_list.c',
   'view_merge_driver.c',

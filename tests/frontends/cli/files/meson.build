@@ -7,6 +7,7 @@ command_tests += {'late-writes': files('late_writes.bats')}
 command_tests += {'merge': files('merge.bats')}
 command_tests += {'merges': files('merges.bats')}
 command_tests += {'queue': files('queue.bats')}
+command_tests += {'queue-layout': files('queue_layout.bats')}
 command_tests += {'queue-order': files('queue_order.bats')}
 command_tests += {'refused-edits': files('refused_edits.bats')}
 command_tests += {'removals': files('removals.bats')}

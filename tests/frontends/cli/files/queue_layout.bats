@@ -1,0 +1,130 @@
+#!/usr/bin/env bats
+# queue_layout.bats - an adopted QUEUE.md reads the same on all replicas: src/engine/markdown/queue_layout.h.
+
+load ../../../support/helpers
+load ../../../support/sync_helpers
+
+on() { "$STRATA" -C "$@"; }
+
+exchange() { sync a && sync b && sync a; }
+
+farm() {
+    printf '%s\n' '# Farm' '' 'Ask first.' '' '## Ready' '- [ ] feed' '  - two scoops' '- [ ] water' '- [ ] sweep' '' '## Done'
+}
+
+# b adopts no file of its own.
+two_farms() {
+    clones a b
+    farm >a/QUEUE.md
+    try_in 0 a view add queue --adopt
+    exchange
+    try_in 0 b view add queue --adopt
+}
+
+text_of() { grep -v strata:queue "$1/QUEUE.md"; }
+
+# The lines without their tags, with a bar after each.
+reads() { same "$(text_of "$1" | sed 's/\[[a-z]*:[^]]*\] //g' | tr '\n' '|')" "$2"; }
+
+both_read() {
+    exchange
+    same "$(text_of b)" "$(text_of a)"
+    reads a "$1"
+    same "$(on a pending --json | jq -c .data.cases)" '[]'
+}
+
+@test "a replica without the file gets headings, order and remarks, and writes nothing back" {
+    two_farms
+    both_read '# Farm||Ask first.||## Ready|- [ ] feed|  - two scoops|- [ ] water|- [ ] sweep||## Done|'
+
+    on a done 2
+    on b add milk
+    on a add shear
+    both_read '# Farm||Ask first.||## Ready|- [ ] feed|  - two scoops|- [ ] sweep|- [ ] shear|- [ ] milk||## Done||- [x] water|'
+    before=$(digest a)
+    exchange
+    same "$(digest b)" "$before"
+}
+
+@test "concurrent edits all count: a move, a remark, a new section and a deletion" {
+    two_farms
+    sed -i -e '/ sweep$/d' -e "/^## Ready/a $(grep ' sweep$' a/QUEUE.md)" -e 's/^Ask first./Ask Ida./' a/QUEUE.md
+    sed -i -e '/ sweep$/a\  - only after Ida agrees' -e '/two scoops/d' b/QUEUE.md
+    printf '\n## Rules\nSpend \033[1mnothing\033[0m, 100%%.\n' >>b/QUEUE.md
+    both_read $'# Farm||Ask Ida.||## Ready|- [ ] sweep|  - only after Ida agrees|- [ ] feed|- [ ] water||## Done||## Rules|Spend \033[1mnothing\033[0m, 100%.|'
+}
+
+@test "both replicas tick tasks and add the same remark, and nothing is doubled" {
+    two_farms
+    sed -i -e '/ feed$/s/\[ \]/[x]/' -e '/^Ask/a Be kind.' a/QUEUE.md b/QUEUE.md
+    sed -i '/ water$/s/\[ \]/[x]/' a/QUEUE.md
+    exchange
+    same "$(text_of b)" "$(text_of a)"
+    same "$(text_of a | grep . | sort | uniq -d)" ""
+    same "$(text_of a | grep -c .)" 9
+}
+
+@test "both replicas adopt one file before they sync" {
+    clones a b
+    for replica in a b; do
+        farm >$replica/QUEUE.md
+        try_in 0 $replica view add queue --adopt
+    done
+    both_read '# Farm||Ask first.||## Ready|- [ ] feed|  - two scoops|- [ ] water|- [ ] sweep||## Done|'
+    sed -i '/two scoops/d; /^Ask/,+1d' b/QUEUE.md
+    both_read '# Farm||## Ready|- [ ] feed|- [ ] water|- [ ] sweep||## Done|'
+}
+
+@test "a replica that adopts an old copy adds its remark, and brings back nothing" {
+    clones a b
+    farm | tee a/QUEUE.md | sed '/water/a\  - from the well' >b/QUEUE.md
+    try_in 0 a view add queue --adopt
+    sed -i 's/^Ask first./Ask Ida./' a/QUEUE.md
+    exchange
+    try_in 0 b view add queue --adopt
+    both_read '# Farm||Ask Ida.||## Ready|- [ ] feed|  - two scoops|- [ ] water|  - from the well|- [ ] sweep||## Done|'
+}
+
+@test "a stale save undoes nothing that the other replica did" {
+    two_farms
+    cp b/QUEUE.md stale
+    sed -i -e '/ sweep$/d' -e "/^## Ready/a $(grep ' sweep$' a/QUEUE.md)" -e 's/^Ask first./Ask Ida./' a/QUEUE.md
+    exchange
+    sed 's/two scoops/three scoops/' stale >b/QUEUE.md
+    both_read '# Farm||Ask Ida.||## Ready|- [ ] sweep|- [ ] feed|  - three scoops|- [ ] water||## Done|'
+}
+
+@test "a checkout takes no line of another replica away" {
+    two_farms
+    git -C a add -f QUEUE.md
+    sed -i '/^Ask/a Be kind.' b/QUEUE.md
+    exchange
+    git -C a checkout -q QUEUE.md
+    both_read '# Farm||Ask first.|Be kind.||## Ready|- [ ] feed|  - two scoops|- [ ] water|- [ ] sweep||## Done|'
+}
+
+@test "the block of another view stays on its replica" {
+    two_farms
+    on a fact set hens count 7
+    try_in 0 a view add facts --file QUEUE.md
+    sed -i '/^Ask/a Be kind.' b/QUEUE.md
+    exchange
+    same "$(grep -c 'Be kind\|hens' a/QUEUE.md) $(grep -c 'Be kind\|hens' b/QUEUE.md)" "2 1"
+}
+
+@test "a line that is too long stays in its file, and is named" {
+    two_farms
+    printf '\n%070000d\n' 7 >>a/QUEUE.md
+    try_in 0 a list
+    has "$stderr" "64 KB"
+    on a add milk
+    same "$(grep -c '^00000\|milk' a/QUEUE.md)" 2
+}
+
+@test "repeated depends tags add up" {
+    clones a
+    printf -- '- [ ] %s\n' '[seq:1] build' '[seq:2] test' '[seq:3] [depends:1] [depends:2] deploy' '[seq:4] announce' >a/QUEUE.md
+    try_in 0 a view add queue --adopt
+    sed -i 's/announce/[depends:1] & [depends:2,3]/' a/QUEUE.md
+    same "$(on a list --json | jq -c '[.data[] | [.seq] + .depends]')" '[[1],[2],[3,1,2],[4,1,2,3]]'
+}
