@@ -4,6 +4,8 @@
 
 #include "base/os/file_io.h"
 
+#include <jansson.h>
+
 /* A replica has at most one unit of each kind. */
 enum unit_kind {
     UNIT_CLUSTER, /* `strata serve` */
@@ -12,6 +14,10 @@ enum unit_kind {
 
 /* "": this user has no home directory. */
 struct st_pathname service_unit_path(enum unit_kind kind, const char *state_dir);
+/* The file that gets the service's output. "": its manager keeps that. */
+struct st_pathname service_unit_log(enum unit_kind kind, const char *state_dir);
+/* The environment variables that a unit written now would run with, as a new object. */
+json_t *service_unit_environment(enum unit_kind kind);
 /* Writes the unit for this command, then enables and starts it. A running service stays as it is.
  * ST_UNAVAILABLE: the unit is written, but its manager failed. */
 enum st_code service_unit_add(enum unit_kind kind, const char *state_dir, const char *const *argv,

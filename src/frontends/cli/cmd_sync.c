@@ -33,7 +33,7 @@ static const struct cli_option opt_no_unit = {"--no-unit", 0, NULL, "stop and re
 
 struct syncing {
     struct cli *c;
-    char *remotes[REMOTES_MAX];
+    char *remotes[REMOTES_MAX + 1]; /* ends with NULL */
     size_t count;
     bool watching;
     bool repeating;          /* a round of --watch has succeeded, with its set-up of Git */
@@ -154,7 +154,6 @@ static void prepare_unit(struct syncing *y, const strata_sync_result *r)
 {
     if (y->c->arg_count > 0)
         y->unit_remote = cli_format(y->c, "%s", r->remote);
-    sync_unit_note_login(y->c, r->url);
 }
 
 static int sync_one(struct syncing *y, const char *remote)
@@ -265,14 +264,16 @@ static int before_push(struct cli *c)
     return 0;
 }
 
-/* The first sync asks for consent, and shows that the remote works. So a unit comes only after it. */
+/* The first sync asks for consent. So a unit comes only after it. */
 static int sync_now(struct syncing *y)
 {
     struct cli *c = y->c;
     json_auto_t *unit = NULL;
     int status = sync_all(y);
+    const char *const named[] = {y->unit_remote, NULL};
+    const char *const *synced = y->unit_remote != NULL ? named : (const char *const *)y->remotes;
     if (status == 0 && cli_given(c, &opt_sync_unit))
-        status = sync_unit_add(c, y->unit_remote, &unit);
+        status = sync_unit_add(c, y->unit_remote, synced, &unit);
     else if (cli_given(c, &opt_sync_unit))
         cli_note(c, "no service unit was written; fix that, and run this command again");
 

@@ -7,6 +7,10 @@
 #include "frontends/cli/sync_unit.h"
 
 #include "actions/machine/service_unit.h"
+#include "base/git/git.h"
+#include "base/os/process.h"
+#include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 
 #include <stdlib.h>
 
@@ -15,9 +19,10 @@ struct watch_line {
     const char *argv[12];
 };
 
-static bool make_watch_line(struct cli *c, const char *remote, struct watch_line *out)
+/* Without an interval, the command syncs once. */
+static bool make_watch_line(struct cli *c, const char *remote, const char *interval,
+                            struct watch_line *out)
 {
-    const char *interval = cli_given(c, &opt_watch) ? cli_value(c, &opt_watch) : SYNC_UNIT_INTERVAL;
     const char **word = out->argv;
     *word++ = out->program;
     *word++ = "sync";
@@ -40,17 +45,141 @@ static bool make_watch_line(struct cli *c, const char *remote, struct watch_line
     return st_program_lasting_path(out->program) && strata_work_tree(c->dir, out->tree);
 }
 
-int sync_unit_add(struct cli *c, const char *remote, json_t **report)
+/* --- the trial -------------------------------------------------------------------------------- */
+
+/* More than any service manager sets. */
+#define VARIABLES_MAX 256
+
+struct unit_trial {
+    struct cli *c;
+    json_t *variables;
+    const char *environment[VARIABLES_MAX + 2]; /* for a process: nothing but those */
+};
+
+static void trial_release(struct unit_trial *t)
+{
+    json_decref(t->variables);
+}
+
+static void list_variables(struct unit_trial *t)
+{
+    size_t count = 0;
+    t->variables = service_unit_environment(UNIT_SYNC);
+    t->environment[count++] = "*";
+    for (void *at = json_object_iter(t->variables); at != NULL && count <= VARIABLES_MAX;
+         at = json_object_iter_next(t->variables, at))
+        t->environment[count++] = cli_format(t->c, "%s=%s", json_object_iter_key(at),
+                                             json_string_value(json_object_iter_value(at)));
+}
+
+static bool may_serve_login(struct st_str name)
+{
+    static const char *const parts[] = {"TOKEN", "ASKPASS",  "SSH_AUTH", "PROXY",      "proxy",
+                                        "GCM_",  "GIT_SSL_", "AWS_",     "GIT_CONFIG", NULL};
+    for (const char *const *part = parts; *part != NULL; part++)
+        if (st_text_find(name, *part) != NULL)
+            return true;
+    return false;
+}
+
+/* Names the variables, and never their values. */
+static int refuse_unit(const struct unit_trial *t, const char *why)
+{
+    ST_AUTO(st_buf_release) struct st_buf lacking = st_buf_new();
+    for (const char *const *setting = st_process_environment(); *setting != NULL; setting++) {
+        struct st_str rest = st_str_of(*setting);
+        struct st_str name = st_take_until(&rest, '=');
+        if (may_serve_login(name) && json_object_getn(t->variables, name.p, name.n) == NULL)
+            st_buf_printf(&lacking, "%s%.*s", lacking.n > 0 ? ", " : "", (int)name.n, name.p);
+    }
+    if (lacking.n == 0)
+        st_buf_add_text(&lacking, "environment");
+
+    const char *hint = cli_format(
+        t->c,
+        "no unit was written. A service does not get this session's %.*s: give Git a credential "
+        "helper or a deploy key, put a proxy's login into http.proxy, and run this again",
+        (int)lacking.n, lacking.p);
+    return cli_error(t->c, STRATA_UNAVAILABLE, hint, "sync works here, but not in a service: %s",
+                     why);
+}
+
+static int try_sync(const struct unit_trial *t, const char *const *argv)
+{
+    struct st_buf output[2] = {st_buf_new(), st_buf_new()};
+    struct st_process p = {.kind = ST_PROCESS_DETACHED,
+                           .argv = argv,
+                           .environment = {t->environment},
+                           .dir = getenv("HOME"),
+                           .take = st_process_take_both,
+                           .arg = output};
+    int status = 0;
+    if (st_process_run(&p) != 0) {
+        struct st_str errors = st_buf_str(&output[1]);
+        struct st_str line = st_take_until(&errors, '\n');
+        (void)st_take_text(&line, "strata: ");
+        status = refuse_unit(t, cli_format(t->c, "%.*s", (int)line.n, line.p));
+    }
+    st_buf_release(&output[0]);
+    st_buf_release(&output[1]);
+    return status;
+}
+
+/* A dry run logs in, and changes nothing. `environment` may be NULL. */
+static bool can_push(const char *tree, const char *remote, const char *const *environment,
+                     struct st_fault *fault)
+{
+    struct st_git git;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, tree, fault);
+    struct st_git_call call = {
+        .args = ST_GIT_ARGS(ST_GIT_PUSH, "--dry-run", "--", remote, ":refs/strata/trial"),
+        .environment = environment,
+        .network = true};
+    return st_git_must(&git, &call) == ST_OK;
+}
+
+/* The sync before the trial has sent everything, and a host may ask for a login only at a push. */
+static int try_push(const struct unit_trial *t, const char *tree, const char *remote)
+{
+    struct st_fault fault, in_session;
+    if (can_push(tree, remote, t->environment, &fault) ||
+        !can_push(tree, remote, NULL, &in_session))
+        return 0;
+    return refuse_unit(t, fault.message);
+}
+
+/* Syncs once as the service will. */
+static int try_unit(struct cli *c, const char *remote, const char *const *synced)
+{
+    ST_AUTO(trial_release) struct unit_trial trial = {.c = c};
+    struct watch_line once;
+    if (!make_watch_line(c, remote, NULL, &once))
+        return cli_error(c, STRATA_IO, NULL,
+                         "cannot find the path of the running strata program, or of the worktree");
+
+    list_variables(&trial);
+    int status = try_sync(&trial, once.argv);
+    for (; status == 0 && *synced != NULL; synced++)
+        status = try_push(&trial, once.tree, *synced);
+    return status;
+}
+
+/* --- the unit --------------------------------------------------------------------------------- */
+
+int sync_unit_add(struct cli *c, const char *remote, const char *const *synced, json_t **report)
 {
     const char *state_dir = strata_state_dir(c->s);
     struct st_pathname path = service_unit_path(UNIT_SYNC, state_dir);
     if (path.text[0] == '\0')
         return cli_error(c, STRATA_INVALID, "set HOME", "a service unit needs a home directory");
 
+    int status = try_unit(c, remote, synced);
+    if (status != 0)
+        return status;
+
     struct watch_line line;
-    if (!make_watch_line(c, remote, &line))
-        return cli_error(c, STRATA_IO, NULL,
-                         "cannot find the path of the running strata program, or of the worktree");
+    const char *interval = cli_given(c, &opt_watch) ? cli_value(c, &opt_watch) : SYNC_UNIT_INTERVAL;
+    (void)make_watch_line(c, remote, interval, &line); /* it has worked for the trial */
 
     /* A running service would keep its old command and program, so it stops first. */
     (void)service_unit_stop(UNIT_SYNC, state_dir);
@@ -60,6 +189,9 @@ int sync_unit_add(struct cli *c, const char *remote, json_t **report)
     if (code == ST_OK) {
         const char *advice = service_unit_prepare_boot(UNIT_SYNC, state_dir);
         cli_note(c, "enabled %s; %s", path.text, advice);
+        struct st_pathname log = service_unit_log(UNIT_SYNC, state_dir);
+        if (log.text[0] != '\0')
+            cli_note(c, "its log is %s", log.text);
     } else if (code == ST_UNAVAILABLE) {
         cli_warn(c, "%s, so nothing syncs in the background", fault.message);
         cli_warn(c,
@@ -96,19 +228,4 @@ void sync_unit_check(struct cli *c, void (*visit)(void *arg, const char *line), 
               cli_format(
                   c, "%s is not running; `strata sync --unit` starts it, and --no-unit removes it",
                   path.text));
-}
-
-/* As Git reads it: ssh://HOST/PATH, or HOST:PATH without a slash before the colon. */
-static bool is_ssh_url(const char *url)
-{
-    if (strstr(url, "://") != NULL)
-        return strstr(url, "ssh://") != NULL;
-    return url[strcspn(url, ":/")] == ':';
-}
-
-void sync_unit_note_login(struct cli *c, const char *url)
-{
-    if (is_ssh_url(url) && getenv("SSH_AUTH_SOCK") != NULL)
-        cli_note(c, "the unit does not get this session's SSH agent; check that "
-                    "`SSH_AUTH_SOCK= strata sync` works");
 }

@@ -7,14 +7,13 @@
 /* Unless --watch says otherwise. An idle round costs the remote one listing of references. */
 #define SYNC_UNIT_INTERVAL "30s"
 
-/* Replaces an earlier unit. `remote`: NULL for all that were agreed to. The caller takes *report, which
- * has `path` and `enabled`. Returns an exit code. */
-int sync_unit_add(struct cli *c, const char *remote, json_t **report);
+/* Tries a sync in the service's environment, and then replaces an earlier unit. `remote`: NULL for all that
+ * were agreed to. `synced` lists the remotes that this means, and ends with NULL. The caller takes *report,
+ * which has `path` and `enabled`. Returns an exit code. */
+int sync_unit_add(struct cli *c, const char *remote, const char *const *synced, json_t **report);
 /* Stops the service, and removes the unit if there is one. Returns an exit code. */
 int sync_unit_remove(struct cli *c, bool *removed);
 /* Visits a line if there is a unit whose service does not run. */
 void sync_unit_check(struct cli *c, void (*visit)(void *arg, const char *line), void *arg);
-/* Says so if the unit may lack the login that this process has for `url`. */
-void sync_unit_note_login(struct cli *c, const char *url);
 
 #endif

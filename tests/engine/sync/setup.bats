@@ -104,6 +104,36 @@ arrives() { # arrives CLONE FILE TEXT
     hasnt "$(cat "$units"/*)" --yes
 }
 
+# A host that wants GH_TOKEN for these of Git's programs.
+host_with_token() { # host_with_token PATTERN
+    # shellcheck disable=SC2016 # the script expands them
+    printf '#!/bin/sh\ncase $2 in %s) [ -n "$GH_TOKEN" ] || { echo no login >&2; exit 1; } ;; esac\nexec sh -c "$2"\n' "$1" >fakes/host
+    chmod +x fakes/host
+    git -C a config core.sshCommand "$PWD/fakes/host"
+    git -C a config ssh.variant simple
+    git -C a remote set-url origin "host.invalid:$PWD/hub"
+}
+
+@test "the trial has the service's environment, for fetching and for pushing" {
+    with_systemd
+    clones a
+    export GH_TOKEN=hush
+    for programs in 'git-*' 'git-receive-pack*'; do
+        host_with_token "$programs"
+        try_in 6 a sync origin --unit --yes
+        has "$stderr" "not in a service"
+        has "$stderr" GH_TOKEN
+        hasnt "$stderr" hush
+        [ ! -e "$units" ]
+    done
+
+    host_with_token none
+    HTTPS_PROXY=http://127.0.0.1:9 ALL_PROXY=http://ann:hush@127.0.0.1:9 GIT_SSL_CAINFO=$PWD/ca.pem try_in 0 a sync --unit
+    has "$(cat "$units"/*)" '"HTTPS_PROXY=http://127.0.0.1:9"'
+    has "$(cat "$units"/*)" ca.pem
+    hasnt "$(cat "$units"/*)" hush
+}
+
 @test "a second --unit replaces the first; --no-unit and uninit stop and remove it" {
     with_systemd
     clones a

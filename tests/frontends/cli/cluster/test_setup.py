@@ -209,6 +209,8 @@ def mac_gets_advice(site: Site) -> None:
     assert "Privacy & Security > Local Network" in answer_at_terminal(box, "y")
     (unit,) = (box.disk.path / "Library/LaunchAgents").iterdir()
     assert "<key>RunAtLoad</key><true/>" in unit.read_text()
+    log = box.disk.path / "Library/Logs" / unit.with_suffix(".log").name
+    assert f"<key>StandardErrorPath</key><string>{log}</string>" in unit.read_text() and log.parent.is_dir()
 
 
 run(waits_for_the_other_members, keeps_to_the_upgrade_path, spare_etcd_comes_last, unit_is_the_default, mac_gets_advice,
