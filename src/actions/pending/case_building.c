@@ -14,7 +14,7 @@ const char *const case_kind_names[CASE_KINDS] = {
     "silent",      "removal", "budget",     "cost",       "command", "storage",
     "coordinator", "cluster", "cycle",      "question",   "stopped", "key",
     "recurring",   "landing", "unlanded",   "quarantine", "bypass",  "guarded",
-    "request",     "file",    "dependency", "deletion",   "late"};
+    "request",     "file",    "dependency", "deletion",   "late",    "stranded"};
 
 bool case_is_wanted(const struct case_search *all, enum case_kind kind)
 {

@@ -38,6 +38,7 @@ static const struct case_family families[] = {
     {KIND(CASE_GUARDED), guarded_cases_find, task_case_weigh, guarded_case_describe},
     {KIND(CASE_REQUEST), pull_request_cases_find, task_case_weigh, pull_request_case_describe},
     {KIND(CASE_BUDGET) | KIND(CASE_COST), budget_cases_find, NULL, budget_case_describe},
+    {KIND(CASE_STRANDED), stranded_cases_find, dependency_case_weigh, stranded_case_describe},
     {KIND(CASE_SILENT), silent_cases_find, silent_case_weigh, silent_case_describe},
 };
 #define FAMILY_COUNT (sizeof families / sizeof *families)

@@ -64,6 +64,7 @@ enum case_kind {
     CASE_DEPENDENCY,
     CASE_DELETION,
     CASE_LATE,
+    CASE_STRANDED,
     CASE_KINDS
 };
 extern const char *const case_kind_names[CASE_KINDS]; /* "conflict", ... */

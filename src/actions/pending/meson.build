@@ -23,6 +23,7 @@ program_sources += files(
   'kind_refusal.c',
   'kind_silent.c',
   'kind_stop.c',
+  'kind_stranded.c',
   'kind_task.c',
   'overlap_text.c',
   'overlaps.c',

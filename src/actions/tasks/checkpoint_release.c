@@ -203,8 +203,7 @@ static void handoff_text(struct action_call *call, FILE *f)
 {
     const strata_task_details *details = &task_answer_of(call)->details;
     const char *id = details->task.id;
-    action_say_done(call, id, "%s is handed over to %s", id,
-                    action_text(call, &param_task_assignee));
+    action_say_done(call, id, "%s is handed over to %s", id, details->task.agent);
     if (job_is_caller(call))
         action_say_done(call, NULL, JOB_NOW_END);
     else if (!call->caller.quiet)
@@ -275,7 +274,8 @@ const struct action claimed_actions[] = {
         .summary = "pass your task on to another agent",
         .details =
             "Assigns the task, ends your claim, and sends a message. The agent gets the task from "
-            "`next`, with your text, your reserved files and a list of your uncommitted changes.",
+            "`next`, with your text, your reserved files and a list of your uncommitted changes. "
+            "AGENT@REPLICA names an agent on one replica.",
         .examples = {{"strata handoff 143 bob \"the parser works, tests are missing\"",
                       "bob goes on"}},
     },

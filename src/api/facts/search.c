@@ -26,7 +26,9 @@ static bool is_for_others(strata *s, struct st_str agent, const char *entity, co
     if (st_fact_read(s, entity, "to", &to) != ST_OK || to.shown >= to.count)
         return false;
     const struct st_item *item = &to.items[to.shown];
-    return !st_str_equal(item->value, agent) && !st_str_equal(item->agent, agent);
+    struct st_str recipient = item->value;
+    return !st_str_equal(st_take_until(&recipient, '@'), agent) &&
+           !st_str_equal(item->agent, agent);
 }
 
 /* Those that the file shows are found in its text. */

@@ -279,6 +279,8 @@ int st_lib_refuse_own_entity(strata *s, const struct st_own_entity *own);
 void st_lib_add_name(strata *s, uint64_t replica, const char *name);
 /* The name of a replica if known, else its id; lent. */
 const char *st_lib_replica_name(strata *s, uint64_t replica);
+/* Whether this replica, or one that it has met, has that name. NULL: whether it has met any. */
+bool st_lib_knows_replica(strata *s, const char *wanted);
 /* Remembers the names that another state directory knows. */
 void st_lib_take_names(strata *s, const char *other);
 

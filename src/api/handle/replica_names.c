@@ -54,6 +54,23 @@ const char *st_lib_replica_name(strata *s, uint64_t replica)
     return text != NULL ? text : "";
 }
 
+bool st_lib_knows_replica(strata *s, const char *wanted)
+{
+    if (wanted != NULL && strcmp(wanted, s->log.identity.name) == 0)
+        return true;
+
+    /* Another process may have met a replica since the names were read. */
+    free(s->names);
+    s->names = read_names(s->log.dir);
+
+    char name[ST_AGENT_SIZE_MAX + 1];
+    uint64_t id;
+    for (struct st_str rest = st_str_of(s->names); next_name(&rest, &id, name);)
+        if (wanted == NULL || strcmp(name, wanted) == 0)
+            return true;
+    return false;
+}
+
 void st_lib_add_name(strata *s, uint64_t replica, const char *name)
 {
     char known[ST_AGENT_SIZE_MAX + 1];

@@ -1,5 +1,6 @@
 library_sources += files(
   'agent_news.c',
+  'agent_places.c',
   'messages.c',
   'once_tool_list.c',
   'once_tool_rules.c',

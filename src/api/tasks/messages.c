@@ -6,74 +6,11 @@
 #include "base/os/job_note.h"
 #include "engine/core/agent_address.h"
 #include "engine/core/stored_phrases.h"
+#include "engine/core/version_rows.h"
 
 #include <stdio.h>
 
 /* --- sending ---------------------------------------------------------------------------------- */
-
-struct looked_for {
-    const char *agent;
-    bool found;
-};
-
-static int visit_holding(void *arg, const strata_holding *h)
-{
-    struct looked_for *l = arg;
-    (void)h;
-    l->found = true;
-    return 1;
-}
-
-static int visit_author(void *arg, const strata_event *e)
-{
-    struct looked_for *l = arg;
-    l->found = strcmp(st_agent_address(e->agent).text, l->agent) == 0;
-    return l->found;
-}
-
-/* If an agent wrote none of this many events, and left no other sign, it may be gone for good. */
-#define LOOK_BACK 10000
-/* The search for an author goes back in steps of so many events. */
-#define LOOK_BACK_STEP 100
-
-static bool has_left_note(strata *s, const char *agent)
-{
-    static const char *const folders[] = {"board", "reads", "strong/claims", "addresses"};
-    for (size_t i = 0; i < sizeof folders / sizeof *folders; i++)
-        if (st_exists(st_path_in(s->log.dir, "%s/%s", folders[i], agent).text))
-            return true;
-    return st_presence_client(s, agent).session != 0 &&
-           strata_agent_presence(s, agent).since_ms + ST_SILENT_MS >
-               s->log.env->wall_ms(s->log.env->ctx);
-}
-
-static int find_author(strata *s, struct looked_for *l)
-{
-    uint64_t end = 0, next;
-    int code = strata_events_end(s, &end);
-    for (size_t read = 0; code == STRATA_OK && !l->found && end > 0 && read < LOOK_BACK;) {
-        size_t count = end < LOOK_BACK_STEP ? end : LOOK_BACK_STEP;
-        end -= count;
-        read += count;
-        code = strata_events(s, end, count, &next, visit_author, l);
-    }
-    return code;
-}
-
-/* An agent is known if it has left a note here, or lately written something on any copy. So is one
- * that holds something or is in the list of agents. */
-static int agent_known(strata *s, const char *agent, bool *known)
-{
-    struct looked_for l = {agent, has_left_note(s, agent)};
-    int code = l.found ? STRATA_OK : find_author(s, &l);
-    if (code == STRATA_OK && !l.found) /* this copy may have no ledger */
-        (void)strata_holding_each(s, agent, STRATA_HOLDS_PATHS | STRATA_HOLDS_LOCKS, visit_holding,
-                                  &l);
-    if (code == STRATA_OK && !l.found)
-        code = st_agent_is_listed(s, agent, &l.found);
-    *known = l.found;
-    return code;
-}
 
 static int check_room(strata *s, void *arg)
 {
@@ -97,25 +34,68 @@ static int check_room(strata *s, void *arg)
     return ST_LIMIT;
 }
 
-static int check_message(strata *s, const char *to, struct st_str text, struct st_str data,
-                         bool known)
+/* AGENT, or AGENT@REPLICA, as it is stored. */
+struct recipient {
+    char text[2 * ST_AGENT_SIZE_MAX + 2];
+};
+
+/* A run may be over before the message arrives, so the next one has to get it. `replica` may be "". */
+static struct recipient recipient_of(const char *agent, const char *replica)
+{
+    struct recipient to;
+    snprintf(to.text, sizeof to.text, "%s%s%s", st_agent_address(agent).text,
+             replica[0] != '\0' ? "@" : "", replica);
+    return to;
+}
+
+/* A replica of an older version looks only for messages to a plain name. */
+static void warn_of_old_replica(strata *s, const char *replica)
+{
+    const strata_replica_info *replicas;
+    size_t count = 0;
+    if (st_lib_begin(s) != STRATA_OK)
+        return;
+    if (st_lib_replicas(s, &replicas, &count) != ST_OK)
+        count = 0;
+    for (size_t i = 0; i < count; i++)
+        if (strcmp(replicas[i].name, replica) == 0 &&
+            st_version_is_older(st_str_of(replicas[i].version), ST_STR("0.8.0")))
+            st_lib_notice(s, "update Strata on %s: that version shows no message for AGENT@%s",
+                          replica, replica);
+    st_lib_end(s);
+}
+
+static int find_recipient(strata *s, const char *given, bool known, struct recipient *out)
+{
+    struct st_assignee to;
+    if (!st_assignee_parse(given, &to)) {
+        st_lib_fail(s, ST_INVALID, "'%.80s' is not an agent's name", given);
+        return st_lib_hint(s, "`strata agent list` shows the names");
+    }
+    *out = recipient_of(to.agent, to.replica);
+
+    int code = STRATA_OK;
+    if (to.replica[0] != '\0') {
+        warn_of_old_replica(s, to.replica);
+        code = known ? STRATA_OK : st_agent_check_replica(s, to.replica);
+    }
+    if (code == STRATA_OK && !known)
+        code = st_agent_is_known(s, st_agent_address(to.agent).text, &known);
+    if (code != STRATA_OK || known)
+        return code;
+    st_lib_fail(s, ST_NOT_FOUND, "unknown agent: %s", out->text);
+    st_lib_hint(s, "nothing was sent; an agent is known once it has done or read something here");
+    return ST_NOT_FOUND;
+}
+
+static int check_message(strata *s, struct st_str text, struct st_str data)
 {
     int code = st_lib_value(s, "message", text);
     if (code == STRATA_OK)
         code = st_lib_value(s, "data", data);
-    if (code == STRATA_OK && st_agent_check(st_str_of(to)) != ST_OK) {
-        st_lib_fail(s, ST_INVALID, "'%.80s' is not an agent's name", to);
-        code = st_lib_hint(s, "`strata agent list` shows the names");
-    }
     if (code == STRATA_OK && text.n == 0)
         code = st_lib_fail(s, ST_INVALID, "the message is empty");
-    if (code == STRATA_OK && !known)
-        code = agent_known(s, to, &known);
-    if (code != STRATA_OK || known)
-        return code;
-    st_lib_fail(s, ST_NOT_FOUND, "unknown agent: %s", to);
-    st_lib_hint(s, "nothing was sent; an agent is known once it has done or read something here");
-    return ST_NOT_FOUND;
+    return code;
 }
 
 static strata_message_new message_whole(const strata_message_new *m)
@@ -129,15 +109,34 @@ static strata_message_new message_whole(const strata_message_new *m)
 
 /* The message that a new one answers. */
 struct answered {
-    char entity[ST_NUMBERED_SIZE + 1], from[ST_AGENT_SIZE_MAX + 1];
+    char entity[ST_NUMBERED_SIZE + 1];
+    struct recipient from;
     bool unread; /* it is in the inbox of the handle's agent */
 };
+
+/* A sender that names a replica may have a namesake here, so the answer names the sender's replica too. */
+static void describe_answered(strata *s, const struct st_item *message, struct answered *out)
+{
+    char from[ST_AGENT_SIZE_MAX + 1];
+    snprintf(from, sizeof from, "%.*s", (int)message->agent.n, message->agent.p);
+    uint64_t replica = message->dot.writer.replica;
+
+    struct st_task t;
+    bool is_readable = st_task_summary(s, out->entity, &t) == ST_OK;
+    struct recipient anywhere = recipient_of(s->agent, "");
+    struct recipient here = recipient_of(s->agent, s->log.identity.name);
+    bool is_for_here = is_readable && st_str_equal(t.to, st_str_of(here.text));
+    bool is_own = is_for_here || (is_readable && st_str_equal(t.to, st_str_of(anywhere.text)));
+    out->unread = is_own && st_task_in_inbox(&t);
+
+    const char *name = st_lib_replica_name(s, replica);
+    out->from = recipient_of(from, is_for_here && st_lib_knows_replica(s, name) ? name : "");
+}
 
 static int find_answered(strata *s, const char *id, struct answered *out)
 {
     struct st_attribute a;
     struct st_str text;
-    struct st_task t;
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
@@ -146,13 +145,8 @@ static int find_answered(strata *s, const char *id, struct answered *out)
         code = st_task_code(s, st_task_shown(s, out->entity, "message", &text, &a));
     if (code == STRATA_NOT_FOUND || (code == STRATA_OK && text.n == 0))
         code = st_lib_fail(s, ST_NOT_FOUND, "%.90s is not a message", id);
-    if (code == STRATA_OK) {
-        struct st_str from = a.items[a.shown].agent;
-        struct st_address own = st_agent_address(s->agent);
-        snprintf(out->from, sizeof out->from, "%.*s", (int)from.n, from.p);
-        out->unread = st_task_summary(s, out->entity, &t) == ST_OK && st_task_in_inbox(&t) &&
-                      st_str_equal(t.to, st_str_of(own.text));
-    }
+    if (code == STRATA_OK)
+        describe_answered(s, &a.items[a.shown], out);
     st_lib_end(s);
     return code;
 }
@@ -160,19 +154,17 @@ static int find_answered(strata *s, const char *id, struct answered *out)
 static int post(strata *s, strata_message_new m, char id[STRATA_TASK_SIZE])
 {
     struct st_str text = st_lib_text(m.text, m.text_size), data = st_lib_text(m.data, m.data_size);
-    struct answered answered = {.from = ""};
+    struct answered answered = {.from = {""}};
+    struct recipient to;
     int code = m.answers != NULL ? find_answered(s, m.answers, &answered) : STRATA_OK;
-    const char *to = m.to != NULL ? m.to : answered.from;
-
-    /* A run may be over before the message arrives, so the next one has to get it. */
-    struct st_address address = st_agent_address(to);
-    if (st_agent_check(st_str_of(to)) == ST_OK)
-        to = address.text;
     if (code == STRATA_OK)
-        code = check_message(s, to, text, data, m.create || m.to == NULL);
+        code = check_message(s, text, data);
+    if (code == STRATA_OK)
+        code = find_recipient(s, m.to != NULL ? m.to : answered.from.text, m.create || m.to == NULL,
+                              &to);
     if (code != STRATA_OK)
         return code;
-    struct st_op ops[6] = {st_task_op(ST_OP_SET, NULL, "to", st_str_of(to)),
+    struct st_op ops[6] = {st_task_op(ST_OP_SET, NULL, "to", st_str_of(to.text)),
                            st_task_op(ST_OP_SET, NULL, "message", text)};
     struct st_record r = st_task_record(s, ops, 2);
     if (data.n > 0)
@@ -185,7 +177,7 @@ static int post(strata *s, strata_message_new m, char id[STRATA_TASK_SIZE])
     }
     if (answered.unread)
         ops[r.op_count++] = st_task_op(ST_OP_SET, answered.entity, "acknowledged", ST_STR("yes"));
-    code = st_lib_append(s, &r, check_room, (void *)(uintptr_t)to, ST_APPEND_ONCE);
+    code = st_lib_append(s, &r, check_room, to.text, ST_APPEND_ONCE);
     if (code == STRATA_OK)
         snprintf(id, STRATA_TASK_SIZE, "%.*s", (int)ops[0].entity.n - 1, ops[0].entity.p + 1);
     return code;
@@ -322,13 +314,39 @@ const struct st_earlier_record *st_messages_read_earlier(const strata *s)
     return NULL;
 }
 
+static bool comes_before(const char *entity, const char *other)
+{
+    struct st_task_id a, b;
+    if (!st_task_id_parse(st_str_of(entity), &a) || !st_task_id_parse(st_str_of(other), &b))
+        return false;
+    return a.number != b.number ? a.number < b.number : st_str_compare(a.suffix, b.suffix) < 0;
+}
+
+enum st_code st_inbox_next(strata *s, const char *agent, char entity[ST_NUMBERED_SIZE + 1])
+{
+    char for_here[ST_NUMBERED_SIZE + 1];
+    snprintf(for_here, sizeof for_here, "%s", entity);
+    struct recipient here = recipient_of(agent, s->log.identity.name);
+    enum st_code got_here = st_task_list_next(s, st_task_key_inbox, here.text, for_here);
+    if (got_here != ST_OK && got_here != ST_NOT_FOUND)
+        return got_here;
+
+    enum st_code got =
+        st_task_list_next(s, st_task_key_inbox, recipient_of(agent, "").text, entity);
+    bool is_first = got == ST_NOT_FOUND || (got == ST_OK && comes_before(for_here, entity));
+    if (got_here != ST_OK || !is_first)
+        return got;
+    memcpy(entity, for_here, sizeof for_here);
+    return ST_OK;
+}
+
 /* A resumed request may have marked messages as read that its caller never got. Then it lists those. */
 static enum st_code next_message(strata *s, const char *address, size_t index,
                                  char entity[ST_NUMBERED_SIZE + 1])
 {
     const struct st_earlier_record *read = st_messages_read_earlier(s);
     if (read == NULL)
-        return st_task_list_next(s, st_task_key_inbox, address, entity);
+        return st_inbox_next(s, address, entity);
     if (index == read->op_count || read->ops[index].kind != ST_OP_SET)
         return ST_NOT_FOUND;
 

@@ -7,8 +7,10 @@
 #include "api/tasks/task_attempts.h"
 
 #include "api/commits/git_tree.h"
+#include "api/internal/front_agents.h"
 #include "api/tasks/task_hooks.h"
 #include "base/os/job_note.h"
+#include "engine/core/agent_address.h"
 #include "engine/core/stored_phrases.h"
 
 #include <stdio.h>
@@ -348,13 +350,44 @@ int strata_agent_free(strata *s, const char *agent, const char *why, strata_free
     return code == STRATA_OK ? strata_holdings_release(s, agent, kinds, &count) : code;
 }
 
-/* Gives the token of the agent's claim, or 0 if the task is not claimed. */
-static int check_handoff(strata *s, const char *id, const char *to, struct st_task_now *now,
-                         uint64_t *token)
+/* Away from the coordinator, an agent can take only a task for AGENT@REPLICA. So if the receiver works on
+ * just one replica, and that is not the coordinator, the task gets its name. */
+static int choose_replica(strata *s, struct st_assignee *to)
 {
-    if (st_agent_check(st_str_of(to)) != ST_OK)
-        return st_lib_fail(s, ST_INVALID, "'%.80s' is not an agent's name", to);
+    struct st_agent_places places;
+    int code = st_agent_places_find(s, to->agent, &places);
+    bool is_coordinator = strata_coordinator_here(s) == STRATA_OK;
+    if (is_coordinator && !places.is_here && places.other_count == 1)
+        memcpy(to->replica, places.others[0], sizeof to->replica);
+    if (!is_coordinator && places.is_here && places.other_count == 0)
+        snprintf(to->replica, sizeof to->replica, "%s", s->log.identity.name);
+    return code;
+}
 
+#define RECEIVER_SIZE (2 * ST_AGENT_SIZE_MAX + 2)
+
+static int find_receiver(strata *s, const char *given, char out[RECEIVER_SIZE])
+{
+    struct st_assignee to;
+    if (!st_assignee_parse(given, &to))
+        return st_lib_fail(s, ST_INVALID, "'%.80s' is not an agent's name", given);
+
+    int code = STRATA_OK;
+    if (to.replica[0] != '\0')
+        code = st_agent_check_replica(s, to.replica);
+    else if (st_claims_are_on_one_replica(s))
+        code = choose_replica(s, &to);
+
+    if (to.replica[0] == '\0')
+        snprintf(out, RECEIVER_SIZE, "%s", to.agent);
+    else
+        snprintf(out, RECEIVER_SIZE, "%s@%s", st_agent_address(to.agent).text, to.replica);
+    return code;
+}
+
+/* Gives the token of the agent's claim, or 0 if the task is not claimed. */
+static int check_handoff(strata *s, const char *id, struct st_task_now *now, uint64_t *token)
+{
     int code = st_task_now(s, id, now);
     if (code != STRATA_OK)
         return code;
@@ -394,24 +427,27 @@ int strata_task_handoff(strata *s, const char *id, const char *to, const char *n
     ST_ENTER(s);
     struct st_task_now now;
     uint64_t token = 0;
-    int code = check_handoff(s, id, to, &now, &token);
+    char receiver[RECEIVER_SIZE];
+    int code = find_receiver(s, to, receiver);
+    if (code == STRATA_OK)
+        code = check_handoff(s, id, &now, &token);
     if (code != STRATA_OK)
         return code;
 
     strata_task_change change = strata_task_no_change();
-    change.agent = to;
+    change.agent = receiver;
     if (note != NULL && note[0] != '\0')
         change.comment = note;
     code = strata_task_update(s, now.entity, &change, 0);
     if (code != STRATA_OK)
         return code;
 
-    char why[ST_AGENT_SIZE_MAX + 32];
-    snprintf(why, sizeof why, "handed over to %s", to);
+    char why[RECEIVER_SIZE + 32];
+    snprintf(why, sizeof why, "handed over to %s", receiver);
     if (token != 0)
         code = release(s, now.entity, token, why, FREE_OF_ATTEMPTS);
     if (code == STRATA_OK)
-        code = tell_receiver(s, now.entity, to, change.comment);
+        code = tell_receiver(s, now.entity, receiver, change.comment);
 
     char hint[sizeof s->error.hint];
     snprintf(hint, sizeof hint, "`strata show %s` shows whether it is still yours", now.entity + 1);

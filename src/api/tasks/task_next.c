@@ -386,8 +386,7 @@ static int find_message(struct taking *t)
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
-    struct st_address own = st_agent_address(t->s->agent);
-    enum st_code got = st_task_list_next(t->s, st_task_key_inbox, own.text, entity);
+    enum st_code got = st_inbox_next(t->s, t->s->agent, entity);
     st_lib_end(t->s);
     if (got == ST_OK)
         return sleeps_through_pause(t) ? NONE_FREE : found(t, STRATA_NEWS_MESSAGE, entity + 1);

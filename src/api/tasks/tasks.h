@@ -295,6 +295,23 @@ static inline bool st_task_assigned(const char *agent)
     return strchr(agent, '@') != NULL;
 }
 
+/* --- agent_places.c, messages.c --------------------------------------------------------------- */
+
+/* An agent is known if it has left a note here, or lately written something on any replica. So is one
+ * that holds something or is in the list of agents. */
+int st_agent_is_known(strata *s, const char *agent, bool *known);
+/* STRATA_NOT_FOUND: no replica has that name. */
+int st_agent_check_replica(strata *s, const char *replica);
+/* As st_task_list_next(), for the messages to an agent: anywhere, or on this replica. */
+enum st_code st_inbox_next(strata *s, const char *agent, char entity[ST_NUMBERED_SIZE + 1]);
+
+struct st_assignee {
+    char agent[ST_AGENT_SIZE_MAX + 1];
+    char replica[ST_AGENT_SIZE_MAX + 1]; /* "": any */
+};
+/* False if the text is neither AGENT nor AGENT@REPLICA. */
+bool st_assignee_parse(const char *text, struct st_assignee *out);
+
 /* --- task_graph.c ----------------------------------------------------------------------------- */
 
 /* The groups around a task, the nearest first. Within a read. */

@@ -142,6 +142,16 @@ provoke_dependency_ambiguous() {
     strata view add queue --adopt
 }
 
+provoke_stranded() {
+    in_workspace
+    second_copy
+    strata add report
+    strata handoff 1 scout
+    strata -C ../pi beat idle --agent scout
+    strata merge-state ../pi
+    has "$(strata pending)" "task 1 is for scout, who cannot claim it on pi"
+}
+
 provoke_key() {
     in_workspace
     second_copy
@@ -175,6 +185,10 @@ provoke_key_twice() {
 
 @test "a result that was saved offline, and refused" {
     each_answer late dismiss
+}
+
+@test "a task for an agent that cannot claim it" {
+    each_answer stranded assign-1 unassign
 }
 
 @test "a cycle, and two tasks with one key" {

@@ -255,6 +255,7 @@ static void put_waiting(const json_t *waiting, const json_t *stalled)
                                                   [CASE_DELETION] = "about a large removal",
                                                   [CASE_LATE] = "about a refused result",
                                                   [CASE_DEPENDENCY] = "about a dependency",
+                                                  [CASE_STRANDED] = "about a stranded task",
                                                   [CASE_QUARANTINE] =
                                                       "about a ledger in quarantine",
                                                   [CASE_CYCLE] = "about a cycle of tasks"};

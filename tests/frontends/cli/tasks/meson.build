@@ -9,3 +9,4 @@ command_tests += {'plans-waiting': files('waiting.bats')}
 command_tests += {'tasks': files('tasks.bats')}
 command_tests += {'tasks-data': files('tasks_data.sh')}
 command_tests += {'twins': files('twins.bats')}
+command_tests += {'other-machine': files('other_machine.bats')}
