@@ -3,6 +3,7 @@
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/next_claim.h"
 #include "api/internal/front_landing.h"
+#include "api/internal/front_sharing.h"
 #include "api/internal/git_remotes.h"
 
 /* The library tells when it cuts a text. It can only do so if it gets one byte too many. */
@@ -201,8 +202,10 @@ static int hand_in(struct action_call *call)
     const char *uncommitted = landing_uncommitted_note(call, &end);
 
     int code = finish_as_asked(call, &end);
-    if (code == STRATA_OK && uncommitted != NULL)
+    if (code == STRATA_OK && uncommitted != NULL) {
         action_note(call, "%s", uncommitted);
+        st_stranded_work_told(call->s);
+    }
     return code;
 }
 

@@ -3,8 +3,63 @@
 
 #include "actions/output/landing_output.h"
 #include "actions/tasks/job_limits.h"
+#include "api/internal/front_sharing.h"
 #include "api/internal/pull_request_notes.h"
 #include "base/util/text_scan.h"
+
+/* A note is one line. */
+#define FILES_NAMED_MAX 8
+
+struct named_files {
+    struct st_buf names;
+    size_t count;
+};
+
+struct left_behind {
+    struct named_files left_out, uncommitted;
+};
+
+static void name_left_behind(void *arg, const char *path, const char *reason)
+{
+    struct left_behind *all = arg;
+    struct named_files *files = reason != NULL ? &all->left_out : &all->uncommitted;
+    if (files->count++ >= FILES_NAMED_MAX)
+        return;
+
+    st_buf_printf(&files->names, "%s%s", files->count > 1 ? ", " : "", path);
+    if (reason != NULL)
+        st_buf_printf(&files->names, " (%s)", reason);
+}
+
+/* Releases the names. "": there are none. */
+static const char *sentence_about(struct action_call *call, struct named_files *files,
+                                  const char *before, const char *after)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = files->names;
+    if (files->count > FILES_NAMED_MAX)
+        st_buf_printf(&names, " and %zu more", files->count - FILES_NAMED_MAX);
+    if (names.n == 0)
+        return "";
+    return action_format(call, "%s: %s%s", before, say_cut(names.p, names.n, SAY_CUT_MAX).text,
+                         after);
+}
+
+static const char *left_behind_note(struct action_call *call, const char *task)
+{
+    struct left_behind all = {.left_out.names = st_buf_new(), .uncommitted.names = st_buf_new()};
+    (void)st_stranded_work_each(call->s, task, name_left_behind, &all); /* it is only advice */
+
+    const char *left_out =
+        sentence_about(call, &all.left_out, "not shared, so agents elsewhere do not get them",
+                       "; `strata track` says how to share them");
+    const char *uncommitted =
+        sentence_about(call, &all.uncommitted, "not committed, so later tasks do not get them", "");
+    if (left_out[0] != '\0' && uncommitted[0] != '\0')
+        return action_format(call, "%s. Also %s", left_out, uncommitted);
+
+    const char *note = left_out[0] != '\0' ? left_out : uncommitted;
+    return note[0] != '\0' ? note : NULL;
+}
 
 const char *landing_uncommitted_note(struct action_call *call, const strata_task_end *end)
 {
@@ -25,11 +80,7 @@ const char *landing_uncommitted_note(struct action_call *call, const strata_task
     if (library_looks || wants_no_commit)
         return NULL;
 
-    const char *names;
-    if (strata_uncommitted_files(call->s, &names) != STRATA_OK || names[0] == '\0')
-        return NULL;
-    return action_format(call, "not committed, so later tasks do not get them: %s",
-                         say_cut(names, strlen(names), SAY_CUT_MAX).text);
+    return left_behind_note(call, end->id);
 }
 
 const char *landing_outlook(strata *s)

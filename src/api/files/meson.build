@@ -16,4 +16,5 @@ library_sources += files(
   'own_changes.c',
   'uncommitted.c',
   'watch.c',
+  'stranded_work.c',
 )

@@ -94,11 +94,13 @@ static bool is_of_earlier_task(const struct tree_survey *v, const char *path)
 
 /* --- views and tracked files ------------------------------------------------------------------ */
 
-/* Git's paths begin at the top of the repository, and Strata's may begin below. NULL: it is outside. */
-static const char *path_for_strata(const struct tree_survey *v, const char *path)
+const char *st_path_for_strata(const strata *s, const char *git_root, const char *path)
 {
-    struct st_str folder = st_str_of(v->s->files->root);
-    if (!st_take_text(&folder, v->tree.root))
+    if (s->files == NULL)
+        return NULL;
+
+    struct st_str folder = st_str_of(s->files->root);
+    if (!st_take_text(&folder, git_root))
         return NULL;
     if (!st_take_text(&folder, "/"))
         return folder.n == 0 ? path : NULL;
@@ -162,7 +164,7 @@ static enum verdict judge(struct tree_survey *v, const struct st_git_change *cha
     if (change->staged == '?' && (is_of_check || is_of_earlier_task(v, change->path)))
         return IS_NO_WORK;
 
-    const char *path = v->s->files != NULL ? path_for_strata(v, change->path) : NULL;
+    const char *path = st_path_for_strata(v->s, v->tree.root, change->path);
     if (path == NULL || st_files_entry(v->s, path) == NULL)
         return IS_WORK;
     return judge_own_file(v, change, path);
@@ -183,7 +185,7 @@ static bool has_changed_heritage(const struct tree_survey *v)
 
     struct st_git_changes unread = v->changes;
     for (struct st_git_change change; st_git_changes_next(&unread, &change);) {
-        const char *path = path_for_strata(v, change.path);
+        const char *path = st_path_for_strata(v->s, v->tree.root, change.path);
         for (size_t i = 0; path != NULL && i < heritage.count; i++)
             if (strcmp(heritage.list[i].path, path) == 0)
                 return true;

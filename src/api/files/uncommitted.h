@@ -13,6 +13,8 @@
 
 /* Appends "a.c, b.c and 3 more", or nothing. Files whose text is recorded do not count. */
 int st_uncommitted_names(strata *s, struct st_buf *names);
+/* Git's paths begin at the top of the repository, and Strata's may begin below. NULL: it is outside. */
+const char *st_path_for_strata(const strata *s, const char *git_root, const char *path);
 
 /* --- own_changes.c: under the lock of the work tree; both record edits first ------------------ */
 

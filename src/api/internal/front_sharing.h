@@ -23,4 +23,11 @@ struct st_path_reach {
  * the top of the worktree, and need not exist. May run Git, and changes nothing. */
 int st_path_reach(strata *s, const char *path, struct st_path_reach *out);
 
+/* `reason` says why the records leave the file out. NULL: only Git can carry it, and it is not committed. */
+typedef void st_stranded_work_visit(void *arg, const char *path, const char *reason);
+/* Visits the files that may be work on this task, and that the next agent will not get. */
+int st_stranded_work_each(strata *s, const char *task, st_stranded_work_visit *visit, void *arg);
+/* The handle's agent knows of those files. Where a directory is tracked, they count again only after a change. */
+void st_stranded_work_told(strata *s);
+
 #endif
