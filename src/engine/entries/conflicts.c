@@ -127,6 +127,7 @@ bool st_conflict_rebase(struct st_conflicts *all, const struct st_conflict *c, s
         return c->is_of_new_entries || st_str_equal(old, new);
 
     struct st_merge_input input = {.format = all->format,
+                                   .unit = all->unit,
                                    .texts = {old, new, *version},
                                    .are_records_whole = c->is_of_new_entries};
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);

@@ -54,6 +54,7 @@ struct st_conflict {
 /* A zeroed one is empty. As with st_buf, the caller checks `failed` once. */
 struct st_conflicts {
     enum st_format format;
+    enum st_merge_unit unit;
     struct st_conflict **list;
     size_t count, cap;
     struct st_arena arena;

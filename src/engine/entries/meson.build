@@ -3,6 +3,7 @@ library_sources += files(
   'changes.c',
   'clashes_describe.c',
   'clashes_show.c',
+  'clean_merge.c',
   'conflicts.c',
   'conflicts_answer.c',
   'conflicts_follow.c',

@@ -3,6 +3,7 @@
 
 #include "base/util/hash_map.h"
 #include "engine/core/limits.h"
+#include "engine/entries/clean_merge.h"
 #include "engine/entries/merge_check.h"
 #include "engine/merge/json_parts.h"
 
@@ -263,6 +264,24 @@ static void conclude(struct st_merging *m, bool are_alike, struct st_merged *out
         out->text = proposal;
 }
 
+static struct st_merged merge_rigid(const struct st_merging *m)
+{
+    struct st_merged out = {0};
+    struct st_buf text = st_buf_new();
+    bool is_clean =
+        m->input->unit == ST_MERGE_CLEAN_HUNKS && st_merge_cleanly(m->input->texts, &text);
+    if (!is_clean)
+        st_buf_truncate(&text, 0);
+    out.text = st_merged_keep(&out, &text);
+    if (is_clean)
+        return out;
+
+    out.rejection = "the changes do not merge cleanly";
+    out.text = m->input->texts[ST_B];
+    ask_about_file(m, &out);
+    return out;
+}
+
 struct st_merged st_text_merge(const struct st_merge_input *input)
 {
     const struct st_str *texts = input->texts;
@@ -272,6 +291,9 @@ struct st_merged st_text_merge(const struct st_merge_input *input)
         return (struct st_merged){.text = texts[ST_A]};
 
     ST_AUTO(st_merging_release) struct st_merging m = {.input = input, .format = input->format};
+    if (input->unit != ST_MERGE_ENTRIES)
+        return merge_rigid(&m);
+
     struct st_merged out = {0};
     bool are_alike = false;
     if (m.format == ST_FORMAT_JSON_LINES)

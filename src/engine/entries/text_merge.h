@@ -21,8 +21,16 @@
 /* The earlier save is side A, and the later one side B. */
 enum { ST_BASE, ST_A, ST_B, ST_TEXT_COUNT };
 
+/* What a merge may combine. If the last two are not enough, side B stays, and the conflict is about the file. */
+enum st_merge_unit {
+    ST_MERGE_ENTRIES,
+    ST_MERGE_CLEAN_HUNKS, /* for code: see clean_merge.h */
+    ST_MERGE_WHOLE,       /* for binary content */
+};
+
 struct st_merge_input {
     enum st_format format;
+    enum st_merge_unit unit;
     struct st_str texts[ST_TEXT_COUNT]; /* each line ends with \n; an empty base: there is none */
     uint64_t saved_ms[ST_TEXT_COUNT];   /* when each side was saved; 0: unknown */
     /* Another merge of the same texts, or empty. It is the result if it has the same lines, and the
