@@ -270,6 +270,40 @@ static int check_file(void *arg, const struct st_problem_file *file)
     return STRATA_OK;
 }
 
+/* A project with a tracked directory may have thousands of source files. */
+#define SKIPPED_FOR_TYPE_NAMED 20
+
+struct left_behind {
+    struct doctor *d;
+    size_t counts[ST_REMARK_ELSEWHERE + 1]; /* of the files of other types, by the kind of remark */
+    size_t unnamed_count;
+};
+
+static void check_left_behind(void *arg, const struct st_remark *file)
+{
+    struct left_behind *all = arg;
+    bool is_of_other_type = strcmp(file->detail, ST_SKIP_TYPE) == 0;
+    if (is_of_other_type && ++all->counts[file->kind] > SKIPPED_FOR_TYPE_NAMED)
+        all->unnamed_count++;
+    else if (file->kind == ST_REMARK_ELSEWHERE)
+        report(all->d, 1, "", false, "%s stays on the replica %s: %s", file->path, file->replica,
+               file->detail);
+    else if (file->kind == ST_REMARK_NOT_RECEIVED)
+        report(all->d, 1, "", false, "%s is shared, but not received here: %s", file->path,
+               file->detail);
+    else
+        report(all->d, 1, "", false, "%s stays on this replica: %s", file->path, file->detail);
+}
+
+static void check_files_left_behind(struct doctor *d)
+{
+    struct left_behind all = {.d = d};
+    (void)st_left_behind_each(d->s, check_left_behind, &all);
+    if (all.unnamed_count > 0)
+        report(d, 1, "", false, "%zu more files of other types are left out: `strata track --json`",
+               all.unnamed_count);
+}
+
 /* Only a view leaves texts in `kept`, and its list outlasts the last view. */
 static void check_view_list(struct doctor *d)
 {
@@ -349,6 +383,8 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
     check_file_list(&d, "files");
     check_file_list(&d, "tracked");
     (void)st_problem_file_each(s, check_file, &d);
+    if (whole)
+        check_files_left_behind(&d);
     if (st_requests_are_lost(s->log.dir))
         report(&d, 1, "", false, ST_REQUESTS_LOST_TEXT);
     check_clocks(&d);

@@ -10,6 +10,7 @@
 #include "actions/import_export/knowledge_graph.h"
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
+#include "api/internal/front_sharing.h"
 #include "engine/core/own_entities.h"
 
 #include <inttypes.h>
@@ -201,7 +202,7 @@ static int leave_out(struct exporter *x, const strata_attribute *a)
         return STRATA_OK;
     if (strata_entity_kind(a->entity) == STRATA_ENTITY_NUMBERED)
         x->counts->tasks_left_out++;
-    else
+    else if (!st_entity_is_file_data(a->entity))
         x->counts->files_left_out++;
     return STRATA_OK;
 }

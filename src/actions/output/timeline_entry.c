@@ -2,6 +2,7 @@
 #include "actions/output/timeline_entry.h"
 
 #include "actions/output/escapes_and_times.h"
+#include "api/internal/front_sharing.h"
 #include "engine/causal/occurrence.h"
 #include "engine/core/own_entities.h"
 
@@ -87,7 +88,7 @@ json_t *out_entry_of_event(const strata_event *e)
     /* The entry of the task has the question already. */
     if (e->kind == STRATA_OP_OTHER || strcmp(e->entity, ST_QUESTIONS_ENTITY) == 0)
         return json_null();
-    if (strcmp(e->entity, ST_SCHEDULE_ENTITY) == 0)
+    if (strcmp(e->entity, ST_SCHEDULE_ENTITY) == 0 || st_entity_is_file_data(e->entity))
         return json_null();
 
     char name[2 * STRATA_NAME_SIZE_MAX + 2];

@@ -27,8 +27,7 @@ static const struct file_wording {
         {"unshared",
          "cannot be shared",
          "It stays as it is, and its changes are neither sent nor received. Sharing resumes once "
-         "you "
-         "fix the cause; a file has to be UTF-8 text without control characters.",
+         "you fix the cause.",
          false,
          {{"untrack", "Stop sharing it", "untrack", NULL}}},
     [ST_PROBLEM_RETURNED] =
@@ -94,13 +93,19 @@ static const struct file_wording {
                              false,
                              {{"keep", "Keep them", "track", "--with-joined"},
                               {"undo", "Undo the combination", "track", "--without-joined"}}},
-    [ST_PROBLEM_OFFERED] =
-        {"offered",
-         "a joining replica's commit has lines that were never shared; add them?",
-         "The shared text is unchanged. " TAKES_DIRECTORY,
-         false,
-         {{"add", "Add them", "track", "--with-joined"},
-          {"leave", "Leave them out", "track", "--without-joined"}}},
+    [ST_PROBLEM_OFFERED] = {"offered",
+                            "a joining replica has lines that were never shared; add them?",
+                            "The shared text is unchanged. " TAKES_DIRECTORY,
+                            false,
+                            {{"add", "Add them", "track", "--with-joined"},
+                             {"leave", "Leave them out", "track", "--without-joined"}}},
+    [ST_PROBLEM_SECRET] = {"secret",
+                           "may have a secret, so it is not shared",
+                           "The file stays as it is, and its changes are neither sent nor "
+                           "received. Sharing resumes once you remove the secret.",
+                           false,
+                           {{"untrack", "Keep the file local", "untrack", NULL},
+                            {"allow", "Share it as it is", "track", "--allow-secret"}}},
 };
 
 /* Collects the evidence of each item, under "<problem> <subject>". */

@@ -3,6 +3,7 @@
  */
 #include "api/files/appended_files.h"
 
+#include "api/files/tracked/secret_formats.h"
 #include "engine/merge/line_merge.h"
 
 #include <errno.h>
@@ -33,6 +34,21 @@ static int append_plain(strata *s, const char *relative, const char *path, struc
                        relative);
 }
 
+static bool is_for_held_file(const struct st_file_entry *e, struct st_str line)
+{
+    struct st_found_secret secret;
+    return e->is_whole && (e->problem == ST_PROBLEM_SECRET || st_secret_next(&line, &secret));
+}
+
+/* Such a line must not be recorded first. So it becomes a save like any other. */
+static int append_and_hold(strata *s, struct st_file_entry *e, const char *path, struct st_str line)
+{
+    int code = append_plain(s, e->path, path, line);
+    if (code == STRATA_OK && st_document_update(s, e, ST_VIEW_DIRTY) != STRATA_OK)
+        st_lib_notice(s, "%s: %s", e->path, s->error.message);
+    return code;
+}
+
 int strata_append(strata *s, const char *given, const char *text, size_t size)
 {
     ST_ENTER(s);
@@ -48,7 +64,10 @@ int strata_append(strata *s, const char *given, const char *text, size_t size)
     if (code == STRATA_OK)
         code = st_files_path(s, relative, path);
     struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, relative) : NULL;
-    if (code == STRATA_OK && e != NULL && e->kind == ST_ENTRY_FILE)
+    bool is_tracked = e != NULL && e->kind == ST_ENTRY_FILE;
+    if (is_tracked && is_for_held_file(e, line))
+        code = append_and_hold(s, e, path, line);
+    else if (is_tracked)
         code = st_document_append(s, e, line);
     else if (code == STRATA_OK)
         code = append_plain(s, relative, path, line);

@@ -74,7 +74,7 @@ static int format_of(const struct st_file_list *r)
 {
     int format = 1;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
-        if (e->problem > ST_PROBLEM_FOLDER)
+        if (e->problem > ST_PROBLEM_FOLDER || e->is_whole)
             return 3;
         if (e->scope != ST_SCOPE_LOCAL || e->kind == ST_ENTRY_FOLDER)
             format = 2;
@@ -85,6 +85,12 @@ static int format_of(const struct st_file_list *r)
 bool st_file_list_has_new_rules(const struct st_file_list *r)
 {
     return format_of(r) > 1;
+}
+
+bool st_entry_is_unshared(const struct st_file_entry *e)
+{
+    return e->problem == ST_PROBLEM_UNSHARED || e->problem == ST_PROBLEM_SECRET ||
+           e->problem == ST_PROBLEM_LEFT_OUT;
 }
 
 bool st_entry_unchanged(const struct st_file_entry *e, const struct st_file_stamp *now)
@@ -181,6 +187,17 @@ static bool take_time(char **text, int64_t *out)
     return take_number(text, (uint64_t *)out);
 }
 
+/* What follows the "j". */
+static void take_marks(struct st_str marks, struct st_file_entry *e)
+{
+    uint64_t refusal;
+    (void)st_take_digits(&marks, UINT64_MAX / 16, &e->adopted_edits);
+    e->is_whole = st_take_text(&marks, "w");
+    e->is_executable = st_take_text(&marks, "x");
+    if (st_take_text(&marks, "r") && st_take_digits(&marks, ST_REFUSAL_KINDS - 1, &refusal))
+        e->refusal = (enum st_file_refusal)refusal;
+}
+
 /* The time of the last look, and what may follow it. */
 static bool take_look(char *text, struct st_file_entry *e)
 {
@@ -195,9 +212,10 @@ static bool take_look(char *text, struct st_file_entry *e)
 
     e->scope = (enum st_scope)scope;
     e->problem = (enum st_file_problem)problem;
-    char *adopted = strsep(&text, " ");
-    e->arrivals = strsep(&adopted, "j");
-    e->adopted_edits = adopted != NULL ? strtoull(adopted, NULL, 10) : 0;
+    char *marks = strsep(&text, " ");
+    e->arrivals = strsep(&marks, "j");
+    if (marks != NULL)
+        take_marks(st_str_of(marks), e);
     e->reason = text != NULL ? text : "";
     return scope <= ST_SCOPE_NONE && problem < ST_PROBLEM_KINDS;
 }
@@ -302,16 +320,29 @@ enum st_code st_file_list_load(struct st_file_list *r, const char *path, struct 
 
 /* --- writing ---------------------------------------------------------------------------------- */
 
+static void add_marks(struct st_buf *out, const struct st_file_entry *e)
+{
+    st_buf_printf(out, "j%" PRIu64, e->adopted_edits);
+    if (e->is_whole)
+        st_buf_add_char(out, 'w');
+    if (e->is_executable)
+        st_buf_add_char(out, 'x');
+    if (e->refusal != ST_REFUSAL_NONE)
+        st_buf_printf(out, "r%d", (int)e->refusal);
+}
+
 /* Ends the line. */
 static void add_look(struct st_buf *out, const struct st_file_entry *e)
 {
+    bool has_marks =
+        e->adopted_edits > 0 || e->is_whole || e->is_executable || e->refusal != ST_REFUSAL_NONE;
     st_buf_printf(out, "%" PRId64, e->looked_ns);
     if (e->scope != ST_SCOPE_LOCAL || e->problem != ST_PROBLEM_NONE || e->arrivals[0] != '\0' ||
-        e->adopted_edits > 0) {
+        has_marks) {
         st_buf_printf(out, " %d %d %" PRIu64 " %s", (int)e->scope, (int)e->problem, e->problem_ms,
                       e->arrivals);
-        if (e->adopted_edits > 0)
-            st_buf_printf(out, "j%" PRIu64, e->adopted_edits);
+        if (has_marks)
+            add_marks(out, e);
         st_buf_printf(out, " %s", e->reason);
     }
     st_buf_printf(out, "\t%s\n", e->path);

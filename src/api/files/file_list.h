@@ -28,8 +28,9 @@
  * last line  of that text, as "cut" names it (engine/eventual/tracked_text.h)
  *
  * After a stamp or a <directory ns>, these may follow with spaces. Versions before 0.7.0 skip them:
- *   <scope> <problem> <since ms> <arrivals>[j<adopted edits>] <reason>
- * A list with a problem that 0.7.0 does not know begins with "strata-files 3".
+ *   <scope> <problem> <since ms> <arrivals>[j<adopted edits>[w][x][r<refusal>]] <reason>
+ * "w": it is tracked with `--all`; "x": it was executable. A list with a "w", or with a problem that
+ * 0.7.0 does not know, begins with "strata-files 3".
  *
  * <home>/files has the views, <home>/tracked the rest: version 0.1.0 keeps all in the first, and
  * would write texts of its own into tracked files that it finds there. Its entries move to the
@@ -69,6 +70,17 @@ enum st_scope {
     ST_SCOPE_NONE,      /* the rule is an exception */
 };
 
+/* Why the bytes of a file are not recorded. The list stores these numbers. */
+enum st_file_refusal {
+    ST_REFUSAL_NONE,
+    ST_REFUSAL_BINARY,
+    ST_REFUSAL_SIZE,
+    ST_REFUSAL_LONG_LINE,
+    ST_REFUSAL_DATABASE,
+    ST_REFUSAL_SECRET,
+    ST_REFUSAL_KINDS
+};
+
 struct st_file_entry {
     enum st_entry_kind kind;
     enum st_scope scope;
@@ -81,7 +93,10 @@ struct st_file_entry {
     uint64_t adopted_edits;
     uint64_t problem_ms;
     enum st_file_problem problem;
-    bool held;      /* file: left as it is until it is edited */
+    enum st_file_refusal refusal; /* the cause of the problem, if it is one of these */
+    bool is_whole;                /* rule: `track DIR/ --all`; file: such a rule has taken it */
+    bool is_executable;           /* file: as the last update left it */
+    bool held;                    /* file: left as it is until it is edited */
     bool committed; /* view: Git has the file; written after edits and by render only */
     /* Steps of the current update. Not saved. */
     bool is_new, has_news, has_vanished, is_dropped;
@@ -126,6 +141,8 @@ struct st_file_entry *st_file_list_find(struct st_file_list *r, const char *root
 /* Whether the list of tracked files needs format 2. */
 bool st_file_list_has_new_rules(const struct st_file_list *r);
 
+/* Whether the last update could neither record nor write the file. */
+bool st_entry_is_unshared(const struct st_file_entry *e);
 /* Whether the stamp proves that the file is unchanged since it was last read. */
 bool st_entry_unchanged(const struct st_file_entry *e, const struct st_file_stamp *now);
 

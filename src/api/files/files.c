@@ -31,6 +31,7 @@ bool st_files_find(strata *s)
     if (st_agent_check(st_str_of(name)) == ST_OK)
         strcpy(f->agent, name);
     f->lock_fd = f->root_fd = -1;
+    f->skipped_names = st_buf_new();
     s->files = f;
     return true;
 }
@@ -46,6 +47,7 @@ void st_files_close(strata *s)
     if (s->files == NULL)
         return;
     st_file_list_release(&s->files->registry);
+    st_buf_release(&s->files->skipped_names);
     st_file_watch_close(&s->files->watch.events);
     st_fd_close(&s->files->lock_fd);
     st_fd_close(&s->files->root_fd);
@@ -503,11 +505,12 @@ bool st_files_is_temporary(int code)
 }
 
 /* A read empties the handle's arena, which may lend the caller's results by now. So this has its own. */
-static bool review_removals(strata *s)
+static bool review_update(strata *s)
 {
     struct st_arena lent = s->arena;
     s->arena = (struct st_arena){0};
     bool is_done = st_removals_review(s);
+    st_left_out_publish(s);
     st_arena_reset(&s->arena);
     s->arena = lent;
     return is_done;
@@ -516,7 +519,7 @@ static bool review_removals(strata *s)
 int st_files_end(strata *s, int code)
 {
     struct st_files *f = s->files;
-    if (!review_removals(s))
+    if (!review_update(s))
         f->was_interrupted = true;
     st_git_stage_new_files(s);
     int saved = st_files_flush(s);

@@ -57,11 +57,13 @@ struct st_files {
     bool changed, changed_tracked; /* a view or the state; any other entry */
     bool changed_set;              /* entries came or went */
     bool is_busy;                  /* see st_files_busy() */
-    bool was_interrupted;    /* a process died while it was busy, so entries may be out of date */
-    bool has_asked_remotes;  /* for records; once is enough for all files of an update */
-    bool is_adopting;        /* `track` is adding files that were there before */
-    struct st_dot unflushed; /* the last record of st_files_append(); counter 0: it is durable */
-    bool recorded;           /* this call has written a record, or appended to a file */
+    bool was_interrupted;     /* a process died while it was busy, so entries may be out of date */
+    bool has_asked_remotes;   /* for records; once is enough for all files of an update */
+    bool is_adopting;         /* `track` is adding files that were there before */
+    bool left_out_may_differ; /* see tracked_left_out.c */
+    struct st_buf skipped_names; /* that it may have to add, each with a NUL */
+    struct st_dot unflushed;    /* the last record of st_files_append(); counter 0: it is durable */
+    bool recorded;              /* this call has written a record, or appended to a file */
     strata_files_result result; /* of the current strata_files_update() */
     struct st_watch watch;
     struct st_removal_watch removals;
@@ -225,6 +227,9 @@ bool st_git_has_unchanged(strata *s, const char *path);
 /* If records travel with commits, adds the files with `is_new` to Git's index, and removes the
  * deleted ones. Clears that flag, and `cuts_unshown`. */
 void st_git_stage_new_files(strata *s);
+
+/* Under the lock: records which files stay on this replica, if that has changed. */
+void st_left_out_publish(strata *s);
 
 /* --- removals/removal_review.c: under the lock ------------------------------------------------ */
 

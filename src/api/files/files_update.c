@@ -54,9 +54,13 @@ static bool entry_dirty(strata *s, unsigned flags, const struct st_file_entry *e
         return false;
     if (e->kind == ST_ENTRY_RULE || e->kind == ST_ENTRY_FOLDER)
         return st_folder_changed(s, e);
+
+    /* Only a refusal waits for a change. 0.7.0 notes none, so its stray bytes get a second look too. */
+    bool has_failed = e->problem == ST_PROBLEM_UNSHARED && e->refusal == ST_REFUSAL_NONE;
+    bool was_refused_on_disk = e->refusal != ST_REFUSAL_NONE && e->stamp.inode != 0;
     if (st_files_stamp(s, e->path, &stamp) != ST_TYPE_FILE)
-        return e->kind == ST_ENTRY_VIEW || e->content != 0 || e->problem == ST_PROBLEM_UNSHARED;
-    return !st_entry_unchanged(e, &stamp);
+        return e->kind == ST_ENTRY_VIEW || e->content != 0 || was_refused_on_disk || has_failed;
+    return has_failed || !st_entry_unchanged(e, &stamp);
 }
 
 struct work {

@@ -14,6 +14,7 @@
 #include "api/files/inherited_files.h"
 
 #include "api/commits/git_task_tree.h"
+#include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
 #include "api/files/views/adopted_queue.h"
 #include "base/os/trace.h"
@@ -96,16 +97,16 @@ static bool is_shared_text(struct st_tracked *t)
 {
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
     uint64_t edits = 0;
-    (void)st_form_take_off(st_buf_str(&t->file), &lines);
+    (void)st_tracked_lines_of(t, st_buf_str(&t->file), &lines);
     return !lines.failed && st_tracked_read(t) == STRATA_OK &&
            st_tracked_find(t, st_buf_str(&lines), &edits) == STRATA_OK &&
            (edits > 0 || t->now.edits == 0);
 }
 
-static int inherit_file(strata *s, const char *path)
+static int inherit_file(strata *s, const char *path, bool is_whole)
 {
-    struct st_file_entry *e =
-        st_files_add(s, &(struct st_file_entry){.kind = ST_ENTRY_FILE, .path = path});
+    struct st_file_entry *e = st_files_add(
+        s, &(struct st_file_entry){.kind = ST_ENTRY_FILE, .path = path, .is_whole = is_whole});
     if (e == NULL)
         return s->error.code;
 
@@ -170,7 +171,7 @@ static int inherit_queue(strata *s, const struct st_file_entry *from)
 static int inherit_entry(strata *s, const struct st_file_entry *from)
 {
     if (from->kind == ST_ENTRY_FILE)
-        return inherit_file(s, from->path);
+        return inherit_file(s, from->path, from->is_whole);
     if (from->kind == ST_ENTRY_VIEW)
         return inherit_queue(s, from);
 

@@ -73,13 +73,11 @@ static int note_tracked(void *arg, const strata_tracked *file)
     return 0;
 }
 
-static void note_skipped(void *arg, enum st_track_remark remark, const char *path,
-                         const char *detail)
+static void note_skipped(void *arg, const struct st_remark *remark)
 {
     struct stranded_search *w = arg;
-    (void)detail;
-    if (remark == ST_REMARK_SKIPPED)
-        st_buf_add(&w->skipped, path, strlen(path) + 1);
+    if (remark->kind == ST_REMARK_SKIPPED)
+        st_buf_add(&w->skipped, remark->path, strlen(remark->path) + 1);
 }
 
 static int note_uncommitted(void *arg, const strata_uncommitted *file)

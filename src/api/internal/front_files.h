@@ -48,6 +48,8 @@ enum st_file_problem {
     ST_PROBLEM_REWRITTEN, /* it is on hold for a new text during a mass deletion */
     ST_PROBLEM_COMBINED,  /* a joining replica has added its own text */
     ST_PROBLEM_OFFERED,   /* a joining replica had lines that were never shared */
+    ST_PROBLEM_SECRET,    /* its save has what looks like a secret */
+    ST_PROBLEM_LEFT_OUT, /* as ST_PROBLEM_UNSHARED, but no replica misses an edit: it is not pending */
     ST_PROBLEM_KINDS
 };
 
@@ -123,15 +125,31 @@ int st_files_revert(strata *s, const struct st_revert_request *request);
 
 /* --- what `track` points out ------------------------------------------------------------------ */
 
+/* Reasons to skip a file that nobody means to keep private. Other replicas get its name with these. */
+#define ST_SKIP_TYPE          "other file type"
+#define ST_SKIP_MANIFEST      "package manifest"
+#define ST_SKIP_CONFIGURATION "configuration that can run commands"
+#define ST_SKIP_DATABASE      "database"
+#define ST_SKIP_LINK          "symbolic link or special file"
+
 enum st_track_remark {
     ST_REMARK_SKIPPED,      /* `detail` says why */
     ST_REMARK_INSTRUCTIONS, /* it is shared, and agents obey it */
     ST_REMARK_NOT_RECEIVED, /* another replica has it; `detail` is an old pattern that matches it */
+    ST_REMARK_ELSEWHERE,    /* it stays on another replica; `detail` says why */
 };
-typedef void st_track_remark_visit(void *arg, enum st_track_remark remark, const char *path,
-                                   const char *detail);
+
+struct st_remark {
+    enum st_track_remark kind;
+    const char *path, *detail;
+    const char *replica; /* for ST_REMARK_ELSEWHERE */
+};
+typedef void st_track_remark_visit(void *arg, const struct st_remark *remark);
 
 /* Reads all tracked directories, and changes nothing. */
 int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg);
+/* Visits only the files that some replica lacks for their type, size or encoding, or for a secret.
+ * `detail` is always the reason. */
+int st_left_behind_each(strata *s, st_track_remark_visit *visit, void *arg);
 
 #endif

@@ -30,4 +30,39 @@ int st_stranded_work_each(strata *s, const char *task, st_stranded_work_visit *v
 /* The handle's agent knows of those files. Where a directory is tracked, they count again only after a change. */
 void st_stranded_work_told(strata *s);
 
+/* Whether this file or DIR/ below the top is at or below a directory that is tracked with `--all`. */
+bool st_path_is_in_whole_directory(strata *s, const char *path);
+
+/* Whether the entity begins with "file:", but only holds binary content or names. Nobody reads those. */
+bool st_entity_is_file_data(const char *entity);
+
+/* `track DIR/ --all`. */
+int st_track_whole(strata *s, const char *given);
+/* Records a file that is on hold for a secret. The caller has made sure that an operator asks. */
+int st_secret_allow(strata *s, const char *given);
+
+/* --- before a directory is tracked ------------------------------------------------------------ */
+
+struct st_previewed_file {
+    const char *path; /* below the top; a folder that stays as a whole ends with a slash */
+    struct st_path_reach reach;
+    uint64_t size;
+    bool has_secret; /* it would be on hold, with a pending item */
+};
+
+struct st_preview_request {
+    const char *root;      /* the real path of the worktree's top */
+    const char *directory; /* below it, with its slash; the top is "./" */
+    /* As for `--except`: files and DIR/ below the top. */
+    const char *const *exceptions;
+    size_t exception_count;
+    /* The workspace of that worktree, whose rules and holds count too. NULL: there is none yet. */
+    strata *workspace;
+    void (*visit)(void *arg, const struct st_previewed_file *file); /* borrows the file */
+    void *arg;
+};
+
+/* Visits what `track DIR/ --all` would send, and what would stay. Reads each file, and changes nothing. */
+int st_track_preview(const struct st_preview_request *request, strata_error *error);
+
 #endif

@@ -9,6 +9,7 @@ library_sources += files(
   'env_posix.c',
   'fault.c',
   'file_io.c',
+  'file_mode.c',
   'file_replace.c',
   'group_access.c',
   'http_response.c',

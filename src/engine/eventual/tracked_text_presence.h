@@ -33,6 +33,13 @@
 #define ST_PRESENCE_COMBINED "combined "
 #define ST_PRESENCE_OFFERED  "offered "
 
+/* A set with one member at most. So concurrent changes are no conflict, and setting the bit wins. */
+#define ST_DOCUMENT_MODE   "mode"
+#define ST_MODE_EXECUTABLE "executable"
+
+/* The entities that begin so are no files, but hold data about files. */
+#define ST_FILE_DATA_PREFIX ST_DOCUMENT_PREFIX ".strata/"
+
 /* With a replica's id: the attribute whose history has the saves that were not taken as written. */
 #define ST_DOCUMENT_SAVED "saved on "
 

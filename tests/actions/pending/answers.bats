@@ -492,6 +492,12 @@ provoke_file_unshared() {
     strata track ./
 }
 
+provoke_file_secret() {
+    in_workspace
+    printf 'AKIA%016d\n' 7 >'my notes.md'
+    strata track ./ --all
+}
+
 provoke_file_vanished() {
     in_workspace
     touch {1..10}.md
@@ -530,6 +536,7 @@ provoke_file_missing() {
 
 @test "the answers about tracked files" {
     each_answer file_unshared untrack
+    each_answer file_secret untrack allow
     each_answer file_vanished restore delete
     each_answer file_held restore take
     each_answer file_returned keep

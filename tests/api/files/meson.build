@@ -8,3 +8,5 @@ library_tests += {'lib-views': files('test_lib_views.c')}
 
 test('removal-judge', executable('test_removal_judge', 'test_removal_judge.c',
     include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))
+test('file-content', executable('test_file_content', 'test_file_content.c',
+    include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))

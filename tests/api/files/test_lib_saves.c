@@ -214,10 +214,10 @@ static void test_names(void **state)
         "auth.md",     "token-usage.json", "monkey.txt",
         "authors.csv", "requirements.md",  "life/areas/x/items.json"};
     for (size_t i = 0; i < sizeof skipped / sizeof *skipped; i++)
-        if (st_name_skip_reason(skipped[i]) == NULL)
+        if (st_name_skip_reason(skipped[i], ST_NAMES_OF_PATTERN) == NULL)
             fail_msg("%s is shared", skipped[i]);
     for (size_t i = 0; i < sizeof shared / sizeof *shared; i++)
-        if (st_name_skip_reason(shared[i]) != NULL)
+        if (st_name_skip_reason(shared[i], ST_NAMES_OF_PATTERN) != NULL)
             fail_msg("%s is skipped", shared[i]);
 }
 

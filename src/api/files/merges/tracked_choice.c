@@ -178,7 +178,7 @@ static struct st_version left_of_case(struct answering *x, struct st_str given)
 static int record_choice(struct st_tracked *t, struct st_str attribute, struct st_str given)
 {
     ST_AUTO(answering_release)
-    struct answering x = {.t = t, .all.format = st_format_of(t->entity), .text = st_buf_new()};
+    struct answering x = {.t = t, .all = st_conflicts_of(t), .text = st_buf_new()};
     st_document_text(&t->text, &x.text);
     int code = st_lib_begin(t->s);
     if (code == STRATA_OK)

@@ -2,6 +2,7 @@
 #include "api/files/merges/tracked_items.h"
 
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/tracked_skipped_names.h"
 #include "engine/eventual/merge_items.h"
 
 static enum st_code read_attribute(strata *s, const struct st_op *op, struct st_attribute *out)
@@ -40,11 +41,18 @@ enum st_code st_merge_item_load(strata *s, struct st_str entity, struct st_str a
     return code == ST_OK && all->failed ? ST_NO_MEMORY : code;
 }
 
+struct st_conflicts st_conflicts_of(const struct st_tracked *t)
+{
+    bool is_code = st_name_is_code(t->entity + strlen(ST_DOCUMENT_PREFIX));
+    return (struct st_conflicts){.format = st_format_of(t->entity),
+                                 .unit = is_code ? ST_MERGE_CLEAN_HUNKS : ST_MERGE_ENTRIES};
+}
+
 enum st_code st_conflicts_load(struct st_tracked *t, struct st_conflicts *out)
 {
     ST_AUTO(st_file_ops_release) struct st_file_ops items = {0};
     ST_AUTO(st_buf_release) struct st_buf prefix = st_buf_new();
-    *out = (struct st_conflicts){.format = st_format_of(t->entity)};
+    *out = st_conflicts_of(t);
     st_key_pending(&prefix, st_str_of(t->entity), ST_STR(""));
     if (prefix.failed)
         return ST_NO_MEMORY;

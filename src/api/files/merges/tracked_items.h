@@ -13,6 +13,8 @@
 
 /* --- within a read; these need t->text -------------------------------------------------------- */
 
+/* An empty list for this file. */
+struct st_conflicts st_conflicts_of(const struct st_tracked *t);
 /* Release *out in any case. */
 enum st_code st_conflicts_load(struct st_tracked *t, struct st_conflicts *out);
 /* Collects the operations that store what has changed in t->ops. */

@@ -3,6 +3,7 @@
 
 #include "api/files/merges/tracked_repair.h"
 #include "api/files/merges/tracked_sides.h"
+#include "api/files/tracked/tracked_skipped_names.h"
 #include "base/os/trace.h"
 #include "engine/entries/entry_order.h"
 #include "engine/merge/json_scan.h"
@@ -19,6 +20,11 @@
 bool st_tracked_is_json(const struct st_tracked *t)
 {
     return st_format_of(t->entity) == ST_FORMAT_JSON;
+}
+
+bool st_tracked_is_rigid(const struct st_tracked *t)
+{
+    return st_tracked_is_json(t) || st_name_is_code(t->entity + strlen(ST_DOCUMENT_PREFIX));
 }
 
 /* --- repairs that replicas have recorded ------------------------------------------------------ */
@@ -132,8 +138,7 @@ static struct st_str common_text(struct st_saves *h, const bool *common, const b
         may_be_concurrent(h, &heads) ? find_recorded(h, &heads).latest : NULL;
     const bool *version = repair != NULL ? repair->version : heads.seen;
 
-    enum st_format format = st_format_of(h->t->entity);
-    bool is_data = format == ST_FORMAT_JSON || format == ST_FORMAT_YAML;
+    bool is_data = st_tracked_is_rigid(h->t) || st_format_of(h->t->entity) == ST_FORMAT_YAML;
     struct st_str text =
         is_data ? st_saves_text(h, version) : st_saves_text_with_twins(h, version, sides);
 

@@ -17,6 +17,8 @@
 
 /* By the name of the file. */
 bool st_tracked_is_json(const struct st_tracked *t);
+/* JSON or code. There an equal line says nothing, so only whole texts are compared. */
+bool st_tracked_is_rigid(const struct st_tracked *t);
 
 /* Merges what has arrived. Call it before the file is written. An edit counts as having seen all that
  * this replica has, so also call it before one is recorded. */

@@ -9,6 +9,8 @@
 
 #include "api/files/inherited_files.h"
 #include "api/files/merges/tracked_sides.h"
+#include "api/files/tracked/tracked_content.h"
+#include "api/internal/front_sharing.h"
 #include "engine/merge/code_fences.h"
 #include "engine/merge/json_scan.h"
 #include "engine/merge/line_merge.h"
@@ -185,6 +187,7 @@ static bool changes_nothing(const struct st_tracked *t, const struct st_str side
 {
     struct st_merge_input input = {.format = st_format_of(t->entity),
                                    .texts = {sides[0], sides[1], sides[2]}};
+    input.unit = st_stored_merge_unit(t->e->path, input.texts);
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
     return !merged.failed && st_str_equal(merged.text, sides[1]);
 }
@@ -199,8 +202,7 @@ static int merge_without_records(struct st_tracked *t, const struct st_str sides
                                  struct st_buf *out)
 {
     ST_AUTO(st_buf_release) struct st_buf base = st_buf_new();
-    enum st_format format = st_format_of(t->entity);
-    if (sides[0].n == 0 || format == ST_FORMAT_JSON || format == ST_FORMAT_YAML)
+    if (sides[0].n == 0 || st_tracked_is_rigid(t) || st_format_of(t->entity) == ST_FORMAT_YAML)
         st_buf_add_str(&base, sides[0]);
     else
         add_base(t, sides, &base);
@@ -221,6 +223,11 @@ static int merge_without_records(struct st_tracked *t, const struct st_str sides
     return code;
 }
 
+static bool are_code(const struct st_tracked *t, const struct st_str sides[3])
+{
+    return st_stored_merge_unit(t->e->path, sides) != ST_MERGE_ENTRIES;
+}
+
 /* sides: base, ours, theirs, without their form. */
 static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, struct st_buf *out)
 {
@@ -235,9 +242,11 @@ static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, 
     if (good && are_json(t, sides))
         known = lines.n > 0 && st_json_valid(st_buf_str(&lines)) &&
                 st_tracked_was_saved(t, sides[1], 0) && st_tracked_was_saved(t, sides[2], 0);
+    if (good && are_code(t, sides))
+        known = st_tracked_was_saved(t, sides[1], 0) && st_tracked_was_saved(t, sides[2], 0);
     if (known && is_landing)
         known = was_shared(t, sides[2]) && !changes_nothing(t, sides);
-    if (known)
+    if (known && !are_code(t, sides))
         report_left_out(t, sides, &now);
     free(ever.list);
     free(now.list);
@@ -246,10 +255,23 @@ static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, 
         if (code != STRATA_OK)
             return code;
     }
-    st_form_put_on(st_buf_str(&lines), t->now.form, out);
-    st_buf_allocate(out); /* the caller of the API gets memory even for an empty text */
-    good = good && !lines.failed && !out->failed;
-    return good ? STRATA_OK : st_lib_no_memory(t->s);
+    /* The caller of the API gets memory even for an empty text. */
+    if (!good || lines.failed || !st_buf_allocate(out))
+        return st_lib_no_memory(t->s);
+    return st_tracked_bytes_of(t, st_buf_str(&lines), t->now.form, out);
+}
+
+/* A pending item may quote any of the texts. So a merge with one that must not be recorded is left to Git. */
+static int admit_sides(struct st_tracked *t, const char *const texts[3], const size_t sizes[3])
+{
+    int code = st_tracked_screen_shared(t);
+    for (int i = 0; code == STRATA_OK && i < 3; i++)
+        code = st_tracked_screen(t, (struct st_str){texts[i], sizes[i]});
+    for (int i = 1; code == STRATA_OK && i < 3; i++)
+        code = st_tracked_store_bytes(t, (struct st_str){texts[i], sizes[i]});
+    if (t->refusal != ST_REFUSAL_NONE)
+        return st_lib_fail(t->s, ST_DENIED, "%s has a version that is not shared", t->e->path);
+    return code == STRATA_OK ? st_files_flush(t->s) : code;
 }
 
 /* An edit that was committed before any command saw it gets its record now. The file is Git's, and
@@ -282,6 +304,7 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     /* The tree of a lander follows no file, and a deleted file has no entry. Their merges need the
      * shared text all the same. */
     struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path, .base = "", .last = ""};
+    unlisted.is_whole = st_path_is_in_whole_directory(s, path);
     bool is_landing = code == STRATA_OK && e == NULL && st_files_tracked_for_lander(s, path);
     bool is_unlisted = is_landing || (e == NULL && st_directory_shares(s, path));
     if (is_unlisted)
@@ -298,16 +321,18 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     }
     if (e == NULL)
         return st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     for (int i = 0; i < 3; i++) {
         st_buf_init(&lines[i], st_alloc_libc());
-        (void)st_form_take_off((struct st_str){texts[i], sizes[i]}, &lines[i]);
+        (void)st_tracked_lines_of(&t, (struct st_str){texts[i], sizes[i]}, &lines[i]);
         sides[i] = st_buf_str(&lines[i]);
     }
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     code = st_tracked_read(&t);
     /* If Git rebases or applies a stash, the pulled commit is "ours". */
     for (int i = 1; code == STRATA_OK && i < 3 && st_tracked_was_pulled(&t); i++)
         code = st_tracked_ask(&t, sides[i]);
+    if (code == STRATA_OK)
+        code = admit_sides(&t, texts, sizes);
     if (code == STRATA_OK)
         code = st_tracked_reconcile(&t);
     if (code == STRATA_OK)

@@ -22,7 +22,7 @@ static struct st_author latest_author(const struct st_tracked *t)
 static int read_base(struct st_tracked *t, const struct st_document *base, struct st_buf *json_base,
                      struct st_buf *out)
 {
-    if (!st_tracked_is_json(t))
+    if (!st_tracked_is_rigid(t))
         st_document_text(base, out);
     else if (json_base->n > 0)
         st_buf_add_str(out, st_buf_str(json_base));
@@ -35,7 +35,7 @@ int st_tracked_rebase(struct st_tracked *t, bool known, struct st_document *base
                       struct st_buf *json_base, struct st_buf *text)
 {
     bool is_current = base->edits >= t->now.edits;
-    if (t->now.edits == 0 || (is_current && st_tracked_is_json(t)))
+    if (t->now.edits == 0 || (is_current && st_tracked_is_rigid(t)))
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf old = st_buf_new(), current = st_buf_new();

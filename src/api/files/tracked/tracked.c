@@ -8,7 +8,7 @@
  *
  * This file reads the shared text and that note. tracked_update.c takes the steps.
  */
-#include "api/files/tracked/tracked.h"
+#include "api/files/tracked/tracked_content.h"
 
 #include "api/facts/facts.h"
 #include "base/os/job_note.h"
@@ -129,6 +129,17 @@ int st_tracked_read_at(struct st_tracked *t, uint64_t edits, struct st_document 
     return st_lib_end_with(t->s, got);
 }
 
+static enum st_code read_mode(struct st_tracked *t)
+{
+    struct st_attribute mode;
+    enum st_code code = st_attribute_read(st_index_kv(t->s->index), st_str_of(t->entity),
+                                          ST_STR(ST_DOCUMENT_MODE), &t->s->read, &mode);
+    t->is_executable = false;
+    for (size_t i = 0; code == ST_OK && i < mode.count; i++)
+        t->is_executable |= st_str_equal(mode.items[i].value, ST_STR(ST_MODE_EXECUTABLE));
+    return code;
+}
+
 int st_tracked_look(struct st_tracked *t)
 {
     struct st_str name = st_str_of(t->entity);
@@ -141,6 +152,8 @@ int st_tracked_look(struct st_tracked *t)
         got = st_document_form(kv, name, st_alloc_libc(), &t->now.form);
     if (got == ST_OK)
         got = st_file_presence_read(kv, name, &t->s->read, &t->presence);
+    if (got == ST_OK)
+        got = read_mode(t);
     t->now.at = st_index_applied(t->s->index);
     return st_lib_end_with(t->s, got);
 }
@@ -153,26 +166,25 @@ int st_tracked_read(struct st_tracked *t)
     return code == STRATA_OK ? st_tracked_read_at(t, t->now.edits, &t->text) : code;
 }
 
-static int file_of(struct st_tracked *t, const struct st_document *text, unsigned form,
-                   struct st_buf *out)
-{
-    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
-    st_document_text(text, &lines);
-    st_form_put_on(st_buf_str(&lines), form, out);
-    bool failed = lines.failed || out->failed;
-    return failed ? st_lib_no_memory(t->s) : STRATA_OK;
-}
-
 int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out)
 {
     ST_AUTO(st_document_release) struct st_document text = {0};
     int code = st_tracked_read_at(t, edits, &text);
-    return code == STRATA_OK ? file_of(t, &text, form, out) : code;
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    st_document_text(&text, &lines);
+    st_form_put_on(st_buf_str(&lines), form, out);
+    return lines.failed || out->failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 
 int st_tracked_file_now(struct st_tracked *t, struct st_buf *out)
 {
-    return file_of(t, &t->text, t->now.form, out);
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    st_document_text(&t->text, &lines);
+    return lines.failed ? st_lib_no_memory(t->s)
+                        : st_tracked_bytes_of(t, st_buf_str(&lines), t->now.form, out);
 }
 
 struct st_line_place st_tracked_last(const struct st_tracked *t)
@@ -197,6 +209,6 @@ bool st_document_base_moved(strata *s, struct st_file_entry *e)
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     return !e->held && e->content != 0 && st_shown_parse(e->base, &base) &&
            st_tracked_look(&t) == STRATA_OK &&
-           st_tracked_file_at(&t, base.edits, base.form, &t.file) == STRATA_OK &&
+           st_tracked_bytes_at(&t, base.edits, base.form, &t.file) == STRATA_OK &&
            (base.edits > t.now.edits || st_checksum(t.file.p, t.file.n) != e->content);
 }

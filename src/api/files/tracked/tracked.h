@@ -38,12 +38,14 @@ struct st_tracked {
     bool failed;            /* memory ran out while they were collected */
     const char *author;
     struct st_file_writer writer;
-    bool is_refused;  /* the file is no text that can be recorded */
-    bool is_from_git; /* Git may have merged the save */
+    enum st_file_refusal refusal;
+    uint64_t allowed_content; /* the checksum of bytes that may leave with their secrets; 0: none */
+    bool is_from_git;         /* Git may have merged the save */
     /* The text as it is now; read anew by st_tracked_read(). */
     struct st_document text;
     struct st_shown now;
     struct st_file_presence presence;
+    bool is_executable;
 };
 
 /* The entry of a file that has to be tracked. Adds one if a rule takes a new or deleted file. */
@@ -54,7 +56,7 @@ struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e);
 /* The same without an entry, so `e` is NULL. Only for reading records and writing operations. */
 struct st_tracked st_tracked_begin_unlisted(strata *s, const char *path);
 void st_tracked_end(struct st_tracked *t);
-/* Sets t->now and t->presence, without reading lines. */
+/* Sets t->now, t->presence and t->is_executable, without reading lines. */
 int st_tracked_look(struct st_tracked *t);
 /* Whether the list says that the file shows t->now. */
 bool st_tracked_is_current(const struct st_tracked *t);
@@ -64,9 +66,9 @@ bool st_tracked_is_as_left(struct st_tracked *t);
 int st_tracked_read(struct st_tracked *t);
 /* The text after so many edits. Release it in any case. */
 int st_tracked_read_at(struct st_tracked *t, uint64_t edits, struct st_document *out);
-/* Appends the text after so many edits to `out`, in the given form. */
+/* Appends the stored text (stored_text.h) after so many edits to `out`, in the given form. */
 int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out);
-/* The same for t->text, in its form. */
+/* Appends the bytes of the file that has t->text. */
 int st_tracked_file_now(struct st_tracked *t, struct st_buf *out);
 /* The place behind the last line of the text. */
 struct st_line_place st_tracked_last(const struct st_tracked *t);
@@ -93,7 +95,8 @@ enum st_file_request {
 
 /* Updates one file by itself. Leaves t->text up to date. */
 int st_tracked_update(struct st_tracked *t, enum st_file_request request);
-/* Records a text that was in the file until Strata replaced it. Needs t->text. */
+/* Records a text that was in the file until Strata replaced it. A refused one goes back into the
+ * file, or aside. Needs t->text. */
 int st_tracked_record_displaced(struct st_tracked *t, struct st_str file);
 /* Records the file if it has this text, HEAD has it too, and it is an edit. Does not write it. */
 void st_tracked_record_committed(struct st_tracked *t, struct st_str file);
@@ -111,7 +114,7 @@ bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e);
 
 /* --- tracked_edits.c -------------------------------------------------------------------------- */
 
-/* Refuses what a tracked file cannot have. The error calls the text `path`. */
+/* Refuses what a stored text cannot have. The error calls the text `path`. */
 int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text);
 /* Collects an operation of the author on the file. `op` points into `text`. */
 void st_tracked_add(struct st_tracked *t, struct st_op op, const struct st_buf *text);

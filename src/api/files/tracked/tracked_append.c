@@ -7,6 +7,9 @@
  */
 #include "api/files/tracked/tracked_observe.h"
 
+#include "api/files/tracked/tracked_content.h"
+#include "api/files/tracked/tracked_skipped_names.h"
+
 static int record(struct st_tracked *t, struct st_line_place end, struct st_str lines)
 {
     ST_AUTO(st_buf_release) struct st_buf place = st_buf_new();
@@ -46,11 +49,11 @@ static bool add_to_file(struct st_tracked *t, struct st_str lines)
     if (!st_tracked_is_as_left(t))
         return false;
     size_t size = t->file.n;
-    st_buf_add_str(&t->file, lines);
+    st_bytes_unescape(lines, &t->file);
     st_buf_add_char(&t->file, '\n');
     if (t->file.failed || !st_appending_open(&file, t->path, false))
         return false;
-    bool good = st_appending_write(&file, t->path, (struct st_str){t->file.p + size, lines.n + 1});
+    bool good = st_appending_write(&file, t->path, st_text_from(st_buf_str(&t->file), size));
     st_fd_close(&file.fd);
     return good;
 }
@@ -117,7 +120,8 @@ static int append(struct st_tracked *t, struct st_str lines)
     int code = st_tracked_check(t, "the text to append", lines);
     if (code == STRATA_OK)
         code = st_tracked_look(t);
-    if (code == STRATA_OK && is_untouched(t, &end)) {
+    bool may_be_binary = t->e->is_whole && st_name_is_code(t->e->path);
+    if (code == STRATA_OK && !may_be_binary && is_untouched(t, &end)) {
         code = record(t, end, lines);
         return code == STRATA_OK ? show_lines(t, lines) : code;
     }
@@ -125,6 +129,8 @@ static int append(struct st_tracked *t, struct st_str lines)
         code = st_tracked_update(t, awaits_answer(t->e) ? ST_REQUEST_NONE : ST_REQUEST_RESTORE);
     if (code != STRATA_OK)
         return code;
+    if (may_be_binary && st_bytes_need_pointer(t->e->path, st_buf_str(&t->file)))
+        return st_lib_fail(t->s, ST_INVALID, "%s is binary, so no line was appended", t->e->path);
     if (awaits_answer(t->e))
         return append_while_held(t, lines);
 
@@ -139,9 +145,12 @@ int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    if (text.n > 0 && memchr(text.p, '\0', text.n) != NULL)
+        return st_lib_fail(s, ST_INVALID, "the text to append has the control character \\x00");
+
     struct st_str line;
     while (st_line_next(&text, &line)) {
-        st_buf_add_str(&lines, line);
+        st_bytes_escape(line, &lines);
         if (text.n > 0)
             st_buf_add_char(&lines, '\n');
     }

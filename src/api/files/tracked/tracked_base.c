@@ -138,7 +138,9 @@ static int replay_own_json(struct st_new_save *save, uint64_t read, const struct
 
         struct st_merge_side list[] = {{.text = st_buf_str(&save->json_base)},
                                        {.text = st_buf_str(&after), .base = st_buf_str(&before)}};
-        if (code != STRATA_OK || !st_json_valid(list[0].text) || !st_json_valid(list[1].text))
+        bool is_broken = st_tracked_is_json(save->t) &&
+                         (!st_json_valid(list[0].text) || !st_json_valid(list[1].text));
+        if (code != STRATA_OK || is_broken)
             continue;
 
         struct st_merge_sides sides = {.list = list, .count = 2};
@@ -161,7 +163,7 @@ static int complete_marked(struct st_new_save *save)
         code = measure_staleness(save, shown.edits, &stale);
 
     bool has_own_edits = base->own_edits != NULL && base->own_edits->own_count > 0;
-    if (code == STRATA_OK && has_own_edits && st_tracked_is_json(save->t))
+    if (code == STRATA_OK && has_own_edits && st_tracked_is_rigid(save->t))
         code = replay_own_json(save, base->edits, base->own_edits);
 
     if (stale.drops_lines)
@@ -255,5 +257,5 @@ int st_new_save_read_base(struct st_new_save *save, struct st_document *shown)
         return complete_marked(save);
     if (base->kind == ST_BASE_RESTORED)
         return complete_restored(t, &save->base, st_buf_str(&save->lines));
-    return base->is_merged && !st_tracked_is_json(t) ? leave_out_merged(save) : complete(save);
+    return base->is_merged && !st_tracked_is_rigid(t) ? leave_out_merged(save) : complete(save);
 }

@@ -168,8 +168,8 @@ static void pair(struct st_tracked *t, struct text_piece *same, size_t count)
 
 int st_tracked_drop_standins(struct st_tracked *t)
 {
-    /* Equal lines of JSON say nothing. Its merge finds equal changes by their keys. */
-    if (st_tracked_is_json(t))
+    /* Equal lines of JSON or code say nothing. Their merge finds equal changes by itself. */
+    if (st_tracked_is_rigid(t))
         return STRATA_OK;
 
     bool any = false;

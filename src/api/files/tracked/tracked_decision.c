@@ -311,6 +311,8 @@ static struct st_file_order decide_join(const struct st_file_facts *f)
         return (struct st_file_order){.action = ST_ACTION_COMBINE,
                                       .reason = "it is an edit of a committed text that was shared",
                                       .base.kind = ST_BASE_COMMITTED};
+    if (!join->is_committed && f->is_code)
+        return order_to(ST_ACTION_OFFER, "it is another version of the code");
     if (!join->is_committed)
         return order_to(ST_ACTION_COMBINE, "it had a text of its own before `track`");
     if (join->has_unknown_lines)

@@ -74,6 +74,7 @@ struct st_mark_facts {
 struct st_file_facts {
     const char *path;
     enum st_scope scope;
+    bool is_code; /* two versions of it must not be mixed */
     enum st_file_request request;
     enum st_disk_state disk;
     enum st_file_past past;

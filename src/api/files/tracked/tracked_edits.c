@@ -209,7 +209,6 @@ int st_tracked_record_order(struct st_tracked *t, struct st_str file,
     struct st_new_save save = {t, order, st_buf_new(), .json_base = st_buf_new(),
                                .doubt = order->doubt};
     int code = st_tracked_check(t, t->e->path, file);
-    t->is_refused = code != STRATA_OK;
     if (code != STRATA_OK)
         return code;
 

@@ -7,6 +7,7 @@
 #include "api/files/tracked/tracked_observe.h"
 
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
 #include "base/git/git.h"
 
@@ -243,7 +244,7 @@ static int observe_commit(struct st_tracked *t, struct question *q, struct st_st
     ST_AUTO(st_buf_release) struct st_buf was = st_buf_new();
     struct st_shown shown = f->has_shown ? f->shown : t->now;
     char id[ST_OBJECT_ID_SIZE];
-    int code = st_tracked_file_at(t, shown.edits, shown.form, &was);
+    int code = st_tracked_bytes_at(t, shown.edits, shown.form, &was);
     if (code != STRATA_OK)
         return code;
 
@@ -290,9 +291,9 @@ int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned for
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
-    st_form_put_on(lines, form, &file);
-    if (file.failed)
-        return st_lib_no_memory(t->s);
+    int code = st_tracked_bytes_of(t, lines, form, &file);
+    if (code != STRATA_OK) /* a binary file that was never shared counts as uncommitted */
+        return code == STRATA_NOT_FOUND ? STRATA_OK : code;
     *has = object_of(&q, st_buf_str(&file), id) && is_in_history(&q, id);
     return check_answered(t, &q);
 }
@@ -311,7 +312,7 @@ int st_git_read_head(struct st_tracked *t, struct st_buf *lines)
     const char *const blob[] = {"cat-file", "blob", id, NULL};
     if (prints_line(&q, there, id, sizeof id) &&
         st_git_must(&q.git, &(struct st_git_call){blob, .out = &file}) == ST_OK)
-        (void)st_form_take_off(st_buf_str(&file), lines);
+        (void)st_tracked_lines_of(t, st_buf_str(&file), lines);
     return file.failed || lines->failed ? st_lib_no_memory(t->s) : check_answered(t, &q);
 }
 

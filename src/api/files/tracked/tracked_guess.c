@@ -1,6 +1,7 @@
 /* tracked_guess.c - see tracked_guess.h. */
 #include "api/files/tracked/tracked_guess.h"
 
+#include "api/files/tracked/stored_text.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
@@ -386,8 +387,11 @@ static bool is_excused(const struct guess *g, size_t run)
 
 static void judge_runs(struct guess *g, struct st_guess *out)
 {
-    /* If nothing is new, the removal was the purpose. Lines cannot be put back into JSON. */
-    bool may_keep = g->adds_lines && !st_name_has_extension(g->facts->path, "json");
+    /* If nothing is new, the removal was the purpose. Lines cannot be put back into JSON or code. */
+    const char *path = g->facts->path;
+    bool is_rigid = st_name_has_extension(path, "json") || st_name_is_code(path) ||
+                    st_stored_is_binary(g->facts->text);
+    bool may_keep = g->adds_lines && !is_rigid;
     for (size_t i = 0; i < g->shown->run_count; i++) {
         if (g->fates[i].missing == 0)
             continue;

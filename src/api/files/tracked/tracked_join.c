@@ -245,10 +245,14 @@ static int offer(struct st_tracked *t, const struct st_observation *seen,
     (void)without_removed_lines(&t->text, edits_of_others(f), st_buf_str(&shared),
                                 joining_text(seen, f), &own);
     int code = shared.failed || own.failed ? st_lib_no_memory(t->s) : STRATA_OK;
-    if (code == STRATA_OK && st_tracked_is_json(t))
+    if (f->is_code)
+        st_buf_add_str(&offered, joining_text(seen, f));
+    else if (code == STRATA_OK && st_tracked_is_json(t))
         code = add_keys(t, joining_text(seen, f), &offered); /* it would not be valid with gaps */
     else if (code == STRATA_OK &&
              !add_further_lines(st_buf_str(&shared), st_buf_str(&own), &offered))
+        code = st_lib_no_memory(t->s);
+    if (offered.failed)
         code = st_lib_no_memory(t->s);
 
     if (code == STRATA_OK)
@@ -263,10 +267,7 @@ static int combine(struct st_tracked *t, const struct st_file_facts *f, struct s
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     st_buf_add_str(&text, f->text);
-    int code = st_tracked_check(t, t->e->path, f->text);
-    t->is_refused = code != STRATA_OK;
-    if (code == STRATA_OK)
-        code = st_tracked_merge_joining(t, base, &text);
+    int code = st_tracked_merge_joining(t, base, &text);
     if (code != STRATA_OK)
         return code;
     return st_tracked_record_lines(t, st_buf_str(&text), ST_ACTION_COMBINE, ST_BASE_CURRENT, 0);

@@ -2,6 +2,7 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/files/inherited_files.h"
+#include "api/internal/front_sharing.h"
 #include "engine/strong/rules/glob.h"
 
 #include <errno.h>
@@ -17,13 +18,23 @@ static int not_tracked(strata *s, const char *path)
     return ST_NOT_FOUND;
 }
 
+/* Sets `scope` and `is_whole`. */
+static int judge_one(strata *s, struct st_path_candidate *candidate)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates one = {0};
+    st_path_candidates_add(&one, *candidate);
+    int code = st_path_candidates_judge(s, &one);
+    candidate->scope = code == STRATA_OK ? one.list[0].scope : ST_SCOPE_NONE;
+    candidate->is_whole = code == STRATA_OK && one.list[0].is_whole;
+    return code;
+}
+
 /* The scope that the rules give to a path. */
 static int scope_of(strata *s, const char *path, enum st_scope *scope)
 {
-    ST_AUTO(st_path_candidates_release) struct st_path_candidates one = {0};
-    st_path_candidates_add(&one, (struct st_path_candidate){.path = path});
-    int code = st_path_candidates_judge(s, &one);
-    *scope = code == STRATA_OK ? one.list[0].scope : ST_SCOPE_NONE;
+    struct st_path_candidate candidate = {.path = path};
+    int code = judge_one(s, &candidate);
+    *scope = candidate.scope;
     return code;
 }
 
@@ -51,7 +62,7 @@ int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e)
     int code = st_files_relative_any(s, given, path);
     *e = code == STRATA_OK ? st_files_entry(s, path) : NULL;
     if (code == STRATA_OK && *e == NULL && !st_path_is_directory(path))
-        code = scope_of(s, path, &unlisted.scope);
+        code = judge_one(s, &unlisted);
     if (code != STRATA_OK)
         return code;
 
@@ -114,9 +125,15 @@ static bool is_pattern(strata *s, const char *given)
 /* --- after a change of the rules -------------------------------------------------------------- */
 
 /* The files of a pattern stay tracked without it, by their names. Those of a directory go with it. */
-static int apply_scope(strata *s, struct st_file_entry *e, enum st_scope scope,
+static int apply_scope(strata *s, struct st_file_entry *e, const struct st_path_candidate *verdict,
                        const char *untracked)
 {
+    enum st_scope scope = verdict->scope;
+    if (e->kind == ST_ENTRY_FILE && scope != ST_SCOPE_NONE && e->is_whole != verdict->is_whole) {
+        e->is_whole = verdict->is_whole;
+        e->looked_ns = 0; /* its bytes and its mode now count differently */
+    }
+
     if (e->kind == ST_ENTRY_VIEW)
         return shares_names(scope) ? st_document_announce_view(s, e->path, true) : STRATA_OK;
 
@@ -145,11 +162,11 @@ static int apply_rules(strata *s, const char *untracked)
             st_path_candidates_add(&listed, (struct st_path_candidate){e->path, .source = i});
     }
     r->counter = r->cursor = 0;
-    s->files->changed_set = true;
+    s->files->changed_set = s->files->left_out_may_differ = true;
 
     int code = st_path_candidates_judge(s, &listed);
     for (size_t i = 0; code == STRATA_OK && i < listed.count; i++)
-        code = apply_scope(s, &r->list[listed.list[i].source], listed.list[i].scope, untracked);
+        code = apply_scope(s, &r->list[listed.list[i].source], &listed.list[i], untracked);
     return code;
 }
 
@@ -212,9 +229,10 @@ static int settle_directory(strata *s, const char *directory, enum st_file_probl
     int code = STRATA_OK;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        bool is_missing = e->content == 0 && e->problem != ST_PROBLEM_UNSHARED;
+        bool is_missing = e->content == 0 && !st_entry_is_unshared(e);
         if (e->kind != ST_ENTRY_FILE || e->scope != ST_SCOPE_DIRECTORY || e->is_dropped ||
-            !(is_missing || e->held) || !st_path_is_within(e->path, directory))
+            e->refusal != ST_REFUSAL_NONE || !(is_missing || e->held) ||
+            !st_path_is_within(e->path, directory))
             continue;
         if (only != ST_PROBLEM_NONE && !is_in_item(r, e, directory, only))
             continue;
@@ -236,7 +254,8 @@ static int find_directory(strata *s, const char *given, char path[ST_PATH_SIZE])
     return code;
 }
 
-static int track_directory(strata *s, const char *given)
+/* Pending items are answered with `track DIR/`, so that never takes `--all` back. */
+static int track_directory(strata *s, const char *given, bool is_whole)
 {
     char path[ST_PATH_SIZE];
     if (st_files_is_tree_of_task(s)) {
@@ -253,6 +272,8 @@ static int track_directory(strata *s, const char *given)
     bool has_mark = st_git_head_mark(s) != 0;
     (void)remove_rule(s, path, true);
     code = set_rule(s, path, ST_SCOPE_DIRECTORY);
+    if (code == STRATA_OK && is_whole)
+        find_rule(s, path, false)->is_whole = true;
     if (!has_mark)
         s->files->registry.git_mark = st_git_head_mark(s);
 
@@ -316,7 +337,7 @@ static int track_file(strata *s, const char *given)
 
     bool added = e == NULL, is_restored;
     struct st_path_candidate file = {.path = path};
-    if (added && scope_of(s, path, &file.scope) == STRATA_OK) {
+    if (added && judge_one(s, &file) == STRATA_OK) {
         file.scope = shares_names(file.scope) ? file.scope : ST_SCOPE_LOCAL;
         e = st_path_candidate_track(s, &file);
     }
@@ -332,7 +353,7 @@ static int track_file(strata *s, const char *given)
             st_files_relative(s, given, path); /* no replica has it, so its directory must exist */
     if (code == STRATA_OK && e->content == 0)
         code = track_empty(s, path, added);
-    if (code != STRATA_OK && added)
+    if (code != STRATA_OK && added && !e->is_whole)
         st_file_list_remove(&s->files->registry, e);
     return code;
 }
@@ -347,10 +368,17 @@ int strata_track(strata *s, const char *given)
         return code;
 
     if (st_path_is_directory(given))
-        code = track_directory(s, given);
+        code = track_directory(s, given, false);
     else
         code = is_pattern(s, given) ? track_pattern(s, given) : track_file(s, given);
     return st_files_end(s, code);
+}
+
+int st_track_whole(strata *s, const char *given)
+{
+    ST_ENTER(s);
+    int code = st_files_begin(s);
+    return code == STRATA_OK ? st_files_end(s, track_directory(s, given, true)) : code;
 }
 
 static int answer_directory(strata *s, const char *given, enum st_file_problem only, bool take)
@@ -433,7 +461,7 @@ static int untrack_path(strata *s, const char *given, bool always_except)
                       "other replicas, unless you remove it with `strata redact`",
                       path);
     if (e != NULL && e->kind == ST_ENTRY_FILE) {
-        e->is_dropped = true;
+        e->is_dropped = s->files->left_out_may_differ = true;
         return STRATA_OK;
     }
     return had_rule || needs_exception ? apply_rules(s, path) : not_tracked(s, path);
@@ -477,7 +505,8 @@ int strata_file_each(strata *s, int (*visit)(void *arg, const strata_tracked *fi
     for (size_t i = 0; code == STRATA_OK && result == 0 && i < s->files->registry.count; i++) {
         const struct st_file_entry *e = &s->files->registry.list[i];
         bool is_rule = e->kind == ST_ENTRY_RULE && e->scope != ST_SCOPE_NONE;
-        bool is_file = e->kind == ST_ENTRY_FILE && !e->is_dropped;
+        bool is_file =
+            e->kind == ST_ENTRY_FILE && !e->is_dropped && e->problem != ST_PROBLEM_LEFT_OUT;
         bool has_directory = e->scope == ST_SCOPE_DIRECTORY;
         strata_tracked file = {e->path, is_rule, e->held, is_rule && has_directory,
                                is_file && has_directory};

@@ -28,6 +28,9 @@ void st_file_news_release(struct st_file_news *news)
 
 static void note_entity(struct news_reading *reading, struct st_str entity)
 {
+    if (st_text_starts(entity, ST_FILE_DATA_PREFIX))
+        return;
+
     bool is_file = st_take_text(&entity, ST_DOCUMENT_PREFIX) && st_name_check(entity) == ST_OK &&
                    entity.p[entity.n - 1] != '/';
     if (!is_file || st_str_equal(entity, st_str_of(reading->last)))
@@ -139,9 +142,9 @@ int st_file_news_each_missed(strata *s, st_track_remark_visit *visit, void *arg)
     for (size_t i = 0; code == STRATA_OK && i < news.unlisted.count; i++) {
         const struct st_path_candidate *c = &news.unlisted.list[i];
         if (c->scope == ST_SCOPE_LOCAL && is_present(s, c->path))
-            visit(arg, ST_REMARK_NOT_RECEIVED, c->path, c->rule);
+            visit(arg, &(struct st_remark){ST_REMARK_NOT_RECEIVED, c->path, c->rule, NULL});
         else if (c->scope == ST_SCOPE_NONE && c->skipped != NULL && is_present(s, c->path))
-            visit(arg, ST_REMARK_SKIPPED, c->path, c->skipped);
+            visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, c->path, c->skipped, NULL});
     }
     return code;
 }

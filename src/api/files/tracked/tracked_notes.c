@@ -8,6 +8,7 @@
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/merges/tracked_saves.h"
 #include "api/files/merges/tracked_sides.h"
+#include "api/files/tracked/stored_text.h"
 #include "api/files/tracked/tracked_rules.h"
 #include "engine/merge/line_merge.h"
 
@@ -187,6 +188,7 @@ static int text_without(struct st_tracked *t, const struct edit_note *note, stru
     struct st_merge_input input = {
         .format = st_format_of(t->entity),
         .texts = {st_buf_str(&after), st_buf_str(&before), st_buf_str(&now)}};
+    input.unit = st_stored_merge_unit(t->e->path, input.texts);
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
     *is_merged = merged.rejection == NULL;
     st_buf_add_str(out, *is_merged ? merged.text : st_buf_str(&before));

@@ -3,7 +3,9 @@
 
 #include "api/files/merges/tracked_items.h"
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
+#include "api/files/tracked/tracked_skipped_names.h"
 #include "engine/merge/line_merge.h"
 
 #include <stdlib.h>
@@ -37,6 +39,7 @@ static void begin_facts(const struct st_file_entry *e, enum st_file_request requ
     seen->first_text = seen->others_text = seen->own_lines = seen->head_text = st_buf_new();
     *f = (struct st_file_facts){.path = e->path,
                                 .scope = e->scope,
+                                .is_code = st_name_is_code(e->path),
                                 .request = request,
                                 .hold = st_entry_hold(e),
                                 .shown_content = e->content,
@@ -83,9 +86,9 @@ static int note_interruption(struct st_tracked *t, const struct st_observation *
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
-    int code = st_tracked_file_now(t, &shared);
-    f->may_be_later = !st_str_equal(st_buf_str(&shared), st_buf_str(&seen->file));
-    return code;
+    st_document_text(&t->text, &shared);
+    f->may_be_later = f->form != t->now.form || !st_str_equal(st_buf_str(&shared), f->text);
+    return shared.failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 
 /* --- marks ------------------------------------------------------------------------------------ */
@@ -174,7 +177,7 @@ static bool has_set_mtime(const struct st_file_stamp *was, const struct st_file_
 
 static int note_text(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
 {
-    f->form = st_form_take_off(st_buf_str(&seen->file), &seen->text);
+    f->form = st_tracked_lines_of(t, st_buf_str(&seen->file), &seen->text);
     f->text = st_buf_str(&seen->text);
     f->time_ms = time_of_save(t->s, &seen->stamp);
     return seen->text.failed ? st_lib_no_memory(t->s) : STRATA_OK;
@@ -299,6 +302,10 @@ static int read_disk(struct st_tracked *t, struct st_observation *seen, struct s
     seen->read_ns = st_clock_ns(ST_CLOCK_WALL);
     code = st_files_read(t->s, t->path, &seen->file, &seen->stamp);
     t->stamp = seen->stamp;
+    if (code == STRATA_LIMIT) {
+        (void)st_files_stamp(t->s, t->e->path, &t->stamp);
+        t->refusal = ST_REFUSAL_SIZE;
+    }
     if (code == STRATA_NOT_FOUND ||
         (code == STRATA_INVALID && st_entry_is_directory_now(t->s, t->e))) {
         f->disk = t->e->has_vanished ? ST_DISK_VANISHED : ST_DISK_MISSING;
@@ -334,6 +341,7 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
                        struct st_observation *seen, struct st_file_facts *f)
 {
     begin_facts(t->e, request, seen, f);
+    t->refusal = ST_REFUSAL_NONE;
     int code = read_disk(t, seen, f);
     if (code == STRATA_OK)
         code = st_tracked_look(t);
@@ -346,6 +354,8 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
         code = st_tracked_read(t);
     if (code == STRATA_OK && f->disk == ST_DISK_CHANGED && request != ST_REQUEST_TAKE)
         code = receive_restored(t);
+    if (code == STRATA_OK && f->disk == ST_DISK_CHANGED)
+        code = st_tracked_screen(t, st_buf_str(&seen->file));
     if (code != STRATA_OK)
         return code;
 

@@ -83,7 +83,7 @@ void st_tracked_note_outcome(struct st_tracked *t, int code);
 
 /* --- tracked_edits.c -------------------------------------------------------------------------- */
 
-/* Records `file` as an edit of the order's base. Needs a reconciled t->text. May take `shown`, the
+/* Records `file`, a stored text with its form, as an edit of the order's base. Needs a reconciled t->text. May take `shown`, the
  * lines that the file showed, which may be NULL. */
 int st_tracked_record_order(struct st_tracked *t, struct st_str file,
                             const struct st_file_order *order, struct st_document *shown);

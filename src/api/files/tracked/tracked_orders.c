@@ -2,6 +2,7 @@
 #include "api/files/tracked/tracked_observe.h"
 
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/tracked_content.h"
 
 #include <stdio.h>
 
@@ -27,8 +28,13 @@ int st_step_record(struct st_step step)
     bool is_first_text = t->now.edits == 0 && st_tracked_is_adopted(t);
     note_writer(step);
     t->is_from_git = order->base.is_merged;
-    int code =
-        st_tracked_record_order(t, st_buf_str(&step.seen->file), order, &step.seen->shown_lines);
+
+    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
+    st_form_put_on(step.facts->text, step.facts->form, &stored);
+    int code = stored.failed ? st_lib_no_memory(t->s)
+                             : st_tracked_store_bytes(t, st_buf_str(&step.seen->file));
+    if (code == STRATA_OK)
+        code = st_tracked_record_order(t, st_buf_str(&stored), order, &step.seen->shown_lines);
     if (code != STRATA_OK)
         return code;
 
@@ -110,7 +116,9 @@ static int act_on_text(struct st_step step)
         return code;
     if (order->action == ST_ACTION_SHOW)
         return keep_held_text(step);
-    return st_join_record(step.t, step.seen, step.facts, order);
+
+    code = st_tracked_store_bytes(step.t, file);
+    return code == STRATA_OK ? st_join_record(step.t, step.seen, step.facts, order) : code;
 }
 
 /* Repairs that follow from the records alone. */
@@ -212,9 +220,25 @@ static enum st_file_problem problem_of(struct st_tracked *t)
     return st_tracked_shared_problem(t);
 }
 
+/* A whole folder often has files that are not meant to be shared, such as a large video. */
+static enum st_file_problem problem_of_failure(const struct st_tracked *t)
+{
+    if (t->refusal == ST_REFUSAL_NONE)
+        return ST_PROBLEM_UNSHARED;
+    if (t->refusal == ST_REFUSAL_SECRET)
+        return ST_PROBLEM_SECRET;
+
+    bool is_only_elsewhere = t->stamp.inode == 0;
+    bool is_only_here = t->e->is_whole && t->e->content == 0;
+    return is_only_elsewhere || is_only_here ? ST_PROBLEM_LEFT_OUT : ST_PROBLEM_UNSHARED;
+}
+
 void st_tracked_note_outcome(struct st_tracked *t, int code)
 {
     struct st_file_entry *e = t->e;
+    enum st_file_refusal refusal = code != STRATA_OK ? t->refusal : ST_REFUSAL_NONE;
+    t->s->files->left_out_may_differ |= refusal != e->refusal;
+    e->refusal = refusal;
     if (code == STRATA_OK) {
         enum st_file_problem problem = problem_of(t);
         st_entry_set_problem(t->s, e, problem, problem == e->problem ? e->reason : "");
@@ -223,12 +247,38 @@ void st_tracked_note_outcome(struct st_tracked *t, int code)
 
     /* A refused text needs no second look until it changes. After any other failure, each update
      * tries again. */
-    bool waits_for_change = t->is_refused && e->scope != ST_SCOPE_LOCAL;
-    e->stamp = waits_for_change ? t->stamp : (struct st_file_stamp){0};
-    if (waits_for_change)
-        e->looked_ns = st_clock_ns(ST_CLOCK_WALL);
+    e->stamp = refusal != ST_REFUSAL_NONE ? t->stamp : (struct st_file_stamp){0};
+    bool waits_for_change = refusal != ST_REFUSAL_NONE && e->scope != ST_SCOPE_LOCAL;
+    e->looked_ns = waits_for_change ? st_clock_ns(ST_CLOCK_WALL) : 0;
     st_files_changed(t->s, e);
-    st_entry_set_problem(t->s, e, ST_PROBLEM_UNSHARED, t->s->error.message);
+    st_entry_set_problem(t->s, e, problem_of_failure(t), t->s->error.message);
+}
+
+/* The operator may replace a binary text, and a deletion needs none. */
+static int screen_shared(struct st_step step, bool is_missing)
+{
+    bool needs_text =
+        is_missing ? step.order->action == ST_ACTION_SHOW : step.facts->request != ST_REQUEST_TAKE;
+    int code = needs_text ? st_tracked_screen_shared(step.t) : STRATA_OK;
+    if (code != STRATA_OK && is_missing)
+        step.t->e->content = 0;
+    return code;
+}
+
+static int update_mode(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    const struct st_file_facts *f = step.facts;
+    enum st_file_action action = step.order->action;
+    bool is_missing = f->disk == ST_DISK_MISSING || f->disk == ST_DISK_VANISHED;
+    if (t->e->held || (is_missing && action != ST_ACTION_SHOW))
+        return STRATA_OK;
+
+    if (action == ST_ACTION_CREATE)
+        return st_tracked_update_mode(t, ST_MODE_OF_NEW_FILE);
+    bool is_as_shown = f->disk == ST_DISK_UNCHANGED && f->hold == ST_PROBLEM_NONE;
+    bool is_of_writer = is_as_shown || action == ST_ACTION_RECORD;
+    return st_tracked_update_mode(t, is_of_writer ? ST_MODE_OF_WRITER : ST_MODE_OF_STRATA);
 }
 
 int st_step_carry_out(struct st_step step)
@@ -241,7 +291,11 @@ int st_step_carry_out(struct st_step step)
 
     bool is_missing = step.facts->disk == ST_DISK_MISSING || step.facts->disk == ST_DISK_VANISHED;
     if (code == STRATA_OK)
+        code = screen_shared(step, is_missing);
+    if (code == STRATA_OK)
         code = is_missing ? update_missing(step) : update_present(step);
+    if (code == STRATA_OK)
+        code = update_mode(step);
     st_tracked_note_outcome(t, code);
 
     /* Not earlier: after a kill or a full disk, the next command reads the same edit again. */

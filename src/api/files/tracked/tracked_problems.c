@@ -2,6 +2,7 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/files/merges/tracked_saves.h"
+#include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 
 #include <inttypes.h>
@@ -57,12 +58,21 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
     int code = STRATA_OK;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         const struct st_file_entry *e = &r->list[i];
-        if (e->problem != ST_PROBLEM_NONE)
+        if (e->problem != ST_PROBLEM_NONE && e->problem != ST_PROBLEM_LEFT_OUT)
             code = visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path,
                                                         st_entry_directory(r, e), e->reason,
                                                         e->problem_ms});
     }
     return code;
+}
+
+static void remark_on_file(const struct st_file_entry *e, st_track_remark_visit *visit, void *arg)
+{
+    if (e->scope != ST_SCOPE_LOCAL && st_name_is_instructions(e->path))
+        visit(arg, &(struct st_remark){ST_REMARK_INSTRUCTIONS, e->path, "", NULL});
+    if (e->refusal != ST_REFUSAL_NONE)
+        visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, e->path, st_file_refusal_text(e->refusal),
+                                       NULL});
 }
 
 int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg)
@@ -74,17 +84,48 @@ int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg)
     int code = st_files_list(s);
     bool has_rule = false;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
-        const struct st_file_entry *e = &r->list[i];
-        has_rule = has_rule || e->kind == ST_ENTRY_RULE;
-        if (e->kind == ST_ENTRY_FILE && e->scope != ST_SCOPE_LOCAL &&
-            st_name_is_instructions(e->path))
-            visit(arg, ST_REMARK_INSTRUCTIONS, e->path, "");
+        has_rule = has_rule || r->list[i].kind == ST_ENTRY_RULE;
+        if (r->list[i].kind == ST_ENTRY_FILE)
+            remark_on_file(&r->list[i], visit, arg);
     }
-    if (!has_rule)
+
+    if (code == STRATA_OK && has_rule)
+        code = st_folders_each_skipped(s, visit, arg);
+    if (code == STRATA_OK && has_rule)
+        code = st_file_news_each_missed(s, visit, arg);
+    return code == STRATA_OK ? st_left_out_each(s, false, visit, arg) : code;
+}
+
+struct remark_filter {
+    strata *s;
+    st_track_remark_visit *visit;
+    void *arg;
+};
+
+/* A file that is on disk here is among this replica's own names. */
+static void pass_if_missed(void *arg, const struct st_remark *remark)
+{
+    struct remark_filter *filter = arg;
+    struct st_file_stamp stamp;
+    if (remark->kind == ST_REMARK_SKIPPED && st_skip_is_for_type(remark->detail) &&
+        st_files_stamp(filter->s, remark->path, &stamp) == ST_TYPE_MISSING)
+        filter->visit(filter->arg, &(struct st_remark){ST_REMARK_NOT_RECEIVED, remark->path,
+                                                       remark->detail, NULL});
+}
+
+int st_left_behind_each(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    int code = st_left_out_each(s, true, visit, arg);
+    if (code != STRATA_OK || !st_files_find(s) || st_files_list(s) != STRATA_OK ||
+        !st_files_has_tracked(s->files))
         return code;
 
-    code = st_folders_each_skipped(s, visit, arg);
-    return code == STRATA_OK ? st_file_news_each_missed(s, visit, arg) : code;
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->refusal != ST_REFUSAL_NONE && e->stamp.inode == 0)
+            visit(arg, &(struct st_remark){ST_REMARK_NOT_RECEIVED, e->path,
+                                           st_file_refusal_text(e->refusal), NULL});
+    return st_file_news_each_missed(s, pass_if_missed, &(struct remark_filter){s, visit, arg});
 }
 
 /* --- saves ------------------------------------------------------------------------------------ */
@@ -135,6 +176,8 @@ int st_document_put_aside(strata *s, struct st_file_entry *e, struct st_str text
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     int code = st_files_put_aside(s, e->path, text, why);
     if (code == STRATA_OK)
-        code = st_tracked_look(&t);
-    return code == STRATA_OK ? record_saved(&t, text, why) : code;
+        code = st_tracked_read(&t);
+    if (code != STRATA_OK)
+        return code;
+    return record_saved(&t, st_tracked_screen(&t, text) == STRATA_OK ? text : ST_STR(""), why);
 }

@@ -1,26 +1,30 @@
 /* tracked_reach.c - tells whether a file reaches other replicas. See front_sharing.h. */
 #include "api/files/tracked/tracked_rules.h"
 
+#include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 #include "api/internal/front_sharing.h"
 
 static struct st_path_reach reach_of_entry(const struct st_file_entry *e)
 {
-    if (e->problem == ST_PROBLEM_UNSHARED)
-        return (struct st_path_reach){ST_REACH_LEFT_OUT, "cannot be shared"};
+    if (st_entry_is_unshared(e))
+        return (struct st_path_reach){ST_REACH_LEFT_OUT, st_file_refusal_text(e->refusal)};
     if (e->held || e->problem == ST_PROBLEM_VANISHED || e->problem == ST_PROBLEM_VIEW)
         return (struct st_path_reach){ST_REACH_LEFT_OUT, "on hold"};
     return (struct st_path_reach){ST_REACH_SHARED, ""};
 }
 
-static struct st_path_reach reach_of_candidate(const struct st_path_candidate *c)
+static struct st_path_reach reach_of_candidate(strata *s, const struct st_path_candidate *c)
 {
+    struct st_file_stamp stamp;
+    if (c->scope != ST_SCOPE_NONE && st_files_stamp(s, c->path, &stamp) == ST_TYPE_LINK)
+        return (struct st_path_reach){ST_REACH_LEFT_OUT, ST_SKIP_LINK};
     if (c->scope != ST_SCOPE_NONE)
         return (struct st_path_reach){ST_REACH_SHARED, ""};
     if (c->skipped == NULL)
         return (struct st_path_reach){ST_REACH_UNTRACKED, ""};
-    return (struct st_path_reach){
-        st_skip_is_for_type(c->skipped) ? ST_REACH_LEFT_OUT : ST_REACH_PRIVATE, c->skipped};
+    return (struct st_path_reach){c->is_left_out ? ST_REACH_LEFT_OUT : ST_REACH_PRIVATE,
+                                  c->skipped};
 }
 
 int st_path_reach(strata *s, const char *path, struct st_path_reach *out)
@@ -39,9 +43,23 @@ int st_path_reach(strata *s, const char *path, struct st_path_reach *out)
     }
 
     ST_AUTO(st_path_candidates_release) struct st_path_candidates one = {0};
-    st_path_candidates_add(&one, (struct st_path_candidate){.path = path});
+    st_path_candidates_add(&one, (struct st_path_candidate){.path = path, .asks_git_always = true});
     code = st_path_candidates_judge(s, &one);
     if (code == STRATA_OK)
-        *out = reach_of_candidate(&one.list[0]);
+        *out = reach_of_candidate(s, &one.list[0]);
     return code;
+}
+
+bool st_path_is_in_whole_directory(strata *s, const char *path)
+{
+    if (!st_files_find(s) || st_files_list(s) != STRATA_OK)
+        return false;
+
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_file_entry *rule = &r->list[i];
+        if (rule->kind == ST_ENTRY_RULE && rule->is_whole && st_path_is_within(path, rule->path))
+            return true;
+    }
+    return false;
 }

@@ -96,7 +96,7 @@ static bool compare_lines(const struct st_document *now, struct st_str then,
 /* Such a file is missing only here, so no record brings it back. */
 static bool is_missing_here(const struct st_file_entry *e)
 {
-    return e != NULL && e->content == 0 && e->problem != ST_PROBLEM_UNSHARED;
+    return e != NULL && e->content == 0 && !st_entry_is_unshared(e);
 }
 
 static int revert_file(struct reverting *r, const char *path)

@@ -64,6 +64,7 @@ struct st_file_entry *st_path_candidate_track(strata *s, const struct st_path_ca
     if (!st_path_is_directory(candidate->path)) {
         entry.kind = ST_ENTRY_FILE;
         entry.scope = candidate->scope;
+        entry.is_whole = candidate->is_whole;
         entry.is_new = true;
         entry.has_news = candidate->is_received;
     }
@@ -106,20 +107,27 @@ static bool covers(const struct st_file_entry *rule, const char *path)
 }
 
 /* Looks at each directory of the path after the first `start` bytes. */
-static const char *foreign_folder_reason(strata *s, const char *path, size_t start)
+static const char *foreign_folder_reason(strata *s, const char *path, size_t start, bool is_program)
 {
     static const struct {
         const char *name, *reason;
-    } signs[] = {{".git", "nested repository"},
-                 {".strata", "nested workspace"},
-                 {"pyvenv.cfg", "dependency folder"}};
+        bool is_for_programs; /* a client loads the programs of such a folder by itself */
+    } signs[] = {
+        {".git", "nested repository", false},
+        {".strata", "nested workspace", false},
+        {"pyvenv.cfg", "dependency folder", false},
+        {"HOOK.md", ST_SKIP_CONFIGURATION, true},
+        {"HOOK.yaml", ST_SKIP_CONFIGURATION, true},
+        {"openclaw.plugin.json", ST_SKIP_CONFIGURATION, true},
+    };
 
     for (const char *end = strchr(path + start, '/'); end != NULL; end = strchr(end + 1, '/')) {
         struct st_pathname folder = st_path_in(s->files->root, "%.*s", (int)(end - path), path);
         if (strcmp(folder.text, s->log.dir) == 0)
             return "Strata's state";
         for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
-            if (st_exists(st_path_in(folder.text, "%s", signs[i].name).text))
+            if ((is_program || !signs[i].is_for_programs) &&
+                st_exists(st_path_in(folder.text, "%s", signs[i].name).text))
                 return signs[i].reason;
     }
     return NULL;
@@ -135,13 +143,17 @@ static const char *skip_reason(strata *s, const struct st_file_entry *rule,
     if (!is_recursive(rule) && !candidate->is_received)
         return below[0] == '.' ? "dot file" : NULL;
 
-    const char *reason = st_name_skip_reason(below);
+    enum st_name_rules rules = ST_NAMES_OF_PATTERN;
+    if (rule->scope == ST_SCOPE_DIRECTORY)
+        rules = rule->is_whole ? ST_NAMES_OF_WHOLE_DIRECTORY : ST_NAMES_OF_DIRECTORY;
+    const char *reason = st_name_skip_reason(below, rules);
     if (reason != NULL)
         return reason;
-    if (rule->scope == ST_SCOPE_DIRECTORY && !st_path_is_directory(below) &&
-        !st_name_is_shared_type(below))
-        return "other file type";
-    return foreign_folder_reason(s, candidate->path, start);
+
+    bool is_program = rule->is_whole && !st_path_is_directory(below) &&
+                      (!st_name_is_shared_type(below) ||
+                       st_name_skip_reason(below, ST_NAMES_OF_DIRECTORY) != NULL);
+    return foreign_folder_reason(s, candidate->path, start, is_program);
 }
 
 /* Sets the value of each path that Git ignores to 0. */
@@ -164,6 +176,24 @@ static int drop_ignored(strata *s, const struct st_file_entry *rule, struct st_m
     return code;
 }
 
+static bool is_for_git(const struct st_path_candidate *c)
+{
+    return c->skipped == NULL || (c->asks_git_always && st_skip_is_for_type(c->skipped));
+}
+
+static void give_verdict(const struct st_file_entry *rule, struct st_path_candidate *c)
+{
+    if (c->skipped == NULL) {
+        c->is_whole |= rule->is_whole;
+        if (c->scope != ST_SCOPE_NONE && c->scope > rule->scope)
+            return;
+        c->scope = rule->scope;
+        c->rule = rule->path;
+    } else if (c->scope == ST_SCOPE_NONE && st_skip_is_for_type(c->skipped)) {
+        c->rule = rule->path;
+    }
+}
+
 static int apply_rule(strata *s, const struct st_file_entry *rule, struct st_path_candidates *all)
 {
     /* The paths below the rule's directory. With its slash, Git would take a directory for one of the
@@ -174,20 +204,18 @@ static int apply_rule(strata *s, const struct st_file_entry *rule, struct st_pat
         if (!covers(rule, c->path))
             continue;
         c->skipped = skip_reason(s, rule, c);
-        if (c->skipped == NULL)
+        if (is_for_git(c))
             *st_map_at(&taken, 0, st_text_trim(st_str_of(c->path + start), "/")) = 1;
     }
 
     int code = taken.count > 0 && is_recursive(rule) ? drop_ignored(s, rule, &taken) : STRATA_OK;
     for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
-        if (c->skipped != NULL || !covers(rule, c->path))
+        if (!covers(rule, c->path))
             continue;
-        if (st_map_get(&taken, 0, st_text_trim(st_str_of(c->path + start), "/")) == 0) {
+        struct st_str name = st_text_trim(st_str_of(c->path + start), "/");
+        if (is_for_git(c) && st_map_get(&taken, 0, name) == 0)
             c->skipped = "ignored by Git";
-        } else if (c->scope == ST_SCOPE_NONE || c->scope <= rule->scope) {
-            c->scope = rule->scope;
-            c->rule = rule->path;
-        }
+        give_verdict(rule, c);
     }
     return st_map_release(&taken) ? code : st_lib_no_memory(s);
 }
@@ -196,11 +224,12 @@ static int apply_rule(strata *s, const struct st_file_entry *rule, struct st_pat
 static void apply_exception(const struct st_file_entry *exception, struct st_path_candidates *all)
 {
     for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
-        if (c->scope == ST_SCOPE_NONE || !st_path_is_within(c->path, exception->path) ||
+        if (c->rule == NULL || !st_path_is_within(c->path, exception->path) ||
             st_path_is_within(c->rule, exception->path))
             continue;
         c->scope = ST_SCOPE_NONE;
-        c->skipped = "excluded by you";
+        c->is_whole = false;
+        c->skipped = ST_SKIP_EXCLUDED;
     }
 }
 
@@ -217,5 +246,7 @@ int st_path_candidates_judge(strata *s, struct st_path_candidates *all)
     for (size_t i = 0; i < r->count; i++)
         if (r->list[i].kind == ST_ENTRY_RULE && r->list[i].scope == ST_SCOPE_NONE)
             apply_exception(&r->list[i], all);
+    for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++)
+        c->is_left_out = c->scope == ST_SCOPE_NONE && st_skip_is_for_type(c->skipped);
     return code;
 }

@@ -20,13 +20,16 @@ struct st_pathname st_folder_of(const struct st_file_entry *e);
 bool st_path_is_within(const char *path, const char *file_or_directory);
 
 struct st_path_candidate {
-    const char *path; /* that of a directory ends with a slash */
-    bool is_received; /* it comes from a record */
-    size_t source;    /* for the caller */
+    const char *path;     /* that of a directory ends with a slash */
+    bool is_received;     /* it comes from a record */
+    size_t source;        /* for the caller */
+    bool asks_git_always; /* whether it is ignored, also if it is skipped for its type */
     /* The verdict. */
     enum st_scope scope; /* the widest of the rules that take it; ST_SCOPE_NONE: none does */
-    const char *rule;    /* that rule */
+    const char *rule;    /* that rule, or one that skips it for its type */
     const char *skipped; /* why a rule that covers it does not take it; NULL */
+    bool is_whole;       /* a rule with `--all` takes it */
+    bool is_left_out;    /* only its type keeps it here; needs `asks_git_always` to be certain */
 };
 
 /* All zero: empty. */
@@ -53,6 +56,13 @@ bool st_folder_changed(strata *s, const struct st_file_entry *e);
 int st_folders_scan(strata *s, bool all);
 /* Visits the names on disk that the rules skip. */
 int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg);
+
+/* --- tracked_left_out.c ----------------------------------------------------------------------- */
+
+/* A scan has skipped this name, and st_left_out_publish() may have to send it. */
+void st_left_out_note(strata *s, const char *path);
+/* Visits the names that other replicas have sent, unless this one has sent the same. */
+int st_left_out_each(strata *s, bool with_own, st_track_remark_visit *visit, void *arg);
 
 /* --- tracked_news.c --------------------------------------------------------------------------- */
 

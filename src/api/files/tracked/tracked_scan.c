@@ -6,6 +6,8 @@
  */
 #include "api/files/tracked/tracked_rules.h"
 
+#include "api/files/tracked/tracked_skipped_names.h"
+
 #include <errno.h>
 #include <stdio.h>
 
@@ -85,8 +87,10 @@ static bool is_file_or_directory(strata *s, const char *path)
 
 static int track_found(strata *s, const struct st_path_candidate *c)
 {
-    if (c->scope == ST_SCOPE_NONE || st_files_entry(s, c->path) != NULL ||
-        !is_file_or_directory(s, c->path))
+    bool is_special = c->scope != ST_SCOPE_NONE && !is_file_or_directory(s, c->path);
+    if (c->is_left_out || is_special)
+        st_left_out_note(s, c->path);
+    if (c->scope == ST_SCOPE_NONE || is_special || st_files_entry(s, c->path) != NULL)
         return STRATA_OK;
 
     if (strlen(c->path) > ST_FILE_PATH_MAX)
@@ -118,6 +122,7 @@ static void begin_scan(strata *s, size_t index, struct st_path_candidates *found
     e->has_news = true;
     e->is_dropped = ns == 0 && e->kind == ST_ENTRY_FOLDER;
     st_files_changed(s, e);
+    s->files->left_out_may_differ = true;
 
     if (ns != 0 && read_folder(s, index, found) != STRATA_OK)
         note_failure(s, index);
@@ -179,10 +184,11 @@ int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg)
         if (!is_covered || strcmp(c->path, ".git/") == 0 || strcmp(c->path, ".strata/") == 0)
             continue;
 
-        if (!is_file_or_directory(s, c->path))
-            visit(arg, ST_REMARK_SKIPPED, c->path, "symbolic link or special file");
-        else if (!is_taken)
-            visit(arg, ST_REMARK_SKIPPED, c->path, c->skipped);
+        bool is_special = !is_file_or_directory(s, c->path);
+        if (is_special || !is_taken)
+            visit(arg, &(struct st_remark){.kind = ST_REMARK_SKIPPED,
+                                           .path = c->path,
+                                           .detail = is_special ? ST_SKIP_LINK : c->skipped});
     }
     return code;
 }

@@ -7,6 +7,7 @@
 #include "api/files/tracked/tracked_observe.h"
 
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/tracked_content.h"
 #include "base/os/trace.h"
 
 #include <stdlib.h>
@@ -56,11 +57,39 @@ int st_tracked_update(struct st_tracked *t, enum st_file_request request)
     return code;
 }
 
+/* The next update then finds the text as an edit of what the file showed before, and refuses it there. */
+static int give_back(struct st_tracked *t, struct st_str refused)
+{
+    ST_AUTO(st_buf_release) struct st_buf now = st_buf_new(), displaced = st_buf_new();
+    strata_error refusal = t->s->error;
+    uint64_t content = t->e->content;
+    int code = st_files_read(t->s, t->path, &now, NULL);
+    if (code == STRATA_NOT_FOUND || (code == STRATA_OK && st_checksum(now.p, now.n) == content)) {
+        code = st_files_replace(t->s, t->e, t->path, refused, st_buf_str(&now), &displaced);
+        t->e->content = content;
+        t->e->looked_ns = 0;
+    } else {
+        code = st_files_put_aside(t->s, t->e->path, refused, "a save could not be recorded");
+        if (code == STRATA_OK)
+            st_files_displaced_done(t->s, t->path);
+    }
+
+    if (code != STRATA_OK) {
+        t->refusal = ST_REFUSAL_NONE;
+        return code;
+    }
+    t->s->error = refusal;
+    return refusal.code;
+}
+
 int st_tracked_record_displaced(struct st_tracked *t, struct st_str file)
 {
     ST_AUTO(st_observation_release) struct st_observation seen = {0};
     ST_AUTO(st_file_order_release) struct st_file_order order = {0};
     struct st_file_facts facts;
+    if (st_tracked_screen(t, file) != STRATA_OK)
+        return give_back(t, file);
+
     int code = st_tracked_observe_displaced(t, file, &seen, &facts);
     if (code == STRATA_OK)
         code = decide(t->s, &facts, 1, &order);
@@ -100,6 +129,7 @@ static int check_quickly(struct st_tracked *t, unsigned why, bool *is_done)
      * because its times prove nothing. Usually its content is unchanged. */
     *is_done = why == ST_VIEW_STALE ||
                (st_files_path(t->s, e->path, t->path) == STRATA_OK && st_tracked_is_as_left(t));
+    *is_done = *is_done && st_tracked_mode_is_current(t, why != ST_VIEW_STALE);
     bool has_read = *is_done && why != ST_VIEW_STALE;
     if (has_read && t->stamp.ctime_ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL))
         st_files_looked(t->s, e, &t->stamp, st_buf_str(&t->file));
@@ -134,6 +164,8 @@ int st_document_absorb(strata *s, struct st_file_entry *e, struct st_str unseen,
         code = st_tracked_read(&t);
     if (code == STRATA_OK)
         code = st_tracked_record_displaced(&t, unseen);
+    if (t.refusal != ST_REFUSAL_NONE)
+        return STRATA_OK;
     if (code == STRATA_OK && t.now.edits > 0)
         code = st_tracked_write_file(&t, false);
     return code == STRATA_OK ? st_files_flush(s) : code;
@@ -160,6 +192,13 @@ static void file_batch_release(struct file_batch *batch)
     free(batch->seen);
     free(batch->facts);
     free(batch->orders);
+}
+
+/* `track` and `doctor` name a file that is left out, so no other command has to. */
+static void report(const struct file_batch *batch, const struct st_file_entry *e, int code)
+{
+    bool is_quiet = e->problem == ST_PROBLEM_LEFT_OUT && !st_files_is_temporary(code);
+    batch->call->report(batch->call->arg, e->path, is_quiet ? STRATA_OK : code);
 }
 
 static int observe_next(strata *s, struct file_batch *batch, const struct st_document_job *job)
@@ -190,7 +229,7 @@ static void carry_out_all(strata *s, const struct file_batch *batch, bool deleti
         ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, batch->entries[i]);
         int code = st_step_carry_out(
             (struct st_step){&t, &batch->seen[i], &batch->facts[i], &batch->orders[i]});
-        batch->call->report(batch->call->arg, t.e->path, code);
+        report(batch, t.e, code);
     }
 }
 
@@ -220,7 +259,7 @@ static int update_batch(strata *s, struct file_batch *batch)
 {
     const struct st_documents_update *call = batch->call;
     for (const struct st_document_job *job = call->jobs; job < call->jobs + call->count; job++)
-        call->report(call->arg, job->e->path, observe_next(s, batch, job));
+        report(batch, job->e, observe_next(s, batch, job));
 
     int code = decide(s, batch->facts, batch->count, batch->orders);
     if (code != STRATA_OK)

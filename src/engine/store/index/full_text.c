@@ -1,6 +1,6 @@
 #include "engine/store/index/full_text.h"
 
-#include "engine/eventual/tracked_text.h"
+#include "engine/eventual/tracked_text_presence.h"
 #include "engine/store/index/index_internal.h"
 #include "engine/store/index/text_words.h"
 
@@ -76,6 +76,9 @@ static enum st_code take_entry(struct st_index *x, uint64_t number, uint64_t ind
     else if (op.kind != ST_OP_SET && op.kind != ST_OP_UNSET && op.kind != ST_OP_ADD &&
              op.kind != ST_OP_REMOVE)
         return ST_OK;
+    if (st_take_text(&(struct st_str){op.entity.p, op.entity.n}, ST_FILE_DATA_PREFIX))
+        return ST_OK; /* mostly base64, which has no words */
+
     uint64_t newest = 0;
     st_buf_reset(&x->value);
     st_key_register(&x->value, op.entity, op.attribute);

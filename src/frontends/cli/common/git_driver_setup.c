@@ -6,6 +6,7 @@
 #include "frontends/cli/common/git_driver_setup.h"
 
 #include "api/internal/front_files.h"
+#include "api/internal/front_sharing.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/user_file.h"
@@ -261,6 +262,10 @@ static void push_pattern(struct patterns *p, const char *pattern)
 static void add_directory(struct patterns *p, const char *path)
 {
     const char *start = strcmp(path, "./") == 0 ? "/" : pattern_of(p->c, path);
+    if (st_path_is_in_whole_directory(p->c->s, path)) {
+        push_pattern(p, cli_format(p->c, "%s**", start));
+        return;
+    }
     for (struct st_str rest = ST_STR(ST_SHARED_EXTENSIONS); rest.n > 0;) {
         struct st_str extension = st_take_until(&rest, ' ');
         push_pattern(p, cli_format(p->c, "%s**/*.%.*s", start, (int)extension.n, extension.p));

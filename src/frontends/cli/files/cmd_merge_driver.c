@@ -12,6 +12,7 @@
  * The result is written beside OURS and renamed: if the process is killed, OURS is unchanged.
  */
 #include "api/internal/front_files.h"
+#include "api/internal/front_sharing.h"
 #include "base/git/git.h"
 #include "base/os/file_replace.h"
 #include "base/pure/text_encoding.h"
@@ -49,6 +50,7 @@ struct driver {
     size_t pending_count;             /* of these: kept for `strata pending` */
     bool no_memory;
     bool only_additions;
+    bool stays_local;        /* so no pending item may quote it */
     bool has_prose_conflict; /* in a file with a view; only with `only_additions` */
 };
 
@@ -165,7 +167,7 @@ static void visit_overlap(void *arg, size_t line, struct st_str base, struct st_
 /* The report of --json goes to standard error: standard output belongs to Git's user. */
 static int finish(struct driver *d, const char *format, bool merged)
 {
-    if (d->c->arg_count > 4)
+    if (d->c->arg_count > 4 && !d->stays_local)
         d->pending_count = merge_conflicts_write(&d->conflicts, d->path);
     if (!d->c->json) {
         if (d->listed_count > 0 && !d->c->quiet)
@@ -374,11 +376,16 @@ static strata *open_workspace(const struct driver *d)
     return strata_open(d->c->dir, &options, &s, &ignored) == STRATA_OK ? s : NULL;
 }
 
-/* The records of such a file know more than its three texts, so it is not merged by ids. */
-static bool is_in_tracked_directory(struct driver *d)
+/* Returns whether a tracked directory shares the file, and sets d->stays_local. The records of a shared
+ * file know more than its three texts, so it is not merged by ids. */
+static bool look_up_file(struct driver *d)
 {
     strata *s = open_workspace(d);
+    struct st_path_reach reach;
     bool is_found = s != NULL && st_directory_shares(s, d->path);
+    d->stays_local =
+        s != NULL && st_path_is_in_whole_directory(s, d->path) &&
+        (st_path_reach(s, d->path, &reach) != STRATA_OK || reach.reach != ST_REACH_SHARED);
     strata_close(s);
     return is_found;
 }
@@ -398,6 +405,7 @@ static bool merge_by_state(struct driver *d, int *status)
     int code = STRATA_NOT_FOUND;
     if (s != NULL && d->c->arg_count > 4)
         code = strata_file_merge(s, d->path, texts, sizes, &merged, &size);
+    d->stays_local |= code == STRATA_DENIED;
     bool tracked = code == STRATA_OK; /* such a file has the form that all copies share */
     if (!tracked && has_view(d))
         code = merge_view(d, s);
@@ -515,7 +523,7 @@ static int cmd_merge_driver(struct cli *c)
     if (status == 0)
         status = decode_all(&d);
     if (status == 0)
-        status = is_jsonl(&d) && !is_in_tracked_directory(&d) ? merge_jsonl(&d) : merge_text(&d);
+        status = !look_up_file(&d) && is_jsonl(&d) ? merge_jsonl(&d) : merge_text(&d);
     st_buf_release(&d.out);
     for (int s = 0; s < ST_JSONL_SIDES; s++) {
         st_buf_release(&d.bytes[s]);

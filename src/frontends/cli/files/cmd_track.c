@@ -2,6 +2,7 @@
  * cmd_track.c - tracked files: track, untrack, append.
  */
 #include "api/internal/front_files.h"
+#include "api/internal/front_sharing.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/git_driver_setup.h"
 #include "frontends/cli/files/git_records_setup.h"
@@ -22,6 +23,11 @@ static const struct cli_option opt_with_joined = {
     0};
 static const struct cli_option opt_without_joined = {
     "--without-joined", 0, NULL, "remove those lines again, or leave them out", 0};
+static const struct cli_option opt_whole_directory = {
+    "--all", 0, NULL, "with DIR/: also share scripts, other text, and binary files up to 4 MiB", 0};
+static const struct cli_option opt_allow_secret = {
+    "--allow-secret", 0, NULL, "share FILE although it seems to have a secret; needs an operator",
+    0};
 static const struct cli_option opt_except = {
     "--except", 0, "PATH", "never share this file or DIR/ of the directory; can be repeated",
     CLI_OPTION_REPEATS};
@@ -29,12 +35,18 @@ static const struct cli_option opt_except = {
 static int visit_file(void *arg, const strata_tracked *file)
 {
     struct cli *c = arg;
+    bool is_whole = file->directory && st_path_is_in_whole_directory(c->s, file->path);
     c->listed++;
     if (c->json) {
         json_t *one = json_pack("{s:o,s:b,s:b}", "file", cli_string(file->path), "pattern",
                                 file->pattern, "held", file->held);
-        return cli_append(c->list,
-                          file->directory ? out_json_set(one, "directory", json_true()) : one);
+        if (file->directory)
+            one = out_json_set(one, "directory", json_true());
+        return cli_append(c->list, is_whole ? out_json_set(one, "all", json_true()) : one);
+    }
+    if (is_whole) {
+        cli_line("%s (with --all)", file->path);
+        return 0;
     }
     const char *held = file->held ? " (on hold: its text is not shared)" : "";
     cli_line("%s%s", file->path, file->pattern ? " (and what matches later)" : held);
@@ -92,7 +104,8 @@ static int track_given(struct cli *c)
     if (!has_rule)
         return each_file(c, strata_track, "is tracked");
 
-    int status = call_each(c, strata_track, "is tracked");
+    bool is_whole = cli_given(c, &opt_whole_directory);
+    int status = call_each(c, is_whole ? st_track_whole : strata_track, "is tracked");
     if (status != 0)
         return status;
 
@@ -147,7 +160,29 @@ static const struct track_mode {
     {&opt_take_file, strata_file_take, "is now the current version"},
     {&opt_with_joined, with_joined, "has the joining lines"},
     {&opt_without_joined, without_joined, "is without the joining lines"},
+    {&opt_allow_secret, st_secret_allow, "is shared as it is"},
 };
+
+static int check_whole(struct cli *c, bool has_mode)
+{
+    bool are_directories = c->arg_count > 0;
+    for (size_t i = 0; i < c->arg_count; i++)
+        are_directories = are_directories && out_ends_with(c->args[i], "/");
+    if (cli_given(c, &opt_whole_directory) && (has_mode || !are_directories))
+        return cli_usage(c, "--all needs DIR/, with its slash, and goes with --except only");
+    return 0;
+}
+
+static int check_operator(struct cli *c)
+{
+    const char *why_not = cli_given(c, &opt_allow_secret) ? cli_why_no_person(c) : NULL;
+    if (why_not == NULL)
+        return 0;
+    return cli_refuse(c, STRATA_DENIED,
+                      "nothing was shared; ask an operator (a human, not an agent or script) to "
+                      "run it at a terminal",
+                      "`strata track --allow-secret` needs an operator%s", why_not);
+}
 
 static int cmd_track(struct cli *c)
 {
@@ -161,6 +196,8 @@ static int cmd_track(struct cli *c)
     }
 
     const char *only = cli_value(c, &opt_only_problem);
+    if (check_whole(c, mode != NULL || only != NULL) != 0)
+        return c->status;
     if (only != NULL && mode != NULL && mode->option != &opt_take_file)
         return cli_usage(c, "give either %s or --only", mode->option->name);
     if (only != NULL)
@@ -169,6 +206,8 @@ static int cmd_track(struct cli *c)
         return cli_usage(c, "%s needs a FILE", mode->option->name);
     if (c->repeat_count > 0 && (c->arg_count == 0 || mode != NULL))
         return cli_usage(c, "--except needs a directory or pattern to track");
+    if (check_operator(c) != 0)
+        return c->status;
     int status = cli_open(c);
     if (status != 0)
         return status;
@@ -208,7 +247,7 @@ static int cmd_append(struct cli *c)
 const struct cli_command cli_track_commands[] = {
     {"track", "[FILE ...]", 0, 1024,
      {&opt_seen_file, &opt_take_file, &opt_only_problem, &opt_with_joined, &opt_without_joined,
-      &opt_except},
+      &opt_except, &opt_whole_directory, &opt_allow_secret},
      "share files or a directory, and merge edits; without FILE, list them",
      "You can change a tracked file with any editor. The next strata command records the edit, "
      "and merges it with the edits of other writers and replicas. If two edits change the same "
@@ -216,14 +255,17 @@ const struct cli_command cli_track_commands[] = {
      "DIR/, with its slash, tracks the Markdown, text, JSON, JSON Lines, YAML and CSV files at any "
      "depth. Creating, deleting and renaming them reaches each replica that tracks the directory. "
      "Strata skips dot files, dependencies, nested repositories, credentials, what Git ignores, and "
-     "files that make tools run commands. It lists what it skips.\n\n"
+     "files that make tools run commands. It lists what it skips, here and on other replicas.\n\n"
+     "--all adds scripts, package manifests, other text and binary files; each replica has to choose "
+     "it. There a save with a well-known token or a private key is put on hold.\n\n"
      "A pattern in quotes tracks the matching files, also future and received ones; ** stands for "
      "any directories. There a deletion stays local. `track FILE` restores a deleted file. A file "
-     "can hold 64 MB of UTF-8, and a line 240 KiB.\n\n"
+     "can hold 64 MB of text, and a line 240 KiB.\n\n"
      "Strata puts a file on hold if its text is no edit: an older one from Git or a backup, or one "
      "with conflict markers. `track FILE` brings it up to date. `track --take FILE` makes that text "
      "current on all replicas. Both also take DIR/.",
      {{"strata track ./", "the notes and state files here, now and later"},
+      {"strata track ./ --all", "also scripts and images"},
       {"strata track MEMORY.md", "one file"},
       {"strata track 'memory/**/*.md'", "all that match, later ones too"},
       {"strata track --seen MEMORY.md --agent ann", "for hooks: ann has read it now"}},

@@ -7,6 +7,7 @@
  */
 #include "actions/output/event_text.h"
 #include "actions/output/task_events.h"
+#include "api/internal/front_sharing.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/operator/cli_operator.h"
 
@@ -77,7 +78,7 @@ static int visit_log(void *arg, const strata_event *e)
     if (task_events_is(e)) {
         if (!task_events_add(&l->task, e))
             return STRATA_NO_MEMORY;
-    } else if (next_entry(l, e->cursor)) {
+    } else if (!st_entity_is_file_data(e->entity) && next_entry(l, e->cursor)) {
         put_origin(e, e->agent, e->replica);
         out_put_event(stdout, e);
         (void)putchar('\n');

@@ -241,7 +241,7 @@ twelve_notes() {
 @test "a file that cannot be shared is pending, and fails doctor, until it is fixed" {
     put a/day.md one
     share ./
-    printf '\033[31mFAIL\n' >>a/day.md
+    printf '\0FAIL\n' >>a/day.md
     put a/odd/$'a\nb.md' 1
     same "$(problems a | sort | xargs)" "folder odd/ unshared day.md"
     run ! on a doctor

@@ -944,15 +944,14 @@ shared() {
     try 2 track nul.md
     has "$stderr" 'line 1 of nul.md has the control character \x00'
     printf 'a\nb\xff\n' >bytes.md
-    try 2 track bytes.md
-    has "$stderr" "is not UTF-8"
+    try 0 track bytes.md
     same "$(od -c bytes.md | head -1)" "0000000   a  \n   b 377  \n"
     printf 'a\r\nb' >crlf.md
     try 0 track crlf.md
     printf '\r\nc\r\n' >>crlf.md
     strata status >/dev/null
     same "$(strata fact get file:crlf.md text | od -c | head -1)" "$(printf 'a\r\nb\r\nc\r\n\n' | od -c | head -1)"
-    same "$(strata track | tr '\n' ' ')" "MEMORY.md full.md crlf.md "
+    same "$(strata track | tr '\n' ' ')" "MEMORY.md full.md bytes.md crlf.md "
     try 1 track missing.md
     try 0 view add heartbeat --file missing.md # a view makes its file
 }
@@ -1028,8 +1027,8 @@ shared() {
     strata append dos.md '' -q
     printf 'a\nb\r\n' | cmp - mixed.md
     printf 'a\r\nb\r\nc\r\n\r\n' | cmp - dos.md
-    try 2 append dos.md $'\e[0m'
-    has "$stderr" 'control character \x1b'
+    strata append dos.md $'\e[0m' -q
+    printf 'a\r\nb\r\nc\r\n\r\n\e[0m\r\n' | cmp - dos.md
 }
 
 @test "append: where another file has taken the name meanwhile, the line is in that one, too" {

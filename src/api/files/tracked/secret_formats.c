@@ -1,0 +1,149 @@
+/* secret_formats.c - see secret_formats.h. */
+#include "api/files/tracked/secret_formats.h"
+
+#include "base/util/text_scan.h"
+
+/* The longest PEM block: a key of 16,384 bits has 13 KB. Bytes. */
+#define KEY_SIZE_MAX ((size_t)16 * 1024)
+/* Of the first line of such a block. Bytes. */
+#define KEY_HEAD_SIZE_MAX 64
+
+/* A token is its prefix, and then letters, digits and the `others`. The first row that fits counts. */
+static const struct token_format {
+    const char *prefix, *others;
+    size_t size_min, size_max; /* after the prefix; 0: no limit */
+    const char *kind;
+} token_formats[] = {
+    {"ghp_", "", 30, 0, "a GitHub token"},
+    {"gho_", "", 30, 0, "a GitHub token"},
+    {"ghu_", "", 30, 0, "a GitHub token"},
+    {"ghs_", "", 30, 0, "a GitHub token"},
+    {"ghr_", "", 30, 0, "a GitHub token"},
+    {"github_pat_", "_", 40, 0, "a GitHub token"},
+    {"glpat-", "_-", 20, 0, "a GitLab token"},
+    {"sk-ant-", "_-", 24, 0, "an Anthropic key"},
+    {"sk-proj-", "_-", 24, 0, "an OpenAI key"},
+    {"sk-svcacct-", "_-", 24, 0, "an OpenAI key"},
+    {"sk-admin-", "_-", 24, 0, "an OpenAI key"},
+    {"sk-or-v1-", "", 32, 0, "an OpenRouter key"},
+    {"sk-", "", 32, 0, "an API key"},
+    {"gsk_", "", 40, 0, "a Groq key"},
+    {"xai-", "", 40, 0, "an xAI key"},
+    {"pplx-", "", 40, 0, "a Perplexity key"},
+    {"tvly-", "-", 30, 0, "a Tavily key"},
+    {"hf_", "", 30, 0, "a Hugging Face token"},
+    {"AKIA", "", 16, 16, "an AWS access key"},
+    {"ASIA", "", 16, 16, "an AWS access key"},
+    {"AIza", "_-", 35, 35, "a Google API key"},
+    {"GOCSPX-", "_-", 24, 0, "a Google client secret"},
+    {"ya29.", "_-", 40, 0, "a Google access token"},
+    {"xoxb-", "-", 20, 0, "a Slack token"},
+    {"xoxp-", "-", 20, 0, "a Slack token"},
+    {"xoxa-", "-", 20, 0, "a Slack token"},
+    {"xoxs-", "-", 20, 0, "a Slack token"},
+    {"xapp-1-", "-", 20, 0, "a Slack token"},
+    {"hooks.slack.com/services/T", "/", 36, 0, "a Slack webhook"},
+    {"discord.com/api/webhooks/", "/_-", 70, 0, "a Discord webhook"},
+    {"sk_live_", "", 20, 0, "a Stripe key"},
+    {"rk_live_", "", 20, 0, "a Stripe key"},
+    {"SG.", "._-", 66, 67, "a SendGrid key"},
+    {"npm_", "", 36, 0, "an npm token"},
+    {"pypi-AgE", "_-", 40, 0, "a PyPI token"},
+    {"ntn_", "", 40, 0, "a Notion token"},
+    {"dop_v1_", "", 64, 0, "a DigitalOcean token"},
+    {"eyJhbGciOi", "._-", 60, 0, "a JSON Web Token"},
+    {"AGE-SECRET-KEY-1", "", 58, 0, "a private key"},
+    {"PuTTY-User-Key-File-", "", 1, 0, "a private key"},
+};
+
+/* It follows the number of the bot. */
+static const struct token_format telegram_format = {":AA", "_-", 32, 34, "a Telegram bot token"};
+
+static bool is_digit(char c)
+{
+    return c >= '0' && c <= '9';
+}
+
+static bool is_letter_or_digit(char c)
+{
+    return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+}
+
+/* A word also begins after "\n" in a JSON string, "%3D" in a URL, and a colour code. */
+static bool begins_word(struct st_str text, size_t at)
+{
+    const char *p = text.p + at;
+    if (at == 0 || !is_letter_or_digit(p[-1]))
+        return true;
+    if (at < 3)
+        return false;
+    bool ends_colour = p[-1] == 'm' && (is_digit(p[-2]) || p[-2] == '[');
+    return p[-2] == '\\' || p[-3] == '%' || ends_colour;
+}
+
+/* Returns the size of the token at the start of the text, or 0. */
+static size_t token_size(struct st_str text, const struct token_format *format)
+{
+    struct st_str body = text;
+    if (text.p[0] != format->prefix[0] || !st_take_text(&body, format->prefix))
+        return 0;
+
+    size_t size = 0, end = format->size_max != 0 ? format->size_max + 1 : body.n;
+    for (; size < body.n && size < end; size++) {
+        char c = body.p[size];
+        if (!is_letter_or_digit(c) && (c == '\0' || strchr(format->others, c) == NULL))
+            break;
+    }
+
+    bool fits = size >= format->size_min && (format->size_max == 0 || size <= format->size_max);
+    bool is_placeholder = st_text_trim((struct st_str){body.p, size}, "xX._-").n == 0;
+    return fits && !is_placeholder ? text.n - body.n + size : 0;
+}
+
+/* The same for a PEM block. Without its last line, the first one counts alone. */
+static size_t key_size(struct st_str text)
+{
+    if (!st_text_starts(text, "-----BEGIN "))
+        return 0;
+
+    struct st_str start = st_text_cut(text, KEY_HEAD_SIZE_MAX);
+    struct st_str head = st_take_until(&start, '\n');
+    if (st_text_find(head, "PRIVATE KEY-----") == NULL &&
+        st_text_find(head, "PRIVATE KEY BLOCK-----") == NULL)
+        return 0;
+
+    const char *end = st_text_find(st_text_cut(text, KEY_SIZE_MAX), "-----END ");
+    return end != NULL ? (size_t)(end - text.p) : head.n;
+}
+
+/* Without a secret at this place, the text is empty. */
+static struct st_found_secret secret_at(struct st_str all, size_t at)
+{
+    struct st_str text = {all.p + at, all.n - at};
+    if (text.p[0] == '-')
+        return (struct st_found_secret){"a private key", {text.p, key_size(text)}};
+    if (text.p[0] == ':' && at > 0 && is_digit(text.p[-1]))
+        return (struct st_found_secret){telegram_format.kind,
+                                        {text.p, token_size(text, &telegram_format)}};
+    if (!is_letter_or_digit(text.p[0]) || !begins_word(all, at))
+        return (struct st_found_secret){0};
+
+    for (size_t i = 0; i < sizeof token_formats / sizeof *token_formats; i++) {
+        size_t size = token_size(text, &token_formats[i]);
+        if (size > 0)
+            return (struct st_found_secret){token_formats[i].kind, {text.p, size}};
+    }
+    return (struct st_found_secret){0};
+}
+
+bool st_secret_next(struct st_str *rest, struct st_found_secret *out)
+{
+    for (size_t at = 0; at < rest->n; at++) {
+        *out = secret_at(*rest, at);
+        if (out->text.n == 0)
+            continue;
+        (void)st_take_front(rest, at + out->text.n);
+        return true;
+    }
+    return false;
+}

@@ -1,0 +1,145 @@
+/* stored_text.c - see stored_text.h. */
+#include "api/files/tracked/stored_text.h"
+
+#include "api/files/tracked/tracked_skipped_names.h"
+#include "base/os/file_io.h"
+#include "base/util/text_scan.h"
+#include "engine/core/limits.h"
+
+#include <inttypes.h>
+
+#define MARK        "\xef\xb7\x90"
+#define POINTER     MARK "binary file, "
+#define ESCAPE_SIZE (sizeof MARK "00" - 1)
+
+static const char hex_digits[] = "0123456789abcdef";
+
+/* --- escapes ---------------------------------------------------------------------------------- */
+
+/* The size of the first character. 0: its first byte needs an escape. */
+static size_t plain_size(struct st_str bytes)
+{
+    unsigned char first = (unsigned char)bytes.p[0];
+    if (first < 0x80)
+        return (first >= ' ' && first != 0x7f) || first == '\n' || first == '\t' || first == '\r';
+
+    size_t size = 2 + (size_t)(first >= 0xe0) + (size_t)(first >= 0xf0);
+    if (size > bytes.n || !st_utf8_valid((struct st_str){bytes.p, size}))
+        return 0;
+    bool is_control = first == 0xc2 && (unsigned char)bytes.p[1] < 0xa0;
+    return is_control || st_text_starts(bytes, MARK) ? 0 : size;
+}
+
+/* Takes the bytes before the first one that needs an escape. */
+static struct st_str take_plain(struct st_str *bytes)
+{
+    size_t end = 0;
+    for (size_t size = 1; size > 0 && end < bytes->n; end += size)
+        size = plain_size((struct st_str){bytes->p + end, bytes->n - end});
+    return st_take_front(bytes, end);
+}
+
+void st_bytes_escape(struct st_str bytes, struct st_buf *out)
+{
+    st_buf_add_str(out, take_plain(&bytes));
+    while (bytes.n > 0) {
+        unsigned char byte = (unsigned char)st_take_front(&bytes, 1).p[0];
+        st_buf_add_text(out, MARK);
+        st_buf_add_char(out, hex_digits[byte >> 4]);
+        st_buf_add_char(out, hex_digits[byte & 15]);
+        st_buf_add_str(out, take_plain(&bytes));
+    }
+}
+
+static bool take_byte(struct st_str *text, char *byte)
+{
+    if (text->n < 2)
+        return false;
+    const char *high = memchr(hex_digits, text->p[0], 16);
+    const char *low = memchr(hex_digits, text->p[1], 16);
+    if (high == NULL || low == NULL)
+        return false;
+
+    *byte = (char)((high - hex_digits) << 4 | (low - hex_digits));
+    (void)st_take_front(text, 2);
+    return true;
+}
+
+void st_bytes_unescape(struct st_str text, struct st_buf *out)
+{
+    while (text.n > 0) {
+        const char *mark = st_text_find(text, MARK);
+        st_buf_add_str(out, st_take_front(&text, mark != NULL ? (size_t)(mark - text.p) : text.n));
+        if (!st_take_text(&text, MARK))
+            break;
+
+        char byte;
+        if (take_byte(&text, &byte))
+            st_buf_add_char(out, byte);
+        else
+            st_buf_add_text(out, MARK);
+    }
+}
+
+static size_t escaped_size(struct st_str bytes)
+{
+    size_t size = take_plain(&bytes).n;
+    while (bytes.n > 0) {
+        (void)st_take_front(&bytes, 1);
+        size += ESCAPE_SIZE + take_plain(&bytes).n;
+    }
+    return size;
+}
+
+size_t st_bytes_long_line(struct st_str bytes)
+{
+    const size_t size_max = (size_t)ST_EDIT_SIZE_MAX;
+    for (size_t number = 1; bytes.n > 0; number++) {
+        struct st_str line = st_take_until(&bytes, '\n');
+        if (line.n > size_max / ESCAPE_SIZE && escaped_size(line) > size_max)
+            return number;
+    }
+    return 0;
+}
+
+/* --- pointers --------------------------------------------------------------------------------- */
+
+bool st_bytes_need_pointer(const char *path, struct st_str file)
+{
+    if (file.n == 0 || !st_name_is_code(path))
+        return false;
+    return memchr(file.p, '\0', file.n) != NULL || st_bytes_long_line(file) != 0;
+}
+
+void st_stored_text_of(const char *path, struct st_str file, struct st_buf *out)
+{
+    if (st_bytes_need_pointer(path, file))
+        st_buf_printf(out, POINTER "%zu bytes, checksum %016" PRIx64 "\n", file.n,
+                      st_checksum(file.p, file.n));
+    else
+        st_bytes_escape(file, out);
+}
+
+bool st_pointer_parse(struct st_str text, struct st_pointer *out)
+{
+    return st_take_text(&text, POINTER) && st_take_decimal(&text, ST_BINARY_SIZE_MAX, &out->size) &&
+           st_take_text(&text, " bytes, checksum ") && text.n == sizeof "0123456789abcdef" &&
+           st_parse_hex64(text.p, &out->checksum);
+}
+
+bool st_stored_has_pointer(struct st_str text)
+{
+    return st_text_find(text, POINTER) != NULL;
+}
+
+bool st_stored_is_binary(struct st_str text)
+{
+    return st_stored_has_pointer(text) || st_text_find(text, MARK "00") != NULL;
+}
+
+enum st_merge_unit st_stored_merge_unit(const char *path, const struct st_str texts[ST_TEXT_COUNT])
+{
+    if (st_stored_is_binary(texts[ST_A]) || st_stored_is_binary(texts[ST_B]))
+        return ST_MERGE_WHOLE;
+    return st_name_is_code(path) ? ST_MERGE_CLEAN_HUNKS : ST_MERGE_ENTRIES;
+}

@@ -1,0 +1,43 @@
+/*
+ * stored_text.h - how the bytes of any file become a text that records can hold. Pure.
+ *
+ * A record holds UTF-8 without control characters. Each other byte is stored as the *mark* U+FDD0, which
+ * Unicode reserves for internal use, and two hex digits. So are the bytes of a mark in the file.
+ *
+ * A binary file is stored as one line, its *pointer*:
+ *
+ *   <mark>binary file, 1234 bytes, checksum 0123456789abcdef
+ *
+ * tracked_content.c keeps the bytes. But 0.7.0 would write that line over its own copy of a note. So
+ * only a file with the name of code (st_name_is_code) gets a pointer, and others get marks for their NULs.
+ */
+#ifndef ST_STORED_TEXT_H
+#define ST_STORED_TEXT_H
+
+#include "engine/entries/text_merge.h"
+
+/* Each version of a binary file stays in the log and the index of every replica. Bytes. */
+#define ST_BINARY_SIZE_MAX ((size_t)4 * 1024 * 1024)
+
+struct st_pointer {
+    uint64_t size, checksum;
+};
+
+/* These append to `out`. */
+void st_bytes_escape(struct st_str bytes, struct st_buf *out);
+void st_bytes_unescape(struct st_str text, struct st_buf *out);
+void st_stored_text_of(const char *path, struct st_str file, struct st_buf *out);
+
+/* The first line that is too long for a record once it is escaped, from 1. 0: there is none. */
+size_t st_bytes_long_line(struct st_str bytes);
+bool st_bytes_need_pointer(const char *path, struct st_str file);
+/* Whether the whole text is a pointer. */
+bool st_pointer_parse(struct st_str text, struct st_pointer *out);
+bool st_stored_has_pointer(struct st_str text);
+/* Whether it has a pointer or a NUL. */
+bool st_stored_is_binary(struct st_str text);
+
+/* How the stored texts of this file may be merged. */
+enum st_merge_unit st_stored_merge_unit(const char *path, const struct st_str texts[ST_TEXT_COUNT]);
+
+#endif

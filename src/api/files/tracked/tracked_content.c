@@ -1,0 +1,198 @@
+/*
+ * tracked_content.c - binary content and the executable bit. See tracked_content.h.
+ *
+ * The bytes of a pointer are the attributes "0", "1", .. of "file:.strata/<checksum>-<size>", in base64.
+ * So a renamed file and an earlier version need no second copy, and replicas that record the same file
+ * write the same values. No release tracks a path below .strata.
+ */
+#include "api/files/tracked/tracked_content.h"
+
+#include "api/internal/front_sharing.h"
+#include "base/os/file_mode.h"
+#include "base/pure/base64.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* The bytes whose base64 fills one value. */
+#define PART_SIZE ((size_t)ST_VALUE_SIZE_MAX / 4 * 3)
+
+/* --- binary content --------------------------------------------------------------------------- */
+
+bool st_entity_is_file_data(const char *entity)
+{
+    return st_text_starts(st_str_of(entity), ST_FILE_DATA_PREFIX);
+}
+
+struct part_name {
+    char entity[80], attribute[24];
+};
+
+static struct part_name name_part(struct st_pointer pointer, size_t index)
+{
+    struct part_name name;
+    snprintf(name.entity, sizeof name.entity, ST_FILE_DATA_PREFIX "%016" PRIx64 "-%" PRIu64,
+             pointer.checksum, pointer.size);
+    snprintf(name.attribute, sizeof name.attribute, "%zu", index);
+    return name;
+}
+
+static enum st_code read_parts(strata *s, struct st_pointer pointer, struct st_buf *out)
+{
+    for (size_t index = 0; index * PART_SIZE < pointer.size; index++) {
+        struct part_name name = name_part(pointer, index);
+        struct st_attribute part;
+        enum st_code code = st_attribute_read(st_index_kv(s->index), st_str_of(name.entity),
+                                              st_str_of(name.attribute), &s->read, &part);
+        if (code != ST_OK || part.shown >= part.count)
+            return code;
+
+        struct st_str digits = part.items[part.shown].value;
+        (void)st_take_base64(&digits, out); /* the checksum reveals any damage */
+    }
+    return out->failed ? ST_NO_MEMORY : ST_OK;
+}
+
+/* Appends what the records have, and sets *is_whole. */
+static int read_bytes(strata *s, struct st_pointer pointer, struct st_buf *out, bool *is_whole)
+{
+    size_t start = out->n;
+    int code = st_lib_begin(s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(s, read_parts(s, pointer, out));
+    *is_whole = code == STRATA_OK && out->n - start == pointer.size &&
+                st_checksum(st_buf_text(out) + start, out->n - start) == pointer.checksum;
+    return code;
+}
+
+static bool collect_parts(struct st_tracked *t, struct st_pointer pointer, struct st_str file,
+                          struct st_file_ops *ops)
+{
+    ST_AUTO(st_buf_release) struct st_buf digits = st_buf_new();
+    for (size_t index = 0; file.n > 0; index++) {
+        struct part_name name = name_part(pointer, index);
+        st_buf_reset(&digits);
+        st_buf_add_base64(&digits, st_take_front(&file, file.n < PART_SIZE ? file.n : PART_SIZE));
+        struct st_op op = {.kind = ST_OP_SET,
+                           .entity = st_str_of(name.entity),
+                           .attribute = st_str_of(name.attribute),
+                           .value = st_buf_str(&digits)};
+        if (digits.failed || !st_file_ops_add(ops, st_str_of(t->author), &op, NULL, 0))
+            return false;
+    }
+    return true;
+}
+
+int st_tracked_store_bytes(struct st_tracked *t, struct st_str file)
+{
+    if (!st_bytes_need_pointer(t->e->path, file))
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
+    struct st_pointer pointer = {file.n, st_checksum(file.p, file.n)};
+    bool is_stored;
+    int code = read_bytes(t->s, pointer, &stored, &is_stored);
+    if (code != STRATA_OK || is_stored)
+        return code;
+
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    size_t written;
+    if (!collect_parts(t, pointer, file, &ops))
+        return st_lib_no_memory(t->s);
+    return st_files_append(t->s, &ops, &written);
+}
+
+/* --- bytes and lines -------------------------------------------------------------------------- */
+
+unsigned st_tracked_lines_of(const struct st_tracked *t, struct st_str file, struct st_buf *lines)
+{
+    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
+    st_stored_text_of(t->e->path, file, &stored);
+    lines->failed |= stored.failed;
+    return st_form_take_off(st_buf_str(&stored), lines);
+}
+
+static int follow_pointer(struct st_tracked *t, struct st_str lines, struct st_buf *out)
+{
+    struct st_pointer pointer;
+    bool is_whole = false;
+    int code = STRATA_OK;
+    if (st_pointer_parse(lines, &pointer))
+        code = read_bytes(t->s, pointer, out, &is_whole);
+    if (code != STRATA_OK || is_whole)
+        return code;
+    return st_lib_fail(t->s, ST_NOT_FOUND,
+                       "the records lack the bytes of this binary file; save it again on a replica "
+                       "that has it, or run `strata track --take` for it there");
+}
+
+int st_tracked_bytes_of(struct st_tracked *t, struct st_str lines, unsigned form,
+                        struct st_buf *out)
+{
+    if (st_stored_has_pointer(lines))
+        return follow_pointer(t, lines, out);
+
+    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
+    st_form_put_on(lines, form, &stored);
+    st_bytes_unescape(st_buf_str(&stored), out);
+    return stored.failed || out->failed ? st_lib_no_memory(t->s) : STRATA_OK;
+}
+
+int st_tracked_bytes_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    int code = st_tracked_file_at(t, edits, 0, &lines);
+    return code == STRATA_OK ? st_tracked_bytes_of(t, st_buf_str(&lines), form, out) : code;
+}
+
+/* --- the executable bit ----------------------------------------------------------------------- */
+
+/* Whoever tracks a directory without `--all` has asked for no script. */
+static bool shares_mode(const struct st_file_entry *e)
+{
+    return e->is_whole || e->scope != ST_SCOPE_DIRECTORY;
+}
+
+bool st_tracked_mode_is_current(const struct st_tracked *t, bool reads_disk)
+{
+    const struct st_file_entry *e = t->e;
+    if (!shares_mode(e))
+        return true;
+    return e->is_executable == t->is_executable &&
+           (!reads_disk || e->is_executable == st_file_has_executable_bit(t->path));
+}
+
+static int record_mode(struct st_tracked *t, bool is_executable)
+{
+    struct st_op op = {.kind = is_executable ? ST_OP_ADD : ST_OP_REMOVE,
+                       .attribute = ST_STR(ST_DOCUMENT_MODE),
+                       .value = ST_STR(ST_MODE_EXECUTABLE)};
+    st_tracked_add(t, op, &(struct st_buf){0});
+    return st_tracked_apply(t);
+}
+
+int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin)
+{
+    struct st_file_entry *e = t->e;
+    if (!shares_mode(e) || e->is_dropped)
+        return STRATA_OK;
+
+    bool on_disk = st_file_has_executable_bit(t->path);
+    bool has_changed = on_disk != e->is_executable;
+    bool is_edit =
+        origin == ST_MODE_OF_NEW_FILE || (has_changed && (on_disk || origin == ST_MODE_OF_WRITER));
+
+    int code = STRATA_OK;
+    if (on_disk != t->is_executable && is_edit) {
+        code = record_mode(t, on_disk);
+    } else if (on_disk != t->is_executable) {
+        st_file_set_executable_bit(t->path, t->is_executable);
+        on_disk = st_file_has_executable_bit(t->path); /* so a failure is never taken for an edit */
+    }
+
+    if (code == STRATA_OK && on_disk != e->is_executable) {
+        e->is_executable = on_disk;
+        st_files_changed(t->s, e);
+    }
+    return code;
+}

@@ -1,0 +1,48 @@
+/*
+ * tracked_content.h - what lies between the bytes of a tracked file and its lines: whether they may
+ * leave, binary content, and the executable bit.
+ */
+#ifndef ST_TRACKED_CONTENT_H
+#define ST_TRACKED_CONTENT_H
+
+#include "api/files/tracked/stored_text.h"
+#include "api/files/tracked/tracked.h"
+
+/* --- tracked_content.c ------------------------------------------------------------------------ */
+
+/* Appends the lines that stand for these bytes, and returns their form. Check `lines->failed`. */
+unsigned st_tracked_lines_of(const struct st_tracked *t, struct st_str file, struct st_buf *lines);
+/* The inverse. STRATA_NOT_FOUND: the lines have a pointer, and the records lack its bytes. */
+int st_tracked_bytes_of(struct st_tracked *t, struct st_str lines, unsigned form,
+                        struct st_buf *out);
+/* The same for the text after so many edits. */
+int st_tracked_bytes_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out);
+/* If the file needs a pointer, records its bytes. Call it before the pointer is recorded. */
+int st_tracked_store_bytes(struct st_tracked *t, struct st_str file);
+
+/* Whether the bit on disk, the one in the list and the shared one agree. Needs t->now. Without
+ * `reads_disk`, the list stands for the disk. */
+bool st_tracked_mode_is_current(const struct st_tracked *t, bool reads_disk);
+
+enum st_mode_origin {
+    ST_MODE_OF_STRATA, /* the text is no edit, so a missing bit is none either */
+    ST_MODE_OF_WRITER,
+    ST_MODE_OF_NEW_FILE, /* the bit of a deleted namesake does not count */
+};
+
+/* Records a change of the bit, or else gives the file the shared one. The file is at t->path. */
+int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin);
+
+/* --- tracked_screen.c: each refusal is an error ----------------------------------------------- */
+
+/* A few words, which other replicas see too. */
+const char *st_file_refusal_text(enum st_file_refusal refusal);
+/* Judges only the type, size and encoding. Pure. */
+enum st_file_refusal st_file_refusal_of(const char *path, struct st_str file, bool is_whole);
+
+/* Refuses bytes that must not be recorded, and sets t->refusal. Needs t->text. */
+int st_tracked_screen(struct st_tracked *t, struct st_str file);
+/* Refuses to follow a binary text, unless the file is tracked with `--all`. Needs t->text. */
+int st_tracked_screen_shared(struct st_tracked *t);
+
+#endif

@@ -1,0 +1,278 @@
+/*
+ * tracked_left_out.c - tells the other replicas which files stay here for their type, size or encoding,
+ * or for a secret.
+ *
+ * The entity LEFT_OUT has a set for each replica, named after its id, with the members "PATH\tREASON".
+ * Only that replica's main worktree writes the set. It never has a name that is meant to stay local.
+ */
+#include "api/files/tracked/tracked_rules.h"
+
+#include "api/files/tracked/tracked_content.h"
+#include "api/files/tracked/tracked_skipped_names.h"
+#include "base/util/hash_map.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+#define LEFT_OUT ST_FILE_DATA_PREFIX "left-out"
+/* The names of one replica. Each costs a stat(2) whenever a tracked folder has changed. */
+#define LEFT_OUT_MAX 10000
+
+struct set_name {
+    char text[17];
+};
+
+static struct set_name own_set(strata *s)
+{
+    struct set_name name;
+    snprintf(name.text, sizeof name.text, "%016" PRIx64, st_log_writer(&s->log).replica);
+    return name;
+}
+
+/* --- reading ---------------------------------------------------------------------------------- */
+
+/* Within a read: appends each member once, with a NUL. */
+static enum st_code read_set(strata *s, const char *name, struct st_buf *members)
+{
+    struct st_attribute set;
+    enum st_code code =
+        st_attribute_read(st_index_kv(s->index), ST_STR(LEFT_OUT), st_str_of(name), &s->read, &set);
+    for (size_t i = 0; code == ST_OK && i < set.count; i++) {
+        const struct st_item *item = &set.items[i];
+        bool is_repeated = i > 0 && st_str_equal(item->value, set.items[i - 1].value);
+        if (item->kind != ST_ITEM_MEMBER || is_repeated)
+            continue;
+        st_buf_add_str(members, item->value);
+        st_buf_add_char(members, '\0');
+    }
+    return code == ST_OK && members->failed ? ST_NO_MEMORY : code;
+}
+
+static int load_set(strata *s, const char *name, struct st_buf *members)
+{
+    int code = st_lib_begin(s);
+    return code == STRATA_OK ? st_lib_end_with(s, read_set(s, name, members)) : code;
+}
+
+static void index_members(struct st_str members, struct st_map *out)
+{
+    while (members.n > 0)
+        *st_map_at(out, 0, st_take_until(&members, '\0')) = 1;
+}
+
+static struct st_pathname path_of_member(struct st_str member)
+{
+    struct st_pathname path;
+    struct st_str name = st_take_until(&member, '\t');
+    snprintf(path.text, sizeof path.text, "%.*s", (int)name.n, name.p);
+    return path;
+}
+
+/* --- publishing ------------------------------------------------------------------------------- */
+
+void st_left_out_note(strata *s, const char *path)
+{
+    if (st_name_check(st_str_of(path)) == ST_OK)
+        st_buf_add(&s->files->skipped_names, path, strlen(path) + 1);
+}
+
+struct wanted_members {
+    struct st_buf list;
+    size_t count;
+};
+
+static void want(struct wanted_members *wanted, const char *path, const char *reason)
+{
+    if (wanted->count++ >= LEFT_OUT_MAX)
+        return;
+    st_buf_printf(&wanted->list, "%s\t%s", path, reason);
+    st_buf_add_char(&wanted->list, '\0');
+}
+
+static void want_refused(strata *s, struct wanted_members *wanted)
+{
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->refusal != ST_REFUSAL_NONE && !e->is_dropped && e->stamp.inode != 0)
+            want(wanted, e->path, st_file_refusal_text(e->refusal));
+}
+
+/* Git was asked about a name before it was sent, so only `track` asks again. */
+static void add_candidates(strata *s, struct st_str members, struct st_path_candidates *out)
+{
+    struct st_map named = {0};
+    while (members.n > 0) {
+        struct st_str member = st_take_until(&members, '\0');
+        struct st_pathname path = path_of_member(member);
+        *st_map_at(&named, 0, st_take_until(&member, '\t')) = 1;
+        st_path_candidates_add(
+            out, (struct st_path_candidate){path.text, .asks_git_always = s->files->is_adopting});
+    }
+    for (struct st_str rest = st_buf_str(&s->files->skipped_names); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (++*st_map_at(&named, 0, path) == 1)
+            st_path_candidates_add(out,
+                                   (struct st_path_candidate){path.p, .asks_git_always = true});
+    }
+    out->failed |= !st_map_release(&named) || s->files->skipped_names.failed;
+}
+
+static int want_skipped(strata *s, struct st_str members, struct wanted_members *wanted)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates all = {0};
+    add_candidates(s, members, &all);
+    int code = st_path_candidates_judge(s, &all);
+    for (size_t i = 0; code == STRATA_OK && i < all.count; i++) {
+        const struct st_path_candidate *c = &all.list[i];
+        bool is_taken = c->scope != ST_SCOPE_NONE;
+        if ((!is_taken && !c->is_left_out) || st_files_entry(s, c->path) != NULL)
+            continue;
+
+        struct st_file_stamp stamp;
+        enum st_file_type type = st_files_stamp(s, c->path, &stamp);
+        if (type == ST_TYPE_LINK)
+            want(wanted, c->path, ST_SKIP_LINK);
+        else if (type == ST_TYPE_FILE && !is_taken)
+            want(wanted, c->path, c->skipped);
+    }
+    return code;
+}
+
+/* Collects an operation for each of the members that `others` lacks. */
+static bool collect_difference(struct st_op op, struct st_str members, struct st_str others,
+                               struct st_file_ops *ops)
+{
+    struct st_map has = {0};
+    bool has_memory = true;
+    index_members(others, &has);
+    while (has_memory && members.n > 0) {
+        op.value = st_take_until(&members, '\0');
+        if (st_map_get(&has, 0, op.value) == 0)
+            has_memory = st_file_ops_add(ops, ST_STR(""), &op, NULL, 0);
+    }
+    return st_map_release(&has) && has_memory;
+}
+
+static int write_difference(strata *s, struct st_str had, struct st_str wanted)
+{
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    struct set_name name = own_set(s);
+    struct st_op addition = {
+        .kind = ST_OP_ADD, .entity = ST_STR(LEFT_OUT), .attribute = st_str_of(name.text)};
+    struct st_op removal = addition;
+    removal.kind = ST_OP_REMOVE;
+    if (!collect_difference(removal, had, wanted, &ops) ||
+        !collect_difference(addition, wanted, had, &ops))
+        return st_lib_no_memory(s);
+
+    size_t written;
+    return ops.count > 0 ? st_files_append(s, &ops, &written) : STRATA_OK;
+}
+
+static int publish(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf had = st_buf_new();
+    struct wanted_members wanted = {st_buf_new(), 0};
+    want_refused(s, &wanted);
+    int code = load_set(s, own_set(s).text, &had);
+    if (code == STRATA_OK)
+        code = want_skipped(s, st_buf_str(&had), &wanted);
+    if (code == STRATA_OK && wanted.list.failed)
+        code = st_lib_no_memory(s);
+    if (code == STRATA_OK)
+        code = write_difference(s, st_buf_str(&had), st_buf_str(&wanted.list));
+    st_buf_release(&wanted.list);
+    return code;
+}
+
+void st_left_out_publish(strata *s)
+{
+    struct st_files *f = s->files;
+    bool is_main_worktree = strcmp(f->home, st_path_in(s->log.dir, "views").text) == 0;
+    strata_error error = s->error; /* the caller may be about to return it */
+    if (f->left_out_may_differ && is_main_worktree && publish(s) != STRATA_OK)
+        st_lib_notice(s, "cannot tell the other replicas which files stay here: %s",
+                      s->error.message);
+    s->error = error;
+    f->left_out_may_differ = false;
+    st_buf_reset(&f->skipped_names);
+}
+
+/* --- listing ---------------------------------------------------------------------------------- */
+
+static enum st_code note_set(void *arg, struct st_str key, struct st_str value)
+{
+    struct st_buf *names = arg;
+    struct st_str entity, name;
+    (void)value;
+    if (!st_key_split(key, &entity, &name) || !st_str_equal(entity, ST_STR(LEFT_OUT)) ||
+        name.n + 1 != sizeof(struct set_name))
+        return ST_OK;
+
+    bool is_noted = names->n > 0 && memcmp(names->p + names->n - name.n - 1, name.p, name.n) == 0;
+    if (!is_noted) {
+        st_buf_add_str(names, name);
+        st_buf_add_char(names, '\0');
+    }
+    return names->failed ? ST_NO_MEMORY : ST_OK;
+}
+
+static int list_sets(strata *s, struct st_buf *names)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    const struct st_kv *kv = st_index_kv(s->index);
+    return st_lib_end_with(s, kv->scan(kv->ctx, ST_STR("f" LEFT_OUT), ST_STR(""), note_set, names));
+}
+
+static void visit_members(struct st_str members, const struct st_map *hidden,
+                          struct st_remark remark, st_track_remark_visit *visit, void *arg)
+{
+    while (members.n > 0) {
+        struct st_str member = st_take_until(&members, '\0');
+        if (st_map_get(hidden, 0, member) != 0)
+            continue;
+
+        struct st_pathname path = path_of_member(member);
+        (void)st_take_until(&member, '\t');
+        remark.path = path.text;
+        remark.detail = member.n > 0 ? member.p : "";
+        visit(arg, &remark);
+    }
+}
+
+static int visit_other_set(strata *s, const char *name, const struct st_map *own,
+                           st_track_remark_visit *visit, void *arg)
+{
+    uint64_t id;
+    if (!st_parse_hex64(name, &id) || id == st_log_writer(&s->log).replica)
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf members = st_buf_new();
+    char replica[ST_NAME_SIZE_MAX + 1];
+    int code = load_set(s, name, &members);
+    snprintf(replica, sizeof replica, "%s", st_lib_replica_name(s, id));
+    struct st_remark remark = {.kind = ST_REMARK_ELSEWHERE, .replica = replica};
+    if (code == STRATA_OK)
+        visit_members(st_buf_str(&members), own, remark, visit, arg);
+    return code;
+}
+
+int st_left_out_each(strata *s, bool with_own, st_track_remark_visit *visit, void *arg)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new(), own = st_buf_new();
+    int code = list_sets(s, &names);
+    if (code == STRATA_OK)
+        code = load_set(s, own_set(s).text, &own);
+
+    struct st_map named_here = {0};
+    if (code == STRATA_OK && with_own)
+        visit_members(st_buf_str(&own), &named_here, (struct st_remark){.kind = ST_REMARK_SKIPPED},
+                      visit, arg);
+
+    index_members(st_buf_str(&own), &named_here);
+    for (size_t at = 0; code == STRATA_OK && at < names.n; at += sizeof(struct set_name))
+        code = visit_other_set(s, names.p + at, &named_here, visit, arg);
+    return st_map_release(&named_here) ? code : st_lib_no_memory(s);
+}

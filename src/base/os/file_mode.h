@@ -1,0 +1,12 @@
+/* file_mode.h - the executable bit of a user's file. Neither function follows a symbolic link at the end. */
+#ifndef ST_FILE_MODE_H
+#define ST_FILE_MODE_H
+
+#include <stdbool.h>
+
+/* Whether it is a regular file with its owner's bit, which is also what Git looks at. */
+bool st_file_has_executable_bit(const char *path);
+/* Lets those execute a regular file who may read it, or nobody. Some file systems ignore this. */
+void st_file_set_executable_bit(const char *path, bool is_executable);
+
+#endif

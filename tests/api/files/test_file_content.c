@@ -1,0 +1,185 @@
+/* test_file_content.c - which names and bytes are shared, how they are stored, and how code is merged. */
+#include "api/files/tracked/secret_formats.h"
+#include "api/files/tracked/tracked_content.h"
+#include "api/files/tracked/tracked_skipped_names.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#define COUNT(rows) (sizeof(rows) / sizeof *(rows))
+#define MARK        "\xef\xb7\x90"
+
+static void test_names(void **state)
+{
+    (void)state;
+    static const char credentials[] = "may hold credentials";
+    static const struct {
+        const char *path, *with_all, *without; /* "": it is shared */
+    } rows[] = {
+        {"MEMORY.md", "", ""},
+        {"skills/tide/tide.py", "", ST_SKIP_TYPE},
+        {"logo.PNG", "", ST_SKIP_TYPE},
+        {"package.json", "", ST_SKIP_MANIFEST},
+        {"Makefile", "", ST_SKIP_CONFIGURATION},
+        {"refresh_token.py", "", credentials},
+        {"secrets.py", credentials, credentials},
+        {"api_key.sh", credentials, credentials},
+        {"token.json", credentials, credentials},
+        {"token.json.bak", credentials, credentials},
+        {"token.pickle", credentials, credentials},
+        {"prod.env~", credentials, credentials},
+        {"release.jks", credentials, credentials},
+        {"secrets/run.sh", credentials, credentials},
+        {"openclaw.json", ST_SKIP_CONFIGURATION, ST_SKIP_CONFIGURATION},
+        {"openclaw.json.bak", ST_SKIP_CONFIGURATION, ST_SKIP_TYPE},
+        {"state.sqlite-wal", ST_SKIP_DATABASE, ST_SKIP_TYPE},
+        {"state.json.tmp", "temporary file", "temporary file"},
+        {"backup.git/hooks/update", "nested repository", ST_SKIP_TYPE},
+        {"node_modules/a.js", "dependency folder", "dependency folder"},
+        {".bashrc", "dot file", "dot file"},
+        {"a/../../run.sh", "dot file", "dot file"},
+        {"/run.sh", "invalid path", "invalid path"},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        const char *with_all = st_name_skip_reason(rows[i].path, ST_NAMES_OF_WHOLE_DIRECTORY);
+        const char *without = st_name_skip_reason(rows[i].path, ST_NAMES_OF_DIRECTORY);
+        if (!st_str_equal(st_str_of(with_all), st_str_of(rows[i].with_all)) ||
+            !st_str_equal(st_str_of(without), st_str_of(rows[i].without)))
+            fail_msg("%s gets another verdict", rows[i].path);
+    }
+}
+
+static void must_return_unchanged(struct st_str bytes)
+{
+    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new(), back = st_buf_new();
+    st_stored_text_of("a.md", bytes, &stored);
+    assert_int_equal(st_value_check(st_buf_str(&stored)), ST_OK);
+    assert_false(st_stored_has_pointer(st_buf_str(&stored)));
+    st_bytes_unescape(st_buf_str(&stored), &back);
+    assert_true(st_str_equal(st_buf_str(&back), bytes));
+}
+
+static void test_any_bytes_return_unchanged(void **state)
+{
+    (void)state;
+    static const char alphabet[] = "\0\n\r\033\177\x85\xc2\xef\xb7\x90\xff"
+                                   "1b";
+    const size_t base = sizeof alphabet - 1;
+    for (size_t number = 0; number < base * base * base * base * base; number++) {
+        char bytes[5];
+        for (size_t i = 0, rest = number; i < sizeof bytes; i++, rest /= base)
+            bytes[i] = alphabet[rest % base];
+        must_return_unchanged((struct st_str){bytes, sizeof bytes});
+    }
+    must_return_unchanged(ST_STR(MARK "binary file, 1 bytes, checksum 0123456789abcdef\n"));
+}
+
+static void test_refusals(void **state)
+{
+    (void)state;
+    char *bytes = calloc(ST_BINARY_SIZE_MAX + 1, 1);
+    assert_non_null(bytes);
+    struct st_str largest = {bytes, ST_BINARY_SIZE_MAX}, larger = {bytes, ST_BINARY_SIZE_MAX + 1};
+    assert_int_equal(st_file_refusal_of("a.png", largest, true), ST_REFUSAL_NONE);
+    assert_int_equal(st_file_refusal_of("a.png", larger, true), ST_REFUSAL_SIZE);
+    assert_int_equal(st_file_refusal_of("a.md", ST_STR("a\0"), true), ST_REFUSAL_NONE);
+    assert_int_equal(st_file_refusal_of("a.md", ST_STR("a\0"), false), ST_REFUSAL_BINARY);
+    assert_int_equal(st_file_refusal_of("a.md", ST_STR("\033\xff"), false), ST_REFUSAL_NONE);
+    assert_int_equal(st_file_refusal_of("a.bin", ST_STR("SQLite format 3\0"), true),
+                     ST_REFUSAL_DATABASE);
+
+    struct st_str long_line = {memset(bytes, '\033', 50000), 50000}; /* once it is escaped */
+    assert_int_equal(st_file_refusal_of("a.js", long_line, true), ST_REFUSAL_NONE);
+    assert_int_equal(st_file_refusal_of("a.js", long_line, false), ST_REFUSAL_LONG_LINE);
+    assert_int_equal(st_file_refusal_of("a.json", long_line, true), ST_REFUSAL_LONG_LINE);
+    free(bytes);
+}
+
+/* The samples are put together here, so that no scanner takes this file for a leak. */
+static void test_secrets(void **state)
+{
+    (void)state;
+    static const char filling[] = "A1B2C3D4E5F6G7H8I9J0A1B2C3D4E5F6G7H8I9J0A1B2C3D4E5F6G7H8I9J0";
+    static const struct {
+        const char *start;
+        int size;
+        const char *kind; /* "": none */
+    } rows[] = {
+        {"ghp_", 36, "a GitHub token"},
+        {"ghp_", 8, ""},
+        {"ghp_xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx", 0, ""},
+        {"{\"log\": \"one\\nghp_", 36, "a GitHub token"},
+        {"\033[32mghp_", 36, "a GitHub token"},
+        {"?token%3Dghp_", 36, "a GitHub token"},
+        {"KEY=sk-ant-api03-", 40, "an Anthropic key"},
+        {"key: sk-", 48, "an API key"},
+        {"task-", 48, ""},
+        {"sk-learn-is-a-library-for-machine-learning-in-python", 0, ""},
+        {"id AKIA", 16, "an AWS access key"},
+        {"AKIA", 17, ""},
+        {"bot123456789:AA", 33, "a Telegram bot token"},
+        {"-----BEGIN OPENSSH PRIVATE "
+         "KEY-----",
+         0, "a private key"},
+        {"------BEGIN PGP PRIVATE "
+         "KEY BLOCK-----\n",
+         60, "a private key"},
+        {"-----BEGIN PUBLIC KEY-----\n", 60, ""},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+        st_buf_printf(&text, "%s%.*s", rows[i].start, rows[i].size, filling);
+        struct st_str rest = st_buf_str(&text);
+        struct st_found_secret secret;
+        if (strcmp(st_secret_next(&rest, &secret) ? secret.kind : "", rows[i].kind) != 0)
+            fail_msg("%s gets another verdict", rows[i].start);
+    }
+}
+
+static void test_merges_of_code(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *path, *base, *a, *b;
+        const char *merged; /* NULL: side B stays, and side A is pending */
+    } rows[] = {
+        {"a.py", "1\n2\n3\n", "one\n2\n3\n", "1\n2\nthree\n", "one\n2\nthree\n"},
+        {"a.py", "1\n2\n3\n", "0\n1\n2\n3\n4\n", "1\n3\n4\n", "0\n1\n3\n4\n"},
+        {"a.py", "1\n2\n3\n", "one\n2\n3\n", "1\ntwo\n3\n", NULL},
+        {"a.py", "1\n", "1\na\n", "1\nb\n", NULL},
+        {"a.py", "1\n2\n", "1\n", "1\n2\n3\n", NULL},
+        {"a.py", "", "a\n", "b\n", NULL},
+        {"a.py", "1\n}\n}\n2\n", "one\n}\n}\n2\n", "1\n}\n2\n", NULL},
+        {"bin/run", "1\n", "1\na\n", "1\nb\n", NULL},
+        {"a.log", "1\n", "1\na\n", "1\nb\n", "1\na\nb\n"},
+        {"TODO", "1\n", "1\na\n", "1\nb\n", "1\na\nb\n"},
+        {"a.txt", "1\n" MARK "00\n3\n", "one\n" MARK "00\n3\n", "1\n" MARK "00\nthree\n", NULL},
+    };
+    for (size_t i = 0; i < COUNT(rows); i++) {
+        struct st_merge_input input = {
+            .format = st_format_of(rows[i].path),
+            .texts = {st_str_of(rows[i].base), st_str_of(rows[i].a), st_str_of(rows[i].b)}};
+        input.unit = st_stored_merge_unit(rows[i].path, input.texts);
+        ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
+
+        bool is_clean = rows[i].merged != NULL;
+        if (!st_str_equal(merged.text, st_str_of(is_clean ? rows[i].merged : rows[i].b)) ||
+            merged.conflict_count != (size_t)!is_clean)
+            fail_msg("row %zu gives %.*s", i, (int)merged.text.n, merged.text.p);
+        if (!is_clean)
+            assert_true(st_str_equal(merged.conflicts[0].versions[0].answer, input.texts[ST_A]));
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_names),          cmocka_unit_test(test_any_bytes_return_unchanged),
+        cmocka_unit_test(test_refusals),       cmocka_unit_test(test_secrets),
+        cmocka_unit_test(test_merges_of_code),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}

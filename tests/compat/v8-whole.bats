@@ -1,0 +1,120 @@
+#!/usr/bin/env bats
+# v8-whole.bats - `track DIR/ --all`, and replicas that have not chosen it or run the real 0.7.0.
+
+load ../support/helpers
+load ../support/shared_directory
+
+setup_file() {
+    OLD=$("$BATS_TEST_DIRNAME/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}" 0.7.0) || [ $? = 77 ]
+    export OLD
+    make_hub
+}
+
+setup() {
+    two_clones
+    put a/run.sh 'echo a'
+    put a/package.json '{}'
+    put a/day.md one
+    printf 'a\0b' >a/x.png
+    chmod +x a/run.sh a/day.md
+    on a track ./ --all
+    syncs a
+}
+
+old() { # old REPLICA ARGUMENT...
+    [ -n "$OLD" ] || skip "version 0.7.0 is not in this history"
+    STRATA=$OLD on "$@"
+}
+
+# gets_no_script on|old
+gets_no_script() {
+    put b/run.sh 'echo b'
+    "$1" b sync
+    "$1" b track ./
+    same "$(ls b | xargs)" "day.md file run.sh"
+    [ ! -x b/day.md ]
+
+    printf '\033[32mok\n' >>a/day.md
+    rm a/run.sh
+    syncs a
+    "$1" b sync
+    echo two >>b/day.md
+    "$1" b sync
+    syncs a
+    text_is a/day.md $'one|\033[32mok|two'
+    text_is b/run.sh 'echo b'
+    [ -x a/day.md ]
+    printf 'a\0b' | cmp - a/x.png
+
+    "$1" b sync
+    same "$("$1" b pending)" "nothing is pending"
+    same "$("$1" b status --json | jq -e .data.digest)" "$(on a status --json | jq -e .data.digest)"
+    "$1" b doctor
+}
+
+@test "0.7.0 gets no script, and loses nothing" {
+    gets_no_script old
+
+    printf '\0\n' >>a/day.md
+    syncs a
+    old b sync
+    echo three >>b/day.md
+    old b sync
+    syncs a
+    printf 'one\n\033[32mok\ntwo\n\0\nthree\n' | cmp - a/day.md
+
+    rm b/run.sh
+    on b track ./ --all
+    cmp a/x.png b/x.png
+    cmp a/day.md b/day.md
+    has "$(old b track 2>&1)" "made by a newer version"
+}
+
+@test "a replica without --all gets no script and no NUL, and loses nothing" {
+    gets_no_script on
+
+    printf '\0\n' | tee a/new.md >>a/day.md
+    syncs a b
+    text_is b/day.md $'one|\033[32mok|two'
+    [ ! -e b/new.md ]
+    same "$(problems b)" "unshared day.md"
+
+    on b track ./ --all
+    cmp a/day.md b/day.md
+    cmp a/new.md b/new.md
+    [ -x b/day.md ]
+}
+
+@test "a note that 0.7.0 has refused for a stray byte is shared after the update" {
+    printf '\033[0m\n' >b/log.md
+    old b track ./
+    syncs b a
+    cmp a/log.md b/log.md
+}
+
+@test "the fields, and the stored forms" {
+    printf '\033\xff\n' >a/day.md
+    put a/state.db 1
+    printf 'AKIA%016d\n' 7 >a/key.md
+    cd a
+    try 0 track --json
+    json '.data.files[0] == {file: "./", pattern: true, held: false, directory: true, all: true}'
+    try 0 pending --json
+    json '.data.cases[0] | .evidence.problem == "secret" and [.answers[].name] == ["untrack", "allow"]'
+    try 2 track day.md --all
+    try 2 track ./ --all --take
+
+    same "$(strata fact get file:run.sh mode)" executable
+    same "$(strata fact get file:day.md text)" $'\xef\xb7\x901b\xef\xb7\x90ff'
+    same "$(strata fact get file:x.png text)" $'\xef\xb7\x90binary file, 3 bytes, checksum d5a06cd078125351'
+    same "$(strata fact get file:.strata/d5a06cd078125351-3 0)" YQBi
+    same "$(strata fact get file:.strata/left-out "$(strata status --json | jq -r '.data.replicas[] | select(.name == "a").id')" | sort)" \
+        $'key.md\ton hold for a possible secret\nstate.db\tdatabase'
+    hasnt "$(strata search YQBi; strata log --all)" .strata/
+
+    strata sync
+    cd ../b
+    strata sync
+    try 0 track ./ --json
+    json '.data.elsewhere | index({file: "state.db", replica: "a", reason: "database"})'
+}
