@@ -126,6 +126,8 @@ static int collect(void *items, const struct st_problem_file *file)
                                  out_json_text(path.text, strlen(path.text)), "reason",
                                  out_json_text(file->reason, strlen(file->reason)), "since_ms",
                                  since_ms, "count", 0, "files");
+        if (file->has_view)
+            item = out_json_set(item, "view", json_true());
         if (json_object_set_new(items, key, item) != 0)
             return STRATA_NO_MEMORY;
     }
@@ -214,6 +216,9 @@ int file_case_describe(strata *s, struct found_case *c)
     const char *path = out_json_get(c->evidence, "path");
     for (size_t i = 0; i < 2 && wording->answers[i].name != NULL; i++) {
         const struct file_answer *a = &wording->answers[i];
+        if (json_object_get(c->evidence, "view") != NULL && strcmp(a->command, "untrack") == 0)
+            continue;
+
         struct case_call call = {{a->command}, {a->option}, path, .unguarded = true};
 
         /* Other files of the directory may have other items. */

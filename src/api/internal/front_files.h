@@ -60,6 +60,7 @@ struct st_problem_file {
     const char *directory; /* the tracked directory that has it; NULL: none */
     const char *reason;    /* may be "" */
     uint64_t since_ms;
+    bool has_view;
 };
 
 /* Visits what the last update of this worktree has found. */

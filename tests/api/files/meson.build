@@ -5,6 +5,7 @@ library_tests += {'lib-queue': files('test_lib_queue.c')}
 library_tests += {'lib-saves': files('test_lib_saves.c')}
 library_tests += {'lib-view_merge': files('test_lib_view_merge.c')}
 library_tests += {'lib-views': files('test_lib_views.c')}
+library_tests += {'lib-whole': files('test_lib_whole.c')}
 
 test('removal-judge', executable('test_removal_judge', 'test_removal_judge.c',
     include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))

@@ -5,6 +5,7 @@
 #ifndef ST_TRACKED_CONTENT_H
 #define ST_TRACKED_CONTENT_H
 
+#include "api/files/tracked/secret_formats.h"
 #include "api/files/tracked/stored_text.h"
 #include "api/files/tracked/tracked.h"
 
@@ -40,6 +41,8 @@ const char *st_file_refusal_text(enum st_file_refusal refusal);
 /* Judges only the type, size and encoding. Pure. */
 enum st_file_refusal st_file_refusal_of(const char *path, struct st_str file, bool is_whole);
 
+/* Fails with words that do not quote the secret, which is in `file`. */
+int st_refuse_secret(strata *s, struct st_str file, const struct st_found_secret *secret);
 /* Refuses bytes that must not be recorded, and sets t->refusal. Needs t->text. */
 int st_tracked_screen(struct st_tracked *t, struct st_str file);
 /* Refuses to follow a binary text, unless the file is tracked with `--all`. Needs t->text. */

@@ -61,7 +61,7 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
         if (e->problem != ST_PROBLEM_NONE && e->problem != ST_PROBLEM_LEFT_OUT)
             code = visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path,
                                                         st_entry_directory(r, e), e->reason,
-                                                        e->problem_ms});
+                                                        e->problem_ms, e->kind == ST_ENTRY_VIEW});
     }
     return code;
 }
@@ -85,7 +85,7 @@ int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg)
     bool has_rule = false;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         has_rule = has_rule || r->list[i].kind == ST_ENTRY_RULE;
-        if (r->list[i].kind == ST_ENTRY_FILE)
+        if (r->list[i].kind == ST_ENTRY_FILE || r->list[i].kind == ST_ENTRY_VIEW)
             remark_on_file(&r->list[i], visit, arg);
     }
 

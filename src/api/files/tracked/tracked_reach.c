@@ -52,7 +52,8 @@ int st_path_reach(strata *s, const char *path, struct st_path_reach *out)
 
 bool st_path_is_in_whole_directory(strata *s, const char *path)
 {
-    if (!st_files_find(s) || st_files_list(s) != STRATA_OK)
+    /* Callers point into the list, so it is never read a second time. */
+    if (!st_files_find(s) || (s->files->registry.count == 0 && st_files_list(s) != STRATA_OK))
         return false;
 
     const struct st_file_list *r = &s->files->registry;

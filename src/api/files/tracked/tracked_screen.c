@@ -5,8 +5,8 @@
  */
 #include "api/files/tracked/tracked_content.h"
 
-#include "api/files/tracked/secret_formats.h"
 #include "api/files/tracked/tracked_skipped_names.h"
+#include "api/files/views/view_secrets.h"
 #include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
 
@@ -73,6 +73,12 @@ static int refuse_content(struct st_tracked *t, struct st_str file)
 
 /* --- secrets ---------------------------------------------------------------------------------- */
 
+int st_refuse_secret(strata *s, struct st_str file, const struct st_found_secret *secret)
+{
+    return st_lib_fail(s, ST_DENIED, "line %zu has what looks like %s, so nothing was recorded",
+                       line_number(file, secret->text.p), secret->kind);
+}
+
 static void note_secrets(struct st_str text, struct st_map *known)
 {
     for (struct st_found_secret secret; st_secret_next(&text, &secret);)
@@ -101,10 +107,7 @@ static int refuse_new_secret(struct st_tracked *t, struct st_str file)
         return STRATA_OK;
 
     t->refusal = ST_REFUSAL_SECRET;
-    return st_lib_fail(
-        t->s, ST_DENIED,
-        "line %zu has what looks like %s, so the file is on hold; see `strata pending`",
-        line_number(file, secret.text.p), secret.kind);
+    return st_refuse_secret(t->s, file, &secret);
 }
 
 /* --- both directions -------------------------------------------------------------------------- */
@@ -148,13 +151,14 @@ int st_tracked_screen_shared(struct st_tracked *t)
 
 static int allow_secret(strata *s, const char *given)
 {
-    struct st_file_entry *e;
-    int code = st_tracked_entry(s, given, &e);
+    char path[ST_PATH_SIZE];
+    int code = st_files_relative(s, given, path);
     if (code != STRATA_OK)
         return code;
-    if (e->problem != ST_PROBLEM_SECRET) {
-        e->is_dropped = e->is_new;
-        st_lib_fail(s, ST_NOT_FOUND, "%s is not on hold for a secret", e->path);
+
+    struct st_file_entry *e = st_files_entry(s, path);
+    if (e == NULL || e->problem != ST_PROBLEM_SECRET) {
+        st_lib_fail(s, ST_NOT_FOUND, "%s is not on hold for a secret", path);
         return st_lib_hint(s, "`strata pending` lists such files");
     }
 
@@ -164,6 +168,10 @@ static int allow_secret(strata *s, const char *given)
         code = st_files_read(s, t.path, &t.file, NULL);
     if (code != STRATA_OK)
         return code;
+    if (e->kind == ST_ENTRY_VIEW) {
+        st_view_note_secrets(s, e, st_buf_str(&t.file), ST_STR(""));
+        return st_view_update(s, e, ST_VIEW_DIRTY);
+    }
 
     /* The hold may date from `track`. Then the file still has to join the shared text. */
     s->files->is_adopting = true;

@@ -6,6 +6,7 @@
  * between, the next step handles the displaced text.
  */
 #include "api/files/views/adopted_queue.h"
+#include "api/files/views/view_secrets.h"
 
 #include "api/recurring/recurring.h"
 #include "base/pure/text_encoding.h"
@@ -370,11 +371,30 @@ static int step(struct job *j)
     return code;
 }
 
+/* A text with a secret stays in the file. If it was displaced from there, it goes back. */
+static int screen(struct job *j)
+{
+    struct st_str text = st_buf_str(&j->text), file = st_buf_str(&j->file);
+    int refusal = st_view_screen(j->s, j->e, text);
+    if (refusal == STRATA_OK || st_str_equal(text, file))
+        return refusal;
+
+    int code = st_files_replace(j->s, j->e, j->path, text, file, &j->next);
+    j->e->looked_ns = 0;
+    return code == STRATA_OK ? refusal : code;
+}
+
 static int step_until_done(struct job *j)
 {
     int code = STRATA_OK;
     for (int i = 0; code == STRATA_OK && i < ST_FILES_TRIES; i++) {
+        code = screen(j);
+        if (code != STRATA_OK)
+            return code;
+
         code = step(j);
+        if (code == STRATA_OK)
+            st_view_note_secrets(j->s, j->e, st_buf_str(&j->file), st_buf_str(&j->next));
         if (code != ST_CONFLICT)
             return code;
         /* The first displaced text has everything outside the block. The author of a later one may
@@ -462,7 +482,8 @@ int st_view_update_from(strata *s, struct st_file_entry *e, struct st_str text, 
 
 int st_view_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now)
 {
-    return st_view_update_from(s, e, unseen, now, NULL);
+    int code = st_view_update_from(s, e, unseen, now, NULL);
+    return code == STRATA_DENIED && e->problem == ST_PROBLEM_SECRET ? STRATA_OK : code;
 }
 
 /* --- removing a view -------------------------------------------------------------------------- */
@@ -491,6 +512,8 @@ static int take_out(struct job *j)
     int code = ST_CONFLICT;
     for (int i = 0; code == ST_CONFLICT && i < ST_FILES_TRIES; i++) {
         code = i == 0 ? read_file(j, NULL) : copy(j, &j->file, st_buf_str(&j->next));
+        if (code == STRATA_OK)
+            code = screen(j);
         if (code == STRATA_OK)
             code = cut_out(j);
         if (code != STRATA_OK || (i == 0 && j->blocks.count == 0))

@@ -238,6 +238,27 @@ is_in_no_record() {
     same "$(problems b)" "secret day.md"
 }
 
+@test "a secret in an adopted queue is held too, unless a command has recorded it" {
+    put a/QUEUE.md '# Queue' '- [ ] [seq:1] build'
+    on a view add queue --adopt
+    on a track ./ --all
+    on b track notes/
+    on a add "revoke ${TOKEN/ghp/gho}"
+    echo '- [ ] test' >>a/QUEUE.md
+    same "$(problems a)" ""
+
+    echo "- [ ] deploy with $TOKEN" >>a/QUEUE.md
+    on a add other
+    syncs a b
+    same "$(problems a), $(elsewhere b)" "secret QUEUE.md, QUEUE.md: on hold for a possible secret"
+    is_in_no_record "$TOKEN"
+
+    cd a
+    person 0 track --allow-secret QUEUE.md
+    has "$(strata list)" "deploy with"
+    same "$(problems .)" ""
+}
+
 @test "a merge in Git records no secret" {
     put a/day.md one
     share ./ --all
