@@ -81,6 +81,16 @@ static enum st_scope scope_in_main_tree(strata *s, const char *path)
     return e != NULL ? e->scope : ST_SCOPE_NONE;
 }
 
+bool st_files_is_whole_in_main_tree(strata *s, const char *path)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
+    if (is_further_tree(s))
+        load_main_list(s, "tracked", &main_list);
+
+    const struct st_file_entry *e = st_file_list_find(&main_list, s->files->root, path);
+    return e != NULL && e->is_whole;
+}
+
 bool st_files_tracked_for_lander(strata *s, const char *path)
 {
     return is_tree_of_lander(s) && scope_in_main_tree(s, path) < ST_SCOPE_DIRECTORY;

@@ -55,6 +55,14 @@ static void drop_files_within(struct st_file_list *list, const char *path)
             e->is_dropped = true;
 }
 
+/* Without `--all`, a file that is on hold for a secret would be recorded. */
+static void keep_whole(struct st_file_list *list, const char *directory)
+{
+    for (struct st_file_entry *e = list->list; e < list->list + list->count; e++)
+        if (e->scope == ST_SCOPE_DIRECTORY && st_path_is_within(e->path, directory))
+            e->is_whole = true;
+}
+
 /* What the operator has stopped sharing since the backup may be private by now. False: out of memory. */
 static bool keep_untracked(struct restore_run *r, struct st_file_list *list)
 {
@@ -71,6 +79,8 @@ static bool keep_untracked(struct restore_run *r, struct st_file_list *list)
         drop_files_within(list, e->path);
     }
     for (size_t i = 0; i < now.count; i++) {
+        if (now.list[i].kind == ST_ENTRY_RULE && now.list[i].is_whole)
+            keep_whole(list, now.list[i].path);
         if (now.list[i].scope != ST_SCOPE_NONE || has_rule(list, &now.list[i]))
             continue;
         drop_files_within(list, now.list[i].path);

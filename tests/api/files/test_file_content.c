@@ -35,6 +35,7 @@ static void test_names(void **state)
         {"secrets/run.sh", credentials, credentials},
         {"openclaw.json", ST_SKIP_CONFIGURATION, ST_SKIP_CONFIGURATION},
         {"openclaw.json.bak", ST_SKIP_CONFIGURATION, ST_SKIP_TYPE},
+        {"hooks/greet/handler.ts", ST_SKIP_CONFIGURATION, ST_SKIP_TYPE},
         {"state.sqlite-wal", ST_SKIP_DATABASE, ST_SKIP_TYPE},
         {"state.json.tmp", "temporary file", "temporary file"},
         {"backup.git/hooks/update", "nested repository", ST_SKIP_TYPE},

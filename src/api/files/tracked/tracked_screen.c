@@ -5,6 +5,7 @@
  */
 #include "api/files/tracked/tracked_content.h"
 
+#include "api/files/inherited_files.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 #include "api/files/views/view_secrets.h"
 #include "api/internal/front_sharing.h"
@@ -91,7 +92,7 @@ static int refuse_new_secret(struct st_tracked *t, struct st_str file)
     struct st_found_secret secret;
     struct st_str rest = file;
     bool is_found = st_secret_next(&rest, &secret);
-    if (!is_found)
+    if (!is_found || !(t->e->is_whole || st_files_is_whole_in_main_tree(t->s, t->e->path)))
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
@@ -119,7 +120,10 @@ int st_tracked_screen(struct st_tracked *t, struct st_str file)
         return refuse_content(t, file);
 
     bool is_allowed = t->allowed_content != 0 && t->allowed_content == st_checksum(file.p, file.n);
-    return t->e->is_whole && !is_allowed ? refuse_new_secret(t, file) : STRATA_OK;
+
+    /* A further worktree has its files by name, perhaps from before the main one chose `--all`. */
+    bool may_be_whole = t->e->is_whole || t->e->scope == ST_SCOPE_LOCAL;
+    return may_be_whole && !is_allowed ? refuse_new_secret(t, file) : STRATA_OK;
 }
 
 static bool shows_binary_line(const struct st_run *r)

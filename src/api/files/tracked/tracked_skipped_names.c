@@ -194,8 +194,17 @@ static const char *file_skip_reason(const char *name, enum st_name_rules rules)
     return is_other_type ? ST_SKIP_TYPE : NULL;
 }
 
+/* Clients load hooks/NAME/handler.* by themselves, and its HOOK.md may be written later. */
+static bool is_hook_handler(struct st_str folder, const char *below)
+{
+    const char *name = last_part(below);
+    return is_one_of(folder, "hooks") && name != below && is_one_of(st_str_of(name), "handler.*") &&
+           !st_name_is_shared_type(name);
+}
+
 const char *st_name_skip_reason(const char *path, enum st_name_rules rules)
 {
+    bool is_whole = rules == ST_NAMES_OF_WHOLE_DIRECTORY, is_handler = false;
     for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(path, '/')) {
         struct st_str folder = {path, (size_t)(slash - path)};
         if (folder.n == 0)
@@ -206,9 +215,12 @@ const char *st_name_skip_reason(const char *path, enum st_name_rules rules)
             return "dependency folder";
         if (is_one_of(folder, credential_folders))
             return CREDENTIALS;
-        if (rules == ST_NAMES_OF_WHOLE_DIRECTORY && is_one_of(folder, "*.git"))
+        if (is_whole && is_one_of(folder, "*.git"))
             return "nested repository";
         path = slash + 1;
+        is_handler = is_handler || (is_whole && is_hook_handler(folder, path));
     }
-    return path[0] != '\0' ? file_skip_reason(path, rules) : NULL;
+
+    const char *reason = path[0] != '\0' ? file_skip_reason(path, rules) : NULL;
+    return reason == NULL && is_handler ? ST_SKIP_CONFIGURATION : reason;
 }

@@ -259,6 +259,23 @@ is_in_no_record() {
     same "$(problems .)" ""
 }
 
+@test "neither an older worktree nor an older backup lets a secret through" {
+    put a/day.md one
+    on a track ./
+    git -C a worktree add -q ../tree
+    on tree track
+    on a backup ../backup.tar.gz
+    on a track ./ --all
+    echo "$TOKEN" | tee -a a/day.md >>tree/day.md
+    same "$(problems a), $(problems tree)" "secret day.md, secret day.md"
+
+    cd a
+    person 0 restore ../backup.tar.gz --replace
+    cd ..
+    same "$(problems a)" "secret day.md"
+    is_in_no_record "$TOKEN"
+}
+
 @test "a merge in Git records no secret" {
     put a/day.md one
     share ./ --all
