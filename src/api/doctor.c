@@ -273,7 +273,7 @@ static int check_file(void *arg, const struct st_problem_file *file)
 /* A project with a tracked directory may have thousands of source files. */
 #define SKIPPED_FOR_TYPE_NAMED 20
 
-struct left_behind {
+struct skipped_files {
     struct doctor *d;
     size_t counts[ST_REMARK_ELSEWHERE + 1]; /* of the files of other types, by the kind of remark */
     size_t unnamed_count;
@@ -281,7 +281,7 @@ struct left_behind {
 
 static void check_left_behind(void *arg, const struct st_remark *file)
 {
-    struct left_behind *all = arg;
+    struct skipped_files *all = arg;
     bool is_of_other_type = strcmp(file->detail, ST_SKIP_TYPE) == 0;
     if (is_of_other_type && ++all->counts[file->kind] > SKIPPED_FOR_TYPE_NAMED)
         all->unnamed_count++;
@@ -297,7 +297,7 @@ static void check_left_behind(void *arg, const struct st_remark *file)
 
 static void check_files_left_behind(struct doctor *d)
 {
-    struct left_behind all = {.d = d};
+    struct skipped_files all = {.d = d};
     (void)st_left_behind_each(d->s, check_left_behind, &all);
     if (all.unnamed_count > 0)
         report(d, 1, "", false, "%zu more files of other types are left out: `strata track --json`",

@@ -44,7 +44,7 @@ int st_secret_allow(strata *s, const char *given);
 /* --- before a directory is tracked ------------------------------------------------------------ */
 
 struct st_previewed_file {
-    const char *path; /* below the top; a folder that stays as a whole ends with a slash */
+    const char *path; /* below the top; that of a folder ends with a slash */
     struct st_path_reach reach;
     uint64_t size;
     bool has_secret; /* it would be on hold, with a pending item */
@@ -62,7 +62,8 @@ struct st_preview_request {
     void *arg;
 };
 
-/* Visits what `track DIR/ --all` would send, and what would stay. Reads each file, and changes nothing. */
+/* Visits what `track DIR/ --all` would send, and what would stay. Reads each file, and changes nothing.
+ * Secrets are held only from that command on, so run it before a queue is adopted. */
 int st_track_preview(const struct st_preview_request *request, strata_error *error);
 
 #endif

@@ -53,10 +53,10 @@ void st_bytes_escape(struct st_str bytes, struct st_buf *out)
 
 static bool take_byte(struct st_str *text, char *byte)
 {
-    if (text->n < 2)
+    if (text->n < 2 || text->p[0] == '\0' || text->p[1] == '\0')
         return false;
-    const char *high = memchr(hex_digits, text->p[0], 16);
-    const char *low = memchr(hex_digits, text->p[1], 16);
+    const char *high = strchr(hex_digits, text->p[0]);
+    const char *low = strchr(hex_digits, text->p[1]);
     if (high == NULL || low == NULL)
         return false;
 

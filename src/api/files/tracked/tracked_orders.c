@@ -238,6 +238,7 @@ void st_tracked_note_outcome(struct st_tracked *t, int code)
     struct st_file_entry *e = t->e;
     enum st_file_refusal refusal = code != STRATA_OK ? t->refusal : ST_REFUSAL_NONE;
     t->s->files->left_out_may_differ |= refusal != e->refusal;
+    e->is_new |= code == STRATA_OK && e->refusal != ST_REFUSAL_NONE; /* Git may not have it yet */
     e->refusal = refusal;
     if (code == STRATA_OK) {
         enum st_file_problem problem = problem_of(t);

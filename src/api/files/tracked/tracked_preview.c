@@ -125,9 +125,15 @@ static int visit_all(struct preview *p)
         code = st_folders_scan(p->s, true);
 
     const struct st_file_list *r = &p->s->files->registry;
-    for (size_t i = 0; code == STRATA_OK && i < r->count; i++)
-        if (r->list[i].kind == ST_ENTRY_FILE)
-            visit_taken(p, &r->list[i]);
+    for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
+        const struct st_file_entry *e = &r->list[i];
+        struct st_previewed_file folder = {
+            .path = e->path, .reach = {ST_REACH_LEFT_OUT, "has files that cannot be shared"}};
+        if (e->kind == ST_ENTRY_FILE)
+            visit_taken(p, e);
+        else if (e->problem == ST_PROBLEM_FOLDER)
+            p->request->visit(p->request->arg, &folder);
+    }
     return code == STRATA_OK ? st_folders_each_skipped(p->s, visit_skipped, p) : code;
 }
 

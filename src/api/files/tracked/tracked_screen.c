@@ -180,7 +180,6 @@ static int allow_secret(strata *s, const char *given)
     /* The hold may date from `track`. Then the file still has to join the shared text. */
     s->files->is_adopting = true;
     t.allowed_content = st_checksum(t.file.p, t.file.n);
-    e->is_new = e->content == 0;
     return st_tracked_update(&t, ST_REQUEST_NONE);
 }
 
