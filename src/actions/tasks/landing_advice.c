@@ -15,13 +15,13 @@ struct named_files {
     size_t count;
 };
 
-struct left_behind {
+struct stranded_files {
     struct named_files left_out, uncommitted;
 };
 
-static void name_left_behind(void *arg, const char *path, const char *reason)
+static void name_stranded(void *arg, const char *path, const char *reason)
 {
-    struct left_behind *all = arg;
+    struct stranded_files *all = arg;
     struct named_files *files = reason != NULL ? &all->left_out : &all->uncommitted;
     if (files->count++ >= FILES_NAMED_MAX)
         return;
@@ -44,10 +44,10 @@ static const char *sentence_about(struct action_call *call, struct named_files *
                          after);
 }
 
-static const char *left_behind_note(struct action_call *call, const char *task)
+static const char *stranded_note(struct action_call *call, const char *task)
 {
-    struct left_behind all = {.left_out.names = st_buf_new(), .uncommitted.names = st_buf_new()};
-    (void)st_stranded_work_each(call->s, task, name_left_behind, &all); /* it is only advice */
+    struct stranded_files all = {.left_out.names = st_buf_new(), .uncommitted.names = st_buf_new()};
+    (void)st_stranded_work_each(call->s, task, name_stranded, &all); /* it is only advice */
 
     const char *left_out =
         sentence_about(call, &all.left_out, "not shared, so agents elsewhere do not get them",
@@ -80,7 +80,7 @@ const char *landing_uncommitted_note(struct action_call *call, const strata_task
     if (library_looks || wants_no_commit)
         return NULL;
 
-    return left_behind_note(call, end->id);
+    return stranded_note(call, end->id);
 }
 
 const char *landing_outlook(strata *s)

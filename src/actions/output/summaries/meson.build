@@ -5,6 +5,7 @@ program_sources += files(
   'diagnosis_waiting.c',
   'idle_advice.c',
   'prime.c',
+  'prime_files.c',
   'report.c',
   'report_markdown.c',
   'report_run_branch.c',

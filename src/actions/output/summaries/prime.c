@@ -520,6 +520,21 @@ static size_t put_name(FILE *f, const char *agent)
     return (size_t)n;
 }
 
+static int describe_files(strata *s, struct st_buf *out)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *f = open_memstream(&text, &size);
+    if (f == NULL)
+        return STRATA_NO_MEMORY;
+
+    int code = out_put_shared_files(f, s);
+    if (fclose(f) == 0)
+        st_buf_add(out, text, size);
+    free(text);
+    return code;
+}
+
 static int put_for_any_agent(FILE *f, struct prime *p, enum out_interface interface)
 {
     int code = read_lists(p);
@@ -531,12 +546,20 @@ static int put_for_any_agent(FILE *f, struct prime *p, enum out_interface interf
     const char *landing = landing_rules(workplace, interface);
     bool shares_tree = workplace != STRATA_WORKPLACE_OWN && strata_agent_has_company(p->s);
     const char *company = shares_tree ? company_rules(p->decides, interface) : "";
-    size_t used = put_name(f, p->agent) + strlen(p->stop) + strlen(basics) + strlen(landing) +
-                  strlen(company);
+
+    /* In a worktree of its own, an agent has to commit all its work. */
+    ST_AUTO(st_buf_release) struct st_buf files = {.alloc = st_alloc_libc()};
+    if (workplace != STRATA_WORKPLACE_OWN)
+        code = describe_files(p->s, &files);
+    if (code != STRATA_OK)
+        return code;
+
+    size_t used = put_name(f, p->agent) + strlen(p->stop) + strlen(basics) + files.n +
+                  strlen(landing) + strlen(company);
 
     (void)fputs(p->stop, f);
     put_lists(f, p, headings_for[interface], used);
-    (void)fprintf(f, "%s%s%s", basics, landing, company);
+    (void)fprintf(f, "%s%.*s%s%s", basics, (int)files.n, st_buf_text(&files), landing, company);
     return STRATA_OK;
 }
 

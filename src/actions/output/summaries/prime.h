@@ -21,4 +21,7 @@ void out_new_messages(FILE *f, strata *s, enum out_interface interface);
 /* Text that Strata did not write: in quotes, on one line, and cut after about `max` bytes. */
 void out_put_quoted(FILE *f, const char *text, size_t max);
 
+/* Two lines about the files that Strata shares in this worktree; nothing if there are none. */
+int out_put_shared_files(FILE *f, strata *s);
+
 #endif

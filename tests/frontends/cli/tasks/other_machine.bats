@@ -115,3 +115,14 @@ finish() { # finish TASK
     finish 3
     same "$stderr" ""
 }
+
+@test "prime says which files are shared" {
+    clones a
+    hasnt "$(on a prime)" "Shared as"
+    echo '- [ ] build' >a/QUEUE.md
+    on a view add queue --adopt
+    on a track ./
+    has "$(on a prime)" 'without a commit: notes and data in "./", "QUEUE.md"'$'\n''Not shared: scripts,'
+    on a track ./ --all
+    has "$(on a prime)" 'without a commit: all in "./", "QUEUE.md"'$'\n''Not shared: credentials,'
+}
