@@ -72,6 +72,7 @@ compat_tests += {'compat-v8-ledger-home': files('v8-ledger-home.bats')}
 compat_tests += {'compat-v8-signal': files('v8-signal.bats')}
 compat_tests += {'compat-v8-merges': files('v8-merges.bats')}
 tests_in_memory += ['compat-v8-merges']
+compat_tests += {'compat-v8-queue': files('v8-queue.bats')}
 compat_tests += {'compat-v8-removals': files('v8-removals.bats')}
 compat_tests += {'compat-v8-ledger-identity': files('v8-ledger-identity.bats')}
 compat_tests += {'compat-v8-saves': files('v8-saves.bats')}
