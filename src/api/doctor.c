@@ -1,6 +1,7 @@
 /* doctor.c - checks the logs, the index and the rest of the state. A repair moves aside and
  * rebuilds; it never deletes. */
 #include "api/files/file_list.h"
+#include "api/files/tracked/tracked_content.h"
 #include "api/handle/handle.h"
 #include "api/internal/service_request_seal.h"
 #include "api/recurring/schedule_check.h"
@@ -282,6 +283,9 @@ struct skipped_files {
 static void check_left_behind(void *arg, const struct st_remark *file)
 {
     struct skipped_files *all = arg;
+    if (strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_OWN_MEMORY)) == 0)
+        return; /* its text does travel, and each day may add such a note */
+
     bool is_of_other_type = strcmp(file->detail, ST_SKIP_TYPE) == 0;
     if (is_of_other_type && ++all->counts[file->kind] > SKIPPED_FOR_TYPE_NAMED)
         all->unnamed_count++;

@@ -3,6 +3,7 @@
  */
 #include "api/files/appended_files.h"
 
+#include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/secret_formats.h"
 #include "engine/merge/line_merge.h"
 
@@ -37,6 +38,9 @@ static int append_plain(strata *s, const char *relative, const char *path, struc
 static bool is_for_held_file(const struct st_file_entry *e, struct st_str line)
 {
     struct st_found_secret secret;
+    struct st_memory_path memory;
+    if (e->refusal == ST_REFUSAL_OWN_MEMORY && st_memory_path_parse(e->path, &memory))
+        return !memory.is_curated; /* a line in a curated file would make OpenClaw distrust that */
     return e->is_whole && (e->problem == ST_PROBLEM_SECRET || st_secret_next(&line, &secret));
 }
 
@@ -44,7 +48,8 @@ static bool is_for_held_file(const struct st_file_entry *e, struct st_str line)
 static int append_and_hold(strata *s, struct st_file_entry *e, const char *path, struct st_str line)
 {
     int code = append_plain(s, e->path, path, line);
-    if (code == STRATA_OK && st_document_update(s, e, ST_VIEW_DIRTY) != STRATA_OK)
+    bool is_refused = code == STRATA_OK && st_document_update(s, e, ST_VIEW_DIRTY) != STRATA_OK;
+    if (is_refused && e->refusal != ST_REFUSAL_OWN_MEMORY)
         st_lib_notice(s, "%s: %s", e->path, s->error.message);
     return code;
 }

@@ -78,6 +78,8 @@ enum st_file_refusal {
     ST_REFUSAL_LONG_LINE,
     ST_REFUSAL_DATABASE,
     ST_REFUSAL_SECRET,
+    ST_REFUSAL_OWN_MEMORY, /* these two: see tracked/own_memory.h */
+    ST_REFUSAL_DISTRUSTED,
     ST_REFUSAL_KINDS
 };
 

@@ -14,7 +14,7 @@ library_sources += files(
   'inherited_files.c',
   'late_writes.c',
   'own_changes.c',
+  'stranded_work.c',
   'uncommitted.c',
   'watch.c',
-  'stranded_work.c',
 )

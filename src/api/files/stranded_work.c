@@ -111,7 +111,7 @@ static bool is_pushed(strata *s, const char *path)
 static int name_if_left_out(struct stranded_search *w, struct st_str path)
 {
     struct st_path_reach reach;
-    if (!is_recent(w, path.p))
+    if (!is_recent(w, path.p) || st_machine_local_reason(w->s->files->root, path.p) != NULL)
         return STRATA_OK;
     int code = st_path_reach(w->s, path.p, &reach);
     if (code != STRATA_OK || reach.reach != ST_REACH_LEFT_OUT)
@@ -150,6 +150,7 @@ static int name_if_work(struct stranded_search *w, const char *git_root, const c
     int code = st_path_reach(w->s, path, &reach);
     bool is_shared = reach.reach == ST_REACH_SHARED && is_shared_whole(w->s, path);
     bool is_meant_to_stay = reach.reach == ST_REACH_PRIVATE && !st_git_has(w->s, path);
+    is_meant_to_stay |= st_machine_local_reason(w->s->files->root, path) != NULL;
     if (code == STRATA_OK && !is_shared && !is_meant_to_stay)
         w->visit(w->arg, git_path, NULL);
     return code;

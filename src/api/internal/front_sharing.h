@@ -66,4 +66,19 @@ struct st_preview_request {
  * Secrets are held only from that command on, so run it before a queue is adopted. */
 int st_track_preview(const struct st_preview_request *request, strata_error *error);
 
+/* --- the folders of agents' clients ----------------------------------------------------------- */
+
+/* Why a path belongs to one machine, if it is in a home or a workspace of OpenClaw, Claude Code or Hermes
+ * Agent: dreams, sessions, schedules, configuration or other state. A static text; NULL: it may be shared.
+ * `path` is below the directory `root`, need not exist, and ends with a slash if it is a directory. The
+ * client's folder is `root`, or lies between the two. Needs no workspace. */
+const char *st_machine_local_reason(const char *root, const char *path);
+
+/* `replica` is NULL for lines from replicas that share the file as usual. The text is borrowed. */
+typedef void st_memory_visit(void *arg, const char *replica, const char *text, size_t size);
+/* For the MEMORY.md or USER.md of an OpenClaw agent: visits what other machines know, and the file lacks. */
+int st_memory_elsewhere_each(strata *s, const char *file, st_memory_visit *visit, void *arg);
+/* Visits such files of the worktree that OpenClaw no longer loads. */
+void st_memory_dropped_each(strata *s, void (*visit)(void *arg, const char *path), void *arg);
+
 #endif

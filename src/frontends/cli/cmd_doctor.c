@@ -2,6 +2,7 @@
 #include "actions/machine/machine_files.h"
 #include "actions/machine/notify_stop.h"
 #include "actions/pending/cases.h"
+#include "api/internal/front_sharing.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
@@ -25,6 +26,7 @@ static const struct cli_option opt_fold_epochs = {
 struct examination {
     struct cli *c;
     unsigned bad, fixed, quarantined, stops, refusals;
+    unsigned dropped_memories;
 };
 
 static int visit_finding(void *arg, const strata_finding *f)
@@ -186,6 +188,18 @@ static void tell_stops(struct examination *x)
     }
 }
 
+/* An agent reads this too, and must not lift the mark by itself. So the steps are only in the guide. */
+static void tell_dropped_memory(void *arg, const char *path)
+{
+    struct examination *x = arg;
+    visit_missing(x, cli_format(x->c,
+                                "OpenClaw has marked %s as untrusted, so prompts lack it, and its "
+                                "edits are not shared. An operator can review it: see \"Shared "
+                                "memory\" in Strata's guide to OpenClaw",
+                                path));
+    x->dropped_memories++;
+}
+
 static int conclude(struct examination *x, int code)
 {
     struct cli *c = x->c;
@@ -203,6 +217,8 @@ static int conclude(struct examination *x, int code)
     else if (x->quarantined > 0)
         (void)puts("the workspace works, but text is in quarantine: read it, then run `strata "
                    "quarantine restore` or `strata quarantine dismiss`");
+    else if (x->dropped_memories > 0)
+        (void)puts("the workspace works, but OpenClaw has stopped loading some of its memory");
     else
         (void)puts("the workspace is in order");
 
@@ -268,6 +284,7 @@ static int cmd_doctor(struct cli *c)
     notify_lost_each(strata_state_dir(c->s), visit_missing, &x);
     unsent_records_each(c, visit_missing, &x);
     sync_unit_check(c, visit_missing, &x);
+    st_memory_dropped_each(c->s, tell_dropped_memory, &x);
     client_home_each_warning(c, visit_missing, &x);
     client_setup_check(c, strata_state_dir(c->s), visit_client, &x);
     (void)strata_quarantine_each(c->s, examine_quarantined, &x);

@@ -11,6 +11,7 @@ command_tests += {'mcp-agents': files('agents.bats')}
 command_tests += {'listed-tools': files('listed_tools.py')}
 command_tests += {'missing-program': files('missing_program.py')}
 command_tests += {'openclaw-home': files('openclaw_home.py')}
+command_tests += {'client-memory': files('client_memory.py')}
 command_tests += {'openclaw-plugin': files('openclaw_plugin.py')}
 command_tests += {'sessions': files('sessions.py')}
 

@@ -208,6 +208,21 @@ class Machine(World):
         self.assertTrue(part in text, f"{part!r} is not in ...{text[-1500:]}")
 
 
+def two_machines(test: unittest.TestCase, channel: Channel) -> tuple[Machine, Machine]:
+    box, pi = Machine(test, channel, 18700), Machine(test, channel, 18900)
+    box.env["STRATA_ETCD"] = os.environ["STRATA_ETCD"]
+    (pi.bin / "ssh").write_text(f'#!/bin/sh\n[ "$3" = ann@box ] && cd {box.home} && HOME=$PWD sh -c "$4"\n')
+    (pi.bin / "ssh").chmod(0o755)
+
+    box.sh("git init -q --bare ~/hub.git")
+    for m, heading in (box, "On the first machine"), (pi, "On the second machine"):
+        m.sh(f"git init -q . && git remote add origin {box.home}/hub.git")
+        m.follow_guide(heading)
+    for m in box, pi:
+        m.looks()
+    return box, pi
+
+
 class Gateways(unittest.TestCase):
     def setUp(self) -> None:
         self.channel = Channel()
@@ -272,22 +287,8 @@ class Gateways(unittest.TestCase):
         self.assertNotIn(str(m.tree / "STRATA-FACTS.md"), m.settings.read_text())
         self.assertNotIn("STRATA_DIR", m.settings.read_text())
 
-    def two_machines(self) -> tuple[Machine, Machine]:
-        box, pi = Machine(self, self.channel, 18700), Machine(self, self.channel, 18900)
-        box.env["STRATA_ETCD"] = os.environ["STRATA_ETCD"]
-        (pi.bin / "ssh").write_text(f'#!/bin/sh\n[ "$3" = ann@box ] && cd {box.home} && HOME=$PWD sh -c "$4"\n')
-        (pi.bin / "ssh").chmod(0o755)
-
-        box.sh("git init -q --bare ~/hub.git")
-        for m, heading in (box, "On the first machine"), (pi, "On the second machine"):
-            m.sh(f"git init -q . && git remote add origin {box.home}/hub.git")
-            m.follow_guide(heading)
-        for m in box, pi:
-            m.looks()
-        return box, pi
-
     def test_two_gateways_share_notes_and_finish_a_chain(self) -> None:
-        box, pi = self.two_machines()
+        box, pi = two_machines(self, self.channel)
         as_person(box, LIST_MESSAGE)
         build, deploy = commands_of_guide("Build, then deploy")
         monday, tuesday = "memory/2026-01-05.md", "memory/2026-01-06.md"
@@ -326,7 +327,7 @@ class Gateways(unittest.TestCase):
             self.assertEqual(m.data("pending")["cases"], [])
 
     def test_two_gateways_are_killed(self) -> None:
-        box, pi = self.two_machines()
+        box, pi = two_machines(self, self.channel)
         box.follow_guide("A daily message, sent once")
         start, join = commands_of_guide("A cluster")
         box.sh(f"{start} --address 127.0.0.1 --wait 150s")

@@ -1,4 +1,8 @@
 library_sources += files(
+  'machine_local.c',
+  'openclaw_marks.c',
+  'own_memory.c',
+  'own_memory_prompt.c',
   'secret_formats.c',
   'stored_text.c',
   'tracked.c',

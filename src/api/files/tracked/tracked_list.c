@@ -2,6 +2,7 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/files/inherited_files.h"
+#include "api/files/tracked/own_memory.h"
 #include "api/internal/front_sharing.h"
 #include "engine/strong/rules/glob.h"
 
@@ -348,6 +349,8 @@ static int track_file(strata *s, const char *given)
     code = st_document_keep(s, e, &is_restored);
     if (code == STRATA_OK)
         code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
+    if (st_refusal_is_of_memory(e->refusal))
+        return STRATA_OK;
     if (code == STRATA_OK && e->content == 0)
         code =
             st_files_relative(s, given, path); /* no replica has it, so its directory must exist */

@@ -3,6 +3,7 @@
 
 #include "api/files/merges/tracked_items.h"
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
 #include "api/files/tracked/tracked_skipped_names.h"
@@ -337,6 +338,16 @@ static int observe_present(struct st_tracked *t, struct st_observation *seen,
     return code == STRATA_OK && f->disk == ST_DISK_CHANGED ? keep_shown_lines(t, seen, f) : code;
 }
 
+/* An unchanged file has passed before. But OpenClaw may have marked it since, and then it must not be written. */
+static int screen_disk(struct st_tracked *t, enum st_disk_state disk, struct st_str file)
+{
+    if (disk == ST_DISK_CHANGED)
+        return st_own_memory_copy(t, file, st_tracked_screen(t, file));
+    if (disk == ST_DISK_UNCHANGED)
+        return st_own_memory_copy(t, file, st_own_memory_screen(t));
+    return st_own_memory_forget(t);
+}
+
 int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
                        struct st_observation *seen, struct st_file_facts *f)
 {
@@ -354,8 +365,8 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
         code = st_tracked_read(t);
     if (code == STRATA_OK && f->disk == ST_DISK_CHANGED && request != ST_REQUEST_TAKE)
         code = receive_restored(t);
-    if (code == STRATA_OK && f->disk == ST_DISK_CHANGED)
-        code = st_tracked_screen(t, st_buf_str(&seen->file));
+    if (code == STRATA_OK)
+        code = screen_disk(t, f->disk, st_buf_str(&seen->file));
     if (code != STRATA_OK)
         return code;
 

@@ -2,6 +2,7 @@
 #include "api/files/tracked/tracked_observe.h"
 
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_content.h"
 
 #include <stdio.h>
@@ -227,6 +228,8 @@ static enum st_file_problem problem_of_failure(const struct st_tracked *t)
         return ST_PROBLEM_UNSHARED;
     if (t->refusal == ST_REFUSAL_SECRET)
         return ST_PROBLEM_SECRET;
+    if (st_refusal_is_of_memory(t->refusal))
+        return ST_PROBLEM_LEFT_OUT;
 
     bool is_only_elsewhere = t->stamp.inode == 0;
     bool is_only_here = t->e->is_whole && t->e->content == 0;
@@ -249,7 +252,8 @@ void st_tracked_note_outcome(struct st_tracked *t, int code)
     /* A refused text needs no second look until it changes. After any other failure, each update
      * tries again. */
     e->stamp = refusal != ST_REFUSAL_NONE ? t->stamp : (struct st_file_stamp){0};
-    bool waits_for_change = refusal != ST_REFUSAL_NONE && e->scope != ST_SCOPE_LOCAL;
+    bool waits_for_change = st_refusal_is_of_memory(refusal) ||
+                            (refusal != ST_REFUSAL_NONE && e->scope != ST_SCOPE_LOCAL);
     e->looked_ns = waits_for_change ? st_clock_ns(ST_CLOCK_WALL) : 0;
     st_files_changed(t->s, e);
     st_entry_set_problem(t->s, e, problem_of_failure(t), t->s->error.message);

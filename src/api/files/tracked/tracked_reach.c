@@ -1,12 +1,15 @@
 /* tracked_reach.c - tells whether a file reaches other replicas. See front_sharing.h. */
 #include "api/files/tracked/tracked_rules.h"
 
+#include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 #include "api/internal/front_sharing.h"
 
 static struct st_path_reach reach_of_entry(const struct st_file_entry *e)
 {
+    if (e->refusal == ST_REFUSAL_OWN_MEMORY)
+        return (struct st_path_reach){ST_REACH_SHARED, ""};
     if (st_entry_is_unshared(e))
         return (struct st_path_reach){ST_REACH_LEFT_OUT, st_file_refusal_text(e->refusal)};
     if (e->held || e->problem == ST_PROBLEM_VANISHED || e->problem == ST_PROBLEM_VIEW)

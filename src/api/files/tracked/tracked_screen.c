@@ -6,6 +6,7 @@
 #include "api/files/tracked/tracked_content.h"
 
 #include "api/files/inherited_files.h"
+#include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 #include "api/files/views/view_secrets.h"
 #include "api/internal/front_sharing.h"
@@ -20,6 +21,8 @@ const char *st_file_refusal_text(enum st_file_refusal refusal)
         [ST_REFUSAL_LONG_LINE] = "a line is too long",
         [ST_REFUSAL_DATABASE] = ST_SKIP_DATABASE,
         [ST_REFUSAL_SECRET] = "on hold for a possible secret",
+        [ST_REFUSAL_OWN_MEMORY] = "OpenClaw's own memory; shared as a copy in " ST_MEMORY_COPIES,
+        [ST_REFUSAL_DISTRUSTED] = "OpenClaw distrusts it",
     };
     return texts[refusal];
 }
@@ -98,6 +101,7 @@ static int refuse_new_secret(struct st_tracked *t, struct st_str file)
     ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
     struct st_map known = {0};
     (void)st_tracked_file_now(t, &shared); /* after a failure, more secrets count as new */
+    st_own_memory_add_copy_text(t, &shared);
     note_secrets(st_buf_str(&shared), &known);
     for (size_t i = 0; i < t->text.run_count; i++)
         note_secrets(t->text.runs[i].text, &known);
@@ -123,7 +127,8 @@ int st_tracked_screen(struct st_tracked *t, struct st_str file)
 
     /* A further worktree has its files by name, perhaps from before the main one chose `--all`. */
     bool may_be_whole = t->e->is_whole || t->e->scope == ST_SCOPE_LOCAL;
-    return may_be_whole && !is_allowed ? refuse_new_secret(t, file) : STRATA_OK;
+    int code = may_be_whole && !is_allowed ? refuse_new_secret(t, file) : STRATA_OK;
+    return code == STRATA_OK ? st_own_memory_screen(t) : code;
 }
 
 static bool shows_binary_line(const struct st_run *r)
@@ -180,7 +185,8 @@ static int allow_secret(strata *s, const char *given)
     /* The hold may date from `track`. Then the file still has to join the shared text. */
     s->files->is_adopting = true;
     t.allowed_content = st_checksum(t.file.p, t.file.n);
-    return st_tracked_update(&t, ST_REQUEST_NONE);
+    code = st_tracked_update(&t, ST_REQUEST_NONE);
+    return st_refusal_is_of_memory(t.refusal) ? STRATA_OK : code;
 }
 
 int st_secret_allow(strata *s, const char *given)

@@ -167,6 +167,7 @@ static int run_hook(struct hook *h, const struct hook_kind *kind)
     if (status < 0)
         status = said ? answer(h, kind, text) : answer_without_memory(h, kind);
     free(text);
+    json_decref(h->memory);
     return is_second_process && status == 0 ? HOOK_HAS_ANSWERED : status;
 }
 

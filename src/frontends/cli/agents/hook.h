@@ -32,12 +32,19 @@ struct hook {
     FILE *say; /* for the model */
     enum { HOOK_INFORMS, HOOK_STARTS, HOOK_REFUSES, HOOK_CONTINUES, HOOK_WAKES } verdict;
     bool rewritten; /* the arguments */
+    json_t *memory; /* see hook_memory(); owned; may be NULL */
 };
 
 /* --- cmd_hook.c ------------------------------------------------------------------------------- */
 
 /* step_run_at() for the hook's workspace. A client does not wait long, so the step is brief. */
 int hook_run_step(struct hook *h, struct remote_request *step);
+
+/* --- hook_memory.c ---------------------------------------------------------------------------- */
+
+/* For OpenClaw: a new object with a text for MEMORY.md and one for USER.md, if other machines know more.
+ * The plugin decides which sessions get them. NULL: there is nothing. */
+json_t *hook_memory(struct hook *h);
 
 /* --- hook_protocol.c: how the clients spell input and answer ---------------------------------- */
 

@@ -135,9 +135,9 @@ static json_t *answer_of(const struct hook *h, const char *event, const char *te
     if (h->dialect->make_answer != NULL)
         return h->dialect->make_answer(context, arguments);
     /* No permissionDecision: "allow" would skip the person's approval. */
-    return json_pack("{s:{s:s,s:s*,s:O*}}", "hookSpecificOutput", "hookEventName",
+    return json_pack("{s:{s:s,s:s*,s:O*},s:O*}", "hookSpecificOutput", "hookEventName",
                      named != NULL ? named : event, "additionalContext", context, "updatedInput",
-                     arguments);
+                     arguments, "memory", h->memory);
 }
 
 int hook_answer(struct hook *h, const char *event, const char *text)

@@ -69,6 +69,7 @@ void hook_session_start(struct hook *h)
     if (hook_shares_name(h))
         return;
     h->verdict = HOOK_STARTS;
+    h->memory = hook_memory(h);
     strata_agent_tool_call(c->s, NULL, false);
 
     struct st_job_note job;

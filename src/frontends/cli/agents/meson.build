@@ -9,6 +9,7 @@ program_sources += files(
   'client_shared.c',
   'cmd_hook.c',
   'cmd_mcp.c',
+  'hook_memory.c',
   'hook_once.c',
   'hook_once_deadline.c',
   'hook_protocol.c',
