@@ -21,7 +21,7 @@ const char *st_file_refusal_text(enum st_file_refusal refusal)
         [ST_REFUSAL_LONG_LINE] = "a line is too long",
         [ST_REFUSAL_DATABASE] = ST_SKIP_DATABASE,
         [ST_REFUSAL_SECRET] = "on hold for a possible secret",
-        [ST_REFUSAL_OWN_MEMORY] = "OpenClaw's own memory; shared as a copy in " ST_MEMORY_COPIES,
+        [ST_REFUSAL_OWN_MEMORY] = ("OpenClaw's own memory; shared as a copy in " ST_MEMORY_COPIES),
         [ST_REFUSAL_DISTRUSTED] = "OpenClaw distrusts it",
     };
     return texts[refusal];
