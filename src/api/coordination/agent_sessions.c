@@ -74,7 +74,7 @@ static bool name_write(const strata *s, uint64_t key, const char *name)
 
 static int forget_agent(void *arg, const char *agent)
 {
-    static const char *const folders[] = {"told-messages", "told-tasks", "alone",
+    static const char *const folders[] = {"told-messages", "told-tasks", "told-files", "alone",
                                           "idle",          "reads",      "agents"};
     strata *s = arg;
     uint64_t since_ms = strata_agent_presence(s, agent).since_ms; /* 0: the name is brand new */
