@@ -31,7 +31,7 @@ gets_no_script() {
     put b/run.sh 'echo b'
     "$1" b sync
     "$1" b track ./
-    same "$(ls b | xargs)" "day.md file run.sh"
+    same "$(echo b/*)" "b/day.md b/file b/run.sh"
     [ ! -x b/day.md ]
 
     printf '\033[32mok\n' >>a/day.md

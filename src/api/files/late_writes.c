@@ -7,7 +7,7 @@
  */
 #include "api/files/files.h"
 
-#include "api/files/tracked/tracked_skipped_names.h"
+#include "api/files/tracked/stored_text.h"
 #include "engine/markdown/view_block.h"
 #include "engine/merge/line_merge.h"
 
@@ -163,7 +163,7 @@ static int into_document(strata *s, struct st_file_entry *e, struct texts t)
         return STRATA_INVALID;
     if (st_lines_merge(t.read, t.late, t.now, ST_KEEP_BOTH, &merged, &overlaps) != ST_OK)
         return st_lib_no_memory(s);
-    if (overlaps > 0 && st_name_is_code(e->path))
+    if (overlaps > 0 && st_stored_is_code(e->path, t.now))
         return STRATA_INVALID;
     return st_document_absorb(s, e, st_buf_str(&merged), t.now);
 }

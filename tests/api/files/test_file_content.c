@@ -154,9 +154,10 @@ static void test_merges_of_code(void **state)
         {"a.py", "1\n2\n", "1\n", "1\n2\n3\n", NULL},
         {"a.py", "", "a\n", "b\n", NULL},
         {"a.py", "1\n}\n}\n2\n", "one\n}\n}\n2\n", "1\n}\n2\n", NULL},
-        {"bin/run", "1\n", "1\na\n", "1\nb\n", NULL},
+        {"bin/run", "#!/bin/sh\n", "#!/bin/sh\na\n", "#!/bin/sh\nb\n", NULL},
+        {"Makefile", "1\n", "1\na\n", "1\nb\n", NULL},
         {"a.log", "1\n", "1\na\n", "1\nb\n", "1\na\nb\n"},
-        {"TODO", "1\n", "1\na\n", "1\nb\n", "1\na\nb\n"},
+        {"notes", "1\n", "1\na\n", "1\nb\n", "1\na\nb\n"},
         {"a.txt", "1\n" MARK "00\n3\n", "one\n" MARK "00\n3\n", "1\n" MARK "00\nthree\n", NULL},
     };
     for (size_t i = 0; i < COUNT(rows); i++) {

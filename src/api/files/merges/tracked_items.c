@@ -2,7 +2,6 @@
 #include "api/files/merges/tracked_items.h"
 
 #include "api/files/merges/tracked_merge.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "engine/eventual/merge_items.h"
 
 static enum st_code read_attribute(strata *s, const struct st_op *op, struct st_attribute *out)
@@ -43,7 +42,7 @@ enum st_code st_merge_item_load(strata *s, struct st_str entity, struct st_str a
 
 struct st_conflicts st_conflicts_of(const struct st_tracked *t)
 {
-    bool is_code = st_name_is_code(t->entity + strlen(ST_DOCUMENT_PREFIX));
+    bool is_code = st_tracked_is_code(t);
     return (struct st_conflicts){.format = st_format_of(t->entity),
                                  .unit = is_code ? ST_MERGE_CLEAN_HUNKS : ST_MERGE_ENTRIES};
 }

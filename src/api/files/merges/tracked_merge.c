@@ -3,7 +3,7 @@
 
 #include "api/files/merges/tracked_repair.h"
 #include "api/files/merges/tracked_sides.h"
-#include "api/files/tracked/tracked_skipped_names.h"
+#include "api/files/tracked/stored_text.h"
 #include "base/os/trace.h"
 #include "engine/entries/entry_order.h"
 #include "engine/merge/json_scan.h"
@@ -22,9 +22,18 @@ bool st_tracked_is_json(const struct st_tracked *t)
     return st_format_of(t->entity) == ST_FORMAT_JSON;
 }
 
+bool st_tracked_is_code(const struct st_tracked *t)
+{
+    const struct st_document *d = &t->text;
+    struct st_str first = ST_STR("");
+    if (d->span_count > 0)
+        first = st_run_line(&d->runs[d->spans[0].run], d->spans[0].first);
+    return st_stored_is_code(t->entity + strlen(ST_DOCUMENT_PREFIX), first);
+}
+
 bool st_tracked_is_rigid(const struct st_tracked *t)
 {
-    return st_tracked_is_json(t) || st_name_is_code(t->entity + strlen(ST_DOCUMENT_PREFIX));
+    return st_tracked_is_json(t) || st_tracked_is_code(t);
 }
 
 /* --- repairs that replicas have recorded ------------------------------------------------------ */

@@ -106,7 +106,7 @@ size_t st_bytes_long_line(struct st_str bytes)
 
 bool st_bytes_need_pointer(const char *path, struct st_str file)
 {
-    if (file.n == 0 || !st_name_is_code(path))
+    if (file.n == 0 || st_name_is_prose(path))
         return false;
     return memchr(file.p, '\0', file.n) != NULL || st_bytes_long_line(file) != 0;
 }
@@ -137,9 +137,16 @@ bool st_stored_is_binary(struct st_str text)
     return st_stored_has_pointer(text) || st_text_find(text, MARK "00") != NULL;
 }
 
+bool st_stored_is_code(const char *path, struct st_str text)
+{
+    bool begins_as_code = st_text_starts(text, "#!") || st_text_starts(text, POINTER);
+    return st_name_is_code(path) || (begins_as_code && !st_name_is_prose(path));
+}
+
 enum st_merge_unit st_stored_merge_unit(const char *path, const struct st_str texts[ST_TEXT_COUNT])
 {
     if (st_stored_is_binary(texts[ST_A]) || st_stored_is_binary(texts[ST_B]))
         return ST_MERGE_WHOLE;
-    return st_name_is_code(path) ? ST_MERGE_CLEAN_HUNKS : ST_MERGE_ENTRIES;
+    bool is_code = st_stored_is_code(path, texts[ST_A]) || st_stored_is_code(path, texts[ST_B]);
+    return is_code ? ST_MERGE_CLEAN_HUNKS : ST_MERGE_ENTRIES;
 }

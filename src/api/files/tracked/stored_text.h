@@ -9,7 +9,7 @@
  *   <mark>binary file, 1234 bytes, checksum 0123456789abcdef
  *
  * tracked_content.c keeps the bytes. But 0.7.0 would write that line over its own copy of a note. So
- * only a file with the name of code (st_name_is_code) gets a pointer, and others get marks for their NULs.
+ * a note (st_name_is_prose) gets no pointer, but marks for its NULs.
  */
 #ifndef ST_STORED_TEXT_H
 #define ST_STORED_TEXT_H
@@ -37,6 +37,8 @@ bool st_stored_has_pointer(struct st_str text);
 /* Whether it has a pointer or a NUL. */
 bool st_stored_is_binary(struct st_str text);
 
+/* Whether it is code or a pointer. The first line is enough to tell. */
+bool st_stored_is_code(const char *path, struct st_str text);
 /* How the stored texts of this file may be merged. */
 enum st_merge_unit st_stored_merge_unit(const char *path, const struct st_str texts[ST_TEXT_COUNT]);
 

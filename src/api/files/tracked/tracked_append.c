@@ -120,7 +120,7 @@ static int append(struct st_tracked *t, struct st_str lines)
     int code = st_tracked_check(t, "the text to append", lines);
     if (code == STRATA_OK)
         code = st_tracked_look(t);
-    bool may_be_binary = t->e->is_whole && st_name_is_code(t->e->path);
+    bool may_be_binary = t->e->is_whole && !st_name_is_prose(t->e->path);
     if (code == STRATA_OK && !may_be_binary && is_untouched(t, &end)) {
         code = record(t, end, lines);
         return code == STRATA_OK ? show_lines(t, lines) : code;

@@ -6,7 +6,6 @@
 #include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "engine/merge/line_merge.h"
 
 #include <stdlib.h>
@@ -40,7 +39,6 @@ static void begin_facts(const struct st_file_entry *e, enum st_file_request requ
     seen->first_text = seen->others_text = seen->own_lines = seen->head_text = st_buf_new();
     *f = (struct st_file_facts){.path = e->path,
                                 .scope = e->scope,
-                                .is_code = st_name_is_code(e->path),
                                 .request = request,
                                 .hold = st_entry_hold(e),
                                 .shown_content = e->content,
@@ -180,6 +178,7 @@ static int note_text(struct st_tracked *t, struct st_observation *seen, struct s
 {
     f->form = st_tracked_lines_of(t, st_buf_str(&seen->file), &seen->text);
     f->text = st_buf_str(&seen->text);
+    f->is_code = st_stored_is_code(f->path, f->text) || st_tracked_is_code(t);
     f->time_ms = time_of_save(t->s, &seen->stamp);
     return seen->text.failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }

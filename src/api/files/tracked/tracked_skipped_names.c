@@ -105,11 +105,17 @@ bool st_name_is_instructions(const char *path)
     return is_one_of(st_str_of(last_part(path)), instruction_files);
 }
 
+bool st_name_is_prose(const char *path)
+{
+    return st_name_has_extension(path, prose_extensions);
+}
+
 bool st_name_is_code(const char *path)
 {
     const char *name = last_part(path);
-    bool is_like_readme = name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_-")] == '\0';
-    return !is_like_readme && !st_name_has_extension(name, prose_extensions);
+    if (strchr(name, '.') != NULL)
+        return !st_name_is_prose(name);
+    return is_one_of(st_str_of(name), "*file") && strcasecmp(name, "file") != 0;
 }
 
 bool st_skip_is_for_type(const char *reason)

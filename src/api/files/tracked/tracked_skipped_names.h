@@ -19,7 +19,9 @@ enum st_name_rules { ST_NAMES_OF_PATTERN, ST_NAMES_OF_DIRECTORY, ST_NAMES_OF_WHO
 const char *st_name_skip_reason(const char *path, enum st_name_rules rules);
 /* Whether that reason, which may be NULL, is ST_SKIP_TYPE or one of its like. */
 bool st_skip_is_for_type(const char *reason);
-/* Whether it is no name of a note, of data or of a log. Such a file may also be binary. */
+/* Whether the extension is that of a note, of data or of a log. */
+bool st_name_is_prose(const char *path);
+/* Whether it has another extension, or is a name like Makefile. */
 bool st_name_is_code(const char *path);
 /* Whether the name has one of ST_SHARED_EXTENSIONS. */
 bool st_name_is_shared_type(const char *path);

@@ -195,7 +195,7 @@ is_in_no_record() {
     same "$(find b/in outside -type f | sort | xargs)" "b/in/fine.sh b/in/hook/HOOK.md b/in/mcp.json outside/kept.sh"
     same "$(cat b/in/mcp.json outside/kept.sh | xargs)" "mine kept"
     [ ! -x outside/kept.sh ]
-    same "$(ls b | xargs)" "file in"
+    same "$(echo b/*)" "b/file b/in"
 }
 
 @test "a secret is held without being quoted, and stays in the file" {
