@@ -82,7 +82,7 @@ run_once() { # run_once SCRIPT
     strata track NOTES.md
     strata add notes
     git checkout -qb work && echo x >code && commit_all code
-    printf 'one\n\001\n' >NOTES.md
+    printf 'one\n\000\n' >NOTES.md
     try 3 'done' 1
     has "$stderr" 'not committed: NOTES.md'
 
