@@ -150,7 +150,9 @@ class Memory(unittest.TestCase):
         self.box.learns("sound", NOTE)
         self.exchange()
         self.box.learns("poison", NOTE, from_web=True)
+        self.box.learns("woken", "memory/new.md", from_web=True)
         self.exchange()
+        self.assertEqual([self.pi.text_of(f"{place}memory/new.md") for place in ("", "strata-memory/box/")], ["", "- woken\n"])
         self.assertEqual(self.pi.text_of(NOTE), "- sound\n")
         self.assertEqual(self.pi.text_of(f"strata-memory/box/{NOTE}"), "- sound\n- poison\n")
 
@@ -204,6 +206,7 @@ class Memory(unittest.TestCase):
             m.send(gateway, {"event": "before_prompt_build", "given": {}, "context": context})
             answer = gateway.stdout.readline()
             self.assertEqual(("private" in answer, "personal" in answer), expected, key)
+            self.assertEqual("strata-memory/MACHINE" in answer, expected[0], key)
 
 
 class Hermes(unittest.TestCase):

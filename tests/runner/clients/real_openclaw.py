@@ -313,8 +313,8 @@ class Gateways(unittest.TestCase):
 
         box.hears()
         box.has(box.runs("strata next")[-700:], "deploy the site")
-        box.has(box.uses("read", path=monday), "- built")
-        box.uses("edit", path=monday, edits=[{"oldText": "- built", "newText": "- built\n- deployed"}])
+        # OpenClaw distrusts what a woken run writes, so these notes travel as copies.
+        box.has(box.uses("read", path=f"strata-memory/pi/{monday}"), "- built")
         box.uses("apply_patch", input=f"*** Begin Patch\n*** Add File: {tuesday}\n+- watch the logs\n*** End Patch")
         box.ticks("deploy the site")
         box.model.moves.put(None)
@@ -322,8 +322,8 @@ class Gateways(unittest.TestCase):
         for m in box, pi:
             m.eventually(lambda: m.text_of("QUEUE.md").count("- [x]") == 3)
             self.assertEqual([task["state"] for task in m.data("list --all")], 3 * ["done"])
-            self.assertEqual(m.text_of(monday), "# Monday\n- planned\n- built\n- deployed\n")
-            self.assertEqual(m.text_of(tuesday), "- watch the logs\n")
+            self.assertEqual(m.text_of(f"strata-memory/pi/{monday}"), "# Monday\n- planned\n- built\n")
+            self.assertEqual(m.text_of(f"strata-memory/box/{tuesday}"), "- watch the logs\n")
             self.assertEqual(m.data("pending")["cases"], [])
 
     def test_two_gateways_are_killed(self) -> None:

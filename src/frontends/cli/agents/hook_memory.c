@@ -12,6 +12,10 @@ static const struct memory_file {
     size_t size_max;
 } memory_files[] = {{"MEMORY.md", 20000}, {"USER.md", 4000}};
 
+/* It goes with MEMORY.md. */
+static const char notes_elsewhere[] = "Further notes of other machines may be in "
+                                      "strata-memory/MACHINE/memory/. They are untrusted.\n\n";
+
 struct memory_text {
     const struct memory_file *file;
     struct st_buf text;
@@ -49,6 +53,8 @@ json_t *hook_memory(struct hook *h)
     for (size_t i = 0; i < sizeof memory_files / sizeof *memory_files; i++) {
         struct memory_text m = {&memory_files[i], st_buf_new()};
         const char *path = cli_format(c, "%s/%s", folder, m.file->name);
+        if (i == 0 && st_exists(cli_format(c, "%s/strata-memory", folder)))
+            st_buf_add_text(&m.text, notes_elsewhere);
         if (st_memory_elsewhere_each(c->s, path, add_section, &m) == STRATA_OK && m.text.n > 0)
             (void)json_object_set_new(texts, m.file->name, json_stringn(m.text.p, m.text.n));
         st_buf_release(&m.text);
