@@ -35,10 +35,11 @@ static void describe(const struct st_merged *merged, struct st_buf *out)
 static bool merges_as(enum st_format format, const struct row *row)
 {
     ST_AUTO(st_arena_reset) struct st_arena arena = {0};
-    struct st_merge_input input = {
-        format,
-        {table_text(&arena, row->base), table_text(&arena, row->a), table_text(&arena, row->b)},
-        .saved_ms = {0, SAVED_MS, SAVED_MS}};
+    struct st_merge_input input = {.format = format,
+                                   .texts = {table_text(&arena, row->base),
+                                             table_text(&arena, row->a),
+                                             table_text(&arena, row->b)},
+                                   .saved_ms = {0, SAVED_MS, SAVED_MS}};
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), asks = st_buf_new();
     table_add(&text, merged.text);
@@ -432,8 +433,8 @@ static void test_a_proposal_counts_only_if_it_is_as_good(void **state)
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         ST_AUTO(st_arena_reset) struct st_arena arena = {0};
         struct st_merge_input input = {
-            ST_FORMAT_MARKDOWN,
-            {ST_STR("s\n"), table_text(&arena, rows[i].a), table_text(&arena, rows[i].b)},
+            .format = ST_FORMAT_MARKDOWN,
+            .texts = {ST_STR("s\n"), table_text(&arena, rows[i].a), table_text(&arena, rows[i].b)},
             .proposal = table_text(&arena, rows[i].proposal)};
         ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
         assert_int_equal(st_str_equal(merged.text, input.proposal), rows[i].is_taken);
