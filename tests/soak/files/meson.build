@@ -18,3 +18,5 @@ foreach name, args : file_soaks
   test('soak-files-' + name, python, args: ['-B', files('files_soak.py'), strata, args], env: in_memory,
     depends: programs, suite: name == 'cluster' ? 'simulations' : '', timeout: 900)
 endforeach
+
+test('archived-saves', python, args: ['-B', files('archived_saves.py'), strata], env: in_memory, timeout: 600)

@@ -198,7 +198,7 @@ static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads 
     bool *earlier = st_saves_none(h);
     for (size_t k = 0; k < heads->count; k++) {
         const struct st_save *save = st_saves_get(h, heads->list[k]);
-        const bool *version = st_saves_version(h, heads->list[k]);
+        const bool *version = st_saves_version_within(h, heads->list[k], heads->seen);
         sides.list[k] = (struct st_merge_side){
             .author = {save->agent, save->dot.writer.replica, save->time.ms},
             .text = st_saves_text(h, version),

@@ -167,7 +167,6 @@ struct save_context {
     const struct st_save *of;
     struct st_vector seen;
     uint64_t counter; /* its segment is read up to this record */
-    bool is_lost;     /* a snapshot has taken the place of the segment */
 };
 
 static bool segment_has(struct st_saves *h, struct save_context *c, uint64_t counter,
@@ -203,15 +202,55 @@ static bool has_receipt(struct st_saves *h, const struct st_save *later, const s
 
 static bool context_has(struct st_saves *h, struct save_context *c, const struct st_save *save)
 {
-    /* A save is later than all that it has seen. Without its context, nothing else is known. */
-    if (c->is_lost)
-        return st_hlc_compare(save->time, c->of->time) <= 0;
     if (segment_has(h, c, c->of->entry.segment, save->dot))
         return true;
     bool is_complete = c->counter == c->of->dot.counter;
     if (is_complete)
         return false;
     return has_receipt(h, c->of, save) || segment_has(h, c, c->of->dot.counter, save->dot);
+}
+
+/* A snapshot keeps no contexts. But a save is later than all that it has seen, unless a clock was wrong. So an
+ * archived save counts as having seen what is no later than the saves and lines that it evidently knew. */
+struct guessed_context {
+    const bool *version;  /* decided for the saves that arrived after the one in question */
+    size_t first_counted; /* `latest` covers the saves of `version` from this one on */
+    struct st_hlc latest;
+};
+
+static void count_time(struct guessed_context *c, struct st_hlc time)
+{
+    if (st_hlc_compare(time, c->latest) > 0)
+        c->latest = time;
+}
+
+/* Counts a save, the lines that it removed, and those beside which it added others. */
+static void count_save(const struct st_document *d, struct guessed_context *c,
+                       const struct st_save *save)
+{
+    count_time(c, save->time);
+    for (size_t i = 0; i < save->count; i++) {
+        struct st_save_edit edit = save->list[i];
+        if (edit.run != NULL && edit.run->parent != ST_NO_RUN)
+            count_time(c, d->runs[edit.run->parent].time);
+
+        for (struct st_lines_id lines; st_lines_take(&edit.cuts, &lines);) {
+            const struct st_run *cut = st_document_run(d, lines.run);
+            if (cut != NULL)
+                count_time(c, cut->time);
+        }
+    }
+}
+
+static bool guess_has(struct st_saves *h, struct guessed_context *c, size_t index)
+{
+    struct st_hlc time = st_saves_get(h, index)->time;
+    while (st_hlc_compare(time, c->latest) > 0 && c->first_counted > index + 1) {
+        c->first_counted--;
+        if (c->version[c->first_counted])
+            count_save(&h->t->text, c, st_saves_get(h, c->first_counted));
+    }
+    return st_hlc_compare(time, c->latest) <= 0;
 }
 
 /* The first edit that had removed one of these lines; UINT64_MAX: none. */
@@ -273,21 +312,35 @@ const bool *st_saves_version(struct st_saves *h, size_t index)
     if (save->version != NULL)
         return save->version;
 
-    struct save_context c = {
-        .of = save, .seen.alloc = st_alloc_libc(), .is_lost = save->entry.segment == 0};
+    bool *version = st_saves_none(h);
+    bool is_archived = save->entry.segment == 0;
+    struct save_context c = {.of = save, .seen.alloc = st_alloc_libc()};
+    struct guessed_context guess = {.version = version, .first_counted = index + 1};
     /* Whoever has a record has the earlier ones of its writer. So those need not be read. */
     ST_AUTO(st_vector_release) struct st_vector reached = {.alloc = st_alloc_libc()};
-    bool *version = st_saves_none(h);
     for (size_t i = index + 1; h->code == ST_OK && i-- > 0;) {
         struct st_writer writer = h->list[i].entry.writer;
-        bool is_reached = i == index || st_vector_get(&reached, writer) > 0;
-        version[i] = is_reached || context_has(h, &c, st_saves_get(h, i));
+        if (i == index || st_vector_get(&reached, writer) > 0)
+            version[i] = true;
+        else if (is_archived)
+            version[i] = guess_has(h, &guess, i);
+        else
+            version[i] = context_has(h, &c, st_saves_get(h, i));
         if (version[i] && !st_vector_raise(&reached, writer, 1))
             st_saves_check(h, ST_NO_MEMORY);
     }
     st_vector_release(&c.seen);
     drop_missed(h, index, version);
     h->list[index].version = version;
+    return version;
+}
+
+const bool *st_saves_version_within(struct st_saves *h, size_t index, const bool *outer)
+{
+    const bool *guessed = st_saves_version(h, index);
+    bool *version = st_saves_none(h);
+    for (size_t i = 0; h->code == ST_OK && i <= index; i++)
+        version[i] = guessed[i] && outer[i];
     return version;
 }
 
@@ -609,7 +662,7 @@ struct st_heads st_saves_heads(struct st_saves *h, const bool *version)
             continue;
         }
 
-        const bool *known = st_saves_version(h, i);
+        const bool *known = st_saves_version_within(h, i, version);
         for (size_t k = 0; k <= i; k++)
             seen[k] = seen[k] || known[k];
         add_head(h, &heads, i);

@@ -63,6 +63,9 @@ bool st_save_is_later(const struct st_save *a, const struct st_save *b);
 /* A version without saves. */
 bool *st_saves_none(struct st_saves *h);
 const bool *st_saves_version(struct st_saves *h, size_t index);
+/* An archived save has lost its context, and counts as having seen all earlier saves. But it cannot have seen
+ * more than a version that has it. So this is its version, less what `outer` lacks. */
+const bool *st_saves_version_within(struct st_saves *h, size_t index, const bool *outer);
 struct st_str st_saves_text(struct st_saves *h, const bool *version);
 /* Whether a save that `except` lacks has recorded lines that it found in a commit. */
 bool st_saves_have_standins(struct st_saves *h, const bool *version, const bool *except);
