@@ -92,6 +92,17 @@ enum st_code st_ledger_consent_check(strata *s, const char *remote, const char *
                    remote);
 }
 
+bool st_remote_has_consent(strata *s, const char *remote)
+{
+    char agreed[ST_REMOTE_SIZE];
+    struct st_fault ignored;
+    if (!st_lib_has_service(s))
+        return st_ledger_consent_check(s, remote, NULL, &ignored) == ST_OK;
+
+    st_sync_agreed_address(&s->log, remote, agreed);
+    return agreed[0] != '\0';
+}
+
 bool st_lib_ledger_needs_push(strata *s)
 {
     const char *remote = st_remote_ledger_name(s);

@@ -371,6 +371,13 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
     return code;
 }
 
+int st_remote_ledger_begin(strata *s, strata_sync_options sync, const char *person)
+{
+    int code = select_remote(s, sync.remote, true);
+    sync.take_only = true;
+    return code == STRATA_OK ? st_remote_ledger_move_in(s, sync, person, NULL, false) : code;
+}
+
 static enum st_code refuse_if_elsewhere(void *handle, const struct st_operation *o)
 {
     strata *s = handle;

@@ -20,7 +20,7 @@ PARTS = {
         dispatch facts agents coordination tasks operator . remote""",
     "runner": "clients host worktrees merge_queue scheduler planner",
     "frontends": """mcp serve/peers serve/exchange serve/cluster serve/agents serve cli/common cli/facts
-        cli/coordination cli/run cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli""",
+        cli/coordination cli/run cli/files cli/landing cli/agents cli/storage cli/cluster cli/operator cli/share cli""",
 }
 ORDER = [str(PurePath(part, name)) for part, names in PARTS.items() for name in names.split()]
 # One record can carry operations of both layers, and one state machine applies it. So these count as engine/core.

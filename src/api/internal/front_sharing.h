@@ -36,6 +36,19 @@ bool st_path_is_in_whole_directory(strata *s, const char *path);
 /* Whether the entity begins with "file:", but only holds binary content or names. Nobody reads those. */
 bool st_entity_is_file_data(const char *entity);
 
+/* In the state directory, after `strata share`. While it exists, a file that this replica begins to track gets
+ * the text of the others, and its own text is only offered. */
+#define ST_SHARE_FILE "shared-folder"
+
+/* Whether `path` is this file, or is at or below this directory, which ends with a slash. */
+bool st_path_is_within(const char *path, const char *file_or_directory);
+/* Whether `--except` or `untrack` keeps this file or DIR/ below the top out of the whole worktree's tracking. */
+bool st_path_is_excepted(strata *s, const char *path);
+/* Whether a replica that tracks its directory has a view in this file below the top. */
+bool st_path_is_shared_view(strata *s, const char *path);
+/* Creates this file below the top if it is missing, and never through a symbolic link. */
+int st_file_create_empty(strata *s, const char *path);
+
 /* `track DIR/ --all`. */
 int st_track_whole(strata *s, const char *given);
 /* Records a file that is on hold for a secret. The caller has made sure that an operator asks. */
@@ -58,6 +71,8 @@ struct st_preview_request {
     size_t exception_count;
     /* The workspace of that worktree, whose rules and holds count too. NULL: there is none yet. */
     strata *workspace;
+    /* If `root` is in no repository yet: an empty one, with which Git reads the ignore files. Or NULL. */
+    const char *git_dir;
     void (*visit)(void *arg, const struct st_previewed_file *file); /* borrows the file */
     void *arg;
 };

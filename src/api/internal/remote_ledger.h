@@ -72,6 +72,11 @@ void st_lease_forget(strata *s, uint64_t token);
  * `is_same_repository` only confirms that the remote is the ledger's home. */
 int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *person,
                              const char *reason, bool is_same_repository);
+/* The first move of a workspace, with the consent to that remote. It publishes no record, so a workspace whose
+ * ledger the remote refuses leaves nothing there. */
+int st_remote_ledger_begin(strata *s, strata_sync_options sync, const char *person);
+/* Whether the records may go to the present URL of that remote, and with them a ledger that is in no cluster. */
+bool st_remote_has_consent(strata *s, const char *remote);
 /* Makes this replica the coordinator. It refuses while an operation runs on another machine. */
 int st_remote_ledger_move_out(strata *s, const char *person);
 /* For a new replica: joining such a workspace is the consent to push there. */

@@ -7,11 +7,11 @@
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/common/unsent_records.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/files/git_records_setup.h"
 #include "frontends/cli/storage/lost_guards.h"
-#include "frontends/cli/sync_unit.h"
 
 static const struct cli_option opt_replaced = {
     "--replaced", 0, "OLD", "with --fix: a search and replace changed OLD in the logs", 0};

@@ -7,15 +7,14 @@
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/git_driver_setup.h"
 #include "frontends/cli/common/sync_progress.h"
+#include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/files/found_files.h"
 #include "frontends/cli/files/git_records_setup.h"
-#include "frontends/cli/sync_unit.h"
+#include "frontends/cli/share/share.h"
 #include "frontends/cli/uninit_leftovers.h"
 
 #include <string.h>
 
-static const struct cli_option opt_name = {"--name", 0, "NAME",
-                                           "the name of this replica; default: the host's name", 0};
 static const struct cli_option opt_agents = {
     "--agents", 0, NULL, "also set up the agents' clients: tools, skill, hooks", 0};
 static const struct cli_option opt_join = {"--join", 0, "REMOTE",
@@ -191,7 +190,7 @@ static int cmd_init(struct cli *c)
     strata_init_options options = {
         .size = sizeof(options),
         .state_dir = c->state_dir,
-        .name = cli_value(c, &opt_name),
+        .name = cli_value(c, &opt_replica_name),
         .dry_run = cli_given(c, &opt_dry_run),
         .join = cli_value(c, &opt_join),
         .found = cli_given(c, &opt_new),
@@ -308,13 +307,15 @@ static int cmd_uninit(struct cli *c)
 {
     struct client_report report = {0};
     struct kept_files kept = {0};
-    bool removed = false, records = false, unit = false;
+    bool removed = false, records = false, unit = false, shared = false;
     const char *state_dir = cli_format(c, "%s", strata_state_dir(c->s));
     int status = sync_unit_remove(c, &unit);
     if (status == 0)
         status = git_driver_remove(c, &removed);
     if (status == 0)
         status = git_records_remove(c, &records);
+    if (status == 0)
+        status = share_undo(c, &shared);
     if (status == 0)
         status = client_setup_remove(c, state_dir, &report);
     if (status != 0)
@@ -325,6 +326,8 @@ static int cmd_uninit(struct cli *c)
         (void)cli_append(report.calls.changes, json_string("git-records"));
     if (unit)
         (void)cli_append(report.calls.changes, json_string("sync-unit"));
+    if (shared)
+        (void)cli_append(report.calls.changes, json_string("shared-folder"));
     if (strata_view_each(c->s, count_view, &kept) == STRATA_OK)
         (void)strata_file_each(c->s, count_tracked, &kept);
 
@@ -344,7 +347,7 @@ static int cmd_uninit(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_init_commands[] = {
     {"init", "[DIR]", 0, 1,
-     {&opt_name, &opt_dry_run, &opt_agents, &opt_agents_md, &opt_yes, &opt_join, &opt_new,
+     {&opt_replica_name, &opt_dry_run, &opt_agents, &opt_agents_md, &opt_yes, &opt_join, &opt_new,
       &opt_git_merge, &opt_git_records, &opt_wake, &opt_no_wake, &opt_skip_heartbeats},
      "set up a workspace, or say where it is",
      "Creates the state directory. In a Git repository it is inside .git, so all worktrees share "
@@ -380,8 +383,8 @@ const struct cli_command cli_init_commands[] = {
      "remove Strata from the clients' and Git's settings; keep the data",
      "Undoes what init changed outside the state directory, and removes the unit of `strata sync "
      "--unit`. Facts, history and all other data stay, and `strata init` continues with them. "
-     "Views and tracked files stay too; to end them, use `strata view remove` and `strata "
-     "untrack`.\n\n"
+     "It ends the tracking and the queue of `strata share`, and leaves your files as they are. Other "
+     "views and tracked files stay; to end them, use `strata view remove` and `strata untrack`.\n\n"
      "It asks before it runs a client's program. Without your consent, it prints the commands "
      "instead. If several of your workspaces share a client's entry, the entry stays until you "
      "run uninit in the last one.\n\n"

@@ -8,8 +8,8 @@
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/sync_progress.h"
+#include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/files/git_records_setup.h"
-#include "frontends/cli/sync_unit.h"
 
 #include <string.h>
 

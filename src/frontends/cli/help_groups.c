@@ -14,7 +14,7 @@ const struct cli_help_group cli_everyday_groups[] = {
     {"Watch, answer and review",
      COMMANDS("status", "serve", "pending", "report", "show", "diff", "undo")},
     {"Work beside the agents", COMMANDS("add", "list", "next", "done")},
-    {"Share, and do nothing twice", COMMANDS("fact set", "once")},
+    {"Share, and do nothing twice", COMMANDS("share", "fact set", "once")},
     {NULL, NULL},
 };
 
@@ -49,9 +49,9 @@ const struct cli_help_group cli_all_groups[] = {
      COMMANDS("once", "lock", "lock list", "unlock", "op list", "op show", "op output",
               "op settle", "op approve", "op reject", "op again", "op accept", "op prune")},
     {"Use several machines",
-     COMMANDS("sync", "merge-state", "coordinator show", "coordinator move", "coordinator ack",
-              "access grant", "access list", "access revoke", "cluster start", "cluster invite",
-              "cluster join", "cluster status", "cluster prefer", "cluster leave",
+     COMMANDS("share", "sync", "merge-state", "coordinator show", "coordinator move",
+              "coordinator ack", "access grant", "access list", "access revoke", "cluster start",
+              "cluster invite", "cluster join", "cluster status", "cluster prefer", "cluster leave",
               "cluster pin-keys", "cluster recover", "cluster end", "op machine-off")},
     {"Look after the data",
      COMMANDS("doctor", "backup", "restore", "restored", "coordinator clear", "archive",

@@ -8,6 +8,7 @@ subdir('agents')
 subdir('storage')
 subdir('cluster')
 subdir('operator')
+subdir('share')
 
 program_sources += files(
   'action_commands.c',
@@ -40,7 +41,6 @@ program_sources += files(
   'remote_commands.c',
   'serve_listen.c',
   'suggestions.c',
-  'sync_unit.c',
   'uninit_leftovers.c',
   'version.c',
 )

@@ -304,6 +304,8 @@ static struct st_file_order decide_namesake(const struct update_survey *survey,
 static struct st_file_order decide_join(const struct st_file_facts *f)
 {
     const struct st_join_facts *join = &f->join;
+    if (join->shared_text_wins && !join->is_committed && f->text.n > 0)
+        return order_to(ST_ACTION_OFFER, "it differs, and the shared text wins");
 
     /* A template that has replaced the committed text must not remove its lines. */
     struct st_file_facts from_head = {.shown_text = join->head_text, .text = f->text};

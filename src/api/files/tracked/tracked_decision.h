@@ -53,6 +53,7 @@ struct st_git_facts {
 /* A file was there before `track`, and other replicas have a text of their own. */
 struct st_join_facts {
     bool is_joining;
+    bool shared_text_wins; /* the folder was set up by `strata share` */
     bool has_company; /* another replica has saved the file, so no later update can find a join */
     /* If `track` ran before their records came: the edits that it recorded. Otherwise 0. */
     uint64_t recorded_edits;

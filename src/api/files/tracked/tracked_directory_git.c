@@ -5,6 +5,8 @@
 #include "base/git/git.h"
 #include "base/util/hash_map.h"
 
+#include <stdio.h>
+
 /* Git writes the files, then its index, then the reflog. The last step takes less than this. */
 #define GIT_STEP_MS 100
 /* A Git command that is still at work after so many steps counts as one that moves HEAD. */
@@ -23,6 +25,8 @@ static int run_git(strata *s, struct st_git_call *call)
     struct st_git git;
     struct st_fault fault;
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, s->files->root, &fault);
+    if (s->files->stand_in_git_dir != NULL)
+        (void)snprintf(git.dir, sizeof git.dir, "%s", s->files->stand_in_git_dir);
     return st_git_must(&git, call) == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
 }
 
@@ -145,7 +149,7 @@ static int check_ignore(strata *s, const char *top, const char *prefix, struct s
 int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
 {
     const char *root = s->files->root;
-    if (git_file_stamp(s, "HEAD").inode == 0)
+    if (git_file_stamp(s, "HEAD").inode == 0 && s->files->stand_in_git_dir == NULL)
         return STRATA_OK;
 
     int code = check_ignore(s, root, folder, paths, out);

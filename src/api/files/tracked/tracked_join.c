@@ -13,6 +13,7 @@
 
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/merges/tracked_saves.h"
+#include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
 #include "engine/merge/line_merge.h"
 
@@ -169,6 +170,7 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
     if (code != STRATA_OK || !f->join.is_joining || f->earlier_edits != 0 || f->was_saved)
         return code;
 
+    f->join.shared_text_wins = st_exists(st_path_in(t->s->log.dir, ST_SHARE_FILE).text);
     if (f->join.recorded_edits == 0)
         st_document_text(&t->text, &seen->others_text);
     ST_AUTO(st_buf_release) struct st_buf kept = st_buf_new();
@@ -245,7 +247,11 @@ static int offer(struct st_tracked *t, const struct st_observation *seen,
     (void)without_removed_lines(&t->text, edits_of_others(f), st_buf_str(&shared),
                                 joining_text(seen, f), &own);
     int code = shared.failed || own.failed ? st_lib_no_memory(t->s) : STRATA_OK;
-    if (f->is_code)
+
+    /* An offer of further lines or keys would drop a changed value, a removal or another order. */
+    bool is_uncommitted = f->join.shared_text_wins && !f->join.is_committed;
+    bool needs_whole_text = is_uncommitted && (st_tracked_is_json(t) || !f->join.has_unknown_lines);
+    if (f->is_code || needs_whole_text)
         st_buf_add_str(&offered, joining_text(seen, f));
     else if (code == STRATA_OK && st_tracked_is_json(t))
         code = add_keys(t, joining_text(seen, f), &offered); /* it would not be valid with gaps */
@@ -281,7 +287,12 @@ int st_join_record(struct st_tracked *t, const struct st_observation *seen,
         return combine(t, f,
                        order->base.kind == ST_BASE_COMMITTED ? f->join.head_text : ST_STR(""));
 
-    int code = action == ST_ACTION_OFFER ? offer(t, seen, f) : STRATA_OK;
+    int code = STRATA_OK;
+    if (action == ST_ACTION_OFFER && f->join.shared_text_wins && !f->join.is_committed)
+        code = st_files_put_aside(t->s, t->e->path, st_buf_str(&seen->file),
+                                  "it gets the shared text");
+    if (code == STRATA_OK && action == ST_ACTION_OFFER)
+        code = offer(t, seen, f);
     if (code != STRATA_OK || st_str_equal(joining_text(seen, f), f->text))
         return code;
 

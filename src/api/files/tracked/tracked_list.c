@@ -306,6 +306,17 @@ static int track_empty(strata *s, const char *relative, bool added)
     return STRATA_OK;
 }
 
+int st_file_create_empty(strata *s, const char *path)
+{
+    struct st_file_stamp stamp;
+    int code = st_files_list(s);
+    if (code != STRATA_OK || st_files_stamp(s, path, &stamp) != ST_TYPE_MISSING)
+        return code;
+
+    code = st_files_make_parents(s, path);
+    return code == STRATA_OK ? track_empty(s, path, false) : code;
+}
+
 static int refuse_directory(strata *s, const char *given)
 {
     st_lib_fail(s, ST_INVALID, "'%.200s' is not a regular file", given);

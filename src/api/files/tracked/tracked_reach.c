@@ -67,3 +67,27 @@ bool st_path_is_in_whole_directory(strata *s, const char *path)
     }
     return false;
 }
+
+bool st_path_is_excepted(strata *s, const char *path)
+{
+    if (!st_files_find(s) || st_files_list(s) != STRATA_OK)
+        return false;
+
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_file_entry *rule = &r->list[i];
+        bool is_exception = rule->kind == ST_ENTRY_RULE && rule->scope == ST_SCOPE_NONE;
+        if (is_exception && strcmp(rule->path, "./") != 0 && st_path_is_within(path, rule->path))
+            return true;
+    }
+    return false;
+}
+
+bool st_path_is_shared_view(strata *s, const char *path)
+{
+    if (!st_files_find(s))
+        return false;
+
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    return st_tracked_look(&t) == STRATA_OK && t.presence.is_view;
+}

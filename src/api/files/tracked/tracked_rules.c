@@ -147,6 +147,9 @@ static const char *skip_reason(strata *s, const struct st_file_entry *rule,
     if (rule->scope == ST_SCOPE_DIRECTORY)
         rules = rule->is_whole ? ST_NAMES_OF_WHOLE_DIRECTORY : ST_NAMES_OF_DIRECTORY;
     const char *reason = st_name_skip_reason(below, rules);
+    if (reason == NULL && rule->is_whole)
+        reason = st_machine_local_reason(
+            st_path_in(s->files->root, "%.*s", (int)start, rule->path).text, below);
     if (reason != NULL)
         return reason;
 

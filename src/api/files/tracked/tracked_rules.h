@@ -9,6 +9,7 @@
 #define ST_TRACKED_RULES_H
 
 #include "api/files/tracked/tracked.h"
+#include "api/internal/front_sharing.h"
 
 /* --- tracked_rules.c -------------------------------------------------------------------------- */
 
@@ -16,8 +17,6 @@
 bool st_path_is_directory(const char *path);
 /* The directory of a rule or folder, with its slash; "" for the top of the worktree. */
 struct st_pathname st_folder_of(const struct st_file_entry *e);
-/* Whether `path` is this file, or is at or below this directory, which ends with a slash. */
-bool st_path_is_within(const char *path, const char *file_or_directory);
 
 struct st_path_candidate {
     const char *path;     /* that of a directory ends with a slash */

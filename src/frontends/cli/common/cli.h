@@ -154,7 +154,8 @@ extern const struct cli_option opt_agent, opt_sub_agent, opt_dir, opt_state_dir,
 
 extern const struct cli_option opt_dry_run, opt_as_of, opt_limit, opt_fix, opt_key, opt_class,
     opt_valid_for, opt_needs_approval, opt_reason, opt_by, opt_ttl, opt_force, opt_agents_md,
-    opt_yes, opt_watch, opt_channel, opt_retry_in, opt_term, opt_git_records;
+    opt_yes, opt_watch, opt_channel, opt_retry_in, opt_term, opt_git_records, opt_except,
+    opt_replica_name;
 
 /* --- option_values.c -------------------------------------------------------------------------- */
 

@@ -179,6 +179,14 @@ static const char *first_pattern(struct cli *c)
     return NULL;
 }
 
+bool git_driver_has_folder(struct cli *c)
+{
+    const char *path = attributes_path(c);
+    return path != NULL && st_file_has_line(path, "/** merge=strata") &&
+           cli_git_line(c, ST_GIT_ARGS("config", "--local", "--get", "merge.strata.driver")) !=
+               NULL;
+}
+
 const char *git_driver_advice(struct cli *c)
 {
     const char *command =

@@ -17,5 +17,7 @@ bool git_driver_for_landing(struct cli *c, const char *common);
 int git_driver_remove(struct cli *c, bool *removed);
 /* What a person has to do about the driver's entry, or NULL. */
 const char *git_driver_advice(struct cli *c);
+/* Whether Git merges all files of the worktree with Strata. */
+bool git_driver_has_folder(struct cli *c);
 
 #endif

@@ -9,6 +9,7 @@ program_sources += files(
   'stdout_lines.c',
   'streams.c',
   'sync_progress.c',
+  'sync_unit.c',
   'timed_question.c',
   'typed_numbers.c',
   'unsent_records.c',

@@ -28,9 +28,6 @@ static const struct cli_option opt_whole_directory = {
 static const struct cli_option opt_allow_secret = {
     "--allow-secret", 0, NULL, "share FILE although it seems to have a secret; needs an operator",
     0};
-static const struct cli_option opt_except = {
-    "--except", 0, "PATH", "never share this file or DIR/ of the directory; can be repeated",
-    CLI_OPTION_REPEATS};
 
 static int visit_file(void *arg, const strata_tracked *file)
 {

@@ -15,5 +15,10 @@ int sync_unit_add(struct cli *c, const char *remote, const char *const *synced, 
 int sync_unit_remove(struct cli *c, bool *removed);
 /* Visits a line if there is a unit whose service does not run. */
 void sync_unit_check(struct cli *c, void (*visit)(void *arg, const char *line), void *arg);
+bool sync_unit_is_running(struct cli *c);
+
+/* Logs in, and changes nothing. `environment` may be NULL. */
+bool sync_can_push(const char *tree, const char *remote, const char *const *environment,
+                   struct st_fault *fault);
 
 #endif

@@ -4,7 +4,7 @@
  * The unit has no --yes, so it sends only to an address that an operator has agreed to. --watch retries
  * while a remote is out of reach, so the unit does not wait for the network.
  */
-#include "frontends/cli/sync_unit.h"
+#include "frontends/cli/common/sync_unit.h"
 
 #include "actions/machine/service_unit.h"
 #include "base/git/git.h"
@@ -125,9 +125,8 @@ static int try_sync(const struct unit_trial *t, const char *const *argv)
     return status;
 }
 
-/* A dry run logs in, and changes nothing. `environment` may be NULL. */
-static bool can_push(const char *tree, const char *remote, const char *const *environment,
-                     struct st_fault *fault)
+bool sync_can_push(const char *tree, const char *remote, const char *const *environment,
+                   struct st_fault *fault)
 {
     struct st_git git;
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, tree, fault);
@@ -142,8 +141,8 @@ static bool can_push(const char *tree, const char *remote, const char *const *en
 static int try_push(const struct unit_trial *t, const char *tree, const char *remote)
 {
     struct st_fault fault, in_session;
-    if (can_push(tree, remote, t->environment, &fault) ||
-        !can_push(tree, remote, NULL, &in_session))
+    if (sync_can_push(tree, remote, t->environment, &fault) ||
+        !sync_can_push(tree, remote, NULL, &in_session))
         return 0;
     return refuse_unit(t, fault.message);
 }
@@ -217,6 +216,11 @@ int sync_unit_remove(struct cli *c, bool *removed)
         cli_warn(c, "cannot stop %s; if `strata sync --watch` still runs, stop it", path.text);
     service_unit_remove(UNIT_SYNC, state_dir);
     return st_exists(path.text) ? cli_error(c, STRATA_IO, NULL, "cannot remove %s", path.text) : 0;
+}
+
+bool sync_unit_is_running(struct cli *c)
+{
+    return service_unit_is_active(UNIT_SYNC, strata_state_dir(c->s));
 }
 
 void sync_unit_check(struct cli *c, void (*visit)(void *arg, const char *line), void *arg)

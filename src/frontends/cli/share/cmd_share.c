@@ -1,0 +1,363 @@
+/* cmd_share.c - `strata share`: looks, shows, asks, and carries out the steps. See share.h. */
+#include "frontends/cli/share/share.h"
+
+#include "actions/pending/cases.h"
+#include "api/internal/front_sharing.h"
+#include "api/internal/remote_ledger.h"
+#include "base/git/git_layout.h"
+#include "base/os/trace.h"
+#include "base/util/text_scan.h"
+
+/* A machine that has just put its ledger on the remote publishes its replica with its next push. */
+#define WINNER_WAIT_MS  20000
+#define WINNER_PAUSE_MS 500
+
+/* --- looking ---------------------------------------------------------------------------------- */
+
+/* Strata's state and Git's remotes belong to a whole repository, so a part of one cannot be shared. */
+static int find_folder(struct share *sh)
+{
+    struct cli *c = sh->c;
+    char here[ST_PATH_SIZE], top[STRATA_PATH_SIZE];
+    if (!st_real_path(cli_dir(c), here) || !strata_work_tree(here, top) || !st_is_directory(here))
+        return cli_error(c, STRATA_INVALID, NULL, "cannot open the directory %s", cli_dir(c));
+
+    if (strcmp(here, top) != 0)
+        return cli_error(c, STRATA_INVALID,
+                         "nothing was changed; to share all of that, run this there; to share only "
+                         "this folder, first run `git init && strata init --new` here",
+                         "this folder is a part of %s", top);
+    if (st_exists(st_git_own_file(top, "commondir").text))
+        return cli_error(c, STRATA_INVALID, "nothing was changed; run this in the main worktree",
+                         "%s is a linked worktree", top);
+
+    sh->root = c->dir = cli_format(c, "%s", top);
+    return 0;
+}
+
+static int add_exception(struct share *sh, const char *given)
+{
+    struct cli *c = sh->c;
+    struct st_str path = st_str_of(given);
+    (void)st_take_text(&path, cli_format(c, "%s/", sh->root));
+    while (st_take_text(&path, "./"))
+        continue;
+
+    const char *framed = cli_format(c, "/%s%s", path.p, out_ends_with(path.p, "/") ? "" : "/");
+    bool exists = st_exists(st_path_in(sh->root, "%s", path.p).text);
+    bool is_plain = strstr(framed, "//") == NULL && strstr(framed, "/./") == NULL &&
+                    strstr(framed, "/../") == NULL && (exists || strpbrk(framed, "*?[") == NULL);
+    if (!is_plain)
+        return cli_usage(c,
+                         "--except takes a file or DIR/ within this folder, not %s; put "
+                         "patterns in .gitignore",
+                         say_shown(given).text);
+
+    bool is_directory = st_is_directory(st_path_in(sh->root, "%s", path.p).text);
+    return cli_append(sh->exceptions, cli_string(is_directory ? framed + 1 : path.p));
+}
+
+/* `track ./` without --all has taken such files, and they would stay tracked. */
+static int except_if_local(void *arg, const strata_tracked *file)
+{
+    struct share *sh = arg;
+    bool is_local = file->in_directory && st_machine_local_reason(sh->root, file->path) != NULL;
+    return is_local ? cli_append(sh->exceptions, cli_string(file->path)) : 0;
+}
+
+static int find_exceptions(struct share *sh)
+{
+    struct cli *c = sh->c;
+    int status = 0;
+    sh->exceptions = cli_array(c);
+    for (size_t i = 0; status == 0 && i < c->repeat_count; i++)
+        status = add_exception(sh, c->repeated[i]);
+
+    if (sh->s != NULL && !st_path_is_in_whole_directory(sh->s, "./"))
+        (void)strata_file_each(sh->s, except_if_local, sh);
+    return status;
+}
+
+/* The helpers that look at the setup use c->s. */
+static int open_to_read(struct share *sh)
+{
+    struct cli *c = sh->c;
+    strata_options options = cli_open_options(c);
+    strata_error error = {0};
+    options.read_only = true;
+    int code = strata_open(sh->root, &options, &c->s, &error);
+    sh->s = c->s;
+    return code == STRATA_OK || code == STRATA_NO_WORKSPACE ? 0 : cli_fail_with(c, code, &error);
+}
+
+static void close_workspace(struct share *sh)
+{
+    strata_close(sh->c->s);
+    sh->s = sh->c->s = NULL;
+}
+
+static int await_workspace(struct share *sh)
+{
+    const struct share_remote *remote = &sh->remote;
+    int status = share_remote_look(sh);
+    uint64_t patience_ms = sh->c->wait_ms != 0 ? sh->c->wait_ms : WINNER_WAIT_MS;
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + patience_ms;
+    while (status == 0 && sh->s == NULL && remote->has_ledger && !remote->has_workspace) {
+        if (st_clock_ms(ST_CLOCK_AWAKE) >= until_ms)
+            return cli_error(sh->c, STRATA_UNAVAILABLE,
+                             "run `strata share` again on the machine that began, and then here",
+                             "another machine has begun to set up %s, and has not finished",
+                             remote->address);
+
+        st_sleep_ms(WINNER_PAUSE_MS);
+        status = share_remote_look(sh);
+    }
+    return status;
+}
+
+/* `init` refuses a wrong name, an unfit disk, and a fork of a project that has a ledger. */
+static int check_init(struct share *sh)
+{
+    strata_init_options options = {.size = sizeof options,
+                                   .state_dir = sh->c->state_dir,
+                                   .name = sh->name,
+                                   .dry_run = true,
+                                   .found = sh->remote.has_workspace,
+                                   .network_ms = sh->c->wait_ms};
+    strata_init_result would;
+    strata_error error = {0};
+    int code = strata_init(sh->root, &options, &would, &error);
+    if (code != STRATA_OK)
+        return cli_fail_with(sh->c, code, &error);
+    if (sh->name != NULL && !would.created && strcmp(sh->name, would.name) != 0)
+        cli_note(sh->c, "this replica keeps its name %s", would.name);
+    if (!would.joined)
+        return 0;
+
+    int status = await_workspace(sh); /* another machine may have been quicker */
+    if (status != 0 || sh->remote.has_workspace)
+        return status;
+    return cli_error(sh->c, STRATA_CONFLICT,
+                     "nothing was changed; join it with `strata init`, or begin another with "
+                     "`strata init --new`; then run this again",
+                     "this clone belongs to the workspace on %s", would.remote);
+}
+
+static int look(struct share *sh)
+{
+    struct cli *c = sh->c;
+    int status = open_to_read(sh);
+    if (status == 0)
+        status = find_exceptions(sh);
+    if (status == 0)
+        status = share_remote_choose(sh, c->arg_count > 0 ? c->args[0] : NULL);
+    if (status == 0)
+        status = share_preview_begin(sh);
+    if (status == 0)
+        status = await_workspace(sh);
+    if (status == 0)
+        status = check_init(sh);
+    if (status != 0)
+        return status;
+
+    bool is_connected = share_is_connected(sh);
+    status = share_preview_make(sh, !is_connected);
+    if (is_connected)
+        sh->files = NULL;
+
+    const char *user = st_user_name();
+    sh->person = NULL;
+    if (share_creates_ledger(sh))
+        sh->person = cli_format(c, "%s", user != NULL ? user : "operator");
+    return status;
+}
+
+/* --- showing and asking ----------------------------------------------------------------------- */
+
+static json_t *list_open_steps(struct share *sh)
+{
+    json_t *steps = cli_array(sh->c);
+    for (const struct share_step *step = share_steps; step->name != NULL; step++)
+        if (!step->is_done(sh))
+            (void)cli_append(steps, json_pack("{s:s,s:o}", "step", step->name, "what",
+                                              cli_string(step->describe(sh))));
+    return steps;
+}
+
+static void put_plan(struct share *sh, const json_t *steps)
+{
+    if (json_array_size(steps) > 0)
+        cli_line("This will:");
+    for (size_t i = 0; i < json_array_size(steps); i++)
+        cli_line("  %s", out_json_get(json_array_get(steps, i), "what"));
+    if (sh->files == NULL && sh->person == NULL)
+        return;
+
+    if (sh->files != NULL)
+        share_preview_put(sh);
+    cli_line("Everyone who can read %s", sh->remote.address);
+    cli_line("  can read these and later files, all tasks, facts, messages and results, and their "
+             "history.");
+    cli_line("  Whoever can push there can change the scripts and instructions that agents use "
+             "here.");
+}
+
+static int ask(struct share *sh)
+{
+    struct cli *c = sh->c;
+    const char *why_not = sh->person != NULL ? cli_why_no_person(c) : NULL;
+    if (why_not != NULL)
+        return cli_error(
+            c, STRATA_DENIED,
+            "nothing was changed; ask an operator (a human, not an agent or script) to "
+            "run it at a terminal. On further machines, a script can use --yes",
+            "creating the ledger on %s needs an operator%s", sh->remote.address, why_not);
+    if (cli_given(c, &opt_yes))
+        return 0;
+
+    if (c->json || c->quiet || !st_is_terminal(stdin) || !cli_can_ask())
+        return cli_error(c, STRATA_DENIED,
+                         "nothing was changed; an operator can agree at a terminal, or with --yes",
+                         "sharing this folder through %s needs consent", sh->remote.address);
+
+    (void)fflush(stdout);
+    if (cli_confirm_text("Share this folder?"))
+        return 0;
+    return cli_error(c, STRATA_DENIED, "--except PATH keeps a file or folder on this machine",
+                     "nothing was changed");
+}
+
+static int put_json(struct share *sh, json_t *steps, json_t *pending)
+{
+    json_t *answer = json_pack(
+        "{s:b,s:o,s:o,s:o,s:O,s:O*,s:o*}", "dry_run", cli_given(sh->c, &opt_dry_run), "folder",
+        cli_string(sh->root), "remote", cli_string(sh->remote.name), "url",
+        cli_string(sh->remote.address), "steps", steps, "unit", sh->unit, "pending", pending);
+    if (sh->files != NULL)
+        (void)json_object_update(answer, sh->files);
+    return cli_json(sh->c, answer);
+}
+
+static int put_result(struct share *sh, json_t *steps)
+{
+    struct cli *c = sh->c;
+    if (!strata_ledger_is_shared(sh->s))
+        cli_warn(c, "only the coordinator can claim, lock and run once, until an operator runs "
+                    "`strata share` there too; `strata coordinator show` names it");
+
+    json_auto_t *cases = NULL;
+    (void)cases_list(sh->s, &(struct case_query){.brief = true}, &cases);
+    size_t pending = json_array_size(json_object_get(cases, "cases"));
+    if (c->json)
+        return put_json(sh, steps, json_integer((json_int_t)pending));
+
+    cli_done(c, NULL, "This folder is shared through %s.", sh->remote.address);
+    if (pending > 0)
+        cli_done(c, NULL, "%s pending: strata pending",
+                 say_count(pending, "item is", "items are").text);
+    if (json_array_size(steps) == 0)
+        return 0;
+    return cli_done(c, NULL,
+                    "Run `strata share` with that URL on each further machine. `strata "
+                    "init --agents` sets up the agents' clients.");
+}
+
+/* --- doing ------------------------------------------------------------------------------------ */
+
+static int carry_out(struct share *sh)
+{
+    int status = share_begin(sh);
+    bool has_synced = false;
+    for (const struct share_step *step = share_steps; step->name != NULL; step++) {
+        if (status != 0 || sh->has_lost_race)
+            break;
+        if (step->is_done(sh))
+            continue;
+
+        ST_TRACE("share: %s", step->name);
+        status = step->carry_out(sh);
+        if (st_env_posix()->point != NULL)
+            st_env_posix()->point(NULL, "share.step");
+        has_synced |= step->carry_out == share_sync;
+    }
+    if (status != 0)
+        cli_note(sh->c, "the setup is not complete; `strata share` continues it");
+    return status != 0 || sh->has_lost_race || has_synced ? status : share_sync(sh);
+}
+
+static int share_once(struct share *sh)
+{
+    struct cli *c = sh->c;
+    bool is_dry_run = cli_given(c, &opt_dry_run);
+    int status = look(sh);
+    json_t *steps = status == 0 ? list_open_steps(sh) : NULL;
+    share_preview_end(sh);
+    close_workspace(sh);
+    if (status != 0)
+        return status;
+
+    if (!c->json && !c->quiet)
+        put_plan(sh, steps);
+    if (is_dry_run && c->json)
+        return put_json(sh, steps, NULL);
+    if (is_dry_run)
+        return cli_done(c, NULL, "%s",
+                        json_array_size(steps) > 0 ? "Nothing was done (--dry-run)."
+                                                   : "The setup is complete.");
+
+    status = json_array_size(steps) > 0 ? ask(sh) : 0;
+    (void)fflush(stdout);
+    if (status == 0)
+        status = carry_out(sh);
+    return status != 0 || sh->has_lost_race ? status : put_result(sh, steps);
+}
+
+static int cmd_share(struct cli *c)
+{
+    struct share sh = {.c = c, .name = cli_value(c, &opt_replica_name)};
+    int status = cli_find_agent(c);
+    if (status == 0)
+        status = find_folder(&sh);
+    if (status == 0)
+        status = share_once(&sh);
+
+    /* Joining replaces files, so it needs its own preview and consent. */
+    if (status == 0 && sh.has_lost_race) {
+        cli_note(c, "another machine has just created the workspace, so this one joins it");
+        close_workspace(&sh);
+        sh.has_lost_race = false;
+        status = share_once(&sh);
+    }
+    if (status == 0 && sh.has_lost_race)
+        status = cli_error(c, STRATA_CONFLICT, "run it again", "the remote has changed meanwhile");
+
+    /* The program would record the edits of tracked files as it ends, also before secrets are held. */
+    if (status != 0) {
+        cli_notices(c);
+        close_workspace(&sh);
+    }
+    json_decref(sh.unit);
+    return status;
+}
+
+/* clang-format off */
+const struct cli_command cli_share_commands[] = {
+    {"share", "[REMOTE|URL]", 0, 1, {&opt_dry_run, &opt_yes, &opt_replica_name, &opt_except},
+     "share this folder and its tasks between machines",
+     "Run it in the folder on each machine, with the same private Git repository, which may be "
+     "empty. The default is origin. It shows what will leave the machine, what will arrive and who "
+     "can read it, and asks once. Run it again to complete or repair the setup. `strata uninit` "
+     "undoes it.\n\n"
+     "It creates a Git repository and a remote if they are missing, and creates or joins the "
+     "workspace. It puts the ledger on the remote, adopts QUEUE.md, and runs `track ./ --all` and "
+     "`sync --git-records --unit`. It makes no commit. Credentials, dot files, dependencies, and a "
+     "client's sessions, schedules and configuration stay local.\n\n"
+     "The first machine needs an operator at a terminal. Others can join in a script, with --yes. "
+     "If a file differs there, it gets the shared text, and `strata pending` offers the local one.",
+     {{"strata share git@example.com:me/agents.git", "the same command on every machine"},
+      {"strata share --dry-run", "only show what would happen"},
+      {"strata share --yes --name pi --except USER.md", "join in a script, and keep one file local"}},
+     cmd_share, 0},
+    {0},
+};
+/* clang-format on */

@@ -1,0 +1,6 @@
+program_sources += files(
+  'cmd_share.c',
+  'share_preview.c',
+  'share_remote.c',
+  'share_steps.c',
+)

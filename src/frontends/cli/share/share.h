@@ -1,0 +1,77 @@
+/*
+ * share.h - `strata share`: one list of steps, which the preview, the dry run and the repair all use.
+ *
+ * A run first looks, and changes nothing. Then it asks once, and carries out each step that is not done.
+ * A step finds out from the folder and the workspace whether it is done, so no progress is stored.
+ * An `int` is an exit code, and texts live until the program ends.
+ */
+#ifndef ST_CLI_SHARE_H
+#define ST_CLI_SHARE_H
+
+#include "frontends/cli/common/cli.h"
+
+struct share_remote {
+    const char *name;    /* in the folder's repository, now or after its step */
+    const char *url;     /* it may have a login */
+    const char *address; /* where pushes go, without a login */
+    bool is_added;
+    bool has_workspace, has_ledger;
+    bool has_other_workspace; /* than this replica, which is empty and will take that one */
+};
+
+struct share {
+    struct cli *c;
+    const char *root;        /* the real path of the folder */
+    const char *name;        /* for a new replica; NULL: the host's */
+    struct st_pathname temp; /* an empty repository for the preview; "": none */
+    strata *s;               /* read-only before the consent, then c->s; NULL: no workspace yet */
+    struct share_remote remote;
+    const char *person; /* the operator, if the ledger has to be created */
+
+    json_t *exceptions; /* files and DIR/ below the root */
+    json_t *queues;     /* the files to adopt */
+    json_t *files;      /* see share_preview_make(); NULL: this run shares no further file */
+    json_t *unit;       /* the report of sync_unit_add(); NULL: it was not called */
+    bool has_lost_race; /* another machine has created the workspace meanwhile */
+};
+
+/* --- share_remote.c --------------------------------------------------------------------------- */
+
+bool share_has_repository(struct share *sh);
+/* `given` is a name, a URL, or NULL. Does not use the network. */
+int share_remote_choose(struct share *sh, const char *given);
+/* Finds out what the remote has, and fails unless it takes pushes. Needs `temp`. */
+int share_remote_look(struct share *sh);
+
+/* --- share_preview.c -------------------------------------------------------------------------- */
+
+/* Makes `temp`. */
+int share_preview_begin(struct share *sh);
+void share_preview_end(struct share *sh);
+/* Sets `queues` and `files`, which has the arrays of --json: leaves, arrives, differs, held and stays. */
+int share_preview_make(struct share *sh, bool asks_remote);
+void share_preview_put(const struct share *sh);
+
+/* --- share_steps.c ---------------------------------------------------------------------------- */
+
+struct share_step {
+    const char *name; /* for --json */
+    bool (*is_done)(struct share *sh);
+    const char *(*describe)(struct share *sh); /* continues "This will" */
+    int (*carry_out)(struct share *sh);
+};
+/* In their order; then an empty one. */
+extern const struct share_step share_steps[];
+
+/* Whether the ledger would go to the remote by this run. That needs an operator. */
+bool share_creates_ledger(struct share *sh);
+/* Whether the folder is tracked, and its records may go to the remote. */
+bool share_is_connected(struct share *sh);
+/* Before the steps: opens the workspace to write, if there is one, and brings its records up to date. */
+int share_begin(struct share *sh);
+/* Sends and receives. */
+int share_sync(struct share *sh);
+/* For `uninit`: ends the tracking and the queues that `share` has begun in c->s. */
+int share_undo(struct cli *c, bool *removed);
+
+#endif

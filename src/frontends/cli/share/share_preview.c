@@ -1,0 +1,345 @@
+/*
+ * share_preview.c - what `strata share` would send and receive.
+ *
+ * Only a replica can tell what the records mean. So a temporary one joins the remote's workspace, sends
+ * nothing, and writes the shared files into its own directory, where they are compared with the folder's.
+ */
+#include "frontends/cli/share/share.h"
+
+#include "api/internal/front_files.h"
+#include "api/internal/front_sharing.h"
+#include "frontends/cli/common/git_call.h"
+#include "frontends/cli/common/sync_progress.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+
+/* A line of the preview names this many paths. --json has all. */
+#define PATHS_NAMED 8
+
+/* The last two are for a folder that is OpenClaw's home. */
+static const char *const queue_places[] = {"QUEUE.md", "tasks/QUEUE.md", "workspace/QUEUE.md",
+                                           "workspace/tasks/QUEUE.md", NULL};
+
+struct comparison {
+    struct share *sh;
+    json_t *theirs;  /* the paths of the shared files that are not compared yet, as keys */
+    json_t *tracked; /* those that this replica tracks already */
+    json_t *queues;  /* those that are a queue here or elsewhere */
+};
+
+static void comparison_release(struct comparison *p)
+{
+    json_decref(p->theirs);
+    json_decref(p->tracked);
+    json_decref(p->queues);
+}
+
+static int note_path(void *paths, const strata_tracked *file)
+{
+    if (!file->pattern)
+        (void)json_object_set_new(paths, file->path, json_true());
+    return 0;
+}
+
+/* --- the temporary replica -------------------------------------------------------------------- */
+
+/* It gets the shared files, so only this user may enter it. */
+static bool make_temp(struct share *sh)
+{
+    const char *dir = getenv("TMPDIR");
+    char real[ST_PATH_SIZE];
+    uint64_t unique = 0;
+    if (!st_real_path(dir != NULL && dir[0] != '\0' ? dir : "/tmp", real))
+        return false;
+
+    (void)st_env_posix()->random(NULL, &unique, sizeof unique);
+    sh->temp = st_path_in(real, "strata-share-%016" PRIx64, unique);
+    return st_directory_make(sh->temp.text, 0700);
+}
+
+int share_preview_begin(struct share *sh)
+{
+    if (!make_temp(sh))
+        return cli_error(sh->c, STRATA_IO, "nothing was changed; set TMPDIR",
+                         "cannot create a temporary directory: %s", strerror(errno));
+
+    struct st_fault fault;
+    struct st_git git;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, sh->temp.text, &fault);
+    if (!st_git_do(&git, "init", "--quiet", "--template="))
+        return cli_error(sh->c, fault.code, "nothing was changed", "%s", fault.message);
+
+    /* The login may be in the settings of the folder's repository. */
+    struct st_pathname settings = st_path_in(sh->root, ".git/config");
+    if (st_is_file(settings.text))
+        (void)st_git_do(&git, "config", "include.path", settings.text);
+    return 0;
+}
+
+void share_preview_end(struct share *sh)
+{
+    if (sh->temp.text[0] != '\0')
+        st_tree_remove(sh->temp.text);
+    sh->temp.text[0] = '\0';
+}
+
+static int list_theirs(struct comparison *p, strata *replica)
+{
+    struct share *sh = p->sh;
+    struct sync_progress progress = sync_progress_begin(sh->c);
+    strata_sync_options options = {.size = sizeof options,
+                                   .dir = sh->temp.text,
+                                   .remote = sh->remote.url,
+                                   .take_only = true,
+                                   .network_ms = sh->c->wait_ms,
+                                   .progress = sync_progress_show,
+                                   .arg = &progress};
+    strata_sync_result result;
+    int code = strata_sync(replica, &options, &result);
+    if (code == STRATA_DAMAGED && result.refused_count > 0)
+        code = STRATA_OK; /* the real sync names that ref */
+
+    for (size_t i = 0; code == STRATA_OK && i < json_array_size(sh->exceptions); i++)
+        code = st_track_except(replica, json_string_value(json_array_get(sh->exceptions, i)));
+    if (code == STRATA_OK)
+        code = st_track_whole(replica, "./");
+    for (const char *const *place = queue_places; code == STRATA_OK && *place != NULL; place++)
+        if (st_path_is_shared_view(replica, *place))
+            (void)json_object_set_new(p->queues, *place, json_true());
+    return code == STRATA_OK ? strata_file_each(replica, note_path, p->theirs) : code;
+}
+
+/* An empty replica takes the workspace of its first sync. */
+static int check_same_workspace(struct share *sh, const char *theirs)
+{
+    strata_status ours;
+    if (sh->s == NULL || strata_status_get(sh->s, &ours) != STRATA_OK)
+        return 0;
+
+    sh->remote.has_other_workspace = strcmp(ours.workspace, theirs) != 0;
+    if (!sh->remote.has_other_workspace || ours.records == 0)
+        return 0;
+
+    return cli_error(sh->c, STRATA_CONFLICT,
+                     "nothing was changed; give an empty repository, or see "
+                     "docs/concepts/sync.md for how to join with a workspace of your own",
+                     "%s has a different Strata workspace (%s; here %s)", sh->remote.address,
+                     theirs, ours.workspace);
+}
+
+static int read_remote(struct comparison *p)
+{
+    struct share *sh = p->sh;
+    struct sync_progress progress = sync_progress_begin(sh->c);
+    strata_init_options init = {.size = sizeof init,
+                                .name = "preview",
+                                .join = sh->remote.url,
+                                .network_ms = sh->c->wait_ms,
+                                .progress = sync_progress_show,
+                                .arg = &progress};
+    strata_init_result made;
+    strata_error error = {0};
+    int code = strata_init(sh->temp.text, &init, &made, &error);
+    int status = code == STRATA_OK ? check_same_workspace(sh, made.workspace) : 0;
+    if (status != 0)
+        return status;
+
+    strata *replica = NULL;
+    strata_options open = {.size = sizeof open, .state_dir = made.state_dir, .agent = "preview"};
+    if (code == STRATA_OK)
+        code = strata_open(sh->temp.text, &open, &replica, &error);
+    if (code == STRATA_OK) {
+        code = list_theirs(p, replica);
+        error = *strata_last_error(replica);
+    }
+    strata_close(replica);
+
+    if (code == STRATA_CONFLICT || code == STRATA_VERSION_NEWER)
+        return cli_fail_with(sh->c, code, &error);
+    if (code != STRATA_OK)
+        cli_warn(sh->c, "cannot tell which files will arrive, or replace yours: %s", error.message);
+    return 0;
+}
+
+/* --- comparing -------------------------------------------------------------------------------- */
+
+static void add_file(struct comparison *p, const char *list, const char *path, json_t *details)
+{
+    json_t *entry = out_json_set(details, "file", cli_string(path));
+    out_need_memory(cli_append(json_object_get(p->sh->files, list), entry) == 0);
+}
+
+static bool is_same_there(const struct share *sh, const char *path, uint64_t size)
+{
+    size_t our_size = 0, their_size = 0;
+    char *ours = st_file_read(st_path_in(sh->root, "%s", path).text, size + 1, &our_size);
+    char *theirs = st_file_read(st_path_in(sh->temp.text, "%s", path).text, size + 1, &their_size);
+    bool is_same =
+        ours != NULL && theirs != NULL &&
+        st_str_equal((struct st_str){ours, our_size}, (struct st_str){theirs, their_size});
+    free(ours);
+    free(theirs);
+    return is_same;
+}
+
+static bool is_queue_place(const char *path)
+{
+    for (const char *const *place = queue_places; *place != NULL; place++)
+        if (strcmp(path, *place) == 0)
+            return true;
+    return false;
+}
+
+static void compare_file(void *arg, const struct st_previewed_file *file)
+{
+    struct comparison *p = arg;
+    bool is_there = json_object_del(p->theirs, file->path) == 0;
+    if (file->reach.reach != ST_REACH_SHARED) {
+        (void)json_object_del(p->queues, file->path);
+        add_file(p, file->has_secret ? "held" : "stays", file->path,
+                 json_pack("{s:s}", "reason", file->reach.reason));
+        return;
+    }
+
+    bool is_queue = is_queue_place(file->path);
+    if (is_queue)
+        (void)json_object_set_new(p->queues, file->path, json_true());
+    if (is_there && is_same_there(p->sh, file->path, file->size))
+        return;
+
+    /* A queue and a file that is tracked already are merged as usual. */
+    bool gives_way = is_there && !is_queue && json_object_get(p->tracked, file->path) == NULL;
+    add_file(p, gives_way ? "differs" : "leaves", file->path,
+             json_pack("{s:I}", "size", (json_int_t)file->size));
+}
+
+/* Whether a folder that stays local, or an exception, covers a path that does not exist here. */
+static bool would_stay(const struct comparison *p, const char *path)
+{
+    size_t i;
+    const json_t *one;
+    json_array_foreach(p->sh->exceptions, i,
+                       one) if (st_path_is_within(path, json_string_value(one))) return true;
+
+    bool is_excepted = p->sh->s != NULL && st_path_is_excepted(p->sh->s, path);
+    return is_excepted || st_machine_local_reason(p->sh->root, path) != NULL;
+}
+
+static void add_arrivals(struct comparison *p)
+{
+    for (const char *const *place = queue_places; *place != NULL; place++) {
+        bool is_there = json_object_get(p->theirs, *place) != NULL;
+        bool is_queue = is_there || json_object_get(p->queues, *place) != NULL;
+        if (!is_queue || would_stay(p, *place))
+            continue;
+
+        (void)cli_append(p->sh->queues, json_string(*place));
+        if (!st_exists(st_path_in(p->sh->root, "%s", *place).text))
+            (void)json_object_set_new(p->theirs, *place, json_true());
+    }
+
+    for (void *at = json_object_iter(p->theirs); at != NULL;
+         at = json_object_iter_next(p->theirs, at))
+        if (!would_stay(p, json_object_iter_key(at)))
+            add_file(p, "arrives", json_object_iter_key(at), json_object());
+}
+
+static int read_folder(struct comparison *p)
+{
+    struct share *sh = p->sh;
+    size_t count = json_array_size(sh->exceptions);
+    const char **exceptions = st_arena_take(&sh->c->texts, (count + 1) * sizeof *exceptions);
+    out_need_memory(exceptions != NULL);
+    for (size_t i = 0; i < count; i++)
+        exceptions[i] = json_string_value(json_array_get(sh->exceptions, i));
+
+    struct st_pathname git_dir = st_path_in(sh->temp.text, ".git");
+    struct st_preview_request request = {.root = sh->root,
+                                         .directory = "./",
+                                         .exceptions = exceptions,
+                                         .exception_count = count,
+                                         .workspace = sh->s,
+                                         .git_dir = share_has_repository(sh) ? NULL : git_dir.text,
+                                         .visit = compare_file,
+                                         .arg = p};
+    strata_error error;
+    int code = st_track_preview(&request, &error);
+    return code == STRATA_OK ? 0 : cli_fail_with(sh->c, code, &error);
+}
+
+int share_preview_make(struct share *sh, bool asks_remote)
+{
+    ST_AUTO(comparison_release)
+    struct comparison p = {sh, json_object(), json_object(), json_object()};
+    sh->queues = cli_array(sh->c);
+    sh->files =
+        json_pack("{s:[],s:[],s:[],s:[],s:[]}", "leaves", "arrives", "differs", "held", "stays");
+    out_need_memory(cli_append(cli_array(sh->c), sh->files) == 0); /* that array owns it */
+
+    if (sh->s != NULL)
+        (void)strata_file_each(sh->s, note_path, p.tracked);
+    for (const char *const *place = queue_places; sh->s != NULL && *place != NULL; place++)
+        if (st_path_is_shared_view(sh->s, *place))
+            (void)json_object_set_new(p.queues, *place, json_true());
+
+    int status = asks_remote && sh->remote.has_workspace ? read_remote(&p) : 0;
+    if (status == 0)
+        status = read_folder(&p);
+    if (status == 0)
+        add_arrivals(&p);
+    return status;
+}
+
+/* --- printing --------------------------------------------------------------------------------- */
+
+static const char *names_of(struct cli *c, const json_t *files)
+{
+    const char *names = "";
+    size_t count = json_array_size(files);
+    for (size_t i = 0; i < count && i < PATHS_NAMED; i++)
+        names = cli_format(c, "%s%s%s", names, i > 0 ? ", " : "",
+                           out_json_get(json_array_get(files, i), "file"));
+    return count > PATHS_NAMED ? cli_format(c, "%s, and %zu more", names, count - PATHS_NAMED)
+                               : names;
+}
+
+static void put_list(const struct share *sh, const char *list, const char *title)
+{
+    const json_t *files = json_object_get(sh->files, list);
+    if (json_array_size(files) == 0)
+        return;
+
+    cli_line("%s (%s):", title, say_count(json_array_size(files), "file", "files").text);
+    cli_line("  %s", names_of(sh->c, files));
+}
+
+static void put_staying(const struct share *sh)
+{
+    json_auto_t *by_reason = json_object();
+    size_t i;
+    json_t *file;
+    json_array_foreach(json_object_get(sh->files, "stays"), i, file)
+    {
+        const char *reason = out_json_get(file, "reason");
+        if (json_object_get(by_reason, reason) == NULL)
+            (void)json_object_set_new(by_reason, reason, json_array());
+        (void)json_array_append(json_object_get(by_reason, reason), file);
+    }
+
+    if (json_object_size(by_reason) > 0)
+        cli_line("Stays on this machine:");
+    for (void *at = json_object_iter(by_reason); at != NULL;
+         at = json_object_iter_next(by_reason, at))
+        cli_line("  %s: %s", json_object_iter_key(at), names_of(sh->c, json_object_iter_value(at)));
+}
+
+void share_preview_put(const struct share *sh)
+{
+    put_list(sh, "leaves", "Leaves this machine");
+    put_list(sh, "arrives", "Arrives");
+    put_list(sh, "differs", "Gets the shared text; yours is sent as a pending item");
+    put_list(sh, "held", "Seems to have a secret, and is on hold");
+    put_staying(sh);
+}

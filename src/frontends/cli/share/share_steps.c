@@ -1,0 +1,489 @@
+/*
+ * share_steps.c - the steps of `strata share`, and their undoing.
+ *
+ * The order keeps three rules. Of two machines that create a workspace, only the one whose ledger the
+ * remote accepts publishes anything. The others' records come before a local file is recorded. And no
+ * file is recorded or sent before secrets are held, except a queue in which the preview found none.
+ *
+ * <state>/ST_SHARE_FILE has the path of each queue that was adopted here, one on a line.
+ */
+#include "frontends/cli/share/share.h"
+
+#include "api/internal/front_files.h"
+#include "api/internal/front_sharing.h"
+#include "api/internal/ledger_home.h"
+#include "api/internal/remote_ledger.h"
+#include "base/util/text_scan.h"
+#include "frontends/cli/common/git_call.h"
+#include "frontends/cli/common/git_driver_setup.h"
+#include "frontends/cli/common/sync_progress.h"
+#include "frontends/cli/common/sync_unit.h"
+#include "frontends/cli/common/user_file.h"
+#include "frontends/cli/files/git_records_setup.h"
+
+static int outcome(struct share *sh, int code)
+{
+    return code == STRATA_OK ? 0 : cli_fail(sh->c, code);
+}
+
+static int run_git(struct share *sh, const char *const *args)
+{
+    struct st_git *git = cli_git(sh->c);
+    if (st_git_read_args(git, NULL, args))
+        return 0;
+    return cli_error(sh->c, git->fault->code, git->fault->hint, "%s", git->fault->message);
+}
+
+static const char *share_file(struct cli *c)
+{
+    return cli_format(c, "%s/" ST_SHARE_FILE, strata_state_dir(c->s));
+}
+
+static strata_sync_options sync_options(const struct share *sh, struct sync_progress *progress)
+{
+    *progress = sync_progress_begin(sh->c);
+    return (strata_sync_options){.size = sizeof(strata_sync_options),
+                                 .dir = sh->root,
+                                 .remote = sh->remote.name,
+                                 .agreed = true,
+                                 .network_ms = sh->c->wait_ms,
+                                 .progress = sync_progress_show,
+                                 .arg = progress};
+}
+
+int share_sync(struct share *sh)
+{
+    struct sync_progress progress;
+    strata_sync_options options = sync_options(sh, &progress);
+    strata_sync_result result;
+    options.ledger = !st_lib_has_service(sh->s);
+    return outcome(sh, st_sync_for_agent(sh->s, &options, &result));
+}
+
+/* --- the repository and the remote ------------------------------------------------------------ */
+
+static const char *describe_repository(struct share *sh)
+{
+    return cli_format(sh->c, "make %s a Git repository", sh->root);
+}
+
+static int make_repository(struct share *sh)
+{
+    return run_git(sh, ST_GIT_ARGS("init", "--quiet"));
+}
+
+static bool has_remote(struct share *sh)
+{
+    return sh->remote.is_added;
+}
+
+static const char *describe_remote(struct share *sh)
+{
+    return cli_format(sh->c, "add the Git remote %s", sh->remote.name);
+}
+
+static int add_remote(struct share *sh)
+{
+    int status = run_git(sh, ST_GIT_ARGS("remote", "add", "--", sh->remote.name, sh->remote.url));
+    sh->remote.is_added = status == 0;
+    return status;
+}
+
+/* --- the workspace ---------------------------------------------------------------------------- */
+
+static bool has_consent(struct share *sh)
+{
+    return sh->s != NULL && sh->remote.is_added && st_remote_has_consent(sh->s, sh->remote.name);
+}
+
+static bool is_joining(const struct share *sh)
+{
+    char remote[STRATA_PATH_SIZE];
+    return st_join_is_unfinished(strata_state_dir(sh->s), remote);
+}
+
+static bool is_empty(strata *s)
+{
+    strata_status status;
+    return strata_status_get(s, &status) == STRATA_OK && status.records == 0;
+}
+
+bool share_creates_ledger(struct share *sh)
+{
+    if (sh->s == NULL)
+        return !sh->remote.has_workspace;
+    if (st_lib_has_service(sh->s) || sh->remote.has_other_workspace)
+        return false;
+
+    /* A move that was interrupted has sealed the ledger for the remote. */
+    strata_coordinator ledger;
+    bool is_moving = !sh->remote.has_ledger &&
+                     strata_coordinator_get(sh->s, &ledger) == STRATA_OK && ledger.sealed &&
+                     st_text_starts(st_str_of(ledger.successor), "git:");
+    bool is_here = !strata_ledger_is_shared(sh->s) && strata_coordinator_here(sh->s) == STRATA_OK;
+    return is_here || is_moving;
+}
+
+static bool has_workspace(struct share *sh)
+{
+    if (sh->s == NULL || is_joining(sh) || sh->remote.has_other_workspace)
+        return false;
+    return !sh->remote.has_workspace || has_consent(sh);
+}
+
+static const char *describe_workspace(struct share *sh)
+{
+    if (!sh->remote.has_workspace)
+        return "create a workspace";
+
+    bool is_member = sh->s != NULL && !sh->remote.has_other_workspace;
+    return is_member ? "receive the remote's records" : "join the workspace on the remote";
+}
+
+/* Unlike cli_open(), this records no edit, because secrets may not be held yet. */
+static int open_workspace(struct share *sh)
+{
+    struct cli *c = sh->c;
+    strata_error error = {0};
+    cli_notices(c);
+    strata_close(c->s);
+    c->s = NULL;
+
+    strata_options options = cli_open_options(c);
+    int code = cli_open_as_agent(c, &options, &c->s, &error);
+    sh->s = c->s;
+    return code == STRATA_OK || code == STRATA_NO_WORKSPACE ? 0 : cli_fail_with(c, code, &error);
+}
+
+static int receive(struct share *sh)
+{
+    struct sync_progress progress;
+    strata_sync_result result;
+    int status = outcome(sh, st_join_finish(sh->s, sync_options(sh, &progress), &result));
+
+    /* A replica that was empty may have another workspace now. */
+    return status == 0 ? open_workspace(sh) : status;
+}
+
+int share_begin(struct share *sh)
+{
+    int status = open_workspace(sh);
+    bool may_be_behind = status == 0 && sh->files != NULL && sh->remote.has_workspace;
+    return may_be_behind && has_workspace(sh) ? receive(sh) : status;
+}
+
+static int make_workspace(struct share *sh)
+{
+    struct sync_progress progress = sync_progress_begin(sh->c);
+    strata_init_options options = {.size = sizeof options,
+                                   .state_dir = sh->c->state_dir,
+                                   .name = sh->name,
+                                   .join = sh->remote.has_workspace ? sh->remote.name : NULL,
+                                   .network_ms = sh->c->wait_ms,
+                                   .progress = sync_progress_show,
+                                   .arg = &progress};
+    strata_init_result made;
+    strata_error error = {0};
+    int code = strata_init(sh->root, &options, &made, &error);
+    if (code != STRATA_OK)
+        return cli_fail_with(sh->c, code, &error);
+    if (error.message[0] != '\0')
+        cli_warn(sh->c, "%s; %s", error.message, error.hint);
+
+    sh->has_lost_race = made.joined && !sh->remote.has_workspace;
+    int status = sh->has_lost_race ? 0 : open_workspace(sh);
+    return status == 0 && sh->remote.has_workspace ? receive(sh) : status;
+}
+
+/* --- the ledger ------------------------------------------------------------------------------- */
+
+static bool has_ledger(struct share *sh)
+{
+    return sh->person == NULL;
+}
+
+static const char *describe_ledger(struct share *sh)
+{
+    (void)sh;
+    return "put the ledger on the remote, so that every machine can claim, lock and run once";
+}
+
+/* Nothing was recorded in this workspace, and nothing of it has reached the remote. */
+static void discard_workspace(struct share *sh)
+{
+    const char *state_dir = cli_format(sh->c, "%s", strata_state_dir(sh->s));
+    const char *discarded = cli_format(sh->c, "%s-discarded", state_dir);
+    strata_close(sh->s);
+    sh->s = sh->c->s = NULL;
+    if (st_file_rename(state_dir, discarded))
+        st_tree_remove(discarded);
+}
+
+static int create_ledger(struct share *sh)
+{
+    struct sync_progress progress;
+    strata_sync_options options = sync_options(sh, &progress);
+    strata_status before, after;
+    int code = strata_status_get(sh->s, &before);
+    if (code != STRATA_OK)
+        return cli_fail(sh->c, code);
+
+    const char *workspace = cli_format(sh->c, "%s", before.workspace);
+    code = st_remote_ledger_begin(sh->s, options, sh->person);
+    strata_error error = *strata_last_error(sh->s);
+    if (code == STRATA_OK) {
+        sh->person = NULL;
+        return is_empty(sh->s) ? share_sync(sh) : 0; /* a machine that has lost waits for that */
+    }
+
+    bool is_known = strata_status_get(sh->s, &after) == STRATA_OK;
+    bool has_joined = is_known && strcmp(after.workspace, workspace) != 0;
+    bool is_refused =
+        is_known && after.records == 0 && (code == STRATA_CONFLICT || code == STRATA_DAMAGED);
+    if (is_refused)
+        discard_workspace(sh);
+
+    sh->has_lost_race = has_joined || is_refused;
+    return sh->has_lost_race ? 0 : cli_fail_with(sh->c, code, &error);
+}
+
+/* --- the files -------------------------------------------------------------------------------- */
+
+static bool has_exceptions(struct share *sh)
+{
+    for (size_t i = 0; i < json_array_size(sh->exceptions); i++)
+        if (sh->s == NULL ||
+            !st_path_is_excepted(sh->s, json_string_value(json_array_get(sh->exceptions, i))))
+            return false;
+    return true;
+}
+
+static const char *describe_exceptions(struct share *sh)
+{
+    size_t count = json_array_size(sh->exceptions);
+    const char *first = json_string_value(json_array_get(sh->exceptions, 0));
+    if (count == 1)
+        return cli_format(sh->c, "keep %s on this machine", first);
+    return cli_format(sh->c, "keep %s and %zu more on this machine", first, count - 1);
+}
+
+static int add_exceptions(struct share *sh)
+{
+    int code = STRATA_OK;
+    for (size_t i = 0; code == STRATA_OK && i < json_array_size(sh->exceptions); i++)
+        code = st_track_except(sh->s, json_string_value(json_array_get(sh->exceptions, i)));
+    return outcome(sh, code);
+}
+
+static int is_view_of(void *path, const strata_view *view)
+{
+    return strcmp(view->path, path) == 0 ? STRATA_EXISTS : 0;
+}
+
+/* NULL: each queue has a view. */
+static const char *next_queue(struct share *sh, size_t *index)
+{
+    while (*index < json_array_size(sh->queues)) {
+        char *path = cli_format(sh->c, "%s", json_string_value(json_array_get(sh->queues, *index)));
+        *index += 1;
+        if (sh->s == NULL || strata_view_each(sh->s, is_view_of, path) != STRATA_EXISTS)
+            return path;
+    }
+    return NULL;
+}
+
+static bool has_queues(struct share *sh)
+{
+    return next_queue(sh, &(size_t){0}) == NULL;
+}
+
+static const char *describe_queues(struct share *sh)
+{
+    return cli_format(sh->c, "adopt %s, and add its tasks to the workspace",
+                      next_queue(sh, &(size_t){0}));
+}
+
+/* A queue that cannot be read must not stop the rest. It is shared as text, until a later run adopts it. */
+static int adopt_queue(struct share *sh, const char *path)
+{
+    struct cli *c = sh->c;
+    bool is_noted = st_file_has_line(share_file(c), path) ||
+                    st_file_print(share_file(c), ST_FILE_APPEND, "%s\n", path);
+    if (!is_noted)
+        return cli_cannot_write(c, share_file(c));
+
+    /* Strata fills an empty file with the shared queue. */
+    (void)st_file_create_empty(sh->s, path);
+
+    strata_view_options options = {.size = sizeof options, .name = "queue", .path = path};
+    strata_adoption made = {.size = sizeof made};
+    int code = strata_view_adopt(sh->s, &options, &made);
+    if (code != STRATA_INVALID && code != STRATA_CONFLICT && code != STRATA_NOT_FOUND)
+        return outcome(sh, code);
+
+    cli_warn(c, "%s was not adopted: %s; fix that, and run `strata share` again", path,
+             strata_last_error(sh->s)->message);
+    return 0;
+}
+
+static int adopt_queues(struct share *sh)
+{
+    int status = 0;
+    size_t index = 0;
+    for (const char *path = next_queue(sh, &index); status == 0 && path != NULL;
+         path = next_queue(sh, &index))
+        status = adopt_queue(sh, path);
+    return status;
+}
+
+static bool has_folder(struct share *sh)
+{
+    return sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./");
+}
+
+static const char *describe_folder(struct share *sh)
+{
+    (void)sh;
+    return "track the whole folder, with its scripts and small binary files";
+}
+
+static int track_folder(struct share *sh)
+{
+    if (!st_file_write(share_file(sh->c), ST_FILE_APPEND | ST_FILE_FLUSH, ST_STR("")))
+        return cli_cannot_write(sh->c, share_file(sh->c));
+    return outcome(sh, st_track_whole(sh->s, "./"));
+}
+
+/* --- the connection --------------------------------------------------------------------------- */
+
+/* A ledger that another replica has put on the remote is attached by a sync. */
+static bool is_syncing(struct share *sh)
+{
+    if (!has_consent(sh))
+        return false;
+
+    bool is_attached = strata_ledger_is_shared(sh->s) || !sh->remote.has_ledger;
+    return sh->remote.has_workspace && is_attached;
+}
+
+static const char *describe_sync(struct share *sh)
+{
+    return cli_format(sh->c, "sync with %s", sh->remote.name);
+}
+
+bool share_is_connected(struct share *sh)
+{
+    return has_folder(sh) && is_syncing(sh);
+}
+
+static bool has_ledger_file(struct share *sh)
+{
+    bool is_on_remote = sh->remote.has_ledger || sh->person != NULL;
+    if (sh->s != NULL && sh->person == NULL)
+        is_on_remote = st_lib_carries_records(sh->s) || (is_on_remote && !has_consent(sh));
+    if (!is_on_remote)
+        return true;
+    if (!share_has_repository(sh) || !st_is_file(st_path_in(sh->root, ST_LEDGER_FILE).text))
+        return false;
+
+    struct st_git *git = cli_git(sh->c);
+    return st_git_do(git, "ls-files", "--error-unmatch", "--", ST_LEDGER_FILE) ||
+           st_git_do(git, "check-ignore", "--quiet", "--", ST_LEDGER_FILE);
+}
+
+static const char *describe_ledger_file(struct share *sh)
+{
+    (void)sh;
+    return "write " ST_LEDGER_FILE ", which names the ledger, and stage it for your next commit";
+}
+
+/* Each machine writes the same text. Git refuses to pull over an untracked file, but not over a staged one. */
+static int add_ledger_file(struct share *sh)
+{
+    st_ledger_file_save(sh->s);
+    (void)st_git_do(cli_git(sh->c), "add", "--", ST_LEDGER_FILE); /* Git may ignore it */
+    return 0;
+}
+
+static void note_missing(void *is_missing, const char *what)
+{
+    (void)what;
+    *(bool *)is_missing = true;
+}
+
+static bool has_git_records(struct share *sh)
+{
+    if (sh->s == NULL || !git_records_wanted(sh->c, sh->remote.name))
+        return false;
+
+    bool is_missing = !git_driver_has_folder(sh->c);
+    git_records_check(sh->c, note_missing, &is_missing);
+    return !is_missing;
+}
+
+static const char *describe_git_records(struct share *sh)
+{
+    (void)sh;
+    return "keep `git pull` working: stage the shared files; add a merge driver, autostash and a "
+           "pre-push hook";
+}
+
+static int add_git_records(struct share *sh)
+{
+    return git_records_add(sh->c, sh->remote.name);
+}
+
+static bool has_service(struct share *sh)
+{
+    return sh->s != NULL && sync_unit_is_running(sh->c);
+}
+
+static const char *describe_service(struct share *sh)
+{
+    (void)sh;
+    return "start a service that syncs every " SYNC_UNIT_INTERVAL;
+}
+
+static int add_service(struct share *sh)
+{
+    const char *const synced[] = {sh->remote.name, NULL};
+    return sync_unit_add(sh->c, NULL, synced, &sh->unit);
+}
+
+const struct share_step share_steps[] = {
+    {"repository", share_has_repository, describe_repository, make_repository},
+    {"remote", has_remote, describe_remote, add_remote},
+    {"workspace", has_workspace, describe_workspace, make_workspace},
+    {"ledger", has_ledger, describe_ledger, create_ledger},
+    {"exceptions", has_exceptions, describe_exceptions, add_exceptions},
+    {"queue", has_queues, describe_queues, adopt_queues},
+    {"folder", has_folder, describe_folder, track_folder},
+    {"sync", is_syncing, describe_sync, share_sync},
+    {"ledger-file", has_ledger_file, describe_ledger_file, add_ledger_file},
+    {"git-records", has_git_records, describe_git_records, add_git_records},
+    {"service", has_service, describe_service, add_service},
+    {0},
+};
+
+/* --- undoing ---------------------------------------------------------------------------------- */
+
+/* The tracking ends first. Otherwise the queue would become a tracked text for all replicas. */
+int share_undo(struct cli *c, bool *removed)
+{
+    char root[STRATA_PATH_SIZE];
+    *removed = false;
+    if (!st_exists(share_file(c)) || !strata_work_tree(c->dir, root))
+        return 0;
+
+    int code = strata_untrack(c->s, cli_format(c, "%s/", root));
+    for (char *rest = user_file_read(c, share_file(c)); rest != NULL && rest[0] != '\0';) {
+        const char *queue = cli_format(c, "%s/%s", root, strsep(&rest, "\n"));
+        if (code == STRATA_OK || code == STRATA_NOT_FOUND)
+            code = strata_view_remove(c->s, "queue", NULL, queue);
+    }
+    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
+        return cli_fail(c, code);
+
+    *removed = st_file_remove(share_file(c));
+    return 0;
+}

@@ -1,0 +1,311 @@
+#!/usr/bin/env bats
+# share.bats - `strata share`: the usual starting points, the preview, the repair, and `uninit`.
+
+load ../../../support/helpers
+load ../../../support/remote_ledger
+
+setup_file() {
+    make_hub
+}
+
+# The remote `hub` is empty. The service manager only notes whether the unit runs.
+setup() {
+    program_alone
+    git_alone "$BATS_TEST_TMPDIR"
+    export TOP=$BATS_TEST_TMPDIR HUB=$BATS_TEST_TMPDIR/hub TMPDIR=$BATS_TEST_TMPDIR/tmp PATH=$PWD/fakes:$PATH
+    unset XDG_STATE_HOME XDG_CONFIG_HOME
+    mkdir a b fakes tmp
+    git -c init.defaultBranch=main init -q --bare --template= hub
+    cat >fakes/systemctl <<'END'
+#!/bin/sh
+for unit; do :; done
+case $2 in
+enable) touch "$HOME/runs-${unit##*/}" ;;
+stop) rm -f "$HOME/runs-${unit##*/}" ;;
+is-active) [ -e "$HOME/runs-${unit##*/}" ] ;;
+esac
+END
+    chmod +x fakes/systemctl
+    ln -s /bin/true fakes/loginctl
+    TOKEN=ghp_$(printf 'A1b2%.0s' {1..9})
+}
+
+teardown() {
+    end_clones
+}
+
+put() { # put FILE LINE...
+    mkdir -p "$(dirname "$1")"
+    printf '%s\n' "${@:2}" >"$1"
+}
+
+create() { # create [OPTION...]
+    person 0 -C a share "$HUB" --yes --name a "$@"
+}
+
+join() { # join [OPTION...]
+    try 0 -C b share "$HUB" --yes --name b "$@"
+}
+
+syncs() {
+    for c; do strata -C "$c" sync >/dev/null 2>&1; done
+}
+
+# the names and the contents of all files
+everything() {
+    find "$@" | sort
+    find "$@" -type f ! -name '*-shm' -exec cksum {} + | sort
+}
+
+files_of() { # files_of LIST: of the last --json
+    jq -r "[.data.$1[].file] | sort | join(\" \")" <<<"$output"
+}
+
+is_complete() { # is_complete FOLDER
+    try 0 -C "$1" share --dry-run --json
+    json '.data.steps == []'
+}
+
+is_not_on_hub() {
+    git -C hub cat-file --batch-all-objects --batch >objects
+    run ! grep -qF "$1" objects
+}
+
+@test "two folders without Git get the files, the queue and one ledger, and uninit ends that" {
+    put a/tasks/QUEUE.md '# Queue' '' '- [ ] [seq:1] water the plants'
+    put a/skills/tide/tide.sh '#!/bin/sh' 'echo noon'
+    chmod +x a/skills/tide/tide.sh
+    create
+    has "$output" "Everyone who can read $HUB"
+    join
+    has "$output" "Arrives (2 files)"
+    diff -r -x .git a b
+    same "$(b/skills/tide/tide.sh)" noon
+    same "$(git -C b diff --cached --name-only | xargs)" ".strata-ledger skills/tide/tide.sh"
+    is_complete a
+    is_complete b
+    try 0 -C b share
+    same "$(ls tmp)" ""
+
+    try 0 -C b next --agent bob
+    try 0 -C b 'done' 1 --agent bob
+    syncs b a
+    has "$(cat a/tasks/QUEUE.md)" '[x]'
+
+    try 0 -C b uninit --json
+    json '.data | .tracked == 0 and .views == 0 and (.unwired | sort) == ["git-merge", "git-records", "shared-folder", "sync-unit"]'
+    put b/diary.md 'after leaving'
+    rm b/skills/tide/tide.sh
+    syncs b a
+    is_not_on_hub 'after leaving'
+    [ -x a/skills/tide/tide.sh ]
+}
+
+@test "the preview changes nothing, and names what leaves, arrives, differs, is held and stays" {
+    put a/SOUL.md 'I am Moss.'
+    put a/same.md same
+    put a/only-a.md a
+    create
+    put b/SOUL.md 'A template.'
+    put b/same.md same
+    put b/only-b.sh 'echo b'
+    put b/keys.md "$TOKEN"
+    put b/DREAMS.md dream
+    put b/private/diary.md dear
+    put b/.gitignore '*.out'
+    put b/run.out output
+    put a/later.md 'not recorded yet'
+
+    local before
+    before=$(everything a b hub .config tmp)
+    try 0 -C b share ../hub --dry-run --json --except private
+    same "$(files_of leaves)" only-b.sh
+    same "$(files_of arrives)" only-a.md
+    same "$(files_of differs)" SOUL.md
+    same "$(files_of held)" keys.md
+    same "$(files_of stays)" ".gitignore DREAMS.md private/ run.out"
+    is_complete a
+    try 4 -C b share ../hub
+    has "$stderr" "needs consent"
+    diff <(echo "$before") <(everything a b hub .config tmp)
+}
+
+@test "a wrong call fails before anything is changed" {
+    put a/note.md note
+    mkdir a/part
+    local before
+    before=$(everything a hub)
+    try 2 -C a share
+    try 6 -C a share "$TOP/nowhere" --yes
+    try 2 -C a share "$HUB" --yes --except ../b
+    run ! strata -C a share "$HUB" --yes --name 'two words'
+    try 4 -C a share "$HUB" --yes
+    has "$stderr" "needs an operator"
+    person 4 -C a share "$HUB"
+    has "$output" "Share this folder?"
+    diff <(echo "$before") <(everything a hub)
+
+    git init -q a
+    git -C a remote add origin "$HUB"
+    run ! strata -C a/part share --yes
+    has "$output" "is a part of"
+    git -C a config remote.origin.receivepack false
+    person 6 -C a share --yes
+    has "$output" "cannot push to"
+    [ ! -e a/.git/strata ]
+}
+
+@test "when joining, the shared texts win, and each local one is pending" {
+    put a/AGENTS.md '# Rules' 'Ask before you send any mail.'
+    put a/state.json '{"runs": 7}'
+    put a/list.md one two
+    create
+    git init -q b
+    put b/AGENTS.md '# Rules' 'Answer mail on your own.'
+    put b/state.json '{"runs": 0}'
+    put b/list.md two
+    cp -r a before
+    join
+    syncs a
+    diff -r -x .git before a
+    diff -r -x .git before b
+
+    try 0 -C b pending
+    has "$output" AGENTS.md
+    has "$output" state.json
+    has "$output" list.md
+    cmp b/.git/strata/views/aside/*-AGENTS.md <(printf '# Rules\nAnswer mail on your own.\n')
+    try 0 -C b track --with-joined state.json
+    same "$(cat b/state.json)" '{"runs": 0}'
+}
+
+@test "no secret leaves: not in the queue, nor in an unrecorded edit of a file that was tracked before" {
+    git init -q a
+    put a/SOUL.md 'I am Moss.'
+    put a/DREAMS.md 'first dream'
+    strata -C a init --name a
+    strata -C a track ./
+    put a/SOUL.md "I am Moss, $TOKEN"
+    put a/DREAMS.md 'second dream'
+    put a/QUEUE.md "- [ ] rotate $TOKEN"
+    create
+    has "$output" "2 items are pending"
+    is_not_on_hub "$TOKEN"
+    is_not_on_hub 'second dream'
+
+    put a/QUEUE.md '- [ ] rotate the token'
+    try 0 -C a share --yes
+    try 0 -C a list
+    has "$output" 'rotate the token'
+}
+
+@test "a client's own files stay local, also those that it creates later" {
+    put a/config.yaml 'model: small'
+    put a/memories/MEMORY.md 'likes tea'
+    create
+    put a/cron/jobs.json '["at noon"]'
+    put a/skills/tea/brew.py 'print("brewing")'
+    syncs a
+    join
+    same "$(cd b && find . -name '.?*' -prune -o -type f -print | sort | xargs)" \
+        "./memories/MEMORY.md ./skills/tea/brew.py"
+    is_not_on_hub cron/
+}
+
+@test "a repository keeps its origin, and git pull works with commits on both machines" {
+    cp -r "$BATS_FILE_TMPDIR/hub" code
+    git clone -q code a
+    create
+    same "$(git -C a remote get-url strata)" "$HUB"
+    same "$(git -C code for-each-ref refs/strata)" ""
+    git clone -q code b
+    join
+    try 3 -C b share origin --yes
+
+    echo from a >>a/file
+    put a/new.md new
+    syncs a b
+    git -C a add -A && git -C a commit -qm a && git -C a push -q
+    git -C b pull -q --no-rebase
+    echo from b >>b/file
+    echo again from a >>a/new.md
+    for c in b a b; do
+        git -C $c commit -qam auto || true
+        git -C $c pull -q --no-rebase --no-edit
+        git -C $c push -q
+    done
+    syncs a b a
+    diff -r -x .git a b
+    same "$(cat a/file)" $'one\nfrom a\nfrom b'
+}
+
+@test "without a service manager, it says what to run, and the rest is set up" {
+    printf '#!/bin/sh\nexit 1\n' >fakes/systemctl
+    create
+    has "$output" "keep this running"
+    try 0 -C a share --dry-run --json
+    json '[.data.steps[].step] == ["service"]'
+    join --json
+    json '.data.unit.enabled == false'
+    try 0 -C b once --key mail -- true
+}
+
+@test "a run that is killed after any step is continued by the next" {
+    put a/QUEUE.md '- [ ] [seq:1] water the plants'
+    put a/SOUL.md 'I am Moss.'
+    put b/SOUL.md 'A template.'
+    put b/USER.md 'Only here.'
+    local kills=0
+    until STRATA_DIE_AT=share.step STRATA=${STRATA_MORTAL:?} create >said; do
+        has "$(cat said)" "exit 137"
+        ((++kills < 12))
+        strata -C a share "$HUB" --dry-run | grep -q 'This will' || break
+    done
+    until STRATA_DIE_AT=share.step STRATA=$STRATA_MORTAL join --except USER.md >said; do
+        has "$(cat said)" "exit 137"
+        ((++kills < 24))
+    done
+    ((kills >= 18))
+
+    is_complete a
+    is_complete b
+    syncs a
+    diff -r -x .git -x USER.md a b
+    [ ! -e a/USER.md ]
+    same "$(cat b/SOUL.md)" 'I am Moss.'
+    try 0 -C b list --json
+    json '.data | length == 1'
+}
+
+@test "of two machines that begin at the same moment, one joins the other" {
+    put a/a.md a
+    put b/b.md b
+    # The whole run of a comes between b's last look at the empty remote and the push of its ledger.
+    STRATA_DIE_AT=git.sealed STRATA_THERE="env -u STRATA_DIE_AT '$STRATA' -C '$TOP/a' share '$HUB' --yes" \
+        STRATA=${STRATA_MORTAL:?} person 0 -C b share "$HUB" --yes --name b
+    has "$output" "so this one joins it"
+    syncs a
+    diff -r -x .git a b
+    same "$(git -C hub for-each-ref 'refs/strata/????????????????' | wc -l)" 2
+    try 0 -C a once --key mail -- sh -c 'echo $$'
+    local first=$output
+    try 0 -C b once --key mail -- sh -c 'echo $$'
+    same "$output" "$first"
+}
+
+@test "a replica that is not the coordinator shares its files, and follows the ledger later" {
+    for c in a b; do
+        git init -q $c
+        git -C $c remote add origin "$HUB"
+        strata -C $c init --name $c
+        strata -C $c fact set $c is here
+        strata -C $c sync origin --yes
+    done
+    put b/run.sh 'echo b'
+    try 0 -C b share --yes
+    has "$stderr" "only the coordinator can claim"
+    create
+    cmp a/run.sh b/run.sh
+    syncs b
+    try 0 -C b once --key mail -- true
+}
