@@ -22,14 +22,14 @@
 static const char *const queue_places[] = {"QUEUE.md", "tasks/QUEUE.md", "workspace/QUEUE.md",
                                            "workspace/tasks/QUEUE.md", NULL};
 
-struct comparison {
+struct share_survey {
     struct share *sh;
     json_t *theirs;  /* the paths of the shared files that are not compared yet, as keys */
     json_t *tracked; /* those that this replica tracks already */
     json_t *queues;  /* those that are a queue here or elsewhere */
 };
 
-static void comparison_release(struct comparison *p)
+static void survey_release(struct share_survey *p)
 {
     json_decref(p->theirs);
     json_decref(p->tracked);
@@ -85,7 +85,7 @@ void share_preview_end(struct share *sh)
     sh->temp.text[0] = '\0';
 }
 
-static int list_theirs(struct comparison *p, strata *replica)
+static int list_theirs(struct share_survey *p, strata *replica)
 {
     struct share *sh = p->sh;
     struct sync_progress progress = sync_progress_begin(sh->c);
@@ -129,7 +129,7 @@ static int check_same_workspace(struct share *sh, const char *theirs)
                      theirs, ours.workspace);
 }
 
-static int read_remote(struct comparison *p)
+static int read_remote(struct share_survey *p)
 {
     struct share *sh = p->sh;
     struct sync_progress progress = sync_progress_begin(sh->c);
@@ -165,7 +165,7 @@ static int read_remote(struct comparison *p)
 
 /* --- comparing -------------------------------------------------------------------------------- */
 
-static void add_file(struct comparison *p, const char *list, const char *path, json_t *details)
+static void add_file(struct share_survey *p, const char *list, const char *path, json_t *details)
 {
     json_t *entry = out_json_set(details, "file", cli_string(path));
     out_need_memory(cli_append(json_object_get(p->sh->files, list), entry) == 0);
@@ -194,7 +194,7 @@ static bool is_queue_place(const char *path)
 
 static void compare_file(void *arg, const struct st_previewed_file *file)
 {
-    struct comparison *p = arg;
+    struct share_survey *p = arg;
     bool is_there = json_object_del(p->theirs, file->path) == 0;
     if (file->reach.reach != ST_REACH_SHARED) {
         (void)json_object_del(p->queues, file->path);
@@ -216,7 +216,7 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
 }
 
 /* Whether a folder that stays local, or an exception, covers a path that does not exist here. */
-static bool would_stay(const struct comparison *p, const char *path)
+static bool would_stay(const struct share_survey *p, const char *path)
 {
     size_t i;
     const json_t *one;
@@ -227,7 +227,7 @@ static bool would_stay(const struct comparison *p, const char *path)
     return is_excepted || st_machine_local_reason(p->sh->root, path) != NULL;
 }
 
-static void add_arrivals(struct comparison *p)
+static void add_arrivals(struct share_survey *p)
 {
     for (const char *const *place = queue_places; *place != NULL; place++) {
         bool is_there = json_object_get(p->theirs, *place) != NULL;
@@ -246,7 +246,7 @@ static void add_arrivals(struct comparison *p)
             add_file(p, "arrives", json_object_iter_key(at), json_object());
 }
 
-static int read_folder(struct comparison *p)
+static int read_folder(struct share_survey *p)
 {
     struct share *sh = p->sh;
     size_t count = json_array_size(sh->exceptions);
@@ -271,8 +271,8 @@ static int read_folder(struct comparison *p)
 
 int share_preview_make(struct share *sh, bool asks_remote)
 {
-    ST_AUTO(comparison_release)
-    struct comparison p = {sh, json_object(), json_object(), json_object()};
+    ST_AUTO(survey_release)
+    struct share_survey p = {sh, json_object(), json_object(), json_object()};
     sh->queues = cli_array(sh->c);
     sh->files =
         json_pack("{s:[],s:[],s:[],s:[],s:[]}", "leaves", "arrives", "differs", "held", "stays");
