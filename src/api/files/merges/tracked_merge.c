@@ -36,6 +36,12 @@ bool st_tracked_is_rigid(const struct st_tracked *t)
     return st_tracked_is_json(t) || st_tracked_is_code(t);
 }
 
+/* Whether the CRDT's lines alone can make an invalid text. */
+static bool is_data(const struct st_tracked *t)
+{
+    return st_tracked_is_rigid(t) || st_format_of(t->entity) == ST_FORMAT_YAML;
+}
+
 /* --- repairs that replicas have recorded ------------------------------------------------------ */
 
 /* Whether a repair had seen these heads, and no further author's save. */
@@ -147,15 +153,14 @@ static struct st_str common_text(struct st_saves *h, const bool *common, const b
         may_be_concurrent(h, &heads) ? find_recorded(h, &heads).latest : NULL;
     const bool *version = repair != NULL ? repair->version : heads.seen;
 
-    bool is_data = st_tracked_is_rigid(h->t) || st_format_of(h->t->entity) == ST_FORMAT_YAML;
     struct st_str text =
-        is_data ? st_saves_text(h, version) : st_saves_text_with_twins(h, version, sides);
+        is_data(h->t) ? st_saves_text(h, version) : st_saves_text_with_twins(h, version, sides);
 
     /* Usually both sides have merged these saves, and needed no repair. But that may be owed to a repair
      * of only some of them, which `text` lacks. */
     bool lacks_repair = h->code == ST_OK && memcmp(common, heads.seen, h->count) != 0;
     bool may_be_wrong =
-        is_data || lacks_repair || (h->code == ST_OK && st_shows_several_trees(&h->text));
+        is_data(h->t) || lacks_repair || (h->code == ST_OK && st_shows_several_trees(&h->text));
     if (heads.count <= 1 || repair != NULL || !may_be_wrong || depth >= BASE_DEPTH_MAX)
         return text;
 
@@ -340,23 +345,37 @@ static void find_possible_copy(struct st_saves *h, const struct st_heads *heads,
 /* Two repairs that move one line can double it. The CRDT never tears the lines of one save apart, but a side
  * has the saves of many authors. So if the shared text has each side in its order, another order of the same
  * entries is not worth a repair. */
-static void prefer_shared_order(struct st_saves *h, struct st_merge_sides sides,
-                                struct reconciling *r)
+static bool only_reorders(struct st_saves *h, struct st_merge_sides sides, struct st_str shared,
+                          struct st_str merged)
 {
-    enum st_format format = st_format_of(h->t->entity);
-    struct st_str shared = st_saves_text(h, h->all), merged = st_buf_str(&r->text);
-    bool is_data = format == ST_FORMAT_JSON || format == ST_FORMAT_YAML;
-    if (is_data || r->conflicts.count > 0 || st_str_equal(shared, merged))
-        return;
-
     for (size_t k = 0; k < sides.count; k++)
         if (!st_has_lines_in_order(shared, sides.list[k].text))
-            return;
-    if (!st_differ_only_in_order(format, shared, merged))
+            return false;
+    return st_differ_only_in_order(st_format_of(h->t->entity), shared, merged);
+}
+
+/* The text of an archived save is a guess. So its merge may move lines or ask, but not add or remove any unasked. */
+static bool changes_lines_by_guess(const struct st_saves *h, const struct st_heads *heads,
+                                   struct st_str shared, struct st_str merged)
+{
+    bool is_guess = false;
+    for (size_t k = 0; k < heads->count; k++)
+        is_guess |= h->list[heads->list[k]].entry.segment == 0;
+    return is_guess && st_lines_sum(shared) != st_lines_sum(merged);
+}
+
+static void prefer_shared_text(struct st_saves *h, const struct st_heads *heads,
+                               struct st_merge_sides sides, struct reconciling *r)
+{
+    struct st_str shared = st_saves_text(h, h->all), merged = st_buf_str(&r->text);
+    if (is_data(h->t) || r->conflicts.count > 0 || st_str_equal(shared, merged))
         return;
 
-    st_buf_reset(&r->text);
-    st_buf_add_str(&r->text, shared);
+    if (changes_lines_by_guess(h, heads, shared, merged) ||
+        only_reorders(h, sides, shared, merged)) {
+        st_buf_reset(&r->text);
+        st_buf_add_str(&r->text, shared);
+    }
 }
 
 /* Collects the repair, if one is needed. */
@@ -381,7 +400,7 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
         mark_outdated(h, &heads, r->conflicts.list[i]);
 
     r->text = st_sides_merge(h->t, sides, &r->conflicts);
-    prefer_shared_order(h, sides, r);
+    prefer_shared_text(h, &heads, sides, r);
     if (r->conflicts.count == 0)
         find_possible_copy(h, &heads, sides, r);
 
