@@ -12,6 +12,7 @@
 #include "engine/store/archive/past_events.h"
 #include "engine/strong/ledger/ledger.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -96,6 +97,18 @@ static void close_inherited_databases(const char *state)
 
 /* --- opening and closing ---------------------------------------------------------------------- */
 
+/* A handle without a directory has no tracked files. So a fault must not pass for a directory that is gone. */
+static enum st_code note_directory(strata *s, const char *dir, struct st_fault *fault)
+{
+    char real[ST_PATH_SIZE];
+    if (!st_real_path(dir, real))
+        return st_machine_failed(errno) ? st_fail_system(fault, -errno, "cannot resolve %s", dir)
+                                        : ST_OK;
+
+    s->dir = strdup(real);
+    return s->dir != NULL ? ST_OK : st_fail(fault, ST_NO_MEMORY, "out of memory");
+}
+
 static enum st_code open_state(strata *s, const char *dir, const strata_options *o,
                                struct st_fault *fault)
 {
@@ -115,6 +128,8 @@ static enum st_code open_state(strata *s, const char *dir, const strata_options 
         s->incarnation = o->incarnation;
     enum st_code code =
         st_lib_state_of(dir, ST_HAS(o, state_dir) ? o->state_dir : NULL, state, fault);
+    if (code == ST_OK)
+        code = note_directory(s, start_of(dir), fault);
     if (code != ST_OK)
         return code;
     close_inherited_databases(state);
@@ -127,8 +142,6 @@ static enum st_code open_state(strata *s, const char *dir, const strata_options 
     s->has_set_wait = ST_HAS(o, wait_ms) && o->wait_ms != 0;
     if (s->has_set_wait)
         s->log.wait_ms = o->wait_ms;
-    char real[ST_PATH_SIZE];
-    s->dir = st_real_path(start_of(dir), real) ? strdup(real) : NULL;
     return code;
 }
 

@@ -529,10 +529,14 @@ static int describe_files(strata *s, struct st_buf *out)
         return STRATA_NO_MEMORY;
 
     int code = out_put_shared_files(f, s);
-    if (fclose(f) == 0)
+    bool is_written = ferror(f) == 0;
+    is_written = fclose(f) == 0 && is_written && text != NULL;
+    if (is_written)
         st_buf_add(out, text, size);
     free(text);
-    return code;
+
+    bool is_complete = is_written && !out->failed;
+    return code == STRATA_OK && !is_complete ? STRATA_NO_MEMORY : code;
 }
 
 static int put_for_any_agent(FILE *f, struct prime *p, enum out_interface interface)
