@@ -1,6 +1,7 @@
 /* conflicts_follow.c - what a later save does to an open conflict. See conflicts.h. */
 #include "engine/entries/conflicts.h"
 
+#include "engine/entries/entry_order.h"
 #include "engine/merge/json_parts.h"
 #include "engine/merge/json_scan.h"
 
@@ -243,7 +244,9 @@ static struct st_conflict versions_left(const struct following *f, const struct 
         if (v.is_kept)
             v.before = st_conflicts_copy(f->all, st_lines_before(text, v.spot.start));
         if (v.is_kept && !st_str_equal(lines, v.shown)) {
-            bool is_rewritten = !starts_with(lines, v.shown);
+            bool only_adds = st_has_lines_in_order(lines, v.shown);
+            bool only_removes = st_has_lines_in_order(v.shown, lines);
+            bool is_rewritten = !only_adds && !only_removes;
             v.answer = v.shown = st_conflicts_copy(f->all, lines);
             if (is_rewritten && !is_by(c, &v, f->author))
                 *over = (struct overwrite){c->versions[i].shown, v.shown};

@@ -118,6 +118,14 @@ static void test_a_newer_version_replaces_the_older(void **state)
     must_be(&f, "at 4", "");
 }
 
+static void test_a_save_that_shortens_the_other_version_keeps_the_own(void **state)
+{
+    (void)state;
+    FILE_OF(ST_FORMAT_MARKDOWN, "- none", "- call Ida|- buy tea", "- pay rent");
+    save(&f, 2, "- buy tea|- pay rent");
+    must_be(&f, "- buy tea|- pay rent", "- buy tea / - pay rent");
+}
+
 static void test_a_replaced_version_that_is_unlike_stays_on_offer(void **state)
 {
     (void)state;
@@ -265,6 +273,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_save_beside_a_conflict_or_a_move_leaves_it),
         cmocka_unit_test(test_a_newer_version_replaces_the_older),
+        cmocka_unit_test(test_a_save_that_shortens_the_other_version_keeps_the_own),
         cmocka_unit_test(test_a_replaced_version_that_is_unlike_stays_on_offer),
         cmocka_unit_test(test_a_correction_of_the_other_version_leaves_the_own_on_offer),
         cmocka_unit_test(test_versions_that_a_save_makes_equal_are_one),
