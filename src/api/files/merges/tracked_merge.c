@@ -342,40 +342,36 @@ static void find_possible_copy(struct st_saves *h, const struct st_heads *heads,
     st_saves_check(h, r->copy.failed ? ST_NO_MEMORY : ST_OK);
 }
 
-/* Two repairs that move one line can double it. The CRDT never tears the lines of one save apart, but a side
- * has the saves of many authors. So if the shared text has each side in its order, another order of the same
- * entries is not worth a repair. */
-static bool only_reorders(struct st_saves *h, struct st_merge_sides sides, struct st_str shared,
-                          struct st_str merged)
+static bool has_each_side_in_order(struct st_str text, struct st_merge_sides sides)
 {
     for (size_t k = 0; k < sides.count; k++)
-        if (!st_has_lines_in_order(shared, sides.list[k].text))
+        if (!st_has_lines_in_order(text, sides.list[k].text))
             return false;
-    return st_differ_only_in_order(st_format_of(h->t->entity), shared, merged);
+    return true;
 }
 
-/* The text of an archived save is a guess. So its merge may move lines or ask, but not add or remove any unasked. */
-static bool changes_lines_by_guess(const struct st_saves *h, const struct st_heads *heads,
-                                   struct st_str shared, struct st_str merged)
+static bool has_archived_head(const struct st_saves *h, const struct st_heads *heads)
 {
-    bool is_guess = false;
     for (size_t k = 0; k < heads->count; k++)
-        is_guess |= h->list[heads->list[k]].entry.segment == 0;
-    return is_guess && st_lines_sum(shared) != st_lines_sum(merged);
+        if (h->list[heads->list[k]].entry.segment == 0)
+            return true;
+    return false;
 }
 
-static void prefer_shared_text(struct st_saves *h, const struct st_heads *heads,
-                               struct st_merge_sides sides, struct reconciling *r)
+/* Two repairs that move one line can double it. So another order of the same entries is worth a repair only if
+ * the shared text has a side out of order. The text of an archived save is a guess, which differs between
+ * replicas. So its merge may ask, or put a line below its parent, but do nothing else. */
+static bool is_worth_repair(struct st_saves *h, const struct st_heads *heads,
+                            struct st_merge_sides sides, struct st_str merged)
 {
-    struct st_str shared = st_saves_text(h, h->all), merged = st_buf_str(&r->text);
-    if (is_data(h->t) || r->conflicts.count > 0 || st_str_equal(shared, merged))
-        return;
+    struct st_str shared = st_saves_text(h, h->all);
+    if (st_str_equal(shared, merged))
+        return false;
 
-    if (changes_lines_by_guess(h, heads, shared, merged) ||
-        only_reorders(h, sides, shared, merged)) {
-        st_buf_reset(&r->text);
-        st_buf_add_str(&r->text, shared);
-    }
+    bool only_reorders = st_differ_only_in_order(st_format_of(h->t->entity), shared, merged);
+    if (has_archived_head(h, heads))
+        return !only_reorders && st_lines_sum(shared) == st_lines_sum(merged);
+    return !only_reorders || !has_each_side_in_order(shared, sides);
 }
 
 /* Collects the repair, if one is needed. */
@@ -400,7 +396,11 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
         mark_outdated(h, &heads, r->conflicts.list[i]);
 
     r->text = st_sides_merge(h->t, sides, &r->conflicts);
-    prefer_shared_text(h, &heads, sides, r);
+    bool is_repair_optional = !is_data(h->t) && r->conflicts.count == 0 && !r->text.failed;
+    if (is_repair_optional && !is_worth_repair(h, &heads, sides, st_buf_str(&r->text))) {
+        st_buf_reset(&r->text);
+        st_buf_add_str(&r->text, st_saves_text(h, h->all));
+    }
     if (r->conflicts.count == 0)
         find_possible_copy(h, &heads, sides, r);
 
