@@ -5,7 +5,7 @@ A run without a fault gives the right answer, and the state before and after. Ea
 workspace, with a view and a tracked file. strace lets the call fail, so SQLite's calls count too. judge() has
 the rules. The faults hit the command's own process, not those that it starts.
 
-Without CASE the six main commands run, or all with STRATA_ALL_FAULTS=1.
+Without CASE the six main commands run, or all with STRATA_ALL_FAULTS=1. With STRATA_THIRD, every third fault is tried.
 """
 import os
 import re
@@ -186,16 +186,20 @@ def judge(w: Workspace, answer: Answer) -> None:
     w.must("fact set api later yes")
 
 
+def is_chosen(number: int) -> bool:
+    return "STRATA_THIRD" not in os.environ or number % 3 == int(os.environ["STRATA_THIRD"]) % 3
+
+
 def failed_calls(w: Workspace) -> Iterator[tuple[str, Answer]]:
     trace = Path("../trace")
     w.reset()
     w.run(w.case.command, "strace", "-yo", str(trace))
     counts: Counter[str] = Counter()
     in_main = False  # it begins by opening /dev/null; the calls before are the loader's
-    for line, call in re.findall(r"^((\w+)\(.*)", trace.read_text(), re.M):
+    for number, (line, call) in enumerate(re.findall(r"^((\w+)\(.*)", trace.read_text(), re.M)):
         counts[call] += 1
         in_main = in_main or '"/dev/null"' in line
-        if not in_main or INFALLIBLE.fullmatch(call) or RELEASES.match(line):
+        if not in_main or INFALLIBLE.fullmatch(call) or RELEASES.match(line) or not is_chosen(number):
             continue
         w.reset()
         answer = w.run(w.case.command, "strace", "-yo", str(trace), f"--trace={call}",
@@ -207,7 +211,7 @@ def failed_calls(w: Workspace) -> Iterator[tuple[str, Answer]]:
 
 def failed_allocations(w: Workspace, library: str) -> Iterator[tuple[str, Answer]]:
     mark = Path("../mark").resolve()
-    for n in range(1, sys.maxsize):
+    for n in filter(is_chosen, range(1, sys.maxsize)):
         w.reset()
         answer = w.run(w.case.command, LD_PRELOAD=library, FAIL_ALLOCATION=str(n), FAIL_MARK=str(mark))
         if not mark.exists():

@@ -4,10 +4,10 @@ if linking == 'static'
   subdir_done()
 endif
 
-# The ledger on a Git remote: docs/internals/ledger-checks.md.
+# The ledger on a Git remote: docs/internals/ledger-checks.md. Gitea takes minutes, so only `make check-all` uses it.
 foreach name, args : {'git-soak': [], 'git-soak-gitea': ['--gitea']}
   test(name, python, args: ['-B', files('git_soak.py'), strata, '--seconds', '0', '--seed', '1', args],
-    timeout: 900, priority: 70)
+    suite: args.length() > 0 ? 'simulations' : '', timeout: 900, priority: 70)
 endforeach
 
 if not has_cluster
