@@ -85,6 +85,32 @@ gets_no_script() {
     [ -x b/day.md ]
 }
 
+@test "a file of another type that is tracked by name keeps the lines of both replicas, as in 0.7.0" {
+    on a untrack ./
+    put a/events.dat one
+    share events.dat
+    on a append events.dat 'of a'
+    on b append events.dat 'of b'
+    syncs a b a
+    same "$(sort a/events.dat | paste -sd'|')" 'of a|of b|one'
+    same "$(on a pending)" "nothing is pending"
+}
+
+@test "share: its fields, and a replica of 0.7.0 beside it" {
+    mkdir fakes
+    ln -s /bin/false fakes/systemctl
+    ln -s /bin/false fakes/launchctl
+    mkdir -p a/.git/strata/strong/git/background.lock # so no background process starts
+    try 0 -C a share --dry-run --json
+    json '.data | keys == ["arrives", "differs", "dry_run", "folder", "held", "leaves", "remote", "stays", "steps", "url"]'
+    json '[.data.steps[].step] | . - ["workspace"] == ["ledger", "sync", "ledger-file", "git-records", "service"]'
+    PATH=$PWD/fakes:$PATH person 0 -C a share --yes --except private/
+
+    mkdir -p b/.git/strata/strong/git/background.lock
+    old b sync origin --ledger --yes
+    gets_no_script old
+}
+
 @test "a note that 0.7.0 has refused for a stray byte is shared after the update" {
     printf '\033[0m\n' >b/log.md
     old b track ./

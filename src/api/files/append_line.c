@@ -38,9 +38,8 @@ static int append_plain(strata *s, const char *relative, const char *path, struc
 static bool is_for_held_file(const struct st_file_entry *e, struct st_str line)
 {
     struct st_found_secret secret;
-    struct st_memory_path memory;
-    if (e->refusal == ST_REFUSAL_OWN_MEMORY && st_memory_path_parse(e->path, &memory))
-        return !memory.is_curated; /* a line in a curated file would make OpenClaw distrust that */
+    if (st_refusal_is_of_memory(e->refusal))
+        return true;
     return e->is_whole && (e->problem == ST_PROBLEM_SECRET || st_secret_next(&line, &secret));
 }
 
@@ -49,8 +48,14 @@ static int append_and_hold(strata *s, struct st_file_entry *e, const char *path,
 {
     int code = append_plain(s, e->path, path, line);
     bool is_refused = code == STRATA_OK && st_document_update(s, e, ST_VIEW_DIRTY) != STRATA_OK;
+    struct st_memory_path memory;
     if (is_refused && e->refusal != ST_REFUSAL_OWN_MEMORY)
         st_lib_notice(s, "%s: %s", e->path, s->error.message);
+    else if (is_refused && st_memory_path_parse(e->path, &memory) && memory.is_curated)
+        st_lib_notice(s,
+                      "OpenClaw stops loading %s at its agent's next edit, because another program "
+                      "has changed it; an agent should use its own file tools there",
+                      e->path);
     return code;
 }
 

@@ -163,7 +163,7 @@ static int into_document(strata *s, struct st_file_entry *e, struct texts t)
         return STRATA_INVALID;
     if (st_lines_merge(t.read, t.late, t.now, ST_KEEP_BOTH, &merged, &overlaps) != ST_OK)
         return st_lib_no_memory(s);
-    if (overlaps > 0 && st_stored_is_code(e->path, t.now))
+    if (overlaps > 0 && st_stored_is_code(e->path, e->is_whole, t.now))
         return STRATA_INVALID;
     return st_document_absorb(s, e, st_buf_str(&merged), t.now);
 }

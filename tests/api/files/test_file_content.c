@@ -164,7 +164,7 @@ static void test_merges_of_code(void **state)
         struct st_merge_input input = {
             .format = st_format_of(rows[i].path),
             .texts = {st_str_of(rows[i].base), st_str_of(rows[i].a), st_str_of(rows[i].b)}};
-        input.unit = st_stored_merge_unit(rows[i].path, input.texts);
+        input.unit = st_stored_merge_unit(rows[i].path, true, input.texts);
         ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
 
         bool is_clean = rows[i].merged != NULL;

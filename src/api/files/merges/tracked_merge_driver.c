@@ -187,7 +187,7 @@ static bool changes_nothing(const struct st_tracked *t, const struct st_str side
 {
     struct st_merge_input input = {.format = st_format_of(t->entity),
                                    .texts = {sides[0], sides[1], sides[2]}};
-    input.unit = st_stored_merge_unit(t->e->path, input.texts);
+    input.unit = st_stored_merge_unit(t->e->path, t->e->is_whole, input.texts);
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
     return !merged.failed && st_str_equal(merged.text, sides[1]);
 }
@@ -225,7 +225,7 @@ static int merge_without_records(struct st_tracked *t, const struct st_str sides
 
 static bool are_code(const struct st_tracked *t, const struct st_str sides[3])
 {
-    return st_stored_merge_unit(t->e->path, sides) != ST_MERGE_ENTRIES;
+    return st_stored_merge_unit(t->e->path, t->e->is_whole, sides) != ST_MERGE_ENTRIES;
 }
 
 /* sides: base, ours, theirs, without their form. */

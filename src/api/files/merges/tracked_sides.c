@@ -1,6 +1,7 @@
 /* tracked_sides.c - see tracked_sides.h. */
 #include "api/files/merges/tracked_sides.h"
 
+#include "api/files/merges/tracked_merge.h"
 #include "api/files/tracked/stored_text.h"
 #include "base/os/trace.h"
 #include "engine/eventual/merge_items.h"
@@ -45,7 +46,8 @@ struct st_buf st_sides_merge(const struct st_tracked *t, struct st_merge_sides s
             .texts = {side->base, st_buf_str(&text), side->text},
             .saved_ms = {0, sides.list[i - 1].author.time_ms, side->author.time_ms},
             .proposal = side->proposal};
-        input.unit = st_stored_merge_unit(t->entity + strlen(ST_DOCUMENT_PREFIX), input.texts);
+        input.unit = st_stored_merge_unit(t->entity + strlen(ST_DOCUMENT_PREFIX),
+                                          st_tracked_is_whole(t), input.texts);
         ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
         if (merged.rejection != NULL)
             ST_TRACE("merge: %s gets the later text, since %s", t->entity, merged.rejection);

@@ -137,16 +137,18 @@ bool st_stored_is_binary(struct st_str text)
     return st_stored_has_pointer(text) || st_text_find(text, MARK "00") != NULL;
 }
 
-bool st_stored_is_code(const char *path, struct st_str text)
+bool st_stored_is_code(const char *path, bool is_whole, struct st_str text)
 {
     bool begins_as_code = st_text_starts(text, "#!") || st_text_starts(text, POINTER);
-    return st_name_is_code(path) || (begins_as_code && !st_name_is_prose(path));
+    return st_name_is_code(path, is_whole) || (begins_as_code && !st_name_is_prose(path));
 }
 
-enum st_merge_unit st_stored_merge_unit(const char *path, const struct st_str texts[ST_TEXT_COUNT])
+enum st_merge_unit st_stored_merge_unit(const char *path, bool is_whole,
+                                        const struct st_str texts[ST_TEXT_COUNT])
 {
     if (st_stored_is_binary(texts[ST_A]) || st_stored_is_binary(texts[ST_B]))
         return ST_MERGE_WHOLE;
-    bool is_code = st_stored_is_code(path, texts[ST_A]) || st_stored_is_code(path, texts[ST_B]);
+    bool is_code = st_stored_is_code(path, is_whole, texts[ST_A]) ||
+                   st_stored_is_code(path, is_whole, texts[ST_B]);
     return is_code ? ST_MERGE_CLEAN_HUNKS : ST_MERGE_ENTRIES;
 }

@@ -37,9 +37,10 @@ bool st_stored_has_pointer(struct st_str text);
 /* Whether it has a pointer or a NUL. */
 bool st_stored_is_binary(struct st_str text);
 
-/* Whether it is code or a pointer. The first line is enough to tell. */
-bool st_stored_is_code(const char *path, struct st_str text);
+/* Whether it is code or a pointer. The first line is enough to tell. For `is_whole`, see st_name_is_code(). */
+bool st_stored_is_code(const char *path, bool is_whole, struct st_str text);
 /* How the stored texts of this file may be merged. */
-enum st_merge_unit st_stored_merge_unit(const char *path, const struct st_str texts[ST_TEXT_COUNT]);
+enum st_merge_unit st_stored_merge_unit(const char *path, bool is_whole,
+                                        const struct st_str texts[ST_TEXT_COUNT]);
 
 #endif

@@ -143,6 +143,7 @@ static bool guess_unseen(const struct st_update_facts *update, const struct st_f
     const struct st_mark_facts *read = find_read(f, update->finder);
     struct st_guess_facts facts = {
         .path = f->path,
+        .is_code = f->is_code,
         .shown = f->shown_lines,
         .text = f->text,
         .moved = st_buf_str(&order->moved),

@@ -389,8 +389,8 @@ static void judge_runs(struct guess *g, struct st_guess *out)
 {
     /* If nothing is new, the removal was the purpose. Lines cannot be put back into JSON or code. */
     const char *path = g->facts->path;
-    bool is_rigid = st_name_has_extension(path, "json") ||
-                    st_stored_is_code(path, g->facts->text) || st_stored_is_binary(g->facts->text);
+    bool is_rigid = st_name_has_extension(path, "json") || g->facts->is_code ||
+                    st_stored_is_binary(g->facts->text);
     bool may_keep = g->adds_lines && !is_rigid;
     for (size_t i = 0; i < g->shown->run_count; i++) {
         if (g->fates[i].missing == 0)

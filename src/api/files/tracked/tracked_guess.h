@@ -19,6 +19,7 @@
 
 struct st_guess_facts {
     const char *path;
+    bool is_code;
     const struct st_document *shown;
     struct st_str text;
     struct st_str moved;     /* lines that the save lacks, and that another file has gained */

@@ -188,7 +188,7 @@ static int text_without(struct st_tracked *t, const struct edit_note *note, stru
     struct st_merge_input input = {
         .format = st_format_of(t->entity),
         .texts = {st_buf_str(&after), st_buf_str(&before), st_buf_str(&now)}};
-    input.unit = st_stored_merge_unit(t->e->path, input.texts);
+    input.unit = st_stored_merge_unit(t->e->path, t->e->is_whole, input.texts);
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
     *is_merged = merged.rejection == NULL;
     st_buf_add_str(out, *is_merged ? merged.text : st_buf_str(&before));

@@ -178,7 +178,7 @@ static int note_text(struct st_tracked *t, struct st_observation *seen, struct s
 {
     f->form = st_tracked_lines_of(t, st_buf_str(&seen->file), &seen->text);
     f->text = st_buf_str(&seen->text);
-    f->is_code = st_stored_is_code(f->path, f->text) || st_tracked_is_code(t);
+    f->is_code = st_stored_is_code(f->path, t->e->is_whole, f->text) || st_tracked_is_code(t);
     f->time_ms = time_of_save(t->s, &seen->stamp);
     return seen->text.failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }

@@ -61,6 +61,9 @@ static const char program_credential_stems[] = "credential *credentials creds se
 static const char prose_extensions[] =
     ST_SHARED_EXTENSIONS " mdx tsv log rst org adoc asciidoc text";
 
+static const char code_extensions[] = "sh bash zsh fish ps1 py js mjs cjs jsx ts tsx rb pl php lua "
+                                      "go rs c h cc cpp java kt cs swift sql";
+
 static const char instruction_files[] =
     "AGENTS*.md CLAUDE*.md GEMINI.md SOUL.md TOOLS.md IDENTITY.md USER.md HEARTBEAT.md BOOT.md "
     "BOOTSTRAP.md SKILL.md";
@@ -110,11 +113,11 @@ bool st_name_is_prose(const char *path)
     return st_name_has_extension(path, prose_extensions);
 }
 
-bool st_name_is_code(const char *path)
+bool st_name_is_code(const char *path, bool is_whole)
 {
     const char *name = last_part(path);
     if (strchr(name, '.') != NULL)
-        return !st_name_is_prose(name);
+        return is_whole ? !st_name_is_prose(name) : st_name_has_extension(name, code_extensions);
     return is_one_of(st_str_of(name), "*file") && strcasecmp(name, "file") != 0;
 }
 

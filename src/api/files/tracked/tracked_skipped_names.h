@@ -21,8 +21,9 @@ const char *st_name_skip_reason(const char *path, enum st_name_rules rules);
 bool st_skip_is_for_type(const char *reason);
 /* Whether the extension is that of a note, of data or of a log. */
 bool st_name_is_prose(const char *path);
-/* Whether it has another extension, or is a name like Makefile. */
-bool st_name_is_code(const char *path);
+/* Whether it has the extension of a programming language, or is a name like Makefile. In a whole directory,
+ * each extension counts that is not for prose. */
+bool st_name_is_code(const char *path, bool is_whole);
 /* Whether the name has one of ST_SHARED_EXTENSIONS. */
 bool st_name_is_shared_type(const char *path);
 /* `extensions` has spaces between them, and no dots. */
