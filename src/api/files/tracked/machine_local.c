@@ -22,12 +22,14 @@ struct local_rule {
 };
 
 static const struct client_folder {
+    const char *name; /* its usual one, which proves the kind too; or NULL */
     const char
         *signs; /* each word lists files, with + between them, that prove the kind of folder */
     struct local_rule rules[6]; /* the first that covers a path counts */
     const char *otherwise;
 } client_folders[] = {
     {
+        .name = ".openclaw",
         .signs = "openclaw.json",
         .rules = {{"workspace workspace-* skills", NULL},
                   {"agents sessions", SESSIONS},
@@ -36,6 +38,7 @@ static const struct client_folder {
         .otherwise = OTHER_STATE,
     },
     {
+        .name = ".hermes",
         .signs = "config.yaml+memories config.yaml+sessions config.yaml+state.db",
         .rules =
             {{"memories/MEMORY.md.lock memories/USER.md.lock", OTHER_STATE},
@@ -47,6 +50,7 @@ static const struct client_folder {
         .otherwise = OTHER_STATE,
     },
     {
+        .name = ".claude",
         .signs = "projects+history.jsonl projects+settings.json projects+shell-snapshots "
                  "projects+sessions",
         .rules = {{"CLAUDE.md agents commands rules skills output-styles projects/*/memory", NULL},
@@ -100,12 +104,26 @@ static bool has_all(const char *directory, struct st_str names)
     return true;
 }
 
+/* A new installation may have only its configuration, so the name counts too. */
+static bool is_of_kind(const char *directory, const struct client_folder *kind)
+{
+    struct st_str path = st_text_trim(st_str_of(directory), "/"), name = path;
+    while (path.n > 0)
+        name = st_take_until(&path, '/');
+    if (kind->name != NULL && st_str_equal(name, st_str_of(kind->name)))
+        return true;
+
+    for (struct st_str rest = st_str_of(kind->signs); rest.n > 0;)
+        if (has_all(directory, st_take_until(&rest, ' ')))
+            return true;
+    return false;
+}
+
 static const struct client_folder *client_folder_at(const char *directory)
 {
     for (size_t i = 0; i < sizeof client_folders / sizeof *client_folders; i++)
-        for (struct st_str rest = st_str_of(client_folders[i].signs); rest.n > 0;)
-            if (has_all(directory, st_take_until(&rest, ' ')))
-                return &client_folders[i];
+        if (is_of_kind(directory, &client_folders[i]))
+            return &client_folders[i];
     return NULL;
 }
 

@@ -23,10 +23,11 @@ static int find_folder(struct share *sh)
         return cli_error(c, STRATA_INVALID, NULL, "cannot open the directory %s", cli_dir(c));
 
     if (strcmp(here, top) != 0)
-        return cli_error(c, STRATA_INVALID,
-                         "nothing was changed; to share all of that, run this there; to share only "
-                         "this folder, first run `git init && strata init --new` here",
-                         "this folder is a part of %s", top);
+        return cli_error(
+            c, STRATA_INVALID,
+            "nothing was changed; to share all of that, run this there; to share only "
+            "this folder, first run `git init` here, and `strata init` if that has a workspace",
+            "this folder is a part of %s", top);
     if (st_exists(st_git_own_file(top, "commondir").text))
         return cli_error(c, STRATA_INVALID, "nothing was changed; run this in the main worktree",
                          "%s is a linked worktree", top);
@@ -241,6 +242,7 @@ static int put_json(struct share *sh, json_t *steps, json_t *pending)
 static int put_result(struct share *sh, json_t *steps)
 {
     struct cli *c = sh->c;
+    cli_notices(c);
     if (!strata_ledger_is_shared(sh->s))
         cli_warn(c, "only the coordinator can claim, lock and run once, until an operator runs "
                     "`strata share` there too; `strata coordinator show` names it");

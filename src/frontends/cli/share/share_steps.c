@@ -34,6 +34,22 @@ static int run_git(struct share *sh, const char *const *args)
     return cli_error(sh->c, git->fault->code, git->fault->hint, "%s", git->fault->message);
 }
 
+static bool is_untracked(struct share *sh, const char *path)
+{
+    const char *listed =
+        cli_git_line(sh->c, ST_GIT_ARGS("ls-files", "--others", "--exclude-standard", "--", path));
+    return listed != NULL && listed[0] != '\0';
+}
+
+/* Each machine writes this file. Git refuses to pull over an untracked one, but not over a staged one. */
+static void stage(struct share *sh, const char *path)
+{
+    struct st_git *git = cli_git(sh->c);
+    if (is_untracked(sh, path) && !st_git_do(git, "add", "--", path))
+        cli_warn(sh->c, "run `git add %s`, or it may block `git pull`: %s", path,
+                 git->fault->message);
+}
+
 static const char *share_file(struct cli *c)
 {
     return cli_format(c, "%s/" ST_SHARE_FILE, strata_state_dir(c->s));
@@ -383,12 +399,8 @@ static bool has_ledger_file(struct share *sh)
         is_on_remote = st_lib_carries_records(sh->s) || (is_on_remote && !has_consent(sh));
     if (!is_on_remote)
         return true;
-    if (!share_has_repository(sh) || !st_is_file(st_path_in(sh->root, ST_LEDGER_FILE).text))
-        return false;
-
-    struct st_git *git = cli_git(sh->c);
-    return st_git_do(git, "ls-files", "--error-unmatch", "--", ST_LEDGER_FILE) ||
-           st_git_do(git, "check-ignore", "--quiet", "--", ST_LEDGER_FILE);
+    return share_has_repository(sh) && st_is_file(st_path_in(sh->root, ST_LEDGER_FILE).text) &&
+           !is_untracked(sh, ST_LEDGER_FILE);
 }
 
 static const char *describe_ledger_file(struct share *sh)
@@ -397,11 +409,10 @@ static const char *describe_ledger_file(struct share *sh)
     return "write " ST_LEDGER_FILE ", which names the ledger, and stage it for your next commit";
 }
 
-/* Each machine writes the same text. Git refuses to pull over an untracked file, but not over a staged one. */
 static int add_ledger_file(struct share *sh)
 {
     st_ledger_file_save(sh->s);
-    (void)st_git_do(cli_git(sh->c), "add", "--", ST_LEDGER_FILE); /* Git may ignore it */
+    stage(sh, ST_LEDGER_FILE);
     return 0;
 }
 
@@ -418,6 +429,8 @@ static bool has_git_records(struct share *sh)
 
     bool is_missing = !git_driver_has_folder(sh->c);
     git_records_check(sh->c, note_missing, &is_missing);
+    for (size_t i = 0; i < json_array_size(sh->queues); i++)
+        is_missing |= is_untracked(sh, json_string_value(json_array_get(sh->queues, i)));
     return !is_missing;
 }
 
@@ -430,6 +443,8 @@ static const char *describe_git_records(struct share *sh)
 
 static int add_git_records(struct share *sh)
 {
+    for (size_t i = 0; i < json_array_size(sh->queues); i++)
+        stage(sh, json_string_value(json_array_get(sh->queues, i)));
     return git_records_add(sh->c, sh->remote.name);
 }
 

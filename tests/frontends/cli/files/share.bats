@@ -81,7 +81,7 @@ is_not_on_hub() {
     has "$output" "Arrives (2 files)"
     diff -r -x .git a b
     same "$(b/skills/tide/tide.sh)" noon
-    same "$(git -C b diff --cached --name-only | xargs)" ".strata-ledger skills/tide/tide.sh"
+    same "$(git -C b diff --cached --name-only | xargs)" ".strata-ledger skills/tide/tide.sh tasks/QUEUE.md"
     is_complete a
     is_complete b
     try 0 -C b share
@@ -99,6 +99,11 @@ is_not_on_hub() {
     syncs b a
     is_not_on_hub 'after leaving'
     [ -x a/skills/tide/tide.sh ]
+
+    join
+    syncs a
+    cmp a/diary.md b/diary.md
+    diff -I strata:queue a/tasks/QUEUE.md b/tasks/QUEUE.md
 }
 
 @test "the preview changes nothing, and names what leaves, arrives, differs, is held and stays" {
@@ -200,9 +205,11 @@ is_not_on_hub() {
 }
 
 @test "a client's own files stay local, also those that it creates later" {
-    put a/config.yaml 'model: small'
-    put a/memories/MEMORY.md 'likes tea'
+    put .hermes/config.yaml 'model: small'
+    rmdir a
+    ln -s .hermes a
     create
+    put a/memories/MEMORY.md 'likes tea'
     put a/cron/jobs.json '["at noon"]'
     put a/skills/tea/brew.py 'print("brewing")'
     syncs a
@@ -215,6 +222,7 @@ is_not_on_hub() {
 @test "a repository keeps its origin, and git pull works with commits on both machines" {
     cp -r "$BATS_FILE_TMPDIR/hub" code
     git clone -q code a
+    put a/QUEUE.md '- [ ] [seq:1] water the plants'
     create
     same "$(git -C a remote get-url strata)" "$HUB"
     same "$(git -C code for-each-ref refs/strata)" ""
@@ -229,13 +237,17 @@ is_not_on_hub() {
     git -C b pull -q --no-rebase
     echo from b >>b/file
     echo again from a >>a/new.md
+    echo '- [ ] feed the cat' >>a/QUEUE.md
+    echo '- [ ] walk the dog' >>b/QUEUE.md
     for c in b a b; do
+        strata -C $c view render # as the service does
         git -C $c commit -qam auto || true
         git -C $c pull -q --no-rebase --no-edit
         git -C $c push -q
     done
     syncs a b a
-    diff -r -x .git a b
+    diff -r -x .git -I strata:queue a b
+    same "$(grep -c '^- ' a/QUEUE.md)" 3
     same "$(cat a/file)" $'one\nfrom a\nfrom b'
 }
 
@@ -281,8 +293,8 @@ is_not_on_hub() {
     put a/a.md a
     put b/b.md b
     # The whole run of a comes between b's last look at the empty remote and the push of its ledger.
-    STRATA_DIE_AT=git.sealed STRATA_THERE="env -u STRATA_DIE_AT '$STRATA' -C '$TOP/a' share '$HUB' --yes" \
-        STRATA=${STRATA_MORTAL:?} person 0 -C b share "$HUB" --yes --name b
+    export STRATA_THERE="env -u STRATA_DIE_AT '$STRATA' -C '$TOP/a' share '$HUB' --yes"
+    STRATA_DIE_AT=git.sealed STRATA=${STRATA_MORTAL:?} person 0 -C b share "$HUB" --yes --name b
     has "$output" "so this one joins it"
     syncs a
     diff -r -x .git a b
@@ -291,6 +303,23 @@ is_not_on_hub() {
     local first=$output
     try 0 -C b once --key mail -- sh -c 'echo $$'
     same "$output" "$first"
+}
+
+@test "an empty workspace of its own joins, and one with records is refused" {
+    put a/a.md a
+    create
+    git init -q b
+    strata -C b init --new --name b
+    cp -r b c
+    join
+    cmp a/a.md b/a.md
+    is_complete b
+    try 0 -C b once --key mail -- true
+
+    strata -C c fact set c is apart
+    try 3 -C c share "$HUB" --yes
+    has "$stderr" "a different Strata workspace"
+    same "$(git -C c remote)" ""
 }
 
 @test "a replica that is not the coordinator shares its files, and follows the ledger later" {
