@@ -270,6 +270,7 @@ def files(story):
 
 def storage(story):
     story.shell("git init -q --bare ../hub")
+    story.row("share --dry-run", f"{story.home}/hub")
     story.define("Remote", story.row("sync", f"{story.home}/hub --yes")["remotes"][0], "`remotes` of `sync`")
 
     story.row("archive", "--older-than 0")

@@ -2,6 +2,7 @@
 """The clients' memories on two machines, with stand-ins for the clients. real_memory.py has the real ones."""
 import hashlib
 import json
+import shlex
 import shutil
 import sqlite3
 import unittest
@@ -23,7 +24,9 @@ def follow_recipe(m: World, heading: str, hub: Path) -> None:
     """The test syncs by itself, so it leaves the service out."""
     section = RECIPES.read_text().partition(f"## {heading}\n")[2]
     commands = section.partition("```sh\n")[2].partition("```")[0]
-    m.sh(f"git init -q --bare {hub}\nset -e\n" + commands.replace("URL", str(hub)).replace("--unit", "--yes"))
+    (m.bin / "systemctl").symlink_to("/bin/false")
+    script = "set -e\n" + commands.replace("URL", f"{hub} --yes")
+    m.sh(f"git init -q --bare {hub} && script -qec {shlex.quote(script)} /dev/null")
 
 
 class Machine(World):
@@ -103,7 +106,8 @@ class Memory(unittest.TestCase):
         self.assertIn("in order", self.box.sh("strata doctor"))
         self.assertEqual(self.box.data("pending")["cases"], [])
 
-        self.assertIn("its own file tools", self.pi.sh("strata append MEMORY.md more", 4))
+        self.assertIn("its own file tools", self.pi.sh("strata append MEMORY.md more 2>&1"))
+        self.assertTrue(self.pi.text_of("MEMORY.md").endswith("more\n"))
         self.pi.sh("rm MEMORY.md")
         self.exchange()
         self.assertEqual((self.box.gets(), self.box.learns("box three")), ([], "agent"))

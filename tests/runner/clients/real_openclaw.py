@@ -115,9 +115,9 @@ class Machine(World):
                                               "timeoutSeconds": 3600,  # the test answers when it is ready
                                               "models": [{"id": "mock", "name": "mock"}]}}}}))
 
-    def follow_guide(self, heading: str) -> None:
+    def follow_guide(self, heading: str, url: str = "", name: str = "") -> None:
         """Types the commands at a terminal, and agrees to each question."""
-        commands = commands_of_guide(heading)
+        commands = [command.replace("URL", url).replace("NAME", name) for command in commands_of_guide(heading)]
         self.assertIn(len(commands), range(1, 5), "three commands, and the Gateway's restart")
         for command in commands:
             if command == "openclaw gateway restart":
@@ -215,9 +215,9 @@ def two_machines(test: unittest.TestCase, channel: Channel) -> tuple[Machine, Ma
     (pi.bin / "ssh").chmod(0o755)
 
     box.sh("git init -q --bare ~/hub.git")
-    for m, heading in (box, "On the first machine"), (pi, "On the second machine"):
-        m.sh(f"git init -q . && git remote add origin {box.home}/hub.git")
-        m.follow_guide(heading)
+    for m, name in (box, "box"), (pi, "pi"):
+        m.sh("git init -q .")
+        m.follow_guide("Set it up", f"{box.home}/hub.git", name)
     for m in box, pi:
         m.looks()
     return box, pi
@@ -293,7 +293,7 @@ class Gateways(unittest.TestCase):
         build, deploy = commands_of_guide("Build, then deploy")
         monday, tuesday = "memory/2026-01-05.md", "memory/2026-01-06.md"
 
-        # The chain is written on the replica that is not the coordinator, one line at a time.
+        # The chain is written on the replica that has joined, one line at a time.
         pi.sh("strata add 'plan the release' --for main@pi")
         pi.hears()
         pi.uses("write", path=monday, content="# Monday\n- planned\n")
@@ -329,9 +329,10 @@ class Gateways(unittest.TestCase):
     def test_two_gateways_are_killed(self) -> None:
         box, pi = two_machines(self, self.channel)
         box.follow_guide("A daily message, sent once")
-        start, join = commands_of_guide("A cluster")
+        leave, start, sync, join = commands_of_guide("A cluster")
+        box.sh(f"script -qec {shlex.quote(leave)} /dev/null")
         box.sh(f"{start} --address 127.0.0.1 --wait 150s")
-        pi.sh(f"{join} --address 127.0.0.2 --wait 150s")
+        pi.sh(f"{sync} && {join} --address 127.0.0.2 --wait 150s")
         as_person(box, f"{LIST_MESSAGE} --report-within 1m")
         soon = time.strftime("%M %H %d %m *", time.gmtime(time.time() + 70))
         box.sh(f"strata update 1 --every '{soon}' --tz UTC")
