@@ -338,3 +338,14 @@ is_not_on_hub() {
     syncs b
     try 0 -C b once --key mail -- true
 }
+
+@test "the replay of a workspace accounts for each file" {
+    git init -q a
+    put a/run.sh 'echo one'
+    put a/state.db rows
+    git -C a add -A && git -C a commit -qm one
+    chmod +x a/run.sh
+    git -C a commit -qam two
+    run --separate-stderr "$BATS_TEST_DIRNAME/../../../soak/files/share_replay.py" "$STRATA" a/.git
+    json '.files == {identical: 2, database: 1} and .faults == []'
+}
