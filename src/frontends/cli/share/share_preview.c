@@ -251,7 +251,9 @@ static int read_folder(struct share_survey *p)
     struct share *sh = p->sh;
     size_t count = json_array_size(sh->exceptions);
     const char **exceptions = st_arena_take(&sh->c->texts, (count + 1) * sizeof *exceptions);
-    out_need_memory(exceptions != NULL);
+    if (exceptions == NULL)
+        return cli_error(sh->c, STRATA_NO_MEMORY, NULL, "out of memory");
+
     for (size_t i = 0; i < count; i++)
         exceptions[i] = json_string_value(json_array_get(sh->exceptions, i));
 
