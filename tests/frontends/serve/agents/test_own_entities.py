@@ -164,7 +164,11 @@ class OwnEntities(AgentsCase):
     def test_an_agents_search(self):
         self.fill()
         found = json.dumps(self.local("search", CANARY, "--agent", "ada", "--limit", "0"))
-        self.assert_shown(lambda entity: f'"{entity}"' in found, "search")
+        self.assertEqual([row.entity for row in ROWS if f'"{row.entity}"' not in found], [])
+
+        # Only the text leaves out what is not for agents.
+        text = self.workspace.run(["search", CANARY, "--agent", "ada", "--limit", "0"]).stdout
+        self.assert_shown(lambda entity: entity in text, "search")
 
     def test_redaction(self):
         leak = "leaked-0123456789"
