@@ -276,7 +276,7 @@ static int check_file(void *arg, const struct st_problem_file *file)
 
 struct skipped_files {
     struct doctor *d;
-    size_t counts[ST_REMARK_ELSEWHERE + 1]; /* of the files of other types, by the kind of remark */
+    size_t counts[ST_REMARK_KINDS]; /* of the files that may be so many */
     size_t unnamed_count;
 };
 
@@ -286,14 +286,22 @@ static void check_left_behind(void *arg, const struct st_remark *file)
     if (strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_OWN_MEMORY)) == 0)
         return; /* its text does travel, and each day may add such a note */
 
-    bool is_of_other_type = strcmp(file->detail, ST_SKIP_TYPE) == 0;
-    if (is_of_other_type && ++all->counts[file->kind] > SKIPPED_FOR_TYPE_NAMED)
+    bool may_be_many = strcmp(file->detail, ST_SKIP_TYPE) == 0 ||
+                       (file->kind != ST_REMARK_SKIPPED && file->kind != ST_REMARK_ELSEWHERE);
+    if (may_be_many && ++all->counts[file->kind] > SKIPPED_FOR_TYPE_NAMED)
         all->unnamed_count++;
     else if (file->kind == ST_REMARK_ELSEWHERE)
         report(all->d, 1, "", false, "%s stays on the replica %s: %s", file->path, file->replica,
                file->detail);
     else if (file->kind == ST_REMARK_NOT_RECEIVED)
         report(all->d, 1, "", false, "%s is shared, but not received here: %s", file->path,
+               file->detail);
+    else if (file->kind == ST_REMARK_DECLINED)
+        report(all->d, 1, "", false, "%s stays on this replica, but another one shares its own: %s",
+               file->path, file->detail);
+    else if (file->kind == ST_REMARK_STILL_SHARED)
+        report(all->d, 1, "", false,
+               "%s is still shared (%s); `strata untrack` with its name stops that", file->path,
                file->detail);
     else
         report(all->d, 1, "", false, "%s stays on this replica: %s", file->path, file->detail);
@@ -304,8 +312,7 @@ static void check_files_left_behind(struct doctor *d)
     struct skipped_files all = {.d = d};
     (void)st_left_behind_each(d->s, check_left_behind, &all);
     if (all.unnamed_count > 0)
-        report(d, 1, "", false, "%zu more files of other types are left out: `strata track --json`",
-               all.unnamed_count);
+        report(d, 1, "", false, "%zu more such files: `strata track --json`", all.unnamed_count);
 }
 
 /* Only a view leaves texts in `kept`, and its list outlasts the last view. */

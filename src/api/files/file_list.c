@@ -190,12 +190,16 @@ static bool take_time(char **text, int64_t *out)
 /* What follows the "j". */
 static void take_marks(struct st_str marks, struct st_file_entry *e)
 {
-    uint64_t refusal;
+    uint64_t refusal, home, signs;
     (void)st_take_digits(&marks, UINT64_MAX / 16, &e->adopted_edits);
     e->is_whole = st_take_text(&marks, "w");
     e->is_executable = st_take_text(&marks, "x");
     if (st_take_text(&marks, "r") && st_take_digits(&marks, ST_REFUSAL_KINDS - 1, &refusal))
         e->refusal = (enum st_file_refusal)refusal;
+    if (st_take_text(&marks, "h") && st_take_digits(&marks, ST_HOME_KINDS - 1, &home))
+        e->home = (enum st_client_home)home;
+    if (st_take_text(&marks, "s") && st_take_digits(&marks, UINT16_MAX, &signs))
+        e->signs = (uint16_t)signs;
 }
 
 /* The time of the last look, and what may follow it. */
@@ -329,13 +333,17 @@ static void add_marks(struct st_buf *out, const struct st_file_entry *e)
         st_buf_add_char(out, 'x');
     if (e->refusal != ST_REFUSAL_NONE)
         st_buf_printf(out, "r%d", (int)e->refusal);
+    if (e->home != ST_HOME_UNDECIDED)
+        st_buf_printf(out, "h%d", (int)e->home);
+    if (e->signs != 0)
+        st_buf_printf(out, "s%d", (int)e->signs);
 }
 
 /* Ends the line. */
 static void add_look(struct st_buf *out, const struct st_file_entry *e)
 {
-    bool has_marks =
-        e->adopted_edits > 0 || e->is_whole || e->is_executable || e->refusal != ST_REFUSAL_NONE;
+    bool has_marks = e->adopted_edits > 0 || e->is_whole || e->is_executable ||
+                     e->refusal != ST_REFUSAL_NONE || e->signs != 0;
     st_buf_printf(out, "%" PRId64, e->looked_ns);
     if (e->scope != ST_SCOPE_LOCAL || e->problem != ST_PROBLEM_NONE || e->arrivals[0] != '\0' ||
         has_marks) {

@@ -28,7 +28,7 @@
  * last line  of that text, as "cut" names it (engine/eventual/tracked_text.h)
  *
  * After a stamp or a <directory ns>, these may follow with spaces. Versions before 0.7.0 skip them:
- *   <scope> <problem> <since ms> <arrivals>[j<adopted edits>[w][x][r<refusal>]] <reason>
+ *   <scope> <problem> <since ms> <arrivals>[j<adopted edits>[w][x][r<refusal>][h<home>][s<signs>]] <reason>
  * "w": it is tracked with `--all`; "x": it was executable. A list with a "w", or with a problem that
  * 0.7.0 does not know, begins with "strata-files 3".
  *
@@ -80,7 +80,19 @@ enum st_file_refusal {
     ST_REFUSAL_SECRET,
     ST_REFUSAL_OWN_MEMORY, /* these two: see tracked/own_memory.h */
     ST_REFUSAL_DISTRUSTED,
+    ST_REFUSAL_LINK,
+    ST_REFUSAL_NESTED, /* its folder has become a repository of its own, or the like */
     ST_REFUSAL_KINDS
+};
+
+/* Whose home a directory is (tracked/machine_local.h). The list stores these numbers. */
+enum st_client_home {
+    ST_HOME_UNDECIDED,
+    ST_HOME_NONE,
+    ST_HOME_OPENCLAW,
+    ST_HOME_HERMES,
+    ST_HOME_CLAUDE_CODE,
+    ST_HOME_KINDS
 };
 
 struct st_file_entry {
@@ -96,6 +108,8 @@ struct st_file_entry {
     uint64_t problem_ms;
     enum st_file_problem problem;
     enum st_file_refusal refusal; /* the cause of the problem, if it is one of these */
+    enum st_client_home home;     /* rule: as decided when it got `--all` */
+    uint16_t signs;               /* rule, folder: st_folder_signs() at the last scan */
     bool is_whole;                /* rule: `track DIR/ --all`; file: such a rule has taken it */
     bool is_executable;           /* file: as the last update left it */
     bool held;                    /* file: left as it is until it is edited */

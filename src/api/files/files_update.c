@@ -55,6 +55,9 @@ static bool entry_dirty(strata *s, unsigned flags, const struct st_file_entry *e
     if (e->kind == ST_ENTRY_RULE || e->kind == ST_ENTRY_FOLDER)
         return st_folder_changed(s, e);
 
+    if (e->refusal == ST_REFUSAL_NESTED)
+        return !st_entry_is_paused(s, e);
+
     /* Only a refusal waits for a change. 0.7.0 notes none, so its stray bytes get a second look too. */
     bool has_failed = e->problem == ST_PROBLEM_UNSHARED && e->refusal == ST_REFUSAL_NONE;
     bool was_refused_on_disk = e->refusal != ST_REFUSAL_NONE && e->stamp.inode != 0;

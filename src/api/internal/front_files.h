@@ -136,8 +136,11 @@ int st_files_revert(strata *s, const struct st_revert_request *request);
 enum st_track_remark {
     ST_REMARK_SKIPPED,      /* `detail` says why */
     ST_REMARK_INSTRUCTIONS, /* it is shared, and agents obey it */
-    ST_REMARK_NOT_RECEIVED, /* another replica has it; `detail` is an old pattern that matches it */
+    ST_REMARK_NOT_RECEIVED, /* another replica has it; `detail` is the rule to track again */
     ST_REMARK_ELSEWHERE,    /* it stays on another replica; `detail` says why */
+    ST_REMARK_DECLINED, /* another replica shares it, but it is private here; `detail` says why */
+    ST_REMARK_STILL_SHARED, /* it is tracked, but would be skipped now; `detail` says why */
+    ST_REMARK_KINDS
 };
 
 struct st_remark {
@@ -149,8 +152,8 @@ typedef void st_track_remark_visit(void *arg, const struct st_remark *remark);
 
 /* Reads all tracked directories, and changes nothing. */
 int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg);
-/* Visits only the files that some replica lacks for their type, size or encoding, or for a secret.
- * `detail` is always the reason. */
+/* Visits what may surprise: the files that some replica lacks though nobody has excluded them there, and
+ * those that are still shared. `detail` is always the reason. */
 int st_left_behind_each(strata *s, st_track_remark_visit *visit, void *arg);
 
 #endif

@@ -51,6 +51,8 @@ int st_file_create_empty(strata *s, const char *path);
 
 /* `track DIR/ --all`. */
 int st_track_whole(strata *s, const char *given);
+/* Takes the files, on disk and in the records, that were skipped for a cause that is gone. */
+int st_track_look_again(strata *s);
 /* Records a file that is on hold for a secret. The caller has made sure that an operator asks. */
 int st_secret_allow(strata *s, const char *given);
 

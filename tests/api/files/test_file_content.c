@@ -137,6 +137,17 @@ static void test_secrets(void **state)
         struct st_found_secret secret;
         if (strcmp(st_secret_next(&rest, &secret) ? secret.kind : "", rows[i].kind) != 0)
             fail_msg("%s gets another verdict", rows[i].start);
+
+        /* UTF-16 and UTF-32, each in both byte orders */
+        static const size_t layouts[][2] = {{2, 0}, {2, 1}, {4, 0}, {4, 3}};
+        for (size_t k = 0; k < COUNT(layouts); k++) {
+            char wide[1024] = {0};
+            for (size_t at = 0; at < text.n; at++)
+                wide[at * layouts[k][0] + layouts[k][1]] = text.p[at];
+            rest = (struct st_str){wide, text.n * layouts[k][0]};
+            if (strcmp(st_secret_next(&rest, &secret) ? secret.kind : "", rows[i].kind) != 0)
+                fail_msg("%s gets another verdict in layout %zu", rows[i].start, k);
+        }
     }
 }
 

@@ -8,8 +8,13 @@ static const char *const signs[] = {
     "openclaw/openclaw.json", "openclaw/workspace/AGENTS.md",
     "claw/SOUL.md",           "hermes/config.yaml",
     "hermes/SOUL.md",         "hermes/memories/MEMORY.md",
-    "claude/settings.json",   "claude/projects/p/1.jsonl",
-    "plain/config.yaml",
+    "claude/settings.json",   "claude/projects/-p/1.jsonl",
+    "plain/config.yaml",      "strays/openclaw.json",
+    "strays/config.yaml",     "strays/settings.json",
+    "strays/projects/p/1.md", "strays/sessions/1.md",
+    "strays/memories/1.md",   "strays/agents/1.md",
+    "both/openclaw.json",     "both/agents/main/1.md",
+    "both/MEMORY.md",
 };
 
 /* The first word of the reason, or NULL. */
@@ -48,6 +53,12 @@ static const char *const cases[][2] = {
     {"plain/config.yaml", NULL},
     {"plain/sessions/1.md", NULL},
     {"plain/DREAMS.md", NULL},
+    {"strays/notes.md", NULL},
+    {"strays/projects/p/1.md", NULL},
+    {"strays/sessions/1.md", NULL},
+    {"strays/agents/1.md", NULL},
+    {"both/memory/1.md", NULL},
+    {"both/agents/main/1.md", "sessions"},
 };
 
 static void check(const char *root, const char *path, const char *expected)

@@ -136,10 +136,68 @@ static struct st_found_secret secret_at(struct st_str all, size_t at)
     return (struct st_found_secret){0};
 }
 
+/* --- UTF-16 and UTF-32 ------------------------------------------------------------------------ */
+
+/* Enough to recognize each format. Characters. */
+#define WIDE_GLANCE 128
+/* What begins_word() looks at. Characters. */
+#define WIDE_BEFORE 3
+
+/* In either byte order, NULs lie between the ASCII characters of such a text. */
+static bool has_nuls_before(struct st_str all, size_t at, size_t width)
+{
+    for (size_t i = 1; i < width && i <= at; i++)
+        if (all.p[at - i] != '\0')
+            return false;
+    return true;
+}
+
+/* Copies WIDE_BEFORE characters before `at`, and up to `count` from there on. */
+static struct st_str narrow(struct st_str all, size_t at, size_t width, size_t count, char *out)
+{
+    for (size_t i = 1; i <= WIDE_BEFORE; i++) {
+        bool is_ascii = at >= i * width && has_nuls_before(all, at - i * width, width) &&
+                        has_nuls_before(all, at - (i - 1) * width, width);
+        out[WIDE_BEFORE - i] = ' ';
+        if (is_ascii)
+            out[WIDE_BEFORE - i] = all.p[at - i * width];
+    }
+
+    size_t size = WIDE_BEFORE;
+    for (size_t next = at; next < all.n && size < WIDE_BEFORE + count; next += width) {
+        if (next > at && !has_nuls_before(all, next, width))
+            break;
+        out[size++] = all.p[next];
+    }
+    return (struct st_str){out, size};
+}
+
+static struct st_found_secret wide_secret_at(struct st_str all, size_t at)
+{
+    const char *p = all.p + at;
+    bool may_begin = is_letter_or_digit(p[0]) || p[0] == '-' || p[0] == ':';
+    if (!may_begin || at + 2 >= all.n)
+        return (struct st_found_secret){0};
+
+    char text[WIDE_BEFORE + KEY_SIZE_MAX];
+    size_t width = p[2] == '\0' ? 4 : 2;
+    bool is_within_word =
+        is_letter_or_digit(p[0]) && !begins_word(narrow(all, at, width, 1, text), WIDE_BEFORE);
+    if (is_within_word ||
+        secret_at(narrow(all, at, width, WIDE_GLANCE, text), WIDE_BEFORE).text.n == 0)
+        return (struct st_found_secret){0};
+
+    struct st_found_secret secret =
+        secret_at(narrow(all, at, width, KEY_SIZE_MAX, text), WIDE_BEFORE);
+    secret.text = (struct st_str){p, secret.text.n > 0 ? (secret.text.n - 1) * width + 1 : 0};
+    return secret;
+}
+
 bool st_secret_next(struct st_str *rest, struct st_found_secret *out)
 {
     for (size_t at = 0; at < rest->n; at++) {
-        *out = secret_at(*rest, at);
+        bool may_be_wide = at + 1 < rest->n && rest->p[at + 1] == '\0';
+        *out = may_be_wide ? wide_secret_at(*rest, at) : secret_at(*rest, at);
         if (out->text.n == 0)
             continue;
         (void)st_take_front(rest, at + out->text.n);

@@ -393,7 +393,8 @@ static void judge_runs(struct guess *g, struct st_guess *out)
                     st_stored_is_binary(g->facts->text);
     bool may_keep = g->adds_lines && !is_rigid;
     for (size_t i = 0; i < g->shown->run_count; i++) {
-        if (g->fates[i].missing == 0)
+        /* A pointer is no line of the file. Each save of a binary file replaces it. */
+        if (g->fates[i].missing == 0 || st_stored_has_pointer(g->shown->runs[i].text))
             continue;
 
         /* Removing a version is how a writer settles a conflict, so that is only listed. */

@@ -1,6 +1,6 @@
 /*
  * tracked_left_out.c - tells the other replicas which files stay here for their type, size or encoding,
- * or for a secret.
+ * for their name, or for a secret, and which folders are paused.
  *
  * The entity LEFT_OUT has a set for each replica, named after its id, with the members "PATH\tREASON".
  * Only that replica's main worktree writes the set. It never has a name that is meant to stay local.
@@ -89,11 +89,31 @@ static void want(struct wanted_members *wanted, const char *path, const char *re
     st_buf_add_char(&wanted->list, '\0');
 }
 
+/* Writes \xNN for each byte that a name cannot have, and cuts a long one. */
+static void want_escaped(void *wanted, const struct st_remark *remark)
+{
+    struct st_str path = st_str_of(remark->path);
+    struct st_str start = st_text_cut(path, ST_FILE_PATH_MAX);
+    bool is_text = st_name_check(st_text_trim(start, " ")) == ST_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf name = st_buf_new();
+    for (size_t i = 0; i < start.n; i++) {
+        unsigned char byte = (unsigned char)start.p[i];
+        bool is_outer_space = byte == ' ' && (i == 0 || i == start.n - 1);
+        if (byte < ' ' || (byte > '~' && !is_text) || is_outer_space)
+            st_buf_printf(&name, "\\x%02x", byte);
+        else
+            st_buf_add_char(&name, start.p[i]);
+    }
+    st_buf_add_text(&name, start.n < path.n ? "..." : "");
+    want(wanted, st_buf_text(&name), remark->detail);
+}
+
 static void want_refused(strata *s, struct wanted_members *wanted)
 {
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->refusal != ST_REFUSAL_NONE && !e->is_dropped && e->stamp.inode != 0)
+        if (st_entry_is_refused(e) && !e->is_dropped && e->stamp.inode != 0)
             want(wanted, e->path, st_file_refusal_text(e->refusal));
 }
 
@@ -174,7 +194,10 @@ static int publish(strata *s)
     ST_AUTO(st_buf_release) struct st_buf had = st_buf_new();
     struct wanted_members wanted = {st_buf_new(), 0};
     want_refused(s, &wanted);
-    int code = load_set(s, own_set(s).text, &had);
+    st_folders_each_paused(s, want_escaped, &wanted);
+    int code = st_folders_each_misnamed(s, want_escaped, &wanted);
+    if (code == STRATA_OK)
+        code = load_set(s, own_set(s).text, &had);
     if (code == STRATA_OK)
         code = want_skipped(s, st_buf_str(&had), &wanted);
     if (code == STRATA_OK && wanted.list.failed)

@@ -2,6 +2,7 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/files/inherited_files.h"
+#include "api/files/tracked/machine_local.h"
 #include "api/files/tracked/own_memory.h"
 #include "api/internal/front_sharing.h"
 #include "engine/strong/rules/glob.h"
@@ -139,7 +140,7 @@ static int apply_scope(strata *s, struct st_file_entry *e, const struct st_path_
         return shares_names(scope) ? st_document_announce_view(s, e->path, true) : STRATA_OK;
 
     if (e->kind == ST_ENTRY_FOLDER)
-        e->is_dropped = scope == ST_SCOPE_NONE;
+        e->is_dropped = scope == ST_SCOPE_NONE && st_nested_reason(s, e->path) == NULL;
     else if (scope != ST_SCOPE_NONE)
         e->scope = scope;
     else if (e->scope != ST_SCOPE_LOCAL && st_path_is_within(e->path, untracked))
@@ -255,6 +256,14 @@ static int find_directory(strata *s, const char *given, char path[ST_PATH_SIZE])
     return code;
 }
 
+static void make_whole(strata *s, struct st_file_entry *rule)
+{
+    rule->is_whole = true;
+    if (rule->home == ST_HOME_UNDECIDED)
+        rule->home =
+            st_client_home_at(st_path_in(s->files->root, "%s", st_folder_of(rule).text).text);
+}
+
 /* Pending items are answered with `track DIR/`, so that never takes `--all` back. */
 static int track_directory(strata *s, const char *given, bool is_whole)
 {
@@ -274,7 +283,7 @@ static int track_directory(strata *s, const char *given, bool is_whole)
     (void)remove_rule(s, path, true);
     code = set_rule(s, path, ST_SCOPE_DIRECTORY);
     if (code == STRATA_OK && is_whole)
-        find_rule(s, path, false)->is_whole = true;
+        make_whole(s, find_rule(s, path, false));
     if (!has_mark)
         s->files->registry.git_mark = st_git_head_mark(s);
 
@@ -395,6 +404,18 @@ int st_track_whole(strata *s, const char *given)
     return code == STRATA_OK ? st_files_end(s, track_directory(s, given, true)) : code;
 }
 
+int st_track_look_again(strata *s)
+{
+    ST_ENTER(s);
+    int code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    st_folders_look_again(s, "./");
+    st_files_update_locked(s, 0);
+    return st_files_end(s, STRATA_OK);
+}
+
 static int answer_directory(strata *s, const char *given, enum st_file_problem only, bool take)
 {
     char path[ST_PATH_SIZE];
@@ -450,6 +471,17 @@ int st_problem_answer(strata *s, const char *given, enum st_file_problem problem
     return st_files_end(s, answer_directory(s, given, problem, take));
 }
 
+/* A rule may have taken them before Git began to ignore the directory. */
+static bool has_files_of_rule(strata *s, const char *directory)
+{
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY &&
+            st_path_is_within(e->path, directory))
+            return true;
+    return false;
+}
+
 /* If a rule would take the path again, it gets an exception. */
 static int untrack_path(strata *s, const char *given, bool always_except)
 {
@@ -462,7 +494,8 @@ static int untrack_path(strata *s, const char *given, bool always_except)
     enum st_scope scope;
     bool had_rule = remove_rule(s, path, false);
     code = scope_of(s, path, &scope);
-    bool needs_exception = always_except || shares_names(scope);
+    bool has_leftovers = !had_rule && st_path_is_directory(path) && has_files_of_rule(s, path);
+    bool needs_exception = always_except || shares_names(scope) || has_leftovers;
     if (code == STRATA_OK && needs_exception)
         code = set_rule(s, path, ST_SCOPE_NONE);
     if (code != STRATA_OK)

@@ -7,6 +7,7 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/facts/facts.h"
+#include "api/files/tracked/tracked_skipped_names.h"
 
 #include <stdio.h>
 
@@ -129,6 +130,24 @@ int st_file_news_admit(strata *s, struct st_file_news *news)
     return code;
 }
 
+static void remark_on_missed(strata *s, const struct st_path_candidate *c,
+                             st_track_remark_visit *visit, void *arg)
+{
+    bool is_taken = c->scope != ST_SCOPE_NONE;
+    if ((!is_taken && c->skipped == NULL) || !is_present(s, c->path))
+        return;
+
+    if (is_taken) {
+        if (st_files_entry(s, c->path) == NULL && !st_path_is_shared_view(s, c->path))
+            visit(arg, &(struct st_remark){ST_REMARK_NOT_RECEIVED, c->path, c->rule, NULL});
+        return;
+    }
+
+    visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, c->path, c->skipped, NULL});
+    if (!st_skip_is_for_type(c->skipped) && strcmp(c->skipped, ST_SKIP_EXCLUDED) != 0)
+        visit(arg, &(struct st_remark){ST_REMARK_DECLINED, c->path, c->skipped, NULL});
+}
+
 int st_file_news_each_missed(strata *s, st_track_remark_visit *visit, void *arg)
 {
     ST_AUTO(st_file_news_release) struct st_file_news news = {0};
@@ -139,12 +158,7 @@ int st_file_news_each_missed(strata *s, st_track_remark_visit *visit, void *arg)
     if (code == STRATA_OK)
         code = st_path_candidates_judge(s, &news.unlisted);
 
-    for (size_t i = 0; code == STRATA_OK && i < news.unlisted.count; i++) {
-        const struct st_path_candidate *c = &news.unlisted.list[i];
-        if (c->scope == ST_SCOPE_LOCAL && is_present(s, c->path))
-            visit(arg, &(struct st_remark){ST_REMARK_NOT_RECEIVED, c->path, c->rule, NULL});
-        else if (c->scope == ST_SCOPE_NONE && c->skipped != NULL && is_present(s, c->path))
-            visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, c->path, c->skipped, NULL});
-    }
+    for (size_t i = 0; code == STRATA_OK && i < news.unlisted.count; i++)
+        remark_on_missed(s, &news.unlisted.list[i], visit, arg);
     return code;
 }

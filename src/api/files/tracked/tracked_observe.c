@@ -298,6 +298,13 @@ static int read_disk(struct st_tracked *t, struct st_observation *seen, struct s
     if (code != STRATA_OK)
         return code;
 
+    if (st_entry_is_paused(t->s, t->e)) {
+        t->stamp = t->e->stamp;
+        t->refusal = ST_REFUSAL_NESTED;
+        return st_lib_fail(t->s, ST_INVALID, "%s is now in a %s, so it is not shared", t->e->path,
+                           st_nested_reason(t->s, t->e->path));
+    }
+
     st_file_await_writers(t->s->log.env, t->path);
     seen->read_ns = st_clock_ns(ST_CLOCK_WALL);
     code = st_files_read(t->s, t->path, &seen->file, &seen->stamp);
@@ -305,6 +312,10 @@ static int read_disk(struct st_tracked *t, struct st_observation *seen, struct s
     if (code == STRATA_LIMIT) {
         (void)st_files_stamp(t->s, t->e->path, &t->stamp);
         t->refusal = ST_REFUSAL_SIZE;
+    }
+    if (code == STRATA_INVALID && st_is_link(t->path)) {
+        (void)st_files_stamp(t->s, t->e->path, &t->stamp);
+        t->refusal = ST_REFUSAL_LINK;
     }
     if (code == STRATA_NOT_FOUND ||
         (code == STRATA_INVALID && st_entry_is_directory_now(t->s, t->e))) {

@@ -224,11 +224,11 @@ static enum st_file_problem problem_of(struct st_tracked *t)
 /* A whole folder often has files that are not meant to be shared, such as a large video. */
 static enum st_file_problem problem_of_failure(const struct st_tracked *t)
 {
-    if (t->refusal == ST_REFUSAL_NONE)
+    if (t->refusal == ST_REFUSAL_NONE || t->refusal == ST_REFUSAL_LINK)
         return ST_PROBLEM_UNSHARED;
     if (t->refusal == ST_REFUSAL_SECRET)
         return ST_PROBLEM_SECRET;
-    if (st_refusal_is_of_memory(t->refusal))
+    if (st_refusal_is_of_memory(t->refusal) || t->refusal == ST_REFUSAL_NESTED)
         return ST_PROBLEM_LEFT_OUT;
 
     bool is_only_elsewhere = t->stamp.inode == 0;
@@ -252,8 +252,9 @@ void st_tracked_note_outcome(struct st_tracked *t, int code)
     /* A refused text needs no second look until it changes. After any other failure, each update
      * tries again. */
     e->stamp = refusal != ST_REFUSAL_NONE ? t->stamp : (struct st_file_stamp){0};
-    bool waits_for_change = st_refusal_is_of_memory(refusal) ||
-                            (refusal != ST_REFUSAL_NONE && e->scope != ST_SCOPE_LOCAL);
+    bool is_of_text = refusal != ST_REFUSAL_NONE && refusal != ST_REFUSAL_NESTED;
+    bool waits_for_change =
+        st_refusal_is_of_memory(refusal) || (is_of_text && e->scope != ST_SCOPE_LOCAL);
     e->looked_ns = waits_for_change ? st_clock_ns(ST_CLOCK_WALL) : 0;
     st_files_changed(t->s, e);
     st_entry_set_problem(t->s, e, problem_of_failure(t), t->s->error.message);

@@ -2,6 +2,7 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/files/merges/tracked_saves.h"
+#include "api/files/tracked/machine_local.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 
@@ -70,9 +71,28 @@ static void remark_on_file(const struct st_file_entry *e, st_track_remark_visit 
 {
     if (e->scope != ST_SCOPE_LOCAL && st_name_is_instructions(e->path))
         visit(arg, &(struct st_remark){ST_REMARK_INSTRUCTIONS, e->path, "", NULL});
-    if (e->refusal != ST_REFUSAL_NONE)
+    if (st_entry_is_refused(e))
         visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, e->path, st_file_refusal_text(e->refusal),
                                        NULL});
+}
+
+/* As in Git, a file stays tracked when it becomes ignored. */
+static int each_still_shared(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates listed = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY && e->content != 0)
+            st_path_candidates_add(&listed, (struct st_path_candidate){.path = e->path});
+
+    int code = st_path_candidates_judge(s, &listed);
+    for (size_t i = 0; code == STRATA_OK && i < listed.count; i++) {
+        const struct st_path_candidate *c = &listed.list[i];
+        bool is_skipped = c->scope == ST_SCOPE_NONE && c->skipped != NULL;
+        if (is_skipped && !st_entry_is_paused(s, st_files_entry(s, c->path)))
+            visit(arg, &(struct st_remark){ST_REMARK_STILL_SHARED, c->path, c->skipped, NULL});
+    }
+    return code;
 }
 
 int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg)
@@ -89,8 +109,11 @@ int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg)
             remark_on_file(&r->list[i], visit, arg);
     }
 
+    st_folders_each_paused(s, visit, arg);
     if (code == STRATA_OK && has_rule)
         code = st_folders_each_skipped(s, visit, arg);
+    if (code == STRATA_OK && has_rule)
+        code = each_still_shared(s, visit, arg);
     if (code == STRATA_OK && has_rule)
         code = st_file_news_each_missed(s, visit, arg);
     return code == STRATA_OK ? st_left_out_each(s, false, visit, arg) : code;
@@ -102,15 +125,32 @@ struct remark_filter {
     void *arg;
 };
 
-/* A file that is on disk here is among this replica's own names. */
+/* A file of a skipped type that is on disk here is among this replica's own names. */
 static void pass_if_missed(void *arg, const struct st_remark *remark)
 {
     struct remark_filter *filter = arg;
     struct st_file_stamp stamp;
-    if (remark->kind == ST_REMARK_SKIPPED && st_skip_is_for_type(remark->detail) &&
-        st_files_stamp(filter->s, remark->path, &stamp) == ST_TYPE_MISSING)
-        filter->visit(filter->arg, &(struct st_remark){ST_REMARK_NOT_RECEIVED, remark->path,
-                                                       remark->detail, NULL});
+    struct st_remark missed = {ST_REMARK_NOT_RECEIVED, remark->path, remark->detail, NULL};
+    bool is_missing = st_files_stamp(filter->s, remark->path, &stamp) == ST_TYPE_MISSING;
+    char advice[ST_PATH_SIZE];
+    if (remark->kind == ST_REMARK_NOT_RECEIVED) {
+        snprintf(advice, sizeof advice, "it was skipped when it arrived; run `strata track %s`",
+                 st_lib_shell_word(filter->s, remark->detail));
+        missed.detail = advice;
+    } else if (remark->kind == ST_REMARK_DECLINED && !is_missing) {
+        missed.kind = ST_REMARK_DECLINED;
+    } else if (remark->kind == ST_REMARK_SKIPPED &&
+               !(is_missing && st_skip_is_for_type(remark->detail))) {
+        return;
+    }
+    filter->visit(filter->arg, &missed);
+}
+
+static void pass_if_guessed(void *arg, const struct st_remark *remark)
+{
+    struct remark_filter *filter = arg;
+    if (st_skip_is_machine_local(remark->detail))
+        filter->visit(filter->arg, remark);
 }
 
 int st_left_behind_each(strata *s, st_track_remark_visit *visit, void *arg)
@@ -122,10 +162,15 @@ int st_left_behind_each(strata *s, st_track_remark_visit *visit, void *arg)
 
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->refusal != ST_REFUSAL_NONE && e->stamp.inode == 0)
+        if (st_entry_is_refused(e) && e->stamp.inode == 0)
             visit(arg, &(struct st_remark){ST_REMARK_NOT_RECEIVED, e->path,
                                            st_file_refusal_text(e->refusal), NULL});
-    return st_file_news_each_missed(s, pass_if_missed, &(struct remark_filter){s, visit, arg});
+
+    struct remark_filter filter = {s, visit, arg};
+    code = st_file_news_each_missed(s, pass_if_missed, &filter);
+    if (code == STRATA_OK)
+        code = st_folders_each_skipped(s, pass_if_guessed, &filter);
+    return code == STRATA_OK ? each_still_shared(s, visit, arg) : code;
 }
 
 /* --- saves ------------------------------------------------------------------------------------ */

@@ -1,6 +1,7 @@
 /* tracked_rules.c - decides which rule of the worktree takes a name. */
 #include "api/files/tracked/tracked_rules.h"
 
+#include "api/files/tracked/machine_local.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 #include "base/util/hash_map.h"
 #include "engine/strong/rules/glob.h"
@@ -106,31 +107,72 @@ static bool covers(const struct st_file_entry *rule, const char *path)
     return st_glob_match(st_str_of(rule->path), st_str_of(path));
 }
 
+static const struct {
+    const char *name, *reason;
+    bool is_for_programs; /* a client loads the programs of such a folder by itself */
+} foreign_signs[] = {
+    {".git", "nested repository", false},
+    {".strata", "nested workspace", false},
+    {"pyvenv.cfg", "dependency folder", false},
+    {"HOOK.md", ST_SKIP_CONFIGURATION, true},
+    {"HOOK.yaml", ST_SKIP_CONFIGURATION, true},
+    {"openclaw.plugin.json", ST_SKIP_CONFIGURATION, true},
+};
+#define FOREIGN_SIGN_COUNT (sizeof foreign_signs / sizeof *foreign_signs)
+
 /* Looks at each directory of the path after the first `start` bytes. */
 static const char *foreign_folder_reason(strata *s, const char *path, size_t start, bool is_program)
 {
-    static const struct {
-        const char *name, *reason;
-        bool is_for_programs; /* a client loads the programs of such a folder by itself */
-    } signs[] = {
-        {".git", "nested repository", false},
-        {".strata", "nested workspace", false},
-        {"pyvenv.cfg", "dependency folder", false},
-        {"HOOK.md", ST_SKIP_CONFIGURATION, true},
-        {"HOOK.yaml", ST_SKIP_CONFIGURATION, true},
-        {"openclaw.plugin.json", ST_SKIP_CONFIGURATION, true},
-    };
-
     for (const char *end = strchr(path + start, '/'); end != NULL; end = strchr(end + 1, '/')) {
         struct st_pathname folder = st_path_in(s->files->root, "%.*s", (int)(end - path), path);
         if (strcmp(folder.text, s->log.dir) == 0)
             return "Strata's state";
-        for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
-            if ((is_program || !signs[i].is_for_programs) &&
-                st_exists(st_path_in(folder.text, "%s", signs[i].name).text))
-                return signs[i].reason;
+        for (size_t i = 0; i < FOREIGN_SIGN_COUNT; i++)
+            if ((is_program || !foreign_signs[i].is_for_programs) &&
+                st_exists(st_path_in(folder.text, "%s", foreign_signs[i].name).text))
+                return foreign_signs[i].reason;
     }
     return NULL;
+}
+
+uint16_t st_folder_signs(strata *s, const struct st_file_entry *e)
+{
+    struct st_pathname folder = st_path_in(s->files->root, "%s", st_folder_of(e).text);
+    bool is_whole = st_path_is_in_whole_directory(s, e->path);
+    unsigned signs = is_whole ? st_client_signs_at(folder.text) << FOREIGN_SIGN_COUNT : 0;
+    for (size_t i = 0; e->kind == ST_ENTRY_FOLDER && i < FOREIGN_SIGN_COUNT; i++)
+        if (st_exists(st_path_in(folder.text, "%s", foreign_signs[i].name).text))
+            signs |= 1U << i;
+    return (uint16_t)signs;
+}
+
+const char *st_nested_reason(strata *s, const char *path)
+{
+    if (foreign_folder_reason(s, path, 0, false) == NULL)
+        return NULL;
+
+    const struct st_file_list *r = &s->files->registry;
+    const char *reason = NULL;
+    for (const struct st_file_entry *rule = r->list; rule < r->list + r->count; rule++) {
+        bool is_rule = rule->kind == ST_ENTRY_RULE && rule->scope != ST_SCOPE_NONE;
+        if (!is_rule || !(covers(rule, path) || strcmp(rule->path, path) == 0))
+            continue;
+
+        reason = foreign_folder_reason(s, path, folder_size(rule), false);
+        if (reason == NULL)
+            break;
+    }
+    return reason;
+}
+
+bool st_entry_is_paused(strata *s, const struct st_file_entry *e)
+{
+    return e->is_whole && e->scope == ST_SCOPE_DIRECTORY && st_nested_reason(s, e->path) != NULL;
+}
+
+bool st_entry_is_refused(const struct st_file_entry *e)
+{
+    return e->refusal != ST_REFUSAL_NONE && e->refusal != ST_REFUSAL_NESTED;
 }
 
 static const char *skip_reason(strata *s, const struct st_file_entry *rule,
@@ -148,8 +190,8 @@ static const char *skip_reason(strata *s, const struct st_file_entry *rule,
         rules = rule->is_whole ? ST_NAMES_OF_WHOLE_DIRECTORY : ST_NAMES_OF_DIRECTORY;
     const char *reason = st_name_skip_reason(below, rules);
     if (reason == NULL && rule->is_whole)
-        reason = st_machine_local_reason(
-            st_path_in(s->files->root, "%.*s", (int)start, rule->path).text, below);
+        reason = st_machine_local_reason_in(
+            st_path_in(s->files->root, "%.*s", (int)start, rule->path).text, rule->home, below);
     if (reason != NULL)
         return reason;
 

@@ -47,6 +47,16 @@ int st_path_candidates_judge(strata *s, struct st_path_candidates *all);
 /* Adds the entry of a candidate that a rule takes. NULL: see the error. */
 struct st_file_entry *st_path_candidate_track(strata *s, const struct st_path_candidate *candidate);
 
+/* A bit for each sign in the directory of this rule or folder that makes rules skip names below it. */
+uint16_t st_folder_signs(strata *s, const struct st_file_entry *e);
+/* "nested repository" or the like, if each rule for this path skips it for such a folder; else NULL. */
+const char *st_nested_reason(strata *s, const char *path);
+/* Whether the file was shared with `--all` before its folder became such a one. Then it is neither
+ * recorded nor written, like the new files there. It keeps its entry, so its edits can be merged later. */
+bool st_entry_is_paused(strata *s, const struct st_file_entry *e);
+/* Whether it stays here for a reason of its own. Of paused files, only the folder is named. */
+bool st_entry_is_refused(const struct st_file_entry *e);
+
 /* --- tracked_scan.c --------------------------------------------------------------------------- */
 
 /* Whether names may have come into the directory of a rule or folder since its last scan. */
@@ -55,6 +65,12 @@ bool st_folder_changed(strata *s, const struct st_file_entry *e);
 int st_folders_scan(strata *s, bool all);
 /* Visits the names on disk that the rules skip. */
 int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg);
+/* Visits the names that a rule takes, but that no record can have. They are not escaped. */
+int st_folders_each_misnamed(strata *s, st_track_remark_visit *visit, void *arg);
+/* Visits the folders whose files are paused. */
+void st_folders_each_paused(strata *s, st_track_remark_visit *visit, void *arg);
+/* The next update reads this DIR/ and all below it again, and looks for files in all records. */
+void st_folders_look_again(strata *s, const char *directory);
 
 /* --- tracked_left_out.c ----------------------------------------------------------------------- */
 

@@ -85,6 +85,31 @@ static bool is_file_or_directory(strata *s, const char *path)
 
 /* --- tracking what is new --------------------------------------------------------------------- */
 
+void st_folders_look_again(strata *s, const char *directory)
+{
+    struct st_file_list *r = &s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (is_scanned(e) && st_path_is_within(e->path, directory))
+            e->looked_ns = SCAN_AGAIN;
+    r->counter = r->cursor = 0;
+    s->files->changed = s->files->changed_tracked = true;
+}
+
+/* A folder that is new here may have been skipped when its files arrived. */
+static bool has_unlisted_records(strata *s, const char *folder)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    bool reads_all_records = s->files->registry.cursor == 0;
+    if (reads_all_records || st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    (void)st_lib_end_with(s, st_tracked_paths_below(s, folder, &paths));
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
+        if (st_files_entry(s, st_take_until(&rest, '\0').p) == NULL)
+            return true;
+    return false;
+}
+
 static int track_found(strata *s, const struct st_path_candidate *c)
 {
     bool is_special = c->scope != ST_SCOPE_NONE && !is_file_or_directory(s, c->path);
@@ -101,6 +126,8 @@ static int track_found(strata *s, const struct st_path_candidate *c)
                            "the path '%.120s' has control characters, invalid UTF-8, or a space at "
                            "an end; rename it",
                            c->path);
+    if (st_path_is_directory(c->path) && has_unlisted_records(s, c->path))
+        st_folders_look_again(s, c->path);
     return st_path_candidate_track(s, c) != NULL ? STRATA_OK : s->error.code;
 }
 
@@ -117,6 +144,13 @@ static void begin_scan(strata *s, size_t index, struct st_path_candidates *found
 {
     struct st_file_entry *e = &s->files->registry.list[index];
     int64_t ns = changed_ns(s, e);
+
+    /* What a sign has kept out is taken once the sign is gone. */
+    uint16_t signs = st_folder_signs(s, e);
+    if ((e->signs & ~signs) != 0)
+        st_folders_look_again(s, e->path);
+    e->signs = signs;
+
     bool is_settled = ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL);
     e->looked_ns = is_settled ? ns : SCAN_AGAIN;
     e->has_news = true;
@@ -191,4 +225,45 @@ int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg)
                                            .detail = is_special ? ST_SKIP_LINK : c->skipped});
     }
     return code;
+}
+
+int st_folders_each_misnamed(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (is_scanned(&r->list[i]) && r->list[i].problem == ST_PROBLEM_FOLDER)
+            (void)read_folder(s, i, &found);
+
+    int code = st_path_candidates_judge(s, &found);
+    for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
+        const struct st_path_candidate *c = &found.list[i];
+        bool is_long = strlen(c->path) > ST_FILE_PATH_MAX;
+        const char *reason = is_long ? "the path is too long" : "the name cannot be shared";
+        if (c->scope != ST_SCOPE_NONE && (is_long || st_name_check(st_str_of(c->path)) != ST_OK))
+            visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, c->path, reason, NULL});
+    }
+    return code;
+}
+
+/* Only then do the other replicas know the folder's name. */
+static bool has_paused_file(strata *s, const char *folder)
+{
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind == ST_ENTRY_FILE && e->content != 0 && !e->is_dropped &&
+            st_path_is_within(e->path, folder) && st_entry_is_paused(s, e))
+            return true;
+    return false;
+}
+
+void st_folders_each_paused(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool has_signs = e->kind == ST_ENTRY_FOLDER && !e->is_dropped && e->signs != 0;
+        const char *reason = has_signs ? st_nested_reason(s, e->path) : NULL;
+        if (reason != NULL && has_paused_file(s, e->path))
+            visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, e->path, reason, NULL});
+    }
 }

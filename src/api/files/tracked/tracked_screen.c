@@ -23,6 +23,8 @@ const char *st_file_refusal_text(enum st_file_refusal refusal)
         [ST_REFUSAL_SECRET] = "on hold for a possible secret",
         [ST_REFUSAL_OWN_MEMORY] = ("OpenClaw's own memory; shared as a copy in " ST_MEMORY_COPIES),
         [ST_REFUSAL_DISTRUSTED] = "OpenClaw distrusts it",
+        [ST_REFUSAL_LINK] = ST_SKIP_LINK,
+        [ST_REFUSAL_NESTED] = "in a nested repository or the like",
     };
     return texts[refusal];
 }

@@ -14,8 +14,9 @@ static const struct {
     [ST_REMARK_INSTRUCTIONS] = {"instructions", NULL},
     [ST_REMARK_NOT_RECEIVED] = {"not_received", "pattern"},
     [ST_REMARK_ELSEWHERE] = {"elsewhere", "reason"},
+    [ST_REMARK_DECLINED] = {"declined", "reason"},
+    [ST_REMARK_STILL_SHARED] = {"still_shared", "reason"},
 };
-#define REMARK_KINDS (sizeof json_names / sizeof *json_names)
 
 /* `groups` has an object for each kind of remark: by the replica and the detail, a group. That has these
  * two, and the set of its paths. */
@@ -74,6 +75,13 @@ static void say(struct cli *c, enum st_track_remark remark, json_t *group)
     else if (remark == ST_REMARK_ELSEWHERE)
         cli_note(c, "left on the replica %s (%s): %s", out_json_get(group, "replica"), detail,
                  names);
+    else if (remark == ST_REMARK_DECLINED)
+        cli_note(c, "shared by another replica, but not received here (%s): %s", detail, names);
+    else if (remark == ST_REMARK_STILL_SHARED)
+        cli_note(
+            c,
+            "still shared (%s), until you run `strata untrack FILE` or `strata untrack DIR/`: %s",
+            detail, names);
     else if (remark == ST_REMARK_INSTRUCTIONS)
         cli_note(c,
                  "agents follow these instruction files, and any replica can change them "
@@ -89,12 +97,12 @@ static void say(struct cli *c, enum st_track_remark remark, json_t *group)
 
 int track_answer(struct cli *c)
 {
-    json_auto_t *groups = json_pack("[{},{},{},{}]");
+    json_auto_t *groups = json_pack("[{},{},{},{},{},{}]");
     json_auto_t *answer = json_pack("{s:O}", "files", c->list);
     if (st_track_remark_each(c->s, collect, groups) != STRATA_OK)
         cli_warn(c, "cannot tell which files are skipped: %s", strata_last_error(c->s)->message);
 
-    for (enum st_track_remark remark = 0; remark < REMARK_KINDS; remark++) {
+    for (enum st_track_remark remark = 0; remark < ST_REMARK_KINDS; remark++) {
         json_t *group = json_array_get(groups, remark);
         for (void *at = json_object_iter(group); at != NULL;
              at = json_object_iter_next(group, at)) {

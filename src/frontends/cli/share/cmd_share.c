@@ -239,6 +239,26 @@ static int put_json(struct share *sh, json_t *steps, json_t *pending)
     return cli_json(sh->c, answer);
 }
 
+static int note_file(void *has_file, const strata_tracked *file)
+{
+    *(bool *)has_file |= !file->pattern;
+    return 0;
+}
+
+static int note_view(void *has_file, const strata_view *view)
+{
+    *(bool *)has_file |= view->adopted;
+    return 0;
+}
+
+static bool shares_a_file(strata *s)
+{
+    bool has_file = false;
+    (void)strata_file_each(s, note_file, &has_file);
+    (void)strata_view_each(s, note_view, &has_file);
+    return has_file;
+}
+
 static int put_result(struct share *sh, json_t *steps)
 {
     struct cli *c = sh->c;
@@ -253,7 +273,13 @@ static int put_result(struct share *sh, json_t *steps)
     if (c->json)
         return put_json(sh, steps, json_integer((json_int_t)pending));
 
-    cli_done(c, NULL, "This folder is shared through %s.", sh->remote.address);
+    if (shares_a_file(sh->s))
+        cli_done(c, NULL, "This folder is shared through %s.", sh->remote.address);
+    else
+        cli_done(c, NULL,
+                 "Connected to %s, but no file is shared yet. `strata track` lists what stays "
+                 "here, and why.",
+                 sh->remote.address);
     if (pending > 0)
         cli_done(c, NULL, "%s pending: strata pending",
                  say_count(pending, "item is", "items are").text);
@@ -270,6 +296,10 @@ static int carry_out(struct share *sh)
 {
     int status = share_begin(sh);
     bool has_synced = false;
+    if (status == 0 && sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./") &&
+        st_track_look_again(sh->s) != STRATA_OK)
+        cli_warn(sh->c, "cannot look for skipped files: %s", strata_last_error(sh->s)->message);
+
     for (const struct share_step *step = share_steps; step->name != NULL; step++) {
         if (status != 0 || sh->has_lost_race)
             break;

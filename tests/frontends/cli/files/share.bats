@@ -219,6 +219,20 @@ is_not_on_hub() {
     is_not_on_hub cron/
 }
 
+@test "share says if no file is shared, and gets the files that were skipped on arrival" {
+    put a/.gitignore day.md
+    create
+    has "$output" "no file is shared yet"
+    put b/day.md 1
+    join
+    syncs a
+    : >a/.gitignore
+    has "$(strata -C a doctor)" "day.md is shared, but not received here: it was skipped when it arrived"
+    create
+    has "$output" "This folder is shared"
+    cmp a/day.md b/day.md
+}
+
 @test "a repository keeps its origin, and git pull works with commits on both machines" {
     cp -r "$BATS_FILE_TMPDIR/hub" code
     git clone -q code a

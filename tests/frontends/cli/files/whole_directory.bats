@@ -198,6 +198,105 @@ is_in_no_record() {
     same "$(echo b/*)" "b/file b/in"
 }
 
+@test "a workspace never turns into a client's home, and doctor names what a guess keeps" {
+    put a/openclaw.json '{}'
+    put a/memory/1.md one
+    share ./ --all
+    put a/agents/main/1.jsonl '{}'
+    put a/memory/2.md two
+    put b/agents/of-b.md three
+    syncs b a b
+    same "$(cat b/memory/* | xargs)" "one two"
+    has "$(on a doctor)" "agents/ stays on this replica: sessions of this machine"
+    has "$(on a doctor)" "agents/of-b.md is shared, but not received here: sessions"
+    is_in_no_record 1.jsonl
+
+    rm a/openclaw.json
+    syncs a b
+    are_equal
+}
+
+@test "git init pauses a shared folder on both sides, and nothing is lost" {
+    put a/proj/n.md one two three
+    put a/proj/deep/gone.md 1
+    share ./ --all
+    git init -q a/proj
+    put a/proj/n.md ONE two three
+    put a/proj/deep/new.md new
+    put b/proj/n.md one two THREE
+    put b/proj/b.md b
+    rm b/proj/deep/gone.md
+    syncs b a b
+    on a track ./
+    syncs a b
+    text_is a/proj/n.md 'ONE|two|three'
+    text_is b/proj/n.md 'one|two|THREE'
+    has "$(on a doctor)" "proj/ stays on this replica: nested repository"
+    has "$(on a doctor)" "proj/b.md is shared, but not received here: nested repository"
+    same "$(elsewhere b)" "proj/: nested repository"
+
+    rm -rf a/proj/.git
+    syncs a b
+    are_equal
+    text_is b/proj/n.md 'ONE|two|THREE'
+    same "$(elsewhere b), $(on a pending)" ", nothing is pending"
+}
+
+@test "a folder that was nested from the start gets its files once it is not" {
+    git init -q b/proj
+    put a/proj/n.md 1
+    share ./ --all
+    rm -rf b/proj/.git
+    put b/new.md 1
+    syncs b a
+    are_equal
+}
+
+@test "track and doctor name ignored files that are shared all the same" {
+    put a/logs/l.md 1
+    put a/.gitignore state.json
+    put a/state.json 1
+    share ./ --all
+    put a/.gitignore state.json logs/
+    put b/state.json 2
+    syncs b a
+    try 0 -C a track --json
+    json '[.data.still_shared[].file, .data.declined[].file] == ["logs/l.md", "state.json"]'
+    has "$(on a track 2>&1)" "still shared (ignored by Git), until you run"
+    has "$(on a doctor)" "state.json stays on this replica, but another one shares its own: ignored by Git"
+
+    on a untrack logs/
+    echo private >>a/logs/l.md
+    syncs a b
+    is_in_no_record private
+}
+
+@test "the others learn of a file that became a link, and of names that no record can have" {
+    put a/l.md old
+    share ./ --all
+    ln -sf file a/l.md
+    put a/.gitignore 'ignored*'
+    for name in 'trail.md ' $'caf\351.md' $'two\nlines.md' $'ignored\351.md'; do put "a/$name" 1; done
+    syncs a a b
+    local bad='the name cannot be shared'
+    same "$(elsewhere b)" \
+        "caf\\xe9.md: $bad, l.md: symbolic link or special file, trail.md\\x20: $bad, two\\x0alines.md: $bad"
+
+    rm a/*.md a/trail*
+    syncs a b
+    same "$(elsewhere b)" ""
+}
+
+@test "a new version of a binary file removes no line" {
+    binary a/x.png 10
+    share ./ --all
+    binary a/x.png 20
+    syncs a b
+    binary b/x.png 30
+    same "$(on b sync 2>&1 | grep -c 'binary file')" 0
+    same "$(listed b)" ""
+}
+
 @test "a secret is held without being quoted, and stays in the file" {
     put a/day.md one
     put a/run.sh "export KEY=$TOKEN"
