@@ -97,7 +97,7 @@ class ClaudeCode(unittest.TestCase):
         self.addCleanup(m.doCleanups)
         m.setUp()
         (m.bin / "claude").symlink_to(Path(os.environ["CLIENTS"], "claude"))
-        follow_recipe(m, "Claude Code", hub or m.root / "hub")
+        follow_recipe(m, "Claude Code", hub or m.root / "hub")  # of docs/guides/client-memory.md
         (memory,) = m.home.glob(".claude/projects/*/memory")
         return m, memory
 
