@@ -169,6 +169,14 @@ struct st_queue_origin {
     bool may_be_ahead; /* another copy may have rendered it, from records that are yet to arrive */
 };
 
+struct st_line_key {
+    char text[sizeof ST_QUEUE_OWN_KEY + 16];
+};
+
+/* The key of the task for the `count`th new line with this title in an edit of that version. Each replica
+ * derives the same, so if several add the task, those merge. */
+struct st_line_key st_queue_line_key(const char *version_name, struct st_str title, size_t count);
+
 /* Some of the new lines are tasks already: a process died after it had added them, an editor saved
  * them twice, or they were imported before. Those become known, and the others are listed. */
 void st_queue_file_new_tasks(struct st_view_call *c, struct st_queue_file *f,

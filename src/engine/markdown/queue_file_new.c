@@ -7,6 +7,7 @@
 #include "engine/markdown/queue_names.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 
 /* A higher number in a line is more likely a date or a time than a place in a queue. */
 #define WANTED_NUMBER_MAX 9999999
@@ -78,16 +79,30 @@ static struct st_str take_listed(struct sorting *s, struct st_str title)
     return ST_STR("");
 }
 
-/* The same line, added to the same version, always gets the same key. */
-static const char *line_key(struct sorting *s, struct st_str title)
+struct st_line_key st_queue_line_key(const char *version_name, struct st_str title, size_t count)
 {
-    struct st_view_call *c = s->call;
-    uint64_t parts[] = {st_checksum(s->origin.base_name, strlen(s->origin.base_name)),
-                        st_checksum(title.p, title.n), ++*st_map_at(&s->seen, TITLE_COUNT, title)};
-    st_buf_reset(&c->text);
-    st_buf_printf(&c->text, ST_QUEUE_OWN_KEY "%016" PRIx64, st_checksum(parts, sizeof parts));
-    st_view_allocated(c, !c->text.failed);
-    return st_view_keep(c, st_buf_str(&c->text)).p;
+    struct st_line_key key;
+    uint64_t parts[] = {st_checksum(version_name, strlen(version_name)),
+                        st_checksum(title.p, title.n), count};
+    snprintf(key.text, sizeof key.text, ST_QUEUE_OWN_KEY "%016" PRIx64,
+             st_checksum(parts, sizeof parts));
+    return key;
+}
+
+/* A commit may bring a line that its author's replica records too. So the version is the one that the marker
+ * names, even if it is unknown here. A merge has replaced the marker, and has put the key into the line. */
+static const char *line_key(struct sorting *s, const strata_task_item *item)
+{
+    bool has_key = st_text_starts(st_str_of(item->key), ST_QUEUE_OWN_KEY) &&
+                   strlen(item->key) == sizeof(struct st_line_key) - 1;
+    if (has_key)
+        return item->key;
+
+    const char *version_name = s->f->marker_count == 1 ? s->f->name : s->origin.base_name;
+    struct st_str title = st_str_of(item->title);
+    size_t count = ++*st_map_at(&s->seen, TITLE_COUNT, title);
+    struct st_line_key key = st_queue_line_key(version_name, title, count);
+    return st_view_keep(s->call, st_str_of(key.text)).p;
 }
 
 /* The key that the author gave the task; NULL. The numbers of an adopted file are keys, as in an
@@ -102,21 +117,28 @@ static const char *own_key(const struct sorting *s, const struct st_file_task *t
     return key;
 }
 
+/* The entity of the task that has the line's number and title, or "". */
+static struct st_str find_numbered(struct st_view_call *c, const struct st_file_task *task)
+{
+    struct st_str fits = st_queue_fits(c, task->seq);
+    for (struct st_str id; st_task_line_next(&fits, &id);) {
+        struct st_str entity = st_queue_entity(c, id);
+        if (ever_had_title(c, entity, st_str_of(task->planned->item.title)))
+            return entity;
+    }
+    return ST_STR("");
+}
+
 /* Returns the entity of the task that a new line is, or "". */
 static struct st_str find_existing(struct sorting *s, struct st_new_task *new)
 {
     struct st_view_call *c = s->call;
     struct st_str title = st_str_of(new->task->planned->item.title);
     struct st_str entity = st_queue_keyed(c, st_str_of(new->key));
+    if (entity.n == 0)
+        entity = find_numbered(c, new->task);
     if (entity.n > 0)
         return entity;
-
-    struct st_str fits = st_queue_fits(c, new->task->seq);
-    for (struct st_str id; st_task_line_next(&fits, &id);) {
-        entity = st_queue_entity(c, id);
-        if (ever_had_title(c, entity, title))
-            return entity;
-    }
 
     const char *key = own_key(s, new->task);
     entity = key != NULL ? st_queue_keyed(c, st_str_of(key)) : ST_STR("");
@@ -196,8 +218,15 @@ static bool is_awaited(const struct sorting *s, const struct st_file_task *task)
 static void sort_line(struct sorting *s, struct st_file_task *task)
 {
     const strata_task_item *item = &task->planned->item;
-    struct st_new_task new = {.task = task, .key = line_key(s, st_str_of(item->title))};
-    struct st_str entity = find_existing(s, &new);
+    struct st_new_task new = {.task = task};
+
+    /* Of an unknown version, all lines seem new. Only those that were new to the author count for keys. */
+    bool is_from_elsewhere = s->origin.base_name[0] == '\0' && s->f->marker_count > 0;
+    struct st_str entity = is_from_elsewhere ? find_numbered(s->call, task) : ST_STR("");
+    if (entity.n == 0) {
+        new.key = line_key(s, item);
+        entity = find_existing(s, &new);
+    }
     if (entity.n > 0) {
         take_as_known(s, task, entity);
         return;

@@ -50,9 +50,11 @@ int st_adopted_add_tasks(strata *s, const char *path, const struct st_new_tasks 
 
 /* --- adopted_merge.c -------------------------------------------------------------------------- */
 
-/* For the base, our and their text. If Strata has written both sides anew, it replaces all three by texts
- * that differ only in what authors wrote. `s` may be NULL. ST_OK or ST_NO_MEMORY. */
+/* For the base, our and their text of a queue. Replaces all three by texts that differ only in what authors
+ * wrote. `s` may be NULL. Both return ST_OK or ST_NO_MEMORY. */
 enum st_code st_adopted_align(strata *s, struct st_buf texts[3]);
+/* For the result, which has the marker twice if the sides have it in different places. */
+enum st_code st_adopted_keep_one_marker(struct st_buf *merged);
 
 /* --- adopted_board.c -------------------------------------------------------------------------- */
 

@@ -523,6 +523,8 @@ int strata_view_merge(strata *s, const char *const texts[3], const size_t sizes[
     enum st_code code = st_adopted_align(m.s, m.text);
     if (code == ST_OK)
         code = merge_texts(&m, &out);
+    if (code == ST_OK)
+        code = st_adopted_keep_one_marker(&out);
     for (int i = 0; i < SIDES; i++) {
         code = m.text[i].failed || m.folded[i].failed ? ST_NO_MEMORY : code;
         st_buf_release(&m.text[i]);

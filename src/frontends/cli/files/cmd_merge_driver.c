@@ -350,7 +350,8 @@ static bool has_view(const struct driver *d)
     for (enum st_jsonl_side s = ST_JSONL_BASE; s < ST_JSONL_SIDES; s++)
         if (strata_has_view(d->text[s].p, d->text[s].n))
             return true;
-    return st_queue_has_marker(d->text[ST_JSONL_OURS]);
+    return st_queue_has_marker(d->text[ST_JSONL_OURS]) ||
+           st_queue_has_marker(d->text[ST_JSONL_THEIRS]);
 }
 
 static int merge_view(struct driver *d, strata *s)
