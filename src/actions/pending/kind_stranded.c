@@ -1,13 +1,14 @@
 /*
  * kind_stranded.c - the pending item of a ready task that nobody can take. It is for an agent that works
- * only on replicas without the ledger, and there an agent takes only tasks for AGENT@REPLICA.
+ * only on replicas without the ledger, and there an agent takes only tasks for AGENT@REPLICA. Or it is
+ * for a replica that nobody knows.
  */
 #include "actions/pending/cases_internal.h"
 #include "api/internal/front_agents.h"
 
 static int note_assigned(void *tasks, const strata_task *t)
 {
-    if (t->agent[0] == '\0' || strchr(t->agent, '@') != NULL)
+    if (t->agent[0] == '\0')
         return STRATA_OK;
 
     json_t *task = json_pack("{s:s,s:s,s:s,s:I}", "id", t->id, "title", t->title, "agent", t->agent,
@@ -15,39 +16,55 @@ static int note_assigned(void *tasks, const strata_task *t)
     return json_array_append_new(tasks, task) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
-/* Gives `replicas_of` an array for the agent, unless it has one. It is empty if the agent works here. */
-static int look_up_agent(strata *s, json_t *replicas_of, const char *agent)
+/* Gives `replicas_of` the replicas on which the assignee's agent works, or null if it can take a task. */
+static int look_up_assignee(strata *s, json_t *replicas_of, const char *assignee)
 {
-    if (json_object_get(replicas_of, agent) != NULL)
+    if (json_object_get(replicas_of, assignee) != NULL)
         return STRATA_OK;
 
-    struct st_agent_places places;
-    int code = st_agent_places_find(s, agent, &places);
-    json_t *replicas = json_array();
-    for (size_t i = 0; !places.is_here && i < places.other_count; i++)
+    const char *at = strchr(assignee, '@');
+    bool is_stranded = at != NULL && !st_replica_is_known(s, at + 1);
+    bool needs_coordinator =
+        at == NULL && st_claims_are_on_one_replica(s) && strata_coordinator_here(s) == STRATA_OK;
+    struct st_agent_places places = {0};
+    int code = STRATA_OK;
+    char agent[STRATA_AGENT_SIZE_MAX + 1];
+    (void)snprintf(agent, sizeof agent, "%.*s", (int)strcspn(assignee, "@"), assignee);
+    if (is_stranded || needs_coordinator)
+        code = st_agent_places_find(s, agent, &places);
+    is_stranded |= !places.is_here && places.other_count > 0;
+
+    json_t *replicas = is_stranded ? json_array() : json_null();
+    for (size_t i = 0; is_stranded && i < places.other_count; i++)
         replicas = out_json_append(replicas, json_string(places.others[i]));
-    return json_object_set_new(replicas_of, agent, replicas) == 0 ? code : STRATA_NO_MEMORY;
+    return json_object_set_new(replicas_of, assignee, replicas) == 0 ? code : STRATA_NO_MEMORY;
 }
 
 static int add_if_stranded(struct case_search *all, json_t *replicas_of, const json_t *task)
 {
     const char *id = out_json_get(task, "id"), *agent = out_json_get(task, "agent");
-    int code = look_up_agent(all->s, replicas_of, agent);
+    int code = look_up_assignee(all->s, replicas_of, agent);
     json_t *replicas = json_object_get(replicas_of, agent);
-    if (code != STRATA_OK || json_array_size(replicas) == 0)
+    if (code != STRATA_OK || !json_is_array(replicas))
         return code;
 
+    const char *title = out_json_get(task, "title");
+    json_t *summary = NULL;
+    if (strchr(agent, '@') != NULL)
+        summary =
+            out_json_line("task %s is for %s, but that replica is unknown: %s", id, agent, title);
+    else
+        summary = out_json_line("task %s is for %s, who cannot claim it on %s: %s", id, agent,
+                                json_string_value(json_array_get(replicas, 0)), title);
+
     uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(task, "since_ms"));
-    return case_add(all, CASE_STRANDED, NULL, id, since_ms,
-                    out_json_line("task %s is for %s, who cannot claim it on %s: %s", id, agent,
-                                  json_string_value(json_array_get(replicas, 0)),
-                                  out_json_get(task, "title")),
+    return case_add(all, CASE_STRANDED, NULL, id, since_ms, summary,
                     json_pack("{s:s,s:O}", "agent", agent, "replicas", replicas));
 }
 
 int stranded_cases_find(struct case_search *all)
 {
-    if (!st_claims_are_on_one_replica(all->s) || strata_coordinator_here(all->s) != STRATA_OK)
+    if (!st_replica_is_known(all->s, NULL))
         return STRATA_OK;
 
     json_auto_t *tasks = json_array();
@@ -63,7 +80,9 @@ static void offer_replica(struct found_case *c, const char *replica)
 {
     char name[32], address[2 * STRATA_AGENT_SIZE_MAX + 2], label[sizeof address + 16];
     (void)snprintf(name, sizeof name, "assign-%zu", json_array_size(c->answers) + 1);
-    (void)snprintf(address, sizeof address, "%s@%s", out_json_get(c->evidence, "agent"), replica);
+    const char *assignee = out_json_get(c->evidence, "agent");
+    (void)snprintf(address, sizeof address, "%.*s@%s", (int)strcspn(assignee, "@"), assignee,
+                   replica);
     (void)snprintf(label, sizeof label, "Give it to %s", address);
     struct case_call call = {{"assign"}, .options = {address}};
     case_offer(c, (struct case_answer[]){{name, label, .call = call}, {0}});
@@ -81,6 +100,9 @@ int stranded_case_describe(strata *s, struct found_case *c)
         offer_replica(c, json_string_value(json_array_get(replicas, i)));
 
     case_offer(c, others);
-    case_say_meanwhile(c, "It waits until that agent works on the coordinator.");
+    if (strchr(out_json_get(c->evidence, "agent"), '@') != NULL)
+        case_say_meanwhile(c, "It waits until a replica with that name has joined.");
+    else
+        case_say_meanwhile(c, "It waits until that agent works on the coordinator.");
     return STRATA_OK;
 }

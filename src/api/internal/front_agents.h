@@ -13,6 +13,8 @@ struct st_agent_places {
     char others[ST_AGENT_PLACES_MAX][STRATA_AGENT_SIZE_MAX + 1]; /* the names of replicas */
 };
 
+/* Whether this replica has that name, or knows another that has. NULL: whether it knows any other. */
+bool st_replica_is_known(strata *s, const char *name);
 /* Whether the workspace has several replicas, of which only the coordinator can claim tasks. */
 bool st_claims_are_on_one_replica(strata *s);
 /* The replicas on which an agent has lately left a sign. On the coordinator, the search ends as soon

@@ -123,6 +123,11 @@ int st_agent_places_find(strata *s, const char *agent, struct st_agent_places *o
     return code == STRATA_OK ? look_back(&l, visit_place) : code;
 }
 
+bool st_replica_is_known(strata *s, const char *name)
+{
+    return st_lib_knows_replica(s, name);
+}
+
 bool st_claims_are_on_one_replica(strata *s)
 {
     if (!st_lib_knows_replica(s, NULL))

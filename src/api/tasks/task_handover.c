@@ -364,6 +364,22 @@ static int choose_replica(strata *s, struct st_assignee *to)
     return code;
 }
 
+/* Only this agent could take the task, and no other replica notices if it never comes. */
+static int check_receiver(strata *s, const struct st_assignee *to)
+{
+    bool is_known = false;
+    int code = st_agent_check_replica(s, to->replica);
+    if (code == STRATA_OK)
+        code = st_agent_is_known(s, st_agent_address(to->agent).text, &is_known);
+    if (code != STRATA_OK || is_known)
+        return code;
+
+    st_lib_fail(s, ST_NOT_FOUND, "unknown agent: %s@%s", to->agent, to->replica);
+    return st_lib_hint(s,
+                       "nothing was recorded; `strata agent list` has the names. If it has yet to "
+                       "start, use `strata update N --for AGENT@REPLICA` and `strata release N`");
+}
+
 #define RECEIVER_SIZE (2 * ST_AGENT_SIZE_MAX + 2)
 
 static int find_receiver(strata *s, const char *given, char out[RECEIVER_SIZE])
@@ -374,7 +390,7 @@ static int find_receiver(strata *s, const char *given, char out[RECEIVER_SIZE])
 
     int code = STRATA_OK;
     if (to.replica[0] != '\0')
-        code = st_agent_check_replica(s, to.replica);
+        code = check_receiver(s, &to);
     else if (st_claims_are_on_one_replica(s))
         code = choose_replica(s, &to);
 

@@ -49,6 +49,21 @@ two_machines() {
     try_in 0 a done 1 --agent main
 }
 
+@test "a mistyped agent gets no hand-off, and a task for a mistyped replica is pending" {
+    two_machines
+    try_in 1 a handoff 1 scuot@b --agent main
+    has "$stderr" "unknown agent: scuot@b"
+    try_in 0 a done 1 --agent main
+
+    on a add sweep --for scout@bb
+    on a add shear --for scout@b
+    same "$(on a pending --json | jq -c '[.data.cases[] | .kind, .evidence.agent, .answers[].name]')" \
+        '["stranded","scout@bb","assign-1","unassign"]'
+    same "$(on a pending --json | jq -r '.data.cases[0].answers[0].label')" "Give it to scout@b"
+    on a update 2 --for scout@b
+    same "$(on a pending --json | jq .data.total)" 0
+}
+
 @test "a hand-off reaches an agent that works only on the other replica, and comes back" {
     two_machines
     try_in 0 a handoff 1 scout "please finish" --agent main
