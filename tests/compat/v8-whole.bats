@@ -102,7 +102,7 @@ gets_no_script() {
     ln -s /bin/false fakes/launchctl
     mkdir -p a/.git/strata/strong/git/background.lock # so no background process starts
     try 0 -C a share --dry-run --json
-    json '.data | keys == ["arrives", "differs", "dry_run", "folder", "held", "leaves", "remote", "stays", "steps", "url"]'
+    json '.data | keys == ["arrives", "deleted", "differs", "dry_run", "folder", "held", "leaves", "remote", "stays", "steps", "url"]'
     json '[.data.steps[].step] | . - ["workspace"] == ["ledger", "sync", "ledger-file", "git-records", "service"]'
     PATH=$PWD/fakes:$PATH person 0 -C a share --yes --except private/
 

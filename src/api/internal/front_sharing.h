@@ -39,6 +39,8 @@ bool st_entity_is_file_data(const char *entity);
 /* In the state directory, after `strata share`. While it exists, a file that this replica begins to track gets
  * the text of the others, and its own text is only offered. */
 #define ST_SHARE_FILE "shared-folder"
+/* Adds a file or DIR/ below the root to the clone's info/exclude, or takes it out. A failure is a notice. */
+int st_path_exclude_from_git(strata *s, const char *path, bool excluded);
 
 /* Whether `path` is this file, or is at or below this directory, which ends with a slash. */
 bool st_path_is_within(const char *path, const char *file_or_directory);
@@ -82,6 +84,16 @@ struct st_preview_request {
 /* Visits what `track DIR/ --all` would send, and what would stay. Reads each file, and changes nothing.
  * Secrets are held only from that command on, so run it before a queue is adopted. */
 int st_track_preview(const struct st_preview_request *request, strata_error *error);
+
+/* What the shared history of a path says of a text that would join it. */
+struct st_shared_past {
+    bool is_deleted;
+    bool had_text;
+    bool had_all_lines; /* each at some time */
+};
+
+int st_shared_past_get(strata *s, const char *path, const char *bytes, size_t size,
+                       struct st_shared_past *out);
 
 /* --- the folders of agents' clients ----------------------------------------------------------- */
 

@@ -13,6 +13,7 @@
 
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/merges/tracked_saves.h"
+#include "api/files/tracked/stored_text.h"
 #include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
 #include "engine/merge/line_merge.h"
@@ -182,6 +183,28 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
 
     code = st_git_has_committed(t, text, f->form, &f->join.is_committed);
     return code == STRATA_OK && !f->join.is_committed ? observe_head(t, seen, f) : code;
+}
+
+int st_shared_past_get(strata *s, const char *path, const char *bytes, size_t size,
+                       struct st_shared_past *out)
+{
+    ST_ENTER(s);
+    *out = (struct st_shared_past){0};
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    int code = st_tracked_read(&t);
+    if (code != STRATA_OK || t.now.edits == 0)
+        return code;
+
+    ST_AUTO(st_buf_release)
+    struct st_buf stored = st_buf_new(), lines = st_buf_new(), kept = st_buf_new();
+    struct st_edit_range all = {0, t.now.edits};
+    st_stored_text_of(path, (struct st_str){bytes, size}, &stored);
+    (void)st_form_take_off(st_buf_str(&stored), &lines);
+    out->had_text = st_tracked_was_saved(&t, st_buf_str(&lines), 0);
+    out->is_deleted = st_document_is_deleted(&t.text, &t.presence);
+    out->had_all_lines =
+        without_removed_lines(&t.text, all, ST_STR(""), st_buf_str(&lines), &kept) == 0;
+    return stored.failed || lines.failed || kept.failed ? st_lib_no_memory(s) : STRATA_OK;
 }
 
 /* --- carrying out ----------------------------------------------------------------------------- */

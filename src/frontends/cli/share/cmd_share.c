@@ -132,6 +132,7 @@ static int check_init(struct share *sh)
         return cli_fail_with(sh->c, code, &error);
     if (sh->name != NULL && !would.created && strcmp(sh->name, would.name) != 0)
         cli_note(sh->c, "this replica keeps its name %s", would.name);
+    sh->new_name = cli_format(sh->c, "%s", would.name);
     if (!would.joined)
         return 0;
 
@@ -161,6 +162,7 @@ static int look(struct share *sh)
     if (status != 0)
         return status;
 
+    share_branch_look(sh);
     bool is_connected = share_is_connected(sh);
     status = share_preview_make(sh, !is_connected);
     if (is_connected)
@@ -201,6 +203,13 @@ static void put_plan(struct share *sh, const json_t *steps)
              "history.");
     cli_line("  Whoever can push there can change the scripts and instructions that agents use "
              "here.");
+}
+
+static void warn_of_git(struct share *sh)
+{
+    (void)fflush(stdout);
+    share_branch_warn(sh);
+    share_exclude_warn(sh);
 }
 
 static int ask(struct share *sh)
@@ -263,6 +272,7 @@ static int put_result(struct share *sh, json_t *steps)
 {
     struct cli *c = sh->c;
     cli_notices(c);
+    warn_of_git(sh);
     if (!strata_ledger_is_shared(sh->s))
         cli_warn(c, "only the coordinator can claim, lock and run once, until an operator runs "
                     "`strata share` there too; `strata coordinator show` names it");
@@ -330,6 +340,8 @@ static int share_once(struct share *sh)
 
     if (!c->json && !c->quiet)
         put_plan(sh, steps);
+    if (is_dry_run || json_array_size(steps) > 0)
+        warn_of_git(sh);
     if (is_dry_run && c->json)
         return put_json(sh, steps, NULL);
     if (is_dry_run)
@@ -382,7 +394,7 @@ const struct cli_command cli_share_commands[] = {
      "undoes it.\n\n"
      "It creates a Git repository and a remote if they are missing, and creates or joins the "
      "workspace. It puts the ledger on the remote, adopts QUEUE.md, and runs `track ./ --all` and "
-     "`sync --git-records --unit`. It makes no commit. Credentials, dot files, dependencies, and a "
+     "`sync --git-records --unit`. It commits none of your files. Credentials, dot files, dependencies, and a "
      "client's sessions, schedules and configuration stay local.\n\n"
      "The first machine needs an operator at a terminal. Others can join in a script, with --yes. "
      "If a file differs there, it gets the shared text, and `strata pending` offers the local one.",

@@ -14,18 +14,29 @@ struct share_remote {
     const char *name;    /* in the folder's repository, now or after its step */
     const char *url;     /* it may have a login */
     const char *address; /* where pushes go, without a login */
+    const char *branch;  /* the one to follow; NULL: it has none */
     bool is_added;
     bool has_workspace, has_ledger;
     bool has_other_workspace; /* than this replica, which is empty and will take that one */
+};
+
+/* How the folder's branch stands to the remote's. */
+enum share_history {
+    SHARE_HISTORY_FITS,      /* they have a commit in common, or `git pull` uses another remote */
+    SHARE_HISTORY_UNBORN,    /* it has no commit of its own */
+    SHARE_HISTORY_UNPUSHED,  /* it has commits, and the remote has no branch */
+    SHARE_HISTORY_UNRELATED, /* they have no commit in common */
 };
 
 struct share {
     struct cli *c;
     const char *root;        /* the real path of the folder */
     const char *name;        /* for a new replica; NULL: the host's */
+    const char *new_name;    /* that `init` would give it */
     struct st_pathname temp; /* an empty repository for the preview; "": none */
     strata *s;               /* read-only before the consent, then c->s; NULL: no workspace yet */
     struct share_remote remote;
+    enum share_history history;
     const char *person; /* the operator, if the ledger has to be created */
 
     json_t *exceptions; /* files and DIR/ below the root */
@@ -43,12 +54,31 @@ int share_remote_choose(struct share *sh, const char *given);
 /* Finds out what the remote has, and fails unless it takes pushes. Needs `temp`. */
 int share_remote_look(struct share *sh);
 
+/* --- share_branch.c --------------------------------------------------------------------------- */
+
+/* NULL: there is no repository, or HEAD is detached. */
+const char *share_local_branch(struct share *sh);
+/* Sets `history`. Needs `temp`. */
+void share_branch_look(struct share *sh);
+/* Gives an unborn branch its first commit and its upstream. Changes no file of the folder. */
+int share_branch_begin(struct share *sh);
+/* Says what to run, if `git pull` would fail here or on further machines. */
+void share_branch_warn(struct share *sh);
+
+/* --- share_exclude.c -------------------------------------------------------------------------- */
+
+/* Whether Git was told to ignore all exceptions. */
+bool share_has_excluded(struct share *sh);
+int share_exclude(struct share *sh);
+/* Names the excepted files that a commit would carry all the same. */
+void share_exclude_warn(struct share *sh);
+
 /* --- share_preview.c -------------------------------------------------------------------------- */
 
 /* Makes `temp`. */
 int share_preview_begin(struct share *sh);
 void share_preview_end(struct share *sh);
-/* Sets `queues` and `files`, which has the arrays of --json: leaves, arrives, differs, held and stays. */
+/* Sets `queues` and `files`, which has the arrays of --json: leaves, arrives, deleted, differs, held and stays. */
 int share_preview_make(struct share *sh, bool asks_remote);
 void share_preview_put(const struct share *sh);
 
@@ -63,6 +93,8 @@ struct share_step {
 /* In their order; then an empty one. */
 extern const struct share_step share_steps[];
 
+/* The path of ST_SHARE_FILE. */
+const char *share_file(struct cli *c);
 /* Whether the ledger would go to the remote by this run. That needs an operator. */
 bool share_creates_ledger(struct share *sh);
 /* Whether the folder is tracked, and its records may go to the remote. */

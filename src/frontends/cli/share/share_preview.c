@@ -6,6 +6,7 @@
  */
 #include "frontends/cli/share/share.h"
 
+#include "api/internal/front_agents.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
 #include "frontends/cli/common/git_call.h"
@@ -18,6 +19,9 @@
 /* A line of the preview names this many paths. --json has all. */
 #define PATHS_NAMED 8
 
+/* Room for a dash and a number behind a name that is taken. */
+#define NAME_SUFFIX_SIZE_MAX 8
+
 /* The last two are for a folder that is OpenClaw's home. */
 static const char *const queue_places[] = {"QUEUE.md", "tasks/QUEUE.md", "workspace/QUEUE.md",
                                            "workspace/tasks/QUEUE.md", NULL};
@@ -27,6 +31,7 @@ struct share_survey {
     json_t *theirs;  /* the paths of the shared files that are not compared yet, as keys */
     json_t *tracked; /* those that this replica tracks already */
     json_t *queues;  /* those that are a queue here or elsewhere */
+    strata *replica; /* the temporary one; NULL: the remote was not read */
 };
 
 static void survey_release(struct share_survey *p)
@@ -34,6 +39,7 @@ static void survey_release(struct share_survey *p)
     json_decref(p->theirs);
     json_decref(p->tracked);
     json_decref(p->queues);
+    strata_close(p->replica);
 }
 
 static int note_path(void *paths, const strata_tracked *file)
@@ -129,12 +135,54 @@ static int check_same_workspace(struct share *sh, const char *theirs)
                      theirs, ours.workspace);
 }
 
+/* --- the replica's name ----------------------------------------------------------------------- */
+
+static bool is_host_name(const char *name)
+{
+    char host[256];
+    st_host_name(host, sizeof host);
+    host[strcspn(host, ".")] = '\0';
+    return strcmp(host, name) == 0;
+}
+
+/* AGENT@REPLICA must mean one machine. A replica that exists keeps its name. */
+static int check_name(struct share *sh, strata *replica)
+{
+    struct cli *c = sh->c;
+    const char *name = sh->new_name;
+    if (sh->s != NULL || !st_replica_is_known(replica, name))
+        return 0;
+
+    if (sh->name == NULL) {
+        for (unsigned n = 2; sh->name == NULL || st_replica_is_known(replica, sh->name); n++)
+            sh->name =
+                cli_format(c, "%.*s-%u", STRATA_AGENT_SIZE_MAX - NAME_SUFFIX_SIZE_MAX, name, n);
+        cli_note(c, "another replica has the name %s, so this one will be %s", name, sh->name);
+        return 0;
+    }
+
+    if (!is_host_name(name))
+        return cli_error(c, STRATA_CONFLICT,
+                         "nothing was changed; choose another --name. To replace that replica, "
+                         "first run `strata init --name NAME` in a clone",
+                         "another replica has the name %s", name);
+
+    /* It may be this machine's earlier replica. */
+    cli_warn(
+        c,
+        "another replica has the name %s; if that is still in use, both get the tasks for AGENT@%s",
+        name, name);
+    return 0;
+}
+
+/* --- the remote ------------------------------------------------------------------------------- */
+
 static int read_remote(struct share_survey *p)
 {
     struct share *sh = p->sh;
     struct sync_progress progress = sync_progress_begin(sh->c);
     strata_init_options init = {.size = sizeof init,
-                                .name = "preview",
+                                .name = "share-preview",
                                 .join = sh->remote.url,
                                 .network_ms = sh->c->wait_ms,
                                 .progress = sync_progress_show,
@@ -154,7 +202,14 @@ static int read_remote(struct share_survey *p)
         code = list_theirs(p, replica);
         error = *strata_last_error(replica);
     }
-    strata_close(replica);
+    if (code == STRATA_OK)
+        status = check_name(sh, replica);
+    if (code == STRATA_OK)
+        p->replica = replica;
+    else
+        strata_close(replica);
+    if (status != 0)
+        return status;
 
     if (code == STRATA_CONFLICT || code == STRATA_VERSION_NEWER)
         return cli_fail_with(sh->c, code, &error);
@@ -192,6 +247,45 @@ static bool is_queue_place(const char *path)
     return false;
 }
 
+static struct st_shared_past past_of(const struct share_survey *p,
+                                     const struct st_previewed_file *file)
+{
+    struct st_shared_past past = {0};
+    size_t size = 0;
+    if (p->replica == NULL)
+        return past;
+
+    char *text =
+        st_file_read(st_path_in(p->sh->root, "%s", file->path).text, file->size + 1, &size);
+    if (text != NULL)
+        (void)st_shared_past_get(p->replica, file->path, text, size, &past);
+    free(text);
+    return past;
+}
+
+static bool is_as_committed(struct share *sh, const char *path)
+{
+    char id[ST_OBJECT_ID_SIZE];
+    if (!share_has_repository(sh) ||
+        !st_git_resolve(cli_git(sh->c), cli_format(sh->c, "HEAD:%s", path), id))
+        return false;
+
+    const char *now = cli_git_line(sh->c, ST_GIT_ARGS("hash-object", "--", path));
+    return now != NULL && strcmp(now, id) == 0;
+}
+
+/* The list for a file that is not tracked yet, and is not as the others have it. */
+static const char *list_of_joining(const struct share_survey *p,
+                                   const struct st_previewed_file *file, bool is_there)
+{
+    struct st_shared_past past = past_of(p, file);
+    if (!is_there)
+        return past.is_deleted && past.had_text ? "deleted" : "leaves";
+
+    bool is_stale = past.had_text || (past.had_all_lines && is_as_committed(p->sh, file->path));
+    return is_stale ? "arrives" : "differs";
+}
+
 static void compare_file(void *arg, const struct st_previewed_file *file)
 {
     struct share_survey *p = arg;
@@ -210,8 +304,8 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
         return;
 
     /* A queue and a file that is tracked already are merged as usual. */
-    bool gives_way = is_there && !is_queue && json_object_get(p->tracked, file->path) == NULL;
-    add_file(p, gives_way ? "differs" : "leaves", file->path,
+    bool is_joining = !is_queue && json_object_get(p->tracked, file->path) == NULL;
+    add_file(p, is_joining ? list_of_joining(p, file, is_there) : "leaves", file->path,
              json_pack("{s:I}", "size", (json_int_t)file->size));
 }
 
@@ -274,10 +368,10 @@ static int read_folder(struct share_survey *p)
 int share_preview_make(struct share *sh, bool asks_remote)
 {
     ST_AUTO(survey_release)
-    struct share_survey p = {sh, json_object(), json_object(), json_object()};
+    struct share_survey p = {sh, json_object(), json_object(), json_object(), NULL};
     sh->queues = cli_array(sh->c);
-    sh->files =
-        json_pack("{s:[],s:[],s:[],s:[],s:[]}", "leaves", "arrives", "differs", "held", "stays");
+    sh->files = json_pack("{s:[],s:[],s:[],s:[],s:[],s:[]}", "leaves", "arrives", "deleted",
+                          "differs", "held", "stays");
     out_need_memory(cli_append(cli_array(sh->c), sh->files) == 0); /* that array owns it */
 
     if (sh->s != NULL)
@@ -341,7 +435,9 @@ void share_preview_put(const struct share *sh)
 {
     put_list(sh, "leaves", "Leaves this machine");
     put_list(sh, "arrives", "Arrives");
+    put_list(sh, "deleted", "Was deleted elsewhere, and is deleted here too");
     put_list(sh, "differs", "Gets the shared text; yours is sent as a pending item");
-    put_list(sh, "held", "Seems to have a secret, and is on hold");
+    put_list(sh, "held",
+             "Seems to have a secret, and is on hold; `git add -A` would still take it");
     put_staying(sh);
 }

@@ -165,6 +165,25 @@ static void note_refs(struct share_remote *remote, struct st_str listing)
     }
 }
 
+/* The remote's default branch; else the one with the local branch's name; else its first. NULL: none. */
+static const char *choose_branch(struct share *sh, struct st_str listing)
+{
+    const char *local = share_local_branch(sh), *of_head = NULL, *chosen = NULL;
+    for (struct st_str line; st_line_next(&listing, &line);) {
+        struct st_str value = st_take_until(&line, '\t');
+        if (st_str_equal(line, ST_STR("HEAD")) && st_take_text(&value, "ref: refs/heads/"))
+            of_head = cli_format(sh->c, "%.*s", (int)value.n, value.p);
+        if (!st_take_text(&line, "refs/heads/"))
+            continue;
+
+        if (of_head != NULL && st_str_equal(line, st_str_of(of_head)))
+            return of_head;
+        if (chosen == NULL || (local != NULL && st_str_equal(line, st_str_of(local))))
+            chosen = cli_format(sh->c, "%.*s", (int)line.n, line.p);
+    }
+    return chosen;
+}
+
 int share_remote_look(struct share *sh)
 {
     struct share_remote *remote = &sh->remote;
@@ -176,10 +195,10 @@ int share_remote_look(struct share *sh)
     struct st_git git;
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, dir, &fault);
     git.network_ms = sh->c->wait_ms != 0 ? sh->c->wait_ms : ASK_MS;
-    struct st_git_call call = {
-        .args = ST_GIT_ARGS("ls-remote", "--refs", "--quiet", "--", target, "refs/strata/*"),
-        .out = &listing,
-        .network = true};
+    struct st_git_call call = {.args = ST_GIT_ARGS("ls-remote", "--symref", "--quiet", "--", target,
+                                                   "HEAD", "refs/heads/*", "refs/strata/*"),
+                               .out = &listing,
+                               .network = true};
     const char *failed = NULL;
     if (st_git_must(&git, &call) != ST_OK)
         failed = "read";
@@ -193,5 +212,6 @@ int share_remote_look(struct share *sh)
                          "cannot %s %s: %s", failed, remote->address,
                          without_login(sh->c, fault.message));
     note_refs(remote, st_buf_str(&listing));
+    remote->branch = choose_branch(sh, st_buf_str(&listing));
     return 0;
 }

@@ -5,7 +5,8 @@
  * remote accepts publishes anything. The others' records come before a local file is recorded. And no
  * file is recorded or sent before secrets are held, except a queue in which the preview found none.
  *
- * <state>/ST_SHARE_FILE has the path of each queue that was adopted here, one on a line.
+ * <state>/ST_SHARE_FILE has the path of each queue that was adopted here, one on a line. A line that
+ * begins with a slash has an exception that Git was told to ignore.
  */
 #include "frontends/cli/share/share.h"
 
@@ -50,7 +51,7 @@ static void stage(struct share *sh, const char *path)
                  git->fault->message);
 }
 
-static const char *share_file(struct cli *c)
+const char *share_file(struct cli *c)
 {
     return cli_format(c, "%s/" ST_SHARE_FILE, strata_state_dir(c->s));
 }
@@ -392,6 +393,25 @@ bool share_is_connected(struct share *sh)
     return has_folder(sh) && is_syncing(sh);
 }
 
+static bool has_branch(struct share *sh)
+{
+    return sh->history != SHARE_HISTORY_UNBORN;
+}
+
+static const char *describe_branch(struct share *sh)
+{
+    if (sh->remote.branch == NULL)
+        return "begin the Git branch with an empty commit that all machines have in common";
+    return cli_format(sh->c, "begin the Git branch at %s/%s, and leave the files as they are",
+                      sh->remote.name, sh->remote.branch);
+}
+
+static const char *describe_exclude(struct share *sh)
+{
+    (void)sh;
+    return "list the exceptions in .git/info/exclude";
+}
+
 static bool has_ledger_file(struct share *sh)
 {
     bool is_on_remote = sh->remote.has_ledger || sh->person != NULL;
@@ -436,9 +456,10 @@ static bool has_git_records(struct share *sh)
 
 static const char *describe_git_records(struct share *sh)
 {
-    (void)sh;
-    return "keep `git pull` working: stage the shared files; add a merge driver, autostash and a "
-           "pre-push hook";
+    const char *what = "stage the shared files; add a merge driver, autostash and a pre-push hook";
+    if (sh->history == SHARE_HISTORY_UNRELATED)
+        return what;
+    return cli_format(sh->c, "keep `git pull` working: %s", what);
 }
 
 static int add_git_records(struct share *sh)
@@ -474,6 +495,8 @@ const struct share_step share_steps[] = {
     {"queue", has_queues, describe_queues, adopt_queues},
     {"folder", has_folder, describe_folder, track_folder},
     {"sync", is_syncing, describe_sync, share_sync},
+    {"git-exclude", share_has_excluded, describe_exclude, share_exclude},
+    {"branch", has_branch, describe_branch, share_branch_begin},
     {"ledger-file", has_ledger_file, describe_ledger_file, add_ledger_file},
     {"git-records", has_git_records, describe_git_records, add_git_records},
     {"service", has_service, describe_service, add_service},
@@ -492,9 +515,14 @@ int share_undo(struct cli *c, bool *removed)
 
     int code = strata_untrack(c->s, cli_format(c, "%s/", root));
     for (char *rest = user_file_read(c, share_file(c)); rest != NULL && rest[0] != '\0';) {
-        const char *queue = cli_format(c, "%s/%s", root, strsep(&rest, "\n"));
-        if (code == STRATA_OK || code == STRATA_NOT_FOUND)
-            code = strata_view_remove(c->s, "queue", NULL, queue);
+        const char *line = strsep(&rest, "\n");
+        if (code != STRATA_OK && code != STRATA_NOT_FOUND)
+            break;
+
+        if (line[0] == '/')
+            code = st_path_exclude_from_git(c->s, line + 1, false);
+        else
+            code = strata_view_remove(c->s, "queue", NULL, cli_format(c, "%s/%s", root, line));
     }
     if (code != STRATA_OK && code != STRATA_NOT_FOUND)
         return cli_fail(c, code);

@@ -254,7 +254,6 @@ is_not_on_hub() {
     echo '- [ ] feed the cat' >>a/QUEUE.md
     echo '- [ ] walk the dog' >>b/QUEUE.md
     for c in b a b; do
-        strata -C $c view render # as the service does
         git -C $c commit -qam auto || true
         git -C $c pull -q --no-rebase --no-edit
         git -C $c push -q
@@ -263,6 +262,148 @@ is_not_on_hub() {
     diff -r -x .git -I strata:queue a b
     same "$(grep -c '^- ' a/QUEUE.md)" 3
     same "$(cat a/file)" $'one\nfrom a\nfrom b'
+}
+
+backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of Strata
+    git -C "$1" add -A
+    git -C "$1" commit -qm auto --allow-empty
+    git -C "$1" pull -q --no-edit "${2:---no-rebase}"
+    git -C "$1" push -q
+}
+
+@test "folders that are no clones get one history, and an unrelated one is told what to run" {
+    put a/QUEUE.md '- [ ] water the plants'
+    put a/IDENTITY.md 'I am a.'
+    put a/.editorconfig 'root = true'
+    create
+    has "$output" "an empty commit"
+    git init -q b
+    join
+    git -C a add -A && git -C a commit -qm one && git -C a push -q
+    put b/b.md b
+    backup b
+    backup a
+    same "$(grep -c 'strata:queue\|water' a/QUEUE.md)" 2
+
+    put c/IDENTITY.md 'I am c.'
+    try 0 -C c share "$HUB" --yes --name c --except IDENTITY.md
+    hasnt "$stderr" "Git tracks"
+    [ ! -e c/.editorconfig ]
+    backup c
+    backup a
+    same "$(cat a/IDENTITY.md a/.editorconfig c/IDENTITY.md)" $'I am a.\nroot = true\nI am c.'
+
+    git init -q d
+    git -C d commit -qm own --allow-empty
+    try 0 -C d share "$HUB" --dry-run
+    hasnt "$output" 'keep `git pull` working'
+    has "$stderr" "--allow-unrelated-histories origin"
+}
+
+@test "an exception stays out of commits, or it says how" {
+    put a/IDENTITY.md 'I am a.'
+    create
+    git -C a commit -qm one && git -C a push -q
+    git clone -q -b "$(git -C a branch --show-current)" hub b
+    put b/private/diary.md dear
+    put b/keys.md "$TOKEN"
+    local end="git update-index --skip-worktree -- IDENTITY.md"
+    join --dry-run --except IDENTITY.md
+    has "$stderr" "$end"
+    has "$output" '`git add -A` would still take it'
+    rm b/keys.md
+    join --except IDENTITY.md --except private
+    has "$stderr" "$end"
+
+    (cd b && $end)
+    put b/IDENTITY.md 'I am b.'
+    backup b
+    is_not_on_hub 'I am b.'
+    is_not_on_hub dear
+    try 0 -C b uninit
+    run ! grep private b/.git/info/exclude
+}
+
+@test "a line that is committed before it is recorded becomes one task" {
+    put a/QUEUE.md '- [ ] feed the cat'
+    create
+    git -C a commit -qm one && git -C a push -q
+    join
+    backup b
+    backup a
+
+    # The commit comes ahead of the records: first as a whole file, then through a merge and a rebase.
+    echo '- [ ] feed the cat' >>a/QUEUE.md
+    git -C a commit -qam auto && git -C a push -q --no-verify
+    git -C b pull -q --no-rebase
+    strata -C b view render
+    syncs a b a
+    same "$(strata -C a list --json | jq '.data | length')" 2
+    for how in --no-rebase --rebase; do
+        for c in a b; do
+            echo "- [ ] [agent:bob] from $c with $how" >>$c/QUEUE.md
+            git -C $c commit -qam auto
+        done
+        strata -C b view render
+        git -C b commit -qam auto
+        git -C a pull -q --no-edit $how && git -C a push -q --no-verify
+        git -C b pull -q --no-edit $how
+        strata -C b view render
+        syncs a b a
+    done
+    same "$(strata -C a list --json | jq '.data | length')" 6
+    diff -I strata:queue a/QUEUE.md b/QUEUE.md
+    same "$(grep -c '^- ' a/QUEUE.md) $(grep -c key: a/QUEUE.md)" "6 0"
+}
+
+@test "a merge leaves one marker in a queue, and reports none" {
+    marker() { echo "<!-- strata:queue $1 edit tasks anywhere; the next strata command takes it in -->"; }
+    merged() { # merged BASE OURS THEIRS: their first lines
+        put base "$1" '' '- [ ] [seq:1] one'
+        put ours "$2" '' '- [ ] [seq:1] one'
+        put theirs "$3" '' '- [ ] [seq:1] one' '- [ ] [seq:2] two'
+        try 0 merge-driver base ours theirs 7 QUEUE.md
+        same "$stderr" ""
+        same "$(grep -c strata:queue ours) $(grep -c seq: ours)" "1 2"
+    }
+    local one two
+    one=$(marker '1111111111111111 v3')
+    two=$(marker '2222222222222222 v4')
+    merged "$(marker '- v1')" "$one" "$(marker '- v2')"
+    merged "$(marker '- v1')" "$one"$'\n'"$two" "$two"
+    merged '# Queue' "$one"$'\n# Queue' $'# Queue\n'"$two"
+    merged $'# Queue\n'"$one" '# Queue' $'# Queue\n'"$two"
+}
+
+@test "the preview of a stale clone says what becomes of its files" {
+    put a/old.md old
+    put a/edited.md edited
+    put a/note.md one
+    create
+    git -C a commit -qm one
+    git clone -q a b
+    rm a/old.md a/edited.md
+    put a/note.md two
+    syncs a
+    echo mine >>b/edited.md
+    join --json
+    same "$(files_of leaves)|$(files_of arrives)|$(files_of deleted)|$(files_of differs)" "edited.md|note.md|old.md|"
+    same "$(cd b && echo * && cat note.md)" $'edited.md note.md\ntwo'
+    json '.data.pending == 0'
+}
+
+@test "a joining replica does not take the name of another" {
+    person 0 -C a share "$HUB" --yes
+    local host
+    host=$(strata -C a status --json | jq -r .data.name)
+    try 0 -C b share "$HUB" --dry-run --name "$host"
+    has "$stderr" "if that is still in use"
+    try 0 -C b share "$HUB" --yes
+    same "$(strata -C b status --json | jq -r .data.name)" "$host-2"
+
+    mkdir c
+    try 3 -C c share "$HUB" --yes --name "$host-2"
+    same "$(ls -A c)" ""
 }
 
 @test "without a service manager, it says what to run, and the rest is set up" {
@@ -284,12 +425,12 @@ is_not_on_hub() {
     local kills=0
     until STRATA_DIE_AT=share.step STRATA=${STRATA_MORTAL:?} create >said; do
         has "$(cat said)" "exit 137"
-        ((++kills < 12))
+        ((++kills < 13))
         strata -C a share "$HUB" --dry-run | grep -q 'This will' || break
     done
     until STRATA_DIE_AT=share.step STRATA=$STRATA_MORTAL join --except USER.md >said; do
         has "$(cat said)" "exit 137"
-        ((++kills < 24))
+        ((++kills < 27))
     done
     ((kills >= 18))
 

@@ -1,0 +1,215 @@
+/*
+ * share_branch.c - gives the machines that share a folder one Git history.
+ *
+ * Git refuses to merge branches without a common commit. So a branch without commits starts from the
+ * remote's, as a clone does. If the remote has none, it starts from an empty commit that is the same on
+ * all machines.
+ */
+#include "frontends/cli/share/share.h"
+
+#include "base/util/text_scan.h"
+#include "frontends/cli/common/git_call.h"
+
+#define ROOT_AUTHOR "Strata <strata@localhost> 946684800 +0000"
+
+const char *share_local_branch(struct share *sh)
+{
+    if (!share_has_repository(sh))
+        return NULL;
+
+    struct st_str ref = ST_STR("");
+    const char *line = cli_git_line(sh->c, ST_GIT_ARGS("symbolic-ref", "--quiet", "HEAD"));
+    if (line != NULL)
+        ref = st_str_of(line);
+    return st_take_text(&ref, "refs/heads/") ? ref.p : NULL;
+}
+
+static const char *tracking_ref(struct share *sh)
+{
+    return cli_format(sh->c, "refs/remotes/%s/%s", sh->remote.name, sh->remote.branch);
+}
+
+static bool fetch_branch(struct share *sh, struct st_git *git, const char *from)
+{
+    const char *spec = cli_format(sh->c, "+refs/heads/%s:%s", sh->remote.branch, tracking_ref(sh));
+    git->network_ms = sh->c->wait_ms;
+    struct st_git_call call = {.args = ST_GIT_ARGS(ST_GIT_FETCH, "--", from, spec),
+                               .network = true};
+    return st_git_must(git, &call) == ST_OK;
+}
+
+/* Computes the id of the empty commit. Only with `writes` does the repository get it. */
+static bool make_root(struct share *sh, struct st_git *git, bool writes, char id[ST_OBJECT_ID_SIZE])
+{
+    const char *option = writes ? "-w" : "--no-filters";
+    char tree[ST_OBJECT_ID_SIZE];
+    struct st_git_call call = {.args = ST_GIT_ARGS("hash-object", option, "-t", "tree", "--stdin")};
+    if (st_git_make(git, call, tree) != ST_OK)
+        return false;
+
+    const char *commit = cli_format(sh->c,
+                                    "tree %s\nauthor " ROOT_AUTHOR "\ncommitter " ROOT_AUTHOR
+                                    "\n\nBegin the shared folder\n",
+                                    tree);
+    call.args = ST_GIT_ARGS("hash-object", option, "-t", "commit", "--stdin");
+    call.input = st_str_of(commit);
+    return st_git_make(git, call, id) == ST_OK;
+}
+
+/* --- looking ---------------------------------------------------------------------------------- */
+
+/* The folder's repository must not change yet, so the branch is fetched into the temporary one. */
+static bool is_unrelated(struct share *sh)
+{
+    char base[ST_OBJECT_ID_SIZE];
+    if (st_git_merge_base(cli_git(sh->c), "HEAD", tracking_ref(sh), base))
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf roots = st_buf_new();
+    struct st_fault fault;
+    struct st_git temp;
+    st_git_init_at(&temp, ST_GIT_FOR_RECORDS, sh->temp.text, &fault);
+    if (!fetch_branch(sh, &temp, sh->remote.url) ||
+        !st_git_read(&temp, &roots, "rev-list", "--max-parents=0", tracking_ref(sh)))
+        return false;
+
+    for (struct st_str rest = st_buf_str(&roots), line; st_line_next(&rest, &line);)
+        if (st_git_is_ancestor(cli_git(sh->c), cli_format(sh->c, "%.*s", (int)line.n, line.p),
+                               "HEAD"))
+            return false;
+    return true;
+}
+
+static enum share_history find_history(struct share *sh)
+{
+    if (!share_has_repository(sh))
+        return SHARE_HISTORY_UNBORN;
+
+    struct st_git *git = cli_git(sh->c);
+    bool pulls_elsewhere = strcmp(sh->remote.name, "origin") != 0 &&
+                           st_git_ask(git, NULL, "config", "--get", "remote.origin.url");
+    if (pulls_elsewhere || share_local_branch(sh) == NULL)
+        return SHARE_HISTORY_FITS;
+
+    char head[ST_OBJECT_ID_SIZE], root[ST_OBJECT_ID_SIZE];
+    if (!st_git_resolve(git, "HEAD", head))
+        return st_git_answered(git) == ST_OK ? SHARE_HISTORY_UNBORN : SHARE_HISTORY_FITS;
+
+    bool is_at_root = make_root(sh, git, false, root) && strcmp(head, root) == 0;
+    if (sh->remote.branch == NULL)
+        return st_git_is_ancestor(git, root, "HEAD") ? SHARE_HISTORY_FITS : SHARE_HISTORY_UNPUSHED;
+
+    /* Since the last run, another machine may have pushed its own history, or another branch. */
+    bool has_other_name = strcmp(share_local_branch(sh), sh->remote.branch) != 0;
+    if (is_at_root && has_other_name)
+        return SHARE_HISTORY_UNBORN;
+    if (!is_unrelated(sh))
+        return SHARE_HISTORY_FITS;
+    return is_at_root ? SHARE_HISTORY_UNBORN : SHARE_HISTORY_UNRELATED;
+}
+
+void share_branch_look(struct share *sh)
+{
+    sh->history = find_history(sh);
+}
+
+void share_branch_warn(struct share *sh)
+{
+    const char *remote = sh->remote.name;
+    if (sh->history == SHARE_HISTORY_UNRELATED) {
+        const char *const *args = ST_GIT_ARGS("pull", "--no-rebase", "--allow-unrelated-histories",
+                                              remote, sh->remote.branch);
+        cli_warn(sh->c,
+                 "`git pull` will fail, because your commits are unrelated to those on %s; to "
+                 "merge them, commit and run `git %s`",
+                 remote, cli_shell_line(sh->c, args));
+    }
+    if (sh->history == SHARE_HISTORY_UNPUSHED && sh->files != NULL)
+        cli_note(sh->c,
+                 "if further machines will commit too, run `git push -u %s HEAD` before they join",
+                 remote);
+}
+
+/* --- beginning -------------------------------------------------------------------------------- */
+
+/* Both lists are as Git prints them with -z. */
+static bool feed(struct st_git *git, const char *const *args, const struct st_buf *first,
+                 const struct st_buf *second)
+{
+    ST_AUTO(st_buf_release) struct st_buf both = st_buf_new();
+    st_buf_add_str(&both, st_buf_str(first));
+    st_buf_add_str(&both, st_buf_str(second));
+    out_need_memory(!both.failed);
+    return st_git_must(git, &(struct st_git_call){.args = args, .input = st_buf_str(&both)}) ==
+           ST_OK;
+}
+
+/* What is staged already stays so. */
+static bool fill_index(struct st_git *git, const char *commit)
+{
+    ST_AUTO(st_buf_release) struct st_buf committed = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf staged = st_buf_new();
+    return st_git_read(git, &committed, "ls-tree", "-r", "-z", commit) &&
+           st_git_read(git, &staged, "ls-files", "--stage", "-z") &&
+           feed(git, ST_GIT_ARGS("update-index", "-z", "--index-info"), &committed, &staged);
+}
+
+/* The commit may have files that are not shared. `git commit -a` must neither delete those that are missing
+ * here, nor replace one by this machine's own. */
+static bool skip_unshared(struct share *sh, struct st_git *git, const char *commit)
+{
+    ST_AUTO(st_buf_release) struct st_buf missing = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
+    bool good = st_git_read(git, &missing, "ls-files", "--deleted", "-z");
+    for (size_t i = 0; good && i < json_array_size(sh->exceptions); i++) {
+        const char *path = json_string_value(json_array_get(sh->exceptions, i));
+        struct st_git_call call = {.args = ST_GIT_ARGS("--literal-pathspecs", "ls-tree", "-r", "-z",
+                                                       "--name-only", commit, "--", path),
+                                   .out = &own};
+        good = st_git_must(git, &call) == ST_OK;
+    }
+    return good && feed(git, ST_GIT_ARGS("update-index", "-z", "--skip-worktree", "--stdin"),
+                        &missing, &own);
+}
+
+/* The branch gets its commit last, because that tells a later run that the step is done. */
+static bool begin_at(struct share *sh, struct st_git *git, const char *branch, const char *commit)
+{
+    struct cli *c = sh->c;
+    const char *ref = cli_format(c, "refs/heads/%s", branch);
+    return fill_index(git, commit) && skip_unshared(sh, git, commit) &&
+           st_git_do(git, "config", cli_format(c, "branch.%s.remote", branch), sh->remote.name) &&
+           st_git_do(git, "config", cli_format(c, "branch.%s.merge", branch), ref) &&
+           st_git_do(git, "symbolic-ref", "HEAD", ref) && st_git_do(git, "update-ref", ref, commit);
+}
+
+/* A backup job may have committed since the preview, and the branch may exist beside an unborn HEAD. */
+static bool has_commits(struct st_git *git, const char *revision, const char *root)
+{
+    char id[ST_OBJECT_ID_SIZE];
+    return st_git_resolve(git, revision, id) && strcmp(id, root) != 0;
+}
+
+int share_branch_begin(struct share *sh)
+{
+    struct st_fault fault;
+    struct st_git git;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, sh->root, &fault);
+    const char *branch = sh->remote.branch != NULL ? sh->remote.branch : share_local_branch(sh);
+    char root[ST_OBJECT_ID_SIZE];
+    bool good = make_root(sh, &git, sh->remote.branch == NULL, root);
+    if (good && sh->remote.branch != NULL)
+        good = fetch_branch(sh, &git, sh->remote.name);
+
+    bool is_unborn = good && branch != NULL && !has_commits(&git, "HEAD", root) &&
+                     !has_commits(&git, cli_format(sh->c, "refs/heads/%s", branch), root);
+    if (is_unborn)
+        good = begin_at(sh, &git, branch, sh->remote.branch != NULL ? tracking_ref(sh) : root);
+    if (!good)
+        return cli_error(sh->c, fault.code, fault.hint, "%s", fault.message);
+
+    if (!is_unborn)
+        cli_warn(sh->c, "the branch has commits by now; run `strata share` again to check them");
+    sh->history = SHARE_HISTORY_FITS;
+    return 0;
+}
