@@ -108,6 +108,14 @@ static bool steers(uint32_t code)
     return control || separator || direction_mark || direction_range;
 }
 
+/* Records hold a binary file as a mark and a description (stored_text.h). Only the latter is for people. */
+static bool is_mark_of_binary_file(const char *text, size_t n)
+{
+    static const char start[] = "\xef\xb7\x90"
+                                "binary file, ";
+    return n >= sizeof start - 1 && memcmp(text, start, sizeof start - 1) == 0;
+}
+
 size_t out_spell(const char *text, size_t n, char out[OUT_SPELLED_SIZE], size_t *size)
 {
     const unsigned char *p = (const unsigned char *)text;
@@ -142,8 +150,10 @@ void out_put_text(FILE *f, const char *text, size_t n, size_t max)
     while (i < n && (max == 0 || i < max)) {
         char out[OUT_SPELLED_SIZE];
         size_t size;
+        bool is_hidden = is_mark_of_binary_file(text + i, n - i);
         i += out_spell(text + i, n - i, out, &size);
-        (void)fwrite(out, 1, size, f);
+        if (!is_hidden)
+            (void)fwrite(out, 1, size, f);
     }
     if (i < n)
         (void)fprintf(f, "... [%zu bytes more]", n - i);
