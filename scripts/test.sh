@@ -4,6 +4,7 @@
 #   scripts/test.sh BUILD_DIR quick|commands|long [ARGUMENT OF meson test...]
 #
 # `commands` selects the quick tests that bats runs, which need almost no test programs.
+# With STRATA_THIRD, `long` runs only a third of those that tests/costly.txt names.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -22,6 +23,12 @@ quick | commands) names=$(grep -Fxf tests/quick.txt "$build/tests.txt") per_proc
 long) names=$(grep -vFxf tests/quick.txt "$build/tests.txt") per_processor=2 ;;
 *) echo "test.sh: the suite is quick, commands or long, not $suite" >&2 && exit 2 ;;
 esac
+
+if [ "$suite" = long ] && [ -n "${STRATA_THIRD:-}" ]; then
+    grep '^[a-z]' tests/costly.txt | awk -v third="$STRATA_THIRD" 'NR % 3 != third % 3' >"$build/left-out.txt"
+    names=$(echo "$names" | grep -vFxf "$build/left-out.txt")
+    echo "left to other commits: $(xargs <"$build/left-out.txt")"
+fi
 
 # The tests start Python thousands of times, and a version manager's shim takes nine times as long as the system's.
 case $(command -v python3) in

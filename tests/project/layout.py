@@ -4,7 +4,7 @@ from collections.abc import Iterator
 from pathlib import Path, PurePath
 
 Files = dict[str, str]  # the text, by the path from the project's root
-AT_THE_TOP = ("README.md", "meson.build", "quick.txt")
+AT_THE_TOP = ("README.md", "meson.build", "quick.txt", "costly.txt")
 CODE = (".bats", ".bash", ".c", ".h", ".js", ".mjs", ".py", ".sh")
 # A person runs these once, to store what a release wrote.
 RUN_BY_HAND = "tests/compat/make-state-"

@@ -482,14 +482,12 @@ static void run(const struct composition *c, bool is_deep)
 
 int main(int argc, char **argv)
 {
-    const char *third = getenv("STRATA_THIRD"); /* of the deep scopes; see CONTRIBUTING.md */
     bool any = false;
     for (size_t i = 0; i < COMPOSITIONS; i++) {
         if (argc > 1 && strcmp(argv[1], compositions[i].name) != 0)
             continue;
         run(&compositions[i], false);
-        if (third == NULL || i % 3 == strtoul(third, NULL, 10) % 3)
-            run(&compositions[i], true);
+        run(&compositions[i], true);
         any = true;
     }
     return any ? 0 : 2;
