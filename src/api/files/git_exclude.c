@@ -1,6 +1,6 @@
 /*
- * git_exclude.c - keeps a file that was created for a view, or that `share` excepts, out of `git add -A`,
- * with a line in the clone's info/exclude.
+ * git_exclude.c - keeps a file that was created for a view out of `git add -A`, with a line in the
+ * clone's info/exclude.
  *
  * The lines stand between two comments, so that they can be removed:
  *   # strata: files of views
@@ -8,8 +8,6 @@
  *   # strata: end
  */
 #include "api/files/files.h"
-
-#include "api/internal/front_sharing.h"
 
 static const char begin_line[] = "# strata: files of views";
 static const char end_line[] = "# strata: end";
@@ -79,14 +77,4 @@ void st_git_ignore(strata *s, const char *path, bool ignored)
     if (code != STRATA_OK || change(s, file, path, ignored) != STRATA_OK)
         st_lib_notice(s, "Git does not ignore %s: %s", path, s->error.message);
     st_fd_close(&fd);
-}
-
-int st_path_exclude_from_git(strata *s, const char *path, bool excluded)
-{
-    int code = st_files_begin(s);
-    if (code != STRATA_OK)
-        return code;
-
-    st_git_ignore(s, path, excluded);
-    return st_files_end(s, STRATA_OK);
 }

@@ -39,8 +39,6 @@ bool st_entity_is_file_data(const char *entity);
 /* In the state directory, after `strata share`. While it exists, a file that this replica begins to track gets
  * the text of the others, and its own text is only offered. */
 #define ST_SHARE_FILE "shared-folder"
-/* Adds a file or DIR/ below the root to the clone's info/exclude, or takes it out. A failure is a notice. */
-int st_path_exclude_from_git(strata *s, const char *path, bool excluded);
 
 /* Whether `path` is this file, or is at or below this directory, which ends with a slash. */
 bool st_path_is_within(const char *path, const char *file_or_directory);

@@ -209,7 +209,6 @@ static void warn_of_git(struct share *sh)
 {
     (void)fflush(stdout);
     share_branch_warn(sh);
-    share_exclude_warn(sh);
 }
 
 static int ask(struct share *sh)

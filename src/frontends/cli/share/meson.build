@@ -1,7 +1,6 @@
 program_sources += files(
   'cmd_share.c',
   'share_branch.c',
-  'share_exclude.c',
   'share_preview.c',
   'share_remote.c',
   'share_steps.c',

@@ -60,18 +60,10 @@ int share_remote_look(struct share *sh);
 const char *share_local_branch(struct share *sh);
 /* Sets `history`. Needs `temp`. */
 void share_branch_look(struct share *sh);
-/* Gives an unborn branch its first commit and its upstream. Changes no file of the folder. */
+/* Gives an unborn branch its first commit and its upstream, or warns why not. Changes no file of the folder. */
 int share_branch_begin(struct share *sh);
-/* Says what to run, if `git pull` would fail here or on further machines. */
+/* Says what to run, if `git pull` would fail here or on further machines, or commits would carry an exception. */
 void share_branch_warn(struct share *sh);
-
-/* --- share_exclude.c -------------------------------------------------------------------------- */
-
-/* Whether Git was told to ignore all exceptions. */
-bool share_has_excluded(struct share *sh);
-int share_exclude(struct share *sh);
-/* Names the excepted files that a commit would carry all the same. */
-void share_exclude_warn(struct share *sh);
 
 /* --- share_preview.c -------------------------------------------------------------------------- */
 

@@ -4,9 +4,14 @@
  * Git refuses to merge branches without a common commit. So a branch without commits starts from the
  * remote's, as a clone does. If the remote has none, it starts from an empty commit that is the same on
  * all machines.
+ *
+ * Commits also carry files that Strata keeps on one machine. If such a file differs from the remote's commit, the next
+ * `git commit -a` would overwrite or delete the other machines' copies. Then the branch stays as it is.
  */
 #include "frontends/cli/share/share.h"
 
+#include "api/internal/front_sharing.h"
+#include "api/internal/ledger_home.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/git_call.h"
 
@@ -128,48 +133,76 @@ void share_branch_warn(struct share *sh)
         cli_note(sh->c,
                  "if further machines will commit too, run `git push -u %s HEAD` before they join",
                  remote);
+
+    const char *exception = json_string_value(json_array_get(sh->exceptions, 0));
+    if (exception != NULL)
+        cli_note(
+            sh->c,
+            "Git's commits can still carry exceptions such as %s; if your machines commit, keep "
+            "those out of Git on each of them",
+            say_shown(exception).text);
 }
 
 /* --- beginning -------------------------------------------------------------------------------- */
 
-/* Both lists are as Git prints them with -z. */
-static bool feed(struct st_git *git, const char *const *args, const struct st_buf *first,
-                 const struct st_buf *second)
-{
-    ST_AUTO(st_buf_release) struct st_buf both = st_buf_new();
-    st_buf_add_str(&both, st_buf_str(first));
-    st_buf_add_str(&both, st_buf_str(second));
-    out_need_memory(!both.failed);
-    return st_git_must(git, &(struct st_git_call){.args = args, .input = st_buf_str(&both)}) ==
-           ST_OK;
-}
-
 /* What is staged already stays so. */
 static bool fill_index(struct st_git *git, const char *commit)
 {
-    ST_AUTO(st_buf_release) struct st_buf committed = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf entries = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf staged = st_buf_new();
-    return st_git_read(git, &committed, "ls-tree", "-r", "-z", commit) &&
-           st_git_read(git, &staged, "ls-files", "--stage", "-z") &&
-           feed(git, ST_GIT_ARGS("update-index", "-z", "--index-info"), &committed, &staged);
+    if (!st_git_read(git, &entries, "ls-tree", "-r", "-z", commit) ||
+        !st_git_read(git, &staged, "ls-files", "--stage", "-z"))
+        return false;
+
+    st_buf_add_str(&entries, st_buf_str(&staged));
+    out_need_memory(!entries.failed);
+    struct st_git_call call = {.args = ST_GIT_ARGS("update-index", "-z", "--index-info"),
+                               .input = st_buf_str(&entries)};
+    return st_git_must(git, &call) == ST_OK;
 }
 
-/* The commit may have files that are not shared. `git commit -a` must neither delete those that are missing
- * here, nor replace one by this machine's own. */
-static bool skip_unshared(struct share *sh, struct st_git *git, const char *commit)
+static bool is_shared(struct share *sh, const char *path)
 {
-    ST_AUTO(st_buf_release) struct st_buf missing = st_buf_new();
-    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
-    bool good = st_git_read(git, &missing, "ls-files", "--deleted", "-z");
-    for (size_t i = 0; good && i < json_array_size(sh->exceptions); i++) {
-        const char *path = json_string_value(json_array_get(sh->exceptions, i));
-        struct st_git_call call = {.args = ST_GIT_ARGS("--literal-pathspecs", "ls-tree", "-r", "-z",
-                                                       "--name-only", commit, "--", path),
-                                   .out = &own};
-        good = st_git_must(git, &call) == ST_OK;
+    struct st_path_reach reach;
+    int code = st_path_reach(sh->s, path, &reach);
+    return code == STRATA_OK && reach.reach == ST_REACH_SHARED;
+}
+
+/* `entry` is the mode, the type and the id, as `git ls-tree` prints them. */
+static bool equals_entry(struct share *sh, const char *path, struct st_str entry)
+{
+    const char *id = cli_git_line(sh->c, ST_GIT_ARGS("hash-object", "--", path));
+    (void)st_take_until(&entry, ' ');
+    (void)st_take_until(&entry, ' ');
+    return id != NULL && st_str_equal(entry, st_str_of(id));
+}
+
+/* Sets *path to the first file of the commit that is not shared, and differs or is missing here. */
+static bool find_obstacle(struct share *sh, struct st_git *git, const char *commit,
+                          const char **path)
+{
+    ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
+    if (!st_git_read(git, &listing, "ls-tree", "-r", "-z", commit))
+        return false;
+
+    for (struct st_str rest = st_buf_str(&listing); *path == NULL && rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, '\0');
+        struct st_str entry = st_take_until(&name, '\t');
+        bool is_written_by_share = st_str_equal(name, ST_STR(ST_LEDGER_FILE));
+        if (!is_written_by_share && !is_shared(sh, name.p) && !equals_entry(sh, name.p, entry))
+            *path = cli_format(sh->c, "%s", name.p);
     }
-    return good && feed(git, ST_GIT_ARGS("update-index", "-z", "--skip-worktree", "--stdin"),
-                        &missing, &own);
+    return true;
+}
+
+static void warn_of_obstacle(struct share *sh, const char *path)
+{
+    const char *const *args = ST_GIT_ARGS("checkout", tracking_ref(sh), "--", path);
+    cli_warn(sh->c,
+             "sharing works, but commit nothing here yet: the remote's branch has %s, which is not "
+             "shared, and differs or is missing here. Take that version with `git %s`, or take the "
+             "file out of Git where it was committed; then run `strata share` again",
+             say_shown(path).text, cli_shell_line(sh->c, args));
 }
 
 /* The branch gets its commit last, because that tells a later run that the step is done. */
@@ -177,7 +210,7 @@ static bool begin_at(struct share *sh, struct st_git *git, const char *branch, c
 {
     struct cli *c = sh->c;
     const char *ref = cli_format(c, "refs/heads/%s", branch);
-    return fill_index(git, commit) && skip_unshared(sh, git, commit) &&
+    return fill_index(git, commit) &&
            st_git_do(git, "config", cli_format(c, "branch.%s.remote", branch), sh->remote.name) &&
            st_git_do(git, "config", cli_format(c, "branch.%s.merge", branch), ref) &&
            st_git_do(git, "symbolic-ref", "HEAD", ref) && st_git_do(git, "update-ref", ref, commit);
@@ -203,7 +236,15 @@ int share_branch_begin(struct share *sh)
 
     bool is_unborn = good && branch != NULL && !has_commits(&git, "HEAD", root) &&
                      !has_commits(&git, cli_format(sh->c, "refs/heads/%s", branch), root);
-    if (is_unborn)
+    const char *obstacle = NULL;
+    if (is_unborn && sh->remote.branch != NULL)
+        good = find_obstacle(sh, &git, tracking_ref(sh), &obstacle);
+    if (good && obstacle != NULL) {
+        warn_of_obstacle(sh, obstacle);
+        return 0;
+    }
+
+    if (good && is_unborn)
         good = begin_at(sh, &git, branch, sh->remote.branch != NULL ? tracking_ref(sh) : root);
     if (!good)
         return cli_error(sh->c, fault.code, fault.hint, "%s", fault.message);

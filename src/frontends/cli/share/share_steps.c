@@ -5,8 +5,7 @@
  * remote accepts publishes anything. The others' records come before a local file is recorded. And no
  * file is recorded or sent before secrets are held, except a queue in which the preview found none.
  *
- * <state>/ST_SHARE_FILE has the path of each queue that was adopted here, one on a line. A line that
- * begins with a slash has an exception that Git was told to ignore.
+ * <state>/ST_SHARE_FILE has the path of each queue that was adopted here, one on a line.
  */
 #include "frontends/cli/share/share.h"
 
@@ -406,12 +405,6 @@ static const char *describe_branch(struct share *sh)
                       sh->remote.name, sh->remote.branch);
 }
 
-static const char *describe_exclude(struct share *sh)
-{
-    (void)sh;
-    return "list the exceptions in .git/info/exclude";
-}
-
 static bool has_ledger_file(struct share *sh)
 {
     bool is_on_remote = sh->remote.has_ledger || sh->person != NULL;
@@ -495,7 +488,6 @@ const struct share_step share_steps[] = {
     {"queue", has_queues, describe_queues, adopt_queues},
     {"folder", has_folder, describe_folder, track_folder},
     {"sync", is_syncing, describe_sync, share_sync},
-    {"git-exclude", share_has_excluded, describe_exclude, share_exclude},
     {"branch", has_branch, describe_branch, share_branch_begin},
     {"ledger-file", has_ledger_file, describe_ledger_file, add_ledger_file},
     {"git-records", has_git_records, describe_git_records, add_git_records},
@@ -519,10 +511,7 @@ int share_undo(struct cli *c, bool *removed)
         if (code != STRATA_OK && code != STRATA_NOT_FOUND)
             break;
 
-        if (line[0] == '/')
-            code = st_path_exclude_from_git(c->s, line + 1, false);
-        else
-            code = strata_view_remove(c->s, "queue", NULL, cli_format(c, "%s/%s", root, line));
+        code = strata_view_remove(c->s, "queue", NULL, cli_format(c, "%s/%s", root, line));
     }
     if (code != STRATA_OK && code != STRATA_NOT_FOUND)
         return cli_fail(c, code);

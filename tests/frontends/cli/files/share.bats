@@ -285,12 +285,23 @@ backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of St
     backup a
     same "$(grep -c 'strata:queue\|water' a/QUEUE.md)" 2
 
+    # A commit of c would delete one file of a, and then overwrite the other.
     put c/IDENTITY.md 'I am c.'
     try 0 -C c share "$HUB" --yes --name c --except IDENTITY.md
-    hasnt "$stderr" "Git tracks"
-    [ ! -e c/.editorconfig ]
-    backup c
-    backup a
+    has "$stderr" "the remote's branch has .editorconfig"
+    run ! git -C c rev-parse -q --verify HEAD
+    git -C c checkout -q "origin/$(git -C a branch --show-current)" -- .editorconfig
+    try 0 -C c share --yes
+    has "$stderr" "the remote's branch has IDENTITY.md"
+
+    git -C a rm -q --cached IDENTITY.md && git -C a commit -qm own && git -C a push -q
+    try 0 -C c share --yes
+    hasnt "$stderr" "commit nothing"
+    put c/c.md c
+    strata -C c sync
+    git -C c add c.md && git -C c commit -qam c && git -C c push -q
+    syncs a
+    git -C a pull -q
     same "$(cat a/IDENTITY.md a/.editorconfig c/IDENTITY.md)" $'I am a.\nroot = true\nI am c.'
 
     git init -q d
@@ -300,28 +311,19 @@ backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of St
     has "$stderr" "--allow-unrelated-histories origin"
 }
 
-@test "an exception stays out of commits, or it says how" {
+@test "it says what commits can carry, and a pull does not overwrite an exception" {
     put a/IDENTITY.md 'I am a.'
     create
-    git -C a commit -qm one && git -C a push -q
-    git clone -q -b "$(git -C a branch --show-current)" hub b
-    put b/private/diary.md dear
-    put b/keys.md "$TOKEN"
-    local end="git update-index --skip-worktree -- IDENTITY.md"
-    join --dry-run --except IDENTITY.md
-    has "$stderr" "$end"
-    has "$output" '`git add -A` would still take it'
-    rm b/keys.md
-    join --except IDENTITY.md --except private
-    has "$stderr" "$end"
-
-    (cd b && $end)
     put b/IDENTITY.md 'I am b.'
-    backup b
-    is_not_on_hub 'I am b.'
-    is_not_on_hub dear
-    try 0 -C b uninit
-    run ! grep private b/.git/info/exclude
+    put b/keys.md "$TOKEN"
+    join --dry-run --except IDENTITY.md
+    has "$stderr" "commits can still carry exceptions such as IDENTITY.md"
+    has "$output" '`git add -A` would still take it'
+    join --except IDENTITY.md
+
+    git -C a commit -qm one && git -C a push -q
+    run git -C b pull -q
+    same "$(cat b/IDENTITY.md)" 'I am b.'
 }
 
 @test "a line that is committed before it is recorded becomes one task" {
