@@ -149,6 +149,8 @@ answers() {
     answers untrack untrack notes.md
     git init -q --bare ../hub && git init -q ../clone && strata init ../clone --new --name clone >/dev/null
     answers sync -C ../clone sync ../hub --yes
+    git init -q --bare ../empty-hub && git init -q ../folder
+    answers share -C ../folder share "$(realpath ../empty-hub)" --dry-run
     answers restored restored
     answers backup backup ../backup --overwrite
     answers restore restore ../backup --dry-run

@@ -6,6 +6,7 @@ install: for those commands, it checks that their scripts and Make targets exist
 """
 import os
 import re
+import shlex
 import subprocess
 import sys
 import tempfile
@@ -22,6 +23,16 @@ def commands(text: str) -> Iterator[str]:
         yield from re.sub(r" +#.*", "", found[1] or found[2]).replace("\n", " ").split(" && ")
 
 
+def share_fault(command: str, url: str) -> str | None:
+    """It needs a terminal and a folder of its own. A local repository stands for the URL, and no service starts."""
+    with tempfile.TemporaryDirectory() as home:
+        desk = Desk(Path(home))
+        desk.run(f"git init -q --bare ~/hub && git config --global url.$HOME/hub.insteadOf {url}")
+        desk.run("ln -s /bin/true ~/bin/systemctl && ln -s /bin/true ~/bin/loginctl")
+        result = desk.attempt(f"script -qec {shlex.quote(command)} /dev/null")
+    return None if result.returncode == 0 else result.stdout
+
+
 def fault(desk: Desk, command: str) -> str | None:
     program, *words = command.removeprefix("sudo ").split()
     if program == "make":
@@ -32,6 +43,8 @@ def fault(desk: Desk, command: str) -> str | None:
         return None if os.access(ROOT / program, os.X_OK) else "no such script"
     if program != "strata":
         return None
+    if words[0] == "share":
+        return share_fault(command, words[1])
     if words[0] == "serve":  # it prints its link, and runs until it is stopped
         with subprocess.Popen(["sh", "-c", f"exec {command}"], cwd=desk.dir, env=desk.env,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as server:
