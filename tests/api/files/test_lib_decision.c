@@ -132,6 +132,10 @@ static void test_git(void **state)
         {{REPEATED(.is_older = true)},                         "hold: Git has brought an edit that was undone"},
         {{REPEATED(.was_pulled = true, .is_revert = true)},    FROM_SHOWN},
         {{REPEATED(.was_pulled = true, .is_revert = true, .is_older = true)}, "hold: Git has brought an edit that was undone"},
+        /* A pull has written that text over the shown one. Only what differs from it is an edit. */
+        {{REPEATED(.pulled_edits = 4)},                        "show: a pull has only brought an edit that was undone"},
+        {{EDITED, .git.pulled_edits = 4},                      "record from the shown text (edit 4): it was edited after a pull that lags"},
+        {{EDITED, .git.pulled_edits = 4, .request = ST_REQUEST_TAKE}, "record from the current text (edit 5): the operator wants it shared"},
     };
     CHECK_ROWS(rows);
 }

@@ -336,6 +336,8 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
         return decide_join(f);
     if (f->join.is_joining)
         return order_to(ST_ACTION_SHOW, "it is an earlier shared text");
+    if (f->git.pulled_edits != 0 && f->git.pulled_edits == f->earlier_edits)
+        return order_to(ST_ACTION_SHOW, "a pull has only brought an edit that was undone");
     if (is_put_back_by_git(f))
         return hold_as(ST_PROBLEM_HELD, "Git has put back another text");
     if (is_later_text(survey->update, f))

@@ -48,6 +48,9 @@ struct st_git_facts {
     bool was_pulled;         /* HEAD last moved by a finished pull */
     bool repeats_undone;     /* HEAD has moved to an edit that the replicas have made and undone */
     bool is_revert;          /* and an earlier commit had that text too */
+    /* A pull has replaced the shown text with the one after so many edits, which the replicas have
+     * undone since. The file may have been edited afterwards. 0: no such pull, or one of a revert. */
+    uint64_t pulled_edits;
 };
 
 /* A file was there before `track`, and other replicas have a text of their own. */

@@ -4,6 +4,7 @@
  *   a hook has announced a whole text   the agent's last read, with its own edits since
  *   a hook has announced a patch        the text on disk
  *   `track --seen`                      the marked text that the save is closest to
+ *   no mark, and a pull that lags       the pulled text
  *   no mark                             the text that the file showed, after a guess
  *   it showed none                      an equal earlier text, or else no base
  */
@@ -167,7 +168,10 @@ static bool guess_unseen(const struct st_update_facts *update, const struct st_f
 static void take_unmarked_base(const struct st_file_facts *f, struct st_file_order *order)
 {
     struct st_shown earlier = {.edits = f->earlier_edits, .form = f->now.form};
-    if (f->has_shown) {
+    struct st_shown pulled = {.edits = f->git.pulled_edits, .form = f->shown.form};
+    if (f->has_shown && pulled.edits != 0) {
+        take_base(order, ST_BASE_SHOWN, pulled, "it was edited after a pull that lags");
+    } else if (f->has_shown) {
         take_base(order, ST_BASE_SHOWN, f->shown, "it was edited");
     } else if (f->earlier_edits != 0) {
         take_base(order, ST_BASE_EARLIER, earlier, "it is an earlier shared text");
@@ -195,5 +199,6 @@ bool st_decide_base(const struct st_update_facts *update, const struct st_file_f
         return true;
 
     take_unmarked_base(f, order);
-    return !f->has_shown || f->shown_lines == NULL || guess_unseen(update, f, is_blind, order);
+    bool starts_from_shown = f->has_shown && f->git.pulled_edits == 0;
+    return !starts_from_shown || f->shown_lines == NULL || guess_unseen(update, f, is_blind, order);
 }

@@ -107,6 +107,42 @@ bool st_git_head_moved(strata *s)
     return !has_only_commits(st_text_from(st_buf_str(&reflog), start));
 }
 
+static void take_commit_id(struct st_str *line, char id[ST_OBJECT_ID_SIZE])
+{
+    struct st_str word = st_take_until(line, ' ');
+    snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)word.n, word.p);
+}
+
+bool st_git_find_pulls(strata *s, struct st_pulls *pulls)
+{
+    ST_AUTO(st_buf_release) struct st_buf reflog = st_buf_new();
+    char path[ST_PATH_SIZE];
+    if (!st_git_head_moved(s) || st_git_is_merging(s) ||
+        !st_find_git_file(s->files->root, "logs/HEAD", path) ||
+        st_files_read(s, path, &reflog, NULL) != STRATA_OK)
+        return false;
+
+    uint64_t mark = s->files->registry.git_mark;
+    if (mark >= reflog.n)
+        return false;
+
+    bool has_pulled = false;
+    struct st_str rest = st_text_from(st_buf_str(&reflog), (size_t)mark);
+    for (struct st_str line; st_line_next(&rest, &line);) {
+        if (has_only_commits(line))
+            continue;
+
+        /* An entry is "OLD NEW AUTHOR TIME\tACTION". */
+        struct st_str ids = st_take_until(&line, '\t');
+        if (!st_text_starts(line, "pull"))
+            return false;
+        take_commit_id(&ids, has_pulled ? pulls->after : pulls->before);
+        take_commit_id(&ids, pulls->after);
+        has_pulled = true;
+    }
+    return has_pulled;
+}
+
 /* --- ignored files ---------------------------------------------------------------------------- */
 
 /* Git refuses a path behind a symbolic link, and with it all others. Strata writes no such path. */

@@ -121,14 +121,31 @@ static bool is_in_history(struct question *q, const char *id)
     return prints_line(q, args, commit, sizeof commit);
 }
 
-/* The same, but without the last commit that changed the file. */
-static bool was_committed_before(struct question *q, const char *id)
+/* The same for the history of `tip`, but without the last commit that changed the file. */
+static bool was_committed_before(struct question *q, const char *tip, const char *id)
 {
     char find[ST_OBJECT_ID_SIZE + 16], commit[ST_OBJECT_ID_SIZE];
     snprintf(find, sizeof find, "--find-object=%s", id);
     const char *const args[] = {"log", "--skip=1", "-1", "--format=%H", "-s",
-                                find,  "HEAD",     "--", q->spec,       NULL};
+                                find,  tip,        "--", q->spec,       NULL};
     return prints_line(q, args, commit, sizeof commit);
+}
+
+/* Appends the lines that the commit has as the file, and sets their object. False: it has none. */
+static bool read_committed(struct st_tracked *t, struct question *q, const char *commit,
+                           char id[ST_OBJECT_ID_SIZE], struct st_buf *lines)
+{
+    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
+    char name[ST_OBJECT_ID_SIZE + ST_PATH_SIZE + 8];
+    snprintf(name, sizeof name, "%s:%s", commit, q->path);
+    const char *const there[] = {"rev-parse", "--verify", "--quiet", name, NULL};
+    const char *const blob[] = {"cat-file", "blob", id, NULL};
+    bool is_read = prints_line(q, there, id, ST_OBJECT_ID_SIZE) &&
+                   st_git_must(&q->git, &(struct st_git_call){blob, .out = &file}) == ST_OK;
+    if (is_read)
+        (void)st_tracked_lines_of(t, st_buf_str(&file), lines);
+    lines->failed |= file.failed;
+    return is_read && !lines->failed;
 }
 
 static bool is_known_to_git(struct question *q, const char *id)
@@ -210,22 +227,32 @@ static uint64_t time_of_text(const struct st_document *d, uint64_t edits)
     return time_ms;
 }
 
-/* If the shared text went from the shown one to this one and back, a commit on top of the shown text may
- * stem from the first of these steps. */
+/* If the shared text went from the shown one to this one and back: after how many edits it was this
+ * one. Otherwise 0. */
+static int find_undone(struct st_tracked *t, const struct st_file_facts *f, struct st_str text,
+                       uint64_t *edits)
+{
+    uint64_t done = 0, before = 0;
+    int code = f->has_shown ? st_tracked_find_until(t, text, f->shown.edits, &done) : STRATA_OK;
+    if (code == STRATA_OK && done > 0 && done < f->shown.edits)
+        code = st_tracked_find_until(t, f->shown_text, done, &before);
+    *edits = before != 0 ? done : 0;
+    return code;
+}
+
+/* A commit on top of the shown text may stem from an edit that was undone. */
 static int observe_repetition(struct st_tracked *t, struct question *q, struct st_str file,
                               struct st_file_facts *f)
 {
-    uint64_t done = 0, before = 0;
-    int code = f->has_shown ? st_tracked_find_until(t, f->text, f->shown.edits, &done) : STRATA_OK;
-    if (code == STRATA_OK && done > 0 && done < f->shown.edits)
-        code = st_tracked_find_until(t, f->shown_text, done, &before);
-    if (before == 0 || !st_git_head_moved(t->s) || was_just_committed(t, q))
+    uint64_t undone;
+    int code = find_undone(t, f, f->text, &undone);
+    if (undone == 0 || !st_git_head_moved(t->s) || was_just_committed(t, q))
         return code;
 
     char id[ST_OBJECT_ID_SIZE];
     struct st_git_facts *git = &f->git;
     git->repeats_undone = true;
-    git->is_revert = object_of(q, file, id) && was_committed_before(q, id);
+    git->is_revert = object_of(q, file, id) && was_committed_before(q, "HEAD", id);
     git->was_pulled = last_moved_by(q, "pull") && !st_git_is_merging(t->s);
 
     /* The undoing precedes both the latest edit and the writing of the shown text. */
@@ -260,6 +287,34 @@ static int observe_commit(struct st_tracked *t, struct question *q, struct st_st
     return STRATA_OK;
 }
 
+/* If HEAD had the shown text before a pull, Git has replaced the file with the pulled text, whatever
+ * has happened to it since. */
+static int observe_pull(struct st_tracked *t, struct question *q, struct st_file_facts *f)
+{
+    if (!f->git.has_pulled || !f->has_shown || f->shown.edits == 0)
+        return STRATA_OK;
+
+    /* Few texts have been shared twice, so Git is rarely asked. */
+    struct st_pulls pulls;
+    uint64_t edits = 0;
+    int code = st_tracked_find_until(t, f->shown_text, f->shown.edits - 1, &edits);
+    if (code != STRATA_OK || edits == 0 || !st_git_find_pulls(t->s, &pulls))
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), after = st_buf_new();
+    char id[ST_OBJECT_ID_SIZE];
+    bool replaced_shown = read_committed(t, q, pulls.before, id, &before) &&
+                          st_str_equal(st_buf_str(&before), f->shown_text) &&
+                          read_committed(t, q, pulls.after, id, &after);
+    if (!replaced_shown)
+        return before.failed || after.failed ? st_lib_no_memory(t->s) : STRATA_OK;
+
+    code = find_undone(t, f, st_buf_str(&after), &edits);
+    if (edits != 0 && !was_committed_before(q, pulls.after, id))
+        f->git.pulled_edits = edits;
+    return code;
+}
+
 int st_git_observe(struct st_tracked *t, const struct st_observation *seen, struct st_file_facts *f)
 {
     struct question q;
@@ -277,6 +332,8 @@ int st_git_observe(struct st_tracked *t, const struct st_observation *seen, stru
         f->git.has_written = !f->git.is_unmerged && index_is_newer(t) && is_as_committed(&q);
         if (f->git.has_written)
             code = observe_commit(t, &q, st_buf_str(&seen->file), f);
+        if (code == STRATA_OK && !f->git.is_unmerged)
+            code = observe_pull(t, &q, f);
     }
     return code == STRATA_OK ? check_answered(t, &q) : code;
 }
@@ -301,19 +358,13 @@ int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned for
 int st_git_read_head(struct st_tracked *t, struct st_buf *lines)
 {
     struct question q;
-    char index[ST_PATH_SIZE], name[ST_PATH_SIZE + 8], id[ST_OBJECT_ID_SIZE];
+    char index[ST_PATH_SIZE], id[ST_OBJECT_ID_SIZE];
     if (!st_find_git_file(t->s->files->root, "index", index) || !st_exists(index) ||
         !begin(&q, t->s, t->e->path))
         return STRATA_OK;
 
-    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
-    snprintf(name, sizeof name, "HEAD:%s", q.path);
-    const char *const there[] = {"rev-parse", "--verify", "--quiet", name, NULL};
-    const char *const blob[] = {"cat-file", "blob", id, NULL};
-    if (prints_line(&q, there, id, sizeof id) &&
-        st_git_must(&q.git, &(struct st_git_call){blob, .out = &file}) == ST_OK)
-        (void)st_tracked_lines_of(t, st_buf_str(&file), lines);
-    return file.failed || lines->failed ? st_lib_no_memory(t->s) : check_answered(t, &q);
+    (void)read_committed(t, &q, "HEAD", id, lines);
+    return lines->failed ? st_lib_no_memory(t->s) : check_answered(t, &q);
 }
 
 bool st_tracked_committed_here(const struct st_tracked *t)

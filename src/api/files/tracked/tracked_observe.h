@@ -7,6 +7,7 @@
 #define ST_TRACKED_OBSERVE_H
 
 #include "api/files/tracked/tracked_decision.h"
+#include "base/git/git.h"
 
 /* Owns what the facts of one file borrow, and so must not move. All zero: empty. */
 struct st_observation {
@@ -50,6 +51,13 @@ int st_git_read_head(struct st_tracked *t, struct st_buf *lines);
 
 /* --- tracked_directory_git.c ------------------------------------------------------------------ */
 
+/* The commits that HEAD was at before the first pull and after the last one. */
+struct st_pulls {
+    char before[ST_OBJECT_ID_SIZE], after[ST_OBJECT_ID_SIZE];
+};
+
+/* Whether finished pulls have moved HEAD since the last update, and nothing else but commits. */
+bool st_git_find_pulls(strata *s, struct st_pulls *pulls);
 /* Sets `git.is_sparse` of the files. */
 int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count);
 /* Sets `git.was_deleted` of the files that are new to a tracked directory. */

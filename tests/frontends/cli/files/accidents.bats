@@ -97,6 +97,29 @@ nothing_pending() {
     text_is b/M.md '# Memory|- port: 80|- tea|- plumber'
 }
 
+@test "a pull of a line that came and went unseen brings nothing back, also if an edit follows" {
+    put a/N.md one
+    syncs a b
+    commit_all a
+    git -C a push -q
+    git -C b fetch -q
+    git -C b reset -q --hard '@{u}'
+    on b sync -q
+    echo '- plumber' | tee -a a/M.md >>a/N.md
+    syncs a
+    GIT_COMMITTER_DATE="$(($(date +%s) + 60)) +0000" commit_all a
+    git -C a push -q
+    sed -i /plumber/d a/M.md a/N.md
+    syncs a b
+    git -C b pull -q
+    echo '- later' >>b/M.md
+    syncs b a
+    text_is a/M.md '# Memory|- port: 80|- tea|- later'
+    cmp a/M.md b/M.md
+    text_is b/N.md one
+    nothing_pending
+}
+
 @test "a sparse checkout deletes nothing elsewhere" {
     put a/notes/day.md one
     commit_all a
