@@ -2,17 +2,16 @@
  * adopted_merge.c - prepares three texts of an adopted queue for a merge by lines.
  *
  * Strata writes the marker and the lines of the tasks on both branches, so those would always overlap. But
- * a line that is as Strata wrote it says nothing that the state lacks. So all texts get one marker, and our
- * line in place of each such line. What then differs is what their authors have written.
+ * a line that is as Strata wrote it says nothing that the state lacks. So all texts get one marker, and one
+ * line for each task (adopted_pairing.h). What then differs is what their authors have written.
  *
  * The key of a new task depends on the marker under which its line was written. So where the marker is
  * replaced, the line gets its key as a mark.
  */
 #include "api/files/views/adopted_queue.h"
 
+#include "api/files/views/adopted_pairing.h"
 #include "engine/markdown/view_renderings.h"
-
-enum { BASE, OURS, THEIRS, SIDES };
 
 struct queue_marker {
     const char *name; /* "": the lines may be of any version */
@@ -25,8 +24,8 @@ struct queue_sides {
     bool is_known;                   /* this copy has kept that */
     struct queue_marker marker;      /* of the result */
     bool omits_base_marker;          /* so that the merge keeps that of the one side that has any */
-    struct st_map
-        recorded; /* from a line of the base without a number to a task with one, from 1 */
+    struct st_view_call call;
+    struct st_paired_task *paired[SIDES];
 };
 
 static void sides_release(struct queue_sides *q)
@@ -34,7 +33,7 @@ static void sides_release(struct queue_sides *q)
     for (int i = 0; i < SIDES; i++)
         st_queue_file_release(&q->files[i]);
     st_queue_version_release(&q->written);
-    (void)st_map_release(&q->recorded);
+    (void)st_view_call_end(&q->call);
 }
 
 static bool load_written(strata *s, const char *subject, struct queue_sides *q)
@@ -66,17 +65,17 @@ static struct st_str line_of_task(const struct st_queue_file *f, struct st_str s
     return ST_STR("");
 }
 
-static struct st_str aligned_line(const struct queue_sides *q, int side,
-                                  const struct st_file_line *line)
+/* For a task that is not paired, because a text has it twice. */
+static struct st_str aligned_line(const struct queue_sides *q, struct st_str seq,
+                                  struct st_str line)
 {
-    if (line->part != ST_PART_TASK || !q->is_known)
-        return line->text;
+    if (!q->is_known)
+        return line;
 
-    struct st_str seq = q->files[side].tasks[line->task - 1].seq;
     struct st_str ours = line_of_task(&q->files[OURS], seq);
     struct st_str theirs = line_of_task(&q->files[THEIRS], seq);
     bool is_as_written = st_str_equal(theirs, line_of_task(&q->written.file, seq));
-    return ours.n > 0 && is_as_written ? ours : line->text;
+    return ours.n > 0 && is_as_written ? ours : line;
 }
 
 /* --- the marker ------------------------------------------------------------------------------- */
@@ -117,7 +116,7 @@ static void choose_marker(strata *s, struct queue_sides *q)
 
 /* --- new lines -------------------------------------------------------------------------------- */
 
-enum { BASE_LINE, NUMBER_HERE, LOST_NUMBER, TITLE_COUNT, BASE_NUMBER, LINE_HERE, NEW_NUMBER };
+enum { BASE_LINE, NUMBER_HERE, LOST_NUMBER };
 
 static bool has_title_only(const struct st_file_task *task)
 {
@@ -141,69 +140,29 @@ static void note_old_lines(const struct st_queue_file *base, const struct st_que
     }
 }
 
-/* Appends a line that has only a title, with its key if it is new. */
-static void add_with_key(const struct st_queue_file *f, const struct st_file_task *task,
-                         struct st_map *seen, struct st_buf *out)
+static bool is_new_line(const struct st_queue_file *f, const struct st_file_task *task,
+                        const struct st_map *seen)
 {
-    struct st_str line = f->lines[task->line].text;
-    struct st_str title = st_str_of(task->planned->item.title);
-    struct st_line_key key =
-        st_queue_line_key(f->name, title, ++*st_map_at(seen, TITLE_COUNT, title));
-
-    struct st_str source = task->listed->fields[ST_FIELD_TITLE];
-    source = st_take_until(&source, '\n');
-    const char *at = source.n > 0 ? memmem(line.p, line.n, source.p, source.n) : NULL;
-    bool is_old = st_map_get(seen, BASE_LINE, line) || st_map_get(seen, LOST_NUMBER, title);
-    size_t start = 0;
-    if (at != NULL && !is_old) {
-        start = (size_t)(at - line.p);
-        st_buf_printf(out, "%.*s[key:%s] ", (int)start, line.p, key.text);
-    }
-    st_buf_add_str(out, st_text_from(line, start));
-}
-
-/* Finds the lines of the base that had no number yet, and that this side's replica has recorded since. */
-static bool find_recorded(struct queue_sides *q, int side)
-{
-    const struct st_queue_file *base = &q->files[BASE];
-    const struct st_queue_file *f = &q->files[side];
-    struct st_map seen = {0};
-    for (size_t i = 0; i < base->task_count; i++)
-        *st_map_at(&seen, BASE_NUMBER, base->tasks[i].seq) = true;
-
-    for (size_t i = 0; i < f->task_count; i++) {
-        const struct st_file_task *t = &f->tasks[i];
-        *st_map_at(&seen, LINE_HERE, f->lines[t->line].text) = true;
-        if (t->seq.n > 0 && t->planned->item.key != NULL && !st_map_get(&seen, BASE_NUMBER, t->seq))
-            *st_map_at(&seen, NEW_NUMBER, st_str_of(t->planned->item.title)) = i + 1;
-    }
-
-    for (size_t i = 0; i < base->task_count; i++) {
-        const struct st_file_task *t = &base->tasks[i];
-        struct st_str line = base->lines[t->line].text;
-        if (t->seq.n == 0 && t->planned->item.key != NULL && !st_map_get(&seen, LINE_HERE, line))
-            *st_map_at(&q->recorded, (size_t)side, line) =
-                st_map_get(&seen, NEW_NUMBER, st_str_of(t->planned->item.title));
-    }
-    return st_map_release(&seen) && !q->recorded.failed;
-}
-
-/* "": no side has recorded that line. Otherwise all texts get the recorded form, or an overlap would keep
- * both. */
-static struct st_str recorded_line(const struct queue_sides *q, struct st_str line)
-{
-    for (int side = OURS; side < SIDES; side++) {
-        const struct st_queue_file *f = &q->files[side];
-        size_t task = st_map_get(&q->recorded, (size_t)side, line);
-        if (task != 0)
-            return f->lines[f->tasks[task - 1].line].text;
-    }
-    return ST_STR("");
+    return has_title_only(task) && !st_map_get(seen, BASE_LINE, f->lines[task->line].text) &&
+           !st_map_get(seen, LOST_NUMBER, st_str_of(task->planned->item.title));
 }
 
 /* --- the texts -------------------------------------------------------------------------------- */
 
-static void align(const struct queue_sides *q, int side, struct st_buf *out)
+/* Without the state, a line and its number are paired only by their title. */
+static enum st_code pair_tasks(strata *s, struct queue_sides *q)
+{
+    bool has_state = s != NULL && st_lib_begin(s) == STRATA_OK;
+    struct st_view_source source = has_state ? st_view_source(s, "") : (struct st_view_source){0};
+    q->call.src = has_state ? &source : NULL;
+    st_adopted_pair(&q->call, q->files, q->is_known ? &q->written.file : NULL, q->paired);
+    q->call.src = NULL;
+    if (has_state)
+        st_lib_end(s);
+    return q->call.code;
+}
+
+static void align(struct queue_sides *q, int side, struct st_buf *out)
 {
     const struct st_queue_file *f = &q->files[side];
     const char *name = marker_of(f).name;
@@ -222,17 +181,23 @@ static void align(const struct queue_sides *q, int side, struct st_buf *out)
             continue;
         }
 
-        bool is_task = line->part == ST_PART_TASK;
-        struct st_str recorded = is_task ? recorded_line(q, line->text) : ST_STR("");
-        if (recorded.n > 0)
-            st_buf_add_str(out, recorded);
-        else if (needs_keys && is_task && has_title_only(&f->tasks[line->task - 1]))
-            add_with_key(f, &f->tasks[line->task - 1], &seen, out);
-        else
-            st_buf_add_str(out, aligned_line(q, side, line));
+        struct st_str text = line->text;
+        if (line->task != 0 && q->paired[side][line->task - 1].is_left_out)
+            continue;
+        if (line->part == ST_PART_TASK) {
+            const struct st_file_task *task = &f->tasks[line->task - 1];
+            const struct st_paired_task *paired = &q->paired[side][line->task - 1];
+            if (paired->line.n > 0)
+                text = paired->line;
+            else if (needs_keys && is_new_line(f, task, &seen))
+                text = st_adopted_with_key(&q->call, f, task, paired->key);
+            else
+                text = aligned_line(q, task->seq, text);
+        }
+        st_buf_add_str(out, text);
         st_buf_add_char(out, '\n');
     }
-    out->failed |= !st_map_release(&seen);
+    out->failed |= !st_map_release(&seen) || q->call.code != ST_OK;
 }
 
 enum st_code st_adopted_align(strata *s, struct st_buf texts[3])
@@ -241,17 +206,18 @@ enum st_code st_adopted_align(strata *s, struct st_buf texts[3])
         !st_queue_has_marker(st_buf_str(&texts[THEIRS])))
         return ST_OK;
 
-    ST_AUTO(sides_release) struct queue_sides q = {0};
+    ST_AUTO(sides_release) struct queue_sides q = {.call = st_view_call_begin(NULL, NULL)};
     for (int i = 0; i < SIDES; i++)
         if (st_queue_file_read(st_buf_str(&texts[i]), &q.files[i]) != ST_OK)
             return ST_NO_MEMORY;
     if (q.files[OURS].marker_count + q.files[THEIRS].marker_count == 0)
         return ST_OK;
 
-    if (!find_recorded(&q, OURS) || !find_recorded(&q, THEIRS))
-        return ST_NO_MEMORY;
-
     choose_marker(s, &q);
+    enum st_code code = pair_tasks(s, &q);
+    if (code != ST_OK)
+        return code;
+
     struct st_buf aligned[SIDES];
     for (int i = 0; i < SIDES; i++) {
         aligned[i] = st_buf_new();

@@ -2,6 +2,7 @@ library_sources += files(
   'adopted_board.c',
   'adopted_layout.c',
   'adopted_merge.c',
+  'adopted_pairing.c',
   'adopted_queue.c',
   'adopted_tasks.c',
   'adopted_version.c',

@@ -358,6 +358,50 @@ backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of St
     same "$(grep -c '^- ' a/QUEUE.md) $(grep -c key: a/QUEUE.md)" "6 0"
 }
 
+@test "a pull shows each task of the queue once, and asks nothing" {
+    put a/QUEUE.md '- [ ] first'
+    create
+    git -C a commit -qm one && git -C a push -q
+    join
+    backup b
+    backup a
+
+    # Each commit of the rebase meets the line of the one before, which has got its key.
+    echo '- [ ] from a' >>a/QUEUE.md
+    syncs a
+    git -C a commit -qam auto && git -C a push -q --no-verify
+    for title in invoice tpyo; do
+        echo "- [ ] $title" >>b/QUEUE.md
+        git -C b commit -qam auto
+    done
+    sed -i s/tpyo/typo/ b/QUEUE.md
+    git -C b commit -qam auto
+    git -C b pull -q --rebase
+    syncs b a b
+    same "$(strata -C a list --json | jq -r '[.data[].title] | sort | join(",")')" "first,from a,invoice,typo"
+
+    # A commit has a line without its number, and the other side has finished that task.
+    echo '- [ ] late' >>a/QUEUE.md
+    git -C a commit -qam auto && git -C a push -q --no-verify
+    syncs a b
+    sed -i '/late/s/\[ \]/[x]/' b/QUEUE.md
+    syncs b
+    git -C b commit -qam auto
+    git -C b pull -q --no-edit --no-rebase
+    same "$(grep -c '^- ' b/QUEUE.md) $(grep late b/QUEUE.md | cut -c1-5)" "5 - [x]"
+    same "$(strata -C b pending)" "nothing is pending"
+}
+
+@test "a merge of a queue takes each task alone" {
+    queue() { put "$1" "<!-- strata:queue $2 edit tasks anywhere; the next strata command takes it in -->" "${@:3}"; }
+    queue base '1111111111111111 v1' '## Ready' '- [ ] [seq:1] one' '- [ ] [seq:2] two' '  a note' '- [ ] [seq:3] three' '' '## Done'
+    queue ours '2222222222222222 v2' '## Ready' '- [ ] [seq:2] two' '  a note' '- [~] [seq:3] [claimed:bob] three' '' '## Done' '- [x] [seq:1] one'
+    queue theirs '3333333333333333 v2' '## Ready' '- [ ] [seq:1] one' '' '## Done' '- [x] [seq:2] two' '  a note' '- [x] [seq:3] three'
+    try 0 merge-driver base ours theirs 7 QUEUE.md
+    same "$stderr" ""
+    same "$(sed 1d ours)" "$(printf '%s\n' '## Ready' '' '## Done' '- [x] [seq:1] one' '- [x] [seq:2] two' '  a note' '- [x] [seq:3] three')"
+}
+
 @test "a merge leaves one marker in a queue, and reports none" {
     marker() { echo "<!-- strata:queue $1 edit tasks anywhere; the next strata command takes it in -->"; }
     merged() { # merged BASE OURS THEIRS: their first lines
