@@ -53,15 +53,17 @@ class OpenClaw(unittest.TestCase):
         self.addCleanup(channel.shutdown)
         box, pi = (Agent(m) for m in two_machines(self, channel))
         for agent in box, pi:
-            agent.m.sh("systemctl --user stop")  # the test decides when they sync
+            agent.m.sh("systemctl --user stop")
 
         def exchange() -> None:
             for agent in box, pi, box:
                 agent.m.sh("strata sync")
 
         for expected, new in (set(), "1"), ({"box1", "pi1"}, "2"):
-            for agent, name in (box, "box"), (pi, "pi"):
+            # Records also travel with the ledger. So both turns begin before either learns anything.
+            for agent in box, pi:
                 self.assertEqual(words_in(agent.begins()), expected)
+            for agent, name in (box, "box"), (pi, "pi"):
                 agent.learns(f"zebra-{name}{new}")
                 agent.ends()
             exchange()
