@@ -349,14 +349,6 @@ static void find_possible_copy(struct st_saves *h, const struct st_heads *heads,
     st_saves_check(h, r->copy.failed ? ST_NO_MEMORY : ST_OK);
 }
 
-static bool has_each_side_in_order(struct st_str text, struct st_merge_sides sides)
-{
-    for (size_t k = 0; k < sides.count; k++)
-        if (!st_has_lines_in_order(text, sides.list[k].text))
-            return false;
-    return true;
-}
-
 static bool has_archived_head(const struct st_saves *h, const struct st_heads *heads)
 {
     for (size_t k = 0; k < heads->count; k++)
@@ -365,20 +357,16 @@ static bool has_archived_head(const struct st_saves *h, const struct st_heads *h
     return false;
 }
 
-/* Two repairs that move one line can double it. So another order of the same entries is worth a repair only if
- * the shared text has a side out of order. The text of an archived save is a guess, which differs between
- * replicas. So its merge may ask, or put a line below its parent, but do nothing else. */
-static bool is_worth_repair(struct st_saves *h, const struct st_heads *heads,
-                            struct st_merge_sides sides, struct st_str merged)
+/* A repair writes the lines that it moves anew. So it can double one, or undo a concurrent removal, and another
+ * order of the same entries is not worth that. The text of an archived save is a guess, which differs between
+ * replicas. So its merge adds or removes no line. */
+static bool is_worth_repair(struct st_saves *h, const struct st_heads *heads, struct st_str merged)
 {
     struct st_str shared = st_saves_text(h, h->all);
-    if (st_str_equal(shared, merged))
+    if (st_str_equal(shared, merged) ||
+        st_differ_only_in_order(st_format_of(h->t->entity), shared, merged))
         return false;
-
-    bool only_reorders = st_differ_only_in_order(st_format_of(h->t->entity), shared, merged);
-    if (has_archived_head(h, heads))
-        return !only_reorders && st_lines_sum(shared) == st_lines_sum(merged);
-    return !only_reorders || !has_each_side_in_order(shared, sides);
+    return !has_archived_head(h, heads) || st_lines_sum(shared) == st_lines_sum(merged);
 }
 
 /* Collects the repair, if one is needed. */
@@ -404,7 +392,7 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
 
     r->text = st_sides_merge(h->t, sides, &r->conflicts);
     bool is_repair_optional = !is_data(h->t) && r->conflicts.count == 0 && !r->text.failed;
-    if (is_repair_optional && !is_worth_repair(h, &heads, sides, st_buf_str(&r->text))) {
+    if (is_repair_optional && !is_worth_repair(h, &heads, st_buf_str(&r->text))) {
         st_buf_reset(&r->text);
         st_buf_add_str(&r->text, st_saves_text(h, h->all));
     }
