@@ -349,6 +349,25 @@ static void find_possible_copy(struct st_saves *h, const struct st_heads *heads,
     st_saves_check(h, r->copy.failed ? ST_NO_MEMORY : ST_OK);
 }
 
+/* Answers find a version by its lines, so a text must have each in one piece, and each side in its order. */
+static bool fits_conflicts(struct st_str text, struct st_merge_sides sides,
+                           const struct st_conflicts *conflicts)
+{
+    for (size_t i = 0; i < conflicts->count; i++) {
+        const struct st_conflict *c = conflicts->list[i];
+        for (size_t k = 0; !c->is_closed && k < c->version_count; k++) {
+            struct st_str shown = c->versions[k].shown;
+            if (shown.n > 0 && memmem(text.p, text.n, shown.p, shown.n) == NULL)
+                return false;
+        }
+    }
+
+    for (size_t k = 0; conflicts->count > 0 && k < sides.count; k++)
+        if (!st_has_lines_in_order(text, sides.list[k].text))
+            return false;
+    return true;
+}
+
 static bool has_archived_head(const struct st_saves *h, const struct st_heads *heads)
 {
     for (size_t k = 0; k < heads->count; k++)
@@ -359,14 +378,18 @@ static bool has_archived_head(const struct st_saves *h, const struct st_heads *h
 
 /* A repair writes the lines that it moves anew. So it can double one, or undo a concurrent removal, and another
  * order of the same entries is not worth that. The text of an archived save is a guess, which differs between
- * replicas. So its merge adds or removes no line. */
-static bool is_worth_repair(struct st_saves *h, const struct st_heads *heads, struct st_str merged)
+ * replicas. So its merge adds or removes no line without a conflict. */
+static bool is_worth_repair(struct st_saves *h, const struct st_heads *heads,
+                            struct st_merge_sides sides, const struct reconciling *r)
 {
-    struct st_str shared = st_saves_text(h, h->all);
-    if (st_str_equal(shared, merged) ||
-        st_differ_only_in_order(st_format_of(h->t->entity), shared, merged))
+    struct st_str shared = st_saves_text(h, h->all), merged = st_buf_str(&r->text);
+    if (st_str_equal(shared, merged))
         return false;
-    return !has_archived_head(h, heads) || st_lines_sum(shared) == st_lines_sum(merged);
+    if (st_differ_only_in_order(st_format_of(h->t->entity), shared, merged))
+        return !fits_conflicts(shared, sides, &r->conflicts);
+
+    bool is_unasked_guess = has_archived_head(h, heads) && r->conflicts.count == 0;
+    return !is_unasked_guess || st_lines_sum(shared) == st_lines_sum(merged);
 }
 
 /* Collects the repair, if one is needed. */
@@ -391,8 +414,8 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
         mark_outdated(h, &heads, r->conflicts.list[i]);
 
     r->text = st_sides_merge(h->t, sides, &r->conflicts);
-    bool is_repair_optional = !is_data(h->t) && r->conflicts.count == 0 && !r->text.failed;
-    if (is_repair_optional && !is_worth_repair(h, &heads, st_buf_str(&r->text))) {
+    bool is_repair_optional = !is_data(h->t) && !r->text.failed;
+    if (is_repair_optional && !is_worth_repair(h, &heads, sides, r)) {
         st_buf_reset(&r->text);
         st_buf_add_str(&r->text, st_saves_text(h, h->all));
     }
