@@ -14,6 +14,9 @@
 
 void st_remote_ledger_ask_again(strata *s)
 {
+    if (st_remote_ledger_is_left(s))
+        return;
+
     bool needs_push = st_lib_ledger_needs_push(s);
     if (needs_push || st_remote_ledger_refuses(s))
         (void)st_git_ledger_exchange(s->ledger, needs_push, 0);

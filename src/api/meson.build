@@ -7,6 +7,7 @@ subdir('landing')
 subdir('recurring')
 subdir('imports')
 subdir('files')
+subdir('replicas')
 subdir('storage')
 subdir('cluster')
 
@@ -32,4 +33,5 @@ library_sources += files(
   'replica_stops.c',
   'sync_backlog.c',
   'sync_remote.c',
+  'sync_report.c',
 )

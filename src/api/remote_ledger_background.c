@@ -124,7 +124,7 @@ static void use_remote(struct background *b)
 
     struct st_git_contact contact = st_git_ledger_contact(s->ledger);
     uint64_t pushed_ms = contact.pushed_ns / ST_NS_PER_MS;
-    if (!st_git_ledger_has_unsent(s->ledger))
+    if (st_remote_ledger_is_left(s) || !st_git_ledger_has_unsent(s->ledger))
         b->unsent_ms = b->refused_ms = 0;
     else if (b->unsent_ms == 0 || pushed_ms > b->unsent_ms)
         b->unsent_ms = b->now_ms;
@@ -220,13 +220,14 @@ void st_background_run(strata *s)
     struct background b = {.s = s};
     s->is_background = true;
     for (int lock = st_background_lock(s); lock >= 0; lock = st_background_lock(s)) {
+        bool was_left = st_remote_ledger_is_left(s);
         bool is_idle = work(&b, lock);
         st_fd_close(&lock);
         if (!is_idle)
             return;
 
         st_sleep_ms(ST_BACKGROUND_WAKE_MS);
-        if (count_changes(s) == b.changes)
+        if (count_changes(s) == b.changes || (st_remote_ledger_is_left(s) && !was_left))
             return;
     }
 }

@@ -3,17 +3,27 @@
 #define ST_REMOTE_LEDGER_SYNC_H
 
 #include "api/handle/handle.h"
+#include "api/internal/replica_states.h"
 #include "engine/sync/sync.h"
 
 /* In the state directory, until a new replica has received its workspace. It has the remote. */
 #define ST_JOINING_FILE "joining"
 
+/* The records that this replica and the remote had, for a report of the difference. */
+struct st_sync_ends {
+    struct st_vector ours_before, theirs_before, theirs_after;
+    bool has_sent; /* so `theirs_before` is known */
+    struct st_sync_report *report;
+};
+
 struct st_ledger_sync {
-    bool precedes_move; /* the caller deals with a ledger that is on a remote already */
+    struct st_sync_ends *ends; /* NULL: no report is wanted */
+    bool precedes_move;        /* the caller deals with a ledger that is on a remote already */
     bool is_for_agent;
 
     /* From the sync. */
     bool is_newly_approved;
+    bool has_brought_records;            /* after the round, with the ledger's entries */
     char former_address[ST_REMOTE_SIZE]; /* that had the consent until then; "": none */
     char tip[ST_OBJECT_ID_SIZE];         /* "": the remote has no ledger */
 
@@ -23,6 +33,9 @@ struct st_ledger_sync {
 /* sync_remote.c: strata_sync(), but without that notice. */
 int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_result *out,
                 struct st_ledger_sync *ledger);
+
+/* sync_report.c: fills ends->report. It begins a read. */
+int st_sync_ends_report(strata *s, const char *remote, struct st_sync_ends *ends);
 
 /* remote_ledger_host.c: attaches this replica, and receives the new entries. Adds to the counts. */
 int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,

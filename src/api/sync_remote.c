@@ -4,6 +4,7 @@
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
+#include "api/replicas/replicas.h"
 #include "api/storage/redact.h"
 #include "api/storage/retired_replicas.h"
 #include "api/workspace.h"
@@ -364,6 +365,22 @@ static void retire(struct round *r)
         report_awaited(r, &old);
 }
 
+/* Only the first attempt sees what the remote had before this sync. False: out of memory. */
+static bool watch_ends(struct round *r, struct st_sent *sent)
+{
+    struct st_sync_ends *ends = r->for_ledger->ends;
+    if (ends == NULL)
+        return true;
+
+    sent->after = &ends->theirs_after;
+    if (ends->has_sent)
+        return true;
+
+    ends->has_sent = true;
+    sent->before = &ends->theirs_before;
+    return st_ledger_add_carried(r->s, r->y.remote, sent->before);
+}
+
 /* Sets *again if a copy of this clone has pushed meanwhile. */
 static int send_news(struct round *r, bool *again)
 {
@@ -380,6 +397,9 @@ static int send_news(struct round *r, bool *again)
     bool has_ledger = st_lib_ledger_is_on(r->s, r->y.remote);
     if (has_ledger && st_log_context(&r->s->log, &records) != ST_OK)
         return st_lib_fault(r->s, &r->s->log.fault);
+
+    if (!watch_ends(r, &sent))
+        return st_lib_no_memory(r->s);
 
     enum st_code code = st_sync_send(&r->y, with_ledger, &sent);
     r->out->sent += sent.records;
@@ -494,6 +514,39 @@ static int describe(struct round *r)
     return good ? STRATA_OK : st_lib_no_memory(s);
 }
 
+static enum st_code add_records(void *arg, const struct st_replica_sum *sum)
+{
+    struct st_replica_sum *others = arg;
+    if (sum->replica != others->replica)
+        others->records += sum->records;
+    return ST_OK;
+}
+
+static int count_received(strata *s, uint64_t *count)
+{
+    struct st_replica_sum others = {.replica = s->log.identity.replica};
+    int code = st_lib_begin(s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(s, st_index_each_replica(s->index, add_records, &others));
+    *count = others.records;
+    return code;
+}
+
+/* The ledger's entries bring records too. */
+static void follow_ledger(struct round *r)
+{
+    strata *s = r->s;
+    uint64_t before = 0, after = 0;
+    bool counts = r->y.ledger_tip[0] != '\0' && count_received(s, &before) == STRATA_OK;
+    if (st_lib_ledger_follow_remote(s, r->o, r->for_ledger, r->out) != STRATA_OK)
+        r->for_ledger->error = s->error;
+
+    if (counts && count_received(s, &after) == STRATA_OK && after > before) {
+        r->out->taken += after - before;
+        r->for_ledger->has_brought_records = true;
+    }
+}
+
 int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_result *out,
                 struct st_ledger_sync *ledger)
 {
@@ -530,10 +583,16 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     st_sync_unlock(&r.y);
     memcpy(ledger->tip, r.y.ledger_tip, sizeof ledger->tip);
     bool follows_ledger = r.has_collected && r.y.named && !s->is_nested;
-    if (follows_ledger && st_lib_ledger_follow_remote(s, options, ledger, out) != STRATA_OK)
-        ledger->error = s->error;
+    if (follows_ledger)
+        follow_ledger(&r);
+
+    bool is_whole = r.has_collected && !options->take_only && !s->is_nested;
+    if (is_whole && code == STRATA_OK && ledger->error.code == STRATA_OK)
+        st_replicas_note_lagging(s);
 
     int after = st_lib_pending(s, &out->pending_after);
+    if (after == STRATA_OK && ledger->ends != NULL)
+        after = st_sync_ends_report(s, r.y.remote, ledger->ends);
     if (after == STRATA_OK)
         after = describe(&r);
     st_sync_end(&r.y);
@@ -541,34 +600,6 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
         return after;
     s->error = error;
     return code;
-}
-
-/* A failure of the ledger is only a notice, because the records have been exchanged. */
-static int sync_with_notice(strata *s, const strata_sync_options *options, strata_sync_result *out,
-                            bool is_for_agent)
-{
-    struct st_ledger_sync ledger = {.is_for_agent = is_for_agent};
-    int code = st_lib_sync(s, options, out, &ledger);
-    bool has_failed = ledger.error.code != STRATA_OK;
-    if (has_failed)
-        st_lib_notice(s, "%s", ledger.error.message);
-    if (has_failed && ledger.error.hint[0] != '\0')
-        st_lib_notice(s, "%s", ledger.error.hint);
-    if (code == STRATA_OK && !has_failed && !options->take_only && !options->dry_run)
-        (void)st_file_remove(st_path_in(s->log.dir, ST_JOINING_FILE).text);
-    return code;
-}
-
-int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out)
-{
-    ST_ENTER(s);
-    return sync_with_notice(s, options, out, false);
-}
-
-int st_sync_for_agent(strata *s, const strata_sync_options *options, strata_sync_result *out)
-{
-    ST_ENTER(s);
-    return sync_with_notice(s, options, out, true);
 }
 
 /* --- what was fetched before ------------------------------------------------------------------ */

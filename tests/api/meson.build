@@ -5,6 +5,7 @@ subdir('imports')
 subdir('recurring')
 subdir('landing')
 subdir('files')
+subdir('replicas')
 subdir('storage')
 subdir('cluster')
 

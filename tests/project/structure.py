@@ -15,7 +15,7 @@ import layout
 PARTS = {
     "base": "pure util os git",
     "engine": "core strong/rules store/log store/index store/archive strong/ledger merge markdown entries sync",
-    "api": "commits internal handle facts coordination tasks landing recurring imports files storage cluster .",
+    "api": "commits internal handle facts coordination tasks landing recurring imports files replicas storage cluster .",
     "actions": """output import_export audit pending output/summaries machine
         dispatch facts agents coordination tasks operator . remote""",
     "runner": "clients host worktrees merge_queue scheduler planner",

@@ -23,6 +23,7 @@ program_sources += files(
   'range_output.c',
   'recurring_output.c',
   'remarks.c',
+  'replica_output.c',
   'run_branch_rules.c',
   'run_records.c',
   'run_waits.c',

@@ -10,11 +10,11 @@
 #include <stdlib.h>
 
 const char *const case_kind_names[CASE_KINDS] = {
-    "conflict",    "overlap", "doubt",      "approval",   "failed",  "review",
-    "silent",      "removal", "budget",     "cost",       "command", "storage",
-    "coordinator", "cluster", "cycle",      "question",   "stopped", "key",
-    "recurring",   "landing", "unlanded",   "quarantine", "bypass",  "guarded",
-    "request",     "file",    "dependency", "deletion",   "late",    "stranded"};
+    "conflict",   "overlap",  "doubt",   "approval", "failed",    "review",      "silent",
+    "removal",    "budget",   "cost",    "command",  "storage",   "coordinator", "cluster",
+    "cycle",      "question", "stopped", "key",      "recurring", "landing",     "unlanded",
+    "quarantine", "bypass",   "guarded", "request",  "file",      "dependency",  "deletion",
+    "late",       "stranded", "replica"};
 
 bool case_is_wanted(const struct case_search *all, enum case_kind kind)
 {

@@ -22,6 +22,7 @@ static const struct case_family families[] = {
     {KIND(CASE_FILE), file_cases_find, NULL, file_case_describe},
     {KIND(CASE_DELETION), deletion_cases_find, NULL, deletion_case_describe},
     {KIND(CASE_LATE), late_cases_find, NULL, late_case_describe},
+    {KIND(CASE_REPLICA), replica_cases_find, NULL, replica_case_describe},
     {KIND(CASE_DOUBT) | KIND(CASE_APPROVAL), operation_cases_find, operation_case_weigh,
      operation_case_describe},
     {KIND(CASE_COMMAND), command_cases_find, NULL, command_case_describe},

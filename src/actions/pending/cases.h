@@ -65,6 +65,7 @@ enum case_kind {
     CASE_DELETION,
     CASE_LATE,
     CASE_STRANDED,
+    CASE_REPLICA,
     CASE_KINDS
 };
 extern const char *const case_kind_names[CASE_KINDS]; /* "conflict", ... */

@@ -75,6 +75,9 @@ bool dependency_any_unclear(strata *s);
 int late_cases_find(struct case_search *all);
 int late_case_describe(strata *s, struct found_case *c);
 
+int replica_cases_find(struct case_search *all);
+int replica_case_describe(strata *s, struct found_case *c);
+
 int stranded_cases_find(struct case_search *all);
 int stranded_case_describe(strata *s, struct found_case *c);
 

@@ -21,6 +21,7 @@ program_sources += files(
   'kind_recovery.c',
   'kind_recurring.c',
   'kind_refusal.c',
+  'kind_replica.c',
   'kind_silent.c',
   'kind_stop.c',
   'kind_stranded.c',

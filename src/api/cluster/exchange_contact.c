@@ -1,9 +1,13 @@
 /* exchange_contact.c - decides what a letter carries, and acts on the letters that arrive. */
 #include "api/cluster/exchange_internal.h"
 
+#include "api/replicas/replicas.h"
 #include "engine/store/log/log_search.h"
 
 #include <stdlib.h>
+
+/* A confirmation that says the same as the last one is written to disk at most this often. */
+#define NOTE_AGAIN_MS 10000
 
 struct st_contact *st_contact_new(void)
 {
@@ -168,6 +172,20 @@ static enum st_code check_letter(const struct st_office *o, struct st_str text, 
     return ST_OK;
 }
 
+static void note_confirmation(const struct st_office *o, struct st_contact *from)
+{
+    const struct st_log_ends *ends = &from->last.ends;
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT), records = 0;
+    for (size_t i = 0; i < ends->count; i++)
+        records += ends->list[i].counter;
+    if (records == from->noted_records && now_ms < from->noted_ms + NOTE_AGAIN_MS)
+        return;
+
+    st_confirmation_note(&o->s->log, ends);
+    from->noted_records = records;
+    from->noted_ms = now_ms;
+}
+
 enum st_code st_letter_read(struct st_office *o, struct st_contact *from, struct st_str letter,
                             struct st_fault *fault)
 {
@@ -180,5 +198,7 @@ enum st_code st_letter_read(struct st_office *o, struct st_contact *from, struct
     free(from->last.ends.list);
     from->last = l;
     from->state.forked = fork_seen(o, from) != NULL || fork_told(o, from) != NULL;
+    if (from->known && !from->state.forked)
+        note_confirmation(o, from);
     return st_office_end(o, l.delivery ? accept_delivery(o, from) : STRATA_OK, fault);
 }

@@ -34,6 +34,7 @@ struct st_contact {
     struct st_letter last;     /* its texts are gone */
     struct st_letter_mark got; /* of its last delivery */
     struct st_contact_state state;
+    uint64_t noted_records, noted_ms; /* of its last confirmation on disk; boot clock */
 };
 
 /* --- exchange_state.c ------------------------------------------------------------------------ */

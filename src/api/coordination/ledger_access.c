@@ -101,7 +101,7 @@ int st_lib_submit(strata *s, struct st_command *commands, size_t count,
     enum st_code code =
         st_ledger_submit(s->ledger, st_str_of(s->agent), s->incarnation, commands, count, results);
     if (st_ledger_traits(s->ledger).is_slow)
-        st_background_wake(s);
+        st_background_wake_for_ledger(s);
     return st_lib_ledger_code(s, code);
 }
 

@@ -9,6 +9,8 @@ int st_remote_ledger_await(strata *s, enum st_awaited what)
         return STRATA_OK;
     if (what == ST_AWAITS_ENTRY)
         return st_remote_ledger_refresh(s);
+    if (st_remote_ledger_is_left(s))
+        return STRATA_OK;
 
     bool is_on_its_own = st_background_is_missing(s);
     st_remote_ledger_keep_current(s);

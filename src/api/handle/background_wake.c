@@ -2,6 +2,7 @@
 #include "api/handle/background_wake.h"
 
 #include "api/internal/remote_ledger.h"
+#include "base/os/file_replace.h"
 #include "base/os/process.h"
 #include "base/os/process_sandbox.h"
 #include "engine/strong/ledger/git_ledger.h"
@@ -11,6 +12,9 @@
 
 /* A program that keeps waking it must not turn an outage into a stream of requests. */
 #define REPLACE_AGAIN_MS 20000
+#define STOP_LOOK_MS     20
+/* In the state directory, from `uninit` until the next `init`. */
+#define LEFT_FILE "left"
 
 static bool (*find_program)(char *path);
 
@@ -27,6 +31,49 @@ static struct st_pathname path_of(const strata *s, const char *name)
 static bool is_needed(const strata *s)
 {
     return !s->log.read_only && st_git_ledger_is_used(s->log.dir);
+}
+
+bool st_remote_ledger_is_left(const strata *s)
+{
+    return s != NULL && is_needed(s) && st_exists(st_path_in(s->log.dir, LEFT_FILE).text);
+}
+
+/* The process exits when its lock has lost its name. Until then, it may still push. */
+static bool stop(strata *s)
+{
+    const struct st_env *env = s->log.env;
+    struct st_pathname path = path_of(s, "background.lock");
+    int fd = env->open(env->ctx, path.text, ST_OPEN_WRITE);
+    if (fd < 0)
+        return true;
+
+    (void)st_file_remove(path.text);
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + s->log.wait_ms;
+    while (env->lock_try(env->ctx, fd) < 0 && st_clock_ms(ST_CLOCK_AWAKE) < until_ms)
+        st_sleep_ms(STOP_LOOK_MS);
+    bool has_ended = env->lock_try(env->ctx, fd) >= 0;
+    st_fd_close(&fd);
+    return has_ended;
+}
+
+int st_remote_ledger_leave(strata *s)
+{
+    struct st_fault fault;
+    struct st_pathname path = st_path_in(s->log.dir, LEFT_FILE);
+    if (!is_needed(s))
+        return STRATA_OK;
+    if (st_file_put_shared(s->log.env, path.text, ST_STR(""), true, &fault) != ST_OK)
+        return st_lib_fault(s, &fault);
+
+    if (!stop(s))
+        st_lib_notice(s, "a request to the remote is still under way, and may push what is "
+                         "recorded until it ends");
+    return STRATA_OK;
+}
+
+bool st_remote_ledger_return(const char *state_dir)
+{
+    return st_file_remove(st_path_in(state_dir, LEFT_FILE).text);
 }
 
 int st_background_lock(strata *s)
@@ -91,7 +138,7 @@ static void dismiss_if_failing(strata *s)
         (void)st_file_remove(path_of(s, "background.lock").text);
 }
 
-void st_background_wake(strata *s)
+void st_background_wake_for_ledger(strata *s)
 {
     /* In a sandbox, it would hold the lock but lack the credentials. So the run starts it outside. */
     if (has_just_woken(s) || getenv(ST_CONFINED_VARIABLE) != NULL)
@@ -105,6 +152,12 @@ void st_background_wake(strata *s)
         return;
     st_fd_close(&lock);
     start(s);
+}
+
+void st_background_wake(strata *s)
+{
+    if (!has_just_woken(s) && !st_remote_ledger_is_left(s))
+        st_background_wake_for_ledger(s);
 }
 
 void st_background_note(strata *s, const char *note)
@@ -145,7 +198,7 @@ bool st_lease_renew_later(strata *s, uint64_t token)
     if (!is_needed(s))
         return false;
     st_background_note(s, renewal_note(token).text);
-    st_background_wake(s);
+    st_background_wake_for_ledger(s);
     return true;
 }
 

@@ -10,6 +10,8 @@
 
 /* Starts the process unless it runs, or in the place of one that fails. No lock of a log may be held. */
 void st_background_wake(strata *s);
+/* The same for a strong operation, which needs it even after `uninit`. */
+void st_background_wake_for_ledger(strata *s);
 /* Whether this handle has woken it seconds ago, and yet none runs: the program may be missing. */
 bool st_background_is_missing(strata *s);
 /* The descriptor that holds its lock, or -1. */

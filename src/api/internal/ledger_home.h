@@ -28,8 +28,6 @@ struct st_move_warning {
 };
 /* Does not use the network. Keeps the handle's error. */
 struct st_move_warning st_move_warning_get(strata *s, const char *remote);
-/* strata_sync(), but the approval of a new URL does not move the ledger. */
-int st_sync_for_agent(strata *s, const strata_sync_options *options, strata_sync_result *out);
 
 /* Writes ST_LEDGER_FILE if the ledger is on a remote. What it did or could not do is a notice. */
 void st_ledger_file_save(strata *s);

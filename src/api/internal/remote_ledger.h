@@ -82,6 +82,12 @@ int st_remote_ledger_move_out(strata *s, const char *person);
 /* For a new replica: joining such a workspace is the consent to push there. */
 int st_remote_ledger_consent(strata *s);
 
+/* For `uninit`: from now on, only a sync or a strong operation uses the remote. Ends the background process. */
+int st_remote_ledger_leave(strata *s);
+bool st_remote_ledger_is_left(const strata *s);
+/* For `init`. Returns whether the replica had left. */
+bool st_remote_ledger_return(const char *state_dir);
+
 /* The hidden command that calls st_background_run(), and its program. The default is on the PATH. */
 #define ST_BACKGROUND_COMMAND "ledger-background"
 void st_background_set_program(bool (*find)(char *path));

@@ -55,6 +55,7 @@ const struct st_own_entity st_own_entities[] = {
     {ST_LAYOUT_ENTITY, ST_WRITTEN_LOCALLY, .searched = false},
     {ST_DELETIONS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
     {ST_LATE_RESULTS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
+    {ST_REPLICAS_ENTITY, ST_WRITTEN_LOCALLY, .searched = false},
     /* Its name has the form of a task's. So an export has it only where it would have a task. */
     {
         ST_SECRETS_ENTITY,

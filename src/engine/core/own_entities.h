@@ -57,6 +57,8 @@
 /* Each attribute is TASK/TOKEN, of a `done` that was saved offline and refused. Its value is the agent,
  * a newline, and the result. */
 #define ST_LATE_RESULTS_ENTITY "strata:late-results"
+/* Which replicas have a sync service, and which may be off; see api/internal/replica_states.h. */
+#define ST_REPLICAS_ENTITY "strata:replicas"
 /* The hashes of secrets. Every version refuses to write facts of a name that looks like a number, and
  * no task has this one. */
 #define ST_SECRETS_ENTITY "#0:secrets"

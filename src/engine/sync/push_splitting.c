@@ -179,12 +179,16 @@ enum st_code st_sync_send(struct st_sync *y, bool ledger_allowed, struct st_sent
     enum st_code code = st_holding_of_remote(y, &g.there);
     if (code == ST_OK)
         st_holding_note(y, &g.there);
+    if (code == ST_OK && out->before != NULL && !st_vector_join(out->before, &g.there.records))
+        code = st_sync_no_memory(y);
     if (code == ST_OK && !ledger_allowed)
         code = keep_ledger_back(&g);
 
     g.has_old_commits = y->local[0] != '\0' && strcmp(y->local, y->remote_own) != 0;
     for (bool again = true; code == ST_OK && again;)
         code = send_step(&g, &again);
+    if (code == ST_OK && out->after != NULL && !st_vector_join(out->after, &g.there.records))
+        code = st_sync_no_memory(y);
     st_holding_release(&g.there);
     return code;
 }

@@ -203,6 +203,8 @@ enum st_code st_sync_base(struct st_sync *y);
 
 struct st_sent {
     uint64_t records, entries;
+    /* Each may be NULL, or is raised to the records that our reference on the remote had, and has. */
+    struct st_vector *before, *after;
 };
 /* Adds to *out what the remote has gained, also if a later push fails. Without `ledger_allowed`, no
  * entry of the ledger goes there, not even one that was published for another remote. */

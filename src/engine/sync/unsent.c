@@ -45,8 +45,7 @@ void st_holding_note(struct st_sync *y, const struct st_holding *h)
     note_write(y, "has", &text);
 }
 
-/* False: there is no note. */
-static bool note_read(const struct st_log *log, const char *remote, struct st_vector *out)
+bool st_holding_note_read(const struct st_log *log, const char *remote, struct st_vector *out)
 {
     char *text = st_file_read(note_path(log, "has", remote).text, SIZE_MAX, NULL);
     if (text == NULL)
@@ -83,7 +82,7 @@ uint64_t st_sync_succeeded_ms(const struct st_log *log)
     return (uint64_t)st_file_mtime_ns(st_path_in(log->dir, SUCCEEDED_NOTE).text) / ST_NS_PER_MS;
 }
 
-static void failure_read(const struct st_log *log, const char *remote, struct st_unsent *out)
+void st_unsent_read_failure(const struct st_log *log, const char *remote, struct st_unsent *out)
 {
     char text[ST_FAULT_TEXT_SIZE + 32] = "";
     (void)st_file_head(note_path(log, "failed", remote).text, text, sizeof text);
@@ -98,8 +97,8 @@ enum st_code st_unsent_read(struct st_log *log, const char *remote, struct st_un
 {
     ST_AUTO(st_vector_release) struct st_vector there = {.alloc = log->alloc};
     ST_AUTO(st_vector_release) struct st_vector here = {.alloc = log->alloc};
-    *out = (struct st_unsent){.known = note_read(log, remote, &there)};
-    failure_read(log, remote, out);
+    *out = (struct st_unsent){.known = st_holding_note_read(log, remote, &there)};
+    st_unsent_read_failure(log, remote, out);
 
     enum st_code code = st_log_context(log, &here);
     for (size_t i = 0; code == ST_OK && i < here.count; i++) {
@@ -160,7 +159,7 @@ enum st_code st_holding_of_remote(struct st_sync *y, struct st_holding *out)
         return st_holding_of(y, &c, out);
     if (code == ST_NO_MEMORY)
         return code;
-    (void)note_read(y->log, y->remote, &out->records);
+    (void)st_holding_note_read(y->log, y->remote, &out->records);
     return ST_OK;
 }
 

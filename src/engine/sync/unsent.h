@@ -41,6 +41,8 @@ enum st_code st_holding_lacks(struct st_sync *y, const struct st_holding *h, uin
 /* --- the notes -------------------------------------------------------------------------------- */
 
 void st_holding_note(struct st_sync *y, const struct st_holding *h);
+/* Raises *out to what the note says. False: there is none. */
+bool st_holding_note_read(const struct st_log *log, const char *remote, struct st_vector *out);
 /* `message` NULL: the sync has succeeded. */
 void st_sync_note_outcome(struct st_sync *y, const char *message);
 /* The time of the last success; 0: none is known. */
@@ -54,5 +56,7 @@ struct st_unsent {
 };
 /* Reads the notes of a remote, without a lock. Sets log->fault. */
 enum st_code st_unsent_read(struct st_log *log, const char *remote, struct st_unsent *out);
+/* Sets only the failure, if there is one. */
+void st_unsent_read_failure(const struct st_log *log, const char *remote, struct st_unsent *out);
 
 #endif

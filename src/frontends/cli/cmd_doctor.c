@@ -1,6 +1,7 @@
 /* cmd_doctor.c - `strata doctor`: check and repair. */
 #include "actions/machine/machine_files.h"
 #include "actions/machine/notify_stop.h"
+#include "actions/output/replica_output.h"
 #include "actions/pending/cases.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/git_remotes.h"
@@ -8,7 +9,6 @@
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/sync_unit.h"
-#include "frontends/cli/common/unsent_records.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/files/git_records_setup.h"
 #include "frontends/cli/storage/lost_guards.h"
@@ -27,6 +27,7 @@ struct examination {
     struct cli *c;
     unsigned bad, fixed, quarantined, stops, refusals;
     unsigned dropped_memories;
+    bool replicas_may_differ;
 };
 
 static int visit_finding(void *arg, const strata_finding *f)
@@ -200,6 +201,22 @@ static void tell_dropped_memory(void *arg, const char *path)
     x->dropped_memories++;
 }
 
+/* A replica that is up to date is no finding in JSON, where programs expect none in a sound workspace. */
+static void tell_replicas(struct examination *x)
+{
+    json_auto_t *states = NULL;
+    bool is_known = out_replica_states(x->c->s, &states) == STRATA_OK;
+    x->replicas_may_differ = !is_known || !out_replicas_agree(states);
+    for (size_t i = 0; i < json_array_size(states) && i < OUT_REPLICAS_SHOWN; i++) {
+        const json_t *replica = json_array_get(states, i);
+        const char *what = cli_format(x->c, "replica %s", out_replica_line(replica).text);
+        if (!out_replica_is_up_to_date(replica))
+            visit_missing(x, what);
+        else if (!x->c->json)
+            (void)visit_finding(x, &(strata_finding){.what = what});
+    }
+}
+
 static int conclude(struct examination *x, int code)
 {
     struct cli *c = x->c;
@@ -219,6 +236,8 @@ static int conclude(struct examination *x, int code)
                    "quarantine restore` or `strata quarantine dismiss`");
     else if (x->dropped_memories > 0)
         (void)puts("the workspace works, but OpenClaw has stopped loading some of its memory");
+    else if (x->replicas_may_differ)
+        (void)puts("nothing is damaged, but the replicas may differ: strata status");
     else
         (void)puts("the workspace is in order");
 
@@ -282,7 +301,7 @@ static int cmd_doctor(struct cli *c)
     git_records_check(c, visit_missing, &x);
     notify_stopped_each(strata_state_dir(c->s), visit_missing, &x);
     notify_lost_each(strata_state_dir(c->s), visit_missing, &x);
-    unsent_records_each(c, visit_missing, &x);
+    tell_replicas(&x);
     sync_unit_check(c, visit_missing, &x);
     st_memory_dropped_each(c->s, tell_dropped_memory, &x);
     client_home_each_warning(c, visit_missing, &x);

@@ -12,6 +12,7 @@
 #include "frontends/cli/files/git_records_setup.h"
 #include "frontends/cli/share/share.h"
 #include "frontends/cli/uninit_leftovers.h"
+#include "frontends/cli/uninit_remains.h"
 
 #include <string.h>
 
@@ -48,7 +49,7 @@ static void note_joined(struct cli *c, strata *s, const char *given, uint64_t re
         cli_note(c,
                  "this workspace has its ledger on %s, so this replica can claim, lock and run "
                  "once if you may push there; all that it records is pushed, for every reader of "
-                 "that repository",
+                 "that repository, until `strata uninit`",
                  remote);
 }
 
@@ -94,12 +95,14 @@ static int finish_join(struct cli *c, strata_init_result *made, struct sync_prog
     return 0;
 }
 
-static bool ask_git_records(const struct cli *c, const char *remote)
+static bool ask_git_records(const struct cli *c, const char *remote, const char *state_dir)
 {
     if (c->json || c->quiet || cli_given(c, &opt_yes) || !st_is_terminal(stdin) ||
         !st_is_terminal(stderr))
         return false;
-    return git_records_ask(remote);
+
+    /* A new replica has agreed to a remote only by joining the ledger there. */
+    return git_records_ask(remote, st_remote_ledger_is_at(NULL, state_dir));
 }
 
 /* The hook sends only to a remote that a sync has agreed to, so one sync comes first. */
@@ -114,7 +117,7 @@ static int offer_git_records(struct cli *c, const strata_init_result *made)
                                  "the workspace is set up, but %s is not a remote of this clone",
                                  remote)
                      : 0;
-    if (!given && !ask_git_records(c, remote))
+    if (!given && !ask_git_records(c, remote, made->state_dir))
         return 0;
     strata_sync_options options = {.size = sizeof options,
                                    .dir = c->dir,
@@ -223,6 +226,8 @@ static int cmd_init(struct cli *c)
     if (c->state_dir == NULL && strata_work_tree(c->dir, after) && strcmp(before, after) != 0)
         cli_warn(c, "this repository now has its own workspace, and no longer uses that of %s",
                  before);
+    if (!options.dry_run && st_remote_ledger_return(result.state_dir))
+        cli_note(c, "all that this replica records is pushed to the ledger's remote again");
     int status = options.dry_run ? 0 : finish_join(c, &result, &progress);
     if (status != 0)
         return status;
@@ -286,19 +291,21 @@ static void put_removed(const json_t *changes)
 }
 
 static void put_undone(struct cli *c, const char *state_dir, const struct client_report *report,
-                       const struct kept_files *kept, const json_t *leftovers)
+                       const struct kept_files *kept, const json_t *leftovers,
+                       const json_t *remains)
 {
     put_removed(report->settings.changes);
     put_removed(report->calls.changes);
 
     size_t set_up =
         CLIENT_COUNT(report, changes) + CLIENT_COUNT(report, left) + CLIENT_COUNT(report, shared);
-    if (set_up == 0 && uninit_leftovers_only_stay(leftovers))
+    if (set_up == 0 && uninit_leftovers_only_stay(leftovers) && remains == NULL)
         (void)fputs("nothing was set up outside the state directory, so there is nothing to undo\n",
                     stdout);
 
     uninit_leftovers_offer(c, leftovers);
     put_kept_files(kept);
+    uninit_remains_put(remains);
     cli_line("your data stays in %s; `strata init` continues with it", state_dir);
 }
 
@@ -309,7 +316,8 @@ static int cmd_uninit(struct cli *c)
     struct kept_files kept = {0};
     bool removed = false, records = false, unit = false, shared = false;
     const char *state_dir = cli_format(c, "%s", strata_state_dir(c->s));
-    int status = sync_unit_remove(c, &unit);
+    int code = st_remote_ledger_leave(c->s);
+    int status = code == STRATA_OK ? sync_unit_remove(c, &unit) : cli_fail(c, code);
     if (status == 0)
         status = git_driver_remove(c, &removed);
     if (status == 0)
@@ -332,15 +340,16 @@ static int cmd_uninit(struct cli *c)
         (void)strata_file_each(c->s, count_tracked, &kept);
 
     json_t *leftovers = uninit_leftovers_read(c);
+    json_auto_t *remains = uninit_remains_read(c);
     if (c->json)
-        return cli_pack(c, "{s:o,s:O,s:O,s:O,s:b,s:I,s:I,s:{s:O,s:O,s:O},s:O*}", "state_dir",
+        return cli_pack(c, "{s:o,s:O,s:O,s:O,s:b,s:I,s:I,s:{s:O,s:O,s:O},s:O*,s:O*}", "state_dir",
                         cli_string(state_dir), "unwired", report.calls.changes, "left",
                         report.calls.left, "shared", report.calls.shared, "data_kept", 1, "views",
                         (json_int_t)kept.views, "tracked", (json_int_t)kept.tracked, "settings",
                         "unwired", report.settings.changes, "left", report.settings.left, "shared",
                         report.settings.shared, "leftovers",
-                        json_array_size(leftovers) > 0 ? leftovers : NULL);
-    put_undone(c, state_dir, &report, &kept, leftovers);
+                        json_array_size(leftovers) > 0 ? leftovers : NULL, "remains", remains);
+    put_undone(c, state_dir, &report, &kept, leftovers, remains);
     return 0;
 }
 
@@ -385,6 +394,8 @@ const struct cli_command cli_init_commands[] = {
      "--unit`. Facts, history and all other data stay, and `strata init` continues with them. "
      "It ends the tracking and the queue of `strata share`, and leaves your files as they are. Other "
      "views and tracked files stay; to end them, use `strata view remove` and `strata untrack`.\n\n"
+     "Afterwards, only `strata sync`, claims, locks, `once` and the ledger's other commands use a "
+     "remote. Nothing there is deleted; uninit names what remains.\n\n"
      "It asks before it runs a client's program. Without your consent, it prints the commands "
      "instead. If several of your workspaces share a client's entry, the entry stays until you "
      "run uninit in the last one.\n\n"

@@ -2,6 +2,8 @@
  * cmd_sync.c - `strata sync`: exchange with other copies through a Git repository, once or again
  * and again.
  */
+#include "actions/output/replica_output.h"
+#include "actions/output/summaries/diagnosis.h"
 #include "actions/pending/cases.h"
 #include "api/internal/ledger_home.h"
 #include "base/git/git_url.h"
@@ -83,40 +85,70 @@ static bool something(const strata_sync_result *r)
     return r->sent > 0 || r->taken > 0 || r->ledger_sent > 0 || r->ledger_taken > 0;
 }
 
-/* The result counts only conflicts. But "0 pending" would mislead after a large removal, or a refused
- * outcome. */
-static unsigned long long count_pending(struct syncing *y, const strata_sync_result *r)
+static bool has_changes(const struct st_change_summary *changes)
 {
-    json_auto_t *others = NULL;
-    const struct case_query query = {.kinds = 1U << CASE_DELETION | 1U << CASE_LATE, .brief = true};
-    if (r->refused_count == 0) /* a read would replace their texts */
-        (void)cases_list(y->c->s, &query, &others);
-    return r->pending_after + json_array_size(json_object_get(others, "cases"));
+    return changes->count > 0 || changes->archived > 0;
 }
 
-static void put_exchange(struct syncing *y, const strata_sync_result *r)
+/* As `strata pending` counts. The result's own count has only conflicts. */
+static bool count_pending(strata *s, json_int_t *count)
 {
-    unsigned long long pending = count_pending(y, r);
-    (void)printf(": sent %llu, received %llu; %llu pending%s\n", (unsigned long long)r->sent,
-                 (unsigned long long)r->taken, pending, pending > 0 ? " (strata pending)" : "");
+    json_auto_t *page = NULL;
+    if (cases_list(s, &(struct case_query){.limit = 1, .brief = true}, &page) != STRATA_OK)
+        return false;
+
+    json_auto_t *stalled = diagnose_stalled(s, 1);
+    *count = json_integer_value(json_object_get(page, "total")) +
+             json_integer_value(json_object_get(stalled, "count"));
+    return true;
 }
 
-static void put_result(struct syncing *y, const strata_sync_result *r)
+static json_t *answer_json(const strata_sync_result *r, const struct st_sync_report *report)
 {
-    out_put_text(stdout, r->remote, strlen(r->remote), 0);
+    json_t *answer = result_json(r);
+    if (has_changes(&report->sent))
+        answer = out_json_set(answer, "sent_changes", out_changes_json(&report->sent));
+    if (has_changes(&report->received))
+        answer = out_json_set(answer, "received_changes", out_changes_json(&report->received));
+    out_need_memory(answer != NULL);
+    return answer;
+}
+
+static void put_exchange(struct syncing *y, const json_t *answer, const strata_sync_result *r)
+{
+    const json_t *sent = json_object_get(answer, "sent_changes");
+    const json_t *received = json_object_get(answer, "received_changes");
+    bool is_eventful = sent != NULL || received != NULL || r->ledger_sent > 0 ||
+                       r->ledger_taken > 0 || r->waiting > 0 || r->refused_count > 0;
+    if (is_eventful)
+        cli_put("sent %s, received %s", out_changes_count(sent).text,
+                out_changes_count(received).text);
+    else
+        cli_put("nothing new here or there");
+
+    json_int_t pending = 0;
+    if (count_pending(y->c->s, &pending) && (pending > 0 || is_eventful))
+        cli_put("; %lld pending%s", pending, pending > 0 ? " (strata pending)" : "");
+    (void)putchar('\n');
+    out_changes_put(stdout, "  sent ", sent);
+    out_changes_put(stdout, "  received ", received);
+}
+
+/* It reads the workspace, which ends the life of the result's texts. */
+static void put_result(struct syncing *y, const json_t *answer, const strata_sync_result *r)
+{
+    cli_put("%s: ", out_json_get(answer, "remote"));
     if (cli_given(y->c, &opt_dry_run))
-        (void)printf(": would send %s; %s published something new\n",
+        (void)printf("would send %s; %s published something new\n",
                      say_count(r->sent, "record", "records").text,
                      say_count(r->changed, "replica has", "replicas have").text);
-    else if (!something(r) && r->waiting == 0 && r->refused_count == 0)
-        (void)puts(": nothing new here or there");
     else
-        put_exchange(y, r);
+        put_exchange(y, answer, r);
     if (r->ledger_sent > 0)
         (void)printf("  the ledger: %s %s\n", cli_given(y->c, &opt_dry_run) ? "would send" : "sent",
                      say_count(r->ledger_sent, "entry", "entries").text);
     if (r->ledger_taken > 0)
-        (void)printf("  the ledger: received %s, to read\n",
+        (void)printf("  the ledger: received %s\n",
                      say_count(r->ledger_taken, "entry", "entries").text);
     if (r->waiting > 0)
         cli_note(y->c,
@@ -124,16 +156,19 @@ static void put_result(struct syncing *y, const strata_sync_result *r)
                  say_count(r->waiting, "record waits", "records wait").text);
 }
 
-static void tell(struct syncing *y, const strata_sync_result *r)
+static void tell(struct syncing *y, const strata_sync_result *r,
+                 const struct st_sync_report *report)
 {
     if (y->watching && !something(r))
         return;
+
+    json_auto_t *answer = answer_json(r, report);
     if (y->watching && y->c->json)
-        (void)cli_json_line(y->c, result_json(r));
+        (void)cli_json_line(y->c, json_incref(answer));
     else if (y->c->json)
-        (void)cli_append(y->c->list, result_json(r));
+        (void)cli_append(y->c->list, json_incref(answer));
     else if (!y->c->quiet)
-        put_result(y, r);
+        put_result(y, answer, r);
     (void)fflush(stdout);
 }
 
@@ -143,7 +178,7 @@ static int git_records(struct syncing *y, const char *remote)
 {
     bool named = strpbrk(remote, ":/") == NULL; /* an address has no configuration */
     bool wanted =
-        cli_given(y->c, &opt_git_records) || (y->agreed && named && git_records_ask(remote));
+        cli_given(y->c, &opt_git_records) || (y->agreed && named && git_records_ask(remote, true));
     y->agreed = false;
     if (!wanted || y->repeating || cli_given(y->c, &opt_dry_run))
         return 0;
@@ -172,18 +207,20 @@ static int sync_one(struct syncing *y, const char *remote)
         .retire = cli_value(y->c, &opt_retire),
     };
     strata_sync_result result;
+    struct st_sync_report report;
     y->progress = sync_progress_begin(y->c);
-    int code = cli_agent_variable() != NULL ? st_sync_for_agent(y->c->s, &options, &result)
-                                            : strata_sync(y->c->s, &options, &result);
+    int code = st_sync_reported(y->c->s, &options, cli_agent_variable() != NULL, &result, &report);
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(y->c, code);
+
+    const strata_error error = *strata_last_error(y->c->s);
     if (code == STRATA_OK && cli_given(y->c, &opt_sync_unit))
         prepare_unit(y, &result);
-    if (code == STRATA_OK || result.refused_count > 0)
-        tell(y, &result);
     for (size_t i = 1; i < result.refused_count; i++) /* the first is the error below */
         cli_warn(y->c, "%s cannot be used: %s", result.refused[i].ref, result.refused[i].why);
-    return code == STRATA_OK ? git_records(y, remote) : cli_fail(y->c, code);
+    if (code == STRATA_OK || result.refused_count > 0)
+        tell(y, &result, &report);
+    return code == STRATA_OK ? git_records(y, remote) : cli_fail_with(y->c, code, &error);
 }
 
 static int sync_all(struct syncing *y)
@@ -277,10 +314,17 @@ static int sync_now(struct syncing *y)
     else if (cli_given(c, &opt_sync_unit))
         cli_note(c, "no service unit was written; fix that, and run this command again");
 
+    /* After a failure, the error says all that has changed about the states. */
+    json_auto_t *replicas = NULL;
+    if (status == 0 && !c->quiet && !cli_given(c, &opt_dry_run))
+        (void)out_replica_states(c->s, &replicas);
+
     int printed = 0;
     if (json_array_size(c->list) > 0)
-        printed = cli_pack(c, "{s:b,s:O,s:O*}", "dry_run", cli_given(c, &opt_dry_run), "remotes",
-                           c->list, "unit", unit);
+        printed = cli_pack(c, "{s:b,s:O,s:O*,s:O*}", "dry_run", cli_given(c, &opt_dry_run),
+                           "remotes", c->list, "unit", unit, "replica_states", replicas);
+    else if (json_array_size(replicas) > 1)
+        out_replicas_put(stdout, "replica ", replicas);
     return status != 0 ? status : printed;
 }
 
@@ -341,6 +385,8 @@ static int cmd_sync(struct cli *c)
     if (y.count == 0)
         return cli_usage(
             c, "no remote has been approved for syncing yet: name one, as in `strata sync origin`");
+    if (!cli_given(c, &opt_dry_run))
+        sync_unit_announce(c);
     if (repeats && !adds_unit)
         return watch(&y, interval_ms);
     return sync_now(&y);
@@ -357,7 +403,8 @@ const struct cli_command cli_sync_commands[] = {
      "before. You can interrupt a sync at any time and run it again.\n\n"
      "Each replica sends its own records, on its own reference under refs/strata/. So all "
      "replicas must share at least one remote. Strata never pushes by force, and leaves Git's "
-     "branches and index alone. It updates tracked files with what it receives.\n\n"
+     "branches and index alone. It updates tracked files with what it receives, and names "
+     "the files and tasks that came and went, and the state of each replica.\n\n"
      "After `strata archive`, a replica sends its snapshot on a new reference. The snapshot has "
      "the live data of all replicas. Strata deletes the old reference once every replica has "
      "synced. Until then, sync names the replica that it waits for. If that one is gone, give "

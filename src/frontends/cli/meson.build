@@ -42,5 +42,6 @@ program_sources += files(
   'serve_listen.c',
   'suggestions.c',
   'uninit_leftovers.c',
+  'uninit_remains.c',
   'version.c',
 )

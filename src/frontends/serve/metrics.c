@@ -86,6 +86,33 @@ static void add_replication(struct st_buf *out, const json_t *status)
     }
 }
 
+static void begin_replica(struct st_buf *out, const char *metric, const json_t *replica)
+{
+    begin_named(out, metric, replica);
+    st_buf_printf(out, ",replica=\"%s\"", text_of(replica, "id"));
+}
+
+static void add_replica_states(struct st_buf *out, const json_t *states)
+{
+    if (states == NULL)
+        return;
+
+    add_head(out, "replica_up_to_date", "Whether a replica has confirmed every change.");
+    for (size_t i = 0; i < json_array_size(states); i++) {
+        const json_t *replica = json_array_get(states, i);
+        begin_replica(out, "replica_up_to_date", replica);
+        st_buf_printf(out, "} %d\n", strcmp(text_of(replica, "state"), "up_to_date") == 0);
+    }
+
+    add_head(out, "replica_behind_changes", "Changes that it has not confirmed, or not sent.");
+    for (size_t i = 0; i < json_array_size(states); i++) {
+        const json_t *replica = json_array_get(states, i);
+        const char *list = number_of(replica, "self") != 0 ? "unsent" : "lacks";
+        begin_replica(out, "replica_behind_changes", replica);
+        st_buf_printf(out, "} %lld\n", number_of(json_object_get(replica, list), "count"));
+    }
+}
+
 /* One sample for each machine whose `key` is known. */
 static void add_machines(struct st_buf *out, const char *name, const char *help,
                          const json_t *machines, const char *key)
@@ -159,6 +186,7 @@ enum MHD_Result serve_metrics(const struct serve_request *r)
     add_counts(&out, "operations_total", "layer", "Writes of all replicas, by consistency layer.",
                json_object_get(json_object_get(status, "stats"), "operations"));
     add_replication(&out, status);
+    add_replica_states(&out, json_object_get(status, "replica_states"));
 
     const json_t *cluster = json_object_get(status, "cluster");
     if (json_is_object(cluster))

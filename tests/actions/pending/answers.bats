@@ -120,6 +120,21 @@ provoke_late() {
     strata fact set strata:late-results 1/7 $'ann\nthree hours of work' # as in the ledger's identity.bats
 }
 
+provoke_replica() {
+    in_workspace
+    second_copy
+    local pi oldest_at
+    pi=$(strata -C ../pi status --json | jq -r .data.replica)
+    strata -C ../pi fact set strata:replicas "$pi.service" yes
+    strata merge-state ../pi
+    strata add unconfirmed
+
+    # As two syncs leave it, a day apart: see api/replicas/states.bats.
+    oldest_at=$(strata status --json | jq -r '.data.replica_states[1].lacks.oldest_at')
+    mkdir -p .strata/sync
+    echo "$pi $(date -d "$oldest_at" +%s%3N) 1 90000000" >.strata/sync/lagging
+}
+
 provoke_cycle() {
     in_workspace
     add_tasks 2
@@ -185,6 +200,10 @@ provoke_key_twice() {
 
 @test "a result that was saved offline, and refused" {
     each_answer late dismiss
+}
+
+@test "a replica whose sync service has stopped" {
+    each_answer replica dismiss
 }
 
 @test "a task for an agent that cannot claim it" {

@@ -86,7 +86,10 @@ arrives() { # arrives CLONE FILE TEXT
 
     : >unit.log
     echo two >>a/MEMORY.md
-    eventually grep -q sent unit.log
+    eventually grep -q "sent files: MEMORY.md" unit.log
+    same "$(status_of a 'replica_states[0].service')" true
+    sync a --no-unit
+    same "$(status_of a 'replica_states[0].service')" false
 }
 
 @test "a unit needs consent and a sync that works, and never agrees by itself" {

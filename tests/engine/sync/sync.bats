@@ -24,7 +24,7 @@ load ../../support/sync_helpers
     same "$(get a api port)" 9090
     has "$("$STRATA" -C a history api port)" "bob on b"
     try_in 0 a sync
-    same "$output" "origin: nothing new here or there"
+    same "${lines[0]}" "origin: nothing new here or there"
 }
 
 @test "one record is counted in the singular" {
@@ -593,7 +593,7 @@ same_ledger() {
     sync b
     try_in 0 b op show l
     try_in 0 a sync
-    same "$output" "origin: nothing new here or there"
+    same "${lines[0]}" "origin: nothing new here or there"
     same "$(sort effects)" "$(printf 'k\nl')"
 }
 

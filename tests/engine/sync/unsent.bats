@@ -42,9 +42,9 @@ refuse_pushes() {
     for command in "0 a status" "1 a doctor"; do
         # shellcheck disable=SC2086
         try_in $command
-        has "$output" "origin lacks 4 records"
-        has "$output" "the last sync failed"
+        has "$output" "the last sync with origin failed"
     done
+    has "$("$STRATA" -C a status)" "unsent     4 changes"
 
     rm hub/hooks/pre-receive
     try_in 0 a sync --json
@@ -68,7 +68,7 @@ refuse_pushes() {
     "$STRATA" -C a backup "$PWD/file"
     "$STRATA" -C a restore "$PWD/file" --replace --offline
     try_in 0 a status
-    has "$output" "origin may lack up to"
+    has "$output" "perhaps not sent to origin"
 }
 
 @test "a second remote gets its own count, and no ledger without its own consent" {

@@ -422,7 +422,7 @@ line 2" >/dev/null
 
 @test "status for people and programs" {
     strata fact set api port 1 >/dev/null
-    try 0 status
+    try 0 status --stats
     has "$output" "pending    0"
     has "$output" "desk"
     try 0 status --json
@@ -641,7 +641,7 @@ conflict() {
     strata --dir b merge-state a >/dev/null
     run "$STRATA" --dir b status
     same "$(grep -c 'clock is' <<<"$output")" 1
-    grep 'clock is' <<<"$output" | grep -Eq '^replica +a .*; its clock is (1 d|24 h|23 h)[^,]* ahead of this one'
+    grep 'clock is' <<<"$output" | grep -Eq '^clock +a: its clock is (1 d|24 h|23 h)[^,]* ahead of this one'
     strata --dir b status --json | jq -e '[.data.replicas[] | select(.ahead_ms > 86000000) | .name] == ["a"]'
     same "$(strata --dir b fact get api port)" 1
     echo -3600 >ahead
@@ -1027,6 +1027,6 @@ conflict() {
     try 0 doctor
     has "$output" ": 1 record, all whole"
     has "$output" "(1 record)"
-    try 0 status
-    has "$output" "): 1 record,"
+    try 0 status --stats
+    has "$output" " 1 record by"
 }

@@ -255,6 +255,11 @@ enum st_code st_index_state(struct st_index *x, const struct st_state **out)
     return code;
 }
 
+enum st_code st_index_load_context(struct st_index *x, struct st_writer w)
+{
+    return st_state_load_context(&x->state, w);
+}
+
 enum st_code st_index_each_replica(struct st_index *x, st_replica_visit *visit, void *arg)
 {
     enum st_code code = st_index_state_open(x);

@@ -97,6 +97,8 @@ const struct st_kv *st_index_kv(struct st_index *x);
 struct st_kv st_index_kv_uncached(struct st_index *x);
 /* The writers' states, loaded on demand. */
 enum st_code st_index_state(struct st_index *x, const struct st_state **out);
+/* After that: completes `seen` of one of them. */
+enum st_code st_index_load_context(struct st_index *x, struct st_writer w);
 /* As st_state_each_replica(). Unlike st_index_state(), it takes no time for each epoch. */
 enum st_code st_index_each_replica(struct st_index *x, st_replica_visit *visit, void *arg);
 

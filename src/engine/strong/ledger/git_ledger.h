@@ -104,6 +104,8 @@ bool st_git_ledger_is_pausing(struct st_ledger *s);
 /* A sync has left all these records on the remote. */
 void st_git_ledger_note_synced(struct st_ledger *s, const struct st_vector *records);
 bool st_git_ledger_has_unsent(struct st_ledger *s);
+/* Raises *out to the records that the ledger's ref names. False: out of memory. */
+bool st_git_ledger_add_carried(struct st_ledger *s, struct st_vector *out);
 
 /* What this machine knows without asking. Times are on the boot clock; 0: not since the boot. */
 struct st_git_contact {

@@ -177,6 +177,15 @@ bool st_git_ledger_has_unsent(struct st_ledger *s)
            pack_after(log, &context, &sent, 1, &parcel) == ST_NOT_FOUND;
 }
 
+bool st_git_ledger_add_carried(struct st_ledger *s, struct st_vector *out)
+{
+    struct st_git_engine *g = st_file_of(s->order)->git;
+    ST_AUTO(ends_release) struct record_ends sent = ends_new();
+    st_git_cursor_load(g);
+    ends_join(&sent, st_buf_str(&g->ends));
+    return st_vector_join(out, &sent.all);
+}
+
 /* --- unpacking -------------------------------------------------------------------------------- */
 
 enum st_code st_git_records_unpack(struct st_git_engine *g, const struct st_git_batch *batch)

@@ -42,12 +42,18 @@ bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger, const ch
                       say_count(offer->entries, "entry", "entries").text);
     (void)fprintf(stderr, " would become readable at\n  %s\n",
                   out_clean(offer->url, url, sizeof url));
-    (void)fprintf(stderr, "for all readers of that repository. So would all later records, and the "
-                          "snapshots of `strata archive`, which have those of all replicas.");
+    (void)fprintf(stderr,
+                  "for all readers of that repository. Records hold facts, tasks, messages and "
+                  "tracked files.\nYes also allows every later sync, which after `strata "
+                  "archive` includes the data of other replicas. No sends nothing now.");
+    if (with_ledger)
+        (void)fputs("\nWhile the ledger is on that remote, Strata pushes there by itself, until "
+                    "`strata uninit`.",
+                    stderr);
     if (move_warning[0] != '\0')
         (void)fprintf(stderr, "\nThis %s.\nMove the ledger?",
                       out_clean(move_warning, warning, sizeof warning));
     else
-        (void)fputs(" Send them?", stderr);
+        (void)fputs("\nSend them?", stderr);
     return cli_confirm();
 }

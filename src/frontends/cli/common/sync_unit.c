@@ -7,6 +7,7 @@
 #include "frontends/cli/common/sync_unit.h"
 
 #include "actions/machine/service_unit.h"
+#include "api/internal/replica_states.h"
 #include "base/git/git.h"
 #include "base/os/process.h"
 #include "base/util/alloc.h"
@@ -165,6 +166,20 @@ static int try_unit(struct cli *c, const char *remote, const char *const *synced
 
 /* --- the unit --------------------------------------------------------------------------------- */
 
+static void announce(struct cli *c, bool has_unit)
+{
+    if (!strata_is_read_only(c->s) && st_replica_announce_service(c->s, has_unit) != STRATA_OK)
+        cli_warn(c, "the other replicas are not told of the sync unit: %s",
+                 strata_last_error(c->s)->message);
+}
+
+/* Another user of this replica has no such file. So only its removal takes the announcement back. */
+void sync_unit_announce(struct cli *c)
+{
+    if (st_exists(service_unit_path(UNIT_SYNC, strata_state_dir(c->s)).text))
+        announce(c, true);
+}
+
 int sync_unit_add(struct cli *c, const char *remote, const char *const *synced, json_t **report)
 {
     const char *state_dir = strata_state_dir(c->s);
@@ -215,7 +230,11 @@ int sync_unit_remove(struct cli *c, bool *removed)
     if (!service_unit_stop(UNIT_SYNC, state_dir))
         cli_warn(c, "cannot stop %s; if `strata sync --watch` still runs, stop it", path.text);
     service_unit_remove(UNIT_SYNC, state_dir);
-    return st_exists(path.text) ? cli_error(c, STRATA_IO, NULL, "cannot remove %s", path.text) : 0;
+    if (st_exists(path.text))
+        return cli_error(c, STRATA_IO, NULL, "cannot remove %s", path.text);
+
+    announce(c, false);
+    return 0;
 }
 
 bool sync_unit_is_running(struct cli *c)

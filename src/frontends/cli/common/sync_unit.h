@@ -15,6 +15,8 @@ int sync_unit_add(struct cli *c, const char *remote, const char *const *synced, 
 int sync_unit_remove(struct cli *c, bool *removed);
 /* Visits a line if there is a unit whose service does not run. */
 void sync_unit_check(struct cli *c, void (*visit)(void *arg, const char *line), void *arg);
+/* If this replica has a unit, tells the others, which then expect it to confirm their changes. */
+void sync_unit_announce(struct cli *c);
 bool sync_unit_is_running(struct cli *c);
 
 /* Logs in, and changes nothing. `environment` may be NULL. */

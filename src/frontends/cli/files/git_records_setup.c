@@ -214,15 +214,26 @@ static bool hook_there(struct cli *c, const char *name)
 /* --- both ------------------------------------------------------------------------------------- */
 
 /* Records that travel with commits change the clone, so that is a question of its own. */
-bool git_records_ask(const char *remote)
+bool git_records_ask(const char *remote, bool is_shared)
 {
-    (void)fprintf(stderr,
-                  "Strata can sync on each `git push` and `git fetch`. Everyone who can read %s "
-                  "can then read its data.\n"
-                  "This adds a pre-push hook, a merge driver and autostash to this clone; `strata "
-                  "uninit` removes them.\n"
-                  "Share Strata's tasks and memory through %s?",
-                  say_shown(remote).text, say_shown(remote).text);
+    struct say_words name = say_shown(remote);
+    if (is_shared)
+        (void)fprintf(stderr,
+                      "Strata's data already goes to %s, and this answer does not change that.\n",
+                      name.text);
+    else
+        (void)fprintf(
+            stderr,
+            "Yes sends Strata's data to %s, now and with each `git push`. Everyone who can "
+            "read %s can then read it. No sends nothing.\n",
+            name.text, name.text);
+    (void)fputs("Yes adds a pre-push hook, a merge driver and autostash to this clone; `strata "
+                "uninit` removes them.\n",
+                stderr);
+    if (is_shared)
+        (void)fputs("Also sync on each `git push` and `git fetch`?", stderr);
+    else
+        (void)fprintf(stderr, "Share Strata's tasks and memory through %s?", name.text);
     return cli_confirm();
 }
 

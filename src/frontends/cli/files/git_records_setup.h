@@ -11,8 +11,8 @@
 
 #include "frontends/cli/common/cli.h"
 
-/* Asks the person at the terminal. */
-bool git_records_ask(const char *remote);
+/* Asks the person at the terminal. `is_shared`: records go to that remote whatever the answer. */
+bool git_records_ask(const char *remote, bool is_shared);
 /* Git merges tracked files with strata then, too.
  * An exit status. What a person has to do by hand is a warning. */
 int git_records_add(struct cli *c, const char *remote);

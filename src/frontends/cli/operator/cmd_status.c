@@ -2,6 +2,7 @@
 #include "actions/output/job_instructions.h"
 #include "actions/output/landing_output.h"
 #include "actions/output/pause_output.h"
+#include "actions/output/replica_output.h"
 #include "actions/output/run_records.h"
 #include "actions/output/run_waits.h"
 #include "actions/output/summaries/diagnosis.h"
@@ -19,9 +20,10 @@
 
 static const struct cli_option opt_adopt = {
     "--adopt", 0, NULL, "receive the records even if they belong to another workspace", 0};
-static const struct cli_option opt_stats = {
-    "--stats", 0, NULL,
-    "with --json: add the operations by layer, and the age of each replica's last sync", 0};
+static const struct cli_option opt_stats = {"--stats", 0, NULL,
+                                            "add ids, sizes and the checksum; with --json, the "
+                                            "operations by layer and the age of each sync",
+                                            0};
 
 /* Of the running tasks, and of the pending items. With more, the overview would not fit a screen. */
 #define NAMED_MAX 5
@@ -32,6 +34,7 @@ static const struct cli_option opt_stats = {
 struct standstill {
     json_t *pauses, *waits, *landing;
     json_t *run, *stalled; /* NULL: there is none */
+    json_t *replicas;      /* NULL: the workspace is not shared */
     struct say_words disk;
 };
 
@@ -42,6 +45,7 @@ static void standstill_release(struct standstill *still)
     json_decref(still->landing);
     json_decref(still->run);
     json_decref(still->stalled);
+    json_decref(still->replicas);
 }
 
 static int standstill_read(struct cli *c, struct standstill *still)
@@ -57,6 +61,8 @@ static int standstill_read(struct cli *c, struct standstill *still)
     int code = out_pauses(c->s, &still->pauses);
     if (code == STRATA_OK)
         code = run_waits_json(c->s, &still->waits);
+    if (code == STRATA_OK)
+        code = out_replica_states(c->s, &still->replicas);
     if (code == STRATA_OK && !c->json)
         code = out_landing_glance(c->s, NULL, &still->landing);
     return code;
@@ -195,7 +201,7 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
     return cli_pack(
         c,
         "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
-        "O,s:o?,s:O,s:o,s:O*,s:o*,s:O*,s:O*}",
+        "O,s:o?,s:O,s:o,s:O*,s:o*,s:O*,s:O*,s:O*}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
         cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
         (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
@@ -207,7 +213,7 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts,
         "cluster", cli_cluster_overview(c), "pauses", still->pauses, "unsent",
         unsent_records_json(c), "run_waits", waits, "stats", asked_stats, "run", still->run,
-        "stalled", still->stalled);
+        "stalled", still->stalled, "replica_states", still->replicas);
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -219,16 +225,12 @@ static const char *size_text(struct cli *c, uint64_t bytes)
     return cli_format(c, "%" PRIu64 " MB", bytes / 1000000);
 }
 
-static void put_replica(const strata_replica_info *r)
+static void put_writer(const strata_replica_info *r)
 {
-    cli_put("replica    %s (%s%s): %s", r->name[0] != '\0' ? r->name : r->id, r->id,
-            r->self ? ", this one" : "", say_count(r->records, "record", "records").text);
+    cli_put("           %s by %s (%s)", say_count(r->records, "record", "records").text, r->name,
+            r->id);
     if (r->last_ms != 0)
         cli_put(", last %s", say_age(r->last_ms).text);
-    if (strcmp(r->version, strata_version()) != 0)
-        cli_put("; it runs Strata %s, this one %s", r->version, strata_version());
-    if (r->ahead_ms > 0)
-        cli_put("; its clock is %s ahead of this one", say_span((uint64_t)r->ahead_ms).text);
     (void)putchar('\n');
 }
 
@@ -256,6 +258,7 @@ static void put_waiting(const json_t *waiting, const json_t *stalled)
                                                   [CASE_LATE] = "about a refused result",
                                                   [CASE_DEPENDENCY] = "about a dependency",
                                                   [CASE_STRANDED] = "about a stranded task",
+                                                  [CASE_REPLICA] = "about a replica",
                                                   [CASE_QUARANTINE] =
                                                       "about a ledger in quarantine",
                                                   [CASE_CYCLE] = "about a cycle of tasks"};
@@ -353,22 +356,27 @@ static void put_layers(const struct st_stats *stats)
     (void)putchar('\n');
 }
 
-static void put_unsent(void *unused, const char *line)
+static void put_unsent(const json_t *self)
 {
-    (void)unused;
-    cli_line("unsent     %s", line);
+    const json_t *unsent = json_object_get(self, "unsent");
+    if (json_integer_value(json_object_get(unsent, "count")) == 0)
+        return;
+
+    bool has_remote = json_object_get(self, "remote") != NULL;
+    cli_line("unsent     %s%s", out_changes_count(unsent).text, has_remote ? " (strata sync)" : "");
+    out_changes_put(stdout, "           ", unsent);
 }
 
 static void put_attention(struct cli *c, const strata_status *st, const json_t *waiting,
-                          const json_t *stalled)
+                          const struct standstill *still)
 {
-    put_waiting(waiting, stalled);
+    put_waiting(waiting, still->stalled);
     if (st->unseen > 0)
         cli_line("unseen     %" PRIu64 " (strata pending --unseen)", st->unseen);
     if (st->waiting > 0)
         (void)printf("waiting    %s from other replicas, until the earlier ones arrive\n",
                      say_count(st->waiting, "record", "records").text);
-    unsent_records_each(c, put_unsent, NULL);
+    put_unsent(json_array_get(still->replicas, 0));
     if (st->quarantined > 0)
         cli_line("moved away %s of damaged log (strata doctor)", size_text(c, st->quarantined));
 }
@@ -385,20 +393,37 @@ static void put_remote_ledger(strata *s)
              fetched_ms != 0 ? say_age(fetched_ms).text : "before the last reboot");
 }
 
-static void put_workspace(struct cli *c, const strata_status *st)
+static void put_stats(struct cli *c, const strata_status *st)
 {
     cli_line("workspace  %s", st->workspace);
-    cli_line("state      %s%s", st->state_dir, st->read_only ? " (read-only here)" : "");
-    cli_line("agent      %s", c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
-    (void)printf("attributes %llu\n", (unsigned long long)st->attributes);
+    cli_line("this one   %s (%s)", st->name, st->replica);
+    cli_line("attributes %" PRIu64, st->attributes);
     cli_line("records    %" PRIu64 ", %s", st->records, size_text(c, st->log_size));
     for (size_t i = 0; i < st->replica_count; i++)
-        put_replica(&st->replicas[i]);
-    (void)printf("checksum   %s (equal on replicas that have the same data)\n", st->digest);
+        put_writer(&st->replicas[i]);
+    cli_line("checksum   %s (equal on replicas that have the same data)", st->digest);
+}
+
+static void put_clocks(const strata_status *st)
+{
+    for (const strata_replica_info *r = st->replicas; r < st->replicas + st->replica_count; r++)
+        if (r->ahead_ms > 0)
+            cli_line("clock      %s: its clock is %s ahead of this one", r->name,
+                     say_span((uint64_t)r->ahead_ms).text);
+}
+
+static void put_workspace(struct cli *c, const strata_status *st, const json_t *replicas)
+{
+    cli_line("state      %s%s", st->state_dir, st->read_only ? " (read-only here)" : "");
+    cli_line("agent      %s", c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
+    out_replicas_put(stdout, "replica    ", replicas);
+    put_clocks(st);
     put_remote_ledger(c->s);
     json_auto_t *cluster = cli_cluster_overview(c);
     if (cluster != NULL)
         cli_put_cluster(cluster);
+    if (cli_given(c, &opt_stats))
+        put_stats(c, st);
     if (st->index_behind)
         cli_note(c, "the index is in use; this answer came from the log");
 }
@@ -430,11 +455,11 @@ static int cmd_status(struct cli *c)
         return status_json(c, &st, &tasks, waiting, &still, &stats);
 
     put_standstill(c, &still);
-    put_attention(c, &st, waiting, still.stalled);
+    put_attention(c, &st, waiting, &still);
     put_totals(&tasks, held_states);
     put_layers(&stats);
     (void)putchar('\n');
-    put_workspace(c, &st);
+    put_workspace(c, &st, still.replicas);
     return 0;
 }
 
@@ -455,15 +480,27 @@ static int cmd_health(struct cli *c)
                          out_json_get(stop, "title"));
 
     /* A replica whose coordinator is another one has no quorum to lose. */
-    code = strata_ledger_catch_up(c->s, true);
+    bool has_left = st_remote_ledger_is_left(c->s);
+    code = has_left ? STRATA_OK : strata_ledger_catch_up(c->s, true);
     bool follows = code == STRATA_UNAVAILABLE && !strata_ledger_is_shared(c->s);
     if (code != STRATA_OK && !follows)
         return cli_fail(c, code);
 
+    json_auto_t *replicas = NULL;
+    code = out_replica_states(c->s, &replicas);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
     if (c->json)
-        return cli_pack(c, "{s:b}", "strong", !follows);
-    if (!c->quiet)
-        cli_line("healthy%s", follows ? "; claims, locks and `once` need the coordinator" : "");
+        return cli_pack(c, "{s:b,s:O*}", "strong", !follows && !has_left, "replica_states",
+                        replicas);
+    if (c->quiet)
+        return 0;
+
+    cli_line("%s%s",
+             out_replicas_agree(replicas) ? "healthy"
+                                          : "this replica works, but the replicas may differ",
+             follows ? "; claims, locks and `once` need the coordinator" : "");
+    out_replicas_put(stdout, "  ", replicas);
     return 0;
 }
 
@@ -495,7 +532,8 @@ static int cmd_merge_state(struct cli *c)
 const struct cli_command cli_status_commands[] = {
     {"status", "", 0, 0, {&opt_stats},
      "show an overview of the workspace",
-     "It begins with what is running and what needs attention. `layers` gives the share of eventual "
+     "It begins with what is running, what needs attention, and the changes that are not sent yet. "
+     "A replica is up to date once it has confirmed every change that is here. `layers` gives the share of eventual "
      "(facts, files), causal (tasks, messages) and strong (claims, locks, `once`) operations.",
      {{"strata status", "for people"},
       {"strata status --json", "for programs: .data.pending, .data.replica, ..."}},
@@ -503,7 +541,8 @@ const struct cli_command cli_status_commands[] = {
     {"health", "", 0, 0, {NULL},
      "check that this replica can work, for monitoring",
      "Fails if the disk is full, a log is damaged, the coordinator needs an operator, a Git remote "
-     "refuses this replica, or a shared ledger has no quorum. `strata serve` offers the same check as /health.",
+     "refuses this replica, or a shared ledger has no quorum. A replica that is behind is named, and does "
+     "not change the exit code. `strata serve` offers the same check as /health.",
      {{"strata health --wait 2s", "wait 2 seconds for the quorum"}},
      cmd_health, CLI_READS | CLI_OPENS | CLI_PAGE_READS},
     {"merge-state", "DIR", 1, 1, {&opt_adopt},

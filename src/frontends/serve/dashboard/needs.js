@@ -55,6 +55,7 @@ const KINDS = {
   file: 'Shared file',
   deletion: 'Large removal',
   late: 'Refused result',
+  replica: 'Replica',
   request: 'Pull request',
   quarantine: 'Ledger in quarantine',
 };

@@ -65,6 +65,8 @@ def an_outage_shows(site: Site) -> None:
                             'cluster_lag_entries{name="box",role="member"} 0', 'sync_age_seconds{name="box"')
     assert names_in(" ".join(samples)) == names_in(GUIDE)
     assert_alerts(site, samples)
+    desk.ask("fact", "set", "desk", "is", "here")
+    wait_for("confirmations", lambda: [one["state"] for one in desk.ask("status")["replica_states"]] == ["up_to_date"] * 3)
 
     box.power_off()
     samples = await_metrics(desk, "cluster_members_reachable 2", "cluster_available 1",

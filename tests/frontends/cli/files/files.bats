@@ -695,7 +695,7 @@ exchange() {
     same "$(sort MEMORY.md | tr '\n' ' ')" "1 3 five four seven six two "
     same "$(strata pending)" "nothing is pending"
     same "$(cd ../other && "$STRATA" pending)" "nothing is pending"
-    same "$(strata status | grep checksum)" "$(cd ../other && "$STRATA" status | grep checksum)"
+    same "$(strata status --stats | grep checksum)" "$(cd ../other && "$STRATA" status --stats | grep checksum)"
 }
 
 @test "a tracked file in two copies: a line that both changed has both texts, and is settled once" {

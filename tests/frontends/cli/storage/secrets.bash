@@ -57,5 +57,5 @@ ledger_head() {
 healthy() {
     try 0 --dir "${1:-.}" doctor
     # shellcheck disable=SC2154 # set by try
-    has "$output" "in order"
+    [[ $output == *"nothing is damaged, but the replicas may differ"* ]] || has "$output" "in order"
 }

@@ -1,0 +1,215 @@
+/* replica_output.c - see replica_output.h. */
+#include "actions/output/replica_output.h"
+
+#include "actions/output/escapes_and_times.h"
+#include "base/util/text_scan.h"
+
+#include <inttypes.h>
+#include <sys/param.h>
+
+/* Of the files or tasks on one line. */
+#define NAMES_SHOWN 8
+#define TITLE_SHOWN 40
+
+static const char *const condition_names[ST_REPLICA_CONDITIONS] = {
+    [ST_REPLICA_UP_TO_DATE] = "up_to_date", [ST_REPLICA_BEHIND] = "behind",
+    [ST_REPLICA_SILENT] = "silent",         [ST_REPLICA_UNSENT] = "unsent",
+    [ST_REPLICA_BLOCKED] = "blocked",       [ST_REPLICA_UNKNOWN] = "unknown",
+};
+
+static json_t *text_json(const char *text)
+{
+    return out_json_text(text, strlen(text));
+}
+
+static json_t *text_if_set(const char *text)
+{
+    return text[0] != '\0' ? text_json(text) : NULL;
+}
+
+static uint64_t count_in(const json_t *object, const char *key)
+{
+    return (uint64_t)json_integer_value(json_object_get(object, key));
+}
+
+/* --- changes ---------------------------------------------------------------------------------- */
+
+static json_t *list_json(const struct st_changed_list *list, bool has_titles)
+{
+    json_t *named = json_array();
+    for (size_t i = 0; i < MIN(list->count, ST_CHANGES_NAMED_MAX); i++) {
+        const struct st_changed *one = &list->named[i];
+        json_t *entry = text_json(one->name);
+        if (has_titles)
+            entry = json_pack("{s:o,s:o}", "id", entry, "title", text_json(one->title));
+        named = out_json_append(named, entry);
+    }
+    return json_pack("{s:I,s:o}", "count", (json_int_t)list->count, "named", named);
+}
+
+json_t *out_changes_json(const struct st_change_summary *changes)
+{
+    return json_pack("{s:I,s:b,s:I,s:o,s:o,s:o,s:o,s:I,s:I}", "count", (json_int_t)changes->count,
+                     "partial", changes->is_partial, "archived", (json_int_t)changes->archived,
+                     "oldest_at", out_json_time(changes->oldest_ms), "files",
+                     list_json(&changes->files, false), "deleted_files",
+                     list_json(&changes->deleted_files, false), "tasks",
+                     list_json(&changes->tasks, true), "messages", (json_int_t)changes->messages,
+                     "facts", (json_int_t)changes->facts);
+}
+
+static struct say_words say_changes(uint64_t count, bool is_partial)
+{
+    struct say_words words;
+    (void)snprintf(words.text, sizeof words.text, "%s%" PRIu64 " change%s",
+                   is_partial ? "at least " : "", count, count == 1 ? "" : "s");
+    return words;
+}
+
+struct say_words out_changes_count(const json_t *changes)
+{
+    return say_changes(count_in(changes, "count"),
+                       json_is_true(json_object_get(changes, "partial")));
+}
+
+static void put_entry(FILE *f, const json_t *entry)
+{
+    if (json_is_string(entry)) {
+        say_put(f, "%s", say_name(json_string_value(entry)).text);
+        return;
+    }
+
+    const char *title = out_json_get(entry, "title");
+    struct st_str shown = st_text_cut(st_str_of(title), TITLE_SHOWN);
+    say_put(f, "%s \"%.*s%s\"", out_json_get(entry, "id"), (int)shown.n, shown.p,
+            shown.n < strlen(title) ? "..." : "");
+}
+
+static void put_list(FILE *f, const char *before, const char *label, const json_t *list)
+{
+    const json_t *named = json_object_get(list, "named");
+    size_t shown = MIN(json_array_size(named), NAMES_SHOWN);
+    if (shown == 0)
+        return;
+
+    say_put(f, "%s%s: ", before, label);
+    for (size_t i = 0; i < shown; i++) {
+        (void)fputs(i > 0 ? ", " : "", f);
+        put_entry(f, json_array_get(named, i));
+    }
+    if (count_in(list, "count") > shown)
+        say_put(f, " and %" PRIu64 " more", count_in(list, "count") - shown);
+    (void)fputc('\n', f);
+}
+
+void out_changes_put(FILE *f, const char *before, const json_t *changes)
+{
+    put_list(f, before, "files", json_object_get(changes, "files"));
+    put_list(f, before, "deletions", json_object_get(changes, "deleted_files"));
+    put_list(f, before, "tasks", json_object_get(changes, "tasks"));
+
+    static const char *const counted[][2] = {
+        {"messages", "messages"}, {"facts", "facts"}, {"archived", "archived records"}};
+    for (size_t i = 0; i < sizeof counted / sizeof *counted; i++)
+        if (count_in(changes, counted[i][0]) > 0)
+            say_line(f, "%s%s: %" PRIu64, before, counted[i][1], count_in(changes, counted[i][0]));
+}
+
+/* --- replicas --------------------------------------------------------------------------------- */
+
+static json_t *unsent_text(const struct st_replica_state *r, const char *changes)
+{
+    if (r->remote[0] == '\0')
+        return out_json_line("%s reached no other replica yet", changes);
+    return out_json_line("%s %s sent to %s yet", changes, r->is_unsure ? "perhaps not" : "not",
+                         r->remote);
+}
+
+static json_t *state_text(const struct st_replica_state *r)
+{
+    struct say_words age = say_age(r->as_of_ms);
+    struct say_words changes = say_changes(r->changes.count, r->changes.is_partial);
+    switch (r->condition) {
+    case ST_REPLICA_UP_TO_DATE:
+        return out_json_line("up to date as of %s", age.text);
+    case ST_REPLICA_BEHIND:
+        return out_json_line("behind by %s; last heard from %s", changes.text, age.text);
+    case ST_REPLICA_SILENT:
+        return out_json_line("not heard from since %s; behind by %s", age.text, changes.text);
+    case ST_REPLICA_UNSENT:
+        return unsent_text(r, changes.text);
+    case ST_REPLICA_BLOCKED:
+        return out_json_line("blocked: %s", r->why);
+    default:
+        return out_json_line("unknown: %s", r->why);
+    }
+}
+
+json_t *out_replica_json(const struct st_replica_state *r)
+{
+    json_t *agents = json_array();
+    for (size_t i = 0; i < r->agent_count; i++)
+        agents = out_json_append(agents, text_json(r->agents[i]));
+
+    json_t *o = json_pack(
+        "{s:s,s:o,s:b,s:s,s:o,s:o,s:o*,s:o,s:o,s:b,s:b,s:o}", "id", r->id, "name",
+        text_json(r->name), "self", r->is_self, "state", condition_names[r->condition], "text",
+        state_text(r), "as_of", out_json_time(r->as_of_ms), "why", text_if_set(r->why), "version",
+        text_json(r->version), "agents", agents, "service", r->has_service, "may_be_off",
+        r->may_be_off, r->is_self ? "unsent" : "lacks", out_changes_json(&r->changes));
+    if (r->remote[0] != '\0')
+        o = out_json_set(o, "remote", text_json(r->remote));
+    return r->has_left ? out_json_set(o, "left", json_true()) : o;
+}
+
+int out_replica_states(strata *s, json_t **out)
+{
+    const struct st_replica_state *list;
+    size_t count;
+    *out = NULL;
+    int code = st_replica_states(s, &list, &count);
+    if (code != STRATA_OK || count == 0)
+        return code;
+
+    *out = json_array();
+    for (size_t i = 0; i < count; i++)
+        *out = out_json_append(*out, out_replica_json(&list[i]));
+    return *out != NULL ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+bool out_replica_is_up_to_date(const json_t *replica)
+{
+    return strcmp(out_json_get(replica, "state"), condition_names[ST_REPLICA_UP_TO_DATE]) == 0;
+}
+
+bool out_replicas_agree(const json_t *states)
+{
+    for (size_t i = 0; i < json_array_size(states); i++)
+        if (!out_replica_is_up_to_date(json_array_get(states, i)))
+            return false;
+    return true;
+}
+
+struct say_words out_replica_line(const json_t *replica)
+{
+    bool is_self = json_is_true(json_object_get(replica, "self"));
+    bool has_left = json_is_true(json_object_get(replica, "left"));
+    const char *version = out_json_get(replica, "version");
+    bool is_same = version[0] == '\0' || strcmp(version, strata_version()) == 0;
+
+    struct say_words line;
+    (void)snprintf(line.text, sizeof line.text, "%s%s: %s%s%s%s", out_json_get(replica, "name"),
+                   is_self ? " (this one)" : "", out_json_get(replica, "text"),
+                   is_same ? "" : "; it runs Strata ", is_same ? "" : version,
+                   has_left ? "; after `strata uninit`, it pushes nothing by itself" : "");
+    return line;
+}
+
+void out_replicas_put(FILE *f, const char *before, const json_t *states)
+{
+    size_t count = json_array_size(states);
+    for (size_t i = 0; i < MIN(count, OUT_REPLICAS_SHOWN); i++)
+        say_line(f, "%s%s", before, out_replica_line(json_array_get(states, i)).text);
+    if (count > OUT_REPLICAS_SHOWN)
+        say_line(f, "%sand %zu more (strata status --json)", before, count - OUT_REPLICAS_SHOWN);
+}

@@ -1,0 +1,88 @@
+/*
+ * replica_states.h - whether the replicas agree, for Strata's own programs. Only a sync uses the network.
+ *
+ * A replica that receives changes records which ones, and that record is its *confirmation*. No replica
+ * confirms a confirmation, so an idle workspace stays idle. A *change* is any other record.
+ */
+#ifndef ST_REPLICA_STATES_H
+#define ST_REPLICA_STATES_H
+
+#include "strata.h"
+
+/* Each list below names so many, and counts all. */
+#define ST_CHANGES_NAMED_MAX 20
+/* A replica that lacks a change is silent after this time. If it has a sync service, that is a pending item. */
+#define ST_REPLICA_PATIENCE_MS (24ull * 60 * 60 * 1000)
+
+struct st_changed {
+    const char *name;  /* a file's path, or a task's id */
+    const char *title; /* of a task; else "" */
+};
+
+struct st_changed_list {
+    uint64_t count;
+    struct st_changed *named;
+};
+
+struct st_change_summary {
+    uint64_t count;
+    uint64_t oldest_ms; /* 0: there are none */
+    bool is_partial;    /* there were too many records to read them all */
+    uint64_t archived;  /* further records, which may be changes */
+    struct st_changed_list files, deleted_files, tasks;
+    uint64_t messages, facts;
+};
+
+/* Of a replica that is another one, and then of this one. */
+enum st_replica_condition {
+    /* At `as_of_ms`, it had every change that is here now.
+     * Its remotes have all its changes, and it had all of theirs at `as_of_ms`. */
+    ST_REPLICA_UP_TO_DATE,
+    ST_REPLICA_BEHIND,  /* another one has not confirmed `changes` */
+    ST_REPLICA_SILENT,  /* the same, and it was last heard from long ago */
+    ST_REPLICA_UNSENT,  /* this one has not sent `changes` */
+    ST_REPLICA_BLOCKED, /* see `why` */
+    ST_REPLICA_UNKNOWN, /* see `why` */
+    ST_REPLICA_CONDITIONS
+};
+
+struct st_replica_state {
+    const char *id, *name;
+    const char *version; /* of Strata */
+    bool is_self;
+    enum st_replica_condition condition;
+    uint64_t as_of_ms; /* its latest record or contact; of this one, its last sync; 0: none */
+    const char *why;   /* "" unless it is blocked or unknown */
+    struct st_change_summary changes; /* that another one lacks, or that this one has not sent */
+    const char *remote;  /* only this one: the remote that lacks most; "": it has none */
+    bool is_unsure;      /* what that remote has is not noted, so all changes count */
+    bool has_service;    /* of `strata sync --unit` */
+    bool may_be_off;     /* an operator has said so */
+    bool has_left;       /* only this one: after `uninit`, it pushes nothing by itself */
+    const char **agents; /* those with a heartbeat there on its last day */
+    size_t agent_count;
+};
+
+/* Lends all states until the next call: this replica first, and then the others, the most recently heard
+ * first. Without another replica or a remote, there are none. */
+int st_replica_states(strata *s, const struct st_replica_state **out, size_t *count);
+
+/* Visits the replicas that have a sync service, and that this one's syncs have found to lack the same change
+ * for ST_REPLICA_PATIENCE_MS. It is cheap while there are none. The visitor may not call the handle. */
+int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_replica_state *r),
+                             void *arg);
+
+/* The attributes of ST_REPLICAS_ENTITY are a replica's id, and one of these. */
+#define ST_REPLICA_SERVICE    ".service"
+#define ST_REPLICA_MAY_BE_OFF ".may_be_off"
+/* Tells the other replicas whether this one has a sync service, unless they know. */
+int st_replica_announce_service(strata *s, bool has_service);
+
+struct st_sync_report {
+    struct st_change_summary sent, received; /* lent like the result */
+};
+/* strata_sync(), with what came and went. For an agent, the approval of a new URL does not move the ledger. */
+int st_sync_reported(strata *s, const strata_sync_options *options, bool is_for_agent,
+                     strata_sync_result *out, struct st_sync_report *report);
+
+#endif

@@ -1,0 +1,200 @@
+/* replica_states.c - compares what each replica has confirmed with what is here. */
+#include "api/replicas/replicas.h"
+
+#include "api/internal/remote_ledger.h"
+#include "engine/core/version_rows.h"
+#include "engine/store/log/heartbeat_slots.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+/* A comparison takes time for each epoch. Beyond so many replicas, most are clones that are gone. */
+#define COMPARED_MAX 64
+#define AGENTS_MAX   20
+
+struct state_reading {
+    strata *s;
+    const struct st_state *state;
+    uint64_t now_ms;
+    struct st_replica_state *list;
+    size_t count;
+    struct st_others_have others;
+    bool failed; /* memory ran out */
+};
+
+static struct st_replica_state *add_replica(struct state_reading *k, uint64_t replica)
+{
+    strata *s = k->s;
+    char id[17];
+    struct st_str version = ST_STR(STRATA_VERSION);
+    bool is_self = replica == s->log.identity.replica;
+    if (!is_self && st_version_read(st_index_kv(s->index), replica, &version) != ST_OK)
+        version = ST_STR("");
+    (void)snprintf(id, sizeof id, "%016" PRIx64, replica);
+
+    struct st_replica_state *r = &k->list[k->count++];
+    *r = (struct st_replica_state){.id = st_arena_text(&s->arena, st_str_of(id)),
+                                   .name = st_lib_replica_name(s, replica),
+                                   .version = st_arena_text(&s->arena, version),
+                                   .is_self = is_self,
+                                   .why = "",
+                                   .remote = ""};
+    k->failed |= r->id == NULL || r->version == NULL;
+    if (!k->failed)
+        st_replica_read_service(s, r);
+    return r;
+}
+
+static void judge(const struct state_reading *k, const struct st_confirmation *c,
+                  struct st_replica_state *r)
+{
+    bool is_long_ago = r->as_of_ms + ST_REPLICA_PATIENCE_MS <= k->now_ms;
+    if (c->has_unapplied_changes && st_records_wait(k->s)) {
+        r->condition = ST_REPLICA_BLOCKED;
+        r->why = "its changes wait here for those of another replica";
+    } else if (r->changes.count > 0) {
+        r->condition = is_long_ago ? ST_REPLICA_SILENT : ST_REPLICA_BEHIND;
+    } else if (r->changes.archived > 0 || r->changes.is_partial) {
+        r->condition = ST_REPLICA_UNKNOWN;
+        r->why = "it has not confirmed some old records, and will with the next change";
+    } else if (r->as_of_ms == 0) {
+        r->condition = ST_REPLICA_UNKNOWN;
+        r->why = "it has confirmed nothing yet";
+    }
+}
+
+static enum st_code compare(struct state_reading *k, const struct st_other_replica *other,
+                            struct st_replica_state *r)
+{
+    ST_AUTO(st_confirmation_release) struct st_confirmation c;
+    enum st_code code = st_confirmation_read(k->s, k->state, other, &c);
+    if (code == ST_OK)
+        code =
+            st_changes_between(k->s, &c.has, &k->state->applied, ST_STATE_RECORDS_MAX, &r->changes);
+    if (code != ST_OK)
+        return code;
+
+    r->as_of_ms = MIN(c.time_ms, k->now_ms); /* its clock may be ahead */
+    if (c.version != NULL)
+        r->version = c.version;
+    judge(k, &c, r);
+
+    k->others.latest_ms = MAX(k->others.latest_ms, r->as_of_ms);
+    return st_vector_join(&k->others.records, &c.has) ? ST_OK : ST_NO_MEMORY;
+}
+
+static int later_first(uint64_t a_ms, uint64_t b_ms)
+{
+    return (a_ms < b_ms) - (a_ms > b_ms);
+}
+
+/* A replica that only receives has no time in the index, so it counts as recent. */
+static int by_activity(const void *a, const void *b)
+{
+    const struct st_other_replica *x = a, *y = b;
+    return later_first(x->unapplied_epoch != 0 ? UINT64_MAX : x->applied_ms,
+                       y->unapplied_epoch != 0 ? UINT64_MAX : y->applied_ms);
+}
+
+static int by_contact(const void *a, const void *b)
+{
+    const struct st_replica_state *x = a, *y = b;
+    return x->as_of_ms != y->as_of_ms ? later_first(x->as_of_ms, y->as_of_ms)
+                                      : strcmp(x->id, y->id);
+}
+
+static enum st_code add_others(struct state_reading *k, struct st_other_replica *others,
+                               size_t count)
+{
+    enum st_code code = ST_OK;
+    qsort(others, count, sizeof *others, by_activity);
+    for (size_t i = 0; code == ST_OK && i < count; i++) {
+        struct st_replica_state *r = add_replica(k, others[i].replica);
+        if (i < COMPARED_MAX || r->has_service) {
+            code = compare(k, &others[i], r);
+            continue;
+        }
+        r->condition = ST_REPLICA_UNKNOWN;
+        r->why = "only the most active replicas are compared";
+        r->as_of_ms = others[i].applied_ms;
+    }
+
+    if (code == ST_OK && !k->failed)
+        qsort(k->list + 1, count, sizeof *k->list, by_contact);
+    return code;
+}
+
+static void add_agent(void *arg, const struct st_slot *slot)
+{
+    struct state_reading *k = arg;
+    char id[17];
+    (void)snprintf(id, sizeof id, "%016" PRIx64, slot->replica);
+
+    struct st_replica_state *r = k->list, *end = k->list + MIN(k->count, COMPARED_MAX + 1);
+    while (r < end && strcmp(r->id, id) != 0)
+        r++;
+    if (r == end || r->agent_count == AGENTS_MAX ||
+        slot->time_ms + ST_REPLICA_PATIENCE_MS < r->as_of_ms)
+        return;
+
+    struct st_arena *arena = &k->s->arena;
+    if (r->agents == NULL)
+        r->agents = st_arena_take(arena, AGENTS_MAX * sizeof *r->agents);
+    const char *name = st_arena_text(arena, st_str_of(slot->agent));
+    if (r->agents == NULL || name == NULL)
+        k->failed = true;
+    else
+        r->agents[r->agent_count++] = name;
+}
+
+static enum st_code compare_all(struct state_reading *k, struct st_own_links *links)
+{
+    strata *s = k->s;
+    struct st_other_replica *others = NULL;
+    size_t other_count = 0;
+    enum st_code code = st_index_state(s->index, &k->state);
+    if (code == ST_OK)
+        code = st_other_replicas(s, k->state, &others, &other_count);
+    if (code != ST_OK || other_count + links->count == 0)
+        return code;
+
+    k->list = st_arena_take(&s->arena, (other_count + 1) * sizeof *k->list);
+    if (k->list == NULL)
+        return ST_NO_MEMORY;
+
+    struct st_replica_state *self = add_replica(k, s->log.identity.replica);
+    self->has_left = st_remote_ledger_is_left(s);
+    code = add_others(k, others, other_count);
+    if (code == ST_OK)
+        code = st_own_state(s, k->state, links, &k->others, self);
+
+    struct st_fault ignored;
+    if (code == ST_OK && !k->failed)
+        (void)st_heartbeat_each(s->log.env, s->log.dir, add_agent, k, &ignored);
+    return code == ST_OK && k->failed ? ST_NO_MEMORY : code;
+}
+
+int st_replica_states(strata *s, const struct st_replica_state **out, size_t *count)
+{
+    ST_AUTO(st_own_links_release) struct st_own_links links;
+    *out = NULL;
+    *count = 0;
+    int code = st_own_links_read(s, &links);
+    if (code != STRATA_OK || (links.count == 0 && !st_lib_knows_replica(s, NULL)))
+        return code;
+
+    code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct state_reading k = {.s = s,
+                              .now_ms = s->log.env->wall_ms(s->log.env->ctx),
+                              .others.records.alloc = s->log.alloc};
+    code = st_lib_end_with(s, compare_all(&k, &links));
+    st_vector_release(&k.others.records);
+    *out = k.list;
+    *count = code == STRATA_OK ? k.count : 0;
+    return code;
+}

@@ -1,0 +1,5 @@
+command_tests += {'replica-states': files('states.bats')}
+command_tests += {'replica-agreement': files('test_agreement.py')}
+command_tests += {'leaving': files('leaving.bats')}
+
+tests_in_memory += ['replica-states', 'replica-agreement', 'leaving']

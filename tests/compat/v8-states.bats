@@ -1,0 +1,65 @@
+#!/usr/bin/env bats
+# v8-states.bats - the states of replicas, beside the real 0.7.0.
+# shellcheck disable=SC2154
+
+load ../support/helpers
+load ../support/remote_ledger
+
+setup_file() {
+    make_hub
+}
+
+teardown() {
+    end_clones
+}
+
+@test "0.7.0 confirms changes, and keeps the fact about a sync service" {
+    find_old
+    begin_clones
+    strata sync origin --yes
+    STRATA=$old clone b
+    "$old" sync origin --yes
+    on a
+    strata add photos
+    strata fact set strata:replicas "$(strata status --json | jq -r .data.replica).service" yes
+    try 0 sync --json
+    json '.data.remotes[0] | .sent == 2 and .sent_changes == {count: 2, partial: false, archived: 0,
+        oldest_at: .sent_changes.oldest_at, files: {count: 0, named: []}, deleted_files: {count: 0, named: []},
+        tasks: {count: 1, named: [{id: "1", title: "photos"}]}, messages: 0, facts: 0}'
+
+    on b
+    "$old" sync
+    "$old" doctor
+    on a
+    try 0 sync --json
+    json '.data.replica_states[0] | .self and .state == "up_to_date" and .remote == "origin" and .service and .unsent.count == 0'
+    json '.data.replica_states[1] | .name == "b" and .state == "up_to_date" and .version == "0.7.0" and .lacks.count == 0
+        and .id and .text and .as_of and .agents == [] and .may_be_off == false'
+
+    published=$(git -C "$TOP/hub" for-each-ref)
+    on b
+    "$old" sync
+    on a
+    strata sync
+    same "$(git -C "$TOP/hub" for-each-ref)" "$published"
+}
+
+@test "on the Git ledger too; 0.7.0 opens a replica that has left" {
+    find_old
+    begin_clones
+    move_ledger 0
+    STRATA=$old clone b
+    "$old" add photos
+    STRATA=$old effect 0 mail
+    on a
+    try 0 sync --json
+    json '.data.remotes[0] | .taken > 0 and .received_changes.tasks.count == 1'
+    json '.data.replica_states | map(.state) == ["up_to_date", "up_to_date"]'
+
+    try 0 uninit --json
+    json '.data.remains | .here and .remotes and .unsent'
+    try 0 health --json
+    json '.data.replica_states[0].left'
+    STRATA=$old effect 0 mail
+    ran 1
+}
