@@ -67,6 +67,7 @@ compat_tests += {'compat-v7-setup': files('v7-setup.bats')}
 compat_tests += {'compat-v7-reuse-trees': files('v7-reuse-trees.bats')}
 compat_tests += {'compat-v6-handing-in': files('v6-handing-in.bats')}
 compat_tests += {'compat-v7-directories': files('v7-directories.bats')}
+compat_tests += {'compat-v8-file-history': files('v8-file-history.bats')}
 compat_tests += {'compat-v8-hosts': files('v8-hosts.bats')}
 compat_tests += {'compat-v8-ledger-home': files('v8-ledger-home.bats')}
 compat_tests += {'compat-v8-signal': files('v8-signal.bats')}

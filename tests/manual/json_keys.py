@@ -258,6 +258,8 @@ def files(story):
     story.row("track", "doc.md")
     story.row("append", "doc.md more")
     story.row("blame", "doc.md")
+    story.row("log --patch", "doc.md")
+    story.row("diff --since", "1h")
     story.row("revert", "doc.md --to 2100-01-01")
     story.row("untrack", "doc.md")
 

@@ -2,6 +2,8 @@
 #include "actions/facts/fact_params.h"
 
 #include "actions/output/event_text.h"
+#include "actions/output/file_changes.h"
+#include "engine/core/record.h"
 
 static int list_write(void *arg, const strata_event *event)
 {
@@ -21,13 +23,44 @@ static int list_write(void *arg, const strata_event *event)
     return 0;
 }
 
-static int history(struct action_call *call)
+static int list_writes(struct action_call *call, const char *entity)
 {
-    const char *entity = action_text(call, &param_entity);
     const char *attribute = action_text(call, &param_attribute_or_all);
     int code =
         strata_history(call->s, entity, attribute, action_list_limit(call), list_write, call);
-    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
+    return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+}
+
+static int list_file_writes(void *call, const struct st_shared_file *file)
+{
+    return list_writes(call, action_format(call, ST_DOCUMENT_PREFIX "%s", file->path));
+}
+
+/* A program gets the events that it would get for file:PATH. */
+static int list_file(struct action_call *call, const char *given)
+{
+    if (call->out == NULL)
+        return st_shared_file_each(call->s, given, list_file_writes, call);
+
+    json_auto_t *changes = json_array();
+    struct out_changes_query query = {.given = given, .limit = action_limit(call)};
+    int code = out_file_versions(call->s, &query, changes, &call->more);
+    out_put_file_changes(call->out, changes);
+    call->listed = json_array_size(changes);
+    return code;
+}
+
+static int history(struct action_call *call)
+{
+    const char *entity = action_text(call, &param_entity);
+    int code = list_writes(call, entity);
+
+    /* An access token is checked against the entity's name, and its holder has no directory here. */
+    bool may_be_file = code == STRATA_OK && call->listed == 0 && call->caller.secret == NULL &&
+                       !action_given(call, &param_attribute_or_all);
+    if (may_be_file && st_path_has_history(call->s, entity))
+        code = list_file(call, entity);
+    if (code != STRATA_OK)
         return code;
 
     if (call->out == NULL)
@@ -47,9 +80,10 @@ const struct action history_actions[] = {
         .offered = TO_CLI | TO_PAGE | TO_HTTP,
         .reads = true,
         .run = history,
-        .summary = "list the writes to an entity or an attribute, newest first",
+        .summary = "list the writes to an entity, an attribute or a shared file, newest first",
         .examples = {{"strata history api port", "one attribute"},
-                     {"strata history api", "one entity"}},
+                     {"strata history api", "one entity"},
+                     {"strata history plan.md", "the versions of a file, as diffs"}},
     },
     {0},
 };

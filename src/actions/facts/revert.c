@@ -22,6 +22,12 @@ static const struct param param_dry_run = {
     .help = "list what would change, and change nothing",
     .type = PARAM_FLAG,
 };
+static const struct param param_only_deleted = {
+    .name = "deleted",
+    .option = "--deleted",
+    .help = "only bring back the files that were deleted after T, with their last text",
+    .type = PARAM_FLAG,
+};
 
 /* --- a list of files -------------------------------------------------------------------------- */
 
@@ -33,7 +39,8 @@ static const char *const change_names[] = {
 
 static bool lists_files(const struct action_call *call)
 {
-    return out_ends_with(action_text(call, &param_file), "/") || action_given(call, &param_dry_run);
+    return out_ends_with(action_text(call, &param_file), "/") ||
+           action_given(call, &param_dry_run) || action_given(call, &param_only_deleted);
 }
 
 static int add_file(void *files, const struct st_reverted_file *file)
@@ -66,6 +73,7 @@ static int revert_files(struct action_call *call)
         .path = action_text(call, &param_file),
         .as_of_ms = action_number(call, &param_back_to, 0),
         .is_dry_run = action_given(call, &param_dry_run),
+        .only_deleted = action_given(call, &param_only_deleted),
         .visit = add_file,
         .arg = files,
     };
@@ -157,7 +165,7 @@ static void revert_text(struct action_call *call, FILE *f)
 const struct action revert_actions[] = {
     {
         .name = "revert",
-        .params = {&param_file, &param_back_to, &param_dry_run},
+        .params = {&param_file, &param_back_to, &param_only_deleted, &param_dry_run},
         .offered = TO_CLI | TO_PAGE,
         .run = revert,
         .text = revert_text,

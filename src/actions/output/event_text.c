@@ -1,6 +1,7 @@
 /* event_text.c - see event_text.h. */
 #include "actions/output/event_text.h"
 
+#include "actions/output/file_changes.h"
 #include "actions/output/print_lines.h"
 #include "actions/output/timeline_entry.h"
 
@@ -33,6 +34,15 @@ void out_put_event(FILE *f, const strata_event *event)
 {
     if (event->changes != NULL) {
         put_edit(f, event);
+        return;
+    }
+
+    enum st_file_change change = ST_FILE_UNCHANGED;
+    if (strata_entity_kind(event->entity) == STRATA_ENTITY_DOCUMENT)
+        change = st_file_change_of(event);
+    if (change != ST_FILE_UNCHANGED) {
+        say_put(f, "%s: %s", say_name(strchr(event->entity, ':') + 1).text,
+                out_file_change_name(change));
         return;
     }
 

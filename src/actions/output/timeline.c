@@ -40,6 +40,7 @@ struct timeline {
     strata *s;
     const struct out_timeline_query *q;
     struct source sources[SOURCES];
+    struct out_entry_names names;
     struct task_events task;
     bool task_is_automatic;
     char task_id[STRATA_TASK_SIZE]; /* of the query, in its usual spelling */
@@ -88,7 +89,8 @@ static int end_task(struct timeline *t)
 {
     int code = STRATA_OK;
     if (t->task.record[0] != '\0')
-        code = push_event(t, &t->task.last, out_entry_of_task(&t->task), t->task_is_automatic);
+        code = push_event(t, &t->task.last, out_entry_of_task(&t->task, &t->names),
+                          t->task_is_automatic);
 
     task_events_end(&t->task);
     t->task_is_automatic = false;
@@ -102,7 +104,7 @@ static int visit_event(void *arg, const strata_event *e)
     if (code != STRATA_OK)
         return code;
     if (!task_events_is(e))
-        return push_event(t, e, out_entry_of_event(e), false);
+        return push_event(t, e, out_entry_of_event(e, &t->names), false);
 
     t->task_is_automatic |= out_event_is_automatic(e);
     return task_events_add(&t->task, e) ? STRATA_OK : STRATA_NO_MEMORY;
@@ -220,9 +222,10 @@ static bool fits(const struct timeline *t, const struct item *item)
     if (q->hides_internal && out_entry_is_internal(e, item->is_automatic))
         return false;
 
+    bool is_by_author = has(e, "agent", q->by) || (q->by[0] != '\0' && has(e, "author", q->by));
     return !json_is_null(e) && item->time_ms >= q->since_ms &&
-           (q->until_ms == 0 || item->time_ms <= q->until_ms) && has(e, "agent", q->by) &&
-           is_of_task(t, e) && has(e, "key", q->key) && has(e, "kind", q->kind) &&
+           (q->until_ms == 0 || item->time_ms <= q->until_ms) && is_by_author && is_of_task(t, e) &&
+           has(e, "key", q->key) && has(e, "kind", q->kind) &&
            (q->file == NULL || touches(e, q->file));
 }
 
@@ -363,6 +366,9 @@ int out_timeline(strata *s, const struct out_timeline_query *query, json_t **out
     int code = q.task != NULL ? find_task(&t, &q.task) : STRATA_OK;
     if (code == STRATA_OK)
         code = begin(&t);
+    if (code == STRATA_OK)
+        code = st_git_users_read(s, &t.names.users);
+    t.names.has_peers = st_workspace_has_peers(s);
     json_auto_t *page = json_array(), *next = cursor_of(&t);
     if (code == STRATA_OK)
         code = collect(&t, page, &more);
@@ -370,6 +376,7 @@ int out_timeline(strata *s, const struct out_timeline_query *query, json_t **out
                              : json_pack("{s:o,s:b,s:o,s:O}", "entries", reversed(page), "more",
                                          more, "older", cursor_of(&t), "next", next);
     json_decref(t.task_keys);
+    st_git_users_release(&t.names.users);
     task_events_end(&t.task);
     for (int i = 0; i < SOURCES; i++) {
         end_source(&t.sources[i]);

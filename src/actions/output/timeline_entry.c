@@ -1,7 +1,9 @@
-/* timeline_entry.c - see timeline_entry.h. Every text is "SUBJECT ACTION by AGENT: DETAIL". */
+/* timeline_entry.c - see timeline_entry.h. Every text is "SUBJECT ACTION by AUTHOR on REPLICA: DETAIL". */
 #include "actions/output/timeline_entry.h"
 
 #include "actions/output/escapes_and_times.h"
+#include "actions/output/file_changes.h"
+#include "actions/output/file_event_words.h"
 #include "api/internal/front_sharing.h"
 #include "engine/causal/occurrence.h"
 #include "engine/core/own_entities.h"
@@ -15,7 +17,8 @@ struct sentence {
     const char *id, *agent, *replica;
     const char *holder; /* the agent whose work it concerns; NULL: none */
     uint64_t time_ms;
-    bool passive; /* it happened by itself; the agent only noticed it */
+    const struct out_entry_names *names; /* NULL: the entry is no record, and has no replica */
+    bool passive;                        /* it happened by itself; the agent only noticed it */
 };
 
 /* Programs know the kinds by their released names. The text has the usual terms. */
@@ -26,18 +29,44 @@ static const char *noun_of(const char *kind)
     return strcmp(kind, "secret") == 0 ? "access token" : kind;
 }
 
+/* Sets *user to the Git user who stands for the agent, or to NULL. Returns " by ann on laptop". */
+static json_t *words_of_author(const struct sentence *x, const char **user)
+{
+    *user = NULL;
+    bool names_replica = false;
+    if (x->names != NULL) {
+        struct st_change_origin origin = st_change_origin(x->agent, x->replica, x->id, x->time_ms);
+        *user = st_git_user_of(&x->names->users, &origin);
+        bool is_subject = strcmp(x->kind, "copy") == 0;
+        names_replica = strcmp(x->kind, "file") == 0 || (x->names->has_peers && !is_subject);
+    }
+
+    const char *author = *user != NULL ? *user : x->agent;
+    const char *before_author = author[0] != '\0' ? " by " : "";
+    if (!names_replica)
+        return out_json_line("%s%s", before_author, author);
+    return out_json_line("%s%s on %s", before_author, author, x->replica);
+}
+
 static json_t *entry_of(struct sentence x)
 {
+    if (x.passive)
+        x.agent = "";
+    const char *user;
+    json_auto_t *author = words_of_author(&x, &user);
+    if (author == NULL)
+        return NULL;
+
     const char *verb = x.verb != NULL ? x.verb : x.action;
-    const char *agent = x.passive ? "" : x.agent;
     const char *after_name = x.name[0] != '\0' ? " " : "";
-    const char *before_agent = agent[0] != '\0' ? " by " : "";
     const char *before_detail = x.detail[0] != '\0' ? ": " : "";
-    json_t *text = out_json_line("%s %s%s%s%s%s%s%s", noun_of(x.kind), x.name, after_name, verb,
-                                 before_agent, agent, before_detail, x.detail);
+    json_t *text = out_json_line("%s %s%s%s%s%s%s", noun_of(x.kind), x.name, after_name, verb,
+                                 json_string_value(author), before_detail, x.detail);
     json_t *entry = json_pack("{s:s,s:o,s:s,s:s,s:s,s:s,s:o}", "id", x.id, "time",
                               out_json_time(x.time_ms), "kind", x.kind, "action", x.action, "agent",
-                              agent, "replica", x.replica, "text", text);
+                              x.agent, "replica", x.replica, "text", text);
+    if (user != NULL)
+        entry = out_json_set(entry, "author", out_json_text(user, strlen(user)));
     if (x.holder != NULL && x.holder[0] != '\0')
         entry = out_json_set(entry, "holder", json_string(x.holder));
     return x.member != NULL ? out_json_set(entry, x.member, json_string(x.name)) : entry;
@@ -78,12 +107,32 @@ static json_t *with_words_of_pause(json_t *entry, const strata_event *e)
     const char *before_reason = reason.n > 0 ? ": " : "";
     struct out_excerpt why = out_excerpt(reason.n > 0 ? reason.p : "");
     json_t *text = out_json_line("%s%.*s %s by %s%s%.*s%s%s", scope, (int)name.n, name.p, action,
-                                 out_holder(e->agent), before_until, (int)until.n, until.p,
+                                 out_holder(out_author(entry)), before_until, (int)until.n, until.p,
                                  before_reason, why.text);
     return out_json_set(out_json_set(entry, "action", json_string(action)), "text", text);
 }
 
-json_t *out_entry_of_event(const strata_event *e)
+/* `action` has the released word for the operation, so `change` says what became of the file. */
+static json_t *entry_of_file(struct sentence x, const strata_event *e)
+{
+    struct out_file_words words = out_file_event_words(e);
+    if (words.verb == NULL)
+        return json_null();
+
+    x.kind = x.member = "file";
+    x.name = strchr(e->entity, ':') + 1;
+    if (words.verb[0] != '\0') {
+        x.verb = words.verb;
+        x.detail = words.detail;
+    }
+    json_t *entry = out_json_set(entry_of(x), "entity", json_string(e->entity));
+    entry = out_json_set(entry, "attribute", json_string(e->attribute));
+
+    const char *change = out_file_change_name(st_file_change_of(e));
+    return change[0] != '\0' ? out_json_set(entry, "change", json_string(change)) : entry;
+}
+
+json_t *out_entry_of_event(const strata_event *e, const struct out_entry_names *names)
 {
     /* The entry of the task has the question already. */
     if (e->kind == STRATA_OP_OTHER || strcmp(e->entity, ST_QUESTIONS_ENTITY) == 0)
@@ -92,7 +141,7 @@ json_t *out_entry_of_event(const strata_event *e)
         return json_null();
 
     char name[2 * STRATA_NAME_SIZE_MAX + 2];
-    struct out_excerpt detail = out_excerpt(e->changes != NULL ? e->changes : e->value);
+    struct out_excerpt detail = out_excerpt(e->value);
     struct sentence x = {event_words[e->kind].kind,
                          name,
                          event_words[e->kind].action,
@@ -100,7 +149,8 @@ json_t *out_entry_of_event(const strata_event *e)
                          .id = e->id,
                          .agent = e->agent,
                          .replica = e->replica,
-                         .time_ms = e->time_ms};
+                         .time_ms = e->time_ms,
+                         .names = names};
     (void)snprintf(name, sizeof name, "%s%s%s", e->entity, e->attribute[0] != '\0' ? " " : "",
                    e->attribute);
     if (e->kind == STRATA_COUNT) {
@@ -123,8 +173,7 @@ json_t *out_entry_of_event(const strata_event *e)
         (void)snprintf(name, sizeof name, "%.*s", (int)value.n, value.p);
         x.detail = "";
     } else if (strata_entity_kind(e->entity) == STRATA_ENTITY_DOCUMENT) {
-        x.kind = x.member = "file";
-        x.name = strchr(e->entity, ':') + 1;
+        return entry_of_file(x, e);
     }
     if (e->entity[0] == '\0')
         return entry_of(x);
@@ -144,7 +193,7 @@ static void reword_hold(struct sentence *x)
         x->detail = rest.p;
 }
 
-json_t *out_entry_of_task(const struct task_events *t)
+json_t *out_entry_of_task(const struct task_events *t, const struct out_entry_names *names)
 {
     if (t->action == NULL && t->detail.n == 0)
         return json_null();
@@ -161,7 +210,8 @@ json_t *out_entry_of_task(const struct task_events *t)
                          .id = t->last.id,
                          .agent = t->agent,
                          .replica = t->replica,
-                         .time_ms = t->last.time_ms};
+                         .time_ms = t->last.time_ms,
+                         .names = names};
     if (strcmp(x.action, "held") == 0)
         reword_hold(&x);
     return entry_of(x);

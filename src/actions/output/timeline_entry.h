@@ -5,9 +5,16 @@
 
 #include "actions/output/json.h"
 #include "actions/output/task_events.h"
+#include "api/internal/file_history.h"
 
-json_t *out_entry_of_event(const strata_event *e);
-json_t *out_entry_of_task(const struct task_events *t);
+/* What it takes to name the author of a record. */
+struct out_entry_names {
+    struct st_git_users users;
+    bool has_peers; /* otherwise only the entries of files name the replica */
+};
+
+json_t *out_entry_of_event(const strata_event *e, const struct out_entry_names *names);
+json_t *out_entry_of_task(const struct task_events *t, const struct out_entry_names *names);
 json_t *out_entry_of_command(const strata_command *k);
 
 /* Whether a STRATA_SEEN event is the first record of a later epoch. That one names what the copy

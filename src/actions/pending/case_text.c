@@ -1,6 +1,7 @@
 /* case_text.c - a case as lines for people. Each line of a user's text stands behind a label or
  * a bar, so that it cannot pass for an answer. */
 #include "actions/output/escapes_and_times.h"
+#include "actions/output/file_changes.h"
 #include "actions/output/print_lines.h"
 #include "actions/pending/cases_internal.h"
 #include "actions/pending/overlaps.h"
@@ -25,7 +26,7 @@ void case_put_candidate(FILE *f, const json_t *item, bool whole)
         (void)fputs("-> ", f);
     put_member(f, item, "value", whole ? 0 : CASE_LINE_SHOWN);
     (void)fputs(" (", f);
-    out_put_origin(f, out_now_ms(), out_json_get(item, "agent"), out_json_get(item, "replica"),
+    out_put_origin(f, out_now_ms(), out_author(item), out_json_get(item, "replica"),
                    out_json_get_ms(item, "time"), true);
     bool shown =
         json_object_get(item, "number") != NULL && json_is_true(json_object_get(item, "shown"));

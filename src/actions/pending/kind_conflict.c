@@ -1,6 +1,7 @@
 /* kind_conflict.c - the cases of writes that did not know of each other: values of a fact, edits of
  * the same text, and lines that went missing from a view. */
 #include "actions/output/escapes_and_times.h"
+#include "actions/output/file_changes.h"
 #include "actions/pending/cases_internal.h"
 #include "actions/pending/overlaps.h"
 #include "api/internal/file_conflicts.h"
@@ -22,11 +23,20 @@ json_t *case_pending_json(const strata_pending *p)
                      p->entity, "attribute", p->attribute, "items", items);
 }
 
-static json_t *conflict_evidence(const strata_pending *p)
+static json_t *conflict_evidence(const strata_pending *p, const struct st_git_users *users)
 {
+    json_t *evidence = case_pending_json(p);
+    json_t *items = json_object_get(evidence, "items");
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        const strata_item *item = &p->items[i];
+        struct st_change_origin origin =
+            st_change_origin(item->agent, item->replica, item->id, item->time_ms);
+        json_decref(out_json_with_author(json_incref(json_array_get(items, i)), users, &origin));
+    }
+
     char exact[sizeof p->id];
     strata_pending_exact_id(p, exact);
-    return out_json_set(case_pending_json(p), "exact_id", json_string(exact));
+    return out_json_set(evidence, "exact_id", json_string(exact));
 }
 
 static bool is_about_heading(const char *attribute)
@@ -68,9 +78,10 @@ static int add_background(strata *s, const strata_pending *p, struct found_case 
     return c->failed ? STRATA_NO_MEMORY : STRATA_OK;
 }
 
-static int add_conflict(struct case_search *all, const strata_pending *p)
+static int add_conflict(struct case_search *all, const strata_pending *p,
+                        const struct st_git_users *users)
 {
-    json_t *evidence = all->query->brief ? json_null() : conflict_evidence(p);
+    json_t *evidence = all->query->brief ? json_null() : conflict_evidence(p, users);
     uint64_t since_ms = 0;
     for (size_t i = 0; i < p->count; i++)
         if (p->items[i].time_ms > since_ms)
@@ -92,6 +103,7 @@ static int add_conflict(struct case_search *all, const strata_pending *p)
 struct conflict_search {
     struct case_search *all;
     json_t *tallies; /* of all files, also if the query wants only one case */
+    const struct st_git_users *users;
 };
 
 static int visit_conflict(void *arg, const strata_pending *p)
@@ -99,7 +111,7 @@ static int visit_conflict(void *arg, const strata_pending *p)
     struct conflict_search *search = arg;
     struct case_search *all = search->all;
     size_t index = all->count;
-    int code = add_conflict(all, p);
+    int code = add_conflict(all, p, search->users);
     if (code != STRATA_OK || overlap_path(p) == NULL || all->query->brief)
         return code;
 
@@ -112,8 +124,11 @@ static int visit_conflict(void *arg, const strata_pending *p)
 int conflict_cases_find(struct case_search *all)
 {
     json_auto_t *tallies = json_object();
-    int code = strata_pending_each(all->s, STRATA_PENDING_CONFLICT, 0, visit_conflict,
-                                   &(struct conflict_search){all, tallies});
+    ST_AUTO(st_git_users_release) struct st_git_users users = {0};
+    int code = all->query->brief ? STRATA_OK : st_git_users_read(all->s, &users);
+    if (code == STRATA_OK)
+        code = strata_pending_each(all->s, STRATA_PENDING_CONFLICT, 0, visit_conflict,
+                                   &(struct conflict_search){all, tallies, &users});
     return code == STRATA_OK ? overlaps_add_whole_files(all, tallies) : code;
 }
 
@@ -148,7 +163,7 @@ static void offer_version(struct found_case *c, const json_t *item, size_t numbe
         (void)snprintf(label, sizeof label, "%zu) as %s", number,
                        is_merged || is_in_file ? "merged" : "written");
     else
-        (void)snprintf(label, sizeof label, "%zu) %s on %s%s", number, out_holder(agent),
+        (void)snprintf(label, sizeof label, "%zu) %s on %s%s", number, out_holder(out_author(item)),
                        out_json_get(item, "replica"), is_in_file ? ", in the file" : "");
 
     const char *value = out_json_get(item, "value");

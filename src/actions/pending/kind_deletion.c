@@ -1,4 +1,5 @@
 /* kind_deletion.c - the pending item of a large removal from tracked files. Every replica has it. */
+#include "actions/output/file_changes.h"
 #include "actions/output/print_lines.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/front_files.h"
@@ -12,6 +13,7 @@
 /* Adds up the files of one item. */
 struct deletion_item {
     struct case_search *all;
+    const struct st_git_users *users;
     char key[STRATA_NAME_SIZE_MAX + 1];
     char subject[STRATA_NAME_SIZE_MAX + 1]; /* the file, or the deepest folder that has all */
     json_t *evidence;                       /* NULL: there is no item yet */
@@ -36,7 +38,7 @@ static void widen_subject(char *subject, const char *path)
 static json_t *title_of(const struct deletion_item *d, const char *subject)
 {
     /* Without a hook, a change has the name of its worktree, which is often that of the replica. */
-    const char *agent = out_json_get(d->evidence, "agent");
+    const char *agent = out_author(d->evidence);
     const char *replica = out_json_get(d->evidence, "replica");
     if (agent[0] == '\0' || strcmp(agent, replica) == 0)
         agent = "someone";
@@ -86,7 +88,11 @@ static int begin_item(struct deletion_item *d, const struct st_removed_file *fil
     (void)json_object_clear(d->paths);
     d->line_count = 0;
     d->has_cut = d->has_other_authors = false;
+
+    struct st_change_origin origin =
+        st_change_origin(file->agent, file->replica, "", file->time_ms);
     d->evidence = json_pack("{s:s,s:s}", "agent", file->agent, "replica", file->replica);
+    d->evidence = out_json_with_author(d->evidence, d->users, &origin);
     return d->evidence != NULL ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
@@ -114,8 +120,11 @@ static int add_file(void *arg, const struct st_removed_file *file)
 int deletion_cases_find(struct case_search *all)
 {
     json_auto_t *paths = json_object();
-    struct deletion_item d = {all, .paths = paths};
-    int code = st_removed_file_each(all->s, add_file, &d);
+    ST_AUTO(st_git_users_release) struct st_git_users users = {0};
+    struct deletion_item d = {all, &users, .paths = paths};
+    int code = st_git_users_read(all->s, &users);
+    if (code == STRATA_OK)
+        code = st_removed_file_each(all->s, add_file, &d);
     if (code == STRATA_OK)
         code = add_item(&d);
     json_decref(d.evidence);

@@ -2,6 +2,8 @@
 #include "actions/tasks/field_params.h"
 #include "actions/tasks/job_limits.h"
 #include "actions/tasks/task_answers.h"
+#include "api/internal/file_history.h"
+#include "base/util/text_scan.h"
 
 #include "actions/output/job_instructions.h"
 #include "actions/output/recurring_output.h"
@@ -188,6 +190,21 @@ static int answer_new_rule(struct action_call *call, const char *id, bool existe
                        "recurring", out_json_recurrence(&t, false));
 }
 
+/* `git add FILE` is a habit. The task stays, since a title may well be a file's name. */
+static void note_file_as_title(struct action_call *call, const char *id)
+{
+    const char *title = action_text(call, &param_new_title);
+    if (title == NULL || call->caller.secret != NULL ||
+        st_path_on_disk(call->caller.dir, title) == ST_DISK_NOTHING)
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf word = st_buf_new();
+    out_add_shell_word(&word, title);
+    action_note(call,
+                "this added a task; to share %s, run `strata track %s` and `strata cancel %s`",
+                title, st_buf_text(&word), id);
+}
+
 static int add(struct action_call *call)
 {
     struct awaited_ids after;
@@ -224,6 +241,8 @@ static int add(struct action_call *call)
     if (existed)
         action_note(call, "a task with the key %s already exists",
                     action_text(call, &param_task_key));
+    else
+        note_file_as_title(call, id);
     return STRATA_OK;
 }
 

@@ -27,6 +27,14 @@ struct st_past_op {
 enum st_code st_history_read(strata *s, uint64_t number, struct st_past_op *out);
 enum st_code st_history_event(strata *s, const struct st_past_op *past, strata_event *out);
 
+/* The attribute's newest entry of the index; 0: it has none. */
+enum st_code st_history_newest(strata *s, struct st_str entity, struct st_str attribute,
+                               uint64_t *number);
+/* Reads the attribute's newest operation, up to entry `number`, with a time from `from_ms` to `to_ms`.
+ * If there is none, out->number is 0. */
+enum st_code st_history_between(strata *s, uint64_t number, uint64_t from_ms, uint64_t to_ms,
+                                struct st_past_op *out);
+
 #define ST_ANY_OP UINT32_MAX
 /* Searches the operations on an attribute for (dot, op), from the newest. ST_NOT_FOUND. */
 enum st_code st_history_find(strata *s, struct st_str entity, struct st_str attribute,

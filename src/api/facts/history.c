@@ -90,8 +90,8 @@ static enum st_code text_after(strata *s, const char *entity, uint64_t edits, co
     return st_lib_lend(s, code, &text, out, size);
 }
 
-static enum st_code newest(strata *s, struct st_str entity, struct st_str attribute,
-                           uint64_t *number)
+enum st_code st_history_newest(strata *s, struct st_str entity, struct st_str attribute,
+                               uint64_t *number)
 {
     ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
     st_key_register(&key, entity, attribute);
@@ -101,7 +101,7 @@ static enum st_code newest(strata *s, struct st_str entity, struct st_str attrib
 enum st_code st_history_find(strata *s, struct st_str entity, struct st_str attribute,
                              struct st_dot dot, uint32_t op, struct st_past_op *out)
 {
-    enum st_code code = newest(s, entity, attribute, &out->entry.previous);
+    enum st_code code = st_history_newest(s, entity, attribute, &out->entry.previous);
     for (out->newer_count = 0; code == ST_OK && out->entry.previous != 0; out->newer_count++) {
         code = st_history_read(s, out->entry.previous, out);
         if (code == ST_OK && (op == ST_ANY_OP || out->entry.op == op) &&
@@ -183,10 +183,8 @@ static enum st_code replay(const struct change *c, strata_item *items, size_t *c
     return st_map_release(&r.places) ? ST_OK : ST_NO_MEMORY;
 }
 
-/* Reads the attribute's newest operation, up to entry `number`, with a time from `from_ms` to `to_ms`.
- * If there is none, out->number is 0. */
-static enum st_code newest_between(strata *s, uint64_t number, uint64_t from_ms, uint64_t to_ms,
-                                   struct st_past_op *out)
+enum st_code st_history_between(strata *s, uint64_t number, uint64_t from_ms, uint64_t to_ms,
+                                struct st_past_op *out)
 {
     for (;; number = out->entry.previous) {
         enum st_code code = st_index_entry_seek(s->index, &number, from_ms, to_ms);
@@ -239,7 +237,7 @@ static enum st_code add_indexed(strata *s, uint64_t number, uint64_t floor, uint
     struct st_past_op rival = {.number = number};
     enum st_code code = ST_OK;
     for (struct st_past_op past; code == ST_OK && rival.number != 0; number = past.entry.previous) {
-        code = newest_between(s, number, 0, as_of_ms, &past);
+        code = st_history_between(s, number, 0, as_of_ms, &past);
         if (code != ST_OK || past.number <= floor || (code = add_older(s, &past, oldest)) != ST_OK)
             break;
         const struct change *c = *oldest;
@@ -248,7 +246,8 @@ static enum st_code add_indexed(strata *s, uint64_t number, uint64_t floor, uint
         if (by != NULL && st_writer_compare(past.record.dot.writer, *by) == 0)
             break;
         if (past.number <= rival.number)
-            code = newest_between(s, past.entry.previous, c->item.time_ms + 1, as_of_ms, &rival);
+            code =
+                st_history_between(s, past.entry.previous, c->item.time_ms + 1, as_of_ms, &rival);
     }
     return code;
 }
@@ -280,10 +279,11 @@ enum st_code st_history_edit_until(strata *s, const char *entity, uint64_t as_of
                                    struct st_past_op *out, uint64_t *edits)
 {
     struct st_index_entry e = {0};
-    enum st_code code = newest(s, st_str_of(entity), ST_STR(ST_DOCUMENT_TEXT), &e.previous);
+    enum st_code code =
+        st_history_newest(s, st_str_of(entity), ST_STR(ST_DOCUMENT_TEXT), &e.previous);
     *edits = 0;
     if (code == ST_OK)
-        code = newest_between(s, e.previous, 0, as_of_ms, out);
+        code = st_history_between(s, e.previous, 0, as_of_ms, out);
     if (code != ST_OK || out->number == 0)
         return code;
     code = st_document_edits(st_index_kv(s->index), st_str_of(entity), &s->read, edits, NULL);
@@ -320,7 +320,7 @@ enum st_code st_history_as_of(strata *s, const char *entity, const char *attribu
     if (out->entity == NULL || out->attribute == NULL)
         return ST_NO_MEMORY;
     uint64_t number;
-    enum st_code code = newest(s, st_str_of(entity), st_str_of(attribute), &number);
+    enum st_code code = st_history_newest(s, st_str_of(entity), st_str_of(attribute), &number);
     if (code == ST_OK && st_document_is_text(st_str_of(entity), st_str_of(attribute)))
         return text_as_of(s, as_of_ms, out);
     return code == ST_OK ? items_after(s, number, as_of_ms, NULL, out) : code;
@@ -384,7 +384,7 @@ static enum st_code chains_begin(struct chains *c, struct st_str entity, const c
     if (code == ST_OK && attribute != NULL)
         code = collect(c, &a);
     for (size_t i = 0; code == ST_OK && i < c->count; i++) {
-        code = newest(c->s, entity, c->list[i].attribute, &c->list[i].number);
+        code = st_history_newest(c->s, entity, c->list[i].attribute, &c->list[i].number);
         if (code == ST_OK && st_document_is_text(entity, c->list[i].attribute))
             code = st_document_edits(kv, entity, &c->s->read, &c->list[i].edits, NULL);
     }

@@ -102,6 +102,11 @@ bool st_files_has_tracked(const struct st_files *f)
     return f->stamps[1].inode != 0;
 }
 
+bool st_files_is_main_worktree(const strata *s)
+{
+    return strcmp(s->files->home, st_path_in(s->log.dir, "views").text) == 0;
+}
+
 void st_files_changed(strata *s, const struct st_file_entry *e)
 {
     if (e->kind == ST_ENTRY_VIEW)

@@ -60,6 +60,7 @@ struct st_files {
     bool is_busy;                  /* see st_files_busy() */
     bool was_interrupted;     /* a process died while it was busy, so entries may be out of date */
     bool has_asked_remotes;   /* for records; once is enough for all files of an update */
+    bool has_asked_git_user;  /* see tracked_authors.c */
     bool is_adopting;         /* `track` is adding files that were there before */
     bool left_out_may_differ; /* see tracked_left_out.c */
     struct st_buf skipped_names; /* that it may have to add, each with a NUL */
@@ -98,6 +99,8 @@ void st_files_busy(strata *s);
 void st_files_changed(strata *s, const struct st_file_entry *e);
 /* Whether the worktree has a list of tracked files, or needs one. */
 bool st_files_has_tracked(const struct st_files *f);
+/* Whether the state belongs to this worktree. */
+bool st_files_is_main_worktree(const strata *s);
 /* Whether the same call may succeed later. */
 bool st_files_is_temporary(int code);
 

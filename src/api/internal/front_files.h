@@ -117,6 +117,7 @@ struct st_revert_request {
     const char *path; /* DIR/, or one file */
     uint64_t as_of_ms;
     bool is_dry_run;
+    bool only_deleted; /* the files that were deleted after that time, each with its last text */
     /* Gets each file that differs from that time. Returns a code. */
     int (*visit)(void *arg, const struct st_reverted_file *file);
     void *arg;

@@ -10,6 +10,7 @@
 #include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/files/found_files.h"
 #include "frontends/cli/files/git_records_setup.h"
+#include "frontends/cli/files/shared_files.h"
 #include "frontends/cli/share/share.h"
 #include "frontends/cli/uninit_leftovers.h"
 #include "frontends/cli/uninit_remains.h"
@@ -51,6 +52,7 @@ static void note_joined(struct cli *c, strata *s, const char *given, uint64_t re
                  "once if you may push there; all that it records is pushed, for every reader of "
                  "that repository, until `strata uninit`",
                  remote);
+    shared_files_note_untracked(c, s);
 }
 
 /* A joining replica receives the records at once. It sends none until an operator agrees, unless the

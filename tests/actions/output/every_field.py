@@ -115,6 +115,10 @@ count
 history N
 history N N
 blame N.md
+history N.md
+diff --since 1h
+diff --since 1h --stat
+track --shared
 ! revert N.md --to 1s
 view list
 track

@@ -7,6 +7,7 @@ library_sources += files(
   'stored_text.c',
   'tracked.c',
   'tracked_append.c',
+  'tracked_authors.c',
   'tracked_base.c',
   'tracked_blame_revert.c',
   'tracked_commit_lines.c',
@@ -39,4 +40,5 @@ library_sources += files(
   'tracked_show.c',
   'tracked_skipped_names.c',
   'tracked_update.c',
+  'tracked_versions.c',
 )

@@ -132,6 +132,11 @@ bool st_stored_has_pointer(struct st_str text)
     return st_text_find(text, POINTER) != NULL;
 }
 
+struct st_str st_stored_for_reader(struct st_str text)
+{
+    return st_text_starts(text, POINTER) ? st_text_from(text, strlen(MARK)) : text;
+}
+
 bool st_stored_is_binary(struct st_str text)
 {
     return st_stored_has_pointer(text) || st_text_find(text, MARK "00") != NULL;

@@ -34,6 +34,8 @@ bool st_bytes_need_pointer(const char *path, struct st_str file);
 /* Whether the whole text is a pointer. */
 bool st_pointer_parse(struct st_str text, struct st_pointer *out);
 bool st_stored_has_pointer(struct st_str text);
+/* The text itself, or a pointer without its mark. */
+struct st_str st_stored_for_reader(struct st_str text);
 /* Whether it has a pointer or a NUL. */
 bool st_stored_is_binary(struct st_str text);
 

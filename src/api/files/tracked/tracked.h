@@ -5,6 +5,7 @@
 #define ST_TRACKED_H
 
 #include "api/files/files.h"
+#include "api/internal/file_history.h"
 #include "engine/eventual/tracked_text_presence.h"
 
 /* Which text a file shows, as the list of the work tree has it ("base"). */
@@ -124,6 +125,14 @@ void st_tracked_reform(struct st_tracked *t, unsigned form);
 int st_tracked_write(struct st_tracked *t);
 /* Writes them, if there are any, and reads the text again. */
 int st_tracked_apply(struct st_tracked *t);
+
+/* --- tracked_authors.c ------------------------------------------------------------------------ */
+
+struct st_change_origin st_change_origin_at(strata *s, struct st_str agent, uint64_t replica,
+                                            uint64_t time_ms);
+/* If the collected operations have only the worktree's name, and Git has another user there than the
+ * records say, collects one more that names this user. */
+void st_tracked_name_git_user(struct st_tracked *t);
 
 /* --- tracked_presence.c ----------------------------------------------------------------------- */
 

@@ -23,14 +23,42 @@ static int read_as_of(struct st_tracked *t, uint64_t as_of_ms, struct st_documen
                               st_lib_shell_word(t->s, t->e->path));
 }
 
-int strata_file_lines(strata *s, const char *path, uint64_t as_of_ms,
-                      int (*visit)(void *arg, const strata_line *line), void *arg)
+/* Found lines are named after their text, so only the record with their time has their replica. */
+static int find_origin(struct st_tracked *t, const struct st_run *run, struct st_change_origin *out)
+{
+    strata *s = t->s;
+    if (!run->found) {
+        *out = st_change_origin_at(s, run->agent, run->id.dot.writer.replica, run->time.ms);
+        return STRATA_OK;
+    }
+
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_past_op past = {0};
+    uint64_t newest;
+    enum st_code got =
+        st_history_newest(s, st_str_of(t->entity), ST_STR(ST_DOCUMENT_TEXT), &newest);
+    if (got == ST_OK)
+        got = st_history_between(s, newest, run->time.ms, run->time.ms, &past);
+
+    bool is_known = got == ST_OK && past.number != 0;
+    *out = st_change_origin_at(s, run->agent, is_known ? past.record.dot.writer.replica : 0,
+                               run->time.ms);
+    if (!is_known)
+        out->replica[0] = '\0';
+    return st_lib_end_with(s, got);
+}
+
+int st_file_line_each(strata *s, const char *given, uint64_t as_of_ms, st_file_line_visit *visit,
+                      void *arg)
 {
     ST_ENTER(s);
     struct st_file_entry *e;
     int code = st_files_list(s);
     if (code == STRATA_OK)
-        code = st_tracked_entry(s, path, &e);
+        code = st_tracked_entry(s, given, &e);
     if (code != STRATA_OK)
         return code;
     e->is_dropped = e->is_new; /* without the lock, a deleted file's entry serves only this call */
@@ -39,15 +67,30 @@ int strata_file_lines(strata *s, const char *path, uint64_t as_of_ms,
     for (size_t i = 0; code == STRATA_OK && i < t.text.span_count; i++) {
         const struct st_span *span = &t.text.spans[i];
         const struct st_run *run = &t.text.runs[span->run];
-        const char *agent = st_arena_text(&s->arena, run->agent);
-        if (agent == NULL)
-            return st_lib_no_memory(s);
-        for (uint32_t k = 0; code == STRATA_OK && k < span->count; k++) {
-            struct st_str text = st_run_line(run, span->first + k);
-            code = visit(arg, &(strata_line){text.p, text.n, agent, run->time.ms});
-        }
+        struct st_change_origin origin;
+        code = find_origin(&t, run, &origin);
+        for (uint32_t k = 0; code == STRATA_OK && k < span->count; k++)
+            code = visit(arg, st_run_line(run, span->first + k), &origin);
     }
     return code < 0 ? code : STRATA_OK;
+}
+
+struct line_visitor {
+    int (*visit)(void *arg, const strata_line *line);
+    void *arg;
+};
+
+static int pass_line(void *arg, struct st_str text, const struct st_change_origin *origin)
+{
+    const struct line_visitor *to = arg;
+    return to->visit(to->arg, &(strata_line){text.p, text.n, origin->agent, origin->time_ms});
+}
+
+int strata_file_lines(strata *s, const char *path, uint64_t as_of_ms,
+                      int (*visit)(void *arg, const strata_line *line), void *arg)
+{
+    ST_ENTER(s);
+    return st_file_line_each(s, path, as_of_ms, pass_line, &(struct line_visitor){visit, arg});
 }
 
 /* --- going back ------------------------------------------------------------------------------- */

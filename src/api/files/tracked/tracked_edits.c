@@ -78,6 +78,7 @@ static void name_old_copies(struct st_tracked *t)
 
 int st_tracked_write(struct st_tracked *t)
 {
+    st_tracked_name_git_user(t);
     st_files_note_own_edit(t->s);
     st_files_busy(t->s);
     size_t written;

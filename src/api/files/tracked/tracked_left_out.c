@@ -211,9 +211,8 @@ static int publish(strata *s)
 void st_left_out_publish(strata *s)
 {
     struct st_files *f = s->files;
-    bool is_main_worktree = strcmp(f->home, st_path_in(s->log.dir, "views").text) == 0;
     strata_error error = s->error; /* the caller may be about to return it */
-    if (f->left_out_may_differ && is_main_worktree && publish(s) != STRATA_OK)
+    if (f->left_out_may_differ && st_files_is_main_worktree(s) && publish(s) != STRATA_OK)
         st_lib_notice(s, "cannot tell the other replicas which files stay here: %s",
                       s->error.message);
     s->error = error;

@@ -335,8 +335,7 @@ static int refuse_directory(strata *s, const char *given)
 
 static int find_file(strata *s, const char *given, char path[ST_PATH_SIZE])
 {
-    struct st_pathname full = st_path_in(given[0] == '/' ? "" : s->dir, "%s", given);
-    if (given[0] != '\0' && st_is_directory(full.text))
+    if (st_path_on_disk(s->dir, given) == ST_DISK_DIRECTORY)
         return refuse_directory(s, given);
     return st_files_relative_any(s, given, path);
 }

@@ -109,7 +109,16 @@ static int revert_file(struct reverting *r, const char *path)
         return code;
 
     r->file_count++;
-    code = read_past(&t, r->request->as_of_ms, &past);
+    uint64_t as_of_ms = r->request->as_of_ms;
+    if (r->request->only_deleted) {
+        if (!st_tracked_is_deleted(&t) || t.presence.deleted_ms <= as_of_ms)
+            return STRATA_OK;
+        as_of_ms = 0; /* a deletion removes no line, and keeps the line endings */
+        past.existed = true;
+        st_document_text(&t.text, &past.text);
+    } else {
+        code = read_past(&t, as_of_ms, &past);
+    }
     if (code != STRATA_OK)
         return code;
 
@@ -122,13 +131,14 @@ static int revert_file(struct reverting *r, const char *path)
     const struct st_document none = {0};
     const struct st_document *replaced = st_tracked_is_deleted(&t) ? &none : &t.text;
     st_document_text(&t.text, &now);
-    if (now.failed || !compare_lines(replaced, st_buf_str(&past.text), &file, &authors))
+    if (now.failed || past.text.failed ||
+        !compare_lines(replaced, st_buf_str(&past.text), &file, &authors))
         return st_lib_no_memory(r->s);
     if (!is_absent && st_str_equal(st_buf_str(&now), st_buf_str(&past.text)))
         return STRATA_OK;
 
     if (!r->request->is_dry_run)
-        code = st_tracked_put_back(&t, st_buf_str(&past.text), r->request->as_of_ms);
+        code = st_tracked_put_back(&t, st_buf_str(&past.text), as_of_ms);
     if (code == STRATA_OK && !r->request->is_dry_run && is_missing_here(e))
         code = st_document_update(r->s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
 

@@ -1,19 +1,60 @@
 /* cmd_blame.c - blame: who wrote each line of a tracked file. */
+#include "actions/output/file_changes.h"
 #include "frontends/cli/common/cli.h"
 
-static int visit_line(void *arg, const strata_line *line)
+#include <sys/param.h>
+
+struct blaming {
+    struct cli *c;
+    struct st_git_users users;
+};
+
+static int visit_line(void *arg, struct st_str text, const struct st_change_origin *origin)
 {
-    struct cli *c = arg;
-    if (!cli_list_next(c))
+    struct blaming *b = arg;
+    if (!cli_list_next(b->c))
         return 1;
-    if (c->json)
-        return cli_append(c->list,
-                          json_pack("{s:o,s:s,s:o}", "text", out_json_text(line->text, line->size),
-                                    "agent", line->agent, "time", out_json_time(line->time_ms)));
-    cli_put("%-12s %s %4zu  ", line->agent, say_stamp(line->time_ms).text, c->listed);
-    out_put_text(stdout, line->text, line->size, 0);
-    (void)putchar('\n');
-    return 0;
+
+    json_t *line = json_pack("{s:o,s:s,s:o,s:s}", "text", out_json_text(text.p, text.n), "agent",
+                             origin->agent, "time", out_json_time(origin->time_ms), "replica",
+                             origin->replica);
+    return cli_append(b->c->list, out_json_with_author(line, &b->users, origin));
+}
+
+/* "ann on laptop" */
+static struct say_words author_of(const json_t *line)
+{
+    struct say_words words;
+    const char *replica = out_json_get(line, "replica");
+    (void)snprintf(words.text, sizeof words.text, "%s%s%s", out_holder(out_author(line)),
+                   replica[0] != '\0' ? " on " : "", replica);
+    return words;
+}
+
+/* The characters of a text in UTF-8. */
+static int width_of(const char *text)
+{
+    int width = 0;
+    for (; *text != '\0'; text++)
+        width += ((unsigned char)*text & 0xc0) != 0x80;
+    return width;
+}
+
+static void put_lines(const json_t *lines)
+{
+    int width = 0;
+    for (size_t i = 0; i < json_array_size(lines); i++)
+        width = MAX(width, width_of(author_of(json_array_get(lines, i)).text));
+
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        const json_t *line = json_array_get(lines, i);
+        const char *text = out_json_get(line, "text");
+        struct say_words author = author_of(line);
+        cli_put("%s%*s  %s %4zu  ", author.text, width - width_of(author.text), "",
+                out_json_get(line, "time"), i + 1);
+        out_put_text(stdout, text, strlen(text), 0);
+        (void)putchar('\n');
+    }
 }
 
 static int cmd_blame(struct cli *c)
@@ -21,13 +62,21 @@ static int cmd_blame(struct cli *c)
     uint64_t as_of_ms = cli_time(c, &opt_as_of, true);
     if (cli_open(c) != 0)
         return c->status;
-    int code = strata_file_lines(c->s, c->args[0], as_of_ms, visit_line, c);
+
+    struct blaming b = {.c = c};
+    int code = st_git_users_read(c->s, &b.users);
+    if (code == STRATA_OK)
+        code = st_file_line_each(c->s, c->args[0], as_of_ms, visit_line, &b);
+    st_git_users_release(&b.users);
     if (code == STRATA_NOT_FOUND && as_of_ms == 0)
         return cli_error(c, code,
                          "`strata track` lists the files; for a fact, use `strata history ENTITY`",
                          "%s", strata_last_error(c->s)->message);
     if (code == STRATA_OK && c->json)
         return cli_pack(c, "{s:O,s:b}", "lines", c->list, "more", c->more);
+
+    if (!c->json)
+        put_lines(c->list);
     if (c->more)
         cli_note(c, "there are more lines; --limit 0 shows all");
     return cli_listed(c, code, NULL, "the file is empty");
@@ -36,7 +85,8 @@ static int cmd_blame(struct cli *c)
 /* clang-format off */
 const struct cli_command cli_blame_commands[] = {
     {"blame", "FILE", 1, 1, {&opt_as_of, &opt_limit},
-     "show the author and time of each line of a tracked file", NULL,
+     "show the author, replica and time of each line of a tracked file",
+     "The author is the agent if Strata knows it, and otherwise the Git user of that replica.",
      {{"strata blame MEMORY.md --limit 0", "all lines"},
       {"strata blame MEMORY.md --as-of 2h", "the text of two hours ago"}},
      cmd_blame, CLI_READS | CLI_PAGE_READS},

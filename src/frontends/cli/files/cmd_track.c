@@ -1,11 +1,13 @@
 /*
  * cmd_track.c - tracked files: track, untrack, append.
  */
+#include "api/internal/file_history.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/git_driver_setup.h"
 #include "frontends/cli/files/git_records_setup.h"
+#include "frontends/cli/files/shared_files.h"
 #include "frontends/cli/files/track_remarks.h"
 
 static const struct cli_option opt_seen_file = {
@@ -28,6 +30,8 @@ static const struct cli_option opt_whole_directory = {
 static const struct cli_option opt_allow_secret = {
     "--allow-secret", 0, NULL, "share FILE although it seems to have a secret; needs an operator",
     0};
+static const struct cli_option opt_shared_files = {
+    "--shared", 0, NULL, "list the files of all replicas, also deleted and left-out ones", 0};
 
 static int visit_file(void *arg, const strata_tracked *file)
 {
@@ -74,11 +78,24 @@ static int each_file(struct cli *c, int (*fn)(strata *s, const char *path), cons
 static int list_tracked(struct cli *c)
 {
     int code = strata_file_each(c->s, visit_file, c);
-    if (code != STRATA_OK || c->listed == 0)
-        return cli_listed(
-            c, code, "files",
-            "no file is tracked here; `strata track ./` tracks the notes of this directory");
-    return track_answer(c);
+    if (code == STRATA_OK && c->listed > 0)
+        return track_answer(c);
+
+    int status =
+        cli_listed(c, code, "files",
+                   "no file is tracked here; `strata track ./` tracks the notes of this directory");
+    if (status == 0 && !c->json)
+        shared_files_note_untracked(c, c->s);
+    return status;
+}
+
+/* As in Git, a directory needs no slash. */
+static void add_slashes(struct cli *c, const char **paths, size_t count)
+{
+    for (size_t i = 0; i < count; i++)
+        if (!out_ends_with(paths[i], "/") &&
+            st_path_on_disk(cli_dir(c), paths[i]) == ST_DISK_DIRECTORY)
+            paths[i] = cli_format(c, "%s/", paths[i]);
 }
 
 static int count_file(void *count, const strata_tracked *file)
@@ -166,7 +183,7 @@ static int check_whole(struct cli *c, bool has_mode)
     for (size_t i = 0; i < c->arg_count; i++)
         are_directories = are_directories && out_ends_with(c->args[i], "/");
     if (cli_given(c, &opt_whole_directory) && (has_mode || !are_directories))
-        return cli_usage(c, "--all needs DIR/, with its slash, and goes with --except only");
+        return cli_usage(c, "--all needs a directory, and goes with --except only");
     return 0;
 }
 
@@ -193,6 +210,12 @@ static int cmd_track(struct cli *c)
     }
 
     const char *only = cli_value(c, &opt_only_problem);
+    if (mode == NULL && only == NULL) {
+        add_slashes(c, c->args, c->arg_count);
+        add_slashes(c, c->repeated, c->repeat_count);
+    }
+    if (cli_given(c, &opt_shared_files) && (c->arg_count > 0 || only != NULL))
+        return cli_usage(c, "--shared only lists, and takes no FILE");
     if (check_whole(c, mode != NULL || only != NULL) != 0)
         return c->status;
     if (only != NULL && mode != NULL && mode->option != &opt_take_file)
@@ -209,7 +232,7 @@ static int cmd_track(struct cli *c)
     if (status != 0)
         return status;
     if (c->arg_count == 0)
-        return list_tracked(c);
+        return cli_given(c, &opt_shared_files) ? shared_files_list(c) : list_tracked(c);
     if (mode != NULL)
         return each_file(c, mode->call, mode->did);
     status = track_given(c);
@@ -222,6 +245,7 @@ static int cmd_track(struct cli *c)
 
 static int cmd_untrack(struct cli *c)
 {
+    add_slashes(c, c->args, c->arg_count);
     return each_file(c, strata_untrack, "is no longer tracked; its text stays");
 }
 
@@ -244,12 +268,12 @@ static int cmd_append(struct cli *c)
 const struct cli_command cli_track_commands[] = {
     {"track", "[FILE ...]", 0, 1024,
      {&opt_seen_file, &opt_take_file, &opt_only_problem, &opt_with_joined, &opt_without_joined,
-      &opt_except, &opt_whole_directory, &opt_allow_secret},
+      &opt_except, &opt_whole_directory, &opt_allow_secret, &opt_shared_files},
      "share files or a directory, and merge edits; without FILE, list them",
      "You can change a tracked file with any editor. The next strata command records the edit, "
      "and merges it with the edits of other writers and replicas. If two edits change the same "
      "lines, Strata keeps both versions; see `strata pending`.\n\n"
-     "DIR/, with its slash, tracks the Markdown, text, JSON, JSON Lines, YAML and CSV files at any "
+     "A directory shares its Markdown, text, JSON, JSON Lines, YAML and CSV files at any "
      "depth. Creating, deleting and renaming them reaches each replica that tracks the directory. "
      "Strata skips dot files, dependencies, nested repositories, credentials, what Git ignores, and "
      "files that make tools run commands. It lists what it skips, here and on other replicas.\n\n"

@@ -7,5 +7,6 @@ program_sources += files(
   'found_files.c',
   'git_records_setup.c',
   'merge_conflicts.c',
+  'shared_files.c',
   'track_remarks.c',
 )

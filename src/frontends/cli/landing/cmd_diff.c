@@ -11,11 +11,13 @@
 #include "api/commits/git_task_tree.h"
 #include "api/commits/git_tree.h"
 #include "api/commits/git_work.h"
+#include "api/internal/file_history.h"
 #include "api/internal/work_elsewhere.h"
 #include "base/os/file_replace.h"
 #include "base/os/this_process.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
+#include "frontends/cli/files/shared_files.h"
 #include "runner/worktrees/task_worktree.h"
 
 #include <errno.h>
@@ -34,6 +36,8 @@ static const struct cli_option opt_stat = {"--stat", 0, NULL,
                                            "only the files, and how much each has changed", 0};
 static const struct cli_option opt_with_text = {"--with-text", 0, NULL,
                                                 "with --json: add the first 2.5 MB of the diff", 0};
+static const struct cli_option opt_diff_since = {
+    "--since", 0, "T", "compare shared files with their text at this time (1d, 2026-11-23)", 0};
 
 struct shown_spans {
     struct cli *c;
@@ -167,13 +171,24 @@ static void fetch_if_missing(struct shown_spans *spans, const char *id)
         cli_warn(c, "cannot fetch the commit %.12s from %s", commit, target.remote);
 }
 
+static int refuse_task(struct cli *c, const char *name, int code)
+{
+    strata_error error = *strata_last_error(c->s);
+    if (!st_path_has_history(c->s, name))
+        return cli_fail_with(c, code, &error);
+
+    const char *const since[] = {"strata", "diff", name, "--since", "1d", NULL};
+    return cli_error(c, code, cli_format(c, "for the last day: %s", cli_shell_line(c, since)),
+                     "%s is no task, and a shared file needs --since TIME", say_shown(name).text);
+}
+
 static int find_of_task(struct shown_spans *spans, const char *name)
 {
     struct cli *c = spans->c;
     strata_task t;
     int code = strata_task_get(c->s, name, &t);
     if (code != STRATA_OK)
-        return cli_fail(c, code);
+        return refuse_task(c, name, code);
 
     const char *id = cli_format(c, "%s", t.id);
     if (t.group)
@@ -503,8 +518,20 @@ static int answer(struct shown_spans *spans)
     return show_spans(spans, words);
 }
 
+static int diff_shared_files(struct cli *c)
+{
+    uint64_t since_ms = cli_time(c, &opt_diff_since, false);
+    for (size_t i = 0; i < c->args_before_dashes; i++)
+        if (c->args[i][0] == '-')
+            cli_usage(c, "with --since, `strata diff` takes no options for Git");
+    return cli_open(c) != 0 ? c->status : shared_files_diff(c, since_ms, cli_given(c, &opt_stat));
+}
+
 static int cmd_diff(struct cli *c)
 {
+    if (cli_given(c, &opt_diff_since))
+        return diff_shared_files(c);
+
     size_t task = task_argument(c);
     bool has_task = task < c->arg_count;
     if (c->json && c->arg_count > (size_t)has_task)
@@ -530,7 +557,7 @@ static int cmd_diff(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_diff_commands[] = {
-    {"diff", "[TASK] [-- PATH...]", 0, CLI_REPEATS_MAX, {&opt_stat, &opt_with_text},
+    {"diff", "[TASK] [-- PATH...]", 0, CLI_REPEATS_MAX, {&opt_stat, &opt_with_text, &opt_diff_since},
      "show the change of a task, or all that the last run landed",
      "The task may have landed, wait to land, be in review, or have failed. If its work is not "
      "submitted yet, you see its worktree, including uncommitted files.\n\n"
@@ -538,10 +565,12 @@ const struct cli_command cli_diff_commands[] = {
      "`git apply`. Options that Strata does not know go to Git; write each as one word, such as "
      "-U10. If a diff has control characters, a terminal gets them spelled out, without a "
      "pager.\n\n"
-     "With --json, it gives the ranges of commits, and the number of files and lines.",
+     "With --json, it gives the ranges of commits, and the number of files and lines.\n\n"
+     "With --since, the arguments are shared files or directories. Without one, it shows all.",
      {{"strata diff --stat", "the files that the last run has changed"},
       {"strata diff 7", "the change of task 7"},
-      {"strata diff 7 -w -- src", "a part of it, with an option of Git"}},
+      {"strata diff 7 -w -- src", "a part of it, with an option of Git"},
+      {"strata diff plan.md --since 1d", "what any replica has changed in a shared file"}},
      cmd_diff, CLI_READS | CLI_PASSES_ALL | CLI_PAGE_READS},
     {0},
 };

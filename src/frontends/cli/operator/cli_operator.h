@@ -7,11 +7,13 @@
 /* --- log_timeline.c --------------------------------------------------------------------------- */
 
 extern const struct cli_option opt_follow, opt_since_cursor, opt_timeline, opt_log_by, opt_log_task,
-    opt_log_file, opt_log_key, opt_log_kind, opt_log_until, opt_log_before, opt_log_hide_internal;
+    opt_log_file, opt_log_patch, opt_log_key, opt_log_kind, opt_log_until, opt_log_before,
+    opt_log_hide_internal;
 
 /* Whether `log` has an option that only the timeline knows. */
 bool cli_wants_timeline(const struct cli *c);
 int cli_timeline(struct cli *c);
+int cli_log_patches(struct cli *c);
 
 /* --- landing_audit.c -------------------------------------------------------------------------- */
 

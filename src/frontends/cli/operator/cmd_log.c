@@ -170,6 +170,9 @@ static int finish(struct log *l, int code, uint64_t next, bool since)
 
 static int cmd_log(struct cli *c)
 {
+    if (cli_given(c, &opt_log_patch))
+        return cli_given(c, &opt_ops) ? cli_usage(c, "give either --ops or --patch")
+                                      : cli_log_patches(c);
     if (cli_wants_timeline(c))
         return cli_given(c, &opt_ops) ? cli_usage(c, "--ops has no filters; try --kind operation")
                                       : cli_timeline(c);
@@ -196,12 +199,12 @@ static int cmd_log(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_log_commands[] = {
-    {"log", "", 0, 0,
-     {&opt_limit, &opt_follow, &opt_timeline, &opt_log_by, &opt_log_task, &opt_log_file,
+    {"log", "[FILE]", 0, 1,
+     {&opt_limit, &opt_follow, &opt_timeline, &opt_log_by, &opt_log_task, &opt_log_file, &opt_log_patch,
       &opt_log_key, &opt_log_kind, &opt_log_hide_internal, &opt_since_cursor, &opt_log_until, &opt_log_before, &opt_ops},
      "list what happened; with --all, everything in one timeline",
      "--all prints tasks, messages, facts, files, claims, locks, reservations and operations in "
-     "one list, in local time. Each filter implies --all.\n\n"
+     "one list, in local time. Each filter implies --all, and FILE is short for --file FILE.\n\n"
      "Otherwise, it prints the last events in the order of their arrival on this replica. With "
      "--since NUMBER, it prints the first events after that point, so that a program can "
      "continue where it stopped. One command's changes to a task form one line, which counts "
@@ -211,7 +214,7 @@ const struct cli_command cli_log_commands[] = {
      "show`, `lock list` and `show` print the current state.",
      {{"strata log --all", "the last 50 things that happened"},
       {"strata log --by bob --since 1h", "what bob did in the last hour"},
-      {"strata log --since 120", "what came after 120"},
+      {"strata log -p plan.md", "the versions of a shared file, as diffs"},
       {"strata log --follow --json", "a stream for programs"},
       {"strata log --ops", "requests for operations, locks and claims"}},
      cmd_log, CLI_READS | CLI_PAGE_READS},

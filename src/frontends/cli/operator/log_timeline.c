@@ -1,6 +1,8 @@
 /* log_timeline.c - `log --all` and its filters. */
 #include "actions/output/timeline.h"
+#include "api/internal/file_history.h"
 #include "base/os/terminal.h"
+#include "frontends/cli/files/shared_files.h"
 #include "frontends/cli/operator/cli_operator.h"
 
 const struct cli_option opt_follow = {"--follow", 'f', NULL, "keep printing events as they arrive",
@@ -14,6 +16,8 @@ const struct cli_option opt_log_by = {"--by", 0, "NAME", "only what this agent o
 const struct cli_option opt_log_task = {"--task", 0, "N", "only this task and its operations", 0};
 const struct cli_option opt_log_file = {"--file", 0, "FILE",
                                         "only edits and reservations of this file or directory", 0};
+const struct cli_option opt_log_patch = {
+    "--patch", 'p', NULL, "show the versions of shared files as diffs, newest first", 0};
 const struct cli_option opt_log_key = {"--key", 0, "KEY", "only this operation or lock", 0};
 const struct cli_option opt_log_kind = {"--kind", 0, OUT_TIMELINE_KINDS, "only this kind", 0};
 const struct cli_option opt_log_until = {"--until", 0, "T", "only up to this time", 0};
@@ -31,22 +35,65 @@ static bool is_number(const char *text)
     return text[strspn(text, "0123456789")] == '\0';
 }
 
-bool cli_wants_timeline(const struct cli *c)
+static bool has_filter_of_entries(const struct cli *c)
 {
     static const struct cli_option *const options[] = {
-        &opt_timeline, &opt_log_by,    &opt_log_task,   &opt_log_file,         &opt_log_key,
-        &opt_log_kind, &opt_log_until, &opt_log_before, &opt_log_hide_internal};
+        &opt_log_by, &opt_log_task, &opt_log_key, &opt_log_kind, &opt_log_until, &opt_log_before};
     for (size_t i = 0; i < sizeof options / sizeof options[0]; i++)
         if (cli_given(c, options[i]))
             return true;
-    return cli_given(c, &opt_since_cursor) && !is_number(cli_value(c, &opt_since_cursor));
+    return false;
+}
+
+/* FILE or --file; NULL. */
+static const char *given_file(const struct cli *c)
+{
+    return c->arg_count > 0 ? c->args[0] : cli_value(c, &opt_log_file);
+}
+
+bool cli_wants_timeline(const struct cli *c)
+{
+    bool is_since_time =
+        cli_given(c, &opt_since_cursor) && !is_number(cli_value(c, &opt_since_cursor));
+    return is_since_time || has_filter_of_entries(c) || given_file(c) != NULL ||
+           cli_given(c, &opt_timeline) || cli_given(c, &opt_log_hide_internal);
+}
+
+/* A word that names no file is more likely a task or a typo than a filter that fits nothing. */
+static int open_for_file(struct cli *c)
+{
+    if (c->arg_count > 0 && cli_given(c, &opt_log_file))
+        return cli_usage(c, "give either FILE or --file");
+    if (cli_open(c) != 0 || c->arg_count == 0)
+        return c->status;
+
+    const char *word = c->args[0];
+    if (st_path_on_disk(cli_dir(c), word) != ST_DISK_NOTHING || st_path_has_history(c->s, word))
+        return 0;
+    if (word[0] >= '0' && word[0] <= '9')
+        return cli_usage(c, "there is no file `%s`; did you mean `strata log --task N`?",
+                         say_shown(word).text);
+    return cli_usage(c, "there is no file `%s`; `strata track --shared` lists the shared files",
+                     say_shown(word).text);
+}
+
+int cli_log_patches(struct cli *c)
+{
+    const char *since = cli_value(c, &opt_since_cursor);
+    if (has_filter_of_entries(c) || cli_given(c, &opt_follow))
+        cli_usage(c, "--patch goes only with FILE, --since and --limit");
+    if (since != NULL && is_number(since))
+        cli_usage(c, "with --patch, --since takes a time such as 1h or 2026-11-23");
+
+    uint64_t since_ms = cli_time(c, &opt_since_cursor, false);
+    return open_for_file(c) != 0 ? c->status : shared_files_versions(c, given_file(c), since_ms);
 }
 
 /* The path from the top of the work tree. */
 static const char *file_filter(struct cli *c)
 {
     char tree[STRATA_PATH_SIZE], path[STRATA_PATH_SIZE], real[ST_PATH_SIZE];
-    const char *file = cli_value(c, &opt_log_file);
+    const char *file = given_file(c);
     if (file == NULL)
         return NULL;
     const char *whole = file[0] == '/' ? file : cli_format(c, "%s/%s", cli_dir(c), file);
@@ -116,7 +163,7 @@ int cli_timeline(struct cli *c)
 {
     struct out_timeline_query q = read_query(c);
     json_auto_t *page = NULL;
-    if (cli_open(c) != 0)
+    if (open_for_file(c) != 0)
         return c->status;
     int code = out_timeline(c->s, &q, &page);
     if (code != STRATA_OK)

@@ -1,0 +1,260 @@
+/* file_changes.c - see file_changes.h. */
+#include "actions/output/file_changes.h"
+
+#include "actions/output/escapes_and_times.h"
+#include "actions/output/line_diff.h"
+#include "actions/output/print_lines.h"
+#include "base/os/terminal.h"
+#include "base/util/alloc.h"
+#include "base/util/arena.h"
+#include "base/util/text_scan.h"
+
+#include <stdlib.h>
+
+const char *out_file_change_name(enum st_file_change change)
+{
+    static const char *const names[] = {
+        [ST_FILE_UNCHANGED] = "",      [ST_FILE_EDITED] = "edited",     [ST_FILE_ADDED] = "added",
+        [ST_FILE_DELETED] = "deleted", [ST_FILE_RESTORED] = "restored",
+    };
+    return names[change];
+}
+
+json_t *out_json_with_author(json_t *object, const struct st_git_users *users,
+                             const struct st_change_origin *origin)
+{
+    const char *user = st_git_user_of(users, origin);
+    return user != NULL ? out_json_set(object, "author", out_json_text(user, strlen(user)))
+                        : object;
+}
+
+const char *out_author(const json_t *object)
+{
+    const char *author = out_json_get(object, "author");
+    return author[0] != '\0' ? author : out_json_get(object, "agent");
+}
+
+/* --- one change ------------------------------------------------------------------------------- */
+
+struct file_version {
+    const char *path; /* in the arena */
+    struct st_file_version version;
+    size_t index;
+    uint64_t order_ms;
+};
+
+struct change_search {
+    strata *s;
+    const struct out_changes_query *query;
+    json_t *changes;
+    struct st_git_users users;
+
+    /* For out_file_versions(). */
+    struct file_version *found;
+    size_t count, cap;
+    struct st_arena arena;
+};
+
+static void search_release(struct change_search *search)
+{
+    st_git_users_release(&search->users);
+    st_arena_reset(&search->arena);
+    free(search->found);
+}
+
+static bool creates_file(enum st_file_change change)
+{
+    return change == ST_FILE_ADDED || change == ST_FILE_RESTORED;
+}
+
+/* Names each author once, in the order of the versions. */
+static json_t *authors_of(const struct change_search *search, const struct st_file_version *list,
+                          size_t count)
+{
+    json_auto_t *named = json_object();
+    json_t *authors = json_array();
+    for (const struct st_file_version *v = list; v < list + count; v++) {
+        json_t *one =
+            json_pack("{s:s,s:s}", "agent", v->origin.agent, "replica", v->origin.replica);
+        one = out_json_with_author(one, &search->users, &v->origin);
+
+        json_auto_t *key = json_sprintf("%s %s", v->origin.replica, out_author(one));
+        if (json_object_get(named, json_string_value(key)) != NULL) {
+            json_decref(one);
+            continue;
+        }
+        (void)json_object_set_new(named, json_string_value(key), json_true());
+        authors = out_json_append(authors, one);
+    }
+    return authors;
+}
+
+/* Takes the change, and returns it with the members of the diff. */
+static json_t *with_diff(json_t *change, struct st_str hunks, struct out_diff_size size,
+                         size_t size_max)
+{
+    struct st_str shown = size_max != 0 ? st_text_cut(hunks, size_max) : hunks;
+    change = out_json_set(change, "added", json_integer((json_int_t)size.added));
+    change = out_json_set(change, "removed", json_integer((json_int_t)size.removed));
+    change = out_json_set(change, "diff", out_json_text(shown.n > 0 ? shown.p : "", shown.n));
+    return shown.n < hunks.n ? out_json_set(change, "cut", json_true()) : change;
+}
+
+/* Takes `authors`. Leaves out an edit without effect, as of a replica that has found the same text. */
+static int add_change(struct change_search *search, const char *path,
+                      const struct st_file_version *v, json_t *authors)
+{
+    json_auto_t *change =
+        json_pack("{s:s,s:s,s:o,s:o}", "file", path, "change", out_file_change_name(v->change),
+                  "time", out_json_time(v->origin.time_ms), "authors", authors);
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), after = st_buf_new();
+    int code = STRATA_OK;
+    if (!creates_file(v->change))
+        code = st_file_text_after(search->s, path, v->edits_before, &before);
+    if (code == STRATA_OK && v->change != ST_FILE_DELETED)
+        code = st_file_text_after(search->s, path, v->edits_after, &after);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf hunks = st_buf_new();
+    struct out_diff_size size;
+    if (!out_line_diff(st_buf_str(&before), st_buf_str(&after), &hunks, &size))
+        return STRATA_NO_MEMORY;
+    if (hunks.n == 0 && v->change == ST_FILE_EDITED)
+        return STRATA_OK;
+
+    json_t *whole =
+        with_diff(json_incref(change), st_buf_str(&hunks), size, search->query->diff_size_max);
+    return json_array_append_new(search->changes, whole) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+}
+
+/* --- versions --------------------------------------------------------------------------------- */
+
+static int find_versions(void *arg, const struct st_shared_file *file)
+{
+    struct change_search *search = arg;
+    const struct out_changes_query *q = search->query;
+    if (file->changed_ms <= q->since_ms)
+        return STRATA_OK;
+
+    ST_AUTO(st_file_versions_release) struct st_file_versions versions = {0};
+    size_t limit = q->limit != 0 ? q->limit + 1 : 0;
+    int code = st_file_versions_read(search->s, file->path, q->since_ms, limit, &versions);
+    const char *path = st_arena_text(&search->arena, st_str_of(file->path));
+    if (path == NULL || !st_grow(&search->found, &search->cap, search->count + versions.count,
+                                 sizeof *search->found))
+        return STRATA_NO_MEMORY;
+
+    /* Each diff builds on the one that arrived before it, so a file keeps that order. */
+    uint64_t order_ms = 0;
+    for (size_t i = versions.count; i-- > 0;) {
+        if (versions.list[i].origin.time_ms > order_ms)
+            order_ms = versions.list[i].origin.time_ms;
+        search->found[search->count + i] =
+            (struct file_version){path, versions.list[i], search->count + i, order_ms};
+    }
+    search->count += versions.count;
+    return code;
+}
+
+static int newest_first(const void *one, const void *other)
+{
+    const struct file_version *a = one, *b = other;
+    if (a->order_ms != b->order_ms)
+        return a->order_ms > b->order_ms ? -1 : 1;
+    return (a->index > b->index) - (a->index < b->index);
+}
+
+int out_file_versions(strata *s, const struct out_changes_query *query, json_t *changes, bool *more)
+{
+    ST_AUTO(search_release)
+    struct change_search search = {.s = s, .query = query, .changes = changes};
+    int code = st_git_users_read(s, &search.users);
+    if (code == STRATA_OK)
+        code = st_shared_file_each(s, query->given, find_versions, &search);
+    if (search.count > 0)
+        qsort(search.found, search.count, sizeof *search.found, newest_first);
+
+    *more = query->limit != 0 && search.count > query->limit;
+    size_t count = *more ? query->limit : search.count;
+    for (size_t i = 0; code == STRATA_OK && i < count; i++) {
+        const struct file_version *one = &search.found[i];
+        code = add_change(&search, one->path, &one->version, authors_of(&search, &one->version, 1));
+    }
+    return code;
+}
+
+/* --- since a time ----------------------------------------------------------------------------- */
+
+static int add_change_since(void *arg, const struct st_shared_file *file)
+{
+    struct change_search *search = arg;
+    if (file->changed_ms <= search->query->since_ms)
+        return STRATA_OK;
+
+    ST_AUTO(st_file_versions_release) struct st_file_versions versions = {0};
+    int code = st_file_versions_read(search->s, file->path, search->query->since_ms, 0, &versions);
+    if (code != STRATA_OK || versions.count == 0)
+        return code;
+
+    struct st_file_version all = versions.list[versions.count - 1];
+    bool is_new = creates_file(all.change);
+    if (is_new && file->is_deleted)
+        return STRATA_OK;
+
+    if (!is_new)
+        all.change = file->is_deleted ? ST_FILE_DELETED : ST_FILE_EDITED;
+    all.edits_after = versions.list[0].edits_after;
+    all.origin.time_ms = file->changed_ms;
+    return add_change(search, file->path, &all, authors_of(search, versions.list, versions.count));
+}
+
+int out_file_changes_since(strata *s, const struct out_changes_query *query, json_t *changes)
+{
+    ST_AUTO(search_release)
+    struct change_search search = {.s = s, .query = query, .changes = changes};
+    int code = st_git_users_read(s, &search.users);
+    return code == STRATA_OK ? st_shared_file_each(s, query->given, add_change_since, &search)
+                             : code;
+}
+
+/* --- for people ------------------------------------------------------------------------------- */
+
+static void put_heading(FILE *f, const json_t *change)
+{
+    say_put(f, "%s  %s %s by ", st_local_time(out_json_get_ms(change, "time")).text,
+            say_name(out_json_get(change, "file")).text, out_json_get(change, "change"));
+
+    const json_t *authors = json_object_get(change, "authors");
+    for (size_t i = 0; i < json_array_size(authors); i++) {
+        const json_t *one = json_array_get(authors, i);
+        say_put(f, "%s%s on %s", i > 0 ? ", " : "", out_holder(out_author(one)),
+                out_json_get(one, "replica"));
+    }
+    (void)fputc('\n', f);
+}
+
+/* A tab cannot steer a terminal, so it stays. */
+static void put_diff_line(FILE *f, struct st_str line)
+{
+    while (line.n > 0) {
+        size_t size = line.n;
+        struct st_str part = st_take_until(&line, '\t');
+        out_put_text(f, part.p, part.n, 0);
+        if (part.n < size)
+            (void)fputc('\t', f);
+    }
+    (void)fputc('\n', f);
+}
+
+void out_put_file_changes(FILE *f, const json_t *changes)
+{
+    for (size_t i = 0; i < json_array_size(changes); i++) {
+        const json_t *change = json_array_get(changes, i);
+        if (i > 0)
+            (void)fputc('\n', f);
+        put_heading(f, change);
+        for (struct st_str rest = st_str_of(out_json_get(change, "diff")); rest.n > 0;)
+            put_diff_line(f, st_take_until(&rest, '\n'));
+    }
+}

@@ -1,0 +1,293 @@
+/* tracked_versions.c - lists the shared files, and the versions of each. It needs no archive: a snapshot
+ * keeps every edit, and the deletion of a deleted file. */
+#include "api/files/tracked/tracked_rules.h"
+
+#include "api/facts/facts.h"
+#include "api/files/tracked/stored_text.h"
+#include "api/internal/front_sharing.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* --- files ------------------------------------------------------------------------------------ */
+
+struct listed_files {
+    struct st_buf paths;
+    struct st_shared_file *list;
+    size_t count, cap;
+};
+
+static void listed_files_release(struct listed_files *files)
+{
+    st_buf_release(&files->paths);
+    free(files->list);
+}
+
+/* Within a read. A view is no shared file, and neither is a name that nobody has created. */
+static enum st_code list_file(strata *s, const char *path, struct listed_files *files)
+{
+    char name[ST_NAME_SIZE_MAX + 1];
+    snprintf(name, sizeof name, ST_DOCUMENT_PREFIX "%s", path);
+    if (st_entity_is_file_data(name))
+        return ST_OK;
+
+    const struct st_kv *kv = st_index_kv(s->index);
+    struct st_str entity = st_str_of(name);
+    struct st_edit_origin latest = {0};
+    struct st_attribute members;
+    uint64_t edits = 0;
+    enum st_code code = st_document_edits(kv, entity, &s->read, &edits, &latest);
+    if (code == ST_OK)
+        code = st_attribute_read(kv, entity, ST_STR(ST_DOCUMENT_PRESENCE), &s->read, &members);
+    if (code != ST_OK)
+        return code;
+
+    struct st_shared_file file = {.path = path, .changed_ms = latest.time_ms};
+    struct st_file_presence presence = {0};
+    for (const struct st_item *m = members.items; m < members.items + members.count; m++) {
+        st_file_presence_add(&presence, m->value, m->time.ms);
+        if (m->time.ms > file.changed_ms)
+            file.changed_ms = m->time.ms;
+    }
+    if (presence.is_view || file.changed_ms == 0)
+        return ST_OK;
+
+    ST_AUTO(st_document_release) struct st_document text = {0};
+    if (presence.deletion_count > 0)
+        code = st_document_read(kv, entity, UINT64_MAX, st_alloc_libc(), &text);
+    file.is_deleted = code == ST_OK && st_document_is_deleted(&text, &presence);
+
+    const struct st_file_entry *e = st_files_entry(s, path);
+    file.is_tracked = e != NULL && e->kind == ST_ENTRY_FILE && !e->is_dropped;
+    if (!st_grow(&files->list, &files->cap, files->count + 1, sizeof file))
+        return ST_NO_MEMORY;
+    files->list[files->count++] = file;
+    return code;
+}
+
+/* `where` has no slash at its end if it names a folder that is gone. */
+static bool is_at_or_below(const char *path, const char *where)
+{
+    struct st_str rest = st_str_of(path);
+    return st_path_is_within(path, where) || (st_take_text(&rest, where) && rest.p[0] == '/');
+}
+
+enum st_on_disk st_path_on_disk(const char *dir, const char *given)
+{
+    if (dir == NULL || given[0] == '\0')
+        return ST_DISK_NOTHING;
+
+    struct st_pathname full = st_path_in(given[0] == '/' ? "" : dir, "%s", given);
+    if (st_is_directory(full.text))
+        return ST_DISK_DIRECTORY;
+    return st_is_file(full.text) ? ST_DISK_FILE : ST_DISK_NOTHING;
+}
+
+static int find_place(strata *s, const char *given, char where[ST_PATH_SIZE])
+{
+    bool lacks_slash =
+        st_path_on_disk(s->dir, given) == ST_DISK_DIRECTORY && !st_path_is_directory(given);
+    return st_files_relative_any(s, lacks_slash ? st_path_in(given, "%s", "").text : given, where);
+}
+
+static int list_files(strata *s, const char *given, struct listed_files *files)
+{
+    char where[ST_PATH_SIZE] = "./";
+    int code = st_files_list(s);
+    if (code == STRATA_OK && given != NULL)
+        code = find_place(s, given, where);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    const struct st_buf *paths = &files->paths;
+    enum st_code got = st_tracked_paths_below(s, where, &files->paths);
+    for (size_t at = 0; got == ST_OK && at < paths->n; at += strlen(paths->p + at) + 1)
+        if (is_at_or_below(paths->p + at, where))
+            got = list_file(s, paths->p + at, files);
+    return st_lib_end_with(s, got);
+}
+
+int st_shared_file_each(strata *s, const char *given,
+                        int (*visit)(void *arg, const struct st_shared_file *file), void *arg)
+{
+    ST_ENTER(s);
+    ST_AUTO(listed_files_release) struct listed_files files = {.paths = st_buf_new()};
+    int code = list_files(s, given, &files);
+    for (size_t i = 0; code == STRATA_OK && i < files.count; i++)
+        code = visit(arg, &files.list[i]);
+    return code < 0 ? code : STRATA_OK;
+}
+
+bool st_path_has_history(strata *s, const char *given)
+{
+    ST_ENTER_OR(s, false);
+    ST_AUTO(listed_files_release) struct listed_files files = {.paths = st_buf_new()};
+    return list_files(s, given, &files) == STRATA_OK && files.count > 0;
+}
+
+/* --- versions --------------------------------------------------------------------------------- */
+
+enum st_file_change st_file_change_of(const strata_event *e)
+{
+    if (e->changes != NULL)
+        return e->first ? ST_FILE_ADDED : ST_FILE_EDITED;
+    if (strcmp(e->attribute, ST_DOCUMENT_PRESENCE) != 0)
+        return ST_FILE_UNCHANGED;
+    if (e->kind == STRATA_UNSET && e->first) /* an empty file has no edit */
+        return ST_FILE_ADDED;
+    if (e->kind != STRATA_ADD)
+        return ST_FILE_UNCHANGED;
+
+    struct st_file_presence member = {0};
+    st_file_presence_add(&member, st_str_of(e->value), e->time_ms);
+    if (member.deletion_count > 0)
+        return ST_FILE_DELETED;
+    if (member.is_restored || member.has_returned)
+        return ST_FILE_RESTORED;
+    return member.creation_count > 0 ? ST_FILE_ADDED : ST_FILE_UNCHANGED;
+}
+
+/* Goes back through the index's entries of a file's text and presence together. */
+struct version_walk {
+    strata *s;
+    uint64_t text, presence; /* the next entry of each; 0: there is none */
+    uint64_t last;           /* the oldest entry that is wanted */
+    uint64_t edits;          /* after the next entry */
+};
+
+/* Extends the walk to the oldest entry of an attribute that has a later time than `since_ms`. */
+static enum st_code reach_back(struct version_walk *w, uint64_t number, uint64_t since_ms)
+{
+    while (number != 0) {
+        struct st_past_op past;
+        enum st_code code = st_history_between(w->s, number, since_ms + 1, UINT64_MAX, &past);
+        if (code != ST_OK || past.number == 0)
+            return code;
+
+        if (past.number < w->last)
+            w->last = past.number;
+        number = past.entry.previous;
+    }
+    return ST_OK;
+}
+
+static enum st_code walk_begin(struct version_walk *w, struct st_str entity, uint64_t since_ms)
+{
+    strata *s = w->s;
+    enum st_code code = st_history_newest(s, entity, ST_STR(ST_DOCUMENT_TEXT), &w->text);
+    if (code == ST_OK)
+        code = st_history_newest(s, entity, ST_STR(ST_DOCUMENT_PRESENCE), &w->presence);
+    if (code == ST_OK)
+        code = st_document_edits(st_index_kv(s->index), entity, &s->read, &w->edits, NULL);
+
+    w->last = since_ms == 0 ? 1 : UINT64_MAX;
+    if (code == ST_OK && since_ms != 0)
+        code = reach_back(w, w->text, since_ms);
+    if (code == ST_OK && since_ms != 0)
+        code = reach_back(w, w->presence, since_ms);
+    return code;
+}
+
+/* Takes the next entry, as a version of its own. */
+static enum st_code walk_step(struct version_walk *w, struct st_file_version *out)
+{
+    bool is_edit = w->text > w->presence;
+    uint64_t *number = is_edit ? &w->text : &w->presence;
+    struct st_past_op past;
+    enum st_code code = st_history_read(w->s, *number, &past);
+    if (code != ST_OK)
+        return code;
+
+    const struct st_record *r = &past.record;
+    *number = past.entry.previous;
+    out->origin = st_change_origin_at(w->s, r->agent, r->dot.writer.replica, r->time.ms);
+    out->edits_after = w->edits;
+    if (is_edit && w->edits > 0)
+        w->edits--;
+    out->edits_before = w->edits;
+    if (is_edit) {
+        out->change = w->edits == 0 ? ST_FILE_ADDED : ST_FILE_EDITED;
+        return ST_OK;
+    }
+
+    strata_event event = {0};
+    code = st_history_event(w->s, &past, &event);
+    out->change = code == ST_OK ? st_file_change_of(&event) : ST_FILE_UNCHANGED;
+    /* Only an empty file begins with such an entry. After edits, it settles a question. */
+    if (event.kind == STRATA_UNSET && w->edits > 0)
+        out->change = ST_FILE_UNCHANGED;
+    return code;
+}
+
+/* A save has an operation for each place that it changes. False: the step belongs to another version. */
+static bool extend_version(struct st_file_version *version, const struct st_file_version *step)
+{
+    const struct st_change_origin *a = &version->origin, *b = &step->origin;
+    if (a->replica_id != b->replica_id || a->time_ms != b->time_ms ||
+        strcmp(a->agent, b->agent) != 0)
+        return false;
+
+    version->edits_before = step->edits_before;
+    if (version->change == ST_FILE_EDITED)
+        version->change = step->change;
+    return true;
+}
+
+static enum st_code walk_versions(struct version_walk *w, size_t limit,
+                                  struct st_file_versions *out)
+{
+    while (w->text >= w->last || w->presence >= w->last) {
+        struct st_file_version step;
+        enum st_code code = walk_step(w, &step);
+        if (code != ST_OK)
+            return code;
+        if (step.change == ST_FILE_UNCHANGED)
+            continue;
+        if (out->count > 0 && extend_version(&out->list[out->count - 1], &step))
+            continue;
+
+        if (limit != 0 && out->count == limit)
+            break;
+        if (!st_grow(&out->list, &out->cap, out->count + 1, sizeof step))
+            return ST_NO_MEMORY;
+        out->list[out->count++] = step;
+    }
+    return ST_OK;
+}
+
+int st_file_versions_read(strata *s, const char *path, uint64_t since_ms, size_t limit,
+                          struct st_file_versions *out)
+{
+    ST_ENTER(s);
+    char entity[ST_NAME_SIZE_MAX + 1];
+    snprintf(entity, sizeof entity, ST_DOCUMENT_PREFIX "%s", path);
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct version_walk walk = {.s = s};
+    enum st_code got = walk_begin(&walk, st_str_of(entity), since_ms);
+    return st_lib_end_with(s, got == ST_OK ? walk_versions(&walk, limit, out) : got);
+}
+
+void st_file_versions_release(struct st_file_versions *versions)
+{
+    free(versions->list);
+    *versions = (struct st_file_versions){0};
+}
+
+int st_file_text_after(strata *s, const char *path, uint64_t edits, struct st_buf *out)
+{
+    ST_ENTER(s);
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    int code = st_files_list(s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    code = st_tracked_file_at(&t, edits, 0, &lines);
+    st_buf_add_str(out, st_stored_for_reader(st_buf_str(&lines)));
+    return code == STRATA_OK && out->failed ? st_lib_no_memory(s) : code;
+}

@@ -1,0 +1,18 @@
+/* shared_files.h - the answers that cover the files of all replicas. Each needs an open workspace, and an `int`
+ * is the exit code. */
+#ifndef ST_CLI_SHARED_FILES_H
+#define ST_CLI_SHARED_FILES_H
+
+#include "frontends/cli/common/cli.h"
+
+/* `track --shared` */
+int shared_files_list(struct cli *c);
+/* Names the shared files that this worktree does not track, if there are any. */
+void shared_files_note_untracked(struct cli *c, strata *s);
+
+/* `log FILE --patch`. `given` NULL: all files. */
+int shared_files_versions(struct cli *c, const char *given, uint64_t since_ms);
+/* `diff FILE ... --since T` */
+int shared_files_diff(struct cli *c, uint64_t since_ms, bool only_sizes);
+
+#endif
