@@ -3,6 +3,7 @@ fs = import('fs')
 
 page_files = files(
   'dashboard/actions.js',
+  'dashboard/address.js',
   'dashboard/agents.js',
   'dashboard/answers.js',
   'dashboard/base.css',
@@ -13,6 +14,10 @@ page_files = files(
   'dashboard/evidence.js',
   'dashboard/facts.js',
   'dashboard/fields.js',
+  'dashboard/file_changes.js',
+  'dashboard/file_page.js',
+  'dashboard/file_tree.js',
+  'dashboard/files.css',
   'dashboard/files.js',
   'dashboard/graph.js',
   'dashboard/icon.svg',
@@ -25,6 +30,7 @@ page_files = files(
   'dashboard/markdown.css',
   'dashboard/markdown.js',
   'dashboard/needs.js',
+  'dashboard/overview.js',
   'dashboard/parts.css',
   'dashboard/parts.js',
   'dashboard/landing.js',

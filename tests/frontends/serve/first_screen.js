@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { afterMixedRun, duringRun, RUN, shop } from './run_story.js';
-import { assertAccessible, click, page, press, scene, sees } from './scene.js';
+import { assertAccessible, click, page, press, scene, sees, view } from './scene.js';
 import { eventually } from './world.js';
 
 /** @param {string} selector */
@@ -44,9 +44,11 @@ export function runs() {
       await sees('#run .ending', w.read('status').run.text);
       await sees('.case-row', 'Drop the old orders table');
       assert.match(await page.title(), /^\(2\)/);
-      await sees('#timeline li', 'Task 1 submitted to the merge queue');
       await assertRunComesFirst();
       await assertAccessible();
+      await view('Timeline');
+      await sees('#timeline li', 'Task 1 submitted to the merge queue');
+      await view('Overview');
 
       w.attempt('crew', ...RUN);
       await sees('#run', /Previous run.*2 tasks done.*started no task/);
@@ -72,7 +74,8 @@ export function runs() {
       page.on('request', request => (reports += Number(request.postData()?.includes('["report"') ?? 0)));
       for (const value of ['one', 'two']) {
         w.read('fact', 'set', 'api', 'port', value);
-        await sees('.facts', value);
+        w.as('bob', 'beat', value);
+        await sees('#agents', RegExp(`bob.*${value}`));
       }
       assert.equal(reports, 0, 'a fact changes no report');
     },
@@ -148,15 +151,16 @@ export function holds() {
 export function stalledTasks() {
   scene('a stalled task needs you, and its steps are buttons or commands', async w => {
     await sees('#needs', 'Nothing needs you');
-    assert.equal(await count('#run, #replicas'), 0);
+    assert.equal(await count('#run'), 0);
 
     w.read('update', w.add('Drop the table'), '--state', 'held');
     w.add('Switch off', '--after', '1');
-    await sees('nav a', 'Needs you 1');
+    await sees('nav a', 'Overview 1');
     await sees('article .by-hand', 'strata done 1 --no-code');
     assert.match(await page.title(), /^\(1\)/);
     assert.doesNotMatch(await page.innerText('#needs'), /Nothing/);
 
+    await view('Tasks');
     await click('#waiting a', 'Switch off');
     await sees('dialog .why', w.read('show', '2').diagnosis.why);
     await page.click('#sheet-answers a');
@@ -165,6 +169,7 @@ export function stalledTasks() {
     assert.equal(await count('dialog .action:has-text("strata cancel 1")'), 1);
     await page.keyboard.press('Escape');
 
+    await view('Overview');
     await press('', 'article .action:has-text("--state open")');
     await sees('#needs', 'No agent is active here, and 1 task could start');
     assert.equal(w.read('show', '1').state, 'ready');
@@ -215,6 +220,7 @@ export function stalledTasks() {
       w.as('bob', 'claim', id);
       w.as('bob', 'done', id);
     }
+    await view('Tasks');
     await sees('#stopped h3', w.read('show', '3').state);
     assert.doesNotMatch(await page.innerText('#tasks'), /stopped|in work/i);
 

@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { mkdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { scene, sees } from './scene.js';
+import { scene, sees, view } from './scene.js';
 import { takeAway } from './world.js';
 
 const TOOL = fileURLToPath(new URL('../../../scripts/debian-tool.sh', import.meta.url));
@@ -19,13 +19,14 @@ export function cluster() {
     const { invitation } = w.read('cluster', 'invite', 'desk');
     mkdirSync(w.otherCopy);
     w.read('--dir', w.otherCopy, 'cluster', 'join', invitation, '--address', `${net}.2`);
-    await sees('#machines', /0 % full.*laptop.*member, leader.*desk.*guest/s);
+    await view('Machines');
+    await sees('#cluster', /0 % full.*laptop.*member, leader.*desk.*guest/s);
     takeAway(w.otherCopy);
     rmSync(etcd);
     writeFileSync(etcd, '#!/bin/sh\necho etcd Version: 3.4.23', { mode: 0o755 });
     // A join makes the member restart, so its etcd has another number by now, or has just ended.
     spawnSync('kill', [String(w.read('cluster', 'status').service.etcd_pid)]);
     await sees('.trouble', 'unavailable here');
-    await sees('#machines', /on laptop, etcd 3.4.23 is too old.*desk.*unreachable/s);
+    await sees('#cluster', /on laptop, etcd 3.4.23 is too old.*desk.*unreachable/s);
   });
 }

@@ -1,7 +1,7 @@
 // Agents' Markdown is rendered, and can do no harm. scene() fails on any request to another host.
 
 import assert from 'node:assert/strict';
-import { assertAccessible, click, page, scene, sees } from './scene.js';
+import { assertAccessible, click, page, scene, sees, view } from './scene.js';
 
 const RESULT = `# Result
 1. **bold** and \`code\`
@@ -33,6 +33,7 @@ export function markdown() {
     w.as('bob', 'release', '2', '--ask', 'Postgres or `SQLite`?');
     await sees('article .markdown code', 'SQLite');
 
+    await view('Tasks');
     await click('#closed a', 'report');
     const elements = { h4: 'Result', 'ol strong': 'bold', td: '2', blockquote: 'quoted', em: 'care', del: 'old' };
     for (const [element, text] of Object.entries(elements)) await sees(`dialog .markdown ${element}`, text);

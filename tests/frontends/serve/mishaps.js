@@ -4,11 +4,8 @@ import assert from 'node:assert/strict';
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { newPage, WIDTHS } from './browser.js';
 import { approval, conflict, doubt, failed, overlap, track } from './cases.js';
-import { click, page, press, scene, sees } from './scene.js';
+import { assertIntact, click, ODD, page, press, scene, sees, SHOWN, view } from './scene.js';
 import { eventually } from './world.js';
-
-const ODD = `<img src=x>"'</b>[a](javascript:1) \u2060\u202eשלום`;
-const SHOWN = ODD.replace('\u2060\u202e', '⟨U+2060⟩⟨U+202E⟩');
 
 export function overnight() {
   scene('a restart and a full disk: the page says so, and keeps what was typed [preload]', async w => {
@@ -20,7 +17,7 @@ export function overnight() {
     w.add('added meanwhile');
     writeFileSync(`${w.home}.full`, '');
     await w.serve();
-    await sees('#ready', 'added meanwhile');
+    await sees('#recent', 'added meanwhile');
     await click('.answer', 'It happened');
     await sees('article [role=alert]', /space|full/);
     rmSync(`${w.home}.full`);
@@ -40,29 +37,15 @@ export function overnight() {
     let asleep = true;
     await other.route('**/events*', route => asleep || route.continue());
     await other.goto(w.text('opened'), { waitUntil: 'commit' });
-    await sees('main', 'No tasks yet', other);
+    await sees('main', 'Nothing has happened yet', other);
     assert.deepEqual([other.url(), await other.evaluate('document.cookie')], [`${w.origin}/`, '']);
     w.add('overnight');
     asleep = false;
     await other.clock.fastForward('08:00:00');
-    await sees('#ready', 'overnight', other);
+    await sees('#recent', 'overnight', other);
     await sees('#live', 'live', other);
     await other.close();
   });
-}
-
-/** @param {string} what */
-async function assertIntact(what) {
-  const broken = await page.evaluate(() =>
-    [
-      ...document.querySelectorAll('img, a:not([href^="#"])'),
-      ...[...document.querySelectorAll('html, article, .cases, dialog > div')].filter(
-        one => one.scrollWidth > one.clientWidth + 1,
-      ),
-      ...[...document.querySelectorAll('article, li, h2')].filter(one => one.clientHeight > 2000),
-    ].map(one => one.outerHTML.slice(0, 100)),
-  );
-  assert.deepEqual(broken, [], `${what} at ${page.viewportSize()?.width}`);
 }
 
 export function oddTexts() {
@@ -76,16 +59,18 @@ export function oddTexts() {
     failed(w, long, long);
     w.as('W'.repeat(64), 'claim', w.add(long, '--data', long));
     w.as('W'.repeat(64), 'beat', long.slice(0, 900));
-    for (const part of ['#agents', '#claimed', '.facts', '.blame']) await sees(part, SHOWN);
+    await sees('#agents', SHOWN);
     for (const width of WIDTHS) {
       await page.setViewportSize({ width, height: 900 });
+      await view('Overview');
       for (let index = 0; index < 5; index++) {
         await page.locator('.case-row').nth(index).click();
         await sees('article', '<img src=x>');
         await assertIntact(`case ${index}`);
       }
-      for (const link of ['#claimed a', '.fact']) {
-        await page.click(link);
+      for (const [name, link] of Object.entries({ Tasks: '#claimed a', Facts: '.fact' })) {
+        await view(name);
+        await click(link, SHOWN);
         await sees('dialog .block', SHOWN);
         await assertIntact(link);
         await page.keyboard.press('Escape');

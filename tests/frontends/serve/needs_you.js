@@ -85,7 +85,7 @@ export function values() {
     await sees('.case-row', 'a.md has 3 conflicts');
     assert.equal(await page.locator('.case-row').count(), 1);
     for (const place of ['one', 'two', 'three']) await sees('article .versions', `${place} is <b>there</b>`);
-    await sees('article .details', 'three is <b>old</b>');
+    await sees('article .disputed', 'three is <b>old</b>');
 
     await click('.more', 'Answer this one');
     await press('finn’s');

@@ -6,7 +6,7 @@ import { execSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { assertAccessible, click, page, press, scene, sees } from './scene.js';
+import { assertAccessible, click, page, press, scene, sees, view } from './scene.js';
 import { eventually, STRATA, World } from './world.js';
 
 const MARKUP = '<img src=x>';
@@ -221,6 +221,7 @@ export function night() {
       w.add('Add the fares');
       w.attempt('crew', 'run', 'claude');
       w.type('strata undo 1 --drop');
+      await view('Tasks');
       await click('a', 'Undo task 1');
       await press('Cancel the task');
       await sees('#story', 'Cancelled');
@@ -235,6 +236,7 @@ export function night() {
     async w => {
       w.add('Add the fares');
       w.attempt('crew', 'run', 'claude');
+      await view('Tasks');
       await click('a', 'Add the fares');
       await sees('#story', 'has landed');
       await type('u', '#undo', /To be reverted on/);

@@ -2,6 +2,7 @@
 
 import { after, describe } from 'node:test';
 import { browser } from './browser.js';
+import * as files from './files.js';
 import * as firstScreen from './first_screen.js';
 import * as machines from './machines.js';
 import * as markdown from './markdown.js';
@@ -26,6 +27,7 @@ describe('the page', () => {
     ...firstScreen,
     ...markdown,
     ...replicas,
+    ...files,
   }))
     addTests();
 });

@@ -1,32 +1,39 @@
-// The last sync of replicas that share only a Git remote.
+// The state of replicas that share only a Git remote.
 
 import assert from 'node:assert/strict';
-import { execSync } from 'node:child_process';
-import { shop } from './run_story.js';
-import { page, scene, sees } from './scene.js';
-import { STRATA } from './world.js';
+import { assertAccessible, assertIntact, click, page, scene, sees, view } from './scene.js';
+import { on, sharedNotes } from './shared_notes.js';
 
 export function replicas() {
   scene(
-    'each replica has the time of its last sync, and a failed sync shows',
+    'a machine is up to date only once it has confirmed a change, and shows what it lacks',
     async w => {
-      /** @param {string} line */
-      const shell = line => execSync(`strata() { '${STRATA}' "$@"; }; ${line}`, { ...w.options, stdio: 'ignore' });
-      w.add('first');
-      shell('git init -qb main --bare ../hub && git remote add origin ../hub && git push -q origin main');
-      shell('strata sync origin --yes && git clone -q ../hub ../pi && cd ../pi && strata init --name pi');
-      shell('cd ../pi && strata sync origin --yes && strata add second && strata sync origin');
-      w.read('sync', 'origin');
-      shell(`touch -d '190 minutes ago' '${w.read('status').state_dir}/sync/succeeded'`);
-      w.add('third');
+      on(w, 'pi', 'strata beat reading --agent coz && strata sync');
+      on(w, 'laptop', 'echo more >>plan.md && rm fares.json && strata add "<b>load</b> test"');
+      await sees('#machines-summary li', /laptop.*not sent to origin yet/);
+      await view('Machines');
+      await sees('.replica', /laptop.*this one.*Not sent yet.*plan.md/);
 
-      await sees('#replicas li', /laptop.*this one.*synced 3 h 1\d min ago.*not sent yet/);
-      await sees('#replicas li', /^pi.*synced (< 1|\d) min ago/);
+      on(w, 'laptop', 'strata sync');
+      await sees('.replica', /^pi.*Behind by.*Version\d+\.\d+.*Agentscoz/);
+      await sees('.replica', /^pi.*Filesplan.md.*Deletionsfares.json.*Tasks#1 <b>load<\/b> test/);
+      await sees('#machines', '1 of 2 up to date');
+      await assertAccessible();
+      await page.setViewportSize({ width: 390, height: 900 });
+      await assertIntact('machines');
 
-      shell('mv ../hub ../gone && ! strata sync origin');
-      await sees('#replicas .bad', /The last sync with origin failed (< 1|\d) min ago: \S/);
+      on(w, 'pi', 'strata sync');
+      on(w, 'laptop', 'strata sync');
+      await sees('.replica .good', 'Up to date as of');
+      await sees('#machines', '2 of 2 up to date');
+      assert.equal(await page.locator('.lacks').count(), 0);
+
+      on(w, 'laptop', 'echo last >>plan.md && mv ../hub ../gone && ! strata sync');
+      await sees('.replica .bad', 'Blocked');
+      await click('.replica a', 'plan.md');
+      await sees('.line.added', '+ last');
     },
-    shop,
+    sharedNotes,
   );
 
   scene('a replica that is not the coordinator says what it cannot know', async w => {
@@ -34,6 +41,7 @@ export function replicas() {
     w.add('second');
     w.as('bob', 'claim', '1');
     w.elsewhere(() => {});
+    await view('Tasks');
     await sees('#claimed h3', 'Claimed1');
     assert.doesNotMatch(await page.innerText('main'), /only on the coordinator/);
 
@@ -41,9 +49,11 @@ export function replicas() {
     Object.assign(w, { dir: w.otherCopy, link: '' });
     await w.serve();
     await page.goto(w.link);
-    await sees('#claimed', 'Known only on the coordinator');
     await sees('#agents', /Claims and runs are known only on the coordinator.*as of the last sync/);
     await sees('#needs', 'strata coordinator show');
-    assert.doesNotMatch(await page.innerText('main'), /strata run|Claimed\s*0/i);
+    assert.doesNotMatch(await page.innerText('main'), /strata run/);
+    await view('Tasks');
+    await sees('#claimed', 'Known only on the coordinator');
+    assert.doesNotMatch(await page.innerText('main'), /Claimed\s*0/i);
   });
 }

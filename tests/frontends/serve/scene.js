@@ -33,6 +33,9 @@ export const sees = (selector, hasText, on = page) => on.locator(selector, { has
 /** @param {string} selector @param {string | RegExp} hasText */
 export const click = (selector, hasText, on = page) => on.locator(selector, { hasText }).first().click();
 
+/** @param {string} name */
+export const view = (name, on = page) => click('nav a', name, on);
+
 /** Presses a button, and waits until its command has succeeded.
  * @param {string | RegExp} label */
 export async function press(label, within = 'body') {
@@ -52,4 +55,24 @@ export async function assertAccessible() {
     violations.map(one => `${one.id}: ${one.nodes[0].html}`),
     [],
   );
+}
+
+export const ODD = `<img src=x>"'</b>[a](javascript:1) \u2060\u202eשלום`;
+export const SHOWN = ODD.replace('\u2060\u202e', '⟨U+2060⟩⟨U+202E⟩');
+
+/** No text has become an element, or has burst the layout.
+ * @param {string} what */
+export async function assertIntact(what) {
+  const broken = await page.evaluate(() =>
+    [
+      ...document.querySelectorAll('img, a:not([href^="#"])'),
+      ...[...document.querySelectorAll('html, article, .cases, dialog > div')].filter(
+        one => one.scrollWidth > one.clientWidth + 1,
+      ),
+      ...[...document.querySelectorAll('article, li:not(.tree li, .change), h2')].filter(
+        one => one.clientHeight > 2000,
+      ),
+    ].map(one => one.outerHTML.slice(0, 100)),
+  );
+  assert.deepEqual(broken, [], `${what} at ${page.viewportSize()?.width}`);
 }

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { browser, faults, newPage, visit, WIDTHS } from './browser.js';
 import { afterMixedRun, duringRun, mixedPlan, RUN } from './run_story.js';
+import { addMachine, disagree, on, sharedNotes } from './shared_notes.js';
 import { story } from './story.js';
 import { World } from './world.js';
 
@@ -23,6 +24,9 @@ async function capture(name, selector) {
   }
 }
 
+/** @param {string} address */
+const open = address => page.evaluate(hash => void (location.hash = hash), address);
+
 /** @param {World} w @param {() => Promise<void>} captures */
 async function atEachWidth(w, captures) {
   await w.serve();
@@ -37,11 +41,14 @@ async function atEachWidth(w, captures) {
 
 const fleet = () =>
   atEachWidth(story(), async () => {
-    await page.locator('.blame li').first().waitFor();
-    for (const id of ['needs', 'agents', 'tasks', 'replicas', 'timeline', 'facts']) await capture(id, `#${id}`);
+    for (const id of ['needs', 'agents']) await capture(id, `#${id}:has(li)`);
     for (const kind of ['overlap', 'failed']) {
       await page.locator(`.case-row:has([data-shape=${kind}])`).click();
       await capture(kind, '#case, li:has(article)');
+    }
+    for (const id of ['timeline', 'facts', 'tasks']) {
+      await open(id);
+      await capture(id, `body:has(#${id} li)`);
     }
     await page.locator('#claimed a').first().click();
     await capture('task', 'dialog:has(#story)');
@@ -69,6 +76,7 @@ const ended = () =>
     await capture('ended-run', 'body:has(.progress)');
     await page.locator('.case-row', { hasText: 'Drop the old' }).click();
     await capture('stalled', 'body:has(.by-hand)');
+    await open('tasks');
     await page.locator('#closed a', { hasText: 'season' }).click();
     await capture('markdown', 'dialog:has(table)');
     await page.keyboard.press('Escape');
@@ -89,7 +97,40 @@ async function report() {
   });
 }
 
-for (const [name, scene] of Object.entries({ fleet, empty, active, ended, report }))
+function files() {
+  const w = sharedNotes(4 * 24 * 60);
+  addMachine(w, 'build-box', 'Ann');
+  w.minutesAgo = 95;
+  on(
+    w,
+    'pi',
+    "strata append memory/ports.md '- Kirkwall needs a pilot in fog.' --agent coz && strata beat 'reading the notes' --agent coz",
+  );
+  w.minutesAgo = 30;
+  on(w, 'pi', 'sed -i s/6/7/ fares.json && strata sync');
+  w.minutesAgo = 0;
+  disagree(w);
+  on(w, 'laptop', 'strata add "Print the summer timetable" && strata sync');
+
+  return atEachWidth(w, async () => {
+    for (const [name, address, selector] of [
+      ['notes', 'overview', '#recent li'],
+      ['machines', 'machines', '.lacks'],
+      ['files', 'files', '.tree'],
+      ['changes', 'changes=yesterday', '.change'],
+      ['conflict', 'file=plan.md', '.around'],
+      ['text', 'file=memory/ports.md', '.document h4'],
+      ['blame', 'file=memory/ports.md&show=blame', '.blame'],
+      ['history', 'file=fares.json&show=history', '.change'],
+      ['folder', 'folder=trips/', '.change'],
+    ]) {
+      await open(address);
+      await capture(name, `body:has(${selector})`);
+    }
+  });
+}
+
+for (const [name, scene] of Object.entries({ files, fleet, empty, active, ended, report }))
   if (chosen.length === 0 || chosen.includes(name)) await scene();
 
 await browser.close();

@@ -1,9 +1,8 @@
-// Agents, tasks, the timeline, facts and files.
+// Agents, tasks, the timeline and facts.
 
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
-import { track } from './cases.js';
-import { assertAccessible, click, page, press, scene, sees } from './scene.js';
+import { assertAccessible, click, page, press, scene, sees, view } from './scene.js';
 import { story } from './story.js';
 import { eventually, World } from './world.js';
 
@@ -37,8 +36,9 @@ export function timeline() {
     w.add('build');
     w.as('bob', 'claim', '1');
     w.as('ann', 'comment', '1', 'mind the gap');
-    for (let n = 0; n < 12; n++) w.attempt('bob', 'lock', 'staging', '--', 'true');
+    for (let n = 0; n < 16; n++) w.attempt('bob', 'lock', 'staging', '--', 'true');
     w.as('ann', 'send', 'bob', 'hello');
+    await view('Timeline');
     await sees('#timeline li', 'hello');
     await sees('#timeline li', 'build');
     assert.doesNotMatch(await page.innerText('#timeline ol'), /staging|On task/);
@@ -55,6 +55,7 @@ export function timeline() {
       w.minutesAgo = 8;
       w.add('early');
       w.minutesAgo = 0;
+      await view('Timeline');
       await page.locator('#timeline').getByLabel('Time').selectOption('10m');
       w.add('late');
       for (const title of ['late', 'early']) await sees('#timeline li', title);
@@ -78,12 +79,15 @@ export function fleet() {
         /juno.*booking 2291 · for \d+ min.*holds payments\/refund.py.*waits for you: refund-2291/,
       );
       await sees('#agents li', /finn.*lock staging/);
-      await sees('#waiting li', /End-to-end.*waits for you/);
       for (const colorScheme of /** @type {const} */ (['dark', 'light'])) {
         await page.emulateMedia({ colorScheme });
         await assertAccessible();
       }
+      await view('Tasks');
+      await sees('#waiting li', /End-to-end.*waits for you/);
+      await assertAccessible();
       w.add('just now');
+      await view('Timeline');
       await filterTimeline();
       await click('#timeline a', 'refund-2291');
       await sees('dialog', 'POST /v1/refunds');
@@ -106,6 +110,7 @@ export function fleet() {
 export function planning() {
   scene('tasks: add, edit, assign, comment, cancel, reorder', async w => {
     for (const title of ['one', 'two', 'three']) w.add(title);
+    await view('Tasks');
     await click('a', 'Add a task');
     await field('Title').fill('--four');
     await field('After').fill('#1, 2');
@@ -154,6 +159,7 @@ export function planning() {
     );
     writeFileSync(`${w.dir}/plan.jsonl`, lines.join('\n'));
     w.as('ann', 'import', '--format', 'beads', 'plan.jsonl');
+    await view('Tasks');
     await sees('#tasks', '997 to do, 3 finished');
     await page.keyboard.press('g');
     await sees('#tasks', 'The nearest 16 tasks');
@@ -169,23 +175,13 @@ export function planning() {
 }
 
 export function past() {
-  scene('facts and files: search, history, authors, restore', async w => {
+  scene('facts: search, history, restore', async w => {
     for (const port of ['8080', '9090']) w.as('bob', 'fact', 'set', 'api', 'port', port);
     w.as('bob', 'fact', 'set', 'api', 'host', 'ferry');
-    track(w, 'MEMORY.md', 'top\n');
-    w.edit('bob', 'MEMORY.md', 'top\nright\n');
-    w.edit('eve', 'MEMORY.md', 'top\nwrong\n');
+    await view('Facts');
     await page.getByLabel('Search').fill('9090');
     await click('.facts li:only-child', '9090');
     await press('Restore', 'dialog');
     assert.equal(w.read('fact', 'get', 'api', 'port').value, '8080');
-    await page.keyboard.press('Escape');
-    await sees('.blame li', /eve.*wrong/);
-    await click('button', 'Older texts');
-    await page.getByLabel('Version').selectOption({ index: 2 });
-    await sees('.blame li', /bob.*right/);
-    await press('Restore this text');
-    assert.equal(w.text('MEMORY.md'), 'top\nright\n');
-    await sees('.blame li', /pat.*right/);
   });
 }

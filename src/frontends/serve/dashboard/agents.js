@@ -101,10 +101,13 @@ export function agentsSection() {
       h('p.soft', {}, 'No agent is active here. An agent appears here once it starts a session or claims a task.'),
     caveats(sorted),
     rest > 0 && more(state.all ? 'Fewer' : `${rest} more`, () => update(state, { all: !state.all })),
-    h(
-      'datalist',
-      { id: 'agent-names' },
-      sorted.map(one => h('option', { value: one.agent })),
-    ),
   );
 }
+
+/** What the fields for an agent's name suggest. */
+export const agentNames = () =>
+  h(
+    'datalist',
+    { id: 'agent-names' },
+    agents().map(one => h('option', { value: one.agent })),
+  );

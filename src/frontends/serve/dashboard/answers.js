@@ -4,7 +4,7 @@ import { button } from './actions.js';
 import { h } from './dom.js';
 import { isMerged } from './evidence.js';
 import { bound, discard, draft, field } from './fields.js';
-import { text } from './parts.js';
+import { authorName, text } from './parts.js';
 import { terminalStep } from './steps.js';
 
 /** Where a button needs other words than a terminal. @type {Record<string, string>} */
@@ -44,13 +44,17 @@ function labelOf(one, answer, index) {
   const item = one.kind !== 'removal' && one.evidence.items?.[index];
   if (item && isMerged(one, item)) return text(answer.label);
   // Two copies often use the same name. Then only the number tells the values apart.
-  if (item && item.agent && one.evidence.items?.every(other => other === item || other.agent !== item.agent))
-    return h('span', {}, 'Take ', text(item.agent), '’s');
+  if (
+    item &&
+    item.agent &&
+    one.evidence.items?.every(other => other === item || authorName(other) !== authorName(item))
+  )
+    return h('span', {}, 'Take ', text(authorName(item)), '’s');
   return LABELS[`${one.kind} ${answer.name}`] ?? text(answer.label);
 }
 
 /** @param {Case} one @param {boolean} disabled @param {() => void} answered
- * @param {'case' | 'sheet'} place A task's sheet may show the case that is also open behind it. */
+ * @param {'case' | 'sheet' | 'file'} place A task's sheet may show the case that is also open behind it. */
 export function answers(one, disabled, answered, place = 'case') {
   const form = draft(one.id);
   const shared = sharedLabel(one);

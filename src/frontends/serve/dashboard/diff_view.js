@@ -63,6 +63,26 @@ function addLine(file, line, next) {
   }
 }
 
+/** @param {string} line The numbers of the lines after it, if it begins a hunk. */
+function hunkStart(line) {
+  const hunk = line.match(/^@@ -(\d+)\S* \+(\d+)/);
+  return hunk ? { old: Number(hunk[1]), new: Number(hunk[2]) } : undefined;
+}
+
+/** The lines of one file's hunks. Their numbers say where they are, so a row of dots stands for each heading.
+ * A space follows each sign, which would else run into the dash of a list.
+ * @param {string} hunks */
+export function hunkLines(hunks) {
+  const file = newFile('');
+  let next = { old: 1, new: 1 };
+  for (const line of hunks.split('\n').filter(Boolean)) {
+    const start = hunkStart(line);
+    next = start ?? next;
+    if (!start || file.lines.length > 0) addLine(file, start ? '⋯' : `${line[0]} ${line.slice(1)}`, next);
+  }
+  return file.lines;
+}
+
 /** Git puts a sign before each line of a file. So no such line can pass for a heading.
  * @param {string} diff */
 function parse(diff) {
@@ -73,8 +93,7 @@ function parse(diff) {
 
   for (const line of diff.replace(/\n$/, '').split('\n')) {
     const file = files.at(-1);
-    const hunk = line.match(/^@@ -(\d+)\S* \+(\d+)/);
-    if (hunk) next = { old: Number(hunk[1]), new: Number(hunk[2]) };
+    next = hunkStart(line) ?? next;
 
     if (line.startsWith('diff --git ')) {
       files.push(newFile(line));
@@ -89,7 +108,7 @@ function parse(diff) {
 }
 
 /** @param {DiffLine} line */
-function row({ kind, number, text }) {
+export function diffRow({ kind, number, text }) {
   const hidden = text.length - LINE_LENGTH_MAX;
   return h(
     'div.line',
@@ -106,7 +125,7 @@ function row({ kind, number, text }) {
 /** @param {DiffFile} file */
 function withNextChunk({ lines, chunks }) {
   const from = chunks.length * CHUNK_LINES;
-  return [...chunks, h('div', {}, lines.slice(from, from + CHUNK_LINES).map(row))];
+  return [...chunks, h('div', {}, lines.slice(from, from + CHUNK_LINES).map(diffRow))];
 }
 
 /** @param {DiffFile} file */

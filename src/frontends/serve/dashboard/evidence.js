@@ -2,7 +2,21 @@
 
 import { server } from './connection.js';
 import { h } from './dom.js';
-import { block, capital, details, failure, group, href, prose, sheet, terminal, text, time } from './parts.js';
+import {
+  authorName,
+  block,
+  capital,
+  details,
+  failure,
+  group,
+  href,
+  phone,
+  prose,
+  sheet,
+  terminal,
+  text,
+  time,
+} from './parts.js';
 import { hasLibrary, read } from './store.js';
 import { historyOf } from './timeline.js';
 
@@ -10,6 +24,9 @@ import { historyOf } from './timeline.js';
 const COMPARED_MAX = 3000;
 /** A value up to this length is shown large. */
 const SHORT_MAX = 24;
+/** A conflict shows this many lines before and after it, if it is among the first LINES_SEARCHED. */
+const linesAround = () => (phone.matches ? 1 : 3);
+const LINES_SEARCHED = 5000;
 
 /** The evidence that agents write in Markdown. The `data` of a task to approve is shown exactly as it is. */
 const PROSE = ['question', 'result', 'checkpoint'];
@@ -36,19 +53,60 @@ function origin(one, item, index) {
   return h(
     'p',
     {},
-    h('b', {}, `${index + 1}. `, text(item.agent)),
+    h('b', {}, `${index + 1}. `, text(authorName(item))),
     ' on ',
     text(item.replica),
     h('span.soft', {}, ' · ', time(item.time), one.kind === 'overlap' && item.shown && ' · in the file'),
   );
 }
 
-/** @param {Case['evidence']} evidence */
-const background = ({ context, original }) =>
-  details([
-    ['Context', context && block(context)],
-    ['Original', original && block(original)],
-  ]);
+/** Where these lines are. Undefined unless that is exactly one place.
+ * @param {string[]} lines @param {string[]} wanted */
+function placeOf(lines, wanted) {
+  const starts = [...lines.keys()].filter(start => wanted.every((line, index) => lines[start + index] === line));
+  return starts.length === 1 ? { start: starts[0], end: starts[0] + wanted.length } : undefined;
+}
+
+/** The lines around the versions that are in the file. Undefined: their place is not certain.
+ * @param {Case} one @param {Item[]} items */
+function surroundings(one, items) {
+  const { data } = read('blame', [`--limit=${LINES_SEARCHED}`, '--', one.subject]);
+  const lines = data?.lines.map(line => line.text) ?? [];
+  const inFile = items.flatMap(item => (item.shown && item.value ? [item.value.split('\n')] : []));
+  const place = placeOf(lines, inFile.flat()) ?? placeOf(lines, inFile.toReversed().flat());
+  if (!place || inFile.length === 0) return undefined;
+
+  const before = lines.slice(Math.max(0, place.start - linesAround()), place.start);
+  const after = lines.slice(place.end, place.end + linesAround());
+  return { before: before.join('\n').replace(/^\n+/, ''), after: after.join('\n').trimEnd() };
+}
+
+/** The original and each side of a conflict in a file, between the lines around it.
+ * @param {Case} one @param {Item[]} items */
+function sides(one, items) {
+  const { context, original } = one.evidence;
+  const around = surroundings(one, items);
+  /** @param {string | undefined} lines */
+  const unchanged = lines => lines && h('div.around', { dir: 'auto' }, text(`${lines}\n`, 600));
+  /** @param {View} title @param {View} content */
+  const side = (title, content) =>
+    h('div', {}, title, unchanged(around?.before), h('div.disputed', {}, content), unchanged(around?.after));
+  /** @param {Item} item @param {number} index */
+  const changed = ({ value }, index) =>
+    value === null
+      ? h('p.soft', {}, 'Removed it')
+      : block(marked(value, original ?? items[index === 0 ? 1 : 0]?.value ?? ''));
+
+  return [
+    context && h('p.soft', {}, 'Under ', text(context.split('\n').join(' › '))),
+    h(
+      'div.versions.sides',
+      {},
+      original && side(h('p', {}, h('b', {}, 'Original')), block(original)),
+      items.map((item, index) => side(origin(one, item, index), changed(item, index))),
+    ),
+  ];
+}
 
 /** @param {Case} one @param {Item[]} items */
 function versions(one, items) {
@@ -95,7 +153,8 @@ export const shownDetails = rows =>
 /** @param {Case} one */
 export function evidence(one) {
   const { items, output, shown } = one.evidence;
-  if (items && one.kind !== 'removal') return [background(one.evidence), versions(one, items)];
+  if (items && one.kind === 'overlap') return sides(one, items);
+  if (items && one.kind !== 'removal') return versions(one, items);
   if (one.evidence.operation) return operation(one.evidence.operation, output);
   return [
     terminal('', output),

@@ -1,15 +1,14 @@
-// "Facts and files": search, and the history of one value.
+// "Facts": search, and the history of one value.
 
 import { button, outcome, withArguments } from './actions.js';
 import { h } from './dom.js';
 import { bound, search } from './fields.js';
-import { files } from './files.js';
 import { block, failure, href, more, section, sheet, text, time } from './parts.js';
 import { read, update } from './store.js';
 
 const filter = { words: '' };
 const shows = { internal: false };
-const lengths = { facts: 10, history: 20 };
+const lengths = { facts: 30, history: 20 };
 
 /** Tasks, messages and files are facts too, and a search finds them.
  * @param {Fact} fact @returns {Record<string, string>} */
@@ -42,7 +41,7 @@ export function factsSection() {
   const all = data && ('facts' in data ? data.facts : data.matches);
   const found = all?.filter(fact => words || shows.internal || !fact.entity.startsWith('strata:'));
   return section(
-    { id: 'facts', title: 'Facts and files', tools: search('Search', bound(filter, 'words')) },
+    { id: 'facts', title: 'Facts', tools: search('Search', bound(filter, 'words')) },
     failure(error) ?? h('ul.facts', {}, found?.map(row)),
     found?.length === 0 &&
       !data?.more &&
@@ -53,7 +52,6 @@ export function factsSection() {
       ),
     data?.more && more('More', () => update(lengths, { facts: lengths.facts * 3 })),
     found?.length !== all?.length && more('Show Strata’s own facts', () => update(shows, { internal: true })),
-    files(),
   );
 }
 

@@ -1,71 +1,57 @@
-// A tracked file with the author of each line, now or after an earlier edit.
+// "Files": the tree of the shared files, and beside it a file, a folder, or what has changed.
 
-import { button, outcome, withArguments } from './actions.js';
+import { forget } from './actions.js';
+import { parameter } from './address.js';
 import { h } from './dom.js';
-import { select } from './fields.js';
-import { block, clock, failure, more, text, time } from './parts.js';
-import { read, update } from './store.js';
+import { changesPage, folderPage, showFewerChanges } from './file_changes.js';
+import { filePage, resetFilePage } from './file_page.js';
+import { fileTree, reveal } from './file_tree.js';
+import { count, failure, href, phone, section } from './parts.js';
+import { readSlowly } from './slow_reads.js';
+import { status } from './workspace.js';
 
-const FIRST_VIEW = { asOf: '', lines: 30, edits: 0 };
-const EDITS_LISTED = 20;
-const state = { file: '', ...FIRST_VIEW };
+const chosenPath = () => parameter('file') ?? parameter('folder');
 
-/** @param {string} file */
-export const showFile = file => update(state, { file, ...FIRST_VIEW });
+export function enterFiles() {
+  forget('file');
+  resetFilePage();
+  showFewerChanges();
+  reveal(chosenPath() ?? '');
+}
 
-/** @param {Line} line @param {number} index @param {Line[]} lines */
-function row(line, index, lines) {
-  const continues = lines[index - 1]?.agent === line.agent && lines[index - 1].time === line.time;
-  return h(
-    'li',
+/** @param {SharedFile[]} files */
+function page(files) {
+  const file = parameter('file');
+  const folder = parameter('folder');
+  if (file) return filePage(files.find(one => one.file === file) ?? { file });
+  return folder ? folderPage(files, folder) : changesPage(files);
+}
+
+const nothingShared = () =>
+  h(
+    'div.calm',
     {},
-    h('span.soft.cut', {}, !continues && [text(line.agent), ' ', time(line.time)]),
-    block(line.time === state.asOf ? h('mark', {}, line.text) : line.text),
+    h('b', {}, 'No file is shared yet.'),
+    h('p.soft', {}, 'To share the notes of this directory, run ', h('code', {}, 'strata track .'), ' on each machine.'),
   );
-}
 
-/** @param {string} file */
-function versions(file) {
-  const extend = () => update(state, { edits: state.edits + EDITS_LISTED });
-  if (state.edits === 0) return more('Older texts', extend);
-  const { data } = read('history', [`--limit=${state.edits}`, `file:${file}`, 'text'], `edits ${file}`);
-  const edits = (data?.events ?? []).map(edit => [edit.time, `${clock(edit.time, true)}, ${edit.agent}`]);
-  return [
-    select('Version', { value: state.asOf, oninput: event => update(state, { asOf: event.target.value }) }, [
-      ['', 'Now'],
-      ...edits,
-    ]),
-    data?.more && more('List more', extend),
-  ];
-}
+export function filesView() {
+  const { data, error } = readSlowly('track --shared', [], 'shared files', status().data?.records);
+  const head = { id: 'files', title: 'Files' };
+  if (!data) return section(head, failure(error) ?? h('p.soft', {}, 'Reading the list of files…'));
+  if (data.files.length === 0) return section(head, nothingShared());
 
-export function files() {
-  const names = read('track')
-    .data?.files.filter(one => !one.pattern)
-    .map(one => one.file);
-  if (!names) return null;
-  if (names.length === 0)
-    return h('p.soft.file', {}, 'No file is tracked. Try ', h('code', {}, 'strata track MEMORY.md'));
-  const file = state.file || (names.includes('MEMORY.md') ? 'MEMORY.md' : names[0]);
-  const when = state.asOf ? ['--as-of', state.asOf] : [];
-  const { data, error } = read('blame', [`--limit=${state.lines}`, ...when, '--', file], `lines ${file}`);
-  const words = ['revert', ...withArguments([file], ['--to', state.asOf])];
-  return h(
-    'div.file',
-    { id: 'file', tabindex: -1 },
+  // A phone has room for only one of the two.
+  const hasSubject = chosenPath() !== undefined || parameter('changes') !== undefined;
+  const shared = data.files.filter(one => one.time && !one.deleted).length;
+  const tools = h('a.button', { href: href({ changes: 'yesterday' }) }, 'What changed since yesterday');
+  return section(
+    { ...head, note: count(shared, 'shared file'), tools: !(phone.matches && hasSubject) && tools },
     h(
-      'div.name',
+      'div.files',
       {},
-      select(
-        'Tracked file',
-        { value: file, oninput: event => showFile(event.target.value) },
-        names.map(name => [name]),
-      ),
-      versions(file),
+      !(phone.matches && hasSubject) && fileTree(data.files, chosenPath()),
+      (!phone.matches || hasSubject) && h('div', { id: 'file-page', tabindex: -1 }, page(data.files)),
     ),
-    state.asOf && button('Restore this text', { place: 'file', words, done: () => showFile(file) }),
-    outcome('file'),
-    failure(error) ?? h('ol.blame', {}, data?.lines.map(row)),
-    data?.more && more('More lines', () => update(state, { lines: state.lines * 10 })),
   );
 }

@@ -1,16 +1,26 @@
 // The keyboard. `strata top` has the same keys for the same answers.
 
 import { undo } from './actions.js';
+import { current, go } from './address.js';
 import { find, h } from './dom.js';
 import { stepCase } from './needs.js';
 import { details, group, sheet } from './parts.js';
-import { update } from './store.js';
 import { taskView } from './tasks.js';
 
-/** @param {string} id */
-export function goTo(id) {
-  find(`#${id}`)?.scrollIntoView();
-  find(`#${id}`)?.focus({ preventScroll: true });
+/** @param {number} by */
+function stepNeeds(by) {
+  if (current.view !== 'overview') go('#needs');
+  stepCase(by);
+}
+
+function switchGraph() {
+  taskView.asGraph = current.view !== 'tasks' || !taskView.asGraph;
+  go('#tasks');
+}
+
+function goToSearch() {
+  if (!find('main [type=search]')) go('#tasks');
+  find('main [type=search]')?.focus();
 }
 
 function copyCommand() {
@@ -25,19 +35,21 @@ function goToAnswer(number, within) {
 
 /** @type {[key: string, meaning: string, run: () => unknown][]} */
 const KEYS = [
-  ['j', 'Next item that needs you', () => stepCase(1)],
-  ['k', 'Previous item', () => stepCase(-1)],
+  ['j', 'Next item that needs you', () => stepNeeds(1)],
+  ['k', 'Previous item', () => stepNeeds(-1)],
   ['e', 'Write the evidence or the text; Esc leaves the field', () => find('article :is(textarea, input)')?.focus()],
   ['c', 'Copy the command of the answer', copyCommand],
   ['u', 'Undo the last answer, if a command can do that', undo],
-  ['n', 'Needs you', () => goTo('needs')],
-  ['a', 'Agents', () => goTo('agents')],
-  ['t', 'Tasks', () => goTo('tasks')],
-  ['l', 'Timeline', () => goTo('timeline')],
-  ['f', 'Facts and files', () => goTo('facts')],
+  ['n', 'Needs you', () => go('#needs')],
+  ['a', 'Agents', () => go('#agents')],
+  ['t', 'Tasks', () => go('#tasks')],
+  ['f', 'Files', () => go('#files')],
+  ['m', 'Machines', () => go('#machines')],
+  ['l', 'Timeline', () => go('#timeline')],
+  ['v', 'Facts and their values', () => go('#facts')],
   ['r', 'Report', () => location.assign('#report')],
-  ['g', 'Board or graph', () => update(taskView, { asGraph: !taskView.asGraph })],
-  ['/', 'Find a task', () => find('#tasks input')?.focus()],
+  ['g', 'Board or graph', switchGraph],
+  ['/', 'Search in this view, or find a task', goToSearch],
   ['?', 'These keys', () => location.assign('#keys')],
 ];
 

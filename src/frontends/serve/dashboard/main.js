@@ -1,22 +1,16 @@
 // The frame of the page, and its start.
 
-import { agentsSection } from './agents.js';
-import { budgetsSection } from './budgets.js';
+import { current } from './address.js';
+import { agentNames } from './agents.js';
 import { keepProof, listen, server } from './connection.js';
 import { h } from './dom.js';
-import { factsSection } from './facts.js';
 import { icon } from './icons.js';
 import { onKey } from './keys.js';
-import { clusterTrouble, machinesSection } from './machines.js';
-import { needsSection } from './needs.js';
-import { clock, sentence, text } from './parts.js';
-import { replicasSection } from './replicas.js';
-import { dialog, followAddress } from './routes.js';
-import { runSection } from './run.js';
+import { clusterTrouble } from './machines.js';
+import { clock, phone, sentence, text } from './parts.js';
+import { currentView, dialog, followAddress } from './routes.js';
 import { draw, health, refresh, start } from './store.js';
-import { tasksSection } from './tasks.js';
-import { timelineSection } from './timeline.js';
-import { agents, needsCount, openCount, status } from './workspace.js';
+import { needsCount, openCount, status } from './workspace.js';
 
 const SCHEMES = ['system', 'light', 'dark'];
 const scheme = () => localStorage.getItem('scheme') ?? 'system';
@@ -50,9 +44,14 @@ function top(name, waiting) {
   const tab = (id, label, n = 0) =>
     h(
       'a',
-      { href: `#${id}` },
+      { href: `#${id}`, 'aria-current': id === current.view && 'page' },
       label,
-      n > 0 && h('span', { class: id === 'needs' ? 'you' : 'soft' }, ` ${n.toLocaleString('en')}`),
+      n > 0 &&
+        h(
+          'span',
+          id === 'overview' ? { class: 'you', title: 'Needs you' } : { class: 'soft' },
+          ` ${n.toLocaleString('en')}`,
+        ),
     );
   const problem = trouble();
   return h(
@@ -62,14 +61,16 @@ function top(name, waiting) {
     h(
       'nav',
       {},
-      tab('needs', 'Needs you', waiting),
-      tab('agents', 'Agents', agents().length),
+      tab('overview', 'Overview', waiting),
       tab('tasks', 'Tasks', openCount()),
+      tab('files', 'Files'),
+      tab('machines', 'Machines'),
       tab('timeline', 'Timeline'),
-      tab('facts', ['Facts', h('span.wide', {}, ' and files')]),
-      tab('report', 'Report'),
+      tab('facts', 'Facts'),
+      !phone.matches && tab('report', 'Report'),
     ),
     h('p.soft.cut', { id: 'live' }, health.error ? 'not connected' : server.person && `live · ${server.person}`),
+    phone.matches && h('a.quiet', { href: '#report' }, 'Report'),
     h('button.quiet', { onclick: nextScheme, title: `Colours: ${scheme()}` }, icon('scheme', `Colours: ${scheme()}`)),
     h('a.quiet.wide', { href: '#keys' }, 'Keys ', h('kbd', {}, '?')),
     problem && h('p.trouble', { role: 'alert' }, problem),
@@ -82,23 +83,7 @@ function body() {
   const badge = health.error ? '(!) ' : waiting > 0 ? `(${waiting}) ` : '';
   document.title = `${badge}${name && `${name} · `}Strata`;
   document.documentElement.dataset.scheme = scheme();
-  return h(
-    'body',
-    {},
-    top(name, waiting),
-    h(
-      'main',
-      { hidden: !health.at },
-      runSection(),
-      h('div.now', {}, needsSection(), agentsSection()),
-      tasksSection(),
-      budgetsSection(),
-      replicasSection(),
-      machinesSection(),
-      h('div.past', {}, timelineSection(), factsSection()),
-    ),
-    dialog(),
-  );
+  return h('body', {}, top(name, waiting), h('main', { hidden: !health.at }, currentView(), agentNames()), dialog());
 }
 
 keepProof();

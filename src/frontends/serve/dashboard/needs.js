@@ -24,12 +24,12 @@ import {
 } from './workspace.js';
 
 /** A click must not answer a case that has just appeared under the pointer. */
-const GUARD_MS = 700;
+export const GUARD_MS = 700;
 
 /** @type {Record<string, string>} */
 const KINDS = {
   conflict: 'Conflict',
-  overlap: 'Overlap',
+  overlap: 'Conflict in a file',
   doubt: 'Operation in doubt',
   approval: 'Approval',
   failed: 'Failed task',

@@ -10,6 +10,16 @@ export const phone = matchMedia('(max-width: 759px)');
  * @param {string} value */
 export const text = (value, max = 300) => h('bdi', {}, value.length > max ? `${value.slice(0, max)}…` : value);
 
+/** The agent, or else the Git user who stands for the name of a directory.
+ * @param {Origin} origin */
+export const authorName = origin => origin.author ?? origin.agent;
+
+/** @param {Origin} origin */
+export const author = origin => [
+  text(authorName(origin) || 'someone'),
+  origin.replica && [' on ', text(origin.replica)],
+];
+
 /** @param {View} value */
 const mayScroll = value => typeof value === 'string' && value.length > 300;
 

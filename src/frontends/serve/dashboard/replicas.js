@@ -1,49 +1,87 @@
-// "Replicas": when each one last synced. A workspace that is not shared has no such section.
+// A replica: its state as `strata status` words it, its version and agents, and the changes that it lacks.
 
 import { h } from './dom.js';
-import { age, count, duration, section, text } from './parts.js';
-import { status } from './workspace.js';
+import { icon } from './icons.js';
+import { capital, count, details, href, text, withCode } from './parts.js';
 
-/** @param {Backlog} backlog */
-const failedSync = ({ remote, failed_at, failure }) =>
-  failed_at &&
-  h('p.bad', {}, 'The last sync with ', text(remote), ` failed ${age(failed_at)} ago: `, text(failure ?? ''));
+const NAMES_SHOWN = 8;
 
-/** @param {Reads['status']} all @param {Replica} one */
-function row({ stats, unsent }, { id, name, self }) {
-  const sync = stats.syncs.find(other => other.id === id);
-  const unsentRecords = self ? Math.max(0, ...unsent.map(remote => remote.records)) : 0;
-  return h(
-    'li',
-    { key: id },
-    h(
-      'p.name',
-      {},
-      h('b.cut', {}, text(name || id)),
-      self && h('span.soft', {}, 'this one'),
-      h('span.end', {}, sync ? `synced ${duration(sync.age_ms)} ago` : 'no sync known'),
-    ),
-    self && unsent.map(failedSync),
-    unsentRecords > 0 && h('p.soft', {}, `${count(unsentRecords, 'record')} not sent yet`),
-  );
+/** A state that this file does not know must not look good. @type {Record<string, {shape: string, tone: string}>} */
+const LOOKS = {
+  up_to_date: { shape: 'done', tone: 'good' },
+  behind: { shape: 'deferred', tone: 'you' },
+  unsent: { shape: 'deferred', tone: 'you' },
+  silent: { shape: 'silent', tone: 'you' },
+  blocked: { shape: 'failed', tone: 'bad' },
+};
+const UNKNOWN = { shape: 'waiting', tone: 'soft' };
+
+/** @template Name @param {{count: number, named: Name[]}} list @param {(name: Name) => View} link */
+function names({ count, named }, link) {
+  const shown = named.slice(0, NAMES_SHOWN).map((name, index) => [index > 0 && ', ', link(name)]);
+  const rest = count - shown.length;
+  return shown.length > 0 && [shown, rest > 0 && `, and ${rest.toLocaleString('en')} more`];
 }
 
-export function replicasSection() {
-  const all = status().data;
-  if (!all) return null;
+/** @param {string} file */
+const fileLink = file => h('a.link', { href: href({ file, show: 'history' }) }, text(file));
 
-  const others = all.replicas.filter(one => !one.self);
-  if (others.length + all.stats.syncs.length + all.unsent.length === 0) return null;
+/** @param {{id: string, title: string}} task */
+const titleLink = ({ id, title }) => h('a.link', { href: href({ task: id }) }, `#${id} `, text(title, 40));
 
-  // `replicas` lacks this one until it has a record.
-  const replicas = [{ id: all.replica, name: all.name, self: true }, ...others];
-  const note = others.length > 0 && !all.cluster && 'For another replica, the time is that of its newest record here.';
-  return section(
-    { id: 'replicas', title: 'Replicas', note },
-    h(
-      'ul',
-      {},
-      replicas.map(one => row(all, one)),
-    ),
+/** @param {Changes} changes */
+function changeList({ files, deleted_files, tasks, messages, facts, archived }) {
+  const others = [
+    messages > 0 && count(messages, 'message'),
+    facts > 0 && count(facts, 'fact'),
+    archived > 0 && count(archived, 'archived record'),
+  ];
+  return details([
+    ['Files', names(files, fileLink)],
+    ['Deletions', names(deleted_files, fileLink)],
+    ['Tasks', names(tasks, titleLink)],
+    ['Other', others.filter(Boolean).join(', ')],
+  ]);
+}
+
+/** @param {string} name @param {boolean} self */
+export const replicaName = (name, self) =>
+  h('p.name', {}, icon('machine'), h('b.cut', {}, text(name)), self && h('span.soft', {}, 'this one'));
+
+/** @param {ReplicaState} one */
+function stateLine(one) {
+  const { shape, tone } = LOOKS[one.state] ?? UNKNOWN;
+  return h('p.state', { class: tone }, icon(shape), h('span', {}, withCode(capital(one.text))));
+}
+
+/** @param {ReplicaState} one */
+export const replicaRow = one => h('li', { key: one.id }, replicaName(one.name, one.self), stateLine(one));
+
+/** @param {ReplicaState} one */
+function syncing({ service, may_be_off, left }) {
+  if (left) return withCode('Only on request, after `strata uninit`');
+  return service && `In the background${may_be_off ? '; the machine may be off' : ''}`;
+}
+
+/** @param {ReplicaState} one */
+export function replicaCard(one) {
+  const changes = one.lacks ?? one.unsent;
+  const list = changes && changeList(changes);
+  const agents = one.agents.map((agent, index) => [
+    index > 0 && ', ',
+    h('a.link', { href: href({ agent }) }, text(agent)),
+  ]);
+  return h(
+    'li.replica',
+    { key: one.id },
+    replicaName(one.name, one.self),
+    stateLine(one),
+    details([
+      ['Version', one.version ? text(one.version) : 'Unknown'],
+      ['Agents', agents.length > 0 ? agents : h('span.soft', {}, 'None has reported')],
+      ['Remote', one.remote && text(one.remote)],
+      ['Sync', syncing(one)],
+    ]),
+    list && h('div.lacks', {}, h('b', {}, one.self ? 'Not sent yet' : 'Has not confirmed'), list),
   );
 }

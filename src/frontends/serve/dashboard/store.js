@@ -40,7 +40,7 @@ export async function readOnce(command, words) {
  * @param {string} slot @param {string[]} words @returns {Reads['log --all'] | undefined} */
 function timelineSoFar(slot, words) {
   const reply = replies.get(slot);
-  return words[0] === 'log' && reply?.asked === JSON.stringify(words) && !reply.error ? reply.data : undefined;
+  return words[1] === '--all' && reply?.asked === JSON.stringify(words) && !reply.error ? reply.data : undefined;
 }
 
 /** @param {string[]} words @param {Reads['log --all'] | undefined} earlier */

@@ -32,7 +32,7 @@ const NO_FILTER = { by: '', task: '', file: '', key: '', kind: '', since: '' };
 /** The fields have the names of their options. */
 const filter = { ...NO_FILTER };
 const shows = { internal: false };
-const lengths = { timeline: phone.matches ? 10 : 22, sheet: 30 };
+const lengths = { timeline: 30, recent: phone.matches ? 6 : 12, sheet: 30 };
 
 /** @param {Partial<typeof filter>} only */
 export const filterTimeline = only => update(filter, { ...NO_FILTER, ...only });
@@ -45,7 +45,7 @@ export const isOfAttempt = key => /^work-.+-[\da-f]+$/.test(key);
 function subjectOf({ kind, task, message, file, entity, attribute, key, agent }) {
   if (message) return { fact: `#${message}`, attribute: 'message' };
   if (task && kind === 'task') return { task };
-  if (file) return kind === 'file' ? { file } : { path: file };
+  if (file) return kind === 'file' ? { file, show: 'history' } : { path: file };
   if (entity && attribute) return { fact: entity, attribute };
   if (key && kind === 'operation') return { operation: key };
   return key && kind === 'lock' ? { lock: key } : { agent };
@@ -95,6 +95,11 @@ export function messagesAbout(task) {
   const about =
     data?.entries.filter(entry => entry.text.match(/(?<=#|task )\d+(@[\w-]+)?/gi)?.includes(String(task.seq))) ?? [];
   return about.length > 0 && [group('Messages', about.length), h('ol.entries', {}, about.map(line).reverse())];
+}
+
+export function recentChanges() {
+  const tools = h('a.button', { href: href({ changes: 'yesterday' }) }, 'Files since yesterday');
+  return section({ id: 'recent', title: 'Recent changes', tools }, entries([HIDE_INTERNAL], 'recent', 'recent'));
 }
 
 export function timelineSection() {

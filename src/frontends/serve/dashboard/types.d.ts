@@ -121,10 +121,13 @@ interface Landing {
 
 type Column = 'waiting' | 'ready' | 'claimed' | 'stopped' | 'closed';
 
-interface Item {
-  value: string | null;
+interface Origin {
   agent: string;
+  author?: string;
   replica: string;
+}
+interface Item extends Origin {
+  value: string | null;
   time: string;
   shown: boolean;
 }
@@ -143,10 +146,29 @@ interface Change {
   time: string;
   current: boolean;
 }
-interface Line {
+interface Line extends Origin {
   text: string;
-  agent: string;
   time: string;
+}
+/** A file without a time was never shared. */
+interface SharedFile {
+  file: string;
+  time?: string;
+  deleted?: boolean;
+  untracked?: boolean;
+  conflicts?: string[];
+  left_out?: string;
+  replica?: string;
+}
+interface FileChange {
+  file: string;
+  change: string;
+  time: string;
+  authors: Origin[];
+  added: number;
+  removed: number;
+  diff: string;
+  cut?: boolean;
 }
 interface Entry {
   id: string;
@@ -251,11 +273,25 @@ interface Replica {
   self: boolean;
 }
 
-interface Backlog {
-  remote: string;
-  records: number;
-  failed_at: string | null;
-  failure: string | null;
+interface Changes {
+  files: { count: number; named: string[] };
+  deleted_files: { count: number; named: string[] };
+  tasks: { count: number; named: { id: string; title: string }[] };
+  messages: number;
+  facts: number;
+  archived: number;
+}
+interface ReplicaState extends Replica {
+  state: string;
+  text: string;
+  version: string;
+  agents: string[];
+  service: boolean;
+  may_be_off: boolean;
+  remote?: string;
+  left?: boolean;
+  lacks?: Changes;
+  unsent?: Changes;
 }
 
 interface Budget {
@@ -357,7 +393,6 @@ interface PeriodReport {
 /** The data of each command that the page reads. */
 interface Reads {
   'landing list': { queue: Landing[] };
-  /** With `--stats`. */
   status: {
     replica: string;
     name: string;
@@ -374,8 +409,7 @@ interface Reads {
     stalled?: { count: number };
     run?: Run;
     replicas: Replica[];
-    unsent: Backlog[];
-    stats: { syncs: { id: string; age_ms: number }[] };
+    replica_states?: ReplicaState[];
   };
   'coordinator show': { here: boolean; remote?: string };
   budget: { budgets: Budget[] };
@@ -403,7 +437,9 @@ interface Reads {
   'fact list': { facts: Fact[]; more: boolean };
   search: { matches: Fact[]; more: boolean };
   history: { events: Change[]; more: boolean };
-  track: { files: { file: string; pattern: boolean }[] };
+  'track --shared': { files: SharedFile[] };
+  'log --patch': { changes: FileChange[]; more: boolean };
+  'diff --since': { changes: FileChange[] };
   blame: { lines: Line[]; more: boolean };
 }
 

@@ -5,7 +5,7 @@ import { read } from './store.js';
 /** How much of each list the page asks for. The board has room for the claims of a large fleet. */
 export const limits = { cases: 30, board: 60 };
 
-export const status = () => read('status', ['--stats']);
+export const status = () => read('status');
 export const pending = () => read('pending', [`--limit=${limits.cases}`], 'cases');
 export const cases = () => pending().data?.cases ?? [];
 /** The tasks that only an operator can move, and that have no pending item. */

@@ -1,0 +1,184 @@
+// One shared file: its conflicts, its text, the author of each line, and its history.
+
+import { button, command, outcome, withArguments } from './actions.js';
+import { parameter } from './address.js';
+import { answers } from './answers.js';
+import { diffRow } from './diff_view.js';
+import { h } from './dom.js';
+import { evidence } from './evidence.js';
+import { changeCard, pathHeading, undeleteWords } from './file_changes.js';
+import { icon } from './icons.js';
+import { markdown } from './markdown.js';
+import { GUARD_MS } from './needs.js';
+import { author, clock, failure, href, more, text, time } from './parts.js';
+import { read, update } from './store.js';
+
+const FIRST_VIEW = { lines: 1000, versions: 10, conflict: 0, isGuarded: false };
+/** Each takes a read. The others follow once these are settled. */
+const CONFLICTS_READ = 8;
+const TABS = { text: 'Text', blame: 'Blame', history: 'History' };
+/** How a stored text begins that stands for a binary file. */
+const BINARY = '\ufdd0binary file, ';
+
+const state = { ...FIRST_VIEW };
+
+export const resetFilePage = () => Object.assign(state, FIRST_VIEW);
+
+/** A double click must not answer the next conflict, or restore the next version. */
+function guard() {
+  state.isGuarded = true;
+  setTimeout(() => update(state, { isGuarded: false }), GUARD_MS);
+}
+
+/** @param {SharedFile} one */
+function conflict({ conflicts = [] }) {
+  const replies = conflicts.slice(0, CONFLICTS_READ).map(id => read('pending', ['--', id]).data);
+  const open = replies.flatMap(reply => reply?.case ?? []);
+  if (open.length === 0) return null;
+
+  const index = state.conflict % open.length;
+  const total = open.length + conflicts.length - replies.length;
+  return h(
+    'article.attention',
+    { key: open[index].id, 'aria-label': 'Conflict' },
+    h(
+      'p.name',
+      {},
+      icon('conflict'),
+      h('b', {}, total > 1 ? `Conflict ${index + 1} of ${total}` : 'Conflict'),
+      h('span.soft.cut', {}, 'Which text should stay?'),
+      open.length > 1 && h('button.link.end', { onclick: () => update(state, { conflict: index + 1 }) }, 'Next'),
+    ),
+    evidence(open[index]),
+    answers(open[index], state.isGuarded, guard, 'file'),
+  );
+}
+
+/** @param {View[]} content */
+const notice = (...content) => h('div.attention', {}, content);
+
+/** Why this worktree lacks the file, or the others do.
+ * @param {SharedFile} one */
+function absence({ file, time: changed = '', deleted, untracked, left_out, replica }) {
+  if (left_out) {
+    const where = replica ? ['It stays on ', text(replica)] : 'It is not shared';
+    const advice = h('p.soft', {}, 'See what is shared: ', command(['help', 'track']));
+    return notice(h('p', {}, h('b', {}, 'Left out. '), where, ': ', text(left_out), '.'), advice);
+  }
+  if (deleted) {
+    return notice(
+      h('p', {}, icon('deletion'), ' ', h('b', {}, 'This file is deleted'), ', since ', time(changed), '.'),
+      button('Restore this file', { place: 'file', words: undeleteWords(file, changed) }),
+    );
+  }
+  if (!untracked) return null;
+  const track = command(['track', ...withArguments([file])]);
+  return notice(h('p', {}, h('b', {}, 'Not tracked here. '), 'To get this file, run:'), track);
+}
+
+/** @param {Line[]} lines */
+const joined = lines => lines.map(line => line.text).join('\n');
+
+/** Markdown would take front matter for a rule and a heading.
+ * @param {Line[]} lines */
+function rendered(lines) {
+  const end = lines[0].text === '---' ? lines.findIndex((line, index) => index > 0 && line.text === '---') : -1;
+  return [end > 0 && h('pre.front-matter', {}, joined(lines.slice(1, end))), markdown(joined(lines.slice(end + 1)))];
+}
+
+/** @param {string} file @param {Line[]} lines */
+const wholeText = (file, lines) =>
+  h('div.document', {}, /\.(md|markdown)$/i.test(file) ? rendered(lines) : h('pre', { dir: 'auto' }, joined(lines)));
+
+/** @param {Line} line @param {number} index @param {Line[]} lines */
+function blameRow(line, index, lines) {
+  const before = lines[index - 1];
+  const continues = before?.time === line.time && before.agent === line.agent && before.replica === line.replica;
+  return h(
+    'li',
+    { class: !continues && 'first' },
+    !continues && h('span.soft.origin', {}, h('span.cut', {}, author(line)), time(line.time)),
+    diffRow({ kind: 'same', number: index + 1, text: line.text }),
+  );
+}
+
+/** @param {string} file @param {string} tab @param {string | undefined} at */
+function lines(file, tab, at) {
+  const words = [`--limit=${state.lines}`, ...(at ? ['--as-of', at] : []), '--', file];
+  const { data, error } = read('blame', words, `lines ${at} ${file}`);
+  if (error || !data) return failure(error);
+  if (data.lines.length === 0) return h('p.soft', {}, 'The file is empty.');
+  if (data.lines[0].text.startsWith(BINARY)) return h('p.soft', {}, `A ${data.lines[0].text.slice(1)}.`);
+
+  return [
+    tab === 'blame' ? h('ol.blame', {}, data.lines.map(blameRow)) : wholeText(file, data.lines),
+    data.more && more('More lines', () => update(state, { lines: state.lines * 4 })),
+  ];
+}
+
+/** @param {string} file @param {string} at */
+const restoreButton = (file, at) =>
+  button(
+    'Restore this version',
+    { place: 'file', words: ['revert', ...withArguments([file], ['--to', at])], done: guard },
+    { disabled: state.isGuarded },
+  );
+
+/** @param {SharedFile} one */
+function versions({ file, deleted, untracked }) {
+  const { data, error } = read('log --patch', [`--limit=${state.versions}`, '--', file], `versions ${file}`);
+
+  /** @param {FileChange} change @param {number} index */
+  function tools(change, index) {
+    if (untracked || change.change === 'deleted') return null;
+    if (index === 0 && !deleted) return h('b.soft', {}, 'Current');
+    return [h('a.link', { href: href({ file, at: change.time }) }, 'View'), restoreButton(file, change.time)];
+  }
+
+  return [
+    failure(error),
+    h(
+      'ol.changes',
+      {},
+      data?.changes.map((change, index) => changeCard(change, null, tools(change, index))),
+    ),
+    data?.more && more('Earlier', () => update(state, { versions: state.versions * 2 })),
+  ];
+}
+
+/** @param {string} file @param {string} at */
+const olderVersion = (file, at) =>
+  notice(
+    h(
+      'p',
+      {},
+      h('b', {}, `The version of ${clock(at, true)}. `),
+      h('a.link', { href: href({ file }) }, 'Show the current one'),
+    ),
+    restoreButton(file, at),
+  );
+
+/** @param {SharedFile} one */
+export function filePage(one) {
+  const { file } = one;
+  const heading = pathHeading(file);
+  if (!one.time) return [heading, absence(one) ?? h('p.soft', {}, 'No replica shares a file with this name.')];
+
+  // The lines can be read only where the file is tracked.
+  const at = parameter('at');
+  const tab = one.untracked ? 'history' : (parameter('show') ?? 'text');
+  const tabs = Object.entries(one.untracked ? { history: TABS.history } : TABS).map(([show, label]) =>
+    h(
+      'a',
+      { href: href({ file, show, ...(at && show !== 'history' && { at }) }), 'aria-current': show === tab && 'true' },
+      label,
+    ),
+  );
+  return [
+    heading,
+    at ? olderVersion(file, at) : [absence(one), conflict(one)],
+    outcome('file'),
+    h('div.review-bar', {}, h('p', {}, tabs), h('p.soft', {}, h('span', {}, 'Last change ', time(one.time)))),
+    tab === 'history' ? versions(one) : lines(file, tab, at),
+  ];
+}
