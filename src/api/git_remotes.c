@@ -25,7 +25,7 @@ void st_remote_ledger_ask_again(strata *s)
 void st_remote_ledger_replace_background(strata *s)
 {
     if (st_background_noted_ms(s, ST_NOTE_FAILING) != 0)
-        st_background_wake(s);
+        st_background_wake_for_holder(s);
 }
 
 /* A sandbox may hide objects that are there. */

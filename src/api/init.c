@@ -8,6 +8,7 @@
 #include "base/os/file_replace.h"
 #include "base/os/mount_check.h"
 #include "base/os/this_process.h"
+#include "engine/core/ephemeral.h"
 #include "engine/strong/ledger/ledger.h"
 #include "engine/sync/sync.h"
 
@@ -87,11 +88,11 @@ static enum st_code note_join(const strata_init_result *result, struct st_fault 
     return ST_OK;
 }
 
-static enum st_code init_locked(uint64_t workspace, strata_init_result *result,
+static enum st_code init_locked(uint64_t replica, uint64_t workspace, strata_init_result *result,
                                 struct st_fault *fault)
 {
     const char *state = result->state_dir, *name = result->name;
-    struct st_identity id = {.workspace = workspace};
+    struct st_identity id = {.workspace = workspace, .replica = replica};
     snprintf(id.name, sizeof id.name, "%s", name);
     if (workspace != 0)
         snprintf(id.reason, sizeof id.reason, "join");
@@ -161,11 +162,26 @@ static enum st_code refuse_other_ledger(const struct st_ledger_file *project,
                    "run `strata init` again; " NEW_LEDGER_CHOICE);
 }
 
-/* The workspace that the clone around `dir` already belongs to; 0: none. */
-static enum st_code init_discover(const char *dir, const strata_init_options *options, bool dry,
-                                  strata_init_result *result, uint64_t *workspace,
-                                  struct st_fault *fault)
+static enum st_code refuse_ephemeral(const struct st_found *found, struct st_fault *fault)
 {
+    if (found->unreached[0] != '\0') {
+        st_fail(fault, ST_UNAVAILABLE, "cannot fetch from %.100s; nothing was created: %.300s",
+                found->unreached, found->why_unreached.message);
+        return st_hint(fault, "try again when `git fetch` works without a prompt");
+    }
+
+    st_fail(fault, ST_NOT_FOUND,
+            "an ephemeral clone needs the ledger on a remote, and no remote here has one; nothing "
+            "was created");
+    return st_hint(fault, ST_HINT_MOVE_FOR_JOBS);
+}
+
+/* The workspace that the clone around `dir` already belongs to; 0: none. */
+static enum st_code init_discover(const char *dir, const strata_init_options *options,
+                                  bool is_ephemeral, strata_init_result *result,
+                                  uint64_t *workspace, struct st_fault *fault)
+{
+    bool dry = ST_HAS(options, dry_run) && options->dry_run;
     char repository[ST_PATH_SIZE];
     const char *join = ST_HAS(options, join) ? options->join : NULL;
     uint64_t wait_ms = ST_HAS(options, network_ms) ? options->network_ms : 0;
@@ -186,7 +202,7 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
                        "nothing was created; try again when Git works here; if you are sure that "
                        "the project has no workspace, `strata init --new` creates one");
 
-    struct st_found found = {.wanted = project.workspace};
+    struct st_found found = {.wanted = project.workspace, .fetches_all = is_ephemeral};
     if (st_find_repository(dir, repository))
         code = st_sync_discover(st_env_posix(), st_alloc_libc(), repository, join, dry, wait_ms,
                                 progress, &found, fault);
@@ -210,6 +226,8 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
     }
     if (lacks_own_ledger)
         return refuse_other_ledger(&project, &found, fault);
+    if (is_ephemeral && !st_sync_has_found(&found))
+        return refuse_ephemeral(&found, fault);
     if (found.workspace == 0 && found.unreached[0] != '\0') {
         st_fail(fault, ST_UNAVAILABLE,
                 "cannot check whether %.100s has a Strata workspace to join; nothing was created: "
@@ -223,23 +241,25 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
     return ST_OK;
 }
 
-static enum st_code init_state(const char *dir, const strata_init_options *options, bool dry,
-                               uint64_t workspace, strata_init_result *result,
+static enum st_code init_state(const char *dir, const strata_init_options *options,
+                               uint64_t replica, uint64_t workspace, strata_init_result *result,
                                struct st_fault *fault)
 {
     int fd = -1;
-    enum st_code code =
-        workspace != 0 ? ST_OK : init_discover(dir, options, dry, result, &workspace, fault);
+    bool is_ephemeral = st_replica_is_ephemeral(replica);
+    enum st_code code = ST_OK;
+    if (workspace == 0)
+        code = init_discover(dir, options, is_ephemeral, result, &workspace, fault);
     if (code != ST_OK)
         return code;
-    if (dry) { /* what a real run would do */
+    if (ST_HAS(options, dry_run) && options->dry_run) { /* what a real run would do */
         result->created = true;
         result->joined = workspace != 0;
         return ST_OK;
     }
     code = init_lock(result->state_dir, &fd, fault);
     if (code == ST_OK && !st_is_state(result->state_dir))
-        code = init_locked(workspace, result, fault);
+        code = init_locked(replica, workspace, result, fault);
     st_fd_close(&fd);
     return code == ST_OK ? init_report(result->state_dir, result, fault) : code;
 }
@@ -264,11 +284,17 @@ static void warn_of_other_ledger(const char *dir, const strata_init_result *resu
 int strata_init(const char *dir, const strata_init_options *options, strata_init_result *result,
                 strata_error *error)
 {
-    return st_service_init_copy(dir, options, 0, result, error);
+    return st_init_state(dir, options, 0, 0, result, error);
 }
 
 int st_service_init_copy(const char *dir, const strata_init_options *options, uint64_t workspace,
                          strata_init_result *result, strata_error *error)
+{
+    return st_init_state(dir, options, 0, workspace, result, error);
+}
+
+int st_init_state(const char *dir, const strata_init_options *options, uint64_t replica,
+                  uint64_t workspace, strata_init_result *result, strata_error *error)
 {
     struct st_fault fault = {0}, warning = {0};
     enum st_code code = ST_OK;
@@ -294,7 +320,7 @@ int st_service_init_copy(const char *dir, const strata_init_options *options, ui
     if (st_mount_judge(result->state_dir, !dry, &warning) == ST_MOUNT_UNFIT && !exists)
         return st_lib_error_of(error, &warning);
     code = exists ? init_report(result->state_dir, result, &fault)
-                  : init_state(dir, options, dry, workspace, result, &fault);
+                  : init_state(dir, options, replica, workspace, result, &fault);
     if (code == ST_OK && warning.message[0] == '\0' && !dry)
         warn_of_other_ledger(dir, result, &warning);
     warning.code = ST_OK;

@@ -2,6 +2,7 @@
 #include "api/workspace.h"
 
 #include "api/coordination/ledger_access.h"
+#include "api/handle/ephemeral_writing.h"
 #include "api/storage/redact.h"
 #include "engine/store/log/heartbeat_slots.h"
 
@@ -81,6 +82,9 @@ static int check_numbers(strata *s, const char *other)
 int strata_merge_state(strata *s, const char *dir, bool adopt, strata_merge_result *out)
 {
     ST_ENTER(s);
+    if (st_lib_need_lasting(s, "merge another state") != STRATA_OK)
+        return STRATA_DENIED;
+
     char other[ST_PATH_SIZE];
     struct st_fault fault;
     struct st_received in;

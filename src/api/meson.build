@@ -16,6 +16,7 @@ library_sources += files(
   'epochs.c',
   'git_remotes.c',
   'init.c',
+  'init_ephemeral.c',
   'init_join.c',
   'ledger_file.c',
   'line_repair.c',

@@ -2,6 +2,7 @@
 #include "api/workspace.h"
 
 #include "api/coordination/agent_heartbeats.h"
+#include "api/coordination/ledger_access.h"
 #include "api/files/uncommitted.h"
 #include "api/landing/landing_state.h"
 #include "api/landing/task_git_advice.h"
@@ -10,6 +11,7 @@
 #include "base/os/caller.h"
 #include "engine/store/archive/archive.h"
 #include "engine/store/archive/past_events.h"
+#include "engine/store/log/lanes.h"
 #include "engine/strong/ledger/ledger.h"
 
 #include <errno.h>
@@ -186,6 +188,10 @@ int strata_open(const char *dir, const strata_options *options, strata **out, st
     st_lib_log_notices(s);
     snprintf(s->workspace_id, sizeof s->workspace_id, "%016" PRIx64, s->log.identity.workspace);
     snprintf(s->replica_id, sizeof s->replica_id, "%016" PRIx64, s->log.identity.replica);
+
+    /* Each write needs the ledger, and may have borrowed from the arena, which opening it resets. */
+    if (st_log_is_ephemeral(&s->log))
+        (void)st_remote_ledger_name(s);
     st_presence_arrive(s, NULL);
     list_handle(s);
     *out = s;

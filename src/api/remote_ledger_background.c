@@ -12,6 +12,7 @@
 #include "api/internal/service_local_reports.h"
 #include "api/storage/redact.h"
 #include "api/tasks/tasks.h"
+#include "engine/store/log/lanes.h"
 
 /* Below the time for which a command that cannot reach the remote keeps trying (git_turn.c). */
 #define STEP_MS 200
@@ -129,7 +130,8 @@ static void use_remote(struct background *b)
     else if (b->unsent_ms == 0 || pushed_ms > b->unsent_ms)
         b->unsent_ms = b->now_ms;
 
-    bool wants_news = b->tending.has_commands || is_awaited(b);
+    /* In an ephemeral clone, each command that needs news fetches them itself. */
+    bool wants_news = !st_log_is_ephemeral(&s->log) && (b->tending.has_commands || is_awaited(b));
     if (records_are_due(b, pushed_ms) && !st_git_ledger_is_pausing(s->ledger)) {
         send_records(b);
     } else if (heartbeat_is_due(b, pushed_ms)) {

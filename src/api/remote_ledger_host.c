@@ -9,6 +9,7 @@
 #include "api/coordination/operations.h"
 #include "api/coordination/unsent_results.h"
 #include "api/handle/background_wake.h"
+#include "api/handle/ephemeral_writing.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/service_ledger.h"
 #include "api/ledger_file.h"
@@ -96,8 +97,16 @@ static enum st_code sync_records(void *handle, const char *remote, bool sends, u
     return st_hint(fault, "run `strata sync %s`, and try again", remote);
 }
 
+static const struct st_op *version_due(void *handle)
+{
+    return st_version_due(handle);
+}
+
 static void records_arrived(void *handle)
 {
+    if (st_version_due(handle) != NULL) /* the record that names them has announced it */
+        st_version_announced(handle);
+
     strata_error ignored;
     strata *nested = open_nested(handle, &ignored);
     if (nested == NULL)
@@ -123,6 +132,7 @@ const struct st_git_host st_lib_git_host = {
     .project_home = find_project_home,
     .met = remember_name,
     .sync = sync_records,
+    .version_due = version_due,
     .records_arrived = records_arrived,
     .patience = patience_of,
 };
@@ -328,7 +338,9 @@ struct st_ledger_home st_ledger_home_get(strata *s)
 int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *person,
                              const char *reason, bool is_same_repository)
 {
-    int code = st_lib_text_check(s, "operator's name", person, true);
+    int code = st_lib_need_lasting(s, "move the ledger");
+    if (code == STRATA_OK)
+        code = st_lib_text_check(s, "operator's name", person, true);
     if (code == STRATA_OK && reason != NULL)
         code = st_lib_text_check(s, "reason", reason, true);
     if (code == STRATA_OK)
@@ -411,7 +423,9 @@ int st_remote_ledger_move_out(strata *s, const char *person)
     char remote[ST_REMOTE_SIZE] = "";
     if (st_remote_ledger_name(s) != NULL)
         (void)snprintf(remote, sizeof remote, "%s", st_remote_ledger_name(s));
-    int code = check_nothing_runs_elsewhere(s);
+    int code = st_lib_need_lasting(s, "move the ledger");
+    if (code == STRATA_OK)
+        code = check_nothing_runs_elsewhere(s);
     if (code == STRATA_OK)
         code = st_cluster_move_out(s, person);
     if (code == STRATA_OK)

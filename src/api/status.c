@@ -1,6 +1,8 @@
 /* status.c - the workspace as a whole: its size, its copies, its checksum. */
 #include "api/handle/handle.h"
 
+#include "engine/core/ephemeral.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -42,6 +44,23 @@ static int measure(strata *s, const struct st_index_totals *totals, strata_statu
     return STRATA_OK;
 }
 
+/* Ephemeral clones share one replica's id, but are no machine that anyone has to look after. */
+static enum st_code list_lasting_replicas(strata *s, strata_status *out)
+{
+    const strata_replica_info *all = NULL;
+    size_t count = 0;
+    enum st_code code = st_lib_replicas(s, &all, &count);
+    strata_replica_info *lasting = st_arena_take(&s->arena, (count + 1) * sizeof *lasting);
+    if (code != ST_OK || lasting == NULL)
+        return code != ST_OK ? code : ST_NO_MEMORY;
+
+    out->replicas = lasting;
+    for (size_t i = 0; i < count; i++)
+        if (!st_replica_is_ephemeral(strtoull(all[i].id, NULL, 16)))
+            lasting[out->replica_count++] = all[i];
+    return ST_OK;
+}
+
 int strata_status_get(strata *s, strata_status *out)
 {
     ST_ENTER(s);
@@ -63,7 +82,7 @@ int strata_status_get(strata *s, strata_status *out)
         .unseen = t.unseen,
         .index_behind = t.behind,
     };
-    code = st_lib_end_with(s, st_lib_replicas(s, &out->replicas, &out->replica_count));
+    code = st_lib_end_with(s, list_lasting_replicas(s, out));
     snprintf(out->digest, sizeof out->digest, "%016" PRIx64 "%016" PRIx64, t.digest[1],
              t.digest[0]);
     return code == STRATA_OK ? measure(s, &t, out) : code;

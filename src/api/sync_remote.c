@@ -1,6 +1,7 @@
 /* sync_remote.c - exchange through Git. A round that loses a race is repeated. */
 #include "api/coordination/ledger_access.h"
 
+#include "api/handle/ephemeral_writing.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
@@ -322,6 +323,8 @@ static int dry_run(struct round *r)
         return sync_fault(r);
     for (size_t i = 0; i < r->y.ref_count; i++)
         r->out->changed += !r->y.refs[i].taken;
+    if (st_log_is_ephemeral(&r->s->log))
+        r->out->sent = 0;
     return STRATA_OK;
 }
 
@@ -429,7 +432,10 @@ static int exchange(struct round *r, bool *again)
     int code = receive(r);
     if (code == STRATA_OK && ST_HAS(r->o, retire) && r->o->retire != NULL)
         code = st_lib_copy_retire(r->s, &r->y, r->o->retire);
-    if (code == STRATA_OK && !r->y.own_refused && !r->o->take_only)
+
+    /* An ephemeral clone publishes only when the ledger asks for that, before its snapshot. */
+    bool publishes = !st_log_is_ephemeral(&r->s->log) || r->s->is_nested;
+    if (code == STRATA_OK && publishes && !r->y.own_refused && !r->o->take_only)
         code = send_news(r, again);
     if (code != STRATA_OK)
         return code;
@@ -459,11 +465,22 @@ static int keep_working_login(struct round *r)
     return st_sync_agree(&r->y, r->url, r->consent) == ST_OK ? STRATA_OK : sync_fault(r);
 }
 
+/* A job's writes depend on all that it has, so that must come from where the others can get it too. */
+static int check_source(struct round *r)
+{
+    const char *home = st_log_is_ephemeral(&r->s->log) ? st_remote_ledger_name(r->s) : NULL;
+    if (home == NULL || strcmp(home, r->y.remote) == 0)
+        return STRATA_OK;
+    return st_lib_need_lasting(r->s, "sync with a remote that does not have its ledger");
+}
+
 static int run(struct round *r)
 {
     if (st_sync_remote(&r->y, r->o->remote, r->url) != ST_OK)
         return sync_fault(r);
-    int code = agree(r);
+    int code = check_source(r);
+    if (code == STRATA_OK)
+        code = agree(r);
     if (code != STRATA_OK)
         return code;
     if (r->o->dry_run)
@@ -517,7 +534,7 @@ static int describe(struct round *r)
 static enum st_code add_records(void *arg, const struct st_replica_sum *sum)
 {
     struct st_replica_sum *others = arg;
-    if (sum->replica != others->replica)
+    if (sum->replica != others->replica || st_replica_is_ephemeral(sum->replica))
         others->records += sum->records;
     return ST_OK;
 }
@@ -643,7 +660,8 @@ int st_sync_take_fetched(strata *s, bool *took)
     strata_sync_result out = {0};
     struct round r = {.s = s, .out = &out};
     *took = false;
-    if (s->log.read_only || !st_lib_repository(s, s->dir, repository))
+    if (s->log.read_only || st_log_is_ephemeral(&s->log) || /* see check_source() */
+        !st_lib_repository(s, s->dir, repository))
         return STRATA_OK;
     st_fetched_mark(s->log.env, repository, &mark);
     if (st_fetched_is_known(&s->log, &mark))
@@ -658,6 +676,25 @@ int st_sync_take_fetched(strata *s, bool *took)
     ledger_close(&r);
     st_sync_end(&r.y);
     *took = out.taken > 0;
+    return code;
+}
+
+int st_sync_take_fetched_from(strata *s, const char *remote)
+{
+    char repository[ST_PATH_SIZE] = "", space[ST_REMOTE_SIZE];
+    struct st_fault fault;
+    strata_sync_result out = {0};
+    struct round r = {.s = s, .out = &out};
+    (void)st_lib_repository(s, s->dir, repository);
+    if (st_sync_begin(&r.y, &s->log, repository, true, &fault) != ST_OK)
+        return st_lib_fault(s, &fault);
+
+    int code = st_sync_remote(&r.y, remote, r.url) == ST_OK ? STRATA_OK : sync_fault(&r);
+    memcpy(space, r.y.space, sizeof space);
+    if (code == STRATA_OK)
+        code = take_space(&r, space);
+    ledger_close(&r);
+    st_sync_end(&r.y);
     return code;
 }
 

@@ -1,7 +1,10 @@
 /* sync_report.c - a whole sync, with the ledger's part, and what it has sent and received. */
 #include "api/internal/ledger_home.h"
+#include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
 #include "api/replicas/replicas.h"
+#include "engine/store/log/lanes.h"
+#include "engine/strong/ledger/git_ledger.h"
 
 /* A report reads so many of the records that a sync has moved. That takes about a tenth of a second. */
 #define REPORT_RECORDS_MAX 100000
@@ -34,7 +37,7 @@ static bool join_part(const strata *s, const struct st_vector *from, bool own,
 {
     for (size_t i = 0; i < from->count; i++) {
         struct st_vector_entry e = from->entries[i];
-        bool is_own = e.writer.replica == s->log.identity.replica;
+        bool is_own = e.writer.replica == s->log.identity.replica && !st_writer_is_lane(e.writer);
         if (is_own == own && !st_vector_raise(out, e.writer, e.counter))
             return false;
     }
@@ -94,12 +97,41 @@ static int confirm_late_records(strata *s, const strata_sync_options *options,
     return code;
 }
 
+/* The ledger's ref carries all that an ephemeral clone writes, and only edits of files can be unsent. So a
+ * failure with either fails the sync. */
+static int sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync_result *out,
+                          struct st_ledger_sync *ledger)
+{
+    *out = (strata_sync_result){.remote = "", .url = ""};
+    ledger->is_for_agent = true; /* so a new URL does not move the ledger */
+    int code = strata_files_update(s, 0, NULL);
+    if (code == STRATA_OK)
+        code = st_lib_sync(s, options, out, ledger);
+    if (code != STRATA_OK)
+        return code;
+    if (ledger->error.code != STRATA_OK) {
+        s->error = ledger->error;
+        return s->error.code;
+    }
+
+    /* The command may have recorded the edits before this call. */
+    if (st_lib_carries_records(s))
+        out->sent = st_git_ledger_take_written_count(s->ledger);
+    if (ledger->ends != NULL)
+        ledger->ends->report->sent.count = out->sent;
+    return STRATA_OK;
+}
+
 /* A failure of the ledger is only a notice, because the records have been exchanged. */
 static int sync_whole(strata *s, const strata_sync_options *options, strata_sync_result *out,
                       struct st_ledger_sync *ledger)
 {
+    bool sends = ST_HAS(options, arg) && !options->take_only && !options->dry_run;
+    if (sends && st_log_is_ephemeral(&s->log) && !s->is_nested)
+        return sync_ephemeral(s, options, out, ledger);
+
     int code = st_lib_sync(s, options, out, ledger);
-    bool has_sent = code == STRATA_OK && !options->take_only && !options->dry_run;
+    bool has_sent = code == STRATA_OK && sends;
     bool is_hurried = ST_HAS(options, total_ms) && options->total_ms != 0;
     if (has_sent && !is_hurried && ledger->has_brought_records && ledger->error.code == STRATA_OK)
         code = confirm_late_records(s, options, out, ledger);

@@ -67,6 +67,7 @@ effect() { # effect STATUS KEY [OPTION...]
 # The scripts take the place of the next pushes, one each. In them, `push` is the real one, and `keep` saves it as $TOP/late.
 on_next_pushes() { # on_next_pushes SCRIPT...
     local real script number=0
+    PATH=${PATH#"$TOP/shim:"}
     real=$(command -v git)
     mkdir -p "$TOP/shim/scripts"
     for script in "$@"; do
@@ -123,4 +124,34 @@ hub_scans_for() { # hub_scans_for TEXT
 find_old() {
     old=$("$BATS_TEST_DIRNAME/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}" 0.7.0) || [ $? = 77 ]
     [ -n "$old" ] || skip "version 0.7.0 is not in this history"
+}
+
+# A shallow checkout, as a CI job has it. The test goes on there.
+job() { # job NAME [OPTION of init...]
+    git clone -q --depth 1 --template= "file://$TOP/hub" "$TOP/$1"
+    on "$1"
+    try 0 init --name "$1" "${@:2}"
+    mkdir -p .git/strata/strong/git/background.lock
+}
+
+destroy() { # destroy CLONE
+    cd "$TOP" && rm -rf "${TOP:?}/$1"
+}
+
+hub_bytes() {
+    git -C "$TOP/hub" cat-file --batch-all-objects --batch-check='%(objectsize)' | awk '{ n += $1 } END { print n }'
+}
+
+# How many writers the ledger's last batch names. Each has four numbers in the line after the entries.
+writer_count() {
+    git -C "$TOP/hub" show "$LEDGER_REF:batch" | awk 'after_entries { print NF / 4; exit } $0 == "" { after_entries = 1 }'
+}
+
+# Makes the ref as long as many heartbeats would. The last batch must have no entries.
+repeat_last_batch() { # repeat_last_batch COUNT
+    local number
+    for number in $(seq "$1"); do
+        printf 'commit %s\ncommitter t <t@example.org> 0 +0000\ndata 0\n' "$LEDGER_REF"
+        [ "$number" != 1 ] || echo "from $LEDGER_REF^0"
+    done | git -C "$TOP/hub" fast-import --quiet
 }

@@ -4,6 +4,7 @@
  */
 #include "api/coordination/ledger_access.h"
 
+#include "api/handle/ephemeral_writing.h"
 #include "base/os/file_replace.h"
 #include "engine/strong/ledger/etcd_cluster.h"
 #include "engine/strong/rules/cluster_state.h"
@@ -141,6 +142,9 @@ int st_lib_ledger_found(strata *s)
 int strata_coordinator_force(strata *s, const char *person, const char *reason)
 {
     ST_ENTER(s);
+    if (st_lib_need_lasting(s, "become the coordinator") != STRATA_OK)
+        return STRATA_DENIED;
+
     int code = check_person(s, person, reason);
     if (code == STRATA_OK)
         code = s->log.read_only ? st_lib_ledger_open(s) : st_lib_ledger_found(s);
@@ -383,6 +387,9 @@ int strata_coordinator_seal(strata *s, const char *place, const char *person, co
 int strata_coordinator_accept(strata *s, const char *person)
 {
     ST_ENTER(s);
+    if (st_lib_need_lasting(s, "become the coordinator") != STRATA_OK)
+        return STRATA_DENIED;
+
     int code = st_lib_text_check(s, "operator's name", person, true);
     if (code == STRATA_OK)
         code = st_lib_ledger_open(s);

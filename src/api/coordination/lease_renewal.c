@@ -157,7 +157,7 @@ static int submit_renewals(strata *s, struct st_request *r)
 {
     if (!st_ledger_traits(s->ledger).is_slow)
         return st_request_submit(s, r);
-    st_background_wake(s);
+    st_background_wake_for_holder(s);
     return STRATA_OK;
 }
 

@@ -3,6 +3,7 @@
 
 #include "api/coordination/earlier_entries.h"
 #include "api/handle/background_wake.h"
+#include "engine/store/log/lanes.h"
 
 int st_lib_ledger_code(strata *s, enum st_code code)
 {
@@ -90,6 +91,19 @@ static int check_may_wait(strata *s)
     return STRATA_OK;
 }
 
+static bool has_granted(const struct st_command *commands, const struct st_ledger_result *results,
+                        size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        enum st_command_kind kind = commands[i].kind;
+        bool grants =
+            kind == ST_CMD_GRANT || kind == ST_CMD_LEASE_ACQUIRE || kind == ST_CMD_RESERVE;
+        if (grants && results[i].verdict == ST_VERDICT_DONE)
+            return true;
+    }
+    return false;
+}
+
 int st_lib_submit(strata *s, struct st_command *commands, size_t count,
                   struct st_ledger_result *results)
 {
@@ -100,7 +114,11 @@ int st_lib_submit(strata *s, struct st_command *commands, size_t count,
 
     enum st_code code =
         st_ledger_submit(s->ledger, st_str_of(s->agent), s->incarnation, commands, count, results);
-    if (st_ledger_traits(s->ledger).is_slow)
+    if (!st_ledger_traits(s->ledger).is_slow)
+        return st_lib_ledger_code(s, code);
+
+    /* In an ephemeral clone, the background process only renews what the clone holds. */
+    if (!st_log_is_ephemeral(&s->log) || (code == ST_OK && has_granted(commands, results, count)))
         st_background_wake_for_ledger(s);
     return st_lib_ledger_code(s, code);
 }

@@ -4,6 +4,7 @@
  * attribute. Of the operations that a snapshot covers, the index has only those that it has kept.
  */
 #include "api/facts/archived_history.h"
+#include "api/handle/ephemeral_writing.h"
 #include "base/util/hash_map.h"
 #include "engine/eventual/tracked_text.h"
 
@@ -44,7 +45,7 @@ enum st_code st_history_event(strata *s, const struct st_past_op *past, strata_e
         .cursor = past->cursor,
         .time_ms = r->time.ms,
         .agent = st_arena_text(&s->arena, r->agent),
-        .replica = st_lib_replica_name(s, r->dot.writer.replica),
+        .replica = st_lib_author_name(s, r),
         .kind = public_kinds[op->kind],
         .entity = st_arena_text(&s->arena, op->entity),
         .attribute = st_arena_text(&s->arena, op->attribute),

@@ -5,6 +5,7 @@
 #include "base/os/file_replace.h"
 #include "base/os/process.h"
 #include "base/os/process_sandbox.h"
+#include "engine/store/log/lanes.h"
 #include "engine/strong/ledger/git_ledger.h"
 
 #include <inttypes.h>
@@ -113,6 +114,9 @@ static bool has_just_woken(const strata *s)
 
 bool st_background_is_missing(strata *s)
 {
+    if (st_log_is_ephemeral(&s->log))
+        return true;
+
     bool may_have_ended =
         s->woken_ms == 0 || st_clock_ms(ST_CLOCK_BOOT) - s->woken_ms > ST_GIT_POLL_MS;
     if (may_have_ended || has_just_woken(s) || !is_needed(s))
@@ -154,10 +158,16 @@ void st_background_wake_for_ledger(strata *s)
     start(s);
 }
 
-void st_background_wake(strata *s)
+void st_background_wake_for_holder(strata *s)
 {
     if (!has_just_woken(s) && !st_remote_ledger_is_left(s))
         st_background_wake_for_ledger(s);
+}
+
+void st_background_wake(strata *s)
+{
+    if (!st_log_is_ephemeral(&s->log))
+        st_background_wake_for_holder(s);
 }
 
 void st_background_note(strata *s, const char *note)

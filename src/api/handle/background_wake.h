@@ -9,10 +9,12 @@
 #define ST_BACKGROUND_WAKE_MS 1000
 
 /* Starts the process unless it runs, or in the place of one that fails. No lock of a log may be held. */
+void st_background_wake_for_holder(strata *s);
+/* The same, but not in an ephemeral clone, where the process only renews what the clone holds. */
 void st_background_wake(strata *s);
-/* The same for a strong operation, which needs it even after `uninit`. */
+/* The same for a strong operation, which needs it even after `uninit`, and in an ephemeral clone. */
 void st_background_wake_for_ledger(strata *s);
-/* Whether this handle has woken it seconds ago, and yet none runs: the program may be missing. */
+/* Whether a wait cannot rely on it: the clone is ephemeral, or none runs although this handle has woken it. */
 bool st_background_is_missing(strata *s);
 /* The descriptor that holds its lock, or -1. */
 int st_background_lock(strata *s);

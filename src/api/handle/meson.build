@@ -2,6 +2,7 @@ library_sources += files(
   'api_values.c',
   'background_wake.c',
   'arguments.c',
+  'ephemeral_writing.c',
   'errors.c',
   'find_workspace.c',
   'output_as_text.c',

@@ -2,6 +2,8 @@
  * <state>/names has lines of <16 hex> <name>. It is appended to and may lose a line. */
 #include "api/handle/handle.h"
 
+#include "engine/core/ephemeral.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -46,6 +48,8 @@ static bool find_name(strata *s, uint64_t replica, char name[ST_AGENT_SIZE_MAX +
 const char *st_lib_replica_name(strata *s, uint64_t replica)
 {
     char name[ST_AGENT_SIZE_MAX + 1];
+    if (is_same(replica, ST_EPHEMERAL_REPLICA))
+        return ST_EPHEMERAL_NAME;
     if (is_same(replica, s->log.identity.replica))
         return s->log.identity.name;
     if (!find_name(s, replica, name))

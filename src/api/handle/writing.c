@@ -2,6 +2,7 @@
 #include "api/handle/handle.h"
 
 #include "api/handle/background_wake.h"
+#include "api/handle/ephemeral_writing.h"
 #include "engine/core/own_entities.h"
 
 static bool needs_own_guard(const struct st_record *r, unsigned flags)
@@ -69,6 +70,15 @@ int st_lib_wait(strata *s, const struct st_record *r)
                : st_lib_fault(s, &s->log.fault);
 }
 
+/* An edit of a file was made from an older text, so it must not count as having seen newer ones. */
+static bool edits_file(const struct st_record *r)
+{
+    for (size_t i = 0; i < r->op_count; i++)
+        if (st_entity_kind(r->ops[i].entity) == ST_ENTITY_DOCUMENT)
+            return true;
+    return false;
+}
+
 int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags)
 {
     bool flushes = (flags & STRATA_NO_FLUSH) == 0;
@@ -80,9 +90,13 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
     bool reads = check != NULL || needs_guard(s, r, flags) || needs_table(r, flags);
     reads = reads || needs_own_guard(r, flags) || needs_person_guard(s, r, flags);
 
-    struct st_index_totals totals;
+    ST_AUTO(st_fd_close) int write_lock = -1;
+    int code = st_ephemeral_begin_write(s, !edits_file(r), &write_lock);
+
     /* The index does most of its catching up before the lock is taken. */
-    int code = reads ? st_lib_totals(s, &totals) : STRATA_OK;
+    struct st_index_totals totals;
+    if (code == STRATA_OK && reads)
+        code = st_lib_totals(s, &totals);
     if (code != STRATA_OK)
         return code;
     if (st_log_lock(&s->log) == ST_OK) {

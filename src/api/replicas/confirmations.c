@@ -11,6 +11,7 @@
 #include "api/replicas/replicas.h"
 
 #include "base/os/file_replace.h"
+#include "engine/core/ephemeral.h"
 #include "engine/store/log/log_search.h"
 #include "engine/strong/rules/cluster_state.h"
 
@@ -72,8 +73,9 @@ enum st_code st_other_replicas(strata *s, const struct st_state *state,
         bool takes_applied =
             d == disk_count ||
             (a < applied->count && st_writer_compare(applied->entries[a].writer, on_disk[d]) < 0);
-        note_writer(s, state, takes_applied ? applied->entries[a++].writer : on_disk[d++], *out,
-                    count);
+        struct st_writer w = takes_applied ? applied->entries[a++].writer : on_disk[d++];
+        if (!st_replica_is_ephemeral(w.replica)) /* jobs confirm nothing, and need nothing */
+            note_writer(s, state, w, *out, count);
     }
     st_alloc_free(s->log.alloc, on_disk);
     return *out != NULL ? ST_OK : ST_NO_MEMORY;

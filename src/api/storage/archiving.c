@@ -5,8 +5,10 @@
  */
 #include "engine/store/archive/archive.h"
 
+#include "api/handle/ephemeral_writing.h"
 #include "api/handle/handle.h"
 #include "api/recurring/recurring.h"
+#include "api/storage/archiving_by_jobs.h"
 #include "api/storage/ledger_shrink.h"
 #include "api/storage/redact.h"
 #include "base/os/file_replace.h"
@@ -49,6 +51,13 @@ static int check_other_copies(strata *s)
 int strata_archive(strata *s, const strata_archive_options *o, strata_archived *out)
 {
     ST_ENTER(s);
+    if (st_lib_need_lasting(s, "archive") != STRATA_OK)
+        return STRATA_DENIED;
+    return st_lib_archive(s, o, out);
+}
+
+int st_lib_archive(strata *s, const strata_archive_options *o, strata_archived *out)
+{
     struct st_archived done;
     if (!ST_HAS(o, dry_run))
         return st_lib_fail(s, ST_INVALID, "the size of strata_archive_options is not set");
@@ -145,11 +154,14 @@ static enum st_code rule_store(strata *s, const strata_archive_rule *rule)
 int strata_archive_rule_set(strata *s, const strata_archive_rule *rule)
 {
     ST_ENTER(s);
+    if (st_lib_need_lasting(s, "archive") != STRATA_OK)
+        return STRATA_DENIED;
+
     enum st_code code = rule->on ? st_log_raise_format(&s->log) : ST_OK;
     if (code == ST_OK && (code = st_log_lock(&s->log)) == ST_OK)
         code = rule_store(s, rule);
     st_log_unlock(&s->log);
-    return st_lib_log_code(s, code);
+    return code == ST_OK ? st_jobs_archive_rule_set(s, rule) : st_lib_log_code(s, code);
 }
 
 static bool is_due(strata *s, strata_archive_rule *rule)

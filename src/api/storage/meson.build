@@ -1,5 +1,6 @@
 library_sources += files(
   'archiving.c',
+  'archiving_by_jobs.c',
   'backup.c',
   'backup_file.c',
   'backup_tree.c',

@@ -1,6 +1,7 @@
 /* redact.c - the orders to redact: making, reading and carrying them out. See redact_internal.h. */
 #include "api/storage/redact_internal.h"
 
+#include "api/handle/ephemeral_writing.h"
 #include "api/storage/redact_secret.h"
 #include "base/pure/text_encoding.h"
 
@@ -400,6 +401,9 @@ static int give_order(struct st_sweep *w, const strata_redaction *how, struct st
 int strata_redact(strata *s, const strata_redaction *how, strata_redacted *out)
 {
     ST_ENTER(s);
+    if (st_lib_need_lasting(s, "redact") != STRATA_OK)
+        return STRATA_DENIED;
+
     ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
     ST_AUTO(st_buf_release) struct st_buf order = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf value = st_buf_new();

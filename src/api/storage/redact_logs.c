@@ -5,6 +5,7 @@
 #include "base/os/file_replace.h"
 #include "engine/store/archive/archive.h"
 #include "engine/store/index/index_purge.h"
+#include "engine/store/log/lanes.h"
 #include "engine/store/log/parcel.h"
 #include "engine/strong/ledger/etcd_cluster.h"
 #include "engine/strong/ledger/rewrite.h"
@@ -146,6 +147,8 @@ int st_lib_republish_due(strata *s)
     struct st_pathname due = st_path_in(s->log.dir, CLUSTER_DUE_FILE);
     bool follows_sync = s->is_syncing && st_lib_carries_records(s);
     if (!st_exists(due.text) || follows_sync)
+        return STRATA_OK;
+    if (st_log_is_ephemeral(&s->log)) /* the replica that has ordered the redaction does it */
         return STRATA_OK;
     int code = st_lib_ledger_open(s);
     if (code == STRATA_OK && strata_ledger_is_shared(s)) /* fails soon if the machine is cut off */

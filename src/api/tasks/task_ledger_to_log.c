@@ -11,10 +11,12 @@
  *
  * In a cluster, the machine that made a change mirrors it, and its record reaches the others. If they
  * did not wait for that record, each machine would write one. So they mirror only an overdue change.
+ * With a Git remote, that machine may be gone for good. So no command waits there: see look_at().
  *
  * Reports from copies that do not decide go the other way (task_reports.c).
  */
 #include "api/handle/background_wake.h"
+#include "api/handle/ephemeral_writing.h"
 #include "api/tasks/task_duplicates.h"
 #include "api/tasks/task_if_failed.h"
 #include "api/tasks/task_unclear_dependencies.h"
@@ -92,11 +94,19 @@ static bool is_awaited(strata *s, const struct st_claim_kept *kept, uint64_t pat
 {
     if (kept->machine == 0 || st_ledger_is_own(s->ledger, kept->machine))
         return false;
+    if (patience_ms == 0)
+        return false;
 
     /* The record of a checkpoint travels with the next round of renewals. */
     bool is_unhurried = is_checkpoint(kept) && patience_ms == ST_RECORDS_OVERDUE_MS;
     if (is_unhurried)
         patience_ms += st_ledger_traits(s->ledger).round_ms;
+
+    /* A fresh clone has only just learnt of every change. A wrong clock merely costs a second record. */
+    uint64_t made_ms = is_checkpoint(kept) ? kept->checkpoint_ms : kept->ended_ms;
+    bool is_slow = st_ledger_traits(s->ledger).is_slow;
+    if (is_slow && st_remote_ledger_fetched_ms(s) >= made_ms + patience_ms)
+        return false;
 
     struct st_deadline now = st_ledger_deadline(s->ledger, 0);
     uint64_t since_ns = kept->learnt.clock == now.clock ? kept->learnt.ns : 0;
@@ -118,6 +128,34 @@ static enum st_code is_finished(strata *s, const char *entity, struct st_dot mir
     return code;
 }
 
+/* Whether a second record of the outcome is harmless: only the ledger can change that task again. */
+static bool is_final(const struct claim_change *c)
+{
+    bool goes_on = c->rules.review == STRATA_YES || c->done_marker.attribute.n > 0;
+    return st_claim_is_over(c->kept.outcome) && !goes_on;
+}
+
+/* On a Git remote, a command shows an end at once. The background process has no reason to hurry. */
+static uint64_t patience_for(strata *s, const struct claim_change *c, uint64_t usual_ms)
+{
+    if (!st_ledger_traits(s->ledger).is_slow || s->is_background || is_checkpoint(&c->kept))
+        return usual_ms;
+    if (is_final(c) || st_machine_is_ephemeral(c->kept.machine))
+        return 0;
+
+    bool goes_on = c->kept.outcome == ST_CLAIM_DONE;
+    return usual_ms == 0 && !goes_on ? 0 : ST_RECORDS_PUSHED_MS;
+}
+
+static enum st_code read_done_rules(strata *s, struct claim_change *c)
+{
+    enum st_code code = st_task_rules(s, c->entity, &c->rules);
+    if (code != ST_OK)
+        return code;
+    return s->task_hooks->instead_of_done(s, c->entity, c->kept.by.p, &c->done_state,
+                                          &c->done_marker);
+}
+
 /* Reads what the log says. */
 static int look_at(strata *s, struct claim_change *c, uint64_t patience_ms)
 {
@@ -125,17 +163,16 @@ static int look_at(strata *s, struct claim_change *c, uint64_t patience_ms)
     struct st_dot mirror = {0};
     struct st_task t;
     enum st_code code = st_task_mirrored(s, c->entity, &position, &mirror);
-    c->awaited = position < c->kept.position && is_awaited(s, &c->kept, patience_ms);
-    c->due = position < c->kept.position && !c->awaited;
+    bool is_lacking = position < c->kept.position;
+    if (code == ST_OK && is_lacking && c->kept.outcome == ST_CLAIM_DONE)
+        code = read_done_rules(s, c);
+
+    c->awaited = is_lacking && is_awaited(s, &c->kept, patience_for(s, c, patience_ms));
+    c->due = is_lacking && !c->awaited;
     if (code == ST_OK && c->due)
         code = is_finished(s, c->entity, mirror, &c->finished);
     if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_RETRY)
         code = st_task_shown_number(s, c->entity, "retries", &c->retries, NULL);
-    if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_DONE)
-        code = st_task_rules(s, c->entity, &c->rules);
-    if (code == ST_OK && c->due && c->kept.outcome == ST_CLAIM_DONE)
-        code = s->task_hooks->instead_of_done(s, c->entity, c->kept.by.p, &c->done_state,
-                                              &c->done_marker);
     if (code == ST_OK && c->due && st_task_summary(s, c->entity, &t) == ST_OK) {
         c->open = t.state == ST_TASK_OPEN;
         c->is_part = t.parent.n > 0;
@@ -238,7 +275,10 @@ static int append_change(strata *s, const struct claim_change *c, struct st_dot 
     struct outcome_record t;
     add_change(&t, c);
     struct st_record r = {.agent = c->kept.by, .ops = t.ops, .op_count = t.count};
-    if (st_log_append(&s->log, &r, (struct st_hlc){0}) != ST_OK)
+    enum st_code code = st_log_is_ephemeral(&s->log)
+                            ? st_ephemeral_append(s, &r)
+                            : st_log_append(&s->log, &r, (struct st_hlc){0});
+    if (code != ST_OK)
         return st_lib_fault(s, &s->log.fault);
     *seen = r.dot;
     return STRATA_OK;
@@ -276,6 +316,11 @@ static int mirror_list(strata *s, struct claim_changes *c)
     code = look_at_all(s, c, &any);
     st_lib_end(s);
     if (code != STRATA_OK || !any)
+        return code;
+
+    ST_AUTO(st_fd_close) int write_lock = -1;
+    code = st_ephemeral_begin_write(s, true, &write_lock);
+    if (code != STRATA_OK)
         return code;
     if (st_log_lock(&s->log) != ST_OK)
         return st_lib_fault(s, &s->log.fault);
@@ -342,11 +387,11 @@ int st_task_mirror_all(strata *s)
     }
 }
 
-/* Only the next holder needs a checkpoint. On a Git remote its record is slow, so others do not wait for it. */
+/* Only the next holder needs a checkpoint, so others leave its record to its machine. */
 static bool is_in_progress(strata *s, const struct claim_change *c)
 {
     struct st_claim claim;
-    if (!st_ledger_traits(s->ledger).is_slow || !is_checkpoint(&c->kept))
+    if (!is_checkpoint(&c->kept))
         return false;
     return st_claims_look(s, c->entity, &claim) == STRATA_OK && claim.held &&
            claim.token == c->kept.checkpoint_token;
@@ -365,18 +410,14 @@ int st_task_mirror_one(strata *s, const char *entity, bool needed)
     }
     if (visit_unmirrored(&c, st_str_of(entity), &kept) != ST_OK || c.count == 0)
         return st_lib_no_memory(s);
-    /* A command that has not asked the remote for anything else does not wait for it here. */
-    if (needed && st_ledger_traits(s->ledger).is_slow) {
-        c.patience_ms = ST_RECORDS_PUSHED_MS;
-        needed = st_git_ledger_was_asked(s->ledger) && !s->stays_local;
-    }
+    bool is_slow = st_ledger_traits(s->ledger).is_slow;
+    if (needed && is_slow)
+        c.patience_ms = is_in_progress(s, &c.list[0]) ? ST_RECORDS_OVERDUE_MS : 0;
 
     int code = mirror_list(s, &c);
-    while (code == STRATA_OK && needed && c.list[0].awaited && !is_in_progress(s, &c.list[0])) {
+    while (code == STRATA_OK && needed && !is_slow && c.list[0].awaited) {
         s->log.env->sleep_ns(s->log.env->ctx, ST_RECORDS_LOOK_MS * ST_NS_PER_MS);
-        code = st_lib_refresh(s, ST_RECORDS_DUE_MS);
-        if (code == STRATA_OK)
-            code = mirror_list(s, &c);
+        code = mirror_list(s, &c);
     }
     return code == STRATA_OK ? follow_ends(s, &c) : code;
 }

@@ -56,6 +56,13 @@ const struct st_own_entity st_own_entities[] = {
     {ST_DELETIONS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
     {ST_LATE_RESULTS_ENTITY, ST_WRITTEN_LOCALLY, .searched = true},
     {ST_REPLICAS_ENTITY, ST_WRITTEN_LOCALLY, .searched = false},
+    {
+        ST_ARCHIVE_ENTITY,
+        ST_WRITTEN_BY_ITS_COMMAND,
+        .searched = true,
+        .refusal = "the rule for archiving cannot be written as a fact",
+        .advice = "nothing was recorded; an operator can use `strata archive auto`",
+    },
     /* Its name has the form of a task's. So an export has it only where it would have a task. */
     {
         ST_SECRETS_ENTITY,

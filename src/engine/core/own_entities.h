@@ -59,6 +59,8 @@
 #define ST_LATE_RESULTS_ENTITY "strata:late-results"
 /* Which replicas have a sync service, and which may be off; see api/internal/replica_states.h. */
 #define ST_REPLICAS_ENTITY "strata:replicas"
+/* The rule by which ephemeral clones archive; see api/storage/archiving_by_jobs.h. */
+#define ST_ARCHIVE_ENTITY "strata:archive"
 /* The hashes of secrets. Every version refuses to write facts of a name that looks like a number, and
  * no task has this one. */
 #define ST_SECRETS_ENTITY "#0:secrets"

@@ -1,6 +1,7 @@
 /* snapshot_write.c - writes the snapshot of a state, and merges another snapshot into it. */
 #include "engine/core/snapshot.h"
 
+#include "engine/core/ephemeral.h"
 #include "engine/core/record_internal.h"
 #include "engine/core/state_internal.h"
 
@@ -388,6 +389,19 @@ static struct st_op remainder_of(struct writing *k, const struct st_record *r, s
     return op;
 }
 
+/* Each record of a lane ends with a version that names its job. Only the last one counts as a version. */
+static bool only_names_job(const struct writing *k, const struct st_record *left)
+{
+    bool is_last = left->dot.counter == st_vector_get(&k->ours, left->dot.writer);
+    if (!st_writer_is_lane(left->dot.writer) || is_last)
+        return false;
+
+    for (size_t i = 0; i < left->op_count; i++)
+        if (!is_gone(&left->ops[i]) && left->ops[i].kind != ST_OP_VERSION)
+            return false;
+    return true;
+}
+
 static enum st_code put_ours(void *arg, enum st_snapshot_line kind, const struct st_record *r)
 {
     struct writing *k = arg;
@@ -400,7 +414,7 @@ static enum st_code put_ours(void *arg, enum st_snapshot_line kind, const struct
         if (!is_gone(&k->ops[i]))
             left.op_count = i + 1;
     }
-    if (left.op_count > 0) {
+    if (left.op_count > 0 && !only_names_job(k, &left)) {
         put_context(k, &left);
         put_record(k, &left);
     }

@@ -7,6 +7,7 @@
  */
 #include "engine/sync/sync_internal.h"
 
+#include "engine/core/ephemeral.h"
 #include "engine/store/log/fork_repair.h"
 
 #include <inttypes.h>
@@ -119,6 +120,7 @@ static enum st_code stage_writer(struct staging *k, const struct st_catalog *c, 
     const struct st_piece *last = &c->pieces[end - 1];
     uint64_t known = st_vector_get(&k->reached, last->writer);
     bool ours = last->writer.replica == y->log->identity.replica, forked = false;
+    ours = ours && !st_writer_is_lane(last->writer); /* other clones have written those */
     if (c->pieces[from].first > known + 1 || (ours && last->kind == ST_LOG_RELAYED))
         return ST_OK;
     enum st_code code = is_forked(k, c, last, &forked);

@@ -40,7 +40,7 @@ static enum st_code look_at(struct st_sync *y, const char *remote, bool look_onl
     y->ledger_tip[0] = '\0';
     enum st_code code = st_sync_remote(y, remote, url);
     if (code == ST_OK)
-        code = list_soon(y);
+        code = out->fetches_all && !look_only ? st_sync_list_by_fetch(y) : list_soon(y);
     if (code != ST_OK || y->ref_count == 0)
         return code;
 
@@ -76,7 +76,7 @@ static enum st_code ask(struct st_sync *y, const char *remote, bool look_only, s
 bool st_sync_has_found(const struct st_found *found)
 {
     if (found->wanted == 0)
-        return found->workspace != 0;
+        return found->workspace != 0 && (found->has_ledger || !found->fetches_all);
     return found->workspace == found->wanted && found->has_ledger;
 }
 
@@ -85,7 +85,8 @@ static enum st_code ask_all(struct st_sync *y, bool look_only, struct st_found *
     const char *const args[] = {"remote", NULL};
     struct st_buf names = {.alloc = y->log->alloc};
     struct st_git_call call = {.args = args, .out = &names};
-    enum st_code code = out->wanted == 0 ? ask(y, y->git.dir, look_only, out) : ST_OK;
+    bool needs_remote = out->wanted != 0 || out->fetches_all;
+    enum st_code code = needs_remote ? ST_OK : ask(y, y->git.dir, look_only, out);
     if (code == ST_OK)
         code = st_git_must(&y->git, &call);
     for (char *rest = names.p; code == ST_OK && rest != NULL && !st_sync_has_found(out);) {
@@ -105,7 +106,7 @@ enum st_code st_sync_discover(const struct st_env *env, const struct st_alloc *a
     /* There is no log yet; only these members are used. */
     struct st_log log = {.env = env, .alloc = alloc};
     struct st_sync y = {.log = &log, .lock_fd = -1};
-    *out = (struct st_found){.wanted = out->wanted};
+    *out = (struct st_found){.wanted = out->wanted, .fetches_all = out->fetches_all};
     enum st_code code = st_git_init(&y.git, alloc, git_dir, &y.fault);
     y.git.network_ms = network_ms;
     y.git.progress = progress;

@@ -2,6 +2,7 @@
 #include "engine/sync/sync_internal.h"
 
 #include "base/util/alloc.h"
+#include "engine/store/log/lanes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -216,10 +217,13 @@ static enum st_code publish(struct st_publication *k)
     bool changed = st_sync_taken_entry(y, &taken) || k->changed || y->renewed;
     if (y->renewed)
         st_sync_turn_to(y, y->generation + 1);
-    if (k->redacted)
+
+    /* No job will be there to delete an earlier ref when the last replica has received this one. */
+    bool is_ephemeral = st_log_is_ephemeral(y->log);
+    if (k->redacted || is_ephemeral)
         y->kept_from = y->generation;
     struct st_manifest m = {id->workspace, id->replica, "", y->ledger_head, y->kept_from};
-    snprintf(m.name, sizeof m.name, "%s", id->name);
+    snprintf(m.name, sizeof m.name, "%s", is_ephemeral ? ST_EPHEMERAL_NAME : id->name);
     st_manifest_format(&m, text);
     st_manifest_format(&y->mine.manifest, before);
     snprintf(y->commit, sizeof y->commit, "%s", y->local);

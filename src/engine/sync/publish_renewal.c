@@ -7,6 +7,8 @@
  */
 #include "engine/sync/sync_internal.h"
 
+#include "engine/core/snapshot_filter.h"
+#include "engine/store/log/lanes.h"
 #include "engine/store/log/redaction.h"
 
 #include <inttypes.h>
@@ -80,18 +82,31 @@ static enum st_code part_add(struct st_publication *k, struct st_piece *part, st
     return code == ST_OK ? st_catalog_add(&k->next, part, 1, &k->y->fault) : code;
 }
 
+static void add_filtered(struct st_snapshot_filter *filter, const struct st_snapshot_reader *r,
+                         struct st_buf *lines)
+{
+    size_t start = lines->n;
+    if (st_snapshot_filter_line(filter, &r->parser, r->line, lines) && !lines->failed)
+        st_record_seal(lines, st_checksum(lines->p + start, lines->n - start));
+}
+
 enum st_code st_renewal_add_snapshot(struct st_publication *k)
 {
     struct st_sync *y = k->y;
     ST_AUTO(st_snapshot_reader_close) struct st_snapshot_reader r = {0};
     ST_AUTO(st_buf_release) struct st_buf lines = {.alloc = y->log->alloc};
     struct st_piece part = {.kind = ST_LOG_SNAPSHOT, .writer = st_log_writer(y->log), .segment = 1};
+    struct st_snapshot_filter filter = {.head = &k->snapshot.head};
     enum st_code code = st_snapshot_reader_open(&r, y->log, k->snapshot.path.text, &y->fault);
     while (code == ST_OK && !r.parser.ended) {
         code = st_snapshot_reader_next(&r);
         if (code != ST_OK && code != ST_NOT_FOUND)
             break;
-        st_buf_add_str(&lines, r.line);
+
+        if (st_log_is_ephemeral(y->log))
+            add_filtered(&filter, &r, &lines);
+        else
+            st_buf_add_str(&lines, r.line);
         bool full = part.last == 0 ? st_snapshot_has_head(&r.parser) : lines.n >= PART_SIZE;
         if (full || r.parser.ended)
             code = part_add(k, &part, &lines);

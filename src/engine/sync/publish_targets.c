@@ -6,6 +6,7 @@
  */
 #include "engine/sync/sync_internal.h"
 
+#include "engine/core/ephemeral.h"
 #include "engine/strong/ledger/git_ledger.h"
 
 /* Sets *end to the durable end of one of our logs, in the epoch that *context names. */
@@ -77,7 +78,7 @@ static enum st_code log_add(struct st_sync *y, enum st_log_kind kind, struct st_
     for (size_t i = 0; code == ST_OK && i < context.count; i++) {
         struct st_vector_entry e = context.entries[i];
         bool current = st_writer_compare(e.writer, st_log_writer(log)) == 0;
-        if (e.writer.replica == log->identity.replica)
+        if (e.writer.replica == log->identity.replica && !st_writer_stays_local(e.writer))
             code = target_add(y, out,
                               (struct st_target){kind, log, e.writer, current ? end : e.counter});
     }

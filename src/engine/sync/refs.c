@@ -161,6 +161,16 @@ static bool descends(struct st_sync *y, const char *theirs, const char *ours)
     return is_known;
 }
 
+static void advise_after_failure(struct st_sync *y, enum st_code code)
+{
+    if (code == ST_UNAVAILABLE && st_git_is_refusal(y->git.answer))
+        st_hint(&y->fault, "nothing was exchanged; %s",
+                st_git_refusal_advice(y->git.answer, y->remote));
+    else if (code == ST_UNAVAILABLE)
+        st_hint(&y->fault, "nothing was exchanged; check whether `git ls-remote %.200s` works here",
+                y->remote);
+}
+
 enum st_code st_sync_list(struct st_sync *y)
 {
     static const char ours[] = ST_REF_PREFIX "*";
@@ -171,12 +181,34 @@ enum st_code st_sync_list(struct st_sync *y)
     st_sync_forget(y);
     st_sync_say(y, "asking the remote");
     enum st_code code = refs_read(y, call, add_ref, prefix);
-    if (code == ST_UNAVAILABLE && st_git_is_refusal(y->git.answer))
-        st_hint(&y->fault, "nothing was exchanged; %s",
-                st_git_refusal_advice(y->git.answer, y->remote));
-    else if (code == ST_UNAVAILABLE)
-        st_hint(&y->fault, "nothing was exchanged; check whether `git ls-remote %.200s` works here",
-                y->remote);
+    advise_after_failure(y, code);
+    return code == ST_OK ? st_sync_local_refs(y) : code;
+}
+
+static enum st_code add_fetched_ref(struct st_sync *y, const char *id, const char *ref,
+                                    void *unused)
+{
+    struct st_str name = st_str_of(ref);
+    (void)unused;
+    bool is_ledger = st_take_text(&name, y->space) && st_str_equal(name, ST_STR("ledger"));
+    return add_ref(y, id, is_ledger ? ST_GIT_LEDGER_REF : ref, y->space);
+}
+
+enum st_code st_sync_list_by_fetch(struct st_sync *y)
+{
+    /* Unlike a name, a pattern may match nothing. */
+    static const char ledger[] = "+" ST_GIT_LEDGER_REF "*:" ST_GIT_FETCHED_REF "*";
+    char all[ST_REMOTE_SIZE + 32];
+    (void)snprintf(all, sizeof all, "+" ST_REF_PREFIX "*:%s*", y->space);
+    struct st_git_call call = {
+        .args = ST_GIT_ARGS(ST_GIT_FETCH, "--prune", "--", y->address, all, ledger),
+        .network = true};
+    st_sync_forget(y);
+    st_sync_say(y, "fetching");
+    enum st_code code = st_git_must(&y->git, &call);
+    advise_after_failure(y, code);
+    if (code == ST_OK)
+        code = local_refs_read(y, add_fetched_ref, NULL);
     return code == ST_OK ? st_sync_local_refs(y) : code;
 }
 

@@ -8,6 +8,7 @@
 #include "engine/sync/sync_internal.h"
 
 #include "base/util/text_scan.h"
+#include "engine/core/ephemeral.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -61,7 +62,7 @@ static uint64_t committed_ms(struct st_sync *y, const char *commit)
 bool st_sync_is_newest_of_another(const struct st_sync *y, size_t index)
 {
     const struct st_remote_ref *r = &y->refs[index];
-    return r->replica != y->log->identity.replica &&
+    return r->replica != y->log->identity.replica && !st_replica_is_ephemeral(r->replica) &&
            (index + 1 == y->ref_count || r[1].replica != r->replica);
 }
 

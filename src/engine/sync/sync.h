@@ -231,7 +231,8 @@ void st_sync_keep_sent(struct st_sync *y, const char *url, const struct st_tail 
 
 /* The workspace that a clone belongs to already. */
 struct st_found {
-    uint64_t wanted; /* in: if not 0, the search is for a remote with the ledger of that one */
+    uint64_t wanted;  /* in: if not 0, the search is for a remote with the ledger of that one */
+    bool fetches_all; /* in: one fetch brings all refs, and only a remote with a ledger counts */
     bool has_ledger;
     uint64_t workspace; /* 0: none was found; with look_only: any other number if there is one */
     char remote[ST_REMOTE_SIZE];  /* where */

@@ -57,6 +57,8 @@ void st_sync_forget(struct st_sync *y);
 enum st_code st_sync_refuse(struct st_sync *y, struct st_remote_ref *ref);
 /* The first part of st_sync_look(): what the remote has, and what of it is here. */
 enum st_code st_sync_list(struct st_sync *y);
+/* The same from one fetch, which brings all refs, and that of the ledger into ST_GIT_FETCHED_REF. */
+enum st_code st_sync_list_by_fetch(struct st_sync *y);
 /* Fetches what is listed, not here, and not received. References whose objects are gone are
  * dropped. */
 enum st_code st_sync_fetch(struct st_sync *y);

@@ -1,4 +1,5 @@
 /* cmd_init.c - init, uninit. */
+#include "api/internal/ephemeral_clone.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "base/git/git_url.h"
@@ -15,6 +16,7 @@
 #include "frontends/cli/uninit_leftovers.h"
 #include "frontends/cli/uninit_remains.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 static const struct cli_option opt_agents = {
@@ -24,6 +26,9 @@ static const struct cli_option opt_join = {"--join", 0, "REMOTE",
 static const struct cli_option opt_new = {
     "--new", 0, NULL,
     "create a new workspace with an empty ledger, even in a fork; do not ask the remotes", 0};
+static const struct cli_option opt_ephemeral = {
+    "--ephemeral", 0, NULL, "for a CI job: join without an identity, and push each write at once",
+    0};
 static const struct cli_option opt_git_merge = {
     "--git-merge", 0, "PATTERN", "have Git merge files like '*.jsonl' with strata; may be repeated",
     CLI_OPTION_REPEATS};
@@ -53,6 +58,10 @@ static void note_joined(struct cli *c, strata *s, const char *given, uint64_t re
                  "that repository, until `strata uninit`",
                  remote);
     shared_files_note_untracked(c, s);
+
+    if (cli_is_in_ci() && st_remote_ledger_name(s) != NULL && !st_clone_is_ephemeral(s))
+        cli_note(c, "CI is set: in a clone that ends with its job, use `strata init --ephemeral`, "
+                    "which loses no write and leaves no replica behind");
 }
 
 /* A joining replica receives the records at once. It sends none until an operator agrees, unless the
@@ -112,7 +121,7 @@ static int offer_git_records(struct cli *c, const strata_init_result *made)
 {
     const char *remote = made->joined ? made->remote : "origin";
     bool given = cli_given(c, &opt_git_records);
-    if (!given && !made->created)
+    if (!given && (!made->created || cli_given(c, &opt_ephemeral)))
         return 0;
     if (!st_git_do(cli_git(c), "remote", "get-url", "--", remote))
         return given ? cli_error(c, STRATA_INVALID, "name one: `strata sync REMOTE --git-records`",
@@ -153,11 +162,12 @@ static int init_json(struct cli *c, const strata_init_result *made,
                            report->settings.missing);
     for (size_t i = 0; i < c->repeat_count; i++)
         (void)cli_append(c->list, cli_string(c->repeated[i]));
-    return cli_pack(c, "{s:o,s:s,s:s,s:s,s:b,s:b,s:b,s:O,s:o?,s:O}", "state_dir",
+    json_t *ephemeral = cli_given(c, &opt_ephemeral) ? json_true() : NULL;
+    return cli_pack(c, "{s:o,s:s,s:s,s:s,s:b,s:b,s:b,s:O,s:o?,s:O,s:o*}", "state_dir",
                     cli_string(made->state_dir), "workspace", made->workspace, "replica",
                     made->replica, "name", made->name, "created", made->created, "joined",
                     made->joined, "dry_run", cli_given(c, &opt_dry_run), "git_merge", c->list,
-                    "agents", agents, "found", found_files(c));
+                    "agents", agents, "found", found_files(c), "ephemeral", ephemeral);
 }
 
 static void put_init(struct cli *c, const strata_init_result *made, bool dry_run,
@@ -168,6 +178,9 @@ static void put_init(struct cli *c, const strata_init_result *made, bool dry_run
     else if (dry_run)
         cli_line("would %s workspace, with its state in %s", made->joined ? "join the" : "make a",
                  made->state_dir);
+    else if (cli_given(c, &opt_ephemeral))
+        cli_line("joined the workspace as an ephemeral clone; each write goes to %s at once",
+                 made->remote);
     else
         cli_line("%s workspace; its state is in %s", made->joined ? "joined the" : "made a",
                  made->state_dir);
@@ -186,6 +199,29 @@ static void put_init(struct cli *c, const strata_init_result *made, bool dry_run
     json_array_foreach(found, i, file)
         cli_line("%s is %s; to import it: %s", out_json_get(file, "path"),
                  out_json_get(file, "what"), out_json_get(file, "command"));
+}
+
+/* The history names each write's job. NULL: the host's name has to do. */
+static const char *job_name(struct cli *c)
+{
+    static const char *const variables[] = {"GITHUB_RUN_ID", "CI_JOB_ID"};
+    for (size_t i = 0; i < sizeof variables / sizeof *variables; i++) {
+        const char *id = getenv(variables[i]);
+        if (id != NULL && id[0] != '\0' && id[strspn(id, "0123456789")] == '\0')
+            return cli_format(c, "job-%.20s", id);
+    }
+    return NULL;
+}
+
+static int init_workspace(struct cli *c, strata_init_options options, strata_init_result *result,
+                          strata_error *error)
+{
+    if (!cli_given(c, &opt_ephemeral))
+        return strata_init(c->dir, &options, result, error);
+
+    if (options.name == NULL)
+        options.name = job_name(c);
+    return st_init_ephemeral(c->dir, &options, result, error);
 }
 
 static int cmd_init(struct cli *c)
@@ -211,6 +247,8 @@ static int cmd_init(struct cli *c)
         return cli_usage(c, "give either DIR or --dir");
     if (options.join != NULL && options.found)
         return cli_usage(c, "give either --join or --new");
+    if (cli_given(c, &opt_ephemeral) && (options.found || cli_given(c, &opt_git_records)))
+        return cli_usage(c, "--ephemeral goes with neither --new nor --git-records");
     if (cli_given(c, &opt_wake) + cli_given(c, &opt_no_wake) > cli_given(c, &opt_agents))
         return cli_usage(c, "give --agents, and either --wake or --no-wake");
     if (cli_given(c, &opt_skip_heartbeats) &&
@@ -220,7 +258,7 @@ static int cmd_init(struct cli *c)
         return c->status;
     char before[STRATA_PATH_SIZE] = "", after[STRATA_PATH_SIZE];
     (void)strata_work_tree(c->dir, before);
-    int code = strata_init(c->dir, &options, &result, &error);
+    int code = init_workspace(c, options, &result, &error);
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
     if (error.message[0] != '\0')
@@ -359,7 +397,7 @@ static int cmd_uninit(struct cli *c)
 const struct cli_command cli_init_commands[] = {
     {"init", "[DIR]", 0, 1,
      {&opt_replica_name, &opt_dry_run, &opt_agents, &opt_agents_md, &opt_yes, &opt_join, &opt_new,
-      &opt_git_merge, &opt_git_records, &opt_wake, &opt_no_wake, &opt_skip_heartbeats},
+      &opt_ephemeral, &opt_git_merge, &opt_git_records, &opt_wake, &opt_no_wake, &opt_skip_heartbeats},
      "set up a workspace, or say where it is",
      "Creates the state directory. In a Git repository it is inside .git, so all worktrees share "
      "it and Git never tracks it. Elsewhere it is DIR/.strata. Your files stay unchanged. It is "
@@ -370,6 +408,8 @@ const struct cli_command cli_init_commands[] = {
      "nothing. If the join fails later, run init again.\n\n"
      "If the file " ST_LEDGER_FILE " names a ledger that no remote has, as in a fork, init refuses. "
      "Add that ledger's repository as a remote, or use --new.\n\n"
+     "--ephemeral needs the ledger on a remote. Each write returns when the remote has it, and fails "
+     "without it. End a job that edits tracked files with `strata sync`.\n\n"
      "--git-merge sets up `merge-driver` in the clone's configuration and in "
      ".git/info/attributes. `strata uninit` undoes that.\n\n"
      "--git-records sends the records to the joined remote, or to origin. All readers of that "
@@ -386,7 +426,7 @@ const struct cli_command cli_init_commands[] = {
      "does not agree to those, and prints their commands.",
      {{"strata init", "in this directory"},
       {"strata init --git-merge '*.jsonl'", "and merge trackers without loss"},
-      {"strata init --dry-run", "only say what would be made"},
+      {"strata init --ephemeral", "in a CI job"},
       {"strata init --name laptop ~/project", "in ~/project, with a name for this replica"},
       {"strata init --agents", "also set up the agents' clients"}},
      cmd_init, 0},

@@ -6,6 +6,7 @@
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
 #include "actions/machine/notify_stop.h"
+#include "api/internal/ephemeral_clone.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/sandbox_relay.h"
 #include "frontends/cli/commands.h"
@@ -78,6 +79,14 @@ static int finish_output(struct cli *c, int status)
     return status != 0 ? status : exit_status;
 }
 
+/* A job may end before the background process has sent its last write. */
+static void warn_of_unsent(struct cli *c)
+{
+    if (c->s != NULL && cli_is_in_ci() && !only_reads(c) && st_clone_has_unsent(c->s))
+        cli_warn(c, "not sent yet: end this job with `strata sync`, or begin it with `strata init "
+                    "--ephemeral`");
+}
+
 /* The fault comes from an access to a mapped file, never from inside malloc or stdio: printing is
  * safe. */
 static int give_up(void *arg)
@@ -129,6 +138,7 @@ int main(int argc, char **argv)
     status = finish_output(&c, status);
     cli_update_files(&c);
     cli_notices(&c);
+    warn_of_unsent(&c);
     auto_archive(c.s);
     json_decref(c.arrays);
     st_arena_reset(&c.texts);

@@ -90,10 +90,16 @@ static enum st_code tidy_writer(struct st_log *log, struct st_writer w, void *ar
     struct st_pathname dir = st_writer_dir(log->dir, w);
     uint64_t covered = st_vector_get(&t->current.head.covers, w), start;
     enum st_code code = st_log_start_after(log, &t->current, w, &start);
+    struct st_dot first = {w, 0};
     while (code == ST_OK && covered > 0) {
-        struct st_dot first = {w, UINT64_MAX};
+        /* A lane has thousands of segments, so the directory is listed only where they have a gap. */
         struct st_record last;
-        (void)log->env->list(log->env->ctx, dir.text, note_first, &first.counter);
+        struct st_file_info info;
+        struct st_pathname next = st_segment_file(log->dir, w, first.counter);
+        if (log->env->look(log->env->ctx, next.text, &info) < 0) {
+            first.counter = UINT64_MAX;
+            (void)log->env->list(log->env->ctx, dir.text, note_first, &first.counter);
+        }
         if (first.counter == UINT64_MAX)
             log->env->rmdir(log->env->ctx, dir.text);
         if (st_dot_compare(first, t->open) == 0 || !st_segment_last(log, w, first.counter, &last))
@@ -103,6 +109,7 @@ static enum st_code tidy_writer(struct st_log *log, struct st_writer w, void *ar
              (t->until_ms == 0 || st_log_is_young(log, last.time.ms, t->until_ms))))
             break;
         code = remove_file(log, st_segment_file(log->dir, w, first.counter).text);
+        first.counter = last.dot.counter + 1;
         t->removed++;
         st_point(log, "archive.removed");
     }

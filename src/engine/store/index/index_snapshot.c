@@ -1,6 +1,7 @@
 /* index_snapshot.c - loads a snapshot into an index, and serves the making of the next one. */
 #include "engine/store/index/index_snapshot.h"
 
+#include "engine/core/ephemeral.h"
 #include "engine/store/index/index_internal.h"
 #include "engine/store/log/log_internal.h"
 
@@ -129,9 +130,16 @@ static enum st_code find_cut(struct st_index *x, uint64_t until_ms, uint64_t *la
         struct st_index_entry e;
         struct st_record r;
         enum st_code code = st_index_entry(x, n, &e);
-        if (code != ST_OK || (code = st_index_record(x, &e, &r)) != ST_OK ||
-            st_log_is_young(x->log, r.time.ms, until_ms))
+        if (code == ST_OK)
+            code = st_index_record(x, &e, &r);
+        if (code != ST_OK)
             return code;
+
+        /* An ephemeral clone has received everything just now, so its own records tell no age. */
+        if (st_writer_stays_local(r.dot.writer))
+            continue;
+        if (st_log_is_young(x->log, r.time.ms, until_ms))
+            return ST_OK;
         if (r.time.ms <= until_ms)
             *last = n;
     }

@@ -1,4 +1,5 @@
 /* log_append.c - segments, and appending: take the next counter, write once. */
+#include "engine/store/log/lanes.h"
 #include "engine/store/log/log_epoch_folding.h"
 #include "engine/store/log/log_internal.h"
 
@@ -49,15 +50,15 @@ enum st_code st_cannot_append(struct st_log *log, int negative_errno)
                           "nothing was recorded: cannot append to the log in %s", log->dir);
 }
 
-static struct st_str take_name(struct st_log *log, uint64_t number)
+static struct st_str take_name(struct st_log *log, uint64_t number, const char *suffix)
 {
     size_t start = log->names.n;
-    st_number_name(&log->names, number, st_str_of(log->identity.number_suffix));
+    st_number_name(&log->names, number, st_str_of(suffix));
     return (struct st_str){log->names.p + start, log->names.n - start};
 }
 
-/* Gives the record's new tasks and messages the numbers after `highest`. */
-static enum st_code take_numbers(struct st_log *log, struct st_record *r, uint64_t highest)
+enum st_code st_numbers_take(struct st_log *log, struct st_record *r, uint64_t highest,
+                             const char *suffix)
 {
     uint64_t before = r->number > highest ? r->number : highest;
     if (before > ST_NUMBER_MAX - r->new_count)
@@ -73,9 +74,9 @@ static enum st_code take_numbers(struct st_log *log, struct st_record *r, uint64
         struct st_op *op = &r->ops[i];
         ST_ASSERT(op->new_entity <= r->new_count && op->new_value <= r->new_count);
         if (op->new_entity != 0)
-            op->entity = take_name(log, before + op->new_entity);
+            op->entity = take_name(log, before + op->new_entity, suffix);
         if (op->new_value != 0)
-            op->value = take_name(log, before + op->new_value);
+            op->value = take_name(log, before + op->new_value, suffix);
     }
     return ST_OK;
 }
@@ -112,7 +113,7 @@ static enum st_code record_write(struct st_log *log, struct st_tail *tail, struc
     struct st_hlc last = {tail->time_ms, (uint32_t)tail->time_logical};
     struct st_record r = *record;
     r.time = st_hlc_tick(st_hlc_observe(last, observed, wall), wall);
-    enum st_code code = take_numbers(log, &r, tail->number);
+    enum st_code code = st_numbers_take(log, &r, tail->number, log->identity.number_suffix);
     if (code == ST_OK)
         code = st_line_encode(log, log->fd_writer, tail, &r);
     if (code != ST_OK)
@@ -223,6 +224,9 @@ enum st_code st_log_close_segment(struct st_log *log)
 
 enum st_code st_log_append(struct st_log *log, struct st_record *r, struct st_hlc observed)
 {
+    /* The own log of an ephemeral clone never leaves it, so a write there would be lost. */
+    ST_ASSERT(!st_log_is_ephemeral(log) || r->ops[0].kind == ST_OP_SEEN);
+
     struct st_tail tail;
     enum st_code code = st_segment_ready(log, &tail);
     if (code == ST_OK)

@@ -1,6 +1,8 @@
 /* log_files.c - the files and directories of a state: their paths, and the open segment. */
 #include "engine/store/log/log_internal.h"
 
+#include "engine/store/log/lanes.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -59,8 +61,11 @@ enum st_code st_dir_create(struct st_log *log, const char *dir)
     return r == -EEXIST ? ST_OK : st_io(log, r, "create", dir);
 }
 
+/* An ephemeral clone has only copies, and a segment for each write of every job. So it flushes none. */
 enum st_code st_dir_flush(struct st_log *log, const char *dir)
 {
+    if (st_log_is_ephemeral(log))
+        return ST_OK;
     return st_io(log, log->env->sync_directory(log->env->ctx, dir), "flush", dir);
 }
 
@@ -155,5 +160,7 @@ enum st_code st_segment_write(struct st_log *log, struct st_str bytes, uint64_t 
 
 enum st_code st_segment_flush(struct st_log *log)
 {
+    if (st_log_is_ephemeral(log)) /* see st_dir_flush() */
+        return ST_OK;
     return st_segment_io(log, log->env->fdatasync(log->env->ctx, log->fd), "flush");
 }

@@ -9,6 +9,8 @@
  */
 #include "engine/store/log/log_internal.h"
 
+#include "engine/core/ephemeral.h"
+
 #include <errno.h>
 #include <inttypes.h>
 
@@ -17,6 +19,8 @@ enum verdict { VERDICT_WAIT, VERDICT_DURABLE, VERDICT_UNKNOWN };
 static enum verdict verdict_of(const struct st_log *log, uint64_t epoch, uint64_t counter)
 {
     const struct st_page *page = log->page;
+    if (st_writer_is_lane((struct st_writer){log->identity.replica, epoch}))
+        return VERDICT_DURABLE; /* the remote had it first */
     if (st_atomic_load(&page->magic) != ST_PAGE_MAGIC)
         return VERDICT_WAIT;
     if (st_atomic_load(&page->epoch) == epoch) {

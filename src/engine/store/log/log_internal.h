@@ -222,6 +222,9 @@ enum st_code st_log_vector_fail(struct st_log *log, size_t count);
 /* Opens the next record's segment, and sets *tail. The append lock is held. */
 enum st_code st_segment_ready(struct st_log *log, struct st_tail *tail);
 enum st_code st_cannot_append(struct st_log *log, int negative_errno);
+/* Gives the record's new tasks and messages the numbers after `highest`. */
+enum st_code st_numbers_take(struct st_log *log, struct st_record *r, uint64_t highest,
+                             const char *suffix);
 /* Makes *r writer w's record after *tail, and encodes it into log->line. */
 enum st_code st_line_encode(struct st_log *log, struct st_writer w, const struct st_tail *tail,
                             struct st_record *r);

@@ -1,6 +1,7 @@
 /* log_open.c - opening, creating and repairing the log of this copy. */
 #include "engine/store/log/log_internal.h"
 
+#include "engine/core/ephemeral.h"
 #include "engine/store/log/changed_lines.h"
 #include "engine/store/log/log_epoch_folding.h"
 
@@ -132,7 +133,10 @@ static enum st_code create_locked(struct st_log *log, struct st_identity *identi
         return code;
     log->identity = (struct st_identity){.workspace = identity->workspace};
     snprintf(log->identity.name, sizeof log->identity.name, "%s", identity->name);
-    code = st_random_id(log, &log->identity.replica);
+    if (st_replica_is_ephemeral(identity->replica))
+        log->identity.replica = identity->replica;
+    else
+        code = st_random_id(log, &log->identity.replica);
     if (code == ST_OK && log->identity.workspace == 0)
         code = st_random_id(log, &log->identity.workspace);
     if (code == ST_OK)

@@ -1,5 +1,6 @@
 #include "engine/store/log/log_receive.h"
 
+#include "engine/store/log/lanes.h"
 #include "engine/store/log/log_epoch_folding.h"
 #include "engine/store/log/log_search.h"
 #include "engine/store/log/parcel_internal.h"
@@ -423,7 +424,8 @@ static enum st_code receive_logs(struct st_log *log, const char *dir, uint64_t w
     enum st_code code = receiving_begin(&k);
     if (code == ST_OK)
         code = check_workspace(log, dir, workspace, adopt, out);
-    if (code == ST_OK && published)
+    if (code == ST_OK && published &&
+        !st_log_is_ephemeral(log)) /* its own log is never published */
         code = st_fork_repair(log, dir, &out->mended);
     return code == ST_OK ? receive_all(&k) : code;
 }

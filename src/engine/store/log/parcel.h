@@ -32,6 +32,7 @@ struct st_log_ends {
     struct st_log_end *list;
     size_t count, cap;
     uint64_t replica; /* of that copy */
+    bool is_silent;   /* its own records travel only if another one needs them */
 };
 
 struct st_log_end *st_log_ends_find(const struct st_log_ends *ends,
@@ -46,6 +47,8 @@ struct st_packed {
 enum st_code st_parcel_pack(struct st_log *log, const struct st_log_ends *ours,
                             const struct st_log_ends *theirs, size_t size, struct st_buf *out,
                             struct st_packed *packed);
+/* Whether this replica has only received records, and so few times that it need not report that yet. */
+bool st_parcel_has_only_received(struct st_log *log, const struct st_vector *context);
 /* Raises *ends to the last records of the parcel. */
 enum st_code st_parcel_reach(struct st_log *log, struct st_str parcel, struct st_vector *ends);
 

@@ -172,6 +172,9 @@ static enum st_code pack_news(struct parcel_packer *k, const struct st_log_ends 
         const struct st_log_end *end = &k->parts[i].theirs;
         uint64_t last = k->ours->list[i].counter;
         size_t before = k->size;
+        if (k->ours->is_silent && end->writer.replica == k->ours->replica)
+            continue;
+
         /* A restored copy needs all of its own records, or it would reuse their counters. */
         if (end->writer.replica != theirs->replica || theirs->replica == k->ours->replica)
             code = last_news(k->log, end, &last);
@@ -206,6 +209,37 @@ enum st_code st_parcel_pack(struct st_log *log, const struct st_log_ends *ours,
     packed->full = k.size >= size;
     free(k.parts);
     return code;
+}
+
+static bool has_content(const struct st_record *r)
+{
+    for (size_t i = 0; i < r->op_count; i++)
+        if (r->ops[i].kind != ST_OP_SEEN && r->ops[i].kind != ST_OP_VERSION)
+            return true;
+    return false;
+}
+
+bool st_parcel_has_only_received(struct st_log *log, const struct st_vector *context)
+{
+    uint64_t count = 0;
+    for (size_t i = 0; i < context->count; i++) {
+        struct st_vector_entry end = context->entries[i];
+        if (end.writer.replica != log->identity.replica)
+            continue;
+
+        count += end.counter;
+        if (count >= HELD_RECORDS_MAX)
+            return false;
+
+        struct st_walk walk;
+        bool has_written = false;
+        st_walk_open(&walk, log, log->dir, (struct st_dot){end.writer, 1});
+        while (!has_written && st_walk_next(&walk, end.counter, ST_DECODE_WHOLE))
+            has_written = has_content(&walk.record);
+        if (st_walk_close(&walk, ST_OK) != ST_OK || has_written)
+            return false;
+    }
+    return true;
 }
 
 enum st_code st_parcel_reach(struct st_log *log, struct st_str parcel, struct st_vector *ends)

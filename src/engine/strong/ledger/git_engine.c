@@ -32,11 +32,21 @@ static bool is_ready(const struct st_git_cursor *c)
 
 /* --- appending -------------------------------------------------------------------------------- */
 
-/* A push on an old tip only fails. So a handle that has just fetched does not fetch again. */
-static bool may_skip_fetch(struct st_git_engine *g)
+static bool expects_same_tip(const struct st_git_engine *g)
 {
     bool has_listened = st_clock_ms(ST_CLOCK_AWAKE) - g->rivals.fetched_ms < UNFETCHED_MS_MAX;
-    if (!has_listened || !is_recent(g, g->reached_ns, REACHED_MS) || st_git_has_lost_on_tip(g))
+    if (!st_git_is_ephemeral(g))
+        return has_listened && is_recent(g, g->reached_ns, REACHED_MS);
+
+    /* A job is often alone. And if it has not pushed lately, nobody has a signal for it. */
+    bool is_busy = is_recent(g, g->cursor.contact.pushed_ns, UNFETCHED_MS_MAX);
+    return g->reached_ns != 0 && (has_listened || !is_busy);
+}
+
+/* A push on an old tip only fails. So a handle that has just fetched does not fetch again. */
+bool st_git_may_skip_fetch(struct st_git_engine *g)
+{
+    if (!expects_same_tip(g) || st_git_has_lost_on_tip(g))
         return false;
     return is_ready(&g->cursor) && st_git_copy_read(g) == ST_OK &&
            st_chain_equal(&g->end, &g->cursor.header.after);
@@ -45,13 +55,18 @@ static bool may_skip_fetch(struct st_git_engine *g)
 static enum st_code append_turn(struct st_git_engine *g, void *waiter)
 {
     (void)waiter;
-    enum st_code code = may_skip_fetch(g) ? ST_OK : st_git_turn_begin(g);
+    enum st_code code = st_git_may_skip_fetch(g) ? ST_OK : st_git_turn_begin(g);
     return code == ST_OK ? st_git_send_waiting(g, false) : code;
 }
 
 static bool has_final_fate(struct st_git_engine *g, void *waiter)
 {
     return st_git_queue_look(g, waiter).fate >= ST_GIT_ORDERED;
+}
+
+static bool is_unsettled(struct st_git_engine *g, void *waiter)
+{
+    return st_git_queue_look(g, waiter).fate == ST_GIT_SENT;
 }
 
 static void wait_for_company(struct st_git_engine *g, struct st_git_waiter *waiter)
@@ -75,7 +90,7 @@ static enum st_code git_append(struct st_order *o, const struct st_entry *entry,
     code = st_git_pursue(g, (struct st_git_goal){.is_reached = has_final_fate,
                                                  .turn = append_turn,
                                                  .arg = &waiter,
-                                                 .waiter = &waiter,
+                                                 .is_unsettled = is_unsettled,
                                                  .yields = entry->renews_ms == 0,
                                                  .lease_ms = entry->lease_ms});
 
@@ -176,10 +191,25 @@ static uint64_t git_heard_ns(struct st_order *o)
     return git_of(o)->cursor.contact.heard_ns;
 }
 
+/* Only fresh clones may follow a job, and none of them waits for long. So the wall clock decides too. */
+static bool is_dead_job(struct st_order *o, uint64_t machine)
+{
+    const struct st_git_engine *g = git_of(o);
+    if (!st_machine_is_ephemeral(machine) || git_heard_ns(o) == 0)
+        return false;
+
+    uint64_t unheard_ms = (st_git_now_ns(g) - git_heard_ns(o)) / ST_NS_PER_MS;
+    uint64_t wall_ms = o->engine->wall_ms(o);
+    return wall_ms > unheard_ms &&
+           st_git_jobs_is_gone(&g->cursor.jobs, machine, wall_ms - unheard_ms);
+}
+
 static bool git_gone(struct st_order *o, uint64_t machine)
 {
     const struct st_git_engine *g = git_of(o);
     uint64_t heard_ms = git_heard_ns(o) / ST_NS_PER_MS;
+    if (is_dead_job(o, machine))
+        return true;
 
     /* A copy's cursor says nothing about the original, which took its own batches for no sign. */
     bool has_listened = heard_ms >= g->numbers.since_ms + ST_GIT_PRESENCE_MS;
@@ -232,11 +262,6 @@ enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms)
     return refresh(git_of(s->order), age_ms);
 }
 
-bool st_git_ledger_was_asked(struct st_ledger *s)
-{
-    return git_of(s->order)->reached_ns != 0;
-}
-
 static bool is_pausing(const struct st_git_engine *g)
 {
     return st_clock_ms(ST_CLOCK_AWAKE) < g->rivals.pace.next_ms;
@@ -270,6 +295,12 @@ struct st_git_contact st_git_ledger_contact(struct st_ledger *s)
 {
     st_git_cursor_load(git_of(s->order));
     return git_of(s->order)->cursor.contact;
+}
+
+struct st_git_history st_git_ledger_history(struct st_ledger *s)
+{
+    st_git_cursor_load(git_of(s->order));
+    return git_of(s->order)->cursor.history;
 }
 
 /* --- opening ---------------------------------------------------------------------------------- */

@@ -11,6 +11,7 @@
 #include "base/git/git.h"
 #include "base/git/git_refusal.h"
 #include "base/util/text_scan.h"
+#include "engine/store/log/lanes.h"
 #include "engine/strong/ledger/file_engine.h"
 #include "engine/strong/ledger/git_batch.h"
 #include "engine/strong/ledger/git_ledger.h"
@@ -38,6 +39,8 @@ struct st_git_cursor {
     uint64_t clock;          /* of the times below */
     struct st_git_contact contact;
     struct st_git_peers peers;
+    struct st_git_jobs jobs;
+    struct st_git_history history;
 };
 
 /* What the machine knows about races for the ref. Times are on ST_CLOCK_AWAKE; 0: never. */
@@ -75,6 +78,8 @@ struct st_git_engine {
     uint64_t reached_ns;          /* when the remote last answered it */
     uint64_t gave_up_ns;          /* when it last gave up on the remote, and why: */
     struct st_fault outage;
+    bool has_fetched_ref;   /* the caller has fetched, so a turn only reads the clone */
+    uint64_t written_count; /* records, by an ephemeral clone */
 
     /* What a turn leaves for the time after it. */
     bool request_failed, got_records, has_fetched;
@@ -104,11 +109,18 @@ static inline struct st_pathname st_git_path(const struct st_git_engine *g, cons
     return st_path_in(g->file->state_dir, ST_GIT_LEDGER_DIR "/%s", name);
 }
 
+static inline bool st_git_is_ephemeral(const struct st_git_engine *g)
+{
+    return st_log_is_ephemeral(g->file->records);
+}
+
 /* --- git_engine.c ------------------------------------------------------------------------------ */
 
 /* Sets f->git, but not the handle's engine. */
 enum st_code st_git_engine_open(struct st_file *f, const struct st_shared_settings *settings);
 void st_git_engine_close(struct st_git_engine *g);
+/* Whether a turn may push on the cursor's tip without a fetch. If so, it has read the copy. */
+bool st_git_may_skip_fetch(struct st_git_engine *g);
 
 /* --- git_cursor.c ------------------------------------------------------------------------------ */
 
@@ -176,6 +188,8 @@ enum st_code st_git_receive_own(struct st_git_engine *g, const struct st_git_pus
 /* --- git_send.c -------------------------------------------------------------------------------- */
 
 struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain at);
+/* Fails unless the remote has consent, and is the ledger's home. */
+enum st_code st_git_push_check(struct st_git_engine *g);
 /* Pushes the waiting entries. If there are none, it pushes only with `always`. */
 enum st_code st_git_send_waiting(struct st_git_engine *g, bool always);
 enum st_code st_git_send_stop(struct st_git_engine *g);
@@ -194,7 +208,20 @@ void st_git_records_release(struct st_git_records *records);
 /* Packs what follows `ends`. If it asks for a sync instead, *out has those ends, and no parcel. */
 enum st_code st_git_records_pack(struct st_git_engine *g, struct st_str ends,
                                  struct st_git_records *out);
-enum st_code st_git_records_unpack(struct st_git_engine *g, const struct st_git_batch *batch);
+/* The same for what follows the tip's ends. */
+enum st_code st_git_records_pack_news(struct st_git_engine *g, struct st_git_records *out);
+enum st_code st_git_records_unpack(struct st_git_engine *g, struct st_str parcel);
+/* Unpacks the parcels of these commits, as few as possible. */
+enum st_code st_git_records_unpack_all(struct st_git_engine *g, struct st_str commits);
+/* What the tip's ends name. The caller releases it. */
+struct st_vector st_git_records_sent(struct st_git_engine *g);
+/* Replaces *ends by the tip's, raised to `records`. */
+enum st_code st_git_records_name(struct st_git_engine *g, const struct st_vector *records,
+                                 struct st_buf *ends);
+/* Returns ST_CONFLICT. The sync follows the turn. */
+enum st_code st_git_records_ask_for_sync(struct st_git_engine *g, enum st_git_sync_need need);
+/* Passes on the result of a call on the records' log. */
+enum st_code st_git_records_fault(struct st_git_engine *g, enum st_code code);
 /* Whether `ends` names records that are neither here nor in `excused`. */
 bool st_git_records_lack(struct st_git_engine *g, struct st_str ends, struct st_str excused);
 
@@ -270,12 +297,13 @@ void st_git_rivals_note(struct st_git_engine *g, const struct st_git_turn *turn)
 struct st_git_goal {
     /* Whether the turn of any process has reached the goal. NULL: a turn with ST_OK has. */
     bool (*is_reached)(struct st_git_engine *g, void *arg);
+    /* Whether a push for the goal may have arrived. NULL: it has no such push. */
+    bool (*is_unsettled)(struct st_git_engine *g, void *arg);
     enum st_code (*turn)(struct st_git_engine *g, void *arg);
     void *arg;
-    uint64_t wait_ms;                   /* 0: as long as an entry may take */
-    const struct st_git_waiter *waiter; /* the caller's entry, or NULL */
-    bool yields;                        /* it can wait for the turns of other machines */
-    uint64_t lease_ms;                  /* of the lease that it is for; 0: none */
+    uint64_t wait_ms;  /* 0: as long as an entry may take */
+    bool yields;       /* it can wait for the turns of other machines */
+    uint64_t lease_ms; /* of the lease that it is for; 0: none */
 };
 /* Takes turns until the goal is reached, or the time is up. */
 enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal);

@@ -9,6 +9,8 @@
 #include "engine/strong/ledger/ledger.h"
 
 #define ST_GIT_LEDGER_REF "refs/strata/ledger"
+/* Where a clone keeps what it has fetched of that. */
+#define ST_GIT_FETCHED_REF "refs/strata-ledger/fetched"
 /* In the state directory: the queue, the locks and the cursor. All of it may be lost. */
 #define ST_GIT_LEDGER_DIR "strong/git"
 /* Exists once the replica has had such a ledger. */
@@ -45,6 +47,8 @@ struct st_git_host {
     /* A normal sync of the records. Without `sends`, it only receives. */
     enum st_code (*sync)(void *arg, const char *remote, bool sends, uint64_t wait_ms,
                          struct st_fault *fault);
+    /* The operation that announces this replica's version, if the next record needs it; else NULL. */
+    const struct st_op *(*version_due)(void *arg);
     void (*records_arrived)(void *arg);
     struct st_git_patience (*patience)(void *arg);
 };
@@ -82,6 +86,8 @@ enum st_code st_git_ledger_move_to(struct st_ledger *s, struct st_git_ledger_mov
 /* Attaches this replica if the remote has the current ledger of its workspace. `tip` is what the remote
  * has listed. */
 enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const char *tip);
+/* The same, and receives the entries, from ST_GIT_FETCHED_REF, which the caller has just fetched. */
+enum st_code st_git_ledger_join_fetched(struct st_ledger *s, const char *remote);
 
 /* --- only if st_ledger_remote() is set --------------------------------------------------------- */
 
@@ -92,14 +98,19 @@ enum st_code st_git_ledger_rename(struct st_ledger *s, const char *remote);
 
 /* Fetches, unless the machine has done so within `age_ms`. A handle's first call always does. */
 enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms);
-/* Whether this handle has asked the remote, and got an answer the last time. */
-bool st_git_ledger_was_asked(struct st_ledger *s);
 /* Fetches, and pushes the entries that wait. A push without any still carries the new records, and shows
  * that this machine is present. With `wait_ms` 0, it waits as long as an entry does. */
 enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uint64_t wait_ms);
 
 /* Whether this machine leaves the remote to others for the moment. */
 bool st_git_ledger_is_pausing(struct st_ledger *s);
+
+/* For an ephemeral clone: has the remote order a record whose author had `view`, and receives it. Fills in *r
+ * as st_log_append() does. No lock of a log may be held. */
+enum st_code st_git_ledger_write(struct st_ledger *s, const struct st_vector *view,
+                                 struct st_record *r);
+/* How many records the handle has written so since the last call. */
+uint64_t st_git_ledger_take_written_count(struct st_ledger *s);
 
 /* A sync has left all these records on the remote. */
 void st_git_ledger_note_synced(struct st_ledger *s, const struct st_vector *records);
@@ -115,5 +126,12 @@ struct st_git_contact {
     bool is_stopped;
 };
 struct st_git_contact st_git_ledger_contact(struct st_ledger *s);
+
+/* The ref's commits, as far as this machine has fetched them. */
+struct st_git_history {
+    uint64_t began_ms; /* the wall clock of the first one */
+    uint64_t batch_count;
+};
+struct st_git_history st_git_ledger_history(struct st_ledger *s);
 
 #endif

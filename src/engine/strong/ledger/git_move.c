@@ -90,7 +90,7 @@ static enum st_code attach(struct st_git_engine *g)
     return code == ST_OK ? st_engine_follow(g->file) : code;
 }
 
-enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const char *tip)
+static enum st_code join(struct st_ledger *s, const char *remote, const char *tip, bool is_fetched)
 {
     struct st_file *f = st_file_of(s->order);
     bool decides = st_ledger_here(s);
@@ -102,6 +102,7 @@ enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const c
 
     /* After a move out, the ref stays. Each later sync lists it, and need not fetch it. */
     struct st_git_engine *g = f->git;
+    g->has_fetched_ref = is_fetched;
     st_git_cursor_load(g);
     bool has_new_home = false;
     if (strcmp(tip, g->cursor.tip) != 0 || g->cursor.header.state != ST_BATCH_SEALED)
@@ -119,6 +120,32 @@ enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const c
 
     /* A rival of the same generation attaches too. Its copy has forked, so both sides stop. */
     return there.generation >= g->head.generation ? attach(g) : ST_OK;
+}
+
+enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const char *tip)
+{
+    return join(s, remote, tip, false);
+}
+
+static enum st_code receive_turn(struct st_git_engine *g, void *unused)
+{
+    (void)unused;
+    enum st_code code = st_git_receive(g);
+
+    /* After a sync, or after Git has pruned objects, the next turn needs the remote. */
+    g->has_fetched_ref = false;
+    return code;
+}
+
+enum st_code st_git_ledger_join_fetched(struct st_ledger *s, const char *remote)
+{
+    enum st_code code = join(s, remote, "", true);
+    struct st_git_engine *g = st_file_of(s->order)->git;
+    if (code == ST_OK && st_ledger_remote(s) != NULL)
+        code = pursue_patiently(g, receive_turn, NULL);
+    if (g != NULL)
+        g->has_fetched_ref = false;
+    return code;
 }
 
 enum st_code st_git_ledger_rename(struct st_ledger *s, const char *remote)

@@ -1,6 +1,7 @@
 /* git_peers.c - see git_peers.h. */
 #include "engine/strong/ledger/git_peers.h"
 
+#include "engine/core/ephemeral.h"
 #include "engine/strong/ledger/git_ledger.h"
 
 #include <sys/param.h>
@@ -54,21 +55,61 @@ static int64_t skew_against(const struct st_git_peer *peer, uint64_t now_ms, uin
     return 0;
 }
 
+struct clock_votes {
+    int agreeing, disagreeing;
+    int64_t skew_ms;
+};
+
 int64_t st_git_peers_skew(const struct st_git_peers *peers, uint64_t now_ms, uint64_t wall_ms)
 {
-    int agreeing = 0, disagreeing = 0;
-    int64_t found_ms = 0;
+    struct clock_votes recent = {0}, undated = {0};
     for (const struct st_git_peer *p = peers->list; p < peers->list + ST_GIT_PEERS_MAX; p++) {
         if (p->wall_ms == 0 || now_ms - p->seen_ms > EVIDENCE_MS)
             continue;
 
+        bool is_recent = p->absent_ms != 0 && p->seen_ms - p->absent_ms <= EVIDENCE_MS;
+        struct clock_votes *votes = is_recent ? &recent : &undated;
         int64_t skew_ms = skew_against(p, now_ms, wall_ms);
         if (skew_ms != 0) {
-            disagreeing++;
-            found_ms = skew_ms;
-        } else if (p->absent_ms != 0) { /* a batch of unknown age fits any later clock */
-            agreeing++;
+            votes->disagreeing++;
+            votes->skew_ms = skew_ms;
+        } else {
+            votes->agreeing++;
         }
     }
-    return disagreeing > agreeing ? found_ms : 0;
+    if (recent.disagreeing > recent.agreeing)
+        return recent.skew_ms;
+
+    /* A batch that may be old may be from a clock that was wrong only then. So one alone shows nothing. */
+    bool is_evident = undated.disagreeing > 1 &&
+                      undated.disagreeing + recent.disagreeing > undated.agreeing + recent.agreeing;
+    return is_evident ? undated.skew_ms : 0;
+}
+
+/* --- ephemeral machines ----------------------------------------------------------------------- */
+
+void st_git_jobs_note(struct st_git_jobs *jobs, uint64_t machine, uint64_t wall_ms)
+{
+    struct st_git_job job = {(uint32_t)machine, (uint32_t)MIN(wall_ms / 1000 + 1, UINT32_MAX)};
+    struct st_git_job *oldest = jobs->list;
+    for (struct st_git_job *j = jobs->list; j < jobs->list + ST_GIT_JOBS_MAX; j++) {
+        if (j->machine == job.machine) {
+            *j = job;
+            return;
+        }
+        if (j->pushed_s < oldest->pushed_s)
+            oldest = j;
+    }
+
+    jobs->complete_s = MAX(jobs->complete_s, oldest->pushed_s);
+    *oldest = job;
+}
+
+bool st_git_jobs_is_gone(const struct st_git_jobs *jobs, uint64_t machine, uint64_t heard_wall_ms)
+{
+    uint64_t sign_s = jobs->complete_s;
+    for (size_t i = 0; i < ST_GIT_JOBS_MAX; i++)
+        if (jobs->list[i].machine == (uint32_t)machine)
+            sign_s = MAX(sign_s, jobs->list[i].pushed_s);
+    return heard_wall_ms >= sign_s * 1000 + ST_GIT_PRESENCE_MS + ST_EPHEMERAL_MARGIN_MS;
 }

@@ -1,5 +1,5 @@
 /* git_peers.h - what the batches of other machines say about their presence and their wall clocks. Pure.
- * All times but `wall_ms` are on this machine's boot clock. */
+ * All times of peers but `wall_ms` are on this machine's boot clock. */
 #ifndef ST_GIT_PEERS_H
 #define ST_GIT_PEERS_H
 
@@ -29,5 +29,21 @@ bool st_git_peers_is_gone(const struct st_git_peers *peers, uint64_t machine, ui
 uint64_t st_git_peers_count_since(const struct st_git_peers *peers, uint64_t since_ms);
 /* How far `wall_ms` is ahead of most other machines at least. 0: no skew is evident. */
 int64_t st_git_peers_skew(const struct st_git_peers *peers, uint64_t now_ms, uint64_t wall_ms);
+
+/* With more ephemeral machines within 20 minutes, a dead one only counts as gone later. */
+#define ST_GIT_JOBS_MAX 1024
+
+/* When ephemeral machines last pushed. All times are their own, in seconds on the wall clock. */
+struct st_git_jobs {
+    uint64_t complete_s; /* the list reflects each batch after this */
+    struct st_git_job {
+        uint32_t machine; /* the low half */
+        uint32_t pushed_s;
+    } list[ST_GIT_JOBS_MAX];
+};
+
+void st_git_jobs_note(struct st_git_jobs *jobs, uint64_t machine, uint64_t wall_ms);
+/* `heard_wall_ms`: all batches up to that time are known. */
+bool st_git_jobs_is_gone(const struct st_git_jobs *jobs, uint64_t machine, uint64_t heard_wall_ms);
 
 #endif

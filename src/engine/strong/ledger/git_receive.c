@@ -18,9 +18,10 @@ struct git_arrival {
     struct st_git_engine *g;
     char tip[ST_OBJECT_ID_SIZE];
     struct st_buf commits;
-    struct st_chain start; /* before the first one */
-    bool is_behind;        /* the tip is an ancestor of the cursor's */
-    bool is_passed_on;     /* to st_file_replace() */
+    struct st_chain start;  /* before the first one */
+    uint64_t start_wall_ms; /* of the first one */
+    bool is_behind;         /* the tip is an ancestor of the cursor's */
+    bool is_passed_on;      /* to st_file_replace() */
 };
 
 enum st_code st_git_copy_read(struct st_git_engine *g)
@@ -93,6 +94,8 @@ static void note_sender(struct st_git_engine *g, const struct st_git_batch *batc
     bool is_another = h->machine != g->numbers.current;
     if (is_another)
         g->file->host->met(g->file->host_arg, h->replica, batch->name);
+    if (st_machine_is_ephemeral(h->machine))
+        st_git_jobs_note(&g->cursor.jobs, h->machine, h->wall_ms);
     st_git_peers_note(&g->cursor.peers,
                       (struct st_git_peer){.machine = h->machine,
                                            .wall_ms = is_another ? h->wall_ms : 0,
@@ -104,18 +107,17 @@ static void note_sender(struct st_git_engine *g, const struct st_git_batch *batc
 static enum st_code take_batches(struct git_arrival *in)
 {
     struct st_git_engine *g = in->g;
-    enum st_code code = ST_OK;
+    enum st_code code = st_git_records_unpack_all(g, st_buf_str(&in->commits));
     for (struct st_str rest = st_buf_str(&in->commits); code == ST_OK && rest.n > 0;) {
         struct st_git_batch batch;
         code = st_ledger_ref_read(g, st_take_until(&rest, '\n'), &batch);
-        if (code == ST_OK)
-            code = st_git_records_unpack(g, &batch);
         if (code == ST_OK)
             code = beware_of_clones(g, &batch);
         if (code == ST_OK)
             code = append_entries(g, &batch);
         if (code == ST_OK)
             note_sender(g, &batch);
+        g->cursor.history.batch_count++;
     }
     return code;
 }
@@ -196,9 +198,12 @@ static enum st_code list_after(struct git_arrival *in, const char *known)
 
     struct st_git_batch first;
     code = st_ledger_ref_read(in->g, st_take_until(&commits, '\n'), &first);
-    if (code == ST_OK)
-        in->start = first.header.before;
-    return code;
+    if (code != ST_OK)
+        return code;
+
+    in->start = first.header.before;
+    in->start_wall_ms = first.header.wall_ms;
+    return ST_OK;
 }
 
 static enum st_code list_needed(struct git_arrival *in)
@@ -215,7 +220,10 @@ static enum st_code list_needed(struct git_arrival *in)
      * of a machine nor the age of a batch is known. */
     g->cursor.peers.complete_ms = st_git_now_ns(g) / ST_NS_PER_MS;
     g->cursor.contact.heard_ns = 0;
-    return list_after(in, "");
+    code = list_after(in, "");
+    g->cursor.jobs = (struct st_git_jobs){.complete_s = in->start_wall_ms / 1000};
+    g->cursor.history = (struct st_git_history){.began_ms = in->start_wall_ms};
+    return code;
 }
 
 /* The hashes that would show a fork are archived. So the snapshot must name the last commit that was read. */
@@ -316,12 +324,8 @@ static enum st_code unpack_after_sync(struct git_arrival *in)
 {
     struct st_git_engine *g = in->g;
     enum st_code code = in->tip[0] != '\0' ? list_after(in, g->cursor.unpacked) : ST_OK;
-    for (struct st_str rest = st_buf_str(&in->commits); code == ST_OK && rest.n > 0;) {
-        struct st_git_batch batch;
-        code = st_ledger_ref_read(g, st_take_until(&rest, '\n'), &batch);
-        if (code == ST_OK)
-            code = st_git_records_unpack(g, &batch);
-    }
+    if (code == ST_OK)
+        code = st_git_records_unpack_all(g, st_buf_str(&in->commits));
 
     g->cursor.owes_sync = st_git_records_lack(g, st_buf_str(&g->ends), st_buf_str(&g->synced_ends));
     return code;

@@ -10,6 +10,7 @@
 #include "engine/store/log/log_receive.h"
 #include "engine/store/log/log_search.h"
 #include "engine/store/log/parcel.h"
+#include "engine/store/log/parcel_join.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
@@ -40,20 +41,25 @@ static void ends_join(struct record_ends *ends, struct st_str text)
     }
 }
 
-static enum st_code of_records(struct st_git_engine *g, enum st_code code)
+enum st_code st_git_records_fault(struct st_git_engine *g, enum st_code code)
 {
     if (code != ST_OK)
         *g->fault = g->file->records->fault;
     return code;
 }
 
+enum st_code st_git_records_ask_for_sync(struct st_git_engine *g, enum st_git_sync_need need)
+{
+    g->needs = need;
+    return st_fail(g->fault, ST_CONFLICT, "the records need a `strata sync` first");
+}
+
 static enum st_code ask_for_sync(struct st_git_engine *g, enum st_git_sync_need need,
                                  struct st_str ends, struct st_git_records *out)
 {
-    g->needs = need;
     st_buf_reset(&out->parcel);
     st_buf_add_str(&out->ends, ends);
-    return st_fail(g->fault, ST_CONFLICT, "the records need a `strata sync` first");
+    return st_git_records_ask_for_sync(g, need);
 }
 
 /* --- packing ---------------------------------------------------------------------------------- */
@@ -62,6 +68,19 @@ void st_git_records_release(struct st_git_records *records)
 {
     st_buf_release(&records->ends);
     st_buf_release(&records->parcel);
+}
+
+/* Every later batch and context lists each writer. So a replica that has only joined does not add one. */
+static bool is_silent(struct st_log *log, const struct st_vector *context,
+                      const struct st_vector *sent)
+{
+    if (st_log_is_ephemeral(log))
+        return false;
+
+    for (size_t i = 0; i < sent->count; i++)
+        if (sent->entries[i].writer.replica == log->identity.replica)
+            return false;
+    return st_parcel_has_only_received(log, context);
 }
 
 /* ST_NOT_FOUND: a parcel cannot carry what follows `sent`, because that is archived or exceeds `size`. */
@@ -73,7 +92,10 @@ static enum st_code pack_after(struct st_log *log, const struct st_vector *conte
     if (lists == NULL)
         return st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
 
-    struct st_log_ends ours = {.list = lists, .count = count};
+    struct st_log_ends ours = {.list = lists,
+                               .count = count,
+                               .replica = log->identity.replica,
+                               .is_silent = is_silent(log, context, &sent->all)};
     struct st_log_ends theirs = {.list = lists + count, .count = count};
     for (size_t i = 0; i < count; i++) {
         struct st_writer writer = context->entries[i].writer;
@@ -116,6 +138,9 @@ static void format_ends(struct st_log *log, const struct st_vector *context,
 /* Only durable records may travel. */
 static enum st_code read_durable(struct st_log *log, struct st_vector *context)
 {
+    if (st_log_is_ephemeral(log))
+        return st_lane_view(log, context);
+
     enum st_code code = st_log_context(log, context);
     struct st_writer own = st_log_writer(log);
     uint64_t last = st_vector_get(context, own);
@@ -151,7 +176,37 @@ enum st_code st_git_records_pack(struct st_git_engine *g, struct st_str ends,
         format_ends(log, &context, &sent, &out->ends);
     if (out->ends.failed || out->parcel.failed)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
-    return of_records(g, code);
+    return st_git_records_fault(g, code);
+}
+
+/* All that an ephemeral clone has came from the remote. */
+enum st_code st_git_records_pack_news(struct st_git_engine *g, struct st_git_records *out)
+{
+    if (!st_git_is_ephemeral(g) || g->cursor.owes_sync)
+        return st_git_records_pack(g, st_buf_str(&g->ends), out);
+
+    *out = (struct st_git_records){st_buf_new(), st_buf_new()};
+    st_buf_add_str(&out->ends, st_buf_str(&g->ends));
+    return out->ends.failed ? st_fail(g->fault, ST_NO_MEMORY, "out of memory") : ST_OK;
+}
+
+struct st_vector st_git_records_sent(struct st_git_engine *g)
+{
+    struct record_ends sent = ends_new();
+    ends_join(&sent, st_buf_str(&g->ends));
+    st_vector_release(&sent.archived);
+    return sent.all;
+}
+
+enum st_code st_git_records_name(struct st_git_engine *g, const struct st_vector *records,
+                                 struct st_buf *ends)
+{
+    ST_AUTO(ends_release) struct record_ends sent = ends_new();
+    ends_join(&sent, st_buf_str(&g->ends));
+    bool is_joined = st_vector_join(&sent.all, records);
+    st_buf_reset(ends);
+    format_ends(g->file->records, &sent.all, &sent, ends);
+    return is_joined && !ends->failed ? ST_OK : st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 }
 
 void st_git_ledger_note_synced(struct st_ledger *s, const struct st_vector *records)
@@ -168,6 +223,9 @@ bool st_git_ledger_has_unsent(struct st_ledger *s)
 {
     struct st_git_engine *g = st_file_of(s->order)->git;
     struct st_log *log = g->file->records;
+    if (st_git_is_ephemeral(g))
+        return false;
+
     ST_AUTO(st_vector_release) struct st_vector context = {.alloc = log->alloc};
     ST_AUTO(ends_release) struct record_ends sent = ends_new();
     ST_AUTO(st_buf_release) struct st_buf parcel = st_buf_new();
@@ -188,18 +246,55 @@ bool st_git_ledger_add_carried(struct st_ledger *s, struct st_vector *out)
 
 /* --- unpacking -------------------------------------------------------------------------------- */
 
-enum st_code st_git_records_unpack(struct st_git_engine *g, const struct st_git_batch *batch)
+enum st_code st_git_records_unpack(struct st_git_engine *g, struct st_str parcel)
 {
+    struct st_log *log = g->file->records;
     struct st_received received;
-    if (batch->parcel.n == 0)
+    if (parcel.n == 0)
         return ST_OK;
 
-    enum st_code code = st_receive_parcel(g->file->records, batch->parcel, &received);
+    log->receive_op = g->file->host->version_due(g->file->host_arg);
+    enum st_code code = st_receive_parcel(log, parcel, &received);
+    log->receive_op = NULL;
     g->got_records |= received.records > 0;
 
     /* A sync repairs or reports a fork, and the missing records lead to one. */
     bool is_unusable = code == ST_CONFLICT || code == ST_DAMAGED;
-    return is_unusable ? ST_OK : of_records(g, code);
+    return is_unusable ? ST_OK : st_git_records_fault(g, code);
+}
+
+static enum st_code unpack_joined(struct st_git_engine *g, struct st_parcel_join *join)
+{
+    ST_AUTO(st_buf_release) struct st_buf parcel = st_buf_new();
+    st_parcel_join_take(join, &parcel);
+    if (parcel.failed)
+        return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+    return st_git_records_unpack(g, st_buf_str(&parcel));
+}
+
+static enum st_code join_or_unpack(struct st_git_engine *g, struct st_parcel_join *join,
+                                   struct st_str parcel)
+{
+    if (parcel.n == 0 || st_parcel_join_add(join, g->file->records, parcel))
+        return ST_OK;
+
+    enum st_code code = unpack_joined(g, join);
+    if (code != ST_OK || st_parcel_join_add(join, g->file->records, parcel))
+        return code;
+    return st_git_records_unpack(g, parcel);
+}
+
+enum st_code st_git_records_unpack_all(struct st_git_engine *g, struct st_str commits)
+{
+    ST_AUTO(st_parcel_join_release) struct st_parcel_join join = {0};
+    enum st_code code = ST_OK;
+    while (code == ST_OK && commits.n > 0) {
+        struct st_git_batch batch;
+        code = st_ledger_ref_read(g, st_take_until(&commits, '\n'), &batch);
+        if (code == ST_OK)
+            code = join_or_unpack(g, &join, batch.parcel);
+    }
+    return code == ST_OK ? unpack_joined(g, &join) : code;
 }
 
 bool st_git_records_lack(struct st_git_engine *g, struct st_str ends, struct st_str excused)

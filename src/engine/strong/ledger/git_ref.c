@@ -7,7 +7,7 @@
 #include <stdio.h>
 
 /* In the clone. They keep the objects, and tell a fetch what is here. */
-#define FETCHED_REF "refs/strata-ledger/fetched"
+#define FETCHED_REF ST_GIT_FETCHED_REF
 #define MADE_REF    "refs/strata-ledger/made"
 #define HEARD_REF   "refs/strata-ledger/signal"
 /* On the remote; see git_rivals.c. */
@@ -49,8 +49,9 @@ static enum st_code request_failed(struct st_git_engine *g)
         return st_hint(
             g->fault,
             "check `git remote -v`; after a new name or URL, run `strata sync REMOTE --ledger`");
-    return st_hint(g->fault, "try again when `git fetch` and `git push` work there; facts, files "
-                             "and tasks still work");
+    return st_hint(g->fault, "try again when `git fetch` and `git push` work there; %s",
+                   st_git_is_ephemeral(g) ? "an ephemeral clone needs them for every write"
+                                          : "facts, files and tasks still work");
 }
 
 /* A `git gc --prune=now` may delete objects of this turn. The next turn fetches them again. */
@@ -96,6 +97,9 @@ enum st_code st_ledger_ref_fetch(struct st_git_engine *g, char tip[ST_OBJECT_ID_
     struct st_git_call call = {
         .args = ST_GIT_ARGS(ST_GIT_FETCH, "--", g->settings.remote, spec, signal), .network = true};
     tip[0] = '\0';
+    if (g->has_fetched_ref)
+        return read_local_ref(g, tip);
+
     remove_stale_lock(g, FETCHED_REF);
     remove_stale_lock(g, HEARD_REF);
     enum st_code code = st_git_must(&g->git, &call);
@@ -220,7 +224,7 @@ void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
     struct st_buf *script = &push->script;
     bool follows_tip = script->n == 0 && g->cursor.tip[0] != '\0' && !push->is_signal;
     st_buf_printf(script, "commit " MADE_REF "\nmark :1\n");
-    add_people(g, script, batch->name);
+    add_people(g, script, st_str_of(g->file->records->identity.name));
 
     st_buf_printf(script, "data <<END\nstrata: the ledger up to entry %" PRIu64 "\n",
                   batch->header.after.position);

@@ -9,6 +9,7 @@
 struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain at)
 {
     const struct st_identity *id = &g->file->records->identity;
+    const char *name = st_git_is_ephemeral(g) ? ST_EPHEMERAL_NAME : id->name;
     return (struct st_git_batch){.header = {.format = ST_GIT_BATCH_FORMAT,
                                             .level = ST_LEDGER_LEVEL,
                                             .workspace = g->settings.cluster,
@@ -19,11 +20,11 @@ struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain 
                                             .wall_ms = g->engine.wall_ms(&g->file->order),
                                             .before = at,
                                             .after = at},
-                                 .name = st_str_of(id->name)};
+                                 .name = st_str_of(name)};
 }
 
 /* The remote's address may change at any time, so each push checks it. A visit only ends the ledger. */
-static enum st_code check_consent(struct st_git_engine *g)
+enum st_code st_git_push_check(struct st_git_engine *g)
 {
     if (g->is_visiting)
         return ST_OK;
@@ -137,9 +138,9 @@ enum st_code st_git_send_waiting(struct st_git_engine *g, bool always)
         return code;
 
     ST_AUTO(st_git_records_release) struct st_git_records records = {0};
-    code = check_consent(g);
+    code = st_git_push_check(g);
     if (code == ST_OK)
-        code = st_git_records_pack(g, st_buf_str(&g->ends), &records);
+        code = st_git_records_pack_news(g, &records);
     if (code != ST_OK && code != ST_CONFLICT)
         return code;
 
@@ -164,7 +165,7 @@ enum st_code st_git_send_stop(struct st_git_engine *g)
 
     ST_AUTO(st_git_push_release) struct st_git_push push = {.script = st_buf_new()};
     st_git_push_add(g, &push, &batch);
-    enum st_code code = check_consent(g);
+    enum st_code code = st_git_push_check(g);
     return code == ST_OK ? st_ledger_ref_swap(g, &push) : code;
 }
 
@@ -277,7 +278,7 @@ enum st_code st_git_send_snapshot(struct st_git_engine *g, const struct st_comma
         .g = g,
         .push = {.is_snapshot = true, .has_all_records = true, .script = st_buf_new()},
         .lines = st_buf_new()};
-    enum st_code code = check_consent(g);
+    enum st_code code = st_git_push_check(g);
     if (code == ST_OK) /* the earlier parcels go with the earlier commits */
         code = st_git_records_pack(g, ST_STR(""), &records);
     if (code == ST_OK)

@@ -156,8 +156,7 @@ static enum st_code sync_records(struct st_git_engine *g)
  * a failure says nothing about the remote, and the background process may be busy for a while. */
 static bool may_ask_again(struct pursuit *p)
 {
-    const struct st_git_waiter *waiter = p->goal.waiter;
-    bool is_unsettled = waiter != NULL && st_git_queue_look(p->g, waiter).fate == ST_GIT_SENT;
+    bool is_unsettled = p->goal.is_unsettled != NULL && p->goal.is_unsettled(p->g, p->goal.arg);
     bool is_confined = getenv(ST_CONFINED_VARIABLE) != NULL;
     return ++p->failures < FAILURES_MAX || is_unsettled || is_confined;
 }

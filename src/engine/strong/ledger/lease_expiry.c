@@ -19,8 +19,15 @@
  * In a cluster, a machine counts another one's term from when it applied the entry, and only that
  * deadline has a row. The holder counts from before its request. So no lease ends early, whatever the
  * clocks say. Only a machine that has restarted rearms, and the others keep their count.
+ *
+ * The exception is the term of an ephemeral clone. Its successors may never stay for a whole term. So they
+ * count from no later than a margin after the entry's own time.
  */
 #include "engine/strong/ledger/ledger_internal.h"
+
+#include "engine/core/ephemeral.h"
+
+#include <sys/param.h>
 
 /* Rows that one scan reads. */
 #define LOOK_MAX 64
@@ -41,7 +48,7 @@ struct due_subject {
     struct st_term term;
     struct st_term rows; /* the deadlines that have one */
     uint64_t token, run, machine;
-    bool proposed;
+    bool proposed, held;
 };
 
 /* --- rows ------------------------------------------------------------------------------------- */
@@ -83,12 +90,14 @@ static enum st_code subject_read(struct st_ledger *s, struct due_subject *of)
         of->machine = op.machine;
         of->proposed = op.state == ST_OPERATION_PROPOSED;
     } else {
-        struct st_lease lease;
+        struct st_lease lease = {0};
         code = lease_kind(of) == ST_LEASE_PATH
                    ? st_reservation_read(&s->rules, of->name, of->reservation, &lease)
                    : st_lease_read(&s->rules, lease_kind(of), of->name, &lease);
         of->term = lease.term;
         of->token = code == ST_OK ? lease.token : of->reservation;
+        of->machine = lease.machine;
+        of->held = lease.held;
     }
     struct st_deadline learnt = of->term.on[ST_LEARNT];
     of->rows = learnt.clock != 0 ? (struct st_term){{learnt}} : of->term;
@@ -102,6 +111,51 @@ static bool lacks(const struct due_subject *of, const struct st_deadline *d)
     return d->clock != 0 && (own.clock == 0 || own.ns != d->ns);
 }
 
+/* Whether the command gives a term to an ephemeral clone. */
+static bool gives_job_term(const struct st_ledger *s, const struct due_subject *before,
+                           const struct st_command *c)
+{
+    bool is_from_job = st_machine_is_ephemeral(s->rules.machine);
+    bool was_for_job = st_machine_is_ephemeral(before->machine);
+    switch (c->kind) {
+    case ST_CMD_GRANT:
+        return is_from_job;
+    case ST_CMD_LEASE_ACQUIRE:
+    case ST_CMD_RESERVE:
+        return is_from_job && (was_for_job || c->token == 0 || !before->held);
+    case ST_CMD_RENEW:
+    case ST_CMD_LEASE_RENEW:
+    case ST_CMD_CLAIM_CHECKPOINT:
+        return is_from_job && was_for_job;
+    case ST_CMD_REARM: /* it is later than the last renewal, whose entry may be archived */
+    case ST_CMD_LEASE_REARM:
+        return was_for_job;
+    default:
+        return false;
+    }
+}
+
+/* How long before now such a term counts from. Its start may wrap around, but its end stays above 0. */
+static uint64_t head_start_ns(struct st_ledger *s, const struct st_command *c)
+{
+    uint64_t wall_ms = s->order->engine->wall_ms(s->order);
+    uint64_t from_ms = c->time_ms + ST_EPHEMERAL_MARGIN_MS;
+    uint64_t end_ms = (s->rules.now.ns + c->deadline.term_ns) / ST_NS_PER_MS;
+    if (wall_ms <= from_ms || end_ms == 0 || c->deadline.clock == 0)
+        return 0;
+    return MIN(wall_ms - from_ms, end_ms - 1) * ST_NS_PER_MS;
+}
+
+static enum st_code apply_command(struct st_ledger *s, const struct due_subject *before,
+                                  const struct st_command *c, struct st_ledger_result *result)
+{
+    uint64_t early_ns = gives_job_term(s, before, c) ? head_start_ns(s, c) : 0;
+    s->rules.now.ns -= early_ns;
+    enum st_code code = st_rules_apply(&s->rules, c, result);
+    s->rules.now.ns += early_ns;
+    return code;
+}
+
 enum st_code st_due_apply(struct st_ledger *s, const struct st_command *c,
                           struct st_ledger_result *result)
 {
@@ -112,7 +166,7 @@ enum st_code st_due_apply(struct st_ledger *s, const struct st_command *c,
     struct due_subject now = before;
     enum st_code code = subject_read(s, &before);
     if (code == ST_OK)
-        code = st_rules_apply(&s->rules, c, result);
+        code = apply_command(s, &before, c, result);
     if (code != ST_OK)
         return code;
     /* A new reservation has its token only now. */

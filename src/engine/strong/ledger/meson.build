@@ -24,6 +24,7 @@ library_sources += files(
   'git_cursor.c',
   'git_engine.c',
   'git_home.c',
+  'git_lanes.c',
   'git_leave.c',
   'git_machine.c',
   'git_move.c',

@@ -212,6 +212,7 @@ const char *cli_why_no_person(struct cli *c);
 const char *cli_agent_variable(void);
 /* Fails (usage) when no agent is known. After cli_open(). */
 int cli_need_agent(struct cli *c);
+bool cli_is_in_ci(void);
 
 /* --- cli_host.c ------------------------------------------------------------------------------- */
 

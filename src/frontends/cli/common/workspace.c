@@ -189,6 +189,12 @@ int cli_need_agent(struct cli *c)
                       "the agent has no name: the directory's name is not a valid agent name");
 }
 
+bool cli_is_in_ci(void)
+{
+    const char *value = getenv("CI");
+    return value != NULL && value[0] != '\0' && strcmp(value, "false") != 0;
+}
+
 /* --- persons ---------------------------------------------------------------------------------- */
 
 /* These variables reveal an agent. They prevent mistakes, and are not a security barrier. */

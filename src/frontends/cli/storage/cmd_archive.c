@@ -198,7 +198,8 @@ const struct cli_command cli_archive_commands[] = {
     {"archive auto", "", 0, 0, {&opt_older_than, &opt_drop, &opt_yes, &opt_despite_old, &opt_off},
      "archive now, and from then on once a day",
      "Only an operator can set this, and it applies to this replica. When a run is due, the next "
-     "command or MCP tool starts it in the background.",
+     "command or MCP tool starts it in the background. With --drop and the ledger on a remote, "
+     "`strata init --ephemeral` follows it too.",
      {{"strata archive auto --older-than 14d", "keep two weeks in the logs"},
       {"strata archive auto --off", "end it"}},
      cmd_archive_auto, CLI_OPENS},

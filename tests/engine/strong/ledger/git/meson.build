@@ -3,6 +3,8 @@ command_tests += {
   'git-ledger-moves': files('moves.bats'),
   'git-ledger-home': files('home.bats'),
   'git-ledger-joining': files('joining.bats'),
+  'git-ledger-short-lived': files('short_lived.bats'),
+  'git-ledger-ephemeral': files('ephemeral.bats'),
   'git-ledger-hosts': files('hosts.bats'),
   'git-ledger-time': files('time.bats'),
   'git-ledger-identity': files('identity.bats'),
@@ -14,5 +16,6 @@ command_tests += {
 }
 library_tests += {'git_peers': files('test_git_peers.c'), 'git_pace': files('test_git_pace.c')}
 library_tests += {'git_machine': files('test_git_machine.c')}
+library_tests += {'git_lanes': files('test_git_lanes.c')}
 executable('git_history', '../../../../../bench/git_history.c', include_directories: inc, dependencies: [sqlite, xxhash],
   link_with: libstrata)

@@ -28,7 +28,6 @@ static void test_skew_needs_evidence_from_most_machines(void **state)
     struct st_git_peers peers = {0};
     st_git_peers_note(&peers, (struct st_git_peer){1, NOON, .seen_ms = now});
     assert_int_equal(st_git_peers_skew(&peers, now, NOON + 999 * MINUTE), 0);
-    assert_true(st_git_peers_skew(&peers, now, NOON - MINUTE) < 0);
 
     st_git_peers_note(&peers, (struct st_git_peer){2, NOON, now - 10 * MINUTE, now});
     assert_int_equal(st_git_peers_skew(&peers, now, NOON + 11 * MINUTE), 0);
@@ -39,11 +38,48 @@ static void test_skew_needs_evidence_from_most_machines(void **state)
     assert_int_equal(st_git_peers_skew(&peers, now, NOON + 12 * MINUTE), 0);
 }
 
+static void test_one_batch_of_unknown_age_is_no_evidence(void **state)
+{
+    (void)state;
+    const uint64_t now = 200 * MINUTE;
+    struct st_git_peers peers = {0};
+    st_git_peers_note(&peers, (struct st_git_peer){1, NOON, .seen_ms = now});
+    assert_int_equal(st_git_peers_skew(&peers, now, NOON - MINUTE), 0);
+    st_git_peers_note(&peers, (struct st_git_peer){1, NOON, now - 61 * MINUTE, now});
+    assert_int_equal(st_git_peers_skew(&peers, now, NOON - MINUTE), 0);
+
+    st_git_peers_note(&peers, (struct st_git_peer){2, NOON, .seen_ms = now});
+    assert_true(st_git_peers_skew(&peers, now, NOON - MINUTE) < 0);
+
+    for (uint64_t machine = 3; machine < 5; machine++)
+        st_git_peers_note(&peers, (struct st_git_peer){machine, NOON - 9 * MINUTE, .seen_ms = now});
+    assert_int_equal(st_git_peers_skew(&peers, now, NOON - MINUTE), 0);
+}
+
+static void test_a_job_is_gone_twenty_minutes_after_its_last_push(void **state)
+{
+    (void)state;
+    static struct st_git_jobs jobs;
+    st_git_jobs_note(&jobs, 1, NOON - 5 * MINUTE);
+    st_git_jobs_note(&jobs, 1, NOON);
+    assert_false(st_git_jobs_is_gone(&jobs, 1, NOON + 20 * MINUTE - 1));
+    assert_true(st_git_jobs_is_gone(&jobs, 1, NOON + 21 * MINUTE));
+
+    /* The list drops it, but not its time. */
+    for (uint64_t machine = 2; machine < 2 + ST_GIT_JOBS_MAX; machine++)
+        st_git_jobs_note(&jobs, machine, NOON + 10 * MINUTE);
+    assert_false(st_git_jobs_is_gone(&jobs, 1, NOON + 20 * MINUTE - 1));
+    assert_true(st_git_jobs_is_gone(&jobs, 1, NOON + 21 * MINUTE));
+    assert_false(st_git_jobs_is_gone(&jobs, 2, NOON + 21 * MINUTE));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_machine_is_gone_only_after_a_whole_silence),
         cmocka_unit_test(test_skew_needs_evidence_from_most_machines),
+        cmocka_unit_test(test_one_batch_of_unknown_age_is_no_evidence),
+        cmocka_unit_test(test_a_job_is_gone_twenty_minutes_after_its_last_push),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

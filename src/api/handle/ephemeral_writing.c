@@ -1,0 +1,136 @@
+/*
+ * ephemeral_writing.c - see ephemeral_writing.h.
+ *
+ * A turn at the remote takes the append lock to store what it has fetched. So a write cannot keep that lock
+ * from its check until it is stored. The clone's write lock does that job instead.
+ */
+#include "api/handle/ephemeral_writing.h"
+
+#include "engine/strong/ledger/git_ledger.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#define LOCK_FILE    ST_GIT_LEDGER_DIR "/write.lock"
+#define LOCK_LOOK_MS 5
+/* A command that has just fetched does not fetch again for each record. */
+#define FETCHED_MS 1000
+/* The job's name follows it in the record's last operation. */
+#define VERSION_PREFIX STRATA_VERSION "-"
+
+static int take_lock(strata *s, int *fd)
+{
+    const struct st_env *env = s->log.env;
+    struct st_pathname path = st_path_in(s->log.dir, LOCK_FILE);
+    *fd = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (*fd < 0)
+        return st_lib_fail_system(s, *fd, "open", path.text);
+
+    uint64_t wait_ms = s->has_set_wait ? s->log.wait_ms : ST_GIT_RACES_MS;
+    uint64_t limit_ms = st_clock_ms(ST_CLOCK_AWAKE) + wait_ms;
+    while (env->lock_try(env->ctx, *fd) < 0) {
+        if (st_clock_ms(ST_CLOCK_AWAKE) >= limit_ms)
+            return st_lib_fail(s, ST_UNAVAILABLE,
+                               "nothing was recorded: another write of this clone is still waiting "
+                               "for the remote");
+        st_sleep_ms(LOCK_LOOK_MS);
+    }
+    return STRATA_OK;
+}
+
+/* Puts the fault where callers look after an append. */
+static enum st_code remote_failed(strata *s, enum st_code code)
+{
+    const struct st_fault *why = st_ledger_fault(s->ledger);
+    s->log.fault = *why;
+    if (code != ST_UNAVAILABLE)
+        return code;
+
+    st_fail(&s->log.fault, code, "nothing was recorded: %.450s", why->message);
+    return st_hint(&s->log.fault, "%s", why->hint);
+}
+
+int st_ephemeral_begin_write(strata *s, bool fetches, int *lock_fd)
+{
+    if (!st_log_is_ephemeral(&s->log) || s->log.read_only)
+        return STRATA_OK;
+
+    bool has_remote = s->ledger != NULL && st_ledger_traits(s->ledger).carries_records;
+    if (!has_remote || s->is_nested) {
+        st_lib_fail(s, ST_UNAVAILABLE,
+                    "nothing was recorded: this ephemeral clone has no ledger on a remote");
+        return st_lib_hint(s, "run `strata init --ephemeral` again");
+    }
+
+    int code = take_lock(s, lock_fd);
+    if (code != STRATA_OK || !fetches)
+        return code;
+
+    enum st_code got = st_git_ledger_refresh(s->ledger, FETCHED_MS);
+    return got == ST_OK ? STRATA_OK : st_lib_log_code(s, remote_failed(s, got));
+}
+
+/* A record that has no room for the name goes without. */
+static enum st_code write_with_name(strata *s, const struct st_vector *view, struct st_record *r)
+{
+    char version[ST_AGENT_SIZE_MAX + 1];
+    int room = (int)(sizeof version - sizeof VERSION_PREFIX);
+    (void)snprintf(version, sizeof version, VERSION_PREFIX "%.*s", room, s->log.identity.name);
+
+    struct st_record named = *r;
+    struct st_op *ops = calloc(r->op_count + 1, sizeof *ops);
+    if (ops == NULL)
+        return st_git_ledger_write(s->ledger, view, r);
+    memcpy(ops, r->ops, r->op_count * sizeof *ops);
+    ops[r->op_count] = (struct st_op){.kind = ST_OP_VERSION, .value = st_str_of(version)};
+    named.ops = ops;
+    named.op_count++;
+
+    enum st_code code = st_git_ledger_write(s->ledger, view, &named);
+    if (code == ST_OK) {
+        memcpy(r->ops, ops, r->op_count * sizeof *ops); /* the names of new tasks were filled in */
+        named.ops = r->ops;
+        named.op_count = r->op_count;
+        *r = named;
+    }
+    free(ops);
+    return code == ST_LIMIT ? st_git_ledger_write(s->ledger, view, r) : code;
+}
+
+enum st_code st_ephemeral_append(strata *s, struct st_record *r)
+{
+    ST_AUTO(st_vector_release) struct st_vector view = {.alloc = s->log.alloc};
+    enum st_code code = st_lane_view(&s->log, &view);
+    if (code != ST_OK)
+        return code;
+
+    st_log_unlock(&s->log);
+    code = write_with_name(s, &view, r);
+    if (code != ST_OK)
+        return remote_failed(s, code);
+
+    /* The remote has the write, so it must not be reported as failed. Only a further write needs the lock. */
+    (void)st_log_lock(&s->log);
+    return ST_OK;
+}
+
+const char *st_lib_author_name(strata *s, const struct st_record *r)
+{
+    const struct st_op *last = &r->ops[r->op_count - 1];
+    struct st_str job = last->value;
+    (void)st_take_until(&job, '-');
+    if (!st_writer_is_lane(r->dot.writer) || last->kind != ST_OP_VERSION || job.n == 0)
+        return st_lib_replica_name(s, r->dot.writer.replica);
+
+    const char *name = st_arena_text(&s->arena, job);
+    return name != NULL ? name : ST_EPHEMERAL_NAME;
+}
+
+int st_lib_need_lasting(strata *s, const char *what)
+{
+    if (!st_log_is_ephemeral(&s->log))
+        return STRATA_OK;
+
+    st_lib_fail(s, ST_DENIED, "an ephemeral clone cannot %s; nothing was changed", what);
+    return st_lib_hint(s, "do that in a clone that was set up with a plain `strata init`");
+}

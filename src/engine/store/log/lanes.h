@@ -1,0 +1,46 @@
+/*
+ * lanes.h - makes the write of an ephemeral clone into the next segment of a lane (engine/core/ephemeral.h).
+ *
+ * Nothing here changes a log. The caller has a remote order the parcel, and then receives it.
+ */
+#ifndef ST_LANES_H
+#define ST_LANES_H
+
+#include "engine/core/ephemeral.h"
+#include "engine/store/log/log.h"
+
+static inline bool st_log_is_ephemeral(const struct st_log *log)
+{
+    return st_replica_is_ephemeral(log->identity.replica);
+}
+
+/* Fills *out with all that the clone has, without its own epochs. */
+enum st_code st_lane_view(struct st_log *log, struct st_vector *out);
+
+/* What is known of the lanes when a write is about to be pushed. All vectors are borrowed. */
+struct st_lane_choice {
+    const struct st_vector *view; /* of the write's author */
+    const struct st_vector *here; /* what the clone has by now */
+    const struct st_vector *sent; /* what the remote's last batch names */
+    uint64_t generation;
+    uint32_t random;
+};
+/* A lane that the write can continue without having seen more than its view, or else a new one. Pure. */
+struct st_writer st_lane_choose(const struct st_lane_choice *choice);
+
+struct st_lane_write {
+    struct st_writer lane;
+    const struct st_vector *view;
+    uint64_t machine; /* tells the write from an equal one of another clone */
+};
+/* Replaces *parcel. Fills in *r as st_log_append() does. */
+enum st_code st_lane_pack(struct st_log *log, const struct st_lane_write *write,
+                          struct st_record *r, struct st_buf *parcel);
+
+/* The checksum of a record, also if the snapshot ends with it. 0: it is not known. */
+enum st_code st_lane_checksum(struct st_log *log, struct st_dot dot, uint64_t *out);
+
+/* The next job in the same checkout gives the clone its own name. */
+enum st_code st_lane_rename_clone(struct st_log *log, const char *name);
+
+#endif
