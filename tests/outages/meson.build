@@ -10,6 +10,9 @@ foreach name, args : {'git-soak': [], 'git-soak-gitea': ['--gitea']}
     suite: args.length() > 0 ? 'simulations' : '', timeout: 900, priority: 70)
 endforeach
 
+test('jobs-soak', python, args: ['-B', files('jobs_soak.py'), strata_mortal, '--seed', '1'], timeout: 600)
+test('ci-guide', python, args: ['-B', files('ci_guide.py'), strata], timeout: 600)
+
 if not has_cluster
   subdir_done()
 endif

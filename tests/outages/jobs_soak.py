@@ -1,0 +1,335 @@
+"""Short-lived jobs share a ledger with two lasting clones, and are destroyed. See docs/internals/ledger-checks.md.
+
+In each round, some jobs run in parallel. Each is killed at a random moment, or right after its last command, and some of
+its pushes fail. Then all clocks advance, so that what the dead jobs held may end. In the second half, no lasting clone is
+online. The program is tests/strata_mortal, whose clocks a file advances.
+"""
+
+import argparse
+import json
+import os
+import random
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import threading
+import time
+from collections import Counter
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import suppress
+from pathlib import Path
+from typing import Any, Callable
+
+JOBS_IN_PARALLEL = 3
+STEPS_OF_A_JOB = 4
+DEATH_S = 26 * 60  # a claim's ten minutes, and the margin
+GIT_CONFIG = """[user]
+name = Ann
+email = ann@example.org
+[init]
+defaultBranch = main
+[maintenance]
+auto = false
+[receive]
+autogc = false
+[remote "origin"]
+receivepack = env -u SOAK_CLONE setsid --wait git-receive-pack
+"""
+# Each line of the file `mishaps` befalls one push.
+GIT_SHIM = """#!/bin/sh
+case $* in
+*" push "*:refs/strata/ledger)
+    mishap=$(head -n 1 "$SOAK_CLONE.mishaps" 2>/dev/null) && sed -i 1d "$SOAK_CLONE.mishaps"
+    [ "$mishap" != lost-reply ] || "$SOAK_GIT" "$@" >/dev/null 2>&1
+    case $mishap in lost-*)
+        echo "fatal: the remote end hung up unexpectedly" >&2
+        exit 128
+    esac
+esac
+exec "$SOAK_GIT" "$@"
+"""
+
+
+class Destroyed(Exception):
+    pass
+
+
+class World:
+    """What the commands have answered, and the files that show what really happened."""
+
+    def __init__(self, home: Path, strata: Path) -> None:
+        self.home, self.strata = home, str(strata)
+        self.env = {"PATH": f"{home}/bin:{os.environ['PATH']}", "HOME": str(home), "GIT_CONFIG_NOSYSTEM": "1",
+                    "SOAK_GIT": str(shutil.which("git")), "STRATA_PASSED": str(home / "passed")}
+        self.passed_s = 0
+        self.acknowledged: dict[str, list[str]] = {kind: [] for kind in ("fact", "count", "task", "line", "once", "lock")}
+        self.counts_tried: list[str] = []
+        self.finished: list[tuple[str, str]] = []
+        self.killed: list[str] = []
+        self.faults: list[str] = []
+
+        (home / "bin").mkdir()
+        (home / "bin/git").write_text(GIT_SHIM)
+        (home / "bin/git").chmod(0o755)
+        (home / ".gitconfig").write_text(GIT_CONFIG)
+        (home / "effects").touch()
+
+    def pass_time(self) -> None:
+        self.passed_s += DEATH_S
+        (self.home / "passed.new").write_text(f"{self.passed_s}\n")
+        (self.home / "passed.new").replace(self.home / "passed")
+
+    def expect(self, holds: bool, fault: str) -> None:
+        if not holds:
+            self.faults.append(fault)
+
+
+class Clone:
+    def __init__(self, world: World, name: str) -> None:
+        self.world, self.name = world, name
+        self.root = world.home / name
+        self.env = {**world.env, "SOAK_CLONE": str(self.root), "STRATA_AGENT": name}
+        self.is_destroyed = False
+        self.starting = threading.Lock()
+        subprocess.run(["git", "clone", "-q", "--depth=1", "--template=", f"file://{world.home}/hub", self.root],
+                       env=world.env, check=True, stderr=subprocess.DEVNULL)
+
+    def run(self, *words: str, stdin: int = subprocess.DEVNULL) -> "subprocess.CompletedProcess[str]":
+        with self.starting:
+            if self.is_destroyed:
+                raise Destroyed
+            process = subprocess.Popen(words, cwd=self.root, env=self.env, stdin=stdin, text=True,
+                                       stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+        out, err = process.communicate()
+        crashed = process.returncode < 0 and process.returncode != -signal.SIGKILL
+        self.world.expect(not crashed, f"{words} has crashed in {self.name}: {err}")
+        return subprocess.CompletedProcess(words, process.returncode, out.strip(), err)
+
+    def succeeds(self, *words: str) -> bool:
+        return self.run(self.world.strata, *words).returncode == 0
+
+    def ask(self, *words: str) -> Any:
+        answer = self.run(self.world.strata, "--json", *words)
+        if answer.returncode != 0:
+            sys.exit(f"FAILED: {words} in {self.name}: exit {answer.returncode}: {answer.stdout} {answer.stderr}")
+        return json.loads(answer.stdout)["data"]
+
+    def as_operator(self, *words: str) -> None:
+        keyboard, terminal = os.openpty()
+        answer = self.run("env", "-u", "STRATA_AGENT", self.world.strata, *words, "--yes", stdin=terminal)
+        os.close(keyboard)
+        os.close(terminal)
+        self.world.expect(answer.returncode == 0, f"{words} in {self.name}: {answer.stderr}")
+
+    def signal_all(self, number: int) -> set[int]:
+        """Only the processes of this clone have its path in that variable."""
+        found = set()
+        for entry in Path("/proc").glob("[0-9]*"):
+            with suppress(OSError):
+                if b"SOAK_CLONE=" + bytes(self.root) in (entry / "environ").read_bytes().split(b"\0"):
+                    os.kill(int(entry.name), number)
+                    found.add(int(entry.name))
+        return found
+
+    def switch_off(self) -> None:
+        """All stop first, so that none can report the death of another."""
+        with self.starting:
+            self.is_destroyed = True
+            stopped: set[int] = set()
+            while (now := self.signal_all(signal.SIGSTOP)) - stopped:
+                stopped |= now
+            while self.signal_all(signal.SIGKILL):
+                time.sleep(0.01)
+
+    # The steps of a job. `mark` is unique.
+
+    def note(self, kind: str, mark: str, *words: str) -> None:
+        if self.succeeds(*words):
+            self.world.acknowledged[kind].append(mark)
+
+    def set_fact(self, mark: str) -> None:
+        self.note("fact", mark, "fact", "set", "soak", mark, "written")
+
+    def count(self, mark: str) -> None:
+        self.world.counts_tried.append(mark)
+        self.note("count", mark, "count", "steps", "+1")
+
+    def add_task(self, mark: str) -> None:
+        self.note("task", mark, "add", mark)
+
+    def edit_file(self, mark: str) -> None:
+        if self.succeeds("track", "notes.md"):
+            with open(self.root / "notes.md", "a", encoding="utf-8") as notes:
+                notes.write(f"- {mark}\n")
+            self.note("line", mark, "sync")
+
+    def run_once(self, _mark: str) -> None:
+        """All jobs of a round want one key, and those of the next round too."""
+        key = f"key-{self.world.passed_s // DEATH_S // 2}"
+        self.note("once", key, "once", "--key", key, "--wait=2s", "--", "sh", "-c", f'echo {key} >>"$HOME/effects"; sleep 0.2')
+
+    def take_lock(self, mark: str) -> None:
+        section = 'flock -n "$HOME/section" sleep 0.5 || [ $? != 1 ] || touch "$HOME/overlap"'
+        self.note("lock", mark, "lock", "section", "--wait=2s", "--", "sh", "-c", section)
+
+    def finish_task(self, mark: str) -> bool:
+        taken = self.run(self.world.strata, "next", "--json")
+        if taken.returncode != 0:
+            return False
+
+        task = str(json.loads(taken.stdout)["data"]["seq"])
+        answer = self.run(self.world.strata, "done", task, "--result", mark)
+        if answer.returncode == 0 and "saved" not in answer.stdout:
+            self.world.finished.append((task, mark))
+        return True
+
+    def work(self, seeds: random.Random, label: str) -> None:
+        steps: list[Callable[[str], object]] = [self.set_fact, self.count, self.add_task, self.edit_file,
+                                                self.run_once, self.take_lock, self.finish_task]
+        for number, step in enumerate(seeds.sample(steps, STEPS_OF_A_JOB)):
+            step(f"{label}-{number}")
+
+
+def run_job(world: World, name: str, seed: float, lifetime_s: float) -> float:
+    """Returns how long it has lived."""
+    seeds = random.Random(seed)
+    job = Clone(world, name)
+    mishaps = seeds.choices(("none", "lost-reply", "lost-push"), (6, 2, 1), k=20)
+    Path(f"{job.root}.mishaps").write_text("".join(f"{mishap}\n" for mishap in mishaps))
+
+    began = time.monotonic()
+    death = threading.Timer(lifetime_s, job.switch_off)
+    death.daemon = True
+    death.start()
+    with suppress(Destroyed):
+        if job.succeeds("init", "--ephemeral", "--name", name):
+            job.work(seeds, name)
+    death.cancel()
+    death.join()
+    if job.is_destroyed:
+        world.killed.append(name)
+    job.switch_off()
+    shutil.rmtree(job.root)
+    return time.monotonic() - began
+
+
+def found_project(world: World) -> list[Clone]:
+    subprocess.run(["git", "init", "-q", "--bare", "--template=", world.home / "hub"], env=world.env, check=True)
+    desk = Clone(world, "desk")
+    desk.ask("init", "--name", "desk")
+    (desk.root / "notes.md").write_text("# Notes\n")
+    desk.ask("track", "notes.md")
+    for number in range(3):
+        desk.ask("add", f"first-{number}")
+    desk.as_operator("coordinator", "move", "--to-remote", "origin")
+    desk.run("sh", "-c", "git add .strata-ledger && git commit -qm Begin && git push -q origin HEAD:main")
+
+    box = Clone(world, "box")
+    box.ask("init", "--name", "box")
+    return [desk, box]
+
+
+def play_round(world: World, number: int, seeds: random.Random, online: list[Clone], usual_s: float) -> float:
+    """Returns the longest life of a job."""
+    with ThreadPoolExecutor(JOBS_IN_PARALLEL + 1) as pool:
+        lives = []
+        for index in range(JOBS_IN_PARALLEL):
+            lifetime_s = seeds.uniform(0, usual_s) if usual_s and seeds.random() < 0.5 else threading.TIMEOUT_MAX
+            lives.append(pool.submit(run_job, world, f"job-{number}-{index}", seeds.random(), lifetime_s))
+        if online:
+            clone = seeds.choice(online)
+            pool.submit(clone.work, random.Random(seeds.random()), f"{clone.name}-{number}").result()
+            if number % 3 == 1:
+                clone.as_operator("archive", "--older-than=1ms", "--drop", "--force")
+            clone.ask("sync")
+        return max(life.result() for life in lives)
+
+
+def check_state(world: World, clone: Clone) -> str:
+    """Returns the checksum of the state."""
+    acknowledged = world.acknowledged
+    clone.ask("sync")
+    clone.succeeds("track", "notes.md")
+    facts = clone.run(world.strata, "fact", "get", "soak").stdout.split()
+    lines = (clone.root / "notes.md").read_text().split()
+    tasks = clone.ask("list", "--all", "--limit=0")
+    titles = [task["title"] for task in tasks]
+    for kind, found in (("fact", facts), ("line", lines), ("task", titles)):
+        for mark in acknowledged[kind]:
+            world.expect(found.count(mark) == 1, f"{clone.name} has the {kind} {mark} {found.count(mark)} times")
+
+    total = int(clone.run(world.strata, "count", "steps").stdout or 0)
+    world.expect(len(acknowledged["count"]) <= total <= len(world.counts_tried), f"{clone.name} counts {total} steps")
+    for task in tasks:
+        world.expect(task["state"] == "done", f"{clone.name} shows task {task['seq']} as {task['state']}")
+    for task_id, mark in world.finished:
+        world.expect(clone.ask("show", task_id)["result"] == mark, f"{clone.name} lacks the result {mark}")
+    return str(clone.ask("status")["digest"])
+
+
+def check_effects(world: World, clone: Clone) -> None:
+    effects = Counter((world.home / "effects").read_text().split())
+    for key in {*effects, *world.acknowledged["once"]}:
+        world.expect(effects[key] == 1, f"{key} has run {effects[key]} times")
+        state = clone.ask("op", "show", key)["state"]
+        world.expect(state in ("committed", "in_doubt"), f"{key} is still {state}")
+    world.expect(not (world.home / "overlap").exists(), "a lock had two holders")
+    world.expect(clone.succeeds("lock", "section", "--wait=2s", "--", "true"), "the lock never came free")
+
+
+def soak(world: World, lasting: list[Clone], rounds: int, seed: int) -> None:
+    seeds = random.Random(seed)
+    usual_s = 0.0
+    for number in range(rounds):
+        online = lasting if number < rounds // 2 else []
+        if not online:
+            for clone in lasting:
+                clone.switch_off()
+        usual_s = max(usual_s / 2, play_round(world, number, seeds, online, usual_s))
+        world.pass_time()
+
+    last = Clone(world, "last")
+    lasting.append(last)
+    last.ask("init", "--ephemeral")
+    while last.finish_task("last"):
+        pass
+    check_effects(world, last)
+    for clone in lasting:
+        clone.is_destroyed = False
+    for clone in lasting * 2:  # a clone may derive a record that an earlier one lacks
+        clone.ask("sync")
+        clone.ask("list")
+    checksums = {check_state(world, clone) for clone in lasting}
+    world.expect(len(checksums) == 1, "the clones differ")
+
+    names = {replica["name"] for replica in lasting[0].ask("status")["replicas"]}
+    world.expect(names <= {"desk", "box"}, f"status lists {names}")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("strata", type=Path, help="tests/strata_mortal")
+    parser.add_argument("--rounds", type=int, default=4)
+    parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
+    args = parser.parse_args()
+
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as home:
+        world = World(Path(home).resolve(), args.strata.resolve())
+        lasting = found_project(world)
+        try:
+            soak(world, lasting, args.rounds, args.seed)
+        finally:
+            for clone in lasting:
+                clone.switch_off()
+
+    tally = ", ".join(f"{kind} {len(marks)}" for kind, marks in world.acknowledged.items())
+    print(f"seed {args.seed}: {args.rounds * JOBS_IN_PARALLEL} jobs, {len(world.killed)} killed early; "
+          f"acknowledged: {tally}, done {len(world.finished)}")
+    if world.faults:
+        sys.exit("\n".join(f"FAILED: {fault}" for fault in world.faults))
+
+
+if __name__ == "__main__":
+    main()
