@@ -252,7 +252,7 @@ def check_state(world: World, clone: Clone) -> str:
     acknowledged = world.acknowledged
     clone.ask("sync")
     clone.succeeds("track", "notes.md")
-    facts = clone.run(world.strata, "fact", "get", "soak").stdout.split()
+    facts = [mark for mark in acknowledged["fact"] if clone.succeeds("fact", "get", "soak", mark)]
     lines = (clone.root / "notes.md").read_text().split()
     tasks = clone.ask("list", "--all", "--limit=0")
     titles = [task["title"] for task in tasks]
