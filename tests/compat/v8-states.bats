@@ -56,6 +56,7 @@ teardown() {
     json '.data.remotes[0] | .taken > 0 and .received_changes.tasks.count == 1'
     json '.data.replica_states | map(.state) == ["up_to_date", "up_to_date"]'
 
+    strata export --all | jq -es '.[0].format == 1 and any(.type == "operation" and .key == "mail")'
     try 0 uninit --json
     json '.data.remains | .here and .remotes and .unsent'
     try 0 health --json

@@ -27,6 +27,8 @@ int export_write(strata *s, enum import_format format, bool raw, const strata_fa
                  FILE *out, struct export_counts *counts);
 /* The same for all tasks, as beads has them; adds to the counts. */
 int export_beads(strata *s, FILE *out, struct export_counts *counts);
+/* The same for all data, with its history. */
+int export_all(strata *s, FILE *out, struct export_counts *counts);
 /* Writes and counts one line of JSON. Takes the object; NULL means that memory ran out. */
 int export_line(FILE *out, struct export_counts *counts, struct json_t *o);
 

@@ -7,6 +7,7 @@ program_sources += files(
   'csv_fields.c',
   'csv_formula.c',
   'export.c',
+  'export_all.c',
   'import.c',
   'import_changes.c',
   'import_directory.c',

@@ -30,6 +30,18 @@ bool out_result_is_cut(const strata_operation *o)
     return o->state == STRATA_OP_COMMITTED && o->result_size >= STRATA_RESULT_SIZE_MAX;
 }
 
+json_t *out_json_command(const strata_command *k)
+{
+    return json_pack(
+        "{s:I,s:o,s:s,s:s,s:s,s:s,s:s,s:I,s:s,s:s,s:s,s:s,s:I,s:b,s:b,s:b,s:I,s:s,s:s}", "position",
+        (json_int_t)k->position, "time", out_json_time(k->time_ms), "agent", k->agent, "command",
+        k->command, "key", k->key, "kind", k->kind, "class", k->op_class, "token",
+        (json_int_t)k->token, "outcome", k->outcome, "person", k->person, "evidence", k->evidence,
+        "successor", k->successor, "generation", (json_int_t)k->generation, "forced",
+        (int)k->forced, "by_check", k->by_check, "alternative", k->alternative, "result_bytes",
+        (json_int_t)k->result_size, "tree", k->tree, "verdict", k->verdict);
+}
+
 json_t *out_json_operation(const strata_operation *o)
 {
     json_t *j =

@@ -15,6 +15,7 @@ bool out_once_result(const strata_operation *o, struct st_once_result *out);
 bool out_result_is_cut(const strata_operation *o);
 #define OUT_RESULT_CUT "its result was too long, and this is only the beginning"
 json_t *out_json_operation(const strata_operation *o);
+json_t *out_json_command(const strata_command *k); /* of the ledger */
 
 /* Both add members to an object, and return a code of strata.h. */
 

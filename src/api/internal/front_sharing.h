@@ -5,6 +5,7 @@
 #ifndef ST_FRONT_SHARING_H
 #define ST_FRONT_SHARING_H
 
+#include "base/pure/buffer.h"
 #include "strata.h"
 
 enum st_reach {
@@ -48,6 +49,14 @@ bool st_path_is_excepted(strata *s, const char *path);
 bool st_path_is_shared_view(strata *s, const char *path);
 /* Creates this file below the top if it is missing, and never through a symbolic link. */
 int st_file_create_empty(strata *s, const char *path);
+
+struct st_stored_file {
+    bool was_created, is_deleted, is_executable;
+};
+/* Appends the content that the records give a file's entity; for a deleted file, its last. It needs no
+ * worktree. STRATA_NOT_FOUND: the file is binary, and the records lack its bytes. */
+int st_stored_file_read(strata *s, const char *entity, struct st_stored_file *file,
+                        struct st_buf *out);
 
 /* `track DIR/ --all`. */
 int st_track_whole(strata *s, const char *given);

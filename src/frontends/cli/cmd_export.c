@@ -17,6 +17,10 @@ static const struct cli_option opt_output = {
 static const struct cli_option opt_raw = {
     "--raw", 0, NULL, "CSV: put no ' before the cells that a spreadsheet would run as formulas", 0};
 
+static const struct cli_option opt_everything = {
+    "--all", 0, NULL, "all data as JSON Lines: also tasks, messages, files, operations and history",
+    0};
+
 static int not_written(struct cli *c, const struct st_draft *o)
 {
     return cli_error(c, errno == ENOSPC ? STRATA_NO_SPACE : STRATA_IO, NULL, "%s: %s",
@@ -48,7 +52,7 @@ static void export_notes(struct cli *c, const char *name, const struct export_co
     if (counts->tasks_left_out > 0)
         cli_note(c,
                  "left out, because they are not facts: tasks and messages: %" PRIu64
-                 "; `strata export --format beads` writes the tasks",
+                 "; `strata export --format beads` writes the tasks, and --all everything",
                  counts->tasks_left_out);
     if (counts->files_left_out > 0)
         cli_note(c, "left out, because they are not facts: tracked files: %" PRIu64,
@@ -65,16 +69,36 @@ static void export_notes(struct cli *c, const char *name, const struct export_co
                  name, counts->reshaped);
 }
 
+/* Only the coordinator and a shared ledger know all operations. */
+static void note_old_ledger(struct cli *c)
+{
+    strata_coordinator ledger;
+    if (strata_coordinator_get(c->s, &ledger) == STRATA_OK && !ledger.here &&
+        !strata_ledger_is_shared(c->s))
+        cli_note(c,
+                 "this replica knows the ledger only up to entry %" PRIu64
+                 "; export on the coordinator to get all operations",
+                 ledger.position);
+}
+
+static int write_lines(struct cli *c, enum import_format format, const strata_fact_query *query,
+                       FILE *out, struct export_counts *counts)
+{
+    if (cli_given(c, &opt_everything))
+        return export_all(c->s, out, counts);
+    if (format == IMPORT_BEADS)
+        return export_beads(c->s, out, counts);
+    return export_write(c->s, format, cli_given(c, &opt_raw), query, out, counts);
+}
+
 static int export_run(struct cli *c, enum import_format format, const strata_fact_query *query,
                       struct st_draft *o)
 {
     const char *entity = query->entity;
     const char *name = import_format_name(format);
     struct export_counts counts = {0};
-    bool raw = cli_given(c, &opt_raw);
     errno = 0;
-    int code = format == IMPORT_BEADS ? export_beads(c->s, o->out, &counts)
-                                      : export_write(c->s, format, raw, query, o->out, &counts);
+    int code = write_lines(c, format, query, o->out, &counts);
     int status = 0;
     if (ferror(o->out))
         status = not_written(c, o);
@@ -89,6 +113,8 @@ static int export_run(struct cli *c, enum import_format format, const strata_fac
     if (status != 0)
         return status;
     export_notes(c, name, &counts);
+    if (cli_given(c, &opt_everything))
+        note_old_ledger(c);
     bool has_stored_names = format == IMPORT_JSONL || format == IMPORT_CSV;
     if (has_stored_names && entity != NULL && strata_entity_kind(entity) != STRATA_ENTITY_FACT)
         cli_note(c, "%s is not a fact, so `strata import` does not read this file", entity);
@@ -111,6 +137,10 @@ static int cmd_export(struct cli *c)
     if (format == IMPORT_UNKNOWN || import_only)
         return cli_usage(c, "--format is jsonl, csv, memory, dot or beads, not %s",
                          cli_value(c, &opt_format_out));
+    bool selects = cli_given(c, &opt_entity) || cli_given(c, &opt_as_of);
+    if (cli_given(c, &opt_everything) && (selects || format != IMPORT_JSONL))
+        return cli_usage(c, "--all writes JSON Lines, and does not go with --entity or --as-of");
+
     strata_fact_query query = {.size = sizeof query, .entity = cli_value(c, &opt_entity)};
     cli_name_check(c, "entity", query.entity);
     query.as_of_ms = cli_time(c, &opt_as_of, true);
@@ -125,9 +155,10 @@ static int cmd_export(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_export_commands[] = {
-    {"export", "", 0, 0, {&opt_as_of, &opt_format_out, &opt_entity, &opt_output, &opt_raw},
-     "print all facts, or all tasks, in a format for other programs", NULL,
+    {"export", "", 0, 0, {&opt_everything, &opt_as_of, &opt_format_out, &opt_entity, &opt_output, &opt_raw},
+     "print facts, tasks or all data in a format for other programs", NULL,
      {{"strata export > facts.jsonl", "all facts, one JSON object per line"},
+      {"strata export --all > workspace.jsonl", "all data, with its history"},
       {"strata export --format beads > issues.jsonl", "all tasks"},
       {"strata export --format dot | dot -Tsvg > facts.svg", "a picture of the links"}},
      cmd_export, CLI_READS},

@@ -8,3 +8,4 @@ test('text-cells', bats, args: files('cells.bats'), env: cli_env + in_memory, de
 test('import', executable('test_import', 'test_import.c', include_directories: test_inc,
     dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]), timeout: 120)
 command_tests += {'own-export': files('own_export.bats')}
+command_tests += {'export-all': files('export_all.bats')}

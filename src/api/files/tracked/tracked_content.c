@@ -145,6 +145,21 @@ int st_tracked_bytes_at(struct st_tracked *t, uint64_t edits, unsigned form, str
     return code == STRATA_OK ? st_tracked_bytes_of(t, st_buf_str(&lines), form, out) : code;
 }
 
+int st_stored_file_read(strata *s, const char *entity, struct st_stored_file *file,
+                        struct st_buf *out)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = {.s = s, .file = st_buf_new()};
+    (void)snprintf(t.entity, sizeof t.entity, "%s", entity);
+    int code = st_tracked_read(&t);
+    if (code != STRATA_OK)
+        return code;
+
+    *file = (struct st_stored_file){.was_created = st_tracked_was_created(&t),
+                                    .is_deleted = st_tracked_is_deleted(&t),
+                                    .is_executable = t.is_executable};
+    return st_tracked_bytes_at(&t, t.now.edits, t.now.form, out);
+}
+
 /* --- the executable bit ----------------------------------------------------------------------- */
 
 /* Whoever tracks a directory without `--all` has asked for no script. */

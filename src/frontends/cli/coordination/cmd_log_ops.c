@@ -1,6 +1,8 @@
 /* cmd_log_ops.c - log --ops, log verify: the ledger, in words. */
 #include "frontends/cli/coordination/cli_ledger.h"
 
+#include "actions/output/evidence.h"
+
 #include <string.h>
 
 #define EVIDENCE_MAX 300
@@ -59,18 +61,6 @@ struct ops {
     uint64_t last, wanted; /* positions: of the last command; of the last that was an alternative */
     size_t count;
 };
-
-static json_t *command_json(const strata_command *k)
-{
-    return json_pack(
-        "{s:I,s:o,s:s,s:s,s:s,s:s,s:s,s:I,s:s,s:s,s:s,s:s,s:I,s:b,s:b,s:b,s:I,s:s,s:s}", "position",
-        (json_int_t)k->position, "time", out_json_time(k->time_ms), "agent", k->agent, "command",
-        k->command, "key", k->key, "kind", k->kind, "class", k->op_class, "token",
-        (json_int_t)k->token, "outcome", k->outcome, "person", k->person, "evidence", k->evidence,
-        "successor", k->successor, "generation", (json_int_t)k->generation, "forced",
-        (int)k->forced, "by_check", k->by_check, "alternative", k->alternative, "result_bytes",
-        (json_int_t)k->result_size, "tree", k->tree, "verdict", k->verdict);
-}
 
 /* Of a claim: what happened to the task. */
 static const char *outcome_of(const strata_command *k)
@@ -147,7 +137,7 @@ static int visit_command(void *arg, const strata_command *k)
     o->last = k->position;
     o->count++;
     if (o->c->json)
-        return cli_append(o->c->list, command_json(k));
+        return cli_append(o->c->list, out_json_command(k));
     put_command(k, k->alternative && o->wanted == k->position);
     if (k->alternative)
         o->wanted = k->position;

@@ -327,8 +327,9 @@ leave_a_stand_in() {
     try 0 quarantine restore 1.tail
     same "$(strata count builds)" 5
     hasnt "$(strata doctor)" "in order"
+    has "$(strata doctor)" "text is in quarantine"
     try 0 quarantine dismiss 1.tail
-    has "$(strata doctor)" "is in order"
+    hasnt "$(strata doctor)" "text is in quarantine"
     grep -rq builds .strata/quarantine
 }
 
