@@ -23,10 +23,10 @@ line() { # line TYPE FILTER: a line of that type passes the filter
     strata comment 1 "begin with May"
     strata claim 1
     strata "done" 1 --result "4,200 photos"
-    message=$(strata send bob "is it done?" --create -q)
-    strata ack "$message" --agent bob
+    strata send bob "is it done?" --create
+    strata inbox --agent bob --ack
     strata once --key invoice -- echo receipt-4711
-    strata budget set models 10 --unit USD
+    strata budget set models 10 USD
     strata spend models 3 --key tokens -- true
 
     mkdir notes
@@ -46,7 +46,7 @@ line() { # line TYPE FILTER: a line of that type passes the filter
     line task '.title == "water" and .every != null'
     line message '.from == "ann" and .to == "bob" and .text == "is it done?" and .acknowledged'
     line operation '.key == "invoice" and (.result | contains("receipt-4711"))'
-    line budget '.budget == "models"'
+    line budget '.name == "models"'
     line spend '.key == "tokens"'
     line ledger '.key == "invoice"'
     line event '.entity == "api" and .value == "8080"'

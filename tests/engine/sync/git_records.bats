@@ -178,7 +178,8 @@ snapshot() { # all that `uninit` has to put back
     git clone -q --template= "$PWD/hub" c
     "$STRATA" init --name c c >/dev/null 2>&1
     run env -u STRATA_AGENT script -qec "$(printf '%q -C c sync origin' "$STRATA")" /dev/null < <(printf 'y\ny\n')
-    has "$output" "Share Strata's tasks and memory through"
+    has "$output" "Also sync on each"
+    hasnt "$output" "Share Strata's"
     has "$(git -C c config --get-all remote.origin.fetch)" "refs/strata-remote/origin"
     grep -q before-push c/.git/hooks/pre-push
 }
