@@ -185,7 +185,7 @@ open(sys.argv[1], "r+b").write(struct.pack("Q", int(time.time() - 300) * 1000))'
     give 0 "$(command_of value | sed s/TEXT/3/)"
     strata fact set api host here
     give 1 "$late"
-    has "$output" "fact api port set by eve on $(strata status --json | jq -r .data.name): 3"
+    has "$output" "fact api port set by eve: 3"
 }
 
 @test "a conflict: an answer to older values is refused, and shows the new ones" {
