@@ -106,7 +106,7 @@ END
     in_b claim 2 --take-over
     in_b release 2
 
-    has "$(strata sync)" "2 pending"
+    has "$(strata sync)" "3 pending" # two refusals, and the task on hold
     try 0 inbox
     has "$output" "ann lost task 1 meanwhile: freed by bob"
     has "$output" "ann lost task 2 meanwhile: bob took it over"
