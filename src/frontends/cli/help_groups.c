@@ -10,11 +10,10 @@
 
 /* clang-format off */
 const struct cli_help_group cli_everyday_groups[] = {
-    {"Let agents work through a plan", COMMANDS("init", "plan", "import", "rules", "run")},
-    {"Watch, answer and review",
-     COMMANDS("status", "serve", "pending", "report", "show", "diff", "undo")},
-    {"Work beside the agents", COMMANDS("add", "list", "next", "done")},
-    {"Share, and do nothing twice", COMMANDS("share", "fact set", "once")},
+    {"Share a workspace between machines", COMMANDS("share", "status", "pending", "serve")},
+    {"Never do it twice", COMMANDS("init", "once", "lock", "add", "list", "next", "done")},
+    {"Let agents work through a plan",
+     COMMANDS("plan", "import", "rules", "run", "report", "diff", "undo")},
     {NULL, NULL},
 };
 

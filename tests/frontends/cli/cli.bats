@@ -825,8 +825,8 @@ conflict() {
 
 @test "help: short, long with examples first, for every command" {
     try 0 --help
-    has "${lines[1]}" "Let agents work through a plan:"
-    for command in import rules run report serve; do
+    has "${lines[1]}" "Share a workspace between machines:"
+    for command in share once import rules run report serve; do
         has "$output" "  $command "
     done
     hasnt "$output" "merge-driver"

@@ -13,6 +13,7 @@
 #include "api/internal/front_sharing.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
+#include "api/internal/replica_states.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/git_driver_setup.h"
@@ -72,8 +73,9 @@ int share_sync(struct share *sh)
     struct sync_progress progress;
     strata_sync_options options = sync_options(sh, &progress);
     strata_sync_result result;
+    struct st_sync_report report;
     options.ledger = !st_lib_has_service(sh->s);
-    return outcome(sh, st_sync_for_agent(sh->s, &options, &result));
+    return outcome(sh, st_sync_reported(sh->s, &options, true, &result, &report));
 }
 
 /* --- the repository and the remote ------------------------------------------------------------ */
@@ -367,6 +369,9 @@ static int track_folder(struct share *sh)
 {
     if (!st_file_write(share_file(sh->c), ST_FILE_APPEND | ST_FILE_FLUSH, ST_STR("")))
         return cli_cannot_write(sh->c, share_file(sh->c));
+
+    /* `uninit` has ended both the tracking and the pushes, so they resume together. */
+    (void)st_remote_ledger_return(strata_state_dir(sh->s));
     return outcome(sh, st_track_whole(sh->s, "./"));
 }
 
