@@ -8,6 +8,7 @@ library_sources += files(
   'budgets.c',
   'claims.c',
   'coordinator.c',
+  'dead_jobs.c',
   'earlier_entries.c',
   'failed_commands.c',
   'agent_locks_held.c',

@@ -1,6 +1,7 @@
 /* ledger_shrink.c - see ledger_shrink.h. */
 #include "api/storage/ledger_shrink.h"
 
+#include "api/coordination/dead_jobs.h"
 #include "api/coordination/ledger_access.h"
 #include "api/storage/redact.h"
 #include "engine/strong/ledger/etcd_cluster.h"
@@ -36,6 +37,8 @@ int st_lib_ledger_shrink(strata *s, uint64_t before_ms, bool dry_run, struct st_
     if (before_ms == 0 || !st_ledger_exists(s->log.env, s->log.dir))
         return STRATA_OK;
     int code = st_lib_ledger_open(s);
+    if (code == STRATA_OK && !dry_run && st_lib_carries_records(s))
+        code = st_dead_jobs_record(s);
     if (code == STRATA_OK && !dry_run && st_ledger_here(s->ledger))
         code = strata_op_prune(s, now_ms > before_ms ? now_ms - before_ms : 0, &out->results);
     if (code == STRATA_OK)
