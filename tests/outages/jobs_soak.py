@@ -273,8 +273,10 @@ def check_effects(world: World, clone: Clone) -> None:
     effects = Counter((world.home / "effects").read_text().split())
     for key in {*effects, *world.acknowledged["once"]}:
         world.expect(effects[key] == 1, f"{key} has run {effects[key]} times")
-        state = clone.ask("op", "show", key)["state"]
-        world.expect(state in ("committed", "in_doubt"), f"{key} is still {state}")
+        shown = clone.run(world.strata, "--json", "op", "show", key)
+        if "known before (committed)" not in shown.stderr:  # an archive has pruned its result
+            state = json.loads(shown.stdout or "{}").get("data", {}).get("state", shown.stderr)
+            world.expect(state in ("committed", "in_doubt"), f"{key} is still {state}")
     world.expect(not (world.home / "overlap").exists(), "a lock had two holders")
     world.expect(clone.succeeds("lock", "section", "--wait=2s", "--", "true"), "the lock never came free")
 

@@ -3,7 +3,6 @@
 
 #include "api/internal/remote_ledger.h"
 #include "base/git/git_refusal.h"
-#include "engine/store/log/lanes.h"
 #include "engine/strong/ledger/git_ledger.h"
 #include "engine/sync/unsent.h"
 
@@ -109,9 +108,6 @@ static enum st_code read_unsent(strata *s, const struct st_state *state,
                                 const struct st_vector *sent, struct st_change_summary *out)
 {
     ST_AUTO(st_vector_release) struct st_vector own = {.alloc = s->log.alloc};
-    if (st_log_is_ephemeral(&s->log)) /* the remote has each of its writes first */
-        return ST_OK;
-
     for (size_t i = 0; i < state->applied.count; i++) {
         struct st_vector_entry e = state->applied.entries[i];
         if (e.writer.replica == s->log.identity.replica &&

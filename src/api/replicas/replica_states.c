@@ -4,6 +4,7 @@
 #include "api/internal/remote_ledger.h"
 #include "engine/core/version_rows.h"
 #include "engine/store/log/heartbeat_slots.h"
+#include "engine/store/log/lanes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -178,9 +179,12 @@ static enum st_code compare_all(struct state_reading *k, struct st_own_links *li
 
 int st_replica_states(strata *s, const struct st_replica_state **out, size_t *count)
 {
-    ST_AUTO(st_own_links_release) struct st_own_links links;
     *out = NULL;
     *count = 0;
+    if (st_log_is_ephemeral(&s->log)) /* it is only a cache of the remote */
+        return STRATA_OK;
+
+    ST_AUTO(st_own_links_release) struct st_own_links links;
     int code = st_own_links_read(s, &links);
     if (code != STRATA_OK || (links.count == 0 && !st_lib_knows_replica(s, NULL)))
         return code;

@@ -79,7 +79,8 @@ static int finish_output(struct cli *c, int status)
     return status != 0 ? status : exit_status;
 }
 
-/* A job may end before the background process has sent its last write. */
+/* A job may end before the background process has sent its last write. After a failure, programs read the
+ * error from the last line. */
 static void warn_of_unsent(struct cli *c)
 {
     if (c->s != NULL && cli_is_in_ci() && !only_reads(c) && st_clone_has_unsent(c->s))
@@ -138,7 +139,8 @@ int main(int argc, char **argv)
     status = finish_output(&c, status);
     cli_update_files(&c);
     cli_notices(&c);
-    warn_of_unsent(&c);
+    if (status == 0)
+        warn_of_unsent(&c);
     auto_archive(c.s);
     json_decref(c.arrays);
     st_arena_reset(&c.texts);

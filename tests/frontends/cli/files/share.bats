@@ -550,3 +550,25 @@ backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of St
     run --separate-stderr "$BATS_TEST_DIRNAME/../../../soak/files/share_replay.py" "$STRATA" a/.git
     json '.files == {identical: 2, database: 1} and .faults == []'
 }
+
+@test "an ephemeral clone joins a shared folder, and is no replica" {
+    put a/MEMORY.md one
+    put a/skills/run.sh '#!/bin/sh' 'echo ran'
+    chmod +x a/skills/run.sh
+    put a/QUEUE.md '- [ ] water the plants'
+    create
+
+    git clone -q --depth 1 "file://$HUB" job
+    try 0 -C job init --ephemeral
+    try 0 -C job track ./ --all
+    same "$(job/skills/run.sh)" ran
+    echo two >>job/MEMORY.md
+    put job/notes/new.md new
+    try 0 -C job sync
+    rm -rf job
+
+    try 0 -C a sync --json
+    json '[.data.replica_states[].name] == ["a"]'
+    same "$(cat a/MEMORY.md a/notes/new.md | xargs)" "one two new"
+    is_complete a
+}

@@ -50,6 +50,9 @@ dies_after() { # dies_after COMMAND ARGUMENT...
     background_has_ended
     [ ! -e .git/strata/strong/git/background.lock ]
     try 0 sync
+    run ! grep replica <<<"$output"
+    try 0 status --json
+    json '.data | has("replica_states") | not'
     destroy build-17
 
     on a
@@ -265,6 +268,25 @@ dies_after() { # dies_after COMMAND ARGUMENT...
     try 0 lock acquire deploy --wait 1ms
 }
 
+@test "what a dead job held stays free if an archive drops its entries later" {
+    person 0 archive auto --older-than 1h --drop --force --yes
+    ephemeral dead
+    strata next
+    strata lock acquire deploy
+    dies_after start once --key deploy -- true
+    strata fact set last job dead
+    repeat_last_batch 100
+
+    pass_time 86400
+    ephemeral archiver
+    [ "$(pushes)" -lt 3 ]
+    ephemeral later
+    try 0 op show deploy --json
+    json '.data.state == "in_doubt"'
+    try 0 lock acquire deploy --wait 1ms
+    try 0 next
+}
+
 @test "a dead job's operation is in doubt for a fresh clone, and does not run again" {
     ephemeral dead
     dies_after start once --key deploy -- true
@@ -279,6 +301,45 @@ dies_after() { # dies_after COMMAND ARGUMENT...
     json '.data.state == "in_doubt"'
     try 117 once --key deploy -- true
     has "$(strata pending)" deploy
+}
+
+@test "jobs share a budget, also if they race or die" {
+    strata budget set ads 10 EUR
+    ephemeral dead
+    dies_after start spend ads 3 --key dead -- true
+    ephemeral left
+    ephemeral right
+    race_with left spend ads 4 --key left -- true
+    try 114 spend ads 4 --key right -- touch "$TOP/overspent"
+    [ ! -e "$TOP/overspent" ]
+    try 0 spend ads --up-to 3 --key small -- true
+    destroy right
+
+    pass_time 1300
+    ephemeral later
+    try 0 spend settle small 1
+    try 114 spend ads 3 --key more -- true
+    try 117 spend ads 3 --key dead -- true
+    try 0 spend ads 2 --key rest -- true
+    on a
+    strata sync
+    try 114 spend ads 1 --key last -- true
+}
+
+@test "a replica relays the writes of all jobs with one Git process" {
+    ephemeral worker
+    for number in 1 2 3 4 5 6; do
+        strata fact set step "$number" taken
+    done
+    on a
+    GIT_TRACE=$TOP/calls strata sync
+    [ "$(grep -c 'built-in: git hash-object' "$TOP/calls")" -lt 6 ]
+
+    person 0 coordinator move --from-remote --yes
+    git -C "$TOP/hub" update-ref -d "$LEDGER_REF"
+    git clone -q "$TOP/hub" "$TOP/b"
+    strata -C "$TOP/b" init
+    same "$(strata -C "$TOP/b" fact get step 6)" taken
 }
 
 @test "a job renews what it holds in the background" {

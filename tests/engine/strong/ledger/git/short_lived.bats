@@ -107,6 +107,8 @@ add_and_send() { # add_and_send ARGUMENT...
     has "$stderr" "init --ephemeral"
     try 0 fact set release url here
     has "$stderr" "not sent yet"
+    try 1 "done" 7 --json
+    jq -es 'map(has("error")) == [true]' <<<"$stderr"
     try 0 fact get release url
     same "$stderr" ""
     try 0 sync
