@@ -6,6 +6,7 @@
 #include "api/internal/ledger_home.h"
 #include "api/remote_ledger_sync.h"
 #include "api/storage/archiving_by_jobs.h"
+#include "api/storage/redact.h"
 #include "api/workspace.h"
 
 #include <stdio.h>
@@ -75,6 +76,22 @@ static int join(strata *s, const strata_init_options *options, strata_init_resul
     return st_lib_log_code(s, st_lane_rename_clone(&s->log, options->name));
 }
 
+/* No lasting replica may be online to do this. A failure does not stop the job. */
+static void do_upkeep(strata *s, const char *remote, strata_error *warning)
+{
+    const char *failed = NULL;
+    if (st_lib_redact_for_jobs(s, remote) != STRATA_OK)
+        failed = "a redaction";
+    else if (st_jobs_archive_if_due(s) != STRATA_OK)
+        failed = "the automatic archive";
+    if (failed == NULL)
+        return;
+
+    (void)snprintf(warning->message, sizeof warning->message, "%s has failed: %.400s", failed,
+                   s->error.message);
+    (void)snprintf(warning->hint, sizeof warning->hint, "a later job tries again");
+}
+
 int st_init_ephemeral(const char *dir, const strata_init_options *options,
                       strata_init_result *result, strata_error *error)
 {
@@ -93,11 +110,8 @@ int st_init_ephemeral(const char *dir, const strata_init_options *options,
         return code;
 
     code = join(s, options, result);
-    if (code == STRATA_OK && !options->dry_run && st_jobs_archive_if_due(s) != STRATA_OK) {
-        (void)snprintf(warning.message, sizeof warning.message,
-                       "the automatic archive has failed: %.400s", s->error.message);
-        (void)snprintf(warning.hint, sizeof warning.hint, "a later job tries again");
-    }
+    if (code == STRATA_OK && !options->dry_run)
+        do_upkeep(s, result->remote, &warning);
     *error = code == STRATA_OK ? warning : s->error;
     strata_close(s);
     return code;

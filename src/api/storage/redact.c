@@ -4,6 +4,7 @@
 #include "api/handle/ephemeral_writing.h"
 #include "api/storage/redact_secret.h"
 #include "base/pure/text_encoding.h"
+#include "engine/strong/ledger/git_ledger.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -218,7 +219,9 @@ static int carry_out(struct st_sweep *w, bool force)
         if (code == STRATA_OK)
             code = st_lib_republish_due(w->s);
     }
-    return code == STRATA_OK && w->done_ms == 0 ? confirm(w) : code;
+
+    bool confirms = w->done_ms == 0 && !st_log_is_ephemeral(&w->s->log);
+    return code == STRATA_OK && confirms ? confirm(w) : code;
 }
 
 static uint64_t total_of(const strata_redacted *found)
@@ -242,6 +245,23 @@ void st_lib_redact_due(strata *s)
                          "lists the places that may still have it");
     }
     s->error = error;
+}
+
+int st_lib_redact_for_jobs(strata *s, const char *remote)
+{
+    ST_AUTO(sweep_release) struct st_sweep w = sweep_new(s);
+    int code = read_orders(&w);
+    if (code != STRATA_OK || w.set.count == 0)
+        return code;
+
+    code = carry_out(&w, false);
+    if (code != STRATA_OK || w.done_ms != 0)
+        return code;
+
+    struct st_fault fault;
+    if (s->git_host->sync(s, remote, true, 0, &fault) != ST_OK)
+        return st_lib_fault(s, &fault);
+    return confirm(&w);
 }
 
 bool st_lib_redact_unfinished(strata *s)

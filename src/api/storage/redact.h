@@ -7,6 +7,9 @@
 /* Carries out new orders, and applies the earlier ones to what is new in the logs. Without orders, it
  * costs one lookup. A failure becomes a notice. Call it outside a read, with no lock of the logs. */
 void st_lib_redact_due(strata *s);
+/* The same when an ephemeral clone joins. The jobs' ref may have the secret, so the first job after an order
+ * replaces that ref. Only then does it confirm for all jobs. */
+int st_lib_redact_for_jobs(strata *s, const char *remote);
 /* Whether an order has not been carried out here. */
 bool st_lib_redact_unfinished(strata *s);
 /* Replaces a shared ledger by this replica's copy, if a redaction has left that to do. */

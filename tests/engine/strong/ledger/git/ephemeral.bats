@@ -236,6 +236,35 @@ dies_after() { # dies_after COMMAND ARGUMENT...
     try 0 doctor
 }
 
+@test "the first job after a redaction replaces the jobs' ref, and confirms for all" {
+    person 0 archive auto --older-than 1h --drop --force --yes
+    ephemeral old
+    strata add first
+    strata fact set api key hunter2secret
+    pass_time 7200
+    strata fact set api port 1
+    repeat_last_batch 100
+    ephemeral archiver
+    on a
+    strata sync
+    person 0 redact --fact api key --yes
+    has "$output" "copy ephemeral"
+    strata sync
+
+    ephemeral first
+    git -C "$TOP/hub" rev-list --objects --no-object-names --all | git -C "$TOP/hub" cat-file --batch >objects
+    run ! grep -q hunter2secret objects
+    local refs
+    refs=$(git -C "$TOP/hub" for-each-ref)
+    ephemeral second
+    same "$(git -C "$TOP/hub" for-each-ref)" "$refs"
+    has "$(strata add -q second)" 3@
+    on a
+    strata sync
+    person 0 redact
+    run ! grep "copy ephemeral" <<<"$output"
+}
+
 @test "a dead job's lock and claim end 15 minutes after they ran out, and a lasting clone's do not" {
     strata lock acquire kept --ttl 5m
     ephemeral dead
