@@ -1,17 +1,33 @@
 #!/usr/bin/env python3
-"""Jobs in a row, each a shallow clone with `init --ephemeral`, a `once` and a fact. No lasting clone is online."""
+"""Jobs in a row, each a shallow clone with `init --ephemeral`, a `once` and a fact. No lasting clone is online.
+
+A row has the medians of five jobs, and the most that any job since the previous row has cost, which is one that archives.
+Processor time includes Git on both sides, but not the checkout or the background process. 5,000 jobs take about an hour.
+"""
 import os
 import re
+import resource
 import shutil
 import statistics
 import subprocess
+import sys
 import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
+from typing import NamedTuple
 
 from benchmark import argument_parser, as_person, print_table, use_home
 
 SAMPLE = 5  # jobs for each row
+ROWS_AT = (12, 100, 300, 500, 1000, 2000, 3000, 4000)  # the last job of a row
+JOBS_BETWEEN_GC = 100
+
+
+class Cost(NamedTuple):
+    wall_s: float
+    processor_s: float
+    round_trips: int  # of `init` and `once`
 
 
 def run(where: Path, *words: str, trace: Path | None = None) -> str:
@@ -28,7 +44,7 @@ def bytes_since(hub: Path, tips: list[str]) -> int:
 def found_project(home: Path, strata: str) -> None:
     desk = home / "desk"
     run(home, "git", "init", "-q", "--bare", "-b", "main", "hub")
-    run(home / "hub", "git", "config", "gc.autoDetach", "false")
+    run(home / "hub", "git", "config", "receive.autogc", "false")  # a host does that outside the push
     run(home, "git", "init", "-q", "-b", "main", "desk")
     run(desk, "git", "remote", "add", "origin", f"file://{home}/hub")
     run(desk, strata, "init", "--name", "desk")
@@ -36,35 +52,43 @@ def found_project(home: Path, strata: str) -> None:
     run(desk, "sh", "-c", "git add .strata-ledger && git commit -qm Begin && git push -q origin main")
 
 
-def run_job(home: Path, strata: str, number: int) -> tuple[float, int]:
-    """Its seconds without the checkout, and the round trips of its `init` and `once`."""
+def processor_s() -> float:
+    usage = resource.getrusage(resource.RUSAGE_CHILDREN)
+    return usage.ru_utime + usage.ru_stime
+
+
+def run_job(home: Path, strata: str, number: int) -> Cost:
     root, trace = home / f"job-{number:06}", home / "trace"
-    run(home, "git", "clone", "-q", "--depth=1", f"file://{home}/hub", root.name)
+    run(home, "git", "clone", "-q", "--depth=1", "--template=", f"file://{home}/hub", root.name)
     trace.write_text("")
 
-    began = time.monotonic()
+    began, used_s = time.monotonic(), processor_s()
     run(root, strata, "init", "--ephemeral", "--name", root.name, trace=trace)
     run(root, strata, "once", "--key", root.name, "--", "true", trace=trace)
     run(root, strata, "fact", "set", "build", "last", root.name)
-    took_s = time.monotonic() - began
+    cost = Cost(time.monotonic() - began, processor_s() - used_s,
+                len(re.findall(r"built-in: git (?:fetch|push|ls-remote)", trace.read_text())))
 
     shutil.rmtree(root, ignore_errors=True)  # its background process may still write
-    return took_s, len(re.findall(r"built-in: git (?:fetch|push|ls-remote)", trace.read_text()))
+    if number % JOBS_BETWEEN_GC == JOBS_BETWEEN_GC // 2:
+        run(home / "hub", "git", "gc", "--quiet", "--prune=now")
+    return cost
 
 
-def measure(home: Path, strata: str, first: int) -> list[str]:
-    """The medians. So the job that archives, one in about thirty, does not show."""
-    jobs = []
-    for number in range(first, first + SAMPLE):
+def run_row(home: Path, strata: str, numbers: range) -> list[str]:
+    costs = [run_job(home, strata, number) for number in numbers[:-SAMPLE]]
+    sizes = []
+    for number in numbers[-SAMPLE:]:
         tips = run(home / "hub", "git", "for-each-ref", "--format=%(objectname)").split()
-        took_s, trips = run_job(home, strata, number)
-        jobs.append((took_s, bytes_since(home / "hub", tips), trips))
+        costs.append(run_job(home, strata, number))
+        sizes.append(bytes_since(home / "hub", tips))
 
-    seconds, sizes, round_trips = (statistics.median(column) for column in zip(*jobs))
-    return [f"{1000 * seconds:.0f} ms", f"{sizes:,}", f"{round_trips}"]
+    wall_s, used_s, round_trips = (statistics.median(column) for column in zip(*costs[-SAMPLE:]))
+    return [f"{numbers[-SAMPLE]:,} to {numbers[-1]:,}", f"{wall_s:.2f} s", f"{used_s:.2f} s",
+            f"{max(cost.processor_s for cost in costs):.2f} s", f"{statistics.median(sizes):,}", f"{round_trips}"]
 
 
-def rows_of(strata: str, count: int, archives: bool) -> list[list[str]]:
+def rows_of(strata: str, count: int, archives: bool) -> Iterator[list[str]]:
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as temporary:
         home = Path(temporary)
         use_home(home)
@@ -73,23 +97,22 @@ def rows_of(strata: str, count: int, archives: bool) -> list[list[str]]:
             as_person(home / "desk", strata, "archive", "auto", "--older-than=1ms", "--drop", "--yes", "--quiet")
         shutil.rmtree(home / "desk", ignore_errors=True)
 
-        rows = []
-        for begin, first in ((1, 10), (10 + SAMPLE, count - SAMPLE + 1)):
-            for number in range(begin, first):
-                run_job(home, strata, number)
-            rows.append(["on" if archives else "off", f"{first:,} to {first + SAMPLE - 1:,}", *measure(home, strata, first)])
-        return rows
+        first = 1
+        for last in (*(last for last in ROWS_AT if last + SAMPLE <= count), count):
+            yield run_row(home, strata, range(first, last + 1))
+            sys.stdout.flush()
+            first = last + 1
 
 
 def main() -> None:
     parser = argument_parser()
-    parser.add_argument("--jobs", type=int, default=5000, help="with automatic archiving; a tenth of them run without")
+    parser.add_argument("--jobs", type=int, default=5000)
+    parser.add_argument("--no-archiving", action="store_true")
     arguments = parser.parse_args()
     strata = str(arguments.build.resolve() / "strata")
-    count = 20 if arguments.small else arguments.jobs
 
-    rows = rows_of(strata, max(20, count // 10), archives=False) + rows_of(strata, count, archives=True)
-    print_table(["Automatic archiving", "Jobs", "Time of a job", "Bytes added", "Round trips of `init` and `once`"], rows)
+    rows = rows_of(strata, SAMPLE if arguments.small else max(SAMPLE, arguments.jobs), not arguments.no_archiving)
+    print_table(["Jobs", "Time", "Processor time", "Most processor time", "Bytes added", "Round trips of `init` and `once`"], rows)
 
 
 if __name__ == "__main__":
