@@ -106,6 +106,17 @@ static int finish_join(struct cli *c, strata_init_result *made, struct sync_prog
     return 0;
 }
 
+static void note_untracked_in_job(struct cli *c, const strata_init_result *made)
+{
+    strata_options open = {
+        .size = sizeof open, .state_dir = made->state_dir, .program = "strata init"};
+    strata_error ignored;
+    strata *s = NULL;
+    if (strata_open(c->dir, &open, &s, &ignored) == STRATA_OK)
+        shared_files_note_untracked(c, s);
+    strata_close(s);
+}
+
 static bool ask_git_records(const struct cli *c, const char *remote, const char *state_dir)
 {
     if (c->json || c->quiet || cli_given(c, &opt_yes) || !st_is_terminal(stdin) ||
@@ -271,6 +282,8 @@ static int cmd_init(struct cli *c)
     int status = options.dry_run ? 0 : finish_join(c, &result, &progress);
     if (status != 0)
         return status;
+    if (cli_given(c, &opt_ephemeral) && !options.dry_run)
+        note_untracked_in_job(c, &result);
     struct client_report report = {0};
     status = cli_given(c, &opt_agents) ? client_setup_add(c, &result, &report) : 0;
     if (status != 0)

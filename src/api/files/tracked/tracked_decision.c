@@ -317,6 +317,10 @@ static struct st_file_order decide_join(const struct st_file_facts *f)
         return order_to(ST_ACTION_OFFER, "it is another version of the code");
     if (!join->is_committed)
         return order_to(ST_ACTION_COMBINE, "it had a text of its own before `track`");
+
+    /* The commit may be newer than the shared text, and a job would go on with the older one unasked. */
+    if (join->has_unknown_lines && join->is_job)
+        return hold_as(ST_PROBLEM_HELD, "it is as committed, with lines that were never shared");
     if (join->has_unknown_lines)
         return order_to(ST_ACTION_OFFER, "it is as committed, with lines that were never shared");
     return order_to(ST_ACTION_GIVE_WAY, "it is as committed, and has no new line");

@@ -57,6 +57,7 @@ struct st_git_facts {
 struct st_join_facts {
     bool is_joining;
     bool shared_text_wins; /* the folder was set up by `strata share` */
+    bool is_job;           /* the clone is ephemeral */
     bool has_company; /* another replica has saved the file, so no later update can find a join */
     /* If `track` ran before their records came: the edits that it recorded. Otherwise 0. */
     uint64_t recorded_edits;

@@ -17,6 +17,7 @@
 #include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
 #include "engine/merge/line_merge.h"
+#include "engine/store/log/lanes.h"
 
 #include <stdlib.h>
 
@@ -172,6 +173,7 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
         return code;
 
     f->join.shared_text_wins = st_exists(st_path_in(t->s->log.dir, ST_SHARE_FILE).text);
+    f->join.is_job = st_log_is_ephemeral(&t->s->log);
     if (f->join.recorded_edits == 0)
         st_document_text(&t->text, &seen->others_text);
     ST_AUTO(st_buf_release) struct st_buf kept = st_buf_new();

@@ -9,6 +9,7 @@
  */
 #include "frontends/cli/share/share.h"
 
+#include "api/internal/ephemeral_clone.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/ledger_home.h"
@@ -442,6 +443,8 @@ static void note_missing(void *is_missing, const char *what)
 
 static bool has_git_records(struct share *sh)
 {
+    if (st_clone_is_ephemeral(sh->s)) /* the remote has each of its records before any push */
+        return true;
     if (sh->s == NULL || !git_records_wanted(sh->c, sh->remote.name))
         return false;
 
@@ -469,7 +472,7 @@ static int add_git_records(struct share *sh)
 
 static bool has_service(struct share *sh)
 {
-    return sh->s != NULL && sync_unit_is_running(sh->c);
+    return sh->s != NULL && (st_clone_is_ephemeral(sh->s) || sync_unit_is_running(sh->c));
 }
 
 static const char *describe_service(struct share *sh)

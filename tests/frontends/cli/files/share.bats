@@ -560,15 +560,19 @@ backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of St
 
     git clone -q --depth 1 "file://$HUB" job
     try 0 -C job init --ephemeral
-    try 0 -C job track ./ --all
+    has "$stderr" "not tracked here"
+    try 0 -C job share --yes --json
+    json 'all(.data.steps[].step; . != "service" and . != "git-records")'
     same "$(job/skills/run.sh)" ran
     echo two >>job/MEMORY.md
     put job/notes/new.md new
+    echo '- [ ] from the job' >>job/QUEUE.md
     try 0 -C job sync
     rm -rf job
 
     try 0 -C a sync --json
     json '[.data.replica_states[].name] == ["a"]'
+    has "$(strata -C a list)" "from the job"
     same "$(cat a/MEMORY.md a/notes/new.md | xargs)" "one two new"
     is_complete a
 }
