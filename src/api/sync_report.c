@@ -1,4 +1,6 @@
 /* sync_report.c - a whole sync, with the ledger's part, and what it has sent and received. */
+#include "api/files/files.h"
+#include "api/internal/file_history.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
@@ -62,12 +64,25 @@ static enum st_code read_report(strata *s, struct st_sync_ends *ends, struct st_
     return code;
 }
 
+/* A job's write begins on the ledger's remote. So it is no news there, even if this replica relays it. */
+static bool join_lanes(const struct st_vector *from, struct st_vector *out)
+{
+    for (size_t i = 0; i < from->count; i++) {
+        struct st_vector_entry e = from->entries[i];
+        if (st_writer_is_lane(e.writer) && !st_vector_raise(out, e.writer, e.counter))
+            return false;
+    }
+    return true;
+}
+
 int st_sync_ends_report(strata *s, const char *remote, struct st_sync_ends *ends)
 {
     /* The ledger has also carried records that others have sent. */
     ST_AUTO(st_vector_release) struct st_vector carried = {.alloc = s->log.alloc};
     if (ends->has_sent && !(st_ledger_add_carried(s, remote, &carried) &&
                             join_part(s, &carried, true, &ends->theirs_after)))
+        return st_lib_no_memory(s);
+    if (!join_lanes(&carried, &ends->theirs_before))
         return st_lib_no_memory(s);
 
     int code = st_lib_begin(s);
@@ -97,6 +112,19 @@ static int confirm_late_records(strata *s, const strata_sync_options *options,
     return code;
 }
 
+/* Only this sync can save such an edit. A file that the job has left alone keeps its committed text. */
+static int track_if_edited(void *handle, const struct st_shared_file *file)
+{
+    strata *s = handle;
+    if (file->is_tracked || file->is_deleted)
+        return STRATA_OK;
+
+    struct st_pathname path = st_path_in(s->files->root, "%s", file->path);
+    if (!st_is_file(path.text) || st_git_has_unchanged(s, file->path))
+        return STRATA_OK;
+    return strata_track(s, path.text);
+}
+
 /* The ledger's ref carries all that an ephemeral clone writes, and only edits of files can be unsent. So a
  * failure with either fails the sync. */
 static int sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync_result *out,
@@ -105,6 +133,8 @@ static int sync_ephemeral(strata *s, const strata_sync_options *options, strata_
     *out = (strata_sync_result){.remote = "", .url = ""};
     ledger->is_for_agent = true; /* so a new URL does not move the ledger */
     int code = strata_files_update(s, 0, NULL);
+    if (code == STRATA_OK)
+        code = st_shared_file_each(s, NULL, track_if_edited, s);
     if (code == STRATA_OK)
         code = st_lib_sync(s, options, out, ledger);
     if (code != STRATA_OK)

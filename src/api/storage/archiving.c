@@ -130,6 +130,9 @@ int strata_archive_rule_get(strata *s, strata_archive_rule *out)
     char text[80] = "";
     uint64_t drop = 0;
     *out = (strata_archive_rule){0};
+    if (st_log_is_ephemeral(&s->log))
+        return st_jobs_archive_rule_get(s, out);
+
     /* A rule raises the format, so other workspaces need not look for one. */
     if (s->log.identity.raised_format)
         (void)st_file_head(st_path_in(s->log.dir, RULE_FILE).text, text, sizeof text);
@@ -166,6 +169,9 @@ int strata_archive_rule_set(strata *s, const strata_archive_rule *rule)
 
 static bool is_due(strata *s, strata_archive_rule *rule)
 {
+    if (st_log_is_ephemeral(&s->log)) /* a job archives only when it joins */
+        return false;
+
     (void)strata_archive_rule_get(s, rule);
     return rule->on && (now_ms(s) >= rule->last_ms + RULE_PAUSE_MS ||
                         now_ms(s) + RULE_PAUSE_MS < rule->last_ms);

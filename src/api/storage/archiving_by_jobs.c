@@ -69,6 +69,19 @@ int st_jobs_archive_rule_set(strata *s, const strata_archive_rule *rule)
     return code;
 }
 
+int st_jobs_archive_rule_get(strata *s, strata_archive_rule *out)
+{
+    struct shared_number age, began = {0};
+    int code = read_number(s, AGE_ATTRIBUTE, &age);
+    if (code == STRATA_OK)
+        code = read_number(s, BEGAN_ATTRIBUTE, &began);
+    *out = (strata_archive_rule){.on = age.count > 0,
+                                 .drop = age.count > 0,
+                                 .older_than_ms = age.value,
+                                 .last_ms = began.value};
+    return code;
+}
+
 /* Jobs often start together. The one whose write is ordered first sees no other value beside its own. */
 static int elect(strata *s, struct st_git_history history, uint64_t now_ms, bool *is_elected)
 {

@@ -9,6 +9,7 @@
 
 /* Records the rule for jobs, or its end, if the ledger is on a remote. */
 int st_jobs_archive_rule_set(strata *s, const strata_archive_rule *rule);
+int st_jobs_archive_rule_get(strata *s, strata_archive_rule *out);
 /* In an ephemeral clone that has just fetched. */
 int st_jobs_archive_if_due(strata *s);
 

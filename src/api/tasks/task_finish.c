@@ -7,6 +7,8 @@
  */
 #include "api/tasks/tasks.h"
 
+#include "engine/store/log/lanes.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -252,6 +254,10 @@ int strata_task_finish(strata *s, const strata_task_end *end, bool *accepted)
     bool here = true;
     if (end->text != NULL)
         code = st_lib_fit(s, what, st_lib_text(end->text, end->text_size), max, &text);
+
+    /* Nothing fetches in the background of a job, so it would miss a cancellation of any age. */
+    if (code == STRATA_OK && st_log_is_ephemeral(&s->log))
+        code = st_lib_refresh(s, ST_RECORDS_DUE_MS);
     if (code == STRATA_OK)
         code = st_task_now(s, end->id, &now);
 

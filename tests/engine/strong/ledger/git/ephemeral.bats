@@ -56,7 +56,8 @@ dies_after() { # dies_after COMMAND ARGUMENT...
     destroy build-17
 
     on a
-    strata sync
+    try 0 sync
+    run ! grep -E "sent (tasks|facts)" <<<"$output"
     same "$(strata fact get release url)" here
     has "$(strata history release url)" build-17
     has "$(strata list)" "follow up"
@@ -177,6 +178,66 @@ dies_after() { # dies_after COMMAND ARGUMENT...
     cmp notes.md "$TOP/right/notes.md"
 }
 
+commit_and_push() { # commit_and_push FILE...
+    git add "$@"
+    git commit -qm Change
+    git push -q origin HEAD
+}
+
+@test "sync delivers the edit of a shared file that the job has not tracked, and leaves others alone" {
+    echo one | tee notes.md >other.md
+    commit_and_push notes.md other.md
+    strata track notes.md other.md
+    echo two | tee -a notes.md >>other.md
+    strata sync
+
+    ephemeral worker
+    sed -i '1i zero' notes.md
+    strata sync
+    same "$(cat other.md)" one
+    on a
+    strata sync
+    same "$(xargs <notes.md)" "zero one two"
+}
+
+@test "a job keeps a committed text that is newer than the shared one, and records nothing" {
+    echo 'echo v1' >run.sh
+    commit_and_push run.sh
+    strata track run.sh
+    strata sync
+    git clone -q "$TOP/hub" "$TOP/plain"
+    on plain
+    echo 'echo v2' >run.sh
+    commit_and_push run.sh
+
+    ephemeral worker
+    try 0 track run.sh
+    has "$stderr" "stays unchanged"
+    strata sync
+    same "$(sh run.sh)" v2
+    on a
+    strata sync
+    git pull -q
+    strata sync
+    same "$(sh run.sh)" v2
+
+    on worker
+    echo 'echo more' >>run.sh
+    strata sync
+    on a
+    strata sync
+    same "$(sh run.sh | xargs)" "v2 more"
+}
+
+@test "a job's done does not undo a cancellation that the remote has" {
+    ephemeral worker
+    strata next
+    strata -C "$TOP/a" cancel 1
+    strata -C "$TOP/a" sync
+    try 3 "done" 1
+    has "$stderr" cancelled
+}
+
 @test "jobs go on after an archive, which forgets their names" {
     for name in first second third; do
         ephemeral $name
@@ -220,6 +281,7 @@ dies_after() { # dies_after COMMAND ARGUMENT...
     same "$(git -C "$TOP/hub" for-each-ref 'refs/strata/e9e3e7a1*' | wc -l)" 1
 
     ephemeral fresh
+    has "$(strata archive list)" "older than 60 min"
     same "$(strata count archives)" 2
     same "$(strata fact get old 1)" kept
     has "$(strata history young 2)" old2
