@@ -115,7 +115,7 @@ static struct recorded find_recorded(struct st_saves *h, const struct st_heads *
 /* An archived save counts as having seen all earlier ones. So it may hide a concurrent one. */
 static bool may_be_concurrent(const struct st_saves *h, const struct st_heads *heads)
 {
-    return heads->count > 1 || (heads->count == 1 && h->list[heads->list[0]].entry.segment == 0);
+    return heads->count > 1 || (heads->count == 1 && st_save_is_archived(&h->list[heads->list[0]]));
 }
 
 /* --- the sides of a version ------------------------------------------------------------------- */
@@ -371,7 +371,7 @@ static bool fits_conflicts(struct st_str text, struct st_merge_sides sides,
 static bool has_archived_head(const struct st_saves *h, const struct st_heads *heads)
 {
     for (size_t k = 0; k < heads->count; k++)
-        if (h->list[heads->list[k]].entry.segment == 0)
+        if (st_save_is_archived(&h->list[heads->list[k]]))
             return true;
     return false;
 }

@@ -85,7 +85,7 @@ static void list_newest_first(struct st_saves *h, bool always)
             continue;
 
         bool is_own = st_writer_compare(save.entry.writer, st_log_writer(&s->log)) == 0;
-        if (h->count == 0 && is_own && save.entry.segment != 0 && !always)
+        if (h->count == 0 && is_own && !st_save_is_archived(&save) && !always)
             return;
         if (st_grow(&h->list, &h->cap, h->count + 1, sizeof *h->list))
             h->list[h->count++] = save;
@@ -152,6 +152,11 @@ const struct st_save *st_saves_get(struct st_saves *h, size_t index)
         if (r.ops[i].kind == ST_OP_EDIT && st_str_equal(r.ops[i].entity, st_str_of(h->t->entity)))
             load_edit(h, save, &r.ops[i], i);
     return save;
+}
+
+bool st_save_is_archived(const struct st_save *save)
+{
+    return save->entry.segment == 0;
 }
 
 bool st_save_is_later(const struct st_save *a, const struct st_save *b)
@@ -275,7 +280,7 @@ static uint64_t first_removal(const struct st_document *d, struct st_str cuts)
  * removal, and whoever begins the text anew has missed it all. Returns the first such edit. */
 static uint64_t first_missed(const struct st_saves *h, const struct st_save *save)
 {
-    bool is_archived = save->entry.segment == 0;
+    bool is_archived = st_save_is_archived(save);
     uint64_t first = UINT64_MAX;
     for (size_t i = 0; !save->is_repair && i < save->count; i++) {
         const struct st_save_edit *edit = &save->list[i];
@@ -313,7 +318,7 @@ const bool *st_saves_version(struct st_saves *h, size_t index)
         return save->version;
 
     bool *version = st_saves_none(h);
-    bool is_archived = save->entry.segment == 0;
+    bool is_archived = st_save_is_archived(save);
     struct save_context c = {.of = save, .seen.alloc = st_alloc_libc()};
     struct guessed_context guess = {.version = version, .first_counted = index + 1};
     /* Whoever has a record has the earlier ones of its writer. So those need not be read. */

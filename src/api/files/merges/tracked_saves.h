@@ -58,6 +58,8 @@ bool st_saves_check(struct st_saves *h, enum st_code code);
 struct st_str st_saves_keep(struct st_saves *h, struct st_buf *text);
 
 const struct st_save *st_saves_get(struct st_saves *h, size_t index);
+/* Then its record is gone, and what its author had seen is a guess. */
+bool st_save_is_archived(const struct st_save *save);
 /* An order that is the same on all replicas. */
 bool st_save_is_later(const struct st_save *a, const struct st_save *b);
 /* A version without saves. */

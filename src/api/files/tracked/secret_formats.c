@@ -3,6 +3,8 @@
 
 #include "base/util/text_scan.h"
 
+#include <ctype.h>
+
 /* The longest PEM block: a key of 16,384 bits has 13 KB. Bytes. */
 #define KEY_SIZE_MAX ((size_t)16 * 1024)
 /* Of the first line of such a block. Bytes. */
@@ -59,14 +61,9 @@ static const struct token_format {
 /* It follows the number of the bot. */
 static const struct token_format telegram_format = {":AA", "_-", 32, 34, "a Telegram bot token"};
 
-static bool is_digit(char c)
-{
-    return c >= '0' && c <= '9';
-}
-
 static bool is_letter_or_digit(char c)
 {
-    return is_digit(c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+    return isdigit((unsigned char)c) || (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
 }
 
 /* A word also begins after "\n" in a JSON string, "%3D" in a URL, and a colour code. */
@@ -77,7 +74,7 @@ static bool begins_word(struct st_str text, size_t at)
         return true;
     if (at < 3)
         return false;
-    bool ends_colour = p[-1] == 'm' && (is_digit(p[-2]) || p[-2] == '[');
+    bool ends_colour = p[-1] == 'm' && (isdigit((unsigned char)p[-2]) || p[-2] == '[');
     return p[-2] == '\\' || p[-3] == '%' || ends_colour;
 }
 
@@ -122,7 +119,7 @@ static struct st_found_secret secret_at(struct st_str all, size_t at)
     struct st_str text = {all.p + at, all.n - at};
     if (text.p[0] == '-')
         return (struct st_found_secret){"a private key", {text.p, key_size(text)}};
-    if (text.p[0] == ':' && at > 0 && is_digit(text.p[-1]))
+    if (text.p[0] == ':' && at > 0 && isdigit((unsigned char)text.p[-1]))
         return (struct st_found_secret){telegram_format.kind,
                                         {text.p, token_size(text, &telegram_format)}};
     if (!is_letter_or_digit(text.p[0]) || !begins_word(all, at))
