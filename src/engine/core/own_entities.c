@@ -59,7 +59,7 @@ const struct st_own_entity st_own_entities[] = {
     {
         ST_ARCHIVE_ENTITY,
         ST_WRITTEN_BY_ITS_COMMAND,
-        .searched = true,
+        .searched = false,
         .refusal = "the rule for archiving cannot be written as a fact",
         .advice = "nothing was recorded; an operator can use `strata archive auto`",
     },
