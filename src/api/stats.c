@@ -2,7 +2,6 @@
 #include "api/internal/front_stats.h"
 
 #include "api/coordination/ledger_access.h"
-#include "api/internal/remote_ledger.h"
 #include "engine/sync/unsent.h"
 
 static enum st_code note_time(void *time_ms, const struct st_ledger_event *e)
@@ -52,12 +51,10 @@ int st_stats_get(strata *s, struct st_stats *out)
     if (code != STRATA_OK)
         return code;
 
+    /* A fetch of the ledger is no sync: it sends and confirms nothing, and each health check makes one. */
     *out = (struct st_stats){.eventual = records.eventual,
                              .causal = records.causal,
                              .synced_ms = st_sync_succeeded_ms(&s->log)};
-    uint64_t fetched_ms = st_remote_ledger_fetched_ms(s);
-    if (fetched_ms > out->synced_ms)
-        out->synced_ms = fetched_ms;
 
     /* The shares need one period. So if the index has not counted the old records, the old entries
      * are left out too. */

@@ -55,7 +55,7 @@ static enum st_code read_report(strata *s, struct st_sync_ends *ends, struct st_
         code = ST_NO_MEMORY;
     if (code == ST_OK)
         code =
-            st_changes_between(s, &ends->ours_before, &theirs, REPORT_RECORDS_MAX, &out->received);
+            st_changes_received(s, &ends->ours_before, &theirs, REPORT_RECORDS_MAX, &out->received);
     if (code == ST_OK)
         code = st_vector_unfold(s, state, &ends->theirs_before);
     if (code == ST_OK)
@@ -84,6 +84,12 @@ int st_sync_ends_report(strata *s, const char *remote, struct st_sync_ends *ends
         return st_lib_no_memory(s);
     if (!join_lanes(&carried, &ends->theirs_before))
         return st_lib_no_memory(s);
+
+    /* The report says what is on disk, and the ledger's records came after the round's update. After a
+     * failure, it names the files as not written, and the next update says why. */
+    (void)strata_files_update(s, STRATA_FILES_NO_SCAN, NULL);
+    if (st_files_find(s))
+        (void)st_files_list(s);
 
     int code = st_lib_begin(s);
     return code == STRATA_OK ? st_lib_end_with(s, read_report(s, ends, ends->report)) : code;

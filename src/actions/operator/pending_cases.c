@@ -2,6 +2,7 @@
 #include "actions/operator/case_option.h"
 
 #include "actions/output/evidence.h"
+#include "actions/output/replica_output.h"
 #include "actions/output/summaries/diagnosis.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases.h"
@@ -206,6 +207,18 @@ static int find_any(void *found, const strata_pending *entry)
     return 1;
 }
 
+/* `pending` does not fetch, and only the ledger knows of operations in doubt. */
+static void note_ledger(struct action_call *call)
+{
+    struct say_words age = out_ledger_age(call->s);
+    if (age.text[0] != '\0')
+        action_note(call, "the ledger is %s", age.text);
+
+    const char *elsewhere = out_doubts_elsewhere(call->s);
+    if (elsewhere[0] != '\0')
+        action_note(call, "this is what this replica knows%s", elsewhere);
+}
+
 static void cases_text(struct action_call *call, FILE *f)
 {
     const json_t *cases = json_object_get(call->result, "cases");
@@ -229,6 +242,7 @@ static void cases_text(struct action_call *call, FILE *f)
     (void)strata_pending_each(call->s, STRATA_PENDING_UNSEEN, 1, find_any, &has_unseen);
     if (has_unseen)
         action_note(call, "some values were overwritten unseen: strata pending --unseen");
+    note_ledger(call);
 }
 
 /* --- the action ------------------------------------------------------------------------------- */

@@ -2,6 +2,7 @@
 #include "actions/output/replica_output.h"
 
 #include "actions/output/escapes_and_times.h"
+#include "api/internal/remote_ledger.h"
 #include "base/util/text_scan.h"
 
 #include <inttypes.h>
@@ -12,9 +13,13 @@
 #define TITLE_SHOWN 40
 
 static const char *const condition_names[ST_REPLICA_CONDITIONS] = {
-    [ST_REPLICA_UP_TO_DATE] = "up_to_date", [ST_REPLICA_BEHIND] = "behind",
-    [ST_REPLICA_SILENT] = "silent",         [ST_REPLICA_UNSENT] = "unsent",
-    [ST_REPLICA_BLOCKED] = "blocked",       [ST_REPLICA_UNKNOWN] = "unknown",
+    [ST_REPLICA_UP_TO_DATE] = "up_to_date",
+    [ST_REPLICA_BEHIND] = "behind",
+    [ST_REPLICA_SILENT] = "silent",
+    [ST_REPLICA_UNSENT] = "unsent",
+    [ST_REPLICA_BLOCKED] = "blocked",
+    [ST_REPLICA_UNKNOWN] = "unknown",
+    [ST_REPLICA_LEFT] = "left",
 };
 
 static json_t *text_json(const char *text)
@@ -34,14 +39,16 @@ static uint64_t count_in(const json_t *object, const char *key)
 
 /* --- changes ---------------------------------------------------------------------------------- */
 
-static json_t *list_json(const struct st_changed_list *list, bool has_titles)
+/* Without keys, an entry is only its name. */
+static json_t *list_json(const struct st_changed_list *list, const char *name_key,
+                         const char *title_key)
 {
     json_t *named = json_array();
     for (size_t i = 0; i < MIN(list->count, ST_CHANGES_NAMED_MAX); i++) {
         const struct st_changed *one = &list->named[i];
         json_t *entry = text_json(one->name);
-        if (has_titles)
-            entry = json_pack("{s:o,s:o}", "id", entry, "title", text_json(one->title));
+        if (name_key != NULL)
+            entry = json_pack("{s:o,s:o}", name_key, entry, title_key, text_json(one->title));
         named = out_json_append(named, entry);
     }
     return json_pack("{s:I,s:o}", "count", (json_int_t)list->count, "named", named);
@@ -49,13 +56,18 @@ static json_t *list_json(const struct st_changed_list *list, bool has_titles)
 
 json_t *out_changes_json(const struct st_change_summary *changes)
 {
-    return json_pack("{s:I,s:b,s:I,s:o,s:o,s:o,s:o,s:I,s:I}", "count", (json_int_t)changes->count,
-                     "partial", changes->is_partial, "archived", (json_int_t)changes->archived,
-                     "oldest_at", out_json_time(changes->oldest_ms), "files",
-                     list_json(&changes->files, false), "deleted_files",
-                     list_json(&changes->deleted_files, false), "tasks",
-                     list_json(&changes->tasks, true), "messages", (json_int_t)changes->messages,
-                     "facts", (json_int_t)changes->facts);
+    json_t *o = json_pack(
+        "{s:I,s:b,s:I,s:o,s:o,s:o,s:o,s:I,s:I}", "count", (json_int_t)changes->count, "partial",
+        changes->is_partial, "archived", (json_int_t)changes->archived, "oldest_at",
+        out_json_time(changes->oldest_ms), "files", list_json(&changes->files, NULL, NULL),
+        "deleted_files", list_json(&changes->deleted_files, NULL, NULL), "tasks",
+        list_json(&changes->tasks, "id", "title"), "messages", (json_int_t)changes->messages,
+        "facts", (json_int_t)changes->facts);
+    if (changes->unrecorded > 0)
+        o = out_json_set(o, "unrecorded", json_integer((json_int_t)changes->unrecorded));
+    if (changes->unwritten_files.count > 0)
+        o = out_json_set(o, "unwritten_files", list_json(&changes->unwritten_files, "file", "why"));
+    return o;
 }
 
 static struct say_words say_changes(uint64_t count, bool is_partial)
@@ -76,6 +88,12 @@ static void put_entry(FILE *f, const json_t *entry)
 {
     if (json_is_string(entry)) {
         say_put(f, "%s", say_name(json_string_value(entry)).text);
+        return;
+    }
+
+    if (json_object_get(entry, "why") != NULL) {
+        say_put(f, "%s (%s)", say_name(out_json_get(entry, "file")).text,
+                out_json_get(entry, "why"));
         return;
     }
 
@@ -115,6 +133,37 @@ void out_changes_put(FILE *f, const char *before, const json_t *changes)
             say_line(f, "%s%s: %" PRIu64, before, counted[i][1], count_in(changes, counted[i][0]));
 }
 
+void out_unwritten_put(FILE *f, const char *before, const json_t *changes)
+{
+    put_list(f, before, "not written here", json_object_get(changes, "unwritten_files"));
+}
+
+/* --- the ledger ------------------------------------------------------------------------------- */
+
+const char *out_doubts_elsewhere(strata *s)
+{
+    if (strata_coordinator_here(s) != STRATA_UNAVAILABLE || strata_ledger_is_shared(s))
+        return "";
+
+    /* A received ledger is as old as the coordinator's last sync. */
+    strata_coordinator ledger;
+    bool is_received = strata_coordinator_get(s, &ledger) == STRATA_OK && ledger.position > 0;
+    return is_received ? "; newer operations in doubt show only on the coordinator"
+                       : "; operations in doubt show only on the coordinator";
+}
+
+struct say_words out_ledger_age(strata *s)
+{
+    struct say_words words = {""};
+    uint64_t fetched_ms = st_remote_ledger_fetched_ms(s);
+    const char *remote = st_remote_ledger_name(s);
+    if (remote != NULL)
+        (void)snprintf(words.text, sizeof words.text, "on %.200s, fetched %.40s (strata sync)",
+                       remote,
+                       fetched_ms != 0 ? say_age(fetched_ms).text : "before the last reboot");
+    return words;
+}
+
 /* --- replicas --------------------------------------------------------------------------------- */
 
 static json_t *unsent_text(const struct st_replica_state *r, const char *changes)
@@ -140,6 +189,8 @@ static json_t *state_text(const struct st_replica_state *r)
         return unsent_text(r, changes.text);
     case ST_REPLICA_BLOCKED:
         return out_json_line("blocked: %s", r->why);
+    case ST_REPLICA_LEFT:
+        return out_json_line("has left: %s", r->why);
     default:
         return out_json_line("unknown: %s", r->why);
     }
@@ -182,18 +233,27 @@ bool out_replica_is_up_to_date(const json_t *replica)
     return strcmp(out_json_get(replica, "state"), condition_names[ST_REPLICA_UP_TO_DATE]) == 0;
 }
 
+bool out_replica_is_gone(const json_t *replica)
+{
+    return strcmp(out_json_get(replica, "state"), condition_names[ST_REPLICA_LEFT]) == 0 &&
+           !json_is_true(json_object_get(replica, "self"));
+}
+
 bool out_replicas_agree(const json_t *states)
 {
-    for (size_t i = 0; i < json_array_size(states); i++)
-        if (!out_replica_is_up_to_date(json_array_get(states, i)))
+    for (size_t i = 0; i < json_array_size(states); i++) {
+        const json_t *replica = json_array_get(states, i);
+        if (!out_replica_is_up_to_date(replica) && !out_replica_is_gone(replica))
             return false;
+    }
     return true;
 }
 
 struct say_words out_replica_line(const json_t *replica)
 {
     bool is_self = json_is_true(json_object_get(replica, "self"));
-    bool has_left = json_is_true(json_object_get(replica, "left"));
+    bool says_left = strcmp(out_json_get(replica, "state"), condition_names[ST_REPLICA_LEFT]) == 0;
+    bool has_left = json_is_true(json_object_get(replica, "left")) && !says_left;
     const char *version = out_json_get(replica, "version");
     bool is_same = version[0] == '\0' || strcmp(version, strata_version()) == 0;
 

@@ -2,7 +2,8 @@
  * replica_states.h - whether the replicas agree, for Strata's own programs. Only a sync uses the network.
  *
  * A replica that receives changes records which ones, and that record is its *confirmation*. No replica
- * confirms a confirmation, so an idle workspace stays idle. A *change* is any other record.
+ * confirms a confirmation, so an idle workspace stays idle. A *change* is any other record. Entries of the
+ * ledger are no records, and nobody confirms them.
  */
 #ifndef ST_REPLICA_STATES_H
 #define ST_REPLICA_STATES_H
@@ -16,7 +17,7 @@
 
 struct st_changed {
     const char *name;  /* a file's path, or a task's id */
-    const char *title; /* of a task; else "" */
+    const char *title; /* of a task; for an unwritten file, the reason; else "" */
 };
 
 struct st_changed_list {
@@ -31,6 +32,9 @@ struct st_change_summary {
     uint64_t archived;  /* further records, which may be changes */
     struct st_changed_list files, deleted_files, tasks;
     uint64_t messages, facts;
+    uint64_t unrecorded; /* of `count`: saved files that no command has recorded yet */
+    /* Of received changes: the files that lack them on disk. The other lists leave these out. */
+    struct st_changed_list unwritten_files;
 };
 
 /* Of a replica that is another one, and then of this one. */
@@ -43,6 +47,7 @@ enum st_replica_condition {
     ST_REPLICA_UNSENT,  /* this one has not sent `changes` */
     ST_REPLICA_BLOCKED, /* see `why` */
     ST_REPLICA_UNKNOWN, /* see `why` */
+    ST_REPLICA_LEFT,    /* see `why`; the others agree without it */
     ST_REPLICA_CONDITIONS
 };
 
@@ -52,13 +57,13 @@ struct st_replica_state {
     bool is_self;
     enum st_replica_condition condition;
     uint64_t as_of_ms; /* its latest record or contact; of this one, its last sync; 0: none */
-    const char *why;   /* "" unless it is blocked or unknown */
+    const char *why;   /* "" unless it is blocked, unknown or has left */
     struct st_change_summary changes; /* that another one lacks, or that this one has not sent */
     const char *remote;  /* only this one: the remote that lacks most; "": it has none */
     bool is_unsure;      /* what that remote has is not noted, so all changes count */
     bool has_service;    /* of `strata sync --unit` */
     bool may_be_off;     /* an operator has said so */
-    bool has_left;       /* only this one: after `uninit`, it pushes nothing by itself */
+    bool has_left;       /* after `uninit`, it pushes nothing by itself */
     const char **agents; /* those with a heartbeat there on its last day */
     size_t agent_count;
 };
@@ -77,6 +82,12 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
 #define ST_REPLICA_MAY_BE_OFF ".may_be_off"
 /* Tells the other replicas whether this one has a sync service, unless they know. */
 int st_replica_announce_service(strata *s, bool has_service);
+
+/* For `uninit`: tells them that this one has left, if it has a remote. */
+int st_replica_announce_leaving(strata *s);
+/* For `init` and `share`: takes that back, if there is need. */
+int st_replica_announce_return(strata *s);
+bool st_replica_has_left(strata *s);
 
 struct st_sync_report {
     struct st_change_summary sent, received; /* lent like the result */

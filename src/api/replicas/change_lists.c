@@ -2,10 +2,13 @@
 #include "api/replicas/replicas.h"
 
 #include "api/facts/facts.h"
+#include "api/files/tracked/tracked_differences.h"
 #include "base/util/hash_map.h"
 #include "engine/causal/task.h"
 #include "engine/eventual/tracked_text_presence.h"
 #include "engine/store/log/log_search.h"
+
+#include <stdio.h>
 
 /* Opening a writer's log takes about as long as reading so many records. */
 #define RECORDS_PER_WRITER 20
@@ -54,6 +57,8 @@ struct collecting {
     strata *s;
     struct st_change_summary *out;
     uint64_t records_left;
+    bool checks_disk;
+    struct st_str unrecorded;
     struct st_arena names;
     struct st_map entities; /* files, tasks and messages */
     struct st_map facts;    /* by the checksum of entity and attribute */
@@ -105,6 +110,18 @@ static void note_record(struct collecting *k, const struct st_record *r)
     k->out->count++;
     for (size_t i = 0; i < r->op_count; i++)
         note_operation(k, &r->ops[i]);
+}
+
+static void note_unrecorded(struct collecting *k)
+{
+    for (struct st_str rest = k->unrecorded; rest.n > 0;) {
+        char entity[sizeof ST_DOCUMENT_PREFIX + ST_FILE_PATH_MAX];
+        (void)snprintf(entity, sizeof entity, ST_DOCUMENT_PREFIX "%s",
+                       st_take_until(&rest, '\0').p);
+        note_entity(k, st_str_of(entity), WAS_CHANGED);
+        k->out->count++;
+        k->out->unrecorded++;
+    }
 }
 
 static bool may_read(struct collecting *k, uint64_t records)
@@ -160,12 +177,21 @@ static bool is_deleted(strata *s, struct st_str entity)
            st_document_is_deleted(&text, &presence);
 }
 
+/* The entity ends with a NUL. */
 static void list_file(struct collecting *k, const struct st_map_entry *file)
 {
     struct st_str path = file->text;
     (void)st_take_text(&path, ST_DOCUMENT_PREFIX);
     bool is_gone = (file->value & WAS_DELETED) != 0 && is_deleted(k->s, file->text);
-    (void)list_add(k, is_gone ? &k->out->deleted_files : &k->out->files, path);
+    const char *why = k->checks_disk ? st_file_why_unwritten(k->s, path.p, is_gone) : NULL;
+    if (why == NULL) {
+        (void)list_add(k, is_gone ? &k->out->deleted_files : &k->out->files, path);
+        return;
+    }
+
+    struct st_changed *entry = list_add(k, &k->out->unwritten_files, path);
+    if (entry != NULL)
+        entry->title = why;
 }
 
 /* The entity ends with a NUL. */
@@ -189,11 +215,10 @@ static void list_task_or_message(struct collecting *k, struct st_str entity)
     k->failed |= entry->title == NULL;
 }
 
-enum st_code st_changes_between(strata *s, const struct st_vector *part,
-                                const struct st_vector *all, uint64_t records_max,
-                                struct st_change_summary *out)
+static enum st_code collect(struct collecting k, const struct st_vector *part,
+                            const struct st_vector *all)
 {
-    struct collecting k = {.s = s, .out = out, .records_left = records_max};
+    struct st_change_summary *out = k.out;
     *out = (struct st_change_summary){0};
     for (size_t i = 0; i < all->count; i++) {
         struct st_vector_entry end = all->entries[i];
@@ -205,6 +230,7 @@ enum st_code st_changes_between(strata *s, const struct st_vector *part,
         if (!out->is_partial)
             out->archived += end.counter - reached;
     }
+    note_unrecorded(&k);
 
     for (size_t i = 0; i < k.entities.count; i++) {
         const struct st_map_entry *entity = &k.entities.list[i];
@@ -219,4 +245,27 @@ enum st_code st_changes_between(strata *s, const struct st_vector *part,
     k.failed |= !st_map_release(&k.facts);
     st_arena_reset(&k.names);
     return k.failed ? ST_NO_MEMORY : ST_OK;
+}
+
+enum st_code st_changes_between(strata *s, const struct st_vector *part,
+                                const struct st_vector *all, uint64_t records_max,
+                                struct st_change_summary *out)
+{
+    return collect((struct collecting){.s = s, .out = out, .records_left = records_max}, part, all);
+}
+
+enum st_code st_changes_received(strata *s, const struct st_vector *part,
+                                 const struct st_vector *all, uint64_t records_max,
+                                 struct st_change_summary *out)
+{
+    struct collecting k = {.s = s, .out = out, .records_left = records_max, .checks_disk = true};
+    return collect(k, part, all);
+}
+
+enum st_code st_changes_unsent(strata *s, const struct st_vector *sent, const struct st_vector *own,
+                               struct st_str unrecorded, struct st_change_summary *out)
+{
+    struct collecting k = {
+        .s = s, .out = out, .records_left = ST_STATE_RECORDS_MAX, .unrecorded = unrecorded};
+    return collect(k, sent, own);
 }

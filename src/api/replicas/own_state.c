@@ -105,7 +105,8 @@ bool st_records_wait(const strata *s)
 }
 
 static enum st_code read_unsent(strata *s, const struct st_state *state,
-                                const struct st_vector *sent, struct st_change_summary *out)
+                                const struct st_vector *sent, struct st_str unrecorded,
+                                struct st_change_summary *out)
 {
     ST_AUTO(st_vector_release) struct st_vector own = {.alloc = s->log.alloc};
     for (size_t i = 0; i < state->applied.count; i++) {
@@ -114,17 +115,19 @@ static enum st_code read_unsent(strata *s, const struct st_state *state,
             !st_vector_raise(&own, e.writer, e.counter))
             return ST_NO_MEMORY;
     }
-    return st_changes_between(s, sent, &own, ST_STATE_RECORDS_MAX, out);
+    return st_changes_unsent(s, sent, &own, unrecorded, out);
 }
 
 enum st_code st_own_state(strata *s, const struct st_state *state, struct st_own_links *links,
-                          const struct st_others_have *others, struct st_replica_state *out)
+                          const struct st_others_have *others, struct st_str unrecorded,
+                          struct st_replica_state *out)
 {
     /* Without a remote, only the other replicas can show that a change has left. */
     bool has_remote = links->count > 0;
     enum st_code code = st_vector_unfold(s, state, &links->sent);
     if (code == ST_OK)
-        code = read_unsent(s, state, has_remote ? &links->sent : &others->records, &out->changes);
+        code = read_unsent(s, state, has_remote ? &links->sent : &others->records, unrecorded,
+                           &out->changes);
     out->as_of_ms = has_remote ? links->synced_ms : others->latest_ms;
     out->remote = st_arena_text(&s->arena, st_str_of(links->remote));
     out->is_unsure = links->is_unsure;

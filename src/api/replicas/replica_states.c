@@ -1,6 +1,7 @@
 /* replica_states.c - compares what each replica has confirmed with what is here. */
 #include "api/replicas/replicas.h"
 
+#include "api/files/tracked/tracked_differences.h"
 #include "api/internal/remote_ledger.h"
 #include "engine/core/version_rows.h"
 #include "engine/store/log/heartbeat_slots.h"
@@ -14,6 +15,8 @@
 /* A comparison takes time for each epoch. Beyond so many replicas, most are clones that are gone. */
 #define COMPARED_MAX 64
 #define AGENTS_MAX   20
+/* Of the files that a replica holds back. More would not fit a line. */
+#define HELD_NAMED_MAX 3
 
 struct state_reading {
     strata *s;
@@ -22,7 +25,9 @@ struct state_reading {
     struct st_replica_state *list;
     size_t count;
     struct st_others_have others;
-    bool failed; /* memory ran out */
+    struct st_str unrecorded; /* see st_files_list_unrecorded() */
+    bool knows_files;         /* that has succeeded */
+    bool failed;              /* memory ran out */
 };
 
 static struct st_replica_state *add_replica(struct state_reading *k, uint64_t replica)
@@ -48,6 +53,41 @@ static struct st_replica_state *add_replica(struct state_reading *k, uint64_t re
     return r;
 }
 
+/* A replica may have every record, and yet another text on disk. */
+static enum st_code judge_files(strata *s, struct st_replica_state *r)
+{
+    ST_AUTO(st_buf_release) struct st_buf held = st_buf_new(), why = st_buf_new();
+    enum st_code code = st_held_back_read(s, r->id, &held);
+    if (code != ST_OK || held.n == 0 || r->condition == ST_REPLICA_BLOCKED)
+        return code;
+
+    size_t count = 0;
+    for (struct st_str rest = st_buf_str(&held); rest.n > 0; count++) {
+        struct st_str reason = st_take_until(&rest, '\0');
+        struct st_str path = st_take_until(&reason, '\t');
+        if (count >= HELD_NAMED_MAX)
+            continue;
+        st_buf_add_text(&why, count == 0 ? "it holds back " : ", ");
+        st_buf_add_str(&why, path);
+        st_buf_add_text(&why, " (");
+        st_buf_add_str(&why, reason);
+        st_buf_add_char(&why, ')');
+    }
+    if (count > HELD_NAMED_MAX)
+        st_buf_printf(&why, " and %zu more", count - HELD_NAMED_MAX);
+
+    r->condition = ST_REPLICA_BLOCKED;
+    r->why = st_arena_text(&s->arena, st_buf_str(&why));
+    return why.failed || r->why == NULL ? ST_NO_MEMORY : ST_OK;
+}
+
+static void mark_left(struct st_replica_state *r)
+{
+    r->condition = ST_REPLICA_LEFT;
+    r->why = r->has_left ? "it ran `strata uninit`" : "an operator has retired it";
+    r->changes = (struct st_change_summary){0};
+}
+
 static void judge(const struct state_reading *k, const struct st_confirmation *c,
                   struct st_replica_state *r)
 {
@@ -67,7 +107,7 @@ static void judge(const struct state_reading *k, const struct st_confirmation *c
 }
 
 static enum st_code compare(struct state_reading *k, const struct st_other_replica *other,
-                            struct st_replica_state *r)
+                            uint64_t retired_ms, struct st_replica_state *r)
 {
     ST_AUTO(st_confirmation_release) struct st_confirmation c;
     enum st_code code = st_confirmation_read(k->s, k->state, other, &c);
@@ -82,8 +122,14 @@ static enum st_code compare(struct state_reading *k, const struct st_other_repli
         r->version = c.version;
     judge(k, &c, r);
 
+    bool is_retired = retired_ms != 0 && c.time_ms <= retired_ms;
+    if (r->has_left || is_retired)
+        mark_left(r);
+    else
+        code = judge_files(k->s, r);
+
     k->others.latest_ms = MAX(k->others.latest_ms, r->as_of_ms);
-    return st_vector_join(&k->others.records, &c.has) ? ST_OK : ST_NO_MEMORY;
+    return st_vector_join(&k->others.records, &c.has) ? code : ST_NO_MEMORY;
 }
 
 static int later_first(uint64_t a_ms, uint64_t b_ms)
@@ -113,8 +159,13 @@ static enum st_code add_others(struct state_reading *k, struct st_other_replica 
     qsort(others, count, sizeof *others, by_activity);
     for (size_t i = 0; code == ST_OK && i < count; i++) {
         struct st_replica_state *r = add_replica(k, others[i].replica);
-        if (i < COMPARED_MAX || r->has_service) {
-            code = compare(k, &others[i], r);
+        if (k->failed)
+            return ST_NO_MEMORY;
+
+        uint64_t retired_ms;
+        st_replica_read_departure(k->s, r, &retired_ms);
+        if (i < COMPARED_MAX || r->has_service || r->has_left || retired_ms != 0) {
+            code = compare(k, &others[i], retired_ms, r);
             continue;
         }
         r->condition = ST_REPLICA_UNKNOWN;
@@ -150,6 +201,28 @@ static void add_agent(void *arg, const struct st_slot *slot)
         r->agents[r->agent_count++] = name;
 }
 
+static enum st_code judge_self(struct state_reading *k, struct st_own_links *links,
+                               struct st_replica_state *self)
+{
+    uint64_t retired_ms; /* only the others can tell that this one is gone */
+    st_replica_read_departure(k->s, self, &retired_ms);
+    self->has_left |= st_remote_ledger_is_left(k->s);
+
+    enum st_code code = st_own_state(k->s, k->state, links, &k->others, k->unrecorded, self);
+    if (code == ST_OK)
+        code = judge_files(k->s, self);
+    if (code != ST_OK || self->condition != ST_REPLICA_UP_TO_DATE)
+        return code;
+
+    if (self->has_left) {
+        mark_left(self);
+    } else if (!k->knows_files) {
+        self->condition = ST_REPLICA_UNKNOWN;
+        self->why = "its tracked files cannot be checked; run `strata doctor`";
+    }
+    return ST_OK;
+}
+
 static enum st_code compare_all(struct state_reading *k, struct st_own_links *links)
 {
     strata *s = k->s;
@@ -166,10 +239,9 @@ static enum st_code compare_all(struct state_reading *k, struct st_own_links *li
         return ST_NO_MEMORY;
 
     struct st_replica_state *self = add_replica(k, s->log.identity.replica);
-    self->has_left = st_remote_ledger_is_left(s);
     code = add_others(k, others, other_count);
-    if (code == ST_OK)
-        code = st_own_state(s, k->state, links, &k->others, self);
+    if (code == ST_OK && !k->failed)
+        code = judge_self(k, links, self);
 
     struct st_fault ignored;
     if (code == ST_OK && !k->failed)
@@ -189,13 +261,18 @@ int st_replica_states(strata *s, const struct st_replica_state **out, size_t *co
     if (code != STRATA_OK || (links.count == 0 && !st_lib_knows_replica(s, NULL)))
         return code;
 
+    /* The server's reads record no edits, and any command leaves them while another has the lock. */
+    ST_AUTO(st_buf_release) struct st_buf unrecorded = st_buf_new();
+    bool knows_files = st_files_list_unrecorded(s, &unrecorded) == STRATA_OK;
     code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
 
     struct state_reading k = {.s = s,
                               .now_ms = s->log.env->wall_ms(s->log.env->ctx),
-                              .others.records.alloc = s->log.alloc};
+                              .others.records.alloc = s->log.alloc,
+                              .unrecorded = st_buf_str(&unrecorded),
+                              .knows_files = knows_files};
     code = st_lib_end_with(s, compare_all(&k, &links));
     st_vector_release(&k.others.records);
     *out = k.list;

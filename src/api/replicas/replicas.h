@@ -29,6 +29,13 @@ bool st_record_is_change(const struct st_record *r);
 enum st_code st_changes_between(strata *s, const struct st_vector *part,
                                 const struct st_vector *all, uint64_t records_max,
                                 struct st_change_summary *out);
+/* The same for what a sync has brought. It needs st_files_list(), and sets `unwritten_files`. */
+enum st_code st_changes_received(strata *s, const struct st_vector *part,
+                                 const struct st_vector *all, uint64_t records_max,
+                                 struct st_change_summary *out);
+/* The same for this replica's records, and the paths of st_files_list_unrecorded(). */
+enum st_code st_changes_unsent(strata *s, const struct st_vector *sent, const struct st_vector *own,
+                               struct st_str unrecorded, struct st_change_summary *out);
 
 /* --- confirmations.c -------------------------------------------------------------------------- */
 
@@ -59,6 +66,13 @@ enum st_code st_vector_unfold(strata *s, const struct st_state *state, struct st
 /* Keeps what a machine of a cluster has just said that it has. */
 void st_confirmation_note(const struct st_log *log, const struct st_log_ends *ends);
 
+/* --- departures.c ----------------------------------------------------------------------------- */
+
+/* Within a read: sets has_left. Without a record after *retired_ms, the replica is retired; 0: it never was. */
+void st_replica_read_departure(strata *s, struct st_replica_state *r, uint64_t *retired_ms);
+/* After its records were received. */
+int st_replica_note_retired(strata *s, uint64_t replica);
+
 /* --- own_state.c ------------------------------------------------------------------------------ */
 
 /* What this replica knows of its remotes. */
@@ -83,11 +97,22 @@ struct st_others_have {
 };
 /* Within a read: sets the condition, its time and its reason, and the changes. */
 enum st_code st_own_state(strata *s, const struct st_state *state, struct st_own_links *links,
-                          const struct st_others_have *others, struct st_replica_state *out);
+                          const struct st_others_have *others, struct st_str unrecorded,
+                          struct st_replica_state *out);
 /* Whether records are here that wait for earlier ones. */
 bool st_records_wait(const strata *s);
 
 /* --- sync_services.c -------------------------------------------------------------------------- */
+
+struct st_replica_attribute {
+    char text[32];
+};
+/* The name of a fact about a replica, in ST_REPLICAS_ENTITY. */
+struct st_replica_attribute st_replica_attribute(const char *id, const char *suffix);
+/* Within a read. */
+bool st_replica_fact_is_set(strata *s, const char *id, const char *suffix);
+/* Sets or unsets such a fact about this replica, unless it is so already. */
+int st_replica_announce(strata *s, const char *suffix, bool is_so);
 
 /* Within a read: sets has_service and may_be_off. */
 void st_replica_read_service(strata *s, struct st_replica_state *r);

@@ -20,49 +20,51 @@
 
 /* --- the facts -------------------------------------------------------------------------------- */
 
-struct attribute_name {
-    char text[32];
-};
-
-static struct attribute_name attribute_of(const char *id, const char *suffix)
+struct st_replica_attribute st_replica_attribute(const char *id, const char *suffix)
 {
-    struct attribute_name name;
+    struct st_replica_attribute name;
     (void)snprintf(name.text, sizeof name.text, "%s%s", id, suffix);
     return name;
 }
 
-static bool is_set(strata *s, const char *id, const char *suffix)
+bool st_replica_fact_is_set(strata *s, const char *id, const char *suffix)
 {
     struct st_attribute a;
-    return st_fact_read(s, ST_REPLICAS_ENTITY, attribute_of(id, suffix).text, &a) == ST_OK &&
+    return st_fact_read(s, ST_REPLICAS_ENTITY, st_replica_attribute(id, suffix).text, &a) ==
+               ST_OK &&
            a.present;
 }
 
 void st_replica_read_service(strata *s, struct st_replica_state *r)
 {
-    r->has_service = is_set(s, r->id, ST_REPLICA_SERVICE);
-    r->may_be_off = is_set(s, r->id, ST_REPLICA_MAY_BE_OFF);
+    r->has_service = st_replica_fact_is_set(s, r->id, ST_REPLICA_SERVICE);
+    r->may_be_off = st_replica_fact_is_set(s, r->id, ST_REPLICA_MAY_BE_OFF);
 }
 
-int st_replica_announce_service(strata *s, bool has_service)
+int st_replica_announce(strata *s, const char *suffix, bool is_so)
 {
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
 
-    bool is_known = is_set(s, s->replica_id, ST_REPLICA_SERVICE) == has_service;
+    bool is_known = st_replica_fact_is_set(s, s->replica_id, suffix) == is_so;
     st_lib_end(s);
     if (is_known)
         return STRATA_OK;
 
-    struct attribute_name name = attribute_of(s->replica_id, ST_REPLICA_SERVICE);
+    struct st_replica_attribute name = st_replica_attribute(s->replica_id, suffix);
     strata_op op = {.kind = STRATA_UNSET, .entity = ST_REPLICAS_ENTITY, .attribute = name.text};
-    if (has_service) {
+    if (is_so) {
         op.kind = STRATA_SET;
         op.value = "yes";
         op.value_size = STRATA_NUL;
     }
     return strata_write(s, &op, 1, 0, NULL, NULL);
+}
+
+int st_replica_announce_service(strata *s, bool has_service)
+{
+    return st_replica_announce(s, ST_REPLICA_SERVICE, has_service);
 }
 
 static int note_any(void *found, const strata_attribute *a)

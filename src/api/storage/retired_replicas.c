@@ -2,6 +2,7 @@
 #include "api/storage/retired_replicas.h"
 
 #include "api/facts/facts.h"
+#include "api/replicas/replicas.h"
 #include "engine/core/own_entities.h"
 
 #include <inttypes.h>
@@ -27,10 +28,12 @@ static bool is_called(strata *s, uint64_t replica, const char *copy)
 int st_lib_copy_retire(strata *s, const struct st_sync *y, const char *copy)
 {
     const char *commit = NULL;
+    uint64_t replica = 0;
     size_t count = 0;
     for (size_t i = 0; i < y->ref_count; i++)
         if (st_sync_is_newest_of_another(y, i) && is_called(s, y->refs[i].replica, copy)) {
             commit = y->refs[i].id;
+            replica = y->refs[i].replica;
             count++;
         }
     if (count != 1) {
@@ -42,6 +45,8 @@ int st_lib_copy_retire(strata *s, const struct st_sync *y, const char *copy)
     const strata_op op = {STRATA_SET, ST_RETIRED_ENTITY, commit, copy, .value_size = STRATA_NUL};
     int code =
         st_lib_copy_is_retired(s, commit) ? STRATA_OK : strata_write(s, &op, 1, 0, NULL, NULL);
+    if (code == STRATA_OK)
+        code = st_replica_note_retired(s, replica);
     if (code == STRATA_OK)
         st_lib_notice(
             s, "%s is retired: other replicas no longer wait for it, unless it syncs again", copy);

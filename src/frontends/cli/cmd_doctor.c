@@ -210,7 +210,7 @@ static void tell_replicas(struct examination *x)
     for (size_t i = 0; i < json_array_size(states) && i < OUT_REPLICAS_SHOWN; i++) {
         const json_t *replica = json_array_get(states, i);
         const char *what = cli_format(x->c, "replica %s", out_replica_line(replica).text);
-        if (!out_replica_is_up_to_date(replica))
+        if (!out_replica_is_up_to_date(replica) && !out_replica_is_gone(replica))
             visit_missing(x, what);
         else if (!x->c->json)
             (void)visit_finding(x, &(strata_finding){.what = what});
@@ -239,7 +239,7 @@ static int conclude(struct examination *x, int code)
     else if (x->replicas_may_differ)
         (void)puts("nothing is damaged, but the replicas may differ: strata status");
     else
-        (void)puts("the workspace is in order");
+        cli_line("the workspace is in order%s", out_doubts_elsewhere(c->s));
 
     if (printed != 0)
         return printed;

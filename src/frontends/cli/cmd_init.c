@@ -2,6 +2,7 @@
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
+#include "api/internal/replica_states.h"
 #include "base/git/git_url.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/cli.h"
@@ -62,6 +63,23 @@ static void note_joined(struct cli *c, strata *s, const char *given, uint64_t re
     if (cli_is_in_ci() && st_remote_ledger_name(s) != NULL && !st_clone_is_ephemeral(s))
         cli_note(c, "CI is set: in a clone that ends with its job, use `strata init --ephemeral`, "
                     "which loses no write and leaves no replica behind");
+}
+
+/* If the state cannot be opened, the next command says so. */
+static void return_to_replicas(struct cli *c, const char *state_dir)
+{
+    if (st_remote_ledger_return(state_dir))
+        cli_note(c, "all that this replica records is pushed to the ledger's remote again");
+
+    strata_options open = {.size = sizeof open, .state_dir = state_dir, .program = "strata init"};
+    strata_error error = {0};
+    strata *s = NULL;
+    if (strata_open(c->dir, &open, &s, &error) != STRATA_OK)
+        return;
+    if (st_replica_has_left(s) && st_replica_announce_return(s) != STRATA_OK)
+        cli_warn(c, "the other replicas are not told that this one is back: %s",
+                 strata_last_error(s)->message);
+    strata_close(s);
 }
 
 /* A joining replica receives the records at once. It sends none until an operator agrees, unless the
@@ -277,8 +295,8 @@ static int cmd_init(struct cli *c)
     if (c->state_dir == NULL && strata_work_tree(c->dir, after) && strcmp(before, after) != 0)
         cli_warn(c, "this repository now has its own workspace, and no longer uses that of %s",
                  before);
-    if (!options.dry_run && st_remote_ledger_return(result.state_dir))
-        cli_note(c, "all that this replica records is pushed to the ledger's remote again");
+    if (!options.dry_run && !result.created)
+        return_to_replicas(c, result.state_dir);
     int status = options.dry_run ? 0 : finish_join(c, &result, &progress);
     if (status != 0)
         return status;
@@ -381,6 +399,9 @@ static int cmd_uninit(struct cli *c)
         status = client_setup_remove(c, state_dir, &report);
     if (status != 0)
         return status;
+    if (st_replica_announce_leaving(c->s) != STRATA_OK)
+        cli_warn(c, "the other replicas are not told that this one has left: %s",
+                 strata_last_error(c->s)->message);
     if (removed)
         (void)cli_append(report.calls.changes, json_string("git-merge"));
     if (records)

@@ -128,10 +128,12 @@ static void put_exchange(struct syncing *y, const json_t *answer, const strata_s
 
     json_int_t pending = 0;
     if (count_pending(y->c->s, &pending) && (pending > 0 || is_eventful))
-        cli_put("; %lld pending%s", pending, pending > 0 ? " (strata pending)" : "");
+        cli_put("; %lld pending%s", pending,
+                pending > 0 ? " (strata pending)" : out_doubts_elsewhere(y->c->s));
     (void)putchar('\n');
     out_changes_put(stdout, "  sent ", sent);
     out_changes_put(stdout, "  received ", received);
+    out_unwritten_put(stdout, "  ", received);
 }
 
 /* It reads the workspace, which ends the life of the result's texts. */

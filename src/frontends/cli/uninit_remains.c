@@ -89,5 +89,7 @@ void uninit_remains_put(const json_t *remains)
     if (json_integer_value(json_object_get(unsent, "count")) > 0) {
         cli_line("not sent: %s", out_changes_count(unsent).text);
         out_changes_put(stdout, "  ", unsent);
+        if (json_array_size(remotes) > 0)
+            cli_line("a last `strata sync` tells the other replicas that this one has left");
     }
 }

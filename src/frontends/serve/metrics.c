@@ -100,6 +100,8 @@ static void add_replica_states(struct st_buf *out, const json_t *states)
     add_head(out, "replica_up_to_date", "Whether a replica has confirmed every change.");
     for (size_t i = 0; i < json_array_size(states); i++) {
         const json_t *replica = json_array_get(states, i);
+        if (strcmp(text_of(replica, "state"), "left") == 0 && number_of(replica, "self") == 0)
+            continue; /* its alert would never end */
         begin_replica(out, "replica_up_to_date", replica);
         st_buf_printf(out, "} %d\n", strcmp(text_of(replica, "state"), "up_to_date") == 0);
     }
@@ -162,7 +164,11 @@ enum MHD_Result serve_health(const struct serve_request *r)
     if (health == NULL)
         return serve_refuse(r, MHD_HTTP_SERVICE_UNAVAILABLE, STRATA_UNAVAILABLE,
                             "this replica is not healthy; run `strata health` there");
-    return serve_reply(r, MHD_HTTP_OK, "text/plain", ST_STR("healthy\n"));
+
+    bool may_differ = number_of(health, "may_differ") != 0;
+    const char *text =
+        may_differ ? "this replica works, but the replicas may differ\n" : "healthy\n";
+    return serve_reply(r, MHD_HTTP_OK, "text/plain", st_str_of(text));
 }
 
 enum MHD_Result serve_metrics(const struct serve_request *r)

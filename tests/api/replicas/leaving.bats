@@ -56,6 +56,21 @@ answering() { # answering ANSWER ARGUMENT...
     has "$output" "a: up to date"
 }
 
+@test "a health check fetches the ledger, which is no sync; without a fetch, commands say how old it is" {
+    two_clones
+    strata sync
+    touch -t 202001010000 .git/strata/sync/succeeded
+    try 0 health
+    try 0 status --stats --json
+    json '.data.stats.syncs[0] | .self and .age_ms > 3600000'
+
+    has "$(strata status)" "ledger     on origin, fetched"
+    try 0 pending
+    has "$stderr" "the ledger is on origin, fetched"
+    strata uninit --yes
+    has "$(strata health)" "the ledger is on origin, fetched"
+}
+
 @test "a question does not ask whether to share what is shared anyway" {
     begin_clones
     strata sync origin --yes

@@ -1,20 +1,24 @@
 /*
  * tracked_left_out.c - tells the other replicas which files stay here for their type, size or encoding,
- * for their name, or for a secret, and which folders are paused.
+ * for their name, or for a secret, which folders are paused, and which files are held back.
  *
  * The entity LEFT_OUT has a set for each replica, named after its id, with the members "PATH\tREASON".
  * Only that replica's main worktree writes the set. It never has a name that is meant to stay local.
+ * HELD_BACK is alike. While its set has a member, that replica is blocked.
  */
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/files/tracked/tracked_content.h"
+#include "api/files/tracked/tracked_differences.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 #include "base/util/hash_map.h"
+#include "engine/store/log/lanes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-#define LEFT_OUT ST_FILE_DATA_PREFIX "left-out"
+#define LEFT_OUT  ST_FILE_DATA_PREFIX "left-out"
+#define HELD_BACK ST_FILE_DATA_PREFIX "held-back"
 /* The names of one replica. Each costs a stat(2) whenever a tracked folder has changed. */
 #define LEFT_OUT_MAX 10000
 
@@ -32,11 +36,12 @@ static struct set_name own_set(strata *s)
 /* --- reading ---------------------------------------------------------------------------------- */
 
 /* Within a read: appends each member once, with a NUL. */
-static enum st_code read_set(strata *s, const char *name, struct st_buf *members)
+static enum st_code read_set(strata *s, const char *entity, const char *name,
+                             struct st_buf *members)
 {
     struct st_attribute set;
-    enum st_code code =
-        st_attribute_read(st_index_kv(s->index), ST_STR(LEFT_OUT), st_str_of(name), &s->read, &set);
+    enum st_code code = st_attribute_read(st_index_kv(s->index), st_str_of(entity), st_str_of(name),
+                                          &s->read, &set);
     for (size_t i = 0; code == ST_OK && i < set.count; i++) {
         const struct st_item *item = &set.items[i];
         bool is_repeated = i > 0 && st_str_equal(item->value, set.items[i - 1].value);
@@ -48,10 +53,15 @@ static enum st_code read_set(strata *s, const char *name, struct st_buf *members
     return code == ST_OK && members->failed ? ST_NO_MEMORY : code;
 }
 
-static int load_set(strata *s, const char *name, struct st_buf *members)
+enum st_code st_held_back_read(strata *s, const char *replica, struct st_buf *out)
+{
+    return read_set(s, HELD_BACK, replica, out);
+}
+
+static int load_set(strata *s, const char *entity, const char *name, struct st_buf *members)
 {
     int code = st_lib_begin(s);
-    return code == STRATA_OK ? st_lib_end_with(s, read_set(s, name, members)) : code;
+    return code == STRATA_OK ? st_lib_end_with(s, read_set(s, entity, name, members)) : code;
 }
 
 static void index_members(struct st_str members, struct st_map *out)
@@ -173,12 +183,12 @@ static bool collect_difference(struct st_op op, struct st_str members, struct st
     return st_map_release(&has) && has_memory;
 }
 
-static int write_difference(strata *s, struct st_str had, struct st_str wanted)
+static int write_difference(strata *s, const char *entity, struct st_str had, struct st_str wanted)
 {
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     struct set_name name = own_set(s);
     struct st_op addition = {
-        .kind = ST_OP_ADD, .entity = ST_STR(LEFT_OUT), .attribute = st_str_of(name.text)};
+        .kind = ST_OP_ADD, .entity = st_str_of(entity), .attribute = st_str_of(name.text)};
     struct st_op removal = addition;
     removal.kind = ST_OP_REMOVE;
     if (!collect_difference(removal, had, wanted, &ops) ||
@@ -189,7 +199,7 @@ static int write_difference(strata *s, struct st_str had, struct st_str wanted)
     return ops.count > 0 ? st_files_append(s, &ops, &written) : STRATA_OK;
 }
 
-static int publish(strata *s)
+static int publish_left_out(strata *s)
 {
     ST_AUTO(st_buf_release) struct st_buf had = st_buf_new();
     struct wanted_members wanted = {st_buf_new(), 0};
@@ -197,22 +207,53 @@ static int publish(strata *s)
     st_folders_each_paused(s, want_escaped, &wanted);
     int code = st_folders_each_misnamed(s, want_escaped, &wanted);
     if (code == STRATA_OK)
-        code = load_set(s, own_set(s).text, &had);
+        code = load_set(s, LEFT_OUT, own_set(s).text, &had);
     if (code == STRATA_OK)
         code = want_skipped(s, st_buf_str(&had), &wanted);
     if (code == STRATA_OK && wanted.list.failed)
         code = st_lib_no_memory(s);
     if (code == STRATA_OK)
-        code = write_difference(s, st_buf_str(&had), st_buf_str(&wanted.list));
+        code = write_difference(s, LEFT_OUT, st_buf_str(&had), st_buf_str(&wanted.list));
     st_buf_release(&wanted.list);
     return code;
+}
+
+static int publish_held_back(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf had = st_buf_new();
+    struct wanted_members wanted = {st_buf_new(), 0};
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        const char *why = st_entry_why_held_back(&r->list[i]);
+        if (why != NULL)
+            want(&wanted, r->list[i].path, why);
+    }
+
+    int code =
+        wanted.list.failed ? st_lib_no_memory(s) : load_set(s, HELD_BACK, own_set(s).text, &had);
+    if (code == STRATA_OK)
+        code = write_difference(s, HELD_BACK, st_buf_str(&had), st_buf_str(&wanted.list));
+    st_buf_release(&wanted.list);
+    return code;
+}
+
+static int publish(strata *s)
+{
+    const struct st_files *f = s->files;
+    bool has_changed = f->left_out_may_differ || f->changed_tracked || f->changed_set;
+    if (!has_changed || !st_files_is_main_worktree(s))
+        return STRATA_OK;
+
+    /* No replica shows the state of an ephemeral clone, and nobody would empty its set. */
+    int code = f->left_out_may_differ ? publish_left_out(s) : STRATA_OK;
+    return code == STRATA_OK && !st_log_is_ephemeral(&s->log) ? publish_held_back(s) : code;
 }
 
 void st_left_out_publish(strata *s)
 {
     struct st_files *f = s->files;
     strata_error error = s->error; /* the caller may be about to return it */
-    if (f->left_out_may_differ && st_files_is_main_worktree(s) && publish(s) != STRATA_OK)
+    if (publish(s) != STRATA_OK)
         st_lib_notice(s, "cannot tell the other replicas which files stay here: %s",
                       s->error.message);
     s->error = error;
@@ -273,7 +314,7 @@ static int visit_other_set(strata *s, const char *name, const struct st_map *own
 
     ST_AUTO(st_buf_release) struct st_buf members = st_buf_new();
     char replica[ST_NAME_SIZE_MAX + 1];
-    int code = load_set(s, name, &members);
+    int code = load_set(s, LEFT_OUT, name, &members);
     snprintf(replica, sizeof replica, "%s", st_lib_replica_name(s, id));
     struct st_remark remark = {.kind = ST_REMARK_ELSEWHERE, .replica = replica};
     if (code == STRATA_OK)
@@ -286,7 +327,7 @@ int st_left_out_each(strata *s, bool with_own, st_track_remark_visit *visit, voi
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new(), own = st_buf_new();
     int code = list_sets(s, &names);
     if (code == STRATA_OK)
-        code = load_set(s, own_set(s).text, &own);
+        code = load_set(s, LEFT_OUT, own_set(s).text, &own);
 
     struct st_map named_here = {0};
     if (code == STRATA_OK && with_own)

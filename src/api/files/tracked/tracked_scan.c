@@ -6,6 +6,7 @@
  */
 #include "api/files/tracked/tracked_rules.h"
 
+#include "api/files/tracked/tracked_differences.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 
 #include <errno.h>
@@ -223,6 +224,25 @@ int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg)
             visit(arg, &(struct st_remark){.kind = ST_REMARK_SKIPPED,
                                            .path = c->path,
                                            .detail = is_special ? ST_SKIP_LINK : c->skipped});
+    }
+    return code;
+}
+
+int st_folders_list_new(strata *s, struct st_buf *out)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (st_folder_changed(s, &r->list[i]))
+            (void)read_folder(s, i, &found);
+
+    int code = st_path_candidates_judge(s, &found);
+    for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
+        const struct st_path_candidate *c = &found.list[i];
+        struct st_str path = st_str_of(c->path);
+        bool is_shareable = path.n <= ST_FILE_PATH_MAX && st_name_check(path) == ST_OK;
+        if (c->scope != ST_SCOPE_NONE && is_shareable && is_file_or_directory(s, c->path))
+            st_buf_add(out, path.p, path.n + 1);
     }
     return code;
 }

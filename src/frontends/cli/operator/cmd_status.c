@@ -36,6 +36,7 @@ struct standstill {
     json_t *run, *stalled; /* NULL: there is none */
     json_t *replicas;      /* NULL: the workspace is not shared */
     struct say_words disk;
+    const char *doubts_elsewhere;
 };
 
 static void standstill_release(struct standstill *still)
@@ -50,8 +51,10 @@ static void standstill_release(struct standstill *still)
 
 static int standstill_read(struct cli *c, struct standstill *still)
 {
-    if (!c->json)
+    if (!c->json) {
         still->disk = full_disk_text(c);
+        still->doubts_elsewhere = out_doubts_elsewhere(c->s);
+    }
 
     struct run_record run;
     if (run_record_find(c->s, RUN_LATEST, &run))
@@ -181,6 +184,19 @@ static json_t *stats_json(const strata_status *st, const struct st_stats *stats)
                      syncs);
 }
 
+/* A saved file becomes a record with the next command, so each remote lacks that too. */
+static json_t *unsent_json(struct cli *c, const json_t *replicas)
+{
+    const json_t *changes = json_object_get(json_array_get(replicas, 0), "unsent");
+    json_int_t unrecorded = json_integer_value(json_object_get(changes, "unrecorded"));
+    json_t *remotes = unsent_records_json(c);
+    for (size_t i = 0; i < json_array_size(remotes); i++) {
+        json_t *records = json_object_get(json_array_get(remotes, i), "records");
+        (void)json_integer_set(records, json_integer_value(records) + unrecorded);
+    }
+    return remotes;
+}
+
 static int status_json(struct cli *c, const strata_status *st, const strata_task_totals *tasks,
                        json_t *waiting, const struct standstill *still,
                        const struct st_stats *stats)
@@ -212,8 +228,8 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         "operations_to_approve", json_object_get(counts, "approval"), "agent", c->agent, "tasks",
         totals_json(tasks), "needs_you", json_object_get(waiting, "total"), "counts", counts,
         "cluster", cli_cluster_overview(c), "pauses", still->pauses, "unsent",
-        unsent_records_json(c), "run_waits", waits, "stats", asked_stats, "run", still->run,
-        "stalled", still->stalled, "replica_states", still->replicas);
+        unsent_json(c, still->replicas), "run_waits", waits, "stats", asked_stats, "run",
+        still->run, "stalled", still->stalled, "replica_states", still->replicas);
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -235,7 +251,7 @@ static void put_writer(const strata_replica_info *r)
 }
 
 /* "pending    3 (strata pending): 1 in doubt, 2 failed" */
-static void put_waiting(const json_t *waiting, const json_t *stalled)
+static void put_waiting(const json_t *waiting, const json_t *stalled, const char *elsewhere)
 {
     static const char *const words[CASE_KINDS] = {[CASE_CONFLICT] = "in conflict",
                                                   [CASE_OVERLAP] = "overlapping",
@@ -280,7 +296,7 @@ static void put_waiting(const json_t *waiting, const json_t *stalled)
                 say_count((uint64_t)json_integer_value(json_object_get(stalled, "count")), "task",
                           "tasks")
                     .text);
-    (void)putchar('\n');
+    cli_line("%s", total == 0 ? elsewhere : "");
 
     const json_t *cases = json_object_get(waiting, "cases");
     for (size_t i = 0; i < json_array_size(cases); i++)
@@ -370,7 +386,7 @@ static void put_unsent(const json_t *self)
 static void put_attention(struct cli *c, const strata_status *st, const json_t *waiting,
                           const struct standstill *still)
 {
-    put_waiting(waiting, still->stalled);
+    put_waiting(waiting, still->stalled, still->doubts_elsewhere);
     if (st->unseen > 0)
         cli_line("unseen     %" PRIu64 " (strata pending --unseen)", st->unseen);
     if (st->waiting > 0)
@@ -381,16 +397,12 @@ static void put_attention(struct cli *c, const strata_status *st, const json_t *
         cli_line("moved away %s of damaged log (strata doctor)", size_text(c, st->quarantined));
 }
 
-/* `status` does not fetch, so it says how old its picture of the other machines is. */
-static void put_remote_ledger(strata *s)
+/* A command that has not fetched says how old its picture of claims and operations is. */
+static void put_remote_ledger(strata *s, const char *before)
 {
-    const char *remote = st_remote_ledger_name(s);
-    if (remote == NULL)
-        return;
-
-    uint64_t fetched_ms = st_remote_ledger_fetched_ms(s);
-    cli_line("ledger     on %s, fetched %s (strata sync)", remote,
-             fetched_ms != 0 ? say_age(fetched_ms).text : "before the last reboot");
+    struct say_words age = out_ledger_age(s);
+    if (age.text[0] != '\0')
+        cli_line("%s%s", before, age.text);
 }
 
 static void put_stats(struct cli *c, const strata_status *st)
@@ -418,7 +430,7 @@ static void put_workspace(struct cli *c, const strata_status *st, const json_t *
     cli_line("agent      %s", c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
     out_replicas_put(stdout, "replica    ", replicas);
     put_clocks(st);
-    put_remote_ledger(c->s);
+    put_remote_ledger(c->s, "ledger     ");
     json_auto_t *cluster = cli_cluster_overview(c);
     if (cluster != NULL)
         cli_put_cluster(cluster);
@@ -490,17 +502,20 @@ static int cmd_health(struct cli *c)
     code = out_replica_states(c->s, &replicas);
     if (code != STRATA_OK)
         return cli_fail(c, code);
+
+    bool agree = out_replicas_agree(replicas);
     if (c->json)
-        return cli_pack(c, "{s:b,s:O*}", "strong", !follows && !has_left, "replica_states",
-                        replicas);
+        return cli_pack(c, "{s:b,s:O*,s:o*}", "strong", !follows && !has_left, "replica_states",
+                        replicas, "may_differ", agree ? NULL : json_true());
     if (c->quiet)
         return 0;
 
-    cli_line("%s%s",
-             out_replicas_agree(replicas) ? "healthy"
-                                          : "this replica works, but the replicas may differ",
-             follows ? "; claims, locks and `once` need the coordinator" : "");
+    cli_line("%s%s%s", agree ? "healthy" : "this replica works, but the replicas may differ",
+             follows ? "; claims, locks and `once` need the coordinator" : "",
+             out_doubts_elsewhere(c->s));
     out_replicas_put(stdout, "  ", replicas);
+    if (has_left)
+        put_remote_ledger(c->s, "  the ledger is ");
     return 0;
 }
 
@@ -521,7 +536,7 @@ static int cmd_merge_state(struct cli *c)
     else
         cli_line("received %s; %" PRIu64 " pending%s",
                  say_count(r.records, "record", "records").text, r.pending_after,
-                 r.pending_after > 0 ? " (strata pending)" : "");
+                 r.pending_after > 0 ? " (strata pending)" : out_doubts_elsewhere(c->s));
     if (r.waiting > 0)
         cli_note(c, "%s for earlier ones that the other replica does not have",
                  say_count(r.waiting, "record waits", "records wait").text);

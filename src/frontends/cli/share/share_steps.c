@@ -357,7 +357,8 @@ static int adopt_queues(struct share *sh)
 
 static bool has_folder(struct share *sh)
 {
-    return sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./");
+    return sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./") &&
+           !st_replica_has_left(sh->s);
 }
 
 static const char *describe_folder(struct share *sh)
@@ -373,7 +374,8 @@ static int track_folder(struct share *sh)
 
     /* `uninit` has ended both the tracking and the pushes, so they resume together. */
     (void)st_remote_ledger_return(strata_state_dir(sh->s));
-    return outcome(sh, st_track_whole(sh->s, "./"));
+    int code = st_track_whole(sh->s, "./");
+    return outcome(sh, code == STRATA_OK ? st_replica_announce_return(sh->s) : code);
 }
 
 /* --- the connection --------------------------------------------------------------------------- */

@@ -66,7 +66,8 @@ function alone() {
 
 function agreement() {
   const current = replicas().filter(one => one.state === 'up_to_date').length;
-  return replicas().length > 1 && `${current} of ${replicas().length} up to date`;
+  const present = replicas().filter(one => one.self || one.state !== 'left').length;
+  return present > 1 && `${current} of ${present} up to date`;
 }
 
 export function machinesSummary() {
