@@ -99,9 +99,11 @@ is_not_on_hub() {
     syncs b a
     is_not_on_hub 'after leaving'
     [ -x a/skills/tide/tide.sh ]
+    has "$(strata -C a status)" "b: has left"
 
     join
     syncs a
+    hasnt "$(strata -C a status)" "has left"
     cmp a/diary.md b/diary.md
     diff -I strata:queue a/tasks/QUEUE.md b/tasks/QUEUE.md
 }
