@@ -60,6 +60,8 @@ export function oddTexts() {
     w.as('W'.repeat(64), 'claim', w.add(long, '--data', long));
     w.as('W'.repeat(64), 'beat', long.slice(0, 900));
     await sees('#agents', SHOWN);
+    await page.goto(`${w.origin}/#file=MEMORY.md&show=blame`);
+    await sees('.blame', SHOWN);
     for (const width of WIDTHS) {
       await page.setViewportSize({ width, height: 900 });
       await view('Overview');
@@ -71,7 +73,8 @@ export function oddTexts() {
       for (const [name, link] of Object.entries({ Tasks: '#claimed a', Facts: '.fact' })) {
         await view(name);
         await click(link, SHOWN);
-        await sees('dialog .block', SHOWN);
+        // A description is Markdown, where a refused link becomes its words and its address.
+        await sees('dialog .block', name === 'Tasks' ? SHOWN.replace('[a]', 'a ') : SHOWN);
         await assertIntact(link);
         await page.keyboard.press('Escape');
       }

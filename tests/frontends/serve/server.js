@@ -151,7 +151,7 @@ describe('strata serve', () => {
     const metrics = await expect(200, '/metrics', {});
     assert.match(
       metrics,
-      /^(# HELP .+\n# TYPE \w+ (gauge|counter)\n(strata_\w+(\{\w+="[\w.-]+"(,\w+="\w+")*\})? \d+\n)+){9}$/,
+      /^(# HELP .+\n# TYPE \w+ (gauge|counter)\n(strata_\w+(\{\w+="[\w.-]+"(,\w+="\w+")*\})? \d+\n)+){11}$/,
     );
     for (const line of [
       'cases{kind="conflict"} 1',
