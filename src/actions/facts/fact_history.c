@@ -60,7 +60,9 @@ static int history(struct action_call *call)
                        !action_given(call, &param_attribute_or_all);
     if (may_be_file && st_path_has_history(call->s, entity))
         code = list_file(call, entity);
-    if (code != STRATA_OK)
+
+    bool is_view = may_be_file && code == STRATA_NOT_FOUND;
+    if (code != STRATA_OK && !is_view)
         return code;
 
     if (call->out == NULL)
@@ -68,6 +70,9 @@ static int history(struct action_call *call)
 
     if (call->more)
         action_note(call, "there is more; --limit N prints more, --limit 0 all");
+    else if (is_view)
+        action_note(call, "%s; %s", strata_last_error(call->s)->message,
+                    strata_last_error(call->s)->hint);
     else if (call->listed == 0)
         action_note(call, "no writes are recorded for that");
     return STRATA_OK;

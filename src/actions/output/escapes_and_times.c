@@ -6,6 +6,7 @@
 #include "base/os/env.h"
 #include "base/pure/date.h"
 #include "base/pure/shell_quoting.h"
+#include "base/util/text_scan.h"
 
 #include <string.h>
 
@@ -108,12 +109,14 @@ static bool steers(uint32_t code)
     return control || separator || direction_mark || direction_range;
 }
 
-/* Records hold a binary file as a mark and a description (stored_text.h). Only the latter is for people. */
-static bool is_mark_of_binary_file(const char *text, size_t n)
+/* A record has this mark before the description of a binary file, and before the two hex digits of a byte that
+ * is no text (stored_text.h). */
+#define STORED_MARK "\xef\xb7\x90"
+#define BINARY_FILE "binary file, "
+
+bool out_is_binary_file(struct st_str text)
 {
-    static const char start[] = "\xef\xb7\x90"
-                                "binary file, ";
-    return n >= sizeof start - 1 && memcmp(text, start, sizeof start - 1) == 0;
+    return st_text_starts(text, STORED_MARK BINARY_FILE);
 }
 
 size_t out_spell(const char *text, size_t n, char out[OUT_SPELLED_SIZE], size_t *size)
@@ -144,16 +147,26 @@ size_t out_spell(const char *text, size_t n, char out[OUT_SPELLED_SIZE], size_t 
     return used > 0 ? used : 1;
 }
 
+/* As out_spell(), but for a text that may have marks. */
+static size_t spell_stored(const char *text, size_t n, char out[OUT_SPELLED_SIZE], size_t *size)
+{
+    struct st_str rest = {text, n};
+    if (!st_take_text(&rest, STORED_MARK))
+        return out_spell(text, n, out, size);
+
+    const char *spelled = st_text_starts(rest, BINARY_FILE) ? "" : "\\x";
+    *size = (size_t)snprintf(out, OUT_SPELLED_SIZE, "%s", spelled);
+    return n - rest.n;
+}
+
 void out_put_text(FILE *f, const char *text, size_t n, size_t max)
 {
     size_t i = 0;
     while (i < n && (max == 0 || i < max)) {
         char out[OUT_SPELLED_SIZE];
         size_t size;
-        bool is_hidden = is_mark_of_binary_file(text + i, n - i);
-        i += out_spell(text + i, n - i, out, &size);
-        if (!is_hidden)
-            (void)fwrite(out, 1, size, f);
+        i += spell_stored(text + i, n - i, out, &size);
+        (void)fwrite(out, 1, size, f);
     }
     if (i < n)
         (void)fprintf(f, "... [%zu bytes more]", n - i);
@@ -165,7 +178,7 @@ const char *out_clean(const char *text, char *out, size_t size)
     for (size_t i = 0; i < n;) {
         char c[OUT_SPELLED_SIZE];
         size_t length;
-        i += out_spell(text + i, n - i, c, &length);
+        i += spell_stored(text + i, n - i, c, &length);
         if (used + length + sizeof("...") > size) {
             (void)snprintf(out + used, size - used, "...");
             return out;

@@ -23,6 +23,8 @@ void out_span(uint64_t span_ms, char out[OUT_AGE_SIZE]);            /* "5 s" */
  * the direction of writing, or is not UTF-8. Returns the bytes that it read. */
 #define OUT_SPELLED_SIZE 8
 size_t out_spell(const char *text, size_t n, char out[OUT_SPELLED_SIZE], size_t *size);
+/* Whether a stored text stands for a binary file. */
+bool out_is_binary_file(struct st_str text);
 
 /* On one line: control characters as \n \t \x1b, cut after `max` bytes with a word on how much is
  * missing (0: whole). */

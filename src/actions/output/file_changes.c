@@ -8,6 +8,7 @@
 #include "base/util/alloc.h"
 #include "base/util/arena.h"
 #include "base/util/text_scan.h"
+#include "engine/eventual/merge_items.h"
 
 #include <stdlib.h>
 
@@ -50,6 +51,7 @@ struct change_search {
     struct st_git_users users;
 
     /* For out_file_versions(). */
+    bool may_be_concurrent;
     struct file_version *found;
     size_t count, cap;
     struct st_arena arena;
@@ -67,13 +69,26 @@ static bool creates_file(enum st_file_change change)
     return change == ST_FILE_ADDED || change == ST_FILE_RESTORED;
 }
 
-/* Names each author once, in the order of the versions. */
+static bool is_by_merge(const struct st_file_version *v)
+{
+    return strcmp(v->origin.agent, ST_REPAIR_AGENT) == 0;
+}
+
+/* Names each author once, the earliest first. A merge is an author only if there is no other. */
 static json_t *authors_of(const struct change_search *search, const struct st_file_version *list,
                           size_t count)
 {
     json_auto_t *named = json_object();
     json_t *authors = json_array();
-    for (const struct st_file_version *v = list; v < list + count; v++) {
+    bool has_author = false;
+    for (size_t i = 0; i < count; i++)
+        has_author = has_author || !is_by_merge(&list[i]);
+
+    for (size_t i = count; i-- > 0;) {
+        const struct st_file_version *v = &list[i];
+        if (has_author && is_by_merge(v))
+            continue;
+
         json_t *one =
             json_pack("{s:s,s:s}", "agent", v->origin.agent, "replica", v->origin.replica);
         one = out_json_with_author(one, &search->users, &v->origin);
@@ -113,15 +128,23 @@ static int add_change(struct change_search *search, const char *path,
         code = st_file_text_after(search->s, path, v->edits_before, &before);
     if (code == STRATA_OK && v->change != ST_FILE_DELETED)
         code = st_file_text_after(search->s, path, v->edits_after, &after);
+
+    bool is_edit = v->change == ST_FILE_EDITED;
+    if (code != STRATA_OK || (is_edit && st_str_equal(st_buf_str(&before), st_buf_str(&after))))
+        return code;
+
+    bool is_concurrent = false;
+    if (is_edit && search->may_be_concurrent)
+        code = st_file_texts_of_author(search->s, path, v, &before, &after, &is_concurrent);
     if (code != STRATA_OK)
         return code;
+    if (is_concurrent)
+        change = out_json_set(change, "concurrent", json_true());
 
     ST_AUTO(st_buf_release) struct st_buf hunks = st_buf_new();
     struct out_diff_size size;
     if (!out_line_diff(st_buf_str(&before), st_buf_str(&after), &hunks, &size))
         return STRATA_NO_MEMORY;
-    if (hunks.n == 0 && v->change == ST_FILE_EDITED)
-        return STRATA_OK;
 
     json_t *whole =
         with_diff(json_incref(change), st_buf_str(&hunks), size, search->query->diff_size_max);
@@ -169,6 +192,7 @@ int out_file_versions(strata *s, const struct out_changes_query *query, json_t *
 {
     ST_AUTO(search_release)
     struct change_search search = {.s = s, .query = query, .changes = changes};
+    search.may_be_concurrent = st_workspace_has_peers(s);
     int code = st_git_users_read(s, &search.users);
     if (code == STRATA_OK)
         code = st_shared_file_each(s, query->given, find_versions, &search);
@@ -231,6 +255,7 @@ static void put_heading(FILE *f, const json_t *change)
         say_put(f, "%s%s on %s", i > 0 ? ", " : "", out_holder(out_author(one)),
                 out_json_get(one, "replica"));
     }
+    say_put(f, "%s", json_object_get(change, "concurrent") != NULL ? " (concurrent)" : "");
     (void)fputc('\n', f);
 }
 

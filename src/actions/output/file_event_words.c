@@ -1,6 +1,7 @@
 /* file_event_words.c - see file_event_words.h. */
 #include "actions/output/file_event_words.h"
 
+#include "actions/output/escapes_and_times.h"
 #include "actions/output/file_changes.h"
 #include "base/util/text_scan.h"
 #include "engine/eventual/merge_items.h"
@@ -9,13 +10,9 @@
 /* Enough of a line to recognise it. Bytes. */
 #define QUOTED_SIZE_MAX 100
 
-/* How stored_text.h begins the line that stands for a binary file. */
-#define BINARY_LINE                                                                                \
-    "\xef\xb7\x90"                                                                                 \
-    "binary file"
-
 struct line_words {
     size_t count;
+    bool is_binary;
     char text[sizeof(struct out_excerpt) + 40];
 };
 
@@ -40,10 +37,11 @@ static struct line_words words_of_lines(struct st_str changes, char sign)
         (void)snprintf(more, sizeof more, " and %zu more %s", words.count - 1,
                        words.count == 2 ? "line" : "lines");
 
+    words.is_binary = out_is_binary_file(first);
     if (first.n == 0)
         (void)snprintf(words.text, sizeof words.text, "%s",
                        words.count == 1 ? "a blank line" : "blank lines");
-    else if (st_text_starts(first, BINARY_LINE))
+    else if (words.is_binary)
         (void)snprintf(words.text, sizeof words.text, "binary content");
     else
         (void)snprintf(words.text, sizeof words.text, "%c%.*s%s%c%s", quote, (int)quoted.n,
@@ -55,7 +53,9 @@ static void describe_edit(const strata_event *e, struct out_file_words *words)
 {
     struct st_str changes = {e->changes, e->changes_size};
     struct line_words removed = words_of_lines(changes, '-'), added = words_of_lines(changes, '+');
-    if (removed.count > 0 && added.count > 0)
+    if (removed.is_binary && added.is_binary)
+        (void)snprintf(words->detail, sizeof words->detail, "replaced its binary content");
+    else if (removed.count > 0 && added.count > 0)
         (void)snprintf(words->detail, sizeof words->detail, "replaced %s with %s", removed.text,
                        added.text);
     else if (removed.count > 0)
@@ -113,8 +113,10 @@ struct out_file_words out_file_event_words(const strata_event *e)
         return words;
     }
 
+    bool settles = st_text_starts(st_str_of(e->value), "settled ");
     for (size_t i = 0; i < sizeof merge_items / sizeof *merge_items; i++)
         if (st_text_starts(st_str_of(e->attribute), merge_items[i]))
-            return (struct out_file_words){"updated", "a conflict was noted or settled"};
+            return settles ? (struct out_file_words){"updated", "a conflict was settled"}
+                           : (struct out_file_words){"updated", "a conflict was noted"};
     return words;
 }

@@ -4,6 +4,7 @@
 #include "base/util/text_scan.h"
 #include "engine/core/own_entities.h"
 #include "engine/core/stored_phrases.h"
+#include "engine/eventual/merge_items.h"
 
 /* Each of Strata's messages repeats what an entry of its task says. The task's name stands between the two texts. */
 static const struct {
@@ -74,6 +75,8 @@ bool out_entry_is_internal(const json_t *entry, bool is_automatic)
         return is_automatic && has(entry, "action", "changed");
     if (has(entry, "kind", "fact"))
         return is_own_fact(entry);
+    if (has(entry, "kind", "file"))
+        return has(entry, "agent", ST_REPAIR_AGENT);
     if (has(entry, "kind", "copy"))
         return has(entry, "action", "updated");
     return has(entry, "kind", "lock") || has(entry, "kind", "reservation") ||

@@ -55,7 +55,8 @@ static json_t *overlap_title(const char *path, const strata_pending *p)
         what = p->attribute;
     else if (st_take_text(&pointer, ST_ITEM_JSON) && pointer.n > 0)
         what = pointer.p;
-    return out_json_line("%s: %s was changed concurrently in %zu places", path, what, p->count);
+    return out_json_line("%s: %s was changed concurrently, and has %zu versions", path, what,
+                         p->count);
 }
 
 static bool asks_about_heading(const struct found_case *c)
@@ -192,7 +193,10 @@ int conflict_case_describe(strata *s, struct found_case *c)
         {0},
     };
     const json_t *items = json_object_get(c->evidence, "items");
+    bool is_binary = false;
     for (size_t i = 0; i < json_array_size(items); i++) {
+        const char *value = out_json_get(json_array_get(items, i), "value");
+        is_binary = is_binary || (c->kind == CASE_OVERLAP && out_is_binary_file(st_str_of(value)));
         if (c->kind == CASE_REMOVAL)
             offer_missing_lines(c, json_array_get(items, i), i + 1);
         else
@@ -201,7 +205,7 @@ int conflict_case_describe(strata *s, struct found_case *c)
 
     const struct st_own_entity *own = st_own_entity(st_str_of(out_json_get(c->evidence, "entity")));
     bool takes_any_value = own == NULL || own->writers != ST_WRITTEN_BY_ITS_COMMAND;
-    if (c->kind != CASE_REMOVAL && takes_any_value && !asks_about_heading(c))
+    if (c->kind != CASE_REMOVAL && takes_any_value && !asks_about_heading(c) && !is_binary)
         case_offer(c, another);
     case_say_meanwhile(c, meanwhile_of(c->kind));
     return STRATA_OK;

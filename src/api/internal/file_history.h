@@ -98,5 +98,9 @@ int st_file_versions_read(strata *s, const char *path, uint64_t since_ms, size_t
 void st_file_versions_release(struct st_file_versions *versions);
 /* Appends the lines that the file had after so many edits, in UTF-8. One line describes a binary file. */
 int st_file_text_after(strata *s, const char *path, uint64_t edits, struct st_buf *out);
+/* If the author of a version had not seen all edits that arrived before it, those texts were in no file. Then this
+ * sets *is_concurrent, and replaces the two by what the author had, and saved. */
+int st_file_texts_of_author(strata *s, const char *path, const struct st_file_version *v,
+                            struct st_buf *before, struct st_buf *after, bool *is_concurrent);
 
 #endif

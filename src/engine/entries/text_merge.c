@@ -211,6 +211,7 @@ static void ask_about_file(const struct st_merging *m, struct st_merged *out)
 
     *c = (struct st_merge_conflict){.kind = ST_CONFLICT_FILE, .version_count = 2, .kept = 1};
     c->name = st_hash_text(texts[ST_BASE]);
+    c->original = texts[ST_BASE];
     for (int side = ST_A; side <= ST_B; side++)
         c->versions[side - ST_A] = (struct st_merge_version){.side = side, .answer = texts[side]};
     if (!st_str_equal(out->text, texts[ST_B])) {

@@ -62,6 +62,10 @@ static void test_an_edit_is_a_sentence(void **state)
         {"+\xef\xb7\x90"
          "binary file, 3 bytes",
          "added binary content"},
+        {"-\xef\xb7\x90"
+         "binary file, 2 bytes\n+\xef\xb7\x90"
+         "binary file, 3 bytes",
+         "replaced its binary content"},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
         strata_event e = {

@@ -1,6 +1,7 @@
 /* item_values.c - see item_values.h. */
 #include "api/files/merges/item_values.h"
 
+#include "base/util/text_scan.h"
 #include "engine/eventual/merge_items.h"
 #include "strata.h"
 
@@ -103,7 +104,11 @@ void st_item_add_candidate(const struct st_conflict *c, const struct st_version 
 void st_item_add_note(const struct st_conflict *c, struct st_buf *out)
 {
     add_marked(out, "@ ", st_text_cut(c->context, ORIGINAL_SIZE_MAX));
-    add_marked(out, "- ", st_text_cut(c->original, ORIGINAL_SIZE_MAX));
+    /* A part of a whole file would look as if both sides had added the rest. */
+    if (c->kind != ST_CONFLICT_FILE)
+        add_marked(out, "- ", st_text_cut(c->original, ORIGINAL_SIZE_MAX));
+    else if (c->original.n + 2 * st_line_count(c->original) < TEXT_SIZE_MAX - out->n)
+        add_marked(out, "- ", c->original);
     st_buf_add_text(out, c->is_of_new_entries ? NOTE_OF_NEW : NOTE);
 }
 

@@ -6,8 +6,9 @@
  * from its time on, that Git user worked there. The number keeps a returning user's members apart.
  * A linked worktree is named after its agent or task, so only the main one writes members.
  */
-#include "api/files/tracked/tracked.h"
+#include "api/files/tracked/tracked_authors.h"
 
+#include "api/files/tracked/tracked.h"
 #include "base/git/git.h"
 
 #include <inttypes.h>
@@ -166,24 +167,22 @@ static bool ask_git(strata *s, char name[USER_SIZE_MAX + 1])
     return code == ST_OK || code == ST_NOT_FOUND;
 }
 
-void st_tracked_name_git_user(struct st_tracked *t)
+/* Collects an operation if the user is a new one. False: out of memory. */
+static bool collect_user(strata *s, struct st_file_ops *ops)
 {
-    strata *s = t->s;
-    if (!needs_asking(t))
-        return;
     s->files->has_asked_git_user = true;
 
     char name[USER_SIZE_MAX + 1];
     ST_AUTO(st_git_users_release) struct st_git_users users = {0};
     if (!ask_git(s, name) || st_git_users_read(s, &users) != STRATA_OK)
-        return;
+        return true;
 
     struct st_str worktree = st_str_of(s->files->agent);
     uint64_t replica = st_log_writer(&s->log).replica;
     struct st_change_origin now = st_change_origin_at(s, worktree, replica, UINT64_MAX);
     const struct st_git_user *known = find_user(&users, &now, true);
     if (strcmp(known != NULL ? known->name : "", name) == 0)
-        return;
+        return true;
 
     char set[17], member[sizeof now.agent + sizeof name + 24];
     snprintf(set, sizeof set, "%016" PRIx64, replica);
@@ -192,5 +191,23 @@ void st_tracked_name_git_user(struct st_tracked *t)
                        .entity = ST_STR(AUTHORS),
                        .attribute = st_str_of(set),
                        .value = st_str_of(member)};
-    t->failed = !st_file_ops_add(&t->ops, worktree, &op, NULL, 0) || t->failed;
+    return st_file_ops_add(ops, worktree, &op, NULL, 0);
+}
+
+void st_tracked_name_git_user(struct st_tracked *t)
+{
+    if (needs_asking(t) && !collect_user(t->s, &t->ops))
+        t->failed = true;
+}
+
+int st_files_name_git_user(strata *s)
+{
+    const struct st_files *f = s->files;
+    if (f->has_asked_git_user || f->agent[0] == '\0' || !st_files_is_main_worktree(s))
+        return STRATA_OK;
+
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    if (!collect_user(s, &ops))
+        return st_lib_no_memory(s);
+    return ops.count > 0 ? st_files_write(s, &ops) : STRATA_OK;
 }

@@ -2,7 +2,57 @@
 #include "api/files/tracked/tracked.h"
 
 #include "api/facts/facts.h"
+#include "api/files/merges/tracked_merge.h"
+#include "api/files/merges/tracked_saves.h"
 #include "engine/markdown/text_edit.h"
+
+/* The newest entry of the text that has exactly this time. Its number is 0 if there is none. */
+static int find_edit_at(struct st_tracked *t, uint64_t time_ms, struct st_past_op *out)
+{
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+
+    uint64_t newest;
+    enum st_code got =
+        st_history_newest(t->s, st_str_of(t->entity), ST_STR(ST_DOCUMENT_TEXT), &newest);
+    if (got == ST_OK)
+        got = st_history_between(t->s, newest, time_ms, time_ms, out);
+    return st_lib_end_with(t->s, got);
+}
+
+/* The exact time of a save names the text that its author saved. The edits up to that time would also have the
+ * lines of concurrent saves, unmerged. Sets *out, which may be t->text, only if there is such a save. */
+static int read_save_at(struct st_tracked *t, uint64_t time_ms, struct st_document *out,
+                        bool *is_found)
+{
+    struct st_past_op past = {0};
+    int code = find_edit_at(t, time_ms, &past);
+    if (code != STRATA_OK || past.number == 0)
+        return code;
+    code = st_tracked_read(t);
+    if (code == STRATA_OK)
+        code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
+    st_saves_read(&h, true);
+    for (size_t i = 0; i < h.count && !*is_found; i++) {
+        if (h.list[i].number != past.number)
+            continue;
+        (void)st_saves_text(&h, st_saves_version(&h, i));
+        *is_found = h.code == ST_OK;
+    }
+
+    /* The caller has no other use for t->text. */
+    st_document_release(&t->text);
+    if (*is_found) {
+        *out = h.text;
+        h.text = (struct st_document){0};
+    }
+    return st_lib_end_with(t->s, h.code == ST_VERSION ? ST_OK : h.code);
+}
 
 static int read_as_of(struct st_tracked *t, uint64_t as_of_ms, struct st_document *out)
 {
@@ -10,7 +60,13 @@ static int read_as_of(struct st_tracked *t, uint64_t as_of_ms, struct st_documen
     uint64_t edits = 0;
     if (as_of_ms == 0)
         return st_tracked_read_at(t, UINT64_MAX, out);
-    int code = st_lib_begin(t->s);
+
+    bool is_save = false;
+    int code = read_save_at(t, as_of_ms, out, &is_save);
+    if (code != STRATA_OK || is_save)
+        return code;
+
+    code = st_lib_begin(t->s);
     if (code == STRATA_OK)
         code =
             st_lib_end_with(t->s, st_history_edit_until(t->s, t->entity, as_of_ms, &last, &edits));
@@ -32,23 +88,15 @@ static int find_origin(struct st_tracked *t, const struct st_run *run, struct st
         return STRATA_OK;
     }
 
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-
     struct st_past_op past = {0};
-    uint64_t newest;
-    enum st_code got =
-        st_history_newest(s, st_str_of(t->entity), ST_STR(ST_DOCUMENT_TEXT), &newest);
-    if (got == ST_OK)
-        got = st_history_between(s, newest, run->time.ms, run->time.ms, &past);
+    int code = find_edit_at(t, run->time.ms, &past);
 
-    bool is_known = got == ST_OK && past.number != 0;
+    bool is_known = code == STRATA_OK && past.number != 0;
     *out = st_change_origin_at(s, run->agent, is_known ? past.record.dot.writer.replica : 0,
                                run->time.ms);
     if (!is_known)
         out->replica[0] = '\0';
-    return st_lib_end_with(s, got);
+    return code;
 }
 
 int st_file_line_each(strata *s, const char *given, uint64_t as_of_ms, st_file_line_visit *visit,

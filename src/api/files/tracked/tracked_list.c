@@ -4,6 +4,7 @@
 #include "api/files/inherited_files.h"
 #include "api/files/tracked/machine_local.h"
 #include "api/files/tracked/own_memory.h"
+#include "api/files/tracked/tracked_authors.h"
 #include "api/internal/front_sharing.h"
 #include "engine/strong/rules/glob.h"
 
@@ -291,6 +292,8 @@ static int track_directory(strata *s, const char *given, bool is_whole)
         code = adopt_files(s);
     if (code == STRATA_OK)
         code = settle_directory(s, path, ST_PROBLEM_NONE, false);
+    if (code == STRATA_OK)
+        code = st_files_name_git_user(s);
     if (code == STRATA_OK && !st_is_directory(st_path_in(s->files->root, "%s", path).text))
         st_lib_notice(s, "there is no directory %s yet; it is created with its first received file",
                       path);

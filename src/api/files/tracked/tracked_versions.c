@@ -3,6 +3,8 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/facts/facts.h"
+#include "api/files/merges/tracked_merge.h"
+#include "api/files/merges/tracked_saves.h"
 #include "api/files/tracked/stored_text.h"
 #include "api/internal/front_sharing.h"
 
@@ -15,6 +17,7 @@ struct listed_files {
     struct st_buf paths;
     struct st_shared_file *list;
     size_t count, cap;
+    bool is_view; /* the given path is that of a view in this worktree */
 };
 
 static void listed_files_release(struct listed_files *files)
@@ -101,6 +104,9 @@ static int list_files(strata *s, const char *given, struct listed_files *files)
     if (code != STRATA_OK)
         return code;
 
+    const struct st_file_entry *e = st_files_entry(s, where);
+    files->is_view = e != NULL && e->kind == ST_ENTRY_VIEW;
+
     const struct st_buf *paths = &files->paths;
     enum st_code got = st_tracked_paths_below(s, where, &files->paths);
     for (size_t at = 0; got == ST_OK && at < paths->n; at += strlen(paths->p + at) + 1)
@@ -115,6 +121,11 @@ int st_shared_file_each(strata *s, const char *given,
     ST_ENTER(s);
     ST_AUTO(listed_files_release) struct listed_files files = {.paths = st_buf_new()};
     int code = list_files(s, given, &files);
+    if (code == STRATA_OK && files.is_view) {
+        st_lib_fail(s, ST_NOT_FOUND, "%s is a view, so its tasks or facts have the history", given);
+        return st_lib_hint(s, "see `strata log --kind task`, or `--kind fact`");
+    }
+
     for (size_t i = 0; code == STRATA_OK && i < files.count; i++)
         code = visit(arg, &files.list[i]);
     return code < 0 ? code : STRATA_OK;
@@ -124,7 +135,7 @@ bool st_path_has_history(strata *s, const char *given)
 {
     ST_ENTER_OR(s, false);
     ST_AUTO(listed_files_release) struct listed_files files = {.paths = st_buf_new()};
-    return list_files(s, given, &files) == STRATA_OK && files.count > 0;
+    return list_files(s, given, &files) == STRATA_OK && (files.count > 0 || files.is_view);
 }
 
 /* --- versions --------------------------------------------------------------------------------- */
@@ -290,4 +301,49 @@ int st_file_text_after(strata *s, const char *path, uint64_t edits, struct st_bu
     code = st_tracked_file_at(&t, edits, 0, &lines);
     st_buf_add_str(out, st_stored_for_reader(st_buf_str(&lines)));
     return code == STRATA_OK && out->failed ? st_lib_no_memory(s) : code;
+}
+
+/* Of the saves that an author had seen, takes those up to so many edits. */
+static void put_seen_text(struct st_saves *h, const bool *seen, uint64_t edits, struct st_buf *out)
+{
+    bool *version = st_saves_none(h);
+    for (size_t i = 0; h->code == ST_OK && i < h->count; i++)
+        version[i] = seen[i] && h->list[i].edits <= edits;
+
+    struct st_str text = st_saves_text(h, version);
+    if (h->code != ST_OK)
+        return;
+    st_buf_reset(out);
+    st_buf_add_str(out, st_stored_for_reader(text));
+    st_saves_check(h, out->failed ? ST_NO_MEMORY : ST_OK);
+}
+
+int st_file_texts_of_author(strata *s, const char *path, const struct st_file_version *v,
+                            struct st_buf *before, struct st_buf *after, bool *is_concurrent)
+{
+    ST_ENTER(s);
+    *is_concurrent = false;
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    int code = st_tracked_read(&t);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_saves_release) struct st_saves h = {.t = &t, .is_json = st_tracked_is_json(&t)};
+    st_saves_read(&h, true);
+    size_t index = 0;
+    while (index < h.count && h.list[index].edits != v->edits_after)
+        index++;
+    if (index == h.count)
+        return st_lib_end_with(s, h.code);
+
+    const bool *seen = st_saves_version(&h, index);
+    for (size_t i = 0; h.code == ST_OK && i < index; i++)
+        *is_concurrent = *is_concurrent || !seen[i];
+    if (*is_concurrent) {
+        put_seen_text(&h, seen, v->edits_before, before);
+        put_seen_text(&h, seen, v->edits_after, after);
+    }
+    return st_lib_end_with(s, h.code == ST_VERSION ? ST_OK : h.code);
 }

@@ -1,6 +1,7 @@
 /* cmd_blame.c - blame: who wrote each line of a tracked file. */
 #include "actions/output/file_changes.h"
 #include "frontends/cli/common/cli.h"
+#include "frontends/cli/files/shared_files.h"
 
 #include <sys/param.h>
 
@@ -57,6 +58,16 @@ static void put_lines(const json_t *lines)
     }
 }
 
+static int refuse_untracked(struct cli *c)
+{
+    strata_error error = *strata_last_error(c->s);
+    if (shared_files_refuse_view(c, c->args[0]) != 0)
+        return c->status;
+    return cli_error(c, STRATA_NOT_FOUND,
+                     "`strata track` lists the files; for a fact, use `strata history ENTITY`",
+                     "%s", error.message);
+}
+
 static int cmd_blame(struct cli *c)
 {
     uint64_t as_of_ms = cli_time(c, &opt_as_of, true);
@@ -69,9 +80,7 @@ static int cmd_blame(struct cli *c)
         code = st_file_line_each(c->s, c->args[0], as_of_ms, visit_line, &b);
     st_git_users_release(&b.users);
     if (code == STRATA_NOT_FOUND && as_of_ms == 0)
-        return cli_error(c, code,
-                         "`strata track` lists the files; for a fact, use `strata history ENTITY`",
-                         "%s", strata_last_error(c->s)->message);
+        return refuse_untracked(c);
     if (code == STRATA_OK && c->json)
         return cli_pack(c, "{s:O,s:b}", "lines", c->list, "more", c->more);
 

@@ -34,9 +34,17 @@ static int add_shared(void *rows, const struct st_shared_file *file)
     return is_set ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
+/* A file has one reason, and this replica's comes first. */
 static void add_left_out(void *rows, const struct st_remark *remark)
 {
+    if (remark->kind == ST_REMARK_STILL_SHARED)
+        return;
+
     json_t *row = row_of(rows, remark->path);
+    if (remark->replica != NULL && json_object_get(row, "left_out") != NULL)
+        return;
+
+    (void)json_object_del(row, "replica");
     (void)json_object_set_new(row, "left_out", cli_string(remark->detail));
     if (remark->replica != NULL)
         (void)json_object_set_new(row, "replica", cli_string(remark->replica));
@@ -151,6 +159,24 @@ static int refuse_unshared(struct cli *c, const char *given)
 {
     return cli_error(c, STRATA_NOT_FOUND, "`strata track --shared` lists the shared files",
                      "no shared file is or was at %s", say_shown(given).text);
+}
+
+static int skip_file(void *arg, const struct st_shared_file *file)
+{
+    (void)arg;
+    (void)file;
+    return STRATA_OK;
+}
+
+int shared_files_refuse_view(struct cli *c, const char *given)
+{
+    if (st_path_on_disk(cli_dir(c), given) != ST_DISK_FILE)
+        return 0;
+    if (st_shared_file_each(c->s, given, skip_file, NULL) != STRATA_NOT_FOUND)
+        return 0;
+
+    const strata_error *error = strata_last_error(c->s);
+    return cli_refuse(c, STRATA_NOT_FOUND, error->hint, "%s", error->message);
 }
 
 int shared_files_versions(struct cli *c, const char *given, uint64_t since_ms)

@@ -14,5 +14,7 @@ void shared_files_note_untracked(struct cli *c, strata *s);
 int shared_files_versions(struct cli *c, const char *given, uint64_t since_ms);
 /* `diff FILE ... --since T` */
 int shared_files_diff(struct cli *c, uint64_t since_ms, bool only_sizes);
+/* A view has no versions. If this is one, fails with the command that shows its changes. */
+int shared_files_refuse_view(struct cli *c, const char *given);
 
 #endif

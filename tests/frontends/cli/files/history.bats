@@ -39,6 +39,12 @@ latest() {
     on "$1" log -p --limit 1 --json | jq -r '.data.changes[0].time'
 }
 
+# Goes back to the first edit that this replica made of the file.
+revert_to_save() { # revert_to_save FILE REPLICA
+    on $A revert "$1" --to "$(on $A log -p "$1" --json | jq -r --arg of "$2" \
+        '[.data.changes[] | select(.change == "edited" and .authors[0].replica == $of)][-1].time')"
+}
+
 @test "blame and the timeline name the agent, else the Git user, and the machine" {
     on $B track .
     echo '- by hand' >>$B/plan.md
@@ -50,6 +56,13 @@ latest() {
     has "$(last_entry $A --kind task)" 'added by Bob on pi: a task'
     same "$(on $A blame plan.md --json | jq -c '.data.lines[2] | [.agent, .author, .replica]')" '["notes","Bob","pi"]'
     has "$(on $B whoami)" notes
+}
+
+@test "a replica that has only received files names its Git user too" {
+    on $B track .
+    on $B add 'a task'
+    syncs $B $A
+    has "$(last_entry $A --kind task)" 'added by Bob on pi'
 }
 
 @test "a change keeps the Git user of its time, and a linked worktree its own name" {
@@ -74,6 +87,7 @@ latest() {
     try 0 -C $A pending
     has "$output" ') Ann Lée on laptop'
     has "$output" ') Bob on pi'
+    has "$output" 'changed concurrently, and has 2 versions'
     has "$output" 'old/: Bob on pi deleted 2 files'
     has "$(on $A track --shared)" 'plan.md (has a conflict)'
 }
@@ -131,7 +145,7 @@ latest() {
     try 0 -C $A diff --since "$since" --stat
     same "$(tr -s ' ' <<<"$output" | paste -sd'|')" 'added new.md +1 -0|deleted old/1.md +0 -1|edited plan.md +2 -1'
     try 0 -C $A diff plan.md --since "$since"
-    has "$output" 'plan.md edited by Bob on pi, Ann Lée on laptop'
+    has "$output" 'plan.md edited by Ann Lée on laptop, Bob on pi'
     has "$output" '+- launch on Friday'
     hasnt "$output" new.md
 
@@ -140,6 +154,49 @@ latest() {
     try 1 -C $A diff missing.md --since 1d
     run -2 on $A diff plan.md
     has "$output" 'strata diff plan.md --since 1d'
+}
+
+@test "a concurrent version is what its author saved, in the history and after a revert" {
+    on $A track ./ --all
+    on $B track ./ --all
+    put $A/run.sh '#!/bin/sh' 'echo noon'
+    printf 'a\0' >$A/map.png
+    syncs $A $B
+    put $B/run.sh '#!/bin/sh' 'echo dusk'
+    printf 'b\0' >$B/map.png
+    on $B status
+    put $A/run.sh '#!/bin/sh' 'echo dawn'
+    printf 'c\0' >$A/map.png
+    syncs $A $B $A
+
+    try 0 -C $A history run.sh
+    has "$output" $'by Bob on pi (concurrent)\n@@ -1,2 +1,2 @@\n #!/bin/sh\n-echo noon\n+echo dusk\n'
+    has "$(on $A diff run.sh --since 1d)" 'run.sh added by Ann Lée on laptop, Bob on pi'$'\n'
+    has "$(on $A log --all)" strata-merge
+    hasnt "$(on $A log --all --hide-internal)" strata-merge
+
+    try 0 -C $A pending --json
+    json '.data.cases[] | select(.subject == "run.sh") | .evidence.original == "#!/bin/sh\necho noon"'
+    json '.data.cases[] | select(.subject == "map.png") | [.answers[].name] == ["take-1", "take-2"]'
+
+    revert_to_save run.sh pi
+    text_is $A/run.sh '#!/bin/sh|echo dusk'
+    revert_to_save run.sh laptop
+    text_is $A/run.sh '#!/bin/sh|echo dawn'
+    revert_to_save map.png pi
+    printf 'b\0' | cmp - $A/map.png
+}
+
+@test "bytes that are no text are spelled out, and a file that is ignored later is still listed as shared" {
+    printf 'caf\xe9\n' >$A/menu.txt
+    on $A track ./ --all
+    has "$(on $A blame menu.txt)" 'caf\xe9'
+    has "$(on $A log menu.txt)" 'caf\xe9'
+
+    echo menu.txt >$A/.gitignore
+    has "$(on $A track 2>&1)" 'still'
+    try 0 -C $A track --shared --json
+    json '.data.files[] | select(.file == "menu.txt") | has("left_out") | not'
 }
 
 @test "revert --deleted brings back the last text of later deletions, and nothing else" {
@@ -151,6 +208,17 @@ latest() {
     rm $A/old/3.md
     on $A revert old/ --deleted --to "$since"
     same "$(cat $A/old/* | paste -sd'|')" 'two|edited|three'
+}
+
+@test "for a view, each habit names the log of its tasks" {
+    on $A view add queue --file QUEUE.md
+    try 0 -C $A history QUEUE.md
+    has "$stderr" 'log --kind task'
+    for habit in blame log 'log -p' 'diff --since 1d'; do
+        # shellcheck disable=SC2086
+        try 1 -C $A $habit QUEUE.md
+        has "$stderr" 'log --kind task'
+    done
 }
 
 @test "a title that names a file gets a hint" {
