@@ -8,6 +8,7 @@ page_files = files(
   'dashboard/answers.js',
   'dashboard/base.css',
   'dashboard/budgets.js',
+  'dashboard/common_lines.js',
   'dashboard/connection.js',
   'dashboard/diff_view.js',
   'dashboard/dom.js',

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { assertAccessible, assertIntact, click, ODD, page, press, scene, sees, SHOWN, view } from './scene.js';
-import { disagree, on, save, sharedNotes } from './shared_notes.js';
+import { disagree, on, save, sharedFolder, sharedNotes } from './shared_notes.js';
 import { eventually, World } from './world.js';
 
 /** A phone shows the tree or a file, never both.
@@ -125,6 +125,45 @@ export function browsing() {
       }
     }
   });
+}
+
+/** @param {World} w */
+async function settleScript(w) {
+  await click('.tree-row', /tide.sh1 conflict/);
+  await sees('.sides > div', /^Original.*echo 19.*echo 20.*echo 21/s);
+  const disputed = await page.locator('.disputed').allInnerTexts();
+  assert.deepEqual(disputed.sort(), ['echo 20', 'echo dawn', 'echo dusk']);
+  assert.match(await page.inputValue('article textarea'), /^#![^#]*19\necho d\w+\necho d\w+\necho 21[^#]*$/);
+
+  await click('.review-bar a', 'History');
+  await press('Restore this version', '.change:has-text("concurrent")');
+  assert.match(w.text('tide.sh'), /echo 19\necho dusk\necho 21/);
+}
+
+export function wholeFolder() {
+  scene(
+    'files: after `share`, a script and a binary file have conflicts, a file is on hold, and one is left out',
+    async w => {
+      on(w, 'pi', 'sed -i s/20/dusk/ tide.sh && echo pi >>map.png && strata sync');
+      on(w, 'laptop', `echo ghp_${'A1b2'.repeat(9)} >>login.md`);
+      on(w, 'laptop', 'sed -i s/20/dawn/ tide.sh && echo laptop >>map.png && strata sync');
+      await sees('.case-row', 'tide.sh');
+      await sees('main > :first-child', /^Machines.*laptop.*pi/);
+
+      await view('Files');
+      await sees('.tree-row', /data1 left out/);
+      await click('.tree-row', /login.mdneeds you/);
+      await sees('.attention', /may have a secret.*line 2.*--allow-secret/);
+      await settleScript(w);
+
+      await click('.tree-row', /map.png1 conflict/);
+      await sees('.disputed', /^binary file, 9 bytes/);
+      assert.equal(await page.locator('article textarea').count(), 0);
+      await press('Take Bob’s');
+      assert.equal(w.text('map.png'), 'first\0pi\n');
+    },
+    sharedFolder,
+  );
 }
 
 function manyFiles() {

@@ -1,7 +1,7 @@
 // The notes of a ferry company on three machines that sync through a Git remote. Each clone is called `ferry`.
 
 import { execSync } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { STRATA, World } from './world.js';
 
@@ -67,4 +67,22 @@ export function sharedNotes(minutesAgo = 0) {
 export function disagree(w) {
   on(w, 'pi', 'sed -i s/Monday/Sunday/ plan.md && rm -r trips && strata sync');
   on(w, 'laptop', 'sed -i s/Monday/Friday/ plan.md && strata sync');
+}
+
+/** The laptop and `pi` have run `strata share`. A stand-in for the service manager starts nothing. */
+export function sharedFolder() {
+  const w = new World();
+  rmSync(join(w.dir, '.strata'), { recursive: true });
+  writeFileSync(join(w.home, '.gitconfig'), '[user]\nname = Ann\nemail = ann@example.org\n');
+  on(w, 'laptop', 'mkdir -p ../bin ../pi/ferry && git init -qb main --bare ../hub');
+  on(w, 'laptop', 'ln -s /bin/true ../bin/systemctl && ln -s /bin/true ../bin/loginctl');
+  save(w, {
+    'tide.sh': `#!/bin/sh\n${Array.from({ length: 40 }, (_, n) => `echo ${n}\n`).join('')}`,
+    'map.png': 'first\0',
+    'login.md': '# Login\n',
+    'data/cache.sqlite': 'SQLite format 3\0',
+  });
+  w.type(`strata share '${w.home}/hub' --yes --name laptop`);
+  on(w, 'pi', `strata share '${w.home}/hub' --yes --name pi && git config user.name Bob`);
+  return w;
 }

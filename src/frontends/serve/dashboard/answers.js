@@ -1,6 +1,7 @@
 // The answers to a case. Their commands come from `strata pending`; the page only fills in texts.
 
 import { button } from './actions.js';
+import { splitCommon } from './common_lines.js';
 import { h } from './dom.js';
 import { isMerged } from './evidence.js';
 import { bound, discard, draft, field } from './fields.js';
@@ -15,12 +16,14 @@ const LABELS = {
   'failed cancel': 'Cancel the task',
 };
 
-/** The editor of an overlap begins with all versions in it.
+/** The editor of an overlap begins with all versions in it, and their common lines once.
  * @param {Case} one */
-const firstText = one =>
-  one.kind === 'overlap'
-    ? (one.evidence.items ?? []).flatMap(item => (isMerged(one, item) ? [] : (item.value ?? []))).join('\n')
-    : '';
+function firstText(one) {
+  if (one.kind !== 'overlap') return '';
+  const values = (one.evidence.items ?? []).flatMap(item => (isMerged(one, item) ? [] : (item.value ?? [])));
+  const { before, middles, after } = splitCommon(values);
+  return [...before, ...middles.flat(), ...after].join('\n');
+}
 
 /** @param {Answer} answer @param {string} typed @returns {Word[]} */
 function wordsOf({ argv, input }, typed) {

@@ -5,10 +5,14 @@ const SVG = 'http://www.w3.org/2000/svg';
 // These could hide or turn round a part of a command or value, so the page shows their numbers.
 // Persian and emoji need the two joiners.
 const INVISIBLE = /(?![\t\n\u200c\u200d])[\p{Cc}\p{Cf}\u2028\u2029]/gu;
+// A record has a mark before the description of a binary file, and before the digits of a byte that is no text.
+const STORED_MARK = /\ufdd0(binary file, )?/g;
 
 /** @param {string} text */
 const visible = text =>
-  text.replace(INVISIBLE, c => `⟨U+${c.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')}⟩`);
+  text
+    .replace(STORED_MARK, (_, binary) => binary ?? '\\x')
+    .replace(INVISIBLE, c => `⟨U+${c.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')}⟩`);
 
 /**
  * @param {string} selector The element's name and classes: "p.soft.cut".

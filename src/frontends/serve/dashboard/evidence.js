@@ -1,5 +1,6 @@
 // What a person needs to see to answer a case.
 
+import { splitCommon } from './common_lines.js';
 import { server } from './connection.js';
 import { h } from './dom.js';
 import {
@@ -67,18 +68,15 @@ function placeOf(lines, wanted) {
   return starts.length === 1 ? { start: starts[0], end: starts[0] + wanted.length } : undefined;
 }
 
-/** The lines around the versions that are in the file. Undefined: their place is not certain.
+/** The lines around the versions that are in the file. None if their place is not certain.
  * @param {Case} one @param {Item[]} items */
 function surroundings(one, items) {
   const { data } = read('blame', [`--limit=${LINES_SEARCHED}`, '--', one.subject]);
   const lines = data?.lines.map(line => line.text) ?? [];
   const inFile = items.flatMap(item => (item.shown && item.value ? [item.value.split('\n')] : []));
   const place = placeOf(lines, inFile.flat()) ?? placeOf(lines, inFile.toReversed().flat());
-  if (!place || inFile.length === 0) return undefined;
-
-  const before = lines.slice(Math.max(0, place.start - linesAround()), place.start);
-  const after = lines.slice(place.end, place.end + linesAround());
-  return { before: before.join('\n').replace(/^\n+/, ''), after: after.join('\n').trimEnd() };
+  if (!place || inFile.length === 0) return { before: [], after: [] };
+  return { before: lines.slice(0, place.start), after: lines.slice(place.end) };
 }
 
 /** The original and each side of a conflict in a file, between the lines around it.
@@ -86,24 +84,30 @@ function surroundings(one, items) {
 function sides(one, items) {
   const { context, original } = one.evidence;
   const around = surroundings(one, items);
-  /** @param {string | undefined} lines */
+  const common = splitCommon([...items.map(item => item.value ?? ''), ...(original ? [original] : [])]);
+  const before = [...around.before, ...common.before].slice(-linesAround()).join('\n').replace(/^\n+/, '');
+  const after = [...common.after, ...around.after].slice(0, linesAround()).join('\n').trimEnd();
+  const texts = common.middles.map(lines => lines.join('\n'));
+
+  /** @param {string} lines */
   const unchanged = lines => lines && h('div.around', { dir: 'auto' }, text(`${lines}\n`, 600));
   /** @param {View} title @param {View} content */
   const side = (title, content) =>
-    h('div', {}, title, unchanged(around?.before), h('div.disputed', {}, content), unchanged(around?.after));
-  /** @param {Item} item @param {number} index */
-  const changed = ({ value }, index) =>
-    value === null
-      ? h('p.soft', {}, 'Removed it')
-      : block(marked(value, original ?? items[index === 0 ? 1 : 0]?.value ?? ''));
+    h('div', {}, title, h('div', {}, unchanged(before), h('div.disputed', {}, content), unchanged(after)));
+  /** @param {number} index */
+  function disputed(index) {
+    if (items[index]?.value === null) return h('p.soft', {}, 'Removed it');
+    if (common.middles[index].length === 0) return h('p.soft', {}, 'No line here');
+    return block(marked(texts[index], texts[items.length] ?? texts[index === 0 ? 1 : 0] ?? ''));
+  }
 
   return [
     context && h('p.soft', {}, 'Under ', text(context.split('\n').join(' › '))),
     h(
       'div.versions.sides',
       {},
-      original && side(h('p', {}, h('b', {}, 'Original')), block(original)),
-      items.map((item, index) => side(origin(one, item, index), changed(item, index))),
+      original && side(h('p', {}, h('b', {}, 'Original')), disputed(items.length)),
+      items.map((item, index) => side(origin(one, item, index), disputed(index))),
     ),
   ];
 }

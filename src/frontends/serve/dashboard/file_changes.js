@@ -96,6 +96,7 @@ export const changeCard = (change, title, tools) =>
         change.authors.map((one, index) => [index > 0 && ', ', author(one)]),
       ),
       h('span.soft', {}, time(change.time)),
+      change.concurrent && h('span.you', { title: 'Its author had not received an edit below' }, 'concurrent'),
       h('span.soft.end', {}, `+${change.added} −${change.removed}`),
       tools,
     ),

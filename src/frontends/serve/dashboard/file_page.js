@@ -10,8 +10,9 @@ import { changeCard, pathHeading, undeleteWords } from './file_changes.js';
 import { icon } from './icons.js';
 import { markdown } from './markdown.js';
 import { GUARD_MS } from './needs.js';
-import { author, clock, failure, href, more, text, time } from './parts.js';
+import { author, clock, failure, href, more, text, time, withCode } from './parts.js';
 import { read, update } from './store.js';
+import { caseOfFile } from './workspace.js';
 
 const FIRST_VIEW = { lines: 1000, versions: 10, conflict: 0, isGuarded: false };
 /** Each takes a read. The others follow once these are settled. */
@@ -57,21 +58,44 @@ function conflict({ conflicts = [] }) {
 /** @param {View[]} content */
 const notice = (...content) => h('div.attention', {}, content);
 
-/** Why this worktree lacks the file, or the others do.
+/** @param {Case} one */
+const pendingItem = one =>
+  h(
+    'article.attention',
+    { key: one.id, 'aria-label': 'Pending item' },
+    h('p', {}, h('b', {}, text(one.title))),
+    h('p.meanwhile', {}, withCode(one.meanwhile)),
+    evidence(one),
+    answers(one, state.isGuarded, guard, 'file'),
+  );
+
+/** Why a replica's file is not the shared one.
+ * @param {SharedFile} one */
+function divergence({ file, time: changed, left_out, replica }) {
+  const item = caseOfFile(file);
+  if (item) return pendingItem(item);
+  if (!left_out) return null;
+
+  const where = replica ? ['on ', text(replica)] : 'here';
+  const reason = [': ', withCode(left_out), '.'];
+  if (changed)
+    return notice(h('p', {}, h('b', {}, 'Not in sync ', where), reason, ' Below is the version that was shared.'));
+  return notice(
+    h('p', {}, h('b', {}, 'Left out ', where), reason),
+    h('p.soft', {}, 'See what is shared: ', command(['help', 'track'])),
+  );
+}
+
+/** Why this worktree lacks a shared file.
  * @param {SharedFile} one */
 function absence({ file, time: changed = '', deleted, untracked, left_out, replica }) {
-  if (left_out) {
-    const where = replica ? ['It stays on ', text(replica)] : 'It is not shared';
-    const advice = h('p.soft', {}, 'See what is shared: ', command(['help', 'track']));
-    return notice(h('p', {}, h('b', {}, 'Left out. '), where, ': ', text(left_out), '.'), advice);
-  }
   if (deleted) {
     return notice(
       h('p', {}, icon('deletion'), ' ', h('b', {}, 'This file is deleted'), ', since ', time(changed), '.'),
       button('Restore this file', { place: 'file', words: undeleteWords(file, changed) }),
     );
   }
-  if (!untracked) return null;
+  if (!untracked || (left_out && !replica)) return null;
   const track = command(['track', ...withArguments([file])]);
   return notice(h('p', {}, h('b', {}, 'Not tracked here. '), 'To get this file, run:'), track);
 }
@@ -131,7 +155,7 @@ function versions({ file, deleted, untracked }) {
   /** @param {FileChange} change @param {number} index */
   function tools(change, index) {
     if (untracked || change.change === 'deleted') return null;
-    if (index === 0 && !deleted) return h('b.soft', {}, 'Current');
+    if (index === 0 && !deleted && !change.concurrent) return h('b.soft', {}, 'Current');
     return [h('a.link', { href: href({ file, at: change.time }) }, 'View'), restoreButton(file, change.time)];
   }
 
@@ -162,7 +186,7 @@ const olderVersion = (file, at) =>
 export function filePage(one) {
   const { file } = one;
   const heading = pathHeading(file);
-  if (!one.time) return [heading, absence(one) ?? h('p.soft', {}, 'No replica shares a file with this name.')];
+  if (!one.time) return [heading, divergence(one) ?? h('p.soft', {}, 'No replica shares a file with this name.')];
 
   // The lines can be read only where the file is tracked.
   const at = parameter('at');
@@ -176,7 +200,7 @@ export function filePage(one) {
   );
   return [
     heading,
-    at ? olderVersion(file, at) : [absence(one), conflict(one)],
+    at ? olderVersion(file, at) : [divergence(one), absence(one), conflict(one)],
     outcome('file'),
     h('div.review-bar', {}, h('p', {}, tabs), h('p.soft', {}, h('span', {}, 'Last change ', time(one.time)))),
     tab === 'history' ? versions(one) : lines(file, tab, at),

@@ -7,6 +7,7 @@ import { startOf } from './file_changes.js';
 import { icon } from './icons.js';
 import { count, href, more, text, time } from './parts.js';
 import { draw } from './store.js';
+import { caseOfFile } from './workspace.js';
 
 const ROWS = 100;
 /** While a filter leaves no more files than this, their folders are open. */
@@ -32,7 +33,7 @@ const MARKS = {
  * @property {string} path With its slash; "" is the top.
  * @property {Map<string, Folder>} folders
  * @property {SharedFile[]} files
- * @property {{all: number, changed: number, conflicts: number, deleted: number}} counts At any depth.
+ * @property {{all: number, changed: number, conflicts: number, deleted: number, leftOut: number}} counts At any depth.
  */
 
 const filter = { words: '', mark: '' };
@@ -53,7 +54,7 @@ const newFolder = path => ({
   path,
   folders: new Map(),
   files: [],
-  counts: { all: 0, changed: 0, conflicts: 0, deleted: 0 },
+  counts: { all: 0, changed: 0, conflicts: 0, deleted: 0, leftOut: 0 },
 });
 
 /** @param {Folder} top @param {SharedFile} one @param {string} since */
@@ -72,6 +73,7 @@ function insert(top, one, since) {
     counts.changed += Number(!one.deleted && isRecent(one, since));
     counts.conflicts += one.conflicts?.length ?? 0;
     counts.deleted += Number(one.deleted ?? false);
+    counts.leftOut += Number(one.left_out !== undefined);
   }
 }
 
@@ -99,7 +101,8 @@ const lastName = path => path.replace(/\/$/, '').split('/').pop() ?? '';
 /** @param {SharedFile} one @param {string} since */
 function mark(one, since) {
   if (one.conflicts) return h('span.you', {}, count(one.conflicts.length, 'conflict'));
-  if (one.left_out) return h('span.soft', {}, 'left out');
+  if (caseOfFile(one.file)) return h('span.you', {}, 'needs you');
+  if (one.left_out) return h('span.soft', {}, one.time ? 'not in sync' : 'left out');
   if (one.deleted) return h('span.soft', {}, 'deleted');
   if (one.untracked) return h('span.soft', {}, 'not tracked here');
   return isRecent(one, since) && h('span.soft.recent', { title: 'Changed since yesterday' }, time(one.time ?? null));
@@ -116,7 +119,7 @@ const fileRow = (one, { since, path }) =>
       'a.tree-row',
       { href: href({ file: one.file }), title: one.file, 'aria-current': one.file === path && 'page' },
       icon(one.conflicts ? 'conflict' : 'file'),
-      h('span.cut', { class: (one.deleted && 'gone') || (one.left_out && 'soft') }, text(lastName(one.file))),
+      h('span.cut', { class: (one.deleted && 'gone') || (!one.time && 'soft') }, text(lastName(one.file))),
       h('span.end', {}, mark(one, since)),
     ),
   );
@@ -124,7 +127,9 @@ const fileRow = (one, { since, path }) =>
 /** @param {Folder} folder */
 function folderMark({ counts }) {
   if (counts.conflicts > 0) return h('span.you', {}, count(counts.conflicts, 'conflict'));
-  return counts.changed > 0 && h('span.soft.recent', {}, `${counts.changed.toLocaleString('en')} changed`);
+  const leftOut = counts.leftOut > 0 && `${counts.leftOut.toLocaleString('en')} left out`;
+  if (counts.changed === 0) return leftOut && h('span.soft', {}, leftOut);
+  return h('span.soft.recent', {}, `${counts.changed.toLocaleString('en')} changed`, leftOut && `, ${leftOut}`);
 }
 
 /** @param {Folder} folder @param {Drawing} drawing @returns {Tag} */

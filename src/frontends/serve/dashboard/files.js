@@ -45,8 +45,9 @@ export function filesView() {
   const hasSubject = chosenPath() !== undefined || parameter('changes') !== undefined;
   const shared = data.files.filter(one => one.time && !one.deleted).length;
   const tools = h('a.button', { href: href({ changes: 'yesterday' }) }, 'What changed since yesterday');
+  const hasTools = phone.matches ? !hasSubject : chosenPath() !== undefined;
   return section(
-    { ...head, note: count(shared, 'shared file'), tools: !(phone.matches && hasSubject) && tools },
+    { ...head, note: count(shared, 'shared file'), tools: hasTools && tools },
     h(
       'div.files',
       {},

@@ -19,6 +19,10 @@ export function overview() {
   const now = h('div.now', { key: 'now' }, needsSection(), agentsSection());
   if (status().data?.run) return [runSection(), now, budgetsSection()];
 
+  // A long list of items must not push the machines off the first screen.
+  const hasPeers = (status().data?.replica_states?.length ?? 0) > 1;
+  if (state.needsComeFirst && hasPeers) return [machinesSummary(), now, recentChanges(), budgetsSection()];
+
   const shared = h('div.halves', { key: 'shared' }, machinesSummary(), recentChanges());
   return [state.needsComeFirst ? [now, shared] : [shared, now], budgetsSection()];
 }

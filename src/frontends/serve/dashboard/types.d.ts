@@ -169,6 +169,7 @@ interface FileChange {
   removed: number;
   diff: string;
   cut?: boolean;
+  concurrent?: boolean;
 }
 interface Entry {
   id: string;
@@ -250,6 +251,7 @@ interface Case {
     attribute?: string;
     context?: string;
     original?: string;
+    files?: string[];
     task?: Task;
     items?: Item[];
     operation?: Operation;

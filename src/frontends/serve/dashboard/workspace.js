@@ -50,6 +50,10 @@ export const taskOf = one => String(one.evidence.task ? one.subject : (one.holds
  * @param {Task} task */
 export const caseAt = task => cases().find(one => taskOf(one) === String(task.seq));
 
+/** The pending item about a file that is on hold, or the like. Conflicts are listed with each file.
+ * @param {string} file */
+export const caseOfFile = file => cases().find(one => one.kind === 'file' && one.evidence.files?.includes(file));
+
 /** A case that holds this task up.
  * @param {Task} task */
 export const caseBefore = task =>
