@@ -44,7 +44,12 @@ def run_job(root: Path, server: Any, steps: list[str]) -> str:
     commit = shell(root, f"""git init -q -b {BRANCH}; git remote add origin {server.url}/ann/shop
         git config gc.auto 0; git config http.{server.url}/.extraheader 'AUTHORIZATION: basic {login}'
         git fetch -q --no-tags --depth=1 origin {BRANCH}; git checkout -q --detach FETCH_HEAD; git rev-parse HEAD""").strip()
-    printed = "".join(shell(root, step, CI="true", GITHUB_SHA=commit, GITHUB_RUN_ID=root.name) for step in steps)
+    trace = root.with_suffix(".trace")
+    printed = "".join(shell(root, step, CI="true", GITHUB_SHA=commit, GITHUB_RUN_ID=root.name, GIT_TRACE=str(trace))
+                      for step in steps)
+    requests = re.findall(r"built-in: git (fetch|push|ls-remote)", trace.read_text())
+    print(f"job {root.name}:", *requests)
+    assert "ls-remote" not in requests, "the job has probed the home, whose URL only has `.git` too"
     shutil.rmtree(root, ignore_errors=True)
     return printed
 

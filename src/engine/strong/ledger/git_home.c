@@ -287,12 +287,21 @@ static enum st_code probe(struct st_git_engine *g, struct st_git_candidate *c, c
     return ST_OK;
 }
 
+/* A CI service checks out its forge's HTTP address, however the home is spelt. Every job would probe anew, and
+ * one that died then would leave its marker behind. */
+static bool is_checkout_of(const struct st_git_engine *g, const char *home, const char *address)
+{
+    struct st_str url = st_str_of(address);
+    bool is_http = st_text_starts(url, "https://") || st_text_starts(url, "http://");
+    return st_git_is_ephemeral(g) && is_http && st_git_address_alike(address, home);
+}
+
 enum st_code st_git_home_compare(struct st_git_engine *g, struct st_git_candidate *c,
                                  const char *home, enum st_git_relation *out)
 {
     bool home_has_ledger = false;
     *out = ST_GIT_HOME_IS_UNREACHED;
-    if (is_known_as(g, home, c->address))
+    if (is_known_as(g, home, c->address) || is_checkout_of(g, home, c->address))
         *out = ST_GIT_IS_HOME;
     else if (c->tip[0] != '\0' && probe(g, c, home, out) != ST_OK)
         return g->fault->code;
