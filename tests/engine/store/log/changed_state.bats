@@ -169,7 +169,7 @@ leave_a_stand_in() {
     cp "$segment" ../original
     with_grep oslo bergen
     no_index
-    restored
+    verdict="nothing is damaged" restored # the last fact is not sent yet
 }
 
 @test "a record of another branch with the same number restores nothing" {
