@@ -164,11 +164,7 @@ enum MHD_Result serve_health(const struct serve_request *r)
     if (health == NULL)
         return serve_refuse(r, MHD_HTTP_SERVICE_UNAVAILABLE, STRATA_UNAVAILABLE,
                             "this replica is not healthy; run `strata health` there");
-
-    bool may_differ = number_of(health, "may_differ") != 0;
-    const char *text =
-        may_differ ? "this replica works, but the replicas may differ\n" : "healthy\n";
-    return serve_reply(r, MHD_HTTP_OK, "text/plain", st_str_of(text));
+    return serve_reply(r, MHD_HTTP_OK, "text/plain", ST_STR("healthy\n"));
 }
 
 enum MHD_Result serve_metrics(const struct serve_request *r)

@@ -505,8 +505,8 @@ static int cmd_health(struct cli *c)
 
     bool agree = out_replicas_agree(replicas);
     if (c->json)
-        return cli_pack(c, "{s:b,s:O*,s:o*}", "strong", !follows && !has_left, "replica_states",
-                        replicas, "may_differ", agree ? NULL : json_true());
+        return cli_pack(c, "{s:b,s:O*}", "strong", !follows && !has_left, "replica_states",
+                        replicas);
     if (c->quiet)
         return 0;
 
