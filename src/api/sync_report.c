@@ -5,11 +5,15 @@
 #include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
 #include "api/replicas/replicas.h"
+#include "engine/markdown/queue_file.h"
 #include "engine/store/log/lanes.h"
 #include "engine/strong/ledger/git_ledger.h"
 
+#include <stdlib.h>
+
 /* A report reads so many of the records that a sync has moved. That takes about a tenth of a second. */
 #define REPORT_RECORDS_MAX 100000
+#define QUEUE_FILE         "QUEUE.md"
 
 /* --- the report ------------------------------------------------------------------------------- */
 
@@ -131,6 +135,30 @@ static int track_if_edited(void *handle, const struct st_shared_file *file)
     return strata_track(s, path.text);
 }
 
+static int find_queue(void *is_adopted, const strata_view *view)
+{
+    *(bool *)is_adopted |= strcmp(view->path, QUEUE_FILE) == 0;
+    return 0;
+}
+
+/* The committed file says that the next command takes edits in. But each clone has to adopt it first. */
+static int check_queue(strata *s)
+{
+    bool is_adopted = false;
+    char *text = st_file_read(st_path_in(s->files->root, QUEUE_FILE).text, SIZE_MAX, NULL);
+    bool has_marker = text != NULL && st_queue_has_marker(st_str_of(text));
+    free(text);
+    int code = has_marker ? strata_view_each(s, find_queue, &is_adopted) : STRATA_OK;
+    if (code != STRATA_OK || !has_marker || is_adopted || st_git_has_unchanged(s, QUEUE_FILE))
+        return code;
+
+    st_lib_fail(s, ST_CONFLICT,
+                "the edit of " QUEUE_FILE
+                " has changed no task, because this clone has not adopted "
+                "that file; all else was sent");
+    return st_lib_hint(s, "run `strata share --yes`");
+}
+
 /* The ledger's ref carries all that an ephemeral clone writes, and only edits of files can be unsent. So a
  * failure with either fails the sync. */
 static int sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync_result *out,
@@ -155,7 +183,7 @@ static int sync_ephemeral(strata *s, const strata_sync_options *options, strata_
         out->sent = st_git_ledger_take_written_count(s->ledger);
     if (ledger->ends != NULL)
         ledger->ends->report->sent.count = out->sent;
-    return STRATA_OK;
+    return check_queue(s);
 }
 
 /* A failure of the ledger is only a notice, because the records have been exchanged. */

@@ -578,3 +578,20 @@ backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of St
     same "$(cat a/MEMORY.md a/notes/new.md | xargs)" "one two new"
     is_complete a
 }
+
+@test "a job's sync fails if it has edited a queue that it has not adopted" {
+    put a/QUEUE.md '- [ ] water the plants'
+    create
+    git -C a commit -qm Queue
+    git -C a push -q origin HEAD:main
+
+    git clone -q --depth 1 "file://$HUB" job
+    try 0 -C job init --ephemeral
+    try 0 -C job sync
+    echo '- [ ] from the job' >>job/QUEUE.md
+    try 3 -C job sync
+    has "$stderr" "strata share --yes"
+    try 0 -C job share --yes
+    syncs a
+    has "$(strata -C a list)" "from the job"
+}
