@@ -130,6 +130,13 @@ static int refuse(struct answering *x, enum st_code code, const char *reason)
                        "edit the file by hand, then take the version that was in the file");
 }
 
+static int refuse_deleted(struct answering *x)
+{
+    st_lib_fail(x->t->s, ST_CONFLICT, "%s has been renamed or deleted", x->t->e->path);
+    return st_lib_hint(x->t->s, "if it has a new name, edit that file by hand; then take the "
+                                "version that was in the file");
+}
+
 static int edit_text(struct answering *x, struct st_str attribute, struct st_str given)
 {
     strata *s = x->t->s;
@@ -139,6 +146,12 @@ static int edit_text(struct answering *x, struct st_str attribute, struct st_str
         x->chosen != NULL && x->chosen->is_kept && x->conflict->kind != ST_CONFLICT_LINES;
     if (changes_nothing)
         return STRATA_OK;
+
+    /* An edit would bring a deleted file back, and would miss the same text under its new name. */
+    if (st_tracked_is_deleted(x->t) && x->chosen != NULL && x->chosen->is_kept)
+        return STRATA_OK;
+    if (st_tracked_is_deleted(x->t))
+        return refuse_deleted(x);
     if (x->chosen != NULL && x->chosen->checksum != 0)
         return refuse(x, ST_LIMIT, "it is too long to store, and none of the latest saves has it");
     if (st_text_starts(attribute, ST_ITEM_HEADING)) {
