@@ -181,15 +181,33 @@ static bool was_saved_after(struct st_tracked *t, struct st_str side, struct st_
            st_tracked_was_saved(t, side, edits);
 }
 
-/* A lander applies a change again to learn whether a commit has it. The answer must not depend on lines
- * that were shared since. */
-static bool changes_nothing(const struct st_tracked *t, const struct st_str sides[3])
+static struct st_merged merge_plainly(const struct st_tracked *t, const struct st_str sides[3])
 {
     struct st_merge_input input = {.format = st_format_of(t->entity),
                                    .texts = {sides[0], sides[1], sides[2]}};
     input.unit = st_stored_merge_unit(t->e->path, t->e->is_whole, input.texts);
-    ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
+    return st_text_merge(&input);
+}
+
+/* A lander applies a change again to learn whether a commit has it. The answer must not depend on lines
+ * that were shared since. */
+static bool changes_nothing(const struct st_tracked *t, const struct st_str sides[3])
+{
+    ST_AUTO(st_merged_release) struct st_merged merged = merge_plainly(t, sides);
     return !merged.failed && st_str_equal(merged.text, sides[1]);
+}
+
+/* A save that meets another is recorded only as their merge. Then the shared text has all its changes. */
+static bool covers_json(struct st_tracked *t, struct st_str shared, struct st_str base,
+                        struct st_str side)
+{
+    if (st_tracked_was_saved(t, side, 0))
+        return true;
+
+    const struct st_str sides[] = {base, shared, side};
+    ST_AUTO(st_merged_release) struct st_merged merged = merge_plainly(t, sides);
+    return !merged.failed && merged.conflict_count == 0 && merged.rejection == NULL &&
+           st_str_equal(merged.text, shared);
 }
 
 static bool are_json(const struct st_tracked *t, const struct st_str sides[3])
@@ -241,7 +259,8 @@ static int merge(struct st_tracked *t, struct st_str sides[3], bool is_landing, 
     /* The same lines can make another JSON value, so only whole texts count. */
     if (good && are_json(t, sides))
         known = lines.n > 0 && st_json_valid(st_buf_str(&lines)) &&
-                st_tracked_was_saved(t, sides[1], 0) && st_tracked_was_saved(t, sides[2], 0);
+                covers_json(t, st_buf_str(&lines), sides[0], sides[1]) &&
+                covers_json(t, st_buf_str(&lines), sides[0], sides[2]);
     if (good && are_code(t, sides))
         known = st_tracked_was_saved(t, sides[1], 0) && st_tracked_was_saved(t, sides[2], 0);
     if (known && is_landing)
