@@ -74,7 +74,8 @@ struct work {
     struct st_tail tail;
     uint64_t beside;
     uint64_t now_ms;
-    bool later; /* the next command has to try again */
+    bool git_moved; /* a commit may have brought an edit that no file shows */
+    bool later;     /* the next command has to try again */
 };
 
 /* What there is to do. Without the lock this is a guess. */
@@ -95,6 +96,8 @@ static bool is_stale(strata *s, const struct work *w, const struct st_file_entry
 {
     if (e->kind == ST_ENTRY_FILE)
         return e->has_news;
+    if (w->git_moved && !e->committed && st_view_find(e->name) == &st_view_adopted_queue)
+        return true;
     return w->moved && !e->committed && (!w->log_only || st_files_moved(s, e, &w->tail));
 }
 
@@ -199,6 +202,7 @@ void st_files_update_locked(strata *s, unsigned flags)
     ST_AUTO(st_file_news_release) struct st_file_news news = {0};
     struct work w = look(s, flags);
     uint64_t git_mark = st_git_head_mark(s);
+    w.git_moved = scans(flags) && r->git_mark != git_mark;
 
     if (scans(flags))
         report(s, &w, "new files", st_folders_scan(s, (flags & STRATA_FILES_ALL) != 0));
@@ -214,7 +218,7 @@ void st_files_update_locked(strata *s, unsigned flags)
     if (w.moved && st_files_has_tracked(f))
         report(s, &w, "settled merges", st_tracked_close_settled(s));
 
-    if (scans(flags) && r->git_mark != git_mark)
+    if (w.git_moved)
         st_git_settle_autostash(s);
     if (scans(flags)) {
         f->changed_tracked |= r->git_mark != git_mark;

@@ -47,6 +47,9 @@ bool st_path_is_within(const char *path, const char *file_or_directory);
 bool st_path_is_excepted(strata *s, const char *path);
 /* Whether a replica that tracks its directory has a view in this file below the top. */
 bool st_path_is_shared_view(strata *s, const char *path);
+/* For the base, our and their plain text in a merge of this file below the top. If it is the queue of a shared
+ * folder, returns the index of the text that is the result. 0: they have to be merged. */
+int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str texts[3]);
 /* Creates this file below the top if it is missing, and never through a symbolic link. */
 int st_file_create_empty(strata *s, const char *path);
 

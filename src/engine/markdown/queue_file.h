@@ -120,6 +120,8 @@ struct st_str st_queue_version_text(const struct st_rendering *kept);
 void st_queue_version_release(struct st_queue_version *v);
 
 bool st_queue_has_marker(struct st_str text);
+/* The name in the first marker; "": none. */
+void st_queue_marker_name(struct st_str text, char name[ST_BLOCK_HASH_SIZE]);
 /* Appends the marker's line. With an empty name, it has the form in which versions are kept. */
 void st_queue_marker_add(struct st_buf *out, const char *name, uint64_t version);
 /* Appends the text with this name in its markers. If the name is NULL, leaves the markers out. */

@@ -44,6 +44,15 @@ bool st_queue_has_marker(struct st_str text)
     return false;
 }
 
+void st_queue_marker_name(struct st_str text, char name[ST_BLOCK_HASH_SIZE])
+{
+    uint64_t version;
+    for (struct st_str line; st_line_next(&text, &line);)
+        if (read_marker(line, name, &version))
+            return;
+    name[0] = '\0';
+}
+
 void st_queue_file_rename(struct st_str text, const char *name, struct st_buf *out)
 {
     char old_name[ST_BLOCK_HASH_SIZE];

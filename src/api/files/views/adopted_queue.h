@@ -4,6 +4,7 @@
 #define ST_ADOPTED_QUEUE_H
 
 #include "api/files/files.h"
+#include "base/git/git.h"
 #include "engine/markdown/queue_layout.h"
 
 /* --- adopted_queue.c -------------------------------------------------------------------------- */
@@ -21,6 +22,33 @@ struct st_adopted_next {
  * committed file gets one only after an edit. */
 int st_adopted_update(strata *s, struct st_file_entry *e, struct st_str text, bool forced,
                       struct st_adopted_next *next);
+
+/* --- adopted_pull.c --------------------------------------------------------------------------- */
+
+struct st_adopted_pull {
+    bool has_recorded_file; /* so its text is no edit, and only the next version is left to write */
+    bool has_moved;         /* the following differ from what was saved */
+    uint64_t git_mark;
+    char seen[ST_OBJECT_ID_SIZE], settled[ST_OBJECT_ID_SIZE];
+};
+
+/* In a shared folder: records the edits that Git has brought, or has mixed into the file's plain text. Call
+ * the second function once the file is up to date. */
+int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
+                    struct st_adopted_pull *out);
+int st_adopted_pull_end(strata *s, const struct st_file_entry *e,
+                        const struct st_adopted_pull *pull);
+
+/* --- adopted_replay.c ------------------------------------------------------------------------- */
+
+/* Both make and keep a new latest version. The first reads a text as if it were in the file. The second
+ * records the difference of two texts, and puts `edited` aside if a part of that does not fit. */
+int st_adopted_record(strata *s, struct st_file_entry *e, struct st_str text);
+int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_str base, struct st_str edited);
+/* Saves a text that is not recorded, for `pending --unseen`. */
+int st_adopted_hold(strata *s, const struct st_file_entry *e, struct st_str text, const char *why);
+/* If this clone has kept that version, adds its lines that the layout has never had. */
+int st_adopted_take_prose(strata *s, const struct st_file_entry *e, const char *name);
 
 /* --- adopted_layout.c ------------------------------------------------------------------------- */
 

@@ -1,9 +1,12 @@
 library_sources += files(
   'adopted_board.c',
+  'adopted_commits.c',
   'adopted_layout.c',
   'adopted_merge.c',
   'adopted_pairing.c',
+  'adopted_pull.c',
   'adopted_queue.c',
+  'adopted_replay.c',
   'adopted_tasks.c',
   'adopted_version.c',
   'view_adoption.c',

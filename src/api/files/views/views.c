@@ -308,8 +308,8 @@ static int decode_adopted(struct job *j)
     return j->decoded.failed ? st_lib_no_memory(j->s) : STRATA_OK;
 }
 
-/* As step(). */
-static int step_adopted(struct job *j)
+/* Records the edits in `saved`, and writes the next version. An empty text has none. */
+static int rewrite_adopted(struct job *j, struct st_str saved)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_adopted_next next = {.version = &j->now,
@@ -317,9 +317,7 @@ static int step_adopted(struct job *j)
                                    .adoption = j->adoption,
                                    .follows_restore = j->follows_restore};
     j->adoption = NULL;
-    int code = decode_adopted(j);
-    if (code == STRATA_OK)
-        code = st_adopted_update(j->s, j->e, j->utf8, (j->why & ST_VIEW_FORCE) != 0, &next);
+    int code = st_adopted_update(j->s, j->e, saved, (j->why & ST_VIEW_FORCE) != 0, &next);
     if (code != STRATA_OK || text.n == 0)
         return code;
 
@@ -332,6 +330,18 @@ static int step_adopted(struct job *j)
     if (code == STRATA_OK || code == ST_CONFLICT)
         memcpy(j->e->rendering, next.name, sizeof next.name);
     return code;
+}
+
+/* As step(). */
+static int step_adopted(struct job *j)
+{
+    struct st_adopted_pull pull = {0};
+    int code = decode_adopted(j);
+    if (code == STRATA_OK && !j->follows_restore)
+        code = st_adopted_pull(j->s, j->e, j->utf8, &pull);
+    if (code == STRATA_OK)
+        code = rewrite_adopted(j, pull.has_recorded_file ? ST_STR("") : j->utf8);
+    return code == STRATA_OK ? st_adopted_pull_end(j->s, j->e, &pull) : code;
 }
 
 /* ST_CONFLICT: j->text is now the displaced text. */

@@ -356,6 +356,12 @@ static bool has_view(const struct driver *d)
 
 static int merge_view(struct driver *d, strata *s)
 {
+    int kept = s != NULL ? st_shared_queue_kept_side(s, d->path, d->text) : 0;
+    if (kept != 0) {
+        st_buf_add_str(&d->out, d->text[kept]);
+        return STRATA_OK;
+    }
+
     const char *texts[] = {d->text[0].p, d->text[1].p, d->text[2].p};
     size_t sizes[] = {d->text[0].n, d->text[1].n, d->text[2].n}, size;
     char *merged = NULL;

@@ -19,6 +19,7 @@ command_tests += {'whole-directory': files('whole_directory.bats')}
 
 test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
 test('commits', files('commits.py'), env: cli_env, depends: strata, timeout: 300)
+test('queue-pulls', files('queue_pulls.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
 # The successive versions of a real QUEUE.md as direct edits: of the task view, of a generic list.
 foreach view : ['queue', 'facts']
   test('versions-' + view, files('queue_versions.py'), args: view, env: cli_env, depends: strata, timeout: 300)

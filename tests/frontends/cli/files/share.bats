@@ -394,6 +394,143 @@ backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of St
     same "$(strata -C b pending)" "nothing is pending"
 }
 
+share_with_commits() { # share_with_commits LINE...: of the queue
+    put a/QUEUE.md '# Queue' '' '## Ready' "$@" '' '## Done'
+    create
+    git -C a commit -qm one && git -C a push -q
+    join
+    backup b
+    backup a
+}
+
+tasks_of() { # tasks_of FOLDER
+    strata -C "$1" list --all --json | jq -r '[.data[] | "\(.title) \(.state)"] | sort | join(", ")'
+}
+
+@test "a pulled commit of the queue is no edit, and an edit of it is one" {
+    share_with_commits '- [ ] rent'
+    sed -i '/rent/{s/\[ \]/[x]/;s/$/\n- [ ] drop\n- [ ] wipe\n  the disk\n- [ ] call\n  - old note/}' b/QUEUE.md
+    backup b
+    syncs b
+    sed -i '/rent/s/\[x\]/[ ]/; /drop/d; s/old note/new note/' b/QUEUE.md
+    syncs b a
+    backup a
+    same "$(tasks_of a)" "call ready, drop cancelled, rent ready, wipe the disk ready"
+    same "$(grep 'note\|disk' a/QUEUE.md | sed 's/.*] //')" $'wipe the disk\n  - new note'
+
+    # A fast-forward replaces the file of b, which is edited before the next command.
+    git -C b commit -qam auto && git -C b pull -q --no-edit --no-rebase && git -C b push -q
+    backup a
+    sed -i '/rent/s/\[ \]/[x]/' a/QUEUE.md
+    backup a
+    syncs a
+    sed -i '/rent/s/\[x\]/[ ]/' a/QUEUE.md
+    syncs a
+    git -C b pull -q --ff-only
+    sed -i 's/call/call Ann/' b/QUEUE.md
+    syncs b a
+    same "$(tasks_of a)" "call Ann ready, drop cancelled, rent ready, wipe the disk ready"
+    same "$(strata -C a pending)" "nothing is pending"
+}
+
+@test "an edit from a clone without Strata is recorded once, against the text that it changed" {
+    share_with_commits '- [ ] rent' '- [ ] drop' '- [ ] call' '- [ ] shop'
+    git clone -q -b "$(git -C a branch --show-current)" "$HUB" web
+    from_web() { # from_web SCRIPT [ADDRESS]
+        git -C web pull -q && sed -i "$1" web/QUEUE.md
+        GIT_COMMITTER_EMAIL=${2:-web@example.org} git -C web commit -qam web
+        git -C web push -q
+    }
+    sed -i /drop/d a/QUEUE.md
+    from_web '/rent/s/\[ \]/[x]/; /shop/a - [ ] cook'
+    syncs a
+    git -C a pull -q
+    syncs a a
+    same "$(tasks_of a)" "call ready, cook ready, drop cancelled, rent done, shop ready"
+    sed -i '/rent/s/\[x\]/[ ]/; s/call/call Ann/' a/QUEUE.md
+    syncs a b
+    git -C b pull -q
+    same "$(tasks_of b)" "call Ann ready, cook ready, drop cancelled, rent ready, shop ready"
+
+    from_web 's/call/call Bob/'
+    from_web "/cook/a - [ ] use $TOKEN"
+    git -C b pull -q
+    try 0 -C b pending --unseen
+    has "$stderr" "those lines have changed meanwhile"
+    has "$stderr" "it has a secret"
+    has "$output" QUEUE.md
+    same "$(tasks_of b)" "call Ann ready, cook ready, drop cancelled, rent ready, shop ready"
+
+    from_web 's/strata:queue [^ ]*/strata:queue 0123456789abcdef/'
+    git -C b pull -q
+    try 0 -C b list
+    has "$stderr" "has another version"
+
+    # With the address of a replica, only time tells that no records follow.
+    from_web '/shop/s/\[ \]/[x]/' t@example.org
+    git -C b pull -q
+    try 0 -C b list
+    has "$stderr" "waits for its records"
+    has "$output" shop
+}
+
+@test "an edit counts if it is pushed, and then replaced by a pull, before any command" {
+    share_with_commits '- [ ] rent'
+    strata -C a view render
+    echo '- [ ] shop' >>a/QUEUE.md
+    git -C a commit -qam auto && git -C a push -q --no-verify
+    git -C b pull -q
+    strata -C b view render
+    backup b
+    git -C a pull -q --ff-only
+    same "$(tasks_of a)" "rent ready, shop ready"
+}
+
+@test "a merged branch brings the prose that a linked worktree has added to the queue" {
+    share_with_commits '- [ ] rent'
+    git -C a worktree add -q ../side
+    echo 'Ask Ann first.' >>side/QUEUE.md
+    strata -C side view render
+    git -C side commit -qam remark
+    git -C a merge -q side
+    syncs a b
+    has "$(cat b/QUEUE.md)" 'Ask Ann first.'
+}
+
+@test "a pull leaves a merged JSON array as it is" {
+    put a/s.json '[1]'
+    share_with_commits
+    put a/s.json '[1,2]'
+    put b/s.json '[1,3]'
+    backup a
+    backup b
+    syncs a b a
+    cp a/s.json merged
+    git -C a pull -q
+    syncs a b
+    cmp merged a/s.json
+    git -C a show HEAD:s.json | cmp merged
+}
+
+@test "an answer does not bring back a file that was renamed" {
+    put a/old/run.sh 'echo 1'
+    create
+    join
+    put a/old/run.sh 'echo a'
+    syncs a
+    put b/old/run.sh 'echo b'
+    syncs b a
+    mv a/old a/new
+    syncs a
+    local id
+    id=$(strata -C a pending --json | jq -r '.data.pending[0].id')
+    try 3 -C a resolve "$id" --take 1
+    has "$stderr" "renamed or deleted"
+    try 0 -C a resolve "$id" --take 2
+    same "$(strata -C a pending)" "nothing is pending"
+    same "$(cd a && grep -r echo old new 2>/dev/null)" "new/run.sh:echo b"
+}
+
 @test "a merge of a queue takes each task alone" {
     queue() { put "$1" "<!-- strata:queue $2 edit tasks anywhere; the next strata command takes it in -->" "${@:3}"; }
     queue base '1111111111111111 v1' '## Ready' '- [ ] [seq:1] one' '- [ ] [seq:2] two' '  a note' '- [ ] [seq:3] three' '' '## Done'

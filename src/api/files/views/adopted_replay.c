@@ -1,0 +1,173 @@
+/*
+ * adopted_replay.c - records edits of an adopted queue that are not made on a version that Strata has kept.
+ *
+ * The edit is merged into a new version, and the result is recorded as an edit of that. So only the author's
+ * own changes count, however old the rest of the text is. Nothing here writes the file.
+ */
+#include "api/files/tracked/secret_formats.h"
+#include "api/files/views/adopted_pairing.h"
+#include "api/files/views/adopted_update.h"
+#include "engine/markdown/view_renderings.h"
+#include "engine/merge/line_merge.h"
+
+/* Appends the next version to `shown`, unless the latest stays. */
+static int advance(strata *s, struct st_file_entry *e, struct st_str text, struct st_buf *shown)
+{
+    ST_AUTO(st_rendering_release) struct st_rendering version = {0};
+    struct st_adopted_next next = {.version = &version, .text = shown};
+    int code = st_adopted_update(s, e, text, false, &next);
+    if (code != STRATA_OK || shown->n == 0)
+        return code;
+
+    char key[ST_BLOCK_KEY_SIZE];
+    struct st_fault fault;
+    st_view_key(&st_view_adopted_queue, e->subject, key);
+    if (st_kept_save(s->log.env, s->files->kept, key, &version, &fault) != ST_OK)
+        return st_lib_fault(s, &fault);
+
+    memcpy(e->rendering, next.name, sizeof next.name);
+    st_files_changed(s, e);
+    return STRATA_OK;
+}
+
+int st_adopted_record(strata *s, struct st_file_entry *e, struct st_str text)
+{
+    ST_AUTO(st_buf_release) struct st_buf unused = st_buf_new();
+    return advance(s, e, text, &unused);
+}
+
+int st_adopted_take_prose(strata *s, const struct st_file_entry *e, const char *name)
+{
+    ST_AUTO(st_queue_version_release) struct st_queue_version version = {0}, unused = {0};
+    char key[ST_BLOCK_KEY_SIZE];
+    st_view_key(&st_view_adopted_queue, e->subject, key);
+    if (st_kept_load(s->files->kept, key, name, &version.kept) != ST_OK)
+        return STRATA_OK;
+
+    int code = memory_code(s, st_queue_version_read(&version));
+    if (code == STRATA_OK)
+        code = st_adopted_layout_compose(s, e, &version.file, &unused);
+    return code == STRATA_LIMIT ? STRATA_OK : code;
+}
+
+/* --- what cannot be replayed ------------------------------------------------------------------ */
+
+static bool adds_secret(struct st_str shown, struct st_str merged)
+{
+    for (struct st_found_secret secret; st_secret_next(&merged, &secret);)
+        if (memmem(shown.p, shown.n, secret.text.p, secret.text.n) == NULL)
+            return true;
+    return false;
+}
+
+enum { OLD_LINE, OWNER_OF_NOTE };
+
+static bool is_below_task(const struct st_file_line *line)
+{
+    return line->part == ST_PART_NOTE || line->part == ST_PART_TAKEN;
+}
+
+/* The merge goes by lines. So if a task has moved or gone meanwhile, its new note is left below another. */
+static bool misplaces_note(const struct st_queue_file *base, const struct st_queue_file *edited,
+                           const struct st_queue_file *merged)
+{
+    struct st_map seen = {0};
+    for (size_t i = 0; i < base->line_count; i++)
+        *st_map_at(&seen, OLD_LINE, base->lines[i].text) = true;
+    for (size_t i = 0; i < merged->line_count; i++)
+        if (is_below_task(&merged->lines[i]))
+            *st_map_at(&seen, OWNER_OF_NOTE + merged->lines[i].task, merged->lines[i].text) = true;
+
+    struct st_map tasks = {0};
+    for (size_t i = 0; i < merged->task_count; i++)
+        *st_map_at(&tasks, 0, merged->tasks[i].seq) = i + 1;
+
+    bool is_misplaced = false;
+    for (size_t i = 0; i < edited->line_count; i++) {
+        const struct st_file_line *line = &edited->lines[i];
+        if (!is_below_task(line) || st_map_get(&seen, OLD_LINE, line->text))
+            continue;
+        struct st_str seq = edited->tasks[line->task - 1].seq;
+        size_t owner = st_map_get(&tasks, 0, seq);
+        is_misplaced |= seq.n > 0 && !st_map_get(&seen, OWNER_OF_NOTE + owner, line->text);
+    }
+    st_map_release(&tasks);
+    st_map_release(&seen);
+    return is_misplaced;
+}
+
+/* Sets *why if no part of the edit may be recorded. */
+static enum st_code screen_merge(const struct st_buf texts[SIDES], struct st_str merged,
+                                 const char **why)
+{
+    ST_AUTO(st_queue_file_release) struct st_queue_file base = {0}, edited = {0}, result = {0};
+    if (st_queue_file_read(st_buf_str(&texts[BASE]), &base) != ST_OK ||
+        st_queue_file_read(st_buf_str(&texts[THEIRS]), &edited) != ST_OK ||
+        st_queue_file_read(merged, &result) != ST_OK)
+        return ST_NO_MEMORY;
+
+    if (adds_secret(st_buf_str(&texts[OURS]), merged))
+        *why = "an edit was not recorded, because it has a secret";
+    else if (result.conflict_line != 0)
+        *why = "an edit was not recorded, because it has a Git conflict";
+    else if (misplaces_note(&base, &edited, &result))
+        *why = "an edit was not recorded, because it has a note for a task that has moved or gone";
+    return ST_OK;
+}
+
+/* --- replaying -------------------------------------------------------------------------------- */
+
+struct edit_replay {
+    struct st_buf texts[SIDES];
+    struct st_buf merged;
+};
+
+static void replay_release(struct edit_replay *r)
+{
+    for (int side = 0; side < SIDES; side++)
+        st_buf_release(&r->texts[side]);
+    st_buf_release(&r->merged);
+}
+
+static enum st_code merge_edit(strata *s, struct edit_replay *r, size_t *overlaps)
+{
+    if (r->texts[BASE].failed || r->texts[THEIRS].failed)
+        return ST_NO_MEMORY;
+
+    enum st_code code = st_adopted_align(s, r->texts);
+    if (code == ST_OK)
+        code = st_lines_merge(st_buf_str(&r->texts[BASE]), st_buf_str(&r->texts[OURS]),
+                              st_buf_str(&r->texts[THEIRS]), ST_PREFER_A, &r->merged, overlaps);
+    return code == ST_OK ? st_adopted_keep_one_marker(&r->merged) : code;
+}
+
+/* A refusal of that text must not become one of the file, so this works on a copy of the entry. */
+int st_adopted_hold(strata *s, const struct st_file_entry *e, struct st_str text, const char *why)
+{
+    struct st_file_entry copy = *e;
+    return st_document_put_aside(s, &copy, text, why);
+}
+
+int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_str base, struct st_str edited)
+{
+    ST_AUTO(replay_release)
+    struct edit_replay r = {{st_buf_new(), st_buf_new(), st_buf_new()}, st_buf_new()};
+    st_buf_add_str(&r.texts[BASE], base);
+    st_buf_add_str(&r.texts[THEIRS], edited);
+
+    size_t overlaps = 0;
+    const char *why = NULL;
+    int code = advance(s, e, ST_STR(""), &r.texts[OURS]);
+    if (code == STRATA_OK)
+        code = memory_code(s, merge_edit(s, &r, &overlaps));
+    if (code == STRATA_OK)
+        code = memory_code(s, screen_merge(r.texts, st_buf_str(&r.merged), &why));
+    if (code == STRATA_OK && why == NULL)
+        code = st_adopted_record(s, e, st_buf_str(&r.merged));
+
+    if (why == NULL && overlaps > 0)
+        why = "a part of an edit was not recorded, because those lines have changed meanwhile";
+    if (st_files_is_refusal(code))
+        return st_adopted_hold(s, e, edited, "an edit could not be recorded");
+    return code == STRATA_OK && why != NULL ? st_adopted_hold(s, e, edited, why) : code;
+}
