@@ -5,6 +5,7 @@
 #include "actions/output/replica_output.h"
 #include "actions/output/summaries/diagnosis.h"
 #include "actions/pending/cases.h"
+#include "api/internal/ephemeral_clone.h"
 #include "api/internal/ledger_home.h"
 #include "base/git/git_url.h"
 #include "base/util/alloc.h"
@@ -12,6 +13,7 @@
 #include "frontends/cli/common/sync_progress.h"
 #include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/files/git_records_setup.h"
+#include "frontends/cli/files/shared_files.h"
 
 #include <string.h>
 
@@ -315,6 +317,9 @@ static int sync_now(struct syncing *y)
         status = sync_unit_add(c, y->unit_remote, synced, &unit);
     else if (cli_given(c, &opt_sync_unit))
         cli_note(c, "no service unit was written; fix that, and run this command again");
+
+    if (status == 0 && st_clone_is_ephemeral(c->s))
+        shared_files_warn_left_behind(c);
 
     /* After a failure, the error says all that has changed about the states. */
     json_auto_t *replicas = NULL;

@@ -4,7 +4,10 @@
 #include "actions/output/file_changes.h"
 #include "actions/pending/overlaps.h"
 #include "api/internal/front_files.h"
+#include "api/internal/front_sharing.h"
 #include "base/os/terminal.h"
+#include "base/util/text_scan.h"
+#include "frontends/cli/common/git_call.h"
 
 #include <stdlib.h>
 
@@ -107,23 +110,25 @@ struct untracked_files {
     char *folder; /* the deepest one that has all, with its slash; "" is the top */
 };
 
-static int add_untracked(void *arg, const struct st_shared_file *file)
+static void add_path(struct untracked_files *u, const char *path)
 {
-    struct untracked_files *u = arg;
-    if (file->is_tracked || file->is_deleted)
-        return STRATA_OK;
-
     if (u->count == 0)
-        u->folder = cli_format(u->c, "%s", file->path);
+        u->folder = cli_format(u->c, "%s", path);
     size_t size = 0;
-    for (size_t i = 0; u->folder[i] != '\0' && u->folder[i] == file->path[i]; i++)
+    for (size_t i = 0; u->folder[i] != '\0' && u->folder[i] == path[i]; i++)
         if (u->folder[i] == '/')
             size = i + 1;
     u->folder[size] = '\0';
 
     if (u->count < FILES_NAMED)
-        u->names = cli_format(u->c, "%s%s%s", u->names, u->count > 0 ? ", " : "", file->path);
+        u->names = cli_format(u->c, "%s%s%s", u->names, u->count > 0 ? ", " : "", path);
     u->count++;
+}
+
+static int add_untracked(void *untracked, const struct st_shared_file *file)
+{
+    if (!file->is_tracked && !file->is_deleted)
+        add_path(untracked, file->path);
     return STRATA_OK;
 }
 
@@ -141,6 +146,55 @@ void shared_files_note_untracked(struct cli *c, strata *s)
              say_count(u.count, "shared file is", "shared files are").text, u.names, rest);
     cli_note(c, "`strata track FILE` gets one; `%s` gets all, and also shares your notes there",
              cli_shell_line(c, track));
+}
+
+struct job_files {
+    struct untracked_files shared; /* all of them, for their folder */
+    json_t *tracked;               /* by path */
+};
+
+static int add_job_file(void *arg, const struct st_shared_file *file)
+{
+    struct job_files *files = arg;
+    add_path(&files->shared, file->path);
+    if (file->is_tracked && json_object_set_new(files->tracked, file->path, json_true()) != 0)
+        return STRATA_NO_MEMORY;
+    return STRATA_OK;
+}
+
+static bool is_left_behind(struct cli *c, const struct job_files *files, const char *path)
+{
+    bool is_hidden = path[0] == '.' || strstr(path, "/.") != NULL;
+    return !is_hidden && json_object_get(files->tracked, path) == NULL &&
+           !st_path_is_in_whole_directory(c->s, path);
+}
+
+void shared_files_warn_left_behind(struct cli *c)
+{
+    json_auto_t *tracked = json_object();
+    struct job_files files = {.shared = {.c = c, .names = ""}, .tracked = tracked};
+    if (st_shared_file_each(c->s, NULL, add_job_file, &files) != STRATA_OK ||
+        files.shared.count == 0)
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf changed = st_buf_new();
+    const char *folder = cli_format(c, ":(top,literal)%s", files.shared.folder);
+    if (!st_git_read(cli_git(c), &changed, "ls-files", "-z", "--full-name", "--others", "--deleted",
+                     "--exclude-standard", "--", folder))
+        return;
+
+    struct untracked_files left = {.c = c, .names = ""};
+    for (size_t at = 0; at < changed.n; at += strlen(changed.p + at) + 1)
+        if (is_left_behind(c, &files, changed.p + at))
+            add_path(&left, changed.p + at);
+    if (left.count == 0)
+        return;
+
+    cli_warn(c, "%s beside the shared ones, but not tracked here, and so not sent: %s%s",
+             say_count(left.count, "file is new or deleted", "files are new or deleted").text,
+             left.names, left.count > FILES_NAMED ? ", ..." : "");
+    cli_note(
+        c, "to send such changes, begin the job with `strata share --yes` or `strata track DIR/`");
 }
 
 /* --- changes ---------------------------------------------------------------------------------- */

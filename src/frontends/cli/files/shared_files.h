@@ -9,6 +9,9 @@
 int shared_files_list(struct cli *c);
 /* Names the shared files that this worktree does not track, if there are any. */
 void shared_files_note_untracked(struct cli *c, strata *s);
+/* An ephemeral clone vanishes after its sync. So this names the files that it has made or deleted in the folder
+ * of the shared ones, and does not track. */
+void shared_files_warn_left_behind(struct cli *c);
 
 /* `log FILE --patch`. `given` NULL: all files. */
 int shared_files_versions(struct cli *c, const char *given, uint64_t since_ms);

@@ -732,3 +732,23 @@ tasks_of() { # tasks_of FOLDER
     syncs a
     has "$(strata -C a list)" "from the job"
 }
+
+@test "a job's sync names the new and deleted files that it does not send" {
+    put a/MEMORY.md one
+    create
+    git -C a add -A
+    git -C a commit -qm Memory
+    git -C a push -q origin HEAD:main
+
+    git clone -q --depth 1 "file://$HUB" job
+    try 0 -C job init --ephemeral
+    try 0 -C job sync
+    hasnt "$stderr" "not sent"
+    put job/notes/new.md new
+    rm job/MEMORY.md
+    try 0 -C job sync
+    has "$stderr" "not sent: notes/new.md, MEMORY.md"
+    try 0 -C job share --yes
+    try 0 -C job sync
+    hasnt "$stderr" "not sent"
+}
