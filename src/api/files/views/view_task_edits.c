@@ -7,6 +7,7 @@
  */
 #include "api/commits/git_tree.h"
 #include "api/files/files.h"
+#include "api/internal/saved_outcomes.h"
 #include "api/tasks/task_unclear_dependencies.h"
 
 #include <stdio.h>
@@ -299,6 +300,14 @@ static int set_state(struct task_edits *w, const char *entity, const char *word)
         return tick(w, &end);
     if (st_task_finished(state))
         return strata_task_finish(w->s, &end, NULL);
+
+    /* Another replica may be sending that outcome, so it cannot be withdrawn. */
+    if (st_task_waits_for_remote(w->s, id))
+        return st_lib_fail(w->s, ST_CONFLICT,
+                           "not reopened, because its outcome is on its way to the ledger; run "
+                           "`strata sync`, and then `strata reopen %s`",
+                           id);
+
     int code = strata_task_reopen(w->s, id, NULL);
     return code == STRATA_OK && state == ST_TASK_HELD ? update_state(w->s, id, word) : code;
 }

@@ -752,3 +752,16 @@ tasks_of() { # tasks_of FOLDER
     try 0 -C job sync
     hasnt "$stderr" "not sent"
 }
+
+@test "unticking a line whose tick waits for the remote is refused aloud" {
+    put a/QUEUE.md '- [ ] water the plants'
+    create
+    sed -i 's/- \[ \]/- [x]/' a/QUEUE.md
+    try 0 -C a list
+    sed -i 's/- \[x\]/- [ ]/' a/QUEUE.md
+    try 0 -C a list
+    has "$stderr" "not reopened"
+    syncs a
+    try 0 -C a reopen 1
+    has "$(cat a/QUEUE.md)" "- [ ] [seq:1]"
+}
