@@ -148,8 +148,14 @@ static int finish_failed(struct action_call *call, const strata_task_end *end)
     int code = strata_task_get(call->s, end->id, &t);
     if (code != STRATA_OK)
         return code;
-    if (strata_task_stage(&t) != STRATA_STAGE_FAILED)
+
+    /* The claim of a failed task has ended. So its token would be refused, but only after the reopening. */
+    if (strata_task_stage(&t) != STRATA_STAGE_FAILED || end->token != 0)
         return finish(call, end);
+    if (t.group)
+        return action_refuse(call, STRATA_CONFLICT,
+                             "nothing was recorded; `strata reopen` opens it again",
+                             "%s is a group: it is done when its subtasks are done", t.id);
 
     const char *reason = action_format(call, "%s", t.reason);
     code = st_task_check_revision(call->s, end->commit);
