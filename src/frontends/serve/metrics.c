@@ -100,10 +100,11 @@ static void add_replica_states(struct st_buf *out, const json_t *states)
     add_head(out, "replica_up_to_date", "Whether a replica has confirmed every change.");
     for (size_t i = 0; i < json_array_size(states); i++) {
         const json_t *replica = json_array_get(states, i);
-        if (strcmp(text_of(replica, "state"), "left") == 0 && number_of(replica, "self") == 0)
+        const char *condition = text_of(replica, "state");
+        if (strcmp(condition, "left") == 0 && number_of(replica, "self") == 0)
             continue; /* its alert would never end */
         begin_replica(out, "replica_up_to_date", replica);
-        st_buf_printf(out, "} %d\n", strcmp(text_of(replica, "state"), "up_to_date") == 0);
+        st_buf_printf(out, "} %d\n", strcmp(condition, "up_to_date") == 0);
     }
 
     add_head(out, "replica_behind_changes", "Changes that it has not confirmed, or not sent.");

@@ -70,7 +70,7 @@ reads() {
     one 8443 fact list
     one web fact list
     one 8443 history api port
-    one desk status
+    one desk status --stats
     one api search 8443
 }
 
