@@ -174,8 +174,13 @@ static struct st_str common_text(struct st_saves *h, const bool *common, const b
     struct st_merge_sides inner = sides_of(h, &heads, depth + 1);
     if (h->code != ST_OK)
         return text;
-    struct st_buf merged = st_sides_merge(h->t, inner, NULL);
-    return st_saves_keep(h, &merged);
+    struct st_buf buffer = st_sides_merge(h->t, inner, NULL);
+    struct st_str merged = st_saves_keep(h, &buffer);
+
+    /* Another order was not worth a repair. So the authors went on from `text`, and have moved nothing. */
+    bool was_left = !is_data(h->t) && !lacks_repair &&
+                    st_differ_only_in_order(st_format_of(h->t->entity), text, merged);
+    return was_left ? text : merged;
 }
 
 /* Git and copying tools carry texts without their records. So if one side found a text that the other once had, that

@@ -254,3 +254,25 @@ nothing_is_pending() {
     on z merge-state "$PWD/y/.git/strata"
     text_is z/own.md 'first|from z'
 }
+
+# The order of first texts follows from their content. So in one of several files, that of c is in the middle.
+@test "after three first texts were joined, the base has the order that the replicas saw" {
+    join_hub c
+    on c track ./
+    for n in 1 2 3 4 5 6; do
+        printf '{"event": "%s"}\n' "a$n "{one,two,three} >a/$n.jsonl
+        printf '{"event": "%s"}\n' "b$n "{four,five,six} >b/$n.jsonl
+        printf '{"event": "%s"}\n' "c$n "{seven,eight} >c/$n.jsonl
+    done
+    syncs a b c a b
+
+    for n in 1 2 3 4 5 6; do
+        sed -i /eight/d a/$n.jsonl
+        echo '{"event": "from a"}' >>a/$n.jsonl
+        echo '{"event": "from b"}' >>b/$n.jsonl
+    done
+    syncs a b a b
+    try 0 -C a pending --json
+    json '.data.pending == []'
+    same "$(cat a/?.jsonl | wc -l)" 54
+}
