@@ -5,6 +5,7 @@ load ../../support/pending
 
 setup() {
     program_alone
+    export GIT_CONFIG_NOSYSTEM=1 GIT_CONFIG_GLOBAL=/dev/null # a Git user would be the author
     in_workspace
 }
 

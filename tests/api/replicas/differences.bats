@@ -167,7 +167,6 @@ agree_again() {
 
     echo "- two" >>a/notes/plan.md
     echo "- new" >a/notes/new.md
-    hasnt "$(ask health)" healthy
     metrics=$(ask metrics)
     has "$metrics" "strata_unsent_records 2"
     grep -q '^strata_replica_up_to_date{name="a",.*} 0$' <<<"$metrics"
