@@ -14,10 +14,13 @@ first_of() { # first_of TITLE
     strata help --all | grep -A1 -x "$1:" | tail -n 1 | cut -c3-20 | sed 's/ *$//'
 }
 
-@test "plain help has the commands of a night and its morning, in the order of use" {
+@test "plain help has the three jobs, in at most 18 commands" {
     try 0 help
-    same "$(awk '/^  / { print $1 }' <<<"$output" | head -n 12 | xargs)" \
-        "init plan import rules run status serve pending report show diff undo"
+    same "$(grep -c ':$' <<<"$output")" 3
+    [ "$(grep -c '^  ' <<<"$output")" -le 18 ]
+    for command in share once run; do
+        has "$output" "  $command "
+    done
 }
 
 @test "help --all has each command in exactly one group" {

@@ -70,6 +70,9 @@ static int open_for_file(struct cli *c)
     const char *word = c->args[0];
     if (st_path_on_disk(cli_dir(c), word) != ST_DISK_NOTHING || st_path_has_history(c->s, word))
         return shared_files_refuse_view(c, word);
+    if (word[0] == '-' && is_number(word + 1))
+        return cli_usage(c, "there is no `log %s`; did you mean `strata log --limit %s`?", word,
+                         word + 1);
     if (word[0] >= '0' && word[0] <= '9')
         return cli_usage(c, "there is no file `%s`; did you mean `strata log --task N`?",
                          say_shown(word).text);
