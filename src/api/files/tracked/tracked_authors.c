@@ -205,6 +205,9 @@ int st_files_name_git_user(strata *s)
     const struct st_files *f = s->files;
     if (f->has_asked_git_user || f->agent[0] == '\0' || !st_files_is_main_worktree(s))
         return STRATA_OK;
+    if (!st_workspace_has_peers(
+            s)) /* a replica can join a workspace only while it has no records */
+        return STRATA_OK;
 
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     if (!collect_user(s, &ops))

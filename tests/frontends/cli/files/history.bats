@@ -243,3 +243,11 @@ revert_to_save() { # revert_to_save FILE REPLICA
     same "$(on desk track --shared | cut -c22- | paste -sd'|')" \
         'old/1.md|old/2.md (not tracked here)|plan.md (deleted)|file (left out on laptop: other file type)'
 }
+
+@test "tracking an empty folder records no Git user, so that the replica can still join" {
+    git init -q late
+    git -C late config user.name Late
+    on late init --name late
+    on late track ./
+    try 0 -C late merge-state $A
+}
