@@ -73,8 +73,8 @@ json_t *out_changes_json(const struct st_change_summary *changes)
 static struct say_words say_changes(uint64_t count, bool is_partial)
 {
     struct say_words words;
-    (void)snprintf(words.text, sizeof words.text, "%s%" PRIu64 " change%s",
-                   is_partial ? "at least " : "", count, count == 1 ? "" : "s");
+    (void)snprintf(words.text, sizeof words.text, "%s%.64s", is_partial ? "at least " : "",
+                   say_count(count, "change", "changes").text);
     return words;
 }
 
@@ -256,11 +256,13 @@ struct say_words out_replica_line(const json_t *replica)
     bool has_left = json_is_true(json_object_get(replica, "left")) && !says_left;
     const char *version = out_json_get(replica, "version");
     bool is_same = version[0] == '\0' || strcmp(version, strata_version()) == 0;
+    const char *version_lead = is_same ? "" : "; it runs Strata ";
+    const char *other_version = is_same ? "" : version;
 
     struct say_words line;
     (void)snprintf(line.text, sizeof line.text, "%s%s: %s%s%s%s", out_json_get(replica, "name"),
-                   is_self ? " (this one)" : "", out_json_get(replica, "text"),
-                   is_same ? "" : "; it runs Strata ", is_same ? "" : version,
+                   is_self ? " (this one)" : "", out_json_get(replica, "text"), version_lead,
+                   other_version,
                    has_left ? "; after `strata uninit`, it pushes nothing by itself" : "");
     return line;
 }

@@ -81,7 +81,10 @@ void st_queue_history_list(struct st_queue_history *h, const char *known, const 
 {
     char range[2 * ST_OBJECT_ID_SIZE + 2];
     bool has_start = known[0] != '\0' && st_git_has_commit(&h->git, known);
-    snprintf(range, sizeof range, "%s%s%s", has_start ? known : "", has_start ? ".." : "", tip);
+    if (has_start)
+        snprintf(range, sizeof range, "%s..%s", known, tip);
+    else
+        snprintf(range, sizeof range, "%s", tip);
 
     st_buf_reset(list);
     if (h->code == ST_OK &&
