@@ -167,7 +167,8 @@ struct st_file_ops {
     size_t count, cap;
     struct st_wish *wishes;
     size_t wish_count, wish_cap;
-    size_t unknown; /* lines or names that were ignored because they are unknown here */
+    size_t unknown;           /* lines or names that were ignored because they are unknown here */
+    bool is_from_other_clone; /* so this worktree lacks the work of a task that it finishes */
 };
 
 void st_file_ops_release(struct st_file_ops *ops);

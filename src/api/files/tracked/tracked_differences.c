@@ -4,11 +4,16 @@
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
 
+static bool has_text(const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_FILE || e->kind == ST_ENTRY_VIEW;
+}
+
 /* --- after an update -------------------------------------------------------------------------- */
 
 const char *st_entry_why_held_back(const struct st_file_entry *e)
 {
-    if (e->kind != ST_ENTRY_FILE || e->is_dropped)
+    if (!has_text(e) || e->is_dropped)
         return NULL;
 
     switch (e->problem) {
@@ -64,8 +69,7 @@ const char *st_file_why_unwritten(strata *s, const char *path, bool is_deleted)
 
 static bool is_unrecorded(strata *s, const struct st_file_entry *e, struct st_buf *text)
 {
-    bool has_text = e->kind == ST_ENTRY_FILE || e->kind == ST_ENTRY_VIEW;
-    if (!has_text || st_entry_why_held_back(e) != NULL || st_entry_is_unshared(e))
+    if (!has_text(e) || st_entry_why_held_back(e) != NULL || st_entry_is_unshared(e))
         return false;
 
     struct st_file_stamp stamp;

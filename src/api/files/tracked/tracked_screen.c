@@ -8,7 +8,7 @@
 #include "api/files/inherited_files.h"
 #include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_skipped_names.h"
-#include "api/files/views/view_secrets.h"
+#include "api/files/views/view_holds.h"
 #include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
 

@@ -190,7 +190,7 @@ static void align(struct queue_sides *q, int side, struct st_buf *out)
             if (paired->line.n > 0)
                 text = paired->line;
             else if (needs_keys && is_new_line(f, task, &seen))
-                text = st_adopted_with_key(&q->call, f, task, paired->key);
+                text = st_adopted_with_mark(&q->call, f, task, "key", paired->key);
             else
                 text = aligned_line(q, task->seq, text);
         }
@@ -200,6 +200,14 @@ static void align(struct queue_sides *q, int side, struct st_buf *out)
     out->failed |= !st_map_release(&seen) || q->call.code != ST_OK;
 }
 
+static enum st_code read_sides(struct queue_sides *q, const struct st_buf texts[SIDES])
+{
+    for (int i = 0; i < SIDES; i++)
+        if (st_queue_file_read(st_buf_str(&texts[i]), &q->files[i]) != ST_OK)
+            return ST_NO_MEMORY;
+    return ST_OK;
+}
+
 enum st_code st_adopted_align(strata *s, struct st_buf texts[3])
 {
     if (!st_queue_has_marker(st_buf_str(&texts[OURS])) &&
@@ -207,9 +215,8 @@ enum st_code st_adopted_align(strata *s, struct st_buf texts[3])
         return ST_OK;
 
     ST_AUTO(sides_release) struct queue_sides q = {.call = st_view_call_begin(NULL, NULL)};
-    for (int i = 0; i < SIDES; i++)
-        if (st_queue_file_read(st_buf_str(&texts[i]), &q.files[i]) != ST_OK)
-            return ST_NO_MEMORY;
+    if (read_sides(&q, texts) != ST_OK)
+        return ST_NO_MEMORY;
     if (q.files[OURS].marker_count + q.files[THEIRS].marker_count == 0)
         return ST_OK;
 
@@ -257,4 +264,61 @@ enum st_code st_adopted_keep_one_marker(struct st_buf *merged)
     st_buf_release(merged);
     *merged = out;
     return out.failed ? ST_NO_MEMORY : ST_OK;
+}
+
+/* --- lines whose author has not seen their numbers -------------------------------------------- */
+
+/* The number that a task of this text has got since; "": none, or the text shows it. */
+static struct st_str unseen_number(const struct queue_sides *q, int side, size_t task)
+{
+    struct st_str id = q->paired[side][task].id;
+    bool is_unseen = q->files[side].tasks[task].seq.n == 0 && !st_text_starts(id, ST_QUEUE_OWN_KEY);
+    return is_unseen ? id : ST_STR("");
+}
+
+/* `ids` has the ids of each side in that scope. With `omits_removed`, the lines that get a number are left out
+ * if the edited text lacks them. */
+static void add_numbered(struct queue_sides *q, int side, const struct st_map *ids,
+                         bool omits_removed, struct st_buf *out)
+{
+    const struct st_queue_file *f = &q->files[side];
+    for (size_t i = 0; i < f->line_count; i++) {
+        const struct st_file_line *line = &f->lines[i];
+        struct st_str number =
+            line->task != 0 ? unseen_number(q, side, line->task - 1) : ST_STR("");
+        bool gets_number = number.n > 0 && st_map_get(ids, BASE, number);
+        if (gets_number && omits_removed && !st_map_get(ids, THEIRS, number))
+            continue;
+
+        struct st_str text = line->text;
+        if (gets_number && line->part == ST_PART_TASK)
+            text = st_adopted_with_mark(&q->call, f, &f->tasks[line->task - 1], "seq", number);
+        st_buf_add_str(out, text);
+        st_buf_add_char(out, '\n');
+    }
+}
+
+enum st_code st_adopted_number_edit(strata *s, const struct st_buf texts[3],
+                                    struct st_buf stages[ST_EDIT_STAGES])
+{
+    ST_AUTO(sides_release) struct queue_sides q = {.call = st_view_call_begin(NULL, NULL)};
+    enum st_code code = read_sides(&q, texts);
+    if (code == ST_OK)
+        code = pair_tasks(s, &q);
+    if (code != ST_OK)
+        return code;
+
+    struct st_map ids = {0};
+    for (int side = 0; side < SIDES; side++)
+        for (size_t i = 0; i < q.files[side].task_count; i++)
+            *st_map_at(&ids, (size_t)side, q.paired[side][i].id) = true;
+
+    add_numbered(&q, BASE, &ids, false, &stages[ST_STAGE_BASE]);
+    add_numbered(&q, BASE, &ids, true, &stages[ST_STAGE_REMOVALS]);
+    add_numbered(&q, THEIRS, &ids, false, &stages[ST_STAGE_EDITED]);
+
+    bool failed = !st_map_release(&ids);
+    for (int i = 0; i < ST_EDIT_STAGES; i++)
+        failed |= stages[i].failed;
+    return failed ? ST_NO_MEMORY : q.call.code;
 }

@@ -10,7 +10,6 @@ struct pairing {
     struct st_view_call *call;
     const struct st_queue_file *files;
     struct st_paired_task **out;
-    struct st_str *ids[SIDES]; /* the number of each task if that is known, else its key; or "" */
     struct st_map seen;
 };
 
@@ -22,8 +21,9 @@ struct task_form {
     struct st_str line; /* with its key, if another text has that as a mark */
 };
 
-struct st_str st_adopted_with_key(struct st_view_call *c, const struct st_queue_file *f,
-                                  const struct st_file_task *task, struct st_str key)
+struct st_str st_adopted_with_mark(struct st_view_call *c, const struct st_queue_file *f,
+                                   const struct st_file_task *task, const char *name,
+                                   struct st_str value)
 {
     struct st_str line = f->lines[task->line].text;
     struct st_str source = task->listed->fields[ST_FIELD_TITLE];
@@ -34,7 +34,7 @@ struct st_str st_adopted_with_key(struct st_view_call *c, const struct st_queue_
 
     size_t start = (size_t)(at - line.p);
     st_buf_reset(&c->text);
-    st_buf_printf(&c->text, "%.*s[key:%s] ", (int)start, line.p, key.p);
+    st_buf_printf(&c->text, "%.*s[%s:%.*s] ", (int)start, line.p, name, (int)value.n, value.p);
     st_buf_add_str(&c->text, st_text_from(line, start));
     st_view_allocated(c, !c->text.failed);
     return st_view_keep(c, st_buf_str(&c->text));
@@ -55,8 +55,8 @@ static void find_ids(struct pairing *p, int side)
     struct st_map title_counts = {0};
     for (size_t i = 0; i < f->task_count; i++) {
         const struct st_file_task *task = &f->tasks[i];
-        p->out[side][i] = (struct st_paired_task){ST_STR(""), ST_STR(""), false};
-        p->ids[side][i] = task->planned->item.key != NULL ? task->seq : ST_STR("");
+        p->out[side][i] = (struct st_paired_task){.key = ST_STR(""), .line = ST_STR("")};
+        p->out[side][i].id = task->planned->item.key != NULL ? task->seq : ST_STR("");
         if (task->seq.n > 0 || task->planned->item.key == NULL)
             continue;
 
@@ -71,7 +71,7 @@ static void find_ids(struct pairing *p, int side)
         bool can_look_up = p->call->src != NULL && (name[0] != '\0' || has_line_key(task));
         struct st_str entity = can_look_up ? st_queue_keyed(p->call, key) : ST_STR("");
         p->out[side][i].key = key;
-        p->ids[side][i] = entity.n > 0 ? st_view_keep(p->call, st_text_from(entity, 1)) : key;
+        p->out[side][i].id = entity.n > 0 ? st_view_keep(p->call, st_text_from(entity, 1)) : key;
     }
     st_view_allocated(p->call, st_map_release(&title_counts));
 }
@@ -80,7 +80,7 @@ static void index_ids(struct pairing *p, struct st_map *map)
 {
     for (int side = 0; side < SIDES; side++)
         for (size_t i = 0; i < p->files[side].task_count; i++) {
-            size_t *task = st_map_at(map, (size_t)side, p->ids[side][i]);
+            size_t *task = st_map_at(map, (size_t)side, p->out[side][i].id);
             *task = *task == 0 ? i + 1 : SEVERAL_TASKS;
         }
 }
@@ -101,7 +101,7 @@ static void number_recorded_lines(struct pairing *p, int side)
     }
 
     for (size_t i = 0; i < base->task_count; i++) {
-        struct st_str id = p->ids[BASE][i];
+        struct st_str id = p->out[BASE][i].id;
         if (!st_text_starts(id, ST_QUEUE_OWN_KEY) || st_map_get(&map, (size_t)side, id))
             continue;
         size_t *task = st_map_at(&map, NEW_NUMBER, st_str_of(base->tasks[i].planned->item.title));
@@ -112,9 +112,9 @@ static void number_recorded_lines(struct pairing *p, int side)
 
     for (int other = 0; other < SIDES; other++)
         for (size_t i = 0; i < p->files[other].task_count; i++) {
-            size_t task = st_map_get(&map, NUMBER_OF_KEY, p->ids[other][i]);
+            size_t task = st_map_get(&map, NUMBER_OF_KEY, p->out[other][i].id);
             if (task != 0)
-                p->ids[other][i] = f->tasks[task - 1].seq;
+                p->out[other][i].id = f->tasks[task - 1].seq;
         }
     st_view_allocated(p->call, st_map_release(&map));
 }
@@ -139,7 +139,8 @@ static bool find_forms(struct pairing *p, struct st_str id, struct task_form for
 
     for (struct task_form *form = forms; shows_key && form < forms + SIDES; form++)
         if (form->task != NULL && form->task->seq.n == 0 && form->task->planned->keyed_by_title)
-            form->line = st_adopted_with_key(p->call, form->file, form->task, form->out->key);
+            form->line =
+                st_adopted_with_mark(p->call, form->file, form->task, "key", form->out->key);
     return true;
 }
 
@@ -322,8 +323,7 @@ void st_adopted_pair(struct st_view_call *c, const struct st_queue_file files[SI
     for (int side = 0; side < SIDES; side++) {
         size_t count = files[side].task_count + 1;
         out[side] = st_arena_take(&c->arena, count * sizeof *out[side]);
-        p.ids[side] = st_arena_take(&c->arena, count * sizeof *p.ids[side]);
-        if (out[side] == NULL || p.ids[side] == NULL) {
+        if (out[side] == NULL) {
             st_view_allocated(c, false);
             return;
         }
@@ -338,7 +338,7 @@ void st_adopted_pair(struct st_view_call *c, const struct st_queue_file files[SI
 
     for (int side = OURS; side < SIDES; side++)
         for (size_t i = 0; c->code == ST_OK && i < files[side].task_count; i++)
-            if (side == OURS || !st_map_get(&p.seen, OURS, p.ids[side][i]))
-                settle(&p, p.ids[side][i]);
+            if (side == OURS || !st_map_get(&p.seen, OURS, p.out[side][i].id))
+                settle(&p, p.out[side][i].id);
     st_view_allocated(c, st_map_release(&p.seen));
 }

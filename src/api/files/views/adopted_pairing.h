@@ -15,6 +15,7 @@ enum { BASE, OURS, THEIRS, SIDES };
 
 /* What becomes of one task of one text. */
 struct st_paired_task {
+    struct st_str id;   /* its number if that is known, else its key; or "" */
     struct st_str key;  /* that a line without a number has, or would get; else "" */
     struct st_str line; /* "": it is not settled */
     bool is_left_out;   /* with its notes: it was deleted, or another text gives its place */
@@ -25,8 +26,9 @@ struct st_paired_task {
 void st_adopted_pair(struct st_view_call *c, const struct st_queue_file files[SIDES],
                      const struct st_queue_file *written, struct st_paired_task *out[SIDES]);
 
-/* The line of a task that has only a title, with this key as a mark. */
-struct st_str st_adopted_with_key(struct st_view_call *c, const struct st_queue_file *f,
-                                  const struct st_file_task *task, struct st_str key);
+/* The line of a task with one more mark, such as "key" or "seq". */
+struct st_str st_adopted_with_mark(struct st_view_call *c, const struct st_queue_file *f,
+                                   const struct st_file_task *task, const char *name,
+                                   struct st_str value);
 
 #endif

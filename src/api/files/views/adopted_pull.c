@@ -161,6 +161,13 @@ static int announce_replica(strata *s)
 
 /* --- the file --------------------------------------------------------------------------------- */
 
+/* Needs the commit's texts in p->before and p->after. */
+static int replay_commit(struct pulling *p, const struct st_queue_commit *commit)
+{
+    struct st_queue_edit edit = {st_buf_str(&p->before), st_buf_str(&p->after), !commit->is_own};
+    return st_adopted_replay(p->s, p->e, edit);
+}
+
 /* A commit of this worktree may have been pushed, and replaced by a pull, before any update saw its text. */
 static int record_replaced(struct pulling *p, const char *pulled)
 {
@@ -187,7 +194,7 @@ static int record_replaced(struct pulling *p, const char *pulled)
     st_queue_marker_name(st_buf_str(&p->before), parent_marker);
     if (strcmp(marker, parent_marker) != 0)
         return STRATA_OK;
-    return st_adopted_replay(p->s, p->e, st_buf_str(&p->before), st_buf_str(&p->after));
+    return replay_commit(p, &last);
 }
 
 /* Finds the pulled text from which the file stems, if there is one. A version of this worktree may have come
@@ -228,7 +235,7 @@ static int take_edit(struct pulling *p, const struct st_queue_commit *commit,
 
     int code = record_file(p);
     if (code == STRATA_OK)
-        code = st_adopted_replay(p->s, p->e, st_buf_str(&p->before), st_buf_str(&p->after));
+        code = replay_commit(p, commit);
     return list_as_taken(p, commit, code);
 }
 
@@ -325,8 +332,10 @@ static int follow_git(struct pulling *p)
         code = take_commits(p);
     if (code == STRATA_OK && p->history.code != ST_OK)
         return st_lib_fault(p->s, &p->history.fault);
-    if (code == STRATA_OK && is_pulled && !st_str_equal(st_buf_str(&pulled), p->file))
-        code = st_adopted_replay(p->s, p->e, st_buf_str(&pulled), p->file);
+
+    struct st_queue_edit edit = {.base = st_buf_str(&pulled), .edited = p->file};
+    if (code == STRATA_OK && is_pulled && !st_str_equal(edit.base, edit.edited))
+        code = st_adopted_replay(p->s, p->e, edit);
     return code;
 }
 

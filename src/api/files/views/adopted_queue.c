@@ -288,7 +288,8 @@ static int await_records(struct st_queue_update *u, size_t count)
 static int record(struct st_queue_update *u)
 {
     ST_AUTO(st_edits_release) struct st_edits edits = {0};
-    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    ST_AUTO(st_file_ops_release)
+    struct st_file_ops ops = {.is_from_other_clone = u->next->is_from_other_clone};
     struct st_new_tasks new = {0};
     strata *s = u->s;
     int code = memory_code(s, st_queue_file_compare(&u->file, u->base, &edits));

@@ -16,6 +16,7 @@ struct st_adopted_next {
     char name[ST_BLOCK_HASH_SIZE];
     strata_adoption *adoption; /* gets the counts while the file is being adopted; else NULL */
     bool follows_restore;      /* the file is read for the first time since then */
+    bool is_from_other_clone;  /* the edit is */
 };
 
 /* Records the edits in a plain text of the file, and makes its next version. Unless `forced`, a
@@ -41,10 +42,15 @@ int st_adopted_pull_end(strata *s, const struct st_file_entry *e,
 
 /* --- adopted_replay.c ------------------------------------------------------------------------- */
 
+struct st_queue_edit {
+    struct st_str base, edited;
+    bool is_from_other_clone;
+};
+
 /* Both make and keep a new latest version. The first reads a text as if it were in the file. The second
  * records the difference of two texts, and puts `edited` aside if a part of that does not fit. */
 int st_adopted_record(strata *s, struct st_file_entry *e, struct st_str text);
-int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_str base, struct st_str edited);
+int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_queue_edit edit);
 /* Saves a text that is not recorded, for `pending --unseen`. */
 int st_adopted_hold(strata *s, const struct st_file_entry *e, struct st_str text, const char *why);
 /* If this clone has kept that version, adds its lines that the layout has never had. */
@@ -83,6 +89,14 @@ int st_adopted_add_tasks(strata *s, const char *path, const struct st_new_tasks 
 enum st_code st_adopted_align(strata *s, struct st_buf texts[3]);
 /* For the result, which has the marker twice if the sides have it in different places. */
 enum st_code st_adopted_keep_one_marker(struct st_buf *merged);
+
+enum { ST_STAGE_BASE, ST_STAGE_REMOVALS, ST_STAGE_EDITED, ST_EDIT_STAGES };
+
+/* An author without Strata goes on editing a new line after a replica has given it a number. This appends the
+ * base and their text with those numbers. If such a line is reworded, nothing proves that it is the same task.
+ * So a stage between them only removes it, and the new words are a new task. ST_OK or ST_NO_MEMORY. */
+enum st_code st_adopted_number_edit(strata *s, const struct st_buf texts[3],
+                                    struct st_buf stages[ST_EDIT_STAGES]);
 
 /* --- adopted_board.c -------------------------------------------------------------------------- */
 

@@ -11,10 +11,12 @@
 #include "engine/merge/line_merge.h"
 
 /* Appends the next version to `shown`, unless the latest stays. */
-static int advance(strata *s, struct st_file_entry *e, struct st_str text, struct st_buf *shown)
+static int advance(strata *s, struct st_file_entry *e, struct st_str text, bool is_from_other_clone,
+                   struct st_buf *shown)
 {
     ST_AUTO(st_rendering_release) struct st_rendering version = {0};
-    struct st_adopted_next next = {.version = &version, .text = shown};
+    struct st_adopted_next next = {
+        .version = &version, .text = shown, .is_from_other_clone = is_from_other_clone};
     int code = st_adopted_update(s, e, text, false, &next);
     if (code != STRATA_OK || shown->n == 0)
         return code;
@@ -33,7 +35,7 @@ static int advance(strata *s, struct st_file_entry *e, struct st_str text, struc
 int st_adopted_record(strata *s, struct st_file_entry *e, struct st_str text)
 {
     ST_AUTO(st_buf_release) struct st_buf unused = st_buf_new();
-    return advance(s, e, text, &unused);
+    return advance(s, e, text, false, &unused);
 }
 
 int st_adopted_take_prose(strata *s, const struct st_file_entry *e, const char *name)
@@ -118,27 +120,69 @@ static enum st_code screen_merge(const struct st_buf texts[SIDES], struct st_str
 /* --- replaying -------------------------------------------------------------------------------- */
 
 struct edit_replay {
+    strata *s;
+    struct st_file_entry *e;
+    bool is_from_other_clone;
+    struct st_buf stages[ST_EDIT_STAGES];
     struct st_buf texts[SIDES];
     struct st_buf merged;
+    const char *why; /* a part of the edit was not recorded; else NULL */
 };
 
 static void replay_release(struct edit_replay *r)
 {
+    for (int i = 0; i < ST_EDIT_STAGES; i++)
+        st_buf_release(&r->stages[i]);
     for (int side = 0; side < SIDES; side++)
         st_buf_release(&r->texts[side]);
     st_buf_release(&r->merged);
 }
 
-static enum st_code merge_edit(strata *s, struct edit_replay *r, size_t *overlaps)
+/* Our text is a new latest version. */
+static int set_texts(struct edit_replay *r, struct st_str base, struct st_str edited)
 {
+    for (int side = 0; side < SIDES; side++)
+        st_buf_reset(&r->texts[side]);
+    st_buf_add_str(&r->texts[BASE], base);
+    st_buf_add_str(&r->texts[THEIRS], edited);
     if (r->texts[BASE].failed || r->texts[THEIRS].failed)
-        return ST_NO_MEMORY;
+        return st_lib_no_memory(r->s);
+    return advance(r->s, r->e, ST_STR(""), false, &r->texts[OURS]);
+}
 
-    enum st_code code = st_adopted_align(s, r->texts);
+static enum st_code merge_edit(struct edit_replay *r, size_t *overlaps)
+{
+    st_buf_reset(&r->merged);
+    enum st_code code = st_adopted_align(r->s, r->texts);
     if (code == ST_OK)
         code = st_lines_merge(st_buf_str(&r->texts[BASE]), st_buf_str(&r->texts[OURS]),
                               st_buf_str(&r->texts[THEIRS]), ST_PREFER_A, &r->merged, overlaps);
     return code == ST_OK ? st_adopted_keep_one_marker(&r->merged) : code;
+}
+
+static int replay_stage(struct edit_replay *r, struct st_str before, struct st_str after)
+{
+    if (st_str_equal(before, after))
+        return STRATA_OK;
+
+    size_t overlaps = 0;
+    const char *refusal = NULL;
+    int code = set_texts(r, before, after);
+    if (code == STRATA_OK)
+        code = memory_code(r->s, merge_edit(r, &overlaps));
+    if (code == STRATA_OK)
+        code = memory_code(r->s, screen_merge(r->texts, st_buf_str(&r->merged), &refusal));
+    if (code != STRATA_OK)
+        return code;
+    if (refusal != NULL) {
+        r->why = refusal;
+        return STRATA_OK;
+    }
+
+    if (overlaps > 0)
+        r->why = "a part of an edit was not recorded, because those lines have changed meanwhile";
+    ST_AUTO(st_buf_release) struct st_buf unused = st_buf_new();
+    return advance(r->s, r->e, st_buf_str(&r->merged), r->is_from_other_clone, &unused);
 }
 
 /* A refusal of that text must not become one of the file, so this works on a copy of the entry. */
@@ -148,26 +192,22 @@ int st_adopted_hold(strata *s, const struct st_file_entry *e, struct st_str text
     return st_document_put_aside(s, &copy, text, why);
 }
 
-int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_str base, struct st_str edited)
+int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_queue_edit edit)
 {
     ST_AUTO(replay_release)
-    struct edit_replay r = {{st_buf_new(), st_buf_new(), st_buf_new()}, st_buf_new()};
-    st_buf_add_str(&r.texts[BASE], base);
-    st_buf_add_str(&r.texts[THEIRS], edited);
-
-    size_t overlaps = 0;
-    const char *why = NULL;
-    int code = advance(s, e, ST_STR(""), &r.texts[OURS]);
+    struct edit_replay r = {.s = s,
+                            .e = e,
+                            .is_from_other_clone = edit.is_from_other_clone,
+                            .stages = {st_buf_new(), st_buf_new(), st_buf_new()},
+                            .texts = {st_buf_new(), st_buf_new(), st_buf_new()},
+                            .merged = st_buf_new()};
+    int code = set_texts(&r, edit.base, edit.edited);
     if (code == STRATA_OK)
-        code = memory_code(s, merge_edit(s, &r, &overlaps));
-    if (code == STRATA_OK)
-        code = memory_code(s, screen_merge(r.texts, st_buf_str(&r.merged), &why));
-    if (code == STRATA_OK && why == NULL)
-        code = st_adopted_record(s, e, st_buf_str(&r.merged));
+        code = memory_code(s, st_adopted_number_edit(s, r.texts, r.stages));
+    for (int i = 1; code == STRATA_OK && i < ST_EDIT_STAGES; i++)
+        code = replay_stage(&r, st_buf_str(&r.stages[i - 1]), st_buf_str(&r.stages[i]));
 
-    if (why == NULL && overlaps > 0)
-        why = "a part of an edit was not recorded, because those lines have changed meanwhile";
     if (st_files_is_refusal(code))
-        return st_adopted_hold(s, e, edited, "an edit could not be recorded");
-    return code == STRATA_OK && why != NULL ? st_adopted_hold(s, e, edited, why) : code;
+        return st_adopted_hold(s, e, edit.edited, "an edit could not be recorded");
+    return code == STRATA_OK && r.why != NULL ? st_adopted_hold(s, e, edit.edited, r.why) : code;
 }

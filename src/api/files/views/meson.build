@@ -13,7 +13,7 @@ library_sources += files(
   'view_list.c',
   'view_merge_driver.c',
   'view_missing.c',
-  'view_secrets.c',
+  'view_holds.c',
   'view_staleness.c',
   'view_task_edits.c',
   'views.c',

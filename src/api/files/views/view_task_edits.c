@@ -281,7 +281,7 @@ static int tick(struct task_edits *w, const strata_task_end *end)
 
     const struct st_held_one *held = st_task_holder(s, st_str_of(now.entity));
     bool is_holder = held != NULL && st_lib_is_caller(s, held->holder, !held->is_in_other_clone);
-    if (is_holder && !file_is_as_committed(w))
+    if (is_holder && !w->ops->is_from_other_clone && !file_is_as_committed(w))
         return strata_task_finish(s, end, NULL);
     return st_lib_fail(s, ST_DENIED,
                        "ticking the box does not submit the work; run `strata done %s` in the "
@@ -293,7 +293,8 @@ static int set_state(struct task_edits *w, const char *entity, const char *word)
 {
     enum st_task_state state = st_task_state_of(st_str_of(word));
     const char *id = entity + 1;
-    strata_task_end end = {.size = sizeof end, .id = id, .state = word};
+    const char *commit = w->ops->is_from_other_clone ? "" : NULL; /* none, or HEAD */
+    strata_task_end end = {.size = sizeof end, .id = id, .state = word, .commit = commit};
     if (state == ST_TASK_CANCELLED)
         return cancel(w, entity);
     if (state == ST_TASK_DONE)

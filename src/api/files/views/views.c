@@ -6,7 +6,7 @@
  * between, the next step handles the displaced text.
  */
 #include "api/files/views/adopted_queue.h"
-#include "api/files/views/view_secrets.h"
+#include "api/files/views/view_holds.h"
 
 #include "api/recurring/recurring.h"
 #include "base/pure/text_encoding.h"
@@ -474,6 +474,7 @@ int st_view_update(strata *s, struct st_file_entry *e, unsigned why)
         e->shown_epoch = j.shown_epoch;
         e->shown_counter = j.shown_counter;
     }
+    st_view_note_outcome(s, e, code);
     return code;
 }
 

@@ -433,14 +433,21 @@ tasks_of() { # tasks_of FOLDER
     same "$(strata -C a pending)" "nothing is pending"
 }
 
+from_web() { # from_web SCRIPT [ADDRESS]: a commit in `web`, which is a clone without Strata
+    git -C web pull -q && sed -i "$1" web/QUEUE.md
+    GIT_COMMITTER_EMAIL=${2:-web@example.org} git -C web commit -qam web
+    git -C web push -q
+}
+
+pull_from_web() { # pull_from_web FOLDER SCRIPT
+    from_web "$2"
+    git -C "$1" pull -q
+    syncs "$1"
+}
+
 @test "an edit from a clone without Strata is recorded once, against the text that it changed" {
     share_with_commits '- [ ] rent' '- [ ] drop' '- [ ] call' '- [ ] shop'
     git clone -q -b "$(git -C a branch --show-current)" "$HUB" web
-    from_web() { # from_web SCRIPT [ADDRESS]
-        git -C web pull -q && sed -i "$1" web/QUEUE.md
-        GIT_COMMITTER_EMAIL=${2:-web@example.org} git -C web commit -qam web
-        git -C web push -q
-    }
     sed -i /drop/d a/QUEUE.md
     from_web '/rent/s/\[ \]/[x]/; /shop/a - [ ] cook'
     syncs a
@@ -472,6 +479,46 @@ tasks_of() { # tasks_of FOLDER
     try 0 -C b list
     has "$stderr" "waits for its records"
     has "$output" shop
+}
+
+@test "a clone without Strata goes on editing its new lines, which have numbers only elsewhere" {
+    share_with_commits '- [ ] rent'
+    git clone -q -b "$(git -C a branch --show-current)" "$HUB" web
+    pull_from_web a '/rent/a - [ ] cook\n- [ ] fix the login\n- [ ] drop'
+    pull_from_web a '/cook/s/\[ \]/[x]/; /rent/a - [ ] shop'
+    pull_from_web a 's/the login/the mobile login/; /drop/d'
+    pull_from_web a '/mobile/s/\[ \]/[x]/'
+    syncs a b
+    same "$(tasks_of b)" \
+        "cook done, drop cancelled, fix the login cancelled, fix the mobile login done, rent ready, shop ready"
+    try 0 -C a pending --unseen
+    hasnt "$output" QUEUE.md
+
+    # Both machines record this tick, and neither has its work.
+    git -C a commit -q --allow-empty --only -m "another HEAD"
+    from_web '/rent/s/\[ \]/[x]/'
+    for machine in a b; do git -C $machine pull -q --rebase && strata -C $machine list; done
+    syncs a b a
+    try 0 -C a pending
+    has "$output" "nothing is pending"
+    same "$(strata -C a show 1 --json | jq -r '.data.commit // ""')" ""
+}
+
+@test "a queue that Strata leaves alone is pending, and blocks its replica" {
+    share_with_commits '- [ ] rent'
+    cp b/QUEUE.md clean
+    for text in $'<<<<<<< HEAD\n- [ ] x\n=======\n- [ ] y\n>>>>>>> other' "- [ ] use $TOKEN"; do
+        echo "$text" >>b/QUEUE.md
+        syncs b a
+        has "$(strata -C b pending)" QUEUE.md
+        has "$(strata -C a status)" "blocked: it holds back QUEUE.md"
+        hasnt "$(strata -C a health | sed -n 1p)" healthy
+
+        cp clean b/QUEUE.md
+        syncs b a b a
+        has "$(strata -C b pending)" "nothing is pending"
+        hasnt "$(strata -C a status)" blocked
+    done
 }
 
 @test "an edit counts if it is pushed, and then replaced by a pull, before any command" {

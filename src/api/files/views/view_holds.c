@@ -1,5 +1,5 @@
-/* view_secrets.c - see view_secrets.h. */
-#include "api/files/views/view_secrets.h"
+/* view_holds.c - see view_holds.h. */
+#include "api/files/views/view_holds.h"
 
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/views/adopted_queue.h"
@@ -62,7 +62,23 @@ int st_view_screen(strata *s, struct st_file_entry *e, struct st_str text)
     enum st_file_refusal refusal = is_held ? ST_REFUSAL_SECRET : ST_REFUSAL_NONE;
     s->files->left_out_may_differ |= refusal != e->refusal;
     e->refusal = refusal;
-    st_entry_set_problem(s, e, is_held ? ST_PROBLEM_SECRET : ST_PROBLEM_NONE,
-                         is_held ? s->error.message : "");
+    if (is_held)
+        st_entry_set_problem(s, e, ST_PROBLEM_SECRET, s->error.message);
+    else if (e->problem == ST_PROBLEM_SECRET)
+        st_entry_set_problem(s, e, ST_PROBLEM_NONE, "");
     return code;
+}
+
+void st_view_note_outcome(strata *s, struct st_file_entry *e, int code)
+{
+    bool has_own_item = e->problem == ST_PROBLEM_SECRET;
+    if (has_own_item || st_files_is_temporary(code))
+        return;
+
+    bool is_frozen = code != STRATA_OK && st_path_is_in_whole_directory(s, e->path);
+    s->files->left_out_may_differ |= is_frozen != (e->problem == ST_PROBLEM_UNSHARED);
+    if (is_frozen)
+        st_entry_set_problem(s, e, ST_PROBLEM_UNSHARED, s->error.message);
+    else
+        st_entry_set_problem(s, e, ST_PROBLEM_NONE, "");
 }
