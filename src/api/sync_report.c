@@ -1,5 +1,6 @@
 /* sync_report.c - a whole sync, with the ledger's part, and what it has sent and received. */
 #include "api/files/files.h"
+#include "api/files/tracked/tracked_differences.h"
 #include "api/internal/file_history.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
@@ -126,7 +127,7 @@ static int confirm_late_records(strata *s, const strata_sync_options *options,
 static int track_if_edited(void *handle, const struct st_shared_file *file)
 {
     strata *s = handle;
-    if (file->is_tracked || file->is_deleted)
+    if (file->is_tracked)
         return STRATA_OK;
 
     struct st_pathname path = st_path_in(s->files->root, "%s", file->path);
@@ -139,6 +140,25 @@ static int find_queue(void *is_adopted, const strata_view *view)
 {
     *(bool *)is_adopted |= strcmp(view->path, QUEUE_FILE) == 0;
     return 0;
+}
+
+/* A hold waits for an answer in this clone, which nobody will give. */
+static int check_held_edits(strata *s)
+{
+    if (!st_files_find(s))
+        return STRATA_OK;
+
+    int code = st_files_list(s);
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
+        const char *path = r->list[i].path, *why = st_entry_why_held_back(&r->list[i]);
+        if (why == NULL || st_git_has_unchanged(s, path))
+            continue;
+        st_lib_fail(s, ST_CONFLICT, "the change of %s was not sent (%s), and ends with this clone",
+                    path, why);
+        code = st_lib_hint(s, "`strata pending` here lists all such files, with the remedy");
+    }
+    return code;
 }
 
 /* The committed file says that the next command takes edits in. But each clone has to adopt it first. */
@@ -183,7 +203,8 @@ static int sync_ephemeral(strata *s, const strata_sync_options *options, strata_
         out->sent = st_git_ledger_take_written_count(s->ledger);
     if (ledger->ends != NULL)
         ledger->ends->report->sent.count = out->sent;
-    return check_queue(s);
+    code = check_held_edits(s);
+    return code == STRATA_OK ? check_queue(s) : code;
 }
 
 /* A failure of the ledger is only a notice, because the records have been exchanged. */

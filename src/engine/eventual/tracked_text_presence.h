@@ -7,11 +7,12 @@
  *   returned        an edit undid a deletion, and no operator has confirmed that yet
  *   view            the file is a view on some replica
  *   restored        an operator has brought the deleted file back
- *   anew <n>        an edit has created another file with the deleted one's name
- *   combined <n>    an edit has added the text of a joining replica, and no operator has confirmed that
- *   offered <n>     an edit has removed such a text again, and no operator has confirmed that
+ *   anew <edit>     an edit has created another file with the deleted one's name
+ *   combined <edit> an edit has added the text of a joining replica, and no operator has confirmed that
+ *   offered <edit>  an edit has removed such a text again, and no operator has confirmed that
  *
- * Such an edit is in its author's records after number <n>, up to the one that adds the member.
+ * <edit> is "N TAG". It names the last N edit operations of the writer that adds the member, since a job does not
+ * know the numbers of its records in advance. TAG is random, so that no member replaces that of another edit.
  *
  * The file is deleted while its lines are those of a deletion. So a line that the deleting side had
  * not seen brings it back, on each replica and without a further record. A deletion removes no line:

@@ -119,6 +119,7 @@ bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e);
 int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text);
 /* Collects an operation of the author on the file. `op` points into `text`. */
 void st_tracked_add(struct st_tracked *t, struct st_op op, const struct st_buf *text);
+uint64_t st_tracked_count_edits(const struct st_tracked *t);
 /* Collects the operation that gives the file another form. */
 void st_tracked_reform(struct st_tracked *t, unsigned form);
 /* Writes the collected operations. The text has to be read anew then. */

@@ -152,11 +152,11 @@ static void find_changes(struct st_new_save *save)
         t->ops.list[i].agent = st_str_of(t->author);
 }
 
-static uint64_t count_edits(const struct st_file_ops *ops)
+uint64_t st_tracked_count_edits(const struct st_tracked *t)
 {
     uint64_t count = 0;
-    for (size_t i = 0; i < ops->count; i++)
-        count += ops->list[i].op.kind == ST_OP_EDIT;
+    for (size_t i = 0; i < t->ops.count; i++)
+        count += t->ops.list[i].op.kind == ST_OP_EDIT;
     return count;
 }
 
@@ -176,9 +176,9 @@ static void note_presence(const struct st_new_save *save)
     else if (t->ops.count > 0 && action != ST_ACTION_GIVE_WAY)
         st_tracked_undo_deletions(t);
 
-    if (action == ST_ACTION_COMBINE && count_edits(&t->ops) > 0)
+    if (action == ST_ACTION_COMBINE && st_tracked_count_edits(t) > 0)
         st_tracked_note_edit(t, ST_PRESENCE_COMBINED);
-    if (action == ST_ACTION_OFFER && count_edits(&t->ops) > 0) {
+    if (action == ST_ACTION_OFFER && st_tracked_count_edits(t) > 0) {
         st_tracked_drop_own_note(t, ST_PRESENCE_COMBINED);
         st_tracked_note_edit(t, ST_PRESENCE_OFFERED);
     }
@@ -187,7 +187,7 @@ static void note_presence(const struct st_new_save *save)
 /* Writes the operations, and notes which edits the first save became, unless others came between. */
 static int apply_save(struct st_tracked *t)
 {
-    uint64_t before = t->now.edits, count = count_edits(&t->ops);
+    uint64_t before = t->now.edits, count = st_tracked_count_edits(t);
     int code = st_tracked_apply(t);
     if (t->writer.first_edit == 0) {
         t->writer.first_edit = before + 1;

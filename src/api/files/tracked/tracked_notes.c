@@ -21,7 +21,8 @@
 
 struct edit_note {
     const char *kind; /* one of `note_kinds` */
-    uint64_t counter;
+    uint64_t size;    /* the edit operations that it names */
+    uint64_t tag;     /* random */
     uint64_t replica;
     uint64_t before, after; /* the edits that the file had, as this replica counts; 0, 0: unknown */
     struct st_buf saved;    /* of a creation: the text of that replica's latest save */
@@ -40,10 +41,10 @@ static bool is_kind(const struct edit_note *note, const char *kind)
     return strcmp(note->kind, kind) == 0;
 }
 
-static void collect(struct st_tracked *t, enum st_op_kind op, const char *kind, uint64_t counter)
+static void collect(struct st_tracked *t, enum st_op_kind op, const struct edit_note *note)
 {
     ST_AUTO(st_buf_release) struct st_buf member = st_buf_new();
-    st_buf_printf(&member, "%s%" PRIu64, kind, counter);
+    st_buf_printf(&member, "%s%" PRIu64 " %016" PRIx64, note->kind, note->size, note->tag);
     struct st_op change = {
         .kind = op, .attribute = ST_STR(ST_DOCUMENT_PRESENCE), .value = st_buf_str(&member)};
     st_tracked_add(t, change, &member);
@@ -51,7 +52,10 @@ static void collect(struct st_tracked *t, enum st_op_kind op, const char *kind, 
 
 void st_tracked_note_edit(struct st_tracked *t, const char *kind)
 {
-    collect(t, ST_OP_ADD, kind, t->now.at.counter);
+    const struct st_env *env = t->s->log.env;
+    struct edit_note note = {.kind = kind, .size = st_tracked_count_edits(t)};
+    t->failed |= env->random(env->ctx, &note.tag, sizeof note.tag) < 0;
+    collect(t, ST_OP_ADD, &note);
 }
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -67,7 +71,9 @@ static bool parse_note(struct st_str member, struct edit_note *note)
     for (size_t i = 0; i < sizeof note_kinds / sizeof *note_kinds; i++) {
         *note = (struct edit_note){.kind = note_kinds[i], .saved = st_buf_new()};
         if (st_take_text(&member, note->kind))
-            return st_take_digits(&member, ST_NUMBER_MAX, &note->counter) && member.n == 0;
+            return st_take_digits(&member, ST_NUMBER_MAX, &note->size) &&
+                   st_take_text(&member, " ") && member.n == 16 &&
+                   st_parse_hex64(member.p, &note->tag);
     }
     return false;
 }
@@ -76,24 +82,23 @@ static bool parse_note(struct st_str member, struct edit_note *note)
 static void find_edit(struct st_saves *h, struct st_dot last, struct edit_note *note)
 {
     bool has_text = false;
+    uint64_t found = 0;
     note->replica = last.writer.replica;
-    for (size_t i = h->count; i-- > 0;) {
+    for (size_t i = h->count; i-- > 0 && found < note->size;) {
         if (st_writer_compare(h->list[i].entry.writer, last.writer) != 0)
             continue;
-        uint64_t counter = st_saves_get(h, i)->dot.counter;
-        if (counter <= note->counter)
-            return;
         bool is_save = !st_saves_get(h, i)->is_repair;
         if (is_save && !has_text && is_kind(note, ST_PRESENCE_ANEW)) {
             note->saved = st_saves_text_of(h, i);
             has_text = true;
         }
-        if (counter > last.counter)
+        if (st_saves_get(h, i)->dot.counter > last.counter)
             continue;
 
         if (note->after == 0)
             note->after = h->list[i].edits;
         note->before = i > 0 ? h->list[i - 1].edits : 0;
+        found += h->list[i].edits - note->before;
     }
 }
 
@@ -128,7 +133,7 @@ void st_tracked_drop_own_note(struct st_tracked *t, const char *kind)
     t->failed |= read_notes(t, &notes) != STRATA_OK;
     for (const struct edit_note *note = notes.list; note < notes.list + notes.count; note++)
         if (is_kind(note, kind) && note->after == t->now.edits)
-            collect(t, ST_OP_REMOVE, kind, note->counter);
+            collect(t, ST_OP_REMOVE, note);
 }
 
 /* --- a deleted file that two replicas have brought back --------------------------------------- */
@@ -223,7 +228,7 @@ static int answer_file(strata *s, struct st_file_entry *e, bool with_lines)
             code = undo_edit(&t, note);
         if (code != STRATA_OK || is_kind(note, ST_PRESENCE_ANEW))
             continue;
-        collect(&t, ST_OP_REMOVE, note->kind, note->counter);
+        collect(&t, ST_OP_REMOVE, note);
         code = st_tracked_apply(&t);
     }
     return code == STRATA_OK ? st_tracked_update(&t, ST_REQUEST_NONE) : code;
@@ -304,7 +309,7 @@ int st_tracked_settle_joins(struct st_tracked *t)
         if (!is_kind(note, ST_PRESENCE_ANEW) && note->after != 0 && note->after < t->now.edits)
             code = is_moot(t, note, &moot);
         if (code == STRATA_OK && moot)
-            collect(t, ST_OP_REMOVE, note->kind, note->counter);
+            collect(t, ST_OP_REMOVE, note);
     }
     return code == STRATA_OK ? st_tracked_apply(t) : code;
 }

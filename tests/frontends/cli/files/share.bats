@@ -394,6 +394,18 @@ backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of St
     same "$(strata -C b pending)" "nothing is pending"
 }
 
+@test "two joining machines each offer their own line" {
+    put a/MEMORY.md '- shared'
+    create
+    for machine in b c; do
+        put $machine/MEMORY.md '- shared' "- of $machine"
+        try 0 -C $machine share "$HUB" --yes --name $machine
+    done
+    syncs b c a
+    strata -C a track MEMORY.md --with-joined
+    same "$(sort a/MEMORY.md | xargs)" "- of b - of c - shared"
+}
+
 share_with_commits() { # share_with_commits LINE...: of the queue
     put a/QUEUE.md '# Queue' '' '## Ready' "$@" '' '## Done'
     create

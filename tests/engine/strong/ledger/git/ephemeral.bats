@@ -200,6 +200,53 @@ commit_and_push() { # commit_and_push FILE...
     same "$(xargs <notes.md)" "zero one two"
 }
 
+@test "the pending item of a join names the lines of each joining job, and no others" {
+    echo '- one' >notes.md
+    commit_and_push notes.md
+    strata track notes.md
+    strata sync
+
+    ephemeral first
+    strata track notes.md
+    echo '- tracked' >>notes.md
+    strata sync
+    for name in second third; do
+        ephemeral $name
+        echo "- $name" >>notes.md
+        strata sync
+    done
+
+    on a
+    strata sync
+    try 0 pending
+    same "$(grep -o '+- .*' <<<"$output" | sort | xargs)" "+- second +- third"
+    strata track notes.md --without-joined
+    same "$(xargs <notes.md)" "- one - tracked"
+}
+
+@test "sync fails for a change that stays on hold, and sends the edit of a file that was deleted elsewhere" {
+    mkdir notes
+    for i in {1..12} gone; do echo "note $i" >"notes/$i.md"; done
+    commit_and_push notes
+    strata track notes/
+    strata sync
+    rm notes/gone.md
+    strata sync
+
+    ephemeral editor
+    echo important >>notes/gone.md
+    strata sync
+    on a
+    strata sync
+    has "$(strata pending)" gone.md
+
+    ephemeral remover
+    strata track notes/
+    rm notes/*
+    try 3 sync
+    has "$stderr" "was not sent (missing)"
+}
+
 @test "a job keeps a committed text that is newer than the shared one, and records nothing" {
     echo 'echo v1' >run.sh
     commit_and_push run.sh
