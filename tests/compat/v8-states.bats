@@ -64,3 +64,22 @@ teardown() {
     STRATA=$old effect 0 mail
     ran 1
 }
+
+@test "a save that is not recorded, and a received file that is not written" {
+    begin_clones
+    echo one >notes.md
+    strata track notes.md
+    strata sync origin --yes
+
+    clone b
+    strata sync origin --yes
+    on a
+    echo two >>notes.md
+    output=$(strata page-request --json <<<'{"commands": [["status"]]}' | sed -n 1p)
+    json '.data.replica_states[0] | .state == "unsent" and .unsent.unrecorded == 1'
+
+    strata sync
+    on b
+    try 0 sync --json
+    json '.data.remotes[0].received_changes.unwritten_files == {count: 1, named: [{file: "notes.md", why: "not tracked"}]}'
+}
