@@ -301,3 +301,25 @@ void st_task_line_add(struct st_buf *out, const struct st_task_line *t)
     }
     add_encoded(out, t->title, false);
 }
+
+/* --- merging ---------------------------------------------------------------------------------- */
+
+static bool merge_value(struct st_str base, struct st_str theirs, struct st_str *ours)
+{
+    if (st_str_equal(*ours, base))
+        *ours = theirs;
+    return st_str_equal(theirs, base) || st_str_equal(theirs, *ours);
+}
+
+bool st_task_line_merge(struct st_task_line base, struct st_task_line theirs,
+                        struct st_task_line *ours)
+{
+    if (ours->priority == base.priority)
+        ours->priority = theirs.priority;
+    bool agrees = theirs.priority == base.priority || theirs.priority == ours->priority;
+
+    for (const struct task_mark *mark = marks; mark->start != NULL; mark++)
+        if (field(ours, mark) != NULL)
+            agrees &= merge_value(*field(&base, mark), *field(&theirs, mark), field(ours, mark));
+    return agrees && merge_value(base.title, theirs.title, &ours->title);
+}

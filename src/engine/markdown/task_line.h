@@ -69,6 +69,10 @@ bool st_task_line_seq(struct st_str line, struct st_str *seq);
 
 /* Appends the line, without a newline. */
 void st_task_line_add(struct st_buf *out, const struct st_task_line *t);
+/* Gives *ours the title and each mark that only `theirs` has changed since `base`, but not the box. False: both
+ * have changed one of them in different ways. */
+bool st_task_line_merge(struct st_task_line base, struct st_task_line theirs,
+                        struct st_task_line *ours);
 
 /* Takes the next name off a list of `depends`; "none" and "-" are no names. False: no more. */
 bool st_task_line_next(struct st_str *list, struct st_str *name);

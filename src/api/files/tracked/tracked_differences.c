@@ -3,6 +3,7 @@
 
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
+#include "api/files/views/adopted_queue.h"
 
 static bool has_text(const struct st_file_entry *e)
 {
@@ -71,6 +72,8 @@ static bool is_unrecorded(strata *s, const struct st_file_entry *e, struct st_bu
 {
     if (!has_text(e) || st_entry_why_held_back(e) != NULL || st_entry_is_unshared(e))
         return false;
+    if (st_adopted_pull_waits(s, e))
+        return true;
 
     struct st_file_stamp stamp;
     if (st_files_stamp(s, e->path, &stamp) != ST_TYPE_FILE)

@@ -217,6 +217,73 @@ static int side_of_line(struct pairing *p, const struct task_form forms[SIDES])
     return their_progress > our_progress ? THEIRS : OURS;
 }
 
+/* --- a line that both sides have changed ------------------------------------------------------ */
+
+static bool have_same_progress(const struct task_form *a, const struct task_form *b)
+{
+    return st_str_equal(st_str_of(a->task->planned->item.state),
+                        st_str_of(b->task->planned->item.state)) &&
+           progress_of(a) == progress_of(b);
+}
+
+/* NO_SIDE: they have ended the task in different ways. */
+static int side_of_progress(const struct task_form forms[SIDES])
+{
+    const struct task_form *ours = &forms[OURS], *theirs = &forms[THEIRS];
+    if (have_same_progress(theirs, &forms[BASE]) || have_same_progress(theirs, ours))
+        return OURS;
+    if (have_same_progress(ours, &forms[BASE]) || progress_of(theirs) > progress_of(ours))
+        return THEIRS;
+    return progress_of(ours) > progress_of(theirs) ? OURS : NO_SIDE;
+}
+
+/* Sets *start to what stands before the marks. False: the line has no number, or says more than its fields. */
+static bool read_fields(const struct task_form *form, struct st_buf *store, struct st_str *start,
+                        struct st_task_line *out)
+{
+    if (form->task == NULL || form->task->seq.n == 0)
+        return false;
+
+    struct st_str source = form->task->listed->fields[ST_FIELD_TITLE];
+    const char *at = memmem(form->line.p, form->line.n, source.p, source.n);
+    if (at == NULL || st_text_find(source, "<!--") != NULL)
+        return false;
+
+    *start = (struct st_str){form->line.p, (size_t)(at - form->line.p)};
+    return st_task_line_marks(source, store, out);
+}
+
+/* Returns the side whose box and holder *line has. NO_SIDE: the changes overlap. */
+static int merge_fields(struct st_view_call *c, const struct task_form forms[SIDES],
+                        struct st_str *line)
+{
+    ST_AUTO(st_buf_release)
+    struct st_buf base = st_buf_new(), ours = st_buf_new(), theirs = st_buf_new();
+    struct st_buf *stores[SIDES] = {&base, &ours, &theirs};
+    struct st_str starts[SIDES];
+    struct st_task_line fields[SIDES];
+    for (int i = 0; i < SIDES; i++)
+        if (!read_fields(&forms[i], stores[i], &starts[i], &fields[i]))
+            return NO_SIDE;
+
+    int side = side_of_progress(forms);
+    if (side == NO_SIDE)
+        return NO_SIDE;
+    for (int i = 0; i < SIDES; i++)
+        fields[i].claimed = fields[side].claimed;
+    if (!st_task_line_merge(fields[BASE], fields[THEIRS], &fields[OURS]))
+        return NO_SIDE;
+
+    st_buf_reset(&c->after);
+    st_task_line_add(&c->after, &fields[OURS]);
+    st_buf_reset(&c->text);
+    st_buf_add_str(&c->text, starts[side]);
+    st_buf_add_str(&c->text, st_text_from(st_buf_str(&c->after), strlen("- [ ] ")));
+    st_view_allocated(c, !c->after.failed && !c->text.failed);
+    *line = st_view_keep(c, st_buf_str(&c->text));
+    return side;
+}
+
 /* --- where it stands -------------------------------------------------------------------------- */
 
 static bool have_same_place(const struct task_form *a, const struct task_form *b)
@@ -304,10 +371,16 @@ static void settle(struct pairing *p, struct st_str id)
         return;
     }
 
+    struct st_str line = ST_STR("");
     int line_side = side_of_line(p, forms);
+    if (line_side != NO_SIDE)
+        line = forms[line_side].line;
+    else
+        line_side = merge_fields(p->call, forms, &line);
+
     for (int side = 0; side < SIDES; side++)
         if (forms[side].task != NULL)
-            forms[side].out->line = forms[line_side != NO_SIDE ? line_side : side].line;
+            forms[side].out->line = line_side != NO_SIDE ? line : forms[side].line;
     if (line_side == NO_SIDE)
         return;
 

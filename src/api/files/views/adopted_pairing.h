@@ -3,8 +3,8 @@
  *
  * A task's line changes its form: its author writes a title, a merge adds the key, and a replica gives it a
  * number. A merge by lines would take those for three tasks, and changes of neighbours for an overlap. So
- * each task is merged alone first, and all texts get the result. Only a task that both sides have changed in
- * different ways is left to the merge by lines.
+ * each task is merged alone first, and all texts get the result. Only a task whose title, mark or outcome both
+ * sides have changed in different ways is left to the merge by lines.
  */
 #ifndef ST_ADOPTED_PAIRING_H
 #define ST_ADOPTED_PAIRING_H

@@ -159,6 +159,19 @@ static int announce_replica(strata *s)
     return add_member(s, COMMITTERS, committer_member(st_take_until(&identity, '>')).text);
 }
 
+/* Whether some replica shares a queue already. */
+static int read_has_company(strata *s, bool *out)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_view_source source = st_view_source(s, "");
+    struct st_view_call call = st_view_call_begin(&source, NULL);
+    *out = read_set(&call, SHARED_SINCE).present;
+    return st_lib_end_with(s, st_view_call_end(&call));
+}
+
 /* --- the file --------------------------------------------------------------------------------- */
 
 /* Needs the commit's texts in p->before and p->after. */
@@ -368,6 +381,12 @@ static bool has_conflict(struct st_str text)
            f.conflict_line != 0;
 }
 
+static bool is_shallow(const strata *s)
+{
+    char path[ST_PATH_SIZE];
+    return st_find_git_file(s->files->root, "shallow", path) && st_exists(path);
+}
+
 int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
                     struct st_adopted_pull *out)
 {
@@ -376,7 +395,10 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
         return STRATA_OK;
 
     bool is_first = !read_position(s, e, out);
-    int code = is_first ? announce_replica(s) : STRATA_OK;
+    bool is_joining = false;
+    int code = is_first ? read_has_company(s, &is_joining) : STRATA_OK;
+    if (code == STRATA_OK && is_first)
+        code = announce_replica(s);
 
     char marker[ST_BLOCK_HASH_SIZE];
     st_queue_marker_name(file, marker);
@@ -384,11 +406,21 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
     out->has_moved = is_first || git_mark != out->git_mark || strcmp(out->seen, out->settled) != 0;
     out->git_mark = git_mark;
 
-    bool is_being_adopted = e->rendering[0] == '\0';
+    /* A joining clone's file with a marker stems from a commit. But a shallow clone lacks the commit's parent,
+     * so only the whole text can tell it of new lines. */
+    bool joins_by_commit = is_joining && marker[0] != '\0' && !is_shallow(s);
+    bool is_own_first_text = e->rendering[0] == '\0' && !joins_by_commit;
     bool may_be_pulled = out->has_moved || strcmp(marker, e->rendering) != 0;
-    if (code != STRATA_OK || is_being_adopted || !may_be_pulled)
+    if (code != STRATA_OK || is_own_first_text || !may_be_pulled)
         return code;
     return ask_git(s, e, file, out);
+}
+
+bool st_adopted_pull_waits(const strata *s, const struct st_file_entry *e)
+{
+    struct st_adopted_pull position = {0};
+    return is_shared_queue(s, e) && read_position(s, e, &position) &&
+           strcmp(position.seen, position.settled) != 0;
 }
 
 int st_adopted_pull_end(strata *s, const struct st_file_entry *e,

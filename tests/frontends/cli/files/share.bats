@@ -491,6 +491,9 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     try 0 -C b list
     has "$stderr" "waits for its records"
     has "$output" shop
+    syncs b
+    has "$(strata -C b status)" QUEUE.md
+    hasnt "$(strata -C b health | sed -n 1p)" healthy
 }
 
 @test "a clone without Strata goes on editing its new lines, which have numbers only elsewhere" {
@@ -514,6 +517,35 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     try 0 -C a pending
     has "$output" "nothing is pending"
     same "$(strata -C a show 1 --json | jq -r '.data.commit // ""')" ""
+}
+
+@test "a pulled edit and a recorded one may change different parts of one line" {
+    share_with_commits '- [ ] rent' '- [ ] call' '- [ ] shop' '- [ ] cook'
+    git clone -q -b "$(git -C a branch --show-current)" "$HUB" web
+    sed -i 's/rent/[priority:0] rent/; s/call/call Ann/; s/shop/[priority:1] shop/; /cook/s/\[ \]/[x]/' a/QUEUE.md
+    syncs a
+    pull_from_web a '/rent\|call/s/\[ \]/[x]/; s/shop/shop `milk`/; s/cook/cook soup/'
+    same "$(tasks_of a)" 'call Ann done, cook soup done, rent done, shop `milk` ready'
+    grep -qF '[priority:1] shop `milk`' a/QUEUE.md
+    hasnt "$(strata -C a pending --unseen)" QUEUE.md
+}
+
+@test "a joining clone records the commits that no machine has pulled, and its own edit" {
+    share_with_commits '- [ ] rent' '- [ ] drop' '- [ ] call'
+    git clone -q -b "$(git -C a branch --show-current)" "$HUB" web
+    from_web 's/rent/pay rent/; /drop/d'
+    git clone -q -b "$(git -C a branch --show-current)" "$HUB" c
+    sed -i '/call/s/\[ \]/[x]/' c/QUEUE.md
+    try 0 -C c share --yes --name c
+    syncs c a
+    same "$(tasks_of a)" "call done, drop cancelled, pay rent ready"
+    same "$(grep -v strata: c/QUEUE.md)" "$(grep -v strata: a/QUEUE.md)"
+
+    git -C c commit -qam synced && git -C c push -q
+    from_web '/pay rent/a - [ ] cook'
+    git clone -q --depth 1 -b "$(git -C a branch --show-current)" "file://$HUB" shallow
+    try 0 -C shallow share --yes --name shallow
+    same "$(tasks_of shallow)" "call done, cook ready, drop cancelled, pay rent ready"
 }
 
 @test "a queue that Strata leaves alone is pending, and blocks its replica" {
