@@ -151,6 +151,7 @@ static void test_joins(void **state)
         {{UNLISTED, .join = {true, .has_unknown_lines = true}},        "combine: it had a text of its own before `track`"},
         {{UNLISTED, .join = {true, .head_text = {"x\n", 2}}},          "combine: it is an edit of a committed text that was shared"},
         {{UNLISTED, .join = {true, .head_text = {"y\n", 2}}},          "combine: it had a text of its own before `track`"},
+        {{UNLISTED, .join = {true, .is_committed = true, .is_recent_commit = true}}, "offer: it was committed since, and may remove lines"},
         /* `track` ran before the first sync. */
         {{SHOWN("x\n"), .join = {true, .recorded_edits = 1}},          "combine: it had a text of its own before `track`"},
     };
@@ -166,6 +167,7 @@ static void test_namesakes(void **state)
         {{NAMESAKE, .earlier_edits = 5, .has_old_mtime = true}, "hold: a deleted file is back with its old time"},
         {{NAMESAKE, .earlier_edits = 5, .join.is_joining = true}, "show: it is an earlier text of a deleted file"},
         {{NAMESAKE, .join = {true, .is_committed = true}},     "hold: it is a committed text of a deleted file"},
+        {{NAMESAKE, .join = {true, .shared_text_wins = true}}, "hold: another replica has deleted a file of that name"},
         {{NAMESAKE, .earlier_edits = 5, .git.has_written = true}, "hold: Git has put back a deleted file"},
         {{NAMESAKE, .earlier_edits = 5, .git = {.has_written = true, .is_older = true, .was_pulled = true}},
                                                                "show: the pulled commit lags behind the deletion"},

@@ -292,6 +292,8 @@ static struct st_file_order decide_namesake(const struct update_survey *survey,
         return order_to(ST_ACTION_SHOW, "it is an earlier text of a deleted file");
     if (f->join.is_joining && f->join.is_committed)
         return hold_as(ST_PROBLEM_HELD, "it is a committed text of a deleted file");
+    if (f->join.is_joining && f->join.shared_text_wins)
+        return hold_as(ST_PROBLEM_OLD_TEXT, "another replica has deleted a file of that name");
     if (is_of_git && was_shared && git->is_older && git->was_pulled)
         return order_to(ST_ACTION_SHOW, "the pulled commit lags behind the deletion");
     if (is_of_git && (was_shared || git->is_older))
@@ -323,6 +325,8 @@ static struct st_file_order decide_join(const struct st_file_facts *f)
         return hold_as(ST_PROBLEM_HELD, "it is as committed, with lines that were never shared");
     if (join->has_unknown_lines)
         return order_to(ST_ACTION_OFFER, "it is as committed, with lines that were never shared");
+    if (join->is_recent_commit)
+        return order_to(ST_ACTION_OFFER, "it was committed since, and may remove lines");
     return order_to(ST_ACTION_GIVE_WAY, "it is as committed, and has no new line");
 }
 
@@ -357,6 +361,11 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
         return hold_as(ST_PROBLEM_OLD_TEXT, "an earlier text is back with its old time");
     if (is_written_anew(survey, f))
         return hold_as(ST_PROBLEM_REWRITTEN, "it was written anew while most files are missing");
+
+    /* Such a text has no base among the shared ones. Recorded as it is, it would repeat their lines. */
+    bool continues_commit = f->hold == ST_PROBLEM_HELD && !f->has_shown && f->earlier_edits == 0;
+    if (continues_commit && f->join.is_job && !f->is_code)
+        return order_to(ST_ACTION_COMBINE, "it is an edit of a commit that was never shared");
 
     /* A backup may have a text that no update saw, or the file was edited after its return. */
     if (survey->restores_backup && count_beyond(f->shown_text, f->text) > 0)

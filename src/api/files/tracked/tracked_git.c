@@ -355,6 +355,13 @@ int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned for
     return check_answered(t, &q);
 }
 
+bool st_git_was_committed_since_shared(const struct st_tracked *t)
+{
+    struct question q;
+    uint64_t shared_ms = time_of_text(&t->text, 1) + 1000; /* Git counts whole seconds */
+    return begin(&q, t->s, t->e->path) && !is_older(&q, shared_ms);
+}
+
 int st_git_read_head(struct st_tracked *t, struct st_buf *lines)
 {
     struct question q;

@@ -164,6 +164,7 @@ static int observe_head(struct st_tracked *t, struct st_observation *seen, struc
 int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
 {
     int code = STRATA_OK;
+    f->join.is_job = st_log_is_ephemeral(&t->s->log);
     if (st_tracked_is_adopted(t))
         f->join.is_joining = t->now.edits > 0 || f->shared == ST_SHARED_DELETED;
     else if (t->e->adopted_edits > 0 && !t->e->held && f->has_shown &&
@@ -173,7 +174,6 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
         return code;
 
     f->join.shared_text_wins = st_exists(st_path_in(t->s->log.dir, ST_SHARE_FILE).text);
-    f->join.is_job = st_log_is_ephemeral(&t->s->log);
     if (f->join.recorded_edits == 0)
         st_document_text(&t->text, &seen->others_text);
     ST_AUTO(st_buf_release) struct st_buf kept = st_buf_new();
@@ -184,7 +184,14 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
         return st_lib_no_memory(t->s);
 
     code = st_git_has_committed(t, text, f->form, &f->join.is_committed);
-    return code == STRATA_OK && !f->join.is_committed ? observe_head(t, seen, f) : code;
+    if (code != STRATA_OK)
+        return code;
+    if (!f->join.is_committed)
+        return observe_head(t, seen, f);
+
+    if (f->join.shared_text_wins && !f->join.is_job)
+        f->join.is_recent_commit = st_git_was_committed_since_shared(t);
+    return STRATA_OK;
 }
 
 int st_shared_past_get(strata *s, const char *path, const char *bytes, size_t size,
@@ -263,6 +270,20 @@ static bool add_further_lines(struct st_str shared, struct st_str text, struct s
     return !out->failed;
 }
 
+/* HEAD may lag behind the shared text. So if it is known, and the changes since do not overlap, the offer keeps
+ * the shared ones. */
+static void add_whole_offer(const struct st_tracked *t, struct st_str head, struct st_str shared,
+                            struct st_str text, struct st_buf *out)
+{
+    struct st_merge_input input = {.format = st_format_of(t->entity),
+                                   .texts = {head, shared, text}};
+    input.unit = st_stored_merge_unit(t->e->path, t->e->is_whole, input.texts);
+    ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
+    bool is_clean = head.n > 0 && merged.conflict_count == 0;
+    st_buf_add_str(out, is_clean ? merged.text : text);
+    out->failed |= merged.failed;
+}
+
 static int offer(struct st_tracked *t, const struct st_observation *seen,
                  const struct st_file_facts *f)
 {
@@ -274,10 +295,11 @@ static int offer(struct st_tracked *t, const struct st_observation *seen,
     int code = shared.failed || own.failed ? st_lib_no_memory(t->s) : STRATA_OK;
 
     /* An offer of further lines or keys would drop a changed value, a removal or another order. */
-    bool is_uncommitted = f->join.shared_text_wins && !f->join.is_committed;
-    bool needs_whole_text = is_uncommitted && (st_tracked_is_json(t) || !f->join.has_unknown_lines);
+    bool is_edited_json = st_tracked_is_json(t) && !f->join.is_committed;
+    bool needs_whole_text =
+        f->join.shared_text_wins && (is_edited_json || !f->join.has_unknown_lines);
     if (f->is_code || needs_whole_text)
-        st_buf_add_str(&offered, joining_text(seen, f));
+        add_whole_offer(t, f->join.head_text, st_buf_str(&shared), joining_text(seen, f), &offered);
     else if (code == STRATA_OK && st_tracked_is_json(t))
         code = add_keys(t, joining_text(seen, f), &offered); /* it would not be valid with gaps */
     else if (code == STRATA_OK &&
@@ -304,10 +326,26 @@ static int combine(struct st_tracked *t, const struct st_file_facts *f, struct s
     return st_tracked_record_lines(t, st_buf_str(&text), ST_ACTION_COMBINE, ST_BASE_CURRENT, 0);
 }
 
+/* Unlike a joining text of its own, this one stems from the shared text. So equal lines are the same. */
+static int add_unknown_lines(struct st_tracked *t, const struct st_file_facts *f)
+{
+    ST_AUTO(st_buf_release)
+    struct st_buf shared = st_buf_new(), own = st_buf_new(), both = st_buf_new();
+    st_document_text(&t->text, &shared);
+    (void)without_removed_lines(&t->text, edits_of_others(f), st_buf_str(&shared), f->text, &own);
+    if (shared.failed || own.failed ||
+        !add_further_lines(st_buf_str(&shared), st_buf_str(&own), &both))
+        return st_lib_no_memory(t->s);
+    return st_tracked_record_lines(t, st_buf_str(&both), ST_ACTION_COMBINE, ST_BASE_CURRENT, 0);
+}
+
 int st_join_record(struct st_tracked *t, const struct st_observation *seen,
                    const struct st_file_facts *f, const struct st_file_order *order)
 {
     enum st_file_action action = order->action;
+    bool continues_held_commit = f->hold == ST_PROBLEM_HELD && !st_tracked_is_json(t);
+    if (action == ST_ACTION_COMBINE && continues_held_commit)
+        return add_unknown_lines(t, f);
     if (action == ST_ACTION_COMBINE)
         return combine(t, f,
                        order->base.kind == ST_BASE_COMMITTED ? f->join.head_text : ST_STR(""));

@@ -48,6 +48,8 @@ int st_git_observe(struct st_tracked *t, const struct st_observation *seen,
 int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned form, bool *has);
 /* Appends the lines that HEAD has as the file, if any. */
 int st_git_read_head(struct st_tracked *t, struct st_buf *lines);
+/* Whether the file's last commit follows its first shared text. Also true if Git fails. Needs t->text. */
+bool st_git_was_committed_since_shared(const struct st_tracked *t);
 
 /* --- tracked_directory_git.c ------------------------------------------------------------------ */
 

@@ -90,6 +90,20 @@ int st_document_announce_view(strata *s, const char *path, bool is_view)
     return st_tracked_write(&t);
 }
 
+/* A deletion, which may be half of a renaming, ends the pending item of a join. No file has those lines. */
+static int list_offered_lines(struct st_tracked *t)
+{
+    struct st_join_lines join = {st_buf_new(), st_buf_new()};
+    int code = st_join_lines(t->s, t->e->path, &join);
+    if (code == STRATA_OK)
+        code = st_tracked_list_saved(
+            t, st_buf_str(&join.lines),
+            "it was deleted or renamed while a joining replica offered lines");
+    st_buf_release(&join.replicas);
+    st_buf_release(&join.lines);
+    return code;
+}
+
 int st_tracked_delete(struct st_tracked *t)
 {
     ST_AUTO(st_document_release) struct st_document seen = {0};
@@ -98,6 +112,8 @@ int st_tracked_delete(struct st_tracked *t)
         shown = t->now;
     int code = st_tracked_read_at(t, shown.edits, &seen);
 
+    if (code == STRATA_OK && t->presence.has_offer)
+        code = list_offered_lines(t);
     if (code == STRATA_OK && !st_tracked_is_deleted(t)) {
         char member[sizeof ST_PRESENCE_DELETED + 16];
         snprintf(member, sizeof member, ST_PRESENCE_DELETED "%016" PRIx64,

@@ -38,7 +38,10 @@ void st_queue_history_open(struct st_queue_history *h, const char *root, const c
 {
     *h = (struct st_queue_history){.path = path, .reflog = st_buf_new()};
     st_git_init_at(&h->git, ST_GIT_FOR_LANDING, root, &h->fault);
-    keep_failure(h, st_git_reflog_read(&h->git, &h->reflog));
+
+    /* Before the first commit, Git fails at this. */
+    enum st_code code = st_git_reflog_read(&h->git, &h->reflog);
+    keep_failure(h, code == ST_OK ? ST_OK : st_git_answered(&h->git));
 
     struct st_str rest = st_buf_str(&h->reflog), commit;
     for (enum st_git_move move; next_move(&rest, &commit, &move);)

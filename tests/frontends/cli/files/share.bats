@@ -406,6 +406,37 @@ backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of St
     same "$(sort a/MEMORY.md | xargs)" "- of b - of c - shared"
 }
 
+@test "a joining clone offers its edit of a stale commit, and a later commit's removal" {
+    put a/run.py a=1 x=0 y=0 z=0 b=1
+    put a/notes.md '- one' '- two'
+    put a/plan.md '- plan'
+    create
+    git -C a commit -qm one && git -C a push -q
+    git clone -q -b "$(git -C a branch --show-current)" "$HUB" c
+    sed -i s/a=1/a=2/ a/run.py
+    syncs a
+
+    sed -i /two/d c/notes.md
+    GIT_COMMITTER_DATE="@$(($(date +%s) + 60))" git -C c commit -qam later
+    sed -i s/b=1/b=2/ c/run.py
+    echo '- offered' >>c/plan.md
+    try 0 -C c share --yes --name c
+    syncs c a
+    mv a/plan.md a/renamed.md
+    has "$(strata -C a pending --unseen)" "- offered"
+    strata -C a track ./ --with-joined
+    same "$(cat a/run.py a/notes.md | xargs)" "a=2 x=0 y=0 z=0 b=2 - one"
+}
+
+@test "a copy of the folder without Git joins, with its new task" {
+    put a/QUEUE.md '# Queue' '- [ ] rent'
+    create
+    sed '/rent/a - [ ] shop' a/QUEUE.md >b/QUEUE.md
+    join
+    syncs b a
+    same "$(tasks_of a)" "rent ready, shop ready"
+}
+
 share_with_commits() { # share_with_commits LINE...: of the queue
     put a/QUEUE.md '# Queue' '' '## Ready' "$@" '' '## Done'
     create

@@ -276,6 +276,26 @@ commit_and_push() { # commit_and_push FILE...
     same "$(sh run.sh | xargs)" "v2 more"
 }
 
+@test "a job's edit of a note from a newer commit doubles no line" {
+    printf -- '- %s\n' one two three >notes.md
+    commit_and_push notes.md
+    strata track notes.md
+    strata sync
+    git clone -q "$TOP/hub" "$TOP/plain"
+    on plain
+    sed -i s/two/second/ notes.md
+    commit_and_push notes.md
+
+    ephemeral worker
+    strata track notes.md
+    echo '- result' >>notes.md
+    strata sync
+    on a
+    strata sync
+    same "$(cut -c3- notes.md | sort | xargs)" "one result second three two"
+    has "$(strata pending)" notes.md
+}
+
 @test "a job's done does not undo a cancellation that the remote has" {
     ephemeral worker
     strata next
