@@ -88,6 +88,16 @@ bool st_process_inherited(uint32_t id, const char *variable)
     return found;
 }
 
+bool st_os_close_from(unsigned first)
+{
+#ifdef SYS_close_range
+    return syscall(SYS_close_range, first, ~0U, 0U) == 0;
+#else
+    (void)first;
+    return false;
+#endif
+}
+
 /* --- process_mark.h -------------------------------------------------------------------------- */
 
 const char *st_mark_setting(uint64_t mark, char out[ST_MARK_SETTING_SIZE])

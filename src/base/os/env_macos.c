@@ -186,6 +186,12 @@ bool st_program_path(char out[ST_PATH_SIZE])
 /* ARG_MAX. With less room, KERN_PROCARGS2 does not give the start of the arguments. */
 #define ARGUMENTS_SIZE (1024 * 1024)
 
+bool st_os_close_from(unsigned first)
+{
+    (void)first;
+    return false;
+}
+
 /* <sys/sysctl.h>: "KERN_PROC subtype ops return arrays of augmented proc structures". <sys/proc.h>,
  * p_starttime: "process start time". */
 bool st_process_facts(uint32_t id, struct st_process_facts *out)

@@ -74,6 +74,8 @@ uint64_t st_os_clock_space(void);
 int64_t st_os_boot_time_us(void); /* of the host, on the wall clock */
 int st_os_boot_uuid(char *text, size_t size);
 void st_os_process_name(const char *name); /* for ps(1), if the system allows it */
+/* Closes this descriptor and all higher ones, in one call. False: the system has none for that. */
+bool st_os_close_from(unsigned first);
 
 /* For process_mark.c. The first may also pass ids that no process has. */
 void st_os_each_process(void (*visit)(void *arg, pid_t id), void *arg);

@@ -8,7 +8,6 @@
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/socket.h>
-#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -93,10 +92,8 @@ static int note_highest(void *arg, const char *name)
  * that the child lacks. So the list is only for macOS and Linux before 5.9, which lack close_range(2). */
 void st_close_other_files(void)
 {
-#ifdef SYS_close_range
-    if (syscall(SYS_close_range, STDERR_FILENO + 1U, ~0U, 0U) == 0)
+    if (st_os_close_from(STDERR_FILENO + 1))
         return;
-#endif
 
     long highest = 0;
     if (st_env_posix()->list(NULL, "/dev/fd", note_highest, &highest) < 0)
