@@ -24,7 +24,7 @@ old() { # old REPLICA ARGUMENT...
 @test "the fields of a join's item, and its stored form" {
     share ./
     cd b
-    [[ $(strata fact get file:M.md presence) =~ ^combined\ [0-9]+$ ]]
+    [[ $(strata fact get file:M.md presence) =~ ^combined\ 1\ [0-9a-f]{16}$ ]]
     try 0 pending --json
     json '.data.cases[] | select(.kind == "file") | .evidence.problem == "combined" and .evidence.files == ["M.md"] and
         [.answers[] | [.name, .argv[-1]]] == [["keep", "--with-joined"], ["undo", "--without-joined"]]'

@@ -275,12 +275,16 @@ static bool add_further_lines(struct st_str shared, struct st_str text, struct s
 static void add_whole_offer(const struct st_tracked *t, struct st_str head, struct st_str shared,
                             struct st_str text, struct st_buf *out)
 {
+    if (head.n == 0) {
+        st_buf_add_str(out, text);
+        return;
+    }
+
     struct st_merge_input input = {.format = st_format_of(t->entity),
                                    .texts = {head, shared, text}};
     input.unit = st_stored_merge_unit(t->e->path, t->e->is_whole, input.texts);
     ST_AUTO(st_merged_release) struct st_merged merged = st_text_merge(&input);
-    bool is_clean = head.n > 0 && merged.conflict_count == 0;
-    st_buf_add_str(out, is_clean ? merged.text : text);
+    st_buf_add_str(out, merged.conflict_count == 0 ? merged.text : text);
     out->failed |= merged.failed;
 }
 

@@ -279,8 +279,10 @@ static const char *list_of_joining(const struct share_survey *p,
                                    const struct st_previewed_file *file, bool is_there)
 {
     struct st_shared_past past = past_of(p, file);
+    if (!is_there && past.is_deleted)
+        return past.had_text ? "deleted" : "differs";
     if (!is_there)
-        return past.is_deleted && past.had_text ? "deleted" : "leaves";
+        return "leaves";
 
     bool is_stale = past.had_text || (past.had_all_lines && is_as_committed(p->sh, file->path));
     return is_stale ? "arrives" : "differs";
@@ -436,7 +438,7 @@ void share_preview_put(const struct share *sh)
     put_list(sh, "leaves", "Leaves this machine");
     put_list(sh, "arrives", "Arrives");
     put_list(sh, "deleted", "Was deleted elsewhere, and is deleted here too");
-    put_list(sh, "differs", "Gets the shared text; yours is sent as a pending item");
+    put_list(sh, "differs", "Differs, and the shared state wins; yours becomes a pending item");
     put_list(sh, "held",
              "Seems to have a secret, and is on hold; `git add -A` would still take it");
     put_staying(sh);

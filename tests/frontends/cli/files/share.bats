@@ -694,9 +694,15 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     syncs a
     echo mine >>b/edited.md
     join --json
-    same "$(files_of leaves)|$(files_of arrives)|$(files_of deleted)|$(files_of differs)" "edited.md|note.md|old.md|"
+    same "$(files_of leaves)|$(files_of arrives)|$(files_of deleted)|$(files_of differs)" "|note.md|old.md|edited.md"
     same "$(cd b && echo * && cat note.md)" $'edited.md note.md\ntwo'
-    json '.data.pending == 0'
+    json '.data.pending == 1'
+    syncs b a
+    [ ! -e a/edited.md ]
+
+    strata -C b track --take edited.md
+    syncs b a
+    same "$(xargs <a/edited.md)" "edited mine"
 }
 
 @test "a joining replica does not take the name of another" {
