@@ -63,8 +63,8 @@ struct st_join_facts {
     uint64_t recorded_edits;
     /* About the text that `track` found. */
     bool is_committed;
-    bool
-        is_recent_commit; /* it is from after the file was first shared; asked only by `share` on a lasting clone */
+    /* The commit follows the first shared text. Only `share` on a lasting clone asks Git that. */
+    bool is_recent_commit;
     bool has_unknown_lines; /* the history of the other replicas never had them */
     struct st_str
         head_text; /* if it is not committed, and that history has had all lines of HEAD */

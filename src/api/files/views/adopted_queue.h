@@ -16,7 +16,7 @@ struct st_adopted_next {
     char name[ST_BLOCK_HASH_SIZE];
     strata_adoption *adoption; /* gets the counts while the file is being adopted; else NULL */
     bool follows_restore;      /* the file is read for the first time since then */
-    bool is_from_other_clone;  /* the edit is */
+    bool is_from_other_clone;  /* a pulled commit has made the edit */
 };
 
 /* Records the edits in a plain text of the file, and makes its next version. Unless `forced`, a
