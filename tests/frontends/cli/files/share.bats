@@ -540,10 +540,11 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     try 0 -C a pending --unseen
     hasnt "$output" QUEUE.md
 
-    # Both machines record this tick, and neither has its work.
+    # Both machines pull this tick, and neither has its work. They take turns, since two reports of one
+    # outcome at the same moment can still raise a conflict.
     git -C a commit -q --allow-empty --only -m "another HEAD"
     from_web '/rent/s/\[ \]/[x]/'
-    for machine in a b; do git -C $machine pull -q --rebase && strata -C $machine list; done
+    for machine in a b; do git -C $machine pull -q --rebase && syncs $machine; done
     syncs a b a
     try 0 -C a pending
     has "$output" "nothing is pending"

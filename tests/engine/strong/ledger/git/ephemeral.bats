@@ -208,6 +208,7 @@ commit_and_push() { # commit_and_push FILE...
 
     ephemeral first
     strata track notes.md
+    for i in {1..6}; do strata fact set job step "$i"; done # the lane outgrows a job's own log
     echo '- tracked' >>notes.md
     strata sync
     for name in second third; do
