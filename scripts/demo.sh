@@ -1,5 +1,5 @@
 #!/bin/sh
-# demo.sh - `make demo`: five failures, on plain files and on Strata; then a short unattended run.
+# demo.sh - `make demo`: a shared folder; five failures, on plain files and on Strata; a short unattended run.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -13,6 +13,8 @@ ninja -C "$build" strata
 rm -rf "$dir"
 
 status=0
+./scripts/demo-share.sh "$build/strata" "$dir/share" || status=$?
+echo
 python3 -B bench/experiment/five_failures.py "$build/strata" "$dir" || status=$?
 printf '\nFor rates, and a comparison with Git alone, see docs/internals/failure-rates.md.\n\n'
 ./scripts/demo-night.sh "$build/strata" "$dir/night" || status=$?

@@ -36,26 +36,26 @@ def block(text: str) -> str:
     return f"```text\n{text.rstrip()}\n```\n"
 
 
+def groups(strata: str) -> dict[str, list[str]]:
+    """The man page has every command, whereas `help --all` has one line for a family."""
+    lists = re.findall(r"^\.Ss Commands: (.*?)\n(.*?)^\.El", output(strata, "--man", "strata"), re.M | re.S)
+    return {title: re.findall(r"^\.It Cm ([a-z -]*[a-z])(?: Ar |$)", items, re.M) for title, items in lists}
+
+
 def page(strata: str) -> str:
-    names = re.findall(r"^\.It Cm ([a-z -]*[a-z])(?: Ar |$)", output(strata, "--man", "strata"), re.M)
     sections = dict(re.findall(r"^([A-Z].*):\n((?:  .*\n)+)", output(strata, "--all"), re.M))
-    del sections["Examples"]
-    common = [f"## {title}\n\n{block(sections.pop(title))}" for title in COMMON_SECTIONS]
+    common = [f"## {title}\n\n{block(sections[title])}" for title in COMMON_SECTIONS]
 
     overview, details = [], []
-    for title, rows in sections.items():
+    for title, names in groups(strata).items():
         table = f"| {title} | |\n|---|---|\n"
-        for row in rows.splitlines():
-            name = max((name for name in names if row.startswith(f"  {name} ")), key=len)
-            summary = row.removeprefix(f"  {name} ").strip()
-            table += f"| [`{name}`](#strata-{name.replace(' ', '-')}) | {cell(summary)} |\n"
-
+        for name in names:
             text = re.sub(r"^Common options .*", "", output(strata, *name.split()), flags=re.M)
+            summary = text.splitlines()[0].removeprefix(f"strata {name} - ")
+            table += f"| [`{name}`](#strata-{name.replace(' ', '-')}) | {cell(summary)} |\n"
             details.append(f"## strata {name}\n\n{block(text)}")
         overview.append(table)
 
-    if len(details) != len(names):
-        sys.exit(f"reference.py: the help lists {len(details)} commands, and the man page {len(names)}")
     return "\n".join([HEAD, *overview, *common, *details])
 
 

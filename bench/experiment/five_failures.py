@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The first half of `make demo`: five fixed schedules for the study's agents and checker.
+"""The second part of `make demo`: five fixed schedules for the study's agents and checker.
 
     five_failures.py STRATA DIRECTORY       writes nothing outside the directory; exits with 1 if Strata fails a scene
 """

@@ -579,8 +579,9 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
         return code;
     if (!st_lib_repository(s, options->dir, repository)) {
         st_lib_fail(s, ST_UNAVAILABLE, "this workspace is not in a Git repository");
-        return st_lib_hint(s, "`strata sync` exchanges records through Git; without Git, use "
-                              "`strata merge-state DIR`");
+        return st_lib_hint(
+            s, "`strata share URL` sets up Git and shares this folder; without Git, use "
+               "`strata merge-state DIR`");
     }
     if (st_sync_begin(&r.y, &s->log, repository, false, &fault) != ST_OK)
         return st_lib_fault(s, &fault);

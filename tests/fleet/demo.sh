@@ -23,6 +23,9 @@ scene() { # scene TITLE PLAIN_FILES STRATA
     grep -A 3 "^$1$" "$out" | grep -q "^   Strata       $3 (layer" || fail "$1: Strata should have $3"
 }
 
+grep -q '^   The photos are backed up.$' "$out" || fail "the shared script did not run on pi"
+grep -q '^   Demo on laptop .* - Deploy only from main.$' "$out" || fail "pi's note lacks laptop's line"
+grep -q '^   Demo on pi .* - Backups are in /srv.$' "$out" || fail "pi's note lacks its own line"
 scene '1. Concurrent file write' '2 of 3 lines lost' '0 of 3 lines lost'
 scene '2. Agent dies mid-task' '3 of 4 steps redone' '0 of 4 steps redone'
 scene '3. Duplicate execution' '3 sent for 1 due' '1 sent for 1 due'

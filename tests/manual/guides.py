@@ -230,8 +230,7 @@ def main() -> None:
             continue
 
         failures, differences, rewritten = check(text)
-        if page.resolve().parent == GUIDES:
-            failures += [f"{line}\nis in a block that does not run" for line in commands_not_run(page.name, text)]
+        failures += [f"{line}\nis in a block that does not run" for line in commands_not_run(page.name, text)]
 
         for fault in failures + differences:
             print(f"{page}: {fault}\n")

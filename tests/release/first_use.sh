@@ -9,7 +9,7 @@ docs=$(dirname "$(realpath "$(command -v strata)")")/../share/doc/strata/docs
 top=$(mktemp -d)
 trap 'rm -rf "$top"' EXIT
 cd "$top"
-mkdir bin home mail
+mkdir bin home laptop server
 export HOME="$top/home" PATH="$top/bin:$PATH"
 unset XDG_CONFIG_HOME XDG_STATE_HOME XDG_DATA_HOME XDG_CACHE_HOME GIT_CONFIG_GLOBAL
 exec </dev/null
@@ -22,24 +22,37 @@ git -C project add Makefile
 git -C project commit -qm Begin
 git clone -q --bare project hub
 git -C project remote add origin "$top/hub"
-git clone -q hub pi
+git init -q --bare agents.git
 
 # Share a workspace between machines
-cd "$top/project"
-strata init
-strata fact set api port 8080
-strata sync origin --yes
+cd "$top/laptop"
+echo Notes >MEMORY.md
+echo '- [ ] index the photos' >QUEUE.md
+script -qec 'strata share ../agents.git --yes' /dev/null
 
-cd "$top/pi"
-strata init
-[ "$(strata fact get api port)" = 8080 ]
+cd "$top/server"
+strata share ../agents.git --yes
+[ "$(cat MEMORY.md)" = Notes ]
+strata next | grep 'index the photos'
+strata done 1
 
 # Never send twice
-cd "$top/mail"
+cd "$top/project"
 strata init
 [ "$(strata once --key invoice-7 -- echo "invoice sent")" = "invoice sent" ]
 [ "$(strata once --key invoice-7 -- echo "invoice sent" 2>note)" = "invoice sent" ]
 grep 'not run again' note
+
+script -qec 'strata coordinator move --to-remote origin --yes' /dev/null
+git add .strata-ledger
+git commit -qm Ledger
+git push -q origin main
+for job in 1 2; do
+    git clone -q "$top/hub" "$top/job$job"
+    strata -C "$top/job$job" init --ephemeral
+    strata -C "$top/job$job" once --key deploy -- sh -c 'echo live >>~/deploys'
+done
+[ "$(cat ~/deploys)" = live ]
 
 # Run a plan unattended
 cat >"$top/bin/claude" <<'END'

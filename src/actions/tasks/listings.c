@@ -388,7 +388,9 @@ const struct action listing_actions[] = {
         .run = list,
         .summary = "list the unfinished tasks, by number",
         .details = "--blocked shows what each waiting task waits for. It also shows cycles, "
-                   "which can arise when two replicas add dependencies.",
+                   "which can arise when two replicas add dependencies.\n\n"
+                   "`strata ready` lists only what can start now, `strata blocked` what waits, "
+                   "and `strata board` all tasks by state.",
         .examples = {{"strata list", "the first 50"},
                      {"strata list --blocked", "which task waits for which"},
                      {"strata list --tree --all", "all tasks with their subtasks"},

@@ -12,6 +12,7 @@ static const struct cli_option opt_all_help = {"--all", 0, NULL,
 
 #define COLUMNS      78
 #define COMMAND_PAD  18
+#define FAMILY_PAD   15
 #define EVERYDAY_PAD 10
 #define EXAMPLE_PAD  46
 
@@ -78,25 +79,34 @@ static void put_examples(const struct action_example *examples, size_t max)
     }
 }
 
-static void put_groups(FILE *f, const struct cli_help_group *groups, int pad)
+static void put_members(FILE *f, const char *word)
 {
-    for (const struct cli_help_group *group = groups; group->title != NULL; group++) {
-        (void)fprintf(f, "\n%s:\n", group->title);
+    for (const struct cli_help_group *group = cli_all_groups; group->title != NULL; group++)
         for (const char *const *name = group->commands; *name != NULL; name++)
-            (void)fprintf(f, "  %-*s %s\n", pad, *name, cli_help_group_command(*name)->summary);
-    }
+            if (cli_help_is_in_family(*name, word) && strcmp(*name, word) != 0)
+                (void)fprintf(f, "  %-*s %s\n", COMMAND_PAD, *name,
+                              cli_help_group_command(*name)->summary);
 }
 
 void cli_help_group(FILE *f, const char *group)
 {
-    size_t size = strlen(group);
     (void)fprintf(f, "usage: strata %s COMMAND [options] [arguments]\n\n", group);
-    for (const struct cli_help_group *listed = cli_all_groups; listed->title != NULL; listed++)
-        for (const char *const *name = listed->commands; *name != NULL; name++)
-            if (strncmp(*name, group, size) == 0 && (*name)[size] == ' ')
-                (void)fprintf(f, "  %-*s %s\n", COMMAND_PAD, *name,
-                              cli_help_group_command(*name)->summary);
+    put_members(f, group);
     (void)fprintf(f, "\nmore: strata help %s COMMAND\n", group);
+}
+
+static void put_families(struct cli *c, const struct cli_help_group *group)
+{
+    (void)printf("\n%s:\n", group->title);
+    for (const char *const *name = group->commands; *name != NULL; name++) {
+        const char *word = cli_format(c, "%.*s", (int)strcspn(*name, " "), *name);
+        bool is_first = strcmp(*name, cli_help_first_in_family(word)) == 0;
+        if (!is_first || cli_help_leaves_out(*name))
+            continue;
+
+        const char *label = cli_group_known(word) ? cli_format(c, "%s ...", word) : word;
+        (void)printf("  %-*s %s\n", FAMILY_PAD, label, cli_help_summary(word));
+    }
 }
 
 static void put_usage(const struct cli_command *command)
@@ -105,13 +115,17 @@ static void put_usage(const struct cli_command *command)
                  command->arguments[0] != '\0' ? " " : "", command->arguments);
 }
 
-static void help_all(void)
+static void help_all(struct cli *c)
 {
     (void)fputs("strata - coordination for agents that share a workspace\n\nExamples:\n", stdout);
     put_examples(cli_introduction, SIZE_MAX);
     (void)fputs("\nusage: strata COMMAND [options] [arguments]\n\n", stdout);
     put_wrapped(cli_description, 0);
-    put_groups(stdout, cli_all_groups, COMMAND_PAD);
+    for (const struct cli_help_group *group = cli_all_groups; group->title != NULL; group++)
+        put_families(c, group);
+    (void)puts(
+        "\nThe dots stand for subcommands, which `strata help WORD` lists. `strata pending`\n"
+        "prints the commands that answer its items.");
     put_options("\nOptions of all commands:\n", cli_global_options);
     (void)fputs("\nEnvironment:\n", stdout);
     for (const struct action_example *e = cli_environment; e->command != NULL; e++)
@@ -124,7 +138,12 @@ static void help_all(void)
 void cli_help_everyday(FILE *f)
 {
     (void)fputs("usage: strata COMMAND [options] [arguments]\n", f);
-    put_groups(f, cli_everyday_groups, EVERYDAY_PAD);
+    for (const struct cli_help_group *group = cli_everyday_groups; group->title != NULL; group++) {
+        (void)fprintf(f, "\n%s:\n", group->title);
+        for (const char *const *name = group->commands; *name != NULL; name++)
+            (void)fprintf(f, "  %-*s %s\n", EVERYDAY_PAD, *name,
+                          cli_help_group_command(*name)->summary);
+    }
     (void)fputs("\nMore: strata help COMMAND, strata help topics, strata help --all\n", f);
 }
 
@@ -142,6 +161,10 @@ static int help_long(const struct cli_command *command)
         put_wrapped(command->details, 0);
     }
     put_options("\nOptions:\n", command->options);
+    if (cli_group_known(command->name)) {
+        (void)puts("\nSubcommands:");
+        put_members(stdout, command->name);
+    }
     (void)puts("\nCommon options (--agent, --dir, --json, --quiet, --wait): strata help --all");
     return 0;
 }
@@ -157,7 +180,7 @@ static int cmd_help(struct cli *c)
     if (command != NULL)
         return help_long(command);
     if (c->arg_count == 0 && cli_given(c, &opt_all_help)) {
-        help_all();
+        help_all(c);
     } else if (c->arg_count == 0) {
         cli_help_everyday(stdout);
     } else if (cli_group_known(name)) {

@@ -390,8 +390,9 @@ static int cmd_sync(struct cli *c)
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (y.count == 0)
-        return cli_usage(
-            c, "no remote has been approved for syncing yet: name one, as in `strata sync origin`");
+        return cli_usage(c,
+                         "no remote has been approved for syncing yet: run `strata share URL`, or "
+                         "name one, as in `strata sync origin`");
     if (!cli_given(c, &opt_dry_run))
         sync_unit_announce(c);
     if (repeats && !adds_unit)
@@ -405,6 +406,8 @@ const struct cli_command cli_sync_commands[] = {
      {&opt_dry_run, &opt_yes, &opt_watch, &opt_sync_unit, &opt_no_unit, &opt_ledger,
       &opt_git_records, &opt_retire, &opt_before_push, &opt_allow_helper},
      "exchange records with other replicas through a Git repository",
+     "`strata share` sets up a service that does this for you. Run sync to exchange records now, or "
+     "in a clone that has no such service.\n\n"
      "REMOTE is a remote of the clone, or the address or path of a repository. A plain bare "
      "repository is enough. Without REMOTE, Strata syncs with every remote that you agreed to "
      "before. You can interrupt a sync at any time and run it again.\n\n"
@@ -418,7 +421,8 @@ const struct cli_command cli_sync_commands[] = {
      "its name or id to --retire, on any replica. If it returns, it loses none of its writes.\n\n"
      "All readers of the remote can read the records. So the first sync with a remote asks for "
      "your consent. Without a terminal, it needs --yes. The ledger holds claims and operations, "
-     "including their output. It is sent only after --ledger, which also asks once. Other "
+     "including their output. Unless it is on the remote, it is sent only after --ledger, which also "
+     "asks once. Other "
      "replicas can then read the ledger, and continue it after `strata coordinator move`. If the "
      "ledger is on REMOTE, an operator who approves another repository's URL moves it there.\n\n"
      "--git-records makes records travel with commits. `git fetch` then receives them from "
@@ -431,9 +435,8 @@ const struct cli_command cli_sync_commands[] = {
      "replica has one such unit: --unit replaces it, and --no-unit or `strata uninit` removes it.\n\n"
      "If a push is too large or too slow for the host, Strata sends the records in several smaller "
      "ones. --wait limits the time of each fetch and each push. The default is 10m.",
-     {{"strata sync origin", "asks only the first time"},
-      {"strata sync origin --git-records", "and from now on with each `git fetch` and `git push`"},
-      {"strata sync", "with all remotes that were agreed to"},
+     {{"strata sync", "with all remotes that were agreed to"},
+      {"strata sync origin", "asks only the first time"},
       {"strata sync origin --unit", "and from now on in the background, also after a reboot"},
       {"strata sync origin --dry-run", "show what would be sent, and whether there is news"}},
      cmd_sync, 0},

@@ -41,11 +41,11 @@ const char cli_description[] =
     "only an agent's last heartbeat, and `count` may lose its last seconds in a power cut.";
 
 const struct action_example cli_introduction[] = {
-    {"strata init --agents", "set up the workspace and your clients, once"},
-    {"strata import PLAN.md", "each item of the list becomes a task"},
-    {"strata rules --land main --check 'npm test'", "done means checked, and on main"},
+    {"strata init --agents", "on one machine: a workspace, and your clients"},
+    {"strata share git@example.com:me/agents.git", "on several: run this on each"},
+    {"strata once --key deploy-42 -- ./deploy.sh", "deploys at most once"},
+    {"strata plan claude PLAN.md", "your model splits the plan into tasks"},
     {"strata run claude --jobs 4", "four agents take the plan to its end"},
-    {"strata report", "what landed, what failed, and the cost"},
     {"strata pending", "what waits for you"},
     {NULL, NULL},
 };

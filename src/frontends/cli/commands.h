@@ -67,6 +67,13 @@ extern const struct cli_help_group cli_everyday_groups[]; /* a first week, in th
 extern const struct cli_help_group cli_all_groups[];
 /* The command for a name in one of the groups. */
 const struct cli_command *cli_help_group_command(const char *name);
+/* A *family* is all commands that begin with one word, such as `lock` and `lock list`. */
+bool cli_help_is_in_family(const char *name, const char *word);
+const char *cli_help_first_in_family(const char *word);
+/* The line of a family, or of a single command, in `help --all`. */
+const char *cli_help_summary(const char *word);
+/* Whether `help --all` has no line for this command. */
+bool cli_help_leaves_out(const char *name);
 
 /* --- help_topics.c ---------------------------------------------------------------------------- */
 

@@ -190,15 +190,16 @@ static void page_of_program(void)
     put_head("strata", "coordination for agents that share a workspace");
     (void)puts(".Sh SYNOPSIS\n.Nm\n.Ar command\n.Op Ar options\n.Op Ar arguments\n.Sh DESCRIPTION");
     put_paragraphs(cli_description);
-    (void)puts(".Ss Commands\n.Bl -tag -width Ds");
     for (const struct cli_help_group *group = cli_all_groups; group->title != NULL; group++) {
+        (void)printf(".Ss Commands: %s\n.Bl -tag -width Ds\n", group->title);
         for (const char *const *name = group->commands; *name != NULL; name++) {
             const struct cli_command *command = cli_help_group_command(*name);
             (void)printf(".It Cm %s", command->name);
             put_item_end(command->arguments, command->summary);
         }
+        (void)puts(".El");
     }
-    (void)puts(".El\n.Ss Options of all commands");
+    (void)puts(".Ss Options of all commands");
     put_options(cli_global_options);
     (void)puts(
         ".Ss Texts\nA value or a status is literal.\n.Cm @FILE\nreads it from a file and\n"

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """every_field.py STRATA - sends text that steers terminals through every field, and reads it with every command.
 
-Each command that `strata help --all` lists is run here, or is named in NOT_RUN with the reason. It runs twice, in two
+Each command that the man page lists is run here, or is named in NOT_RUN with the reason. It runs twice, in two
 workspaces: at a terminal, and into pipes. A field may refuse a text; then the error must be safe too.
 """
 import json
@@ -276,9 +276,8 @@ def check_exact(directory):
 
 
 def commands_not_covered(lines):
-    listing = subprocess.check_output([STRATA, "help", "--all"], text=True)
-    listing = listing[listing.index("\nSet up:"):listing.index("\nEnvironment:")]
-    for name in re.findall(r"^  ([a-z][-a-z]*(?: [-a-z]+)?)(?:  | (?<=^.{21}))", listing, re.M):
+    listing = subprocess.check_output([STRATA, "help", "--man", "strata"], text=True)
+    for name in re.findall(r"^\.It Cm ([a-z -]*[a-z])(?: Ar |$)", listing, re.M):
         is_run = any(re.match(f"[>!? ]*{name}( |$)", line) for line in lines)
         if not is_run and not any(re.fullmatch(names, name) for names in NOT_RUN.values()):
             yield name

@@ -840,7 +840,7 @@ conflict() {
     for command in init uninit status doctor beat "agent list" "fact set" "fact add" "fact remove" \
         "fact unset" "fact get" "fact list" history search count pending resolve log import export \
         merge-state completion help; do
-        has "$all" "  $command "
+        [ "$command" = resolve ] || has "$all" "  ${command% *} "
         run --separate-stderr "$STRATA" $command -h
         same "$status" 0
         has "${lines[0]}" "usage: strata $command"

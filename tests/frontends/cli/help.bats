@@ -11,7 +11,17 @@ setup() {
 
 # Prints the first command of a group in `help --all`.
 first_of() { # first_of TITLE
-    strata help --all | grep -A1 -x "$1:" | tail -n 1 | cut -c3-20 | sed 's/ *$//'
+    strata help --all | grep -A1 -x "$1:" | tail -n 1 | awk '{ print $1 }'
+}
+
+# The references of the man page come from the tables of commands, and not from the groups.
+known_commands() {
+    strata help --man strata | sed -n 's/^\.Xr strata-\([a-z-]*\) 1.*/\1/p' | sort
+}
+
+# Prints the commands of the man page's groups, one on a line.
+grouped_commands() {
+    strata help --man strata | sed -n 's/^\.It Cm \([a-z -]*[a-z]\).*/\1/p'
 }
 
 @test "plain help has the three jobs, in at most 18 commands" {
@@ -23,19 +33,35 @@ first_of() { # first_of TITLE
     done
 }
 
-@test "help --all has each command in exactly one group" {
-    # The references of the man page come from the tables of commands, and not from the groups.
-    strata help --man strata | sed -n 's/^\.Xr strata-\([a-z-]*\) 1.*/\1/p' | sort >known
-    strata help --all | sed -n '/^Set up:/,/^Options of all/p' | grep '^  ' | cut -c3-20 |
-        sed 's/ *$//; s/ /-/' | sort >listed
+@test "each command is in exactly one group" {
+    known_commands >known
     [ -s known ]
-    diff known listed
+    grouped_commands | tr ' ' - | sort | diff known -
+}
+
+@test "help --all has one line for a family, and none for the answers and lists that are named elsewhere" {
+    strata help --all | sed -n '/^Set up:/,/^Options of all/p' | awk '/^  / { print $1 }' | sort >listed
+    grouped_commands | cut -d' ' -f1 | sort -u | grep -vxE 'resolve|keep|ready|blocked|board' | diff - listed
+
+    for command in ready blocked board; do
+        has "$(strata help list | tr '\n' ' ')" "\`strata $command\`"
+    done
+}
+
+@test "the help of a family lists each member, also if its word is a command" {
+    strata help --all >all
+    for word in $(grouped_commands | awk 'NF > 1 { print $1 }' | sort -u); do
+        grep -q "^  $word \.\.\. " all
+        same "$(strata help "$word" | awk -v word="$word" '/^  / && $1 == word { print $1, $2 }')" \
+            "$(grouped_commands | grep "^$word ")"
+    done
 }
 
 @test "help --all begins each group with its usual command, and ends with the steps for programs" {
     same "$(first_of "Let agents work through a plan")" run
     same "$(first_of "Plan tasks")" add
-    same "$(first_of "Do nothing twice")" once
+    same "$(first_of "Never do it twice")" once
+    same "$(first_of "Share a workspace between machines")" share
     same "$(strata help --all | grep '^[A-Z].*:$' | grep -B1 '^Options of all' | head -n 1)" "Steps for programs:"
 }
 
@@ -91,8 +117,8 @@ first_of() { # first_of TITLE
     has "$stderr" "strata inbox"
 }
 
-@test "help --all marks the commands that refuse an agent" {
-    strata help --all >all
+@test "the lists of commands mark those that refuse an agent" {
+    { strata help --all && strata help landing && strata help access; } >all
     for command in undo "landing retry" "landing add" "landing waive" "access grant" "access revoke"; do
         has "$(grep "^  $command  " all)" "(operators only)"
     done

@@ -79,7 +79,9 @@ enum st_code st_role_check(struct st_order *o)
         st_fail(&f->order.fault, ST_UNAVAILABLE, "this replica is not the coordinator");
         return st_hint(&f->order.fault,
                        "nothing was recorded; run this on the replica where `strata coordinator "
-                       "show` says that it is the coordinator" ST_HINT_REMOTE_LEDGER
+                       "show` says that it is the coordinator; to let every machine claim, an "
+                       "operator can run `strata coordinator move --to-remote origin` "
+                       "there" ST_HINT_REMOTE_LEDGER
                        "; if that replica is lost for good, an operator can run `strata "
                        "coordinator move --force` here");
     }

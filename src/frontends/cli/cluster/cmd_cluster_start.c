@@ -282,7 +282,8 @@ const struct cli_command cli_cluster_start_commands[] = {
      {&opt_machine_name, &opt_address, &opt_cluster_port, &opt_find,
       &opt_unit, &opt_quota, &opt_etcd_url,
       &opt_etcd_authority, &opt_etcd_certificate, &opt_etcd_key, &opt_etcd_login},
-     "let several machines claim: begin a cluster here",
+     "begin a cluster here, for many machines or fast claims",
+     "For a few machines, `strata share` is enough, and needs no etcd.\n\n"
      "Makes the certificates, starts `strata serve` and etcd in the background, and moves the "
      "ledger into etcd. Run it on the coordinator. Other machines then use `strata cluster "
      "join`.\n\n"

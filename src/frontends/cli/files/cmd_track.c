@@ -270,6 +270,8 @@ const struct cli_command cli_track_commands[] = {
      {&opt_seen_file, &opt_take_file, &opt_only_problem, &opt_with_joined, &opt_without_joined,
       &opt_except, &opt_whole_directory, &opt_allow_secret, &opt_shared_files},
      "share files or a directory, and merge edits; without FILE, list them",
+     "`strata share` tracks a whole folder for you. Use track to list the shared files, or to share "
+     "fewer.\n\n"
      "You can change a tracked file with any editor. The next strata command records the edit, "
      "and merges it with the edits of other writers and replicas. If two edits change the same "
      "lines, Strata keeps both versions; see `strata pending`.\n\n"

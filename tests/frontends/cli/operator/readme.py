@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
 """readme.py - the README's commands work when a person copies them, from top to bottom.
 
-It runs each `strata` command of a console block, an indented block or a sentence in one new directory. It does not build or
-install: for those commands, it checks that their scripts and Make targets exist.
+It runs each `strata` command of an indented block or a sentence in one new directory; tests/manual/tour.sh runs the fenced blocks.
+It does not build or install: for those commands, it checks that their scripts and Make targets exist. The README also has to name this version.
 """
 import os
 import re
-import shlex
 import subprocess
 import sys
 import tempfile
@@ -19,18 +18,8 @@ ROOT = Path(__file__).resolve().parents[4]
 
 
 def commands(text: str) -> Iterator[str]:
-    for found in re.finditer(r"^(?:\$ |    )(\S.*)|`((?:strata|make) [^`]*)`", text, re.M):
+    for found in re.finditer(r"^    (\S.*)|`((?:strata|make) [^`]*)`", text, re.M):
         yield from re.sub(r" +#.*", "", found[1] or found[2]).replace("\n", " ").split(" && ")
-
-
-def share_fault(command: str, url: str) -> str | None:
-    """It needs a terminal and a folder of its own. A local repository stands for the URL, and no service starts."""
-    with tempfile.TemporaryDirectory() as home:
-        desk = Desk(Path(home))
-        desk.run(f"git init -q --bare ~/hub && git config --global url.$HOME/hub.insteadOf {url}")
-        desk.run("ln -s /bin/true ~/bin/systemctl && ln -s /bin/true ~/bin/loginctl")
-        result = desk.attempt(f"script -qec {shlex.quote(command)} /dev/null")
-    return None if result.returncode == 0 else result.stdout
 
 
 def fault(desk: Desk, command: str) -> str | None:
@@ -43,8 +32,6 @@ def fault(desk: Desk, command: str) -> str | None:
         return None if os.access(ROOT / program, os.X_OK) else "no such script"
     if program != "strata":
         return None
-    if words[0] == "share":
-        return share_fault(command, words[1])
     if words[0] == "serve":  # it prints its link, and runs until it is stopped
         with subprocess.Popen(["sh", "-c", f"exec {command}"], cwd=desk.dir, env=desk.env,
                               stdin=subprocess.DEVNULL, stdout=subprocess.PIPE) as server:
@@ -57,10 +44,12 @@ def fault(desk: Desk, command: str) -> str | None:
 
 
 def main() -> None:
-    copied = list(commands((ROOT / "README.md").read_text(encoding="utf-8")))
-    assert sum(command.startswith("strata ") for command in copied) >= 8
+    text = (ROOT / "README.md").read_text(encoding="utf-8")
+    copied = list(commands(text))
+    assert sum(command.startswith("strata ") for command in copied) >= 5
     with tempfile.TemporaryDirectory() as home:
         desk = Desk(Path(home))
+        assert f"This is version {desk.attempt('strata --version').stdout.split()[1]}." in text
         assert all(fault(desk, wrong) for wrong in ("strata history", "make nothing", "scripts/none.sh"))
         faults = [f"README.md: {command}: {why}" for command in copied if (why := fault(desk, command))]
     sys.exit("\n".join(faults) or 0)
