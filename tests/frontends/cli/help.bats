@@ -52,7 +52,7 @@ grouped_commands() {
     strata help --all >all
     for word in $(grouped_commands | awk 'NF > 1 { print $1 }' | sort -u); do
         grep -q "^  $word \.\.\. " all
-        same "$(strata help "$word" | awk -v word="$word" '/^  / && $1 == word { print $1, $2 }')" \
+        same "$(strata help "$word" | awk -v word="$word" '/^  [a-z]/ && $1 == word { print $1, $2 }')" \
             "$(grouped_commands | grep "^$word ")"
     done
 }
