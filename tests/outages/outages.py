@@ -117,12 +117,14 @@ class Outages:
             self.go_on_without(victim)
 
     def blackout(self, victim: Machine) -> None:
+        """Two or three machines die silently, and come back with a new boot."""
         with ExitStack() as until:
             for machine in self.random.choice([self.machines, self.others(victim)]):
                 self.switch_off(machine, until)
             self.linger()
 
     def stop(self, victim: Machine) -> None:
+        """All processes of the machine are paused."""
         victim.freeze()
         try:
             self.go_on_without(victim)
@@ -188,6 +190,7 @@ class Outages:
         self.join_again(lost, survivor)
 
     def long_absence(self, victim: Machine) -> None:
+        """The machine is isolated or off for 70 s, and so counts as gone. Short runs leave this out."""
         with ExitStack() as until:
             if self.network.namespaces and self.random.random() < 0.7:
                 self.network.isolate(victim.address)
@@ -197,6 +200,7 @@ class Outages:
             self.go_on_without(victim)
 
     def full_disk(self, victim: Machine) -> None:
+        """The disk of the state and of etcd is full."""
         tally = self.world.journal.tally
         before = tally["full disk"]
 
@@ -233,6 +237,7 @@ class Outages:
         wait_for("the first holder gives up", holder.poll)
 
     def one_way_cut(self, victim: Machine) -> None:
+        """The machine only sends, or only receives."""
         is_deaf = self.random.random() < 0.5
         for other in self.others(victim):
             source, target = (other, victim) if is_deaf else (victim, other)
@@ -240,6 +245,7 @@ class Outages:
         self.go_on_without(victim)
 
     def broken_link(self, victim: Machine) -> None:
+        """Two machines cannot reach each other."""
         other, between = self.random.sample(self.others(victim), 2)
         self.network.cut(victim.address, other.address)
         self.network.cut(other.address, victim.address)

@@ -2,7 +2,18 @@
  * task_fields.h - the table of all attributes that Strata gives to tasks and messages.
  *
  * Writing, JSON, the phrases of events, views and redaction read a field's properties from its row.
- * strata_limits.h explains the columns. docs/internals/architecture.md says how to add a field.
+ * strata_limits.h explains the columns. A C program lists the rows with strata_task_field_at(), writes a
+ * field through the member `values` of a new task or a change, and reads it with strata_task_value().
+ *
+ * A *plain* field is only stored and shown. To add one:
+ * 1. Append its row to the table, with the flags WRITABLE | PLAIN. Now `add`, `update` and the MCP tool
+ *    `add` take it, and `show`, the timeline and JSON have it. With LARGE, listings leave it out. The name
+ *    of a duration ends with `_ms`. If `min` is above 0, writing 0 removes the value.
+ * 2. For the dashboard, add it to types.d.ts and task_sheet.js in frontends/serve/dashboard/.
+ * 3. List it in docs/reference/json.md, add a check to tests/compat/, and run `make manual`.
+ *
+ * A field that decides whether a task is ready also needs a constant below, the flag IN_SUMMARY, and its
+ * meaning in task_apply.c.
  */
 #ifndef ST_CORE_TASK_FIELDS_H
 #define ST_CORE_TASK_FIELDS_H

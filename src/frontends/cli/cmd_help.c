@@ -176,8 +176,10 @@ static int cmd_help(struct cli *c)
         name = cli_format(c, "%.*s %s", SAY_SHOWN_SIZE, name, c->args[i]);
     if (cli_given(c, &opt_man))
         return cli_man(c, name);
+
+    /* The word of a family may also be short for one member, as `quarantine` is for its list. */
     const struct cli_command *command = cli_command_find(name);
-    if (command != NULL)
+    if (command != NULL && (strcmp(command->name, name) == 0 || !cli_group_known(name)))
         return help_long(command);
     if (c->arg_count == 0 && cli_given(c, &opt_all_help)) {
         help_all(c);

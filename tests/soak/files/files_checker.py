@@ -20,6 +20,7 @@ def convergence(journal: Round) -> Iterator[str]:
 
 
 def skipped_files(journal: Round) -> Iterator[str]:
+    """A file of a skipped kind is never recorded."""
     for path, home in journal.private.items():
         holders = [replica for replica, files in journal.end.items() if path in files]
         if holders != [home]:
@@ -44,6 +45,7 @@ def valid_json(journal: Round) -> Iterator[str]:
 
 
 def queue_order(journal: Round) -> Iterator[str]:
+    """No task is ready before the one that its author named is done."""
     for tasks in journal.task_lists:
         states = dict(tasks)
         for title, state in tasks:
@@ -53,6 +55,7 @@ def queue_order(journal: Round) -> Iterator[str]:
 
 
 def queue_lines(journal: Round) -> Iterator[str]:
+    """Each line is one task."""
     for title in journal.depends:
         states = [state for its_title, state in journal.task_lists[-1] if its_title == title]
         right = [["done"]] if title in journal.ticked else [["ready"], ["waiting"]]

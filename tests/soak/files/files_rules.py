@@ -68,11 +68,13 @@ class Story:
 
 
 def nothing_vanishes(story: Story) -> Iterator[str]:
+    """A line that no writer has seen and removed is in the file or in a new pending item, unless its replica has a newer version."""
     for token in sorted(story.lost - story.listed("unseen", "conflict")):
         yield f"nobody removed {token}, and it is neither in the file nor listed"
 
 
 def as_written(story: Story) -> Iterator[str]:
+    """Saves that follow each other give the last text. Without hooks, a listed guess may keep more lines."""
     last = story.saves[-1].text if story.saves else story.start
     if not story.sequential or story.end == last or story.asked or (story.saves and last is None):
         return
@@ -82,6 +84,7 @@ def as_written(story: Story) -> Iterator[str]:
 
 
 def no_guess_with_hooks(story: Story) -> Iterator[str]:
+    """With hooks and without a kill, unseen lines stay. A save is listed only if others have changed its lines."""
     if not story.certain:
         return
     if story.lost and not story.is_json:
@@ -114,6 +117,7 @@ def written_again(story: Story) -> set[str]:
 
 
 def removals_hold(story: Story) -> Iterator[str]:
+    """No line comes back, unless a writer has saved it again, or it is listed."""
     removed = {token for save in story.saves if save.text is not None for token in save.removed}
     back = tokens(story.end) & removed - written_again(story) - story.listed("conflict")
     if back and not story.guessed:
@@ -121,6 +125,7 @@ def removals_hold(story: Story) -> Iterator[str]:
 
 
 def nothing_twice(story: Story) -> Iterator[str]:
+    """No line doubles, unless a writer has saved it again, or it is listed."""
     # An earlier round, or the file's old name, has answered for what the first text has twice.
     first_text = story.start or "".join(save.text or "" for save in story.saves[:1])
     for token in sorted(tokens(story.end) - written_again(story) - story.listed("conflict")):
@@ -130,6 +135,7 @@ def nothing_twice(story: Story) -> Iterator[str]:
 
 
 def deletions_arrive(story: Story) -> Iterator[str]:
+    """A deleted or renamed file goes everywhere, and stays in the history. Strata asks only after a pull."""
     if story.has("vanished", "missing", "held") and not story.journal.pulled:
         yield "Strata asks about it, although Git has not moved"
     if not story.deletions:
@@ -142,6 +148,7 @@ def deletions_arrive(story: Story) -> Iterator[str]:
 
 
 def unseen_edit_returns(story: Story) -> Iterator[str]:
+    """An edit that a deletion had not seen brings the file back, with a pending item."""
     if len(story.deletions) != 1 or story.asked or any(save.replaced is None for save in story.saves):
         return
     unseen = story.written - story.removed - story.listed("unseen", "conflict")
@@ -170,6 +177,7 @@ def headings(text: str | None) -> set[tuple[str, str]]:
 
 
 def headings_hold(story: Story) -> Iterator[str]:
+    """A line under another heading is listed."""
     meant = headings(story.start)
     for save in story.saves:
         meant |= headings(save.text) - headings(save.base)
@@ -184,6 +192,7 @@ def changed_keys(save: Save) -> list[str]:
 
 
 def json_keys_merge(story: Story) -> Iterator[str]:
+    """Changes of different keys merge."""
     if not story.is_json or not story.certain or story.deletions:
         return
     keys = [key for save in story.saves for key in changed_keys(save)]

@@ -15,7 +15,11 @@
 /* In place of a status of HTTP. */
 #define NO_ANSWER 0
 
-/* The file is a gigabyte at most. FULL makes SQLite flush the new files' names. */
+/* A row is named by the hash of the caller's access token (`secret`) and the request's id. The
+ * fingerprint hashes all that the request asks for, to notice another request with that id. Its
+ * writes come after `cursor` in the log, and `position` in the ledger.
+ *
+ * The file is a gigabyte at most. FULL makes SQLite flush the new files' names. */
 static const char schema[] =
     "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL; PRAGMA synchronous=FULL;"
     "PRAGMA secure_delete=ON; PRAGMA max_page_count=262144;"

@@ -390,6 +390,7 @@ static void seal_under_load(bool from_file, bool to_file)
     place_free(&new);
 }
 
+/* A handover under load loses no command, and applies none twice. Tokens only grow. */
 static void test_seal_memory_to_file(void **state)
 {
     (void)state;
@@ -446,6 +447,7 @@ static void behind_the_seal(bool file)
     place_free(&new);
 }
 
+/* An entry after the seal is not part of the ledger. */
 static void test_behind_the_seal(void **state)
 {
     (void)state;
@@ -497,6 +499,7 @@ static void forced(bool file)
     place_free(&new);
 }
 
+/* Unfinished and unknown keys are in doubt, and forked ledgers are not merged. */
 static void test_forced(void **state)
 {
     (void)state;
@@ -811,6 +814,7 @@ static void deadlines(bool file)
     place_free(&p);
 }
 
+/* Deadlines pass while no process runs. */
 static void test_deadlines_memory(void **state)
 {
     (void)state;
@@ -855,6 +859,7 @@ static void other_clock(bool file)
     place_free(&p);
 }
 
+/* On another clock, a lease starts its duration again, once. */
 static void test_other_clock(void **state)
 {
     (void)state;

@@ -11,6 +11,7 @@
  * -DTOKENS=n (3): grants and reopenings. Wrong variants (each must be caught, see ledger_spin.sh):
  * -DCLAIM_STALE_TOKEN -DCLAIM_DONE_TWICE -DCLAIM_DONE_TAKEN -DCLAIM_OUTBOX_FORGOTTEN
  * -DCLAIM_REOPEN_KEEPS_TOKEN -DRELEASE_ANY_TOKEN -DLAPSE_STALE -DCOPY_UNCONDITIONAL
+ * With the last, a slow copier writes an old outcome over a new one.
  *
  * Left out: more than one task (so also alternatives), checkpoints' texts (a checkpoint is a change that has
  * to be copied, as an end is), terms (a lapse may come at any time).
