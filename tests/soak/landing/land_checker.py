@@ -1,7 +1,15 @@
 """Judges the four promises of landing by the actors' journal, the check's own notes, and Git.
 
 From Strata it takes only its claims: which tasks it calls done, its cases, what `run` has printed, and
-the report of `audit --landing`. Each fault begins with the number of the promise that it breaks.
+the report of `audit --landing`. Each fault begins with the number of the promise that it breaks:
+
+1. A task is done although its work has not landed or passed a check, without `--no-code` or a waiver.
+2. Strata lands a token that nobody submitted, or drops one that no agent removed. Or it restores a removed token
+   or commit, resolves a conflict by itself, or lands a commit that `run` rejected.
+3. Strata advances the branch to unchecked files. Or an agent of `run` moves it, and no pending item names the
+   commit. Or an item names the wrong task.
+4. A token never landed, and is in no worktree, branch or stash that `run` reported. Or `done` accepted it, and the
+   task is done without it. Tokens that an agent destroyed are exempt.
 """
 
 import json
