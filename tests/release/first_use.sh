@@ -34,7 +34,7 @@ cd "$top/server"
 strata share ../agents.git --yes
 [ "$(cat MEMORY.md)" = Notes ]
 strata next | grep 'index the photos'
-strata done 1
+strata "done" 1
 
 # Never send twice
 cd "$top/project"
