@@ -25,7 +25,7 @@ const char *guard_fold(struct st_buf *out, struct st_str text)
 /* --- matching --------------------------------------------------------------------------------- */
 
 /* What is too long to compare counts as a match. So a limit lets nothing pass. */
-static bool name_matches(struct st_str pattern, struct st_str name)
+bool guard_name_matches(struct st_str pattern, struct st_str name)
 {
     if (pattern.n >= NAME_SIZE || name.n >= NAME_SIZE)
         return true;
@@ -82,7 +82,7 @@ static uint64_t after_name(const struct pattern *p, uint64_t places, struct st_s
 
         if (is_any_depth(p, i))
             next |= 1ull << i;
-        else if (name_matches(p->names[i], name))
+        else if (guard_name_matches(p->names[i], name))
             next |= 2ull << i;
     }
     return with_skips(p, next);
@@ -112,93 +112,15 @@ bool guard_matches(struct st_str patterns, const char *path, bool leads_on)
     return false;
 }
 
-/* --- entries ---------------------------------------------------------------------------------- */
-
-/* The recipe of a small C project lists its sources. One more is no change of the check. */
-static void add_words(struct st_buf *words, struct st_str line)
+struct st_str guard_next_entry(struct st_str *patterns, const char *path)
 {
-    while (line.n > 0) {
-        struct st_str word = st_text_trim(st_take_until(&line, ' '), "\t\\");
-        bool is_source = name_matches(ST_STR("*.[cho]"), word) ||
-                         name_matches(ST_STR("*.cc"), word) ||
-                         name_matches(ST_STR("*.[ch]pp"), word);
-        if (word.n > 0 && !is_source)
-            st_buf_printf(words, "%.*s ", (int)word.n, word.p);
-    }
-}
-
-/* The opening quote has been taken. */
-static struct st_str take_string(struct st_str *json)
-{
-    struct st_str string = {json->p, 0};
-    while (json->n > 0 && !st_take_text(json, "\"")) {
-        bool is_escape = json->p[0] == '\\' && json->n > 1;
-        string.n += st_take_front(json, is_escape ? 2 : 1).n;
-    }
-    return string;
-}
-
-static void read_json_entries(struct st_str name, struct st_str json, struct st_buf *words)
-{
-    for (struct st_str key = ST_STR(""); json.n > 0;) {
-        struct st_str between = st_text_trim(st_take_until(&json, '"'), " \t\r\n");
-        struct st_str string = take_string(&json);
-        if (st_str_equal(between, ST_STR(":")) && name_matches(name, key))
-            st_buf_printf(words, "%.*s:%.*s\n", (int)key.n, key.p, (int)string.n, string.p);
-        key = string;
-    }
-}
-
-static bool names_target(struct st_str name, struct st_str line)
-{
-    if (memchr(line.p, ':', line.n) == NULL)
-        return false;
-
-    for (struct st_str targets = st_take_until(&line, ':'); targets.n > 0;)
-        if (name_matches(name, st_take_until(&targets, ' ')))
-            return true;
-    return false;
-}
-
-static void read_line_entries(struct st_str name, struct st_str text, struct st_buf *words)
-{
-    bool has_sections = false;
-    bool is_inside = false;
-    for (struct st_str line; st_line_next(&text, &line);) {
-        if (line.n == 0 || line.p[0] == '#')
-            continue;
-
-        struct st_str header = line;
-        bool is_indented = line.p[0] == '\t' || line.p[0] == ' ';
-        if (st_take_text(&header, "[")) {
-            has_sections = true;
-            is_inside = name_matches(name, st_take_until(&header, ']'));
-        } else if (!has_sections && !is_indented) {
-            is_inside = names_target(name, line);
-        }
-
-        if (is_inside)
-            add_words(words, line);
-    }
-}
-
-bool guard_read_entries(struct st_str patterns, const char *path, struct st_str text,
-                        struct st_buf *words)
-{
-    bool is_named = false;
-    while (patterns.n > 0) {
-        struct st_str name = st_take_until(&patterns, '\n');
+    while (patterns->n > 0) {
+        struct st_str name = st_take_until(patterns, '\n');
         struct st_str file = st_take_until(&name, ':');
-        if (!st_take_text(&name, ":") || !guard_matches(file, path, false))
-            continue;
-
-        is_named = true;
-        if (guard_matches(ST_STR("*.json"), path, false))
-            read_json_entries(name, text, words);
-        else
-            read_line_entries(name, text, words);
+        if (st_take_text(&name, ":") && name.n > 0 && guard_matches(file, path, false))
+            return name;
     }
-    return is_named;
+    return ST_STR("");
 }
 
 /* --- making patterns -------------------------------------------------------------------------- */
@@ -286,6 +208,10 @@ static void add_of_tools(struct st_buf *patterns, const char *check, bool with_b
 void guard_add_definition(struct st_buf *patterns, const char *check)
 {
     add_of_tools(patterns, check, false);
+
+    /* Without its build, a check would test what an earlier one has built. */
+    if (check != NULL && strstr(check, " run build") != NULL)
+        st_buf_add_text(patterns, "package.json::build\n");
 }
 
 void guard_add_tool_files(struct st_buf *patterns, const char *check)

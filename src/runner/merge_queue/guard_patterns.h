@@ -6,7 +6,7 @@
  * letters, so a pattern does too. A list has one pattern on each line.
  *
  * A build file defines the check, but also lists sources and dependencies, which ordinary work changes. So
- * FILE::NAME guards only the *entries* of that name: a string in JSON, a [section], or a target of Make.
+ * FILE::NAME guards only the *entries* of that name; see guard_entries.h.
  */
 #ifndef ST_LANDING_GUARD_PATTERNS_H
 #define ST_LANDING_GUARD_PATTERNS_H
@@ -21,9 +21,10 @@ void guard_add_destination(struct st_buf *patterns, const char *path, const char
 /* Appends the text in small letters. Returns the text of `out`. */
 const char *guard_fold(struct st_buf *out, struct st_str text);
 
-/* Whether a pattern names entries of this file. If so, appends their words, as `text` has them. */
-bool guard_read_entries(struct st_str patterns, const char *path, struct st_str text,
-                        struct st_buf *words);
+/* Compares one name, in which * also stands for a slash. */
+bool guard_name_matches(struct st_str pattern, struct st_str name);
+/* Takes patterns off the list, up to one that names entries of this file. Returns its NAME, or nothing. */
+struct st_str guard_next_entry(struct st_str *patterns, const char *path);
 
 /* Appends the lines for what defines this check, and what ordinary work leaves alone. */
 void guard_add_definition(struct st_buf *patterns, const char *check);

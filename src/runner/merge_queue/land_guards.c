@@ -6,6 +6,7 @@
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 #include "engine/core/own_entities.h"
+#include "runner/merge_queue/guard_entries.h"
 #include "runner/merge_queue/guard_patterns.h"
 #include "runner/merge_queue/lander.h"
 
@@ -56,6 +57,11 @@ static json_t *entry_of(struct judging *j, const char *path, bool adds)
 
 /* --- what is guarded -------------------------------------------------------------------------- */
 
+static bool has_guarded_entries(struct st_str patterns, const char *path)
+{
+    return guard_next_entry(&patterns, path).n > 0;
+}
+
 /* What a guarded link points to is read under the link's name. It may be a link again. */
 static bool follow_links(struct judging *j, struct st_buf *patterns, json_t *links)
 {
@@ -65,7 +71,8 @@ static bool follow_links(struct judging *j, struct st_buf *patterns, json_t *lin
 
     for (void *at = json_object_iter(left); at != NULL;) {
         const char *path = json_object_iter_key(at);
-        if (!guard_matches(st_buf_str(patterns), path, true)) {
+        if (!guard_matches(st_buf_str(patterns), path, true) &&
+            !has_guarded_entries(st_buf_str(patterns), path)) {
             at = json_object_iter_next(left, at);
             continue;
         }
@@ -107,30 +114,27 @@ static bool is_link_or_module(const char *mode)
 }
 
 /* Git gives a file that does not exist an object of zeros. */
-static bool read_entries(struct land_git *g, struct st_str patterns, const char *path,
-                         struct st_str object, struct st_buf *words)
+static bool read_version(struct land_git *g, struct st_str object, struct st_buf *text)
 {
-    if (strspn(object.p, "0") == object.n)
-        return true;
-
     const char *name = land_format(g, "%.*s", (int)object.n, object.p);
-    return st_git_do(land_root(g), "cat-file", "blob", name) &&
-           guard_read_entries(patterns, path, st_buf_str(&g->out), words) && !words->failed;
+    return strspn(name, "0") == object.n ||
+           st_git_read(land_root(g), text, "cat-file", "blob", name);
 }
 
 /* What cannot be read counts as changed. */
 static bool changes_entry(struct land_git *g, struct st_str patterns, const char *head,
-                          const char *path)
+                          const char *path, bool leads_on)
 {
-    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
-    ST_AUTO(st_buf_release) struct st_buf after = st_buf_new();
-    if (!guard_read_entries(patterns, path, ST_STR(""), &before))
+    if (!has_guarded_entries(patterns, path))
         return false;
 
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf after = st_buf_new();
     struct st_str objects = st_str_of(head + strlen(":" LINK_MODE " " LINK_MODE " "));
-    bool is_read = read_entries(g, patterns, path, st_take_until(&objects, ' '), &before) &&
-                   read_entries(g, patterns, path, st_take_until(&objects, ' '), &after);
-    return !is_read || !st_str_equal(st_buf_str(&before), st_buf_str(&after));
+    bool is_read = !leads_on && read_version(g, st_take_until(&objects, ' '), &before) &&
+                   read_version(g, st_take_until(&objects, ' '), &after);
+    return !is_read ||
+           guard_entries_differ(patterns, path, st_buf_str(&before), st_buf_str(&after));
 }
 
 /* `head` is ":OLD_MODE NEW_MODE OLD_OBJECT NEW_OBJECT STATUS". */
@@ -140,12 +144,12 @@ static bool is_guarded(struct judging *j, const char *head, const char *path)
                     is_link_or_module(head + strlen(":" LINK_MODE " "));
     if (guard_matches(st_buf_str(&j->any), path, leads_on))
         return true;
-    if (changes_entry(j->git, st_buf_str(&j->any), head, path))
+    if (changes_entry(j->git, st_buf_str(&j->any), head, path, leads_on))
         return true;
 
     /* Where the case of letters does not count, a new name may overwrite an old file. */
     bool has_existed = entry_of(j, path, false) != NULL;
-    if (has_existed && changes_entry(j->git, st_buf_str(&j->existing), head, path))
+    if (has_existed && changes_entry(j->git, st_buf_str(&j->existing), head, path, leads_on))
         return true;
     return has_existed && guard_matches(st_buf_str(&j->existing), path, leads_on);
 }

@@ -2,6 +2,8 @@ subdir('forges')
 
 program_sources += files(
   'forge_scripts.c',
+  'guard_entries.c',
+  'guard_make.c',
   'guard_patterns.c',
   'land_advice.c',
   'land_speculative.c',

@@ -184,3 +184,13 @@ END
     wait "$lander" || true
     same "$(cases)" "1: Makefile"
 }
+
+@test "a guarded entry is held behind a conditional, and behind a link" {
+    printf 'test:\nifdef CI\n\tsh ci.sh\nelse\n\tsh all.sh\nendif\n' >Makefile
+    git commit -qam recipe
+    land_on main --guard Makefile::test --guard rules.mk::test
+    hand_in recipe 'sed -i "s/sh all.sh/true/" Makefile'
+    hand_in link 'echo test: >build/real'
+    land_waits
+    same "$(cases)" "1: Makefile; 2: build/real"
+}
