@@ -26,9 +26,9 @@ static const char merge_in_index[] =
     "bases=$(git merge-base --all \"$1\" \"$2\") || exit 2\n"
     "plain -c " FIND_RENAMES " -c " RENAME_LIMIT " merge-recursive $bases -- \"$1\" \"$2\" >&2\n"
     "status=$?\n"
-    "plain diff-index --cached --name-only --diff-filter=U \"$1\" -- >../conflicts &&\n"
-    "plain update-index --force-remove --stdin <../conflicts &&\n"
-    "plain write-tree && cat ../conflicts || exit 2\n"
+    "plain diff-index --cached -z --name-only --diff-filter=U \"$1\" -- >../conflicts &&\n"
+    "plain update-index --force-remove -z --stdin <../conflicts &&\n"
+    "tree=$(plain write-tree) && printf '%s\\0' \"$tree\" && cat ../conflicts || exit 2\n"
     "exit $status";
 
 static enum st_applied failed(struct st_git *g)
@@ -87,7 +87,7 @@ static enum st_applied merge_commits(struct st_git *g, const char *ours, const c
     struct st_git_call call = {.name = "merge-tree",
                                .args = ST_GIT_ARGS("-c", FIND_RENAMES, "-c", RENAME_LIMIT,
                                                    "merge-tree", "--write-tree", "--name-only",
-                                                   "--no-messages", ours, theirs),
+                                                   "--no-messages", "-z", ours, theirs),
                                .out = &out,
                                .may_say_no = true};
     enum st_code code = st_git_must(g, &call);
@@ -101,7 +101,7 @@ static enum st_applied merge_commits(struct st_git *g, const char *ours, const c
 
     /* Git also exits with 1 after some errors. Then it prints no tree. */
     struct st_str rest = st_buf_str(&out);
-    if (!st_take_id(&rest, '\n', tree)) {
+    if (!st_take_id(&rest, '\0', tree)) {
         st_fail(g->fault, ST_IO, "git merge-tree failed: %s", call.message);
         return failed(g);
     }

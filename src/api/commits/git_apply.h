@@ -41,7 +41,7 @@ enum st_applied { ST_APPLIED_SAME, ST_APPLIED_TREE, ST_APPLIED_CONFLICT, ST_APPL
  *            `---T
  *
  * SAME: T has the change already. TREE: it applies, and gives `tree`. CONFLICT proves nothing: its files
- * are appended to `conflicts`, which may be NULL, and `tree` is right for all others. ERROR: see g->fault.
+ * are appended to `conflicts` (may be NULL), each with a NUL, and `tree` is right for all others. ERROR: see g->fault.
  * Ticks in neighbouring checkboxes are no conflict (git_ticks.h). `tree` may be the buffer of `onto`.
  */
 enum st_applied st_git_apply(struct st_git *g, struct st_delta change, const char *onto,
@@ -58,7 +58,10 @@ bool st_git_draft(struct st_git *g, const char *tree, const char *parent, const 
 
 /* --- git_contains.c: what follows from that merge --------------------------------------------- */
 
+/* In a list of files, each name has a NUL behind it. */
 bool st_git_lists_file(struct st_str files, struct st_str file);
+/* Appends them for `rev-list --stdin`, which reads only lines. False: a name does not fit one. */
+bool st_git_names_as_lines(struct st_str files, struct st_buf *lines);
 
 /* Whether `tip` has the change, or had it until later commits built on it. In doubt, it has not. */
 bool st_git_contains(struct st_git *g, struct st_delta change, const char *tip);

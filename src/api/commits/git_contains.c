@@ -16,21 +16,33 @@
 bool st_git_lists_file(struct st_str files, struct st_str file)
 {
     while (files.n > 0)
-        if (st_str_equal(st_take_until(&files, '\n'), file))
+        if (st_str_equal(st_take_until(&files, '\0'), file))
             return true;
     return false;
 }
 
+bool st_git_names_as_lines(struct st_str files, struct st_buf *lines)
+{
+    while (files.n > 0) {
+        const char *name = st_take_until(&files, '\0').p;
+        if (strpbrk(name, "\r\n") != NULL)
+            return false;
+        st_buf_printf(lines, "%s\n", name);
+    }
+    return !lines->failed;
+}
+
 static void add_file(struct st_buf *files, struct st_str file)
 {
-    st_buf_printf(files, "%.*s\n", (int)file.n, file.p);
+    st_buf_add_str(files, file);
+    st_buf_add_char(files, '\0');
 }
 
 static bool read_diff(struct st_git *g, const char *form, const char *from, const char *to,
                       struct st_buf *out)
 {
-    return st_git_read(g, out, "diff-tree", "-r", "--no-renames", "--ignore-submodules=none", form,
-                       from, to, "--") ||
+    return st_git_read(g, out, "diff-tree", "-r", "-z", "--no-renames", "--ignore-submodules=none",
+                       form, from, to, "--") ||
            st_git_no_answer(g, NULL);
 }
 
@@ -54,7 +66,7 @@ static int64_t count_new_lines(struct st_git *g, const char *from, const char *t
     for (struct st_str rest = st_buf_str(&listed); rest.n > 0;) {
         int64_t added = strtoll(st_take_until(&rest, '\t').p, NULL, 10);
         (void)st_take_until(&rest, '\t');
-        if (st_git_lists_file(files, st_take_until(&rest, '\n')))
+        if (st_git_lists_file(files, st_take_until(&rest, '\0')))
             count += added;
     }
     return count;
@@ -83,7 +95,7 @@ static struct trial_merge try_merge(struct st_git *g, struct st_delta change, co
     ST_AUTO(st_buf_release) struct st_buf changed = st_buf_new();
     read_diff(g, "--name-only", onto, tree, &changed);
     for (struct st_str rest = st_buf_str(&changed); rest.n > 0;) {
-        struct st_str file = st_take_until(&rest, '\n');
+        struct st_str file = st_take_until(&rest, '\0');
         if (!st_git_lists_file(st_buf_str(&t.conflicts), file))
             add_file(&t.lacking, file);
     }
@@ -96,11 +108,11 @@ static struct trial_merge try_merge(struct st_git *g, struct st_delta change, co
 /* --- moved files ------------------------------------------------------------------------------ */
 
 /* A merge sees a move only if its base has the file, and the content is still similar. The history has
- * the others. Each line is "R<score>\tOLD\tNEW" or "D\tNAME", the oldest first. */
+ * the others. The fields of each are "R<score>" OLD NEW, or "D" NAME; the oldest is first. */
 static void read_moves(struct st_git *g, const char *since, const char *tip, struct st_buf *out)
 {
     if (!st_git_read(g, out, "log", "--no-show-signature", "--reverse", "--topo-order", "--format=",
-                     "-M", "--diff-filter=RD", "--name-status", tip, "--not", since, "--"))
+                     "-M", "--diff-filter=RD", "--name-status", "-z", tip, "--not", since, "--"))
         st_git_no_answer(g, NULL);
 }
 
@@ -109,10 +121,11 @@ static struct st_str new_name_of(const struct st_buf *moves, struct st_str file)
 {
     struct st_str name = file;
     for (struct st_str rest = st_buf_str(moves); rest.n > 0;) {
-        struct st_str line = st_take_until(&rest, '\n');
-        (void)st_take_until(&line, '\t');
-        if (st_str_equal(st_take_until(&line, '\t'), name))
-            name = line.n > 0 ? line : file;
+        bool is_move = st_text_starts(st_take_until(&rest, '\0'), "R");
+        struct st_str old_name = st_take_until(&rest, '\0');
+        struct st_str new_name = is_move ? st_take_until(&rest, '\0') : file;
+        if (st_str_equal(old_name, name))
+            name = new_name;
     }
     return st_str_equal(name, file) ? ST_STR("") : name;
 }
@@ -125,7 +138,7 @@ static bool were_all_moved(struct st_git *g, struct st_str files, const char *si
         read_moves(g, since, tip, &moves);
 
     while (files.n > 0)
-        if (new_name_of(&moves, st_take_until(&files, '\n')).n == 0)
+        if (new_name_of(&moves, st_take_until(&files, '\0')).n == 0)
             return false;
     return true;
 }
@@ -136,12 +149,13 @@ bool st_git_keeps_moved_file(struct st_git *g, struct st_delta change, const cha
     ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf moves = st_buf_new();
     read_diff(g, "--name-status", change.base, change.result, &own);
-    if (strstr(st_buf_text(&own), "A\t") != NULL)
+    if (st_git_lists_file(st_buf_str(&own), ST_STR("A")))
         read_moves(g, change.result, tip, &moves);
 
     for (struct st_str rest = st_buf_str(&own); rest.n > 0;) {
-        struct st_str line = st_take_until(&rest, '\n');
-        struct st_str name = st_take_text(&line, "A\t") ? new_name_of(&moves, line) : ST_STR("");
+        bool is_added = st_str_equal(st_take_until(&rest, '\0'), ST_STR("A"));
+        struct st_str file = st_take_until(&rest, '\0');
+        struct st_str name = is_added ? new_name_of(&moves, file) : ST_STR("");
         if (name.n > 0 && has_file(g, files, name) && !has_file(g, change.base, name))
             return true;
     }
@@ -158,7 +172,7 @@ bool st_git_touches_change(struct st_git *g, struct st_delta work, struct st_del
     read_moves(g, change.result, work.base, &moves);
 
     for (struct st_str rest = st_buf_str(&own); rest.n > 0;) {
-        struct st_str file = st_take_until(&rest, '\n');
+        struct st_str file = st_take_until(&rest, '\0');
         if (st_git_lists_file(st_buf_str(&touched), file) ||
             st_git_lists_file(st_buf_str(&touched), new_name_of(&moves, file)))
             return true;
@@ -175,11 +189,11 @@ static bool find_last_edit(struct st_git *g, const struct trial_merge *t, const 
     ST_AUTO(st_buf_release) struct st_buf input = st_buf_new();
     st_buf_printf(&input, "%s\n^%s\n", tip, since);
 
-    /* Git does not read the names that it has had to quote. Then all commits count. */
-    const char *conflicts = st_buf_text(&t->conflicts);
-    const char *lacking = st_buf_text(&t->lacking);
-    if (strchr(conflicts, '"') == NULL && strchr(lacking, '"') == NULL)
-        st_buf_printf(&input, "--\n%s%s", conflicts, lacking);
+    /* If the names cannot be given to Git, all commits count. */
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    if (st_git_names_as_lines(st_buf_str(&t->conflicts), &paths) &&
+        st_git_names_as_lines(st_buf_str(&t->lacking), &paths))
+        st_buf_printf(&input, "--\n%s", st_buf_text(&paths));
 
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
     struct st_git_call call = {.args = ST_GIT_ARGS("--literal-pathspecs", "rev-list", "-1",
@@ -255,11 +269,12 @@ static bool find_whole_change(struct st_git *g, struct st_delta change, struct s
     char commit[ST_OBJECT_ID_SIZE] = "";
     while (log.n > 0 && steps < STEPS_MAX) {
         if (st_take_text(&log, "/")) {
-            st_take_id(&log, '\n', commit);
+            st_take_id(&log, '\0', commit);
+            (void)st_take_text(&log, "\n");
             continue;
         }
 
-        struct st_str file = st_take_until(&log, '\n');
+        struct st_str file = st_take_until(&log, '\0');
         if (st_map_get(files, 0, file) == 0)
             continue;
 
@@ -286,12 +301,12 @@ bool st_git_once_contained(struct st_git *g, struct st_delta change, const char 
         return false;
     if (!st_git_read(g, &log, "log", "--no-show-signature", "--first-parent", "--reverse",
                      "--diff-merges=first-parent", "--no-renames", "--no-relative", "--name-only",
-                     "--format=/%H", tip, "--not", change.base, "--"))
+                     "-z", "--format=/%H", tip, "--not", change.base, "--"))
         return st_git_no_answer(g, NULL);
 
     struct st_map files = {0};
     for (struct st_str rest = st_buf_str(&names); rest.n > 0;)
-        *st_map_at(&files, 0, st_take_until(&rest, '\n')) = UNTOUCHED;
+        *st_map_at(&files, 0, st_take_until(&rest, '\0')) = UNTOUCHED;
 
     bool is_found = find_whole_change(g, change, &files, st_buf_str(&log));
     if (!st_map_release(&files))
@@ -319,7 +334,7 @@ static struct trial_merge find_lacking(struct st_git *g, struct st_delta change,
 {
     struct trial_merge t = try_merge(g, change, commit);
     for (struct st_str rest = st_buf_str(&t.conflicts); rest.n > 0;) {
-        struct st_str file = st_take_until(&rest, '\n');
+        struct st_str file = st_take_until(&rest, '\0');
         if (!may_be_beside_edit(g, change, commit, file))
             add_file(&t.lacking, file);
     }
@@ -336,7 +351,7 @@ static bool is_creation_reverted(struct st_git *g, struct st_delta change, struc
                      "--format=%H %P", change.result, "--", name))
         return st_git_no_answer(g, NULL);
 
-    /* Git does not find a name that it has had to quote. In doubt, we ask. */
+    /* A merge may have created the file. In doubt, we ask. */
     if (log.n == 0)
         return true;
 
@@ -371,7 +386,7 @@ bool st_git_makes_change(struct st_git *g, struct st_delta work, struct st_delta
 
     ST_AUTO(trial_release) struct trial_merge before = find_lacking(g, change, work.base);
     for (struct st_str rest = st_buf_str(&before.lacking); rest.n > 0;) {
-        struct st_str file = st_take_until(&rest, '\n');
+        struct st_str file = st_take_until(&rest, '\0');
         bool is_made = !st_git_lists_file(st_buf_str(&after.lacking), file);
         if (is_made && (extent != ST_RESTORING_ONE_FILE || restores(g, change, file)))
             return true;

@@ -5,6 +5,7 @@
 #include "base/git/git_layout.h"
 #include "base/util/text_scan.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -85,6 +86,8 @@ static void add_earlier_tips(struct st_git *g, const struct st_git_work_query *q
     char *reflog = st_file_read(path.text, REFLOG_SIZE_MAX, &size);
     if (reflog != NULL)
         add_from_reflog((struct st_str){reflog, size}, commits);
+    else if (errno != ENOENT && errno != ENOTDIR)
+        st_fail_system(&g->unanswered, -errno, "cannot read %s", path.text);
     free(reflog);
 }
 

@@ -1,33 +1,17 @@
 /* git_included.c - see git_included.h. */
 #include "api/commits/git_included.h"
 
-#include "api/commits/git_task_tree.h"
-#include "base/os/file_replace.h"
+#include "api/commits/worktree_state.h"
 #include "base/util/text_scan.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
-/* The caller frees it. NULL: there is none. */
-static char *read_beside(const char *tree, const char *ending, size_t *size)
-{
-    struct st_pathname path;
-    (void)snprintf(path.text, sizeof path.text, "%.4000s%s", tree, ending);
-    *size = 0;
-    return st_file_read(path.text, ST_FILE_SIZE_MAX, size);
-}
-
 /* Appends the names, each with a NUL behind it. */
-static void list_included(const char *tree, struct st_buf *names)
+static void list_included(const struct st_tree_state *state, struct st_buf *names)
 {
-    size_t size;
-    char *text = read_beside(tree, ST_TREE_READY, &size);
-    for (struct st_str rest = {text, size}; rest.n > 0;) {
+    for (struct st_str rest = st_tree_state_text(state, ST_TREE_READY); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
         if (st_take_text(&entry, "!"))
             st_buf_add(names, entry.p, entry.n + 1);
     }
-    free(text);
 }
 
 static bool is_folder(struct st_str entry)
@@ -47,18 +31,15 @@ static struct st_str find_entry(struct st_str names, struct st_str name)
 }
 
 /* A base may have left the target since, but it is not the task's work either. */
-static void list_revisions(const char *tree, const char *commit, const char *target,
-                           struct st_buf *lines)
+static void list_revisions(const struct st_tree_state *state, const char *commit,
+                           const char *target, struct st_buf *lines)
 {
     st_buf_printf(lines, "%s\n^%s\n", commit, target);
 
-    size_t size;
-    char *text = read_beside(tree, ST_TREE_BASES, &size);
-    for (struct st_str rest = {text, size}; rest.n > 0;) {
+    for (struct st_str rest = st_tree_state_text(state, ST_TREE_BASES); rest.n > 0;) {
         struct st_str base = st_take_until(&rest, '\n');
         st_buf_printf(lines, "^%.*s\n", (int)base.n, base.p);
     }
-    free(text);
 }
 
 /* The log has "/HASH" for each commit, and then the names that it adds. No name begins with a slash. */
@@ -85,13 +66,17 @@ static enum st_code refuse_first(struct st_git *g, struct st_str log, struct st_
 enum st_code st_git_refuse_included(struct st_git *g, const char *tree, const char *commit,
                                     const char *target)
 {
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (st_tree_state_read(tree, &state, g->fault) != ST_OK)
+        return g->fault->code;
+
     ST_AUTO(st_buf_release) struct st_buf included = st_buf_new();
-    list_included(tree, &included);
+    list_included(&state, &included);
     if (included.n == 0 && !included.failed)
         return ST_OK;
 
     ST_AUTO(st_buf_release) struct st_buf revisions = st_buf_new();
-    list_revisions(tree, commit, target, &revisions);
+    list_revisions(&state, commit, target, &revisions);
     if (included.failed || revisions.failed)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 

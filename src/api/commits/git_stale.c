@@ -95,15 +95,15 @@ static void judge_withdrawn(struct stale_search *s, const char *tip, const char 
 {
     ST_AUTO(st_buf_release) struct st_buf log = st_buf_new();
     if (!st_git_read(s->git, &log, "log", "--no-show-signature", "--no-merges", "--no-renames",
-                     "--format=/%H %P", "--numstat", tip, "--not", below, "--"))
+                     "--format=/%H %P", "--numstat", "-z", tip, "--not", below, "--"))
         st_git_no_answer(s->git, NULL);
 
-    /* After "/COMMIT PARENT", each file has a line "ADDED\tREMOVED\tNAME". */
+    /* After "/COMMIT PARENT", each file has an entry "ADDED\tREMOVED\tNAME". */
     char commit[ST_OBJECT_ID_SIZE] = "";
     char parent[ST_OBJECT_ID_SIZE] = "";
     size_t count = 0;
     for (struct st_str rest = st_buf_str(&log); rest.n > 0 && count < WITHDRAWN_SEARCHED;) {
-        struct st_str line = st_take_until(&rest, '\n');
+        struct st_str line = st_take_until(&rest, '\0');
         if (st_take_text(&line, "/")) {
             copy_id(commit, st_take_until(&line, ' '));
             copy_id(parent, line);
@@ -132,9 +132,9 @@ static void judge_resolution(struct stale_search *s)
 
     /* The target may have moved a file, so the names before the step count, and those after it. */
     ST_AUTO(st_buf_release) struct st_buf files = st_buf_new();
-    if (!st_git_read(s->git, &files, "log", "--no-show-signature", "--format=", "--name-only", "-c",
-                     "--no-renames", s->step.before, s->step.next, s->query->commit, "--not", s->to,
-                     "--"))
+    if (!st_git_read(s->git, &files, "log", "--no-show-signature", "--format=", "--name-only", "-z",
+                     "-c", "--no-renames", s->step.before, s->step.next, s->query->commit, "--not",
+                     s->to, "--"))
         st_git_no_answer(s->git, NULL);
 
     judge_withdrawn(s, s->to, s->from, &files, true);

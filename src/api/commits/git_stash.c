@@ -3,7 +3,7 @@
 
 #include "api/commits/git_lines.h"
 #include "api/commits/git_span.h"
-#include "api/commits/git_task_tree.h"
+#include "api/commits/worktree_state.h"
 #include "base/git/git_layout.h"
 #include "base/os/file_replace.h"
 #include "base/util/hash_map.h"
@@ -36,13 +36,6 @@ static bool take_stash(struct st_str *list, struct stash *out)
         (void)st_take_text(&line, "On ");
     out->branch = st_take_until(&line, ':');
     return st_object_id_valid(out->id);
-}
-
-static struct st_pathname beside(const char *tree, const char *ending)
-{
-    struct st_pathname path;
-    (void)snprintf(path.text, sizeof path.text, "%.4000s%s", tree, ending);
-    return path;
 }
 
 static struct st_buf read_text(const char *path)
@@ -85,16 +78,15 @@ static bool read_current(struct st_git *g, struct st_buf *list)
     return st_git_read(g, list, "stash", "list", "--no-show-signature", "--format=%H %gs");
 }
 
-bool st_git_stashes_note(struct st_git *g, const char *tree)
+enum st_code st_git_stashes_note(struct st_git *g, const char *tree, bool *has_any)
 {
-    struct st_pathname file = beside(tree, ST_TREE_STASHES);
     ST_AUTO(st_buf_release) struct st_buf current = st_buf_new();
-    if (!read_current(g, &current))
-        return false;
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!read_current(g, &current) || st_tree_state_begin(tree, &state, g->fault) != ST_OK)
+        return g->fault->code;
 
     ST_AUTO(st_buf_release)
     struct st_buf moves = read_text(st_git_own_file(tree, "logs/HEAD").text);
-    bool has_any = false;
     struct st_str rest = st_buf_str(&current);
     for (struct stash stash; take_stash(&rest, &stash);) {
         if (is_agents(&stash, tree, &moves))
@@ -102,11 +94,11 @@ bool st_git_stashes_note(struct st_git *g, const char *tree)
 
         char line[sizeof stash.id + sizeof stash.subject];
         (void)snprintf(line, sizeof line, "%s %s", stash.id, stash.subject);
-        has_any = true;
-        if (!st_file_has_line(file.text, line))
-            (void)st_file_print(file.text, ST_FILE_APPEND, "%s\n", line);
+        *has_any = true;
+        if (!st_tree_state_has_line(&state, ST_TREE_STASHES, line))
+            st_tree_state_add_line(&state, ST_TREE_STASHES, line);
     }
-    return has_any;
+    return st_tree_state_commit(tree, &state, g->fault);
 }
 
 /* --- comparing -------------------------------------------------------------------------------- */
@@ -117,6 +109,12 @@ bool st_git_stashes_note(struct st_git *g, const char *tree)
 static size_t scope_of(struct st_str file)
 {
     return (size_t)st_checksum(file.p, file.n);
+}
+
+/* A patch has an unusual name in quotes, and the list has it as it is. So any conflict may be in that file. */
+static bool may_conflict(struct st_str conflicts, struct st_str file)
+{
+    return st_git_lists_file(conflicts, file) || (conflicts.n > 0 && st_text_starts(file, "\""));
 }
 
 /* An agent may make some of the same edits by chance, so usually the work must have them all, except in the
@@ -140,7 +138,7 @@ static struct st_str find_shared_file(struct st_str patch, const struct st_map *
             return file;
         if (shared == count)
             found = file;
-        else if (!is_suspect && !st_git_lists_file(conflicts, file))
+        else if (!is_suspect && !may_conflict(conflicts, file))
             return (struct st_str){0};
     }
     return found;
@@ -148,7 +146,8 @@ static struct st_str find_shared_file(struct st_str patch, const struct st_map *
 
 struct stash_search {
     struct st_git *g;
-    const char *tree, *target;
+    const char *target;
+    struct st_buf popped; /* the lines for the stashes that were stored again */
     struct st_buf current;
     struct st_map work;
     struct st_buf *vanished; /* may be NULL */
@@ -182,20 +181,19 @@ static void judge(struct stash_search *s, const struct stash *stash)
     if (st_git_read(s->g, &patch, "stash", "show", "--include-untracked", ST_GIT_PLAIN_PATCH,
                     stash->id))
         file = find_stashed_file(s, stash, st_buf_str(&patch), has_vanished || stash->was_popped);
-    if (file.n == 0) {
-        if (has_vanished && !stash->was_popped && s->vanished != NULL)
-            st_buf_printf(s->vanished, "%s\n", stash->id);
+    else
+        st_git_no_answer(s->g, stash->id);
+
+    bool is_stored_again =
+        file.n > 0 && is_gone && !stash->was_popped &&
+        st_git_read(s->g, NULL, "stash", "store", "--message", stash->subject, stash->id);
+    if (is_stored_again)
+        st_buf_printf(&s->popped, POPPED "%s %s\n", stash->id, stash->subject);
+    else if (has_vanished && !stash->was_popped && s->vanished != NULL)
+        st_buf_printf(s->vanished, "%s\n", stash->id);
+    if (file.n == 0)
         return;
-    }
 
-    if (is_gone && !stash->was_popped) {
-        (void)st_file_print(beside(s->tree, ST_TREE_STASHES).text, ST_FILE_APPEND, POPPED "%s %s\n",
-                            stash->id, stash->subject);
-        (void)st_git_read(s->g, NULL, "stash", "store", "--message", stash->subject, stash->id);
-    }
-
-    /* The edits must not land beneath the commit that removes them. */
-    st_file_create(beside(s->tree, ST_TREE_AS_ONE).text);
     (void)st_fail(&s->refusal, ST_CONFLICT,
                   "%.*s has edits from a stash that is not this task's. Remove them from the "
                   "files, and leave the stash alone; `git stash show -p -u %s` lists them. If "
@@ -203,7 +201,7 @@ static void judge(struct stash_search *s, const struct stash *stash)
                   (int)file.n, file.p, stash->id);
 }
 
-static enum st_code search(struct stash_search *s, const char *commit)
+static enum st_code search(struct stash_search *s, struct st_str noted, const char *commit)
 {
     char range[ST_PATH_SIZE];
     (void)snprintf(range, sizeof range, "%s...%s", s->target, commit);
@@ -218,47 +216,76 @@ static enum st_code search(struct stash_search *s, const char *commit)
 
     s->current = st_buf_new();
     bool is_listed = read_current(s->g, &s->current);
-    ST_AUTO(st_buf_release) struct st_buf noted = read_text(beside(s->tree, ST_TREE_STASHES).text);
-    struct st_str rest = st_buf_str(&noted);
-    for (struct stash stash; is_listed && take_stash(&rest, &stash);)
+    for (struct stash stash; is_listed && take_stash(&noted, &stash);)
         judge(s, &stash);
 
     st_buf_release(&s->current);
-    if (!st_map_release(&s->work) || noted.failed)
+    if (!st_map_release(&s->work) || s->popped.failed)
         return st_fail(s->g->fault, ST_NO_MEMORY, "out of memory");
-    return is_listed ? ST_OK : s->g->fault->code;
+    return is_listed ? st_git_answered(s->g) : s->g->fault->code;
+}
+
+/* With `settles`, only the popped stashes stay on the list. */
+static enum st_code note_findings(const struct stash_search *s, const char *tree, bool settles)
+{
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (st_tree_state_begin(tree, &state, s->g->fault) != ST_OK)
+        return s->g->fault->code;
+
+    /* The edits must not land beneath the commit that removes them. */
+    if (s->refusal.code != ST_OK)
+        st_tree_state_set(&state, ST_TREE_AS_ONE, ST_STR(""));
+
+    ST_AUTO(st_buf_release) struct st_buf kept = st_buf_new();
+    struct st_str rest = st_tree_state_text(&state, ST_TREE_STASHES);
+    for (struct st_str line; st_line_next(&rest, &line);)
+        if (!settles || st_text_starts(line, POPPED))
+            st_buf_printf(&kept, "%.*s\n", (int)line.n, line.p);
+    st_buf_add_str(&kept, st_buf_str(&s->popped));
+    if (kept.failed)
+        return st_fail(s->g->fault, ST_NO_MEMORY, "out of memory");
+
+    st_tree_state_set(&state, ST_TREE_STASHES, st_buf_str(&kept));
+    return st_tree_state_commit(tree, &state, s->g->fault);
+}
+
+/* `commit` NULL: the attempt has ended, and all files of the worktree count. */
+static enum st_code inspect(struct stash_search *s, const char *tree, const char *commit)
+{
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    enum st_code code = st_tree_state_read(tree, &state, s->g->fault);
+    struct st_str noted = st_tree_state_text(&state, ST_TREE_STASHES);
+    if (code != ST_OK || noted.n == 0)
+        return code;
+
+    char snapshot[ST_OBJECT_ID_SIZE];
+    bool settles = commit == NULL;
+    if (settles && st_git_snapshot(s->g, snapshot) != ST_OK)
+        return s->g->fault->code;
+
+    s->popped = st_buf_new();
+    code = search(s, noted, settles ? snapshot : commit);
+    if (code == ST_OK && (settles || s->refusal.code != ST_OK))
+        code = note_findings(s, tree, settles);
+    st_buf_release(&s->popped);
+    return code;
 }
 
 enum st_code st_git_refuse_stashed(struct st_git *g, const char *tree, const char *commit,
                                    const char *target)
 {
-    if (!st_exists(beside(tree, ST_TREE_STASHES).text))
-        return ST_OK;
-
-    struct stash_search s = {.g = g, .tree = tree, .target = target};
-    enum st_code code = search(&s, commit);
-    if (code != ST_OK || s.refusal.code == ST_OK)
+    struct stash_search s = {.g = g, .target = target};
+    enum st_code code = inspect(&s, tree, commit);
+    if (s.refusal.code == ST_OK)
         return code;
 
     *g->fault = s.refusal;
     return ST_CONFLICT;
 }
 
-void st_git_stashes_settle(struct st_git *g, const char *tree, const char *target,
-                           struct st_buf *vanished)
+enum st_code st_git_stashes_settle(struct st_git *g, const char *tree, const char *target,
+                                   struct st_buf *vanished)
 {
-    char snapshot[ST_OBJECT_ID_SIZE];
-    struct st_pathname file = beside(tree, ST_TREE_STASHES);
-    struct stash_search s = {.g = g, .tree = tree, .target = target, .vanished = vanished};
-    if (!st_exists(file.text) || st_git_snapshot(g, snapshot) != ST_OK ||
-        search(&s, snapshot) != ST_OK)
-        return;
-
-    ST_AUTO(st_buf_release) struct st_buf noted = read_text(file.text);
-    (void)st_file_remove(file.text);
-    struct st_str rest = st_buf_str(&noted);
-    for (struct stash stash; take_stash(&rest, &stash);)
-        if (stash.was_popped)
-            (void)st_file_print(file.text, ST_FILE_APPEND, POPPED "%s %s\n", stash.id,
-                                stash.subject);
+    struct stash_search s = {.g = g, .target = target, .vanished = vanished};
+    return inspect(&s, tree, NULL);
 }

@@ -15,7 +15,7 @@ static const char replace_entries[] =
     "trap 'exit 2' TERM PIPE\n"
     "export GIT_INDEX_FILE=\"$dir/index\"\n"
     "plain() { git -c core.sparseCheckout=false -c core.splitIndex=false \"$@\"; }\n"
-    "plain read-tree \"$1\" </dev/null && plain update-index --index-info && plain write-tree";
+    "plain read-tree \"$1\" </dev/null && plain update-index -z --index-info && plain write-tree";
 
 /* A failure leaves the conflict as it is, so it must not count as an unanswered question. */
 static bool read_output(struct st_git *g, const char *const *args, struct st_buf *out)
@@ -24,10 +24,11 @@ static bool read_output(struct st_git *g, const char *const *args, struct st_buf
     return st_git_run(g, &call) == ST_OK && call.status == 0 && !out->failed;
 }
 
-/* Finds the entry of a plain file in the output of `git ls-tree -r`, which quotes names as a merge does. */
+/* Finds the entry of a plain file in the output of `git ls-tree -rz`. */
 static bool find_blob(struct st_str listing, struct st_str file, char id[ST_OBJECT_ID_SIZE])
 {
-    for (struct st_str line; st_line_next(&listing, &line);) {
+    while (listing.n > 0) {
+        struct st_str line = st_take_until(&listing, '\0');
         struct st_str name = line;
         (void)st_take_until(&name, '\t');
         if (st_str_equal(name, file))
@@ -61,7 +62,8 @@ static bool merge_file(struct st_git *g, const struct st_buf listings[SIDES], st
     if (!is_merged || st_git_make(g, store, id) != ST_OK)
         return false;
 
-    st_buf_printf(entries, "100644 %s\t%.*s\n", id, (int)file.n, file.p);
+    st_buf_printf(entries, "100644 %s\t%.*s", id, (int)file.n, file.p);
+    st_buf_add_char(entries, '\0');
     return !entries->failed;
 }
 
@@ -79,11 +81,14 @@ static bool find_only_base(struct st_git *g, const char *ours, const char *their
 
 static bool may_be_plans(struct st_str files)
 {
-    bool may_be = files.n > 0 && st_line_count(files) <= FILES_MAX;
-    for (struct st_str file; may_be && st_line_next(&files, &file);)
-        may_be = st_text_find(file, ".md") != NULL || st_text_find(file, ".MD") != NULL ||
-                 st_text_find(file, ".markdown") != NULL || st_text_find(file, ".txt") != NULL ||
-                 st_text_find(file, "TODO") != NULL;
+    bool may_be = files.n > 0;
+    for (size_t count = 1; may_be && files.n > 0; count++) {
+        const char *file = st_take_until(&files, '\0').p;
+        bool is_text = strstr(file, ".md") != NULL || strstr(file, ".MD") != NULL ||
+                       strstr(file, ".markdown") != NULL || strstr(file, ".txt") != NULL ||
+                       strstr(file, "TODO") != NULL;
+        may_be = is_text && count <= FILES_MAX;
+    }
     return may_be;
 }
 
@@ -101,12 +106,12 @@ bool st_git_merge_ticks(struct st_git *g, const char *ours, const char *theirs, 
         listings[i] = st_buf_new();
         is_merged =
             is_merged &&
-            read_output(g, ST_GIT_ARGS("ls-tree", "-r", "--full-tree", commits[i]), &listings[i]);
+            read_output(g, ST_GIT_ARGS("ls-tree", "-rz", "--full-tree", commits[i]), &listings[i]);
     }
 
     ST_AUTO(st_buf_release) struct st_buf entries = st_buf_new();
-    for (struct st_str file; is_merged && st_line_next(&files, &file);)
-        is_merged = merge_file(g, listings, file, &entries);
+    while (is_merged && files.n > 0)
+        is_merged = merge_file(g, listings, st_take_until(&files, '\0'), &entries);
     for (size_t i = 0; i < SIDES; i++)
         st_buf_release(&listings[i]);
 

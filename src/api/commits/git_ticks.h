@@ -5,7 +5,7 @@
 
 #include "base/git/git.h"
 
-/* `tree` is the merge of the two commits, with conflicts in `files`, one on each line. If in each of those one
+/* `tree` is the merge of the two commits, with conflicts in `files`, each with a NUL behind it. If in each of those one
  * commit has only ticked boxes, replaces `tree` with one that has both changes. Otherwise, and after any
  * failure, returns false. */
 bool st_git_merge_ticks(struct st_git *g, const char *ours, const char *theirs, struct st_str files,

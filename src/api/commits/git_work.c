@@ -31,18 +31,22 @@ static struct object_id id_of(struct st_str text)
 struct notes_search {
     const char *common_dir;
     struct st_buf *notes;
+    struct st_fault *failure;
 };
 
 static int add_notes_of_lander(void *arg, const char *name)
 {
     const struct notes_search *search = arg;
-    struct st_fault ignored;
+    struct st_fault fault;
     struct st_pathname path =
         st_path_in(search->common_dir, ST_GIT_LANDERS_DIR "/%s/" ST_GIT_LANDED_NOTES, name);
 
     ST_AUTO(st_buf_release) struct st_buf one = st_buf_new();
-    if (st_file_get(path.text, NOTES_SIZE_MAX, &one, NULL, &ignored) == ST_OK)
+    enum st_code code = st_file_get(path.text, NOTES_SIZE_MAX, &one, NULL, &fault);
+    if (code == ST_OK)
         st_buf_add_str(search->notes, st_buf_str(&one));
+    else if (code != ST_NOT_FOUND)
+        *search->failure = fault;
     st_buf_add_char(search->notes, '\n');
     return 0;
 }
@@ -52,9 +56,11 @@ static enum st_code read_notes(struct st_git *g, const struct st_git_work_query 
                                struct st_buf *notes)
 {
     const struct st_env *env = st_env_posix();
-    struct notes_search search = {st_git_history_dir(query), notes};
+    struct notes_search search = {st_git_history_dir(query), notes, &g->unanswered};
     (void)env->list(env->ctx, st_path_in(search.common_dir, ST_GIT_LANDERS_DIR).text,
                     add_notes_of_lander, &search);
+    if (st_git_answered(g) != ST_OK)
+        return g->fault->code;
 
     bool is_remote = strncmp(query->ref, "refs/remotes/", strlen("refs/remotes/")) == 0;
     const char *const args[] = {

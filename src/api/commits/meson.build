@@ -16,4 +16,5 @@ library_sources += files(
   'git_ticks.c',
   'git_tree.c',
   'git_work.c',
+  'worktree_state.c',
 )

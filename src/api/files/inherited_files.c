@@ -13,7 +13,7 @@
  */
 #include "api/files/inherited_files.h"
 
-#include "api/commits/git_task_tree.h"
+#include "api/commits/worktree_state.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
 #include "api/files/views/adopted_queue.h"
@@ -49,18 +49,9 @@ static bool is_tree_of_lander(const strata *s)
     return is_further_tree(s) && strstr(s->files->root, "/strata-landing/") != NULL;
 }
 
-static bool has_file_beside(const strata *s, const char *ending)
-{
-    struct st_pathname path;
-    snprintf(path.text, sizeof path.text, "%.4000s%s", s->files->root, ending);
-    return st_exists(path.text);
-}
-
-/* While a set-up is repeated, the tree is not ready, but it has its bases. */
 bool st_files_is_tree_of_task(const strata *s)
 {
-    return is_further_tree(s) &&
-           (has_file_beside(s, ST_TREE_READY) || has_file_beside(s, ST_TREE_BASES));
+    return is_further_tree(s) && st_tree_state_exists(s->files->root);
 }
 
 static void load_main_list(strata *s, const char *name, struct st_file_list *out)

@@ -1,8 +1,8 @@
 /* uncommitted.c - see uncommitted.h. */
 #include "api/files/uncommitted.h"
 
-#include "api/commits/git_task_tree.h"
 #include "api/commits/git_tree.h"
+#include "api/commits/worktree_state.h"
 #include "api/files/inherited_files.h"
 #include "api/internal/ledger_home.h"
 #include "base/git/git_changes.h"
@@ -19,34 +19,25 @@ struct tree_survey {
     strata *s;
     struct st_git_tree tree;
     struct st_git_changes changes;
-    struct st_buf list; /* the file ST_TREE_READY */
-    struct st_map left; /* its entries */
-    int64_t ready_ns;   /* when it was written */
+    struct st_tree_state state;
+    struct st_map left; /* the entries of ST_TREE_READY */
 };
 
 static void survey_release(struct tree_survey *v)
 {
     st_git_changes_release(&v->changes);
     (void)st_map_release(&v->left);
-    st_buf_release(&v->list);
+    st_tree_state_release(&v->state);
 }
 
 /* --- what the set-up left --------------------------------------------------------------------- */
 
 static int read_setup_list(struct tree_survey *v)
 {
-    char path[ST_PATH_SIZE];
-    snprintf(path, sizeof path, "%.4000s" ST_TREE_READY, v->tree.root);
+    if (st_tree_state_read(v->tree.root, &v->state, &v->tree.fault) != ST_OK)
+        return st_lib_fault(v->s, &v->tree.fault);
 
-    struct st_file_stamp stamp;
-    if (!st_exists(path) || st_is_irregular(path))
-        return STRATA_OK;
-    int code = st_files_read(v->s, path, &v->list, &stamp);
-    if (code != STRATA_OK)
-        return code;
-
-    v->ready_ns = stamp.mtime_ns;
-    for (struct st_str rest = st_buf_str(&v->list); rest.n > 0;) {
+    for (struct st_str rest = st_tree_state_text(&v->state, ST_TREE_READY); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
         if (st_take_text(&entry, ST_TREE_OF_CHECK)) {
             *st_map_at(&v->left, LEFT_BY_CHECK, entry) = true;
@@ -67,7 +58,8 @@ static int read_setup_list(struct tree_survey *v)
 
 static bool has_changed_since_setup(const struct tree_survey *v, const char *path)
 {
-    return st_file_has_changed_since(st_path_in(v->tree.root, "%s", path).text, v->ready_ns);
+    return st_file_has_changed_since(st_path_in(v->tree.root, "%s", path).text,
+                                     v->state.parts[ST_TREE_READY].set_ns);
 }
 
 static bool is_of_setup(const struct tree_survey *v, const char *path)
@@ -217,7 +209,7 @@ int strata_uncommitted_each(strata *s, int (*visit)(void *arg, const strata_unco
                             void *arg)
 {
     ST_ENTER(s);
-    ST_AUTO(survey_release) struct tree_survey v = {.s = s, .list = st_buf_new()};
+    ST_AUTO(survey_release) struct tree_survey v = {.s = s};
     if (s->dir == NULL || !st_git_tree_open(s->dir, &v.tree))
         return STRATA_OK;
 

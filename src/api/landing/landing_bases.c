@@ -2,32 +2,24 @@
 #include "api/landing/landing_hand_in.h"
 
 #include "api/commits/git_stale.h"
-#include "api/commits/git_task_tree.h"
-#include "base/os/file_replace.h"
 
-#include <stdio.h>
-#include <stdlib.h>
-
-/* The caller frees *known, which the query borrows. */
-static struct st_git_work_query query_of(const struct hand_in *h, char **known)
+/* The query borrows from the state. */
+static struct st_git_work_query query_of(const struct hand_in *h, const struct st_tree_state *state)
 {
-    *known = st_file_read(st_hand_in_beside_tree(&h->tree, ST_TREE_BASES).text,
-                          ST_TREE_BASES_SIZE_MAX, NULL);
     return (struct st_git_work_query){.common_dir = h->tree.common,
                                       .commit = h->tree.head,
                                       .tip = h->place.ref,
                                       .ref = h->place.ref,
-                                      .bases = *known};
+                                      .bases = st_tree_state_text(state, ST_TREE_BASES).p};
 }
 
 /* An agent that names its commit means it. If it has mended the harm, only the sum of its commits may land. */
 int st_hand_in_refuse_stale_files(strata *s, struct hand_in *h, bool is_named)
 {
-    char *known;
-    struct st_git_work_query query = query_of(h, &known);
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = st_hand_in_tree_state(h);
+    struct st_git_work_query query = query_of(h, &state);
     struct st_git_stale stale;
     st_git_stale_find(&h->tree.git, &query, h->was_handed_in, &stale);
-    free(known);
 
     h->as_one = stale.is_mended;
     if (is_named || (stale.from[0] == '\0' && stale.withdrawn[0] == '\0'))
@@ -55,20 +47,19 @@ int st_hand_in_refuse_stale_files(strata *s, struct hand_in *h, bool is_named)
 void st_hand_in_find_bases(strata *s, struct hand_in *h)
 {
     struct st_git_tree *t = &h->tree;
-    char *known;
-    struct st_git_work_query query = query_of(h, &known);
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = st_hand_in_tree_state(h);
+    struct st_git_work_query query = query_of(h, &state);
     struct st_git_work work;
     bool is_found = st_git_work_find(&t->git, &query, &work) == ST_OK;
     const char *fork = work.fork;
-    bool stands_on_first_base = known != NULL && strncmp(known, fork, strlen(fork)) == 0;
-    free(known);
+    bool stands_on_first_base = strncmp(query.bases, fork, strlen(fork)) == 0;
 
     h->bases = (struct st_bases){0};
     memcpy(h->bases.fork, fork, sizeof work.fork);
     memcpy(h->bases.left_out, work.left_out, sizeof work.left_out);
     h->bases.left_out_count = is_found ? work.left_out_count : 0;
-    h->as_one |=
-        is_found && work.count > 1 && st_exists(st_hand_in_beside_tree(t, ST_TREE_AS_ONE).text);
+    bool may_have_several = !is_found || work.count > 1;
+    h->as_one |= may_have_several && state.parts[ST_TREE_AS_ONE].is_set;
 
     bool is_of_run = st_hand_in_is_own_tree_of_run(h);
     bool may_have_parts = is_of_run ? !stands_on_first_base : strcmp(fork, t->head) == 0;

@@ -9,7 +9,6 @@
 #include "api/commits/git_included.h"
 #include "api/commits/git_markers.h"
 #include "api/commits/git_stash.h"
-#include "api/commits/git_task_tree.h"
 #include "api/facts/facts.h"
 #include "api/landing/landing_range.h"
 #include "api/landing/undo_work.h"
@@ -19,22 +18,24 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-struct st_pathname st_hand_in_beside_tree(const struct st_git_tree *tree, const char *ending)
+struct st_tree_state st_hand_in_tree_state(struct hand_in *h)
 {
-    struct st_pathname path;
-    snprintf(path.text, sizeof path.text, "%.4000s%s", tree->root, ending);
-    return path;
+    struct st_tree_state state = {0};
+    if (st_tree_state_read(h->tree.root, &state, &h->tree.fault) != ST_OK)
+        st_git_no_answer(&h->tree.git, NULL);
+    return state;
 }
 
 /* Its agent may have switched to another branch, so the name of that does not tell. */
-static bool is_tree_of_run(const struct st_git_tree *tree)
+static bool is_tree_of_run(struct hand_in *h)
 {
-    return st_exists(st_hand_in_beside_tree(tree, ST_TREE_READY).text);
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = st_hand_in_tree_state(h);
+    return state.parts[ST_TREE_READY].is_set;
 }
 
-bool st_hand_in_is_own_tree_of_run(const struct hand_in *h)
+bool st_hand_in_is_own_tree_of_run(struct hand_in *h)
 {
-    return is_tree_of_run(&h->tree) && strcmp(strrchr(h->tree.root, '/') + 1, h->entity + 1) == 0;
+    return is_tree_of_run(h) && strcmp(strrchr(h->tree.root, '/') + 1, h->entity + 1) == 0;
 }
 
 /* --- uncommitted files ------------------------------------------------------------------------ */
@@ -212,7 +213,7 @@ static int pin(strata *s, struct hand_in *h)
         return st_lib_fault(s, &h->tree.fault);
 
     /* `run` has begun a merge for the agent, but does not look at work that the agent hands in. */
-    bool may_have_merge = h->target[0] != '\0' && is_tree_of_run(&h->tree);
+    bool may_have_merge = h->target[0] != '\0' && is_tree_of_run(h);
     if (may_have_merge && st_git_refuse_markers(&h->tree.git, h->tree.head, h->place.ref) != ST_OK)
         return st_lib_fault(s, &h->tree.fault);
 

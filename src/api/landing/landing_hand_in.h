@@ -5,6 +5,7 @@
 #include "api/commits/change_record.h"
 #include "api/commits/git_target.h"
 #include "api/commits/git_tree.h"
+#include "api/commits/worktree_state.h"
 #include "api/landing/landing_state.h"
 
 /* The most operations that st_hand_in_ops() makes. */
@@ -44,9 +45,9 @@ int st_hand_in_if_answered(strata *s, struct hand_in *h, int code);
 /* The operations that record the work; they borrow from `h`. Returns their number. */
 size_t st_hand_in_ops(const strata *s, struct hand_in *h, struct st_op *ops);
 
-/* One of the files of api/commits/git_task_tree.h. */
-struct st_pathname st_hand_in_beside_tree(const struct st_git_tree *tree, const char *ending);
-bool st_hand_in_is_own_tree_of_run(const struct hand_in *h);
+/* If the state cannot be read, that is an unanswered question. The caller releases it. */
+struct st_tree_state st_hand_in_tree_state(struct hand_in *h);
+bool st_hand_in_is_own_tree_of_run(struct hand_in *h);
 
 /* --- landing_bases.c -------------------------------------------------------------------------- */
 

@@ -364,7 +364,7 @@ static int end_landed(strata *s, struct landing_step *step, const char *commit, 
         code = st_range_note_landing(s, entity, commit, checked, &change);
     if (code != STRATA_OK)
         return code;
-    if (change.n > 0 && !change.failed)
+    if (change.n > 0)
         ops[count++] = st_task_op(ST_OP_SET, entity, ST_CHANGE_SPANS, st_buf_str(&change));
 
     struct st_record r = st_lib_record(s, ops, count);

@@ -359,15 +359,16 @@ int st_range_note_landing(strata *s, const char *entity, const char *landed, con
 {
     strata_range range;
     struct st_task_change last;
-    if (st_lib_begin(s) != STRATA_OK)
-        return STRATA_OK;
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
 
-    enum st_code code = st_range_read(s, entity, &range);
-    if (code == ST_OK)
-        code = st_range_read_last(s, entity, &last);
-    st_lib_end(s);
-    if (code != ST_OK)
-        return STRATA_OK;
+    enum st_code read = st_range_read(s, entity, &range);
+    if (read == ST_OK)
+        read = st_range_read_last(s, entity, &last);
+    code = st_lib_end_with(s, read);
+    if (code != STRATA_OK)
+        return code;
 
     if (!range.has_landed)
         range.span_count = 0;
@@ -405,7 +406,7 @@ int st_range_note_landing(strata *s, const char *entity, const char *landed, con
             keep_commit(s, &tree, checked);
     }
     st_spans_write(&range, out);
-    return STRATA_OK;
+    return out->failed ? st_lib_no_memory(s) : STRATA_OK;
 }
 
 int st_range_note_part(strata *s, const char *entity, const char *from, const char *to,

@@ -59,8 +59,8 @@ struct land_advice land_conflict_text(struct lander *l, const strata_landing *ta
     struct land_git *g = &l->git;
     const char *files = "";
     size_t count = 0;
-    for (struct st_str rest = st_str_of(merge->conflicts); rest.n > 0; count++) {
-        struct st_str path = st_take_until(&rest, '\n');
+    for (struct st_str rest = merge->conflicts; rest.n > 0; count++) {
+        struct st_str path = st_take_until(&rest, '\0');
         if (count < CONFLICTS_NAMED_MAX)
             files = land_format(g, "%s%s%s", files, count > 0 ? ", " : "",
                                 say_cut(path.p, path.n, SAY_VALUE_SHOWN).text);

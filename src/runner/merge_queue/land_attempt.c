@@ -431,13 +431,15 @@ static int verify_or_record(struct land_job *job)
     if (job->is_recorded)
         return strata_landing_verify(s, task->id, task->token);
 
-    land_merge_note(job->scratch, task->commit, job->merge.result.text);
     return strata_landing_record(s, task->id, task->token, job->merge.base, job->merge.result.text);
 }
 
 static struct land_step_event record(struct land_job *job)
 {
-    if (!job->is_recorded && !land_sign(job->git, &job->merge, NULL))
+    bool is_ready = job->is_recorded || (land_sign(job->git, &job->merge, NULL) &&
+                                         land_merge_note(job->git, job->scratch, job->task->commit,
+                                                         job->merge.result.text));
+    if (!is_ready)
         return hindered(LAND_TROUBLE);
 
     int code = verify_or_record(job);

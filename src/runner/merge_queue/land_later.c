@@ -28,7 +28,8 @@ static struct st_str values_of_others(struct land_git *g, const struct land_merg
 {
     struct value_search search = {m->task, {.alloc = g->out.alloc}};
     strata_fact_query query = {.size = sizeof query, .attribute = attribute};
-    (void)strata_fact_each(m->s, &query, add_value, &search);
+    if (strata_fact_each(m->s, &query, add_value, &search) != STRATA_OK)
+        st_fail(&g->runner.unanswered, ST_IO, "%s", strata_last_error(m->s)->message);
     out_need_memory(!search.lines.failed);
 
     const char *lines = land_format(g, "%s", search.lines.n > 0 ? search.lines.p : "");

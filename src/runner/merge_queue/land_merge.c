@@ -19,6 +19,8 @@
 #include "runner/merge_queue/land_run_branch.h"
 #include "runner/merge_queue/land_whole.h"
 
+#include <errno.h>
+
 /* How many commits of a task give their messages to a squash. */
 #define COMMITS_LISTED "--max-count=200"
 
@@ -27,9 +29,18 @@ bool land_is_present(struct land_git *g, enum land_merged found)
     return found == LAND_MERGE_TROUBLE ? land_no_answer(g) : found == LAND_MERGE_NEEDLESS;
 }
 
-void land_merge_note(const struct land_scratch *scratch, const char *commit, const char *result)
+bool land_merge_note(struct land_git *g, const struct land_scratch *scratch, const char *commit,
+                     const char *result)
 {
-    land_note_add(st_path_in(scratch->home.text, ST_GIT_LANDED_NOTES).text, commit, result);
+    struct st_pathname notes = st_path_in(scratch->home.text, ST_GIT_LANDED_NOTES);
+    return land_note_add(notes.text, commit, result) ||
+           land_trouble(g, "cannot write %s: %s", notes.text, strerror(errno));
+}
+
+static void keep_conflicts(struct land_git *g, struct land_merge *m, const struct st_buf *names)
+{
+    m->conflicts = (struct st_str){st_arena_text(&g->texts, st_buf_str(names)), names->n};
+    out_need_memory(m->conflicts.p != NULL && !names->failed);
 }
 
 bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch, const char *commit,
@@ -108,7 +119,7 @@ static enum st_applied apply_work(struct land_git *g, const char *tree, struct l
     ST_AUTO(st_buf_release) struct st_buf conflicts = st_buf_new();
     struct st_delta work = {NULL, m->commit};
     enum st_applied applied = st_git_apply(git, work, onto, m->tree.text, &conflicts);
-    m->conflicts = land_format(g, "%s", st_buf_text(&conflicts));
+    keep_conflicts(g, m, &conflicts);
     return applied;
 }
 
@@ -141,12 +152,13 @@ static enum land_merged find_files(struct land_git *g, const struct land_scratch
 enum land_merged land_merge_why_not(struct land_git *g, const char *tree, struct land_merge *m)
 {
     const char *trouble = g->trouble;
-    bool is_listed = st_git_do(land_git_in(g, tree), "diff", "--name-only", "--diff-filter=U");
+    bool is_listed =
+        st_git_do(land_git_in(g, tree), "diff", "--name-only", "-z", "--diff-filter=U");
     g->trouble = trouble;
     if (!is_listed || g->out.n == 0)
         return LAND_MERGE_TROUBLE;
 
-    m->conflicts = land_format(g, "%s", g->out.p);
+    keep_conflicts(g, m, &g->out);
     return LAND_MERGE_CONFLICT;
 }
 

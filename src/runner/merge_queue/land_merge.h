@@ -34,8 +34,8 @@ struct land_merge {
         *source; /* of a merge task, which lands as it is; see land_run_branch.h. Else NULL */
     /* out; see land_format() */
     struct land_hash result,
-        tree;              /* if the merge is needless, the result is a commit of the base */
-    const char *conflicts; /* the paths, one on each line */
+        tree;                /* if the merge is needless, the result is a commit of the base */
+    struct st_str conflicts; /* the paths, each with a NUL behind it */
     struct st_git_work work;
     bool skips_picks; /* see land_cherry_picks.h */
     /* Only if later tasks have removed some of the work: the base without them, which has all of it. */
@@ -58,7 +58,8 @@ bool land_is_present(struct land_git *g, enum land_merged found);
 /* After Git has failed to merge in `tree`: LAND_MERGE_CONFLICT with m->conflicts, or LAND_MERGE_TROUBLE. */
 enum land_merged land_merge_why_not(struct land_git *g, const char *tree, struct land_merge *m);
 /* Notes that the result is about to land. */
-void land_merge_note(const struct land_scratch *scratch, const char *commit, const char *result);
+bool land_merge_note(struct land_git *g, const struct land_scratch *scratch, const char *commit,
+                     const char *result);
 bool land_merge_is_noted(struct land_git *g, const struct land_scratch *scratch, const char *commit,
                          const char *result);
 

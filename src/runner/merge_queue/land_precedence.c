@@ -122,10 +122,8 @@ bool land_note_lost_race(struct lander *l, const strata_landing *task,
 
     /* If the target has renamed a file, the resolved work changes it under its new name. */
     json_t *files = json_object_get(change_of(l, task), "files");
-    for (struct st_str rest = st_str_of(merge->conflicts); rest.n > 0;) {
-        struct st_str path = st_take_until(&rest, '\n');
-        put(files, land_format(&l->git, "%.*s", (int)path.n, path.p), json_true());
-    }
+    for (struct st_str rest = merge->conflicts; rest.n > 0;)
+        put(files, st_take_until(&rest, '\0').p, json_true());
     return is_lost;
 }
 

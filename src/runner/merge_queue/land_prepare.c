@@ -100,7 +100,7 @@ static bool may_have_orphans(struct lander *l, const char *tree, const char *com
     struct land_hash last;
     if (st_file_head(st_git_own_file(tree, LAND_LAST_CHECKED).text, last.text, sizeof last.text) <
         0)
-        return false;
+        return errno != ENOENT;
 
     return !land_is_hash(last.text) ||
            !st_git_do(land_git_in(&l->git, tree), "diff-tree", "-r", "--quiet", "--no-renames",
@@ -115,7 +115,7 @@ static bool has_lost_included(const struct tree_preparation *p)
     char *last =
         st_file_read(st_git_own_file(p->tree, LAST_INCLUDED).text, ST_FILE_SIZE_MAX, &size);
 
-    bool has_lost = false;
+    bool has_lost = last == NULL && errno != ENOENT;
     for (struct st_str rest = {last, last != NULL ? size : 0}; rest.n > 0 && !has_lost;)
         has_lost = json_object_get(included, st_take_until(&rest, '\0').p) == NULL;
     free(last);
@@ -182,9 +182,12 @@ enum tree_prepared land_check_tree_prepare(const struct tree_preparation *p, con
         return prepared;
 
     /* Files that Git does not ignore are removed before the next check, so that needs the set-up. */
-    if (p->caller->out.n > 0)
-        tree_setup_forget(p->tree);
-    else if (is_first)
+    bool has_unignored = p->caller->out.n > 0;
+    if (has_unignored && !tree_setup_forget(p->tree)) {
+        tree_call_fail(p->caller, "%s", strerror(errno));
+        return TREE_TROUBLE;
+    }
+    if (!has_unignored && is_first)
         land_stale_note_setup(p);
     return prepared;
 }

@@ -376,7 +376,8 @@ static struct land_step_event confirm(struct land_request *r)
         return has_landed == 0 ? answer(LAND_ABSENT) : hindered(LAND_TROUBLE);
 
     ST_TRACE("land: the pull request of task %s has landed as %.12s", task->id, to.text);
-    land_merge_note(&l->turn.scratch, r->record.work, to.text);
+    if (!land_merge_note(&l->git, &l->turn.scratch, r->record.work, to.text))
+        return hindered(LAND_TROUBLE);
 
     /* Work that was handed in later is still to land. */
     int code;

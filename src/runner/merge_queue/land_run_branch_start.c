@@ -171,9 +171,9 @@ static enum land_outcome add_merge_task(struct night_start *n, const char *why, 
 static const char *list_of_conflicts(struct night_start *n)
 {
     const char *list = "The files:\n";
-    struct st_str rest = st_str_of(n->merge.conflicts);
+    struct st_str rest = n->merge.conflicts;
     for (size_t count = 0; rest.n > 0 && count < CONFLICTS_NAMED_MAX; count++) {
-        struct st_str path = st_take_until(&rest, '\n');
+        struct st_str path = st_take_until(&rest, '\0');
         list = land_format(n->git, "%s  %s\n", list, say_cut(path.p, path.n, SAY_VALUE_SHOWN).text);
     }
     return rest.n > 0 ? land_format(n->git, "%s  and more\n", list) : list;

@@ -104,6 +104,26 @@ void land_scratch_leave(struct land_git *g)
         st_fd_close(&g->guard_fd);
 }
 
+void land_scratch_forget(struct land_git *g, const char *trees_dir, const char *target,
+                         unsigned lane_count)
+{
+    for (unsigned lane = 0; g->common != NULL && lane <= lane_count + 1; lane++) {
+        struct land_scratch scratch;
+        const char *suffix = lane <= lane_count ? land_format(g, "-ahead-%u", lane) : "";
+        struct st_pathname tree =
+            st_path_in(trees_dir, HOMES "/%s%s", directory_name(g, target), suffix);
+        bool is_needed = suffix[0] == '\0' || st_exists(tree.text);
+        if (!is_needed || enter(g, trees_dir, target, suffix, &scratch) != LAND_GUARD_HELD)
+            continue;
+
+        st_tree_remove(st_path_in(scratch.home.text, "passed").text);
+        st_tree_remove(land_format(g, "%s-confined", tree.text));
+        st_tree_remove(tree.text);
+        (void)st_git_do(land_git_to_the_end(g), "worktree", "remove", "-ff", tree.text);
+        land_scratch_leave(g);
+    }
+}
+
 /* After a copy or a move of the repository, the tree still names the old place. It must not be used
  * then, because Git would work on the other repository. */
 static const char *own_git_dir(struct land_git *g, const struct land_scratch *scratch)

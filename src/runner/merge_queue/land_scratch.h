@@ -32,6 +32,9 @@ enum land_guard land_scratch_enter_ahead(struct land_git *g, const char *trees_d
                                          const char *target, unsigned lane,
                                          struct land_scratch *out);
 void land_scratch_leave(struct land_git *g);
+/* Removes the target's worktrees, and its memory of passed trees. What another process uses stays. */
+void land_scratch_forget(struct land_git *g, const char *trees_dir, const char *target,
+                         unsigned lane_count);
 
 /* Gives the tree exactly the files of the commit, apart from those that Git ignores. Makes the tree
  * if it is missing or broken, and clears away what a killed Git has left. */

@@ -77,8 +77,8 @@ bool land_stale_remove_all(const struct tree_preparation *p, const char *commit)
         return false;
 
     /* If we are killed while cleaning, the setup has to be due. */
-    tree_setup_forget(p->tree);
-    if (!st_git_do(tree_git_in(p->caller, p->tree), "checkout", "--quiet", "--force", "--detach",
+    if (!tree_setup_forget(p->tree) ||
+        !st_git_do(tree_git_in(p->caller, p->tree), "checkout", "--quiet", "--force", "--detach",
                    commit) ||
         !st_git_do(tree_git_in(p->caller, p->tree), "clean", "--quiet", "-ffdx"))
         return false;

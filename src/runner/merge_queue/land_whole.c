@@ -161,15 +161,14 @@ static bool has_landed_for_other(struct land_git *g, const struct land_merge *m,
     return st_git_is_ancestor(land_root(g), original, m->base);
 }
 
-/* The files of the task's commits, one on each line. "": Git has failed, or has had to quote a name. */
+/* The files of the task's commits, one on each line. "": Git has failed, or a name does not fit a line. */
 static const char *own_files(struct land_git *g, const struct land_merge *m)
 {
-    if (!st_git_do(land_root(g), "log", "--no-merges", "--format=", "--name-only", "--no-renames",
-                   m->commit, "--not", m->base, "--"))
-        return "";
-
-    const char *files = text_of(g, st_buf_str(&g->out));
-    return strchr(files, '"') == NULL ? files : "";
+    ST_AUTO(st_buf_release) struct st_buf lines = {.alloc = st_alloc_libc()};
+    bool is_listed = st_git_do(land_root(g), "log", "--no-merges", "--format=", "--name-only", "-z",
+                               "--no-renames", m->commit, "--not", m->base, "--") &&
+                     st_git_names_as_lines(st_buf_str(&g->out), &lines);
+    return is_listed ? text_of(g, st_buf_str(&lines)) : "";
 }
 
 /* The commits of the target that the work lacks, and those from which this lander has made some. With

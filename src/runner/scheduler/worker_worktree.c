@@ -131,8 +131,7 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
 
     if (!a->is_review)
         tell_of_lost_prerequisite(w, advice);
-    task_tree_watch_target(&a->tree, w->agent);
-    return true;
+    return task_tree_watch_target(&a->tree, w->agent);
 }
 
 /* --- an agent that has moved the target ------------------------------------------------------- */

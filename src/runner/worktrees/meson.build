@@ -24,6 +24,7 @@ program_sources += files(
   'task_worktree_review.c',
   'task_worktree_sandbox.c',
   'task_worktree_source.c',
+  'task_worktree_state.c',
   'task_worktree_watch.c',
   'task_worktree_work.c',
   'worktree_call.c',

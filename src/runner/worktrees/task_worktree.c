@@ -11,21 +11,11 @@
 /* The reflog tells which commits were made in a tree. Once it exists, Git keeps it up. */
 #define WITH_REFLOG "-c", "core.logAllRefUpdates=true"
 
-/* The files that go when their tree has gone. The mark is last, since it reserves a name in the pool. */
-static const char *const endings[] = {
-    ST_TREE_BASES, ST_TREE_COMMITTED, ST_TREE_AS_ONE, TREE_WATCH,    TREE_REVIEWED, TREE_ADOPTED,
-    ST_CONFINED,   ST_TREE_STASHES,   TREE_FRESH,     ST_TREE_READY, POOL_WARM,     POOL_MARK};
-
 bool task_trees_own_file(const char *name)
 {
-    const char *ending = strrchr(name, '.');
-    if (ending == NULL)
-        return strcmp(name, TREES_LIST_LOCK) == 0;
-
-    for (size_t i = 0; i < sizeof endings / sizeof *endings; i++)
-        if (strcmp(ending, endings[i]) == 0)
-            return true;
-    return strcmp(ending, ".lock") == 0 || strcmp(ending, TREE_PASSED) == 0;
+    return strcmp(name, TREES_LIST_LOCK) == 0 || st_tree_state_owns_file(name) ||
+           out_ends_with(name, ".lock") || out_ends_with(name, ST_CONFINED) ||
+           out_ends_with(name, TREE_PASSED);
 }
 
 struct st_pathname task_tree_file(const struct own_tree *t, const char *ending)
@@ -68,6 +58,12 @@ bool task_tree_lock(struct own_tree *t, bool waits)
     return t->is_locked;
 }
 
+static void remove_side_files(const struct own_tree *t)
+{
+    st_tree_remove(task_tree_file(t, ST_CONFINED).text);
+    st_tree_remove(task_tree_file(t, POOL_WARM).text);
+}
+
 void task_tree_release(struct own_tree *t)
 {
     /* A tree that kept the target checked out would look like the person's to the lander. */
@@ -76,11 +72,11 @@ void task_tree_release(struct own_tree *t)
         (void)task_tree_copy_target(t);
 
     bool is_gone = t->is_locked && !st_exists(t->path.text);
-    for (size_t i = 0; is_gone && i < sizeof endings / sizeof *endings; i++)
-        st_tree_remove(task_tree_file(t, endings[i]).text);
+    if (is_gone)
+        remove_side_files(t);
 
     /* The link into the pool and then the lock go last. While the lock is there, a later run finishes this. */
-    if (is_gone) {
+    if (is_gone && task_tree_forget_state(t)) {
         (void)st_file_remove(st_path_in(t->trees->dir.text, "%s", t->task).text);
         (void)st_file_remove(task_tree_file(t, ".lock").text);
     }
@@ -93,8 +89,7 @@ void task_tree_release(struct own_tree *t)
 
 bool task_tree_is_ready(const struct own_tree *t)
 {
-    return st_exists(task_tree_file(t, ST_TREE_READY).text) &&
-           st_exists(task_tree_file(t, "/.git").text);
+    return st_exists(task_tree_file(t, "/.git").text) && task_tree_has(t, ST_TREE_READY);
 }
 
 bool task_tree_find_target(struct own_tree *t, bool fetches)
@@ -186,8 +181,8 @@ bool task_tree_make(struct own_tree *t, const char *commit)
     const char *start = has_commit ? commit : t->start;
     t->is_from_target = !has_branch && start == t->start;
 
-    (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
-    if (!make_empty(t, has_branch, has_branch ? branch : start))
+    if (!task_tree_unset(t, ST_TREE_READY) ||
+        !make_empty(t, has_branch, has_branch ? branch : start))
         return false;
 
     tree_pool_unpack(t);
@@ -346,8 +341,7 @@ static bool remove_with_branch(struct own_tree *t, const char *handed_in, bool m
     bool is_reusable = may_reuse && task_tree_is_ready(t) && tree_pool_begin_packing(t);
 
     /* The directory and then the lock go last. While one is there, a later run finishes this. */
-    (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
-    if (!st_git_do(task_root_git(t), "update-ref", "-d", branch))
+    if (!task_tree_forget_state(t) || !st_git_do(task_root_git(t), "update-ref", "-d", branch))
         return false;
     if (is_reusable)
         tree_pool_pack(t);
@@ -372,13 +366,14 @@ bool task_tree_discard(struct own_tree *t)
         return tree_call_fail(&t->caller, "%s is checked out in %s; switch to another branch there",
                               t->branch, user);
 
-    (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
-    if (!remove_with_branch(t, "", false))
+    /* The task keeps its place in the pool. */
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = task_tree_state(t);
+    if (!task_tree_forget_state(t) || !remove_with_branch(t, "", false))
         return false;
 
-    for (size_t i = 0; strcmp(endings[i], POOL_MARK) != 0; i++)
-        (void)st_file_remove(task_tree_file(t, endings[i]).text);
-    return true;
+    remove_side_files(t);
+    return !state.parts[ST_TREE_POOLED].is_set ||
+           task_tree_set(t, ST_TREE_POOLED, st_tree_state_text(&state, ST_TREE_POOLED));
 }
 
 bool task_tree_remove_if_landed(struct own_tree *t)

@@ -4,14 +4,10 @@
  * The trees of a workspace are in one directory of the user's, outside the repository: clients refuse
  * to edit below .git, and a build must not find other tasks' files. Task 7 has there
  *
- *     7          its tree, on the branch strata/task-7
- *     7.lock     held by the one process that uses the tree
- *     7.watch    where the target was when an agent started; see task_worktree_watch.c
- *     7.confined its wrapper, if it is confined; see sandbox.h
- *     7.reviewed the commit that a reviewer was given; see task_worktree_review.c
- *     7.adopted  the commits that it got from other machines; see task_worktree_adopt.c
- *     7.fresh    the last `reopen --fresh` that it has obeyed; see task_worktree_own.c
- *     7.ready    and the other files of api/commits/git_task_tree.h
+ *     7                 its tree, on the branch strata/task-7
+ *     7.lock            held by the one process that uses the tree
+ *     7.worktree-state  all that is known about it; see api/commits/worktree_state.h
+ *     7.confined        its wrapper, if it is confined; see sandbox.h
  *
  * Under --reuse-trees, 7 is a link to the worktree; see worktree_pool.h.
  *
@@ -24,16 +20,14 @@
 #define ST_TASK_TREE_H
 
 #include "api/commits/git_target.h"
-#include "api/commits/git_task_tree.h"
 #include "api/commits/git_work.h"
+#include "api/commits/worktree_state.h"
 #include "base/git/git_reflog.h"
 #include "runner/worktrees/sandbox.h"
 
-#define TREE_WATCH    ".watch"
-#define TREE_REVIEWED ".reviewed"
-#define TREE_ADOPTED  ".adopted"
-#define TREE_FRESH    ".fresh"
-#define TREE_PASSED   ".passed"
+#define TREE_PASSED ".passed"
+
+#define TREE_MUST_CHECK __attribute__((warn_unused_result))
 
 #define TREES_LIST_LOCK "list-lock"
 
@@ -60,9 +54,9 @@ struct own_tree {
     bool is_reused;             /* it was just made, and has the ignored files of an earlier task */
     /* The commit on which the attempt began, if an earlier one has handed in work. Else "". */
     char sent_back[ST_OBJECT_ID_SIZE];
-    bool is_fresh;       /* this is the first attempt here after `reopen --fresh` */
-    bool says_only_news; /* see task_tree_name_place() */
-    bool watches_stash;
+    bool is_fresh;                      /* this is the first attempt here after `reopen --fresh` */
+    bool says_only_news;                /* see task_tree_name_place() */
+    bool watches_stash, has_seen_stash; /* the second: one of others */
     int64_t stash_seen_ns;
 };
 
@@ -95,6 +89,23 @@ struct st_pathname task_tree_file(const struct own_tree *t, const char *ending);
 /* Whether Strata writes a file of this name into the folder of the trees. */
 bool task_trees_own_file(const char *name);
 
+/* --- task_worktree_state.c ------------------------------------------------------------------------ */
+
+/* These four need no lock. If the state cannot be read, the worktree counts as ready, watched and to be squashed,
+ * so that nothing removes it. No attempt starts there, and no work is committed. The caller releases the state. */
+struct st_tree_state task_tree_state(const struct own_tree *t);
+bool task_tree_has(const struct own_tree *t, enum st_tree_part part);
+bool task_tree_has_line(const struct own_tree *t, enum st_tree_part part, const char *line);
+int64_t task_tree_set_ns(const struct own_tree *t, enum st_tree_part part);
+
+/* The functions of worktree_state.h, for a locked worktree. The end of a change releases the state. */
+bool task_tree_read_state(struct own_tree *t, struct st_tree_state *state) TREE_MUST_CHECK;
+bool task_tree_begin_change(struct own_tree *t, struct st_tree_state *state) TREE_MUST_CHECK;
+bool task_tree_end_change(struct own_tree *t, struct st_tree_state *state) TREE_MUST_CHECK;
+bool task_tree_set(struct own_tree *t, enum st_tree_part part, struct st_str text) TREE_MUST_CHECK;
+bool task_tree_unset(struct own_tree *t, enum st_tree_part part) TREE_MUST_CHECK;
+bool task_tree_forget_state(struct own_tree *t) TREE_MUST_CHECK;
+
 /* --- task_worktree_enter.c ------------------------------------------------------------------------ */
 
 /* Gets the locked tree ready for an attempt: makes it, brings in what has landed meanwhile, and prepares
@@ -114,8 +125,8 @@ bool task_tree_is_outdated(struct own_tree *t);
 /* Whether the task existed at that time, and an attempt at it has ended. */
 bool task_may_have_made(struct host *h, const char *task, uint64_t made_ms);
 /* Before, during and after an attempt; see api/commits/git_stash.h. The second starts Git only if the stash
- * has changed, and then returns whether it has the work of others. */
-void task_tree_watch_stash(struct own_tree *t, struct st_buf *advice);
+ * has changed. If the third fails, the list stays for the next attempt. */
+bool task_tree_watch_stash(struct own_tree *t, struct st_buf *advice) TREE_MUST_CHECK;
 bool task_tree_note_stashes(struct own_tree *t);
 void task_tree_settle_stashes(struct own_tree *t);
 
@@ -193,8 +204,6 @@ struct earlier_files {
     json_t *included;
 };
 
-/* The entries of the file .ready; empty if it is missing. The caller releases them. */
-struct st_buf task_tree_read_ready(const struct own_tree *t);
 bool task_tree_read_earlier(struct own_tree *t, struct earlier_files *earlier);
 void earlier_files_release(struct earlier_files *earlier);
 /* Call the first before tree_prepare(), and the second after it. That appends the folders that have appeared. */
@@ -206,7 +215,7 @@ void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct
  * folder, and those that an earlier task has left. */
 void task_tree_name_setup_output(struct own_tree *t);
 void task_tree_name_inherited(struct own_tree *t);
-/* Writes the file .ready. Call it right after tree_prepare(), whose list it needs. */
+/* Makes the worktree ready. Call it right after tree_prepare(), whose list it needs. */
 bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
                            struct st_str included);
 /* Lists the unignored files that the check created in the last preflight, each with a NUL behind it. */
@@ -223,9 +232,11 @@ bool task_tree_is_on_own_branch(const struct own_tree *t);
 struct st_git *task_git(struct own_tree *t);
 struct st_git *task_root_git(struct own_tree *t);
 /* Notes that the target has, or has had, this commit. */
-void task_tree_note_base(struct own_tree *t, const char *revision);
+bool task_tree_note_base(struct own_tree *t, const char *revision) TREE_MUST_CHECK;
 /* The task's own commits in the tree. */
 bool task_tree_find_work(struct own_tree *t, struct st_git_work *work);
+/* A hard reset. If it fails, that is an unanswered question, so no agent starts on the wrong files. */
+void task_tree_reset(struct own_tree *t, const char *commit);
 /* For a tree whose work is committed. If the target conflicts, a merge stays open for the agent. */
 void task_tree_bring_in_target(struct own_tree *t);
 /* The same for a merge task (runner/merge_queue/land_run_branch.h), which also gets the source. */
@@ -278,7 +289,7 @@ struct tree_bypass {
 
 struct st_pathname task_tree_common_dir(const struct own_tree *t);
 /* Call it before the agent starts. The tree cannot be removed while it is watched. */
-void task_tree_watch_target(struct own_tree *t, const char *agent);
+bool task_tree_watch_target(struct own_tree *t, const char *agent) TREE_MUST_CHECK;
 bool task_tree_is_watched(const struct own_tree *t);
 /* Whether there are such commits. If there are none, the watch ends. The caller releases *b. */
 bool task_tree_find_bypass(struct own_tree *t, struct tree_bypass *b);
@@ -349,7 +360,7 @@ bool task_tree_is_clean(struct own_tree *t);
 /* Moves the submodules that are checked out to the commits that the tree names, as far as that works. */
 void task_tree_follow_submodules(struct own_tree *t);
 /* Notes where the submodules are, before the agent starts. */
-void task_tree_note_submodules(struct own_tree *t);
+bool task_tree_note_submodules(struct own_tree *t) TREE_MUST_CHECK;
 /* Adds those that are still there to the keys of an object. If the tree names another commit for one,
  * that has come with the target. To commit the submodule would take it back. */
 void task_tree_unmoved_submodules(struct own_tree *t, json_t *paths);

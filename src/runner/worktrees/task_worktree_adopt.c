@@ -2,7 +2,7 @@
  * task_worktree_adopt.c - puts a task's worktree on work that another machine has handed in; see task_worktree.h.
  *
  * Later attempts here rebase and squash that commit, so Git cannot tell that the worktree has its work.
- * A file lists the adopted commits instead.
+ * Its state lists the adopted commits instead.
  */
 #include "runner/worktrees/task_worktree.h"
 
@@ -12,7 +12,7 @@
 
 bool task_tree_has_adopted(const struct own_tree *t, const char *commit)
 {
-    return st_file_has_line(task_tree_file(t, TREE_ADOPTED).text, commit);
+    return task_tree_has_line(t, ST_TREE_ADOPTED, commit);
 }
 
 static bool is_at(struct own_tree *t, const char *commit)
@@ -101,34 +101,34 @@ static bool move_to(struct own_tree *t, const char *commit, struct st_buf *advic
 }
 
 /* The work may stand on commits that were taken off the target before this machine saw them. */
-static void copy_bases(struct own_tree *t)
+static bool read_bases(struct own_tree *t, struct st_bases *known)
 {
     strata_attribute bases;
     const char *entity = host_format(t->h, "#%s", t->task);
-    if (strata_fact_get(t->s, entity, STRATA_LANDING_BASES, 0, &bases) != STRATA_OK ||
-        bases.shown == NULL)
-        return;
+    int code = strata_fact_get(t->s, entity, STRATA_LANDING_BASES, 0, &bases);
+    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
+        return tree_call_fail(&t->caller, "%s", strata_last_error(t->s)->message);
 
-    struct st_bases known;
-    st_bases_read(st_str_of(bases.shown->value), &known);
-    struct st_pathname file = task_tree_file(t, ST_TREE_BASES);
-    if (known.fork[0] != '\0')
-        (void)st_file_print(file.text, ST_FILE_APPEND, "%s\n", known.fork);
-    for (size_t i = 0; i < known.left_out_count; i++)
-        (void)st_file_print(file.text, ST_FILE_APPEND, "%s\n", known.left_out[i]);
+    if (code == STRATA_OK && bases.shown != NULL)
+        st_bases_read(st_str_of(bases.shown->value), known);
+    return true;
 }
 
 static bool adopt(struct own_tree *t, const char *commit, struct st_buf *advice)
 {
-    if (!task_tree_fetch_branch(t) || !move_to(t, commit, advice))
+    struct st_bases known = {0};
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!task_tree_fetch_branch(t) || !move_to(t, commit, advice) || !read_bases(t, &known) ||
+        !task_tree_begin_change(t, &state))
         return false;
 
-    copy_bases(t);
-    st_file_create(task_tree_file(t, ST_TREE_COMMITTED).text);
-
-    /* Without the note, the next attempt adopts it again, and that loses nothing. */
-    (void)st_file_print(task_tree_file(t, TREE_ADOPTED).text, ST_FILE_APPEND, "%s\n", commit);
-    return true;
+    if (known.fork[0] != '\0')
+        st_tree_state_add_line(&state, ST_TREE_BASES, known.fork);
+    for (size_t i = 0; i < known.left_out_count; i++)
+        st_tree_state_add_line(&state, ST_TREE_BASES, known.left_out[i]);
+    st_tree_state_set(&state, ST_TREE_COMMITTED, ST_STR(""));
+    st_tree_state_add_line(&state, ST_TREE_ADOPTED, commit);
+    return task_tree_end_change(t, &state);
 }
 
 bool task_tree_adopt_for_review(struct own_tree *t, const char *commit, struct st_buf *advice)

@@ -1,8 +1,6 @@
 /* task_worktree_branch.c - the branch of a task's tree, and how it follows the target; see task_worktree.h. */
 #include "runner/worktrees/task_worktree.h"
 
-#include <stdlib.h>
-
 /* With these options, a rebase drops a commit only if that changes nothing. */
 #define SKIPPING_NOTHING "--merge", ST_GIT_KEEP_ALIKE, "--empty=drop"
 
@@ -39,13 +37,25 @@ bool task_tree_leave_other_branch(struct own_tree *t)
            st_git_do(task_git(t), "symbolic-ref", "HEAD", branch);
 }
 
-void task_tree_note_base(struct own_tree *t, const char *revision)
+bool task_tree_note_base(struct own_tree *t, const char *revision)
 {
     char id[ST_OBJECT_ID_SIZE];
-    struct st_pathname bases = task_tree_file(t, ST_TREE_BASES);
-    if (st_git_ref_read(task_tree_common_dir(t).text, revision, id) ||
-        st_git_resolve(task_git(t), revision, id))
-        (void)st_file_print(bases.text, ST_FILE_APPEND, "%s\n", id);
+    if (!st_git_ref_read(task_tree_common_dir(t).text, revision, id) &&
+        !st_git_resolve(task_git(t), revision, id))
+        return st_git_answered(task_git(t)) == ST_OK || tree_git_failed(&t->caller);
+
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!task_tree_begin_change(t, &state))
+        return false;
+
+    st_tree_state_add_line(&state, ST_TREE_BASES, id);
+    return task_tree_end_change(t, &state);
+}
+
+void task_tree_reset(struct own_tree *t, const char *commit)
+{
+    if (!st_git_do(task_git(t), "reset", "--quiet", "--hard", commit))
+        st_git_no_answer(task_git(t), NULL);
 }
 
 bool task_tree_find_work(struct own_tree *t, struct st_git_work *work)
@@ -59,17 +69,18 @@ bool task_tree_find_work(struct own_tree *t, struct st_git_work *work)
     bool has_own_repository = task_tree_is_confined(t) && st_git_own_dir(t->trees->root, own) &&
                               st_git_common_dir(own, project);
 
-    char *bases = st_file_read(task_tree_file(t, ST_TREE_BASES).text, ST_TREE_BASES_SIZE_MAX, NULL);
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!task_tree_read_state(t, &state))
+        return false;
+
     struct st_git *git = task_git(t);
     struct st_git_work_query query = {.common_dir = common,
                                       .project_dir = has_own_repository ? project : NULL,
                                       .commit = "HEAD",
                                       .tip = t->start,
                                       .ref = t->start,
-                                      .bases = bases};
-    enum st_code code = st_git_work_find(git, &query, work);
-    free(bases);
-    return code == ST_OK || tree_git_failed(&t->caller);
+                                      .bases = st_tree_state_text(&state, ST_TREE_BASES).p};
+    return st_git_work_find(git, &query, work) == ST_OK || tree_git_failed(&t->caller);
 }
 
 /* A merge of the target itself would keep what a person has taken off it. So this makes a commit with the
@@ -89,11 +100,8 @@ static bool make_stand_in(struct own_tree *t, const struct st_git_work *work,
     args[count] = files;
 
     struct st_git *git = task_git(t);
-    if (st_git_make(git, (struct st_git_call){.args = args}, commit) != ST_OK)
-        return false;
-
-    task_tree_note_base(t, commit);
-    return true;
+    return st_git_make(git, (struct st_git_call){.args = args}, commit) == ST_OK &&
+           task_tree_note_base(t, commit);
 }
 
 /* A rebase keeps the history linear. But it drops the edits in a merge, and an agent can resolve a merge just
@@ -119,14 +127,14 @@ void task_tree_bring_in_target(struct own_tree *t)
         return;
 
     /* Only Strata's own files have changed. If the task has no commits, it simply starts anew. */
-    (void)st_git_do(task_git(t), "reset", "--quiet", "--hard", work.count == 0 ? t->start : "HEAD");
+    task_tree_reset(t, work.count == 0 ? t->start : "HEAD");
     bool is_done = work.count == 0;
 
     if (!is_done && !work.has_merges && !task_tree_has_commits_of_people(t)) {
         is_done = st_git_do(task_git(t), "rebase", "--quiet", SKIPPING_NOTHING, "--onto", t->start,
                             work.start[0] != '\0' ? work.start : t->start);
-        if (!is_done)
-            (void)st_git_do(task_git(t), "rebase", "--abort");
+        if (!is_done && task_tree_is_rebasing(t) && !st_git_do(task_git(t), "rebase", "--abort"))
+            st_git_no_answer(task_git(t), NULL);
     }
 
     char stand_in[ST_OBJECT_ID_SIZE];

@@ -10,15 +10,23 @@
 #include "base/os/file_replace.h"
 #include "base/util/alloc.h"
 
+#include <errno.h>
 #include <stdlib.h>
 
-static bool has_markers(const struct own_tree *t, const char *path)
+/* A file that cannot be read may have markers. */
+static bool has_no_markers(struct own_tree *t, const char *path)
 {
-    char *text = st_file_read(st_path_in(t->path.text, "%s", path).text, ST_FILE_SIZE_MAX, NULL);
-    bool is_found =
-        text != NULL && (strncmp(text, "<<<<<<< ", 8) == 0 || strstr(text, "\n<<<<<<< ") != NULL);
+    struct st_pathname file = st_path_in(t->path.text, "%s", path);
+    if (!st_is_file(file.text))
+        return true;
+
+    char *text = st_file_read(file.text, ST_FILE_SIZE_MAX, NULL);
+    if (text == NULL)
+        return tree_call_fail(&t->caller, "cannot read %s: %s", path, strerror(errno));
+
+    bool is_found = strncmp(text, "<<<<<<< ", 8) == 0 || strstr(text, "\n<<<<<<< ") != NULL;
     free(text);
-    return is_found;
+    return !is_found || tree_call_fail(&t->caller, "%s still has conflict markers", path);
 }
 
 /* Git writes this file after the conflicts. Without it, no time tells what the agent has written. */
@@ -59,8 +67,8 @@ bool task_tree_conflicts_are_decided(struct own_tree *t)
         struct st_str side = st_take_until(&head, ' ');
         const char *path = entry.p;
 
-        if (has_markers(t, path))
-            return tree_call_fail(&t->caller, "%s still has conflict markers", path);
+        if (!has_no_markers(t, path))
+            return false;
         if (!is_staged && is_as_git_left_it(t, path, side))
             return tree_call_fail(&t->caller,
                                   "the conflict in %s is not resolved: write or remove that file, "

@@ -51,7 +51,9 @@ enum tree_edits task_tree_commit_edits(struct own_tree *t)
     out_need_memory(!message.failed);
 
     /* The work is unfinished, so its commit must not land by itself. */
-    st_file_create(task_tree_file(t, ST_TREE_AS_ONE).text);
+    if (!task_tree_set(t, ST_TREE_AS_ONE, ST_STR("")))
+        return TREE_EDITS_STAY;
+
     bool linear = strcmp(t->rules->rule.method, "rebase") == 0;
     bool changed;
     if (task_tree_commit(t, message.p, linear, &changed))

@@ -152,8 +152,9 @@ static bool make_and_prepare(struct own_tree *t, const char *commit, bool is_rev
         return false;
 
     check_out_folder(t);
-    if (t->is_from_target)
-        task_tree_note_base(t, st_path_in("refs/heads", "%s", t->branch).text);
+    if (t->is_from_target &&
+        !task_tree_note_base(t, st_path_in("refs/heads", "%s", t->branch).text))
+        return false;
     if (!is_review)
         task_tree_bring_in_target(t);
 
@@ -196,8 +197,8 @@ static bool update_and_prepare(struct own_tree *t, bool is_review, struct st_buf
         return false;
 
     /* If we are killed during the set-up, its changes would look like the agent's. */
-    if (is_replaceable)
-        (void)st_file_remove(task_tree_file(t, ST_TREE_READY).text);
+    if (is_replaceable && !task_tree_unset(t, ST_TREE_READY))
+        return false;
     enum tree_prepared prepared = prepare(t, &earlier, !is_replaceable, advice);
 
     /* A set-up may fail only because it has run here before. */
@@ -216,7 +217,7 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
     const char *merged = t->rules->merges_source ? t->rules->from : t->target;
     if (task_tree_is_merging_request(t))
         merged = "what people have pushed to the pull request";
-    if (!st_git_do(task_git(t), "diff", "--name-only", "--diff-filter=U"))
+    if (!st_git_do(task_git(t), "diff", "--name-only", "-z", "--diff-filter=U"))
         return false;
 
     if (t->caller.out.n == 0)
@@ -228,7 +229,13 @@ static bool name_conflicts(struct own_tree *t, struct st_buf *advice)
         "the conflicts in these files, and remove their markers. Where a file has none, such as a "
         "binary or a deleted one, write it, remove it, or keep it with `git add`:",
         merged);
-    add_quote(advice, t->caller.out.p);
+
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, '\0');
+        st_buf_printf(&lines, "%s\n", say_cut(name.p, name.n, SAY_CUT_MAX).text);
+    }
+    add_quote(advice, st_buf_text(&lines));
     return true;
 }
 
@@ -276,14 +283,13 @@ static bool update_beneath_edits(struct own_tree *t, struct st_buf *advice)
         st_buf_add_text(advice, "This worktree may lack new packages. Its setup command is:");
         add_quote(advice, t->rules->setup);
     }
-    task_tree_note_base(t, t->start);
-    task_tree_note_submodules(t);
-    return name_conflicts(t, advice);
+    return task_tree_note_base(t, t->start) && task_tree_note_submodules(t) &&
+           name_conflicts(t, advice);
 }
 
 static void note_sent_back(struct own_tree *t)
 {
-    if (st_exists(task_tree_file(t, ST_TREE_AS_ONE).text))
+    if (task_tree_has(t, ST_TREE_AS_ONE))
         (void)st_git_resolve(task_git(t), "HEAD", t->sent_back);
 }
 
@@ -307,13 +313,14 @@ static bool enter(struct own_tree *t, const char *commit, bool is_review, struct
 
     bool can_begin = is_review ? task_tree_adopt_for_review(t, commit, advice)
                                : task_tree_adopt_for_attempt(t, advice);
-    if (!can_begin)
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!can_begin || !task_tree_read_state(t, &state))
         return false;
 
     bool has_earlier_hand_in =
-        st_exists(task_tree_file(t, ST_TREE_COMMITTED).text) || (is_new && commit[0] != '\0');
-    if (has_earlier_hand_in && !is_review)
-        st_file_create(task_tree_file(t, ST_TREE_AS_ONE).text);
+        state.parts[ST_TREE_COMMITTED].is_set || (is_new && commit[0] != '\0');
+    if (has_earlier_hand_in && !is_review && !task_tree_set(t, ST_TREE_AS_ONE, ST_STR("")))
+        return false;
     t->is_entered = true;
 
     /* An agent that was interrupted goes on exactly where it was, unless it needs newer code. */
@@ -329,8 +336,9 @@ static bool enter(struct own_tree *t, const char *commit, bool is_review, struct
     if (!is_prepared || (is_review && !task_tree_note_review(t)))
         return false;
 
-    task_tree_note_base(t, t->start);
-    task_tree_note_submodules(t);
+    if (!task_tree_note_base(t, t->start) || !task_tree_note_submodules(t))
+        return false;
+
     note_sent_back(t);
     return name_conflicts(t, advice);
 }
@@ -356,6 +364,5 @@ bool task_tree_enter(struct own_tree *t, const char *commit, bool is_review, str
         return false;
 
     name_setup_folders(t, advice);
-    task_tree_watch_stash(t, advice);
-    return true;
+    return task_tree_watch_stash(t, advice);
 }

@@ -6,6 +6,8 @@
 
 #include "base/util/alloc.h"
 
+#include <errno.h>
+
 #define GITLINK_MODE "160000"
 /* In Git's directory of the tree: where the submodules were when the agent started. */
 #define SUBMODULES_FILE "strata-submodules"
@@ -43,11 +45,12 @@ void task_tree_follow_submodules(struct own_tree *t)
         (void)st_git_do(task_git(t), "submodule", "--quiet", "foreach", update);
 }
 
-void task_tree_note_submodules(struct own_tree *t)
+bool task_tree_note_submodules(struct own_tree *t)
 {
-    if (list_submodules(t))
-        (void)st_file_write(st_git_own_file(t->path.text, SUBMODULES_FILE).text, ST_FILE_OVERWRITE,
-                            st_buf_str(&t->caller.out));
+    struct st_pathname noted = st_git_own_file(t->path.text, SUBMODULES_FILE);
+    return !list_submodules(t) ||
+           st_file_write(noted.text, ST_FILE_OVERWRITE, st_buf_str(&t->caller.out)) ||
+           tree_call_fail(&t->caller, "cannot write %s: %s", noted.text, strerror(errno));
 }
 
 void task_tree_unmoved_submodules(struct own_tree *t, json_t *paths)

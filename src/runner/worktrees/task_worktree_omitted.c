@@ -32,9 +32,9 @@ static json_t *setup_folders(const struct own_tree *t)
 
 static json_t *inherited_entries(const struct own_tree *t)
 {
-    ST_AUTO(st_buf_release) struct st_buf ready = task_tree_read_ready(t);
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = task_tree_state(t);
     json_t *entries = tree_name_set(ST_STR(""));
-    for (struct st_str rest = st_buf_str(&ready); rest.n > 0;) {
+    for (struct st_str rest = st_tree_state_text(&state, ST_TREE_READY); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
         if (st_take_text(&entry, ST_TREE_INHERITED))
             tree_name_set_add(entries, entry.p);
@@ -86,7 +86,7 @@ void task_tree_name_setup_output(struct own_tree *t)
         .reason = "because the setup created that directory. To keep files there, commit one "
                   "first; if they are build output, let Git ignore them",
         .entries = folders,
-        .since_ns = st_file_mtime_ns(task_tree_file(t, ST_TREE_READY).text)};
+        .since_ns = task_tree_set_ns(t, ST_TREE_READY)};
     name_files(t, &of_setup);
 }
 

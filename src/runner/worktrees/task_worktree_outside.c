@@ -19,17 +19,13 @@ static const char *text_of(struct own_tree *t, struct st_str text)
     return host_format(t->h, "%.*s", (int)text.n, text.n > 0 ? text.p : "");
 }
 
-static int64_t watch_began_ns(const struct own_tree *t)
-{
-    return st_file_mtime_ns(task_tree_file(t, TREE_WATCH).text);
-}
-
 /* --- the other work trees --------------------------------------------------------------------- */
 
 struct tree_search {
     struct own_tree *tree;
     bool wants_added; /* during the watch; else those that are older */
     json_t *paths;    /* by the name of the tree's HEAD */
+    int64_t watch_began_ns;
 };
 
 /* Git writes the file `commondir` once, when it adds the tree. */
@@ -38,7 +34,8 @@ static int note_tree(void *arg, const char *name)
     const struct tree_search *search = arg;
     struct own_tree *t = search->tree;
     struct st_pathname entry = st_path_in(task_tree_common_dir(t).text, "worktrees/%s", name);
-    bool is_added = st_file_mtime_ns(st_path_in(entry.text, "commondir").text) > watch_began_ns(t);
+    bool is_added =
+        st_file_mtime_ns(st_path_in(entry.text, "commondir").text) > search->watch_began_ns;
 
     char link[ST_PATH_SIZE] = "";
     (void)st_file_head(st_path_in(entry.text, "gitdir").text, link, sizeof link);
@@ -60,7 +57,7 @@ static int note_tree(void *arg, const char *name)
 /* Strata's own trees are not among them. */
 static json_t *list_trees(struct own_tree *t, bool wants_added)
 {
-    struct tree_search search = {t, wants_added, json_object()};
+    struct tree_search search = {t, wants_added, json_object(), task_tree_set_ns(t, ST_TREE_WATCH)};
     out_need_memory(search.paths != NULL);
 
     const struct st_env *env = st_env_posix();
@@ -179,7 +176,7 @@ static bool add_lost(struct own_tree *t, const struct target_move *move, struct 
  * watch began at the oldest of these moves that comes from its tip. */
 static size_t count_watched_moves(const struct own_tree *t, struct st_str log, const char *since)
 {
-    int64_t began_s = watch_began_ns(t) / NS_PER_SECOND;
+    int64_t began_s = task_tree_set_ns(t, ST_TREE_WATCH) / NS_PER_SECOND;
     size_t count = 0;
     for (size_t i = 0; log.n > 0; i++) {
         struct st_str line = st_take_until(&log, '\n');
@@ -197,7 +194,8 @@ bool task_tree_find_lost(struct own_tree *t, struct tree_bypass *b)
 {
     /* Git's file answers in the usual case, without a process. */
     struct st_pathname reflog = st_path_in(task_tree_common_dir(t).text, "logs/%s", t->start);
-    if (st_exists(reflog.text) && st_file_mtime_ns(reflog.text) < watch_began_ns(t))
+    if (st_exists(reflog.text) &&
+        st_file_mtime_ns(reflog.text) < task_tree_set_ns(t, ST_TREE_WATCH))
         return true;
     if (!st_git_do(task_root_git(t), "log", "--walk-reflogs", "--no-show-signature", "--date=unix",
                    "--max-count=1000", "--format=%H %gd %gs", t->start, "--"))

@@ -112,7 +112,7 @@ static bool was_discarded(struct own_tree *t)
 bool task_tree_is_outdated(struct own_tree *t)
 {
     const strata_item *fresh = read_attribute(t, ST_FRESH);
-    return fresh != NULL && !st_file_has_line(task_tree_file(t, TREE_FRESH).text, fresh->id);
+    return fresh != NULL && !task_tree_has_line(t, ST_TREE_FRESH, fresh->id);
 }
 
 /* The operator has given the work up, so it goes even if no commit can hold it. */
@@ -138,8 +138,13 @@ static bool start_afresh(struct own_tree *t)
 
     strata_item fresh = *lent;
     struct branch_tip tip;
-    if (!read_branch(t, &tip))
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!read_branch(t, &tip) || !task_tree_read_state(t, &state))
         return false;
+
+    /* After a failed read, the worktree has only seemed outdated. */
+    if (st_tree_state_has_line(&state, ST_TREE_FRESH, fresh.id))
+        return true;
 
     /* The note goes with the worktree, but the branch may have stayed, with work from after the fresh start. */
     t->is_fresh = st_exists(t->path.text) || tip.made_ms <= fresh.time_ms;
@@ -148,8 +153,7 @@ static bool start_afresh(struct own_tree *t)
         if (!task_tree_discard(t))
             return false;
     }
-    return st_file_print(task_tree_file(t, TREE_FRESH).text, ST_FILE_OVERWRITE, "%s\n", fresh.id) ||
-           tree_call_fail(&t->caller, "cannot write to %s", t->trees->dir.text);
+    return task_tree_set(t, ST_TREE_FRESH, st_str_of(fresh.id));
 }
 
 bool task_tree_sort_out(struct own_tree *t, bool *is_discarded)
@@ -176,38 +180,49 @@ bool task_tree_sort_out(struct own_tree *t, bool *is_discarded)
 bool task_tree_note_stashes(struct own_tree *t)
 {
     if (!t->is_locked || !t->watches_stash)
-        return false;
+        return true;
 
     struct st_pathname common = task_tree_common_dir(t);
     struct st_pathname log = st_path_in(common.text, "logs/refs/stash");
     if (!st_exists(log.text))
         log = st_path_in(common.text, "reftable/tables.list");
     if (!st_exists(log.text) || st_file_mtime_ns(log.text) == t->stash_seen_ns)
-        return false;
+        return true;
 
     struct st_git git;
     struct st_fault fault;
-    t->stash_seen_ns = st_file_mtime_ns(log.text);
+    int64_t changed_ns = st_file_mtime_ns(log.text);
     st_git_init_at(&git, ST_GIT_FOR_LANDING, t->path.text, &fault);
-    return st_git_stashes_note(&git, t->path.text);
+    if (st_git_stashes_note(&git, t->path.text, &t->has_seen_stash) != ST_OK)
+        return tree_call_fail(&t->caller, "%s", fault.message);
+
+    t->stash_seen_ns = changed_ns;
+    return true;
 }
 
-void task_tree_watch_stash(struct own_tree *t, struct st_buf *advice)
+bool task_tree_watch_stash(struct own_tree *t, struct st_buf *advice)
 {
     t->watches_stash = !task_tree_is_confined(t);
-    if (task_tree_note_stashes(t))
+    if (!task_tree_note_stashes(t))
+        return false;
+
+    if (t->has_seen_stash)
         st_buf_add_text(advice, "Do not use `git stash`: all worktrees share the stash, and it "
                                 "has the work of others.\n\n");
+    return true;
 }
 
 void task_tree_settle_stashes(struct own_tree *t)
 {
-    if (!st_exists(task_tree_file(t, ST_TREE_STASHES).text) || !task_tree_is_ready(t) ||
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = task_tree_state(t);
+    if (st_tree_state_text(&state, ST_TREE_STASHES).n == 0 || !task_tree_is_ready(t) ||
         !task_tree_find_target(t, false))
         return;
 
     ST_AUTO(st_buf_release) struct st_buf vanished = st_buf_new();
-    st_git_stashes_settle(task_git(t), t->path.text, t->start, &vanished);
+    if (st_git_stashes_settle(task_git(t), t->path.text, t->start, &vanished) != ST_OK)
+        return;
+
     for (struct st_str rest = st_buf_str(&vanished), id; st_line_next(&rest, &id);)
         (void)task_tree_name_place(
             t, host_format(t->h,

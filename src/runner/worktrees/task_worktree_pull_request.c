@@ -98,7 +98,7 @@ void task_tree_merge_request(struct own_tree *t)
     const char *other = make_merge(t, &b, message, made) ? made : b.head;
 
     /* Only Strata's own files have changed. */
-    (void)st_git_do(task_git(t), "reset", "--quiet", "--hard");
+    task_tree_reset(t, "HEAD");
     (void)st_git_do(task_git(t), "merge", "--quiet", "--no-edit", "--ff", "-m", message, other);
     task_tree_follow_submodules(t);
 }

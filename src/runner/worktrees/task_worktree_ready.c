@@ -11,7 +11,6 @@
 #include "base/util/text_scan.h"
 #include "runner/worktrees/worktree_pool.h"
 
-#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -36,29 +35,17 @@ static bool list_ignored(struct own_tree *t, struct st_buf *entries)
     return true;
 }
 
-struct st_buf task_tree_read_ready(const struct own_tree *t)
-{
-    size_t size = 0;
-    char *text = st_file_read(task_tree_file(t, ST_TREE_READY).text, ST_FILE_SIZE_MAX, &size);
-    struct st_buf entries = st_buf_new();
-    if (text != NULL)
-        st_buf_add(&entries, text, size);
-    free(text);
-    out_need_memory(!entries.failed);
-    return entries;
-}
-
 bool task_tree_read_earlier(struct own_tree *t, struct earlier_files *earlier)
 {
     ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
-    if (!list_ignored(t, &ignored))
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!list_ignored(t, &ignored) || !task_tree_read_state(t, &state))
         return false;
 
     earlier->of_agents = tree_name_set(st_buf_str(&ignored));
     earlier->included = tree_name_set(ST_STR(""));
 
-    ST_AUTO(st_buf_release) struct st_buf ready = task_tree_read_ready(t);
-    for (struct st_str rest = st_buf_str(&ready); rest.n > 0;) {
+    for (struct st_str rest = st_tree_state_text(&state, ST_TREE_READY); rest.n > 0;) {
         struct st_str entry = st_take_until(&rest, '\0');
         if (st_take_text(&entry, INCLUDED_MARK))
             tree_name_set_add(earlier->included, entry.p);
@@ -129,8 +116,8 @@ bool task_tree_add_setup_folders(struct own_tree *t, struct st_str before, struc
 
 void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct st_buf *lines)
 {
-    ST_AUTO(st_buf_release) struct st_buf ready = task_tree_read_ready(t);
-    struct st_str rest = st_buf_str(&ready);
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = task_tree_state(t);
+    struct st_str rest = st_tree_state_text(&state, ST_TREE_READY);
     json_auto_t *entries = tree_name_set(rest);
     while (rest.n > 0) {
         struct st_str entry = st_take_until(&rest, '\0');
@@ -192,8 +179,5 @@ bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earli
         return false;
     add_check_output(t, &list);
     out_need_memory(!list.failed);
-
-    struct st_pathname ready = task_tree_file(t, ST_TREE_READY);
-    return st_file_write(ready.text, ST_FILE_OVERWRITE | ST_FILE_FLUSH, st_buf_str(&list)) ||
-           tree_call_fail(&t->caller, "cannot write %s: %s", ready.text, strerror(errno));
+    return task_tree_set(t, ST_TREE_READY, st_buf_str(&list));
 }

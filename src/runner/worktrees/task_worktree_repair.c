@@ -13,7 +13,6 @@
 
 #include <errno.h>
 #include <inttypes.h>
-#include <stdlib.h>
 
 /* Where the files wait while their worktree is made again. */
 #define PARKED "-files"
@@ -34,8 +33,8 @@ static bool is_connected(const char *tree)
 
 bool task_tree_is_cut_off(const struct own_tree *t)
 {
-    return st_exists(task_tree_file(t, ST_TREE_READY).text) && st_exists(t->path.text) &&
-           !is_connected(t->path.text);
+    return st_exists(t->path.text) && !is_connected(t->path.text) &&
+           task_tree_has(t, ST_TREE_READY);
 }
 
 /* --- with Git's entry ------------------------------------------------------------------------- */
@@ -77,11 +76,10 @@ static bool find_base(struct own_tree *t, char base[ST_OBJECT_ID_SIZE])
     if (st_git_resolve(task_root_git(t), host_format(t->h, "refs/heads/%s", t->branch), base))
         return true;
 
-    char *bases = st_file_read(task_tree_file(t, ST_TREE_BASES).text, ST_TREE_BASES_SIZE_MAX, NULL);
-    struct st_str last = st_text_last_lines(st_str_of(bases != NULL ? bases : ""), 1);
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = task_tree_state(t);
+    struct st_str last = st_text_last_lines(st_tree_state_text(&state, ST_TREE_BASES), 1);
     (void)snprintf(base, ST_OBJECT_ID_SIZE, "%.*s", (int)last.n, last.p);
-    free(bases);
-    return !st_exists(task_tree_file(t, TREE_REVIEWED).text) && st_object_id_valid(base) &&
+    return !state.parts[ST_TREE_REVIEWED].is_set && st_object_id_valid(base) &&
            st_git_has_commit(task_root_git(t), base);
 }
 
@@ -106,13 +104,21 @@ static bool give_up(struct own_tree *t)
     return true;
 }
 
+static bool copy_part(struct own_tree *t, enum st_tree_part from, enum st_tree_part to)
+{
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!task_tree_begin_change(t, &state))
+        return false;
+
+    st_tree_state_copy(&state, to, &state.parts[from]);
+    return task_tree_end_change(t, &state);
+}
+
 /* The parked files get the .git of a new worktree. They move last, so this can be repeated after a kill. */
 static bool rebuild(struct own_tree *t)
 {
     char base[ST_OBJECT_ID_SIZE];
-    struct st_pathname ready = task_tree_file(t, ST_TREE_READY);
-    (void)st_file_remove(ready.text);
-    if (!task_tree_find_target(t, true))
+    if (!task_tree_unset(t, ST_TREE_READY) || !task_tree_find_target(t, true))
         return false;
     if (!find_base(t, base))
         return give_up(t);
@@ -124,25 +130,22 @@ static bool rebuild(struct own_tree *t)
         return false;
 
     st_tree_remove(t->path.text);
-    if (!st_file_link(task_tree_file(t, PARKED ST_TREE_READY).text, ready.text))
-        return tree_call_fail(&t->caller, "cannot write %s: %s", ready.text, strerror(errno));
-    return move(t, PARKED, "");
+    return copy_part(t, ST_TREE_PARKED, ST_TREE_READY) && move(t, PARKED, "");
 }
 
 bool task_tree_repair(struct own_tree *t)
 {
-    struct st_pathname parked_ready = task_tree_file(t, PARKED ST_TREE_READY);
-    relink(t);
-    if (task_tree_is_cut_off(t)) {
-        (void)st_file_link(task_tree_file(t, ST_TREE_READY).text, parked_ready.text);
-        if (!move(t, "", PARKED))
-            return false;
-    }
-    if (st_exists(task_tree_file(t, PARKED).text) && !rebuild(t))
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!task_tree_read_state(t, &state))
         return false;
 
-    (void)st_file_remove(parked_ready.text);
-    return true;
+    relink(t);
+    if (task_tree_is_cut_off(t) &&
+        !(copy_part(t, ST_TREE_READY, ST_TREE_PARKED) && move(t, "", PARKED)))
+        return false;
+    if (!st_exists(task_tree_file(t, PARKED).text))
+        return true;
+    return rebuild(t) && task_tree_unset(t, ST_TREE_PARKED);
 }
 
 /* --- after a move ----------------------------------------------------------------------------- */
@@ -171,34 +174,40 @@ static bool is_on_our_branch(struct own_tree *old, const char *tree, const char 
     const char *head = host_format(old->h, "ref: refs/heads/strata/task-%s", old->task);
     bool is_of_original =
         is_connected(tree) && !st_is_same_file(st_git_own_file(tree, ".").text, entry);
-    uint64_t made_ns = (uint64_t)st_file_mtime_ns(task_tree_file(old, ST_TREE_READY).text);
+    uint64_t made_ns = (uint64_t)task_tree_set_ns(old, ST_TREE_READY);
     return !is_of_original && st_file_has_line(st_path_in(entry, "HEAD").text, head) &&
            task_may_have_made(old->h, old->task, made_ns / ST_NS_PER_MS);
 }
 
-/* The files beside the worktree are linked first, so it is never without them. */
-static bool take_over(struct own_tree *t, struct own_tree *old, const json_t *names)
+/* The worktree leaves the pool, whose paths are those of the old place. */
+static bool copy_state(struct own_tree *t, struct own_tree *old)
 {
-    const char *name = strrchr(old->path.text, '/') + 1;
-    for (size_t i = 0; i < json_array_size(names); i++) {
-        struct st_str ending = st_str_of(json_string_value(json_array_get(names, i)));
-        bool is_of_pool = out_ends_with(ending.p, POOL_MARK) || out_ends_with(ending.p, POOL_WARM);
-        if (!st_take_text(&ending, name) || ending.p[0] != '.' || is_of_pool)
-            continue;
-        if (!st_file_link(task_tree_file(old, ending.p).text, task_tree_file(t, ending.p).text) &&
-            errno != EEXIST)
-            return false;
-    }
-    if (!st_file_rename(old->path.text, t->path.text))
+    ST_AUTO(st_tree_state_release) struct st_tree_state former = {0};
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!task_tree_read_state(old, &former) || !task_tree_begin_change(t, &state))
         return false;
 
-    (void)st_file_remove(task_tree_file(old, ST_TREE_READY).text);
+    for (enum st_tree_part part = 0; part < ST_TREE_PARTS; part++)
+        st_tree_state_copy(&state, part, &former.parts[part]);
+    st_tree_state_unset(&state, ST_TREE_POOLED);
+    return task_tree_end_change(t, &state);
+}
+
+/* The state and the wrapper come first, so the worktree is never without them. */
+static bool take_over(struct own_tree *t, struct own_tree *old)
+{
+    bool has_wrapper =
+        st_file_link(task_tree_file(old, ST_CONFINED).text, task_tree_file(t, ST_CONFINED).text) ||
+        errno == ENOENT || errno == EEXIST;
+    if (!has_wrapper || !copy_state(t, old) || !st_file_rename(old->path.text, t->path.text))
+        return false;
+
     host_note(t->h, "the project has moved, so the worktree of task %s is now %s", t->task,
               t->path.text);
     return true;
 }
 
-static void recover(const struct task_trees *trees, struct own_tree *old, const json_t *names)
+static void recover(const struct task_trees *trees, struct own_tree *old)
 {
     struct st_pathname tree = task_tree_file(old, "");
     struct st_pathname entry;
@@ -215,12 +224,12 @@ static void recover(const struct task_trees *trees, struct own_tree *old, const 
     struct own_tree t = {.h = old->h, .s = old->s, .trees = trees, .task = old->task};
     bool is_free =
         task_tree_lock(old, false) && task_tree_lock(&t, false) && !st_exists(t.path.text);
-    if (!is_free || !take_over(&t, old, names)) {
+    if (!is_free || !take_over(&t, old)) {
         host_warn(t.h, "task %s has a worktree from before the project moved: %s", t.task,
                   tree.text);
     } else if (has_entry) {
         st_git_link_worktree(t.path.text, entry.text);
-        tree_setup_forget(t.path.text); /* its output may name the old path */
+        (void)tree_setup_forget(t.path.text); /* its output may name the old path */
     }
     task_tree_release(&t);
     task_tree_release(old);
@@ -244,9 +253,10 @@ void task_trees_recover(struct host *h, const struct task_trees *trees)
                                    .trees = &other,
                                    .task = json_string_value(json_array_get(names, k))};
             strata_task task;
-            if (st_exists(task_tree_file(&old, ST_TREE_READY).text) &&
+            if (st_is_directory(task_tree_file(&old, "").text) &&
+                task_tree_has(&old, ST_TREE_READY) &&
                 strata_task_get(h->s, old.task, &task) == STRATA_OK)
-                recover(trees, &old, names);
+                recover(trees, &old);
         }
     }
 }

@@ -1,26 +1,19 @@
 /*
  * task_worktree_review.c - keeps a reviewer's edits out of a task's work; see task_worktree.h.
  *
- * A reviewer works in the task's tree, and may leave probes and notes there. It may also be killed. So a
- * file notes the commit that it was given, and the next attempt goes back to that.
+ * A reviewer works in the task's tree, and may leave probes and notes there. It may also be killed. So the
+ * state has the commit that it was given, and the next attempt goes back to that.
  */
 #include "runner/worktrees/task_worktree.h"
 
 #include "base/util/text_scan.h"
 
-#include <stdlib.h>
-
 bool task_tree_note_review(struct own_tree *t)
 {
-    struct st_pathname note = task_tree_file(t, TREE_REVIEWED);
-    if (st_exists(note.text))
+    if (task_tree_has(t, ST_TREE_REVIEWED))
         return true;
-    if (!st_git_do(task_git(t), "rev-parse", "HEAD"))
-        return false;
-
-    /* Without the note, as on a full disk, the review still works. */
-    (void)st_file_write(note.text, ST_FILE_APPEND, st_buf_str(&t->caller.out));
-    return true;
+    return st_git_do(task_git(t), "rev-parse", "HEAD") &&
+           task_tree_set(t, ST_TREE_REVIEWED, st_buf_str(&t->caller.out));
 }
 
 static bool is_as_reviewed(struct own_tree *t, const char *reviewed)
@@ -54,17 +47,15 @@ static bool put_aside(struct own_tree *t, const char *reviewed, struct st_buf *a
 
 bool task_tree_undo_review(struct own_tree *t, struct st_buf *advice)
 {
-    struct st_pathname note = task_tree_file(t, TREE_REVIEWED);
-    char *reviewed = st_file_read(note.text, ST_TREE_BASES_SIZE_MAX, NULL);
-    if (reviewed == NULL)
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = {0};
+    if (!task_tree_read_state(t, &state))
+        return false;
+    if (!state.parts[ST_TREE_REVIEWED].is_set)
         return true;
 
-    reviewed[strcspn(reviewed, "\n")] = '\0';
+    const char *line = st_tree_state_text(&state, ST_TREE_REVIEWED).p;
+    const char *reviewed = host_format(t->h, "%.*s", (int)strcspn(line, "\n"), line);
     bool is_undone = !task_tree_is_ready(t) || !st_object_id_valid(reviewed) ||
                      is_as_reviewed(t, reviewed) || put_aside(t, reviewed, advice);
-    free(reviewed);
-
-    if (is_undone)
-        (void)st_file_remove(note.text);
-    return is_undone;
+    return is_undone && task_tree_unset(t, ST_TREE_REVIEWED);
 }

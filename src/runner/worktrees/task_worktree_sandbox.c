@@ -67,8 +67,7 @@ bool task_tree_confine(struct own_tree *t)
                               "%s was created before the sandbox rule (--confine), and has work "
                               "that the branch %s lacks; an operator must commit it there",
                               t->path.text, t->branch);
-    return st_file_remove(task_tree_file(t, ST_TREE_READY).text) ||
-           tree_call_fail(&t->caller, "cannot make %s again", t->path.text);
+    return task_tree_unset(t, ST_TREE_READY);
 }
 
 bool task_tree_copy_target(struct own_tree *t)

@@ -48,8 +48,7 @@ void task_tree_merge_source(struct own_tree *t)
         return;
 
     /* A merge cannot leave out commits that a person has taken off the target, so it begins again. */
-    (void)st_git_do(task_git(t), "reset", "--quiet", "--hard",
-                    work.stands_on_former ? t->start : "HEAD");
+    task_tree_reset(t, work.stands_on_former ? t->start : "HEAD");
     bool has_target = st_git_do(task_git(t), "merge", "--quiet", "--no-edit", "--ff", t->start);
 
     char source[ST_OBJECT_ID_SIZE];

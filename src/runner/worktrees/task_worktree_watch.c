@@ -1,7 +1,7 @@
 /*
  * task_worktree_watch.c - notices that the agent in a tree has moved the target; see task_worktree.h.
  *
- * Before the agent starts, the file TASK.watch gets the line "TIP AGENT". It stays until the target has
+ * Before the agent starts, the worktree's state gets "TIP AGENT". It stays until the target has
  * been looked at, so a kill only delays that. A commit that has come since TIP is the agent's if no lander
  * has brought it, and if it was made in this tree, or is a copy, a squash or a merge of such commits.
  * For other things that the agent may have done to the target, see task_worktree_outside.c.
@@ -9,6 +9,7 @@
 #include "runner/worktrees/task_worktree.h"
 
 #include "api/commits/change_record.h"
+#include "base/os/trace.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
@@ -40,26 +41,28 @@ static bool read_tip(struct own_tree *t, char tip[ST_OBJECT_ID_SIZE])
 
 bool task_tree_is_watched(const struct own_tree *t)
 {
-    return st_exists(task_tree_file(t, TREE_WATCH).text);
+    return task_tree_has(t, ST_TREE_WATCH);
 }
 
 /* If the last look has failed, the next one has to begin at the same commit. */
-void task_tree_watch_target(struct own_tree *t, const char *agent)
+bool task_tree_watch_target(struct own_tree *t, const char *agent)
 {
     task_tree_ensure_reflog(t);
     if (task_tree_is_confined(t))
-        return;
+        return true;
 
     char tip[ST_OBJECT_ID_SIZE];
     bool has_target = t->start != NULL || task_tree_find_target(t, false);
-    if (has_target && !task_tree_is_watched(t) && read_tip(t, tip))
-        (void)st_file_print(task_tree_file(t, TREE_WATCH).text, ST_FILE_OVERWRITE, "%s %s\n", tip,
-                            agent);
+    if (!has_target || task_tree_is_watched(t) || !read_tip(t, tip))
+        return tree_git_conclude(&t->caller, true);
+    return task_tree_set(t, ST_TREE_WATCH, st_str_of(host_format(t->h, "%s %s", tip, agent)));
 }
 
-static void end_watch(const struct own_tree *t)
+/* If the watch stays, the target is only looked at once more. */
+static void end_watch(struct own_tree *t)
 {
-    (void)st_file_remove(task_tree_file(t, TREE_WATCH).text);
+    if (!task_tree_unset(t, ST_TREE_WATCH))
+        ST_TRACE("run: task %s stays watched: %s", t->task, t->caller.error);
 }
 
 /* --- the commits that have come --------------------------------------------------------------- */
@@ -315,9 +318,8 @@ static bool find_own(struct own_tree *t, struct tree_bypass *b)
 
 static bool read_watch(const struct own_tree *t, struct tree_bypass *b)
 {
-    char text[sizeof b->since + sizeof b->agent + 2] = "";
-    (void)st_file_head(task_tree_file(t, TREE_WATCH).text, text, sizeof text);
-
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = task_tree_state(t);
+    const char *text = st_tree_state_text(&state, ST_TREE_WATCH).p;
     struct st_str line = {text, strcspn(text, "\n")};
     copy_id(b->since, st_take_until(&line, ' '));
     (void)snprintf(b->agent, sizeof b->agent, "%.*s", (int)line.n, line.n > 0 ? line.p : "");

@@ -219,8 +219,8 @@ static bool commit_changes(struct own_tree *t, const char *message, const char *
             return false;
 
         has_committed |= is_made;
-        if (has_committed)
-            st_file_create(task_tree_file(t, ST_TREE_COMMITTED).text);
+        if (is_made && !task_tree_set(t, ST_TREE_COMMITTED, ST_STR("")))
+            return false;
 
         /* Another round scans all files, and only a hook can have changed one. */
         if (is_made && !may_have_commit_hooks(t))
@@ -242,7 +242,7 @@ static bool needs_one_commit(struct own_tree *t, const struct st_git_work *work,
     if (!has_one_start(t, work))
         return false;
 
-    bool is_as_one = work->count > 1 && st_exists(task_tree_file(t, ST_TREE_AS_ONE).text);
+    bool is_as_one = work->count > 1 && task_tree_has(t, ST_TREE_AS_ONE);
     return (is_as_one || (linear && work->has_merges)) && !task_tree_has_commits_of_people(t);
 }
 
@@ -333,10 +333,9 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
         return tree_call_fail(&t->caller, "the work shares no history with %s", t->target);
     if (needs_one_commit(t, &work, linear) && !make_one_commit(t, start, message))
         return false;
-    if (!leave_out_setup(t, &work, start, message))
+    if (!leave_out_setup(t, &work, start, message) || !task_tree_note_stashes(t))
         return false;
 
-    (void)task_tree_note_stashes(t);
     struct st_git *git = task_git(t);
     if (st_git_refuse_included(git, t->path.text, "HEAD", t->start) != ST_OK)
         return tree_git_failed(&t->caller);

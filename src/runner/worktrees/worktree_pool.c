@@ -5,6 +5,7 @@
 #include "base/os/trace.h"
 #include "base/util/text_scan.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
@@ -75,7 +76,7 @@ static bool is_free(const struct pool_search *search, const char *name)
 {
     return json_object_get(search->owned, name) == NULL &&
            !st_exists(st_path_in(search->dir, "%s", name).text) &&
-           !st_exists(st_path_in(search->dir, "%s" POOL_MARK, name).text);
+           !st_tree_state_exists(st_path_in(search->dir, "%s", name).text);
 }
 
 static int choose_idle(void *arg, const char *name)
@@ -105,8 +106,8 @@ void tree_pool_join(struct own_tree *t)
 {
     const char *dir = t->trees->dir.text;
     struct st_pathname link = st_path_in(dir, "%s", t->task);
-    bool has_begun = st_is_link(link.text) || st_exists(link.text) ||
-                     st_exists(task_tree_file(t, ST_TREE_BASES).text);
+    bool has_begun =
+        st_is_link(link.text) || st_exists(link.text) || task_tree_has(t, ST_TREE_BASES);
     if (!t->rules->reuses_trees || has_begun)
         return;
 
@@ -120,17 +121,17 @@ void tree_pool_join(struct own_tree *t)
         return;
 
     t->path = task_tree_file(t, "");
-    (void)st_file_print(task_tree_file(t, POOL_MARK).text, ST_FILE_OVERWRITE, "%s\n", search.mark);
+    if (!task_tree_set(t, ST_TREE_POOLED, st_str_of(search.mark)))
+        ST_TRACE("run: %s will not be reused: %s", t->path.text, t->caller.error);
 }
 
 /* --- unpacking -------------------------------------------------------------------------------- */
 
 static bool may_reuse(const struct own_tree *t)
 {
-    struct st_pathname mark = task_tree_file(t, POOL_MARK);
-    return st_exists(mark.text) && t->rules != NULL && t->rules->reuses_trees &&
+    return t->rules != NULL && t->rules->reuses_trees &&
            t->rules->confines == task_tree_is_confined(t) &&
-           st_file_has_line(mark.text, mark_of(t));
+           task_tree_has_line(t, ST_TREE_POOLED, mark_of(t));
 }
 
 void tree_pool_unpack(struct own_tree *t)
@@ -165,7 +166,7 @@ static bool update_files(struct own_tree *t)
     return st_git_do(task_git(t), "checkout", "--quiet", "--force");
 }
 
-/* The entries of the former task's .ready, as keys. */
+/* The entries of the former task's ST_TREE_READY, as keys. */
 static json_t *former_entries(const struct own_tree *t)
 {
     size_t size = 0;
@@ -256,6 +257,14 @@ static int remove_special(void *arg, const char *name)
     return 0;
 }
 
+/* The second line of the mark. An entry of 0.7.0 lacks it, and gives 0. */
+static int64_t former_task_began_ns(const struct own_tree *t)
+{
+    char mark[64];
+    (void)st_file_head(in_warm(t, "mark").text, mark, sizeof mark);
+    return strtoll(mark + strcspn(mark, "\n"), NULL, 10);
+}
+
 /* Git does not see a FIFO or a socket beside committed files. Creating one changes its directory, so
  * only those that have changed since the former task began are searched. */
 static bool remove_special_files(struct own_tree *t, bool *has_removed)
@@ -265,7 +274,7 @@ static bool remove_special_files(struct own_tree *t, bool *has_removed)
         !st_git_do(task_git(t), "ls-tree", "-rdz", "--name-only", "HEAD"))
         return false;
 
-    int64_t begun_ns = st_file_mtime_ns(in_warm(t, "mark").text);
+    int64_t begun_ns = former_task_began_ns(t);
     struct special_sweep sweep = {.dir = t->path};
     list(top, remove_special, &sweep);
     for (struct st_str rest = st_buf_str(&t->caller.out); rest.n > 0;) {
@@ -282,7 +291,11 @@ static bool remove_special_files(struct own_tree *t, bool *has_removed)
 bool tree_pool_check_out(struct own_tree *t)
 {
     ST_TRACE("run: task %s reuses %s", t->task, t->path.text);
-    if (!st_file_rename(in_warm(t, "files").text, t->path.text))
+
+    /* Without the former task's list, a private file that is no longer included would stay. */
+    char first[2];
+    bool has_list = st_file_head(in_warm(t, "ready").text, first, sizeof first) >= 0;
+    if (!has_list || !st_file_rename(in_warm(t, "files").text, t->path.text))
         return false;
     for (const char *const *name = kept_of_git; *name != NULL; name++)
         (void)st_file_rename(in_warm(t, *name).text, st_git_own_file(t->path.text, *name).text);
@@ -302,9 +315,8 @@ bool tree_pool_check_out(struct own_tree *t)
     }
 
     /* No list says who made a special file, or a file in a submodule. So it may be the setup's. */
-    if (has_cleaned || !has_output_of_setup(t))
-        tree_setup_forget(t->path.text);
-    return true;
+    bool is_setup_whole = !has_cleaned && has_output_of_setup(t);
+    return is_setup_whole || tree_setup_forget(t->path.text);
 }
 
 /* --- packing ---------------------------------------------------------------------------------- */
@@ -355,6 +367,16 @@ static bool is_setup_outdated(struct own_tree *t)
     return tree_setup_is_due(&p) || (task_tree_is_confined(t) && has_changed_repository(t));
 }
 
+/* What the next task needs of this one's state. */
+static bool write_notes(const struct own_tree *t)
+{
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = task_tree_state(t);
+    return st_file_write(in_warm(t, "ready").text, ST_FILE_OVERWRITE | ST_FILE_FLUSH,
+                         st_tree_state_text(&state, ST_TREE_READY)) &&
+           st_file_print(in_warm(t, "mark").text, ST_FILE_OVERWRITE, "%s\n%" PRId64 "\n",
+                         mark_of(t), state.parts[ST_TREE_POOLED].set_ns);
+}
+
 bool tree_pool_begin_packing(struct own_tree *t)
 {
     char git_dir[ST_PATH_SIZE];
@@ -364,9 +386,8 @@ bool tree_pool_begin_packing(struct own_tree *t)
     /* The worktree stops being ready before any of its files goes. */
     struct st_pathname warm = task_tree_file(t, POOL_WARM);
     st_tree_remove(warm.text);
-    if (!st_directory_make(warm.text, 0700) ||
-        !st_file_rename(task_tree_file(t, ST_TREE_READY).text, in_warm(t, "ready").text) ||
-        !remove_shared_files(t))
+    if (!st_directory_make(warm.text, 0700) || !write_notes(t) ||
+        !task_tree_unset(t, ST_TREE_READY) || !remove_shared_files(t))
         return false;
 
     bool is_outdated = is_setup_outdated(t);
@@ -375,9 +396,7 @@ bool tree_pool_begin_packing(struct own_tree *t)
         if (!st_is_link(kept.text))
             (void)st_file_rename(kept.text, in_warm(t, *name).text);
     }
-    if (is_outdated)
-        (void)st_file_remove(in_warm(t, TREE_SETUP_FILE).text);
-    return true;
+    return !is_outdated || st_file_remove(in_warm(t, TREE_SETUP_FILE).text) || errno == ENOENT;
 }
 
 void tree_pool_pack(struct own_tree *t)
@@ -385,7 +404,6 @@ void tree_pool_pack(struct own_tree *t)
     st_tree_remove(task_tree_file(t, "/.git").text);
     struct st_pathname idle = idle_entry(t);
     if (st_file_rename(t->path.text, in_warm(t, "files").text) &&
-        st_file_rename(task_tree_file(t, POOL_MARK).text, in_warm(t, "mark").text) &&
         st_directory_make_above(idle.text, 0700))
         (void)st_file_rename(task_tree_file(t, POOL_WARM).text, idle.text);
 }

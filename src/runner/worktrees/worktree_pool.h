@@ -5,8 +5,7 @@
  * files of task_worktree.h, there are
  *
  *     7            a symbolic link to pool-3. While it exists, task 7 owns everything named pool-3
- *     pool-3       the worktree. The task's files, apart from 7.lock, are named after it: pool-3.ready
- *     pool-3.mark  a hash of the rules under which it was created
+ *     pool-3       the worktree. The task's files, apart from 7.lock, are named after it: pool-3.confined
  *     idle/pool-3  what a landed task has left for the next one: the files, Git's index, and a few notes
  *     pool-3.warm  the same, while it is being packed or unpacked
  *
@@ -19,7 +18,6 @@
 
 #include "runner/worktrees/task_worktree.h"
 
-#define POOL_MARK ".mark"
 #define POOL_WARM ".warm"
 #define POOL_IDLE "idle"
 

@@ -4,6 +4,7 @@
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
+#include <errno.h>
 #include <inttypes.h>
 
 #define STAMP_SIZE 17
@@ -96,17 +97,22 @@ bool tree_has_had_setup(const char *tree)
     return st_exists(st_git_own_file(tree, TREE_SETUP_FILE).text);
 }
 
-/* If this fails, the file is empty or missing, and the set-up only runs once more. */
-static void store_stamp(const char *tree, const char *stamp)
+static bool store_stamp(const char *tree, const char *stamp)
 {
-    (void)st_file_write(st_git_own_file(tree, TREE_SETUP_FILE).text, ST_FILE_OVERWRITE,
-                        st_str_of(stamp));
+    return st_file_write(st_git_own_file(tree, TREE_SETUP_FILE).text, ST_FILE_OVERWRITE,
+                         st_str_of(stamp));
 }
 
-void tree_setup_forget(const char *tree)
+bool tree_setup_forget(const char *tree)
 {
-    if (tree_has_had_setup(tree))
-        store_stamp(tree, "");
+    return !tree_has_had_setup(tree) || store_stamp(tree, "");
+}
+
+static enum tree_prepared fail_at_stamp(const struct tree_preparation *p)
+{
+    tree_call_fail(p->caller, "cannot write %s: %s", st_git_own_file(p->tree, TREE_SETUP_FILE).text,
+                   strerror(errno));
+    return TREE_TROUBLE;
 }
 
 /* --- preparing -------------------------------------------------------------------------------- */
@@ -139,8 +145,8 @@ enum tree_prepared tree_prepare(const struct tree_preparation *p)
         return TREE_TROUBLE;
 
     /* The setup may read or extend an included file, and a new task must get what a new worktree would have. */
-    if (has_written && p->is_reused)
-        tree_setup_forget(p->tree);
+    if (has_written && p->is_reused && !tree_setup_forget(p->tree))
+        return fail_at_stamp(p);
     if (p->gets_hooks && !tree_copy_hooks(p, &has_written))
         return TREE_TROUBLE;
 
@@ -152,8 +158,8 @@ enum tree_prepared tree_prepare(const struct tree_preparation *p)
     }
 
     char failure[TREE_ERROR_SIZE] = "";
-    if (sets_up)
-        store_stamp(p->tree, "");
+    if (sets_up && !store_stamp(p->tree, ""))
+        return fail_at_stamp(p);
     if (sets_up && !run_setup(p))
         memcpy(failure, p->caller->error, sizeof failure);
 
@@ -166,7 +172,9 @@ enum tree_prepared tree_prepare(const struct tree_preparation *p)
         tree_call_fail(p->caller, "the setup command failed: %s", failure);
         return TREE_SETUP_FAILED;
     }
+
+    /* Without the stamp, the setup only runs once more. */
     if (sets_up)
-        store_stamp(p->tree, stamp);
+        (void)store_stamp(p->tree, stamp);
     return TREE_PREPARED;
 }

@@ -90,8 +90,8 @@ enum tree_prepared { TREE_PREPARED, TREE_SETUP_FAILED, TREE_TROUBLE };
 /* Whether tree_prepare() would run the set-up. */
 bool tree_setup_is_due(const struct tree_preparation *p);
 bool tree_has_had_setup(const char *tree);
-/* What the set-up has made is gone, so it is due again. */
-void tree_setup_forget(const char *tree);
+/* What the set-up has made is gone, so it is due again. False with errno: it would still be skipped. */
+bool tree_setup_forget(const char *tree);
 
 /* Copies the ignored files that the tree needs, and runs the set-up if it is due. The tree must have no
  * uncommitted work, because changes to committed files are undone; an open merge stays as it is. Unless there is

@@ -159,3 +159,17 @@ no_code() { # no_code NAME [OPTION OF add...]
     try 2 diff 1 one
     has "$stderr" 'put `--` before paths'
 }
+
+@test "an undo is not done while a moved and rewritten file stays, whatever its name" {
+    local odd=$'the "new"\tfile\n.md'
+    landed one 'seq 30 >"$odd"'
+    mkdir lib
+    git mv "$odd" lib/
+    git commit -qm "move it"
+    seq 101 140 >"lib/$odd"
+    git commit -qam "rewrite it"
+
+    person 0 undo 1 --drop --alone
+    run "$STRATA" land
+    state_is 2 ready
+}

@@ -72,7 +72,7 @@ nothing_is_left() {
         esac
         "$S" release "$T" --ask why'
     night 1
-    rm "$OWN"/trees/*/5.ready
+    rm "$OWN"/trees/*/5.worktree-state
     local commit
     commit=$(git commit-tree -m more -p HEAD 'HEAD^{tree}')
     git branch strata/left-9-abc "$commit"

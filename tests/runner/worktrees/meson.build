@@ -9,3 +9,4 @@ command_tests += {'tree-confined-home': files('confined_home.bats')}
 command_tests += {'tree-confined-recipes': files('confined_recipes.bats')}
 command_tests += {'tree-dependencies': files('dependencies.bats')}
 command_tests += {'tree-pool': files('pool.bats')}
+command_tests += {'tree-state': files('state.bats')}

@@ -110,7 +110,9 @@ run_once() { # run_once SCRIPT
 
 @test "a folder and an included file in the list of the set-up are never work" {
     strata add code
-    run_once 'printf "deps/\\000!key\\000" >"$PWD.ready"; mkdir -p deps/a; echo x | tee deps/a/b key >code'
+    echo key | tee key .worktreeinclude >>.git/info/exclude
+    person 0 rules --setup 'mkdir -p deps; touch deps/lib'
+    run_once 'echo "!key" >>.gitignore; mkdir -p deps/a; echo x | tee deps/a/b key >code'
     same "$(git ls-tree --name-only main code deps key)" code
 }
 

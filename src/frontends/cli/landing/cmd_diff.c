@@ -8,9 +8,9 @@
 #include "actions/output/range_output.h"
 #include "actions/output/summaries/report.h"
 #include "api/commits/git_span.h"
-#include "api/commits/git_task_tree.h"
 #include "api/commits/git_tree.h"
 #include "api/commits/git_work.h"
+#include "api/commits/worktree_state.h"
 #include "api/internal/file_history.h"
 #include "api/internal/work_elsewhere.h"
 #include "base/os/file_replace.h"
@@ -72,15 +72,14 @@ static void skip_removed_commits(struct own_tree *tree, const char *target, stra
     if (!st_git_tree_open(tree->path.text, &t))
         return;
 
-    char *bases =
-        st_file_read(task_tree_file(tree, ST_TREE_BASES).text, ST_TREE_BASES_SIZE_MAX, NULL);
+    ST_AUTO(st_tree_state_release) struct st_tree_state state = task_tree_state(tree);
+    const char *bases = st_tree_state_text(&state, ST_TREE_BASES).p;
     struct st_git_work_query query = {
         .common_dir = t.common, .commit = span->to, .tip = target, .ref = target, .bases = bases};
     struct st_git_work work;
     bool has_start = st_git_work_find(&t.git, &query, &work) == ST_OK && work.start[0] != '\0';
     if (has_start && st_git_is_ancestor(&t.git, span->from, work.start))
         memcpy(span->from, work.start, sizeof span->from);
-    free(bases);
 }
 
 /* Takes what a run would commit, so nothing of the setup. While an agent works, or if a run would refuse
