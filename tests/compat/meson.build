@@ -73,6 +73,7 @@ compat_tests += {'compat-v8-hosts': files('v8-hosts.bats')}
 compat_tests += {'compat-v8-ledger-home': files('v8-ledger-home.bats')}
 compat_tests += {'compat-v8-signal': files('v8-signal.bats')}
 compat_tests += {'compat-v8-states': files('v8-states.bats')}
+compat_tests += {'compat-v8-worktrees': files('v8-worktrees.bats')}
 compat_tests += {'compat-v8-merges': files('v8-merges.bats')}
 tests_in_memory += ['compat-v8-merges']
 compat_tests += {'compat-v8-queue': files('v8-queue.bats')}

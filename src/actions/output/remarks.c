@@ -39,6 +39,33 @@ void remarks_note(json_t *remarks, const strata_event *e)
     (void)json_object_set_new(remarks, e->attribute, remark);
 }
 
+void remarks_add_fresh_checks(json_t *report, json_t *remarks)
+{
+    json_auto_t *by_text = json_object();
+    json_auto_t *all = json_copy(remarks);
+    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
+        const json_t *remark = json_object_iter_value(at);
+        const char *text = out_json_get(remark, "text");
+        bool has_failed = strcmp(out_json_get(remark, "kind"), REMARK_FRESH_FAILED) == 0;
+        if (!has_failed && strcmp(out_json_get(remark, "kind"), REMARK_FRESH_UNKNOWN) != 0)
+            continue;
+
+        if (json_object_get(by_text, text) == NULL)
+            (void)json_object_set_new(
+                by_text, text,
+                json_pack("{s:b,s:s,s:[]}", "failed", has_failed, "text", text, "tasks"));
+        json_t *tasks = json_object_get(json_object_get(by_text, text), "tasks");
+        out_need_memory(json_array_append(tasks, json_object_get(remark, "seq")) == 0);
+        (void)json_object_del(remarks, json_object_iter_key(at));
+    }
+
+    json_auto_t *list = json_array();
+    for (void *at = json_object_iter(by_text); at != NULL; at = json_object_iter_next(by_text, at))
+        list = out_json_append(list, json_incref(json_object_iter_value(at)));
+    if (json_array_size(list) > 0)
+        out_need_memory(json_object_set(report, "fresh_checks", list) == 0);
+}
+
 void remarks_add(json_t *report, json_t *remarks, size_t limit)
 {
     if (json_object_size(remarks) == 0)

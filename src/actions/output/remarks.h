@@ -9,10 +9,17 @@
 
 #include "actions/output/json.h"
 
+/* The last commit of a run has failed its check in a fresh worktree, or that could not run. Each task of the run
+ * has the same text, which is a whole sentence. */
+#define REMARK_FRESH_FAILED  "fresh_check_failed"
+#define REMARK_FRESH_UNKNOWN "fresh_check_unknown"
+
 /* A remark is an extra, so a failure is ignored. `kind` is one word. */
 void remark_write(strata *s, const char *task, const char *kind, const char *text);
 /* If the event writes a remark, sets {"seq", "kind", "text"} in the object, in place of an earlier one. */
 void remarks_note(json_t *remarks, const strata_event *e);
+/* Moves those of fresh checks from that object to the report's member "fresh_checks". */
+void remarks_add_fresh_checks(json_t *report, json_t *remarks);
 /* If that object has any, sets the report's member "remarks". `limit` 0: all. */
 void remarks_add(json_t *report, json_t *remarks, size_t limit);
 

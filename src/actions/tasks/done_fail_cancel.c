@@ -1,4 +1,5 @@
 /* done_fail_cancel.c - the actions that end a task: done, fail and cancel. */
+#include "actions/tasks/hand_fix.h"
 #include "actions/tasks/job_limits.h"
 #include "actions/tasks/landing_advice.h"
 #include "actions/tasks/next_claim.h"
@@ -140,10 +141,6 @@ static int finish(struct action_call *call, const strata_task_end *end)
  * task fails again. */
 static int finish_failed(struct action_call *call, const strata_task_end *end)
 {
-    if (task_caller_is_agent(call))
-        return action_refuse(call, STRATA_DENIED, "nothing was recorded",
-                             "--reopen is for an operator who has fixed a task by hand");
-
     strata_task t;
     int code = strata_task_get(call->s, end->id, &t);
     if (code != STRATA_OK)
@@ -183,11 +180,34 @@ static int finish_failed(struct action_call *call, const strata_task_end *end)
     return code;
 }
 
+/* An operator's checkout may have unrelated commits, which would land too. */
+static int finish_by_hand(struct action_call *call, const strata_task_end *end)
+{
+    struct hand_fix fix;
+    bool reopens = action_given(call, &param_reopen_first);
+    int code = hand_fix_read(call, end, &fix);
+    if (code == STRATA_OK && reopens)
+        code = hand_fix_confirm(call, &fix);
+    if (code == STRATA_OK)
+        code = reopens ? finish_failed(call, end) : finish(call, end);
+    if (code == STRATA_OK && (reopens || fix.new_count > 1))
+        hand_fix_name(call, &fix);
+    return code;
+}
+
 static int finish_as_asked(struct action_call *call, const strata_task_end *end)
 {
     if (action_given(call, &param_next))
         return task_take_next(call, end);
-    return action_given(call, &param_reopen_first) ? finish_failed(call, end) : finish(call, end);
+
+    bool reopens = action_given(call, &param_reopen_first);
+    bool is_at_terminal = call->confirm != NULL;
+    if (!task_caller_is_agent(call) && (reopens || is_at_terminal))
+        return finish_by_hand(call, end);
+    if (reopens)
+        return action_refuse(call, STRATA_DENIED, "nothing was recorded",
+                             "--reopen is for an operator who has fixed a task by hand");
+    return finish(call, end);
 }
 
 static int hand_in(struct action_call *call)

@@ -2,6 +2,7 @@
 #include "actions/tasks/landing_setting.h"
 
 #include "actions/output/commit_message.h"
+#include "actions/output/landing_output.h"
 #include "actions/tasks/field_params.h"
 #include "actions/tasks/pull_request_setting.h"
 #include "actions/tasks/task_answers.h"
@@ -432,6 +433,41 @@ static bool lacks_target(struct action_call *call, const strata_landing_change *
            !search.is_found;
 }
 
+struct skip_search {
+    const char *channel; /* "": the workspace */
+    bool is_skipped, is_same;
+    const char *setup;
+};
+
+static int note_setup(void *arg, const char *channel, const char *task,
+                      const strata_landing_settings *settings)
+{
+    struct skip_search *search = arg;
+    bool is_own = task[0] == '\0' && strcmp(channel, search->channel) == 0;
+    bool is_above = task[0] == '\0' && channel[0] == '\0';
+    bool is_below = search->channel[0] == '\0' && settings->setup[0] == '\0';
+    search->is_same |= is_own && strcmp(settings->setup, search->setup) == 0;
+    search->is_skipped |= (is_own || is_above || is_below) && names_something(settings->setup_when);
+    return 0;
+}
+
+/* Call it before the change. If the rules cannot be read, their listing says so. */
+static bool keeps_setup_when(struct action_call *call, const strata_landing_change *change)
+{
+    if (!names_something(change->setup) || change->setup_when != NULL)
+        return false;
+
+    strata_landing_settings now = {.size = sizeof now};
+    if (change->task != NULL)
+        return strata_landing_settings_get(call->s, change->task, &now) == STRATA_OK &&
+               now.setup_when[0] != '\0' && strcmp(now.setup, change->setup) != 0;
+
+    struct skip_search search = {.channel = change->channel != NULL ? change->channel : "",
+                                 .setup = change->setup};
+    return strata_landing_settings_each(call->s, note_setup, &search) == STRATA_OK &&
+           search.is_skipped && !search.is_same;
+}
+
 static void name_gaps(struct action_call *call, const strata_landing_change *change)
 {
     bool guards = names_something(change->guard) || names_something(change->guard_existing);
@@ -567,6 +603,8 @@ int landing_change(struct action_call *call)
         code = find_folder(call, &change.folder);
     if (code == STRATA_OK)
         code = request_rules_complete(call, &change);
+
+    bool may_skip_setup = code == STRATA_OK && keeps_setup_when(call, &change);
     if (code == STRATA_OK)
         code = strata_landing_rule_set(call->s, &change);
 
@@ -577,5 +615,10 @@ int landing_change(struct action_call *call)
         offer_folder(call, &change);
         name_gaps(call, &change);
     }
+    if (call->wrote && may_skip_setup)
+        action_warn(call,
+                    LANDING_SETUP_WHEN_STAYS ". Move a build into --check, or repeat this "
+                                             "command with: --setup-when %s",
+                    inherits(call) ? "none" : "0");
     return code;
 }

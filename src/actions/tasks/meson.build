@@ -4,6 +4,7 @@ program_sources += files(
   'checkpoint_release.c',
   'dependencies.c',
   'done_fail_cancel.c',
+  'hand_fix.c',
   'field_params.c',
   'inbox.c',
   'job_limits.c',

@@ -256,6 +256,15 @@ static int approve(struct action_call *call, struct rules_file *file)
     return STRATA_OK;
 }
 
+static bool keeps_setup_when(struct action_call *call, const strata_landing_change *rules)
+{
+    strata_landing_settings now = {.size = sizeof now};
+    if (rules->setup == NULL || rules->setup_when == NULL ||
+        strata_landing_settings_get(call->s, NULL, &now) != STRATA_OK)
+        return false;
+    return strcmp(now.setup, rules->setup) != 0 && strcmp(now.setup_when, rules->setup_when) == 0;
+}
+
 int rules_file_ask(struct action_call *call, struct rules_file *file)
 {
     int code = rules_file_check(call, file);
@@ -265,6 +274,8 @@ int rules_file_ask(struct action_call *call, struct rules_file *file)
     const char *question = "Its commands will run on this machine, as you. Approve these rules?";
     if (file->state == RULES_FILE_DELETED)
         question = "Remove these rules? Without a target branch, no replica merges tasks.";
+    else if (keeps_setup_when(call, &file->rules))
+        question = action_format(call, "warning: " LANDING_SETUP_WHEN_STAYS ".\n%s", question);
 
     const char *text =
         action_format(call, "%s:\n\n%s\n%s", file->problem, diff_of(call, file), question);

@@ -113,6 +113,9 @@ static void hear_lander(void *process, const struct landing_event *e)
 {
     struct leader_process *p = process;
     show_landing(p, e);
+    if (e->kind == LANDING_LANDED && st_object_id_valid(e->commit))
+        out_need_memory(json_object_set_new(p->landed, e->task, json_string(e->commit)) == 0);
+
     p->has_worked |=
         e->kind == LANDING_LANDED || e->kind == LANDING_CHECKED || e->kind == LANDING_RETURNED;
     if (e->reason != LANDING_PRECEDENCE)
@@ -334,6 +337,7 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
                                .task_names = json_array(),
                                .task_numbers = json_object(),
                                .untidy = json_object(),
+                               .landed = json_object(),
                                .jobs = calloc(2 * (size_t)settings->jobs, sizeof *p.jobs),
                                .lander = {.hear = hear_lander, .arg = &p}};
     out_need_memory(p.jobs != NULL);
@@ -355,6 +359,7 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
     struct st_process inhibitor;
     bool is_kept_awake = settings->is_run && keep_awake(&inhibitor);
     lead(&p);
+    bool has_passed = !settings->is_run || leader_check_afresh(&p, is_not_urged_to_end);
     if (is_kept_awake)
         st_process_finish(&inhibitor);
 
@@ -368,6 +373,10 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
         spare_trees_name_kept(&p.spare);
 
     int status = exit_status(&p);
+    if (status == 0 && !has_passed)
+        status = 1;
+
+    json_decref(p.landed);
     json_decref(p.task_names);
     json_decref(p.task_numbers);
     json_decref(p.untidy);

@@ -35,6 +35,7 @@ struct leader_process {
     struct run_lander tidier;
     json_t *untidy; /* its keys are the tasks that wait for the tidier */
     bool is_closing;
+    json_t *landed; /* by task, its commit on the target branch; in the order of the landings */
 
     struct job_report report; /* the last one */
     struct leader_words words;
@@ -65,6 +66,12 @@ void leader_show(struct leader_process *p, enum run_event_kind kind, const char 
 
 /* `signal_number`: the first signal that asked the run to end, or 0. */
 struct run_ending leader_ending(const struct leader_process *p, int signal_number);
+
+/* --- leader_fresh_check.c --------------------------------------------------------------------- */
+
+/* Under --reuse-trees, checks the last commit of each target branch again. False: one has not passed.
+ * It stops when goes_on(NULL) is false. */
+bool leader_check_afresh(struct leader_process *p, bool (*goes_on)(void *arg));
 
 /* --- leader_tidying.c ------------------------------------------------------------------------- */
 

@@ -5,6 +5,7 @@ program_sources += files(
   'lander_process.c',
   'leader.c',
   'leader_ending.c',
+  'leader_fresh_check.c',
   'leader_limits.c',
   'leader_orders.c',
   'leader_outlook.c',

@@ -1,5 +1,6 @@
 /* preflight.c - see preflight.h. */
 #include "runner/scheduler/preflight.h"
+#include "actions/output/landing_output.h"
 #include "actions/output/plan_files.h"
 #include "api/internal/remote_ledger.h"
 
@@ -113,6 +114,9 @@ int run_preflight(struct host *h, const struct work_settings *settings)
     int code = tree_rules_read(h->s, NULL, settings->setup, &rules);
     if (code != STRATA_OK)
         return host_fail(h, code);
+
+    if (settings->setup != NULL && rules.setup_when[0] != '\0')
+        host_warn(h, LANDING_SETUP_WHEN_STAYS ". To remove it: strata rules --setup-when 0");
 
     /* For `run`, its trial does this, and for each rule. */
     if (!settings->is_run)

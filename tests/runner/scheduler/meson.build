@@ -17,6 +17,7 @@ command_tests += {'run-own-work': files('run_own_work.bats')}
 command_tests += {'run-mishaps': files('run_mishaps.bats')}
 command_tests += {'run-prompt-facts': files('run_prompt_facts.bats')}
 command_tests += {'run-proposal': files('run_proposal.bats')}
+command_tests += {'run-fresh-check': files('fresh_check.bats')}
 command_tests += {'run-repositories': files('repositories.bats')}
 command_tests += {'run-try': files('run_try.bats')}
 command_tests += {'run-trees': files('run_trees.bats')}

@@ -256,3 +256,16 @@ has_no_rule() {
     try 0 rules
     [[ $output == *"touch prepared"* ]]
 }
+
+@test "the check builds the project first, also a workspace from one of its packages" {
+    project Makefile $'deploy:\nall:\ntest:'
+    proposes "--check   make all && make test"
+
+    local package='{"scripts": {"build": "tsc", "test": "jest"}}'
+    project package.json '{"workspaces": ["packages/*"], "scripts": {"test": "jest"}}' packages/a/package.json "$package"
+    proposes "--check   npm run build --workspaces --if-present && npm test" " package.json::build "
+    project package.json '{"workspaces": ["packages/*"], "scripts": {"build": "turbo build", "test": "jest"}}' yarn.lock ''
+    proposes "--check   yarn run build && yarn test"
+    cd packages/a
+    proposes "--check   (cd ../.. && yarn run build) && yarn test"
+}

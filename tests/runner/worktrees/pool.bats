@@ -31,7 +31,7 @@ task() { # task SCRIPT [STATUS]: a run of one new task, which fails if a command
 }
 
 setups_are() {
-    same "$(paste -sd' ' "$SETUPS")" "$1"
+    same "$(grep -v ^target- "$SETUPS" | paste -sd' ')" "$1" # without the fresh check
 }
 
 idle_are() {
@@ -229,11 +229,11 @@ stays_warm() {
     same "$(task_trees)" ""
 }
 
-# The trial makes 4 of these calls, the worktree 3, the commit 2, the merge queue 4, and the release 1.
+# The trial makes 4 of these calls, the worktree 3, the commit 2, the merge queue 4, and the release 1. The fresh check is apart.
 @test "a warm run of one task scans a worktree at most 16 times" {
     task :
     local scans='*\ checkout\ * | *\ clean\ * | *\ status\ *-- | *--others* | *\ commit\ * | *\ cherry-pick\ * | *read-tree*-u*'
-    wrap_git "$scans | *\ reset\ * | *\ rebase\ *" 'echo "$*" >>"$TOP/scans"'
+    wrap_git "$scans | *\ reset\ * | *\ rebase\ *" 'case $PWD in */target-*) ;; *) echo "$*" >>"$TOP/scans" ;; esac'
     PATH=$TOP/bin:$PATH task :
     cat "$TOP/scans"
     (($(wc -l <"$TOP/scans") <= 16))

@@ -29,28 +29,60 @@ static void add_amounts(struct st_buf *line, const char *opening, const json_t *
     }
 }
 
-json_t *report_summary(const json_t *report)
+/* Returns the last task, whose output has that of the check. */
+static json_t *add_fresh_check(struct st_buf *line, const json_t *check)
 {
-    ST_AUTO(st_buf_release) struct st_buf line = {.alloc = st_alloc_libc()};
-    st_buf_printf(&line, "%s done", say_count(count_of(report, "done"), "task", "tasks").text);
+    json_auto_t *ids = json_array();
+    const json_t *tasks = json_object_get(check, "tasks");
+    for (size_t i = 0; i < json_array_size(tasks); i++) {
+        const json_t *task = json_array_get(tasks, i);
+        json_t *id = json_is_string(task)
+                         ? json_copy((json_t *)task)
+                         : json_sprintf("%lld", (long long)json_integer_value(task));
+        ids = out_json_append(ids, id);
+    }
+
+    json_auto_t *numbers = report_task_numbers(ids);
+    bool has_failed = json_is_true(json_object_get(check, "failed"));
+    st_buf_printf(line, "%s; %s %s %s", out_json_get(check, "text"),
+                  json_array_size(ids) == 1 ? "task" : "tasks", json_string_value(numbers),
+                  has_failed ? "may be at fault" : "passed only in a reused one");
+    return json_incref(json_array_get(ids, json_array_size(ids) - 1));
+}
+
+static void add_counts(struct st_buf *line, const json_t *report)
+{
+    st_buf_printf(line, "%s done", say_count(count_of(report, "done"), "task", "tasks").text);
     if (count_of(report, "failed") > 0)
-        st_buf_printf(&line, ", %" PRIu64 " failed", count_of(report, "failed"));
+        st_buf_printf(line, ", %" PRIu64 " failed", count_of(report, "failed"));
     if (count_of(report, "cancelled") > 0)
-        st_buf_printf(&line, ", %" PRIu64 " cancelled", count_of(report, "cancelled"));
+        st_buf_printf(line, ", %" PRIu64 " cancelled", count_of(report, "cancelled"));
     if (number_at(report, "unfinished") > 0)
-        st_buf_printf(&line, ", %" PRIu64 " unfinished", number_at(report, "unfinished"));
+        st_buf_printf(line, ", %" PRIu64 " unfinished", number_at(report, "unfinished"));
     if (number_at(report, "needs_you") > 0)
-        st_buf_printf(&line, "; %s you",
+        st_buf_printf(line, "; %s you",
                       say_count(number_at(report, "needs_you"), "item needs", "items need").text);
 
-    add_amounts(&line, "; cost ", json_object_get(report, "cost_totals"));
+    add_amounts(line, "; cost ", json_object_get(report, "cost_totals"));
 
     const char *estimate = out_json_get(report, "estimated_tokens");
     if (estimate[0] != '\0')
-        st_buf_printf(&line, " (%s tokens were booked as an estimate)", estimate);
+        st_buf_printf(line, " (%s tokens were booked as an estimate)", estimate);
 
     json_auto_t *set_aside = report_cost_totals(json_object_get(report, "set_aside"));
-    add_amounts(&line, "; still set aside: ", set_aside);
+    add_amounts(line, "; still set aside: ", set_aside);
+}
+
+json_t *report_summary(const json_t *report)
+{
+    ST_AUTO(st_buf_release) struct st_buf line = st_buf_new();
+    const json_t *checks = json_object_get(report, "fresh_checks");
+    for (size_t i = 0; i < json_array_size(checks); i++) {
+        json_decref(add_fresh_check(&line, json_array_get(checks, i)));
+        st_buf_add_text(&line, ". ");
+    }
+
+    add_counts(&line, report);
     return line.failed ? NULL : out_json_line("%.*s", (int)line.n, line.p);
 }
 
@@ -305,9 +337,24 @@ static void put_idle_cost(FILE *f, const json_t *report)
         say_line(f, "%s", st_buf_text(&line));
 }
 
+static void put_fresh_checks(FILE *f, const json_t *report)
+{
+    const json_t *checks = json_object_get(report, "fresh_checks");
+    for (size_t i = 0; i < json_array_size(checks); i++) {
+        const json_t *check = json_array_get(checks, i);
+        ST_AUTO(st_buf_release) struct st_buf line = st_buf_new();
+        json_auto_t *last = add_fresh_check(&line, check);
+        say_line(f, "%s.", st_buf_text(&line));
+        say_line(f, "  > see why: strata output %s", json_string_value(last));
+        if (json_is_true(json_object_get(check, "failed")))
+            say_line(f, "  > take a task off the branch: strata undo N");
+    }
+}
+
 void report_put(FILE *f, const json_t *report)
 {
     const json_t *previous = json_object_get(report, "previous");
+    put_fresh_checks(f, previous != NULL ? previous : report);
     put_run(f, previous != NULL ? "The last run" : "The run", report);
     if (previous != NULL) {
         put_idle_cost(f, report);
@@ -315,7 +362,9 @@ void report_put(FILE *f, const json_t *report)
         put_run(f, "The previous run", report);
     }
 
-    say_line(f, "%s", out_json_get(report, "summary"));
+    ST_AUTO(st_buf_release) struct st_buf counts = st_buf_new();
+    add_counts(&counts, report);
+    say_line(f, "%s", st_buf_text(&counts));
     put_tasks(f, json_object_get(report, "done"), "Done", put_done);
     put_tasks(f, json_object_get(report, "cancelled"), "Cancelled", put_with_reason);
     put_tasks(f, json_object_get(report, "failed"), "Failed", put_with_reason);

@@ -95,16 +95,21 @@ static const char *npm_arguments(struct project *p)
 /* --- the kinds of project --------------------------------------------------------------------- */
 
 /* `npm init` writes a script that only fails. */
-static bool has_test_script(struct project *p)
+static bool has_script(struct project *p, const char *folder, const char *name)
 {
-    if (!has_file(p, "package.json"))
+    if (!has_file_in(p, folder, "package.json"))
         return false;
 
     json_t *package = json_loads(p->caller.out.p, 0, NULL);
-    const char *script = out_json_get(json_object_get(package, "scripts"), "test");
+    const char *script = out_json_get(json_object_get(package, "scripts"), name);
     bool is_real = script[0] != '\0' && strstr(script, "no test specified") == NULL;
     json_decref(package);
     return is_real;
+}
+
+static bool has_test_script(struct project *p)
+{
+    return has_script(p, p->folder, "test");
 }
 
 static bool has_pytest(struct project *p)
@@ -203,8 +208,8 @@ static const struct project_kind {
     {"package-lock.json", has_test_script, "npm ci", "npm test", npm_arguments, NODE_INPUTS},
     {"package.json", has_test_script, "npm install --no-package-lock", "npm test", npm_arguments, NODE_INPUTS},
     {"uv.lock", has_pytest, "uv sync --all-extras", "uv run --with pytest python -m pytest", NULL, PYTHON_INPUTS},
-    {"Cargo.toml", NULL, "cargo fetch", "cargo test --workspace", NULL, "Cargo.toml Cargo.lock"},
-    {"go.mod", NULL, "go mod download", "go test ./...", NULL, "go.mod go.sum"},
+    {"Cargo.toml", NULL, "cargo fetch", "cargo build --workspace && cargo test --workspace", NULL, "Cargo.toml Cargo.lock"},
+    {"go.mod", NULL, "go mod download", "go build -o /dev/null ./... && go test ./...", NULL, "go.mod go.sum"},
     {"mvnw", NULL, NULL, "./mvnw -B test", NULL, ""},
     {"gradlew", NULL, NULL, "./gradlew --no-daemon test", NULL, ""},
     {"pom.xml", NULL, NULL, "mvn -B test", NULL, ""},
@@ -241,6 +246,66 @@ static const struct project_kind *kind_of(struct project *p)
 static bool has_commitlint(struct project *p)
 {
     return has_line(p, "*commitlint*", ".") || has_line(p, "package.json", "\"@?commitlint");
+}
+
+/* --- the build -------------------------------------------------------------------------------- */
+
+/* Yarn 1 fails at a package without the script, but npm can run the scripts of its workspaces. */
+static const char *build_of_all_packages(const struct project_kind *kind, const char *tool)
+{
+    if (strcmp(tool, "pnpm") == 0)
+        return "pnpm --recursive --if-present run build";
+    if (strcmp(tool, "bun") == 0)
+        return "bun run --filter '*' build";
+    if (strcmp(kind->file, ".yarnrc.yml") == 0)
+        return "yarn workspaces foreach --all --topological-dev run build";
+    return "npm run build --workspaces --if-present";
+}
+
+/* The tests of one package may load the build of another, so a workspace is built from its top. */
+static const char *node_build(struct project *p, const struct project_kind *kind)
+{
+    const char *tool = cli_format(p->c, "%.*s", (int)strcspn(kind->check, " "), kind->check);
+    struct project top = {.c = p->c, .root = p->root, .folder = p->folder};
+    if (p->workspace != NULL)
+        top.folder = p->workspace;
+
+    const char *build = NULL;
+    if (has_script(&top, top.folder, "build"))
+        build = cli_format(p->c, "%s run build", tool);
+    else if (is_workspace(&top, top.folder) &&
+             has_line(&top, "*/**/package.json", "\"build\" *: *\""))
+        build = build_of_all_packages(kind, tool);
+    else if (has_script(&top, top.folder, "compile"))
+        build = cli_format(p->c, "%s run compile", tool);
+    tree_caller_release(&top.caller);
+    if (build == NULL || p->workspace == NULL)
+        return build;
+
+    const char *up = "..";
+    const char *below = p->folder + strlen(p->workspace) + 1;
+    for (const char *slash = strchr(below, '/'); slash != NULL; slash = strchr(slash + 1, '/'))
+        up = cli_format(p->c, "%s/..", up);
+    return cli_format(p->c, "(cd %s && %s)", up, build);
+}
+
+/* The first target of a Makefile may do anything, such as deploy. So only these two names count. */
+static const char *make_build(struct project *p)
+{
+    if (has_line(p, "[Mm]akefile", "^build *:([^=]|$)"))
+        return "make build";
+    return has_line(p, "[Mm]akefile", "^all *:([^=]|$)") ? "make all" : NULL;
+}
+
+/* The build belongs to the check, because --setup-when may skip the setup. */
+static const char *check_of(struct project *p, const struct project_kind *kind)
+{
+    const char *build = NULL;
+    if (strcmp(kind->inputs, NODE_INPUTS) == 0)
+        build = node_build(p, kind);
+    else if (kind->has_tests == has_make_test || kind->has_tests == has_make_check)
+        build = make_build(p);
+    return build != NULL ? cli_format(p->c, "%s && %s", build, kind->check) : kind->check;
 }
 
 /* --- the rule --------------------------------------------------------------------------------- */
@@ -320,7 +385,7 @@ static void read_project(struct project *p, strata_landing_change *rule)
     if (p->folder[0] != '\0')
         rule->folder = p->folder;
     if (kind != NULL)
-        rule->check = kind->check;
+        rule->check = check_of(p, kind);
     propose_setup(p, kind, rule);
     propose_guards(p, rule);
 
