@@ -2,8 +2,9 @@
  * guard_make.c - writes down what decides a target of Make; see guard_entries.h.
  *
  * That is each rule that may be the target's, with its recipe and the conditions around it, and each line that
- * changes how all recipes run, or that may bring rules from elsewhere. The values of other variables, and the
- * recipes of prerequisites, are not part of the entry. See the GNU Make manual, sections 3.8, 5.1 and 7.2.
+ * changes how all recipes run, or that may bring rules from elsewhere. A variable that begins a command counts too.
+ * Other variables list sources and options, and are not part of the entry; nor are the recipes of prerequisites.
+ * See the GNU Make manual, sections 3.8, 5.1 and 7.2.
  */
 #include "runner/merge_queue/guard_entries.h"
 
@@ -15,10 +16,14 @@
 /* Far more than any Makefile has. The conditions are repeated for each guarded line, so they need a bound. */
 #define DEPTH_MAX           32
 #define CONDITIONS_SIZE_MAX 2048
+/* A command may begin with a variable that begins with another, and each of those costs a pass. */
+#define PASSES_MAX 8
 
 struct make_reader {
     struct st_str name;
     struct st_buf *out;
+    struct st_buf
+        *commands; /* the variables that begin a command of the entry, with a space behind each */
     struct st_buf conditions; /* the lines of the open conditionals */
     size_t starts[DEPTH_MAX]; /* of each one in that text */
     size_t depth, define_depth;
@@ -125,6 +130,29 @@ static void keep(struct make_reader *r, struct st_str line)
     st_buf_add_char(r->out, '\n');
 }
 
+static bool names_command(const struct make_reader *r, struct st_str names)
+{
+    while (names.n > 0) {
+        struct st_str name = take_word(&names);
+        for (struct st_str rest = st_buf_str(r->commands); rest.n > 0;)
+            if (st_str_equal(st_take_until(&rest, ' '), name))
+                return true;
+    }
+    return false;
+}
+
+/* In `$(Q)$(RUN) all`, the first may be empty, so both count. */
+static void note_command(struct make_reader *r, struct st_str command)
+{
+    command = st_text_trim(command, "\t @+-:=");
+    while (st_text_starts(command, "$(") || st_text_starts(command, "${")) {
+        char end = st_take_front(&command, 2).p[1] == '(' ? ')' : '}';
+        struct st_str name = st_take_until(&command, end);
+        if (name.n > 0 && st_text_find(name, " ") == NULL && !names_command(r, name))
+            st_buf_printf(r->commands, "%.*s ", (int)name.n, name.p);
+    }
+}
+
 /* --- statements ------------------------------------------------------------------------------- */
 
 static bool read_conditional(struct make_reader *r, struct st_str word, struct st_str line)
@@ -211,10 +239,13 @@ static void read_rule(struct make_reader *r, struct st_str targets, struct st_st
         keep(r, line);
 }
 
-static void read_statement(struct make_reader *r, struct st_str code, struct st_str line)
+/* False: it is no statement of GNU Make, as with the conditionals of other dialects. */
+static bool read_statement(struct make_reader *r, struct st_str code, struct st_str line)
 {
     static const char *const inclusions[] = {"include", "-include", "sinclude", "load", NULL};
     static const char *const definition[] = {"define", NULL};
+    static const char *const others[] = {"define",   "export", "unexport", "override",
+                                         "undefine", "vpath",  NULL};
     r->is_in_rule = false;
     if (r->depth <= r->entry_depth)
         r->is_in_entry = false;
@@ -223,25 +254,29 @@ static void read_statement(struct make_reader *r, struct st_str code, struct st_
     struct st_str left = st_take_front(&rest, find_outside(code, ":="));
     bool is_assignment = st_text_starts(st_text_trim(rest, ":"), "=");
     struct st_str words = left;
-    bool includes = is_directive(take_word(&words), inclusions);
+    struct st_str first = take_word(&words);
+    bool includes = is_directive(first, inclusions);
     struct st_str names = st_text_trim(left, "+?! \t");
+    bool is_decisive = decides_all_recipes(names) || names_command(r, names);
+    if (is_assignment && is_decisive)
+        note_command(r, rest);
 
     if (has_word(left, definition) && (is_assignment || rest.n == 0)) {
         r->define_depth = 1;
-        r->keeps_define = decides_all_recipes(names);
+        r->keeps_define = is_decisive;
     }
 
     /* A line that is only a reference may expand to rules. So may any line with $(eval). */
     bool is_computed = st_text_find(left, "$") != NULL && (is_assignment || rest.n == 0);
     bool only_prints = st_text_starts(code, "$(info ") || st_text_starts(code, "$(warning ");
     bool evaluates = st_text_find(code, "$(eval") != NULL || st_text_find(code, "${eval") != NULL;
-    if (includes || evaluates || (is_computed && !only_prints) ||
-        (is_assignment && decides_all_recipes(names)))
+    if (includes || evaluates || (is_computed && !only_prints) || (is_assignment && is_decisive))
         keep(r, line);
     if (!includes && !is_assignment && rest.n > 0)
         read_rule(r, left, line);
     if (st_str_equal(names, ST_STR(".PHONY")))
         read_phony(r, st_text_trim(rest, ":"));
+    return rest.n > 0 || includes || is_computed || is_directive(first, others);
 }
 
 /* A definition may have rules, which count once something evaluates it. */
@@ -292,13 +327,15 @@ static bool read_lines(struct make_reader *r, struct st_str text)
         if (r->define_depth > 0) {
             read_definition(r, line, evaluates);
         } else if (is_recipe) {
-            if (r->is_in_entry && code.n > 0)
-                keep(r, line);
+            if (!r->is_in_entry || code.n == 0)
+                continue;
+            keep(r, line);
+            note_command(r, line);
         } else if (is_directive(word, conditionals)) {
             if (!read_conditional(r, word, code))
                 return false;
-        } else if (code.n > 0) {
-            read_statement(r, code, line);
+        } else if (code.n > 0 && !read_statement(r, code, line)) {
+            return false;
         }
     }
     return !whole.failed && !r->conditions.failed && r->depth == 0 && r->define_depth == 0;
@@ -311,11 +348,20 @@ bool guard_read_make(struct st_str name, struct st_str text, struct st_buf *out)
     if (st_text_find(text, ".RECIPEPREFIX") != NULL)
         return false;
 
-    struct make_reader r = {.name = name,
-                            .out = out,
-                            .conditions = st_buf_new(),
-                            .is_in_variable = is_in_some_variable(name, text)};
-    bool is_certain = read_lines(&r, text);
-    st_buf_release(&r.conditions);
-    return is_certain;
+    ST_AUTO(st_buf_release) struct st_buf commands = st_buf_new();
+    bool is_in_variable = is_in_some_variable(name, text);
+    for (size_t pass = 0; pass < PASSES_MAX; pass++) {
+        size_t known_size = commands.n;
+        struct make_reader r = {.name = name,
+                                .out = out,
+                                .commands = &commands,
+                                .conditions = st_buf_new(),
+                                .is_in_variable = is_in_variable};
+        st_buf_reset(out);
+        bool is_certain = read_lines(&r, text) && !commands.failed;
+        st_buf_release(&r.conditions);
+        if (!is_certain || commands.n == known_size)
+            return is_certain;
+    }
+    return false;
 }

@@ -85,6 +85,7 @@ static const struct edit ordinary_edits[] = {
     {"Makefile", ".PHONY: test\n" RULE, ".PHONY: lint test\n" RULE "define HELP\ntest: runs\nendef\n"},
     {"pyproject.toml", TABLE, "[project]\nabout = '''\n[tool.pytest]'''\nneeds = [\n  ['a'], # ]\n]\n" TABLE "# why\r\n[c]\nd = {e = 1}"},
     {"setup.cfg", "[tool:pytest]\na = 1\n", "[metadata]\nb = 2\n[tool:pytest]\n# why\na = 1\n"},
+    {"Makefile", "export A\nL = a\ntest:\n\t$(CC) $(L)\n", "export A\nL = a b\ntest:\n\t$(CC) $(L)\n"},
     {"CMakeLists.txt", "test: a", "test: b"},
 };
 
@@ -120,6 +121,8 @@ static const struct edit guarded_edits[] = {
     {"Makefile", ".PHONY: test\n" RULE, RULE},
     {"Makefile", ".RECIPEPREFIX = >\ntest:\n>a\n", ".RECIPEPREFIX = >\ntest:\n>true\n"},
     {"Makefile", RULE, RULE "endif\n"},
+    {"Makefile", "test:\n.if ${A} == b\n\ta\n.endif\n", "test:\n.if ${A} == b\n\ttrue\n.endif\n"},
+    {"Makefile", "A = sh\nB := ${A} -e\ntest:\n\t@$(Q)$(B) t\n", "A = true\nB := ${A} -e\ntest:\n\t@$(Q)$(B) t\n"},
     {"pyproject.toml", "", "  [ tool . \"pytest\" . ini_options ]\naddopts = '--co'\n"},
     {"pyproject.toml", "", "[tool.\"pyt\\u0065st\"]\n"},
     {"pyproject.toml", "[tool]\n", "[tool]\npytest.ini_options.addopts = '--co'\n"},
