@@ -18,7 +18,7 @@ shift 2
 # Each row: the project, its commit, a source file, and an edit of that file which breaks a test.
 projects() {
     cat <<'END'
-DaveGamble/cJSON a29814f285cc531c00223743ad3c55cd38c0dc56 cJSON.c s/size++;/size += 2;/
+DaveGamble/cJSON a29814f285cc531c00223743ad3c55cd38c0dc56 cJSON.c s/valueint = (int)number/valueint = 7/
 tkem/cachetools 6c78a8ff67b21834c3873cc918d87b2c5cb22e5c src/cachetools/__init__.py s/__currsize -= size/__currsize -= 0/
 google/uuid 2d3c2a9cc518326daf99a383f07c4d3c44317e4d version4.go s/| 0x40/| 0x50/
 rapidfuzz/strsim-rs 43d44436d598e7d4de576e69b5c0c488026e2777 src/lib.rs s/count += 1/count += 2/
