@@ -61,6 +61,9 @@ try_project() ( # try_project PROJECT COMMIT FILE EDIT
     agent="case \$STRATA_TASK in 2) echo '}{ (' >>$3 ;; 3) sed -i.old '$4' $3 && rm $3.old ;; *) echo note >note-\$STRATA_TASK ;; esac"
     at_terminal run --task 1 -- sh -c "$agent" >>"$log"
 
+    # A failed test of Polka leaves its server open, so only the time limit ends that check.
+    at_terminal rules --check-timeout 5m >>"$log"
+
     began=$SECONDS
     "$strata" run --attempts 1 -- sh -c "$agent" >"$top/second" 2>&1 </dev/null
     cat "$top/second" >>"$log"
