@@ -77,6 +77,7 @@ compat_tests += {'compat-v8-worktrees': files('v8-worktrees.bats')}
 compat_tests += {'compat-v8-merges': files('v8-merges.bats')}
 tests_in_memory += ['compat-v8-merges']
 compat_tests += {'compat-v8-queue': files('v8-queue.bats')}
+compat_tests += {'compat-v8-runs': files('v8-runs.bats')}
 compat_tests += {'compat-v8-removals': files('v8-removals.bats')}
 compat_tests += {'compat-v8-ledger-identity': files('v8-ledger-identity.bats')}
 compat_tests += {'compat-v8-saves': files('v8-saves.bats')}

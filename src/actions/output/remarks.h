@@ -13,6 +13,8 @@
  * has the same text, which is a whole sentence. */
 #define REMARK_FRESH_FAILED  "fresh_check_failed"
 #define REMARK_FRESH_UNKNOWN "fresh_check_unknown"
+/* The kind for a task that an agent of a run has added; see ST_PHRASE_ADDED_BY. */
+#define REMARK_ADDED "added"
 
 /* A remark is an extra, so a failure is ignored. `kind` is one word. */
 void remark_write(strata *s, const char *task, const char *kind, const char *text);

@@ -224,10 +224,14 @@ static int hand_in(struct action_call *call)
     if (end.no_code)
         end.commit = "";
 
+    int code = job_record_partial(call, action_value(call, &param_task_result)->text);
+    if (code != STRATA_OK)
+        return code;
+
     /* The answer's strings are lent until the next call of the library, so this comes first. */
     const char *uncommitted = landing_uncommitted_note(call, &end);
 
-    int code = finish_as_asked(call, &end);
+    code = finish_as_asked(call, &end);
     if (code == STRATA_OK && uncommitted != NULL) {
         action_note(call, "%s", uncommitted);
         st_stranded_work_told(call->s);

@@ -3,6 +3,7 @@
 
 #include "actions/output/job_instructions.h"
 #include "actions/output/remarks.h"
+#include "actions/tasks/partial_work.h"
 #include "actions/tasks/task_params.h"
 #include "api/internal/held_tasks.h"
 #include "engine/core/stored_phrases.h"
@@ -70,6 +71,14 @@ int job_run_step(struct action_call *call, enum job_step step, int (*run)(struct
     return code;
 }
 
+int job_record_partial(struct action_call *call, struct st_str result)
+{
+    struct st_job_note job;
+    if (!job_of_caller(call->s, call->caller.agent, &job))
+        return STRATA_OK;
+    return partial_work_record(call->s, job.task, job.began_ms, result);
+}
+
 int job_add_task(struct action_call *call, const strata_task_new *task, char id[STRATA_TASK_SIZE],
                  bool *existed)
 {
@@ -84,8 +93,7 @@ int job_add_task(struct action_call *call, const strata_task_new *task, char id[
     if (code != STRATA_OK || *existed)
         return code;
 
-    remark_write(call->s, id, "added",
-                 action_format(call, "was added by the agent of task %s", job.task));
+    remark_write(call->s, id, REMARK_ADDED, action_format(call, ST_PHRASE_ADDED_BY "%s", job.task));
     if (is_held)
         action_note(call, "task %s starts only after an operator has approved it", id);
     return STRATA_OK;

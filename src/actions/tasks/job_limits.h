@@ -15,6 +15,9 @@ enum job_step { JOB_STEP_OF_AUTHOR, JOB_STEP_OF_REVIEWER };
 int job_run_step(struct action_call *call, enum job_step step,
                  int (*run)(struct action_call *call));
 
+/* Before an agent of `run` submits its own task with this result; see partial_work.h. */
+int job_record_partial(struct action_call *call, struct st_str result);
+
 /* strata_task_add(). The report marks the task of a run's agent, and under --hold-added it waits for approval. */
 int job_add_task(struct action_call *call, const strata_task_new *task, char id[STRATA_TASK_SIZE],
                  bool *existed);

@@ -13,6 +13,7 @@ program_sources += files(
   'landing_steps.c',
   'listings.c',
   'once_tool_setting.c',
+  'partial_work.c',
   'pausing.c',
   'comment_review.c',
   'pull_request_setting.c',

@@ -2,6 +2,7 @@
 #include "base/os/job_note.h"
 
 #include "base/os/file_io.h"
+#include "base/os/file_replace.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -51,7 +52,8 @@ static bool read_note(const char *path, struct st_job_note *out)
     struct st_str letters = st_take_until(&rest, ' ');
     struct st_str task = st_take_until(&rest, '\n');
     *out = (struct st_job_note){.reviews = has_letter(letters, 'r'),
-                                .has_tree = has_letter(letters, 't')};
+                                .has_tree = has_letter(letters, 't'),
+                                .began_ms = (uint64_t)st_file_mtime_ns(path) / ST_NS_PER_MS};
     if (has_letter(letters, 'e'))
         out->commands = ST_JOB_EVERYDAY_COMMANDS;
     if (has_letter(letters, 'n'))

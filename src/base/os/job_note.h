@@ -24,6 +24,7 @@ struct st_job_note {
     bool reviews;  /* it judges the task's work */
     bool has_tree; /* it has a work tree to itself, and the job commits for it */
     enum st_job_commands commands;
+    uint64_t began_ms; /* when the note was written, on the wall clock; only a reader gets it */
 };
 
 /* Returns a descriptor, or -1 with errno. The note counts until that is closed. */

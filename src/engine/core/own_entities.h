@@ -74,6 +74,10 @@
 #define ST_FLAKY_COUNTER_PREFIX "strata:flaky:"
 /* Counts the tokens that were booked on a budget as an estimate, in millionths. */
 #define REPORT_ESTIMATE_COUNTER "strata:estimate:tokens"
+/* Counts the attempts that were stopped before they reported a cost. */
+#define ST_STOPPED_COUNTER "strata:stopped"
+/* With a unit: what was booked on budgets for those attempts, in millionths. */
+#define ST_STOPPED_COST_COUNTER_PREFIX "strata:stopped:"
 /* The next four are kinds of links between the items of an import. */
 /* A model has made the item. The key is what a person must decide first, or "". It becomes the reason of a
  * task that is held. */
@@ -86,6 +90,8 @@
 #define ST_LINK_UNCLEAR "strata:unclear"
 /* The claim on a review is a lock with this name and the task's. */
 #define ST_REVIEW_LOCK_PREFIX "strata:review:"
+/* With the ledger on a remote, a clone holds this lock while it writes the tasks of a proposal. */
+#define ST_PLAN_LOCK "strata:planning"
 /* A lander's turn is a lock with this name and its target's. */
 #define ST_LAND_LOCK_PREFIX "land:"
 /* The key of a task that merges the source into a night's branch begins so. */

@@ -26,6 +26,8 @@
 
 /* The question of a task that waits under --hold-added. */
 #define ST_PHRASE_ADDED "May this new task run? Reply yes, or cancel it."
+/* The remark on a task that an agent of a run has added, before the agent's own task. */
+#define ST_PHRASE_ADDED_BY "was added by the agent of task "
 
 /* Strata's messages to an agent begin with one of these, and then name the task. */
 #define ST_PHRASE_COMMENT    "On task "

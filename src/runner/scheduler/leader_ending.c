@@ -1,6 +1,8 @@
 /* leader_ending.c - says why a run has ended, for its report. */
 #include "runner/scheduler/leader_process.h"
 
+#include "actions/tasks/partial_work.h"
+
 #include <inttypes.h>
 #include <signal.h>
 
@@ -71,6 +73,9 @@ static struct run_ending ending_of(const struct leader_process *p, int signal_nu
     if (is_at_limit)
         return ending("limit", host_format(p->h, "it reached --limit %" PRIu64, l->settings.limit),
                       RUN_AGAIN);
+    if (partial_work_remains(p->h->s, work_query(p->settings, NULL)))
+        return ending("stalled", "its agents could not work on the rest of a partly finished task",
+                      "");
     return ending("stalled", "its agents could not work on any of the remaining tasks", "");
 }
 

@@ -2,6 +2,7 @@
 #include "runner/scheduler/leader_process.h"
 
 #include "actions/output/summaries/report.h"
+#include "actions/tasks/partial_work.h"
 
 /* A task that is deferred for longer belongs to another night. */
 #define DEFERRED_MS_MAX (12ull * 3600 * 1000)
@@ -66,6 +67,9 @@ bool run_all_is_done(struct host *h, const struct work_settings *settings)
     strata_task_query query = work_query(settings, NULL);
     uint64_t unfinished;
     if (report_count_unfinished(h->s, query, &unfinished) != STRATA_OK || unfinished > 0)
+        return false;
+
+    if (partial_work_remains(h->s, query))
         return false;
 
     uint64_t failed = 0;

@@ -177,7 +177,7 @@ static struct trial_point fitting_unit(struct trial *t, const struct work_budget
 void trial_of_budget(struct trial *t)
 {
     struct host *h = t->h;
-    struct work_budget budget = work_budget_of(h, &t->settings->budget);
+    struct work_budget budget = work_budget_of_attempts(h, &t->settings->budget);
     if (budget.name == NULL)
         return;
 

@@ -52,7 +52,8 @@ struct work_attempt {
         let_go_ms; /* when the command itself handed in its task, or gave it up; 0: it has not */
     /* On ST_CLOCK_AWAKE. */
     uint64_t began_ms, sign_ms;
-    uint64_t finished_ms; /* when the client ended its turn; 0: it is at work */
+    uint64_t finished_ms;   /* when the client ended its turn; 0: it is at work */
+    uint64_t began_wall_ms; /* when the command started, on the wall clock */
 
     struct child child; /* the command */
     struct reach_output output;
@@ -197,6 +198,8 @@ int work_check_new_keys(struct worker *w);
 int work_check_budget(struct worker *w);
 /* Sets money aside. *granted false: the task has been dealt with, and the command must not run. */
 int work_spend_begin(struct worker *w, bool *granted);
+/* Call it once, when the command has ended: what to book. STRATA_AMOUNT_NONE: that is unknown. */
+uint64_t work_spend_cost(struct worker *w);
 int work_spend_end(struct worker *w, uint64_t cost, bool succeeded);
 /* Records the cost of an attempt that no budget counts, so that the screens can show it. */
 void work_count_cost(struct worker *w);

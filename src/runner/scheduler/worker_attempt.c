@@ -179,6 +179,7 @@ static int run_child(struct worker *w, const struct headless_command *command)
     agent_costs_begin(&w->budget.costs);
     headless_result_begin(&a->result);
     a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    a->began_wall_ms = out_now_ms();
 
     int note_fd = work_agent_begin(w, command);
     work_record_begin(w, a->child.process.dir);
@@ -195,13 +196,11 @@ static int run_child(struct worker *w, const struct headless_command *command)
     reach_output_end(&a->output, succeeded && !a->child.stop);
 
     /* The cost comes first, because the end of the task lets other workers start. */
-    uint64_t cost = a->child.process.error != 0 ? 0 : work_budget_cost(&w->budget);
-    if (cost == STRATA_AMOUNT_NONE && w->settings->knows_not_now && work_is_not_now(w))
-        cost = 0;
+    uint64_t cost = work_spend_cost(w);
     (void)work_budget_end(&w->budget, cost);
     if (w->settings->is_run && w->budget.name == NULL)
         work_count_cost(w);
-    work_record_command_end(w, cost);
+    work_record_command_end(w, w->budget.is_assumed ? STRATA_AMOUNT_NONE : cost);
 
     int status = work_conclude(w);
     headless_result_release(&a->result);

@@ -1,10 +1,16 @@
 /* worker_budget.c - see worker_budget.h. */
 #include "runner/scheduler/worker_budget.h"
 
+#include "base/util/text_scan.h"
 #include "runner/scheduler/conversation_costs.h"
 
 #include <errno.h>
 #include <inttypes.h>
+#include <sys/param.h>
+
+#define KEY_PREFIX "work-"
+/* Only the latest attempts count, so that one costly task does not hold back all later runs. */
+#define RECALLED_MAX 10
 
 struct work_budget work_budget_of(struct host *h, const struct budget_settings *settings)
 {
@@ -14,6 +20,46 @@ struct work_budget work_budget_of(struct host *h, const struct budget_settings *
                                 .amount = settings->up_to,
                                 .amount_is_fixed = settings->up_to != 0,
                                 .rate = settings->rate};
+}
+
+struct work_budget work_budget_of_attempts(struct host *h, const struct budget_settings *settings)
+{
+    struct work_budget b = work_budget_of(h, settings);
+    b.awaits_recall = !b.amount_is_fixed;
+    return b;
+}
+
+struct recent_costs {
+    uint64_t ring[RECALLED_MAX];
+    size_t count;
+};
+
+static int note_cost(void *arg, const strata_spend *spend)
+{
+    struct recent_costs *recent = arg;
+    bool is_attempt = st_text_starts(st_str_of(spend->key), KEY_PREFIX) && spend->task[0] != '\0';
+    if (is_attempt && spend->spent > 0)
+        recent->ring[recent->count++ % RECALLED_MAX] = spend->spent;
+    return 0;
+}
+
+/* With an estimate above the limit, or one that needs an approval, no attempt could ever correct it. */
+static int recall_costs(struct work_budget *b)
+{
+    struct recent_costs recent = {0};
+    int code = strata_spend_each(b->h->s, b->name, note_cost, &recent);
+    if (code != STRATA_OK)
+        return code;
+
+    uint64_t highest = 0;
+    for (size_t i = 0; i < RECALLED_MAX; i++)
+        highest = MAX(highest, recent.ring[i]);
+
+    uint64_t possible = MIN(b->limit, b->ask_above);
+    uint64_t estimate = MIN(highest, possible);
+    b->amount = MAX(b->amount, estimate);
+    b->awaits_recall = false;
+    return STRATA_OK;
 }
 
 static int take_settings(void *arg, const strata_budget *budget)
@@ -32,6 +78,8 @@ static int take_settings(void *arg, const strata_budget *budget)
         if (strcasecmp(budget->unit, units[i].unit) == 0)
             b->measure = units[i].measure;
     b->ask_above = budget->ask_above;
+    b->limit = budget->limit;
+    (void)snprintf(b->unit, sizeof b->unit, "%s", budget->unit);
     return 1;
 }
 
@@ -40,6 +88,8 @@ int work_budget_check(struct work_budget *b, const char *task)
     if (b->name == NULL)
         return STRATA_OK;
     int code = strata_budget_each(b->h->s, b->name, take_settings, b);
+    if (code == STRATA_OK && b->awaits_recall)
+        code = recall_costs(b);
     return code == STRATA_OK ? strata_budget_check(b->h->s, b->name, b->amount, task) : code;
 }
 
@@ -54,10 +104,12 @@ int work_budget_begin(struct work_budget *b, const char *task, uint64_t run)
                            .amount = b->amount,
                            .up_to = true};
     b->costs.conversation_count = 0; /* a command that does not run has none */
+    b->is_assumed = false;
     b->grant = (strata_op_answer){.answer = STRATA_OP_RUN};
     if (b->name == NULL)
         return STRATA_OK;
-    (void)snprintf(b->key, sizeof b->key, "work-%s-%" PRIx64, task != NULL ? task : "plan", run);
+    (void)snprintf(b->key, sizeof b->key, KEY_PREFIX "%s-%" PRIx64, task != NULL ? task : "plan",
+                   run);
     return strata_op_begin(b->h->s, &r, &b->grant);
 }
 
@@ -89,7 +141,8 @@ int work_budget_end(struct work_budget *b, uint64_t cost)
     if (cost != STRATA_AMOUNT_NONE && cost > b->amount && !b->amount_is_fixed)
         b->amount = cost;
 
-    const char *result = work_budget_is_estimate(b) ? "its cost is an estimate" : NULL;
+    bool is_estimate = b->is_assumed || work_budget_is_estimate(b);
+    const char *result = is_estimate ? "its cost is an estimate" : NULL;
     int code = strata_spend_settle(b->h->s, b->key, cost, NULL);
     if (code == STRATA_OK || code == STRATA_DENIED) /* a person has stated the cost */
         code = strata_op_report(b->h->s, b->key, b->grant.token, result, st_str_of(result).n,
@@ -98,7 +151,7 @@ int work_budget_end(struct work_budget *b, uint64_t cost)
         b->grant.token = 0;
 
     /* The totals come last, so that a crash cannot hide a cost from the next run. */
-    bool is_booked = code == STRATA_OK && cost != STRATA_AMOUNT_NONE;
+    bool is_booked = code == STRATA_OK && cost != STRATA_AMOUNT_NONE && !b->is_assumed;
     if (is_booked && !conversation_costs_store(strata_state_dir(b->h->s), &b->costs))
         host_warn(b->h, "cannot note the conversation's cost, so a resumed run counts it again: %s",
                   strerror(errno));

@@ -14,17 +14,22 @@
 struct work_budget {
     struct host *h;
     const char *name, *command;
-    uint64_t amount; /* to set aside: --up-to, or else the highest cost so far */
+    uint64_t amount; /* to set aside: --up-to, or else the highest recent cost */
     bool amount_is_fixed;
-    uint64_t rate, ask_above;
+    bool awaits_recall; /* the next check raises the amount to the cost of earlier attempts */
+    uint64_t rate, ask_above, limit;
+    char unit[STRATA_NAME_SIZE_MAX + 1];
     enum cost_measure measure;
     /* Of the current run. */
     char key[STRATA_NAME_SIZE_MAX + 1];
     strata_op_answer grant;
     struct agent_costs costs;
+    bool is_assumed; /* the command was stopped before it reported a cost */
 };
 
 struct work_budget work_budget_of(struct host *h, const struct budget_settings *settings);
+/* The same for attempts at tasks, whose estimate starts from the budget's earlier ones. */
+struct work_budget work_budget_of_attempts(struct host *h, const struct budget_settings *settings);
 /* Whether another run fits. `task` may be NULL. */
 int work_budget_check(struct work_budget *b, const char *task);
 /* After STRATA_OK, the command may run if b->grant says so. `task` NULL: it plans. */

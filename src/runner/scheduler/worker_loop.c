@@ -1,4 +1,5 @@
 /* worker_loop.c - a worker's loop. It takes tasks by itself, or when its leader says so. */
+#include "actions/tasks/partial_work.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/job_note.h"
 #include "base/os/process_link.h"
@@ -108,11 +109,44 @@ static bool outlast_recovery(struct worker *w, uint64_t wait_ms)
     return true;
 }
 
+/* The task may have got its dependency after the partial work, or was claimed before its agent's last message. */
+static int await_rests(struct worker *w, bool *must_wait)
+{
+    strata *s = w->h->s;
+    const strata_task_taken *task = &w->attempt.task;
+    *must_wait = false;
+    if (s == NULL || !w->settings->gives_brief || w->attempt.is_review)
+        return 0;
+
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    const char *why = NULL;
+    int code;
+    do {
+        code = partial_work_link(s);
+        if (code == STRATA_OK)
+            code = strata_task_set_aside(s, task->id, task->token, &why);
+    } while (host_try_again(w->h, code, since_ms, HOST_PATIENCE_MS));
+
+    *must_wait = why != NULL;
+    if (code == STRATA_OK)
+        return 0;
+
+    int status = host_fail(w->h, code);
+    work_give_back(w, "its worker could not continue");
+    return status;
+}
+
 static int run_attempt(struct worker *w)
 {
     work_last_words_await(w);
+    bool must_wait;
+    int status = await_rests(w, &must_wait);
+    if (status != 0 || must_wait) {
+        w->attempt.report.outcome.news = JOB_CALLED_OFF;
+        return status;
+    }
+
     int lock = work_last_words_begin(w);
-    int status;
     do {
         w->attempt.begins_again = false;
         status = work_attempt_run(w);
@@ -291,7 +325,7 @@ int work_until_end(struct host *h, const struct work_settings *settings)
                        .link = settings->link,
                        .run_fd = -1,
                        .asleep_ms = work_asleep_ms(),
-                       .budget = work_budget_of(h, &settings->budget)};
+                       .budget = work_budget_of_attempts(h, &settings->budget)};
     host_end_waits_with(w.link);
 
     int code;

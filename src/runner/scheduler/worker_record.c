@@ -179,7 +179,8 @@ void work_record_end(struct worker *w)
     attempt_stream_close(&r->raw);
 
     const char *outcome = outcome_of(&w->attempt);
-    if (strcmp(outcome, "failed") != 0 && strcmp(outcome, "handed_in") != 0)
+    bool has_timed_out = w->attempt.stop == WORK_CALLED_OFF && work_has_timed_out(w);
+    if (strcmp(outcome, "failed") != 0 && strcmp(outcome, "handed_in") != 0 && !has_timed_out)
         set(w, "free", "yes");
     if (r->success == NULL)
         set(w, "reason", w->attempt.report.reason);

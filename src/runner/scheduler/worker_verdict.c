@@ -1,8 +1,8 @@
 /* worker_verdict.c - carries out the orders of the pure verdict (attempt_verdict.h), and gives its reasons words. */
 #include "actions/output/commit_message.h"
 #include "actions/output/remarks.h"
-#include "actions/output/summaries/report.h"
 #include "actions/output/task_past.h"
+#include "actions/tasks/partial_work.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
@@ -303,6 +303,41 @@ static struct st_str result_of(const struct worker *w)
     return answer;
 }
 
+/* Only an agent with a prompt was told how to report partial work. Sets c->code. */
+static bool record_rest(struct concluding *c)
+{
+    struct worker *w = c->w;
+    if (w->h->s == NULL || !w->settings->gives_brief)
+        return true;
+
+    uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    do
+        c->code = partial_work_record(w->h->s, w->attempt.task.id, w->attempt.began_wall_ms,
+                                      result_of(w));
+    while (host_try_again(w->h, c->code, since_ms, HOST_PATIENCE_MS));
+
+    c->error = *strata_last_error(w->h->s);
+    return c->code == STRATA_OK;
+}
+
+static void hand_in(struct concluding *c)
+{
+    if (record_rest(c))
+        finish(c, "done", result_of(c->w), c->w->attempt.tree.is_locked);
+    else
+        c->answer = (struct verdict_event){.kind = VERDICT_FINISHED, .answer = answer_to(c->code)};
+}
+
+/* A job that has claimed a dependent waits for the words, so the rest comes first. */
+static void keep_last_words(struct concluding *c)
+{
+    struct worker *w = c->w;
+    if (!record_rest(c))
+        host_warn(w->h, "task %s is only partly finished, but its dependents may start: %s",
+                  w->attempt.task.id, c->error.message);
+    work_last_words_keep(w, result_of(w));
+}
+
 /* The agent's work is paid for. So a full disk only delays its commit. */
 static bool commit_when_there_is_room(struct worker *w, const char *message, bool *changed)
 {
@@ -408,7 +443,7 @@ static void obey(struct concluding *c, const struct verdict_order *order)
         store_checkpoint(w);
         break;
     case VERDICT_KEEP_LAST_WORDS:
-        work_last_words_keep(w, result_of(w));
+        keep_last_words(c);
         break;
     case VERDICT_GIVE_BACK:
         work_give_back(w, c->reason);
@@ -431,7 +466,7 @@ static void obey(struct concluding *c, const struct verdict_order *order)
         commit(c);
         break;
     case VERDICT_HAND_IN:
-        finish(c, "done", result_of(w), w->attempt.tree.is_locked);
+        hand_in(c);
         break;
     case VERDICT_ASK_PERSON:
         c->answer = (struct verdict_event){.kind = VERDICT_FINISHED,
@@ -465,15 +500,13 @@ static int say_why_not_going_on(const struct concluding *c)
 /* The prompt asks for that first word. The task still counts as done, so the operator has to hear of it. */
 static void tell_of_partial_work(struct worker *w)
 {
-    struct out_excerpt summary = report_summary_of(result_of(w));
-    struct st_str words = st_text_trim(st_str_of(summary.text), "*");
-    if (w->h->s == NULL || w->attempt.is_review || !st_take_text(&words, "Partial:"))
+    struct out_excerpt missing;
+    if (w->h->s == NULL || w->attempt.is_review || !partial_work_is_told(result_of(w), &missing))
         return;
 
-    struct st_str line = st_text_trim(words, "*: ");
     remark_write(w->h->s, w->attempt.task.id, "partial",
                  host_format(w->h, "is only partly finished, says its agent: %s",
-                             say_cut(line.p, line.n, SAY_VALUE_SHOWN).text));
+                             say_cut(missing.text, strlen(missing.text), SAY_VALUE_SHOWN).text));
 }
 
 static int conclude(struct worker *w, struct verdict_event first)

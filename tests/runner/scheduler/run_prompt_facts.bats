@@ -54,14 +54,6 @@ has_both_ends() {
     has_run 2
 }
 
-@test "the report points out partial work" {
-    add_tasks 2
-    agent 'touch "task-$T"; [ "$T" = 2 ] || printf "**Partial:** no rows are migrated.\nMore.\n"'
-    night 0
-    try 0 report --json
-    json '.data.remarks.tasks == [{seq: 1, kind: "partial", text: "is only partly finished, says its agent: no rows are migrated. More."}]'
-}
-
 @test "it names no absent file, does not append to a changelog, and says how to report partial work" {
     printf '# Shop\n\nA goal.\n\n- [ ] one\n- [ ] two\n' >PLAN.md
     strata import PLAN.md

@@ -46,8 +46,12 @@ struct report_reading {
     json_t *handed_in; /* by task, since when it waits to land */
     json_t *queued;    /* see report_add_time() */
     uint64_t estimate; /* see REPORT_ESTIMATE_COUNTER */
-    char own[80];      /* how the ids of this copy's records begin */
-    uint64_t own_ms;   /* of the last of them that was read */
+    uint64_t stopped_count; /* see ST_STOPPED_COUNTER */
+    json_t *stopped_costs;  /* as `costs` */
+    json_t
+        *ended_elsewhere; /* its keys are those of `added_later` that another replica has ended */
+    char own[80];         /* how the ids of this copy's records begin */
+    uint64_t own_ms;      /* of the last of them that was read */
 };
 
 /* The report has a list for each of these states. */
@@ -155,9 +159,22 @@ static void note_after_run(struct report_reading *r, const strata_event *e)
 {
     if (sets_task(e, "title") && e->first)
         (void)json_object_set_new(r->added_later, e->entity + 1, json_true());
+
+    bool is_of_other = !st_text_starts(st_str_of(e->id), r->own);
     if (task_events_is(e) && json_object_get(r->added_later, e->entity + 1) == NULL)
         note_end(r, e);
+    else if (is_of_other && sets_task(e, "state") && is_end(e->value))
+        (void)json_object_set_new(r->ended_elsewhere, e->entity + 1, json_true());
     remarks_note(r->remarks, e);
+}
+
+static void note_stopped(struct report_reading *r, const strata_event *count)
+{
+    struct st_str unit = st_str_of(count->entity);
+    if (strcmp(count->entity, ST_STOPPED_COUNTER) == 0)
+        r->stopped_count++;
+    else if (st_take_text(&unit, ST_STOPPED_COST_COUNTER_PREFIX))
+        add_cost(r->stopped_costs, "", unit.p, (uint64_t)count->delta);
 }
 
 static int visit_event(void *arg, const strata_event *e)
@@ -174,6 +191,9 @@ static int visit_event(void *arg, const strata_event *e)
 
     if (e->kind == STRATA_COUNT && e->delta > 0 && strcmp(e->entity, REPORT_ESTIMATE_COUNTER) == 0)
         r->estimate = MIN(r->estimate + (uint64_t)e->delta, STRATA_AMOUNT_MAX);
+
+    if (e->kind == STRATA_COUNT && e->delta > 0)
+        note_stopped(r, e);
 
     struct st_str task = st_str_of(e->entity);
     if (e->kind == STRATA_COUNT && e->delta > 0 && st_take_text(&task, ST_FLAKY_COUNTER_PREFIX))
@@ -410,6 +430,8 @@ static struct report_reading reading_new(struct report_period period)
                                    .landings = json_object(),
                                    .costs = json_object(),
                                    .set_aside = json_object(),
+                                   .stopped_costs = json_object(),
+                                   .ended_elsewhere = json_object(),
                                    .flaky = json_object(),
                                    .remarks = json_object(),
                                    .handed_in = json_object(),
@@ -418,8 +440,9 @@ static struct report_reading reading_new(struct report_period period)
 
 static void reading_release(struct report_reading *r)
 {
-    json_t *const all[] = {r->ended, r->added_later, r->landings,  r->costs, r->set_aside,
-                           r->flaky, r->remarks,     r->handed_in, r->queued};
+    json_t *const all[] = {r->ended,     r->added_later,   r->landings,       r->costs,
+                           r->set_aside, r->flaky,         r->remarks,        r->handed_in,
+                           r->queued,    r->stopped_costs, r->ended_elsewhere};
     for (size_t i = 0; i < sizeof all / sizeof *all; i++)
         json_decref(all[i]);
 }
@@ -435,6 +458,12 @@ static void add_costs(const struct report_reading *r, json_t *report)
     if (r->estimate > 0) {
         json_t *tokens = json_string(strata_amount_text(r->estimate).text);
         out_need_memory(json_object_set_new(report, "estimated_tokens", tokens) == 0);
+    }
+    if (r->stopped_count > 0) {
+        json_auto_t *booked = list_of_costs(r->stopped_costs);
+        json_t *stopped = json_pack("{s:I,s:o}", "count", (json_int_t)r->stopped_count, "estimates",
+                                    report_cost_totals(booked));
+        out_need_memory(json_object_set_new(report, "stopped", stopped) == 0);
     }
 }
 
@@ -471,6 +500,10 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
     add_landings(reading.landings, "unchecked", report);
     add_landings(reading.landings, "not_landed", report);
     add_costs(&reading, report);
+
+    json_int_t ended_count = (json_int_t)json_object_size(reading.ended_elsewhere);
+    if (ended_count > 0)
+        report = out_json_set(report, "ended_elsewhere", json_integer(ended_count));
 
     out_need_memory(json_object_set_new(report, "summary", report_summary(report)) == 0);
     *out = json_incref(report);

@@ -69,6 +69,14 @@ static void add_counts(struct st_buf *line, const json_t *report)
     if (estimate[0] != '\0')
         st_buf_printf(line, " (%s tokens were booked as an estimate)", estimate);
 
+    if (count_of(report, "stopped") > 0)
+        st_buf_printf(line, "; %s no cost",
+                      say_count(count_of(report, "stopped"), "stopped attempt reported",
+                                "stopped attempts reported")
+                          .text);
+    add_amounts(line, ", so the cost includes an estimate of ",
+                json_object_get(json_object_get(report, "stopped"), "estimates"));
+
     json_auto_t *set_aside = report_cost_totals(json_object_get(report, "set_aside"));
     add_amounts(line, "; still set aside: ", set_aside);
 }
@@ -356,6 +364,10 @@ void report_put(FILE *f, const json_t *report)
     const json_t *previous = json_object_get(report, "previous");
     put_fresh_checks(f, previous != NULL ? previous : report);
     put_run(f, previous != NULL ? "The last run" : "The run", report);
+    if (number_at(report, "ended_elsewhere") > 0)
+        say_line(f, "  Since then, other replicas have ended %s: strata report --since %s",
+                 say_count(number_at(report, "ended_elsewhere"), "newer task", "newer tasks").text,
+                 out_json_get(report, "until"));
     if (previous != NULL) {
         put_idle_cost(f, report);
         report = previous;

@@ -1,0 +1,28 @@
+/*
+ * partial_work.h - keeps other tasks from being built on a task that its agent has only partly finished.
+ *
+ * Such a task counts as done. Its *rest* is the tasks that the attempt has added, or else a new task that asks an
+ * operator. What waits for the task, or for a group around it, gets a dependency on the rest too.
+ *
+ * Dependents may come later, so the attribute "rest" of ST_REMARKS_ENTITY has a member "REST TASK OTHER..." for each
+ * task of a rest. The others are the groups, and the tasks that TASK is itself a rest of.
+ *
+ * Each `int` is a code of strata.h. All functions end the loans of the handle, and can be repeated.
+ */
+#ifndef ST_ACTIONS_PARTIAL_WORK_H
+#define ST_ACTIONS_PARTIAL_WORK_H
+
+#include "actions/output/escapes_and_times.h"
+#include "base/pure/buffer.h"
+
+/* Whether an agent's message begins with "Partial:", as its prompt asks. *missing gets what follows. */
+bool partial_work_is_told(struct st_str message, struct out_excerpt *missing);
+/* Does nothing unless the message says so. Call it before the task is submitted. `began_ms` is when the attempt
+ * began, on the wall clock. */
+int partial_work_record(strata *s, const char *task, uint64_t began_ms, struct st_str message);
+/* Gives the dependents that lack it their dependency on each rest that is neither done nor cancelled. */
+int partial_work_link(strata *s);
+/* Whether a finished task of the query has such a rest. After an error, it may. */
+bool partial_work_remains(strata *s, strata_task_query query);
+
+#endif
