@@ -111,12 +111,58 @@ struct plan_digest plan_digest_of(struct st_str bytes)
     return digest;
 }
 
-static int take_digest(void *stored, const strata_attribute *a)
+/* The value is "TIME DIGEST HOW". */
+static struct st_str digest_in(const char *value)
 {
-    struct st_str value = st_str_of(a->shown != NULL ? a->shown->value : NULL);
-    (void)st_take_until(&value, ' '); /* the time */
-    st_buf_add_str(stored, value);
+    struct st_str rest = st_str_of(value);
+    (void)st_take_until(&rest, ' ');
+    return st_take_until(&rest, ' ');
+}
+
+static int take_source(void *source, const strata_attribute *a)
+{
+    struct plan_source *out = source;
+    struct st_str digest = digest_in(a->shown != NULL ? a->shown->value : NULL);
+    if (a->shown == NULL || digest.n == 0)
+        return 0;
+
+    (void)snprintf(out->digest.text, sizeof out->digest.text, "%.*s", (int)digest.n, digest.p);
+    (void)snprintf(out->write_id, sizeof out->write_id, "%s", a->shown->id);
+    (void)snprintf(out->replica, sizeof out->replica, "%s", a->shown->replica);
+    out->time_ms = a->shown->time_ms;
+    out->was_split = strstr(a->shown->value, PLAN_DIGEST_SPLIT) != NULL;
+    out->is_contested = a->count > 1;
     return 0;
+}
+
+struct plan_source plan_source_of(strata *s, const char *file)
+{
+    struct plan_source source = {0};
+    struct st_plan_part_name name = st_plan_digest_name(st_str_of(file));
+    strata_fact_query query = {
+        .size = sizeof query, .entity = ST_PLANS_ENTITY, .attribute = name.text};
+    (void)strata_fact_each(s, &query, take_source, &source);
+    return source;
+}
+
+struct digest_search {
+    const char *digest;
+    bool is_found;
+};
+
+static int note_digest(void *arg, const strata_event *e)
+{
+    struct digest_search *x = arg;
+    x->is_found = st_str_equal(digest_in(e->value), st_str_of(x->digest));
+    return x->is_found;
+}
+
+bool plan_source_has_had(strata *s, const char *file, const char *digest)
+{
+    struct digest_search x = {.digest = digest};
+    (void)strata_history(s, ST_PLANS_ENTITY, st_plan_digest_name(st_str_of(file)).text, 0,
+                         note_digest, &x);
+    return x.is_found;
 }
 
 bool plan_digest_of_file(const char *root, const char *file, struct plan_digest *out)
@@ -140,21 +186,17 @@ static uint64_t line_count_in(struct st_str digest)
 
 struct plan_file_state plan_file_state(strata *s, const char *root, const char *file)
 {
-    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
-    struct st_plan_part_name name = st_plan_digest_name(st_str_of(file));
-    strata_fact_query query = {
-        .size = sizeof query, .entity = ST_PLANS_ENTITY, .attribute = name.text};
+    struct plan_source then = plan_source_of(s, file);
     struct plan_digest now;
-    if (strata_fact_each(s, &query, take_digest, &stored) != STRATA_OK || stored.n == 0 ||
-        !plan_digest_of_file(root, file, &now))
+    if (then.digest.text[0] == '\0' || !plan_digest_of_file(root, file, &now))
         return (struct plan_file_state){0};
 
-    struct st_str then = st_buf_str(&stored);
-    bool is_unchanged = st_text_starts(then, now.text);
+    bool is_unchanged = strcmp(then.digest.text, now.text) == 0;
     return (struct plan_file_state){
-        .was_split = st_text_find(then, PLAN_DIGEST_SPLIT) != NULL,
+        .was_split = then.was_split,
         .is_unchanged = is_unchanged,
         .is_edited = !is_unchanged,
-        .has_grown = line_count_in(st_str_of(now.text)) > line_count_in(then),
+        .has_grown =
+            line_count_in(st_str_of(now.text)) > line_count_in(st_str_of(then.digest.text)),
     };
 }

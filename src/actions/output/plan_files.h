@@ -26,6 +26,20 @@ bool plan_digest_of_file(const char *root, const char *file, struct plan_digest 
 #define PLAN_DIGEST_SPLIT    " plan"
 #define PLAN_DIGEST_IMPORTED " import"
 
+/* What the workspace has stored about the last split or import of a file. All is zero if there was none. */
+struct plan_source {
+    struct plan_digest digest;
+    uint64_t time_ms;
+    char write_id[80];                      /* see strata_item.id */
+    char replica[STRATA_NAME_SIZE_MAX + 1]; /* its name */
+    bool was_split;                         /* and not imported */
+    bool is_contested; /* replicas have made tasks of the file without seeing each other's */
+};
+/* Both end all loans of the handle. */
+struct plan_source plan_source_of(strata *s, const char *file);
+/* Whether tasks were ever made from this version of the file. */
+bool plan_source_has_had(strata *s, const char *file, const char *digest);
+
 /* How a file compares with the text that its tasks were made from. All is false if it is gone, or has no stored
  * digest. */
 struct plan_file_state {

@@ -7,6 +7,7 @@
 #ifndef ST_FRONT_RULES_H
 #define ST_FRONT_RULES_H
 
+#include "base/util/arena.h"
 #include "strata.h"
 
 /* At the top of a worktree. */
@@ -26,6 +27,24 @@ bool st_rules_file_sets(const strata *s, const char *name);
 int st_rules_approve(strata *s, const char *text, const strata_landing_change *rules);
 /* Removes this machine's own texts of the workspace's rule, which would hide later changes of the file. */
 int st_rules_drop_local(strata *s);
+
+/* What one scope of the rules had, and this machine lacks in this clone. It is only an offer, which an operator may pass
+ * to strata_landing_rule_set(). */
+#define ST_EARLIER_PARTS_MAX 32
+struct st_earlier_rule {
+    strata_landing_change change;
+    struct {
+        const char *name, *text;
+    } parts[ST_EARLIER_PARTS_MAX]; /* of the change */
+    size_t count;
+    bool is_from_log; /* in part, so no operator has given it on this machine */
+};
+
+/* The texts live in `texts`. "": the workspace. */
+int st_earlier_rule_find(strata *s, const char *channel, const char *task, struct st_arena *texts,
+                         struct st_earlier_rule *out);
+/* Stores the texts of the workspace's rule in the log, as an offer for other machines. They must have no secret. */
+int st_rules_publish(strata *s, const strata_landing_change *rule);
 
 /* An approval that ends with this process. It begins zeroed. */
 struct st_run_approval {

@@ -351,6 +351,8 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
         code = st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED);
     if (code == STRATA_OK)
         code = st_landing_targets_place(s);
+    if (code == STRATA_OK && scope[0] == '\0')
+        code = st_landing_offers_update(s, &given, false);
 
     if (code == STRATA_OK && (is_given(change->target) || is_given(change->check)))
         warn_of_old_copies(s, "0.5.0", "finishes tasks without landing them");

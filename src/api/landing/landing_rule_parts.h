@@ -72,6 +72,11 @@ struct st_landing_approval {
 void st_landing_approval_read(const strata *s, struct st_landing_approval *out);
 void st_landing_approval_release(struct st_landing_approval *approval);
 
+/* --- landing_rule_earlier.c ------------------------------------------------------------------- */
+
+/* After a change of the workspace's rule. Unless it `publishes` the texts, it withdraws the offers that differ. */
+int st_landing_offers_update(strata *s, const struct st_landing_texts *given, bool publishes);
+
 /* --- landing_rule_texts.c --------------------------------------------------------------------- */
 
 /* Call it before the text of a part is written. "": it is removed. */

@@ -10,6 +10,7 @@
 #include "base/pure/text_encoding.h"
 #include "engine/causal/task.h"
 #include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/shared_tasks.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/facts/import_items.h"
 #include "frontends/cli/import_identity.h"
@@ -354,7 +355,7 @@ static int identify_plan(struct transfer *t, struct cli_task_import *request)
     int status =
         cli_identify_plan(c, &plan, question, cli_can_ask() && !c->json && !request->dry_run);
     cli_request_for_plan(c, &plan, request);
-    return status;
+    return status != 0 ? status : cli_check_version(c, &plan, t->im.digest);
 }
 
 static int import_tasks(struct transfer *t)
@@ -379,6 +380,25 @@ static int import_tasks(struct transfer *t)
     if (status == 0)
         status = cli_check_replaced(c, &request, &t->im);
     return status != 0 ? status : cli_import_tasks(c, &request, &t->im);
+}
+
+static int import_for_all_clones(struct transfer *t)
+{
+    struct cli *c = t->c;
+    bool writes = !cli_given(c, &opt_dry_run);
+    uint64_t token = 0;
+    int status = 0;
+    if (writes && t->im.format == IMPORT_PROPOSAL)
+        status = shared_tasks_lock(c, &token);
+    else
+        shared_tasks_fetch(c);
+    if (status != 0)
+        return status;
+
+    status = import_is_of_tasks(t->im.format) ? import_tasks(t) : import_facts(t);
+    if (writes)
+        shared_tasks_unlock(c, token);
+    return status;
 }
 
 /* A folder of Spec Kit, OpenSpec or Kiro stands for its list of tasks. */
@@ -415,7 +435,7 @@ static int cmd_import(struct cli *c)
                            "under --hold-added, only an operator imports tasks");
     if (status == 0) {
         tell_reading(&t);
-        status = import_is_of_tasks(t.im.format) ? import_tasks(&t) : import_facts(&t);
+        status = import_for_all_clones(&t);
     }
     import_plan_release(&t.plan);
     import_release(&t.im);

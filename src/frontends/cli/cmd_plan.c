@@ -2,6 +2,7 @@
 #include "actions/import_export/plan_proposal.h"
 #include "actions/output/plan_files.h"
 #include "frontends/cli/common/remote_open.h"
+#include "frontends/cli/common/shared_tasks.h"
 #include "frontends/cli/import_identity.h"
 #include "frontends/cli/plan_input.h"
 #include "frontends/cli/run/plan_screen.h"
@@ -325,7 +326,8 @@ static int report(struct planning *g, json_t *proposal, bool is_agreed)
     }
 
     if (is_agreed) {
-        tell_result(g);
+        if (!g->is_up_to_date)
+            tell_result(g);
         return cli_done(c, NULL, "%s added, %zu changed, %zu as before",
                         say_count(counts.added, "task", "tasks").text, (size_t)counts.changed,
                         (size_t)counts.same);
@@ -334,6 +336,39 @@ static int report(struct planning *g, json_t *proposal, bool is_agreed)
         return cli_done(c, NULL, "nothing was added");
     return cli_done(c, NULL,
                     "nothing was added; pass --yes to add the tasks, or --save FILE to edit them");
+}
+
+/* The model has not seen the tasks that were made of the plan since it was asked. */
+static int import_unless_overtaken(struct planning *g)
+{
+    struct cli *c = g->c;
+    const struct plan *p = &g->plan;
+    struct plan_source now = plan_source_of(c->s, p->name);
+    bool is_overtaken = strcmp(now.digest.text, g->source.digest.text) != 0;
+    if (!is_overtaken)
+        return import_proposal(g, false);
+
+    if (p->digest == NULL || strcmp(now.digest.text, p->digest) != 0)
+        return cli_error(c, STRATA_CONFLICT, "nothing was added; run `git pull`, and plan again",
+                         "another version of %s was planned on %s meanwhile", p->name, now.replica);
+
+    cli_warn(c, "the same %s was planned on %s meanwhile, so this proposal is not needed", p->name,
+             now.replica);
+    g->is_up_to_date = true;
+    g->result.counts.same = p->task_count;
+    return 0;
+}
+
+static int import_for_all_clones(struct planning *g)
+{
+    uint64_t token;
+    int status = shared_tasks_lock(g->c, &token);
+    if (status != 0)
+        return status;
+
+    status = import_unless_overtaken(g);
+    shared_tasks_unlock(g->c, token);
+    return status;
 }
 
 static int decide(struct planning *g)
@@ -354,7 +389,7 @@ static int decide(struct planning *g)
     if (status == 0 && is_agreed && g->is_up_to_date)
         g->result.counts.same = count_earlier(&g->plan);
     else if (status == 0 && is_agreed)
-        status = import_proposal(g, false);
+        status = import_for_all_clones(g);
     return status != 0 ? status : report(g, proposal, is_agreed);
 }
 
@@ -414,6 +449,7 @@ static int run_planning(struct planning *g)
     if (cli_open(c) != 0)
         return c->status;
 
+    shared_tasks_fetch(c);
     int status = planning_read_rules(g);
     if (status != 0)
         return status;
@@ -426,6 +462,8 @@ static int run_planning(struct planning *g)
 
     g->client.budget = work_budget_of(cli_host(c), &budget);
     status = split(g);
+    if (status == 0 && g->is_up_to_date)
+        shared_tasks_push(c); /* the split may have been made offline */
     if (status == 0 && g->is_up_to_date && !c->json)
         return cli_done(c, NULL, "0 tasks added, 0 changed, %zu as before",
                         count_earlier(&g->plan));

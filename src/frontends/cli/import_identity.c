@@ -3,6 +3,7 @@
 
 #include "actions/output/plan_files.h"
 #include "engine/markdown/task_planned.h"
+#include "runner/planner/plan_version.h"
 
 const struct cli_option opt_new_plan = {
     "--new-plan", 0, NULL, "add all tasks anew, and leave those of any earlier plan as they are",
@@ -106,6 +107,35 @@ int cli_identify_plan(struct cli *c, struct plan *p, struct plan_question questi
     if (status == 0)
         tell_result(c, p);
     return status;
+}
+
+static bool cancels_task(const struct plan *p)
+{
+    for (const struct plan_earlier *e = p->earlier; e < p->earlier + p->earlier_count; e++)
+        if (e->is_planned && !e->is_in_text && !e->has_begun && e->stage != STRATA_STAGE_CANCELLED)
+            return true;
+    return false;
+}
+
+int cli_check_version(struct cli *c, const struct plan *p, const char *digest)
+{
+    if (digest == NULL || digest[0] == '\0')
+        return 0;
+
+    struct plan_version_verdict version = plan_version_judge(cli_host(c), p->name, digest);
+    if (version.is == PLAN_VERSION_CURRENT)
+        return 0;
+
+    bool is_meant = cli_given(c, &opt_same_plan) || cli_given(c, &opt_new_plan);
+    if (is_meant || (version.is == PLAN_VERSION_UNRELATED && !cancels_task(p))) {
+        cli_warn(c, "%s", version.text);
+        return 0;
+    }
+
+    const char *hint = cli_format(
+        c, "nothing was changed; %s. To replace that version with this one, pass --same-plan",
+        version.remedy);
+    return cli_error(c, STRATA_CONFLICT, hint, "%s", version.text);
 }
 
 /* --- requests --------------------------------------------------------------------------------- */

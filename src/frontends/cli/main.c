@@ -10,6 +10,7 @@
 #include "api/internal/remote_ledger.h"
 #include "base/os/sandbox_relay.h"
 #include "frontends/cli/commands.h"
+#include "frontends/cli/common/shared_tasks.h"
 #include "frontends/cli/operator/cli_operator.h"
 #include "frontends/cli/version.h"
 #include "frontends/mcp/auto_archive.h"
@@ -44,8 +45,11 @@ static int run(struct cli *c)
     int status = cli_take_turn(c, &turn);
 
     bool gives_overview = cli_is(c, "status") || (cli_is(c, "pending") && c->arg_count == 0);
-    if (status == 0 && (cli_has(c->command, CLI_OPENS) || gives_overview))
+    bool tells_of_all = cli_is(c, "report") || cli_is(c, "pending");
+    if (status == 0 && (cli_has(c->command, CLI_OPENS) || gives_overview || tells_of_all))
         status = cli_open(c);
+    if (status == 0 && tells_of_all)
+        shared_tasks_fetch_briefly(c);
     if (status == 0 && gives_overview)
         notify_stopped_each(strata_state_dir(c->s), warn, c);
     return status == 0 ? c->command->run(c) : status;

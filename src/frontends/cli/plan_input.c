@@ -144,6 +144,10 @@ int planning_name_plan(struct planning *g)
     if (status == 0)
         status = cli_identify_plan(g->c, p, question, g->can_ask);
     if (status == 0)
+        status = cli_check_version(g->c, p, p->digest);
+    if (status == 0)
         plan_mark_begun(p);
+
+    g->source = plan_source_of(g->c->s, p->name);
     return status;
 }

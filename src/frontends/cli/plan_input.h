@@ -3,6 +3,7 @@
 #ifndef ST_CLI_PLAN_INPUT_H
 #define ST_CLI_PLAN_INPUT_H
 
+#include "actions/output/plan_files.h"
 #include "frontends/cli/common/cli.h"
 #include "runner/planner/plan.h"
 
@@ -17,6 +18,7 @@ struct planning {
     const char *saved;
     bool is_up_to_date; /* the file is as it was split, so no task changes */
     bool can_ask;
+    struct plan_source source; /* as it was before the model was asked */
     struct plan_client client;
     struct plan plan;
     struct import_changes preview, result;

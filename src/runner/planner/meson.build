@@ -3,6 +3,7 @@ program_sources += files(
   'plan_answer_json.c',
   'plan_begun.c',
   'plan_client.c',
+  'plan_doubles.c',
   'plan_earlier.c',
   'plan_edits.c',
   'plan_file.c',
@@ -12,4 +13,5 @@ program_sources += files(
   'plan_outcome.c',
   'plan_prompt.c',
   'plan_text.c',
+  'plan_version.c',
 )

@@ -216,6 +216,11 @@ struct plan_question {
 /* Decides which plan of the workspace the text is a version of, and reads its tasks. Returns an exit status. */
 int plan_find_earlier(struct host *h, struct plan *p, struct plan_question question);
 
+/* --- plan_doubles.c --------------------------------------------------------------------------- */
+
+/* For a plan that replicas have split without seeing each other's tasks. Returns an exit status. */
+int plan_hold_doubles(struct host *h, const char *name);
+
 /* --- plan_begun.c ----------------------------------------------------------------------------- */
 
 /* Sets plan_line.begun. The next two functions need this call. */

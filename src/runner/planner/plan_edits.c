@@ -6,6 +6,8 @@
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "engine/markdown/plan_text.h"
+#include "runner/planner/plan.h"
+#include "runner/planner/plan_version.h"
 
 /* Enough to show which folder needs a commit. */
 #define UNCOMMITTED_NAMED_MAX 8
@@ -56,12 +58,23 @@ static size_t count_unfinished(struct plans_in_use *plans, const char *file)
     return st_map_get(&plans->unfinished, 0, st_str_of(file));
 }
 
-static void warn_of_edit(struct plans_in_use *plans, const char *file, struct plan_file_state state)
+static void warn_of_edit(struct plans_in_use *plans, const char *root, const char *file,
+                         struct plan_file_state state)
 {
     struct host *h = plans->h;
     size_t count = count_unfinished(plans, file);
     if (count == 0 && !state.has_grown)
         return;
+
+    struct plan_digest digest;
+    struct plan_version_verdict version = {.is = PLAN_VERSION_CURRENT};
+    if (plan_digest_of_file(root, file, &digest))
+        version = plan_version_judge(h, file, digest.text);
+    if (version.is != PLAN_VERSION_CURRENT) {
+        host_note(h, "%s, and agents get that version; to get it too, %s", version.text,
+                  version.remedy);
+        return;
+    }
 
     const char *effect = "no task has its new lines; to add them";
     if (count > 0)
@@ -72,7 +85,7 @@ static void warn_of_edit(struct plans_in_use *plans, const char *file, struct pl
               state.was_split ? "plan CLIENT" : "import", say_name(file).text);
 }
 
-void plan_warn_of_edits(struct host *h)
+int plan_check_files(struct host *h, bool holds_doubles)
 {
     char root[STRATA_PATH_SIZE];
     struct plans_in_use plans = {.h = h};
@@ -80,13 +93,17 @@ void plan_warn_of_edits(struct host *h)
     if (h->s != NULL && strata_work_tree(h->dir, root))
         (void)strata_fact_each(h->s, &query, take_place, &plans);
 
-    for (size_t i = 0; i < plans.files.count; i++) {
+    int status = 0;
+    for (size_t i = 0; i < plans.files.count && status == 0; i++) {
         const char *file = plans.files.list[i].text.p;
         struct plan_file_state state = plan_file_state(h->s, root, file);
         if (state.is_edited)
-            warn_of_edit(&plans, file, state);
+            warn_of_edit(&plans, root, file, state);
+        if (holds_doubles && plan_source_of(h->s, file).is_contested)
+            status = plan_hold_doubles(h, file);
     }
     out_need_memory(st_map_release(&plans.files) && st_map_release(&plans.unfinished));
+    return status;
 }
 
 void plan_warn_of_uncommitted_design(struct host *h, const char *file)

@@ -18,6 +18,7 @@ program_sources += files(
   'leftovers.c',
   'leftovers_git.c',
   'leftovers_tasks.c',
+  'merged_target.c',
   'preflight.c',
   'trial.c',
   'trial_client.c',

@@ -7,6 +7,7 @@
 #include "base/util/text_scan.h"
 #include "runner/host/child.h"
 #include "runner/merge_queue/forge_scripts.h"
+#include "runner/scheduler/merged_target.h"
 #include "runner/scheduler/preflight.h"
 
 #include <stdlib.h>
@@ -359,6 +360,24 @@ static void try_signing(struct trial *t, struct own_tree *tree)
                .remedy = "unlock the key for as long as the run lasts"});
 }
 
+static bool is_finished_branch(struct trial *t, const struct own_tree *tree)
+{
+    const char *finding =
+        t->rule->parts.from[0] == '\0' ? merged_target_find(t->h, tree->target) : NULL;
+    if (finding == NULL)
+        return false;
+
+    trial_tell(t, (struct trial_point){
+                      .name = "target",
+                      .result = TRIAL_HOPELESS,
+                      .text = host_format(t->h, "the target branch %s", finding),
+                      .remedy = host_format(t->h,
+                                            "choose another one: strata rules --land BRANCH. To "
+                                            "keep it: git config --add " MERGED_TARGET_KEEP " %s",
+                                            say_name(tree->target).text)});
+    return true;
+}
+
 bool trial_of_target(struct trial *t, struct own_tree *tree)
 {
     if (!run_target_exists(tree)) {
@@ -368,6 +387,9 @@ bool trial_of_target(struct trial *t, struct own_tree *tree)
                                            .remedy = RUN_NO_TARGET_HINT});
         return false;
     }
+
+    if (is_finished_branch(t, tree))
+        return false;
 
     bool is_local = strncmp(tree->start, LOCAL_PREFIX, strlen(LOCAL_PREFIX)) == 0;
     trial_tell(t, is_local ? try_local(t, tree) : try_remote(t, tree));

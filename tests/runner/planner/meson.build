@@ -8,3 +8,5 @@ command_tests += {'plan-heirs': files('plan_heirs.bats')}
 command_tests += {'plan-identity': files('plan_identity.bats')}
 command_tests += {'plan-files': files('plan_files.bats')}
 command_tests += {'plan-replanning': files('replanning.py')}
+command_tests += {'plan-replanning-clones': files('replanning_clones.py')}
+command_tests += {'plan-clones': files('plan_clones.bats')}

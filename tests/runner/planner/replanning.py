@@ -67,12 +67,15 @@ class World:
         self.touched = set()  # the words of the sections that the file has changed since the last replanning
         self.order_changed = False
         self.held_by_user = set()  # apart from holds that the file has too, and so may lift
-        self.strata("init", "--new", "--name", "desk")
+        self.begin()
 
         # One task stays unfinished, so that the file never passes for a new plan.
         self.anchor = self.new_section()
         self.anchor.held = True
         self.sections = [self.new_section() for _ in range(self.random.randint(3, 5))]
+
+    def begin(self):
+        self.strata("init", "--new", "--name", "desk")
 
     def strata(self, *arguments, may_fail=False):
         done = subprocess.run([STRATA, *map(str, arguments)], cwd=self.place, text=True, stdin=subprocess.DEVNULL,
@@ -331,13 +334,13 @@ class World:
             tasks = self.replan(tasks)
 
 
-def main():
-    first, count = map(int, sys.argv[1:3]) if len(sys.argv) > 2 else (1, 8)
+def main(kind=World, seeds=(1, 8)):
+    first, count = map(int, sys.argv[1:3]) if len(sys.argv) > 2 else seeds
     failures = 0
     for seed in range(first, first + count):
         print(f"seed {seed}", flush=True)
         with tempfile.TemporaryDirectory() as place:
-            world = World(seed, Path(place))
+            world = kind(seed, Path(place))
             try:
                 world.play()
             except Broken as broken:

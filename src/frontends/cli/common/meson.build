@@ -6,6 +6,7 @@ program_sources += files(
   'output.c',
   'remote_open.c',
   'shared_options.c',
+  'shared_tasks.c',
   'stdout_lines.c',
   'streams.c',
   'sync_progress.c',

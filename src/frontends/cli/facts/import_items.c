@@ -6,6 +6,7 @@
 
 #include "actions/import_export/items.h"
 #include "base/os/file_io.h"
+#include "frontends/cli/common/shared_tasks.h"
 
 #include <stdlib.h>
 
@@ -312,6 +313,7 @@ int cli_import_items(struct cli *c, bool skip_broken)
     if (status != 0)
         return status;
 
+    shared_tasks_fetch(c);
     int code = items_compare(&g.items, c->s, &g.changes);
     if (g.changes.im.code != STRATA_OK)
         return cli_error(c, g.changes.im.code, HINT_FIX_AND_RETRY, "%s: %s", c->args[0],
@@ -322,5 +324,7 @@ int cli_import_items(struct cli *c, bool skip_broken)
     size_t records = 0;
     bool dry_run = cli_given(c, &opt_dry_run);
     status = dry_run ? 0 : write_changes(&g, &records);
+    if (!dry_run)
+        shared_tasks_push(c);
     return status != 0 ? status : report(&g, dry_run, records);
 }

@@ -5,6 +5,7 @@
 #include "base/os/process.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/shared_tasks.h"
 #include "runner/scheduler/job_process.h"
 #include "runner/worktrees/task_worktree.h"
 
@@ -356,10 +357,12 @@ static int finish(struct undo_talk *talk)
     (void)cli_flush(c);
 
     bool lands = wants_landing(talk);
-    if (lands && revert_is(talk, STRATA_STAGE_LANDING))
+    if (lands && revert_is(talk, STRATA_STAGE_LANDING)) {
         run_merge_queue(c);
-    else if (is_told && !c->quiet && talk->undo.outcome != STRATA_UNDO_REPEATED)
+        shared_tasks_push(c);
+    } else if (is_told && !c->quiet && talk->undo.outcome != STRATA_UNDO_REPEATED) {
         say_what_is_left(talk);
+    }
 
     bool has_landed = lands && revert_is(talk, STRATA_STAGE_DONE);
     int status = c->json ? answer_in_json(talk, has_landed) : 0;
@@ -378,6 +381,7 @@ static int finish(struct undo_talk *talk)
 static int talk_and_undo(struct undo_talk *talk)
 {
     struct cli *c = talk->c;
+    shared_tasks_fetch(c);
     int status = call_undo(talk, true);
     if (status != 0)
         return status;
@@ -389,7 +393,15 @@ static int talk_and_undo(struct undo_talk *talk)
     status = ask_person(talk);
     if (status == 0)
         status = prepare_undo(talk);
-    return status == 0 ? call_undo(talk, false) : status;
+    if (status != 0)
+        return status;
+
+    /* The questions may have taken long. */
+    shared_tasks_fetch(c);
+    status = call_undo(talk, false);
+    if (status == 0)
+        shared_tasks_push(c);
+    return status;
 }
 
 static int cmd_undo(struct cli *c)

@@ -6,6 +6,7 @@
 #include "frontends/cli/run/run_branch_start.h"
 #include "frontends/cli/run/run_budget.h"
 #include "frontends/cli/run/run_chosen_tasks.h"
+#include "frontends/cli/run/run_earlier_rules.h"
 #include "frontends/cli/run/run_proposal.h"
 #include "frontends/cli/run/run_rules_file.h"
 #include "frontends/cli/run/run_screen.h"
@@ -65,13 +66,17 @@ static int only_try(struct cli *c, struct work_settings *settings)
 
     cli_refresh_ledger(c);
     warn_of_unused_models(c, settings);
-    plan_warn_of_edits(cli_host(c));
+    (void)plan_check_files(cli_host(c), false);
 
     ST_AUTO(st_run_approval_end) struct st_run_approval approval = {0};
     struct trial_point of_file;
     int status = run_settle_rules_file(c, &approval, &of_file);
     if (status == 0)
         status = run_find_chosen_tasks(c, settings);
+    if (status == 0 && of_file.result != TRIAL_HOPELESS)
+        status = run_offer_earlier_rules(c);
+    if (status == 0)
+        status = run_offer_new_target(c);
     if (status == 0 && of_file.text == NULL)
         status = run_propose_rule(c, settings);
     if (status == 0)
@@ -179,18 +184,21 @@ static int check_budget_exists(struct cli *c, const char *name)
 
 static int prepare_to_lead(struct cli *c, struct work_settings *settings)
 {
-    int status = settings->has_trees ? cli_start_nights(c, settings->setup, true) : 0;
+    int status = settings->is_run ? run_offer_earlier_rules(c) : 0;
+    if (status == 0 && settings->has_trees)
+        status = cli_start_nights(c, settings->setup, true);
+    if (status == 0 && settings->is_run)
+        status = plan_check_files(cli_host(c), true);
     if (status != 0)
         return status;
-
-    if (settings->is_run)
-        plan_warn_of_edits(cli_host(c));
 
     bool expects_agents = settings->is_run && may_start_agent(c, settings);
     if (expects_agents) {
         warn_of_unused_models(c, settings);
         status = check_budget_exists(c, settings->budget.name);
     }
+    if (status == 0 && expects_agents)
+        status = run_offer_new_target(c);
     if (status == 0 && expects_agents)
         status = run_propose_rule(c, settings);
 

@@ -4,6 +4,7 @@ program_sources += files(
   'run_branch_start.c',
   'run_budget.c',
   'run_chosen_tasks.c',
+  'run_earlier_rules.c',
   'run_live.c',
   'run_offers.c',
   'run_proposal.c',

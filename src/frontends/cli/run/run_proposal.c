@@ -7,6 +7,7 @@
 #include "frontends/cli/run/run_proposal.h"
 
 #include "actions/output/commit_message.h"
+#include "api/internal/front_rules.h"
 #include "api/internal/remote_ledger.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/git_call.h"
@@ -449,8 +450,18 @@ static bool lacks_rule(struct cli *c)
     return strata_landing_rule_each(c->s, note_rule, &has_rule) == STRATA_OK && !has_rule;
 }
 
-static int ask_and_set(struct cli *c, strata_landing_change *rule, strata_budget_change limit)
+/* The rule tells no more than the committed files do, so teammates may have it. But a typed setup may have a secret. */
+static int publish(struct cli *c, strata_landing_change rule, const struct work_settings *settings)
 {
+    if (settings->setup != NULL)
+        rule.setup = NULL;
+    return st_rules_publish(c->s, &rule);
+}
+
+static int ask_and_set(struct cli *c, strata_landing_change *rule,
+                       const struct work_settings *settings)
+{
+    strata_budget_change limit = run_budget_proposed(c, settings);
     show_rule(rule);
     if (limit.budget != NULL)
         say_line(stderr, "Runs stop at a spending limit: strata budget set %s %s %s --per day",
@@ -474,6 +485,8 @@ static int ask_and_set(struct cli *c, strata_landing_change *rule, strata_budget
     }
     if (code == STRATA_OK)
         code = strata_landing_rule_set(c->s, rule);
+    if (code == STRATA_OK)
+        code = publish(c, *rule, settings);
     if (code != STRATA_OK)
         return cli_fail(c, code);
 
@@ -519,5 +532,5 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
         rule.setup = settings->setup;
         rule.setup_when = NULL;
     }
-    return ask_and_set(c, &rule, run_budget_proposed(c, settings));
+    return ask_and_set(c, &rule, settings);
 }

@@ -1,0 +1,85 @@
+#!/usr/bin/env bats
+# run_partial.bats - nothing is built on a task that its agent has only partly finished.
+# shellcheck disable=SC2016,SC2154
+
+load ../../support/helpers
+load ../../support/run
+
+setup() {
+    in_landing_repository
+    strata add Cart
+    strata add Payments --after 1
+}
+
+first_agent() { # first_agent SCRIPT: what the agent of task 1 does after its change
+    agent 'touch "task-$T"; [ "$T" != 1 ] || { '"$1"'; }'
+}
+
+@test "dependents wait for the task that the attempt has added, also later ones" {
+    person 0 rules --hold-added
+    first_agent '"$S" add Items >&2; echo "Partial: no items."'
+    night 1
+    states_are done,waiting,asking
+
+    strata add Receipts --after 1
+    night 1
+    has_run 1
+    strata reply 3 yes
+    night 0
+    same "$(xargs <"$EFFECTS")" "1 3 2 4"
+}
+
+@test "without such a task, an item asks, and the run does not end as finished" {
+    first_agent 'printf "**Partial:** no rows are migrated.\nMore.\n"'
+    night 1 --task 1
+    try 0 report --json
+    json '.data.remarks.tasks == [{seq: 1, kind: "partial", text: "is only partly finished, says its agent: no rows are migrated. More."}]'
+    json '.data.run.text | contains("partly finished")'
+    try 0 pending
+    has "$output" "Finish task 1: Cart"
+    has "$output" "no rows are migrated"
+
+    strata cancel 3
+    night 0
+    states_are done,done,cancelled
+}
+
+@test "an operator may let a dependent start" {
+    first_agent 'echo "PARTIAL - no items."'
+    night 1
+    strata dep remove 2 3
+    night 1
+    states_are done,done,asking
+}
+
+@test "what an earlier attempt has added is not the rest, and a retry asks only once" {
+    first_agent 'case $N in
+        1) "$S" add Typos --channel later >&2; exit 1 ;;
+        2) touch broken ;;
+        3) rm broken ;;
+        esac; echo "Partial: no items."'
+    night 1 --task 1,2 --retry-in 1ms
+    states_are done,waiting,ready,asking
+    same "$(strata show 2 --json | jq -c .data.depends)" "[1,4]"
+}
+
+@test "an agent that submits its task itself is heard, by its result or its last message" {
+    strata add Search
+    strata add Filters --after 3
+    agent 'touch "task-$T"; git add .; git commit -qm work
+        [ "$T" != 1 ] || "$S" done 1 --result "Partial: no items." >&2
+        [ "$T" != 3 ] || { "$S" done 3 >&2; echo "Partial: no ranking."; }'
+    night 1
+    states_are done,waiting,done,waiting,asking,asking
+}
+
+@test "what waits for a group waits for the rest of its subtask, and of that rest" {
+    strata dep remove 2 1
+    strata add Shop --group
+    strata update 1 --parent 3
+    strata dep add 2 3
+    agent 'touch "task-$T"; [ "$T" != 1 ] || "$S" add Items --after 1 >&2; echo "Partial: more to do."'
+    night 1
+    same "$(xargs <"$EFFECTS")" "1 4"
+    same "$(strata show 2 --json | jq -c .data.depends)" "[3,4,5]"
+}
