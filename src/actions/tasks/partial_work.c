@@ -164,11 +164,12 @@ static int link_once(strata *s, const char *dependent, const char *rest)
     return code == STRATA_CONFLICT ? STRATA_OK : code;
 }
 
-int partial_work_link(strata *s)
+int partial_work_link(strata *s, bool *has_open)
 {
     json_auto_t *rests = json_object();
     int code = read_open_rests(s, rests);
-    if (code != STRATA_OK || json_object_size(rests) == 0)
+    *has_open = json_object_size(rests) > 0;
+    if (code != STRATA_OK || !*has_open)
         return code;
 
     struct dependent_search x = {rests, json_array()};
@@ -228,8 +229,7 @@ static int find_additions(strata *s, const char *task, uint64_t began_ms, json_t
 {
     strata_fact_query query = {
         .size = sizeof query, .entity = ST_REMARKS_ENTITY, .since_ms = began_ms};
-    int code = strata_fact_each(s, &query, note_addition, &(struct addition_search){task, added});
-    return code == STRATA_OK ? drop_settled(s, added) : code;
+    return strata_fact_each(s, &query, note_addition, &(struct addition_search){task, added});
 }
 
 /* The new task has the place of the partial one, so that the same rules apply to it. */
@@ -334,5 +334,5 @@ int partial_work_record(strata *s, const char *task, uint64_t began_ms, struct s
         code = add_asking_task(s, task, message, added);
     if (code == STRATA_OK)
         code = store_rest(s, added, &completed);
-    return code == STRATA_OK ? partial_work_link(s) : code;
+    return code == STRATA_OK ? partial_work_link(s, &(bool){false}) : code;
 }

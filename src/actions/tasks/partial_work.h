@@ -20,8 +20,9 @@ bool partial_work_is_told(struct st_str message, struct out_excerpt *missing);
 /* Does nothing unless the message says so. Call it before the task is submitted. `began_ms` is when the attempt
  * began, on the wall clock. */
 int partial_work_record(strata *s, const char *task, uint64_t began_ms, struct st_str message);
-/* Gives the dependents that lack it their dependency on each rest that is neither done nor cancelled. */
-int partial_work_link(strata *s);
+/* Gives the dependents that lack it their dependency on each rest that is neither done nor cancelled.
+ * *has_open: there is such a rest. */
+int partial_work_link(strata *s, bool *has_open);
 /* Whether a finished task of the query has such a rest. After an error, it may. */
 bool partial_work_remains(strata *s, strata_task_query query);
 

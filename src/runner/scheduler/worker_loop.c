@@ -122,8 +122,9 @@ static int await_rests(struct worker *w, bool *must_wait)
     const char *why = NULL;
     int code;
     do {
-        code = partial_work_link(s);
-        if (code == STRATA_OK)
+        bool has_rest;
+        code = partial_work_link(s, &has_rest);
+        if (code == STRATA_OK && has_rest)
             code = strata_task_set_aside(s, task->id, task->token, &why);
     } while (host_try_again(w->h, code, since_ms, HOST_PATIENCE_MS));
 

@@ -65,12 +65,14 @@ first_agent() { # first_agent SCRIPT: what the agent of task 1 does after its ch
 
 @test "an agent that submits its task itself is heard, by its result or its last message" {
     strata add Search
-    strata add Filters --after 3
+    strata add Shop --group
+    strata update 3 --parent 4
+    strata add Filters --after 4
     agent 'touch "task-$T"; git add .; git commit -qm work
         [ "$T" != 1 ] || "$S" done 1 --result "Partial: no items." >&2
         [ "$T" != 3 ] || { "$S" done 3 >&2; echo "Partial: no ranking."; }'
     night 1
-    states_are done,waiting,done,waiting,asking,asking
+    states_are done,waiting,done,waiting,waiting,asking,asking
 }
 
 @test "what waits for a group waits for the rest of its subtask, and of that rest" {
