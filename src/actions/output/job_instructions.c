@@ -131,7 +131,8 @@ static void add_author_rules(struct st_buf *out, const struct st_job_note *job,
     st_buf_add_text(
         out,
         "- Ending your turn submits the task as finished. If you could do only part of it, add a "
-        "task for the rest, and begin your last message with \"Partial:\" and what is missing.\n");
+        "task for the rest, after this one, and begin your last message with \"Partial:\" and what "
+        "is missing.\n");
     if (job->commands != ST_JOB_NO_COMMAND)
         st_buf_add_text(out, "- To add to the end of shared notes: `strata append FILE TEXT`.\n");
 

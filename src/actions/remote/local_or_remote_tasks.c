@@ -252,6 +252,15 @@ int reach_task_set_aside(strata *s, const char *id, uint64_t token, const char *
     return code;
 }
 
+int reach_task_tell_partial(const char *id, uint64_t token, uint64_t elapsed_ms,
+                            struct st_str message)
+{
+    struct remote_request step = task_step("work partial", id, token);
+    step_bytes(&step, "text", message);
+    step_duration(&step, "elapsed_ms", elapsed_ms);
+    return step_run(&step);
+}
+
 int reach_task_finish(strata *s, const strata_task_end *end)
 {
     if (s != NULL)

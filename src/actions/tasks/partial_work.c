@@ -1,6 +1,7 @@
 /* partial_work.c - see partial_work.h. */
 #include "actions/tasks/partial_work.h"
 
+#include "actions/output/print_lines.h"
 #include "actions/output/remarks.h"
 #include "actions/output/summaries/report.h"
 #include "api/internal/held_tasks.h"
@@ -16,7 +17,7 @@
 /* Two replicas can make groups subtasks of each other, so the way up needs an end. */
 #define GROUPS_MAX 16
 
-bool partial_work_is_told(struct st_str message, struct out_excerpt *missing)
+static bool read_missing(struct st_str message, struct out_excerpt *missing)
 {
     struct out_excerpt summary = report_summary_of(message);
     const char *at = summary.text + strspn(summary.text, MARKUP);
@@ -31,6 +32,23 @@ bool partial_work_is_told(struct st_str message, struct out_excerpt *missing)
     rest = st_text_trim(rest, "*_: ");
     (void)snprintf(missing->text, sizeof missing->text, "%.*s", (int)rest.n, rest.p);
     return true;
+}
+
+bool partial_work_is_told(struct st_str message)
+{
+    return read_missing(message, &(struct out_excerpt){""});
+}
+
+void partial_work_remark(strata *s, const char *task, struct st_str message)
+{
+    struct out_excerpt missing;
+    if (!read_missing(message, &missing))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_buf_printf(&text, "is only partly finished, says its agent: %s",
+                  say_cut(missing.text, strlen(missing.text), SAY_VALUE_SHOWN).text);
+    remark_write(s, task, "partial", st_buf_text(&text));
 }
 
 /* --- the stored rests ------------------------------------------------------------------------- */
@@ -294,7 +312,8 @@ static int list_completed(strata *s, const char *task, json_t *rests, struct st_
     return code == STRATA_NOT_FOUND ? STRATA_OK : code;
 }
 
-static int store_rest(strata *s, json_t *added, const struct st_buf *completed)
+/* The rest builds on the first part, so it waits until that has landed. */
+static int store_rest(strata *s, const char *task, json_t *added, const struct st_buf *completed)
 {
     int code = STRATA_OK;
     for (void *at = json_object_iter(added); at != NULL && code == STRATA_OK;
@@ -309,13 +328,15 @@ static int store_rest(strata *s, json_t *added, const struct st_buf *completed)
                         .value = member.p,
                         .value_size = member.n};
         code = strata_write(s, &op, 1, 0, NULL, NULL);
+        if (code == STRATA_OK)
+            code = link_once(s, json_object_iter_key(at), task);
     }
     return code;
 }
 
 int partial_work_record(strata *s, const char *task, uint64_t began_ms, struct st_str message)
 {
-    if (!partial_work_is_told(message, &(struct out_excerpt){""}))
+    if (!partial_work_is_told(message))
         return STRATA_OK;
 
     json_auto_t *rests = json_object();
@@ -328,11 +349,13 @@ int partial_work_record(strata *s, const char *task, uint64_t began_ms, struct s
         code = drop_settled(s, rests);
     if (code == STRATA_OK)
         code = find_additions(s, task, began_ms, added);
+    if (code == STRATA_OK)
+        code = drop_settled(s, added);
 
     /* An earlier attempt may have left the same rest, and then failed the check. */
     if (code == STRATA_OK && json_object_size(added) == 0 && !has_rest(rests, task))
         code = add_asking_task(s, task, message, added);
     if (code == STRATA_OK)
-        code = store_rest(s, added, &completed);
+        code = store_rest(s, task, added, &completed);
     return code == STRATA_OK ? partial_work_link(s, &(bool){false}) : code;
 }

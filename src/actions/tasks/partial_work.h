@@ -12,14 +12,16 @@
 #ifndef ST_ACTIONS_PARTIAL_WORK_H
 #define ST_ACTIONS_PARTIAL_WORK_H
 
-#include "actions/output/escapes_and_times.h"
 #include "base/pure/buffer.h"
+#include "strata.h"
 
-/* Whether an agent's message begins with "Partial:", as its prompt asks. *missing gets what follows. */
-bool partial_work_is_told(struct st_str message, struct out_excerpt *missing);
+/* Whether an agent's message begins with "Partial:", as its prompt asks. */
+bool partial_work_is_told(struct st_str message);
 /* Does nothing unless the message says so. Call it before the task is submitted. `began_ms` is when the attempt
  * began, on the wall clock. */
 int partial_work_record(strata *s, const char *task, uint64_t began_ms, struct st_str message);
+/* Points the task out in the report, if the message says so. */
+void partial_work_remark(strata *s, const char *task, struct st_str message);
 /* Gives the dependents that lack it their dependency on each rest that is neither done nor cancelled.
  * *has_open: there is such a rest. */
 int partial_work_link(strata *s, bool *has_open);

@@ -193,7 +193,7 @@ const struct action rule_actions[] = {
             "workspace. Every limit of --at-once applies. 0 removes a rule.\n\n"
             "With --land or --check, finished work is landing until `strata land` has checked it "
             "and moved the branch. Only an operator at a terminal sets or removes these rules. "
-            "The branch and the command stay on this machine, unless you share them with --save. "
+            "What you type stays on this machine, unless you share it with --save. "
             "The value `none` exempts a channel or a task from what it would inherit.\n\n"
             "A new worktree has only committed files, and the ignored ones that .worktreeinclude "
             "names. --setup installs the rest. It runs again before each check, and when a retry "

@@ -6,9 +6,14 @@
 #include "actions/dispatch/access_token_scope.h"
 #include "actions/dispatch/call_wire.h"
 #include "actions/output/prompt.h"
+#include "actions/output/remarks.h"
 #include "actions/output/task_output.h"
+#include "actions/tasks/partial_work.h"
 #include "actions/tasks/task_params.h"
 #include "base/util/alloc.h"
+#include "engine/core/stored_phrases.h"
+
+#include <sys/param.h>
 
 static const struct param param_worker_term = {
     .name = "term_ms", .placeholder = "--term", .type = PARAM_DURATION};
@@ -25,6 +30,8 @@ static const struct param param_worker_text = {
     .name = "text", .placeholder = "TEXT", .type = PARAM_OUTPUT, .max = STRATA_VALUE_SIZE_MAX + 1};
 static const struct param param_worker_retry_in = {
     .name = "retry_in_ms", .placeholder = "--retry-in", .type = PARAM_DURATION};
+static const struct param param_worker_elapsed = {
+    .name = "elapsed_ms", .placeholder = "--elapsed", .type = PARAM_DURATION};
 
 static const char *id_of(const struct action_call *call)
 {
@@ -86,6 +93,51 @@ static int work_aside(struct action_call *call)
     const char *why = NULL;
     int code = strata_task_set_aside(call->s, id_of(call), token_of(call), &why);
     return code == STRATA_OK ? action_pack(call, "{s:s?}", "why", why) : code;
+}
+
+struct addition_search {
+    const char *agent;
+    uint64_t began_ms;
+    json_t *ids;
+};
+
+static int note_addition(void *arg, const strata_task *t)
+{
+    struct addition_search *x = arg;
+    if (t->created_ms >= x->began_ms && strcmp(t->author, x->agent) == 0)
+        x->ids = out_json_append(x->ids, json_string(t->id));
+    return 0;
+}
+
+/* The server did not see the agent start, so `add` has not marked its tasks. Their author and time tell. */
+static int mark_additions(struct action_call *call, uint64_t began_ms)
+{
+    struct addition_search x = {action_format(call, "%s", call->caller.agent), began_ms,
+                                json_array()};
+    strata_task_query query = {.size = sizeof query, .view = STRATA_TASKS_UNFINISHED};
+    int code = strata_task_each(call->s, &query, note_addition, &x);
+
+    const char *text = action_format(call, ST_PHRASE_ADDED_BY "%s", id_of(call));
+    for (size_t i = 0; i < json_array_size(x.ids); i++)
+        remark_write(call->s, json_string_value(json_array_get(x.ids, i)), REMARK_ADDED, text);
+    json_decref(x.ids);
+    return code;
+}
+
+static int work_partial(struct action_call *call)
+{
+    struct st_str text = action_value(call, &param_worker_text)->text;
+    uint64_t now_ms = out_now_ms();
+    uint64_t began_ms = now_ms - MIN(action_number(call, &param_worker_elapsed, 0), now_ms);
+
+    int code = strata_task_check(call->s, id_of(call), token_of(call));
+    if (code == STRATA_OK && call->caller.agent != NULL)
+        code = mark_additions(call, began_ms);
+    if (code == STRATA_OK)
+        code = partial_work_record(call->s, id_of(call), began_ms, text);
+    if (code == STRATA_OK)
+        partial_work_remark(call->s, id_of(call), text);
+    return once_answer_nothing(call, code);
 }
 
 /* The work was done elsewhere, so its commit is unknown. A commit of "" would say that it has no code. */
@@ -158,6 +210,13 @@ const struct action worker_step_actions[] = {
         .offered = TO_HTTP,
         .run = work_aside,
         .summary = "give a task back if it was put on hold during its run",
+    },
+    {
+        .name = "work partial",
+        .params = {&param_task, &param_task_token, &param_worker_text, &param_worker_elapsed},
+        .offered = TO_HTTP,
+        .run = work_partial,
+        .summary = "hold the dependents of a task that its agent has only partly finished",
     },
     {
         .name = "work end",

@@ -37,7 +37,8 @@ struct st_earlier_rule {
         const char *name, *text;
     } parts[ST_EARLIER_PARTS_MAX]; /* of the change */
     size_t count;
-    bool is_from_log; /* in part, so no operator has given it on this machine */
+    bool is_from_log;   /* in part, so no operator has given it on this machine */
+    bool is_incomplete; /* a missing part was not found */
 };
 
 /* The texts live in `texts`. "": the workspace. */

@@ -142,14 +142,38 @@ static bool names_command(const struct make_reader *r, struct st_str names)
 }
 
 /* In `$(Q)$(RUN) all`, the first may be empty, so both count. */
-static void note_command(struct make_reader *r, struct st_str command)
+static void note_program(struct make_reader *r, struct st_str command)
 {
-    command = st_text_trim(command, "\t @+-:=");
     while (st_text_starts(command, "$(") || st_text_starts(command, "${")) {
         char end = st_take_front(&command, 2).p[1] == '(' ? ')' : '}';
         struct st_str name = st_take_until(&command, end);
         if (name.n > 0 && st_text_find(name, " ") == NULL && !names_command(r, name))
             st_buf_printf(r->commands, "%.*s ", (int)name.n, name.p);
+    }
+}
+
+/* Whether the shell, or a wrapper, takes a later word for the program. */
+static bool precedes_program(struct st_str word)
+{
+    static const char *const words[] = {"!",       "{",    "if",    "then",  "elif", "else",
+                                        "while",   "do",   "env",   "exec",  "time", "nice",
+                                        "timeout", "sudo", "xargs", "nohup", NULL};
+    bool is_option = word.n > 0 && (word.p[0] == '-' || isdigit((unsigned char)word.p[0]));
+    return is_option || find_outside(word, "=") < word.n || st_text_is_one_of(word, words);
+}
+
+/* A line may have several commands, as in `cd tests && A=1 $(RUN)`. */
+static void note_command(struct make_reader *r, struct st_str line)
+{
+    line = st_text_trim(line, "\t @+-:=");
+    while (line.n > 0) {
+        struct st_str command = st_take_front(&line, find_outside(line, ";&|(`"));
+        line = st_text_trim(line, ";&|(`");
+
+        struct st_str word = take_word(&command);
+        while (precedes_program(word))
+            word = take_word(&command);
+        note_program(r, st_text_trim(word, "\"'"));
     }
 }
 

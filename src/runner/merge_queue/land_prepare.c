@@ -6,6 +6,7 @@
 #include "base/util/text_scan.h"
 #include "runner/merge_queue/land_sandbox.h"
 #include "runner/merge_queue/land_stale.h"
+#include "runner/merge_queue/land_warm.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -20,6 +21,7 @@ struct check_run {
     struct tree_environment environment;
     struct land_checked setup; /* how the set-up has ended */
     bool has_run_setup;
+    bool is_warm; /* the worktree may have had an old build */
 };
 
 /* Nobody hears of a check ahead until the lander waits for it. */
@@ -203,12 +205,16 @@ static struct land_checked prepare_and_check(struct check_run *run,
     return run_check(run, p->tree);
 }
 
+static bool has_leftovers(struct lander *l, const char *tree)
+{
+    return !st_git_do(land_git_in(&l->git, tree), "ls-files", "--others", "--directory") ||
+           l->git.out.n > 0;
+}
+
 /* Whether an earlier check has left anything. If not, the tree is as good as a fresh one. */
 static bool is_used(struct lander *l, const char *tree)
 {
-    return tree_has_had_setup(tree) ||
-           !st_git_do(land_git_in(&l->git, tree), "ls-files", "--others", "--directory") ||
-           l->git.out.n > 0;
+    return tree_has_had_setup(tree) || has_leftovers(l, tree);
 }
 
 /* What earlier checks have left or removed may cause a failure. To rule that out costs a cold build. So
@@ -247,6 +253,7 @@ static struct land_checked check_in_fit_tree(struct check_run *run, struct tree_
         return lacks_files(l, l->git.trouble);
 
     bool was_used = is_kept && is_used(l, tree);
+    run->is_warm = l->rules.reuses_trees || (was_used && has_leftovers(l, tree));
     struct land_checked checked = prepare_and_check(run, &p, commit);
     bool is_upset = checked.upset != LAND_NOT_UPSET;
     if (!was_used || is_upset || !may_be_fault_of_tree(run, checked.verdict, is_target))
@@ -277,6 +284,11 @@ struct land_checked land_check_scratch(struct lander *l, const strata_landing *t
         check_in_fit_tree(&run, &caller, subject->commit, subject->is_target);
     tree_caller_release(&caller);
     tree_environment_release(&run.environment);
+
+    bool needs_fresh_check = checked.verdict == LAND_CHECK_PASSED && run.is_warm &&
+                             !subject->is_target && task->rule.lands;
+    if (needs_fresh_check && !land_warm_note(&l->git, &l->turn.scratch, task->id))
+        return lacks_files(l, l->git.trouble);
     return checked;
 }
 

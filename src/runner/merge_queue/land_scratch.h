@@ -10,8 +10,9 @@
  *   passed   notes: the trees that have passed a check
  *   landed   notes: the result that was made from a commit
  *   pins     notes: the commits with which a task has come back
+ *   warm     notes: see land_warm.h. Any process may append to these
  *
- * Checks ahead have the further trees NAME-ahead-N, each with a guard-ahead-N. They only read the notes.
+ * Checks ahead have the further trees NAME-ahead-N, each with a guard-ahead-N. They only read the other notes.
  */
 #ifndef ST_LANDING_LAND_SCRATCH_H
 #define ST_LANDING_LAND_SCRATCH_H

@@ -41,6 +41,7 @@ program_sources += files(
   'land_steps.c',
   'land_target.c',
   'land_check_verdict.c',
+  'land_warm.c',
   'land_whole.c',
   'lander.c',
   'landing_events.c',

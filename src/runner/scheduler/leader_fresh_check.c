@@ -2,26 +2,35 @@
  * leader_fresh_check.c - checks the last commit of a run once more, in a fresh worktree.
  *
  * A reused worktree has what earlier checks and setups have built, and that can make a broken commit pass. Any task
- * of the run may have been the first to depend on it. So unless the commit passes, each gets a remark, and the
- * report begins with that.
+ * since the last fresh check (land_warm.h) may have been the first to depend on it. So unless the commit passes, each
+ * gets a remark, and the report begins with that.
  */
 #include "runner/scheduler/leader_process.h"
 
 #include "actions/output/remarks.h"
 #include "actions/output/summaries/report.h"
 #include "base/util/text_scan.h"
-#include "runner/merge_queue/land_scratch.h"
+#include "runner/merge_queue/land_warm.h"
 #include "runner/worktrees/failing_target.h"
 
 #define DRAW_MS 500
 
-struct fresh_check {
+struct fresh_checks {
     struct leader_process *p;
     bool (*goes_on)(void *arg);
+    struct land_git git;
+    json_t *notes;    /* see land_warm_read() */
+    json_t *commits;  /* by each of those tasks that has landed */
+    json_t *verdicts; /* by a target branch and its check: a STRATA_BYPASS_* */
+};
+
+struct fresh_check {
+    struct fresh_checks *all;
+    struct leader_process *p;
     uint64_t drawn_ms;
     struct own_tree tree; /* only to name the task and its rules */
     json_t *tasks;        /* that have landed on its target branch */
-    char commit[ST_OBJECT_ID_SIZE];
+    char commit[ST_OBJECT_ID_SIZE], tip[ST_OBJECT_ID_SIZE];
 };
 
 static bool keeps_going(void *arg)
@@ -33,31 +42,45 @@ static bool keeps_going(void *arg)
         check->drawn_ms = now_ms;
         display->draw(display->screen);
     }
-    return check->goes_on(NULL);
+    return check->all->goes_on(NULL);
 }
 
-/* The target branch may have had a task's work already, so the last landing need not have the newest commit. */
-static void find_last_commit(struct fresh_check *check)
+static bool is_below_tip(struct fresh_check *check, const char *commit)
 {
-    struct leader_process *p = check->p;
-    struct st_git git;
-    struct st_fault fault;
-    st_git_init_at(&git, ST_GIT_FOR_LANDING, p->trees.root, &fault);
+    return check->tip[0] != '\0' &&
+           st_git_is_ancestor(land_root(&check->all->git), commit, check->tip);
+}
 
-    for (void *at = json_object_iter(p->landed); at != NULL;
-         at = json_object_iter_next(p->landed, at)) {
+/* Leaves out what an operator has taken off a local branch. Our copy of a remote's branch may be behind, so it proves
+ * no such thing. False: Git has failed. */
+static bool find_last_commit(struct fresh_check *check)
+{
+    struct land_git *g = &check->all->git;
+    struct st_git *git = land_root(g);
+    struct st_git_target target;
+    if (st_git_target_find(git, check->tree.target, &target) != ST_OK)
+        return land_git_failed(g);
+    if (!st_git_resolve(git, target.ref, check->tip))
+        check->tip[0] = '\0';
+
+    json_t *commits = check->all->commits;
+    for (void *at = json_object_iter(commits); at != NULL;
+         at = json_object_iter_next(commits, at)) {
         const char *task = json_object_iter_key(at);
         const char *commit = json_string_value(json_object_iter_value(at));
         strata_landing_rule rule;
-        bool is_elsewhere = strata_landing_rule_get(p->h->s, task, &rule) == STRATA_OK &&
+        bool is_elsewhere = strata_landing_rule_get(check->p->h->s, task, &rule) == STRATA_OK &&
                             strcmp(rule.target, check->tree.target) != 0;
-        if (is_elsewhere)
+        if (is_elsewhere || !st_git_has_commit(git, commit))
+            continue;
+        if (target.remote[0] == '\0' && !is_below_tip(check, commit))
             continue;
 
         check->tasks = out_json_append(check->tasks, json_string(task));
-        if (check->commit[0] == '\0' || !st_git_is_ancestor(&git, commit, check->commit))
+        if (check->commit[0] == '\0' || !st_git_is_ancestor(git, commit, check->commit))
             (void)snprintf(check->commit, sizeof check->commit, "%s", commit);
     }
+    return land_git_answered(g);
 }
 
 /* What has passed in the reused worktrees proves nothing any more. So the next run starts cold, finds that the
@@ -65,10 +88,8 @@ static void find_last_commit(struct fresh_check *check)
 static void forget_warm_checks(struct fresh_check *check)
 {
     struct leader_process *p = check->p;
-    struct land_git git = {0};
-    land_git_open(&git, p->h);
-    land_scratch_forget(&git, p->trees.dir.text, check->tree.target, check->tree.rules->check_jobs);
-    land_git_close(&git);
+    land_scratch_forget(&check->all->git, p->trees.dir.text, check->tree.target,
+                        check->tree.rules->check_jobs);
     st_tree_remove(st_path_in(p->trees.dir.text, "trial" TREE_PASSED).text);
 }
 
@@ -89,58 +110,86 @@ static void tell(struct fresh_check *check, const char *kind, const char *text, 
     strata_output_end(writer, false);
 }
 
-static bool passes(struct fresh_check *check)
+static const char *subject_of(const struct fresh_check *check, const char *commit)
+{
+    return host_format(check->p->h, "%s (%.*s)", check->tree.target, REPORT_COMMIT_SHOWN, commit);
+}
+
+static int check_commit(struct fresh_check *check, const char *commit, char output[TREE_ERROR_SIZE])
 {
     struct host *h = check->p->h;
-    const struct tree_rules *rules = check->tree.rules;
-    const char *subject =
-        host_format(h, "%s (%.*s)", check->tree.target, REPORT_COMMIT_SHOWN, check->commit);
+    const char *subject = subject_of(check, commit);
     leader_show(check->p, RUN_NOTE, NULL,
                 host_format(h, "checking %s in a fresh worktree", subject));
 
-    char output[TREE_ERROR_SIZE] = "the run was stopped";
     uint64_t began_ms = st_clock_ms(ST_CLOCK_AWAKE);
     int result = STRATA_BYPASS_UNCHECKED;
-    for (unsigned tries = 0; tries <= rules->check_retries && check->goes_on(NULL); tries++) {
-        result = task_tree_check_commit(&check->tree, check->commit, output);
+    for (unsigned tries = 0; tries <= check->tree.rules->check_retries && check->all->goes_on(NULL);
+         tries++) {
+        result = task_tree_check_commit(&check->tree, commit, output);
         if (result != STRATA_BYPASS_FAILS)
             break;
     }
 
-    if (result == STRATA_BYPASS_PASSES) {
-        struct say_words span = say_span(st_clock_ms(ST_CLOCK_AWAKE) - began_ms);
+    struct say_words span = say_span(st_clock_ms(ST_CLOCK_AWAKE) - began_ms);
+    if (result == STRATA_BYPASS_PASSES)
         leader_show(check->p, RUN_NOTE, NULL,
                     host_format(h, "%s passes in a fresh worktree, after %s", subject, span.text));
-    } else if (result == STRATA_BYPASS_FAILS) {
+    return result;
+}
+
+static int judge(struct fresh_check *check)
+{
+    struct host *h = check->p->h;
+    if (!find_last_commit(check)) {
+        host_warn(h, "cannot check %s in a fresh worktree: %s", check->tree.target,
+                  check->all->git.trouble);
+        return STRATA_BYPASS_UNCHECKED;
+    }
+    if (check->commit[0] == '\0')
+        return STRATA_BYPASS_PASSES;
+
+    char output[TREE_ERROR_SIZE] = "the run was stopped";
+    int result = check_commit(check, check->commit, output);
+
+    /* A later commit may have fixed it. */
+    char of_tip[TREE_ERROR_SIZE];
+    bool may_be_fixed = result == STRATA_BYPASS_FAILS && strcmp(check->commit, check->tip) != 0 &&
+                        is_below_tip(check, check->commit);
+    if (may_be_fixed && check_commit(check, check->tip, of_tip) == STRATA_BYPASS_PASSES)
+        return STRATA_BYPASS_PASSES;
+
+    const char *subject = subject_of(check, check->commit);
+    if (result == STRATA_BYPASS_FAILS) {
         tell(check, REMARK_FRESH_FAILED,
              host_format(h, "%s fails its check in a fresh worktree", subject), output);
-        failing_target_note(h, rules, check->commit, output);
+        failing_target_note(h, check->tree.rules, check->commit, output);
         forget_warm_checks(check);
-    } else {
+    } else if (result != STRATA_BYPASS_PASSES) {
         tell(check, REMARK_FRESH_UNKNOWN,
              host_format(h, "%s could not be checked in a fresh worktree", subject), output);
     }
-    return result == STRATA_BYPASS_PASSES;
+    return result;
 }
 
-/* `seen` has a key for each target branch with each of its checks. */
-static bool check_for(struct leader_process *p, const char *task, json_t *seen,
-                      bool (*goes_on)(void *arg))
+static int verdict_for(struct fresh_checks *all, const char *task)
 {
+    struct leader_process *p = all->p;
     ST_AUTO(tree_rules_release) struct tree_rules rules = {0};
     if (tree_rules_read(p->h->s, task, p->settings->setup, &rules) != STRATA_OK) {
         host_warn(p->h, "cannot tell whether task %s needs a check in a fresh worktree: %s", task,
                   strata_last_error(p->h->s)->message);
-        return false;
+        return STRATA_BYPASS_UNCHECKED;
     }
+    if (!rules.rule.checks || !rules.rule.lands)
+        return STRATA_BYPASS_PASSES;
 
     const char *key = host_format(p->h, "%s %016llx", rules.rule.target,
                                   (unsigned long long)tree_rules_mark(&rules));
-    if (!rules.reuses_trees || !rules.rule.checks || json_object_get(seen, key) != NULL)
-        return true;
-    tree_name_set_add(seen, key);
+    if (json_object_get(all->verdicts, key) != NULL)
+        return (int)json_integer_value(json_object_get(all->verdicts, key));
 
-    struct fresh_check check = {.p = p, .goes_on = goes_on, .tasks = json_array()};
+    struct fresh_check check = {.all = all, .p = p, .tasks = json_array()};
     check.tree = (struct own_tree){.h = p->h,
                                    .s = p->h->s,
                                    .trees = &p->trees,
@@ -148,19 +197,65 @@ static bool check_for(struct leader_process *p, const char *task, json_t *seen,
                                    .target = rules.rule.target,
                                    .rules = &rules,
                                    .caller = {.goes_on = keeps_going, .arg = &check}};
-    find_last_commit(&check);
-    bool has_passed = passes(&check);
+    int result = judge(&check);
     json_decref(check.tasks);
     tree_slot_release();
-    return has_passed;
+    out_need_memory(json_object_set_new_nocheck(all->verdicts, key, json_integer(result)) == 0);
+    return result;
 }
 
-bool leader_check_afresh(struct leader_process *p, bool (*goes_on)(void *arg))
+/* A task that has not landed yet stays in the notes. An archived one is too old to blame. */
+static bool find_commits(struct fresh_checks *all)
 {
-    json_auto_t *seen = json_object();
+    strata *s = all->p->h->s;
+    for (void *at = json_object_iter(all->notes); at != NULL;
+         at = json_object_iter_next(all->notes, at)) {
+        const char *task = json_object_iter_key(at);
+        strata_task_details d = {.size = sizeof d};
+        int code = strata_task_describe(s, task, 0, &d);
+        if (code != STRATA_OK && code != STRATA_NOT_FOUND)
+            return land_trouble(&all->git, "%s", strata_last_error(s)->message);
+
+        bool is_done = code == STRATA_OK && strata_task_stage(&d.task) == STRATA_STAGE_DONE;
+        if (is_done && land_is_hash(d.commit))
+            out_need_memory(json_object_set_new(all->commits, task, json_string(d.commit)) == 0);
+    }
+    return true;
+}
+
+static bool check_all(struct fresh_checks *all)
+{
+    if (!land_warm_read(&all->git, all->notes) || !find_commits(all)) {
+        host_warn(all->p->h, "cannot tell which tasks need a check in a fresh worktree: %s",
+                  all->git.trouble);
+        return false;
+    }
+
     bool have_passed = true;
-    for (void *at = json_object_iter(p->landed); at != NULL;
-         at = json_object_iter_next(p->landed, at))
-        have_passed &= check_for(p, json_object_iter_key(at), seen, goes_on);
+    for (void *at = json_object_iter(all->commits); at != NULL;
+         at = json_object_iter_next(all->commits, at)) {
+        const char *task = json_object_iter_key(at);
+        int verdict = verdict_for(all, task);
+        have_passed &= verdict == STRATA_BYPASS_PASSES;
+
+        bool is_certain = verdict == STRATA_BYPASS_PASSES || verdict == STRATA_BYPASS_FAILS;
+        if (is_certain && !land_warm_settle(&all->git, out_json_get(all->notes, task), task))
+            host_warn(all->p->h, "the next run checks task %s again: %s", task, all->git.trouble);
+    }
     return have_passed;
+}
+
+void leader_check_afresh(struct leader_process *p, bool (*goes_on)(void *arg))
+{
+    if (!p->settings->is_run || !p->leader->settings.has_trees)
+        return;
+
+    json_auto_t *notes = json_object();
+    json_auto_t *commits = json_object();
+    json_auto_t *verdicts = json_object();
+    struct fresh_checks all = {
+        .p = p, .goes_on = goes_on, .notes = notes, .commits = commits, .verdicts = verdicts};
+    land_git_open(&all.git, p->h);
+    p->has_failed_afresh |= !check_all(&all);
+    land_git_close(&all.git);
 }

@@ -10,6 +10,8 @@
 
 /* A limit may end in a minute or in days; see leader_limits.c. */
 #define FIRST_PAUSE_MS 60000
+/* A dependent of the last task starts well within this time. */
+#define IDLE_BEFORE_CHECK_MS 3000
 
 static volatile sig_atomic_t interrupts, first_signal;
 
@@ -113,8 +115,8 @@ static void hear_lander(void *process, const struct landing_event *e)
 {
     struct leader_process *p = process;
     show_landing(p, e);
-    if (e->kind == LANDING_LANDED && st_object_id_valid(e->commit))
-        out_need_memory(json_object_set_new(p->landed, e->task, json_string(e->commit)) == 0);
+    if (e->kind == LANDING_LANDED)
+        p->is_checked_afresh = false;
 
     p->has_worked |=
         e->kind == LANDING_LANDED || e->kind == LANDING_CHECKED || e->kind == LANDING_RETURNED;
@@ -208,6 +210,28 @@ static void hear_of_tree(void *process, const char *name, bool has_directory)
                        .kind = LEADER_TREE_FOUND, .task = task, .has_directory = has_directory});
 }
 
+static bool has_job_in(const struct leader_process *p, enum leader_job_state state)
+{
+    for (uint32_t i = 0; i < 2 * p->settings->jobs; i++)
+        if (p->leader->jobs[i].state == state)
+            return true;
+    return false;
+}
+
+/* A run with --follow may never end, so it checks whenever it has nothing else to do. */
+static void check_afresh_if_idle(struct leader_process *p)
+{
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    if (has_job_in(p, JOB_BUSY) || (p->lander.runs && !p->lander_is_idle))
+        p->busy_ms = now_ms;
+    if (p->is_checked_afresh || now_ms - p->busy_ms < IDLE_BEFORE_CHECK_MS ||
+        has_job_in(p, JOB_ASKED))
+        return;
+
+    p->is_checked_afresh = true;
+    leader_check_afresh(p, is_not_urged_to_end);
+}
+
 static void lead(struct leader_process *p)
 {
     const struct run_display *display = &p->settings->display;
@@ -218,6 +242,8 @@ static void lead(struct leader_process *p)
             spare_trees_list(&p->trees, hear_of_tree, p);
         } else {
             leader_tidy_step(p);
+            if (p->settings->follows && interrupts == 0)
+                check_afresh_if_idle(p);
             display->draw(display->screen);
             listen(p, (int)p->next.ms);
         }
@@ -337,7 +363,7 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
                                .task_names = json_array(),
                                .task_numbers = json_object(),
                                .untidy = json_object(),
-                               .landed = json_object(),
+                               .busy_ms = st_clock_ms(ST_CLOCK_AWAKE),
                                .jobs = calloc(2 * (size_t)settings->jobs, sizeof *p.jobs),
                                .lander = {.hear = hear_lander, .arg = &p}};
     out_need_memory(p.jobs != NULL);
@@ -359,7 +385,7 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
     struct st_process inhibitor;
     bool is_kept_awake = settings->is_run && keep_awake(&inhibitor);
     lead(&p);
-    bool has_passed = !settings->is_run || leader_check_afresh(&p, is_not_urged_to_end);
+    leader_check_afresh(&p, is_not_urged_to_end);
     if (is_kept_awake)
         st_process_finish(&inhibitor);
 
@@ -373,10 +399,9 @@ int run_lead(struct host *h, const struct work_settings *settings, const char *n
         spare_trees_name_kept(&p.spare);
 
     int status = exit_status(&p);
-    if (status == 0 && !has_passed)
+    if (status == 0 && p.has_failed_afresh)
         status = 1;
 
-    json_decref(p.landed);
     json_decref(p.task_names);
     json_decref(p.task_numbers);
     json_decref(p.untidy);

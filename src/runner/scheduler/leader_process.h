@@ -35,7 +35,9 @@ struct leader_process {
     struct run_lander tidier;
     json_t *untidy; /* its keys are the tasks that wait for the tidier */
     bool is_closing;
-    json_t *landed; /* by task, its commit on the target branch; in the order of the landings */
+    uint64_t busy_ms;       /* under --follow: when a job or the merge queue last had work */
+    bool is_checked_afresh; /* since the last landing */
+    bool has_failed_afresh; /* or a fresh check could not run */
 
     struct job_report report; /* the last one */
     struct leader_words words;
@@ -69,9 +71,9 @@ struct run_ending leader_ending(const struct leader_process *p, int signal_numbe
 
 /* --- leader_fresh_check.c --------------------------------------------------------------------- */
 
-/* Under --reuse-trees, checks the last commit of each target branch again. False: one has not passed.
- * It stops when goes_on(NULL) is false. */
-bool leader_check_afresh(struct leader_process *p, bool (*goes_on)(void *arg));
+/* For `run`: checks the last commit of each target branch again, if it has passed in a warm worktree. It stops when
+ * goes_on(NULL) is false. */
+void leader_check_afresh(struct leader_process *p, bool (*goes_on)(void *arg));
 
 /* --- leader_tidying.c ------------------------------------------------------------------------- */
 

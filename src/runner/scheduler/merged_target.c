@@ -98,8 +98,7 @@ static bool is_merged_into(struct merge_search *x, const char *name)
     if (st_git_target_find(&x->git, name, &base) != ST_OK)
         return false;
 
-    if (x->target.remote[0] != '\0')
-        (void)st_git_target_fetch(&x->git, &base);
+    (void)st_git_target_fetch(&x->git, &base);
     return st_git_has_commit(&x->git, base.ref) &&
            st_git_night_compare(&x->git, x->target.ref, base.ref, &state) == ST_OK &&
            !state.has_news && had_own_work(x, base.ref);

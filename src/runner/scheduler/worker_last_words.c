@@ -2,8 +2,9 @@
  * worker_last_words.c - the last message of an agent that has run `strata done` itself.
  *
  * That message comes after the task has ended, and becomes its result unless it has one. But by then a
- * task that waited for it may be ready, and its brief would lack the result. So a worker locks the file
- * work/words-TASK during an attempt, and a worker that needs the result waits for that lock.
+ * task that waited for it may be ready, and its brief would lack the result. The message may also say that the
+ * work is partial. So a worker locks the file work/words-TASK during an attempt, and one that builds on the task waits
+ * for that lock.
  */
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
@@ -123,7 +124,10 @@ void work_last_words_await(struct worker *w)
     size_t count = keeps_last_words(w) ? list_awaited(w, tasks) : 0;
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     for (size_t i = 0; i < count; i++) {
-        while (is_locked(lock_path(w, tasks[i]).text) && lacks_result(w, tasks[i])) {
+        while (is_locked(lock_path(w, tasks[i]).text)) {
+            if (w->attempt.is_review && !lacks_result(w, tasks[i]))
+                return;
+
             bool is_overdue = st_clock_ms(ST_CLOCK_AWAKE) - since_ms >= WORK_LAST_WORDS_MS;
             if (is_overdue || host_end_asked != 0 || work_is_dismissed(w))
                 return;

@@ -303,26 +303,46 @@ static struct st_str result_of(const struct worker *w)
     return answer;
 }
 
+static int store_rest(struct worker *w)
+{
+    const struct work_attempt *a = &w->attempt;
+    if (w->h->s != NULL)
+        return partial_work_record(w->h->s, a->task.id, a->began_wall_ms, result_of(w));
+
+    uint64_t elapsed_ms = st_clock_ms(ST_CLOCK_AWAKE) - a->began_ms;
+    return reach_task_tell_partial(a->task.id, a->task.token, elapsed_ms, result_of(w));
+}
+
 /* Only an agent with a prompt was told how to report partial work. Sets c->code. */
 static bool record_rest(struct concluding *c)
 {
     struct worker *w = c->w;
-    if (w->h->s == NULL || !w->settings->gives_brief)
+    if (!w->settings->gives_brief || !partial_work_is_told(result_of(w)))
         return true;
 
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     do
-        c->code = partial_work_record(w->h->s, w->attempt.task.id, w->attempt.began_wall_ms,
-                                      result_of(w));
+        c->code = store_rest(w);
     while (host_try_again(w->h, c->code, since_ms, HOST_PATIENCE_MS));
 
-    c->error = *strata_last_error(w->h->s);
+    c->error = *reach_last_error(w->h->s);
     return c->code == STRATA_OK;
+}
+
+static void warn_of_dependents(const struct concluding *c)
+{
+    host_warn(c->w->h, "task %s is only partly finished, but its dependents may start: %s",
+              c->w->attempt.task.id, c->error.message);
 }
 
 static void hand_in(struct concluding *c)
 {
-    if (record_rest(c))
+    bool is_recorded = record_rest(c);
+    bool has_old_server = !is_recorded && c->w->h->s == NULL && c->code == STRATA_USAGE;
+    if (has_old_server)
+        warn_of_dependents(c);
+
+    if (is_recorded || has_old_server)
         finish(c, "done", result_of(c->w), c->w->attempt.tree.is_locked);
     else
         c->answer = (struct verdict_event){.kind = VERDICT_FINISHED, .answer = answer_to(c->code)};
@@ -333,8 +353,7 @@ static void keep_last_words(struct concluding *c)
 {
     struct worker *w = c->w;
     if (!record_rest(c))
-        host_warn(w->h, "task %s is only partly finished, but its dependents may start: %s",
-                  w->attempt.task.id, c->error.message);
+        warn_of_dependents(c);
     work_last_words_keep(w, result_of(w));
 }
 
@@ -497,18 +516,6 @@ static int say_why_not_going_on(const struct concluding *c)
     return host_error(h, code, NULL, "cannot run %s: %s", p->argv[0], strerror(p->error));
 }
 
-/* The prompt asks for that first word. The task still counts as done, so the operator has to hear of it. */
-static void tell_of_partial_work(struct worker *w)
-{
-    struct out_excerpt missing;
-    if (w->h->s == NULL || w->attempt.is_review || !partial_work_is_told(result_of(w), &missing))
-        return;
-
-    remark_write(w->h->s, w->attempt.task.id, "partial",
-                 host_format(w->h, "is only partly finished, says its agent: %s",
-                             say_cut(missing.text, strlen(missing.text), SAY_VALUE_SHOWN).text));
-}
-
 static int conclude(struct worker *w, struct verdict_event first)
 {
     const struct work_attempt *a = &w->attempt;
@@ -535,7 +542,8 @@ static int conclude(struct worker *w, struct verdict_event first)
             obey(&c, &orders.list[i]);
     } while (c.verdict.phase != VERDICT_IS_OVER);
 
-    tell_of_partial_work(w);
+    if (w->h->s != NULL && !a->is_review)
+        partial_work_remark(w->h->s, a->task.id, result_of(w));
     if (a->tree.is_locked && !a->is_review && host_end_asked == 0)
         task_tree_name_setup_output(&w->attempt.tree);
     work_record_end(w);

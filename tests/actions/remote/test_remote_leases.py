@@ -129,6 +129,16 @@ class Work(RemoteWorld):
         self.assertIn(b"# Task 1: parser", done.stdout)
         self.assertEqual(self.data("show", "1")["rules"]["attempts"], 4)
 
+    def test_dependents_wait_for_the_rest_of_partial_work(self) -> None:
+        self.local("add", "parser")
+        self.local("add", "grammar")
+        self.local("add", "compiler", "--after", "1", "--after", "2")
+        script = '[ "$STRATA_TASK" = 2 ] || "$STRATA" add errors >&2; echo "Partial: no errors."'
+        self.job("work", "--agent", "w", "--brief", "--limit", "2", "--", "sh", "-c", script)
+
+        self.assertEqual(self.data("show", "3")["depends"], [1, 2, 4, 5])
+        self.assertEqual(self.data("show", "5")["title"], "Finish task 2: grammar")
+
     def test_a_cancelled_task_stops_its_command(self) -> None:
         self.local("add", "parser")
         job = self.start_job("work", "--limit", "1", "--", "sh", "-c", 'echo >>"$MARKS/began"; exec sleep 100')

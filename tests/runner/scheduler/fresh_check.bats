@@ -40,6 +40,43 @@ stale_rule() {
     [[ $(fields state) != *failed ]]
 }
 
+# Without --reuse-trees, only the worktree of the check is warm.
+land_on_old_build() {
+    person 0 rules --check 'test -e built || cp source built; grep good built' --guard source
+    add_tasks 2
+    agent 'touch "task-$T"; [ "$T" != 2 ] || echo bad >source'
+    night 1
+    person 0 accept 2 --guarded
+    try 0 land
+}
+
+@test "the next run checks what has landed without one, once" {
+    land_on_old_build
+    night 1
+    has "$(strata report | head -n 1)" "fails its check in a fresh worktree; task 2 may be at fault"
+    has "$(strata report --markdown | head -n 1)" "fails its check in a fresh worktree"
+    night 0
+    hasnt "$output" "fresh worktree"
+}
+
+@test "a run that follows checks when it is idle" {
+    land_on_old_build
+    "$STRATA" run --follow -- "$TOP/agent" >"$TOP/out" 2>&1 3>&- &
+    local run=$! status=0
+    eventually grep -q "fails its check in a fresh worktree" "$TOP/out" || status=1
+    kill "$run"
+    wait "$run" || true
+    [ "$status" -eq 0 ]
+}
+
+@test "a commit that an operator has fixed since is not reported" {
+    land_on_old_build
+    echo good >source
+    git commit -qam fix
+    night 0
+    has "$output" "passes in a fresh worktree"
+}
+
 @test "a sound commit is checked once more, and a check that cannot run is no pass" {
     stale_rule
     add_tasks 1

@@ -29,6 +29,16 @@ first_agent() { # first_agent SCRIPT: what the agent of task 1 does after its ch
     same "$(xargs <"$EFFECTS")" "1 3 2 4"
 }
 
+@test "the rest waits until the first part has landed" {
+    person 0 rules --check 'sleep 1'
+    agent 'touch "task-$T"; case $T in
+        1) "$S" add Items >&2; echo "Partial: no items." ;;
+        *) test -e task-1 ;;
+        esac'
+    night 0 --attempts 1
+    same "$(strata show 3 --json | jq -c .data.depends)" "[1]"
+}
+
 @test "without such a task, an item asks, and the run does not end as finished" {
     first_agent 'printf "**Partial:** no rows are migrated.\nMore.\n"'
     night 1 --task 1
@@ -73,6 +83,12 @@ first_agent() { # first_agent SCRIPT: what the agent of task 1 does after its ch
         [ "$T" != 3 ] || { "$S" done 3 >&2; echo "Partial: no ranking."; }'
     night 1
     states_are done,waiting,done,waiting,waiting,asking,asking
+}
+
+@test "another job waits for the last message, also after a result" {
+    agent '"$S" done "$T" --no-code --result looked >&2; sleep 1; echo "Partial: no items."'
+    night 1 --jobs 2
+    has_run 1
 }
 
 @test "what waits for a group waits for the rest of its subtask, and of that rest" {

@@ -269,3 +269,10 @@ has_no_rule() {
     cd packages/a
     proposes "--check   (cd ../.. && yarn run build) && yarn test"
 }
+
+@test "the check covers all modules of a Go workspace, and fails if CMake's tests are switched off" {
+    project CMakeLists.txt 'enable_testing()'
+    proposes "--output-on-failure --no-tests=error"
+    project go.work 'use ./tool'
+    proposes "go test \$(go list -m"
+}

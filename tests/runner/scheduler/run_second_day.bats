@@ -47,6 +47,7 @@ landing_rules() {
     answering '' 1 run --try -- true
     has "$output" "--check 'make test'"
     hasnt "$output" "--message '"
+    has "$output" 'strata rules --save'
     answering y 1 run --try -- true
     has "$output" "lacks --message of"
 }
@@ -79,6 +80,15 @@ land_on_cart() {
 
     git config strata.keepTarget cart
     night 0
+}
+
+@test "a merge on the remote counts before the user has fetched it" {
+    git clone -q --bare . "$TOP/hub"
+    git remote add origin "$TOP/hub"
+    land_on_cart
+    git -C "$TOP/hub" fetch -q "$PWD" cart:main
+    night 2
+    has "$stderr" "cart is merged into origin/main"
 }
 
 @test "at a terminal, Enter lands on the current branch instead" {

@@ -183,7 +183,8 @@ void report_put_markdown(FILE *f, const json_t *last)
 {
     const json_t *previous = json_object_get(last, "previous");
     const json_t *report = previous != NULL ? previous : last;
-    put_text(f, "## Report: ", out_json_get(report, "summary"));
+    bool has_own_checks = json_object_get(last, "fresh_checks") != NULL;
+    put_text(f, "## Report: ", out_json_get(has_own_checks ? last : report, "summary"));
     (void)fputc('\n', f);
     put_run(f, "The run ", report);
     if (previous != NULL)

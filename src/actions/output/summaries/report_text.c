@@ -362,7 +362,8 @@ static void put_fresh_checks(FILE *f, const json_t *report)
 void report_put(FILE *f, const json_t *report)
 {
     const json_t *previous = json_object_get(report, "previous");
-    put_fresh_checks(f, previous != NULL ? previous : report);
+    bool has_own_checks = json_object_get(report, "fresh_checks") != NULL;
+    put_fresh_checks(f, has_own_checks ? report : previous);
     put_run(f, previous != NULL ? "The last run" : "The run", report);
     if (number_at(report, "ended_elsewhere") > 0)
         say_line(f, "  Since then, other replicas have ended %s: strata report --since %s",

@@ -99,7 +99,7 @@ static int offer_scope(struct cli *c, const json_t *scope)
         return code;
 
     bool is_of_workspace = rule.change.channel == NULL && rule.change.task == NULL;
-    if (rule.count == 0 && is_of_workspace)
+    if (rule.is_incomplete && is_of_workspace)
         cli_note(c, "rules that were typed stay on their machine; there, `strata rules --save` "
                     "writes them to a file for all");
     if (rule.count == 0)

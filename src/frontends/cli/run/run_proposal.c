@@ -130,11 +130,15 @@ static bool has_make_check(struct project *p)
     return has_line(p, "[Mm]akefile", "^check *:([^=]|$)");
 }
 
+static bool has_ctest(struct project *p)
+{
+    return has_line(p, "**/CMakeLists.txt", "enable_testing|ENABLE_TESTING|CTest");
+}
+
 /* ctest passes if the project defines no test. Then a Makefile's tests are the better check. */
 static bool suits_ctest(struct project *p)
 {
-    bool has_ctest = has_line(p, "**/CMakeLists.txt", "enable_testing|ENABLE_TESTING|CTest");
-    return has_ctest || !(has_make_test(p) || has_make_check(p));
+    return has_ctest(p) || !(has_make_test(p) || has_make_check(p));
 }
 
 /* The project itself, its extras for tests, and its lists of requirements. */
@@ -185,6 +189,9 @@ static bool has_rake_spec(struct project *p)
 #define PYTHON_INPUTS "pyproject.toml setup.py setup.cfg requirements*.txt uv.lock"
 #define RUBY_INPUTS   "Gemfile* .gemspec"
 
+/* In a workspace, ./... leaves out the other modules. */
+#define GO_MODULES "$(go list -m -f '{{.Path}}/...')"
+
 #define BUNDLE_INSTALL                                                                             \
     "bundle config set --local path .bundle && echo '*' >.bundle/.gitignore && bundle install"
 
@@ -210,6 +217,7 @@ static const struct project_kind {
     {"package.json", has_test_script, "npm install --no-package-lock", "npm test", npm_arguments, NODE_INPUTS},
     {"uv.lock", has_pytest, "uv sync --all-extras", "uv run --with pytest python -m pytest", NULL, PYTHON_INPUTS},
     {"Cargo.toml", NULL, "cargo fetch", "cargo build --workspace && cargo test --workspace", NULL, "Cargo.toml Cargo.lock"},
+    {"go.work", NULL, "go mod download", "go build -o /dev/null " GO_MODULES " && go test " GO_MODULES, NULL, "go.work go.mod go.sum"},
     {"go.mod", NULL, "go mod download", "go build -o /dev/null ./... && go test ./...", NULL, "go.mod go.sum"},
     {"mvnw", NULL, NULL, "./mvnw -B test", NULL, ""},
     {"gradlew", NULL, NULL, "./gradlew --no-daemon test", NULL, ""},
@@ -301,6 +309,10 @@ static const char *make_build(struct project *p)
 /* The build belongs to the check, because --setup-when may skip the setup. */
 static const char *check_of(struct project *p, const struct project_kind *kind)
 {
+    /* An option that is off by default may hide all tests. */
+    if (kind->has_tests == suits_ctest && has_ctest(p))
+        return cli_format(p->c, "%s --no-tests=error", kind->check);
+
     const char *build = NULL;
     if (strcmp(kind->inputs, NODE_INPUTS) == 0)
         build = node_build(p, kind);
