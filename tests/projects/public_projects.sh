@@ -40,7 +40,7 @@ at_terminal() { # at_terminal ARGUMENT...: presses Enter at each question
 verdict() { # verdict TASK, for one with a fault
     local state
     state=$("$strata" show "$1" --json | jq -r .data.state)
-    if [ "$state" = failed ] && "$strata" show "$1" | grep -q 'the check failed with this change'; then
+    if [ "$state" = failed ] && "$strata" show "$1" | grep -q 'with this change, but passes on'; then
         echo refused
     elif "$strata" report --json | jq -e "any(.data.fresh_checks[]?; .failed and any(.tasks[]; . == $1))" >/dev/null; then
         echo reported
@@ -62,7 +62,7 @@ try_project() ( # try_project PROJECT COMMIT FILE EDIT
     at_terminal run --task 1 -- sh -c "$agent" >>"$log"
 
     # A failed test of Polka leaves its server open, so only the time limit ends that check.
-    at_terminal rules --check-timeout 5m >>"$log"
+    [ "$name" != polka ] || at_terminal rules --check-timeout 1m >>"$log"
 
     began=$SECONDS
     "$strata" run --attempts 1 -- sh -c "$agent" >"$top/second" 2>&1 </dev/null
