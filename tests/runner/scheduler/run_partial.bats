@@ -57,6 +57,7 @@ first_agent() { # first_agent SCRIPT: what the agent of task 1 does after its ch
 @test "an operator may let a dependent start" {
     first_agent 'echo "PARTIAL - no items."'
     night 1
+    has_run 1
     strata dep remove 2 3
     night 1
     states_are done,done,asking

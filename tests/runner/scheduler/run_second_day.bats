@@ -49,6 +49,7 @@ landing_rules() {
     hasnt "$output" "--message '"
     has "$output" 'strata rules --save'
     answering y 1 run --try -- true
+    has "$output" "Use it here?"
     has "$output" "lacks --message of"
 }
 
