@@ -95,7 +95,7 @@ static int work_aside(struct action_call *call)
     return code == STRATA_OK ? action_pack(call, "{s:s?}", "why", why) : code;
 }
 
-struct addition_search {
+struct author_search {
     const char *agent;
     uint64_t began_ms;
     json_t *ids;
@@ -103,7 +103,7 @@ struct addition_search {
 
 static int note_addition(void *arg, const strata_task *t)
 {
-    struct addition_search *x = arg;
+    struct author_search *x = arg;
     if (t->created_ms >= x->began_ms && strcmp(t->author, x->agent) == 0)
         x->ids = out_json_append(x->ids, json_string(t->id));
     return 0;
@@ -112,8 +112,8 @@ static int note_addition(void *arg, const strata_task *t)
 /* The server did not see the agent start, so `add` has not marked its tasks. Their author and time tell. */
 static int mark_additions(struct action_call *call, uint64_t began_ms)
 {
-    struct addition_search x = {action_format(call, "%s", call->caller.agent), began_ms,
-                                json_array()};
+    struct author_search x = {action_format(call, "%s", call->caller.agent), began_ms,
+                              json_array()};
     strata_task_query query = {.size = sizeof query, .view = STRATA_TASKS_UNFINISHED};
     int code = strata_task_each(call->s, &query, note_addition, &x);
 
