@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """recoveries.py - what follows `cluster recover`: the pause, the one case, and the machines that return."""
 
+import json
 import shlex
 from typing import Any
 
@@ -200,11 +201,19 @@ def running_member_is_found(site: Site) -> None:
     assert_decides_nothing(desk)
 
 
+def can_recognize(machine: Machine, other: Machine) -> bool:
+    """News counts only from a machine whose hash is in the stored roster."""
+    (roster,) = machine.disk.path.glob(".local/state/strata/cluster/*/roster.json")
+    return "recovery_hash" in json.loads(roster.read_text())["machines"].get(other.name, {})
+
+
 def any_survivor_tells(site: Site) -> None:
+    """A start waits only two seconds for an answer, so on a busy machine the news may come with a later request."""
     desk, laptop, pi = (site.add(name) for name in ("desk", "laptop", "pi"))
     start(desk)
     join(laptop, desk)
     join(pi, desk, "--guest")
+    wait_for("the guest's entry", lambda: can_recognize(desk, pi) and can_recognize(pi, laptop))
     desk.power_off()
     recover(laptop)
     wait_for("the news", lambda: has_stopped(pi))
@@ -212,7 +221,9 @@ def any_survivor_tells(site: Site) -> None:
     laptop.power_off()
     desk.power_on()
     done(desk.strata("cluster", "start", *PATIENT))
-    assert has_stopped(desk) and "invitation from pi" in advice(desk)
+    wait_for("the news from the guest", lambda: has_stopped(desk))
+    assert "invitation from pi" in advice(desk), advice(desk)
+    assert_decides_nothing(desk)
 
 
 def removed_machine_stops_nothing(site: Site) -> None:
