@@ -320,7 +320,7 @@ const struct action budget_actions[] = {
         .reads = true,
         .run = budget_list,
         .summary = "list the budgets, and what is left of them",
-        .details = "Only what passes through `strata spend` or `strata work --budget` counts.",
+        .details = "Only `strata spend` counts, and `run`, `work` and `plan` with a budget.",
         .examples = {{"strata budget", "all of them"}},
     },
     {

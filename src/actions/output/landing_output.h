@@ -9,9 +9,8 @@
 
 /* The start of a warning, when the setup changes. */
 #define LANDING_SETUP_WHEN_STAYS                                                                   \
-    "--setup-when still applies, so the new setup is skipped until one of its files changes. If "  \
-    "it "                                                                                          \
-    "builds the project, checks will test an old build"
+    "--setup-when still applies, so the new setup is skipped until one of its files changes. "     \
+    "If it builds the project, checks will test an old build"
 
 json_t *out_json_landing_rule(const strata_landing_rule *rule);
 /* Such an object as one line: "land: main, check: make test". */

@@ -302,8 +302,8 @@ const struct action ending_actions[] = {
         .details =
             "Tasks that waited only for this one become ready. Strata accepts one result, and "
             "only from the agent that holds the task. It refuses a second, different result with "
-            "exit code 3. If another replica is the coordinator, Strata stores the result, and "
-            "the coordinator accepts it if the claim is still valid.\n\n"
+            "exit code 3. If the ledger is out of reach, Strata stores the result, and "
+            "accepts it later if the claim is still valid.\n\n"
             "Commit your work first: Strata records HEAD for the tasks that follow. It also "
             "releases your reservations, except those that another task of yours may need.\n\n"
             "Under a rule of `strata rules --land`, Strata refuses work that is not committed. "

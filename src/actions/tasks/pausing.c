@@ -186,12 +186,13 @@ const struct action pausing_actions[] = {
         .run = pause_tasks,
         .text = pause_text,
         .summary = "give agents no new tasks, in the workspace or in a channel",
-        .details = "Agents finish the tasks that they hold. The pause lasts until `strata "
-                   "resume` or --until, also after a restart. It takes effect on each replica "
-                   "after a sync. While the whole workspace is paused, messages wake no idle "
-                   "agent. `strata status` shows what is paused.\n\n"
-                   "Agents and scripts may pause too. But only an operator can change or end a "
-                   "pause that an operator set, at a terminal or in the dashboard.",
+        .details =
+            "Agents finish the tasks that they hold. The pause lasts until `strata "
+            "resume` or --until, also after a restart. Other replicas get it "
+            "when they next fetch. While the whole workspace is paused, messages wake no idle "
+            "agent. `strata status` shows what is paused.\n\n"
+            "Agents and scripts may pause too. But only an operator can change or end a "
+            "pause that an operator set, at a terminal or in the dashboard.",
         .examples = {{"strata pause --reason \"main is broken\"", "until `strata resume`"},
                      {"strata pause --channel deploy --until 2h", "one channel, for two hours"}},
     },

@@ -413,7 +413,7 @@ const struct cli_command cli_sync_commands[] = {
      "before. You can interrupt a sync at any time and run it again.\n\n"
      "Each replica sends its own records, on its own reference under refs/strata/. So all "
      "replicas must share at least one remote. Strata never pushes by force, and leaves Git's "
-     "branches and index alone. It updates tracked files with what it receives, and names "
+     "branches alone. It updates tracked files with what it receives, and names "
      "the files and tasks that came and went, and the state of each replica.\n\n"
      "After `strata archive`, a replica sends its snapshot on a new reference. The snapshot has "
      "the live data of all replicas. Strata deletes the old reference once every replica has "

@@ -7,7 +7,7 @@ const struct action_example cli_statuses[] = {
     {"0", "done"},
     {"1", "error; nothing found; the doctor found something to repair"},
     {"2", "wrong usage, or a name or value that is not allowed"},
-    {"3", "conflict: --expect failed; another agent holds it; it has ended; another workspace; or "
+    {"3", "conflict: --expect failed; you do not hold it; it has ended; another workspace; or "
           "an audit has findings"},
     {"4", "not allowed"},
     {"5", "timed out"},

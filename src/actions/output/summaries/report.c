@@ -46,12 +46,11 @@ struct report_reading {
     json_t *handed_in; /* by task, since when it waits to land */
     json_t *queued;    /* see report_add_time() */
     uint64_t estimate; /* see REPORT_ESTIMATE_COUNTER */
-    uint64_t stopped_count; /* see ST_STOPPED_COUNTER */
-    json_t *stopped_costs;  /* as `costs` */
-    json_t
-        *ended_elsewhere; /* its keys are those of `added_later` that another replica has ended */
-    char own[80];         /* how the ids of this copy's records begin */
-    uint64_t own_ms;      /* of the last of them that was read */
+    uint64_t stopped_count;  /* see ST_STOPPED_COUNTER */
+    json_t *stopped_costs;   /* as `costs` */
+    json_t *ended_elsewhere; /* those of `added_later` that another replica has ended */
+    char own[80];            /* how the ids of this copy's records begin */
+    uint64_t own_ms;         /* of the last of them that was read */
 };
 
 /* The report has a list for each of these states. */

@@ -68,7 +68,7 @@ const struct cli_option opt_retry_in = {
     "after an attempt has failed, wait this long before the next; see --attempts", 0};
 const struct cli_option opt_term = {"--term", 0, "DURATION",
                                     "how long a claim lasts without a heartbeat; default: 10m "
-                                    "or as the rules say, for `work` 30s",
+                                    "or as the rules say, for `work` 30s (5m on a Git remote)",
                                     0};
 const struct cli_option opt_git_records = {
     "--git-records", 0, NULL,

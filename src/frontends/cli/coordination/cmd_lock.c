@@ -92,7 +92,8 @@ static int cmd_lock(struct cli *c)
 const struct cli_command cli_lock_commands[] = {
     {"lock", "NAME -- COMMAND [ARGUMENT ...]", 1, 4096, {&opt_ttl},
      "run a command while holding a lock",
-     "Strata renews the lock while the command runs. The lease lasts 30s, unless you give --ttl. "
+     "Strata renews the lock while the command runs. Unless you give --ttl, the lease lasts 30s, "
+     "or 5m if the ledger is on a Git remote. "
      "If a renewal comes too late, or Strata is killed, the command and its process group are "
      "asked to stop. They are killed before the lease expires.\n\n"
      "A descendant that left the group keeps running. It can check STRATA_FENCE in its "

@@ -556,7 +556,7 @@ const struct cli_command cli_status_commands[] = {
     {"health", "", 0, 0, {NULL},
      "check that this replica can work, for monitoring",
      "Fails if the disk is full, a log is damaged, the coordinator needs an operator, a Git remote "
-     "refuses this replica, or a shared ledger has no quorum. A replica that is behind is named, and does "
+     "refuses this replica, or the ledger is unreachable. A replica that is behind is named, and does "
      "not change the exit code. `strata serve` offers the same check as /health.",
      {{"strata health --wait 2s", "wait 2 seconds for the quorum"}},
      cmd_health, CLI_READS | CLI_OPENS | CLI_PAGE_READS},

@@ -390,7 +390,7 @@ const struct cli_command cli_share_commands[] = {
      "Run it in the folder on each machine, with the same private Git repository, which may be "
      "empty. The default is origin. It shows what will leave the machine, what will arrive and who "
      "can read it, and asks once. Run it again to complete or repair the setup. `strata uninit` "
-     "undoes it.\n\n"
+     "stops sharing.\n\n"
      "It creates a Git repository and a remote if they are missing, and creates or joins the "
      "workspace. It puts the ledger on the remote, adopts QUEUE.md, and runs `track ./ --all` and "
      "`sync --git-records --unit`. It commits none of your files. Credentials, dot files, dependencies, and a "
