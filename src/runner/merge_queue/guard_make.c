@@ -22,17 +22,17 @@
 struct make_reader {
     struct st_str name;
     struct st_buf *out;
-    struct st_buf
-        *commands; /* the variables that begin a command of the entry, with a space behind each */
+    /* The variables that begin a command of the entry, with a space behind each. */
+    struct st_buf *commands;
     struct st_buf conditions; /* the lines of the open conditionals */
     size_t starts[DEPTH_MAX]; /* of each one in that text */
     size_t depth, define_depth;
     bool is_in_rule;  /* any: a line with a tab is part of a recipe */
     bool is_in_entry; /* that rule may be the guarded one */
-    size_t
-        entry_depth; /* a statement in a deeper conditional may be skipped, and so does not end the entry */
-    bool
-        is_in_variable; /* the name is in some variable, so a target such as $(TASKS) may stand for it */
+    /* A statement in a deeper conditional may be skipped, and so does not end the entry. */
+    size_t entry_depth;
+    /* The name is in some variable, so a target such as $(TASKS) may stand for it. */
+    bool is_in_variable;
     bool keeps_define;
 };
 
@@ -141,13 +141,31 @@ static bool names_command(const struct make_reader *r, struct st_str names)
     return false;
 }
 
-/* In `$(Q)$(RUN) all`, the first may be empty, so both count. */
-static void note_program(struct make_reader *r, struct st_str command)
+static bool starts_reference(struct st_str text)
 {
-    while (st_text_starts(command, "$(") || st_text_starts(command, "${")) {
-        char end = st_take_front(&command, 2).p[1] == '(' ? ')' : '}';
-        struct st_str name = st_take_until(&command, end);
-        if (name.n > 0 && st_text_find(name, " ") == NULL && !names_command(r, name))
+    return st_text_starts(text, "$(") || st_text_starts(text, "${");
+}
+
+/* In `$(Q)$(RUN)` or `$(if $(V),$(A),$(call B))`, any variable may come to begin the command, so all count. */
+static void note_program(struct make_reader *r, struct st_str word)
+{
+    if (!starts_reference(word))
+        return;
+
+    for (size_t at = 0; at < word.n; at++) {
+        struct st_str rest = {word.p + at, word.n - at};
+        if (!starts_reference(rest))
+            continue;
+
+        (void)st_take_front(&rest, 2);
+        bool is_call = st_take_text(&rest, "call ");
+        rest = st_line_trim(rest);
+        struct st_str name = {rest.p, 0};
+        while (name.n < rest.n && strchr(" \t,:)}$", rest.p[name.n]) == NULL)
+            name.n++;
+
+        bool is_function = !is_call && name.n < rest.n && isblank((unsigned char)rest.p[name.n]);
+        if (name.n > 0 && !is_function && !names_command(r, name))
             st_buf_printf(r->commands, "%.*s ", (int)name.n, name.p);
     }
 }
@@ -216,7 +234,7 @@ static bool may_become_name(const struct make_reader *r, struct st_str target)
             break;
 
         st_buf_add_char(&glob, '*');
-        bool is_long = st_text_starts(target, "$(") || st_text_starts(target, "${");
+        bool is_long = starts_reference(target);
         bool is_short = !is_long && target.n > 1 && target.p[0] == '$';
         size_t size = is_short ? 2 : 1;
         for (size_t depth = 0; is_long && size < target.n && (size == 1 || depth > 0); size++) {
@@ -315,6 +333,8 @@ static void read_definition(struct make_reader *r, struct st_str line, bool text
         r->define_depth--;
     if (r->keeps_define || text_evaluates)
         keep(r, line);
+    if (r->keeps_define)
+        note_command(r, line);
 }
 
 /* --- the file --------------------------------------------------------------------------------- */
