@@ -41,7 +41,7 @@ static bool is_in_use(struct merge_search *x)
            has_line(x, ST_GIT_ARGS("config", "--get-all", MERGED_TARGET_KEEP), x->name);
 }
 
-/* Without a remote's word, Git knows no default branch, so the usual names count. NULL: there is none. */
+/* NULL: this clone has not heard it from the remote. */
 static const char *default_branch(struct merge_search *x, const char *remote)
 {
     char line[ST_GIT_REF_SIZE];
@@ -50,14 +50,9 @@ static const char *default_branch(struct merge_search *x, const char *remote)
         st_git_target_find(&x->git, host_format(x->h, "%s/HEAD", remote), &head) == ST_OK &&
         st_git_line(&x->git, ST_GIT_ARGS("symbolic-ref", "--quiet", "--short", head.ref), line,
                     sizeof line) == ST_OK;
-    if (is_named && strlen(line) > strlen(remote))
-        return host_format(x->h, "%s", line + strlen(remote) + 1);
-
-    for (const char *const *name = lasting_names; *name != NULL; name++)
-        if (st_git_has_commit(&x->git, *name) ||
-            st_git_has_commit(&x->git, host_format(x->h, "%s/%s", remote, *name)))
-            return *name;
-    return NULL;
+    if (!is_named || strlen(line) <= strlen(remote))
+        return NULL;
+    return host_format(x->h, "%s", line + strlen(remote) + 1);
 }
 
 struct landing_search {
@@ -104,7 +99,18 @@ static bool is_merged_into(struct merge_search *x, const char *name)
            !state.has_news && had_own_work(x, base.ref);
 }
 
-/* The name of the default branch, here or on the remote, if it has all the work. Otherwise NULL. */
+/* The name of that branch, here or on the remote, if it has all the work. Otherwise NULL. */
+static const char *find_merge(struct merge_search *x, const char *remote, const char *branch)
+{
+    const char *shared = host_format(x->h, "%s/%s", remote, branch);
+    if (!st_git_has_commit(&x->git, shared) && !st_git_has_commit(&x->git, branch))
+        return NULL;
+
+    if (is_merged_into(x, shared))
+        return shared;
+    return is_merged_into(x, branch) ? branch : NULL;
+}
+
 static const char *find_base(struct merge_search *x)
 {
     if (st_git_target_find(&x->git, x->name, &x->target) != ST_OK || is_in_use(x))
@@ -112,15 +118,19 @@ static const char *find_base(struct merge_search *x)
 
     const char *remote = x->target.remote[0] != '\0' ? x->target.remote : "origin";
     const char *branch = default_branch(x, remote);
-    if (branch == NULL || strcmp(branch, x->target.branch + strlen(LOCAL_PREFIX)) == 0)
+    if (branch != NULL && strcmp(branch, x->target.branch + strlen(LOCAL_PREFIX)) == 0)
         return NULL;
 
     st_git_limit(&x->git, FETCH_MS_MAX);
     (void)st_git_target_fetch(&x->git, &x->target);
-    const char *shared = host_format(x->h, "%s/%s", remote, branch);
-    if (is_merged_into(x, shared))
-        return shared;
-    return is_merged_into(x, branch) ? branch : NULL;
+    if (branch != NULL)
+        return find_merge(x, remote, branch);
+
+    /* Any of the usual names may be the default branch. */
+    const char *base = NULL;
+    for (const char *const *name = lasting_names; *name != NULL && base == NULL; name++)
+        base = find_merge(x, remote, *name);
+    return base;
 }
 
 const char *merged_target_find(struct host *h, const char *target)

@@ -92,6 +92,13 @@ land_on_cart() {
     has "$stderr" "cart is merged into origin/main"
 }
 
+@test "if the remote has named no default branch, a merge into any usual one counts" {
+    land_on_cart
+    git branch develop cart
+    night 2
+    has "$stderr" "cart is merged into develop"
+}
+
 @test "at a terminal, Enter lands on the current branch instead" {
     land_on_cart
     git merge -q cart
