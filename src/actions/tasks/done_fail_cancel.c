@@ -186,11 +186,11 @@ static int finish_by_hand(struct action_call *call, const strata_task_end *end)
     struct hand_fix fix;
     bool reopens = action_given(call, &param_reopen_first);
     int code = hand_fix_read(call, end, &fix);
-    if (code == STRATA_OK && reopens)
+    if (code == STRATA_OK)
         code = hand_fix_confirm(call, &fix);
     if (code == STRATA_OK)
         code = reopens ? finish_failed(call, end) : finish(call, end);
-    if (code == STRATA_OK && (reopens || fix.new_count > 1))
+    if (code == STRATA_OK && (reopens || fix.count > 1))
         hand_fix_name(call, &fix);
     return code;
 }

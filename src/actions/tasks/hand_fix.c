@@ -65,24 +65,34 @@ int hand_fix_read(struct action_call *call, const strata_task_end *end, struct h
         return STRATA_OK;
     fix->target = action_format(call, "%s", rule.target);
 
+    strata_task t;
+    int code = strata_task_get(call->s, end->id, &t);
+    if (code != STRATA_OK)
+        return code;
+    enum strata_stage stage = strata_task_stage(&t);
+    fix->is_claimed = stage == STRATA_STAGE_CLAIMED;
+
     strata_task_details task = {.size = sizeof task};
-    int code = strata_task_describe(call->s, end->id, 0, &task);
+    code = strata_task_describe(call->s, end->id, 0, &task);
     if (code != STRATA_OK)
         return code;
 
+    /* A fix builds on the attempt that has failed. But an operator may have withdrawn a commit as unrelated. */
+    const char *earlier = stage == STRATA_STAGE_FAILED ? task.commit : "";
+
     char dir[ST_PATH_SIZE];
-    struct st_git_tree t;
-    bool has_commit = st_real_path(call->caller.dir, dir) && st_git_tree_open(dir, &t) &&
-                      st_git_tree_resolve(&t, end->commit != NULL ? end->commit : "HEAD");
-    if (!has_commit || read_commits(call, &t, task.commit, fix))
+    struct st_git_tree tree;
+    bool has_commit = st_real_path(call->caller.dir, dir) && st_git_tree_open(dir, &tree) &&
+                      st_git_tree_resolve(&tree, end->commit != NULL ? end->commit : "HEAD");
+    if (!has_commit || read_commits(call, &tree, earlier, fix))
         return STRATA_OK;
     return action_refuse(call, STRATA_IO, "nothing was recorded; try again when Git works",
-                         "cannot list the commits to submit: %s", t.fault.message);
+                         "cannot list the commits to submit: %s", tree.fault.message);
 }
 
 int hand_fix_confirm(struct action_call *call, const struct hand_fix *fix)
 {
-    if (fix->new_count < 2 || call->confirm == NULL)
+    if (fix->new_count < 2 || fix->is_claimed || call->confirm == NULL)
         return STRATA_OK;
 
     const char *target = action_format(call, "%s", say_shown(fix->target).text);

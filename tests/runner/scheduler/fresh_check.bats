@@ -132,3 +132,21 @@ land_on_old_build() {
     has "$output" "The fix"
     states_are landing
 }
+
+@test "so does one of a task that has not failed, also a second time, but not work on a claimed task" {
+    add_tasks 1
+    git switch -qc mine
+    touch experiment && git add -A && git commit -qm "WIP do not push"
+    touch fix && git add -A && git commit -qm "The fix"
+    answering y 0 done 1
+    has "$output" "This would land 2 commits"
+
+    person 0 reopen 1
+    git commit -q --amend -m "A better fix"
+    answering n 4 done 1
+    has "$output" "WIP do not push"
+
+    person 0 claim 1
+    person 0 done 1
+    has "$output" "submitted 2 commits"
+}
