@@ -23,6 +23,16 @@ void remark_write(strata *s, const char *task, const char *kind, const char *tex
     (void)strata_write(s, &op, 1, STRATA_NO_FLUSH, NULL, NULL);
 }
 
+struct st_str remark_read(strata *s, const char *task, const char *kind)
+{
+    char attribute[STRATA_NAME_SIZE_MAX + 1];
+    (void)snprintf(attribute, sizeof attribute, "%s %s", kind, task);
+
+    strata_attribute remark;
+    int code = strata_fact_get(s, ST_REMARKS_ENTITY, attribute, 0, &remark);
+    return st_str_of(code == STRATA_OK && remark.shown != NULL ? remark.shown->value : "");
+}
+
 void remarks_note(json_t *remarks, const strata_event *e)
 {
     if (e->kind != STRATA_SET || strcmp(e->entity, ST_REMARKS_ENTITY) != 0)

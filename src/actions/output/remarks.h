@@ -18,6 +18,8 @@
 
 /* A remark is an extra, so a failure is ignored. `kind` is one word. */
 void remark_write(strata *s, const char *task, const char *kind, const char *text);
+/* Lent until the next call on the handle. Empty if there is none. */
+struct st_str remark_read(strata *s, const char *task, const char *kind);
 /* If the event writes a remark, sets {"seq", "kind", "text"} in the object, in place of an earlier one. */
 void remarks_note(json_t *remarks, const strata_event *e);
 /* Moves those of fresh checks from that object to the report's member "fresh_checks". */

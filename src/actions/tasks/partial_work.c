@@ -13,6 +13,9 @@
 #include <strings.h>
 
 #define REST_ATTRIBUTE "rest"
+#define REMARK_KIND    "partial"
+#define SAID_NOW       "is only partly finished, says its agent: "
+#define SAID_EARLIER   "may be incomplete; an earlier attempt reported as missing: "
 #define MARKUP         "*_`"
 /* Two replicas can make groups subtasks of each other, so the way up needs an end. */
 #define GROUPS_MAX 16
@@ -39,16 +42,30 @@ bool partial_work_is_told(struct st_str message)
     return read_missing(message, &(struct out_excerpt){""});
 }
 
-void partial_work_remark(strata *s, const char *task, struct st_str message)
+/* A later attempt may have done the rest, or only have fixed the check. So the rest stays, but is no longer certain. */
+static void weaken_remark(strata *s, const char *task)
 {
-    struct out_excerpt missing;
-    if (!read_missing(message, &missing))
+    struct st_str missing = remark_read(s, task, REMARK_KIND);
+    if (!st_take_text(&missing, SAID_NOW))
         return;
 
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    st_buf_printf(&text, "is only partly finished, says its agent: %s",
+    st_buf_printf(&text, SAID_EARLIER "%.*s", (int)missing.n, missing.p);
+    remark_write(s, task, REMARK_KIND, st_buf_text(&text));
+}
+
+void partial_work_remark(strata *s, const char *task, struct st_str message)
+{
+    struct out_excerpt missing;
+    if (!read_missing(message, &missing)) {
+        weaken_remark(s, task);
+        return;
+    }
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_buf_printf(&text, SAID_NOW "%s",
                   say_cut(missing.text, strlen(missing.text), SAY_VALUE_SHOWN).text);
-    remark_write(s, task, "partial", st_buf_text(&text));
+    remark_write(s, task, REMARK_KIND, st_buf_text(&text));
 }
 
 /* --- the stored rests ------------------------------------------------------------------------- */
@@ -268,10 +285,10 @@ static int add_asking_task(strata *s, const char *task, struct st_str message, j
     char words[STRATA_NAME_SIZE_MAX * 16];
     char data[sizeof words + 4 * STRATA_TASK_SIZE];
     (void)snprintf(words, sizeof words, "%.*s", (int)message.n, message.p);
-    int size = snprintf(
-        data, sizeof data,
-        "Do what task %s has left undone; `strata show %s` has its text. Its agent said: ", t.id,
-        t.id);
+    int size = snprintf(data, sizeof data,
+                        "Do what task %s has left undone; `strata show %s` has its text. One of "
+                        "its attempts said: ",
+                        t.id, t.id);
     (void)out_clean(words, data + size, sizeof data - (size_t)size);
 
     strata_task_new rest = {.size = sizeof rest,

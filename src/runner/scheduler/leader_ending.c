@@ -74,8 +74,10 @@ static struct run_ending ending_of(const struct leader_process *p, int signal_nu
         return ending("limit", host_format(p->h, "it reached --limit %" PRIu64, l->settings.limit),
                       RUN_AGAIN);
     if (partial_work_remains(p->h->s, work_query(p->settings, NULL)))
-        return ending("stalled", "its agents could not work on the rest of a partly finished task",
-                      "");
+        return ending(
+            "stalled",
+            "its agents could not work on the rest of a task that was reported as partly finished",
+            "");
     return ending("stalled", "its agents could not work on any of the remaining tasks", "");
 }
 

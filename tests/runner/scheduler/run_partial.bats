@@ -74,6 +74,17 @@ first_agent() { # first_agent SCRIPT: what the agent of task 1 does after its ch
     same "$(strata show 2 --json | jq -c .data.depends)" "[1,4]"
 }
 
+@test "after a retry that does not say so, only the earlier attempt is quoted, and the rest still asks" {
+    first_agent 'case $N in
+        1) touch broken; echo "Partial: no items." ;;
+        2) rm broken; echo "All done." ;;
+        esac'
+    night 1 --retry-in 1ms
+    states_are done,waiting,asking
+    try 0 report --json
+    json '[.data.remarks.tasks[].text] == ["may be incomplete; an earlier attempt reported as missing: no items."]'
+}
+
 @test "an agent that submits its task itself is heard, by its result or its last message" {
     strata add Search
     strata add Shop --group
