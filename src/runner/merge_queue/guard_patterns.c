@@ -9,6 +9,8 @@
 #define NAME_SIZE 1024
 /* One bit stands for each name of a pattern, and one for its end. */
 #define NAMES_MAX 62
+/* What separates the commands of a shell line. */
+#define COMMAND_ENDS "&|;()\n"
 
 static char small(char c)
 {
@@ -157,6 +159,8 @@ void guard_add_destination(struct st_buf *patterns, const char *path, const char
         st_buf_truncate(patterns, start);
 }
 
+#define NODE_TOOLS "npm pnpm yarn bun"
+
 /* A tool reads the first of several names that it finds. So a row has all, also those that are rare. */
 static const struct {
     const char *tools;
@@ -164,7 +168,7 @@ static const struct {
 } tool_files[] = {
     {"make gmake", "Makefile::test\nMakefile::check\nGNUmakefile\n",
      "Makefile\n*.mk\nMakefile.am\nconfigure.ac\n"},
-    {"npm pnpm yarn bun",
+    {NODE_TOOLS,
      "package.json::test\npackage.json::test:*\npackage.json::pretest\npackage.yaml\npackage."
      "json5\n"
      ".npmrc\n.yarnrc*\n.pnpmfile.*\nbunfig.toml\njest.config.*\nvitest.config.*\n"
@@ -205,13 +209,45 @@ static void add_of_tools(struct st_buf *patterns, const char *check, bool with_b
     }
 }
 
+static void add_script(struct st_buf *patterns, struct st_str name)
+{
+    ST_AUTO(st_buf_release) struct st_buf line = {.alloc = patterns->alloc};
+    st_buf_printf(&line, "package.json::%.*s\n", (int)name.n, name.p);
+    patterns->failed |= line.failed;
+    if (strstr(st_buf_text(patterns), st_buf_text(&line)) == NULL)
+        st_buf_add_str(patterns, st_buf_str(&line));
+}
+
+/* The value of an option looks like a script. So each word after `run` counts, which only guards more. */
+static void add_scripts_of_command(struct st_buf *patterns, struct st_str words)
+{
+    bool has_tool = false;
+    bool has_run = false;
+    while (words.n > 0) {
+        struct st_str word = st_text_trim(st_take_until(&words, ' '), "'\"");
+        bool is_name = word.n > 0 && strchr("-*<>", word.p[0]) == NULL;
+        if (has_run && is_name)
+            add_script(patterns, word);
+
+        has_run |= has_tool && has_word(ST_STR("run run-script"), word);
+        has_tool |= has_word(ST_STR(NODE_TOOLS), word);
+    }
+}
+
+void guard_add_scripts(struct st_buf *patterns, const char *line)
+{
+    for (const char *at = line; at != NULL && *at != '\0';) {
+        size_t size = strcspn(at, COMMAND_ENDS);
+        add_scripts_of_command(patterns, (struct st_str){at, size});
+        at += size;
+        at += strspn(at, COMMAND_ENDS);
+    }
+}
+
 void guard_add_definition(struct st_buf *patterns, const char *check)
 {
     add_of_tools(patterns, check, false);
-
-    /* Without its build, a check would test what an earlier one has built. */
-    if (check != NULL && strstr(check, " run build") != NULL)
-        st_buf_add_text(patterns, "package.json::build\n");
+    guard_add_scripts(patterns, check);
 }
 
 void guard_add_tool_files(struct st_buf *patterns, const char *check)

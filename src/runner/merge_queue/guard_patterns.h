@@ -28,6 +28,8 @@ struct st_str guard_next_entry(struct st_str *patterns, const char *path);
 
 /* Appends the lines for what defines this check, and what ordinary work leaves alone. */
 void guard_add_definition(struct st_buf *patterns, const char *check);
+/* Appends those for the scripts of package.json that a shell line names, as in `npm run NAME`. `line` may be NULL. */
+void guard_add_scripts(struct st_buf *patterns, const char *line);
 /* Appends the lines for all files that tell the tools of this check what to run. */
 void guard_add_tool_files(struct st_buf *patterns, const char *check);
 

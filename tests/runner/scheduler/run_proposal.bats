@@ -270,6 +270,22 @@ has_no_rule() {
     proposes "--check   (cd ../.. && yarn run build) && yarn test"
 }
 
+@test "a workspace without a test script runs those of its packages" {
+    project package.json '{"workspaces": ["packages/*"]}' packages/a/package.json '{"scripts": {"test": "echo no test specified"}}'
+    proposes "No tests were found"
+    project packages/a/package.json "$PACKAGE"
+    proposes "--check   npm run test --workspaces --if-present"
+    project pnpm-workspace.yaml 'packages: ["packages/*"]' packages/a/package.json '{"scripts": {"build": "tsc", "test": "jest"}}'
+    proposes "--check   pnpm --recursive --if-present run build && pnpm --recursive --if-present run test"
+}
+
+@test "the scripts that the check and the setup name are guarded" {
+    project package.json '{"scripts": {"compile": "tsc", "test": "jest"}}'
+    answering n 0 run --try --setup '(true || npm run --silent codegen) && uv run other' -- true
+    has "$output" "--check   npm run compile && npm test"
+    has "$output" " package.json::compile package.json::codegen .github "
+}
+
 @test "the check covers all modules of a Go workspace, and fails if CMake's tests are switched off" {
     project CMakeLists.txt 'enable_testing()'
     proposes "--output-on-failure --no-tests=error"

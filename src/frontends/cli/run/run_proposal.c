@@ -108,9 +108,17 @@ static bool has_script(struct project *p, const char *folder, const char *name)
     return is_real;
 }
 
+static bool packages_have_tests(struct project *p)
+{
+    const char *dir = cli_format(p->c, "%s/%s", p->root, p->folder);
+    return is_workspace(p, p->folder) &&
+           st_git_do(tree_git_in(&p->caller, dir), "grep", "-qE", "-e", "\"test\" *: *\"", "--and",
+                     "--not", "-e", "no test specified", "HEAD", "--", ":(glob)*/**/package.json");
+}
+
 static bool has_test_script(struct project *p)
 {
-    return has_script(p, p->folder, "test");
+    return has_script(p, p->folder, "test") || packages_have_tests(p);
 }
 
 static bool has_pytest(struct project *p)
@@ -259,22 +267,29 @@ static bool has_commitlint(struct project *p)
 
 /* --- the build -------------------------------------------------------------------------------- */
 
-/* Yarn 1 fails at a package without the script, but npm can run the scripts of its workspaces. */
-static const char *build_of_all_packages(const struct project_kind *kind, const char *tool)
+static const char *tool_of(struct project *p, const struct project_kind *kind)
 {
+    return cli_format(p->c, "%.*s", (int)strcspn(kind->check, " "), kind->check);
+}
+
+/* Yarn 1 fails at a package without the script, but npm can run the scripts of its workspaces. */
+static const char *in_all_packages(struct project *p, const struct project_kind *kind,
+                                   const char *script)
+{
+    const char *tool = tool_of(p, kind);
     if (strcmp(tool, "pnpm") == 0)
-        return "pnpm --recursive --if-present run build";
+        return cli_format(p->c, "pnpm --recursive --if-present run %s", script);
     if (strcmp(tool, "bun") == 0)
-        return "bun run --filter '*' build";
+        return cli_format(p->c, "bun run --filter '*' %s", script);
     if (strcmp(kind->file, ".yarnrc.yml") == 0)
-        return "yarn workspaces foreach --all --topological-dev run build";
-    return "npm run build --workspaces --if-present";
+        return cli_format(p->c, "yarn workspaces foreach --all --topological-dev run %s", script);
+    return cli_format(p->c, "npm run %s --workspaces --if-present", script);
 }
 
 /* The tests of one package may load the build of another, so a workspace is built from its top. */
 static const char *node_build(struct project *p, const struct project_kind *kind)
 {
-    const char *tool = cli_format(p->c, "%.*s", (int)strcspn(kind->check, " "), kind->check);
+    const char *tool = tool_of(p, kind);
     struct project top = {.c = p->c, .root = p->root, .folder = p->folder};
     if (p->workspace != NULL)
         top.folder = p->workspace;
@@ -284,7 +299,7 @@ static const char *node_build(struct project *p, const struct project_kind *kind
         build = cli_format(p->c, "%s run build", tool);
     else if (is_workspace(&top, top.folder) &&
              has_line(&top, "*/**/package.json", "\"build\" *: *\""))
-        build = build_of_all_packages(kind, tool);
+        build = in_all_packages(p, kind, "build");
     else if (has_script(&top, top.folder, "compile"))
         build = cli_format(p->c, "%s run compile", tool);
     tree_caller_release(&top.caller);
@@ -313,12 +328,16 @@ static const char *check_of(struct project *p, const struct project_kind *kind)
     if (kind->has_tests == suits_ctest && has_ctest(p))
         return cli_format(p->c, "%s --no-tests=error", kind->check);
 
+    const char *tests = kind->check;
+    if (kind->has_tests == has_test_script && !has_script(p, p->folder, "test"))
+        tests = in_all_packages(p, kind, "test");
+
     const char *build = NULL;
     if (strcmp(kind->inputs, NODE_INPUTS) == 0)
         build = node_build(p, kind);
     else if (kind->has_tests == has_make_test || kind->has_tests == has_make_check)
         build = make_build(p);
-    return build != NULL ? cli_format(p->c, "%s && %s", build, kind->check) : kind->check;
+    return build != NULL ? cli_format(p->c, "%s && %s", build, tests) : tests;
 }
 
 /* --- the rule --------------------------------------------------------------------------------- */
@@ -376,14 +395,15 @@ static void propose_setup(struct project *p, const struct project_kind *kind,
 }
 
 /* A check proves little if the work may change what it runs. */
-static void propose_guards(struct project *p, strata_landing_change *rule)
+static void propose_guards(struct cli *c, strata_landing_change *rule)
 {
     ST_AUTO(st_buf_release) struct st_buf patterns = {.alloc = st_alloc_libc()};
     guard_add_definition(&patterns, rule->check);
+    guard_add_scripts(&patterns, rule->setup);
     st_buf_add_text(&patterns, GUARD_AUTOMATION);
     out_need_memory(!patterns.failed);
 
-    rule->guard = cli_format(p->c, "%.*s", (int)patterns.n, patterns.p);
+    rule->guard = cli_format(c, "%.*s", (int)patterns.n, patterns.p);
 }
 
 /* Looks in the person's folder first, and then at the top. */
@@ -400,7 +420,6 @@ static void read_project(struct project *p, strata_landing_change *rule)
     if (kind != NULL)
         rule->check = check_of(p, kind);
     propose_setup(p, kind, rule);
-    propose_guards(p, rule);
 
     bool lints_messages = has_commitlint(p);
     p->folder = "";
@@ -544,5 +563,6 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
         rule.setup = settings->setup;
         rule.setup_when = NULL;
     }
+    propose_guards(c, &rule);
     return ask_and_set(c, &rule, settings);
 }
