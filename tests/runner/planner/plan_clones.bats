@@ -166,3 +166,21 @@ pull_on() { # pull_on CLONE
     try 0 pending
     has "$(strata list)" "Undo task"
 }
+
+@test "two clones that undo a task at the same time add one revert" {
+    local target
+    target=$(git rev-parse --abbrev-ref '@{upstream}')
+    person 0 rules --land "$target"
+    strata add Cart
+    try 0 run -- touch cart
+    on b
+    try 0 sync
+    person 0 rules --land "$target"
+
+    (on a && person 0 undo 1 --drop --no-land) 3>&- &
+    local other=$!
+    person 0 undo 1 --drop --no-land
+    wait "$other"
+    try 0 sync
+    same "$(strata list --all | grep -c 'Undo task')" 1
+}

@@ -61,7 +61,7 @@ int shared_tasks_lock(struct cli *c, uint64_t *token)
     if (code == STRATA_OK)
         *token = lock.token;
     else
-        cli_warn(c, "another clone may plan the same lines meanwhile (%s)",
+        cli_warn(c, "another clone may do the same meanwhile (%s)",
                  strata_last_error(c->s)->message);
     return 0;
 }

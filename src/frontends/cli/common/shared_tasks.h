@@ -15,8 +15,8 @@ void shared_tasks_fetch_briefly(struct cli *c);
 void shared_tasks_push(struct cli *c);
 
 /* A model words its tasks anew each time, so those of two clones would not count as the same. Between these two calls,
- * no other clone writes a proposal. The first also fetches, and returns an exit status. *token 0: it has no lock. The
- * second also pushes. */
+ * no other clone writes a proposal or an undo. The first also fetches, and returns an exit status. *token 0: it has no
+ * lock. The second also pushes. */
 int shared_tasks_lock(struct cli *c, uint64_t *token);
 void shared_tasks_unlock(struct cli *c, uint64_t token);
 

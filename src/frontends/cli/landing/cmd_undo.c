@@ -396,11 +396,14 @@ static int talk_and_undo(struct undo_talk *talk)
     if (status != 0)
         return status;
 
-    /* The questions may have taken long. */
-    shared_tasks_fetch(c);
+    /* The questions may have taken long, and another clone may undo the same task. */
+    uint64_t token;
+    status = shared_tasks_lock(c, &token);
+    if (status != 0)
+        return status;
+
     status = call_undo(talk, false);
-    if (status == 0)
-        shared_tasks_push(c);
+    shared_tasks_unlock(c, token);
     return status;
 }
 
