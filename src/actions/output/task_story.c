@@ -4,6 +4,8 @@
 #include "actions/output/attempt_files.h"
 #include "actions/output/print_lines.h"
 #include "actions/output/task_output.h"
+#include "base/git/git_layout.h"
+#include "base/os/process_sandbox.h"
 #include "base/util/text_scan.h"
 
 /* A task that waits out a usage limit may have many. `output --attempts` has the earlier ones. */
@@ -46,14 +48,28 @@ void task_story_put_attempts(FILE *f, const strata_task *t, const json_t *attemp
     }
 }
 
+/* Git does not know a sandboxed worktree, so it cannot repair one. */
+static void warn_if_cut_off(FILE *f, const char *worktree)
+{
+    bool is_kept = worktree[0] != '\0' && st_exists(st_path_in(worktree, ".git").text);
+    if (!is_kept || st_git_is_connected(worktree))
+        return;
+
+    const char *remedy = "if the project has moved, run `git worktree repair` in the project";
+    if (st_tree_is_confined(worktree))
+        remedy = "the task's next attempt reconnects it";
+    say_line(f, "warning    Git does not work there; %s", remedy);
+}
+
 void task_story_put_transcript(FILE *f, const strata_task *t, const json_t *attempts)
 {
     const json_t *attempt = attempt_last_work(attempts);
     if (strata_task_stage(t) != STRATA_STAGE_FAILED || attempt == NULL)
         return;
 
-    out_put_field(f, "worktree", out_json_get(attempt, "tree"),
-                  strlen(out_json_get(attempt, "tree")));
+    const char *worktree = out_json_get(attempt, "tree");
+    out_put_field(f, "worktree", worktree, strlen(worktree));
+    warn_if_cut_off(f, worktree);
     say_line(f, "transcript strata output %s --attempt %lld", t->id,
              (long long)json_integer_value(json_object_get(attempt, "attempt")));
 }

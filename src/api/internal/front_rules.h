@@ -37,8 +37,9 @@ struct st_earlier_rule {
         const char *name, *text;
     } parts[ST_EARLIER_PARTS_MAX]; /* of the change */
     size_t count;
-    bool is_from_log;   /* in part, so no operator has given it on this machine */
-    bool is_incomplete; /* a missing part was not found */
+    const char *lacking[ST_EARLIER_PARTS_MAX]; /* the names of the parts whose text was not found */
+    size_t lacking_count;
+    bool is_from_log; /* in part, so no operator has given it on this machine */
 };
 
 /* The texts live in `texts`. "": the workspace. */

@@ -191,7 +191,8 @@ static bool add_part(strata *s, enum st_landing_part part, const char *scope,
 
     const char *kept = text.n > 0 ? st_arena_text(texts, text) : "";
     free(of_sibling);
-    out->is_incomplete |= text.n == 0;
+    if (text.n == 0)
+        out->lacking[out->lacking_count++] = st_landing_part_names[part];
     if (kept == NULL || kept[0] == '\0')
         return kept != NULL;
 

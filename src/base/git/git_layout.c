@@ -1,6 +1,8 @@
 /* git_layout.c - see git_layout.h. */
 #include "base/git/git_layout.h"
 
+#include "base/os/process_sandbox.h"
+
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -43,6 +45,12 @@ struct st_pathname st_git_own_file(const char *tree, const char *name)
 {
     char own[ST_PATH_SIZE];
     return st_path_in(st_git_own_dir(tree, own) ? own : "/dev/null", "%s", name);
+}
+
+/* A sandboxed worktree has a repository of its own, which links to the project's. */
+bool st_git_is_connected(const char *tree)
+{
+    return st_exists(st_git_own_file(tree, st_tree_is_confined(tree) ? "strata/." : "HEAD").text);
 }
 
 void st_git_link_worktree(const char *tree, const char *own_dir)

@@ -145,6 +145,12 @@ bool child_run(struct host *h, struct child *child)
     return p->error == 0 && p->status == 0 && !child->timed_out;
 }
 
+bool child_was_stopped(const struct child *child)
+{
+    return child->stop || child->timed_out || child->process.signal != 0 ||
+           child->process.forwarded != 0;
+}
+
 void child_release(struct child *c)
 {
     st_buf_release(&c->out);

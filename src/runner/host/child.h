@@ -61,6 +61,8 @@ const char *child_find(struct host *h, const char *program);
 /* Runs it to its end. Returns whether it exited with 0 in time. If it could not be started,
  * process.error says why. */
 bool child_run(struct host *h, struct child *child);
+/* Afterwards: whether a stop, a time limit or a signal has ended it. */
+bool child_was_stopped(const struct child *child);
 void child_release(struct child *c);
 
 #endif

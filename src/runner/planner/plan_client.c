@@ -66,6 +66,10 @@ static void end_spend(struct host *h, struct start *s)
 {
     struct work_budget *b = &s->client->budget;
     uint64_t cost = s->child.process.error != 0 ? 0 : work_budget_cost(b);
+    bool was_stopped = child_was_stopped(&s->child);
+    if (b->name != NULL && was_stopped && !work_cost_is_known(cost, was_stopped))
+        cost = work_budget_assume(b, b->command);
+
     for (enum cost_measure m = 0; m < COST_MEASURES; m++) {
         uint64_t *sum = &s->client->costs[m];
         s->client->has_cost[m] |= b->costs.found[m];

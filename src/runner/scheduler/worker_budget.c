@@ -2,6 +2,7 @@
 #include "runner/scheduler/worker_budget.h"
 
 #include "base/util/text_scan.h"
+#include "engine/core/own_entities.h"
 #include "runner/scheduler/conversation_costs.h"
 
 #include <errno.h>
@@ -11,6 +12,8 @@
 #define KEY_PREFIX "work-"
 /* Only the latest attempts count, so that one costly task does not hold back all later runs. */
 #define RECALLED_MAX 10
+/* So many attempts without a cost use up the default budget. */
+#define UNCOUNTED_ATTEMPTS_MAX 100
 
 struct work_budget work_budget_of(struct host *h, const struct budget_settings *settings)
 {
@@ -127,6 +130,47 @@ uint64_t work_budget_cost(struct work_budget *b)
     if (__builtin_mul_overflow(sum, b->rate, &product))
         return STRATA_AMOUNT_NONE;
     return product / STRATA_AMOUNT_ONE + (product % STRATA_AMOUNT_ONE != 0);
+}
+
+bool work_cost_is_known(uint64_t cost, bool was_stopped)
+{
+    bool is_placeholder = was_stopped && cost == 0;
+    return cost != STRATA_AMOUNT_NONE && !is_placeholder;
+}
+
+void work_count_for_report(struct host *h, const char *counter, uint64_t amount)
+{
+    strata_op op = {
+        .kind = STRATA_COUNT, .entity = counter, .delta = (int64_t)MIN(amount, STRATA_DELTA_MAX)};
+    if (strata_write(h->s, &op, 1, STRATA_NO_FLUSH, NULL, NULL) != STRATA_OK)
+        host_warn(h, "the report will lack a cost: %s", strata_last_error(h->s)->message);
+}
+
+uint64_t work_budget_least_estimate(const struct work_budget *b)
+{
+    return MAX(b->limit / UNCOUNTED_ATTEMPTS_MAX, 1);
+}
+
+uint64_t work_budget_assume(struct work_budget *b, const char *who)
+{
+    struct host *h = b->h;
+    work_count_for_report(h, ST_STOPPED_COUNTER, 1);
+    if (b->amount_is_fixed)
+        return STRATA_AMOUNT_NONE;
+
+    /* A plan sets nothing aside, so it has not looked at the earlier attempts yet. */
+    if (b->amount == 0 && recall_costs(b) != STRATA_OK)
+        host_warn(h, "cannot read the earlier costs: %s", strata_last_error(h->s)->message);
+
+    uint64_t estimate = b->amount > 0 ? b->amount : work_budget_least_estimate(b);
+    b->is_assumed = true;
+    work_count_for_report(h, host_format(h, ST_STOPPED_COST_COUNTER_PREFIX "%s", b->unit),
+                          estimate);
+    host_warn(h,
+              "%s was stopped before it reported a cost, so an estimate of %s %s is booked; "
+              "to correct it: strata spend settle %s COST",
+              who, strata_amount_text(estimate).text, b->unit, b->key);
+    return estimate;
 }
 
 bool work_budget_is_estimate(const struct work_budget *b)

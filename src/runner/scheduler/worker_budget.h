@@ -39,6 +39,15 @@ int work_budget_begin(struct work_budget *b, const char *task, uint64_t run);
 uint64_t work_budget_cost(struct work_budget *b);
 /* Whether that cost is in part a guess. */
 bool work_budget_is_estimate(const struct work_budget *b);
+/* A client adds up its cost at its end. So if it was stopped, a cost of 0 says nothing. */
+bool work_cost_is_known(uint64_t cost, bool was_stopped);
+/* The cost to book for a stopped command that has reported none; warns about `who`. It needs a budget. What --up-to
+ * has set aside is an upper bound, and stays so: STRATA_AMOUNT_NONE. */
+uint64_t work_budget_assume(struct work_budget *b, const char *who);
+/* The estimate if no earlier cost is known. */
+uint64_t work_budget_least_estimate(const struct work_budget *b);
+/* Raises a counter that the report reads, also without a budget. */
+void work_count_for_report(struct host *h, const char *counter, uint64_t amount);
 /* Ends the spend. It can be repeated. */
 int work_budget_end(struct work_budget *b, uint64_t cost);
 

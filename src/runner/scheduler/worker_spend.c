@@ -7,9 +7,6 @@
 
 #include <sys/param.h>
 
-/* So many attempts without a cost use up the default budget. */
-#define UNCOUNTED_ATTEMPTS_MAX 100
-
 static int copy_budget(void *copy, const strata_budget *budget)
 {
     *(strata_budget *)copy = *budget;
@@ -130,50 +127,31 @@ int work_spend_begin(struct worker *w, bool *granted)
 
 /* --- the cost --------------------------------------------------------------------------------- */
 
-static void count_for_report(struct worker *w, const char *counter, uint64_t amount)
-{
-    strata_op op = {
-        .kind = STRATA_COUNT, .entity = counter, .delta = (int64_t)MIN(amount, STRATA_DELTA_MAX)};
-    if (strata_write(w->h->s, &op, 1, STRATA_NO_FLUSH, NULL, NULL) != STRATA_OK)
-        host_warn(w->h, "the report will lack a cost: %s", strata_last_error(w->h->s)->message);
-}
-
-static uint64_t least_estimate(const struct work_budget *b)
-{
-    return MAX(b->limit / UNCOUNTED_ATTEMPTS_MAX, 1);
-}
-
-/* A client reports its cost at its end, so one that was stopped has spent an unknown amount. What --up-to has set
- * aside is an upper bound, and stays so. */
 static uint64_t cost_of_stopped(struct worker *w)
 {
     struct work_budget *b = &w->budget;
-    bool has_reported = b->costs.found[COST_DOLLARS] || b->costs.found[COST_TOKENS] ||
-                        b->costs.found[COST_REQUESTS];
-    if (b->name != NULL || (w->settings->client != NULL && !has_reported))
-        count_for_report(w, ST_STOPPED_COUNTER, 1);
-    if (b->name == NULL || b->amount_is_fixed)
-        return STRATA_AMOUNT_NONE;
+    if (b->name != NULL)
+        return work_budget_assume(b, host_format(w->h, "task %s", w->attempt.task.id));
 
-    uint64_t estimate = b->amount > 0 ? b->amount : least_estimate(b);
-    b->is_assumed = true;
-    count_for_report(w, host_format(w->h, ST_STOPPED_COST_COUNTER_PREFIX "%s", b->unit), estimate);
-    host_warn(w->h,
-              "task %s was stopped before it reported a cost, so an estimate of %s %s is booked; "
-              "to correct it: strata spend settle %s COST",
-              w->attempt.task.id, strata_amount_text(estimate).text, b->unit, b->key);
-    return estimate;
+    bool has_reported = false;
+    for (enum cost_measure m = COST_DOLLARS; m < COST_MEASURES; m++)
+        has_reported |= agent_costs_sum(&b->costs, m) > 0;
+    if (w->settings->client != NULL && !has_reported)
+        work_count_for_report(w->h, ST_STOPPED_COUNTER, 1);
+    return STRATA_AMOUNT_NONE;
 }
 
 uint64_t work_spend_cost(struct worker *w)
 {
     const struct child *child = &w->attempt.child;
-    uint64_t cost = child->process.error != 0 ? 0 : work_budget_cost(&w->budget);
-    if (cost != STRATA_AMOUNT_NONE)
+    if (child->process.error != 0)
+        return 0;
+
+    uint64_t cost = work_budget_cost(&w->budget);
+    bool was_stopped = child_was_stopped(child) || w->attempt.term.lost;
+    if (work_cost_is_known(cost, was_stopped))
         return cost;
 
-    bool was_stopped = child->stop || child->timed_out || w->attempt.term.lost ||
-                       child->process.signal != 0 || child->process.forwarded != 0;
     bool is_not_now = w->settings->knows_not_now && work_is_not_now(w);
 
     /* A client that has only waited for its service has spent nothing. */
@@ -188,7 +166,7 @@ static void mark_estimate(struct worker *w, uint64_t cost)
               "the client of task %s was stopped, and printed no cost, so %s tokens are an "
               "estimate; to correct it: strata spend settle %s COST",
               w->attempt.task.id, strata_amount_text(cost).text, w->budget.key);
-    count_for_report(w, REPORT_ESTIMATE_COUNTER, cost);
+    work_count_for_report(w->h, REPORT_ESTIMATE_COUNTER, cost);
 }
 
 /* A run with the default answers should finish, but not without a bound. So it goes on as with --up-to. */
@@ -198,7 +176,7 @@ static bool assume_cost(struct worker *w)
     if (!read_default_budget(w, &budget))
         return false;
 
-    uint64_t share = least_estimate(&w->budget);
+    uint64_t share = work_budget_least_estimate(&w->budget);
     if (w->budget.amount < share) {
         w->budget.amount = share;
         host_warn(w->h,
@@ -260,7 +238,7 @@ void work_count_cost(struct worker *w)
         bool is_estimate = counters[i].measure == COST_TOKENS && w->budget.costs.is_estimate;
         const char *counter =
             is_estimate ? ST_COST_COUNTER_PREFIX "estimated-tokens" : counters[i].counter;
-        count_for_report(w, counter, amount);
+        work_count_for_report(w->h, counter, amount);
         return;
     }
 }

@@ -25,15 +25,9 @@ static bool cut_name(char *path)
     return slash != NULL;
 }
 
-/* A sandboxed worktree has a repository of its own, which links to the project's. */
-static bool is_connected(const char *tree)
-{
-    return st_exists(st_git_own_file(tree, st_tree_is_confined(tree) ? "strata/." : "HEAD").text);
-}
-
 bool task_tree_is_cut_off(const struct own_tree *t)
 {
-    return st_exists(t->path.text) && !is_connected(t->path.text) &&
+    return st_exists(t->path.text) && !st_git_is_connected(t->path.text) &&
            task_tree_has(t, ST_TREE_READY);
 }
 
@@ -173,7 +167,7 @@ static bool is_on_our_branch(struct own_tree *old, const char *tree, const char 
 {
     const char *head = host_format(old->h, "ref: refs/heads/strata/task-%s", old->task);
     bool is_of_original =
-        is_connected(tree) && !st_is_same_file(st_git_own_file(tree, ".").text, entry);
+        st_git_is_connected(tree) && !st_is_same_file(st_git_own_file(tree, ".").text, entry);
     uint64_t made_ns = (uint64_t)task_tree_set_ns(old, ST_TREE_READY);
     return !is_of_original && st_file_has_line(st_path_in(entry, "HEAD").text, head) &&
            task_may_have_made(old->h, old->task, made_ns / ST_NS_PER_MS);

@@ -125,6 +125,6 @@ grouped_commands() {
 }
 
 @test "the help says what --up-to begins with, and what uninit takes for work" {
-    has "$(strata help run | tr -s ' \n' ' ')" "the highest cost that this run has seen, so 0 at first"
+    has "$(strata help run | tr -s ' \n' ' ')" "the highest cost in this run and in the budget's last ten attempts"
     has "$(strata help uninit | tr -s ' \n' ' ')" "Files that Git ignores do not count"
 }

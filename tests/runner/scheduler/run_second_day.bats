@@ -34,6 +34,21 @@ landing_rules() {
     git cat-file -e main:task-1
 }
 
+@test "after a move, show offers a kept worktree only once Git works there again" {
+    agent 'touch broken'
+    night 1 --attempts 1
+    mv "$TOP/work" "$TOP/moved"
+    cd "$TOP/moved"
+    try 0 show 1
+    has "$output" "git worktree repair"
+    hasnt "$output" "fix it in"
+
+    git worktree repair
+    try 0 show 1
+    hasnt "$output" "git worktree repair"
+    git -C "$(sed -n 's/.*fix it in \([^,]*\),.*/\1/p' <<<"$output")" show HEAD:broken
+}
+
 @test "another machine is offered the accepted rule, but needs a yes, and gets no typed text" {
     person 0 rules --land 0 --check 0
     echo 'test:' >Makefile
@@ -51,6 +66,21 @@ landing_rules() {
     answering y 1 run --try -- true
     has "$output" "Use it here?"
     has "$output" "lacks --message of"
+}
+
+@test "an offer names the check that it lacks" {
+    person 0 rules --land 0 --check 0
+    echo 'test:' >Makefile
+    git add Makefile
+    git commit -qm Makefile
+    answering $'y\nn\nn' 0 run --try -- true
+    person 0 rules --check 'make lint test'
+    export XDG_STATE_HOME=$TOP/elsewhere
+
+    night 4
+    has "$stderr" "not the whole rule: it lacks --check,"
+    answering y 1 run --try -- true
+    [[ $output == *"not the whole rule: it lacks --check,"*"Use it here?"* ]]
 }
 
 # --- the target branch
@@ -143,4 +173,22 @@ land_on_cart() {
     has "$(strata budget)" "19.20 of 20 USD left"
     has "$(strata report)" "cost 0.40 USD; 1 stopped attempt reported no cost, so the cost includes an estimate of 0.40 USD"
     hasnt "$(strata show 2)" "does not count"
+}
+
+@test "a cost of 0 counts only if the client was not stopped, also in a plan" {
+    paid_client 0
+    person 0 budget set run-claude 20 USD
+    try 0 run claude
+    has "$(strata budget)" "20 of 20 USD left"
+
+    strata add Search --timeout 1s --attempts 1
+    fake_program claude 'echo "{\"type\":\"result\",\"is_error\":true,\"total_cost_usd\":0}"; sleep 30'
+    try 1 run claude
+    has "$(strata budget)" "19.80 of 20 USD left"
+
+    person 0 spend settle "$(grep -o 'work-2-[0-9a-f]*' <<<"$stderr" | head -n 1)" 3
+    echo 'Add a cart.' >PLAN.md
+    run "$STRATA" plan claude PLAN.md --yes --budget run-claude --timeout 300ms
+    has "$output" "an estimate of 3 USD is booked"
+    has "$(strata budget)" "14 of 20 USD left"
 }

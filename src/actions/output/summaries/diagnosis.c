@@ -10,6 +10,7 @@
 #include "actions/pending/cases.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/saved_outcomes.h"
+#include "base/git/git_layout.h"
 #include "base/os/terminal.h"
 #include "base/util/alloc.h"
 #include "engine/core/stored_phrases.h"
@@ -190,7 +191,7 @@ static void add_step_by_hand(strata *s, json_t *diagnosis, const struct task_fac
     const char *worktree = out_json_get(attempt_last_work(attempts), "tree");
 
     char label[ST_PATH_SIZE + 64] = "or do it yourself, commit, and submit it";
-    if (worktree[0] != '\0' && st_is_directory(worktree))
+    if (worktree[0] != '\0' && st_git_is_connected(worktree))
         (void)snprintf(label, sizeof label, "or fix it in %s, commit, and submit it from there",
                        worktree);
     DIAGNOSIS_ADD_STEP(diagnosis, label, "done", t->id, "--reopen");

@@ -59,6 +59,19 @@ static const char *origin_of(const struct st_earlier_rule *rule)
     return "this machine has the rule of another clone, or from before the folder was moved";
 }
 
+/* Without this, an offer would look like the whole rule. */
+static void warn_of_lacking_parts(struct cli *c, const struct st_earlier_rule *rule)
+{
+    if (rule->lacking_count == 0)
+        return;
+
+    const char *options = "";
+    for (size_t i = 0; i < rule->lacking_count; i++)
+        options = cli_format(c, "%s%s%s", options, i > 0 ? ", " : "",
+                             out_landing_options(rule->lacking[i]).text);
+    cli_warn(c, "this is not the whole rule: it lacks %s, which you must also set here", options);
+}
+
 static void note_as_command(struct cli *c, const struct st_earlier_rule *rule)
 {
     const char *command = command_start(c, &rule->change);
@@ -66,6 +79,7 @@ static void note_as_command(struct cli *c, const struct st_earlier_rule *rule)
         command = cli_format(c, "%s%s", command,
                              options_for(c, rule->parts[i].name, rule->parts[i].text));
     cli_note(c, "%s; an operator can set it here with: %s", origin_of(rule), command);
+    warn_of_lacking_parts(c, rule);
 }
 
 /* Whoever can push can write a record. So Enter accepts only what an operator has given on this machine. */
@@ -77,6 +91,7 @@ static bool is_accepted(struct cli *c, const struct st_earlier_rule *rule)
         say_line(stderr, "   %s%s", options_for(c, rule->parts[i].name, rule->parts[i].text),
                  i + 1 < rule->count ? " \\" : "");
 
+    warn_of_lacking_parts(c, rule);
     say_put(stderr, "Its commands will run on this machine, as you. Use it here?");
     enum cli_answer answer = rule->is_from_log ? cli_confirm_in_time() : cli_recommend_in_time();
     return answer == CLI_ANSWER_YES;
@@ -99,7 +114,7 @@ static int offer_scope(struct cli *c, const json_t *scope)
         return code;
 
     bool is_of_workspace = rule.change.channel == NULL && rule.change.task == NULL;
-    if (rule.is_incomplete && is_of_workspace)
+    if (rule.lacking_count > 0 && is_of_workspace)
         cli_note(c, "rules that were typed stay on their machine; there, `strata rules --save` "
                     "writes them to a file for all");
     if (rule.count == 0)

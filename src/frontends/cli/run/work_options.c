@@ -66,10 +66,11 @@ const struct cli_option opt_work_link = {"--job-link", 0, "N", "this process is 
 const struct cli_option opt_work_budget = {
     "--budget", 0, "BUDGET", "count each task's cost against this budget, and stop at its limit",
     0};
-const struct cli_option opt_work_up_to = {"--up-to", 0, "AMOUNT",
-                                          "set this much aside for each attempt; default: the "
-                                          "highest cost that this run has seen, so 0 at first",
-                                          0};
+const struct cli_option opt_work_up_to = {
+    "--up-to", 0, "AMOUNT",
+    "set this much aside for each attempt; default: the "
+    "highest cost in this run and in the budget's last ten attempts",
+    0};
 const struct cli_option opt_work_rate = {"--rate", 0, "AMOUNT",
                                          "what one US dollar is in the budget's unit", 0};
 
