@@ -3,12 +3,14 @@
  *
  * A reused worktree has what earlier checks and setups have built, and that can make a broken commit pass. Any task
  * since the last fresh check (land_warm.h) may have been the first to depend on it. So unless the commit passes, each
- * gets a remark, and the report begins with that.
+ * gets a remark, and the report begins with that. The next run has another report, so a failure also adds a task that
+ * asks an operator.
  */
 #include "runner/scheduler/leader_process.h"
 
 #include "actions/output/remarks.h"
 #include "actions/output/summaries/report.h"
+#include "api/internal/held_tasks.h"
 #include "base/util/text_scan.h"
 #include "runner/merge_queue/land_warm.h"
 #include "runner/worktrees/failing_target.h"
@@ -110,6 +112,35 @@ static void tell(struct fresh_check *check, const char *kind, const char *text, 
     strata_output_end(writer, false);
 }
 
+/* The new task has the channel of the last one that landed, so that the same rules apply to it. */
+static void ask_for_fix(struct fresh_check *check, const char *finding)
+{
+    struct host *h = check->p->h;
+    size_t count = json_array_size(check->tasks);
+    const char *last = json_string_value(json_array_get(check->tasks, count - 1));
+    const char *data = host_format(
+        h, "%s. It passed only on what earlier builds had left. `strata output %s` has the output.",
+        finding, last);
+    strata_task_new fix = {.size = sizeof fix,
+                           .title = host_format(h, "Make %s pass its check", check->tree.target),
+                           .data = data,
+                           .data_size = strlen(data)};
+
+    strata_task t;
+    int code = strata_task_get(h->s, last, &t);
+    if (code == STRATA_OK && t.channel[0] != '\0')
+        fix.channel = host_format(h, "%s", t.channel);
+
+    char id[STRATA_TASK_SIZE];
+    const char *question =
+        host_format(h, "%s. Reply yes to have an agent fix it, or cancel this task.", finding);
+    if (code == STRATA_OK)
+        code = st_task_add_asking(h->s, &fix, 0, question, id, NULL);
+    if (code != STRATA_OK)
+        host_warn(h, "`strata pending` will not show that %s: %s", finding,
+                  strata_last_error(h->s)->message);
+}
+
 static const char *subject_of(const struct fresh_check *check, const char *commit)
 {
     return host_format(check->p->h, "%s (%.*s)", check->tree.target, REPORT_COMMIT_SHOWN, commit);
@@ -161,8 +192,9 @@ static int judge(struct fresh_check *check)
 
     const char *subject = subject_of(check, check->commit);
     if (result == STRATA_BYPASS_FAILS) {
-        tell(check, REMARK_FRESH_FAILED,
-             host_format(h, "%s fails its check in a fresh worktree", subject), output);
+        const char *finding = host_format(h, "%s fails its check in a fresh worktree", subject);
+        tell(check, REMARK_FRESH_FAILED, finding, output);
+        ask_for_fix(check, finding);
         failing_target_note(h, check->tree.rules, check->commit, output);
         forget_warm_checks(check);
     } else if (result != STRATA_BYPASS_PASSES) {

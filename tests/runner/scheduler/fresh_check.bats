@@ -23,7 +23,7 @@ stale_rule() {
     add_tasks 2
     agent 'touch "task-$T"; [ "$T" != 1 ] || echo bad >source'
     night 1
-    states_are done,done
+    states_are done,done,asking
 
     local verdict
     verdict="main ($(git rev-parse --short=7 main)) fails its check in a fresh worktree; tasks 1-2 may be at fault."
@@ -36,7 +36,7 @@ stale_rule() {
     add_tasks 1
     run "$STRATA" run -- "$TOP/agent"
     [ "$status" -ne 0 ]
-    git cat-file -e main:task-3 && false
+    git cat-file -e main:task-4 && false
     [[ $(fields state) != *failed ]]
 }
 
@@ -55,8 +55,23 @@ land_on_old_build() {
     night 1
     has "$(strata report | head -n 1)" "fails its check in a fresh worktree; task 2 may be at fault"
     has "$(strata report --markdown | head -n 1)" "fails its check in a fresh worktree"
+    strata cancel 3
     night 0
     hasnt "$output" "fresh worktree"
+}
+
+@test "a failure stays pending after later runs, and a yes has an agent fix it" {
+    land_on_old_build
+    night 1
+    night 1
+    has "$(strata pending)" "fails its check in a fresh worktree"
+    has "$(strata status)" "fails its check in a fresh worktree"
+
+    person 0 rules --guard 0 --check 'cp source built; grep good built'
+    agent 'echo good >source'
+    strata reply 3 yes
+    night 0
+    same "$(git show main:source)" good
 }
 
 @test "a run that follows checks when it is idle" {
