@@ -153,11 +153,12 @@ uint64_t work_spend_cost(struct worker *w)
         return cost;
 
     bool is_not_now = w->settings->knows_not_now && work_is_not_now(w);
+    bool has_only_waited = is_not_now && !w->attempt.result.has_stepped;
+    if (has_only_waited)
+        return 0;
 
-    /* A client that has only waited for its service has spent nothing. */
-    if (was_stopped && (!is_not_now || w->attempt.result.has_stepped))
-        return cost_of_stopped(w);
-    return is_not_now ? 0 : STRATA_AMOUNT_NONE;
+    /* A usage limit or an outage in the middle of the work stops a client too. */
+    return was_stopped || is_not_now ? cost_of_stopped(w) : STRATA_AMOUNT_NONE;
 }
 
 static void mark_estimate(struct worker *w, uint64_t cost)

@@ -192,3 +192,18 @@ land_on_cart() {
     has "$output" "an estimate of 3 USD is booked"
     has "$(strata budget)" "14 of 20 USD left"
 }
+
+@test "so is one that a limit has ended in the middle of its work, but not one that never began" {
+    paid_client 0.4
+    person 0 budget set run-claude 20 USD
+    try 0 run claude
+    strata add Search
+    mv "$(command -v claude)" "$TOP/paid"
+    fake_program claude "
+        mkdir '$TOP/refused' && exit 75
+        mkdir '$TOP/worked' || exec '$TOP/paid'
+        echo '{\"type\":\"assistant\",\"session_id\":\"a\",\"message\":{}}'
+        exit 75"
+    try 0 run claude --retry-in 1s
+    has "$(strata budget)" "18.80 of 20 USD left"
+}
