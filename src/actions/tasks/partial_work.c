@@ -54,6 +54,28 @@ static void weaken_remark(strata *s, const char *task)
     remark_write(s, task, REMARK_KIND, st_buf_text(&text));
 }
 
+struct rule_search {
+    const char *task;
+    bool is_found;
+};
+
+static int note_rule(void *arg, const char *channel, const char *task,
+                     const strata_landing_rule *rule)
+{
+    struct rule_search *x = arg;
+    (void)channel;
+    (void)rule;
+    x->is_found = strcmp(task, x->task) == 0;
+    return x->is_found;
+}
+
+/* Only an operator sets landing rules, so the rest cannot get a copy. After an error, the task may have one. */
+static bool has_own_rule(strata *s, const char *task)
+{
+    struct rule_search x = {.task = task};
+    return strata_landing_rule_each(s, note_rule, &x) != STRATA_OK || x.is_found;
+}
+
 void partial_work_remark(strata *s, const char *task, struct st_str message)
 {
     struct out_excerpt missing;
@@ -65,6 +87,9 @@ void partial_work_remark(strata *s, const char *task, struct st_str message)
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     st_buf_printf(&text, SAID_NOW "%s",
                   say_cut(missing.text, strlen(missing.text), SAY_VALUE_SHOWN).text);
+    if (has_own_rule(s, task))
+        st_buf_add_text(&text,
+                        " (its landing rule does not apply to the rest; see `strata rules`)");
     remark_write(s, task, REMARK_KIND, st_buf_text(&text));
 }
 

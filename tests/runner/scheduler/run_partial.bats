@@ -29,6 +29,13 @@ first_agent() { # first_agent SCRIPT: what the agent of task 1 does after its ch
     same "$(xargs <"$EFFECTS")" "1 3 2 4"
 }
 
+@test "the report says that the rest lacks the task's own landing rule" {
+    person 0 rules --task 1 --check true
+    first_agent 'echo "Partial: no items."'
+    night 1
+    has "$(strata report)" "its landing rule does not apply to the rest"
+}
+
 @test "the rest waits until the first part has landed" {
     person 0 rules --check 'sleep 1'
     agent 'touch "task-$T"; case $T in
