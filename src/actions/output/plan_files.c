@@ -119,19 +119,26 @@ static struct st_str digest_in(const char *value)
     return st_take_until(&rest, ' ');
 }
 
-static int take_source(void *source, const strata_attribute *a)
+struct plan_source plan_source_in(const strata_attribute *a)
 {
-    struct plan_source *out = source;
+    struct plan_source source = {0};
     struct st_str digest = digest_in(a->shown != NULL ? a->shown->value : NULL);
     if (a->shown == NULL || digest.n == 0)
-        return 0;
+        return source;
 
-    (void)snprintf(out->digest.text, sizeof out->digest.text, "%.*s", (int)digest.n, digest.p);
-    (void)snprintf(out->write_id, sizeof out->write_id, "%s", a->shown->id);
-    (void)snprintf(out->replica, sizeof out->replica, "%s", a->shown->replica);
-    out->time_ms = a->shown->time_ms;
-    out->was_split = strstr(a->shown->value, PLAN_DIGEST_SPLIT) != NULL;
-    out->is_contested = a->count > 1;
+    (void)snprintf(source.digest.text, sizeof source.digest.text, "%.*s", (int)digest.n, digest.p);
+    (void)snprintf(source.write_id, sizeof source.write_id, "%s", a->shown->id);
+    (void)snprintf(source.replica, sizeof source.replica, "%s", a->shown->replica);
+    source.time_ms = a->shown->time_ms;
+    source.was_split = strstr(a->shown->value, PLAN_DIGEST_SPLIT) != NULL;
+    source.is_anew = strstr(a->shown->value, PLAN_DIGEST_ANEW) != NULL;
+    source.is_contested = a->count > 1;
+    return source;
+}
+
+static int take_source(void *source, const strata_attribute *a)
+{
+    *(struct plan_source *)source = plan_source_in(a);
     return 0;
 }
 

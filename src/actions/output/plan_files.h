@@ -25,6 +25,8 @@ bool plan_digest_of_file(const char *root, const char *file, struct plan_digest 
 /* A workspace stores the digest behind a time, followed by one of these. */
 #define PLAN_DIGEST_SPLIT    " plan"
 #define PLAN_DIGEST_IMPORTED " import"
+/* Follows the first if the user has asked for new tasks, whatever other plan has the same text. */
+#define PLAN_DIGEST_ANEW " anew"
 
 /* What the workspace has stored about the last split or import of a file. All is zero if there was none. */
 struct plan_source {
@@ -33,9 +35,12 @@ struct plan_source {
     char write_id[80];                      /* see strata_item.id */
     char replica[STRATA_NAME_SIZE_MAX + 1]; /* its name */
     bool was_split;                         /* and not imported */
+    bool is_anew;                           /* see PLAN_DIGEST_ANEW */
     bool is_contested; /* replicas have made tasks of the file without seeing each other's */
 };
-/* Both end all loans of the handle. */
+/* Reads the attribute that st_plan_digest_name() names. */
+struct plan_source plan_source_in(const strata_attribute *a);
+/* Both end all loans of the handle. A text without a file has the name of its plan for `file`. */
 struct plan_source plan_source_of(strata *s, const char *file);
 /* Whether tasks were ever made from this version of the file. */
 bool plan_source_has_had(strata *s, const char *file, const char *digest);

@@ -15,6 +15,7 @@ program_sources += files(
   'once_tool_setting.c',
   'partial_work.c',
   'pausing.c',
+  'planned_twice.c',
   'comment_review.c',
   'pull_request_setting.c',
   'reopen_assign.c',

@@ -8,6 +8,7 @@
 #include "actions/output/summaries/idle_advice.h"
 #include "actions/tasks/job_limits.h"
 #include "actions/tasks/landing_advice.h"
+#include "actions/tasks/planned_twice.h"
 
 /* Clients end an agent's shell command after about two minutes. */
 #define WAIT_MS_DEFAULT 90000
@@ -241,6 +242,17 @@ static int refuse_no_task(struct action_call *call, const strata_task_end *end, 
     return refuse_idle(call, lead, waited);
 }
 
+static void warn(void *call, const char *sentence)
+{
+    action_warn(call, "%s", sentence);
+}
+
+static int check_taken(struct action_call *call, bool *is_set_aside)
+{
+    struct planned_twice_listener listener = {warn, call};
+    return planned_twice_check(call->s, &task_answer_of(call)->taken, listener, is_set_aside);
+}
+
 int task_take_next(struct action_call *call, const strata_task_end *end)
 {
     if (action_need_agent(call) != STRATA_OK || job_refuse_taking(call) != STRATA_OK)
@@ -257,11 +269,17 @@ int task_take_next(struct action_call *call, const strata_task_end *end)
     uint64_t sleep_ms = action_sleep_ms(call, wait_ms, AWAITS_TASK, query.channels);
 
     /* If the front end does the waiting, an earlier try of this call may have recorded the end. */
-    bool has_ended = end != NULL && call->wrote;
-    int code = strata_task_next(call->s, &query, sleep_ms, term_ms, call->caller.run,
+    int code = STRATA_OK;
+    for (bool needs_task = true; needs_task && code == STRATA_OK;) {
+        bool has_ended = end != NULL && call->wrote;
+        *taken = (strata_task_taken){0};
+        code = strata_task_next(call->s, &query, sleep_ms, term_ms, call->caller.run,
                                 has_ended ? NULL : end, taken);
-    taken->ended = taken->ended || has_ended;
-    call->wrote = taken->ended;
+        taken->ended = taken->ended || has_ended;
+        call->wrote = taken->ended;
+        if (code == STRATA_OK)
+            code = check_taken(call, &needs_task);
+    }
     if (code != STRATA_OK && code != STRATA_TIMEOUT)
         return taken->ended ? action_fail_after_write(call) : code;
 
@@ -361,8 +379,14 @@ static int wait_for_news(struct action_call *call)
                                &answer->taken);
         if (code == STRATA_TIMEOUT)
             return refuse_idle(call, "no message; ", true);
+
+        bool is_set_aside = false;
+        if (code == STRATA_OK && news == STRATA_NEWS_TASK)
+            code = check_taken(call, &is_set_aside);
         if (code != STRATA_OK)
             return code;
+        if (is_set_aside)
+            continue;
         if (news != STRATA_NEWS_MESSAGE)
             return answer_task_news(call, news);
 

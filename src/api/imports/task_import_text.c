@@ -89,10 +89,11 @@ int st_import_check_text(const struct task_import *m)
 
 int st_import_write_digest(struct task_import *m)
 {
-    if (m->options.digest == NULL || file_of(m).n == 0)
+    struct st_str source = file_of(m).n > 0 ? file_of(m) : st_str_of(m->options.source);
+    if (m->options.digest == NULL || source.n == 0)
         return STRATA_OK;
 
-    const char *name = st_import_keep(m, st_str_of(st_plan_digest_name(file_of(m)).text)).p;
+    const char *name = st_import_keep(m, st_str_of(st_plan_digest_name(source).text)).p;
     st_import_add_dated(m, ST_PLANS_ENTITY, name, shown(m->s, ST_PLANS_ENTITY, name),
                         st_str_of(m->options.digest));
     return STRATA_OK;

@@ -66,6 +66,7 @@ struct st_import_merge {
     const char
         *former_name;   /* the plan's tasks have this name so far, and get the new one; or NULL */
     const char *digest; /* of plan->file; "": it is unknown; NULL: keep the stored one */
+    const char *source; /* what the digest is stored for if there is no plan->file; or NULL */
     bool is_silent;     /* no notices, as for a dry run that comes before the write */
 
     /* Called for each item, in their order, and then for each other task that has to be named. It gets

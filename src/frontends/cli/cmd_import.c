@@ -7,6 +7,7 @@
 #include "actions/import_export/import.h"
 #include "actions/output/job_instructions.h"
 #include "actions/output/plan_files.h"
+#include "api/internal/remote_ledger.h"
 #include "base/pure/text_encoding.h"
 #include "engine/causal/task.h"
 #include "frontends/cli/common/cli.h"
@@ -45,7 +46,8 @@ struct transfer {
     const char *path, *file; /* to open, and for messages */
     enum import_format format;
     struct import im;
-    struct st_str markdown; /* the decoded file, if it is that */
+    struct st_str markdown;    /* the decoded file, if it is that */
+    struct plan_digest digest; /* of a file of tasks */
     struct import_plan plan;
     struct import_writer writer;
     size_t replaced, unseen;
@@ -110,13 +112,14 @@ static int parse(struct transfer *t, const char *bytes, size_t n)
     if (import_parse(&t->im, t->format, bytes, n) != STRATA_OK)
         return refuse_input(t, parse_hint(t, bytes, n));
 
+    if (import_is_of_tasks(t->format))
+        t->digest = plan_digest_of((struct st_str){bytes, n});
     if (t->format == IMPORT_QUEUE) {
         ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
         struct st_str text =
             st_text_decode((struct st_str){bytes, n}, &(struct st_text_form){0}, &store);
         t->markdown = st_str_of(import_keep(&t->im, text));
-        t->im.digest =
-            import_keep(&t->im, st_str_of(plan_digest_of((struct st_str){bytes, n}).text));
+        t->im.digest = t->digest.text;
     }
     return 0;
 }
@@ -335,6 +338,24 @@ static void warn_if_outdated(struct transfer *t)
                  t->im.plan, say_name(t->im.plan).text);
 }
 
+/* For a text that identify_plan() does not compare with other plans. Only clones that share their tasks at once need its
+ * digest. Without a file, it is known by its plan's name, or else by its first task. */
+static int check_export(struct transfer *t, struct cli_task_import *request)
+{
+    struct cli *c = t->c;
+    if (!st_lib_carries_records(c->s) || t->digest.text[0] == '\0' || t->im.task_count == 0)
+        return 0;
+
+    const char *piped_name = request->name != NULL ? request->name : t->im.tasks[0].key;
+    request->source = cli_import_path_name(c, request->path, &t->im);
+    if (request->source[0] == '\0')
+        request->source = cli_format(c, PLAN_OF_INPUT "import:%s", piped_name);
+
+    t->im.digest = t->digest.text;
+    return cli_check_version(c, &(struct plan){.name = request->source}, t->im.digest,
+                             CLI_TEXT_EXPORT);
+}
+
 /* Only a document can be replaced or copied. The tasks of a tracker are known by their ids. */
 static int identify_plan(struct transfer *t, struct cli_task_import *request)
 {
@@ -342,7 +363,7 @@ static int identify_plan(struct transfer *t, struct cli_task_import *request)
     bool is_proposal = t->im.format == IMPORT_PROPOSAL;
     bool is_named = cli_given(c, &opt_import_plan);
     if (is_named || !(is_proposal || (t->im.has_places && st_is_file(request->path))))
-        return 0;
+        return is_proposal ? 0 : check_export(t, request);
 
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     write_plan_text(t, &text);
@@ -355,7 +376,7 @@ static int identify_plan(struct transfer *t, struct cli_task_import *request)
     int status =
         cli_identify_plan(c, &plan, question, cli_can_ask() && !c->json && !request->dry_run);
     cli_request_for_plan(c, &plan, request);
-    return status != 0 ? status : cli_check_version(c, &plan, t->im.digest);
+    return status != 0 ? status : cli_check_version(c, &plan, t->im.digest, CLI_TEXT_DOCUMENT);
 }
 
 static int import_tasks(struct transfer *t)

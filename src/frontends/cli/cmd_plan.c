@@ -199,7 +199,7 @@ static bool keeps_split(struct cli *c)
 static bool is_up_to_date(struct planning *g)
 {
     const struct plan *p = &g->plan;
-    bool has_own_tasks = p->digest != NULL && p->earlier_count > 0 && p->former_name == NULL;
+    bool has_own_tasks = g->path != NULL && p->earlier_count > 0 && p->former_name == NULL;
     if (!has_own_tasks || !keeps_split(g->c) || cli_given(g->c, &opt_order_files))
         return false;
 
@@ -338,21 +338,27 @@ static int report(struct planning *g, json_t *proposal, bool is_agreed)
                     "nothing was added; pass --yes to add the tasks, or --save FILE to edit them");
 }
 
-/* The model has not seen the tasks that were made of the plan since it was asked. */
+/* The model has not seen the tasks that were made of the plan, under any name, since it was asked. */
 static int import_unless_overtaken(struct planning *g)
 {
     struct cli *c = g->c;
     const struct plan *p = &g->plan;
-    struct plan_source now = plan_source_of(c->s, p->name);
-    bool is_overtaken = strcmp(now.digest.text, g->source.digest.text) != 0;
+    const char *name;
+    int status = planning_find_current_name(g, &name);
+    if (status != 0)
+        return status;
+
+    struct plan_source now = plan_source_of(c->s, name);
+    bool is_overtaken =
+        now.digest.text[0] != '\0' && strcmp(now.digest.text, g->source.digest.text) != 0;
     if (!is_overtaken)
         return import_proposal(g, false);
 
-    if (p->digest == NULL || strcmp(now.digest.text, p->digest) != 0)
+    if (strcmp(now.digest.text, p->digest) != 0)
         return cli_error(c, STRATA_CONFLICT, "nothing was added; run `git pull`, and plan again",
-                         "another version of %s was planned on %s meanwhile", p->name, now.replica);
+                         "another version of %s was planned on %s meanwhile", name, now.replica);
 
-    cli_warn(c, "the same %s was planned on %s meanwhile, so this proposal is not needed", p->name,
+    cli_warn(c, "the same %s was planned on %s meanwhile, so this proposal is not needed", name,
              now.replica);
     g->is_up_to_date = true;
     g->result.counts.same = p->task_count;

@@ -117,18 +117,30 @@ static bool cancels_task(const struct plan *p)
     return false;
 }
 
-int cli_check_version(struct cli *c, const struct plan *p, const char *digest)
+static bool is_refused(const struct plan *p, const struct plan_version_verdict *version,
+                       enum cli_text_kind kind)
+{
+    if (kind != CLI_TEXT_TO_SPLIT && !version->is_of_other_replica)
+        return false;
+    if (kind == CLI_TEXT_EXPORT && !version->is_in_git)
+        return false;
+    return version->is == PLAN_VERSION_BEHIND || cancels_task(p);
+}
+
+int cli_check_version(struct cli *c, const struct plan *p, const char *digest,
+                      enum cli_text_kind kind)
 {
     if (digest == NULL || digest[0] == '\0')
         return 0;
 
-    struct plan_version_verdict version = plan_version_judge(cli_host(c), p->name, digest);
+    struct plan_version_verdict version =
+        plan_version_judge(cli_host(c), p->name, p->former_name, digest);
     if (version.is == PLAN_VERSION_CURRENT)
         return 0;
 
     bool is_meant = cli_given(c, &opt_same_plan) || cli_given(c, &opt_new_plan);
-    if (is_meant || (version.is == PLAN_VERSION_UNRELATED && !cancels_task(p))) {
-        cli_warn(c, "%s", version.text);
+    if (is_meant || !is_refused(p, &version, kind)) {
+        cli_warn(c, "%s; to get that version, %s", version.text, version.remedy);
         return 0;
     }
 
@@ -156,6 +168,7 @@ struct cli_task_import cli_request_for_proposal(struct cli *c, const struct impo
     (void)strata_work_tree(c->dir, root);
     request.path = cli_format(c, "%s", plan_file_path(root, im->plan).text);
     request.name = request.name != NULL ? request.name : im->plan;
+    request.source = im->plan;
     return request;
 }
 

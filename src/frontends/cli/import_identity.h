@@ -12,9 +12,17 @@ extern const struct cli_option opt_new_plan, opt_same_plan;
 enum plan_verdict cli_plan_choice(struct cli *c);
 /* As plan_find_earlier(), and tells the result. In a doubt, it asks if it may, or else names the options. */
 int cli_identify_plan(struct cli *c, struct plan *p, struct plan_question question, bool may_ask);
-/* After that: refuses a file that is older than the plan's tasks, unless the user has made a choice. `digest` is that of
+
+/* Each is refused in fewer cases than the one before. */
+enum cli_text_kind {
+    CLI_TEXT_TO_SPLIT,
+    CLI_TEXT_DOCUMENT, /* a script may import its own versions in any order, so only another replica's counts */
+    CLI_TEXT_EXPORT, /* a tracker may return to an earlier state, so only a file in Git can be outdated for sure */
+};
+/* After that: refuses a text that is older than the plan's tasks, or warns if the user may mean it. `digest` is that of
  * the text; NULL or "": it has none. */
-int cli_check_version(struct cli *c, const struct plan *p, const char *digest);
+int cli_check_version(struct cli *c, const struct plan *p, const char *digest,
+                      enum cli_text_kind kind);
 /* Completes the request with that result. */
 void cli_request_for_plan(struct cli *c, const struct plan *p, struct cli_task_import *request);
 /* The tasks of a proposal belong to the plan that it names. */

@@ -327,12 +327,16 @@ static void take_report(void *arg, const struct st_import_report *task)
     import_changes_add(t->changes, task);
 }
 
-static const char *digest_of(struct cli *c, const struct import *im)
+static const char *digest_of(struct cli *c, const struct cli_task_import *request,
+                             const struct import *im)
 {
     if (im->digest == NULL || im->digest[0] == '\0')
         return im->digest;
-    return cli_format(c, "%s%s", im->digest,
-                      im->format == IMPORT_PROPOSAL ? PLAN_DIGEST_SPLIT : PLAN_DIGEST_IMPORTED);
+    if (im->format != IMPORT_PROPOSAL)
+        return cli_format(c, "%s" PLAN_DIGEST_IMPORTED, im->digest);
+
+    bool is_anew = request->is_new_plan && !request->is_guessed;
+    return cli_format(c, "%s" PLAN_DIGEST_SPLIT "%s", im->digest, is_anew ? PLAN_DIGEST_ANEW : "");
 }
 
 int cli_import_merge(struct cli *c, const struct cli_task_import *request, struct import *im,
@@ -379,7 +383,8 @@ int cli_import_merge(struct cli *c, const struct cli_task_import *request, struc
                                     .is_distinct = request->is_distinct,
                                     .is_same_plan = request->is_same_plan,
                                     .former_name = request->former_name,
-                                    .digest = digest_of(c, im),
+                                    .digest = digest_of(c, request, im),
+                                    .source = request->source,
                                     .is_silent = request->is_silent,
                                     .report = take_report};
     int code = st_task_import_merging(c->s, &plan, &merge, &changes->counts);

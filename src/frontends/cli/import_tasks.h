@@ -17,7 +17,7 @@ struct cli_task_import {
     /* See struct st_import_merge. */
     bool overwrites, is_new_plan, is_same_plan, is_silent;
     bool keeps_split, is_guessed, is_distinct; /* see struct st_import_merge */
-    const char *former_name;
+    const char *former_name, *source;
 };
 
 /* Imports the tasks into c->s, and prints the answer. Returns the exit status. */

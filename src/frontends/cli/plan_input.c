@@ -5,6 +5,7 @@
 #include "actions/output/plan_files.h"
 #include "engine/markdown/queue_file.h"
 #include "frontends/cli/import_identity.h"
+#include "runner/planner/plan_version.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -52,7 +53,7 @@ static void read_text(struct planning *g)
     else if (st_queue_has_marker(g->plan.text))
         cli_refuse(c, STRATA_INVALID, "edit the file to change them; `strata list` shows them",
                    "%s is an adopted queue, whose lines are tasks already", source);
-    else if (g->path != NULL)
+    else
         planning_take_digest(g, text);
     free(bytes);
 }
@@ -125,6 +126,13 @@ static int name_file(struct planning *g)
     return 0;
 }
 
+/* A plan that it only resembles counts too, since the user may not know of that one yet. */
+static const char *current_name(struct cli *c, const struct plan *p)
+{
+    const char *other = p->former_name != NULL ? p->former_name : p->doubt.name;
+    return plan_current_name(cli_host(c), p->name, other);
+}
+
 /* A text without a file is named after its first line. */
 int planning_name_plan(struct planning *g)
 {
@@ -144,10 +152,24 @@ int planning_name_plan(struct planning *g)
     if (status == 0)
         status = cli_identify_plan(g->c, p, question, g->can_ask);
     if (status == 0)
-        status = cli_check_version(g->c, p, p->digest);
-    if (status == 0)
-        plan_mark_begun(p);
+        status = cli_check_version(g->c, p, p->digest, CLI_TEXT_TO_SPLIT);
+    if (status != 0)
+        return status;
 
-    g->source = plan_source_of(g->c->s, p->name);
+    plan_mark_begun(p);
+    g->source = plan_source_of(g->c->s, current_name(g->c, p));
+    return 0;
+}
+
+int planning_find_current_name(struct planning *g, const char **name)
+{
+    const struct plan *p = &g->plan;
+    struct plan_question question = {.text = p->text, .choice = PLAN_IS_UNCLEAR, .is_split = true};
+    if (p->is_chosen)
+        question.choice = p->is_new ? PLAN_IS_NEW : PLAN_IS_SAME;
+
+    ST_AUTO(plan_release) struct plan now = {.name = p->name};
+    int status = plan_find_earlier(cli_host(g->c), &now, question);
+    *name = cli_format(g->c, "%s", status == 0 ? current_name(g->c, &now) : p->name);
     return status;
 }

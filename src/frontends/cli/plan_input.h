@@ -32,5 +32,7 @@ void planning_take_digest(struct planning *g, struct st_str bytes);
 int planning_read_rules(struct planning *g);
 /* Names the plan once it has its text, and finds its earlier tasks. It may ask the user. */
 int planning_name_plan(struct planning *g);
+/* After that: decides once more which plan of the workspace the text belongs to. *name lives as long as g->c. */
+int planning_find_current_name(struct planning *g, const char **name);
 
 #endif

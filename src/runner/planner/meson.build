@@ -3,7 +3,6 @@ program_sources += files(
   'plan_answer_json.c',
   'plan_begun.c',
   'plan_client.c',
-  'plan_doubles.c',
   'plan_earlier.c',
   'plan_edits.c',
   'plan_file.c',

@@ -143,7 +143,7 @@ struct plan_clash {
 struct plan {
     const char *name;        /* under which the workspace knows it */
     struct st_str text;      /* plain */
-    const char *digest;      /* of its file, see actions/output/plan_files.h; NULL: it has none */
+    const char *digest;      /* of the text as it was read, see actions/output/plan_files.h */
     struct plan_line *lines; /* from 1; one more stands behind the last */
     size_t line_count;
 
@@ -215,11 +215,6 @@ struct plan_question {
 
 /* Decides which plan of the workspace the text is a version of, and reads its tasks. Returns an exit status. */
 int plan_find_earlier(struct host *h, struct plan *p, struct plan_question question);
-
-/* --- plan_doubles.c --------------------------------------------------------------------------- */
-
-/* For a plan that replicas have split without seeing each other's tasks. Returns an exit status. */
-int plan_hold_doubles(struct host *h, const char *name);
 
 /* --- plan_begun.c ----------------------------------------------------------------------------- */
 

@@ -6,7 +6,6 @@
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "engine/markdown/plan_text.h"
-#include "runner/planner/plan.h"
 #include "runner/planner/plan_version.h"
 
 /* Enough to show which folder needs a commit. */
@@ -69,7 +68,7 @@ static void warn_of_edit(struct plans_in_use *plans, const char *root, const cha
     struct plan_digest digest;
     struct plan_version_verdict version = {.is = PLAN_VERSION_CURRENT};
     if (plan_digest_of_file(root, file, &digest))
-        version = plan_version_judge(h, file, digest.text);
+        version = plan_version_judge(h, file, NULL, digest.text);
     if (version.is != PLAN_VERSION_CURRENT) {
         host_note(h, "%s, and agents get that version; to get it too, %s", version.text,
                   version.remedy);
@@ -85,7 +84,7 @@ static void warn_of_edit(struct plans_in_use *plans, const char *root, const cha
               state.was_split ? "plan CLIENT" : "import", say_name(file).text);
 }
 
-int plan_check_files(struct host *h, bool holds_doubles)
+void plan_check_files(struct host *h)
 {
     char root[STRATA_PATH_SIZE];
     struct plans_in_use plans = {.h = h};
@@ -93,17 +92,13 @@ int plan_check_files(struct host *h, bool holds_doubles)
     if (h->s != NULL && strata_work_tree(h->dir, root))
         (void)strata_fact_each(h->s, &query, take_place, &plans);
 
-    int status = 0;
-    for (size_t i = 0; i < plans.files.count && status == 0; i++) {
+    for (size_t i = 0; i < plans.files.count; i++) {
         const char *file = plans.files.list[i].text.p;
         struct plan_file_state state = plan_file_state(h->s, root, file);
         if (state.is_edited)
             warn_of_edit(&plans, root, file, state);
-        if (holds_doubles && plan_source_of(h->s, file).is_contested)
-            status = plan_hold_doubles(h, file);
     }
     out_need_memory(st_map_release(&plans.files) && st_map_release(&plans.unfinished));
-    return status;
 }
 
 void plan_warn_of_uncommitted_design(struct host *h, const char *file)

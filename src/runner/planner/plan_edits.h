@@ -6,8 +6,8 @@
 #include "runner/host/host.h"
 
 /* Warns of each plan whose file has changed since its tasks were made. If they are all done or cancelled, only
- * further lines count. With `holds_doubles`, it also calls plan_hold_doubles() where needed. Returns an exit status. */
-int plan_check_files(struct host *h, bool holds_doubles);
+ * further lines count. */
+void plan_check_files(struct host *h);
 /* Warns if design documents beside this plan are not committed, so that no worktree has them. */
 void plan_warn_of_uncommitted_design(struct host *h, const char *file);
 

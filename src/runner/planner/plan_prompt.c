@@ -212,7 +212,7 @@ const char *plan_prompt_for_tasks(struct plan *p)
     add_rules(p, &out);
     add_earlier(p, &out);
     st_buf_add_text(&out, before_plan);
-    if (p->digest != NULL)
+    if (!st_text_starts(st_str_of(p->name), PLAN_OF_INPUT))
         add_list(&out, "The plan is this file:", p->name);
     add_list(&out,
              "These documents describe its design. Read them to find the order and the files. Each "

@@ -6,6 +6,7 @@
 #include "api/internal/remote_ledger.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
+#include "engine/markdown/task_planned.h"
 #include "runner/planner/plan.h"
 
 #include <inttypes.h>
@@ -15,31 +16,106 @@
 /* Without the fetch, only the history of the digests tells. So it need not succeed. */
 #define FETCH_MS_MAX 10000
 
+/* --- a plan that has moved -------------------------------------------------------------------- */
+
+struct successor_search {
+    const char *from;     /* the value of `imported` for the file's own tasks */
+    struct st_buf others; /* the entity and the plan of each other task, each with a NUL */
+    bool is_found;
+};
+
+static int take_origin(void *arg, const strata_attribute *a)
+{
+    struct successor_search *x = arg;
+    struct st_str origin = st_str_of(a->shown != NULL ? a->shown->value : NULL);
+    x->is_found = st_str_equal(origin, st_str_of(x->from));
+    if (a->entity[0] == '#' && st_take_text(&origin, ST_IMPORTED_FROM))
+        st_buf_printf(&x->others, "%s%c%s%c", a->entity, '\0', origin.p, '\0');
+    return x->is_found;
+}
+
+static int note_origin(void *arg, const strata_event *e)
+{
+    struct successor_search *x = arg;
+    x->is_found = st_str_equal(st_str_of(e->value), st_str_of(x->from));
+    return x->is_found;
+}
+
+/* NULL: the file still has tasks, or no other plan has taken them over. */
+static const char *find_successor(struct host *h, const char *file)
+{
+    struct successor_search x = {.from = host_format(h, ST_IMPORTED_FROM "%s", file),
+                                 .others = st_buf_new()};
+    strata_fact_query query = {.size = sizeof query, .attribute = "imported"};
+    (void)strata_fact_each(h->s, &query, take_origin, &x);
+    out_need_memory(!x.others.failed);
+
+    const char *successor = NULL;
+    for (struct st_str rest = st_buf_str(&x.others); rest.n > 0 && !x.is_found;) {
+        const char *entity = st_take_until(&rest, '\0').p;
+        const char *plan = st_take_until(&rest, '\0').p;
+        (void)strata_history(h->s, entity, "imported", 0, note_origin, &x);
+        if (x.is_found)
+            successor = host_format(h, "%s", plan);
+    }
+    st_buf_release(&x.others);
+    return successor;
+}
+
+static bool has_digest(struct host *h, const char *name)
+{
+    return plan_source_of(h->s, name).digest.text[0] != '\0';
+}
+
+const char *plan_current_name(struct host *h, const char *file, const char *former)
+{
+    const char *other = former;
+    if (other == NULL && has_digest(h, file))
+        other = find_successor(h, file);
+    return other != NULL && has_digest(h, other) ? other : file;
+}
+
+/* --- its version ------------------------------------------------------------------------------ */
+
 struct version_search {
     struct host *h;
     struct st_git git;
     const char *file;
+    const char *current_name; /* of its plan, which `source` is about */
     struct plan_source source;
     uint64_t changed_ms; /* of the file, on the wall clock */
     bool has_commits;    /* the last search has met the file */
+    bool is_in_git;      /* any search has */
 };
+
+/* Git refuses a path outside the repository. */
+static const char *other_path(const struct version_search *x)
+{
+    return x->current_name[0] != '/' ? x->current_name : x->file;
+}
+
+static bool is_source(struct version_search *x, struct st_str commit, const char *file)
+{
+    struct st_str text;
+    const char *blob = host_format(x->h, "%.*s:%s", (int)commit.n, commit.p, file);
+    return st_git_object_read(&x->git, blob, PLAN_SIZE_MAX, &text) == ST_OK &&
+           strcmp(plan_digest_of(text).text, x->source.digest.text) == 0;
+}
 
 /* Whether one of these commits gives the file the text that the tasks were made from. Both arguments go to rev-list. */
 static bool has_source(struct version_search *x, const char *first, const char *second)
 {
     ST_AUTO(st_buf_release) struct st_buf commits = st_buf_new();
     x->has_commits = st_git_read(&x->git, &commits, "rev-list", COMMITS_MAX, "--full-history",
-                                 first, second, "--", x->file) &&
+                                 first, second, "--", x->file, other_path(x)) &&
                      commits.n > 0;
+    x->is_in_git |= x->has_commits;
 
+    bool has_moved = strcmp(other_path(x), x->file) != 0;
     for (struct st_str rest = st_buf_str(&commits), commit;
-         x->has_commits && st_line_next(&rest, &commit);) {
-        struct st_str text;
-        const char *blob = host_format(x->h, "%.*s:%s", (int)commit.n, commit.p, x->file);
-        if (st_git_object_read(&x->git, blob, PLAN_SIZE_MAX, &text) == ST_OK &&
-            strcmp(plan_digest_of(text).text, x->source.digest.text) == 0)
+         x->has_commits && st_line_next(&rest, &commit);)
+        if (is_source(x, commit, x->file) || (has_moved && is_source(x, commit, other_path(x))))
             return true;
-    }
     return false;
 }
 
@@ -104,10 +180,14 @@ static struct plan_version_verdict verdict_of(const struct version_search *x, en
                                               const char *remedy)
 {
     const char *relation = is == PLAN_VERSION_BEHIND ? "is older than" : "may be older than";
-    const char *text = host_format(x->h, "%s here %s the version that was %s on %s %s", x->file,
-                                   relation, x->source.was_split ? "split" : "imported",
+    bool is_piped = st_text_starts(st_str_of(x->file), PLAN_OF_INPUT);
+    const char *subject = is_piped ? "this text" : host_format(x->h, "%s here", x->file);
+    bool has_moved = strcmp(x->current_name, x->file) != 0;
+    const char *as = has_moved ? host_format(x->h, " as %s", x->current_name) : "";
+    const char *text = host_format(x->h, "%s %s the version that was %s%s on %s %s", subject,
+                                   relation, x->source.was_split ? "split" : "imported", as,
                                    x->source.replica, say_age(x->source.time_ms).text);
-    return (struct plan_version_verdict){is, text, remedy};
+    return (struct plan_version_verdict){is, text, remedy, is_of_other_replica(x), x->is_in_git};
 }
 
 static struct plan_version_verdict judge(struct version_search *x, const char *digest)
@@ -119,7 +199,8 @@ static struct plan_version_verdict judge(struct version_search *x, const char *d
         return verdict_of(x, PLAN_VERSION_BEHIND, pull);
 
     /* The other replica may have gone back to a version that HEAD has passed. Then the file is older than that split. */
-    bool is_earlier = plan_source_has_had(x->h->s, x->file, digest);
+    bool is_earlier = plan_source_has_had(x->h->s, x->file, digest) ||
+                      plan_source_has_had(x->h->s, x->current_name, digest);
     bool is_overruled = is_earlier && is_of_other && x->changed_ms < x->source.time_ms;
     if (has_source(x, "HEAD", "HEAD") && !is_overruled)
         return current;
@@ -132,15 +213,20 @@ static struct plan_version_verdict judge(struct version_search *x, const char *d
 
     const char *remedy = host_format(x->h, "have it committed and pushed on %s, and run `git pull`",
                                      x->source.replica);
+    if (st_text_starts(st_str_of(x->file), PLAN_OF_INPUT))
+        remedy = "run `git pull`, or ask for the text";
     if (is_earlier && !is_reverted_in_shallow_clone(x))
         return verdict_of(x, PLAN_VERSION_BEHIND, remedy);
     return is_committed && !is_earlier ? verdict_of(x, PLAN_VERSION_UNRELATED, remedy) : current;
 }
 
-struct plan_version_verdict plan_version_judge(struct host *h, const char *file, const char *digest)
+struct plan_version_verdict plan_version_judge(struct host *h, const char *file, const char *former,
+                                               const char *digest)
 {
     char root[STRATA_PATH_SIZE];
-    struct version_search x = {.h = h, .file = file, .source = plan_source_of(h->s, file)};
+    struct version_search x = {
+        .h = h, .file = file, .current_name = plan_current_name(h, file, former)};
+    x.source = plan_source_of(h->s, x.current_name);
     bool differs = x.source.digest.text[0] != '\0' && strcmp(x.source.digest.text, digest) != 0;
     if (!differs || !strata_work_tree(h->dir, root))
         return (struct plan_version_verdict){.is = PLAN_VERSION_CURRENT};

@@ -18,10 +18,15 @@ enum plan_version {
 struct plan_version_verdict {
     enum plan_version is;
     const char *text, *remedy; /* see host_format(); NULL if it is current */
+    bool is_of_other_replica;  /* the version that the tasks were made from */
+    bool is_in_git;            /* a commit has the file */
 };
 
+/* The name that the tasks of this file have now: its own, unless the plan has moved. `former` is the name of the plan
+ * that the file would take over, or NULL. It ends all loans of the handle. */
+const char *plan_current_name(struct host *h, const char *file, const char *former);
 /* `digest` is that of the text at hand. It may fetch a branch, and ends all loans of the handle. */
-struct plan_version_verdict plan_version_judge(struct host *h, const char *file,
+struct plan_version_verdict plan_version_judge(struct host *h, const char *file, const char *former,
                                                const char *digest);
 
 #endif

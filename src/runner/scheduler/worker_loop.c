@@ -1,5 +1,6 @@
 /* worker_loop.c - a worker's loop. It takes tasks by itself, or when its leader says so. */
 #include "actions/tasks/partial_work.h"
+#include "actions/tasks/planned_twice.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/job_note.h"
 #include "base/os/process_link.h"
@@ -112,23 +113,38 @@ static bool outlast_recovery(struct worker *w, uint64_t wait_ms)
 /* The task may have got its dependency after the partial work, or was claimed before its agent's last message. */
 static int await_rests(struct worker *w, bool *must_wait)
 {
-    strata *s = w->h->s;
     const strata_task_taken *task = &w->attempt.task;
+    const char *why = NULL;
+    bool has_rest;
+    int code = partial_work_link(w->h->s, &has_rest);
+    if (code == STRATA_OK && has_rest)
+        code = strata_task_set_aside(w->h->s, task->id, task->token, &why);
+
+    *must_wait = why != NULL;
+    return code;
+}
+
+static void warn(void *host, const char *sentence)
+{
+    host_warn(host, "%s", sentence);
+}
+
+/* Gives the claim back if the task must not begin after all. */
+static int check_taken(struct worker *w, bool *must_wait)
+{
     *must_wait = false;
-    if (s == NULL || !w->settings->gives_brief || w->attempt.is_review)
+    if (w->h->s == NULL || w->attempt.is_review)
         return 0;
 
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    const char *why = NULL;
+    struct planned_twice_listener listener = {warn, w->h};
     int code;
     do {
-        bool has_rest;
-        code = partial_work_link(s, &has_rest);
-        if (code == STRATA_OK && has_rest)
-            code = strata_task_set_aside(s, task->id, task->token, &why);
+        code = planned_twice_check(w->h->s, &w->attempt.task, listener, must_wait);
+        if (code == STRATA_OK && !*must_wait && w->settings->gives_brief)
+            code = await_rests(w, must_wait);
     } while (host_try_again(w->h, code, since_ms, HOST_PATIENCE_MS));
 
-    *must_wait = why != NULL;
     if (code == STRATA_OK)
         return 0;
 
@@ -141,7 +157,7 @@ static int run_attempt(struct worker *w)
 {
     work_last_words_await(w);
     bool must_wait;
-    int status = await_rests(w, &must_wait);
+    int status = check_taken(w, &must_wait);
     if (status != 0 || must_wait) {
         w->attempt.report.outcome.news = JOB_CALLED_OFF;
         return status;

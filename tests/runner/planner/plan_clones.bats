@@ -30,9 +30,9 @@ publish() { # publish PLAN
     git push -q
 }
 
-# The model first runs $MEANWHILE.
+# Plans $FILE. The model first runs $MEANWHILE.
 plan() { # plan STATUS TASKS [OPTION...]
-    try "$1" plan PLAN.md --yes "${@:3}" -- sh -c 'cat >/dev/null; eval "$2" >&2; echo "$1"' sh \
+    try "$1" plan "${FILE:-PLAN.md}" --yes "${@:3}" -- sh -c 'cat >/dev/null; eval "$2" >&2; echo "$1"' sh \
         "{\"common\":\"1\",\"tasks\":[$2]}" "${MEANWHILE:-}"
 }
 
@@ -43,6 +43,12 @@ tasks_are() {
 pull_on() { # pull_on CLONE
     on "$1"
     git pull -q
+}
+
+offline() { # offline COMMAND...
+    mv "$TOP/hub" "$TOP/away"
+    "$@"
+    mv "$TOP/away" "$TOP/hub"
 }
 
 @test "a plan reaches the other clone without a sync, and is not made twice" {
@@ -122,9 +128,158 @@ pull_on() { # pull_on CLONE
     try 0 sync
 
     try 1 run -- true
+    has "$output$stderr" "it was planned twice"
     tasks_are "Cart done, Keep a shopping cart held"
     strata update "$(strata list --json | jq -r '.data[0].seq')" --state open
     try 0 run -- true
+}
+
+@test "tasks that arrive during a run are held before they begin" {
+    pull_on b
+    offline plan 0 "$OTHER_WORDS" --wait 1s
+    on a
+    plan 0 "$CART"
+    try 1 run -- sh -c 'echo built >>"$EFFECTS"; env -i PATH="$PATH" "$STRATA" -C "$TOP/b" sync'
+    same "$(cat "$EFFECTS")" built
+    tasks_are "Cart done, Keep a shopping cart held"
+}
+
+takes_no_double() { # takes_no_double COMMAND...
+    pull_on b
+    offline plan 0 "$OTHER_WORDS" --wait 1s
+    on a
+    plan 0 "$CART"
+    try 0 claim 1
+    on b
+    strata add Other --priority 4
+    try 0 sync
+    STRATA_AGENT=bob try 0 "$@"
+    has "$stderr" "it was planned twice"
+    tasks_are "Cart claimed, Keep a shopping cart held, Other claimed"
+}
+
+@test "next passes over a task whose lines another agent has taken" {
+    takes_no_double next
+}
+
+@test "wait passes over a task whose lines another agent has taken" {
+    takes_no_double wait --wait 10s
+}
+
+@test "two offline tasks with the same title count as one, which is built" {
+    pull_on b
+    offline plan 0 "$CART" --wait 1s
+    on a
+    plan 0 "$CART"
+    on b
+    try 0 sync
+    try 0 run -- true
+    tasks_are "Cart done"
+}
+
+@test "a task that was planned twice is built once after a further split too" {
+    pull_on b
+    offline plan 0 "$OTHER_WORDS" --wait 1s
+    on a
+    plan 0 "$CART"
+    try 0 claim 1
+    on b
+    try 0 sync
+    publish "$SHOP"$'\n## Search\nSearch the products.'
+    plan 0 "$CART,$SEARCH"
+    same "$(strata list --json | jq -r '.data[] | select(.state == "ready") | .title')" Search
+}
+
+@test "a slower clone adds nothing for the same text under another name" {
+    pull_on b
+    git mv PLAN.md SHOP.md
+    echo "{\"common\":\"1\",\"tasks\":[$CART]}" >"$TOP/answer"
+    FILE=SHOP.md MEANWHILE='cd "$TOP/a" && "$STRATA" plan PLAN.md --yes -- sh -c "cat >/dev/null; cat $TOP/answer"' \
+        plan 0 "$OTHER_WORDS"
+    has "$stderr" "the same PLAN.md was planned on a meanwhile"
+    tasks_are "Cart ready"
+}
+
+@test "the same text under another name is held if it was planned offline, but not with --new-plan" {
+    pull_on b
+    git mv PLAN.md SHOP.md
+    FILE=SHOP.md offline plan 0 "$OTHER_WORDS" --wait 1s
+    on a
+    plan 0 "$CART"
+    on b
+    try 0 sync
+    cp SHOP.md AGAIN.md
+    FILE=AGAIN.md plan 0 '{"id":"z","title":"Once more","lines":"2-3"}' --new-plan
+    try 1 run -- true
+    tasks_are "Cart done, Keep a shopping cart held, Once more done"
+}
+
+@test "an old file is refused after its plan has moved, however much has changed" {
+    plan 0 "$CART"
+    pull_on b
+    on a
+    git mv PLAN.md SHOP.md
+    printf '## Search\nSearch the products.\n' >>SHOP.md
+    FILE=SHOP.md plan 0 "$CART,$SEARCH"
+    on b
+    plan 3 "$CART"
+    has "$stderr" "PLAN.md here is older than the version that was split as SHOP.md on a"
+
+    on a
+    sed -i 's/Keep a cart/Let each customer fill a basket/' SHOP.md
+    FILE=SHOP.md plan 0 "$CART,$SEARCH"
+    git commit -qam Move
+    git push -q
+    on b
+    plan 3 "$CART"
+    git pull -q
+    git mv SHOP.md PLAN.md
+    echo "Sort them." >>PLAN.md
+    plan 0 "$CART"',{"id":"b","title":"Search","lines":"4-6"}'
+    tasks_are "Cart ready, Search ready"
+}
+
+@test "an old plan on standard input is refused, unless this clone has split the newer one" {
+    local newer=$SHOP$'\n## Search\nSearch the products.'
+    FILE=- plan 0 "$CART" <<<"$SHOP"
+    FILE=- plan 0 "$CART,$SEARCH" <<<"$newer"
+    on b
+    FILE=- plan 3 "$CART" <<<"$SHOP"
+    has "$stderr" 'run `git pull`'
+    on a
+    FILE=- plan 0 "$CART" <<<"$SHOP"
+    tasks_are "Cart ready, Search cancelled"
+}
+
+@test "an old export is refused only if it is in Git, and another clone has imported the newer one" {
+    echo '[{"id":"j1","title":"Red"}]' >tasks.json
+    git add tasks.json
+    git commit -qm Red
+    git push -q
+    try 0 import tasks.json
+    pull_on b
+    on a
+    sed -i s/Red/Blue/ tasks.json
+    git commit -qam Blue
+    git push -q
+    try 0 import tasks.json
+
+    on b
+    try 3 import tasks.json
+    has "$stderr" 'run `git pull`'
+    tasks_are "Blue ready"
+
+    on a
+    git reset -q --hard HEAD~
+    try 0 import tasks.json
+    has "$stderr" "is older than"
+    tasks_are "Red ready"
+
+    try 0 import - <<<'[{"id":"k1","title":"Oak"}]'
+    try 0 import - <<<'[{"id":"k1","title":"Oak","priority":1}]'
+    on b
+    try 0 import - <<<'[{"id":"k1","title":"Oak"}]'
+    has "$stderr" "this text is older than the version that was imported on a"
 }
 
 @test "import, report and pending see the other clone, also after a run of their own" {
