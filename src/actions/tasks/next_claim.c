@@ -247,10 +247,12 @@ static void warn(void *call, const char *sentence)
     action_warn(call, "%s", sentence);
 }
 
+/* The claim is recorded by now, so a failure must say that. */
 static int check_taken(struct action_call *call, bool *is_set_aside)
 {
     struct planned_twice_listener listener = {warn, call};
-    return planned_twice_check(call->s, &task_answer_of(call)->taken, listener, is_set_aside);
+    int code = planned_twice_check(call->s, &task_answer_of(call)->taken, listener, is_set_aside);
+    return code == STRATA_OK ? code : action_fail_after_write(call);
 }
 
 int task_take_next(struct action_call *call, const strata_task_end *end)
