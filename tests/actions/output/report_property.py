@@ -11,6 +11,7 @@ For each seed, a random plan is run by a scripted agent, and the run ends in a r
 The seed fixes the plan and the ending. When a signal arrives also depends on the machine.
 """
 import collections
+import contextlib
 import json
 import os
 import pty
@@ -117,7 +118,17 @@ def run_until_signal(project, cause):
         (project.top / "hangs").unlink()
     run.wait(timeout=120)
     (project.top / "hangs").unlink(missing_ok=True)
+    wait_for(lambda: not has_processes(project))
     wait_for(lambda: project.json("status")["tasks"]["claimed"] == 0 and not project.json("landing", "list")["lander_runs"])
+
+
+def has_processes(project):
+    """The clean-up of a killed run goes on, and may remove a worktree between two commands."""
+    for environment in Path("/proc").glob("[0-9]*/environ"):
+        with contextlib.suppress(OSError):
+            if f"TOP={project.top}".encode() in environment.read_bytes().split(b"\0"):
+                return True
+    return False
 
 
 def wait_for(condition):
