@@ -144,9 +144,10 @@ int cli_check_version(struct cli *c, const struct plan *p, const char *digest,
         return 0;
     }
 
+    const char *or_new = p->former_name != NULL ? "; if it is another plan, --new-plan" : "";
     const char *hint = cli_format(
-        c, "nothing was changed; %s. To replace that version with this one, pass --same-plan",
-        version.remedy);
+        c, "nothing was changed; %s. To replace that version with this one, pass --same-plan%s",
+        version.remedy, or_new);
     return cli_error(c, STRATA_CONFLICT, hint, "%s", version.text);
 }
 

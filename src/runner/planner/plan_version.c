@@ -161,6 +161,17 @@ static bool is_of_other_replica(const struct version_search *x)
            !st_text_starts(st_str_of(x->source.write_id), status.replica);
 }
 
+/* A line "<EMAIL>" for each commit of HEAD that has changed the file, from that second on. */
+static struct st_buf list_authors_since(struct version_search *x, uint64_t seconds)
+{
+    struct st_buf authors = st_buf_new();
+    const char *since = host_format(x->h, "--max-age=%" PRIu64, seconds);
+    if (!st_git_read(&x->git, &authors, "log", "--no-show-signature", "--format=<%ae>", since,
+                     "HEAD", "--", x->file))
+        st_buf_reset(&authors);
+    return authors;
+}
+
 /* A shallow clone lacks the commits between two versions, so only the time shows a revert. */
 static bool is_reverted_in_shallow_clone(struct version_search *x)
 {
@@ -170,10 +181,23 @@ static bool is_reverted_in_shallow_clone(struct version_search *x)
         strcmp(line, "true") != 0)
         return false;
 
-    ST_AUTO(st_buf_release) struct st_buf later = st_buf_new();
-    const char *since = host_format(x->h, "--max-age=%" PRIu64, x->source.time_ms / 1000);
-    return st_git_read(&x->git, &later, "rev-list", "-1", since, "HEAD", "--", x->file) &&
-           later.n > 0;
+    ST_AUTO(st_buf_release) struct st_buf authors = list_authors_since(x, x->source.time_ms / 1000);
+    return authors.n > 0;
+}
+
+/* The other replica may have touched up the text before its commit, so that no commit has the version itself. */
+static bool has_later_edit_of_others(struct version_search *x)
+{
+    char own[ST_PATH_SIZE];
+    if (st_git_line(&x->git, ST_GIT_ARGS("var", "GIT_AUTHOR_IDENT"), own, sizeof own) != ST_OK)
+        return false;
+
+    uint64_t next_second = x->source.time_ms / 1000 + 1;
+    ST_AUTO(st_buf_release) struct st_buf authors = list_authors_since(x, next_second);
+    for (struct st_str rest = st_buf_str(&authors), author; st_line_next(&rest, &author);)
+        if (strstr(own, host_format(x->h, "%.*s", (int)author.n, author.p)) == NULL)
+            return true;
+    return false;
 }
 
 static struct plan_version_verdict verdict_of(const struct version_search *x, enum plan_version is,
@@ -217,7 +241,9 @@ static struct plan_version_verdict judge(struct version_search *x, const char *d
         remedy = "run `git pull`, or ask for the text";
     if (is_earlier && !is_reverted_in_shallow_clone(x))
         return verdict_of(x, PLAN_VERSION_BEHIND, remedy);
-    return is_committed && !is_earlier ? verdict_of(x, PLAN_VERSION_UNRELATED, remedy) : current;
+
+    bool is_unrelated = is_committed && !is_earlier && !has_later_edit_of_others(x);
+    return is_unrelated ? verdict_of(x, PLAN_VERSION_UNRELATED, remedy) : current;
 }
 
 struct plan_version_verdict plan_version_judge(struct host *h, const char *file, const char *former,

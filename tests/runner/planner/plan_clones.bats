@@ -113,6 +113,26 @@ offline() { # offline COMMAND...
     tasks_are "Cart ready, Search cancelled"
 }
 
+@test "a later commit of the planner's author may drop a task, but not one's own" {
+    pull_on b
+    on a
+    printf '## Search\nSearch the products.\n' >>PLAN.md
+    plan 0 "$CART,$SEARCH"
+    GIT_COMMITTER_DATE="$(($(date +%s) + 60)) +0000"
+    export GIT_COMMITTER_DATE
+    GIT_AUTHOR_EMAIL=ann@example.org publish "$SHOP Soon."
+
+    on b
+    echo "$SHOP Later." >PLAN.md
+    git commit -qam Mine
+    plan 3 "$CART"
+
+    git reset -q --hard HEAD~
+    git pull -q
+    plan 0 "$CART"
+    has "$(strata list --all)" "cancelled"
+}
+
 @test "offline, both plan and say so; a run then holds the second task, once" {
     pull_on b
     mv "$TOP/hub" "$TOP/away"
