@@ -167,8 +167,8 @@ land_on_cart() {
     paid_client 0.4
     person 0 budget set run-claude 20 USD
     try 0 run claude
-    strata add Search --timeout 1s --attempts 1
-    fake_program claude 'sleep 30'
+    strata add Search --timeout 8s --attempts 1 # making the worktree counts too
+    fake_program claude 'sleep 60'
     try 1 run claude
     has "$(strata budget)" "19.20 of 20 USD left"
     has "$(strata report)" "cost 0.40 USD; 1 stopped attempt reported no cost, so the cost includes an estimate of 0.40 USD"
@@ -181,8 +181,10 @@ land_on_cart() {
     try 0 run claude
     has "$(strata budget)" "20 of 20 USD left"
 
-    strata add Search --timeout 1s --attempts 1
-    fake_program claude 'echo "{\"type\":\"result\",\"is_error\":true,\"total_cost_usd\":0}"; sleep 30'
+    strata add Search --attempts 1
+    fake_program claude 'echo "{\"type\":\"result\",\"is_error\":true,\"total_cost_usd\":0}"
+        [ -z "$STRATA_TASK" ] || kill $$
+        sleep 30'
     try 1 run claude
     has "$(strata budget)" "19.80 of 20 USD left"
 
