@@ -84,7 +84,7 @@ static void warn_of_edit(struct plans_in_use *plans, const char *root, const cha
               state.was_split ? "plan CLIENT" : "import", say_name(file).text);
 }
 
-void plan_check_files(struct host *h)
+void plan_warn_of_edits(struct host *h)
 {
     char root[STRATA_PATH_SIZE];
     struct plans_in_use plans = {.h = h};

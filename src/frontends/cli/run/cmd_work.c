@@ -66,7 +66,7 @@ static int only_try(struct cli *c, struct work_settings *settings)
 
     cli_refresh_ledger(c);
     warn_of_unused_models(c, settings);
-    plan_check_files(cli_host(c));
+    plan_warn_of_edits(cli_host(c));
 
     ST_AUTO(st_run_approval_end) struct st_run_approval approval = {0};
     struct trial_point of_file;
@@ -188,7 +188,7 @@ static int prepare_to_lead(struct cli *c, struct work_settings *settings)
     if (status == 0 && settings->has_trees)
         status = cli_start_nights(c, settings->setup, true);
     if (status == 0 && settings->is_run)
-        plan_check_files(cli_host(c));
+        plan_warn_of_edits(cli_host(c));
     if (status != 0)
         return status;
 
