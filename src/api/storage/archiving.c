@@ -1,12 +1,14 @@
 /*
  * archiving.c - archiving, the list of archives, and the automatic rule.
  *
- * <state>/archive-rule has three numbers: the age, 1 if it drops, and when it last became due.
+ * <state>/archive-rule has three numbers: the age, 1 if it drops, and when it last became due. The default
+ * rule has the line "default" after them. If an operator has turned archiving off, the file says "off".
  */
 #include "engine/store/archive/archive.h"
 
 #include "api/handle/ephemeral_writing.h"
 #include "api/handle/handle.h"
+#include "api/internal/front_storage.h"
 #include "api/recurring/recurring.h"
 #include "api/storage/archiving_by_jobs.h"
 #include "api/storage/ledger_shrink.h"
@@ -16,10 +18,15 @@
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
-#define RULE_FILE "archive-rule"
-/* A run writes the whole snapshot again, so the rule waits this long between two. */
-#define RULE_PAUSE_MS (24ull * 3600 * 1000)
+#define RULE_FILE    "archive-rule"
+#define RULE_SIZE    80
+#define DEFAULT_MARK "default\n"
+#define DAY_MS       (24ull * 3600 * 1000)
+/* A run writes the whole snapshot again, and the next sync pushes it. So the rule waits a day for each
+ * so many bytes of it. Then the work of a year stays a small multiple of the snapshot's size. */
+#define SNAPSHOT_SIZE_PER_DAY 1000000
 
 static uint64_t now_ms(const strata *s)
 {
@@ -31,15 +38,22 @@ static uint64_t state_size(const strata *s)
     return st_tree_measure(s->log.dir, 3).size;
 }
 
+/* The replicas that cannot read a snapshot. */
+static int find_old_replicas(strata *s, const char **names, size_t *count)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+    code = st_old_copies(s, "0.4.0", names, count);
+    st_lib_end(s);
+    return code;
+}
+
 static int check_other_copies(strata *s)
 {
     const char *names;
     size_t count = 0;
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-    code = st_old_copies(s, "0.4.0", &names, &count);
-    st_lib_end(s);
+    int code = find_old_replicas(s, &names, &count);
     if (code != STRATA_OK || count == 0)
         return code;
     st_lib_fail(s, ST_CONFLICT, "these replicas run a Strata that cannot read a snapshot: %s",
@@ -127,7 +141,7 @@ static bool take_field(struct st_str *s, uint64_t max, uint64_t *out, const char
 int strata_archive_rule_get(strata *s, strata_archive_rule *out)
 {
     ST_ENTER(s);
-    char text[80] = "";
+    char text[RULE_SIZE] = "";
     uint64_t drop = 0;
     *out = (strata_archive_rule){0};
     if (st_log_is_ephemeral(&s->log))
@@ -144,13 +158,25 @@ int strata_archive_rule_get(strata *s, strata_archive_rule *out)
     return STRATA_OK;
 }
 
-/* The append lock is held. */
-static enum st_code rule_store(strata *s, const strata_archive_rule *rule)
+static bool has_rule_file(const strata *s)
 {
-    char text[80] = "off\n";
+    return st_exists(st_path_in(s->log.dir, RULE_FILE).text);
+}
+
+static bool has_default_rule(const strata *s)
+{
+    char text[RULE_SIZE] = "";
+    (void)st_file_head(st_path_in(s->log.dir, RULE_FILE).text, text, sizeof text);
+    return strstr(text, "\n" DEFAULT_MARK) != NULL;
+}
+
+/* The append lock is held. */
+static enum st_code rule_store(strata *s, const strata_archive_rule *rule, bool is_default)
+{
+    char text[RULE_SIZE] = "off\n";
     if (rule->on)
-        snprintf(text, sizeof text, "%" PRIu64 " %d %" PRIu64 "\n", rule->older_than_ms, rule->drop,
-                 now_ms(s));
+        snprintf(text, sizeof text, "%" PRIu64 " %d %" PRIu64 "\n%s", rule->older_than_ms,
+                 rule->drop, now_ms(s), is_default ? DEFAULT_MARK : "");
     return st_log_replace(&s->log, RULE_FILE, text, strlen(text));
 }
 
@@ -162,9 +188,57 @@ int strata_archive_rule_set(strata *s, const strata_archive_rule *rule)
 
     enum st_code code = rule->on ? st_log_raise_format(&s->log) : ST_OK;
     if (code == ST_OK && (code = st_log_lock(&s->log)) == ST_OK)
-        code = rule_store(s, rule);
+        code = rule_store(s, rule, false);
     st_log_unlock(&s->log);
     return code == ST_OK ? st_jobs_archive_rule_set(s, rule) : st_lib_log_code(s, code);
+}
+
+bool st_archive_default_is_wanted(strata *s)
+{
+    const char *names;
+    size_t old_count = 0;
+    if (st_log_is_ephemeral(&s->log) || has_rule_file(s))
+        return false;
+    return find_old_replicas(s, &names, &old_count) == STRATA_OK && old_count == 0;
+}
+
+/* Unlike strata_archive_rule_set(), this leaves alone the rule that an operator has set for ephemeral clones. */
+int st_archive_default_add(strata *s)
+{
+    const strata_archive_rule rule = {.on = true, .older_than_ms = ST_ARCHIVE_AGE_MS_DEFAULT};
+    enum st_code code = st_log_raise_format(&s->log);
+    if (code == ST_OK)
+        code = st_log_lock(&s->log);
+    if (code == ST_OK && !has_rule_file(s))
+        code = rule_store(s, &rule, true);
+    st_log_unlock(&s->log);
+    return st_lib_log_code(s, code);
+}
+
+int st_archive_default_remove(strata *s)
+{
+    struct st_log *log = &s->log;
+    struct st_pathname path = st_path_in(log->dir, RULE_FILE);
+    if (!has_default_rule(s))
+        return STRATA_OK;
+
+    /* With the lock, a run that is just becoming due cannot write the rule again. */
+    enum st_code code = st_log_take(log, ST_LOCK_APPEND, log->wait_ms);
+    int result = code == ST_OK ? log->env->unlink(log->env->ctx, path.text) : 0;
+    st_log_unlock(log);
+    if (result < 0)
+        code = st_fail_system(&log->fault, result, "cannot remove %s", path.text);
+    return st_lib_log_code(s, code);
+}
+
+uint64_t st_archive_rule_pause_ms(strata *s, const strata_archive_rule *rule)
+{
+    if (rule->drop) /* the operator counts on history being gone in time */
+        return DAY_MS;
+
+    uint64_t size = st_tree_measure(st_path_in(s->log.dir, ST_SNAPSHOT_DIR).text, 0).size;
+    uint64_t days = MIN(size / SNAPSHOT_SIZE_PER_DAY, rule->older_than_ms / DAY_MS);
+    return MAX(days, 1) * DAY_MS;
 }
 
 static bool is_due(strata *s, strata_archive_rule *rule)
@@ -173,8 +247,14 @@ static bool is_due(strata *s, strata_archive_rule *rule)
         return false;
 
     (void)strata_archive_rule_get(s, rule);
-    return rule->on && (now_ms(s) >= rule->last_ms + RULE_PAUSE_MS ||
-                        now_ms(s) + RULE_PAUSE_MS < rule->last_ms);
+    if (!rule->on)
+        return false;
+
+    uint64_t now = now_ms(s);
+    bool clock_went_back = now + DAY_MS < rule->last_ms;
+    if (now < rule->last_ms + DAY_MS)
+        return clock_went_back;
+    return now >= rule->last_ms + st_archive_rule_pause_ms(s, rule);
 }
 
 bool strata_archive_due(strata *s, strata_archive_options *out)
@@ -183,10 +263,11 @@ bool strata_archive_due(strata *s, strata_archive_options *out)
     strata_archive_rule rule;
     if (!is_due(s, &rule) || st_log_take(&s->log, ST_LOCK_APPEND, 0) != ST_OK)
         return false;
-    bool due = is_due(s, &rule) && rule_store(s, &rule) == ST_OK;
+    bool due = is_due(s, &rule) && rule_store(s, &rule, has_default_rule(s)) == ST_OK;
     st_log_unlock(&s->log);
     /* The age counts from the last run. So one command with a wrong clock drops nothing early. */
-    uint64_t latest_ms = rule.last_ms + 2 * RULE_PAUSE_MS, now = now_ms(s);
+    uint64_t latest_ms = rule.last_ms + st_archive_rule_pause_ms(s, &rule) + DAY_MS;
+    uint64_t now = now_ms(s);
     *out = (strata_archive_options){.size = sizeof *out, .drop = rule.drop, .force = true};
     out->older_than_ms = rule.older_than_ms + (now > latest_ms ? now - latest_ms : 0);
     return due;

@@ -1,4 +1,5 @@
 /* cmd_archive.c - `strata archive`: keeps the logs small. */
+#include "api/internal/front_storage.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/mcp/auto_archive.h"
@@ -6,8 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-/* A copy that is away for less than this receives plain records. */
-#define AGE_MS_DEFAULT (30ull * 24 * 3600 * 1000)
+#define DAY_MS (24ull * 3600 * 1000)
 
 static const struct cli_option opt_older_than = {
     "--older-than", 0, "DURATION", "archive from this age on, like 12h or 52w (default 30d)", 0};
@@ -26,7 +26,7 @@ static const char *size_text(struct cli *c, uint64_t bytes)
 static strata_archive_options options_of(const struct cli *c)
 {
     return (strata_archive_options){
-        sizeof(strata_archive_options), cli_ms(c, &opt_older_than, AGE_MS_DEFAULT),
+        sizeof(strata_archive_options), cli_ms(c, &opt_older_than, ST_ARCHIVE_AGE_MS_DEFAULT),
         cli_given(c, &opt_drop), cli_given(c, &opt_despite_old), cli_given(c, &opt_dry_run)};
 }
 
@@ -106,9 +106,11 @@ static int put_rule(struct cli *c, const strata_archive_rule *rule)
         return cli_done(
             c, NULL,
             "automatic archiving is off; an operator can turn it on with `strata archive auto`");
-    return cli_done(c, NULL,
-                    "once a day, this replica archives what is older than %s, and %s that history",
-                    say_span(rule->older_than_ms).text, rule->drop ? "drops" : "keeps");
+
+    uint64_t days = st_archive_rule_pause_ms(c->s, rule) / DAY_MS;
+    const char *when = days == 1 ? "once a day" : cli_format(c, "every %" PRIu64 " days", days);
+    return cli_done(c, NULL, "%s, this replica archives what is older than %s, and %s that history",
+                    when, say_span(rule->older_than_ms).text, rule->drop ? "drops" : "keeps");
 }
 
 static int cmd_archive_auto(struct cli *c)
@@ -197,9 +199,10 @@ const struct cli_command cli_archive_commands[] = {
      cmd_archive, CLI_OPENS},
     {"archive auto", "", 0, 0, {&opt_older_than, &opt_drop, &opt_yes, &opt_despite_old, &opt_off},
      "archive now, and from then on once a day",
-     "Only an operator can set this, and it applies to this replica. When a run is due, the next "
-     "command or MCP tool starts it in the background. With --drop and the ledger on a remote, "
-     "`strata init --ephemeral` follows it too.",
+     "Only an operator can set this, and it applies to this replica; `strata share` sets the default. "
+     "When a run is due, the next command, MCP tool or round of the sync service starts it in the "
+     "background. Without --drop, it waits a day for each megabyte of the snapshot, up to the rule's "
+     "age. With --drop and the ledger on a remote, `strata init --ephemeral` follows it too.",
      {{"strata archive auto --older-than 14d", "keep two weeks in the logs"},
       {"strata archive auto --off", "end it"}},
      cmd_archive_auto, CLI_OPENS},
