@@ -4,6 +4,7 @@ library_sources += files(
   'backup.c',
   'backup_file.c',
   'backup_tree.c',
+  'large_histories.c',
   'ledger_shrink.c',
   'redact.c',
   'redact_files.c',

@@ -4,6 +4,7 @@
 #include "actions/output/replica_output.h"
 #include "actions/pending/cases.h"
 #include "api/internal/front_sharing.h"
+#include "api/internal/front_storage.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
@@ -28,6 +29,7 @@ struct examination {
     unsigned bad, fixed, quarantined, stops, refusals;
     unsigned dropped_memories;
     bool replicas_may_differ;
+    json_t *largest_histories; /* NULL: none is large */
 };
 
 static int visit_finding(void *arg, const strata_finding *f)
@@ -217,14 +219,36 @@ static void tell_replicas(struct examination *x)
     }
 }
 
+/* A large history is no fault, so JSON has it apart from the findings. */
+static void tell_largest_histories(struct examination *x)
+{
+    struct cli *c = x->c;
+    struct st_large_histories all;
+    if (st_large_histories_get(c->s, &all) != STRATA_OK || all.count == 0)
+        return;
+
+    x->largest_histories = cli_array(c);
+    for (const struct st_large_history *one = all.list; one < all.list + all.count; one++) {
+        (void)cli_append(x->largest_histories,
+                         json_pack("{s:o,s:I,s:I}", "file", cli_string(one->path), "bytes",
+                                   (json_int_t)one->size, "edits", (json_int_t)one->edits));
+        const char *what =
+            cli_format(c, "the history of %s takes %.1f MB of the index (%s)", one->path,
+                       (double)one->size / 1e6, say_count(one->edits, "edit", "edits").text);
+        if (!c->json)
+            (void)visit_finding(x, &(strata_finding){.what = what});
+    }
+}
+
 static int conclude(struct examination *x, int code)
 {
     struct cli *c = x->c;
     bool is_healthy = code == STRATA_OK && x->refusals == 0;
     int printed = 0;
     if (c->json)
-        printed = cli_pack(c, "{s:b,s:O,s:i}", "healthy", is_healthy, "findings", c->list,
-                           "quarantined", (int)x->quarantined);
+        printed =
+            cli_pack(c, "{s:b,s:O,s:i,s:O*}", "healthy", is_healthy, "findings", c->list,
+                     "quarantined", (int)x->quarantined, "largest_histories", x->largest_histories);
     else if (code != STRATA_OK)
         (void)printf("%u %s to be repaired%s\n", x->bad, x->bad == 1 ? "thing has" : "things have",
                      cli_given(c, &opt_fix) ? " by an operator" : "; try: strata doctor --fix");
@@ -302,6 +326,8 @@ static int cmd_doctor(struct cli *c)
     notify_stopped_each(strata_state_dir(c->s), visit_missing, &x);
     notify_lost_each(strata_state_dir(c->s), visit_missing, &x);
     tell_replicas(&x);
+    if (code == STRATA_OK)
+        tell_largest_histories(&x);
     sync_unit_check(c, visit_missing, &x);
     st_memory_dropped_each(c->s, tell_dropped_memory, &x);
     client_home_each_warning(c, visit_missing, &x);
@@ -317,7 +343,8 @@ const struct cli_command cli_doctor_commands[] = {
      "check the workspace, and repair it with --fix",
      "Reads all logs and compares them with the index. If something needs repair, or a Git remote "
      "refuses this replica, the exit code is 1. --fix moves damaged parts aside, and never deletes them. Doctor also asks each "
-     "client that `init --agents` has set up whether Strata is live.\n\n"
+     "client that `init --agents` has set up whether Strata is live, and names the tracked "
+     "files with the largest history, from 1 MB on.\n\n"
      "If another program changed lines of the logs, --fix restores them from the index, from "
      "Git, or with the help of --replaced or --from. A checksum proves each restored line. If no "
      "original is found, the line counts as it reads now; a later --fix can still restore it. If "

@@ -400,6 +400,50 @@ restored_before_an_archive() { # COMMAND
     has "$(strata archive list)" "archiving is off"
 }
 
+@test "a rule that keeps history waits a day for each megabyte of the snapshot" {
+    last_ran() { echo "$1 $2 $((($(date +%s) - $3 * 86400 - 60) * 1000))" >.strata/archive-rule; } # AGE DROP DAYS_AGO
+    seq 100 | sed "s/.*/{\"entity\":\"big\",\"attribute\":\"n&\",\"value\":\"$(printf %035000d 0)\"}/" >many.jsonl
+    strata import many.jsonl
+    archive
+    last_ran 2592000000 1 0
+    has "$(strata archive list)" "once a day"
+    last_ran 172800000 0 0
+    has "$(strata archive list)" "every 2 days"
+
+    last_ran 2592000000 0 2
+    local before
+    before=$(cat .strata/archive-rule)
+    has "$(strata archive list)" "every 3 days"
+    strata fact set api port 2
+    same "$(cat .strata/archive-rule)" "$before"
+    last_ran 2592000000 0 3
+    strata fact set api port 3
+    eventually grep -qs "nothing new" .strata/archive-rule.out
+}
+
+@test "doctor names the files whose history is largest, if it is large" {
+    seq 300000 >large.txt
+    seq 10 >small.txt
+    strata track large.txt small.txt
+    try 0 doctor --json
+    json '.data | has("largest_histories") | not'
+
+    mkdir pictures
+    strata track pictures/ --all
+    for version in 1 2 3; do
+        seq -f "version $version, line %060g" 10000 >small.txt
+        { printf '\0'; seq "${version}00000" "$((version + 2))00000"; } >pictures/chart.png
+        strata status
+    done
+    archive
+    try 0 doctor --json
+    json '.data.healthy and [.data.largest_histories[].file] == ["pictures/chart.png", "small.txt"]'
+    json '.data.largest_histories | .[0].edits == 3 and .[0].bytes > 3700000 and .[1].bytes > 1500000 and .[1].bytes < 1700000'
+    try 0 doctor
+    has "$output" "the history of pictures/chart.png takes 3.7 MB of the index (3 edits)"
+    has "$output" "the workspace is in order"
+}
+
 @test "if the output of gzip cannot be read, the history stays whole" {
     strace -o /dev/null true || skip "strace does not work here"
     cp -a . ../before
