@@ -33,5 +33,6 @@ library_sources += files(
   'trace.c',
   'utf8_snprintf.c',
   'watchdog.c',
+  'work_ticks.c',
   'zone_files.c',
 )

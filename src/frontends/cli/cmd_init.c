@@ -107,7 +107,9 @@ static int finish_join(struct cli *c, strata_init_result *made, struct sync_prog
     strata *s = NULL;
     int code = strata_open(c->dir, &open, &s, &error);
     if (code == STRATA_OK) {
+        sync_progress_follow(progress);
         code = st_join_finish(s, options, &result);
+        sync_progress_end(progress);
         error = *strata_last_error(s);
     }
     if (code == STRATA_OK)

@@ -1,6 +1,8 @@
 /* index_sql.c - runs the statements of the index, and turns SQLite's errors into ours. */
 #include "engine/store/index/index_internal.h"
 
+#include "base/os/work_ticks.h"
+
 #include <stdarg.h>
 
 static enum st_code code_of(int result)
@@ -97,6 +99,7 @@ enum st_code st_sql_query(struct st_index *x, sqlite3_stmt **out, const char *te
 
 enum st_code st_sql_next(struct st_index *x, sqlite3_stmt *s)
 {
+    st_work_tick();
     int result = sqlite3_step(s);
     if (result != SQLITE_ROW && result != SQLITE_DONE)
         return st_sql_fail(x, sqlite3_stmt_readonly(s) ? "read" : "write");

@@ -4,6 +4,7 @@
  */
 #include "engine/store/log/log_internal.h"
 
+#include "base/os/work_ticks.h"
 #include "engine/store/log/undo_replacements.h"
 
 #include <errno.h>
@@ -229,6 +230,7 @@ static enum st_code reader_no_record(struct st_log_reader *r, size_t line_size)
 enum st_code st_log_reader_next(struct st_log_reader *r, struct st_str *line,
                                 struct st_record *head)
 {
+    st_work_tick();
     enum st_code code = r->fd < 0 ? reader_file_open(r, r->segment, r->offset) : ST_OK;
     size_t searched = 0;
     bool again = false;

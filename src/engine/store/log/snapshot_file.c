@@ -1,6 +1,7 @@
 /* snapshot_file.c - finds and reads the snapshots of a state. */
 #include "engine/store/log/snapshot_file.h"
 
+#include "base/os/work_ticks.h"
 #include "engine/store/log/log_epoch_folding.h"
 #include "engine/store/log/log_internal.h"
 #include "engine/store/log/undo_replacements.h"
@@ -74,6 +75,7 @@ static enum st_code line_at(struct st_snapshot_reader *r, uint64_t offset)
 
 enum st_code st_snapshot_reader_next(struct st_snapshot_reader *r)
 {
+    st_work_tick();
     enum st_code code = line_at(r, r->line_offset + r->line.n);
     if (code == ST_OK)
         code = judge(r, st_snapshot_parse(&r->parser, r->line));

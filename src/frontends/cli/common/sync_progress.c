@@ -1,6 +1,8 @@
 /* sync_progress.c - see sync_progress.h. */
 #include "frontends/cli/common/sync_progress.h"
 
+#include "base/os/work_ticks.h"
+
 #include <string.h>
 
 /* A shorter run shows nothing. */
@@ -18,16 +20,39 @@ struct sync_progress sync_progress_begin(const struct cli *c)
                                   .start_ms = st_clock_ms(ST_CLOCK_AWAKE)};
 }
 
-void sync_progress_show(void *progress, const char *step)
+static void show_if_due(void *progress)
 {
     struct sync_progress *p = progress;
     uint64_t now = st_clock_ms(ST_CLOCK_AWAKE), spent = now - p->start_ms;
-    if (!p->wanted || spent < PATIENCE_MS ||
-        (strcmp(step, p->shown) == 0 && now < p->shown_ms + REPEAT_MS))
+    bool is_on_screen = p->is_shown && now < p->shown_ms + REPEAT_MS;
+    if (!p->wanted || p->step[0] == '\0' || spent < PATIENCE_MS || is_on_screen)
         return;
+
+    p->is_shown = true;
     p->shown_ms = now;
-    snprintf(p->shown, sizeof p->shown, "%s", step);
-    (void)fprintf(stderr, "strata: %s (%llu s)\n", step, (unsigned long long)(spent / 1000));
+    (void)fprintf(stderr, "strata: %s (%llu s)\n", p->step, (unsigned long long)(spent / 1000));
+}
+
+void sync_progress_show(void *progress, const char *step)
+{
+    struct sync_progress *p = progress;
+    if (strcmp(step, p->step) != 0) {
+        (void)snprintf(p->step, sizeof p->step, "%s", step);
+        p->is_shown = false;
+    }
+    show_if_due(p);
+}
+
+void sync_progress_follow(struct sync_progress *progress)
+{
+    if (progress->wanted)
+        st_work_ticks_listen(show_if_due, progress);
+}
+
+void sync_progress_end(struct sync_progress *progress)
+{
+    progress->wanted = false;
+    st_work_ticks_listen(NULL, NULL);
 }
 
 bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger, const char *move_warning)

@@ -9,12 +9,16 @@ extern const struct cli_option opt_allow_helper;
 struct sync_progress {
     bool wanted;
     uint64_t start_ms, shown_ms;
-    char shown[64]; /* the last step */
+    char step[64]; /* the current one; "": none yet */
+    bool is_shown; /* that step, at least once */
 };
 
 struct sync_progress sync_progress_begin(const struct cli *c);
 /* Fits the `progress` of the library's options. */
 void sync_progress_show(void *progress, const char *step);
+/* Until sync_progress_end(), the current step is also shown again while the library reads records or rows. */
+void sync_progress_follow(struct sync_progress *progress);
+void sync_progress_end(struct sync_progress *progress);
 /* False without a terminal. For `move_warning`, see struct st_move_warning. */
 bool sync_consent_ask(const strata_sync_offer *offer, bool with_ledger, const char *move_warning);
 
