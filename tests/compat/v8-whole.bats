@@ -103,8 +103,9 @@ gets_no_script() {
     mkdir -p a/.git/strata/strong/git/background.lock # so no background process starts
     try 0 -C a share --dry-run --json
     json '.data | keys == ["arrives", "deleted", "differs", "dry_run", "folder", "held", "leaves", "remote", "stays", "steps", "url"]'
-    json '[.data.steps[].step] | . - ["workspace"] == ["ledger", "sync", "ledger-file", "git-records", "service"]'
+    json '[.data.steps[].step] | . - ["workspace"] == ["ledger", "archive", "sync", "ledger-file", "git-records", "service"]'
     PATH=$PWD/fakes:$PATH person 0 -C a share --yes --except private/
+    has "$(old a archive list)" "archives what is older than 30 days, and keeps"
 
     mkdir -p b/.git/strata/strong/git/background.lock
     old b sync origin --ledger --yes

@@ -4,6 +4,7 @@
  *   waiting   COUNT tasks wait to land; the workspace needs a rule with a check
  *   landed    as many have landed
  *   hourly    an hourly task has run so many times, up to now
+ *   rewritten the file state.json was rewritten as often, and each tenth time a note was added; the directory is tracked
  */
 #include "api/handle/handle.h"
 #include "base/os/env.h"
@@ -82,6 +83,27 @@ static void recur(unsigned long count)
     }
 }
 
+static void save(const char *dir, const char *name, unsigned long long number)
+{
+    struct st_pathname path = st_path_in(dir, "%s", name);
+    if (!st_file_print(path.text, ST_FILE_OVERWRITE, "{\n  \"runs\": %llu\n}\n", number))
+        exit(1);
+    ok(strata_files_update(s, 0, NULL));
+}
+
+static void rewrite(const char *dir, unsigned long count)
+{
+    strata_status status;
+    ok(strata_status_get(s, &status));
+    for (unsigned long long number = status.records; count > 0; count--, number++) {
+        char note[32];
+        (void)snprintf(note, sizeof note, "note-%llu.md", number);
+        save(dir, "state.json", number);
+        if (count % 10 == 0)
+            save(dir, note, number);
+    }
+}
+
 int main(int argc, char **argv)
 {
     if (argc != 4)
@@ -96,6 +118,8 @@ int main(int argc, char **argv)
     ok(strata_open(argv[3], &options, &s, &error));
     if (is_hourly)
         recur(count);
+    else if (strcmp(argv[1], "rewritten") == 0)
+        rewrite(argv[3], count);
     else
         hand_in(count, strcmp(argv[1], "landed") == 0);
 

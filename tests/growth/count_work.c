@@ -1,6 +1,7 @@
 /*
  * count_work.c - linked into the program: counts its work, which no other load on the machine changes.
  * At the exit, the file $STRATA_COUNTS gets "<rows and reads> <processes> <opened files>".
+ * With $STRATA_STEP_TAKES_MS, each row and read moves the clock that measures how long the program has run.
  */
 #include "base/os/env.h"
 #include "base/os/process.h"
@@ -15,6 +16,8 @@ bool __real_st_process_start(struct st_process *p);
 bool __wrap_st_process_start(struct st_process *p);
 const struct st_env *__real_st_env_posix(void);
 const struct st_env *__wrap_st_env_posix(void);
+uint64_t __real_st_clock_ms(enum st_clock_kind clock);
+uint64_t __wrap_st_clock_ms(enum st_clock_kind clock);
 
 static unsigned long steps, processes, files;
 
@@ -28,6 +31,14 @@ bool __wrap_st_process_start(struct st_process *p)
 {
     processes++;
     return __real_st_process_start(p);
+}
+
+uint64_t __wrap_st_clock_ms(enum st_clock_kind clock)
+{
+    const char *step_ms = getenv("STRATA_STEP_TAKES_MS");
+    if (step_ms == NULL || clock != ST_CLOCK_AWAKE)
+        return __real_st_clock_ms(clock);
+    return steps * strtoull(step_ms, NULL, 10);
 }
 
 static ssize_t counted_pread(void *ctx, int fd, void *buf, size_t n, uint64_t offset)

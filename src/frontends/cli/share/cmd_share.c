@@ -326,11 +326,19 @@ static int carry_out(struct share *sh)
     return status != 0 || sh->has_lost_race || has_synced ? status : share_sync(sh);
 }
 
+static void begin_progress(struct share *sh)
+{
+    sh->progress = sync_progress_begin(sh->c);
+    sync_progress_follow(&sh->progress);
+}
+
 static int share_once(struct share *sh)
 {
     struct cli *c = sh->c;
     bool is_dry_run = cli_given(c, &opt_dry_run);
+    begin_progress(sh);
     int status = look(sh);
+    sync_progress_end(&sh->progress);
     json_t *steps = status == 0 ? list_open_steps(sh) : NULL;
     share_preview_end(sh);
     close_workspace(sh);
@@ -350,8 +358,10 @@ static int share_once(struct share *sh)
 
     status = json_array_size(steps) > 0 ? ask(sh) : 0;
     (void)fflush(stdout);
+    begin_progress(sh);
     if (status == 0)
         status = carry_out(sh);
+    sync_progress_end(&sh->progress);
     return status != 0 || sh->has_lost_race ? status : put_result(sh, steps);
 }
 
@@ -393,7 +403,8 @@ const struct cli_command cli_share_commands[] = {
      "stops sharing.\n\n"
      "It creates a Git repository and a remote if they are missing, and creates or joins the "
      "workspace. It puts the ledger on the remote, adopts QUEUE.md, and runs `track ./ --all` and "
-     "`sync --git-records --unit`. It commits none of your files. Credentials, dot files, dependencies, and a "
+     "`sync --git-records --unit`. It turns on automatic archiving, unless an operator has set that or "
+     "turned it off. It commits none of your files. Credentials, dot files, dependencies, and a "
      "client's sessions, schedules and configuration stay local.\n\n"
      "The first machine needs an operator at a terminal. Others can join in a script, with --yes. "
      "If a file differs there, it gets the shared text, and `strata pending` offers the local one.",

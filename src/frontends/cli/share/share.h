@@ -9,6 +9,7 @@
 #define ST_CLI_SHARE_H
 
 #include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/sync_progress.h"
 
 struct share_remote {
     const char *name;    /* in the folder's repository, now or after its step */
@@ -43,7 +44,8 @@ struct share {
     json_t *queues;     /* the files to adopt */
     json_t *files;      /* see share_preview_make(); NULL: this run shares no further file */
     json_t *unit;       /* the report of sync_unit_add(); NULL: it was not called */
-    bool has_lost_race; /* another machine has created the workspace meanwhile */
+    struct sync_progress progress; /* of looking, and then of the steps */
+    bool has_lost_race;            /* another machine has created the workspace meanwhile */
 };
 
 /* --- share_remote.c --------------------------------------------------------------------------- */
@@ -95,7 +97,7 @@ bool share_is_connected(struct share *sh);
 int share_begin(struct share *sh);
 /* Sends and receives. */
 int share_sync(struct share *sh);
-/* For `uninit`: ends the tracking and the queues that `share` has begun in c->s. */
+/* For `uninit`: ends the tracking, the queues and the archiving that `share` has begun in c->s. */
 int share_undo(struct cli *c, bool *removed);
 
 #endif

@@ -10,7 +10,6 @@
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
 #include "frontends/cli/common/git_call.h"
-#include "frontends/cli/common/sync_progress.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -94,19 +93,19 @@ void share_preview_end(struct share *sh)
 static int list_theirs(struct share_survey *p, strata *replica)
 {
     struct share *sh = p->sh;
-    struct sync_progress progress = sync_progress_begin(sh->c);
     strata_sync_options options = {.size = sizeof options,
                                    .dir = sh->temp.text,
                                    .remote = sh->remote.url,
                                    .take_only = true,
                                    .network_ms = sh->c->wait_ms,
                                    .progress = sync_progress_show,
-                                   .arg = &progress};
+                                   .arg = &sh->progress};
     strata_sync_result result;
     int code = strata_sync(replica, &options, &result);
     if (code == STRATA_DAMAGED && result.refused_count > 0)
         code = STRATA_OK; /* the real sync names that ref */
 
+    sync_progress_show(&sh->progress, "comparing the files");
     for (size_t i = 0; code == STRATA_OK && i < json_array_size(sh->exceptions); i++)
         code = st_track_except(replica, json_string_value(json_array_get(sh->exceptions, i)));
     if (code == STRATA_OK)
@@ -180,13 +179,12 @@ static int check_name(struct share *sh, strata *replica)
 static int read_remote(struct share_survey *p)
 {
     struct share *sh = p->sh;
-    struct sync_progress progress = sync_progress_begin(sh->c);
     strata_init_options init = {.size = sizeof init,
                                 .name = "share-preview",
                                 .join = sh->remote.url,
                                 .network_ms = sh->c->wait_ms,
                                 .progress = sync_progress_show,
-                                .arg = &progress};
+                                .arg = &sh->progress};
     strata_init_result made;
     strata_error error = {0};
     int code = strata_init(sh->temp.text, &init, &made, &error);

@@ -12,13 +12,13 @@
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
+#include "api/internal/front_storage.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/replica_states.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/git_driver_setup.h"
-#include "frontends/cli/common/sync_progress.h"
 #include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/common/user_file.h"
 #include "frontends/cli/files/git_records_setup.h"
@@ -57,22 +57,20 @@ const char *share_file(struct cli *c)
     return cli_format(c, "%s/" ST_SHARE_FILE, strata_state_dir(c->s));
 }
 
-static strata_sync_options sync_options(const struct share *sh, struct sync_progress *progress)
+static strata_sync_options sync_options(struct share *sh)
 {
-    *progress = sync_progress_begin(sh->c);
     return (strata_sync_options){.size = sizeof(strata_sync_options),
                                  .dir = sh->root,
                                  .remote = sh->remote.name,
                                  .agreed = true,
                                  .network_ms = sh->c->wait_ms,
                                  .progress = sync_progress_show,
-                                 .arg = progress};
+                                 .arg = &sh->progress};
 }
 
 int share_sync(struct share *sh)
 {
-    struct sync_progress progress;
-    strata_sync_options options = sync_options(sh, &progress);
+    strata_sync_options options = sync_options(sh);
     strata_sync_result result;
     struct st_sync_report report;
     options.ledger = !st_lib_has_service(sh->s);
@@ -176,9 +174,8 @@ static int open_workspace(struct share *sh)
 
 static int receive(struct share *sh)
 {
-    struct sync_progress progress;
     strata_sync_result result;
-    int status = outcome(sh, st_join_finish(sh->s, sync_options(sh, &progress), &result));
+    int status = outcome(sh, st_join_finish(sh->s, sync_options(sh), &result));
 
     /* A replica that was empty may have another workspace now. */
     return status == 0 ? open_workspace(sh) : status;
@@ -193,14 +190,13 @@ int share_begin(struct share *sh)
 
 static int make_workspace(struct share *sh)
 {
-    struct sync_progress progress = sync_progress_begin(sh->c);
     strata_init_options options = {.size = sizeof options,
                                    .state_dir = sh->c->state_dir,
                                    .name = sh->name,
                                    .join = sh->remote.has_workspace ? sh->remote.name : NULL,
                                    .network_ms = sh->c->wait_ms,
                                    .progress = sync_progress_show,
-                                   .arg = &progress};
+                                   .arg = &sh->progress};
     strata_init_result made;
     strata_error error = {0};
     int code = strata_init(sh->root, &options, &made, &error);
@@ -240,8 +236,7 @@ static void discard_workspace(struct share *sh)
 
 static int create_ledger(struct share *sh)
 {
-    struct sync_progress progress;
-    strata_sync_options options = sync_options(sh, &progress);
+    strata_sync_options options = sync_options(sh);
     strata_status before, after;
     int code = strata_status_get(sh->s, &before);
     if (code != STRATA_OK)
@@ -264,6 +259,24 @@ static int create_ledger(struct share *sh)
 
     sh->has_lost_race = has_joined || is_refused;
     return sh->has_lost_race ? 0 : cli_fail_with(sh->c, code, &error);
+}
+
+/* --- the history ------------------------------------------------------------------------------ */
+
+static bool has_archiving(struct share *sh)
+{
+    return sh->s != NULL && !st_archive_default_is_wanted(sh->s);
+}
+
+static const char *describe_archiving(struct share *sh)
+{
+    return cli_format(sh->c, "archive records older than %s automatically, and keep their history",
+                      say_span(ST_ARCHIVE_AGE_MS_DEFAULT).text);
+}
+
+static int add_archiving(struct share *sh)
+{
+    return outcome(sh, st_archive_default_add(sh->s));
 }
 
 /* --- the files -------------------------------------------------------------------------------- */
@@ -374,6 +387,8 @@ static int track_folder(struct share *sh)
 
     /* `uninit` has ended both the tracking and the pushes, so they resume together. */
     (void)st_remote_ledger_return(strata_state_dir(sh->s));
+    sync_progress_show(&sh->progress,
+                       sh->remote.has_workspace ? "writing the files" : "recording the files");
     int code = st_track_whole(sh->s, "./");
     return outcome(sh, code == STRATA_OK ? st_replica_announce_return(sh->s) : code);
 }
@@ -467,6 +482,7 @@ static const char *describe_git_records(struct share *sh)
 
 static int add_git_records(struct share *sh)
 {
+    sync_progress_show(&sh->progress, "setting up Git");
     for (size_t i = 0; i < json_array_size(sh->queues); i++)
         stage(sh, json_string_value(json_array_get(sh->queues, i)));
     return git_records_add(sh->c, sh->remote.name);
@@ -494,6 +510,7 @@ const struct share_step share_steps[] = {
     {"remote", has_remote, describe_remote, add_remote},
     {"workspace", has_workspace, describe_workspace, make_workspace},
     {"ledger", has_ledger, describe_ledger, create_ledger},
+    {"archive", has_archiving, describe_archiving, add_archiving},
     {"exceptions", has_exceptions, describe_exceptions, add_exceptions},
     {"queue", has_queues, describe_queues, adopt_queues},
     {"folder", has_folder, describe_folder, track_folder},
@@ -523,7 +540,9 @@ int share_undo(struct cli *c, bool *removed)
 
         code = strata_view_remove(c->s, "queue", NULL, cli_format(c, "%s/%s", root, line));
     }
-    if (code != STRATA_OK && code != STRATA_NOT_FOUND)
+    if (code == STRATA_OK || code == STRATA_NOT_FOUND)
+        code = st_archive_default_remove(c->s);
+    if (code != STRATA_OK)
         return cli_fail(c, code);
 
     *removed = st_file_remove(share_file(c));

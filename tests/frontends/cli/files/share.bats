@@ -108,6 +108,49 @@ is_not_on_hub() {
     diff -I strata:queue a/tasks/QUEUE.md b/tasks/QUEUE.md
 }
 
+rule_is() { # rule_is FOLDER [ON, DAYS, DROP]
+    try 0 -C "$1" archive list --json
+    json ".data.rule | [.on, .older_than_ms / 86400000, .drop] == $2"
+}
+
+@test "share turns on automatic archiving, and uninit ends it, also after a run" {
+    put a/note.md one
+    strata -C a init --name a
+    try 0 -C a share "$HUB" --dry-run
+    has "$output" "archive records older than 30 days automatically"
+    rule_is a '[false, 0, false]'
+    create
+    join
+    rule_is a '[true, 30, false]'
+    rule_is b '[true, 30, false]'
+
+    printf '2592000000 0 1\ndefault\n' >b/.git/strata/archive-rule # it last ran long ago
+    strata -C b status
+    eventually grep -qs "nothing new" b/.git/strata/archive-rule.out
+    try 0 -C b uninit
+    rule_is b '[false, 0, false]'
+    join
+    rule_is b '[true, 30, false]'
+}
+
+@test "share and uninit leave an operator's rule for archiving alone" {
+    put a/note.md one
+    create
+    person 0 -C a archive auto --older-than 7d --drop --yes
+    join
+    try 0 -C b fact get strata:archive older_than_ms # the rule for ephemeral clones
+    has "$output" 604800000
+
+    try 0 -C b archive auto --off
+    is_complete b
+    for folder in a b; do
+        try 0 -C $folder uninit
+        try 0 -C $folder share --yes
+    done
+    rule_is a '[true, 7, true]'
+    rule_is b '[false, 0, false]'
+}
+
 @test "the preview changes nothing, and names what leaves, arrives, differs, is held and stays" {
     put a/SOUL.md 'I am Moss.'
     put a/same.md same
@@ -739,12 +782,12 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     local kills=0
     until STRATA_DIE_AT=share.step STRATA=${STRATA_MORTAL:?} create >said; do
         has "$(cat said)" "exit 137"
-        ((++kills < 13))
+        ((++kills < 14))
         strata -C a share "$HUB" --dry-run | grep -q 'This will' || break
     done
     until STRATA_DIE_AT=share.step STRATA=$STRATA_MORTAL join --except USER.md >said; do
         has "$(cat said)" "exit 137"
-        ((++kills < 27))
+        ((++kills < 29))
     done
     ((kills >= 18))
 
@@ -830,7 +873,7 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     try 0 -C job init --ephemeral
     has "$stderr" "not tracked here"
     try 0 -C job share --yes --json
-    json 'all(.data.steps[].step; . != "service" and . != "git-records")'
+    json 'all(.data.steps[].step; . != "service" and . != "git-records" and . != "archive")'
     same "$(job/skills/run.sh)" ran
     echo two >>job/MEMORY.md
     put job/notes/new.md new
