@@ -52,9 +52,11 @@ static const char *const without_hooks[] = {"core.hooksPath=/dev/null",
                                             NULL};
 /* Upkeep in the background would outlive us, and lock references that others need. */
 static const char *const without_upkeep[] = {"gc.auto=0", "maintenance.auto=false", NULL};
-/* An index is written as one plain file. The last setting lets st_git_fallback_email() work. */
+/* An index is written as one plain file. Deleting an old ref leaves thousands of objects unreachable, and
+ * the upkeep after a fetch would give each a file of its own, before Git 2.41. The last setting lets
+ * st_git_fallback_email() work. */
 static const char *const for_records[] = {"core.splitIndex=false", "index.sparse=false",
-                                          "user.useConfigOnly=false", NULL};
+                                          "gc.cruftPacks=true", "user.useConfigOnly=false", NULL};
 /* The merge queue signs in a step of its own, so the commits that it merges are unsigned. */
 static const char *const for_landing[] = {
     "rerere.enabled=false",    "rebase.updateRefs=false",      "submodule.recurse=false",
