@@ -3,6 +3,8 @@
 # last lines of what the failed ones said (all that some keep of a CI run is its end), then "N passed,
 # N failed" alone on the last line. Exit status 1 when something failed or nothing ran.
 #
+# A compatibility check that is skipped protects no promise. So its test counts as failed.
+#
 #   scripts/summary.sh MORE_FAILURES BUILD_DIR...
 set -eu
 
@@ -13,7 +15,11 @@ for dir; do
         [ ! -f "$log" ] || jq --arg dir "$dir" '.name += " in " + $dir' "$log"
     done
 done | jq -nrj --argjson more "$more" '
-    [inputs] as $tests
+    def skipped_cases: (.stdout // "") | split("\n") | map(select(test("^ok [0-9]+ .* # skip")));
+    def is_skipped_compat: (.name | test("compat-")) and (.result == "SKIP" or (skipped_cases | length) > 0);
+    def failed_for_skipping: .result = "must not be skipped" | .stdout = (skipped_cases | map("not " + .) | join("\n"));
+
+    [inputs | if (.result | IN("OK", "SKIP")) and is_skipped_compat then failed_for_skipping else . end] as $tests
     | ($tests | map(select(.result | IN("OK", "EXPECTEDFAIL")))) as $passed
     | ($tests | map(select(.result | IN("SKIP")))) as $skipped
     | ($tests | map(select(.result | IN("OK", "EXPECTEDFAIL", "SKIP") | not))) as $failed

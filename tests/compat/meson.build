@@ -57,6 +57,7 @@ compat_tests += {'compat-v6-attempts': files('v6-attempts.bats')}
 compat_tests += {'compat-v6-try': files('v6-try.bats')}
 compat_tests += {'compat-v6-check-rules': files('v6-check-rules.bats')}
 compat_tests += {'compat-v6-restraints': files('v6-restraints.bats')}
+compat_tests += {'compat-v6-request-rules': files('v6-request-rules.bats')}
 compat_tests += {'compat-v6-requests': files('v6-requests.bats')}
 compat_tests += {'compat-v7-forge': files('v7-forge.bats')}
 compat_tests += {'compat-v7-plans': files('v7-plans.bats')}

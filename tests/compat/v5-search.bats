@@ -1,6 +1,6 @@
 #!/usr/bin/env bats
 # v5-search.bats - the options and fields that 0.5.0 adds for search and knowledge graphs, and the text
-# index that it shares with 0.4.0. STRATA_0_4 names that program.
+# index that it shares with 0.4.0.
 load ../support/helpers
 
 setup() {
@@ -28,14 +28,14 @@ setup() {
 }
 
 @test "rows that 0.4.0 has indexed are indexed again" {
-    [ -x "${STRATA_0_4:-}" ] || skip "STRATA_0_4 is not set"
+    find_old 0.4.0
     for round in 1 2 3; do
         strata fact set "note$round" text 明天去温室浇水
         strata fact set moving text "round$round"
-        has "$("$STRATA_0_4" search 明天去)" "note$round"
+        has "$("$old" search 明天去)" "note$round"
         strata fact set moving text "again$round"
         same "$(strata search 温室 | wc -l)" "$round"
         same "$(strata search moving | wc -l)" 1
-        same "$("$STRATA_0_4" search 明天去 | wc -l)" "$round"
+        same "$("$old" search 明天去 | wc -l)" "$round"
     done
 }

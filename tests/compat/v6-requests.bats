@@ -1,6 +1,5 @@
 #!/usr/bin/env bats
-# v6-requests.bats - the rules about pull requests: options, fields, stored forms, and what 0.5.0 does under them.
-# shellcheck disable=SC2016
+# v6-requests.bats - what 0.5.0 does under rules about pull requests, which it does not know.
 
 load ../support/helpers
 load ../support/run
@@ -10,60 +9,6 @@ setup() {
     git init -q --bare "$TOP/origin.git"
     git remote add origin "$TOP/origin.git"
     git push -q origin main
-}
-
-@test "the options, their fields, and where they are stored" {
-    person 0 rules --land origin/main --via github --auto-merge --open-requests 3
-    try 0 rules --json
-    json '.data[0].landing | [.via, .auto_merge, .open_requests] == ["github", true, 3]'
-    has "$(strata rules)" 'land: origin/main, via: github, auto-merge: yes, open requests: 3'
-    same "$(strata fact get strata:landing via)" yes
-    same "$(strata fact get strata:landing open_requests)" 3
-
-    person 0 rules --via 0 --no-auto-merge --open-requests 0 --land origin/night --from origin/main
-    try 0 rules --json
-    json '.data[0].landing.from == "origin/main"'
-
-    person 0 rules --from 0
-    try 0 rules --json
-    json '.data[0].landing | keys == ["check", "check_timeout_ms", "checks", "known", "lands", "method", "target"]'
-}
-
-@test "they need a target on a remote, and exclude each other" {
-    person 2 rules --via github
-    has "$output" "--via needs a target on a remote"
-    person 2 rules --from origin/main
-    person 2 rules --land origin/main --from origin/main
-    person 2 rules --land origin/night --from main
-    person 2 rules --land origin/night --from origin/main --via gitea
-    person 2 rules --auto-merge --no-auto-merge
-    person 2 rules --open-requests 1001
-
-    person 0 rules --land origin/main --via gitea
-    person 2 rules --land main
-    person 2 rules --channel docs --land origin/night --from origin/main
-    person 0 rules --channel docs --land origin/night --from origin/main --via none
-}
-
-@test "only a person sets them, and no agent moves a task out of them" {
-    add_tasks 1
-    person 0 rules --land origin/main --via github
-    try 4 rules --via 0
-    try 4 rules --auto-merge
-    try 4 rules --open-requests 100
-    try 4 rules --from origin/other
-
-    person 0 rules --channel direct --via none
-    person 0 rules --channel eager --auto-merge
-    try 4 update 1 --channel direct
-    try 4 update 1 --channel eager
-}
-
-@test "a machine that lacks the command does not know the rule" {
-    person 0 rules --land origin/main --via github
-    rm "$HOME"/.local/state/strata/landing/*/*.via
-    try 0 rules --json
-    json '.data[0].landing.known == false'
 }
 
 @test "under --via, the target's file has a name that 0.5.0 does not read" {
@@ -76,7 +21,7 @@ setup() {
 }
 
 @test "0.5.0 pushes nothing to the target under --via" {
-    [ -n "${STRATA_OLD_0_5:-}" ] || skip "STRATA_OLD_0_5 names no program of version 0.5.0"
+    find_old 0.5.0
     person 0 rules --land origin/main --via false
     add_tasks 1
     git switch -qc work
@@ -86,11 +31,11 @@ setup() {
     STRATA_AGENT=ann strata next
     STRATA_AGENT=ann strata "done" 1
 
-    run "$STRATA_OLD_0_5" land
+    run "$old" land
     same "$(git -C "$TOP/origin.git" rev-parse main)" "$(git rev-parse main)"
     states_are landing
 
     person 0 rules --via 0
-    "$STRATA_OLD_0_5" land
+    "$old" land
     states_are "done"
 }

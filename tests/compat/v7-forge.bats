@@ -15,7 +15,6 @@ load ../support/requests
     try 0 pending --json
     json '[.. | .notice? | values] == ["headline\n  | text\n"]'
     has "$(strata fact get strata:landing 'notice 1')" headline
-    [ -z "${STRATA_OLD_0_6:-}" ] || has "$("$STRATA_OLD_0_6" show 1)" "waits for its pull request"
 
     person 0 landing add 1
     has "$(strata fact get strata:landing 'dismissed 1')" headline
@@ -27,6 +26,16 @@ load ../support/requests
     echo another >"$TOP/notice"
     try 5 land
     cases_are 1
+}
+
+@test "0.6.0 shows a task that has a notice" {
+    find_old 0.6.0
+    with_forge --message $'{{title}}\n\n{{summary}} {{client}}'
+    echo 'echo headline >"$STRATA_NOTICE_FILE"' >"$TOP/instead"
+    hand_in one 'touch one'
+    try 5 land
+    has "$(strata fact get strata:landing 'notice 1')" headline
+    has "$("$old" show 1)" "waits for its pull request"
 }
 
 @test "under auto-merge, a command gets its branch updated unless it says as-is" {

@@ -50,6 +50,13 @@ strata() {
     "$STRATA" "$@"
 }
 
+# For the tests in compat/: sets `old` to the program of that version. The first call builds it.
+find_old() { # find_old [VERSION]
+    local version=${1:-0.7.0}
+    old=$("$BATS_TEST_DIRNAME/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}" "$version") || [ $? = 77 ]
+    [ -n "$old" ] || skip "version $version is not in this history"
+}
+
 # try STATUS ARGUMENT...: run with standard output in $output and standard error in $stderr
 try() {
     local expected=$1

@@ -119,13 +119,6 @@ hub_scans_for() { # hub_scans_for TEXT
         grep -aq '$1' && echo Push cannot contain secrets"
 }
 
-# For the tests in compat/: sets `old` to the program of 0.7.0.
-# shellcheck disable=SC2034
-find_old() {
-    old=$("$BATS_TEST_DIRNAME/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}" 0.7.0) || [ $? = 77 ]
-    [ -n "$old" ] || skip "version 0.7.0 is not in this history"
-}
-
 # A shallow checkout, as a CI job has it. The test goes on there.
 job() { # job NAME [OPTION of init...]
     git clone -q --depth 1 --template= "file://$TOP/hub" "$TOP/$1"
