@@ -68,7 +68,8 @@ setup() {
 
 @test "of two undos at once, one counts" {
     landed one
-    export STRATA_THERE="unset STRATA_DIE_AT; '$STRATA' undo 1 --drop"
+    # The terminal ends its input once. If both asked whether to land, the second would wait a minute for an answer.
+    export STRATA_THERE="unset STRATA_DIE_AT; '$STRATA' undo 1 --drop --no-land"
     STRATA=$STRATA_MORTAL STRATA_DIE_AT=undo:pinned person 0 undo 1 --again
     has "$output" "task 2 undoes it already"
     same "$(strata list --all --json | jq -r '.data | map(.state) | join(",")')" cancelled,landing
