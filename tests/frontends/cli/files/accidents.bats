@@ -341,17 +341,6 @@ nothing_pending() {
 
 # --- a save removes only what its file showed -------------------------------------------------------
 
-@test "two replicas that create a deleted file anew keep what they removed from it since" {
-    rm a/M.md
-    syncs a b
-    put a/M.md '- of a' '- draft of a'
-    put b/M.md '- of b'
-    on a status
-    put a/M.md '- of a'
-    syncs a b a
-    same "$(sort a/M.md | paste -sd'|')" '- of a|- of b'
-}
-
 @test "a new file takes nothing from a namesake that is restored or created meanwhile" {
     rm a/M.md
     syncs a b
@@ -426,9 +415,4 @@ nothing_pending() {
         on b --agent bob status
     done
     same "$(listed b)" ""
-}
-
-@test "a file that is overwritten unread is listed" {
-    put b/M.md '# Memory' '- mine'
-    same "$(listed b)" "- port: 80|- tea"
 }

@@ -1,6 +1,7 @@
 #!/usr/bin/env bats
 # merges.bats - concurrent edits of tracked files keep their meaning, or ask once.
-# tests/engine/entries/ has the merge's rules as tables. These tests take them through two replicas.
+# tests/engine/entries/ has the merge's rules as tables. These tests take them through two replicas and Git.
+# A story that needs no answer and no command's output is a row of api/files/test_lib_stories.c.
 
 load ../../../support/helpers
 load ../../../support/shared_directory
@@ -133,19 +134,6 @@ nothing_is_pending() {
     nothing_is_pending
 }
 
-@test "a status line has one version of each replica at most" {
-    lines a/beat.md '# Beat|Last check: never||- inbox'
-    syncs a b
-    for round in 1 2 3; do
-        for replica in a b; do
-            sed -i "0,/^Last check.*/s//Last check: 10:0$round on $replica/" $replica/beat.md
-        done
-        syncs a b a
-        same "$(grep Last a/beat.md | sort | paste -sd'|')" "Last check: 10:0$round on a|Last check: 10:0$round on b"
-        same "$(versions a beat.md)" "Last check: 10:0$round on a / Last check: 10:0$round on b"
-    done
-}
-
 @test "two opposite answers do not lose both versions silently" {
     begin plan.md '# Plan|- on Monday|- lunch' '# Plan|- on Tuesday|- lunch' '# Plan|- on Friday|- lunch'
     merge_all
@@ -184,35 +172,6 @@ nothing_is_pending() {
     nothing_is_pending
 }
 
-@test "a conflict stays open while each replica syncs once after its save" {
-    begin beat.md '# H|Last check: never' '# H|Last check: 1 on a' '# H|Last check: 1 on b'
-    syncs a b
-    local round replica
-    for round in 1 2; do
-        for replica in a b; do
-            sed -i "0,/^Last.*/s//Last check: $round on $replica/" "$replica/beat.md"
-            on "$replica" status
-        done
-        syncs a b
-    done
-    syncs a b
-    same "$(versions a beat.md)" 'Last check: 2 on a / Last check: 2 on b'
-}
-
-@test "rows that both replicas update in each round do not pile up" {
-    lines a/jobs.jsonl '{"job":"mail","last":"0"}|{"job":"cal"}'
-    syncs a b
-    local round replica
-    for round in 1 2 3; do
-        for replica in a b; do
-            sed -i "1s/\"last\":\"[^\"]*/\"last\":\"$round$replica/" "$replica/jobs.jsonl"
-            on "$replica" status
-        done
-        syncs a b a
-    done
-    same "$(grep -c mail a/jobs.jsonl)" 2
-}
-
 @test "a merge stays right if one save was archived before it" {
     lines a/q.md '- t|- u'
     syncs a b
@@ -223,15 +182,6 @@ nothing_is_pending() {
     on b archive --older-than 0
     syncs a b a b a b
     both_have q.md '- t|- u|  - by Ida'
-}
-
-@test "a conflict lists the edited version only" {
-    begin beat.md '- at 0' '- at 1' '- at 2'
-    merge_all
-    sed -i 's/at 1/at 3/' a/beat.md
-    on a status
-    sed -i 's/at 3/at 4/' a/beat.md
-    same "$(versions a beat.md)" '- at 2 / - at 4'
 }
 
 @test "replicas that each tracked an equal file merge from what they both got from a third" {

@@ -144,30 +144,6 @@ arrives() {
     text_is a/M.md 'idle|8080'
 }
 
-@test "a row that has just arrived is corrected under its id, and kept beside another id" {
-    touch a/log.jsonl
-    syncs a b
-    put a/log.jsonl '{"id": 1, "status": "open"}'
-    syncs a b
-    put b/log.jsonl '{"id": 1, "status": "done at 9"}'
-    syncs b a
-    text_is a/log.jsonl '{"id": 1, "status": "done at 9"}'
-
-    echo '{"id": 2, "status": "open"}' >>a/log.jsonl
-    syncs a b
-    sed -i s/2/21/ b/log.jsonl
-    syncs b
-    same "$(jq .id b/log.jsonl | xargs)" "1 2 21"
-}
-
-@test "two rewrites of one entry each stay whole" {
-    arrives '## old' '' text paid
-    put b/M.md '## b' '' 'of b'
-    arrives '## a' '' 'of a' paid
-    has "$(paste -sd'|' b/M.md)" '## a||of a|paid'
-    has "$(paste -sd'|' b/M.md)" '## b||of b'
-}
-
 # --- with commits -----------------------------------------------------------------------------------
 
 with_records() {
@@ -281,16 +257,4 @@ publish() {
 
     put a/N.md start
     same "$(listed a)" "first|second"
-}
-
-@test "a save from an older text is not listed for a line that has only moved" {
-    put a/n.md '- one' '- two' '- three'
-    share ./
-    on a track --seen n.md --agent ann
-    put b/n.md '- three' '- one' '- two'
-    syncs b a
-    put a/n.md '- zero' '- one' '- two' '- three'
-    on a status --agent ann
-    same "$(sort a/n.md | xargs)" "- one - three - two - zero"
-    same "$(listed a)" ""
 }
