@@ -1,8 +1,7 @@
-// The page in Chromium.
+// The page in Chromium. page_files.js has its views of shared files.
 
 import { after, describe } from 'node:test';
 import { browser } from './browser.js';
-import * as files from './files.js';
 import * as firstScreen from './first_screen.js';
 import * as machines from './machines.js';
 import * as markdown from './markdown.js';
@@ -10,7 +9,6 @@ import * as mishaps from './mishaps.js';
 import * as needsYou from './needs_you.js';
 import * as night from './night.js';
 import * as pauses from './pauses.js';
-import * as replicas from './replicas.js';
 import * as report from './report.js';
 import * as sections from './sections.js';
 
@@ -26,8 +24,6 @@ describe('the page', () => {
     ...night,
     ...firstScreen,
     ...markdown,
-    ...replicas,
-    ...files,
   }))
     addTests();
 });

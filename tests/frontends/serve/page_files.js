@@ -1,0 +1,11 @@
+// The page's views of shared files and replicas, in Chromium.
+
+import { after, describe } from 'node:test';
+import { browser } from './browser.js';
+import * as files from './files.js';
+import * as replicas from './replicas.js';
+
+describe('shared files on the page', () => {
+  after(() => browser.close());
+  for (const addTests of Object.values({ ...replicas, ...files })) addTests();
+});
