@@ -39,6 +39,12 @@ case $(command -v python3) in
     ;;
 esac
 
+# Most programs load each of a locale's twelve categories when they start, which takes an eighth of their time.
+# Only one category of C.UTF-8 behaves otherwise than in C.
+if [ "${LANG:-}" = C.UTF-8 ]; then
+    export LANG=C LC_CTYPE="${LC_CTYPE:-C.UTF-8}"
+fi
+
 # shellcheck disable=SC2086 # a list of words
 exec meson test -C "$build" --print-errorlogs --logbase "testlog-$suite" --timeout-multiplier 4 \
     --num-processes $((per_processor * $(getconf _NPROCESSORS_ONLN))) "$@" $names

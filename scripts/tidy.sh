@@ -29,10 +29,10 @@ changed_files() {
 }
 
 status=0
-tidy() { # LIST [OPTION]
-    list=$1
-    shift
-    xargs -r -P "$(nproc)" -n 1 clang-tidy --quiet -p "$dir" "$@" <"$list" >>"$dir/findings" 2>>"$dir/log" || status=$?
+tidy() { # LIST FILES_PER_PROCESS [OPTION]
+    list=$1 batch=$2
+    shift 2
+    xargs -r -P "$(nproc)" -n "$batch" clang-tidy --quiet -p "$dir" "$@" <"$list" >>"$dir/findings" 2>>"$dir/log" || status=$?
 }
 
 rm -f "$dir/findings" "$dir/log"
@@ -40,11 +40,12 @@ if [ "$pattern" = changed ]; then
     changed_files >"$dir/checked"
     head -n $analyzed_max "$dir/checked" >"$dir/newest"
     tail -n +$((analyzed_max + 1)) "$dir/checked" >"$dir/older"
-    tidy "$dir/newest"
-    tidy "$dir/older" '--checks=-clang-analyzer-*'
+    tidy "$dir/newest" 1
+    # Without the analyzer, starting clang-tidy takes nearly as long as checking a file.
+    tidy "$dir/older" 20 '--checks=-clang-analyzer-*'
 else
     grep -E "$pattern" "$dir/files" >"$dir/checked"
-    tidy "$dir/checked"
+    tidy "$dir/checked" 1
 fi
 
 cat "$dir/findings"

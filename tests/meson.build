@@ -101,7 +101,8 @@ subdir('defects')
 # --- the four kinds
 
 # The longest start first, so that all processors have work to the end.
-longest = ['cli', 'files', 'merge', 'once', 'tasks', 'outcome', 'sync', 'git_records', 'archive', 'backup', 'redact', 'work']
+longest = ['cli', 'files', 'merge', 'once', 'tasks', 'outcome', 'sync', 'git_records', 'archive', 'backup', 'redact', 'work',
+  'land', 'undo', 'plan-command', 'run']
 
 foreach kind : [{'tests': command_tests, 'suite': ''}, {'tests': compat_tests, 'suite': 'compat'}]
   foreach name, command : kind['tests']
