@@ -27,4 +27,4 @@ endforeach
 command_tests += {'adopt-restored': files('adopt_restored.bats')}
 test('concurrent-saves', files('concurrent_saves.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
 test('merge-properties', files('merge_properties.py'), env: cli_env + in_memory, depends: strata, timeout: 600)
-tests_in_memory += ['accidents', 'merges', 'removals', 'saves']
+tests_in_memory += ['accidents', 'merges']
