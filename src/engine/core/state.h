@@ -55,7 +55,7 @@
  * A register row is never deleted once made (it carries the key's history in the index);
  * member rows go with their last live add; 'p' rows come and go.
  *   'q' ...                      what is derived of tasks and messages, see task.h
- *   'l', 'o' ...                  the lines of tracked files, see tracked_text.h
+ *   'l', 'o', 'h', 'k', 'd' ...  the lines of tracked files, see tracked_text.h
  *   'v' replica                  its version, see version_rows.h
  * Rows 'f', 'c', 'b', 'l' are the visible state: the digest is taken over them. Their bytes are a
  * function of the set of applied records alone, whatever the order (items sorted by dot).

@@ -8,6 +8,8 @@ core_sources += files(
   'tracked_text_duplicates.c',
   'tracked_text_form.c',
   'tracked_text_presence.c',
+  'tracked_text_prune.c',
+  'tracked_text_recent.c',
   'tracked_text_rows.c',
   'tracked_text_side.c',
 )

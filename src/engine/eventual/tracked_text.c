@@ -130,6 +130,39 @@ static void sort_runs(const struct st_document *d, uint32_t *list, uint32_t *spa
     }
 }
 
+void st_document_list_by_arrival(const struct st_document *d, uint32_t *list, uint32_t *spare)
+{
+    sort_runs(d, list, spare, compare_edits);
+}
+
+static int compare_ids(const struct st_run *a, const struct st_run *b)
+{
+    return st_run_id_compare(a->id, b->id);
+}
+
+/* A scan gives the runs in this order already. */
+static enum st_code sort_by_id(struct st_document *d)
+{
+    size_t n = d->run_count, sorted_count = 1;
+    while (sorted_count < n && compare_ids(&d->runs[sorted_count - 1], &d->runs[sorted_count]) < 0)
+        sorted_count++;
+    if (sorted_count >= n)
+        return ST_OK;
+
+    struct st_buf sorted = {.alloc = d->list.alloc};
+    if (!st_buf_reserve(&d->order, 2 * n * sizeof(uint32_t)))
+        return ST_NO_MEMORY;
+    uint32_t *list = (void *)d->order.p;
+    sort_runs(d, list, list + n, compare_ids);
+    for (size_t i = 0; i < n; i++)
+        st_buf_add(&sorted, &d->runs[list[i]], sizeof *d->runs);
+
+    st_buf_release(&d->list);
+    d->list = sorted;
+    d->runs = (void *)sorted.p;
+    return sorted.failed ? ST_NO_MEMORY : ST_OK;
+}
+
 /* One level of the pass over the tree. */
 struct visit {
     uint32_t run, child, line; /* the next child, the next line */
@@ -189,10 +222,21 @@ static void find_parents(struct st_document *d)
         struct st_run *r = &d->runs[i];
         const struct st_run *parent =
             r->place.side != ST_SIDE_START ? st_document_run(d, r->place.line.run) : NULL;
-        if (parent == NULL || r->place.line.line >= parent->line_count || is_ahead(r, parent))
+        bool is_known =
+            parent != NULL && r->place.line.line < parent->line_count && !is_ahead(r, parent);
+        d->is_irregular |= is_known ? compare_edits(parent, r) > 0 : r->place.side != ST_SIDE_START;
+        if (!is_known)
             r->place = (struct st_line_place){.side = ST_SIDE_START};
         r->parent = r->place.side != ST_SIDE_START ? (uint32_t)(parent - d->runs) : ST_NO_RUN;
     }
+}
+
+struct st_line_place st_run_place_on_first_twin(const struct st_document *d, const struct st_run *r)
+{
+    struct st_line_place place = r->place;
+    if (r->parent != ST_NO_RUN)
+        place.line.run = d->runs[r->parent].id;
+    return place;
 }
 
 /* What the pass over the tree needs, behind the spans in d->order. */
@@ -226,7 +270,7 @@ static enum st_code put_in_order(struct st_document *d)
     d->spans = (void *)d->order.p;
     struct order o = order_of(d);
     find_parents(d);
-    sort_runs(d, o.list, o.firsts, compare_edits);
+    st_document_list_by_arrival(d, o.list, o.firsts);
     st_document_find_twins(d, o.list, (uint32_t *)o.stack);
     sort_runs(d, o.list, o.firsts, compare_runs);
     for (size_t i = 0; i <= n; i++)
@@ -260,21 +304,35 @@ static enum st_code split_lines(struct st_document *d)
     return code;
 }
 
+struct st_document st_document_empty(uint64_t edits, const struct st_alloc *alloc)
+{
+    struct st_buf empty = {.alloc = alloc};
+    return (struct st_document){
+        .edits = edits, .rows = empty, .list = empty, .lines = empty, .order = empty};
+}
+
+enum st_code st_document_build(struct st_document *d)
+{
+    if (d->rows.n == 0)
+        return ST_OK;
+
+    enum st_code code = decode(d);
+    if (code == ST_OK)
+        code = sort_by_id(d);
+    if (code == ST_OK)
+        code = split_lines(d);
+    return code == ST_OK ? put_in_order(d) : code;
+}
+
 enum st_code st_document_read(const struct st_kv *kv, struct st_str entity, uint64_t edits,
                               const struct st_alloc *alloc, struct st_document *out)
 {
-    struct st_buf empty = {.alloc = alloc}, prefix = empty;
-    *out = (struct st_document){
-        .edits = edits, .rows = empty, .list = empty, .lines = empty, .order = empty};
+    struct st_buf prefix = {.alloc = alloc};
+    *out = st_document_empty(edits, alloc);
     st_key_begin(&prefix, ST_ROW_RUN, entity);
     enum st_code code = st_kv_each(kv, &prefix, st_row_list_add, &out->rows);
     st_buf_release(&prefix);
-    if (code != ST_OK || out->rows.n == 0)
-        return code;
-    code = decode(out);
-    if (code == ST_OK)
-        code = split_lines(out);
-    return code == ST_OK ? put_in_order(out) : code;
+    return code == ST_OK ? st_document_build(out) : code;
 }
 
 /* --- the text --------------------------------------------------------------------------------- */
@@ -401,7 +459,7 @@ enum st_code st_document_file(const struct st_kv *kv, struct st_str entity, uint
     struct st_buf lines;
     unsigned form = 0;
     st_buf_init(&lines, alloc);
-    enum st_code code = st_document_read(kv, entity, edits, alloc, &d);
+    enum st_code code = st_document_read_recent(kv, entity, edits, edits, alloc, &d);
     if (code == ST_OK)
         code = st_document_form(kv, entity, alloc, &form);
     if (code == ST_OK) {

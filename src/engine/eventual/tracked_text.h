@@ -46,6 +46,7 @@
  *   'v' E 0 DOT               the lines of a version that 0.1.0 stored (v0_1/document_old_internal.h)
  *   'p' E 0 "text:RUN" 0      a case for a person, named after the first of the operations that
  *                             differ
+ *   'h', 'k', 'd'             which runs the recent texts need (tracked_text_recent.h)
  */
 #ifndef ST_CORE_DOCUMENT_H
 #define ST_CORE_DOCUMENT_H
@@ -140,6 +141,7 @@ struct st_run {
     const struct st_run *oldest;    /* the oldest twin, whose time counts */
     uint32_t *starts;               /* where each line begins in the text, and its size + 1 */
     unsigned char *states;          /* of each line */
+    bool is_stub;                   /* runs that hang on it were left out (tracked_text_prune.c) */
 };
 
 #define ST_NO_RUN UINT32_MAX
@@ -151,7 +153,7 @@ struct st_span {
     uint32_t root; /* number of the run that begins the tree: a text that was found on its own */
 };
 
-/* A text, with all lines that it ever had. */
+/* A text, with all lines that it has had since its horizon. */
 struct st_document {
     struct st_run *runs; /* sorted by id */
     size_t run_count;
@@ -159,6 +161,11 @@ struct st_document {
     size_t span_count;
     size_t line_count; /* of all runs */
     uint64_t edits;
+    uint64_t
+        horizon; /* runs that had no line left after so many edits may be missing; 0: none is */
+    uint64_t full_edit; /* a recent one whose author had all earlier ones; 0: none is known */
+    bool
+        is_irregular; /* a run has an unknown place or a later parent, or its record adds it twice */
     struct st_buf rows, list, lines, order; /* memory for the fields above */
 };
 
@@ -167,6 +174,15 @@ struct st_document {
  * error. */
 enum st_code st_document_read(const struct st_kv *kv, struct st_str entity, uint64_t edits,
                               const struct st_alloc *alloc, struct st_document *out);
+/* The same, in a time that does not depend on the number of old versions. The horizon is `from` at most, which
+ * is `edits` at most. */
+enum st_code st_document_read_recent(const struct st_kv *kv, struct st_str entity, uint64_t from,
+                                     uint64_t edits, const struct st_alloc *alloc,
+                                     struct st_document *out);
+/* Whether the file ever had this run. */
+enum st_code st_document_has_run(const struct st_kv *kv, struct st_str entity, struct st_run_id id,
+                                 const struct st_alloc *alloc, bool *has);
+
 struct st_edit_origin {
     struct st_run_id id;
     uint64_t time_ms;

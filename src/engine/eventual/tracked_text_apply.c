@@ -3,7 +3,7 @@
  * of the runs that it takes lines out of. Its cost does not depend on how long the text is.
  */
 #include "engine/core/record_internal.h"
-#include "engine/eventual/tracked_text_internal.h"
+#include "engine/eventual/tracked_text_recent.h"
 
 /* Whether the author knew that operation. Copies with 0.1.0 receive edits, but do not show them. */
 static bool is_known(const struct st_change *c, struct st_run_id by)
@@ -103,7 +103,8 @@ static uint32_t count_lines(struct st_str text)
     return n;
 }
 
-static void add_run(const struct st_change *c, uint64_t edit, struct st_run_id id)
+/* False: the file had that run already. */
+static bool add_run(const struct st_change *c, uint64_t edit, struct st_run_id id)
 {
     const struct st_op *op = c->op;
     struct st_run r = {.found = op->found.n > 0,
@@ -112,31 +113,42 @@ static void add_run(const struct st_change *c, uint64_t edit, struct st_run_id i
                        .line_count = count_lines(op->value)};
     if (!st_line_place_parse(op->place, &r.place))
         st_work_note(c->w, ST_INVALID);
-    if (st_run_load(c->w, op->entity, id, &c->w->row, &r)) {
+    bool is_known = st_run_load(c->w, op->entity, id, &c->w->row, &r);
+    if (is_known) {
         /* Several copies found the same text: the earliest counts, and what was taken out of it
          * stays out. */
         int order = st_hlc_compare(c->r->time, r.time);
         if (order > 0 || (order == 0 && st_str_compare(c->r->agent, r.agent) >= 0))
-            return;
+            return false;
     }
     r.time = c->r->time;
     r.agent = c->r->agent;
     st_run_encode(st_work_value(c->w), &r);
     st_work_put(c->w);
+    return !is_known;
 }
 
 /* --- the register row ------------------------------------------------------------------------- */
 
-uint64_t st_document_note(const struct st_change *c)
+uint64_t st_register_edits(struct st_items items)
+{
+    uint64_t edits = 0;
+    struct st_str number = items.n > 0 ? items.p[0].value : ST_STR("");
+    (void)st_take_digits(&number, ST_U53_MAX, &edits);
+    return edits;
+}
+
+/* Sets *earlier to the record of the latest edit so far, if there is one. */
+static uint64_t note_edit(const struct st_change *c, struct st_dot *earlier)
 {
     struct st_work *w = c->w;
     struct st_items old = st_register_load(w, c->op->entity, ST_STR(ST_DOCUMENT_TEXT)).items;
     struct st_item latest = {
         .dot = c->r->dot, .op = c->index, .time = c->r->time, .agent = c->r->agent};
     struct st_buf number = {.alloc = &w->alloc};
-    uint64_t edits = 0;
+    uint64_t edits = st_register_edits(old);
     if (old.n > 0)
-        (void)st_take_digits(&old.p[0].value, ST_U53_MAX, &edits);
+        *earlier = old.p[0].dot;
     if (old.n > 0 && st_item_compare_time(&old.p[0], &latest) > 0)
         latest = old.p[0];
     st_buf_add_u64(&number, edits + 1);
@@ -145,6 +157,11 @@ uint64_t st_document_note(const struct st_change *c)
     st_work_put(w);
     st_change_touch(c);
     return edits + 1;
+}
+
+uint64_t st_document_note(const struct st_change *c)
+{
+    return note_edit(c, &(struct st_dot){0});
 }
 
 /* Appends these lines of a run, as far as they fit a value. */
@@ -196,24 +213,35 @@ static void note_unseen(const struct st_change *c)
         st_work_put(w);
 }
 
-void st_document_change(const struct st_change *c, uint64_t edit)
+/* True: it has added a run, which *run names. */
+static bool change_runs(const struct st_change *c, uint64_t edit, struct st_run_id *run)
 {
     struct st_str cuts = c->op->cuts;
     struct st_lines_id lines;
-    struct st_run_id run = {c->r->dot, c->index};
-    if (c->op->place.n > 0 && c->op->found.n > 0 && !st_run_id_parse(c->op->found, &run))
+    *run = (struct st_run_id){c->r->dot, c->index};
+    if (c->op->place.n > 0 && c->op->found.n > 0 && !st_run_id_parse(c->op->found, run))
         st_work_note(c->w, ST_INVALID);
     while (cuts.n > 0 && st_work_note(c->w, st_lines_take(&cuts, &lines) ? ST_OK : ST_INVALID))
-        take_out(c, edit, run, &lines);
+        take_out(c, edit, *run, &lines);
     if (c->op->dot.counter != 0)
         note_unseen(c);
-    if (c->op->place.n > 0)
-        add_run(c, edit, run);
+
+    bool has_added = c->op->place.n > 0 && add_run(c, edit, *run);
     if (c->op->cuts.n > 0)
         st_document_follow_cases(c);
+    return has_added;
+}
+
+void st_document_change(const struct st_change *c, uint64_t edit)
+{
+    (void)change_runs(c, edit, &(struct st_run_id){0});
 }
 
 void st_document_edit(const struct st_change *c)
 {
-    st_document_change(c, st_document_note(c));
+    struct st_dot earlier = {0};
+    struct st_run_id run;
+    uint64_t edit = note_edit(c, &earlier);
+    bool has_added = change_runs(c, edit, &run);
+    st_recent_follow(c, edit, earlier, has_added ? &run : NULL);
 }

@@ -25,12 +25,15 @@ static uint32_t hash_run(const struct st_run *r)
 
 /* Runs of one record are never twins, even if they are equal. The runs of a record arrive together,
  * so a look at the last twin is enough. */
-static bool are_twins(const struct st_document *d, const struct st_run *first,
-                      const struct st_run *r)
+static bool are_twins(struct st_document *d, const struct st_run *first, const struct st_run *r)
 {
+    if (!same_place(first, r) || !st_str_equal(first->text, r->text))
+        return false;
+
     const struct st_run *last = first->next_twin != ST_NO_RUN ? &d->runs[first->next_twin] : first;
-    return same_place(first, r) && st_str_equal(first->text, r->text) &&
-           st_dot_compare(last->id.dot, r->id.dot) != 0;
+    bool is_same_record = st_dot_compare(last->id.dot, r->id.dot) == 0;
+    d->is_irregular |= is_same_record;
+    return !is_same_record;
 }
 
 static void find_twin(struct st_document *d, uint32_t run, uint32_t *table, uint32_t size)

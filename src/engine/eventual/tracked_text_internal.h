@@ -25,12 +25,30 @@ void st_cut_add(struct st_buf *out, const struct st_cut *cut);
 void st_run_key(struct st_buf *out, char kind, struct st_str entity, struct st_run_id id);
 bool st_run_key_split(struct st_str key, struct st_run_id *out);
 
+void st_row_add_run_id(struct st_buf *out, struct st_run_id id);
+bool st_row_take_run_id(struct st_str *s, struct st_run_id *out);
+/* The line of a place, if its side has one. Taking needs the side. */
+void st_row_add_line_of(struct st_buf *out, struct st_line_place place);
+bool st_row_take_line_of(struct st_str *s, struct st_line_place *place);
+
 void st_run_encode(struct st_buf *out, const struct st_run *r);
 /* Decodes everything except for the id. Strings are lent by the row. */
 bool st_run_decode(struct st_str row, struct st_run *out);
 /* Reads a run into `row`, and leaves its key in the work. False if there is no such run. */
 bool st_run_load(struct st_work *w, struct st_str entity, struct st_run_id id, struct st_buf *row,
                  struct st_run *out);
+
+/* How many edits the register of a text counts. */
+uint64_t st_register_edits(struct st_items items);
+
+/* The steps of reading: the caller puts the runs into `rows` between them, as st_row_list_add() does. */
+struct st_document st_document_empty(uint64_t edits, const struct st_alloc *alloc);
+enum st_code st_document_build(struct st_document *d);
+/* Lists the numbers of all runs in the order of their edits. `spare` has room for as many. */
+void st_document_list_by_arrival(const struct st_document *d, uint32_t *list, uint32_t *spare);
+/* The run's place, named by the first twin of its parent. */
+struct st_line_place st_run_place_on_first_twin(const struct st_document *d,
+                                                const struct st_run *r);
 
 /* Compares two runs at one place: the older is less. */
 int st_run_compare_age(const struct st_run *a, const struct st_run *b);

@@ -140,36 +140,50 @@ enum st_code st_edit_check(const struct st_op *op, const char **what)
 
 /* --- rows ------------------------------------------------------------------------------------- */
 
-static void add_row_id(struct st_buf *out, struct st_run_id id)
+void st_row_add_run_id(struct st_buf *out, struct st_run_id id)
 {
     st_row_add_dot(out, id.dot);
     st_buf_add_varint(out, id.op);
 }
 
-static bool take_row_id(struct st_str *s, struct st_run_id *out)
+bool st_row_take_run_id(struct st_str *s, struct st_run_id *out)
 {
     return st_row_take_dot(s, &out->dot) && st_row_take_u32(s, &out->op);
 }
 
+void st_row_add_line_of(struct st_buf *out, struct st_line_place place)
+{
+    if (place.side == ST_SIDE_START)
+        return;
+    st_row_add_run_id(out, place.line.run);
+    st_buf_add_varint(out, place.line.line);
+}
+
+bool st_row_take_line_of(struct st_str *s, struct st_line_place *place)
+{
+    return place->side == ST_SIDE_START ||
+           (st_row_take_run_id(s, &place->line.run) && st_row_take_u32(s, &place->line.line));
+}
+
 void st_removal_add(struct st_buf *out, const struct st_removal *r)
 {
-    add_row_id(out, r->by);
+    st_row_add_run_id(out, r->by);
     st_buf_add_varint(out, r->first);
     bool named = st_run_id_compare(r->by, r->run) != 0;
     st_buf_add_varint(out, (uint64_t)r->count * 2 + named);
     if (named)
-        add_row_id(out, r->run);
+        st_row_add_run_id(out, r->run);
 }
 
 bool st_removal_take(struct st_str *list, struct st_removal *out)
 {
-    if (!take_row_id(list, &out->by) || !st_row_take_u32(list, &out->first) ||
+    if (!st_row_take_run_id(list, &out->by) || !st_row_take_u32(list, &out->first) ||
         !st_row_take_u32(list, &out->count))
         return false;
     bool named = (out->count & 1) != 0;
     out->count /= 2;
     out->run = out->by;
-    return !named || take_row_id(list, &out->run);
+    return !named || st_row_take_run_id(list, &out->run);
 }
 
 void st_cut_add(struct st_buf *out, const struct st_cut *cut)
@@ -225,10 +239,7 @@ void st_run_encode(struct st_buf *out, const struct st_run *r)
 {
     size_t start = st_row_begin(out);
     st_buf_add_char(out, (char)((unsigned)r->place.side | (r->found ? FOUND : 0)));
-    if (r->place.side != ST_SIDE_START) {
-        add_row_id(out, r->place.line.run);
-        st_buf_add_varint(out, r->place.line.line);
-    }
+    st_row_add_line_of(out, r->place);
     st_row_add_time(out, r->time);
     st_row_add_bytes(out, r->agent);
     st_buf_add_varint(out, r->line_count);
@@ -247,10 +258,7 @@ bool st_run_decode(struct st_str whole, struct st_run *out)
         return false;
     *out =
         (struct st_run){.id = out->id, .place.side = side & ~FOUND, .found = (side & FOUND) != 0};
-    if (out->place.side > ST_SIDE_LEFT)
-        return false;
-    if (out->place.side != ST_SIDE_START &&
-        (!take_row_id(&row, &out->place.line.run) || !st_row_take_u32(&row, &out->place.line.line)))
+    if (out->place.side > ST_SIDE_LEFT || !st_row_take_line_of(&row, &out->place))
         return false;
     if (!st_row_take_time(&row, &out->time) || !st_row_take_bytes(&row, &out->agent) ||
         !st_row_take_u32(&row, &out->line_count) || !st_row_take_bytes(&row, &out->removals) ||
@@ -267,4 +275,14 @@ bool st_run_load(struct st_work *w, struct st_str entity, struct st_run_id id, s
     out->id = id;
     st_run_key(st_work_key(w), ST_ROW_RUN, entity, id);
     return st_work_get(w, row) && st_work_expect(w, st_run_decode(st_buf_str(row), out));
+}
+
+enum st_code st_document_has_run(const struct st_kv *kv, struct st_str entity, struct st_run_id id,
+                                 const struct st_alloc *alloc, bool *has)
+{
+    struct st_work w;
+    struct st_run r;
+    st_work_begin(&w, kv, alloc);
+    *has = st_run_load(&w, entity, id, &w.row, &r);
+    return st_work_end(&w);
 }

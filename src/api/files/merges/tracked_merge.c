@@ -467,6 +467,31 @@ static enum st_code list_conflicts(struct st_tracked *t, struct reconciling *r)
     return code == ST_OK ? st_conflicts_store(t, &r->conflicts) : code;
 }
 
+/* Within a read. */
+static enum st_code merge_listed(struct st_tracked *t, bool is_retry, struct reconciling *r)
+{
+    ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
+    st_saves_read_recent(&h, is_retry);
+    if (h.count > 1 || (h.count == 1 && h.first_edit > 0))
+        merge_saves(&h, r);
+    return h.code;
+}
+
+static enum st_code merge_recent_or_all(struct st_tracked *t, bool is_retry, struct reconciling *r)
+{
+    size_t op_count = t->ops.count;
+    enum st_code code = merge_listed(t, is_retry, r);
+    if (code != ST_SAVES_TOO_FEW)
+        return code;
+
+    ST_TRACE("merge: %s needs its whole history", t->e->path);
+    reconciling_release(r);
+    *r = (struct reconciling){.text = st_buf_new(), .copy = st_buf_new()};
+    t->ops.count = op_count;
+    t->reads_recent = false;
+    return merge_listed(t, is_retry, r);
+}
+
 static int reconcile(struct st_tracked *t, bool is_retry, bool *has_news)
 {
     ST_AUTO(reconciling_release)
@@ -475,13 +500,9 @@ static int reconcile(struct st_tracked *t, bool is_retry, bool *has_news)
     if (code != STRATA_OK)
         return code;
 
-    struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
-    st_saves_read(&h, is_retry);
-    if (h.count > 1)
-        merge_saves(&h, &r);
-    st_saves_release(&h);
-    code = end_with_repair(t, h.code, has_news);
-    if (code != STRATA_OK || h.code != ST_OK || !r.has_merged)
+    enum st_code merged = merge_recent_or_all(t, is_retry, &r);
+    code = end_with_repair(t, merged, has_news);
+    if (code != STRATA_OK || merged != ST_OK || !r.has_merged)
         return code;
 
     bool had_news = *has_news;

@@ -96,11 +96,11 @@ static bool is_known(const struct sums *ever, const struct sums *now, struct st_
     return known;
 }
 
-bool st_tracked_knows(const struct st_tracked *t, struct st_str text)
+bool st_tracked_knows(struct st_tracked *t, struct st_str text)
 {
-    struct sums ever;
+    struct sums ever = {0};
     struct st_str line;
-    bool known = sum_runs(&t->text, &ever);
+    bool known = st_tracked_read_history(t) == STRATA_OK && sum_runs(&t->text, &ever);
     while (known && st_line_next(&text, &line))
         known = has_line(&ever, line);
     free(ever.list);

@@ -66,6 +66,21 @@ static void cut_other_trees(struct st_saves *h, uint32_t root)
     cut(h, &cuts);
 }
 
+/* The name of a new run has to be that of no earlier one, and a recent text does not show all. */
+static void check_names(struct st_saves *h)
+{
+    struct st_tracked *t = h->t;
+    for (size_t i = 0; h->text.horizon > 0 && i < t->ops.count; i++) {
+        struct st_run_id id;
+        bool is_taken = false;
+        if (st_run_id_parse(t->ops.list[i].op.found, &id))
+            st_saves_check(h, st_document_has_run(st_index_kv(t->s->index), st_str_of(t->entity),
+                                                  id, st_alloc_libc(), &is_taken));
+        if (is_taken)
+            st_saves_check(h, ST_SAVES_TOO_FEW);
+    }
+}
+
 void st_repair_text(struct st_saves *h, struct st_str text)
 {
     (void)st_saves_text(h, h->all);
@@ -74,4 +89,5 @@ void st_repair_text(struct st_saves *h, struct st_str text)
     if (st_shows_several_trees(&h->text))
         cut_other_trees(h, most_similar_tree(h, text));
     st_saves_check(h, st_edit_find(&h->text, st_str_of(h->t->entity), text, true, &h->t->ops));
+    check_names(h);
 }

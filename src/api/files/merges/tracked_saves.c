@@ -22,6 +22,13 @@ bool st_saves_check(struct st_saves *h, enum st_code code)
     return h->code == ST_OK;
 }
 
+/* The answer depends on saves or lines before the first save of the list. */
+static void need_all_saves(struct st_saves *h)
+{
+    if (h->first_edit > 0)
+        st_saves_check(h, ST_SAVES_TOO_FEW);
+}
+
 static void *take_zeroed(struct st_saves *h, size_t size)
 {
     void *memory = st_arena_take(&h->arena, size + 1);
@@ -77,7 +84,9 @@ static void list_newest_first(struct st_saves *h, bool always)
     st_saves_check(h,
                    st_document_edits(st_index_kv(s->index), entity, &s->read, &save.edits, NULL));
 
-    for (; save.number != 0 && save.edits > 0; save.number = save.entry.previous, save.edits--) {
+    uint64_t first = h->first_edit > 0 ? h->first_edit : 1;
+    for (; save.number != 0 && save.edits >= first;
+         save.number = save.entry.previous, save.edits--) {
         if (!st_saves_check(h, st_index_entry(s->index, save.number, &save.entry)))
             return;
         bool is_listed = h->count > 0 && same_record(&save.entry, &h->list[h->count - 1].entry);
@@ -94,7 +103,7 @@ static void list_newest_first(struct st_saves *h, bool always)
     }
 }
 
-void st_saves_read(struct st_saves *h, bool always)
+static void list_saves(struct st_saves *h, bool always)
 {
     list_newest_first(h, always);
     for (size_t i = 0; i < h->count / 2; i++) {
@@ -110,6 +119,23 @@ void st_saves_read(struct st_saves *h, bool always)
         h->all[i] = true;
 }
 
+void st_saves_read(struct st_saves *h, bool always)
+{
+    st_saves_check(h, st_tracked_load_history(h->t));
+    list_saves(h, always);
+}
+
+void st_saves_read_recent(struct st_saves *h, bool always)
+{
+    const struct st_document *d = &h->t->text;
+    if (!h->t->reads_recent || d->full_edit <= d->horizon) {
+        st_saves_read(h, always);
+        return;
+    }
+    h->first_edit = d->full_edit;
+    list_saves(h, always);
+}
+
 void st_saves_release(struct st_saves *h)
 {
     free(h->list);
@@ -117,11 +143,22 @@ void st_saves_release(struct st_saves *h)
     st_arena_reset(&h->arena);
 }
 
+static const struct st_run *find_run(struct st_saves *h, struct st_run_id id)
+{
+    const struct st_run *r = st_document_run(&h->t->text, id);
+    if (r == NULL)
+        need_all_saves(h);
+    return r;
+}
+
 static void load_edit(struct st_saves *h, struct st_save *save, const struct st_op *op,
                       uint32_t index)
 {
     struct st_save_edit *edit = &save->list[save->count++];
     edit->cuts = copy_text(h, op->cuts);
+    struct st_str cuts = edit->cuts;
+    for (struct st_lines_id lines; h->t->text.horizon > 0 && st_lines_take(&cuts, &lines);)
+        (void)find_run(h, lines.run);
     if (op->place.n == 0)
         return;
 
@@ -132,7 +169,7 @@ static void load_edit(struct st_saves *h, struct st_save *save, const struct st_
         save->adds_standins = true;
     else
         save->adds_found = true;
-    edit->run = st_document_run(&h->t->text, id);
+    edit->run = find_run(h, id);
 }
 
 const struct st_save *st_saves_get(struct st_saves *h, size_t index)
@@ -186,23 +223,39 @@ static bool segment_has(struct st_saves *h, struct save_context *c, uint64_t cou
     return st_vector_has(&c->seen, dot);
 }
 
-static bool has_receipt(struct st_saves *h, const struct st_save *later, const struct st_save *save)
+enum receipt { RECEIPT_FOUND, RECEIPT_NONE, RECEIPT_UNKNOWN };
+
+static bool names_fold(const struct st_vector *seen)
+{
+    for (size_t i = 0; i < seen->count; i++)
+        if (st_writer_is_fold(seen->entries[i].writer))
+            return true;
+    return false;
+}
+
+/* A receipt is applied after the record that it names. So it lies between the two saves, unless it is archived. */
+static enum receipt find_receipt(struct st_saves *h, const struct st_save *later,
+                                 const struct st_save *save)
 {
     struct st_index *index = h->t->s->index;
     uint64_t end = save->number + RECEIPT_ENTRIES_MAX;
+    bool is_certain = later->number <= end && !st_save_is_archived(save);
     for (uint64_t number = save->number + 1; number < later->number && number < end; number++) {
         struct st_index_entry entry;
         struct st_record r;
         if (!st_saves_check(h, st_index_entry(index, number, &entry)))
-            return false;
+            return RECEIPT_UNKNOWN;
         bool may_be_receipt =
             same_writer(&entry, &later->entry) && entry.op == 0 && entry.previous == 0;
-        if (!may_be_receipt || !st_saves_check(h, st_index_record(index, &entry, &r)))
+        if (!may_be_receipt || !st_saves_check(h, st_index_record(index, &entry, &r)) ||
+            r.ops[0].kind != ST_OP_SEEN)
             continue;
-        if (r.ops[0].kind == ST_OP_SEEN && st_vector_has(&r.ops[0].vector, save->dot))
-            return true;
+
+        if (st_vector_has(&r.ops[0].vector, save->dot))
+            return RECEIPT_FOUND;
+        is_certain = is_certain && !names_fold(&r.ops[0].vector);
     }
-    return false;
+    return is_certain ? RECEIPT_NONE : RECEIPT_UNKNOWN;
 }
 
 static bool context_has(struct st_saves *h, struct save_context *c, const struct st_save *save)
@@ -212,7 +265,11 @@ static bool context_has(struct st_saves *h, struct save_context *c, const struct
     bool is_complete = c->counter == c->of->dot.counter;
     if (is_complete)
         return false;
-    return has_receipt(h, c->of, save) || segment_has(h, c, c->of->dot.counter, save->dot);
+
+    enum receipt receipt = find_receipt(h, c->of, save);
+    if (receipt != RECEIPT_UNKNOWN)
+        return receipt == RECEIPT_FOUND;
+    return segment_has(h, c, c->of->dot.counter, save->dot);
 }
 
 /* A snapshot keeps no contexts. But a save is later than all that it has seen, unless a clock was wrong. So an
@@ -304,6 +361,8 @@ static void drop_missed(struct st_saves *h, size_t index, bool *version)
     size_t first = index;
     while (first > 0 && h->list[first - 1].edits >= missed)
         first--;
+    if (first == 0 && missed != UINT64_MAX)
+        need_all_saves(h);
 
     bool missed_own = same_writer(&h->list[first].entry, &save->entry);
     for (size_t i = first; i < index; i++)
@@ -336,6 +395,8 @@ const bool *st_saves_version(struct st_saves *h, size_t index)
     }
     st_vector_release(&c.seen);
     drop_missed(h, index, version);
+    if (!version[0])
+        need_all_saves(h);
     h->list[index].version = version;
     return version;
 }
@@ -363,8 +424,11 @@ static struct save_replay replay_begin(struct st_saves *h, uint64_t edits)
 {
     struct st_document *d = &h->text;
     if (d->rows.alloc == NULL)
-        st_saves_check(h, st_document_read(st_index_kv(h->t->s->index), st_str_of(h->t->entity),
-                                           h->t->now.edits, st_alloc_libc(), d));
+        st_saves_check(h,
+                       st_document_read_recent(st_index_kv(h->t->s->index), st_str_of(h->t->entity),
+                                               h->first_edit, h->t->now.edits, st_alloc_libc(), d));
+    if (edits < h->first_edit)
+        need_all_saves(h);
 
     struct save_replay p = {.h = h, .added = calloc(d->run_count + 1, sizeof *p.added)};
     if (p.added == NULL)
@@ -519,6 +583,7 @@ static void show_standins(struct st_saves *h, const bool *version, const bool *c
 {
     struct st_map lines = {0};
     struct st_str line;
+    need_all_saves(h);
     for (struct st_str text = replayed_text(h); st_line_next(&text, &line);)
         *st_map_at(&lines, SHOWN_LINES, line) = SIZE_MAX;
     for (size_t side = 0; side < 2; side++)
@@ -534,7 +599,8 @@ static void show_standins(struct st_saves *h, const bool *version, const bool *c
 struct st_str st_saves_text_with_twins(struct st_saves *h, const bool *version,
                                        const bool *const sides[2])
 {
-    unsigned char *marks = take_zeroed(h, h->t->text.run_count);
+    replay_version(h, version); /* that reads h->text */
+    unsigned char *marks = take_zeroed(h, h->text.run_count);
     for (unsigned i = 0; marks != NULL && i < 2; i++)
         mark_additions(h, version, sides[i], 1U << i, marks);
 
@@ -672,5 +738,7 @@ struct st_heads st_saves_heads(struct st_saves *h, const bool *version)
             seen[k] = seen[k] || known[k];
         add_head(h, &heads, i);
     }
+    if (h->count > 0 && !seen[0])
+        need_all_saves(h);
     return heads;
 }

@@ -6,6 +6,9 @@
  * *repair* is a save by Strata itself, which puts a merge right. The *heads* of a version are the
  * authors' saves that no other author's save has seen. Several heads are concurrent.
  *
+ * A merge lists only the *recent* saves: one whose author had all earlier ones, and those after it. The first
+ * stands for all before it. If an answer depends on those, `code` becomes ST_SAVES_TOO_FEW.
+ *
  * Call everything within one read. Results are lent until st_saves_release(). After an error the
  * calls may go on, but their results mean nothing: check `code` at the end.
  */
@@ -17,6 +20,8 @@
 
 /* How many of the newest saves are searched for a text or a value. Each costs one text. */
 #define ST_SAVES_SEARCHED_MAX 256
+
+#define ST_SAVES_TOO_FEW ST_SCAN_STOP
 
 struct st_save {
     struct st_index_entry entry; /* of its last edit */
@@ -42,6 +47,7 @@ struct st_saves {
     bool is_json;
     struct st_save *list; /* in the order of their arrival */
     size_t count, cap;
+    uint64_t first_edit;     /* the list begins with its save; 0: it has all */
     struct st_document text; /* shows the version that was last asked for */
     struct st_arena arena;
     bool *all;         /* the version with every save */
@@ -49,8 +55,10 @@ struct st_saves {
 };
 
 /* Lists the saves that t->text has. Lists none if the last one is by this replica, which had seen all
- * others, unless `always` is set. */
+ * others, unless `always` is set. Reads the file's history into t->text. */
 void st_saves_read(struct st_saves *h, bool always);
+/* The same, but only the recent ones while t->reads_recent is set. */
+void st_saves_read_recent(struct st_saves *h, bool always);
 void st_saves_release(struct st_saves *h);
 /* Keeps the first error. Returns whether there has been none. */
 bool st_saves_check(struct st_saves *h, enum st_code code);

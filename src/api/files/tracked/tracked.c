@@ -31,6 +31,14 @@ struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e)
     return t;
 }
 
+struct st_tracked st_tracked_begin_update(strata *s, struct st_file_entry *e)
+{
+    struct st_tracked t = st_tracked_begin(s, e);
+    struct st_shown shown;
+    t.reads_recent = !e->held && e->content != 0 && st_shown_parse(e->base, &shown);
+    return t;
+}
+
 void st_tracked_end(struct st_tracked *t)
 {
     st_document_release(&t->text);
@@ -118,15 +126,46 @@ bool st_tracked_is_current(const struct st_tracked *t)
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-int st_tracked_read_at(struct st_tracked *t, uint64_t edits, struct st_document *out)
+int st_tracked_read_since(struct st_tracked *t, uint64_t from, uint64_t edits,
+                          struct st_document *out)
 {
     *out = (struct st_document){0};
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
-    enum st_code got = st_document_read(st_index_kv(t->s->index), st_str_of(t->entity), edits,
-                                        st_alloc_libc(), out);
+    enum st_code got = st_document_read_recent(st_index_kv(t->s->index), st_str_of(t->entity), from,
+                                               edits, st_alloc_libc(), out);
     return st_lib_end_with(t->s, got);
+}
+
+int st_tracked_read_at(struct st_tracked *t, uint64_t edits, struct st_document *out)
+{
+    return st_tracked_read_since(t, t->reads_recent ? edits : 0, edits, out);
+}
+
+enum st_code st_tracked_load_history(struct st_tracked *t)
+{
+    t->reads_recent = false;
+    if (t->text.horizon == 0)
+        return ST_OK;
+
+    struct st_document whole;
+    enum st_code code = st_document_read(st_index_kv(t->s->index), st_str_of(t->entity),
+                                         t->text.edits, st_alloc_libc(), &whole);
+    st_document_release(code == ST_OK ? &t->text : &whole);
+    if (code == ST_OK)
+        t->text = whole;
+    return code;
+}
+
+int st_tracked_read_history(struct st_tracked *t)
+{
+    t->reads_recent = false;
+    if (t->text.horizon == 0)
+        return STRATA_OK;
+
+    int code = st_lib_begin(t->s);
+    return code == STRATA_OK ? st_lib_end_with(t->s, st_tracked_load_history(t)) : code;
 }
 
 static enum st_code read_mode(struct st_tracked *t)
@@ -169,7 +208,7 @@ int st_tracked_read(struct st_tracked *t)
 int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out)
 {
     ST_AUTO(st_document_release) struct st_document text = {0};
-    int code = st_tracked_read_at(t, edits, &text);
+    int code = st_tracked_read_since(t, edits, edits, &text);
     if (code != STRATA_OK)
         return code;
 

@@ -42,6 +42,7 @@ struct st_tracked {
     enum st_file_refusal refusal;
     uint64_t allowed_content; /* the checksum of bytes that may leave with their secrets; 0: none */
     bool is_from_git;         /* Git may have merged the save */
+    bool reads_recent;        /* texts may lack old lines, until st_tracked_read_history() */
     /* The text as it is now; read anew by st_tracked_read(). */
     struct st_document text;
     struct st_shown now;
@@ -54,6 +55,9 @@ int st_tracked_entry(strata *s, const char *given, struct st_file_entry **e);
 
 /* Reads nothing yet. */
 struct st_tracked st_tracked_begin(strata *s, struct st_file_entry *e);
+/* The same for an update. Most concern only the latest versions of a file, so it sets `reads_recent` unless
+ * the file is new, missing or on hold. */
+struct st_tracked st_tracked_begin_update(strata *s, struct st_file_entry *e);
 /* The same without an entry, so `e` is NULL. Only for reading records and writing operations. */
 struct st_tracked st_tracked_begin_unlisted(strata *s, const char *path);
 void st_tracked_end(struct st_tracked *t);
@@ -65,8 +69,15 @@ bool st_tracked_is_current(const struct st_tracked *t);
 bool st_tracked_is_as_left(struct st_tracked *t);
 /* Reads the text. */
 int st_tracked_read(struct st_tracked *t);
+/* Gives t->text, and each text that is read later, all lines that the file ever had. That ends the life of
+ * pointers into t->text. The second is for use within a read. */
+int st_tracked_read_history(struct st_tracked *t);
+enum st_code st_tracked_load_history(struct st_tracked *t);
 /* The text after so many edits. Release it in any case. */
 int st_tracked_read_at(struct st_tracked *t, uint64_t edits, struct st_document *out);
+/* The same, with all lines that the file has had since `from` edits. */
+int st_tracked_read_since(struct st_tracked *t, uint64_t from, uint64_t edits,
+                          struct st_document *out);
 /* Appends the stored text (stored_text.h) after so many edits to `out`, in the given form. */
 int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out);
 /* Appends the bytes of the file that has t->text. */
@@ -201,7 +212,7 @@ int st_tracked_drop_standins(struct st_tracked *t);
 
 /* The edit that removed a line; 0: none. */
 uint64_t st_run_line_end(const struct st_run *r, uint32_t line);
-/* Finds the latest edit after which the file had this text; 0: it never had. */
+/* Reads the file's history, and finds the latest edit after which it had this text; 0: it never had. */
 int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits);
 /* The same among the edits up to `last`. */
 int st_tracked_find_until(struct st_tracked *t, struct st_str text, uint64_t last, uint64_t *edits);
@@ -220,8 +231,8 @@ enum st_code st_case_settle(strata *s, struct st_str entity, struct st_str name,
 
 /* --- tracked_merge_driver.c ------------------------------------------------------------------- */
 
-/* Whether the file ever had all of these lines. */
-bool st_tracked_knows(const struct st_tracked *t, struct st_str text);
+/* Whether the file ever had all of these lines. Reads its history. */
+bool st_tracked_knows(struct st_tracked *t, struct st_str text);
 
 /* --- tracked_git.c ---------------------------------------------------------------------------- */
 

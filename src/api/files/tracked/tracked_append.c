@@ -143,7 +143,7 @@ static int append(struct st_tracked *t, struct st_str lines)
 /* The lines get the endings of the file, whatever they came with. */
 int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
 {
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_update(s, e);
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
     if (text.n > 0 && memchr(text.p, '\0', text.n) != NULL)
         return st_lib_fail(s, ST_INVALID, "the text to append has the control character \\x00");

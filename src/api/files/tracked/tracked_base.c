@@ -107,7 +107,7 @@ static int measure_staleness(const struct st_new_save *save, uint64_t shown_edit
 {
     struct st_map surplus = {0};
     ST_AUTO(st_document_release) struct st_document shown = {0};
-    int code = st_tracked_read_at(save->t, shown_edits, &shown);
+    int code = st_tracked_read_since(save->t, save->base.edits, shown_edits, &shown);
     if (code == STRATA_OK)
         count_surplus(st_buf_str(&save->lines), &shown, &surplus);
 
@@ -240,8 +240,15 @@ int st_new_save_read_base(struct st_new_save *save, struct st_document *shown)
     struct st_tracked *t = save->t;
     const struct st_save_base *base = &save->order->base;
     uint64_t edits = base->kind == ST_BASE_CURRENT ? t->now.edits : base->edits;
-    int code = STRATA_OK;
-    if (shown != NULL && shown->run_count > 0 && shown->edits == edits && edits == t->now.edits) {
+
+    /* Such a save may add found lines, whose name must be that of no earlier run. */
+    bool may_be_found = base->is_copy || base->is_merged || base->kind == ST_BASE_RESTORED;
+    int code = may_be_found ? st_tracked_read_history(t) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+
+    bool is_current = shown != NULL && shown->edits == edits && edits == t->now.edits;
+    if (is_current && shown->run_count > 0 && (t->reads_recent || shown->horizon == 0)) {
         save->base = *shown;
         *shown = (struct st_document){0};
     } else {

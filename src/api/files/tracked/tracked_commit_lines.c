@@ -177,6 +177,10 @@ int st_tracked_drop_standins(struct st_tracked *t)
         any = is_standin(t, &t->text.runs[i]);
     if (!any)
         return STRATA_OK;
+
+    int code = st_tracked_read_history(t);
+    if (code != STRATA_OK)
+        return code;
     struct pieces all = pieces_of(&t->text);
     if (all.list == NULL)
         return st_lib_no_memory(t->s);

@@ -54,10 +54,15 @@ static bool is_within_record(const struct st_document *d, uint64_t edits)
 
 int st_tracked_find_until(struct st_tracked *t, struct st_str text, uint64_t last, uint64_t *edits)
 {
-    uint64_t *changes = changes_of(&t->text, last), sum = 0, wanted = st_lines_sum(text);
-    int code = changes != NULL ? STRATA_OK : st_lib_no_memory(t->s);
     *edits = 0;
-    for (uint64_t i = 1; code == STRATA_OK && i <= last; i++)
+    int code = st_tracked_read_history(t);
+    if (code != STRATA_OK)
+        return code;
+
+    uint64_t *changes = changes_of(&t->text, last), sum = 0, wanted = st_lines_sum(text);
+    if (changes == NULL)
+        return st_lib_no_memory(t->s);
+    for (uint64_t i = 1; i <= last; i++)
         sum += changes[i];
     for (uint64_t i = last; code == STRATA_OK && *edits == 0 && i > 0; i--) {
         if (sum == wanted && !is_within_record(&t->text, i)) {

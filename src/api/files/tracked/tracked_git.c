@@ -271,7 +271,9 @@ static int observe_commit(struct st_tracked *t, struct question *q, struct st_st
     ST_AUTO(st_buf_release) struct st_buf was = st_buf_new();
     struct st_shown shown = f->has_shown ? f->shown : t->now;
     char id[ST_OBJECT_ID_SIZE];
-    int code = st_tracked_bytes_at(t, shown.edits, shown.form, &was);
+    int code = st_tracked_read_history(t);
+    if (code == STRATA_OK)
+        code = st_tracked_bytes_at(t, shown.edits, shown.form, &was);
     if (code != STRATA_OK)
         return code;
 

@@ -438,6 +438,23 @@ static bool guess(struct guess *g, struct st_guess *out)
     return true;
 }
 
+bool st_guess_needs_history(const struct st_guess_facts *facts)
+{
+    const struct st_document *shown = facts->shown;
+    struct guess g = {.facts = facts};
+    read_arrivals(&g);
+    if (g.recent_after < shown->horizon)
+        return true;
+
+    for (size_t i = 0; i < shown->span_count; i++) {
+        const struct st_run *r = &shown->runs[shown->spans[i].run];
+        bool is_own = facts->author != NULL && st_str_equal(r->agent, st_str_of(facts->author));
+        if (r->edit <= shown->horizon && !is_own && r->time.ms + ST_RECENT_MS >= facts->time_ms)
+            return true;
+    }
+    return false;
+}
+
 bool st_guess_unseen(const struct st_guess_facts *facts, struct st_guess *out)
 {
     *out = (struct st_guess){0};

@@ -46,6 +46,9 @@ struct st_guess {
     bool keeps_lines;
 };
 
+/* Whether the guess needs lines from before the horizon of `shown`. Reads only `shown`, `time_ms`, `arrivals`
+ * and `author`, which is NULL if it is not known yet. */
+bool st_guess_needs_history(const struct st_guess_facts *facts);
 /* Release *out in any case. False: out of memory. */
 bool st_guess_unseen(const struct st_guess_facts *facts, struct st_guess *out);
 void st_guess_release(struct st_guess *guess);

@@ -80,7 +80,9 @@ static void list_own_lines(const struct st_document *all, const struct st_docume
 static int observe_overtaken(struct st_tracked *t, struct st_observation *seen,
                              struct st_file_facts *f)
 {
-    int code = st_tracked_file_at(t, t->e->adopted_edits, 0, &seen->first_text);
+    int code = st_tracked_read_history(t);
+    if (code == STRATA_OK)
+        code = st_tracked_file_at(t, t->e->adopted_edits, 0, &seen->first_text);
     if (code == STRATA_OK)
         code = st_lib_begin(t->s);
     if (code != STRATA_OK)

@@ -215,6 +215,20 @@ static int keep_shown_lines(struct st_tracked *t, struct st_observation *seen,
     return STRATA_OK;
 }
 
+static int complete_shown_lines(struct st_tracked *t, struct st_observation *seen,
+                                const struct st_file_facts *f)
+{
+    struct st_guess_facts facts = {.shown = f->shown_lines,
+                                   .time_ms = f->time_ms,
+                                   .arrivals = f->arrivals,
+                                   .author = f->mark_count == 0 ? t->s->files->agent : NULL};
+    if (facts.shown == NULL || !st_guess_needs_history(&facts))
+        return STRATA_OK;
+
+    st_document_release(&seen->shown_lines);
+    return st_tracked_read_since(t, 0, f->shown.edits, &seen->shown_lines);
+}
+
 static int search_history(struct st_tracked *t, struct st_file_facts *f)
 {
     bool is_of_git = f->git.has_written || f->git.has_pulled;
@@ -287,7 +301,9 @@ int st_tracked_observe_displaced(struct st_tracked *t, struct st_str file,
     f->disk = ST_DISK_CHANGED;
     f->content = st_checksum(file.p, file.n);
     int code = seen->file.failed ? st_lib_no_memory(t->s) : note_text(t, seen, f);
-    return code == STRATA_OK ? observe_save(t, seen, f) : code;
+    if (code == STRATA_OK)
+        code = observe_save(t, seen, f);
+    return code == STRATA_OK ? complete_shown_lines(t, seen, f) : code;
 }
 
 /* --- one file --------------------------------------------------------------------------------- */
@@ -345,7 +361,11 @@ static int observe_present(struct st_tracked *t, struct st_observation *seen,
 
     if (code == STRATA_OK && f->request != ST_REQUEST_TAKE)
         code = st_join_observe(t, seen, f);
-    return code == STRATA_OK && f->disk == ST_DISK_CHANGED ? keep_shown_lines(t, seen, f) : code;
+    if (code != STRATA_OK || f->disk != ST_DISK_CHANGED)
+        return code;
+
+    code = keep_shown_lines(t, seen, f);
+    return code == STRATA_OK ? complete_shown_lines(t, seen, f) : code;
 }
 
 /* An unchanged file has passed before. But OpenClaw may have marked it since, and then it must not be written. */

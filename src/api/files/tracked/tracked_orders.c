@@ -291,6 +291,7 @@ int st_step_carry_out(struct st_step step)
 {
     struct st_tracked *t = step.t;
     t->stamp = step.seen->stamp;
+    t->reads_recent &= !step.facts->join.is_joining;
     int code = st_files_path(t->s, t->e->path, t->path);
     if (code == STRATA_OK)
         code = st_tracked_read(t);

@@ -91,6 +91,16 @@ static void note_secrets(struct st_str text, struct st_map *known)
         *st_map_at(known, 0, secret.text) = 1;
 }
 
+/* Goes on from *secret to the first one that is not known. False: there is none. */
+static bool skip_known(const struct st_map *known, struct st_str *rest,
+                       struct st_found_secret *secret)
+{
+    bool is_found = true;
+    while (is_found && st_map_get(known, 0, secret->text) != 0)
+        is_found = st_secret_next(rest, secret);
+    return is_found;
+}
+
 /* A secret that the records of the file have has left already. So it stops no further save. */
 static int refuse_new_secret(struct st_tracked *t, struct st_str file)
 {
@@ -105,10 +115,12 @@ static int refuse_new_secret(struct st_tracked *t, struct st_str file)
     (void)st_tracked_file_now(t, &shared); /* after a failure, more secrets count as new */
     st_own_memory_add_copy_text(t, &shared);
     note_secrets(st_buf_str(&shared), &known);
-    for (size_t i = 0; i < t->text.run_count; i++)
-        note_secrets(t->text.runs[i].text, &known);
-    while (is_found && st_map_get(&known, 0, secret.text) != 0)
-        is_found = st_secret_next(&rest, &secret);
+    is_found = skip_known(&known, &rest, &secret);
+    if (is_found && st_tracked_read_history(t) == STRATA_OK) {
+        for (size_t i = 0; i < t->text.run_count; i++)
+            note_secrets(t->text.runs[i].text, &known);
+        is_found = skip_known(&known, &rest, &secret);
+    }
     (void)st_map_release(&known);
     if (!is_found)
         return STRATA_OK;

@@ -143,7 +143,7 @@ static enum st_file_request request_of(unsigned why)
 
 int st_document_update(strata *s, struct st_file_entry *e, unsigned why)
 {
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_update(s, e);
     bool is_done;
     int code = check_quickly(&t, why, &is_done);
     return code == STRATA_OK && !is_done ? st_tracked_update(&t, request_of(why)) : code;
@@ -203,7 +203,7 @@ static void report(const struct file_batch *batch, const struct st_file_entry *e
 
 static int observe_next(strata *s, struct file_batch *batch, const struct st_document_job *job)
 {
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, job->e);
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_update(s, job->e);
     struct st_observation *seen = &batch->seen[batch->count];
     bool is_done;
     int code = check_quickly(&t, job->why, &is_done);
@@ -226,7 +226,7 @@ static void carry_out_all(strata *s, const struct file_batch *batch, bool deleti
     for (size_t i = 0; i < batch->count; i++) {
         if ((batch->orders[i].action == ST_ACTION_DELETE) != deletions)
             continue;
-        ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, batch->entries[i]);
+        ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_update(s, batch->entries[i]);
         int code = st_step_carry_out(
             (struct st_step){&t, &batch->seen[i], &batch->facts[i], &batch->orders[i]});
         report(batch, t.e, code);
