@@ -4,7 +4,8 @@
  *   waiting   COUNT tasks wait to land; the workspace needs a rule with a check
  *   landed    as many have landed
  *   hourly    an hourly task has run so many times, up to now
- *   rewritten the file state.json was rewritten as often, and each tenth time a note was added; the directory is tracked
+ *   state     the file state.json was rewritten as often; the directory is tracked
+ *   rewritten the same, and each tenth time a note was added
  */
 #include "api/handle/handle.h"
 #include "base/os/env.h"
@@ -91,7 +92,7 @@ static void save(const char *dir, const char *name, unsigned long long number)
     ok(strata_files_update(s, 0, NULL));
 }
 
-static void rewrite(const char *dir, unsigned long count)
+static void rewrite(const char *dir, unsigned long count, bool adds_notes)
 {
     strata_status status;
     ok(strata_status_get(s, &status));
@@ -99,7 +100,7 @@ static void rewrite(const char *dir, unsigned long count)
         char note[32];
         (void)snprintf(note, sizeof note, "note-%llu.md", number);
         save(dir, "state.json", number);
-        if (count % 10 == 0)
+        if (adds_notes && count % 10 == 0)
             save(dir, note, number);
     }
 }
@@ -118,8 +119,8 @@ int main(int argc, char **argv)
     ok(strata_open(argv[3], &options, &s, &error));
     if (is_hourly)
         recur(count);
-    else if (strcmp(argv[1], "rewritten") == 0)
-        rewrite(argv[3], count);
+    else if (strcmp(argv[1], "rewritten") == 0 || strcmp(argv[1], "state") == 0)
+        rewrite(argv[3], count, strcmp(argv[1], "rewritten") == 0);
     else
         hand_in(count, strcmp(argv[1], "landed") == 0);
 
