@@ -35,4 +35,5 @@ library_sources += files(
   'sync_backlog.c',
   'sync_remote.c',
   'sync_report.c',
+  'sync_service.c',
 )

@@ -144,7 +144,8 @@ bool st_lib_ledger_is_on(strata *s, const char *remote)
     return st_str_equal(st_str_of(st_remote_ledger_name(s)), st_str_of(remote));
 }
 
-static int receive_entries(strata *s, const strata_sync_options *options, uint64_t *count)
+static int receive_entries(strata *s, const strata_sync_options *options,
+                           const struct st_ledger_sync *ledger, uint64_t *count)
 {
     uint64_t wait_ms = options->network_ms != 0 ? options->network_ms : ST_GIT_NETWORK_WAIT_MS;
     if (ST_HAS(options, total_ms) && options->total_ms != 0)
@@ -152,7 +153,9 @@ static int receive_entries(strata *s, const strata_sync_options *options, uint64
 
     uint64_t before = 0, after = 0;
     (void)st_ledger_position(s->ledger, &before);
-    int code = st_lib_ledger_code(s, st_git_ledger_exchange(s->ledger, false, wait_ms));
+    int code = STRATA_OK;
+    if (!st_git_ledger_confirm_tip(s->ledger, ledger->tip, ledger->listed_ns))
+        code = st_lib_ledger_code(s, st_git_ledger_exchange(s->ledger, false, wait_ms));
     if (st_ledger_position(s->ledger, &after) == ST_OK && after > before)
         *count += after - before;
 
@@ -258,7 +261,7 @@ int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
 
     if (is_attached && ledger->is_newly_approved)
         code = follow_new_url(s, remote, ledger, out);
-    return code == STRATA_OK ? receive_entries(s, options, &out->ledger_taken) : code;
+    return code == STRATA_OK ? receive_entries(s, options, ledger, &out->ledger_taken) : code;
 }
 
 /* --- moving and joining ----------------------------------------------------------------------- */

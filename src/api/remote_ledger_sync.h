@@ -4,7 +4,7 @@
 
 #include "api/handle/handle.h"
 #include "api/internal/replica_states.h"
-#include "engine/sync/sync.h"
+#include "engine/sync/probe.h"
 
 /* In the state directory, until a new replica has received its workspace. It has the remote. */
 #define ST_JOINING_FILE "joining"
@@ -20,12 +20,14 @@ struct st_ledger_sync {
     struct st_sync_ends *ends; /* NULL: no report is wanted */
     bool precedes_move;        /* the caller deals with a ledger that is on a remote already */
     bool is_for_agent;
+    struct st_sync_service *service; /* whose round this is; may be NULL */
 
     /* From the sync. */
     bool is_newly_approved;
     bool has_brought_records;            /* after the round, with the ledger's entries */
     char former_address[ST_REMOTE_SIZE]; /* that had the consent until then; "": none */
     char tip[ST_OBJECT_ID_SIZE];         /* "": the remote has no ledger */
+    uint64_t listed_ns;                  /* when it was asked for that */
 
     strata_error error; /* of the ledger, for which strata_sync() only leaves a notice */
 };
@@ -33,6 +35,10 @@ struct st_ledger_sync {
 /* sync_remote.c: strata_sync(), but without that notice. */
 int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_result *out,
                 struct st_ledger_sync *ledger);
+
+/* sync_service.c: tells the service which remote the sync has selected. Lends the round's listing, or NULL. */
+const struct st_sync_listing *st_sync_service_follow(struct st_sync_service *service,
+                                                     const struct st_sync *y);
 
 /* sync_report.c: fills ends->report. It begins a read. */
 int st_sync_ends_report(strata *s, const char *remote, struct st_sync_ends *ends);

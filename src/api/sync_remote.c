@@ -478,6 +478,9 @@ static int run(struct round *r)
 {
     if (st_sync_remote(&r->y, r->o->remote, r->url) != ST_OK)
         return sync_fault(r);
+    if (r->for_ledger->service != NULL)
+        r->y.given_listing = st_sync_service_follow(r->for_ledger->service, &r->y);
+
     int code = check_source(r);
     if (code == STRATA_OK)
         code = agree(r);
@@ -564,6 +567,15 @@ static void follow_ledger(struct round *r)
     }
 }
 
+/* Otherwise the log would read its whole last segment to find what this replica has. */
+static int begin_with_index(strata *s, uint64_t *pending)
+{
+    int code = st_lib_pending(s, pending);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    return code == STRATA_OK ? st_lib_end_with(s, st_index_tell_context(s->index)) : code;
+}
+
 int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_result *out,
                 struct st_ledger_sync *ledger)
 {
@@ -574,7 +586,7 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     out->remote = out->url = "";
     if (!ST_HAS(options, arg) || options->remote == NULL)
         return st_lib_fail(s, ST_USAGE, "no remote is given: name one, as in `strata sync origin`");
-    int code = st_lib_pending(s, &out->pending_before);
+    int code = begin_with_index(s, &out->pending_before);
     if (code != STRATA_OK)
         return code;
     if (!st_lib_repository(s, options->dir, repository)) {
@@ -600,6 +612,7 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     ledger_close(&r);
     st_sync_unlock(&r.y);
     memcpy(ledger->tip, r.y.ledger_tip, sizeof ledger->tip);
+    ledger->listed_ns = r.y.listed_ns;
     bool follows_ledger = r.has_collected && r.y.named && !s->is_nested;
     if (follows_ledger)
         follow_ledger(&r);
@@ -667,13 +680,17 @@ int st_sync_take_fetched(strata *s, bool *took)
     st_fetched_mark(s->log.env, repository, &mark);
     if (st_fetched_is_known(&s->log, &mark))
         return STRATA_OK;
+    if (st_fetched_is_received(&s->log, repository, &mark)) {
+        st_fetched_keep(&s->log, &mark);
+        return STRATA_OK;
+    }
     if (st_sync_begin(&r.y, &s->log, repository, true, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     /* Another process may have done it while this one waited. */
     st_fetched_mark(s->log.env, repository, &mark);
     int code = st_fetched_is_known(&s->log, &mark) ? STRATA_OK : take_spaces(&r);
     if (code == STRATA_OK)
-        st_fetched_keep(&r.y, &mark);
+        st_fetched_keep(&s->log, &mark);
     ledger_close(&r);
     st_sync_end(&r.y);
     *took = out.taken > 0;

@@ -238,7 +238,8 @@ int strata_sync(strata *s, const strata_sync_options *options, strata_sync_resul
 }
 
 int st_sync_reported(strata *s, const strata_sync_options *options, bool is_for_agent,
-                     strata_sync_result *out, struct st_sync_report *report)
+                     struct st_sync_service *service, strata_sync_result *out,
+                     struct st_sync_report *report)
 {
     ST_ENTER(s);
     const struct st_vector none = {.alloc = s->log.alloc};
@@ -251,6 +252,8 @@ int st_sync_reported(strata *s, const strata_sync_options *options, bool is_for_
     int code = read_applied(s, &ends.ours_before);
     if (code != STRATA_OK)
         return code;
-    return sync_whole(s, options, out,
-                      &(struct st_ledger_sync){.is_for_agent = is_for_agent, .ends = &ends});
+
+    struct st_ledger_sync ledger = {
+        .ends = &ends, .is_for_agent = is_for_agent, .service = service};
+    return sync_whole(s, options, out, &ledger);
 }

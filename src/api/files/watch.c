@@ -11,6 +11,8 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/internal/remote_ledger.h"
+#include "api/internal/sync_service.h"
+
 #include <errno.h>
 #include <limits.h>
 #include <stdio.h>
@@ -21,6 +23,9 @@
 /* Without events for a directory (a limit of the system, a network file system) files are looked at
  * this often. Milliseconds. */
 #define POLL_MS 2000
+/* An agent often saves several files in a row. So a sync waits for such a pause, but not for ever. */
+#define QUIET_MS     1000
+#define QUIET_MS_MAX 3000
 
 /* False: there is no such directory. A symbolic link does not count: its target is not ours. */
 static bool add(strata *s, const char *dir, enum st_file_events events)
@@ -106,9 +111,8 @@ static int wait_for_event(strata *s, int timeout_ms)
     }
 }
 
-int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
+static int wait_for_change(strata *s, uint32_t wait_ms, bool fetches, bool *all)
 {
-    ST_ENTER(s);
     *all = false;
     int code = st_files_list(s);
     if (code != STRATA_OK)
@@ -138,7 +142,7 @@ int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
     int timeout = wait_ms > INT_MAX ? INT_MAX : (int)wait_ms;
     if (w->blind && timeout > POLL_MS)
         timeout = POLL_MS;
-    int r = wait_for_event(s, timeout);
+    int r = fetches ? wait_for_event(s, timeout) : st_file_watch_wait(&w->events, timeout);
     if (r < 0 && errno == EINTR)
         return st_lib_fail(s, ST_INTERRUPTED, "interrupted");
     if (r == 0)
@@ -149,4 +153,30 @@ int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
     if (moved || *all)
         rearm(s);
     return STRATA_OK;
+}
+
+int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
+{
+    ST_ENTER(s);
+    return wait_for_change(s, wait_ms, true, all);
+}
+
+bool st_files_await_saves(strata *s, uint64_t wait_ms)
+{
+    ST_ENTER_OR(s, false);
+    bool all;
+    int code = wait_for_change(s, (uint32_t)wait_ms, false, &all);
+    if (code == STRATA_TIMEOUT)
+        return false;
+
+    /* Without events, any pause may hide a save. */
+    if (code != STRATA_OK) {
+        st_sleep_ms(MIN(wait_ms, POLL_MS));
+        return true;
+    }
+
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + QUIET_MS_MAX - QUIET_MS;
+    while (code == STRATA_OK && st_clock_ms(ST_CLOCK_AWAKE) < until_ms)
+        code = wait_for_change(s, QUIET_MS, false, &all);
+    return true;
 }

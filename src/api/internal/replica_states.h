@@ -92,8 +92,11 @@ bool st_replica_has_left(strata *s);
 struct st_sync_report {
     struct st_change_summary sent, received; /* lent like the result */
 };
-/* strata_sync(), with what came and went. For an agent, the approval of a new URL does not move the ledger. */
+/* strata_sync(), with what came and went. For an agent, the approval of a new URL does not move the ledger.
+ * `service` may be NULL (sync_service.h). */
+struct st_sync_service;
 int st_sync_reported(strata *s, const strata_sync_options *options, bool is_for_agent,
-                     strata_sync_result *out, struct st_sync_report *report);
+                     struct st_sync_service *service, strata_sync_result *out,
+                     struct st_sync_report *report);
 
 #endif

@@ -80,6 +80,14 @@ static uint64_t stamp_of(const char *git_dir, const char *name)
     return stamp.inode != 0 ? st_checksum(&stamp, sizeof stamp) : 0;
 }
 
+/* A pack is named after its content. Each `git fast-import` makes a temporary one, which does not count. */
+static int add_pack(void *mark, const char *name)
+{
+    if (st_text_starts(st_str_of(name), "pack-"))
+        *(uint64_t *)mark += st_checksum(name, strlen(name));
+    return 0;
+}
+
 /* A tip that is a loose object is there. Any other may go when the packs change. */
 uint64_t st_git_refs_mark(const char *git_dir)
 {
@@ -87,7 +95,10 @@ uint64_t st_git_refs_mark(const char *git_dir)
     walk_loose((struct loose_walk){.git_dir = git_dir, .mark = &mark});
     if (mark == 0)
         return 0;
-    return mark + stamp_of(git_dir, "objects/pack") + stamp_of(git_dir, "packed-refs");
+
+    const struct st_env *env = st_env_posix();
+    (void)env->list(env->ctx, st_path_in(git_dir, "objects/pack").text, add_pack, &mark);
+    return mark + stamp_of(git_dir, "packed-refs");
 }
 
 /* --- empty objects ---------------------------------------------------------------------------- */

@@ -25,7 +25,7 @@
 /* The least number of edits between two prunings. The horizon stays three times as many behind, so
  * that it lies before what concurrent authors have in common. */
 #ifndef ST_PRUNE_PERIOD
-#define ST_PRUNE_PERIOD 64u
+#define ST_PRUNE_PERIOD 32u
 #endif
 #define ST_RECENT_EDITS (3 * ST_PRUNE_PERIOD)
 

@@ -16,7 +16,7 @@
  *                                   records; the first is its head
  *   taken                           lines of <replica>-<generation>: the renewed references that
  *                                   this replica has received
- *   padding/...                     in a commit with much that is new; it has no meaning (publish.c)
+ *   padding/...                     in a commit with much that is new; it has no meaning (publish_commit.c)
  *   names                           <state>/names, if there are records of other replicas
  *   strong-<replica>-<epoch>/...    the same for the ledger, if it may travel; <replica>
  *                                   is the one that writes that log, which is another number

@@ -22,14 +22,15 @@ enum st_code st_layout_begin(struct st_sync *y, const char *name, char root[ST_P
     return code;
 }
 
-static enum st_code piece_write(struct st_sync *y, const struct st_piece *p, const char *path)
+static enum st_code piece_write(struct st_sync *y, const struct st_piece *p, const char *path,
+                                bool begins_file)
 {
     struct st_str bytes;
     enum st_code code = st_git_object_read(&y->git, p->id, p->size, &bytes);
     if (code == ST_NOT_FOUND)
         code = y->fault.code = ST_DAMAGED;
     /* Another reference may have had a shorter form of the segment. */
-    int how = p->first == p->segment ? ST_FILE_OVERWRITE : ST_FILE_APPEND;
+    int how = begins_file || p->first == p->segment ? ST_FILE_OVERWRITE : ST_FILE_APPEND;
     if (code == ST_OK && (!st_directory_make_above(path, 0777) || !st_file_write(path, how, bytes)))
         code = st_fail_system(&y->fault, -errno, "cannot write to %s", path);
     return code;
@@ -42,7 +43,7 @@ enum st_code st_layout_write(struct st_sync *y, const char *root, const struct s
         char path[ST_PATH_SIZE];
         code = st_segment_path(&y->fault, path, root, c->pieces[i].writer, c->pieces[i].segment);
         if (code == ST_OK)
-            code = piece_write(y, &c->pieces[i], path);
+            code = piece_write(y, &c->pieces[i], path, i == 0);
     }
     return code;
 }
@@ -52,7 +53,7 @@ enum st_code st_layout_snapshot(struct st_sync *y, const char *path, const struc
     enum st_code code = ST_OK;
     for (size_t i = 0; code == ST_OK && i < c->piece_count; i++)
         if (c->pieces[i].kind == ST_LOG_SNAPSHOT)
-            code = piece_write(y, &c->pieces[i], path);
+            code = piece_write(y, &c->pieces[i], path, false);
     if (code == ST_OK)
         code = st_sync_log_code(y, st_snapshot_each(y->log, path, NULL, NULL));
     return code == ST_DAMAGED ? st_fail(&y->fault, code, "its snapshot is damaged") : code;
@@ -70,8 +71,8 @@ static enum st_code writer_verify(struct st_sync *y, const char *root, const str
     for (const struct st_piece *p = first; p <= last; p++)
         size += p->segment == last->segment ? p->size : 0;
     enum st_code code = st_log_reader_open(&r, y->log->env, y->log->alloc, root, last->writer);
-    st_log_reader_seek(&r, first->segment, 0, first->segment - 1, 0);
-    r.checksum_known = first->segment == 1;
+    st_log_reader_seek(&r, first->segment, 0, first->first - 1, 0);
+    r.checksum_known = first->first == 1;
     struct st_record_scratch scratch;
     st_record_scratch_init(&scratch, y->log->alloc);
     r.scratch = &scratch;

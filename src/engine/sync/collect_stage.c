@@ -2,13 +2,14 @@
  * collect_stage.c - chooses what this copy lacks of the publications, and lays it out in
  * <state>/sync/in like a state directory. The log receives it from there.
  *
- * Only segments with new records are laid out, each from its beginning. Records carry history, and are
+ * Only pieces with new records are laid out, and the one before them. Records carry history, and are
  * cheaper to receive. So a snapshot is laid out only if the records of all references do not suffice.
  */
 #include "engine/sync/sync_internal.h"
 
 #include "engine/core/ephemeral.h"
 #include "engine/store/log/fork_repair.h"
+#include "engine/store/log/log_search.h"
 
 #include <inttypes.h>
 
@@ -112,7 +113,22 @@ static enum st_code check_archived(struct staging *k, const struct st_catalog *c
 
 /* --- records ---------------------------------------------------------------------------------- */
 
-/* Lays out a writer's segments that have new records; of our own log, all or none. */
+/* A piece can be left out if the log has its segment up to a later piece. */
+static size_t skip_stored(struct staging *k, const struct st_catalog *c, size_t from, size_t end)
+{
+    struct st_dot stored = {c->pieces[from].writer,
+                            st_vector_get(&k->context, c->pieces[from].writer)};
+    size_t first = from;
+    while (first + 1 < end && c->pieces[first + 1].first <= stored.counter)
+        first++;
+
+    uint64_t checksum = 0;
+    bool is_in_log =
+        first > from && st_log_checksum_at(k->y->log, stored, &checksum) == ST_OK && checksum != 0;
+    return is_in_log ? first : from;
+}
+
+/* Lays out a writer's pieces that have new records; of our own log, all or none. */
 static enum st_code stage_writer(struct staging *k, const struct st_catalog *c, size_t from,
                                  size_t end)
 {
@@ -129,6 +145,8 @@ static enum st_code stage_writer(struct staging *k, const struct st_catalog *c, 
     for (size_t i = from; !ours && i < end && c->pieces[i].first <= known + 1; i++)
         if (c->pieces[i].first == c->pieces[i].segment)
             from = i;
+    if (!ours)
+        from = skip_stored(k, c, from, end);
     if (!y->staged)
         st_sync_say(y, "unpacking");
     y->staged = true;

@@ -27,7 +27,7 @@ static enum st_code fetch(struct st_sync *y)
     enum st_code code =
         st_sync_feed(y, (struct st_git_call){.args = args, .network = true}, &specs);
     st_point(y->log, "sync.fetched");
-    return code == ST_OK ? st_sync_local_refs(y) : code;
+    return code == ST_OK ? st_sync_fetched_refs(y) : code;
 }
 
 /* After a repair has removed some references of the clone. */

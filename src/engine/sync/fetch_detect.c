@@ -8,6 +8,8 @@
  */
 #include "engine/sync/sync_internal.h"
 
+#include <errno.h>
+#include <inttypes.h>
 #include <stdio.h>
 
 /* The clock of a file system moves in ticks: of some ms on Linux, of a second elsewhere. So a
@@ -47,43 +49,99 @@ static int add_entry(void *arg, const char *name)
 
 void st_fetched_mark(const struct st_env *env, const char *git_dir, struct st_fetched_mark *out)
 {
-    static const char *const names[] = {"refs/strata-remote", "refs/strata", "packed-refs",
-                                        "reftable/tables.list"};
     struct ref_walk w = {env, out, git_dir};
     *out = (struct st_fetched_mark){0};
-    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++)
-        (void)add_entry(&w, names[i]);
+    (void)add_entry(&w, "packed-refs");
+    (void)add_entry(&w, "reftable/tables.list");
+    out->packed = out->value;
+    (void)add_entry(&w, "refs/strata-remote");
+    (void)add_entry(&w, "refs/strata");
 }
 
 /* --- what was kept ---------------------------------------------------------------------------- */
 
+/* <state>/sync/fetched-mark has two such lines: the mark, and its packed part. */
 #define MARK_SIZE 17 /* 16 hex digits, newline */
 
 /* A mark holds for one epoch: a restore may leave the file of a later time in place. */
-static uint64_t kept_value(const struct st_log *log, const struct st_fetched_mark *mark)
+static uint64_t kept_form(const struct st_log *log, uint64_t value)
 {
-    return mark->value != 0 ? mark->value ^ st_log_writer(log).epoch : 0;
+    return value != 0 ? value ^ st_log_writer(log).epoch : 0;
+}
+
+static struct st_pathname mark_path(const struct st_log *log)
+{
+    return st_path_in(log->dir, "sync/fetched-mark");
+}
+
+/* A value of 0, as without references, needs no file. */
+static bool is_kept(const struct st_log *log, size_t line, uint64_t value)
+{
+    char text[2 * MARK_SIZE + 1];
+    uint64_t kept = 0;
+    if (value != 0 &&
+        st_file_head(mark_path(log).text, text, sizeof text) >= (ssize_t)((line + 1) * MARK_SIZE))
+        (void)st_parse_hex64(text + line * MARK_SIZE, &kept);
+    return kept == kept_form(log, value);
 }
 
 bool st_fetched_is_known(const struct st_log *log, const struct st_fetched_mark *mark)
 {
-    char path[ST_PATH_SIZE], text[MARK_SIZE + 1];
-    uint64_t known = 0; /* as without references */
-    if (snprintf(path, sizeof path, "%s/sync/fetched-mark", log->dir) >= (int)sizeof path)
-        return true;
-    if (mark->value != 0 && st_file_head(path, text, sizeof text) == MARK_SIZE)
-        (void)st_parse_hex64(text, &known);
-    return known == kept_value(log, mark);
+    return is_kept(log, 0, mark->value);
 }
 
-void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark)
+void st_fetched_keep(const struct st_log *log, const struct st_fetched_mark *mark)
 {
-    const struct st_env *env = y->log->env;
-    char path[ST_PATH_SIZE], text[MARK_SIZE + 1];
-    uint64_t now_ns = env->wall_ms(env->ctx) * ST_NS_PER_MS;
+    uint64_t now_ns = log->env->wall_ms(log->env->ctx) * ST_NS_PER_MS;
     bool settled = now_ns > mark->changed_ns + SETTLED_NS || now_ns + SETTLED_NS < mark->changed_ns;
-    if (!settled || st_sync_path(y, "fetched-mark", path) != ST_OK)
-        return;
-    snprintf(text, sizeof text, "%016llx\n", (unsigned long long)kept_value(y->log, mark));
-    (void)st_file_write(path, ST_FILE_IN_PLACE, st_str_of(text));
+    (void)st_file_print(mark_path(log).text, ST_FILE_IN_PLACE, "%016" PRIx64 "\n%016" PRIx64 "\n",
+                        settled ? kept_form(log, mark->value) : 0, kept_form(log, mark->packed));
+}
+
+/* --- the references themselves ---------------------------------------------------------------- */
+
+struct loose_refs {
+    const struct st_log *log;
+    const char *git_dir;
+    const char *space; /* that is being listed, with a slash at the end */
+    struct st_known_commits known;
+};
+
+static bool has_only_known(const struct st_log *log, const char *git_dir, const char *space);
+
+/* Ends the listing at the first reference that may have news. */
+static int check_entry(void *arg, const char *name)
+{
+    const struct loose_refs *refs = arg;
+    char ref[ST_PATH_SIZE], id[ST_OBJECT_ID_SIZE];
+    uint64_t replica, generation;
+    if (snprintf(ref, sizeof ref, "%s%s/", refs->space, name) >= (int)sizeof ref)
+        return -ENAMETOOLONG;
+    if (!st_ref_name_parse(name, &replica, &generation))
+        return has_only_known(refs->log, refs->git_dir, ref) ? 0 : -EEXIST;
+
+    ref[strlen(ref) - 1] = '\0';
+    bool is_known =
+        replica >= ST_SIGNPOST_FIRST ||
+        (st_git_read_loose_ref(refs->git_dir, ref, id) && st_known_commits_have(&refs->known, id));
+    return is_known ? 0 : -EEXIST;
+}
+
+static bool has_only_known(const struct st_log *log, const char *git_dir, const char *space)
+{
+    struct st_pathname dir = st_path_in(git_dir, "%s", space);
+    if (!st_is_directory(dir.text))
+        return true;
+
+    struct loose_refs refs = {log, git_dir, space, st_known_commits_read(log, space)};
+    int result = log->env->list(log->env->ctx, dir.text, check_entry, &refs);
+    st_known_commits_release(&refs.known);
+    return result >= 0;
+}
+
+bool st_fetched_is_received(const struct st_log *log, const char *git_dir,
+                            const struct st_fetched_mark *mark)
+{
+    return is_kept(log, 1, mark->packed) && has_only_known(log, git_dir, ST_REMOTE_PREFIX) &&
+           has_only_known(log, git_dir, ST_REF_PREFIX);
 }

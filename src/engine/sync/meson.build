@@ -6,7 +6,10 @@ library_sources += files(
   'discover.c',
   'fetch.c',
   'fetch_detect.c',
+  'known_commits.c',
+  'probe.c',
   'publish.c',
+  'publish_commit.c',
   'publish_heartbeats.c',
   'publish_pieces.c',
   'publish_renewal.c',
@@ -19,5 +22,6 @@ library_sources += files(
   'stale_locks.c',
   'stored_logins.c',
   'sync.c',
+  'sync_pace.c',
   'unsent.c',
 )

@@ -16,7 +16,9 @@ static enum st_code commit_make(struct st_sync *y, const char *manifest, char id
     char entry[ST_OBJECT_ID_SIZE + 32], tree[ST_OBJECT_ID_SIZE];
     const char *const make_tree[] = {"mktree", NULL};
     const char *const commit[] = {"commit-tree", tree, "-m", "strata: needs 0.4.0 or later", NULL};
-    enum st_code code = st_sync_blob_make(y, st_str_of(manifest), id);
+    struct st_git_call blob = {.args = ST_GIT_ARGS("hash-object", "-w", "--no-filters", "--stdin"),
+                               .input = st_str_of(manifest)};
+    enum st_code code = st_git_make(&y->git, blob, id);
     if (code != ST_OK)
         return code;
     snprintf(entry, sizeof entry, "100644 blob %s\tstrata\n", id);

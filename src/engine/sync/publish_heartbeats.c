@@ -26,15 +26,11 @@ static void add_slot(void *arg, const struct st_slot *slot)
     st_buf_add(b->text, line, n);
 }
 
-enum st_code st_sync_board_make(struct st_sync *y, char id[ST_OBJECT_ID_SIZE])
+void st_sync_board_format(struct st_sync *y, struct st_buf *out)
 {
-    struct st_buf text = {.alloc = y->log->alloc};
-    struct heartbeats b = {y->log->identity.replica, &text};
+    struct heartbeats b = {y->log->identity.replica, out};
     struct st_fault fault;
     st_heartbeat_each(y->log->env, y->log->dir, add_slot, &b, &fault);
-    enum st_code code = st_sync_blob_make(y, text.failed ? ST_STR("") : st_buf_str(&text), id);
-    st_buf_release(&text);
-    return code;
 }
 
 /* The agent's name, a space, its slot, a newline. */

@@ -7,22 +7,9 @@
  */
 #include "engine/sync/sync_internal.h"
 
-#include "base/util/text_scan.h"
 #include "engine/core/ephemeral.h"
 
 #include <inttypes.h>
-#include <stdio.h>
-
-enum st_code st_sync_blob_make(struct st_sync *y, struct st_str bytes, char id[ST_OBJECT_ID_SIZE])
-{
-    const char *const args[] = {"hash-object", "-w", "--no-filters", "--stdin", NULL};
-    y->blobs_size += bytes.n;
-    st_progress_show(&y->git.progress);
-    return st_git_make(&y->git, (struct st_git_call){.args = args, .input = bytes}, id);
-}
-
-/* Git stores a lane's pieces when they have this size together. Bytes. */
-#define LANE_BATCH_SIZE ((size_t)8 * 1024 * 1024)
 
 struct reading {
     struct st_publication *k;
@@ -30,10 +17,6 @@ struct reading {
     struct st_log_reader r;
     struct st_piece piece;
     struct st_buf bytes; /* of the piece */
-
-    /* For `git fast-import`: the blobs of the catalog's last pieces, which have no id yet. */
-    struct st_buf script;
-    size_t script_count;
 };
 
 static enum st_code read_failed(struct reading *g, enum st_code code)
@@ -131,56 +114,17 @@ static uint64_t room_for(const struct reading *g, uint64_t published)
     return y->push_size_max > y->blobs_size ? y->push_size_max - y->blobs_size : 0;
 }
 
-static enum st_code store_script(struct reading *g)
-{
-    struct st_sync *y = g->k->y;
-    struct st_catalog *next = &g->k->next;
-    ST_AUTO(st_buf_release) struct st_buf ids = st_buf_new();
-    struct st_git_call call = {.args = ST_GIT_ARGS("fast-import", "--quiet", "--done"),
-                               .out = &ids};
-    st_buf_add_text(&g->script, "done\n");
-    st_progress_show(&y->git.progress);
-    enum st_code code = st_sync_feed(y, call, &g->script);
-
-    struct st_str rest = st_buf_str(&ids);
-    for (; code == ST_OK && g->script_count > 0; g->script_count--) {
-        struct st_piece *piece = &next->pieces[next->piece_count - g->script_count];
-        struct st_str id = st_take_until(&rest, '\n');
-        (void)snprintf(piece->id, sizeof piece->id, "%.*s", (int)id.n, id.p);
-        if (!st_object_id_valid(piece->id))
-            code = st_fail(&y->fault, ST_IO, "git fast-import has not stored all records");
-    }
-    return code;
-}
-
-/* A lane has a segment for each write of every job. So one process stores many of them. */
-static enum st_code add_lane_piece(struct reading *g)
-{
-    st_buf_printf(&g->script, "blob\nmark :1\ndata %zu\n", g->bytes.n);
-    st_buf_add_str(&g->script, st_buf_str(&g->bytes));
-    st_buf_add_text(&g->script, "\nget-mark :1\n");
-    g->script_count++;
-    g->k->y->blobs_size += g->bytes.n;
-
-    enum st_code code = st_catalog_add(&g->k->next, &g->piece, 1, &g->k->y->fault);
-    return code == ST_OK && g->script.n >= LANE_BATCH_SIZE ? store_script(g) : code;
-}
-
+/* A lane has a segment for each write of every job, so there is nothing to join. */
 static enum st_code add_piece(struct reading *g)
 {
-    struct st_sync *y = g->k->y;
-    if (st_writer_is_lane(g->piece.writer))
-        return add_lane_piece(g);
-
-    enum st_code code = y->small_pieces ? ST_OK : put_together(g);
-    if (code == ST_OK)
-        code = st_sync_blob_make(y, st_buf_str(&g->bytes), g->piece.id);
-    return code == ST_OK ? st_catalog_add(&g->k->next, &g->piece, 1, &y->fault) : code;
+    bool joins = !g->k->y->small_pieces && !st_writer_is_lane(g->piece.writer);
+    enum st_code code = joins ? put_together(g) : ST_OK;
+    return code == ST_OK ? st_publication_add_piece(g->k, g->piece, st_buf_str(&g->bytes)) : code;
 }
 
 enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *t, size_t had)
 {
-    struct reading g = {.k = k, .t = t, .bytes.alloc = t->log->alloc, .script = st_buf_new()};
+    struct reading g = {.k = k, .t = t, .bytes.alloc = t->log->alloc};
     struct st_catalog *next = &k->next;
     uint64_t published =
         had > 0 ? next->pieces[next->piece_count - 1].last : st_vector_get(k->covers, t->writer);
@@ -218,9 +162,6 @@ enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *
         k->changed = true;
         code = add_piece(&g);
     }
-    if (code == ST_OK && g.script_count > 0)
-        code = store_script(&g);
-    st_buf_release(&g.script);
     st_buf_release(&g.bytes);
     st_log_reader_close(&g.r);
     return code;

@@ -77,9 +77,9 @@ static enum st_code part_add(struct st_publication *k, struct st_piece *part, st
     part->first = ++part->last;
     part->size = lines->n;
     enum st_code code = lines->failed ? st_sync_no_memory(k->y)
-                                      : st_sync_blob_make(k->y, st_buf_str(lines), part->id);
+                                      : st_publication_add_piece(k, *part, st_buf_str(lines));
     st_buf_reset(lines);
-    return code == ST_OK ? st_catalog_add(&k->next, part, 1, &k->y->fault) : code;
+    return code;
 }
 
 static void add_filtered(struct st_snapshot_filter *filter, const struct st_snapshot_reader *r,

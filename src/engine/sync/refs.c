@@ -66,20 +66,16 @@ static enum st_code add_ref(struct st_sync *y, const char *id, const char *ref, 
 
 typedef enum st_code ref_visit(struct st_sync *y, const char *id, const char *ref, void *arg);
 
-/* The call prints lines of <id> <tab> <reference>. Visits each that is well-formed. */
-static enum st_code refs_read(struct st_sync *y, struct st_git_call call, ref_visit *visit,
-                              void *arg)
+/* The text has lines of <id> <tab> <reference>. Visits each that is well-formed, and overwrites the text. */
+static enum st_code visit_refs(struct st_sync *y, struct st_buf *text, ref_visit *visit, void *arg)
 {
-    struct st_buf text = {.alloc = y->log->alloc};
-    call.out = &text;
-    enum st_code code = st_git_must(&y->git, &call);
-    char *rest = text.p, *line;
+    enum st_code code = text->failed ? st_sync_no_memory(y) : ST_OK;
+    char *rest = text->p, *line;
     while (code == ST_OK && (line = strsep(&rest, "\n")) != NULL) {
         const char *id = strsep(&line, "\t");
         if (line != NULL && st_object_id_valid(id))
             code = visit(y, id, line, arg);
     }
-    st_buf_release(&text);
     return code;
 }
 
@@ -125,7 +121,9 @@ static enum st_code local_refs_read(struct st_sync *y, ref_visit *visit, void *a
 {
     const char *const args[] = {"for-each-ref", "--format=%(objectname)\t%(refname)", ST_REF_PREFIX,
                                 y->space, NULL};
-    return refs_read(y, (struct st_git_call){.args = args}, visit, arg);
+    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = y->log->alloc};
+    enum st_code code = st_git_must(&y->git, &(struct st_git_call){.args = args, .out = &text});
+    return code == ST_OK ? visit_refs(y, &text, visit, arg) : code;
 }
 
 enum st_code st_sync_local_refs(struct st_sync *y)
@@ -134,6 +132,21 @@ enum st_code st_sync_local_refs(struct st_sync *y)
     enum st_code code = local_refs_read(y, visit_local, NULL);
     memcpy(y->local, y->local_value, sizeof y->local);
     return code;
+}
+
+enum st_code st_sync_fetched_refs(struct st_sync *y)
+{
+    for (struct st_remote_ref *r = y->refs; r < y->refs + y->ref_count; r++) {
+        if (r->taken || strcmp(r->fetched, r->id) == 0)
+            continue;
+
+        char ref[ST_REMOTE_SIZE + sizeof(struct st_ref_name)];
+        (void)snprintf(ref, sizeof ref, "%s%s", y->space,
+                       st_ref_name(r->replica, r->generation).text);
+        if (!st_git_read_loose_ref(y->git.dir, ref, r->fetched))
+            return st_sync_local_refs(y);
+    }
+    return ST_OK;
 }
 
 static enum st_code visit_leftover(struct st_sync *y, const char *id, const char *ref, void *orders)
@@ -171,17 +184,38 @@ static void advise_after_failure(struct st_sync *y, enum st_code code)
                 y->remote);
 }
 
-enum st_code st_sync_list(struct st_sync *y)
+enum st_code st_sync_listing_ask(struct st_sync_listing *out, struct st_git *git,
+                                 const struct st_log *log, const char *address)
 {
     static const char ours[] = ST_REF_PREFIX "*";
+    *out = (struct st_sync_listing){{.alloc = log->alloc}, log->env->boot_ns(log->env->ctx)};
+    struct st_git_call call = {.args = ST_GIT_ARGS("ls-remote", "--refs", "--quiet",
+                                                   "--sort=refname", "--", address, ours),
+                               .out = &out->text,
+                               .network = true};
+    return st_git_must(git, &call);
+}
+
+enum st_code st_sync_list(struct st_sync *y)
+{
     char prefix[] = ST_REF_PREFIX;
-    const char *const args[] = {"ls-remote", "--refs",   "--quiet", "--sort=refname",
-                                "--",        y->address, ours,      NULL};
-    struct st_git_call call = {.args = args, .network = true};
+    struct st_sync_listing listing = {.text.alloc = y->log->alloc};
+    enum st_code code = ST_OK;
     st_sync_forget(y);
-    st_sync_say(y, "asking the remote");
-    enum st_code code = refs_read(y, call, add_ref, prefix);
-    advise_after_failure(y, code);
+    if (y->given_listing != NULL) {
+        st_buf_add_str(&listing.text, st_buf_str(&y->given_listing->text));
+        listing.asked_ns = y->given_listing->asked_ns;
+        y->given_listing = NULL;
+    } else {
+        st_sync_say(y, "asking the remote");
+        code = st_sync_listing_ask(&listing, &y->git, y->log, y->address);
+        advise_after_failure(y, code);
+    }
+
+    y->listed_ns = listing.asked_ns;
+    if (code == ST_OK)
+        code = visit_refs(y, &listing.text, add_ref, prefix);
+    st_buf_release(&listing.text);
     return code == ST_OK ? st_sync_local_refs(y) : code;
 }
 
@@ -223,7 +257,8 @@ static enum st_code compare(struct st_sync *y)
     }
     if (y->remote_own[0] != '\0')
         y->remote_ahead = y->local[0] == '\0' || !descends(y, y->remote_own, y->local);
-    return st_sync_taken_read(y);
+    st_sync_taken_read(y);
+    return ST_OK;
 }
 
 enum st_code st_sync_look(struct st_sync *y)

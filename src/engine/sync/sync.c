@@ -139,8 +139,6 @@ void st_sync_unlock(struct st_sync *y)
     if (y->lock_fd >= 0) {
         if (y->dir[0] != '\0' && st_sync_path(y, st_sync_stage_name(y), path) == ST_OK)
             st_tree_remove(path);
-        if (y->dir[0] != '\0' && !y->here && st_sync_path(y, "out", path) == ST_OK)
-            st_tree_remove(path);
         y->log->env->close(y->log->env->ctx, y->lock_fd);
     }
     y->lock_fd = -1;
@@ -359,57 +357,6 @@ enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_f
     }
     free(text);
     return out->failed ? st_fail(fault, ST_NO_MEMORY, "out of memory") : ST_OK;
-}
-
-/* --- what was received ------------------------------------------------------------------------ */
-
-/* <state>/sync/taken-<remote> lists the fully received commits, one per line. It only saves
- * work. Its first line names the epoch that it holds for: a repair may lose what was received. */
-static enum st_code taken_path(struct st_sync *y, const char *end, char out[ST_PATH_SIZE])
-{
-    char name[64];
-    snprintf(name, sizeof name, "taken-%016" PRIx64 "%s", st_checksum(y->space, strlen(y->space)),
-             end);
-    return st_sync_path(y, name, out);
-}
-
-enum st_code st_sync_taken_read(struct st_sync *y)
-{
-    char path[ST_PATH_SIZE];
-    enum st_code code = taken_path(y, "", path);
-    char *text = code == ST_OK ? st_file_read(path, SIZE_MAX, NULL) : NULL;
-    bool holds = text != NULL && strtoull(text, NULL, 16) == y->log->identity.epoch;
-    for (size_t i = 0; i < y->ref_count; i++) {
-        struct st_remote_ref *r = &y->refs[i];
-        r->taken = r->own ? !y->remote_ahead : holds && strstr(text, r->id) != NULL;
-    }
-    free(text);
-    return code;
-}
-
-enum st_code st_sync_taken(struct st_sync *y)
-{
-    char path[ST_PATH_SIZE], fresh[ST_PATH_SIZE];
-    enum st_code code = taken_path(y, "", path);
-    if (code == ST_OK)
-        code = taken_path(y, y->here ? ".fetched" : ".new", fresh);
-    if (code != ST_OK)
-        return code;
-    struct st_buf ids = {.alloc = y->log->alloc};
-    st_buf_add_hex64(&ids, y->log->identity.epoch);
-    st_buf_add_char(&ids, '\n');
-    for (size_t i = 0; i < y->ref_count; i++)
-        if (!y->refs[i].own && !y->refs[i].refused) {
-            if (!y->refs[i].taken)
-                memcpy(y->refs[i].id, y->refs[i].fetched, ST_OBJECT_ID_SIZE);
-            y->refs[i].taken = true;
-            st_buf_add_text(&ids, y->refs[i].id);
-            st_buf_add_char(&ids, '\n');
-        }
-    bool written = !ids.failed && st_file_write(fresh, ST_FILE_OVERWRITE, st_buf_str(&ids));
-    int r = written ? y->log->env->rename(y->log->env->ctx, fresh, path) : -errno;
-    st_buf_release(&ids);
-    return r == 0 ? ST_OK : st_fail_system(&y->fault, r, "cannot write %s", path);
 }
 
 /* --- refusals --------------------------------------------------------------------------------- */

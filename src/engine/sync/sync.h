@@ -12,7 +12,7 @@
  *   st_sync_collect   fetch what is new, check it, lay its logs out in <state>/sync/in like a state
  *   (receive)         engine/store/log/log_receive.h receives from there
  *   st_sync_taken     remember it
- *   st_sync_send      blobs, trees, commit, our own reference here, push; a large backlog in steps
+ *   st_sync_send      one commit on our own reference here, push; a large backlog in steps
  *                     ST_CONFLICT: another copy pushed meanwhile; begin again with st_sync_look
  *   st_sync_retire    delete the references that are no longer needed
  *   st_sync_end
@@ -78,6 +78,12 @@ struct st_remote_ref {
     struct st_catalog catalog; /* empty if it was received before */
 };
 
+/* What `git ls-remote` has printed. */
+struct st_sync_listing {
+    struct st_buf text;
+    uint64_t asked_ns; /* on the boot clock */
+};
+
 struct st_sync {
     struct st_log *log; /* borrowed */
     /* The ledger; borrowed until st_sync_end(). NULL: the published ledger stays as it is. */
@@ -92,7 +98,10 @@ struct st_sync {
     char remote[ST_REMOTE_SIZE];  /* the same without it, to show and to store */
     bool named;                   /* a remote of the clone's configuration, else an address */
     char space[ST_REMOTE_SIZE];   /* refs/strata-remote/<...>, with a slash at the end */
+    /* If set, the next st_sync_look() uses it instead of asking. Borrowed. */
+    const struct st_sync_listing *given_listing;
     /* what st_sync_look() found */
+    uint64_t listed_ns;
     struct st_remote_ref *refs; /* by replica, then by generation */
     size_t ref_count, ref_cap;
     unsigned signposts;  /* a bit for each that the remote has, see old_release_refs.c */
@@ -175,12 +184,16 @@ enum st_code st_sync_look(struct st_sync *y);
  */
 struct st_fetched_mark {
     uint64_t value;
+    uint64_t packed;     /* the part of it that stands for packed references */
     uint64_t changed_ns; /* when the last of the directories changed; ns since 1970 */
 };
 void st_fetched_mark(const struct st_env *env, const char *git_dir, struct st_fetched_mark *out);
 bool st_fetched_is_known(const struct st_log *log, const struct st_fetched_mark *mark);
+/* A sync moves references too. So this reads their files, and says whether they have only known commits. */
+bool st_fetched_is_received(const struct st_log *log, const char *git_dir,
+                            const struct st_fetched_mark *mark);
 /* Call it with a mark that was read before the references were. */
-void st_fetched_keep(struct st_sync *y, const struct st_fetched_mark *mark);
+void st_fetched_keep(const struct st_log *log, const struct st_fetched_mark *mark);
 /* Appends to *out one line for each fetched remote: refs/strata-remote/<remote>/. If nothing was
  * fetched, names one empty name space. */
 enum st_code st_sync_spaces(struct st_sync *y, struct st_buf *out);

@@ -4,6 +4,7 @@
 #ifndef ST_SYNC_SYNC_INTERNAL_H
 #define ST_SYNC_SYNC_INTERNAL_H
 
+#include "base/git/git_import.h"
 #include "engine/store/log/snapshot_file.h"
 #include "engine/sync/sync.h"
 
@@ -55,6 +56,9 @@ void st_sync_stored_login(const struct st_sync *y, char out[ST_REMOTE_SIZE]);
 void st_sync_forget(struct st_sync *y);
 /* Notes an unusable reference, with the reason in y->fault. ST_NO_MEMORY. */
 enum st_code st_sync_refuse(struct st_sync *y, struct st_remote_ref *ref);
+/* The caller releases out->text, also after a failure. */
+enum st_code st_sync_listing_ask(struct st_sync_listing *out, struct st_git *git,
+                                 const struct st_log *log, const char *address);
 /* The first part of st_sync_look(): what the remote has, and what of it is here. */
 enum st_code st_sync_list(struct st_sync *y);
 /* The same from one fetch, which brings all refs, and that of the ledger into ST_GIT_FETCHED_REF. */
@@ -72,15 +76,29 @@ enum st_code st_sync_has(struct st_sync *y, const struct st_piece *piece, bool *
 enum st_code st_sync_feed(struct st_sync *y, struct st_git_call call, struct st_buf *input);
 /* Reads our own reference and those fetched from the remote, as they are here now. */
 enum st_code st_sync_local_refs(struct st_sync *y);
+/* The same for those that were just fetched, usually without another process. */
+enum st_code st_sync_fetched_refs(struct st_sync *y);
+
+/* --- known_commits.c -------------------------------------------------------------------------- */
+
+struct st_known_commits {
+    char *taken;                 /* from one remote; may be NULL */
+    char own[ST_OBJECT_ID_SIZE]; /* "": not known */
+};
+struct st_known_commits st_known_commits_read(const struct st_log *log, const char *space);
+bool st_known_commits_have(const struct st_known_commits *known, const char *id);
+void st_known_commits_release(struct st_known_commits *known);
 /* Marks the references that were fully received before. */
-enum st_code st_sync_taken_read(struct st_sync *y);
+void st_sync_taken_read(struct st_sync *y);
+/* Notes y->commit. */
+void st_sync_note_published(struct st_sync *y);
 
 /* --- laying out ------------------------------------------------------------------------------- */
 
 /* Empties the stage, and makes <root>/log in it. */
 enum st_code st_layout_begin(struct st_sync *y, const char *name, char root[ST_PATH_SIZE]);
-/* Writes the pieces as logs under `root`, as in a state directory. Each writer must begin with a
- * segment. ST_DAMAGED: a blob is not what it should be. */
+/* Writes the pieces as logs under `root`, as in a state directory. Each writer but the first must
+ * begin with a segment. ST_DAMAGED: a blob is not what it should be. */
 enum st_code st_layout_write(struct st_sync *y, const char *root, const struct st_catalog *c);
 /* Whether these logs are whole and end as they should. ST_DAMAGED. */
 enum st_code st_layout_verify(struct st_sync *y, const char *root, const struct st_catalog *c);
@@ -120,6 +138,7 @@ struct st_publication {
     const struct st_vector *covers; /* of its snapshot */
     bool changed;                   /* its pieces differ from those of y->base */
     uint64_t records;               /* that it adds */
+    struct st_buf script;           /* for Git: see publish_commit.c */
 };
 
 /* Commits what is new, up to y->push_size_max, and moves our own reference here. */
@@ -137,9 +156,14 @@ void st_renewal_keep(const struct st_publication *k);
  * for the ledger, our log wins; for records, the publication wins (a new epoch has begun, or
  * will). */
 enum st_code st_pieces_extend(struct st_publication *k, const struct st_target *t, size_t had);
-enum st_code st_sync_blob_make(struct st_sync *y, struct st_str bytes, char id[ST_OBJECT_ID_SIZE]);
-/* Makes the blob of our heartbeats. */
-enum st_code st_sync_board_make(struct st_sync *y, char id[ST_OBJECT_ID_SIZE]);
+/* Appends a piece with these bytes to k->next. */
+enum st_code st_publication_add_piece(struct st_publication *k, struct st_piece piece,
+                                      struct st_str bytes);
+/* Commits k->next, moves our own reference here, and sets y->commit. */
+enum st_code st_publication_commit(struct st_publication *k, struct st_str manifest,
+                                   struct st_str taken);
+/* Appends our heartbeats. */
+void st_sync_board_format(struct st_sync *y, struct st_buf *out);
 /* Appends the entry `taken` of the next commit. Returns whether our last commit says less. */
 bool st_sync_taken_entry(struct st_sync *y, struct st_buf *out);
 

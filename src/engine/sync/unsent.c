@@ -64,13 +64,17 @@ bool st_holding_note_read(const struct st_log *log, const char *remote, struct s
     return true;
 }
 
+void st_sync_note_success(const struct st_log *log)
+{
+    (void)st_file_write(st_path_in(log->dir, SUCCEEDED_NOTE).text, ST_FILE_OVERWRITE, ST_STR(""));
+}
+
 void st_sync_note_outcome(struct st_sync *y, const char *message)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     if (message == NULL) {
         (void)st_file_remove(note_path(y->log, "failed", y->remote).text);
-        (void)st_file_write(st_path_in(y->log->dir, SUCCEEDED_NOTE).text, ST_FILE_OVERWRITE,
-                            ST_STR(""));
+        st_sync_note_success(y->log);
         return;
     }
     st_buf_printf(&text, "%" PRIu64 " %s", y->log->env->wall_ms(y->log->env->ctx), message);

@@ -45,6 +45,7 @@ void st_holding_note(struct st_sync *y, const struct st_holding *h);
 bool st_holding_note_read(const struct st_log *log, const char *remote, struct st_vector *out);
 /* `message` NULL: the sync has succeeded. */
 void st_sync_note_outcome(struct st_sync *y, const char *message);
+void st_sync_note_success(const struct st_log *log);
 /* The time of the last success; 0: none is known. */
 uint64_t st_sync_succeeded_ms(const struct st_log *log);
 

@@ -7,6 +7,7 @@
 #include "actions/pending/cases.h"
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/ledger_home.h"
+#include "api/internal/sync_service.h"
 #include "base/git/git_url.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
@@ -14,8 +15,10 @@
 #include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/files/git_records_setup.h"
 #include "frontends/cli/files/shared_files.h"
+#include "frontends/mcp/auto_archive.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 static const struct cli_option opt_ledger = {
     "--ledger", 0, NULL, "also send the ledger, which includes the results of operations", 0};
@@ -34,10 +37,13 @@ static const struct cli_option opt_no_unit = {"--no-unit", 0, NULL, "stop and re
 #define INTERVAL_MS_MIN 1000
 /* The longest time that `git push` waits for the records. */
 #define BEFORE_PUSH_MS 20000
+/* Time alone changes views, and a file system may report no events. So files are updated this often. */
+#define UPDATE_MS 30000
 
 struct syncing {
     struct cli *c;
-    char *remotes[REMOTES_MAX + 1]; /* ends with NULL */
+    char *remotes[REMOTES_MAX + 1];                /* ends with NULL */
+    struct st_sync_service *services[REMOTES_MAX]; /* for --watch */
     size_t count;
     bool watching;
     bool repeating;          /* a round of --watch has succeeded, with its set-up of Git */
@@ -195,8 +201,9 @@ static void prepare_unit(struct syncing *y, const strata_sync_result *r)
         y->unit_remote = cli_format(y->c, "%s", r->remote);
 }
 
-static int sync_one(struct syncing *y, const char *remote)
+static int sync_one(struct syncing *y, size_t index, bool only_receives)
 {
+    const char *remote = y->remotes[index];
     strata_sync_options options = {
         .size = sizeof options,
         .dir = y->c->dir,
@@ -209,11 +216,13 @@ static int sync_one(struct syncing *y, const char *remote)
         .arg = y,
         .ledger = cli_given(y->c, &opt_ledger),
         .retire = cli_value(y->c, &opt_retire),
+        .take_only = only_receives,
     };
     strata_sync_result result;
     struct st_sync_report report;
     y->progress = sync_progress_begin(y->c);
-    int code = st_sync_reported(y->c->s, &options, cli_agent_variable() != NULL, &result, &report);
+    int code = st_sync_reported(y->c->s, &options, cli_agent_variable() != NULL, y->services[index],
+                                &result, &report);
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(y->c, code);
 
@@ -231,7 +240,7 @@ static int sync_all(struct syncing *y)
 {
     int status = 0;
     for (size_t i = 0; i < y->count; i++) {
-        int one = sync_one(y, y->remotes[i]);
+        int one = sync_one(y, i, false);
         status = status == 0 ? one : status;
     }
     return status;
@@ -261,21 +270,79 @@ static void put_new_notices(struct cli *c, struct st_buf *last)
     *last = all;
 }
 
-static int watch(struct syncing *y, uint64_t interval_ms)
+/* One round with each remote that is due. */
+static int run_rounds(struct syncing *y, bool is_paced)
+{
+    strata *s = y->c->s;
+    int status = 0;
+    for (size_t i = 0; i < y->count; i++) {
+        struct st_sync_service *service = y->services[i];
+        if (is_paced && st_sync_service_pause_ms(s, service) > 0)
+            continue;
+        enum st_sync_step step = st_sync_service_begin(s, service);
+        if (step == ST_SYNC_SKIPS)
+            continue;
+
+        int one = sync_one(y, i, step == ST_SYNC_RECEIVES);
+        st_sync_service_end(s, service, step, one != 0);
+        status = status == 0 ? one : status;
+    }
+    return status;
+}
+
+/* Returns when a round is due. No other command may run after a save, so this records the edits. */
+static void await_round(struct syncing *y, uint64_t *updated_ms)
+{
+    for (;;) {
+        uint64_t pause_ms = UPDATE_MS;
+        for (size_t i = 0; i < y->count; i++)
+            pause_ms = MIN(pause_ms, st_sync_service_pause_ms(y->c->s, y->services[i]));
+
+        bool has_saves = st_files_await_saves(y->c->s, pause_ms);
+        if (has_saves || st_clock_ms(ST_CLOCK_BOOT) >= *updated_ms + UPDATE_MS) {
+            *updated_ms = st_clock_ms(ST_CLOCK_BOOT);
+            y->c->files_scanned_ms = 0;
+            cli_update_files(y->c);
+        }
+        if (!has_saves || pause_ms == 0)
+            return;
+    }
+}
+
+/* Without an interval, the services choose the times. */
+static int keep_syncing(struct syncing *y, uint64_t interval_ms)
 {
     ST_AUTO(st_buf_release) struct st_buf notices = {.alloc = st_alloc_libc()};
-    y->watching = true;
+    uint64_t updated_ms = 0;
     for (;;) {
-        int status = sync_all(y);
+        int status = run_rounds(y, interval_ms == 0);
         if (!worth_trying_again(status))
             return status;
         y->repeating |= status == 0;
         put_new_notices(y->c, &notices);
-        st_sleep_ms(interval_ms);
+        auto_archive(y->c->s);
 
-        /* No other command may have run since a file was saved, so each round records the edits. */
-        cli_update_files(y->c);
+        if (interval_ms == 0) {
+            await_round(y, &updated_ms);
+            continue;
+        }
+        st_sleep_ms(interval_ms);
+        cli_update_files(y->c); /* no other command may have run since a file was saved */
     }
+}
+
+static int watch(struct syncing *y, uint64_t interval_ms)
+{
+    y->watching = true;
+    for (size_t i = 0; i < y->count; i++) {
+        y->services[i] = st_sync_service_new(interval_ms == 0, y->c->wait_ms);
+        out_need_memory(y->services[i] != NULL);
+    }
+
+    int status = keep_syncing(y, interval_ms);
+    for (size_t i = 0; i < y->count; i++)
+        st_sync_service_free(y->services[i]);
+    return status;
 }
 
 static int add_remote(void *arg, const char *remote)
@@ -358,8 +425,10 @@ static int cmd_sync(struct cli *c)
 {
     if (cli_given(c, &opt_before_push))
         return before_push(c);
-    uint64_t interval_ms = cli_duration(c, "--watch", cli_value(c, &opt_watch));
-    if (cli_given(c, &opt_watch) && interval_ms < INTERVAL_MS_MIN)
+    const char *interval = cli_value(c, &opt_watch);
+    bool has_interval = interval != NULL && strcmp(interval, SYNC_WATCH_AUTO) != 0;
+    uint64_t interval_ms = has_interval ? cli_duration(c, "--watch", interval) : 0;
+    if (has_interval && interval_ms < INTERVAL_MS_MIN)
         cli_usage(c, "--watch must be at least %d s", INTERVAL_MS_MIN / 1000);
 
     bool adds_unit = cli_given(c, &opt_sync_unit);
@@ -430,8 +499,10 @@ const struct cli_command cli_sync_commands[] = {
      "merge tracked files with Strata, and turns on merge.autoStash and rebase.autoStash unless "
      "you have set them. At a terminal, the first sync with a remote offers this. `strata "
      "uninit` undoes it.\n\n"
-     "--unit syncs once, and then installs and starts a user unit that syncs every "
-     SYNC_UNIT_INTERVAL ", or as --watch says. Each round records the edits of tracked files. A "
+     "--unit syncs once, and then installs and starts a user unit that runs --watch auto, or as "
+     "--watch says. Each round records the edits of tracked files. With auto, Strata sends a save after "
+     "a second, and looks for news every 3 s; while nothing changes, that grows to 30 s. Beyond six "
+     "pushes a minute of all machines together, saves wait for up to two minutes. A "
      "replica has one such unit: --unit replaces it, and --no-unit or `strata uninit` removes it.\n\n"
      "If a push is too large or too slow for the host, Strata sends the records in several smaller "
      "ones. --wait limits the time of each fetch and each push. The default is 10m.",

@@ -160,6 +160,6 @@ host_with_token() { # host_with_token PATTERN
     clones a
     try_in 0 a sync --unit --json
     json '.data.unit.enabled == false'
-    has "$stderr" "sync --watch 30s --dir"
+    has "$stderr" "sync --watch auto --dir"
     has "$("$STRATA" -C a doctor)" "is not running"
 }

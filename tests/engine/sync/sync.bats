@@ -271,7 +271,7 @@ EOF
     clones a
     write a x 2
     (cd a && STRATA_POINTS="$BATS_TEST_TMPDIR/points" "$STRATA_MORTAL" sync >/dev/null 2>&1)
-    same "$(grep -m 1 -x 'flush.done\|sync.committed' points)" flush.done
+    same "$(grep -m 1 -x 'flush.done\|sync.hashed' points)" flush.done
 }
 
 # --- joining --------------------------------------------------------------------------------------
@@ -781,7 +781,7 @@ same_ledger() {
     for label in $labels; do
         n=$((n + 1))
         case $label in
-        sync.hashed | sync.committed | sync.referenced | sync.pushed) ;; # what came was taken in long before
+        sync.hashed | sync.referenced | sync.pushed) ;; # what came was taken in long before
         *) write b "b$n"; sync b ;;
         esac
         write a "a$n"
@@ -812,18 +812,11 @@ same_ledger() {
     local n=0 label tidy='git -C a repack -adq; git -C a prune --expire=now'
     write b b
     sync b
-    for label in hashed committed referenced; do
+    for label in hashed referenced; do
         n=$((n + 1))
         write a "a$n"
         meanwhile "$label" a "$tidy"
-        # What nothing refers to yet is away: then git says so, and the next one does it again.
-        case $label in
-        hashed | committed)
-            [ "$status" -ne 0 ]
-            has "$stderr" "git"
-            ;;
-        *) same "$label $status" "$label 0" ;;
-        esac
+        same "$label $status" "$label 0"
     done
     git -C a maintenance run --quiet --task=gc
     git -C hub gc -q --prune=now

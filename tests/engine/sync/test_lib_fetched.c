@@ -128,8 +128,17 @@ static void test_a_reference_that_has_just_changed_is_looked_at_again(void **sta
     assert_int_equal(stat(world_path("b/.git/refs/strata-remote/origin"), &st), 0);
     world_fixed_ms = (uint64_t)(st.st_ctim.tv_sec * 1000 + st.st_ctim.tv_nsec / 1000000);
     assert_true(take("b"));
+    world_run("for f in b/.git/refs/strata-remote/origin/*; do printf '%%040d\\n' 1 >$f; done");
     assert_true(starts_git("b"));
     world_fixed_ms = 0;
+}
+
+static void test_the_references_that_a_sync_has_moved_start_no_git(void **state)
+{
+    (void)state;
+    publish("a", "8080");
+    publish("b", "9090");
+    assert_false(starts_git("b"));
 }
 
 static void test_a_sync_that_waits_for_its_remote_is_not_waited_for(void **state)
@@ -169,6 +178,7 @@ int main(void)
         T(test_what_was_fetched_is_taken_in),
         T(test_git_is_started_only_when_references_changed),
         T(test_a_reference_that_has_just_changed_is_looked_at_again),
+        T(test_the_references_that_a_sync_has_moved_start_no_git),
         T(test_a_sync_that_waits_for_its_remote_is_not_waited_for),
         T(test_a_state_that_was_put_back_goes_on_behind_what_it_had_published),
     };

@@ -472,7 +472,8 @@ static enum st_code merge_listed(struct st_tracked *t, bool is_retry, struct rec
 {
     ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
     st_saves_read_recent(&h, is_retry);
-    if (h.count > 1 || (h.count == 1 && h.first_edit > 0))
+    bool has_several_saves = h.count > 1 || (h.count == 1 && h.first_edit > 0);
+    if (has_several_saves)
         merge_saves(&h, r);
     return h.code;
 }

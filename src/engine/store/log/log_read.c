@@ -5,6 +5,7 @@
 #include "engine/store/log/log_internal.h"
 
 #include "base/os/work_ticks.h"
+#include "engine/store/log/log_search.h"
 #include "engine/store/log/undo_replacements.h"
 
 #include <errno.h>
@@ -87,6 +88,14 @@ enum st_code st_segment_find(const struct st_env *env, const char *dir, uint64_t
     return ST_OK;
 }
 
+static enum st_code reader_damaged(struct st_log_reader *r, const char *why)
+{
+    st_fail(&r->fault, ST_DAMAGED,
+            "%s/%016" PRIu64 ".jsonl is damaged at byte %" PRIu64 " (record %" PRIu64 "): %s",
+            r->dir, r->segment, r->offset, r->counter + 1, why);
+    return st_hint(&r->fault, ST_HINT_DAMAGE);
+}
+
 enum st_code st_log_reader_find(struct st_log_reader *r, uint64_t counter)
 {
     uint64_t segment = 0;
@@ -97,10 +106,12 @@ enum st_code st_log_reader_find(struct st_log_reader *r, uint64_t counter)
         return st_fail(&r->fault, ST_NOT_FOUND, "%s has no record %" PRIu64, r->dir, counter);
     st_log_reader_seek(r, segment, 0, segment - 1, 0);
     r->checksum_known = segment == 1;
-    struct st_str line;
-    struct st_record head;
-    while (code == ST_OK && counter != UINT64_MAX && r->counter + 1 < counter)
-        code = st_log_reader_next(r, &line, &head);
+    if (counter == UINT64_MAX || counter == segment)
+        return ST_OK;
+
+    code = st_log_reader_behind(r, counter - 1);
+    if (code == ST_OK && r->counter >= counter)
+        return reader_damaged(r, "the records before it are missing");
     return code;
 }
 
@@ -118,14 +129,6 @@ static enum st_code reader_file_open(struct st_log_reader *r, uint64_t segment, 
     r->segment = segment;
     r->offset = offset;
     return ST_OK;
-}
-
-static enum st_code reader_damaged(struct st_log_reader *r, const char *why)
-{
-    st_fail(&r->fault, ST_DAMAGED,
-            "%s/%016" PRIu64 ".jsonl is damaged at byte %" PRIu64 " (record %" PRIu64 "): %s",
-            r->dir, r->segment, r->offset, r->counter + 1, why);
-    return st_hint(&r->fault, ST_HINT_DAMAGE);
 }
 
 /* Reads more of the segment behind what is in the buffer. ST_NOT_FOUND at its end. */

@@ -35,8 +35,8 @@ enum st_code st_receive(struct st_log *log, const char *other_state_dir, bool ad
 
 /*
  * Receives published records from a directory that has only `log`, laid out like a state
- * directory. A writer's log may be partial: whole segments, from the one with the next record
- * that this copy needs. Our own log must be complete if it is longer than the local one, or
+ * directory. A writer's log may be partial: it begins with a segment, or within one at a record
+ * that the local log has. Our own log must be complete if it is longer than the local one, or
  * differs. Published records are valid for all copies, so a local log that has forked from them
  * is repaired.
  */

@@ -3,6 +3,7 @@
 
 #include "engine/strong/ledger/git_machine.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -289,6 +290,39 @@ enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uin
     return st_git_pursue(
         git_of(s->order),
         (struct st_git_goal){.turn = exchange_turn, .arg = &always_pushes, .wait_ms = wait_ms});
+}
+
+static int end_at_any(void *unused, const char *name)
+{
+    (void)unused, (void)name;
+    return -EEXIST;
+}
+
+/* Within a turn. */
+static bool has_tip(struct st_git_engine *g, const char *tip)
+{
+    const struct st_env *env = g->file->log.env;
+    st_git_cursor_load(g);
+    bool is_same = is_ready(&g->cursor) && strcmp(g->cursor.tip, tip) == 0;
+    return is_same && env->list(env->ctx, st_git_path(g, "queue").text, end_at_any, NULL) >= 0 &&
+           st_git_copy_read(g) == ST_OK && st_chain_equal(&g->end, &g->cursor.header.after);
+}
+
+bool st_git_ledger_confirm_tip(struct st_ledger *s, const char *tip, uint64_t asked_ns)
+{
+    struct st_git_engine *g = git_of(s->order);
+    const struct st_env *env = s->env;
+    int fd = env->open(env->ctx, st_git_path(g, "send.lock").text, ST_OPEN_WRITE);
+    g->has_turn = fd >= 0 && env->lock_try(env->ctx, fd) >= 0;
+
+    bool is_confirmed = g->has_turn && has_tip(g, tip);
+    if (is_confirmed && asked_ns > g->cursor.contact.heard_ns) {
+        g->cursor.contact.heard_ns = asked_ns;
+        is_confirmed = st_git_cursor_store(g) == ST_OK;
+    }
+    g->has_turn = false;
+    st_fd_close(&fd);
+    return is_confirmed;
 }
 
 struct st_git_contact st_git_ledger_contact(struct st_ledger *s)

@@ -102,6 +102,10 @@ enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms);
  * that this machine is present. With `wait_ms` 0, it waits as long as an entry does. */
 enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uint64_t wait_ms);
 
+/* A listing that began at `asked_ns` has shown this tip. True: the copy ends there and no entry waits, so
+ * that counts as a fetch. Neither waits nor uses the network. */
+bool st_git_ledger_confirm_tip(struct st_ledger *s, const char *tip, uint64_t asked_ns);
+
 /* Whether this machine leaves the remote to others for the moment. */
 bool st_git_ledger_is_pausing(struct st_ledger *s);
 

@@ -1,6 +1,7 @@
 /* git_ref.c - fetching, reading and swapping the ledger's ref. */
 #include "engine/strong/ledger/git_engine.h"
 
+#include "base/git/git_import.h"
 #include "base/git/git_repair.h"
 
 #include <inttypes.h>
@@ -78,12 +79,9 @@ static enum st_code local_call_failed(struct st_git_engine *g, const char *commi
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
-/* The ref is usually a loose file, which saves a process. */
 static enum st_code read_local_ref(struct st_git_engine *g, char id[ST_OBJECT_ID_SIZE])
 {
-    (void)st_file_head(st_path_in(g->git.dir, FETCHED_REF).text, id, ST_OBJECT_ID_SIZE);
-    id[strcspn(id, "\n")] = '\0';
-    if (st_object_id_valid(id))
+    if (st_git_read_loose_ref(g->git.dir, FETCHED_REF, id))
         return ST_OK;
     return st_git_line(&g->git, ST_GIT_ARGS("rev-parse", "--verify", FETCHED_REF), id,
                        ST_OBJECT_ID_SIZE);
@@ -190,41 +188,14 @@ static void add_file(struct st_buf *script, const char *name, const struct st_bu
     script->failed |= text->failed;
 }
 
-/* Appends the address that follows a variable in the output of `git var -l`. */
-static void add_email(struct st_git_engine *g, struct st_buf *script, const char *variables,
-                      const char *name)
-{
-    const char *line = strstr(variables, name);
-    const char *start = line != NULL ? strchr(line, '<') : NULL;
-    if (start != NULL)
-        st_buf_printf(script, "%.*s>", (int)strcspn(start, ">\n"), start);
-    else
-        st_buf_printf(script, "<%016" PRIx64 "@strata>", g->file->records->identity.replica);
-}
-
-/* Unlike Git's other commands, fast-import does not look up the user's address. */
-static void add_people(struct st_git_engine *g, struct st_buf *script, struct st_str name)
-{
-    ST_AUTO(st_buf_release) struct st_buf variables = st_buf_new();
-    struct st_git_email email = st_git_fallback_email(g->file->records->identity.replica);
-    (void)st_git_run(&g->git, &(struct st_git_call){.args = ST_GIT_ARGS("var", "-l"),
-                                                    .environment = ST_GIT_ARGS(email.variable),
-                                                    .out = &variables});
-
-    st_buf_printf(script, "author %.*s ", (int)name.n, name.p);
-    add_email(g, script, st_buf_text(&variables), "\nGIT_AUTHOR_IDENT=");
-    st_buf_printf(script, " now\ncommitter %.*s ", (int)name.n, name.p);
-    add_email(g, script, st_buf_text(&variables), "\nGIT_COMMITTER_IDENT=");
-    st_buf_add_text(script, " now\n");
-}
-
 void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
                      const struct st_git_batch *batch)
 {
     struct st_buf *script = &push->script;
     bool follows_tip = script->n == 0 && g->cursor.tip[0] != '\0' && !push->is_signal;
     st_buf_printf(script, "commit " MADE_REF "\nmark :1\n");
-    add_people(g, script, st_str_of(g->file->records->identity.name));
+    const struct st_identity *id = &g->file->records->identity;
+    st_git_add_people(&g->git, id->replica, id->name, script);
 
     st_buf_printf(script, "data <<END\nstrata: the ledger up to entry %" PRIu64 "\n",
                   batch->header.after.position);
@@ -282,9 +253,8 @@ enum st_code st_ledger_ref_make(struct st_git_engine *g, struct st_git_push *pus
     if (push->script.failed)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 
-    struct st_git_call call = {
-        .args = ST_GIT_ARGS("fast-import", "--quiet", "--force", "--done", "--date-format=now"),
-        .input = st_buf_str(&push->script)};
+    struct st_git_call call = {.args = ST_GIT_ARGS("fast-import", "--quiet", "--force", "--done"),
+                               .input = st_buf_str(&push->script)};
     remove_stale_lock(g, MADE_REF);
     if (st_git_make(&g->git, call, push->commit) == ST_OK)
         return ST_OK;
@@ -348,9 +318,7 @@ bool st_ledger_ref_signal(struct st_git_engine *g, char commit[ST_OBJECT_ID_SIZE
         return st_git_line(&g->git, ST_GIT_ARGS("rev-parse", "--verify", HEARD_REF), commit,
                            ST_OBJECT_ID_SIZE) == ST_OK;
 
-    (void)st_file_head(st_path_in(g->git.dir, HEARD_REF).text, commit, ST_OBJECT_ID_SIZE);
-    commit[strcspn(commit, "\n")] = '\0';
-    return st_object_id_valid(commit);
+    return st_git_read_loose_ref(g->git.dir, HEARD_REF, commit);
 }
 
 enum st_code st_ledger_ref_send_signal(struct st_git_engine *g, const struct st_git_batch *batch)

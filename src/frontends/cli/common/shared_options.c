@@ -60,7 +60,7 @@ const struct cli_option opt_agents_md = {"--agents-md", 0, NULL,
                                          "with --agents: also add a block to AGENTS.md", 0};
 const struct cli_option opt_yes = {"--yes", 'y', NULL, "agree without being asked", 0};
 const struct cli_option opt_watch = {"--watch", 0, "INTERVAL",
-                                     "repeat, with this pause between syncs (10s, 5m)", 0};
+                                     "repeat, with this pause between syncs (10s, 5m), or auto", 0};
 const struct cli_option opt_channel = {"--channel", 'c', "NAME",
                                        "the channel, a separate queue of tasks", 0};
 const struct cli_option opt_retry_in = {

@@ -192,7 +192,7 @@ int sync_unit_add(struct cli *c, const char *remote, const char *const *synced, 
         return status;
 
     struct watch_line line;
-    const char *interval = cli_given(c, &opt_watch) ? cli_value(c, &opt_watch) : SYNC_UNIT_INTERVAL;
+    const char *interval = cli_given(c, &opt_watch) ? cli_value(c, &opt_watch) : SYNC_WATCH_AUTO;
     (void)make_watch_line(c, remote, interval, &line); /* it has worked for the trial */
 
     /* A running service would keep its old command and program, so it stops first. */

@@ -4,8 +4,8 @@
 
 #include "frontends/cli/common/cli.h"
 
-/* Unless --watch says otherwise. An idle round costs the remote one listing of references. */
-#define SYNC_UNIT_INTERVAL "30s"
+/* The value of --watch with which the service chooses its own times. A unit has it by default. */
+#define SYNC_WATCH_AUTO "auto"
 
 /* Tries a sync in the service's environment, and then replaces an earlier unit. `remote`: NULL for all that
  * were agreed to. `synced` lists the remotes that this means, and ends with NULL. The caller takes *report,

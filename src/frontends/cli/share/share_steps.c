@@ -74,7 +74,7 @@ int share_sync(struct share *sh)
     strata_sync_result result;
     struct st_sync_report report;
     options.ledger = !st_lib_has_service(sh->s);
-    return outcome(sh, st_sync_reported(sh->s, &options, true, &result, &report));
+    return outcome(sh, st_sync_reported(sh->s, &options, true, NULL, &result, &report));
 }
 
 /* --- the repository and the remote ------------------------------------------------------------ */
@@ -496,7 +496,7 @@ static bool has_service(struct share *sh)
 static const char *describe_service(struct share *sh)
 {
     (void)sh;
-    return "start a service that syncs every " SYNC_UNIT_INTERVAL;
+    return "start a service that keeps syncing in the background";
 }
 
 static int add_service(struct share *sh)

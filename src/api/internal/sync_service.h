@@ -1,0 +1,32 @@
+/*
+ * sync_service.h - the rounds of `strata sync --watch` with one remote.
+ *
+ * A round begins with one listing of the remote's refs. If that shows nothing new and nothing waits to be
+ * sent, the round is over. Otherwise the caller syncs, and the sync uses that listing.
+ */
+#ifndef ST_SYNC_SERVICE_H
+#define ST_SYNC_SERVICE_H
+
+#include "strata.h"
+
+struct st_sync_service;
+
+enum st_sync_step { ST_SYNC_SKIPS, ST_SYNC_RECEIVES, ST_SYNC_EXCHANGES };
+
+/* With `is_paced`, the service chooses the times of its rounds and pushes (engine/sync/sync_pace.h).
+ * Otherwise each round sends what waits. `network_ms` limits a listing; 0: the default. NULL: out of memory. */
+struct st_sync_service *st_sync_service_new(bool is_paced, uint32_t network_ms);
+void st_sync_service_free(struct st_sync_service *service);
+
+/* For a paced service: the milliseconds until the next round. It looks at what this replica has written. */
+uint64_t st_sync_service_pause_ms(strata *s, struct st_sync_service *service);
+/* Begins a round. Unless it skips, pass the service to st_sync_reported(), and then end the round. */
+enum st_sync_step st_sync_service_begin(strata *s, struct st_sync_service *service);
+void st_sync_service_end(strata *s, struct st_sync_service *service, enum st_sync_step step,
+                         bool has_failed);
+
+/* Waits until a file is saved or a record is written, and then for a short pause after that. False: nothing
+ * has happened within `wait_ms`. */
+bool st_files_await_saves(strata *s, uint64_t wait_ms);
+
+#endif
