@@ -17,7 +17,10 @@ setup() {
 
     try 0 sync ~/hub --yes --json
     json '.data | has("unit") | not'
+    try 0 sync --unit --json
+    grep -qw auto "$(jq -r .data.unit.path <<<"$output")"
     try 0 sync --unit --watch 1m --json
+    grep -qw 1m "$(jq -r .data.unit.path <<<"$output")"
     json '.data.unit | .enabled and (.path | test("/strata-sync-[0-9a-f]{16}[.]"))'
     try 0 uninit --json
     json '.data.unwired == ["sync-unit"]'

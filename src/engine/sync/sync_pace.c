@@ -20,6 +20,8 @@
 #define RIVALRY_MS      (5 * MINUTE_MS)
 /* Claims or many machines may use up all pushes. So nothing waits for longer. */
 #define PATIENCE_MS (2 * MINUTE_MS)
+/* Of the machines that wait for room, the one that has just pushed hesitates so long, and the others less. */
+#define HESITATION_MS 8000
 
 static void add_time(struct st_push_times *times, uint64_t now_ms)
 {
@@ -45,6 +47,12 @@ static uint64_t room_ms(const struct st_push_times *times, unsigned count, unsig
     return last_to_expire_ms != 0 ? last_to_expire_ms + MINUTE_MS : 0;
 }
 
+static uint64_t hesitation_ms(const struct st_sync_pace *pace, uint64_t at_ms)
+{
+    uint64_t since_own_ms = MIN(at_ms - MIN(pace->own.ms[0], at_ms), PATIENCE_MS);
+    return HESITATION_MS * (PATIENCE_MS - since_own_ms) / PATIENCE_MS;
+}
+
 static uint64_t change_ms(const struct st_sync_pace *pace)
 {
     uint64_t at_ms = room_ms(&pace->all, pace->push_count, ST_PUSHES_A_MINUTE);
@@ -52,6 +60,8 @@ static uint64_t change_ms(const struct st_sync_pace *pace)
     if (has_rival) {
         unsigned share = ST_PUSHES_A_MINUTE - RESERVED_PUSHES;
         at_ms = MAX(at_ms, room_ms(&pace->own, pace->push_count, share));
+        if (at_ms > pace->changed_ms)
+            at_ms += hesitation_ms(pace, at_ms);
     }
     return MIN(MAX(at_ms, pace->changed_ms), pace->changed_ms + PATIENCE_MS);
 }

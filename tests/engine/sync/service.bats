@@ -1,0 +1,108 @@
+#!/usr/bin/env bats
+# service.bats - the rounds of `sync --watch` between two shared folders. test_sync_pace.c has their times.
+
+load ../../support/helpers
+
+# No service manager starts anything. The remote counts its pushes.
+setup() {
+    program_alone
+    git_alone "$BATS_TEST_TMPDIR"
+    unset XDG_STATE_HOME XDG_CONFIG_HOME
+    mkdir a b fakes
+    ln -s /bin/true fakes/systemctl
+    ln -s /bin/true fakes/loginctl
+    export PATH=$PWD/fakes:$PATH
+    git init -q --bare hub
+    printf '#!/bin/sh\necho push >>"%s/pushes"\n' "$PWD" >hub/hooks/post-receive
+    chmod +x hub/hooks/post-receive
+
+    echo "- first" >a/notes.md
+    person 0 -C a share "$PWD/hub" --yes --name a
+    try 0 -C b share "$PWD/hub" --yes --name b
+    services=()
+}
+
+teardown() {
+    kill "${services[@]}"
+    wait "${services[@]}" || true
+}
+
+soon() { # soon COMMAND...: `eventually`, for a service that takes its time
+    for _ in {1..600}; do
+        "$@" && return 0
+        sleep 0.1
+    done
+    echo "never so: $*"
+    return 1
+}
+
+commands() { # commands REPLICA: those of Git that its service has started, without the remote's own
+    sed -n 's/.* built-in: git \([a-z-]*\).*/\1/p' "$1.trace" | grep -vx upload-pack
+}
+
+rests() { # rests REPLICA: its last two commands were looks
+    [ "$(commands "$1" | tail -n 2 | paste -sd ' ' -)" = "ls-remote ls-remote" ]
+}
+
+serve() { # serve REPLICA INTERVAL
+    touch "$1.trace"
+    GIT_TRACE=$PWD/$1.trace "$STRATA" -C "$1" sync --watch "$2" >"$1.out" 2>&1 3>&- &
+    services+=($!)
+    soon grep -q '^origin: ' "$1.out"
+}
+
+has_sent() { # has_sent REPLICA COUNT
+    (($(grep -c 'sent files' "$1.out") >= $2))
+}
+
+@test "a save and a task arrive, and then all replicas are up to date" {
+    serve a auto
+    serve b auto
+    echo "- from a" >>a/notes.md
+    soon grep -q "from a" b/notes.md
+    strata -C b add photos
+    soon eval 'strata -C a list | grep -q photos'
+    soon eval 'strata -C a status --json | jq -e "all(.data.replica_states[]; .state == \"up_to_date\")"'
+}
+
+@test "a round with nothing new is one Git command" {
+    serve a 1s
+    soon rests a
+    : >a.trace
+    soon eval '(($(commands a | wc -l) >= 3))'
+    same "$(commands a | sort -u)" ls-remote
+}
+
+@test "saves without end take at most six pushes a minute" {
+    serve a auto
+    soon rests a
+    : >pushes
+    began=$SECONDS
+    for number in {1..7}; do
+        echo "- save $number" >>a/notes.md
+        sleep 1.5
+    done
+    soon has_sent a 1
+    (($(wc -l <pushes) <= 6 * (1 + (SECONDS - began) / 60)))
+}
+
+@test "an explicit interval sends each save" {
+    serve a 1s
+    for number in {1..5}; do
+        echo "- save $number" >>a/notes.md
+        soon has_sent a "$number"
+    done
+    strata -C b sync
+    cmp a/notes.md b/notes.md
+}
+
+@test "after an outage of the remote, the service sends what has waited" {
+    serve a 1s
+    mv hub away
+    echo "- offline" >>a/notes.md
+    soon eval 'strata -C a status --json | jq -e ".data.replica_states[0].state == \"blocked\""'
+    mv away hub
+    soon eval 'strata -C a status --json | jq -e ".data.replica_states[0].state == \"up_to_date\""'
+    strata -C b sync
+    cmp a/notes.md b/notes.md
+}
