@@ -313,7 +313,7 @@ int st_files_append(strata *s, const struct st_file_ops *ops, size_t *written)
 {
     *written = 0;
     struct st_record last = {0};
-    struct st_op *batch = calloc(ST_RECORD_OPS_MAX, sizeof *batch);
+    struct st_op *batch = calloc(ops->count + 1, sizeof *batch);
     int code = STRATA_OK;
     if (batch == NULL)
         return st_lib_no_memory(s);

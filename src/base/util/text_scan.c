@@ -38,7 +38,13 @@ struct st_str st_text_from(struct st_str s, size_t size)
 
 const char *st_text_find(struct st_str s, const char *wanted)
 {
-    return s.n > 0 ? memmem(s.p, s.n, wanted, strlen(wanted)) : NULL;
+    if (s.n == 0)
+        return NULL;
+
+    /* memchr() is many times as fast as memmem(), and the first byte is often missing. */
+    const char *first = wanted[0] != '\0' ? memchr(s.p, wanted[0], s.n) : s.p;
+    return first != NULL ? memmem(first, s.n - (size_t)(first - s.p), wanted, strlen(wanted))
+                         : NULL;
 }
 
 bool st_text_is_one_of(struct st_str s, const char *const *words)

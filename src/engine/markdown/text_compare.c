@@ -8,9 +8,8 @@
 
 static bool split(struct st_str text, struct st_compared *out)
 {
-    size_t n = 0;
-    for (size_t i = 0; i < text.n; i++)
-        n += text.p[i] == '\n';
+    bool has_open_line = text.n > 0 && text.p[text.n - 1] != '\n';
+    size_t n = st_line_count(text) - has_open_line;
     out->lines = calloc(n + 1, sizeof *out->lines);
     out->other = malloc((n + 1) * sizeof *out->other);
     out->within = calloc(n + 1, sizeof *out->within);

@@ -185,9 +185,6 @@ enum st_client_home st_client_home_at(const char *directory)
 
 static const char *reason_below(const char *directory, enum st_client_home home, const char *path)
 {
-    if (home == ST_HOME_UNDECIDED)
-        home = st_client_home_at(directory);
-
     for (const struct client_folder *kind = client_folders; kind < client_folders + KIND_COUNT;
          kind++) {
         if (home != ST_HOME_NONE && kind->home == home)
@@ -200,12 +197,25 @@ static const char *reason_below(const char *directory, enum st_client_home home,
     return NULL;
 }
 
-const char *st_machine_local_reason_in(const char *root, enum st_client_home home, const char *path)
+static enum st_client_home known_home(struct st_map *homes, struct st_str key,
+                                      const char *directory)
+{
+    size_t *known = st_map_at(homes, 0, key);
+    if (*known == 0 || homes->failed)
+        *known = 1 + (size_t)st_client_home_at(directory);
+    return (enum st_client_home)(*known - 1);
+}
+
+const char *st_machine_local_reason_in(const char *root, enum st_client_home home, const char *path,
+                                       struct st_map *homes)
 {
     const char *reason = NULL;
     for (const char *rest = path; reason == NULL && rest[0] != '\0';) {
-        struct st_pathname directory = st_path_in(root, "%.*s", (int)(rest - path), path);
-        reason = reason_below(directory.text, rest == path ? home : ST_HOME_UNDECIDED, rest);
+        struct st_str above = {path, (size_t)(rest - path)};
+        struct st_pathname directory = st_path_in(root, "%.*s", (int)above.n, above.p);
+        if (above.n > 0 || home == ST_HOME_UNDECIDED)
+            home = known_home(homes, above, directory.text);
+        reason = reason_below(directory.text, home, rest);
 
         rest += strcspn(rest, "/");
         rest += rest[0] == '/';
@@ -215,7 +225,10 @@ const char *st_machine_local_reason_in(const char *root, enum st_client_home hom
 
 const char *st_machine_local_reason(const char *root, const char *path)
 {
-    return st_machine_local_reason_in(root, ST_HOME_UNDECIDED, path);
+    struct st_map homes = {0};
+    const char *reason = st_machine_local_reason_in(root, ST_HOME_UNDECIDED, path, &homes);
+    (void)st_map_release(&homes);
+    return reason;
 }
 
 bool st_skip_is_machine_local(const char *reason)

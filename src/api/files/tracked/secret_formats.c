@@ -9,6 +9,8 @@
 #define KEY_SIZE_MAX ((size_t)16 * 1024)
 /* Of the first line of such a block. Bytes. */
 #define KEY_HEAD_SIZE_MAX 64
+/* No token of the table is shorter, with its prefix. */
+#define TOKEN_SIZE_MIN 20
 
 /* A token is its prefix, and then letters, digits and the `others`. The first row that fits counts. */
 static const struct token_format {
@@ -123,6 +125,8 @@ static struct st_found_secret secret_at(struct st_str all, size_t at)
         return (struct st_found_secret){telegram_format.kind,
                                         {text.p, token_size(text, &telegram_format)}};
     if (!is_letter_or_digit(text.p[0]) || !begins_word(all, at))
+        return (struct st_found_secret){0};
+    if (text.n < TOKEN_SIZE_MIN || memchr(text.p, ' ', TOKEN_SIZE_MIN) != NULL)
         return (struct st_found_secret){0};
 
     for (size_t i = 0; i < sizeof token_formats / sizeof *token_formats; i++) {

@@ -16,12 +16,34 @@ static const char hex_digits[] = "0123456789abcdef";
 
 /* --- escapes ---------------------------------------------------------------------------------- */
 
-/* The size of the first character. 0: its first byte needs an escape. */
+/* Without branches, so that the compiler can test a whole block at once. */
+static bool is_plain_ascii(unsigned char c)
+{
+    return ((unsigned char)(c - ' ') < 0x7f - ' ') | (c == '\n') | (c == '\t') | (c == '\r');
+}
+
+size_t st_bytes_plain_ascii(struct st_str bytes)
+{
+    enum { BLOCK_SIZE = 32 };
+    size_t end = 0;
+    for (; end + BLOCK_SIZE <= bytes.n; end += BLOCK_SIZE) {
+        unsigned char plain_count = 0;
+        for (size_t i = 0; i < BLOCK_SIZE; i++)
+            plain_count += is_plain_ascii((unsigned char)bytes.p[end + i]);
+        if (plain_count < BLOCK_SIZE)
+            break;
+    }
+    while (end < bytes.n && is_plain_ascii((unsigned char)bytes.p[end]))
+        end++;
+    return end;
+}
+
+/* The size of the first characters. 0: the first byte needs an escape. */
 static size_t plain_size(struct st_str bytes)
 {
     unsigned char first = (unsigned char)bytes.p[0];
     if (first < 0x80)
-        return (first >= ' ' && first != 0x7f) || first == '\n' || first == '\t' || first == '\r';
+        return st_bytes_plain_ascii(bytes);
 
     size_t size = 2 + (size_t)(first >= 0xe0) + (size_t)(first >= 0xf0);
     if (size > bytes.n || !st_utf8_valid((struct st_str){bytes.p, size}))
@@ -39,6 +61,12 @@ static struct st_str take_plain(struct st_str *bytes)
     return st_take_front(bytes, end);
 }
 
+bool st_bytes_need_escapes(struct st_str bytes)
+{
+    (void)take_plain(&bytes);
+    return bytes.n > 0;
+}
+
 void st_bytes_escape(struct st_str bytes, struct st_buf *out)
 {
     st_buf_add_str(out, take_plain(&bytes));
@@ -49,6 +77,11 @@ void st_bytes_escape(struct st_str bytes, struct st_buf *out)
         st_buf_add_char(out, hex_digits[byte & 15]);
         st_buf_add_str(out, take_plain(&bytes));
     }
+}
+
+bool st_stored_has_escapes(struct st_str text)
+{
+    return st_text_find(text, MARK) != NULL;
 }
 
 static bool take_byte(struct st_str *text, char *byte)

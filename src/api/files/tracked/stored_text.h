@@ -23,6 +23,11 @@ struct st_pointer {
     uint64_t size, checksum;
 };
 
+/* How many bytes at the start are ASCII that needs no escape. */
+size_t st_bytes_plain_ascii(struct st_str bytes);
+bool st_bytes_need_escapes(struct st_str bytes);
+bool st_stored_has_escapes(struct st_str text);
+
 /* These append to `out`. */
 void st_bytes_escape(struct st_str bytes, struct st_buf *out);
 void st_bytes_unescape(struct st_str text, struct st_buf *out);

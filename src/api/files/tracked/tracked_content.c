@@ -106,6 +106,9 @@ int st_tracked_store_bytes(struct st_tracked *t, struct st_str file)
 
 unsigned st_tracked_lines_of(const struct st_tracked *t, struct st_str file, struct st_buf *lines)
 {
+    if (!st_bytes_need_escapes(file) && !st_bytes_need_pointer(t->e->path, file))
+        return st_form_take_off(file, lines);
+
     ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
     st_stored_text_of(t->e->path, file, &stored);
     lines->failed |= stored.failed;
@@ -131,6 +134,10 @@ int st_tracked_bytes_of(struct st_tracked *t, struct st_str lines, unsigned form
 {
     if (st_stored_has_pointer(lines))
         return follow_pointer(t, lines, out);
+    if (!st_stored_has_escapes(lines)) {
+        st_form_put_on(lines, form, out);
+        return out->failed ? st_lib_no_memory(t->s) : STRATA_OK;
+    }
 
     ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
     st_form_put_on(lines, form, &stored);

@@ -7,28 +7,39 @@
 
 #include "api/files/inherited_files.h"
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/stored_text.h"
+#include "base/util/text_scan.h"
 #include "engine/markdown/text_edit.h"
+
+static const char *find_control_character(struct st_str text)
+{
+    for (size_t i = 0; i < text.n; i++) {
+        unsigned char c = (unsigned char)text.p[i];
+        if ((c < 0x20 && c != '\t' && c != '\r') || c == 0x7f)
+            return text.p + i;
+    }
+    return NULL;
+}
 
 int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
 {
-    size_t line = 1, start = 0;
-    for (size_t i = 0; i < text.n; i++) {
-        unsigned char c = (unsigned char)text.p[i];
-        if ((c < 0x20 && c != '\t' && c != '\n' && c != '\r') || c == 0x7f)
+    bool is_utf8 = true;
+    for (size_t number = 1; text.n > 0; number++) {
+        struct st_str line = st_take_until(&text, '\n');
+        struct st_str rest = st_text_from(line, st_bytes_plain_ascii(line));
+        const char *control = find_control_character(rest);
+        if (control != NULL)
             return st_lib_fail(t->s, ST_INVALID,
                                "line %zu of %s has the control character \\x%02x: it is not text, "
                                "and was not recorded",
-                               line, path, c);
-        if (i - start > ST_EDIT_SIZE_MAX)
+                               number, path, (unsigned char)*control);
+        if (line.n > (size_t)ST_EDIT_SIZE_MAX)
             return st_lib_fail(t->s, ST_LIMIT,
-                               "line %zu of %s is over %d bytes long; it was not recorded", line,
+                               "line %zu of %s is over %d bytes long; it was not recorded", number,
                                path, ST_EDIT_SIZE_MAX);
-        if (c != '\n')
-            continue;
-        line++;
-        start = i + 1;
+        is_utf8 = is_utf8 && st_utf8_valid(rest);
     }
-    if (!st_utf8_valid(text))
+    if (!is_utf8)
         return st_lib_fail(t->s, ST_INVALID, "%s is not UTF-8, and was not recorded", path);
     return STRATA_OK;
 }

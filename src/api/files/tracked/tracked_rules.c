@@ -175,8 +175,15 @@ bool st_entry_is_refused(const struct st_file_entry *e)
     return e->refusal != ST_REFUSAL_NONE && e->refusal != ST_REFUSAL_NESTED;
 }
 
+/* What earlier paths of a rule have shown about their directories. It spares looks at the disk. */
+struct known_folders {
+    struct st_map homes;
+    struct st_map own; /* those without a foreign sign; the scope is `is_program` */
+};
+
 static const char *skip_reason(strata *s, const struct st_file_entry *rule,
-                               const struct st_path_candidate *candidate)
+                               const struct st_path_candidate *candidate,
+                               struct known_folders *known)
 {
     size_t start = folder_size(rule);
     const char *below = candidate->path + start;
@@ -191,14 +198,22 @@ static const char *skip_reason(strata *s, const struct st_file_entry *rule,
     const char *reason = st_name_skip_reason(below, rules);
     if (reason == NULL && rule->is_whole)
         reason = st_machine_local_reason_in(
-            st_path_in(s->files->root, "%.*s", (int)start, rule->path).text, rule->home, below);
+            st_path_in(s->files->root, "%.*s", (int)start, rule->path).text, rule->home, below,
+            &known->homes);
     if (reason != NULL)
         return reason;
 
     bool is_program = rule->is_whole && !st_path_is_directory(below) &&
                       (!st_name_is_shared_type(below) ||
                        st_name_skip_reason(below, ST_NAMES_OF_DIRECTORY) != NULL);
-    return foreign_folder_reason(s, candidate->path, start, is_program);
+    const char *last_slash = strrchr(below, '/');
+    struct st_str folder = {below, last_slash != NULL ? (size_t)(last_slash - below) : 0};
+    if (st_map_get(&known->own, is_program, folder) != 0)
+        return NULL;
+
+    reason = foreign_folder_reason(s, candidate->path, start, is_program);
+    *st_map_at(&known->own, is_program, folder) = reason == NULL;
+    return reason;
 }
 
 /* Sets the value of each path that Git ignores to 0. */
@@ -244,14 +259,17 @@ static int apply_rule(strata *s, const struct st_file_entry *rule, struct st_pat
     /* The paths below the rule's directory. With its slash, Git would take a directory for one of the
      * names in it. */
     struct st_map taken = {0};
+    struct known_folders known = {0};
     size_t start = folder_size(rule);
     for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
         if (!covers(rule, c->path))
             continue;
-        c->skipped = skip_reason(s, rule, c);
+        c->skipped = skip_reason(s, rule, c, &known);
         if (is_for_git(c))
             *st_map_at(&taken, 0, st_text_trim(st_str_of(c->path + start), "/")) = 1;
     }
+    (void)st_map_release(&known.homes);
+    (void)st_map_release(&known.own);
 
     int code = taken.count > 0 && is_recursive(rule) ? drop_ignored(s, rule, &taken) : STRATA_OK;
     for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
