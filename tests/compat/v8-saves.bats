@@ -104,3 +104,16 @@ old() { # old REPLICA ARGUMENT...
     on a track M.md
     has "$(old a track)" M.md
 }
+
+@test "0.7.0 and this version take turns with one long history" {
+    echo 0 >a/count.md
+    on a track count.md
+    for number in {1..230}; do
+        echo "$number" >a/count.md
+        if ((number % 110 < 2)); then old a track count.md; else on a track count.md; fi >/dev/null
+    done
+    share count.md
+    text_is a/count.md 230
+    text_is b/count.md 230
+    on a doctor
+}

@@ -1,9 +1,9 @@
 # Growth of the commands, counted in work and never in time; snapshots over Git.
-strata_counted = executable('strata_counted', 'count_work.c',
+strata_counted = executable('strata_counted', 'count_work.c', '../support/suspended.c',
   objects: strata.extract_all_objects(recursive: false),
   include_directories: inc, dependencies: [jansson, sqlite], link_with: libstrata,
   link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=sqlite3_step', '-Wl,--wrap=st_process_start',
-    '-Wl,--wrap=st_clock_ms'])
+    '-Wl,--wrap=st_clock_ms', '-Wl,--wrap=clock_gettime'])
 test('growth-work', bats, args: files('work.bats'), env: in_memory + {'STRATA': strata_counted.full_path()},
   depends: strata_counted, timeout: 600)
 many_epochs = executable('many_epochs', 'many_epochs.c', include_directories: inc, link_with: libstrata)
@@ -20,11 +20,13 @@ test('growth-folds', bats, args: files('folds.bats'),
     'HAS_CLUSTER': has_cluster.to_string()}, timeout: 600)
 test('growth-snapshots', bats, args: files('snapshots.bats'), depends: [strata, strata_mortal],
   env: cli_env + in_memory, timeout: 600)
-aged = executable('aged', 'aged.c', include_directories: inc, link_with: libstrata,
-  link_args: '-Wl,--wrap=st_env_posix')
+aged = executable('aged', 'aged.c', '../support/suspended.c', include_directories: inc, link_with: libstrata,
+  link_args: ['-Wl,--wrap=st_env_posix', '-Wl,--wrap=clock_gettime'])
 test('growth-aging', bats, args: files('aging.bats'), depends: [strata, strata_counted, aged],
   env: cli_env + in_memory + {'STRATA': strata_counted.full_path(), 'AGED': aged.full_path()}, timeout: 600)
 test('growth-joins', bats, args: files('joins.bats'), depends: [strata_counted, aged],
+  env: cli_env + in_memory + {'STRATA': strata_counted.full_path(), 'AGED': aged.full_path()}, timeout: 600)
+test('growth-edits', bats, args: files('edits.bats'), depends: [strata_counted, aged],
   env: cli_env + in_memory + {'STRATA': strata_counted.full_path(), 'AGED': aged.full_path()}, timeout: 600)
 test('growth-plans', bats, args: files('plans.bats'), depends: strata_counted,
   env: cli_env + in_memory + {'STRATA': strata_counted.full_path()}, timeout: 600)
