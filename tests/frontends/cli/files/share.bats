@@ -133,6 +133,18 @@ rule_is() { # rule_is FOLDER [ON, DAYS, DROP]
     rule_is b '[true, 30, false]'
 }
 
+@test "the sync service archives when that is due, without any other command" {
+    put a/note.md one
+    create
+    "$STRATA" -C a sync --watch 1s >said 2>&1 3>&- &
+    local service=$!
+    echo "0 0 $((($(date +%s) - 90000) * 1000))" >a/.git/strata/archive-rule # any age; it last ran a day ago
+    patiently grep -qs "went into the snapshot" a/.git/strata/archive-rule.out || true
+    kill "$service"
+    wait "$service" || true
+    has "$(cat a/.git/strata/archive-rule.out)" "went into the snapshot"
+}
+
 @test "share and uninit leave an operator's rule for archiving alone" {
     put a/note.md one
     create
