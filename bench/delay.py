@@ -1,0 +1,87 @@
+#!/usr/bin/env python3
+"""How long an isolated edit takes to arrive, and what looking for it costs.
+
+Both of Strata's replicas run the sync service. Git and Unison have no such service, so a loop runs them as often as
+it looks. All three get each edit at the same moment, and the two sides take turns.
+"""
+import os
+import signal
+import statistics
+import subprocess
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+from pathlib import Path
+
+from benchmark import print_table, setting
+from folder_pairs import STRATA, Git, Pair, Shared, Unison, begun, fresh_home
+
+GIVEN = setting()
+EDITS = GIVEN.size(7, 1)
+# An edit is isolated if the pushes of the one before leave room for its own. It takes up to three.
+ISOLATION_S = GIVEN.size(31, 20)
+LOOK_S = 3
+DELAY_S_MAX = 200
+GIT_ROUND = "git add --all; git commit -qm Save; git pull -q --rebase origin main; git push -q origin main"
+
+
+@contextmanager
+def running(where: Path, trace: Path, *words: str) -> Iterator[None]:
+    with subprocess.Popen(words, cwd=where, env={**os.environ, "GIT_TRACE": str(trace)}, start_new_session=True,
+                          stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        try:
+            yield
+        finally:
+            os.killpg(process.pid, signal.SIGTERM)
+
+
+def delays_s(pairs: list[Pair], number: int) -> list[float]:
+    name = f"hand-over-{number}.md"
+    began = time.monotonic()
+    for pair in pairs:
+        ((pair.b if number % 2 else pair.a) / name).write_text("- over to you\n")
+
+    delays: dict[Pair, float] = {}
+    while len(delays) < len(pairs):
+        assert time.monotonic() < began + DELAY_S_MAX, "an edit does not arrive"
+        time.sleep(0.02)
+        for pair in pairs:
+            if (pair.a / name).exists() and (pair.b / name).exists():
+                delays.setdefault(pair, time.monotonic() - began)
+    return [delays[pair] for pair in pairs]
+
+
+def commands_in_idle_round(trace: Path) -> float:
+    """Git's trace also names the command that serves the remote."""
+    trace.write_text("")
+    time.sleep(5 * LOOK_S)
+    commands = [line for line in trace.read_text().splitlines() if "built-in: git " in line and "upload-pack" not in line]
+    return len(commands) / sum("git ls-remote" in command for command in commands)
+
+
+def main() -> None:
+    with fresh_home() as top, ExitStack() as services:
+        pairs = [begun(top, kind, 1) for kind in (Shared, Git, Unison)]
+        strata, git, unison = pairs
+        trace, no_trace = top / "trace", Path(os.devnull)
+        for side in ("a", "b"):
+            services.enter_context(running(strata.top / side, trace, STRATA, "sync", "--watch", "auto"))
+            services.enter_context(running(git.top / side, no_trace, "sh", "-c", f"while sleep {LOOK_S}; do {GIT_ROUND}; done"))
+        services.enter_context(running(unison.top, no_trace, "unison", "-batch", "-repeat", str(LOOK_S), "a", "b"))
+
+        turns = []
+        for number in range(EDITS):
+            time.sleep(ISOLATION_S)
+            turns.append(delays_s(pairs, number))
+        time.sleep(ISOLATION_S)
+        commands = commands_in_idle_round(trace)
+
+    columns = list(zip(*turns))
+    print_table([f"{EDITS} edits", "Strata", "Git", "Unison"], [
+        ["median delay", *(f"{statistics.median(column):.1f} s" for column in columns)],
+        ["longest delay", *(f"{max(column):.1f} s" for column in columns)],
+        ["Git commands in a round with nothing new", f"{commands:.3g}", "", ""]])
+
+
+if __name__ == "__main__":
+    main()
