@@ -16,7 +16,7 @@
  * its edits keep naming old lines. */
 #define READS_PER_EDIT_MAX 16
 
-struct node {
+struct prune_node {
     bool is_recent; /* of this very run: it had a line at the horizon, or came later */
     bool is_needed;
     uint32_t branch_count; /* children that lead to a needed node */
@@ -28,7 +28,7 @@ struct pruning {
     struct st_str entity;
     const struct st_document *d; /* shows the text at the horizon */
     const uint32_t *arrival;     /* the runs, with each parent before its children */
-    struct node *nodes;
+    struct prune_node *nodes;
 };
 
 static bool is_first_twin(const struct pruning *p, uint32_t run)
@@ -36,7 +36,7 @@ static bool is_first_twin(const struct pruning *p, uint32_t run)
     return p->d->runs[run].first_twin == run;
 }
 
-static bool leads_to_needed(const struct node *n)
+static bool leads_to_needed(const struct prune_node *n)
 {
     return n->is_needed || n->branch_count > 0;
 }

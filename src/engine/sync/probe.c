@@ -20,7 +20,7 @@ void st_probe_release(struct st_probe *probe)
     st_buf_release(&probe->listing.text);
 }
 
-struct comparison {
+struct probe_comparison {
     struct st_probe *probe;
     const struct st_log *log;
     struct st_known_commits known;
@@ -29,7 +29,7 @@ struct comparison {
 };
 
 /* A line is <id> <tab> <ref>. */
-static void compare_line(struct comparison *c, struct st_str line)
+static void compare_line(struct probe_comparison *c, struct st_str line)
 {
     struct st_probe *probe = c->probe;
     bool has_moved = probe->listing.asked_ns != 0 && st_map_get(&c->earlier_lines, 0, line) == 0;
@@ -59,7 +59,7 @@ static void compare_line(struct comparison *c, struct st_str line)
 
 static void compare(struct st_probe *probe, const struct st_log *log, struct st_str listed)
 {
-    struct comparison c = {probe, log, .known = st_known_commits_read(log, probe->space)};
+    struct probe_comparison c = {probe, log, .known = st_known_commits_read(log, probe->space)};
     for (struct st_str rest = st_buf_str(&probe->listing.text); rest.n > 0;)
         *st_map_at(&c.earlier_lines, 0, st_take_until(&rest, '\n')) = 1;
 

@@ -23,6 +23,6 @@ endforeach
 strata_pruning_early = executable('strata_pruning_early', objects: strata.extract_all_objects(recursive: false),
   include_directories: inc, dependencies: [jansson, sqlite, xxhash, early_pruning], link_with: libstrata)
 test('soak-files-recent', python, env: in_memory, timeout: 900,
-  args: ['-B', files('files_soak.py'), strata_pruning_early, '--seed', '4', '--focus', 'state.json', '--rounds', '6'])
+  args: ['-B', files('files_soak.py'), strata_pruning_early, '--seed', '11', '--focus', 'state.json', '--rounds', '6'])
 
 test('archived-saves', python, args: ['-B', files('archived_saves.py'), strata], env: in_memory, timeout: 600)

@@ -69,6 +69,7 @@ struct run_fate {
     bool is_corrected;
     bool is_rewritten; /* the save replaces the passage that it stands in */
     bool is_contested; /* a missing line is a version of an open conflict */
+    bool is_compound;  /* a missing line has several values of JSON */
 };
 
 /* The scopes of `known`. From OWN_LINE on: plus the edit that removed the line. */
@@ -188,6 +189,14 @@ static bool has_correction(const struct guess *g, struct st_str line, size_t nea
     return false;
 }
 
+static bool has_several_keys(const struct guess *g, struct st_str line)
+{
+    const char *first = st_text_find(line, "\":");
+    if (first == NULL || !st_name_has_extension(g->facts->path, "json"))
+        return false;
+    return st_text_find(st_text_from(line, (size_t)(first - line.p) + 1), "\":") != NULL;
+}
+
 static void note_line(struct guess *g, uint32_t run, struct st_str line, bool is_kept, size_t near)
 {
     const struct st_run *r = &g->shown->runs[run];
@@ -216,6 +225,7 @@ static void note_line(struct guess *g, uint32_t run, struct st_str line, bool is
     /* One line without a similar one settles the question, so the search ends there. */
     if (fate->is_recent && fate->edited == fate->unexplained)
         fate->edited += has_correction(g, line, near, true);
+    fate->is_compound |= has_several_keys(g, line);
     fate->unexplained++;
 }
 
@@ -373,9 +383,10 @@ static bool is_excused(const struct guess *g, size_t run)
     if (g->facts->is_blind)
         return false;
 
-    /* A save from an older text would not have a new version of the very line. */
+    /* A save from an older text would not have a new version of the very line, unless that has several values. */
     bool is_edited = fate->edited == fate->unexplained;
-    bool is_deliberate = !g->is_stale && (is_edited || !g->adds_lines);
+    bool is_targeted = is_edited && !fate->is_compound;
+    bool is_deliberate = !g->is_stale && (is_targeted || !g->adds_lines);
     if (!fate->is_recent || (is_known_to_finder(g, r) && is_deliberate))
         return true;
 
