@@ -13,6 +13,7 @@
 #include "engine/sync/unsent.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* A listing does not show all upkeep, such as the new ref after an archive. So a sync comes this often. */
 #define UPKEEP_MS (UINT64_C(60) * 60 * 1000)
@@ -138,11 +139,16 @@ static void count_pushes(strata *s, struct st_sync_service *service, uint64_t li
     for (unsigned i = 0; i < probe->own_pushes + probe->other_pushes; i++)
         st_sync_pace_note_push(&service->pace, i < probe->own_pushes, now_ms(s));
 
-    if (probe->has_ledger_moved) {
-        bool is_own = st_lib_ledger_is_on(s, probe->remote) &&
-                      st_git_ledger_contact(s->ledger).pushed_ns >= listed_before_ns;
-        st_sync_pace_note_push(&service->pace, is_own, now_ms(s));
-    }
+    if (!probe->has_ledger_moved)
+        return;
+
+    /* The ledger is one ref, but each machine that has sent something may have pushed it. */
+    bool is_own = st_lib_ledger_is_on(s, probe->remote) &&
+                  st_git_ledger_contact(s->ledger).pushed_ns >= listed_before_ns;
+    if (is_own)
+        st_sync_pace_note_push(&service->pace, true, now_ms(s));
+    for (unsigned i = 0; i < MAX(probe->other_pushes, is_own ? 0U : 1U); i++)
+        st_sync_pace_note_push(&service->pace, false, now_ms(s));
 }
 
 static bool has_ledger_news(strata *s, const struct st_probe *probe)
@@ -172,6 +178,7 @@ enum st_sync_step st_sync_service_begin(strata *s, struct st_sync_service *servi
     char git_dir[ST_PATH_SIZE];
     struct st_sync_pace *pace = &service->pace;
     uint64_t listed_before_ns = service->probe.listing.asked_ns;
+    pace->seed = s->log.identity.replica;
     if (pace->active_ms == 0)
         pace->active_ms = now_ms(s);
 

@@ -22,6 +22,8 @@
 #define PATIENCE_MS (2 * MINUTE_MS)
 /* Of the machines that wait for room, the one that has just pushed hesitates so long, and the others less. */
 #define HESITATION_MS 8000
+/* Machines that have pushed together would do so again. So each adds a random time of up to this. */
+#define SPREAD_MS 8000
 
 static void add_time(struct st_push_times *times, uint64_t now_ms)
 {
@@ -40,17 +42,24 @@ void st_sync_pace_note_push(struct st_sync_pace *pace, bool is_own, uint64_t now
     pace->active_ms = now_ms;
 }
 
-/* From when on `count` more pushes leave the last minute with at most `limit`. */
+/* From when on `count` more pushes keep to `limit` a minute. Machines that push together can exceed it, and
+ * the longer periods make up for that. */
 static uint64_t room_ms(const struct st_push_times *times, unsigned count, unsigned limit)
 {
-    uint64_t last_to_expire_ms = times->ms[limit - count];
-    return last_to_expire_ms != 0 ? last_to_expire_ms + MINUTE_MS : 0;
+    uint64_t at_ms = 0;
+    for (unsigned minutes = 1; minutes <= ST_PACE_MINUTES; minutes++) {
+        uint64_t last_to_expire_ms = times->ms[minutes * limit - count];
+        if (last_to_expire_ms != 0)
+            at_ms = MAX(at_ms, last_to_expire_ms + minutes * MINUTE_MS);
+    }
+    return at_ms;
 }
 
 static uint64_t hesitation_ms(const struct st_sync_pace *pace, uint64_t at_ms)
 {
     uint64_t since_own_ms = MIN(at_ms - MIN(pace->own.ms[0], at_ms), PATIENCE_MS);
-    return HESITATION_MS * (PATIENCE_MS - since_own_ms) / PATIENCE_MS;
+    uint64_t random = ((pace->seed ^ pace->own.ms[0]) * UINT64_C(0x9e3779b97f4a7c15)) >> 32;
+    return HESITATION_MS * (PATIENCE_MS - since_own_ms) / PATIENCE_MS + random % SPREAD_MS;
 }
 
 static uint64_t change_ms(const struct st_sync_pace *pace)

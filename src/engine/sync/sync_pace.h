@@ -14,13 +14,16 @@
 #include <stdint.h>
 
 #define ST_PUSHES_A_MINUTE 6
+/* The limit also holds for the average of so many minutes. */
+#define ST_PACE_MINUTES 3
 
 /* The latest pushes, the newest first. */
 struct st_push_times {
-    uint64_t ms[ST_PUSHES_A_MINUTE];
+    uint64_t ms[ST_PACE_MINUTES * ST_PUSHES_A_MINUTE];
 };
 
 struct st_sync_pace {
+    uint64_t seed;      /* differs between machines */
     uint64_t active_ms; /* the last change, here or on the remote */
     uint64_t looked_ms;
     unsigned failures; /* of the last rounds, in a row */

@@ -8,6 +8,8 @@
 #define MINUTE_MS (60 * SECOND_MS)
 #define START_MS  (1000 * MINUTE_MS)
 #define STEP_MS   100
+/* Until other machines can see a push. */
+#define PUSH_MS 1500
 
 #define MACHINES_MAX 4
 #define PUSHES_MAX   2048
@@ -60,7 +62,8 @@ static void test_claims_that_use_up_all_pushes_delay_a_change_by_two_minutes(voi
 struct machine {
     struct st_sync_pace pace;
     uint64_t edit_period_ms, next_edit_ms; /* a period of 0: it only reads */
-    size_t seen;                           /* pushes */
+    uint64_t busy_until_ms;
+    size_t seen; /* pushes */
 };
 
 struct fleet {
@@ -68,6 +71,7 @@ struct fleet {
     size_t count;
     struct {
         size_t machine;
+        uint64_t began_ms;
         uint64_t edited_ms; /* 0: it has no change */
     } pushes[PUSHES_MAX];
     size_t push_count;
@@ -77,7 +81,8 @@ struct fleet {
 static void look(struct fleet *f, size_t index)
 {
     struct machine *m = &f->machines[index];
-    for (; m->seen < f->push_count; m->seen++) {
+    for (; m->seen < f->push_count && f->pushes[m->seen].began_ms + PUSH_MS <= f->now_ms;
+         m->seen++) {
         bool is_own = f->pushes[m->seen].machine == index;
         uint64_t edited_ms = f->pushes[m->seen].edited_ms;
         st_sync_pace_note_push(&m->pace, is_own, f->now_ms);
@@ -98,9 +103,11 @@ static void send_waiting(struct fleet *f, size_t index)
     for (unsigned i = 0; i < count; i++) {
         assert_true(f->push_count < PUSHES_MAX);
         f->pushes[f->push_count].machine = index;
+        f->pushes[f->push_count].began_ms = f->now_ms;
         f->pushes[f->push_count++].edited_ms = pace->changed_ms;
     }
     pace->changed_ms = pace->owed_ms = 0;
+    f->machines[index].busy_until_ms = f->now_ms + PUSH_MS;
 }
 
 static void step(struct fleet *f, size_t index)
@@ -112,7 +119,7 @@ static void step(struct fleet *f, size_t index)
         if (m->pace.changed_ms == 0)
             m->pace.changed_ms = f->now_ms;
     }
-    if (f->now_ms < st_sync_pace_due_ms(&m->pace))
+    if (f->now_ms < MAX(m->busy_until_ms, st_sync_pace_due_ms(&m->pace)))
         return;
 
     look(f, index);
@@ -125,9 +132,10 @@ static void run_hour(struct fleet *f, const uint64_t *periods_ms, size_t count, 
 {
     *f = (struct fleet){.count = count};
     for (size_t i = 0; i < count; i++)
-        f->machines[i] = (struct machine){.pace = {.active_ms = START_MS, .push_count = 2},
-                                          .edit_period_ms = periods_ms[i],
-                                          .next_edit_ms = START_MS + i * apart_ms};
+        f->machines[i] =
+            (struct machine){.pace = {.seed = i * 7919, .active_ms = START_MS, .push_count = 2},
+                             .edit_period_ms = periods_ms[i],
+                             .next_edit_ms = START_MS + i * apart_ms};
 
     for (f->now_ms = START_MS; f->now_ms < START_MS + 60 * MINUTE_MS; f->now_ms += STEP_MS)
         for (size_t i = 0; i < count; i++)
@@ -142,7 +150,7 @@ static void test_an_isolated_edit_waits_only_for_the_next_look(void **state)
         uint64_t apart_ms = 35 * SECOND_MS + seed * 7300;
         const uint64_t periods_ms[] = {2 * apart_ms, 2 * apart_ms};
         run_hour(&f, periods_ms, 2, apart_ms);
-        assert_in_range(f.longest_delay_ms, 1, 3 * SECOND_MS);
+        assert_in_range(f.longest_delay_ms, 1, PUSH_MS + 3 * SECOND_MS);
     }
 }
 
@@ -155,7 +163,7 @@ static void test_busy_machines_share_six_pushes_a_minute(void **state)
             const uint64_t periods_ms[] = {SECOND_MS, seed * SECOND_MS, 7 * SECOND_MS, SECOND_MS};
             run_hour(&f, periods_ms, count, seed * 1700);
             assert_in_range(f.push_count, 4 * 60, 6 * 60);
-            assert_true(f.longest_delay_ms <= 2 * MINUTE_MS + 3 * SECOND_MS);
+            assert_true(f.longest_delay_ms <= 2 * MINUTE_MS + 2 * PUSH_MS + 3 * SECOND_MS);
         }
     }
 }
