@@ -79,6 +79,21 @@ bool st_tracked_is_repair(struct st_tracked *t, uint64_t edit)
     return is_repair;
 }
 
+static size_t count_archived(const struct st_saves *h, const struct st_heads *heads)
+{
+    size_t count = 0;
+    for (size_t k = 0; k < heads->count; k++)
+        count += st_save_is_archived(&h->list[heads->list[k]]);
+    return count;
+}
+
+static bool has_duplicate_keys(struct st_saves *h, struct st_str json)
+{
+    ST_AUTO(st_entries_release) struct st_entries tree = st_entries_read(ST_FORMAT_JSON, json);
+    st_saves_check(h, tree.failed ? ST_NO_MEMORY : ST_OK);
+    return tree.has_duplicates;
+}
+
 struct recorded {
     const struct st_save *latest; /* NULL: there is none */
     size_t own_count;
@@ -107,8 +122,13 @@ static struct recorded find_recorded(struct st_saves *h, const struct st_heads *
             found.latest = save;
     }
 
-    bool is_broken = found.latest != NULL && h->is_json &&
-                     !st_json_valid(st_saves_text(h, found.latest->version));
+    if (found.latest == NULL || !h->is_json)
+        return found;
+
+    /* A guessed version may have the lines of two repairs. */
+    struct st_str text = st_saves_text(h, found.latest->version);
+    bool is_guessed = count_archived(h, heads) > 0;
+    bool is_broken = !st_json_valid(text) || (is_guessed && has_duplicate_keys(h, text));
     return is_broken ? (struct recorded){0} : found;
 }
 
@@ -226,6 +246,13 @@ static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads 
             sides.list[k].proposal = st_saves_text(h, earlier);
     }
     return sides;
+}
+
+struct st_str st_saves_merged_text(struct st_saves *h, const bool *version)
+{
+    if (st_saves_heads(h, version).count <= 1)
+        return st_saves_text(h, version);
+    return common_text(h, version, (const bool *const[]){version, version}, 0);
 }
 
 /* --- conflicts that this merge finds anew ----------------------------------------------------- */
@@ -373,12 +400,18 @@ static bool fits_conflicts(struct st_str text, struct st_merge_sides sides,
     return true;
 }
 
-static bool has_archived_head(const struct st_saves *h, const struct st_heads *heads)
+/* Whether the shared text cannot stay as it is. */
+static bool is_broken_data(struct st_saves *h, const struct st_conflicts *conflicts)
 {
-    for (size_t k = 0; k < heads->count; k++)
-        if (st_save_is_archived(&h->list[heads->list[k]]))
-            return true;
-    return false;
+    if (h->is_json) {
+        struct st_str text = st_saves_text(h, h->all);
+        return !st_json_valid(text) || has_duplicate_keys(h, text);
+    }
+
+    bool has_rival_lines = false;
+    for (size_t i = 0; i < conflicts->count; i++)
+        has_rival_lines |= conflicts->list[i]->origin == ST_ORIGIN_CRDT;
+    return is_data(h->t) && has_rival_lines;
 }
 
 /* A repair writes the lines that it moves anew. So it can double one, or undo a concurrent removal, and another
@@ -393,7 +426,7 @@ static bool is_worth_repair(struct st_saves *h, const struct st_heads *heads,
     if (st_differ_only_in_order(st_format_of(h->t->entity), shared, merged))
         return !fits_conflicts(shared, sides, &r->conflicts);
 
-    bool is_unasked_guess = has_archived_head(h, heads) && r->conflicts.count == 0;
+    bool is_unasked_guess = count_archived(h, heads) > 0 && r->conflicts.count == 0;
     return !is_unasked_guess || st_lines_sum(shared) == st_lines_sum(merged);
 }
 
@@ -412,8 +445,16 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
     if (heads.count == 1 && may_be_concurrent(h, &heads) && recorded.latest != NULL)
         return;
 
-    struct st_merge_sides sides = sides_of(h, &heads, 0);
     if (h->code != ST_OK || !st_saves_check(h, st_conflicts_load(h->t, &r->conflicts)))
+        return;
+
+    /* Archived saves were usually merged while their contexts were known. A guess must not overrule that. */
+    bool is_only_guessed = count_archived(h, &heads) == heads.count;
+    if (is_only_guessed && !is_broken_data(h, &r->conflicts))
+        return;
+
+    struct st_merge_sides sides = sides_of(h, &heads, 0);
+    if (h->code != ST_OK)
         return;
     for (size_t i = 0; i < r->conflicts.count; i++)
         mark_outdated(h, &heads, r->conflicts.list[i]);

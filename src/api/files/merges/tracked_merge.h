@@ -28,6 +28,10 @@ bool st_tracked_is_rigid(const struct st_tracked *t);
  * this replica has, so also call it before one is recorded. */
 int st_tracked_reconcile(struct st_tracked *t);
 
+struct st_saves;
+/* The text of a version, with its concurrent saves merged. See tracked_saves.h. */
+struct st_str st_saves_merged_text(struct st_saves *h, const bool *version);
+
 /* Whether the edit with this number is part of a repair. False after an error. */
 bool st_tracked_is_repair(struct st_tracked *t, uint64_t edit);
 

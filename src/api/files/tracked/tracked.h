@@ -200,6 +200,18 @@ int st_tracked_list_saved(struct st_tracked *t, struct st_str saved, const char 
 /* Records `lines` as the text, by the handle's agent, with the line endings of that time. Restores
  * the file if it is deleted. Needs t->text, and no entry. */
 int st_tracked_put_back(struct st_tracked *t, struct st_str lines, uint64_t as_of_ms);
+
+/* A file at a past time. */
+struct st_past_text {
+    bool has_edits;
+    struct st_document lines; /* of the saves that any replica had made by then */
+    struct st_buf text;       /* the same, with concurrent saves merged */
+};
+
+/* Needs t->text. With `names_save`, the exact time of a save gives its author's text. Release *out in any case. */
+int st_tracked_read_past(struct st_tracked *t, uint64_t as_of_ms, bool names_save,
+                         struct st_past_text *out);
+void st_past_text_release(struct st_past_text *past);
 /* Within a read: appends each path with records that begins with `prefix`, and a NUL. "./": all. */
 enum st_code st_tracked_paths_below(strata *s, const char *prefix, struct st_buf *out);
 

@@ -21,59 +21,85 @@ static int find_edit_at(struct st_tracked *t, uint64_t time_ms, struct st_past_o
     return st_lib_end_with(t->s, got);
 }
 
-/* The exact time of a save names the text that its author saved. The edits up to that time would also have the
- * lines of concurrent saves, unmerged. Sets *out, which may be t->text, only if there is such a save. */
-static int read_save_at(struct st_tracked *t, uint64_t time_ms, struct st_document *out,
-                        bool *is_found)
+/* The saves that make the text of that time. `exact_number` is the entry of a save that the time names, or 0. */
+static const bool *find_version(struct st_saves *h, uint64_t as_of_ms, uint64_t exact_number)
 {
-    struct st_past_op past = {0};
-    int code = find_edit_at(t, time_ms, &past);
-    if (code != STRATA_OK || past.number == 0)
-        return code;
-    code = st_tracked_read(t);
-    if (code == STRATA_OK)
-        code = st_lib_begin(t->s);
+    bool *version = st_saves_none(h);
+    for (size_t i = 0; h->code == ST_OK && i < h->count; i++) {
+        if (h->list[i].number == exact_number)
+            return st_saves_version(h, i);
+        version[i] = st_saves_get(h, i)->time.ms <= as_of_ms;
+    }
+    return version;
+}
+
+/* An older edit may arrive after a newer one, so the saves are chosen one by one. */
+static int choose_saves(struct st_tracked *t, uint64_t as_of_ms, uint64_t exact_number,
+                        struct st_past_text *out)
+{
+    int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
 
     ST_AUTO(st_saves_release) struct st_saves h = {.t = t, .is_json = st_tracked_is_json(t)};
     st_saves_read(&h, true);
-    for (size_t i = 0; i < h.count && !*is_found; i++) {
-        if (h.list[i].number != past.number)
-            continue;
-        (void)st_saves_text(&h, st_saves_version(&h, i));
-        *is_found = h.code == ST_OK;
-    }
-
-    /* The caller has no other use for t->text. */
-    st_document_release(&t->text);
-    if (*is_found) {
-        *out = h.text;
+    const bool *version = find_version(&h, as_of_ms, exact_number);
+    struct st_str merged = st_saves_merged_text(&h, version);
+    (void)st_saves_text(&h, version);
+    if (h.code == ST_OK) {
+        st_buf_add_str(&out->text, merged);
+        out->lines = h.text;
         h.text = (struct st_document){0};
     }
     return st_lib_end_with(t->s, h.code == ST_VERSION ? ST_OK : h.code);
 }
 
-static int read_as_of(struct st_tracked *t, uint64_t as_of_ms, struct st_document *out)
+int st_tracked_read_past(struct st_tracked *t, uint64_t as_of_ms, bool names_save,
+                         struct st_past_text *out)
 {
-    struct st_past_op last;
-    uint64_t edits = 0;
-    if (as_of_ms == 0)
-        return st_tracked_read_at(t, UINT64_MAX, out);
-
-    bool is_save = false;
-    int code = read_save_at(t, as_of_ms, out, &is_save);
-    if (code != STRATA_OK || is_save)
-        return code;
-
-    code = st_lib_begin(t->s);
+    struct st_past_op exact = {0}, last;
+    *out = (struct st_past_text){.text = st_buf_new()};
+    int code = names_save ? find_edit_at(t, as_of_ms, &exact) : STRATA_OK;
     if (code == STRATA_OK)
-        code =
-            st_lib_end_with(t->s, st_history_edit_until(t->s, t->entity, as_of_ms, &last, &edits));
+        code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
-    if (edits > 0)
-        return st_tracked_read_at(t, edits, out);
+
+    uint64_t edits;
+    code = st_lib_end_with(t->s, st_history_edit_until(t->s, t->entity, as_of_ms, &last, &edits));
+    out->has_edits = edits > 0;
+    if (code == STRATA_OK && out->has_edits)
+        code = choose_saves(t, as_of_ms, exact.number, out);
+
+    /* The saves of release 0.1.0 cannot be taken apart. */
+    if (code == STRATA_OK && out->has_edits && out->lines.rows.alloc == NULL) {
+        code = st_tracked_read_at(t, edits, &out->lines);
+        st_document_text(&out->lines, &out->text);
+    }
+    return code == STRATA_OK && out->text.failed ? st_lib_no_memory(t->s) : code;
+}
+
+void st_past_text_release(struct st_past_text *past)
+{
+    st_document_release(&past->lines);
+    st_buf_release(&past->text);
+}
+
+/* Reads t->text too. A time of 0 is now. */
+static int read_as_of(struct st_tracked *t, uint64_t as_of_ms, struct st_past_text *out)
+{
+    int code = st_tracked_read(t);
+    if (code != STRATA_OK)
+        return code;
+    if (as_of_ms == 0) {
+        *out = (struct st_past_text){.text = st_buf_new()};
+        st_document_text(&t->text, &out->text);
+        return out->text.failed ? st_lib_no_memory(t->s) : STRATA_OK;
+    }
+
+    code = st_tracked_read_past(t, as_of_ms, true, out);
+    if (code != STRATA_OK || out->has_edits)
+        return code;
     st_lib_fail(t->s, ST_NOT_FOUND, "%s was not tracked yet at that time", t->e->path);
     return st_lib_hint_format(t->s, "`strata log --all --file %s` lists its edits",
                               st_lib_shell_word(t->s, t->e->path));
@@ -111,10 +137,12 @@ int st_file_line_each(strata *s, const char *given, uint64_t as_of_ms, st_file_l
         return code;
     e->is_dropped = e->is_new; /* without the lock, a deleted file's entry serves only this call */
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
-    code = read_as_of(&t, as_of_ms, &t.text);
-    for (size_t i = 0; code == STRATA_OK && i < t.text.span_count; i++) {
-        const struct st_span *span = &t.text.spans[i];
-        const struct st_run *run = &t.text.runs[span->run];
+    ST_AUTO(st_past_text_release) struct st_past_text past = {0};
+    code = read_as_of(&t, as_of_ms, &past);
+    const struct st_document *lines = as_of_ms != 0 ? &past.lines : &t.text;
+    for (size_t i = 0; code == STRATA_OK && i < lines->span_count; i++) {
+        const struct st_span *span = &lines->spans[i];
+        const struct st_run *run = &lines->runs[span->run];
         struct st_change_origin origin;
         code = find_origin(&t, run, &origin);
         for (uint32_t k = 0; code == STRATA_OK && k < span->count; k++)
@@ -213,18 +241,12 @@ int st_tracked_put_back(struct st_tracked *t, struct st_str lines, uint64_t as_o
 static int record_revert(strata *s, struct st_file_entry *e, uint64_t as_of_ms, bool *changed)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
-    ST_AUTO(st_document_release) struct st_document then = {0};
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    ST_AUTO(st_past_text_release) struct st_past_text then = {0};
     int code = read_as_of(&t, as_of_ms, &then);
-    if (code == STRATA_OK)
-        code = st_tracked_read(&t);
     if (code != STRATA_OK)
         return code;
 
-    st_document_text(&then, &text);
-    if (text.failed)
-        return st_lib_no_memory(s);
-    collect_text(&t, st_buf_str(&text), as_of_ms);
+    collect_text(&t, st_buf_str(&then.text), as_of_ms);
     *changed = t.ops.count > 0;
     return st_tracked_apply(&t);
 }

@@ -17,7 +17,6 @@ struct reverting {
 /* What a file was at the time. */
 struct past_file {
     bool existed;
-    uint64_t edits;
     struct st_buf text;
 };
 
@@ -42,26 +41,21 @@ static enum st_code read_past_presence(struct st_tracked *t, uint64_t as_of_ms,
 
 static int read_past(struct st_tracked *t, uint64_t as_of_ms, struct past_file *out)
 {
-    struct st_past_op latest;
     struct st_file_presence presence = {0};
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
+    code = st_lib_end_with(t->s, read_past_presence(t, as_of_ms, &presence));
 
-    enum st_code got = st_history_edit_until(t->s, t->entity, as_of_ms, &latest, &out->edits);
-    if (got == ST_OK)
-        got = read_past_presence(t, as_of_ms, &presence);
-    code = st_lib_end_with(t->s, got);
-
-    ST_AUTO(st_document_release) struct st_document then = {0};
+    ST_AUTO(st_past_text_release) struct st_past_text then = {0};
     if (code == STRATA_OK)
-        code = st_tracked_read_at(t, out->edits, &then);
+        code = st_tracked_read_past(t, as_of_ms, false, &then);
     if (code != STRATA_OK)
         return code;
 
-    bool was_created = out->edits > 0 || presence.is_written;
-    out->existed = was_created && !st_document_is_deleted(&then, &presence);
-    st_document_text(&then, &out->text);
+    bool was_created = then.has_edits || presence.is_written;
+    out->existed = was_created && !st_document_is_deleted(&then.lines, &presence);
+    st_buf_add_str(&out->text, st_buf_str(&then.text));
     return out->text.failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 

@@ -226,3 +226,48 @@ nothing_is_pending() {
     json '.data.pending == []'
     same "$(cat a/?.jsonl | wc -l)" 54
 }
+
+@test "a replica that joins after an archive leaves a merge and its conflict as they are" {
+    lines a/n.md '## Doing|- one|- two|- three|## Later|- four|- five|- six'
+    syncs a b
+    sed -i s/one/ONE/ a/n.md
+    on a status
+    lines b/n.md '## Doing|- one|- two|- three|- four|## Later|- five|- six'
+    syncs a b
+    sed -i /four/d a/n.md
+    on a status
+    echo '- seven' >>b/n.md
+    on b status
+    syncs a b a b
+    merged=$(paste -sd'|' a/n.md)
+    offered=$(versions a n.md)
+    [ -n "$offered" ]
+
+    on a archive --older-than 0
+    syncs a b a
+    join_hub c
+    on c track ./
+    syncs c a b c
+    both_have n.md "$merged"
+    text_is c/n.md "$merged"
+    same "$(versions a n.md)" "$offered"
+}
+
+@test "the text of a past time lacks later edits, also if an older one arrives after them" {
+    lines a/s.json '{|"n": 0,|"z": 0|}'
+    syncs a b
+    lines b/s.json '{|"n": 0,|"z": 1|}'
+    on b status
+    lines a/s.json '{|"n": 1, "m": 1,|"z": 0|}'
+    on a status
+    sleep 0.01
+    then=$(date -u +%FT%T.%3NZ)
+    sleep 0.01
+    lines a/s.json '{|"n": 2, "m": 1,|"z": 0|}'
+    syncs a b a
+
+    hasnt "$(on a blame s.json --as-of "$then")" '"n": 2'
+    on a revert ./ --to "$then"
+    same "$(jq -c . a/s.json)" '{"n":1,"m":1,"z":1}'
+    has "$(on a revert s.json --to "$then" 2>&1)" already
+}
