@@ -43,8 +43,7 @@ bool st_tracked_is_rigid(const struct st_tracked *t)
     return st_tracked_is_json(t) || st_tracked_is_code(t);
 }
 
-/* Whether the CRDT's lines alone can make an invalid text. */
-static bool is_data(const struct st_tracked *t)
+bool st_tracked_is_data(const struct st_tracked *t)
 {
     return st_tracked_is_rigid(t) || st_format_of(t->entity) == ST_FORMAT_YAML;
 }
@@ -171,6 +170,13 @@ static struct st_str found_text(struct st_saves *h, const bool *side, const bool
     return ST_STR("");
 }
 
+/* Another order of the same entries is not worth a repair. */
+static bool needs_no_repair(const struct st_saves *h, struct st_str lines, struct st_str merged)
+{
+    return !st_tracked_is_data(h->t) &&
+           st_differ_only_in_order(st_format_of(h->t->entity), lines, merged);
+}
+
 /* The text that both sides started from. If `common` has concurrent saves itself, that is their merge. */
 static struct st_str common_text(struct st_saves *h, const bool *common, const bool *const sides[2],
                                  unsigned depth)
@@ -180,14 +186,14 @@ static struct st_str common_text(struct st_saves *h, const bool *common, const b
         may_be_concurrent(h, &heads) ? find_recorded(h, &heads).latest : NULL;
     const bool *version = repair != NULL ? repair->version : heads.seen;
 
-    struct st_str text =
-        is_data(h->t) ? st_saves_text(h, version) : st_saves_text_with_twins(h, version, sides);
+    struct st_str text = st_tracked_is_data(h->t) ? st_saves_text(h, version)
+                                                  : st_saves_text_with_twins(h, version, sides);
 
     /* Usually both sides have merged these saves, and needed no repair. But that may be owed to a repair
      * of only some of them, which `text` lacks. */
     bool lacks_repair = h->code == ST_OK && memcmp(common, heads.seen, h->count) != 0;
-    bool may_be_wrong =
-        is_data(h->t) || lacks_repair || (h->code == ST_OK && st_shows_several_trees(&h->text));
+    bool may_be_wrong = st_tracked_is_data(h->t) || lacks_repair ||
+                        (h->code == ST_OK && st_shows_several_trees(&h->text));
     if (heads.count <= 1 || repair != NULL || !may_be_wrong || depth >= BASE_DEPTH_MAX)
         return text;
 
@@ -197,9 +203,8 @@ static struct st_str common_text(struct st_saves *h, const bool *common, const b
     struct st_buf buffer = st_sides_merge(h->t, inner, NULL);
     struct st_str merged = st_saves_keep(h, &buffer);
 
-    /* Another order was not worth a repair. So the authors went on from `text`, and have moved nothing. */
-    bool was_left = !is_data(h->t) && !lacks_repair &&
-                    st_differ_only_in_order(st_format_of(h->t->entity), text, merged);
+    /* Then the authors went on from `text`, and have moved nothing. */
+    bool was_left = !lacks_repair && needs_no_repair(h, text, merged);
     return was_left ? text : merged;
 }
 
@@ -250,9 +255,17 @@ static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads 
 
 struct st_str st_saves_merged_text(struct st_saves *h, const bool *version)
 {
-    if (st_saves_heads(h, version).count <= 1)
-        return st_saves_text(h, version);
-    return common_text(h, version, (const bool *const[]){version, version}, 0);
+    struct st_heads heads = st_saves_heads(h, version);
+    struct st_str lines = st_saves_text(h, version);
+    if (heads.count <= 1)
+        return lines;
+
+    struct st_merge_sides sides = sides_of(h, &heads, 0);
+    if (h->code != ST_OK)
+        return lines;
+    struct st_buf buffer = st_sides_merge(h->t, sides, NULL);
+    struct st_str merged = st_saves_keep(h, &buffer);
+    return needs_no_repair(h, lines, merged) ? lines : merged;
 }
 
 /* --- conflicts that this merge finds anew ----------------------------------------------------- */
@@ -411,7 +424,7 @@ static bool is_broken_data(struct st_saves *h, const struct st_conflicts *confli
     bool has_rival_lines = false;
     for (size_t i = 0; i < conflicts->count; i++)
         has_rival_lines |= conflicts->list[i]->origin == ST_ORIGIN_CRDT;
-    return is_data(h->t) && has_rival_lines;
+    return st_tracked_is_data(h->t) && has_rival_lines;
 }
 
 /* A repair writes the lines that it moves anew. So it can double one, or undo a concurrent removal, and another
@@ -448,9 +461,11 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
     if (h->code != ST_OK || !st_saves_check(h, st_conflicts_load(h->t, &r->conflicts)))
         return;
 
-    /* Archived saves were usually merged while their contexts were known. A guess must not overrule that. */
-    bool is_only_guessed = count_archived(h, &heads) == heads.count;
-    if (is_only_guessed && !is_broken_data(h, &r->conflicts))
+    /* What an archived save had seen is a guess, which differs between replicas. So it must not overrule a
+     * recorded repair, nor the merge that was made before the archive. */
+    size_t archived_count = count_archived(h, &heads);
+    bool was_merged = archived_count == heads.count || recorded.latest != NULL;
+    if (archived_count > 0 && was_merged && !is_broken_data(h, &r->conflicts))
         return;
 
     struct st_merge_sides sides = sides_of(h, &heads, 0);
@@ -460,7 +475,7 @@ static void merge_saves(struct st_saves *h, struct reconciling *r)
         mark_outdated(h, &heads, r->conflicts.list[i]);
 
     r->text = st_sides_merge(h->t, sides, &r->conflicts);
-    bool is_repair_optional = !is_data(h->t) && !r->text.failed;
+    bool is_repair_optional = !st_tracked_is_data(h->t) && !r->text.failed;
     if (is_repair_optional && !is_worth_repair(h, &heads, sides, r)) {
         st_buf_reset(&r->text);
         st_buf_add_str(&r->text, st_saves_text(h, h->all));

@@ -23,6 +23,8 @@ bool st_tracked_is_code(const struct st_tracked *t);
 bool st_tracked_is_whole(const struct st_tracked *t);
 /* JSON or code. There an equal line says nothing, so only whole texts are compared. */
 bool st_tracked_is_rigid(const struct st_tracked *t);
+/* That, or YAML: the CRDT's lines alone can make an invalid text. */
+bool st_tracked_is_data(const struct st_tracked *t);
 
 /* Merges what has arrived. Call it before the file is written. An edit counts as having seen all that
  * this replica has, so also call it before one is recorded. */

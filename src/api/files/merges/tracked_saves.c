@@ -1,6 +1,7 @@
 /* tracked_saves.c - see tracked_saves.h. */
 #include "api/files/merges/tracked_saves.h"
 
+#include "api/files/merges/tracked_merge.h"
 #include "base/util/hash_map.h"
 #include "engine/store/log/log_epoch_folding.h"
 
@@ -338,6 +339,7 @@ static uint64_t first_removal(const struct st_document *d, struct st_str cuts)
 static uint64_t first_missed(const struct st_saves *h, const struct st_save *save)
 {
     bool is_archived = st_save_is_archived(save);
+    bool cuts_tell = h->is_json || (is_archived && st_tracked_is_data(h->t));
     uint64_t first = UINT64_MAX;
     for (size_t i = 0; !save->is_repair && i < save->count; i++) {
         const struct st_save_edit *edit = &save->list[i];
@@ -347,7 +349,7 @@ static uint64_t first_missed(const struct st_saves *h, const struct st_save *sav
 
         bool may_be_stale = st_lines_unaware(edit->cuts) || (is_archived && edit->run != NULL);
         uint64_t removal =
-            h->is_json && may_be_stale ? first_removal(&h->t->text, edit->cuts) : first;
+            cuts_tell && may_be_stale ? first_removal(&h->t->text, edit->cuts) : first;
         if (removal < first)
             first = removal;
     }

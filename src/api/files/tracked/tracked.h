@@ -203,6 +203,7 @@ int st_tracked_put_back(struct st_tracked *t, struct st_str lines, uint64_t as_o
 
 /* A file at a past time. */
 struct st_past_text {
+    uint64_t time_ms;
     bool has_edits;
     struct st_document lines; /* of the saves that any replica had made by then */
     struct st_buf text;       /* the same, with concurrent saves merged */

@@ -4,7 +4,11 @@
 #include "api/facts/facts.h"
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/merges/tracked_saves.h"
+#include "base/util/text_scan.h"
 #include "engine/markdown/text_edit.h"
+#include "engine/merge/line_merge.h"
+
+#include <stdlib.h>
 
 /* The newest entry of the text that has exactly this time. Its number is 0 if there is none. */
 static int find_edit_at(struct st_tracked *t, uint64_t time_ms, struct st_past_op *out)
@@ -58,7 +62,7 @@ int st_tracked_read_past(struct st_tracked *t, uint64_t as_of_ms, bool names_sav
                          struct st_past_text *out)
 {
     struct st_past_op exact = {0}, last;
-    *out = (struct st_past_text){.text = st_buf_new()};
+    *out = (struct st_past_text){.time_ms = as_of_ms, .text = st_buf_new()};
     int code = names_save ? find_edit_at(t, as_of_ms, &exact) : STRATA_OK;
     if (code == STRATA_OK)
         code = st_lib_begin(t->s);
@@ -125,6 +129,51 @@ static int find_origin(struct st_tracked *t, const struct st_run *run, struct st
     return code;
 }
 
+/* Returns the run of each line of `text`, or NULL for a line that only a merge has. Free the list. */
+static const struct st_run **find_runs(const struct st_document *lines, struct st_str text)
+{
+    ST_AUTO(st_buf_release) struct st_buf unmerged = st_buf_new();
+    st_document_text(lines, &unmerged);
+    size_t *match = NULL;
+    if (unmerged.failed || st_lines_match(st_buf_str(&unmerged), text, &match) != ST_OK) {
+        free(match);
+        return NULL;
+    }
+
+    const struct st_run **runs = calloc(st_line_count(text) + 1, sizeof(const struct st_run *));
+    size_t number = 0;
+    for (size_t i = 0; runs != NULL && i < lines->span_count; i++)
+        for (uint32_t k = 0; k < lines->spans[i].count; k++, number++)
+            if (match[number] != ST_NO_LINE)
+                runs[match[number]] = &lines->runs[lines->spans[i].run];
+    free(match);
+    return runs;
+}
+
+static int visit_lines(struct st_tracked *t, const struct st_past_text *past,
+                       const struct st_document *lines, st_file_line_visit *visit, void *arg)
+{
+    struct st_str rest = st_buf_str(&past->text);
+    const struct st_run **runs = find_runs(lines, rest);
+    if (runs == NULL)
+        return st_lib_no_memory(t->s);
+
+    int code = STRATA_OK;
+    struct st_change_origin origin;
+    for (size_t i = 0; code == STRATA_OK && rest.n > 0; i++) {
+        if (runs[i] == NULL) {
+            origin = st_change_origin_at(t->s, ST_STR(ST_REPAIR_AGENT), 0, past->time_ms);
+            origin.replica[0] = '\0';
+        } else if (i == 0 || runs[i] != runs[i - 1]) {
+            code = find_origin(t, runs[i], &origin);
+        }
+        if (code == STRATA_OK)
+            code = visit(arg, st_take_until(&rest, '\n'), &origin);
+    }
+    free(runs);
+    return code;
+}
+
 int st_file_line_each(strata *s, const char *given, uint64_t as_of_ms, st_file_line_visit *visit,
                       void *arg)
 {
@@ -139,15 +188,8 @@ int st_file_line_each(strata *s, const char *given, uint64_t as_of_ms, st_file_l
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     ST_AUTO(st_past_text_release) struct st_past_text past = {0};
     code = read_as_of(&t, as_of_ms, &past);
-    const struct st_document *lines = as_of_ms != 0 ? &past.lines : &t.text;
-    for (size_t i = 0; code == STRATA_OK && i < lines->span_count; i++) {
-        const struct st_span *span = &lines->spans[i];
-        const struct st_run *run = &lines->runs[span->run];
-        struct st_change_origin origin;
-        code = find_origin(&t, run, &origin);
-        for (uint32_t k = 0; code == STRATA_OK && k < span->count; k++)
-            code = visit(arg, st_run_line(run, span->first + k), &origin);
-    }
+    if (code == STRATA_OK)
+        code = visit_lines(&t, &past, as_of_ms != 0 ? &past.lines : &t.text, visit, arg);
     return code < 0 ? code : STRATA_OK;
 }
 

@@ -271,3 +271,27 @@ nothing_is_pending() {
     same "$(jq -c . a/s.json)" '{"n":1,"m":1,"z":1}'
     has "$(on a revert s.json --to "$then" 2>&1)" already
 }
+
+@test "a past time between concurrent saves gives their merge, also after an archive" {
+    lines a/c.yaml 'port: 1|host: x'
+    lines a/n.md '- base'
+    syncs a b
+    lines b/c.yaml 'port: b|host: x'
+    lines b/n.md '- base|- same'
+    on b status
+    lines a/c.yaml 'port: a|host: x'
+    lines a/n.md '- base|- same|- two'
+    on a status
+    sleep 0.01
+    then=$(date -u +%FT%T.%3NZ)
+    sleep 0.01
+    echo '- later' >>a/n.md
+    syncs a b a b
+
+    same "$(on b blame n.md --as-of "$then" | grep -c same)" 1
+    on b revert n.md --to "$then"
+    text_is b/n.md '- base|- same|- two'
+    on b archive --older-than 0
+    on b revert c.yaml --to "$then"
+    text_is b/c.yaml 'port: a|host: x'
+}
