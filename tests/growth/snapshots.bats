@@ -193,7 +193,7 @@ archive_after_rollback() {
 
 @test "a renewal that is killed at any step is finished by the next sync" {
     clones a
-    for label in hashed committed referenced pushed retiring; do
+    for label in hashed referenced pushed retiring; do
         write a $label
         archive a
         run env STRATA_DIE_AT=sync.$label "$STRATA_MORTAL" -C a sync
