@@ -137,7 +137,8 @@ static void save_text(struct replica *p, const struct st_document *base, struct 
         if (i != own && p->counters[i] > 0)
             save->seen[seen_count++] = (struct st_vector_entry){{i + 1, 1}, p->counters[i]};
     save->ops[0] =
-        (struct st_op){.kind = ST_OP_SEEN, .vector = {save->seen, seen_count, seen_count}};
+        (struct st_op){.kind = ST_OP_SEEN,
+                       .vector = {.entries = save->seen, .count = seen_count, .cap = seen_count}};
     for (size_t i = 0; i < save->made.count; i++)
         save->ops[i + 1] = save->made.list[i].op;
 
