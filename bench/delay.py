@@ -73,7 +73,7 @@ def main() -> None:
         for number in range(EDITS):
             time.sleep(ISOLATION_S)
             turns.append(delays_s(pairs, number))
-        time.sleep(ISOLATION_S)
+        time.sleep(2 * ISOLATION_S)  # until both sides have dealt with the last confirmation
         commands = commands_in_idle_round(trace)
 
     columns = list(zip(*turns))

@@ -21,8 +21,8 @@ from benchmark import ROOT
 
 PAGE = ROOT / "docs/internals/performance.md"
 BLOCK = re.compile(r"^<!-- (?P<name>\w+)(?:: (?P<origin>[^\n]*))? -->\n.*?^<!-- end -->$", re.M | re.S)
-# The longest benchmark needs up to ten minutes, so one that takes much longer hangs.
-SECONDS_MAX = 900
+# The longest benchmark needs about twenty minutes on a slow disk, so one that takes much longer hangs.
+SECONDS_MAX = 2400
 
 
 def output(*words: str) -> str:
