@@ -48,6 +48,9 @@ enum st_code st_history_as_of(strata *s, const char *entity, const char *attribu
 /* The last edit of a tracked file up to that time, and how many it had then. None: out->number is 0. */
 enum st_code st_history_edit_until(strata *s, const char *entity, uint64_t as_of_ms,
                                    struct st_past_op *out, uint64_t *edits);
+/* How many edits had arrived before the first one that is from that time or later. */
+enum st_code st_history_edits_before(strata *s, const char *entity, uint64_t time_ms,
+                                     uint64_t *edits);
 /* The attribute as the writer of a record saw it just before operation `op`; without names. */
 enum st_code st_history_before(strata *s, const struct st_record *r, uint32_t op,
                                strata_attribute *out);

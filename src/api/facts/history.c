@@ -276,20 +276,46 @@ static enum st_code items_after(strata *s, uint64_t number, uint64_t as_of_ms,
     return ST_OK;
 }
 
+/* How many edits the file had after the entry `number`, which is one of them or 0. */
+static enum st_code count_edits(strata *s, const char *entity, uint64_t newest, uint64_t number,
+                                uint64_t *edits)
+{
+    struct st_index_entry e = {.previous = newest};
+    enum st_code code =
+        st_document_edits(st_index_kv(s->index), st_str_of(entity), &s->read, edits, NULL);
+    for (; code == ST_OK && e.previous > number; --*edits)
+        code = st_index_entry(s->index, e.previous, &e);
+    return code;
+}
+
 enum st_code st_history_edit_until(strata *s, const char *entity, uint64_t as_of_ms,
                                    struct st_past_op *out, uint64_t *edits)
 {
-    struct st_index_entry e = {0};
-    enum st_code code =
-        st_history_newest(s, st_str_of(entity), ST_STR(ST_DOCUMENT_TEXT), &e.previous);
+    uint64_t newest = 0;
+    enum st_code code = st_history_newest(s, st_str_of(entity), ST_STR(ST_DOCUMENT_TEXT), &newest);
     *edits = 0;
     if (code == ST_OK)
-        code = st_history_between(s, e.previous, 0, as_of_ms, out);
+        code = st_history_between(s, newest, 0, as_of_ms, out);
     if (code != ST_OK || out->number == 0)
         return code;
-    code = st_document_edits(st_index_kv(s->index), st_str_of(entity), &s->read, edits, NULL);
-    for (; code == ST_OK && e.previous > out->number; --*edits)
-        code = st_index_entry(s->index, e.previous, &e);
+    return count_edits(s, entity, newest, out->number, edits);
+}
+
+enum st_code st_history_edits_before(strata *s, const char *entity, uint64_t time_ms,
+                                     uint64_t *edits)
+{
+    uint64_t newest = 0;
+    enum st_code code = st_history_newest(s, st_str_of(entity), ST_STR(ST_DOCUMENT_TEXT), &newest);
+
+    uint64_t before = newest;
+    struct st_past_op later;
+    while (code == ST_OK) {
+        code = st_history_between(s, before, time_ms, UINT64_MAX, &later);
+        if (code == ST_OK && later.number == 0)
+            return count_edits(s, entity, newest, before, edits);
+        if (code == ST_OK)
+            before = later.entry.previous;
+    }
     return code;
 }
 

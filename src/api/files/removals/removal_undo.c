@@ -50,14 +50,14 @@ static enum st_code find_edits_of_cut(struct st_tracked *t, const struct st_file
     return code;
 }
 
-/* A deletion removes no line, but a new file with the same name does. That file's lines stay. */
+/* A deletion removes no line, but a new file with the same name does. That file's lines stay. An older edit may
+ * arrive after that file. Then it counts as part of it, so the lines that it removed return too. */
 static enum st_code find_edits_after_deletion(struct st_tracked *t, uint64_t deleted_ms,
                                               struct undone_edits *out)
 {
-    struct st_past_op latest;
-    uint64_t edits_before, before_ms = deleted_ms - 1;
-    enum st_code code = st_history_edit_until(t->s, t->entity, before_ms, &latest, &edits_before);
-    *out = (struct undone_edits){edits_before + 1, UINT64_MAX, true, before_ms};
+    uint64_t edits_before = 0;
+    enum st_code code = st_history_edits_before(t->s, t->entity, deleted_ms, &edits_before);
+    *out = (struct undone_edits){edits_before + 1, UINT64_MAX, true, deleted_ms - 1};
     return code;
 }
 

@@ -109,6 +109,20 @@ now() {
     cmp a/memory/day2.md before/memory/day2.md
 }
 
+@test "restoring a file that was created again does not depend on an older edit that arrives late" {
+    workspace
+    echo '- written offline' >>b/memory/day1.md
+    on b status >/dev/null
+    sleep 0.1
+    rm -r a/memory
+    syncs a
+    put a/memory/day1.md '- a new thought'
+    syncs a b a
+
+    answer a restore
+    same "$(sort a/memory/day1.md)" "$({ cat before/memory/day1.md && printf '%s\n' '- a new thought' '- written offline'; } | sort)"
+}
+
 @test "later lines keep their headings, and a changed title stays first" {
     { printf '# Plan\n## Steps\n' && seq -f '- step %g' 30; } >a/plan.md
     workspace
