@@ -4,7 +4,7 @@
  *   git.h             runs it, with or without hooks, and reads objects
  *   git_answer.h      what a host has answered; git_refusal.h keeps a refusal
  *   git_url.h         a URL without its login
- *   git_import.h      the people of a commit, and a ref's own file
+ *   git_import.h      the people of a commit for `git fast-import`
  *   git_repair.h      refs whose objects are gone
  *   git_layout.h      where a work tree's and a repository's own files are
  *   git_tree.h        which commits a work tree has

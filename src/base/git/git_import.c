@@ -34,14 +34,3 @@ void st_git_add_people(struct st_git *g, uint64_t replica, const char *name, str
     st_buf_printf(script, "committer %s ", name);
     add_person(script, st_buf_text(&variables), "\nGIT_COMMITTER_IDENT=", replica);
 }
-
-bool st_git_read_loose_ref(const char *git_dir, const char *ref, char id[ST_OBJECT_ID_SIZE])
-{
-    char text[ST_OBJECT_ID_SIZE] = "";
-    (void)st_file_head(st_path_in(git_dir, "%s", ref).text, text, sizeof text);
-    text[strcspn(text, "\n")] = '\0';
-    if (!st_object_id_valid(text))
-        return false;
-    memcpy(id, text, sizeof text);
-    return true;
-}

@@ -8,8 +8,4 @@
  * user's address. Unlike Git's other commands, that one does not look them up. */
 void st_git_add_people(struct st_git *g, uint64_t replica, const char *name, struct st_buf *script);
 
-/* A ref that Git has just written is usually a file of its own, and reading that saves a process. False: it is
- * none. */
-bool st_git_read_loose_ref(const char *git_dir, const char *ref, char id[ST_OBJECT_ID_SIZE]);
-
 #endif

@@ -94,16 +94,27 @@ static bool read_packed(const char *common_dir, const char *ref, char id[ST_OBJE
     return is_found;
 }
 
+bool st_git_read_loose_ref(const char *common_dir, const char *ref, char id[ST_OBJECT_ID_SIZE])
+{
+    char line[ST_PATH_SIZE];
+    if (!read_first_line(st_path_in(common_dir, "%s", ref).text, line))
+        return false;
+
+    char found[ST_OBJECT_ID_SIZE];
+    if (!take_id(st_str_of(line), found))
+        return false;
+    memcpy(id, found, sizeof found);
+    return true;
+}
+
 bool st_git_ref_read(const char *common_dir, const char *ref, char id[ST_OBJECT_ID_SIZE])
 {
     if (strncmp(ref, "refs/", strlen("refs/")) != 0)
         return take_id(st_str_of(ref), id);
 
-    char line[ST_PATH_SIZE];
-    struct st_pathname loose = st_path_in(common_dir, "%s", ref);
-    if (!st_exists(loose.text))
+    if (!st_exists(st_path_in(common_dir, "%s", ref).text))
         return read_packed(common_dir, ref, id);
-    return read_first_line(loose.text, line) && take_id(st_str_of(line), id);
+    return st_git_read_loose_ref(common_dir, ref, id);
 }
 
 bool st_git_is_amid_change(const char *own_dir, const char *branch, bool has_branch)

@@ -22,6 +22,8 @@ bool st_git_common_dir(const char *own_dir, char out[ST_PATH_SIZE]);
 
 /* What a reference such as "refs/heads/main" names; an id names itself. False: only Git can tell. */
 bool st_git_ref_read(const char *common_dir, const char *ref, char id[ST_OBJECT_ID_SIZE]);
+/* The same for one that has a file of its own, as it usually does after Git has written it. */
+bool st_git_read_loose_ref(const char *common_dir, const char *ref, char id[ST_OBJECT_ID_SIZE]);
 
 /* Whether the work tree with this directory of Git is in a merge or a rebase of the branch
  * ("refs/heads/main"). `has_branch`: it has that checked out. */

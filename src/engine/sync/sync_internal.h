@@ -5,6 +5,7 @@
 #define ST_SYNC_SYNC_INTERNAL_H
 
 #include "base/git/git_import.h"
+#include "base/git/git_layout.h"
 #include "engine/store/log/snapshot_file.h"
 #include "engine/sync/sync.h"
 

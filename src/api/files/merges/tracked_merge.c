@@ -3,8 +3,6 @@
 
 #include "api/files/merges/tracked_repair.h"
 #include "api/files/merges/tracked_sides.h"
-#include "api/files/tracked/stored_text.h"
-#include "api/internal/front_sharing.h"
 #include "base/os/trace.h"
 #include "engine/entries/entry_order.h"
 #include "engine/merge/json_scan.h"
@@ -17,36 +15,6 @@
 #define OWN_REPAIRS_MAX 2
 /* Saves can arrive while a repair is written. They are merged at once, so many times. */
 #define ROUNDS_MAX 3
-
-bool st_tracked_is_json(const struct st_tracked *t)
-{
-    return st_format_of(t->entity) == ST_FORMAT_JSON;
-}
-
-bool st_tracked_is_whole(const struct st_tracked *t)
-{
-    const char *path = t->entity + strlen(ST_DOCUMENT_PREFIX);
-    return t->e != NULL ? t->e->is_whole : st_path_is_in_whole_directory(t->s, path);
-}
-
-bool st_tracked_is_code(const struct st_tracked *t)
-{
-    const struct st_document *d = &t->text;
-    struct st_str first = ST_STR("");
-    if (d->span_count > 0)
-        first = st_run_line(&d->runs[d->spans[0].run], d->spans[0].first);
-    return st_stored_is_code(t->entity + strlen(ST_DOCUMENT_PREFIX), st_tracked_is_whole(t), first);
-}
-
-bool st_tracked_is_rigid(const struct st_tracked *t)
-{
-    return st_tracked_is_json(t) || st_tracked_is_code(t);
-}
-
-bool st_tracked_is_data(const struct st_tracked *t)
-{
-    return st_tracked_is_rigid(t) || st_format_of(t->entity) == ST_FORMAT_YAML;
-}
 
 /* --- repairs that replicas have recorded ------------------------------------------------------ */
 

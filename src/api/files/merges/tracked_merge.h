@@ -15,17 +15,6 @@
 
 #include "api/files/tracked/tracked.h"
 
-/* By the name of the file. */
-bool st_tracked_is_json(const struct st_tracked *t);
-/* By its name, or by the first line of t->text. */
-bool st_tracked_is_code(const struct st_tracked *t);
-/* Whether a directory that is tracked with `--all` has the file. */
-bool st_tracked_is_whole(const struct st_tracked *t);
-/* JSON or code. There an equal line says nothing, so only whole texts are compared. */
-bool st_tracked_is_rigid(const struct st_tracked *t);
-/* That, or YAML: the CRDT's lines alone can make an invalid text. */
-bool st_tracked_is_data(const struct st_tracked *t);
-
 /* Merges what has arrived. Call it before the file is written. An edit counts as having seen all that
  * this replica has, so also call it before one is recorded. */
 int st_tracked_reconcile(struct st_tracked *t);

@@ -1,7 +1,6 @@
 /* tracked_saves.c - see tracked_saves.h. */
 #include "api/files/merges/tracked_saves.h"
 
-#include "api/files/merges/tracked_merge.h"
 #include "base/util/hash_map.h"
 #include "engine/store/log/log_epoch_folding.h"
 

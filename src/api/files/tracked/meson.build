@@ -23,6 +23,7 @@ library_sources += files(
   'tracked_guess.c',
   'tracked_hooks.c',
   'tracked_join.c',
+  'tracked_kind.c',
   'tracked_left_out.c',
   'tracked_list.c',
   'tracked_news.c',

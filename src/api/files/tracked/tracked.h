@@ -80,7 +80,7 @@ int st_tracked_read_since(struct st_tracked *t, uint64_t from, uint64_t edits,
                           struct st_document *out);
 /* Appends the stored text (stored_text.h) after so many edits to `out`, in the given form. */
 int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out);
-/* Appends the bytes of the file that has t->text. */
+/* Fills the empty `out` with the bytes of the file that has t->text. */
 int st_tracked_file_now(struct st_tracked *t, struct st_buf *out);
 /* The place behind the last line of the text. */
 struct st_line_place st_tracked_last(const struct st_tracked *t);
@@ -95,6 +95,19 @@ bool st_tracked_is_adopted(const struct st_tracked *t);
 enum st_file_problem st_entry_hold(const struct st_file_entry *e);
 /* What the file shows. False: that is not known. */
 bool st_tracked_base(struct st_tracked *t, struct st_shown *out);
+
+/* --- tracked_kind.c --------------------------------------------------------------------------- */
+
+/* By the name of the file. */
+bool st_tracked_is_json(const struct st_tracked *t);
+/* By its name, or by the first line of t->text. */
+bool st_tracked_is_code(const struct st_tracked *t);
+/* Whether a directory that is tracked with `--all` has the file. */
+bool st_tracked_is_whole(const struct st_tracked *t);
+/* JSON or code. There an equal line says nothing, so only whole texts are compared. */
+bool st_tracked_is_rigid(const struct st_tracked *t);
+/* That, or YAML: the CRDT's lines alone can make an invalid text. */
+bool st_tracked_is_data(const struct st_tracked *t);
 
 /* --- tracked_update.c ------------------------------------------------------------------------- */
 

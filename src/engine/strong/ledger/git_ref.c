@@ -2,6 +2,7 @@
 #include "engine/strong/ledger/git_engine.h"
 
 #include "base/git/git_import.h"
+#include "base/git/git_layout.h"
 #include "base/git/git_repair.h"
 
 #include <inttypes.h>
