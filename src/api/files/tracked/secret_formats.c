@@ -86,6 +86,7 @@ static size_t token_size(struct st_str text, const struct token_format *format)
     struct st_str body = text;
     if (text.p[0] != format->prefix[0] || !st_take_text(&body, format->prefix))
         return 0;
+    ST_ASSERT(text.n - body.n + format->size_min >= TOKEN_SIZE_MIN);
 
     size_t size = 0, end = format->size_max != 0 ? format->size_max + 1 : body.n;
     for (; size < body.n && size < end; size++) {
