@@ -1,6 +1,7 @@
 /* text_edit.c - turns the lines that a comparison leaves unpaired into operations. See text_edit.h. */
 #include "engine/markdown/text_edit.h"
 
+#include "base/util/text_scan.h"
 #include "engine/markdown/text_compare.h"
 #include "engine/merge/code_fences.h"
 
@@ -9,23 +10,32 @@
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
+/* So much of the end of a text is compared if lines were only appended. Bytes. */
+#define LOG_END_SIZE ((size_t)64 * 1024)
+
 struct finding {
     const struct st_document *base;
     struct st_str entity;
-    struct st_line_id *ids; /* of the old lines */
+    struct st_line_id *ids; /* of the old lines that are compared */
+    size_t skipped_count;   /* the lines before those; then ids[-1] is the last of them */
     bool found;
     uint64_t finder; /* 0: any copy */
     struct st_file_ops *out;
     struct st_buf place, id, cuts;
 };
 
-static struct st_line_id *ids_of(const struct st_document *d, size_t count)
+/* The ids of `count` lines, from line `first` on. */
+static struct st_line_id *ids_of(const struct st_document *d, size_t first, size_t count)
 {
     struct st_line_id *ids = calloc(count + 1, sizeof *ids);
     size_t n = 0;
-    for (size_t i = 0; ids != NULL && i < d->span_count; i++)
-        for (uint32_t k = 0; k < d->spans[i].count; k++)
-            ids[n++] = (struct st_line_id){d->runs[d->spans[i].run].id, d->spans[i].first + k};
+    for (size_t i = 0; ids != NULL && i < d->span_count; i++) {
+        const struct st_span *span = &d->spans[i];
+        size_t skipped = first < span->count ? first : span->count;
+        first -= skipped;
+        for (uint32_t k = (uint32_t)skipped; k < span->count; k++)
+            ids[n++] = (struct st_line_id){d->runs[span->run].id, span->first + k};
+    }
     return ids;
 }
 
@@ -148,9 +158,10 @@ static enum st_code change(struct finding *f, const struct st_compared *old,
     enum st_code code = cut_lines(f, i, i_end);
     if (code != ST_OK)
         return code;
+    bool is_at_start = i == 0 && f->skipped_count == 0;
     if (j < j_end)
         return add_lines(f, new->lines + j, j_end - j,
-                         st_document_place(f->base, i > 0 ? &f->ids[i - 1] : NULL,
+                         st_document_place(f->base, is_at_start ? NULL : f->ids + i - 1,
                                            i < old->count ? &f->ids[i] : NULL));
     struct st_op op = {.cuts = cuts_of(f)};
     return op.cuts.n == 0 || add(f, &op) ? ST_OK : ST_NO_MEMORY;
@@ -198,6 +209,26 @@ static void renew_standins(const struct finding *f, struct st_compared *old,
     }
 }
 
+/* A log only grows, and lines far above its end have no bearing on where the new ones go. So this takes those off
+ * both texts, but no part of a code block. Returns their number. */
+static size_t skip_start_of_log(struct st_str *before, struct st_str *after)
+{
+    bool has_only_grown = st_str_equal(st_text_cut(*after, before->n), *before);
+    size_t skipped_count = 0;
+    while (has_only_grown && before->n > LOG_END_SIZE) {
+        struct st_str rest = *after, piece;
+        uint32_t count = st_piece_next(&rest, &piece);
+        size_t size = after->n - rest.n;
+        if (size > before->n - LOG_END_SIZE)
+            break;
+
+        st_take_front(before, size);
+        *after = rest;
+        skipped_count += count;
+    }
+    return skipped_count;
+}
+
 static enum st_code find(struct finding f, struct st_str text)
 {
     const struct st_document *base = f.base;
@@ -205,16 +236,22 @@ static enum st_code find(struct finding f, struct st_str text)
     struct st_buf before = st_buf_new();
     f.place = f.id = f.cuts = st_buf_new();
     st_document_text(base, &before);
-    enum st_code code =
-        before.failed ? ST_NO_MEMORY : st_compare_lines(st_buf_str(&before), text, &old, &new);
-    if (code == ST_OK && (f.ids = ids_of(base, old.count)) == NULL)
+    struct st_str old_text = st_buf_str(&before);
+    f.skipped_count = skip_start_of_log(&old_text, &text);
+    enum st_code code = before.failed ? ST_NO_MEMORY : st_compare_lines(old_text, text, &old, &new);
+
+    size_t extra = f.skipped_count > 0 ? 1 : 0;
+    struct st_line_id *ids = NULL;
+    if (code == ST_OK && (ids = ids_of(base, f.skipped_count - extra, old.count + extra)) == NULL)
         code = ST_NO_MEMORY;
     if (code == ST_OK) {
-        renew_standins(&f, &old, &new);
+        f.ids = ids + extra;
+        if (f.skipped_count == 0)
+            renew_standins(&f, &old, &new);
         st_compared_keep_entries_whole(&old, &new);
         code = find_changes(&f, &old, &new);
     }
-    free(f.ids);
+    free(ids);
     st_compared_release(&old);
     st_compared_release(&new);
     st_buf_release(&before);

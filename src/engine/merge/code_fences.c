@@ -53,6 +53,9 @@ uint32_t st_piece_next(struct st_str *text, struct st_str *piece)
 
 size_t st_fence_unpaired(struct st_str text)
 {
+    if (st_text_find(text, "```") == NULL && st_text_find(text, "~~~") == NULL)
+        return 0;
+
     struct st_str piece;
     for (size_t line = 1, count; (count = st_piece_next(&text, &piece)) > 0; line += count)
         if (count == 1 && st_is_fence(piece))

@@ -491,6 +491,40 @@ static void test_operations(void **state)
             fail_msg("accepted: %s", bad[i]);
 }
 
+/* Appends the line until the text has that size, in edits that edit() can hold. */
+static void grow_to(struct st_buf *text, size_t size, const char *line)
+{
+    while (text->n < size) {
+        for (size_t end = text->n + (size_t)2 * ST_RUN_SIZE; text->n < end;)
+            st_buf_add_str(text, st_str_of(line));
+        edit(A, st_buf_text(text));
+    }
+}
+
+/* Only the end of a long text is compared. The lines that it skips must keep their numbers. */
+static void test_lines_appended_to_a_long_text(void **state)
+{
+    (void)state;
+    struct st_buf text;
+    st_buf_init(&text, &alloc);
+    st_buf_add_str(&text, ST_STR("# Log\n```\nclosed\n```\n"));
+    grow_to(&text, 100000, "## one more entry, like all those before it\n");
+    st_buf_add_str(&text, ST_STR("```\n"));
+    grow_to(&text, 200000, "- a line of a code block that is still open\n");
+
+    const char *const additions[] = {"- new\n", "```\n", "\n## Next\n"};
+    for (size_t i = 0; i < sizeof additions / sizeof *additions; i++) {
+        st_buf_add_str(&text, st_str_of(additions[i]));
+        edit(A, st_buf_text(&text));
+        expect_text(A, st_buf_text(&text));
+        const struct st_file_ops *ops = &made[made_count - 1];
+        assert_int_equal(ops->count, 1);
+        assert_int_equal(ops->list[0].op.cuts.n, 0);
+        assert_int_equal(ops->list[0].op.value.n + 1, strlen(additions[i]));
+    }
+    st_buf_release(&text);
+}
+
 static void test_limits(void **state)
 {
     (void)state;
@@ -639,6 +673,7 @@ int main(void)
         TEST(test_equal_parts),
         TEST(test_earlier_texts),
         TEST(test_operations),
+        TEST(test_lines_appended_to_a_long_text),
         TEST(test_limits),
         TEST(test_places_that_are_not_there),
         TEST(test_out_of_memory),

@@ -220,10 +220,18 @@ int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, stru
 
 int st_tracked_file_now(struct st_tracked *t, struct st_buf *out)
 {
-    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
-    st_document_text(&t->text, &lines);
-    return lines.failed ? st_lib_no_memory(t->s)
-                        : st_tracked_bytes_of(t, st_buf_str(&lines), t->now.form, out);
+    st_document_text(&t->text, out);
+    if (out->failed)
+        return st_lib_no_memory(t->s);
+
+    /* Usually the lines are the file, and a large one is not worth a second copy. */
+    struct st_str text = st_buf_str(out);
+    if (t->now.form == 0 && !st_stored_has_pointer(text) && !st_stored_has_escapes(text))
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf lines = *out;
+    *out = st_buf_new();
+    return st_tracked_bytes_of(t, st_buf_str(&lines), t->now.form, out);
 }
 
 struct st_line_place st_tracked_last(const struct st_tracked *t)

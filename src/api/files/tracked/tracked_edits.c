@@ -11,35 +11,35 @@
 #include "base/util/text_scan.h"
 #include "engine/markdown/text_edit.h"
 
-static const char *find_control_character(struct st_str text)
+/* Returns its offset, or the size of the text. */
+static size_t find_control_character(struct st_str text)
 {
-    for (size_t i = 0; i < text.n; i++) {
-        unsigned char c = (unsigned char)text.p[i];
-        if ((c < 0x20 && c != '\t' && c != '\r') || c == 0x7f)
-            return text.p + i;
+    size_t at = st_bytes_plain_ascii(text);
+    while (at < text.n && (unsigned char)text.p[at] >= 0x80) {
+        at++;
+        at += st_bytes_plain_ascii(st_text_from(text, at));
     }
-    return NULL;
+    return at;
 }
 
 int st_tracked_check(struct st_tracked *t, const char *path, struct st_str text)
 {
-    bool is_utf8 = true;
-    for (size_t number = 1; text.n > 0; number++) {
-        struct st_str line = st_take_until(&text, '\n');
-        struct st_str rest = st_text_from(line, st_bytes_plain_ascii(line));
-        const char *control = find_control_character(rest);
-        if (control != NULL)
-            return st_lib_fail(t->s, ST_INVALID,
-                               "line %zu of %s has the control character \\x%02x: it is not text, "
-                               "and was not recorded",
-                               number, path, (unsigned char)*control);
-        if (line.n > (size_t)ST_EDIT_SIZE_MAX)
+    struct st_str after_ascii = st_text_from(text, st_bytes_plain_ascii(text));
+    size_t control = text.n - after_ascii.n + find_control_character(after_ascii);
+    if (control < text.n)
+        return st_lib_fail(t->s, ST_INVALID,
+                           "line %zu of %s has the control character \\x%02x: it is not text, "
+                           "and was not recorded",
+                           st_line_count((struct st_str){text.p, control + 1}), path,
+                           (unsigned char)text.p[control]);
+
+    for (size_t number = 1; text.n > (size_t)ST_EDIT_SIZE_MAX; number++)
+        if (st_take_until(&text, '\n').n > (size_t)ST_EDIT_SIZE_MAX)
             return st_lib_fail(t->s, ST_LIMIT,
                                "line %zu of %s is over %d bytes long; it was not recorded", number,
                                path, ST_EDIT_SIZE_MAX);
-        is_utf8 = is_utf8 && st_utf8_valid(rest);
-    }
-    if (!is_utf8)
+
+    if (!st_utf8_valid(after_ascii))
         return st_lib_fail(t->s, ST_INVALID, "%s is not UTF-8, and was not recorded", path);
     return STRATA_OK;
 }

@@ -30,12 +30,17 @@ int st_step_record(struct st_step step)
     note_writer(step);
     t->is_from_git = order->base.is_merged;
 
-    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
-    st_form_put_on(step.facts->text, step.facts->form, &stored);
-    int code = stored.failed ? st_lib_no_memory(t->s)
+    ST_AUTO(st_buf_release) struct st_buf formed = st_buf_new();
+    struct st_str stored = step.facts->text;
+    if (step.facts->form != 0) {
+        st_form_put_on(stored, step.facts->form, &formed);
+        stored = st_buf_str(&formed);
+    }
+
+    int code = formed.failed ? st_lib_no_memory(t->s)
                              : st_tracked_store_bytes(t, st_buf_str(&step.seen->file));
     if (code == STRATA_OK)
-        code = st_tracked_record_order(t, st_buf_str(&stored), order, &step.seen->shown_lines);
+        code = st_tracked_record_order(t, stored, order, &step.seen->shown_lines);
     if (code != STRATA_OK)
         return code;
 
