@@ -53,7 +53,7 @@ problems() {
 answer() {
     local words
     mapfile -t words < <(on "$1" pending --json |
-        jq -r --arg name "$2" '.data.cases[0].answers[] | select(.name == $name) | .argv[]')
+        jq -r --arg name "$2" 'first(.data.cases[].answers[] | select(.name == $name)) | .argv[]')
     on "$1" "${words[@]}"
 }
 

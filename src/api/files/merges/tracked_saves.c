@@ -191,6 +191,17 @@ const struct st_save *st_saves_get(struct st_saves *h, size_t index)
     return save;
 }
 
+void st_saves_add_cuts(struct st_saves *h, size_t index, struct st_buf *out)
+{
+    const struct st_save *save = st_saves_get(h, index);
+    for (size_t i = 0; i < save->count; i++) {
+        struct st_str cuts = save->list[i].cuts;
+        for (struct st_lines_id lines; st_lines_take(&cuts, &lines);)
+            st_lines_add(out, lines);
+    }
+    st_saves_check(h, out->failed ? ST_NO_MEMORY : ST_OK);
+}
+
 bool st_save_is_archived(const struct st_save *save)
 {
     return save->entry.segment == 0;

@@ -66,6 +66,8 @@ bool st_saves_check(struct st_saves *h, enum st_code code);
 struct st_str st_saves_keep(struct st_saves *h, struct st_buf *text);
 
 const struct st_save *st_saves_get(struct st_saves *h, size_t index);
+/* Appends the lines that a save removes, with st_lines_add(). */
+void st_saves_add_cuts(struct st_saves *h, size_t index, struct st_buf *out);
 /* Then its record is gone, and what its author had seen is a guess. */
 bool st_save_is_archived(const struct st_save *save);
 /* An order that is the same on all replicas. */

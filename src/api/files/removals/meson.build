@@ -2,6 +2,7 @@ library_sources += files(
   'removal_answer.c',
   'removal_judge.c',
   'removal_lines.c',
+  'removal_others.c',
   'removal_repair.c',
   'removal_reports.c',
   'removal_review.c',

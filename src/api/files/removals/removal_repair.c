@@ -62,8 +62,18 @@ static bool may_be_moving(strata *s, const struct st_file_removal *latest)
     return is_own && is_recent && s->files->recorded;
 }
 
+/* A new file removes the lines of the deleted one. Meanwhile another replica may have revived those, and closed
+ * the report. Adding it again outlasts that. */
+static bool renew_if_recreated(strata *s, const struct st_file_removal *removal,
+                               struct st_file_ops *ops)
+{
+    const struct st_file_entry *e = st_files_entry(s, removal->path);
+    bool is_recreated = removal->deleted_ms != 0 && e != NULL && e->cuts_unshown;
+    return !is_recreated || st_removal_report(ops, removal, removal->key);
+}
+
 static int review_item(strata *s, const struct st_file_removal *list, size_t count,
-                       struct st_file_ops *closing)
+                       struct st_file_ops *ops)
 {
     bool *is_over = calloc(count, sizeof *is_over);
     if (is_over == NULL)
@@ -80,9 +90,12 @@ static int review_item(strata *s, const struct st_file_removal *list, size_t cou
     if (code == STRATA_OK && repaired_count < count && may_have_moved)
         code = find_moved(s, list, count, is_over);
 
-    for (size_t i = 0; code == STRATA_OK && i < count; i++)
-        if (is_over[i] && !st_removal_close(closing, &list[i], ST_REPAIR_AGENT))
+    for (size_t i = 0; code == STRATA_OK && i < count; i++) {
+        bool has_memory = is_over[i] ? st_removal_close(ops, &list[i], ST_REPAIR_AGENT)
+                                     : renew_if_recreated(s, &list[i], ops);
+        if (!has_memory)
             code = st_lib_no_memory(s);
+    }
     free(is_over);
     return code;
 }
@@ -90,11 +103,11 @@ static int review_item(strata *s, const struct st_file_removal *list, size_t cou
 int st_removals_close_repaired(strata *s)
 {
     ST_AUTO(st_removals_release) struct st_removals open = {0};
-    ST_AUTO(st_file_ops_release) struct st_file_ops closing = {0};
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     int code = st_removals_read(s, &open);
     for (size_t first = 0, end; code == STRATA_OK && first < open.count; first = end) {
         end = st_removals_item_end(&open, first);
-        code = review_item(s, &open.list[first], end - first, &closing);
+        code = review_item(s, &open.list[first], end - first, &ops);
     }
-    return code == STRATA_OK && closing.count > 0 ? st_files_write(s, &closing) : code;
+    return code == STRATA_OK && ops.count > 0 ? st_files_write(s, &ops) : code;
 }

@@ -1,9 +1,10 @@
 /*
  * removal_undo.c - the text that a file would have without a removal, and the edit that restores it.
  *
- * A removed line keeps its place among the others (engine/eventual/tracked_text.h). So showing it
- * again needs no merge, and every later edit stays. Two kinds of later lines give way to the old order:
- * one that repeats a restored line goes, and one that would precede a restored passage follows it.
+ * If nobody has gone on from the removal, that text is the merge of all other saves (removal_others.c).
+ * Otherwise the removed lines are shown again. They have kept their place among the others
+ * (engine/eventual/tracked_text.h), so every later edit stays. Two kinds of later lines give way to the old
+ * order: one that repeats a restored line goes, and one that would precede a restored passage follows it.
  */
 #include "api/files/removals/removals.h"
 
@@ -21,6 +22,7 @@ struct undone_edits {
     uint64_t first, last;
     bool keeps_their_lines; /* those that they added */
     uint64_t before_ms;
+    struct st_str others_cuts; /* these lines stay out, since other authors removed them too */
 };
 
 static enum st_code find_edit(struct st_tracked *t, struct st_run_id id, uint64_t edit_count,
@@ -57,7 +59,7 @@ static enum st_code find_edits_after_deletion(struct st_tracked *t, uint64_t del
 {
     uint64_t edits_before = 0;
     enum st_code code = st_history_edits_before(t->s, t->entity, deleted_ms, &edits_before);
-    *out = (struct undone_edits){edits_before + 1, UINT64_MAX, true, deleted_ms - 1};
+    *out = (struct undone_edits){edits_before + 1, UINT64_MAX, true, .before_ms = deleted_ms - 1};
     return code;
 }
 
@@ -137,6 +139,16 @@ static bool assign_roles(struct restoration *r, struct st_run *run, struct undon
     return has_restored;
 }
 
+static void leave_out_lines(struct restoration *r, struct st_str cuts)
+{
+    for (struct st_lines_id lines; st_lines_take(&cuts, &lines);) {
+        const struct st_run *run = st_document_run(&r->d, lines.run);
+        for (uint32_t i = lines.first; run != NULL && i <= lines.last && i < run->line_count; i++)
+            if (roles_of(r, run)[i] == ROLE_RESTORED)
+                roles_of(r, run)[i] = ROLE_REMOVED_LATER;
+    }
+}
+
 /* Returns the number of saves that have restored lines. The runs of one save are adjacent. */
 static size_t assign_all_roles(struct restoration *r, struct undone_edits edits)
 {
@@ -148,6 +160,7 @@ static size_t assign_all_roles(struct restoration *r, struct undone_edits edits)
         saves += counted == NULL || st_dot_compare(counted->id.dot, run->id.dot) != 0;
         counted = run;
     }
+    leave_out_lines(r, edits.others_cuts);
     st_document_order(&r->d);
     return saves;
 }
@@ -270,15 +283,18 @@ void st_removal_texts_release(struct st_removal_texts *texts)
     st_buf_release(&texts->undone);
 }
 
-/* Old and new lines of a JSON file may not fit together. Then only the old text is of any use. */
+/* Old and new lines of a JSON file may not fit together, and a merge may have rewritten those of a concurrent
+ * save. Then only the text without the later edits is of any use. */
 static int keep_json_valid(struct st_tracked *t, const char *path, struct undone_edits edits,
-                           struct st_buf *text)
+                           const struct st_removal_others *others, struct st_buf *text)
 {
-    if (!st_name_has_extension(path, "json") || st_json_valid(st_buf_str(text)))
+    bool fits = !others->has_concurrent && st_json_valid(st_buf_str(text));
+    if (fits)
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
-    int code = st_tracked_file_at(t, edits.first - 1, 0, &before);
+    st_buf_add_str(&before, st_buf_str(&others->text));
+    int code = others->is_known ? STRATA_OK : st_tracked_file_at(t, edits.first - 1, 0, &before);
     if (code != STRATA_OK || !st_json_valid(st_buf_str(&before)))
         return code;
 
@@ -289,6 +305,29 @@ static int keep_json_valid(struct st_tracked *t, const char *path, struct undone
     return text->failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 
+static int write_restored(struct st_tracked *t, const struct st_file_removal *removal,
+                          struct undone_edits edits, struct st_buf *out)
+{
+    ST_AUTO(st_removal_others_release)
+    struct st_removal_others others = {.text = st_buf_new(), .cuts = st_buf_new()};
+    bool is_cut = removal->deleted_ms == 0;
+    int code = is_cut ? st_removal_others_read(t, edits.first, edits.last, &others) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+
+    if (others.is_known && !others.has_later) {
+        st_buf_add_str(out, st_buf_str(&others.text));
+        return out->failed ? st_lib_no_memory(t->s) : STRATA_OK;
+    }
+
+    size_t saves;
+    edits.others_cuts = st_buf_str(&others.cuts);
+    code = write_undone(t, edits, out, &saves);
+    if (code == STRATA_OK && st_name_has_extension(removal->path, "json"))
+        code = keep_json_valid(t, removal->path, edits, &others, out);
+    return code;
+}
+
 int st_removal_undo(strata *s, const struct st_file_removal *removal)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, removal->path);
@@ -297,11 +336,8 @@ int st_removal_undo(strata *s, const struct st_file_removal *removal)
     int code = st_tracked_read(&t);
     if (code == STRATA_OK)
         code = find_edits(&t, removal, &edits);
-    size_t saves;
     if (code == STRATA_OK)
-        code = write_undone(&t, edits, &text, &saves);
-    if (code == STRATA_OK)
-        code = keep_json_valid(&t, removal->path, edits, &text);
+        code = write_restored(&t, removal, edits, &text);
     if (code == STRATA_OK)
         code = st_tracked_put_back(&t, st_buf_str(&text), edits.before_ms);
     return code == STRATA_OK ? st_tracked_close_removal_conflicts(&t, edits.before_ms) : code;

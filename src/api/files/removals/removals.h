@@ -80,6 +80,23 @@ bool st_removal_count_lines(struct st_removal_texts *texts);
  * in new files. */
 int st_removals_search_files(strata *s, struct st_removal_texts *texts, size_t count);
 
+/* --- removal_others.c ------------------------------------------------------------------------- */
+
+/* Begin with two empty buffers, and zero for the rest. */
+struct st_removal_others {
+    bool is_known;       /* false for saves of release 0.1.0 */
+    bool has_concurrent; /* a save and the removal did not know of each other */
+    bool has_later;      /* an author went on from the removal */
+    struct st_buf text;  /* the merge of all saves but those later ones, and the removal */
+    struct st_buf cuts;  /* the lines that authors removed in saves that arrived after it */
+};
+
+size_t st_cuts_count_lines(struct st_str cuts);
+/* The removal is these edits, and those between them. Needs t->text. */
+int st_removal_others_read(struct st_tracked *t, uint64_t first_edit, uint64_t last_edit,
+                           struct st_removal_others *out);
+void st_removal_others_release(struct st_removal_others *others);
+
 /* --- removal_repair.c ------------------------------------------------------------------------- */
 
 /* Needs the lock. */

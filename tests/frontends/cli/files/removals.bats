@@ -81,6 +81,88 @@ now() {
     same "$(on a pending)" "nothing is pending"
 }
 
+three_lists() {
+    { echo '# Tasks' && seq -f '- [ ] task %g' 24; } >a/list.md
+    jq -n '[range(24) | {key: "k\(.)", value: .}] | from_entries' >a/state.json
+    seq -f '{"id":%g,"state":"open"}' 24 >a/log.jsonl
+    workspace
+}
+
+a_empties_lists() {
+    echo '# Tasks' >a/list.md
+    echo '{}' >a/state.json
+    : >a/log.jsonl
+    on a status
+}
+
+b_changes_lists() {
+    sed -i.old 's/\[ \] task 5$/[x] task 5/; /task 7$/d; s/: 5,/: 55,/; s/:5,"state":"open/:5,"state":"done/' \
+        {b,before}/{list.md,state.json,log.jsonl}
+    rm {b,before}/*.old
+    on b status
+}
+
+@test "restoring keeps concurrent changes, on the replica that removed the lines" {
+    three_lists
+    a_empties_lists
+    b_changes_lists
+    syncs a b a
+
+    answer a restore
+    syncs a b
+    is_as_before a
+    is_as_before b
+    same "$(on b pending --json | jq .data.total)" 0
+}
+
+@test "restoring keeps concurrent changes that the merge with the removal has dropped" {
+    three_lists
+    b_changes_lists
+    a_empties_lists
+    syncs a b a
+
+    answer b restore
+    is_as_before b
+}
+
+@test "restoring keeps concurrent changes beside later ones" {
+    three_lists
+    a_empties_lists
+    b_changes_lists
+    syncs a b a
+    echo '- [ ] a later task' | tee -a a/list.md >>before/list.md
+    echo '{"k0": 1}' >a/state.json
+
+    run -0 answer a restore
+    has "$output" "state.json: its later edits do not fit"
+    cmp a/state.json before/state.json
+    same "$(sort a/list.md)" "$(sort before/list.md)"
+}
+
+@test "restoring works if two replicas have emptied a file at once" {
+    workspace
+    : >a/MEMORY.md
+    : >b/MEMORY.md
+    on b status
+    syncs a b a
+    answer a restore
+    [ -z "$(deletions a)" ] || answer a restore
+    is_as_before a
+}
+
+@test "a recreated file stays in the item, although another replica has revived the old one" {
+    workspace
+    rm -r a/memory
+    syncs a
+    echo '- written on b' >>b/memory/day1.md
+    syncs b
+    put a/memory/day1.md '- a new thought'
+    syncs a b a
+
+    answer a restore
+    same "$(sort a/memory/day1.md)" "$({ cat before/memory/day1.md && printf '%s\n' '- a new thought' '- written on b'; } | sort)"
+}
+
 @test "restoring brings back line endings and valid JSON, also if two replicas answer" {
     seq -f 'line %g' 30 | sed 's/$/\r/' >a/dos.txt
     jq -n '[range(30) | {key: "key\(.)", value: .}] | from_entries' >a/state.json
