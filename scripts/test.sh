@@ -4,7 +4,7 @@
 #   scripts/test.sh BUILD_DIR quick|commands|long [ARGUMENT OF meson test...]
 #
 # `commands` selects the quick tests that bats runs, which need almost no test programs.
-# With STRATA_THIRD, `long` runs only a third of those that tests/costly.txt names.
+# With STRATA_THIRD, it runs only a third of those, and `long` only a third of those that tests/costly.txt names.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -28,6 +28,15 @@ if [ "$suite" = long ] && [ -n "${STRATA_THIRD:-}" ]; then
     grep '^[a-z]' tests/costly.txt | awk -v third="$STRATA_THIRD" 'NR % 3 != third % 3' >"$build/left-out.txt"
     names=$(echo "$names" | grep -vFxf "$build/left-out.txt")
     echo "left to other commits: $(xargs <"$build/left-out.txt")"
+fi
+if [ "$suite" = commands ] && [ -n "${STRATA_THIRD:-}" ]; then
+    names=$(echo "$names" | awk -v third="$STRATA_THIRD" 'NR % 3 == third % 3')
+fi
+
+# Meson makes every program of a test overwrite the memory that it allocates. Git then touches half as many pages
+# again, which costs a tenth of the time. The quick tests keep that check, and the C tests ask for it themselves.
+if [ "$suite" = long ]; then
+    export MALLOC_PERTURB_=0
 fi
 
 # The tests start Python thousands of times, and a version manager's shim takes nine times as long as the system's.

@@ -113,11 +113,14 @@ foreach kind : [{'tests': command_tests, 'suite': ''}, {'tests': compat_tests, '
   endforeach
 endforeach
 
+# Reading new or freed memory then gives nonsense. See scripts/test.sh.
+perturbed = {'MALLOC_PERTURB_': '165'}
+
 foreach name, sources : core_tests
   test(name, executable(fs.stem(sources[0]), sources, include_directories: test_inc,
-      dependencies: [cmocka, xxhash], link_with: memory_core), timeout: 300)
+      dependencies: [cmocka, xxhash], link_with: memory_core), env: perturbed, timeout: 300)
 endforeach
 
 foreach name, sources : library_tests
-  test(name, executable(fs.stem(sources[0]), sources, dependencies: library_test), timeout: 600)
+  test(name, executable(fs.stem(sources[0]), sources, dependencies: library_test), env: perturbed, timeout: 600)
 endforeach
