@@ -2,8 +2,8 @@
 """Runs the benchmarks one after another, and writes their tables into docs/internals/performance.md.
 
 Each benchmark is a script of this folder that prints one table. In the page, its table stands between
-`<!-- NAME: ORIGIN -->` and `<!-- end -->`. ORIGIN names the machine and the commit, and the block `origins` shows them
-to the reader. If a benchmark fails, its table and its origin stay as they are, and the exit status is 1.
+`<!-- NAME -->` and `<!-- end -->`. The block `origins` names the machine and the commit. If these differ between tables,
+each begins with `<!-- NAME: ORIGIN -->`. If a benchmark fails, its table and its origin stay, and the exit status is 1.
 """
 import argparse
 import json
@@ -47,26 +47,37 @@ def origin(build: Path) -> str:
     return f"{processor()}, {platform.system()}; a {build_type} build of commit {commit}"
 
 
-def with_block(page: str, name: str, label: str, text: str) -> str:
+def with_block(page: str, name: str, text: str) -> str:
     def replaced(block: re.Match[str]) -> str:
-        return f"<!-- {label} -->\n\n{text.strip()}\n\n<!-- end -->" if block["name"] == name else block[0]
+        return f"<!-- {name} -->\n\n{text.strip()}\n\n<!-- end -->" if block["name"] == name else block[0]
 
     return BLOCK.sub(replaced, page)
 
 
 def tables(page: str) -> list[re.Match[str]]:
-    return [block for block in BLOCK.finditer(page) if block["origin"]]
+    return [block for block in BLOCK.finditer(page) if block["name"] != "origins"]
 
 
-def origins(page: str) -> str:
+def read_origins(page: str) -> dict[str, str]:
+    common = re.search(r"^Measured on (.*)\.$", page, re.M)
+    return {table["name"]: common[1] if common else table["origin"] for table in tables(page)}
+
+
+def with_origins(page: str, origins: dict[str, str]) -> str:
     """One line if all tables are from one run. Otherwise each origin names the headings of its tables."""
     headings = defaultdict(list)
     for table in tables(page):
-        headings[table["origin"]].append(re.findall(r"^#+ (.*)", page[:table.start()], re.M)[-1])
+        headings[origins[table["name"]]].append(re.findall(r"^#+ (.*)", page[:table.start()], re.M)[-1])
 
-    if len(headings) == 1:
-        return f"Measured on {next(iter(headings))}."
-    return "\n".join(f"- Measured on {one}: {', '.join(f'*{name}*' for name in names)}." for one, names in headings.items())
+    is_one_run = len(headings) == 1
+    for name, one in origins.items():
+        label = name if is_one_run else f"{name}: {one}"
+        page = re.sub(rf"^<!-- {name}(: .*)? -->$", f"<!-- {label} -->", page, flags=re.M)
+
+    if is_one_run:
+        return with_block(page, "origins", f"Measured on {next(iter(headings))}.")
+    lines = (f"- Measured on {one}: {', '.join(f'*{name}*' for name in names)}." for one, names in headings.items())
+    return with_block(page, "origins", "\n".join(lines))
 
 
 def measure(name: str, build: Path, small: bool) -> str | None:
@@ -115,8 +126,9 @@ def main() -> None:
             failed.append(name)
             continue
 
-        text = with_block(page.read_text(encoding="utf-8"), name, f"{name}: {this_run}", table)
-        page.write_text(with_block(text, "origins", "origins", origins(text)), encoding="utf-8")
+        text = page.read_text(encoding="utf-8")
+        origins = {**read_origins(text), name: this_run}
+        page.write_text(with_origins(with_block(text, name, table), origins), encoding="utf-8")
 
     if failed:
         sys.exit(f"{page} keeps the last tables of the benchmarks that failed. To repeat them:\n"
