@@ -343,6 +343,13 @@ static uint64_t first_removal(const struct st_document *d, struct st_str cuts)
     return first;
 }
 
+uint64_t st_saves_first_removal(struct st_saves *h, size_t index)
+{
+    ST_AUTO(st_buf_release) struct st_buf cuts = st_buf_new();
+    st_saves_add_cuts(h, index, &cuts);
+    return first_removal(&h->t->text, st_buf_str(&cuts));
+}
+
 /* A context tells what the replica had. Releases up to 0.6.0 record a stale JSON text as it is, and a
  * snapshot keeps no contexts. So the edits have to tell: whoever changes a removed line has missed the
  * removal, and whoever begins the text anew has missed it all. Returns the first such edit. */

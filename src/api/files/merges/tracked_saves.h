@@ -68,6 +68,8 @@ struct st_str st_saves_keep(struct st_saves *h, struct st_buf *text);
 const struct st_save *st_saves_get(struct st_saves *h, size_t index);
 /* Appends the lines that a save removes, with st_lines_add(). */
 void st_saves_add_cuts(struct st_saves *h, size_t index, struct st_buf *out);
+/* The first edit that removed any of those; UINT64_MAX: the save removes none. */
+uint64_t st_saves_first_removal(struct st_saves *h, size_t index);
 /* Then its record is gone, and what its author had seen is a guess. */
 bool st_save_is_archived(const struct st_save *save);
 /* An order that is the same on all replicas. */

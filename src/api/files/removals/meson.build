@@ -2,9 +2,9 @@ library_sources += files(
   'removal_answer.c',
   'removal_judge.c',
   'removal_lines.c',
-  'removal_others.c',
   'removal_repair.c',
   'removal_reports.c',
   'removal_review.c',
+  'removal_sides.c',
   'removal_undo.c',
 )

@@ -1,29 +1,19 @@
 /*
  * removal_undo.c - the text that a file would have without a removal, and the edit that restores it.
  *
- * If nobody has gone on from the removal, that text is the merge of all other saves (removal_others.c).
- * Otherwise the removed lines are shown again. They have kept their place among the others
- * (engine/eventual/tracked_text.h), so every later edit stays. Two kinds of later lines give way to the old
- * order: one that repeats a restored line goes, and one that would precede a restored passage follows it.
+ * A removed line keeps its place among the others (engine/eventual/tracked_text.h). So showing it
+ * again needs no merge, and every later edit stays. Two kinds of later lines give way to the old order:
+ * one that repeats a restored line goes, and one that would precede a restored passage follows it.
  */
 #include "api/files/removals/removals.h"
 
 #include "api/facts/facts.h"
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/merges/tracked_saves.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "base/util/hash_map.h"
 #include "engine/merge/json_scan.h"
 
 #include <stdlib.h>
-
-/* The edits of a removal, as this replica counts them. */
-struct undone_edits {
-    uint64_t first, last;
-    bool keeps_their_lines; /* those that they added */
-    uint64_t before_ms;
-    struct st_str others_cuts; /* these lines stay out, since other authors removed them too */
-};
 
 static enum st_code find_edit(struct st_tracked *t, struct st_run_id id, uint64_t edit_count,
                               uint64_t *number, uint64_t *time_ms)
@@ -39,7 +29,7 @@ static enum st_code find_edit(struct st_tracked *t, struct st_run_id id, uint64_
 }
 
 static enum st_code find_edits_of_cut(struct st_tracked *t, const struct st_file_removal *removal,
-                                      struct undone_edits *out)
+                                      struct st_undone_edits *out)
 {
     uint64_t edit_count = 0, time_ms = 0;
     enum st_code code = st_document_edits(st_index_kv(t->s->index), st_str_of(t->entity),
@@ -55,16 +45,17 @@ static enum st_code find_edits_of_cut(struct st_tracked *t, const struct st_file
 /* A deletion removes no line, but a new file with the same name does. That file's lines stay. An older edit may
  * arrive after that file. Then it counts as part of it, so the lines that it removed return too. */
 static enum st_code find_edits_after_deletion(struct st_tracked *t, uint64_t deleted_ms,
-                                              struct undone_edits *out)
+                                              struct st_undone_edits *out)
 {
     uint64_t edits_before = 0;
     enum st_code code = st_history_edits_before(t->s, t->entity, deleted_ms, &edits_before);
-    *out = (struct undone_edits){edits_before + 1, UINT64_MAX, true, .before_ms = deleted_ms - 1};
+    *out =
+        (struct st_undone_edits){edits_before + 1, UINT64_MAX, true, .before_ms = deleted_ms - 1};
     return code;
 }
 
 static int find_edits(struct st_tracked *t, const struct st_file_removal *removal,
-                      struct undone_edits *out)
+                      struct st_undone_edits *out)
 {
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
@@ -97,6 +88,7 @@ struct restoration {
     struct st_document d;
     unsigned char *roles;   /* of all lines, in the order of their states */
     struct st_map restored; /* how often each restored line occurs */
+    struct st_map copies;   /* the same for the lines that repairs have written since */
     struct st_buf waiting;  /* later lines that are to follow the current passage */
     size_t written_size;    /* of those */
 };
@@ -113,10 +105,10 @@ static void give_role(unsigned char *role, enum line_role new_role)
 }
 
 /* Shows the lines of the run that have a role. Returns whether any of them is restored. */
-static bool assign_roles(struct restoration *r, struct st_run *run, struct undone_edits edits)
+static bool assign_roles(struct restoration *r, struct st_run *run, struct st_undone_edits edits)
 {
     bool is_old = run->edit < edits.first;
-    if (!is_old && run->edit <= edits.last && !edits.keeps_their_lines)
+    if (!is_old && run->edit <= edits.last && !edits.follow_deletion)
         memset(run->states, ST_LINE_GONE, run->line_count);
 
     unsigned char *roles = roles_of(r, run);
@@ -149,8 +141,39 @@ static void leave_out_lines(struct restoration *r, struct st_str cuts)
     }
 }
 
+static bool is_by_repair(const struct st_run *run)
+{
+    return st_str_equal(run->agent, ST_STR(ST_REPAIR_AGENT));
+}
+
+/* A merge with the removal may have moved a concurrent line out of its passage, by writing it again. If that copy
+ * is still there, the original counts as restored, and so the copy goes. */
+static void restore_moved_lines(struct restoration *r, struct st_undone_edits edits)
+{
+    struct st_run *end = r->d.runs + r->d.run_count;
+    for (const struct st_run *run = r->d.runs; run < end; run++)
+        for (uint32_t i = 0; is_by_repair(run) && i < run->line_count; i++)
+            if (roles_of(r, run)[i] == ROLE_LATER && st_line_words(st_run_line(run, i)).n > 0)
+                ++*st_map_at(&r->copies, 0, st_run_line(run, i));
+
+    for (struct st_run *run = r->d.runs; run < end; run++) {
+        struct st_cuts cuts = run->cuts;
+        for (struct st_cut cut; st_cut_take(&cuts, &cut);) {
+            for (uint32_t i = cut.first; cut.edit >= edits.first && i < cut.first + cut.count;
+                 i++) {
+                struct st_str line = st_run_line(run, i);
+                if (st_map_get(&r->copies, 0, line) == 0)
+                    continue;
+                --*st_map_at(&r->copies, 0, line);
+                run->states[i] = ST_LINE_SHOWN;
+                give_role(&roles_of(r, run)[i], ROLE_RESTORED);
+            }
+        }
+    }
+}
+
 /* Returns the number of saves that have restored lines. The runs of one save are adjacent. */
-static size_t assign_all_roles(struct restoration *r, struct undone_edits edits)
+static size_t assign_all_roles(struct restoration *r, struct st_undone_edits edits)
 {
     size_t saves = 0;
     const struct st_run *counted = NULL;
@@ -161,6 +184,7 @@ static size_t assign_all_roles(struct restoration *r, struct undone_edits edits)
         counted = run;
     }
     leave_out_lines(r, edits.others_cuts);
+    restore_moved_lines(r, edits);
     st_document_order(&r->d);
     return saves;
 }
@@ -171,7 +195,7 @@ static void count_restored_lines(struct restoration *r)
         const struct st_run *run = &r->d.runs[span->run];
         for (uint32_t line = span->first; line < span->first + span->count; line++) {
             struct st_str text = st_run_line(run, line);
-            if (roles_of(r, run)[line] == ROLE_RESTORED && st_line_words(text).n > 0)
+            if (roles_of(r, run)[line] == ROLE_RESTORED && text.n > 0)
                 ++*st_map_at(&r->restored, 0, text);
         }
     }
@@ -193,12 +217,12 @@ static void write_waiting(struct restoration *r, size_t count, struct st_buf *ou
     r->written_size = r->waiting.n - rest.n;
 }
 
-/* An author's subheading may appear twice, since the later lines below it need it. */
+/* An author's subheading or rule may appear twice, since the later lines below it need it. */
 static bool repeats_restored_line(const struct restoration *r, const struct st_run *run,
                                   struct st_str text)
 {
-    bool is_by_author = !st_str_equal(run->agent, ST_STR(ST_REPAIR_AGENT));
-    bool is_needed = is_by_author && st_text_starts(text, "##");
+    bool is_structure = st_text_starts(text, "##") || st_line_words(text).n == 0;
+    bool is_needed = is_structure && !is_by_repair(run);
     return !is_needed && st_map_get(&r->restored, 0, text) > 0;
 }
 
@@ -214,8 +238,12 @@ static void write_lines(struct restoration *r, struct st_buf *out)
             enum line_role role = roles_of(r, run)[line];
             if (role == ROLE_LATER && repeats_restored_line(r, run, text)) {
                 --*st_map_at(&r->restored, 0, text);
+            } else if (role == ROLE_LATER && !is_in_passage) {
+                add_line(&r->waiting, text);
             } else if (role == ROLE_LATER) {
-                add_line(is_in_passage ? out : &r->waiting, text);
+                /* A repair has spaced the lines that it kept, but the passage has its own blank lines. */
+                if (!is_by_repair(run) || text.n > 0)
+                    add_line(out, text);
             } else if (role == ROLE_REMOVED_LATER) {
                 write_waiting(r, 1, out);
                 is_in_passage = false;
@@ -234,11 +262,12 @@ static void restoration_release(struct restoration *r)
     st_document_release(&r->d);
     free(r->roles);
     (void)st_map_release(&r->restored);
+    (void)st_map_release(&r->copies);
     st_buf_release(&r->waiting);
 }
 
 /* Sets *saves to the number of saves that had written the restored lines. */
-static int write_undone(struct st_tracked *t, struct undone_edits edits, struct st_buf *out,
+static int write_undone(struct st_tracked *t, struct st_undone_edits edits, struct st_buf *out,
                         size_t *saves)
 {
     ST_AUTO(restoration_release) struct restoration r = {.waiting = st_buf_new()};
@@ -253,7 +282,7 @@ static int write_undone(struct st_tracked *t, struct undone_edits edits, struct 
     *saves = assign_all_roles(&r, edits);
     count_restored_lines(&r);
     write_lines(&r, out);
-    bool failed = r.restored.failed || r.waiting.failed || out->failed;
+    bool failed = r.restored.failed || r.copies.failed || r.waiting.failed || out->failed;
     return failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 
@@ -261,7 +290,7 @@ int st_removal_texts_read(strata *s, const struct st_file_removal *removal,
                           struct st_removal_texts *out)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, removal->path);
-    struct undone_edits edits = {0};
+    struct st_undone_edits edits = {0};
     *out = (struct st_removal_texts){.now = st_buf_new(), .undone = st_buf_new()};
     int code = st_tracked_read(&t);
     if (code == STRATA_OK)
@@ -283,61 +312,63 @@ void st_removal_texts_release(struct st_removal_texts *texts)
     st_buf_release(&texts->undone);
 }
 
-/* Old and new lines of a JSON file may not fit together, and a merge may have rewritten those of a concurrent
- * save. Then only the text without the later edits is of any use. */
-static int keep_json_valid(struct st_tracked *t, const char *path, struct undone_edits edits,
-                           const struct st_removal_others *others, struct st_buf *text)
+/* Old and new lines of a JSON file may not fit together. Then only the old text is of any use. */
+static int keep_json_valid(struct st_tracked *t, struct st_undone_edits edits, struct st_buf *text)
 {
-    bool fits = !others->has_concurrent && st_json_valid(st_buf_str(text));
-    if (fits)
+    if (!st_tracked_is_json(t) || st_json_valid(st_buf_str(text)))
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
-    st_buf_add_str(&before, st_buf_str(&others->text));
-    int code = others->is_known ? STRATA_OK : st_tracked_file_at(t, edits.first - 1, 0, &before);
+    int code = st_tracked_file_at(t, edits.first - 1, 0, &before);
     if (code != STRATA_OK || !st_json_valid(st_buf_str(&before)))
         return code;
 
     st_buf_reset(text);
     st_buf_add_str(text, st_buf_str(&before));
-    st_lib_notice(t->s, "%s: its later edits do not fit the restored JSON; see `strata history %s`",
-                  path, st_lib_shell_word(t->s, t->entity));
     return text->failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 
-static int write_restored(struct st_tracked *t, const struct st_file_removal *removal,
-                          struct undone_edits edits, struct st_buf *out)
+static int write_restored(struct st_tracked *t, struct st_undone_edits edits, struct st_buf *out)
 {
-    ST_AUTO(st_removal_others_release)
-    struct st_removal_others others = {.text = st_buf_new(), .cuts = st_buf_new()};
-    bool is_cut = removal->deleted_ms == 0;
-    int code = is_cut ? st_removal_others_read(t, edits.first, edits.last, &others) : STRATA_OK;
-    if (code != STRATA_OK)
+    ST_AUTO(st_buf_release) struct st_buf others_cuts = st_buf_new();
+    bool is_merged;
+    int code = st_removal_merge_saves(t, edits, &others_cuts, out, &is_merged);
+    if (code != STRATA_OK || is_merged)
         return code;
 
-    if (others.is_known && !others.has_later) {
-        st_buf_add_str(out, st_buf_str(&others.text));
-        return out->failed ? st_lib_no_memory(t->s) : STRATA_OK;
-    }
-
     size_t saves;
-    edits.others_cuts = st_buf_str(&others.cuts);
+    edits.others_cuts = st_buf_str(&others_cuts);
     code = write_undone(t, edits, out, &saves);
-    if (code == STRATA_OK && st_name_has_extension(removal->path, "json"))
-        code = keep_json_valid(t, removal->path, edits, &others, out);
-    return code;
+    return code == STRATA_OK ? keep_json_valid(t, edits, out) : code;
+}
+
+static int name_replaced_lines(struct st_tracked *t, const char *path, const struct st_buf *text)
+{
+    ST_AUTO(st_buf_release) struct st_buf now = st_buf_new();
+    st_document_text(&t->text, &now);
+    struct st_removal_texts texts = {.now = now, .undone = *text};
+    if (now.failed || !st_removal_count_lines(&texts))
+        return st_lib_no_memory(t->s);
+
+    size_t count = texts.lines.added;
+    if (count > 0)
+        st_lib_notice(t->s, "%s: restoring replaces %zu %s; see `strata history %s`", path, count,
+                      count == 1 ? "line" : "lines", st_lib_shell_word(t->s, t->entity));
+    return STRATA_OK;
 }
 
 int st_removal_undo(strata *s, const struct st_file_removal *removal)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, removal->path);
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    struct undone_edits edits = {0};
+    struct st_undone_edits edits = {0};
     int code = st_tracked_read(&t);
     if (code == STRATA_OK)
         code = find_edits(&t, removal, &edits);
     if (code == STRATA_OK)
-        code = write_restored(&t, removal, edits, &text);
+        code = write_restored(&t, edits, &text);
+    if (code == STRATA_OK)
+        code = name_replaced_lines(&t, removal->path, &text);
     if (code == STRATA_OK)
         code = st_tracked_put_back(&t, st_buf_str(&text), edits.before_ms);
     return code == STRATA_OK ? st_tracked_close_removal_conflicts(&t, edits.before_ms) : code;

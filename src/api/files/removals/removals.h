@@ -80,27 +80,26 @@ bool st_removal_count_lines(struct st_removal_texts *texts);
  * in new files. */
 int st_removals_search_files(strata *s, struct st_removal_texts *texts, size_t count);
 
-/* --- removal_others.c ------------------------------------------------------------------------- */
-
-/* Begin with two empty buffers, and zero for the rest. */
-struct st_removal_others {
-    bool is_known;       /* false for saves of release 0.1.0 */
-    bool has_concurrent; /* a save and the removal did not know of each other */
-    bool has_later;      /* an author went on from the removal */
-    struct st_buf text;  /* the merge of all saves but those later ones, and the removal */
-    struct st_buf cuts;  /* the lines that authors removed in saves that arrived after it */
-};
-
-size_t st_cuts_count_lines(struct st_str cuts);
-/* The removal is these edits, and those between them. Needs t->text. */
-int st_removal_others_read(struct st_tracked *t, uint64_t first_edit, uint64_t last_edit,
-                           struct st_removal_others *out);
-void st_removal_others_release(struct st_removal_others *others);
-
 /* --- removal_repair.c ------------------------------------------------------------------------- */
 
 /* Needs the lock. */
 int st_removals_close_repaired(strata *s);
+
+/* --- removal_sides.c -------------------------------------------------------------------------- */
+
+/* The edits of a removal, as this replica counts them. */
+struct st_undone_edits {
+    uint64_t first, last;
+    bool follow_deletion; /* then the lines that they added stay */
+    uint64_t before_ms;
+    struct st_str others_cuts; /* these lines stay out, since other authors removed them too */
+};
+
+size_t st_cuts_count_lines(struct st_str cuts);
+/* Appends the lines that other authors have removed since to `others_cuts`. If it sets *is_merged, the empty `out`
+ * gets the text without the removal, and the operations are collected that list its conflicts. Needs t->text. */
+int st_removal_merge_saves(struct st_tracked *t, struct st_undone_edits edits,
+                           struct st_buf *others_cuts, struct st_buf *out, bool *is_merged);
 
 /* --- removal_undo.c --------------------------------------------------------------------------- */
 

@@ -131,12 +131,59 @@ b_changes_lists() {
     b_changes_lists
     syncs a b a
     echo '- [ ] a later task' | tee -a a/list.md >>before/list.md
-    echo '{"k0": 1}' >a/state.json
+    jq '.later = 1' a/state.json >changed && mv changed a/state.json
+
+    answer a restore
+    same "$(jq -S . a/state.json)" "$(jq -S '.later = 1' before/state.json)"
+    same "$(sort a/list.md)" "$(sort before/list.md)"
+}
+
+@test "restoring asks about a key that was written again, and names the lines that it replaces" {
+    seq -f 'k%g: old' 24 >a/state.yaml
+    workspace
+    : >a/state.yaml
+    echo '- meant to be appended' >a/MEMORY.md
+    on a status
+    echo 'k3: new' >a/state.yaml
 
     run -0 answer a restore
-    has "$output" "state.json: its later edits do not fit"
-    cmp a/state.json before/state.json
-    same "$(sort a/list.md)" "$(sort before/list.md)"
+    has "$output" "MEMORY.md: restoring replaces 1 line"
+    same "$(cat a/state.yaml)" "$(sed 's/k3: old/k3: new/' before/state.yaml)"
+    has "$(on a pending)" "k3: old"
+}
+
+# Its merge with an emptied file writes the changed row again, below a heading and a header of its own.
+table_with_change() {
+    { printf '# Prices\n\n## Shop\n\n| n | price |\n|---|---|\n' && seq -f '| %g | old |' 24; } >a/table.md
+    printf '\n## Notes\n\n- none\n' >>a/table.md
+    workspace
+    sed 's/| 5 | old/| 5 | new/' a/table.md | tee before/table.md >changed
+}
+
+@test "restoring keeps a concurrent change in its place, also after an archive" {
+    table_with_change
+    : >a/table.md
+    on a status
+    cp changed b/table.md
+    syncs a b a b
+    on a archive --older-than 0
+
+    answer a restore
+    cmp a/table.md before/table.md
+}
+
+@test "restoring a recreated file keeps a concurrent change in its place" {
+    table_with_change
+    mv a/table.md a/MEMORY.md .
+    on a status
+    printf '# Prices\n- written anew\n' >a/table.md
+    on a status
+    cp changed b/table.md
+    syncs a b a
+
+    answer a restore
+    same "$(grep -v 'written anew' a/table.md)" "$(cat before/table.md)"
+    grep -q 'written anew' a/table.md
 }
 
 @test "restoring works if two replicas have emptied a file at once" {
