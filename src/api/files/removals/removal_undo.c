@@ -146,29 +146,38 @@ static bool is_by_repair(const struct st_run *run)
     return st_str_equal(run->agent, ST_STR(ST_REPAIR_AGENT));
 }
 
+static void count_copies(struct restoration *r, const struct st_run *run)
+{
+    for (uint32_t i = 0; is_by_repair(run) && i < run->line_count; i++)
+        if (roles_of(r, run)[i] == ROLE_LATER && st_line_words(st_run_line(run, i)).n > 0)
+            ++*st_map_at(&r->copies, 0, st_run_line(run, i));
+}
+
+static void restore_originals(struct restoration *r, struct st_run *run, struct st_cut cut)
+{
+    for (uint32_t i = cut.first; i < cut.first + cut.count; i++) {
+        struct st_str line = st_run_line(run, i);
+        if (st_map_get(&r->copies, 0, line) == 0)
+            continue;
+        --*st_map_at(&r->copies, 0, line);
+        run->states[i] = ST_LINE_SHOWN;
+        give_role(&roles_of(r, run)[i], ROLE_RESTORED);
+    }
+}
+
 /* A merge with the removal may have moved a concurrent line out of its passage, by writing it again. If that copy
  * is still there, the original counts as restored, and so the copy goes. */
-static void restore_moved_lines(struct restoration *r, struct st_undone_edits edits)
+static void restore_moved_lines(struct restoration *r, uint64_t first_edit)
 {
     struct st_run *end = r->d.runs + r->d.run_count;
     for (const struct st_run *run = r->d.runs; run < end; run++)
-        for (uint32_t i = 0; is_by_repair(run) && i < run->line_count; i++)
-            if (roles_of(r, run)[i] == ROLE_LATER && st_line_words(st_run_line(run, i)).n > 0)
-                ++*st_map_at(&r->copies, 0, st_run_line(run, i));
+        count_copies(r, run);
 
     for (struct st_run *run = r->d.runs; run < end; run++) {
         struct st_cuts cuts = run->cuts;
-        for (struct st_cut cut; st_cut_take(&cuts, &cut);) {
-            for (uint32_t i = cut.first; cut.edit >= edits.first && i < cut.first + cut.count;
-                 i++) {
-                struct st_str line = st_run_line(run, i);
-                if (st_map_get(&r->copies, 0, line) == 0)
-                    continue;
-                --*st_map_at(&r->copies, 0, line);
-                run->states[i] = ST_LINE_SHOWN;
-                give_role(&roles_of(r, run)[i], ROLE_RESTORED);
-            }
-        }
+        for (struct st_cut cut; st_cut_take(&cuts, &cut);)
+            if (cut.edit >= first_edit)
+                restore_originals(r, run, cut);
     }
 }
 
@@ -184,7 +193,7 @@ static size_t assign_all_roles(struct restoration *r, struct st_undone_edits edi
         counted = run;
     }
     leave_out_lines(r, edits.others_cuts);
-    restore_moved_lines(r, edits);
+    restore_moved_lines(r, edits.first);
     st_document_order(&r->d);
     return saves;
 }
@@ -323,6 +332,7 @@ static int keep_json_valid(struct st_tracked *t, struct st_undone_edits edits, s
     if (code != STRATA_OK || !st_json_valid(st_buf_str(&before)))
         return code;
 
+    st_file_ops_release(&t->ops); /* they list conflicts of the other text */
     st_buf_reset(text);
     st_buf_add_str(text, st_buf_str(&before));
     return text->failed ? st_lib_no_memory(t->s) : STRATA_OK;
@@ -333,12 +343,11 @@ static int write_restored(struct st_tracked *t, struct st_undone_edits edits, st
     ST_AUTO(st_buf_release) struct st_buf others_cuts = st_buf_new();
     bool is_merged;
     int code = st_removal_merge_saves(t, edits, &others_cuts, out, &is_merged);
-    if (code != STRATA_OK || is_merged)
-        return code;
 
     size_t saves;
     edits.others_cuts = st_buf_str(&others_cuts);
-    code = write_undone(t, edits, out, &saves);
+    if (code == STRATA_OK && !is_merged)
+        code = write_undone(t, edits, out, &saves);
     return code == STRATA_OK ? keep_json_valid(t, edits, out) : code;
 }
 

@@ -152,6 +152,16 @@ b_changes_lists() {
     has "$(on a pending)" "k3: old"
 }
 
+@test "restoring JSON leaves out a later text that is no JSON" {
+    three_lists
+    a_empties_lists
+    echo 'oops {' >a/state.json
+
+    run -0 answer a restore
+    has "$output" "state.json: restoring replaces 1 line"
+    is_as_before a
+}
+
 # Its merge with an emptied file writes the changed row again, below a heading and a header of its own.
 table_with_change() {
     { printf '# Prices\n\n## Shop\n\n| n | price |\n|---|---|\n' && seq -f '| %g | old |' 24; } >a/table.md
