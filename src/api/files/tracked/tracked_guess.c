@@ -79,6 +79,7 @@ struct guess {
     const struct st_guess_facts *facts;
     const struct st_document *shown;
     uint64_t recent_after; /* the edits after so many have arrived lately */
+    uint64_t news_after;   /* the same, or another agent has made them in this file */
     uint64_t first_text;   /* the edits that the file had when it came */
     uint64_t read;         /* the writer has seen so many edits */
     struct run_fate *fates;
@@ -162,7 +163,7 @@ static void note_removed_lines(struct guess *g, const struct st_run *r)
     bool is_own = is_written_by(g, r, g->facts->author);
     struct st_cuts cuts = r->cuts;
     for (struct st_cut cut; st_cut_take(&cuts, &cut);) {
-        bool is_news = cut.edit > g->recent_after && cut.edit > g->facts->finder_has_read;
+        bool is_news = cut.edit > g->news_after;
         for (uint32_t k = 0; (is_own || is_news) && k < cut.count; k++) {
             struct st_str line = bare(st_run_line(r, cut.first + k));
             g->is_stale |= is_news && st_map_get(&g->known, ADDED_LINE, line) != 0;
@@ -423,10 +424,13 @@ static bool guess(struct guess *g, struct st_guess *out)
     const struct st_document *shown = g->shown;
     bool has_doubt = g->facts->is_blind;
     read_arrivals(g);
+    g->news_after = g->recent_after;
     for (size_t i = 0; i < shown->run_count; i++) {
-        g->fates[i].is_recent =
-            shown->runs[i].edit <= shown->edits && is_recent(g, &shown->runs[i]);
+        const struct st_run *r = &shown->runs[i];
+        g->fates[i].is_recent = r->edit <= shown->edits && is_recent(g, r);
         has_doubt |= g->fates[i].is_recent;
+        if (g->fates[i].is_recent && r->edit <= g->news_after)
+            g->news_after = r->edit - 1;
     }
     if (!has_doubt)
         return true;

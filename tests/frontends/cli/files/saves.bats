@@ -95,6 +95,16 @@ arrives() {
     same "$(listed b)" ""
 }
 
+@test "a save without hooks that sets back an agent's line is listed, although that agent's hook finds it" {
+    saves edit 'the box runs the nightly job' 8080
+    saves edit 'the box ends the nightly job' 8080
+    hook post-tool read
+    put b/M.md 'the box runs the nightly job' 8080
+    hook pre-tool read
+    syncs b
+    same "$(listed b)" 'the box ends the nightly job'
+}
+
 @test "a line that arrives between a read and its hook does not count as read" {
     hook pre-tool read
     arrives idle 8080 paid
