@@ -68,7 +68,10 @@ static struct removing_saves find_removing_saves(struct st_saves *h, struct st_u
 
 enum save_role { SAVE_UNAWARE, SAVE_REMOVING, SAVE_LATER };
 
-static enum save_role role_of_save(struct st_saves *h, size_t index, struct removing_saves removal)
+/* `aware` has the writers of earlier saves that had seen the removal. Reading what a save had seen takes as long as
+ * the whole list, and theirs need not be read. */
+static enum save_role role_of_save(struct st_saves *h, size_t index, struct removing_saves removal,
+                                   struct st_vector *aware)
 {
     if (index < removal.first)
         return SAVE_UNAWARE;
@@ -79,8 +82,11 @@ static enum save_role role_of_save(struct st_saves *h, size_t index, struct remo
     const struct st_save *save = st_saves_get(h, index);
     bool is_evidently_unaware = st_save_is_archived(save) && !save->is_repair &&
                                 st_saves_first_removal(h, index) <= h->list[removal.end - 1].edits;
-    if (!is_evidently_unaware && st_saves_version(h, index)[removal.first])
+    bool is_aware = st_vector_get(aware, save->entry.writer) > 0;
+    if (!is_evidently_unaware && (is_aware || st_saves_version(h, index)[removal.first])) {
+        st_saves_check(h, st_vector_raise(aware, save->entry.writer, 1) ? ST_OK : ST_NO_MEMORY);
         return SAVE_LATER;
+    }
 
     /* Two replicas may empty a file at the same time. Then neither may keep the other from being undone. */
     bool removes_as_much = count_removed_lines(h, index) > removal.line_count / 2;
@@ -106,9 +112,10 @@ static struct restoring_sides read_sides(struct st_saves *h, struct st_undone_ed
     if (removal.first == removal.end)
         return sides;
 
+    ST_AUTO(st_vector_release) struct st_vector aware = {.alloc = st_alloc_libc()};
     bool *unaware = st_saves_none(h), *until_removal = st_saves_none(h);
     for (size_t i = 0; h->code == ST_OK && i < h->count; i++) {
-        enum save_role role = role_of_save(h, i, removal);
+        enum save_role role = role_of_save(h, i, removal, &aware);
         unaware[i] = role == SAVE_UNAWARE;
         until_removal[i] = role != SAVE_LATER;
         if (st_saves_get(h, i)->is_repair)
