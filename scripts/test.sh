@@ -4,7 +4,7 @@
 #   scripts/test.sh BUILD_DIR quick|commands|long [ARGUMENT OF meson test...]
 #
 # `commands` selects the quick tests that bats runs, which need almost no test programs.
-# With STRATA_THIRD, it runs only a third of those, and `long` only a third of those that tests/costly.txt names.
+# With STRATA_THIRD, `commands` runs only a third of them, and `long` a third of those that tests/costly.txt names.
 set -eu
 
 cd "$(dirname "$0")/.."
@@ -33,8 +33,8 @@ if [ "$suite" = commands ] && [ -n "${STRATA_THIRD:-}" ]; then
     names=$(echo "$names" | awk -v third="$STRATA_THIRD" 'NR % 3 == third % 3')
 fi
 
-# Meson makes every program of a test overwrite the memory that it allocates. Git then touches half as many pages
-# again, which costs a tenth of the time. The quick tests keep that check, and the C tests ask for it themselves.
+# Meson makes every program of a test overwrite the memory that it allocates. That adds half to the page faults,
+# and a tenth to the time. The quick tests keep that check, and the C tests ask for it themselves.
 if [ "$suite" = long ]; then
     export MALLOC_PERTURB_=0
 fi
