@@ -209,10 +209,10 @@ static struct st_merge_sides sides_of(struct st_saves *h, const struct st_heads 
     for (size_t k = 0; k < heads->count; k++) {
         const struct st_save *save = st_saves_get(h, heads->list[k]);
         const bool *version = st_saves_version_within(h, heads->list[k], heads->seen);
-        sides.list[k] = (struct st_merge_side){
-            .author = {save->agent, save->dot.writer.replica, save->time.ms},
-            .text = st_saves_text(h, version),
-            .base = k > 0 ? base_of(h, earlier, version, depth) : ST_STR("")};
+        sides.list[k] = (struct st_merge_side){.author = st_save_author(save),
+                                               .text = st_saves_text(h, version),
+                                               .base = k > 0 ? base_of(h, earlier, version, depth)
+                                                             : ST_STR("")};
         for (size_t i = 0; i < h->count; i++)
             earlier[i] = earlier[i] || version[i];
         if (k > 0)

@@ -202,6 +202,11 @@ void st_saves_add_cuts(struct st_saves *h, size_t index, struct st_buf *out)
     st_saves_check(h, out->failed ? ST_NO_MEMORY : ST_OK);
 }
 
+struct st_author st_save_author(const struct st_save *save)
+{
+    return (struct st_author){save->agent, save->dot.writer.replica, save->time.ms};
+}
+
 bool st_save_is_archived(const struct st_save *save)
 {
     return save->entry.segment == 0;

@@ -16,6 +16,7 @@
 #define ST_TRACKED_SAVES_H
 
 #include "api/files/tracked/tracked.h"
+#include "engine/entries/conflicts.h"
 #include "engine/eventual/merge_items.h"
 
 /* How many of the newest saves are searched for a text or a value. Each costs one text. */
@@ -70,6 +71,7 @@ const struct st_save *st_saves_get(struct st_saves *h, size_t index);
 void st_saves_add_cuts(struct st_saves *h, size_t index, struct st_buf *out);
 /* The first edit that removed any of those; UINT64_MAX: the save removes none. */
 uint64_t st_saves_first_removal(struct st_saves *h, size_t index);
+struct st_author st_save_author(const struct st_save *save);
 /* Then its record is gone, and what its author had seen is a guess. */
 bool st_save_is_archived(const struct st_save *save);
 /* An order that is the same on all replicas. */

@@ -93,16 +93,16 @@ static enum save_role role_of_save(struct st_saves *h, size_t index, struct remo
     return removes_as_much && !save->is_repair ? SAVE_REMOVING : SAVE_UNAWARE;
 }
 
+static bool has_keys(const struct st_tracked *t)
+{
+    enum st_format format = st_format_of(t->entity);
+    return format == ST_FORMAT_JSON || format == ST_FORMAT_JSON_LINES || format == ST_FORMAT_YAML;
+}
+
 struct restoring_sides {
-    bool is_known, has_later;
+    bool is_usable, has_later;
     struct st_merge_side list[2]; /* without the removal, and now */
 };
-
-static struct st_author author_of_save(struct st_saves *h, size_t index)
-{
-    const struct st_save *save = st_saves_get(h, index);
-    return (struct st_author){save->agent, save->dot.writer.replica, save->time.ms};
-}
 
 static struct restoring_sides read_sides(struct st_saves *h, struct st_undone_edits edits,
                                          struct st_buf *others_cuts)
@@ -118,27 +118,27 @@ static struct restoring_sides read_sides(struct st_saves *h, struct st_undone_ed
         enum save_role role = role_of_save(h, i, removal, &aware);
         unaware[i] = role == SAVE_UNAWARE;
         until_removal[i] = role != SAVE_LATER;
-        if (st_saves_get(h, i)->is_repair)
+        const struct st_save *save = st_saves_get(h, i);
+        if (save->is_repair)
             continue;
-        if (role != SAVE_REMOVING && h->list[i].edits >= edits.first)
+        if (role != SAVE_REMOVING && save->edits >= edits.first)
             st_saves_add_cuts(h, i, others_cuts);
         sides.has_later |= role == SAVE_LATER;
-        sides.list[role == SAVE_UNAWARE ? 0 : 1].author = author_of_save(h, i);
+        sides.list[role == SAVE_UNAWARE ? 0 : 1].author = st_save_author(save);
     }
 
-    /* The lines of a recreated file stay, so they are no part of the base. */
-    sides.list[0].text = st_saves_merged_text(h, unaware);
-    sides.list[1].base =
-        edits.follow_deletion ? ST_STR("") : st_saves_merged_text(h, until_removal);
-    sides.list[1].text = st_saves_text(h, h->all);
-    sides.is_known = h->code == ST_OK;
-    return sides;
-}
+    if (sides.has_later && !has_keys(h->t))
+        return sides;
 
-static bool has_keys(const struct st_tracked *t)
-{
-    enum st_format format = st_format_of(t->entity);
-    return format == ST_FORMAT_JSON || format == ST_FORMAT_JSON_LINES || format == ST_FORMAT_YAML;
+    sides.list[0].text = st_saves_merged_text(h, unaware);
+    if (sides.has_later) {
+        /* The lines of a recreated file stay, so they are no part of the base. */
+        sides.list[1].base =
+            edits.follow_deletion ? ST_STR("") : st_saves_merged_text(h, until_removal);
+        sides.list[1].text = st_saves_text(h, h->all);
+    }
+    sides.is_usable = h->code == ST_OK;
+    return sides;
 }
 
 int st_removal_merge_saves(struct st_tracked *t, struct st_undone_edits edits,
@@ -152,7 +152,7 @@ int st_removal_merge_saves(struct st_tracked *t, struct st_undone_edits edits,
     st_saves_read(&h, true);
     struct restoring_sides sides = read_sides(&h, edits, others_cuts);
     code = st_lib_end_with(t->s, h.code == ST_VERSION ? ST_OK : h.code);
-    *is_merged = sides.is_known && (!sides.has_later || has_keys(t));
+    *is_merged = sides.is_usable;
     if (code != STRATA_OK || !*is_merged)
         return code;
     if (sides.has_later)
