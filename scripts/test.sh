@@ -34,7 +34,7 @@ if [ "$suite" = commands ] && [ -n "${STRATA_THIRD:-}" ]; then
 fi
 
 # Meson makes every program of a test overwrite the memory that it allocates. That adds half to the page faults,
-# and a tenth to the time. The quick tests keep that check, and the C tests ask for it themselves.
+# and a tenth to the time. The quick tests keep that check, and so do `core_tests` and `library_tests`.
 if [ "$suite" = long ]; then
     export MALLOC_PERTURB_=0
 fi
