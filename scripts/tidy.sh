@@ -9,7 +9,7 @@
 # that changed last.
 set -eu
 
-last_release=e5bb427c78236ab08693adbf3480a01422897511
+last_release=4ea0457a512a87591071ea686d636d7ef8f72766
 analyzed_max=15
 
 cd "$(dirname "$0")/.."
