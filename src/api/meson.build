@@ -33,6 +33,7 @@ library_sources += files(
   'status.c',
   'replica_stops.c',
   'sync_backlog.c',
+  'sync_ephemeral.c',
   'sync_remote.c',
   'sync_report.c',
   'sync_service.c',

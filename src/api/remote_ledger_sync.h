@@ -36,6 +36,10 @@ struct st_ledger_sync {
 int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_result *out,
                 struct st_ledger_sync *ledger);
 
+/* sync_ephemeral.c: the same in an ephemeral clone, where it also records the job's edits. */
+int st_sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync_result *out,
+                      struct st_ledger_sync *ledger);
+
 /* sync_service.c: tells the service which remote the sync has selected. Lends the round's listing, or NULL. */
 const struct st_sync_listing *st_sync_service_follow(struct st_sync_service *service,
                                                      const struct st_sync *y);
