@@ -14,7 +14,7 @@ import layout
 # So no cycle can span two folders.
 PARTS = {
     "base": "pure util os git",
-    "engine": "core strong/rules store/log store/index store/archive strong/ledger merge markdown entries sync",
+    "engine": "core strong/rules privacy store/log store/index store/archive strong/ledger merge markdown entries sync",
     "api": "commits internal handle facts coordination tasks landing recurring imports files replicas storage cluster .",
     "actions": """output import_export audit pending output/summaries machine
         dispatch facts agents coordination tasks operator . remote""",
@@ -27,7 +27,7 @@ ORDER = [str(PurePath(part, name)) for part, names in PARTS.items() for name in 
 IN_CORE = ("engine/eventual", "engine/eventual/v0_1", "engine/causal")
 # One update brings views and tracked files up to date together. So these count as api/files.
 IN_FILES = ("api/files/views", "api/files/tracked", "api/files/merges", "api/files/removals")
-PURE = ("base/pure", "engine/core", "engine/strong/rules")
+PURE = ("base/pure", "engine/core", "engine/strong/rules", "engine/privacy")
 # These reach a workspace through strata.h only, and through the headers for our own programs, which are not installed.
 FRONT = ("actions", "runner", "frontends")
 PRIVATE = ("engine/store", "engine/strong/ledger", "engine/sync", "api")

@@ -70,21 +70,6 @@ enum st_scope {
     ST_SCOPE_NONE,      /* the rule is an exception */
 };
 
-/* Why the bytes of a file are not recorded. The list stores these numbers. */
-enum st_file_refusal {
-    ST_REFUSAL_NONE,
-    ST_REFUSAL_BINARY,
-    ST_REFUSAL_SIZE,
-    ST_REFUSAL_LONG_LINE,
-    ST_REFUSAL_DATABASE,
-    ST_REFUSAL_SECRET,
-    ST_REFUSAL_OWN_MEMORY, /* these two: see tracked/own_memory.h */
-    ST_REFUSAL_DISTRUSTED,
-    ST_REFUSAL_LINK,
-    ST_REFUSAL_NESTED, /* its folder has become a repository of its own, or the like */
-    ST_REFUSAL_KINDS
-};
-
 /* Whose home a directory is (tracked/machine_local.h). The list stores these numbers. */
 enum st_client_home {
     ST_HOME_UNDECIDED,

@@ -43,12 +43,12 @@ struct st_removal_watch {
 };
 
 struct st_files {
-    char root[ST_PATH_SIZE];           /* of the work tree */
-    char home[ST_PATH_SIZE];           /* list, lock, journal */
-    char lists[2][ST_PATH_SIZE];       /* <home>/files, <home>/tracked */
-    char kept[ST_PATH_SIZE];           /* <state>/views/kept */
-    char agent[ST_AGENT_SIZE_MAX + 1]; /* author of edits: the work tree's name, or "" */
-    const char *stand_in_git_dir;      /* of a preview, see st_preview_request; else NULL */
+    char root[ST_PATH_SIZE];                  /* of the work tree */
+    char home[ST_PATH_SIZE];                  /* list, lock, journal */
+    char lists[2][ST_PATH_SIZE];              /* <home>/files, <home>/tracked */
+    char kept[ST_PATH_SIZE];                  /* <state>/views/kept */
+    char agent[ST_AGENT_SIZE_MAX + 1];        /* author of edits: the work tree's name, or "" */
+    const struct st_preview_request *preview; /* NULL, unless this handle only makes one */
     struct st_file_list registry;
     struct st_file_stamp
         stamps[2]; /* of the lists that `registry` was read from; 0: there was none */

@@ -5,11 +5,8 @@
 #ifndef ST_FRONT_FILES_H
 #define ST_FRONT_FILES_H
 
-#include "base/pure/buffer.h"
+#include "engine/privacy/file_verdict.h"
 #include "strata.h"
-
-/* The extensions of the files that a tracked directory shares, with spaces between them. */
-#define ST_SHARED_EXTENSIONS "md markdown txt json jsonl ndjson yaml yml csv"
 
 /* Whether a tracked directory shares this path of the worktree. The file may be deleted. */
 bool st_directory_shares(strata *s, const char *path);
@@ -127,13 +124,6 @@ int st_files_revert(strata *s, const struct st_revert_request *request);
 
 /* --- what `track` points out ------------------------------------------------------------------ */
 
-/* Reasons to skip a file that nobody means to keep private. Other replicas get its name with these. */
-#define ST_SKIP_TYPE          "other file type"
-#define ST_SKIP_MANIFEST      "package manifest"
-#define ST_SKIP_CONFIGURATION "configuration that can run commands"
-#define ST_SKIP_DATABASE      "database"
-#define ST_SKIP_LINK          "symbolic link or special file"
-
 enum st_track_remark {
     ST_REMARK_SKIPPED,      /* `detail` says why */
     ST_REMARK_INSTRUCTIONS, /* it is shared, and agents obey it */
@@ -141,13 +131,14 @@ enum st_track_remark {
     ST_REMARK_ELSEWHERE,    /* it stays on another replica; `detail` says why */
     ST_REMARK_DECLINED, /* another replica shares it, but it is private here; `detail` says why */
     ST_REMARK_STILL_SHARED, /* it is tracked, but would be skipped now; `detail` says why */
+    ST_REMARK_ADOPTED,      /* `path` is an ignore rule of another replica, and counts here */
     ST_REMARK_KINDS
 };
 
 struct st_remark {
     enum st_track_remark kind;
     const char *path, *detail;
-    const char *replica; /* for ST_REMARK_ELSEWHERE */
+    const char *replica; /* for ST_REMARK_ELSEWHERE and ST_REMARK_ADOPTED */
 };
 typedef void st_track_remark_visit(void *arg, const struct st_remark *remark);
 

@@ -85,9 +85,14 @@ struct st_preview_request {
     size_t exception_count;
     /* The workspace of that worktree, whose rules and holds count too. NULL: there is none yet. */
     strata *workspace;
+    /* A replica with the remote's records, whose ignore rules would be adopted. May be NULL. */
+    strata *remote;
+    const char *temp; /* a directory that the preview may write to */
     /* If `root` is in no repository yet: an empty one, with which Git reads the ignore files. Or NULL. */
     const char *git_dir;
     void (*visit)(void *arg, const struct st_previewed_file *file); /* borrows the file */
+    /* Gets each ignore rule that would be sent, with `replica` NULL, and each that would be adopted. */
+    void (*visit_ignore_rule)(void *arg, const char *rule, const char *replica);
     void *arg;
 };
 

@@ -56,18 +56,26 @@ void st_own_memory_add_copy_text(struct st_tracked *t, struct st_buf *out)
         st_document_text(&copy.text, out);
 }
 
-int st_own_memory_screen(struct st_tracked *t)
+int st_own_memory_facts(strata *s, const char *path, unsigned *facts)
 {
     struct st_memory_path file;
     enum st_trust_mark mark = ST_TRUST_UNMARKED;
-    int code = parse_original(t->e->path, &file) ? st_openclaw_mark(t->s, &file, &mark) : STRATA_OK;
-    if (code != STRATA_OK || mark == ST_TRUST_UNMARKED)
-        return code;
-    if (mark == ST_TRUST_GIVEN && !file.is_curated)
-        return STRATA_OK;
+    int code = parse_original(path, &file) ? st_openclaw_mark(s, &file, &mark) : STRATA_OK;
+    if (mark == ST_TRUST_DENIED)
+        *facts |= file.is_curated ? ST_IS_DISTRUSTED_MEMORY : ST_IS_OWN_MEMORY;
+    else if (mark == ST_TRUST_GIVEN && file.is_curated)
+        *facts |= ST_IS_OWN_MEMORY;
+    return code;
+}
 
-    t->refusal =
-        mark == ST_TRUST_DENIED && file.is_curated ? ST_REFUSAL_DISTRUSTED : ST_REFUSAL_OWN_MEMORY;
+int st_own_memory_screen(struct st_tracked *t)
+{
+    struct st_file_question question = {.taken_by = ST_TAKEN_BY_NAME};
+    int code = st_own_memory_facts(t->s, t->e->path, &question.facts);
+    if (code != STRATA_OK || question.facts == 0)
+        return code;
+
+    t->refusal = st_file_verdict(&question).refusal;
     st_lib_fail(t->s, ST_DENIED, "Strata leaves %s to OpenClaw's agent on this machine",
                 t->e->path);
     return st_lib_hint(t->s, "nothing was changed; the agent can edit it with its own file tools");

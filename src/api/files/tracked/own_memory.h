@@ -19,7 +19,6 @@
 #include "api/files/tracked/openclaw_marks.h"
 #include "api/files/tracked/tracked.h"
 
-#define ST_MEMORY_COPIES "strata-memory/"
 /* The agent that records a copy. */
 #define ST_MEMORY_AUTHOR "openclaw-memory"
 
@@ -33,6 +32,8 @@ int st_own_memory_read_copy(strata *s, const struct st_memory_path *file, const 
                             struct st_tracked *out, bool *exists);
 /* Appends the text of this replica's copy of the file, if there is one. */
 void st_own_memory_add_copy_text(struct st_tracked *t, struct st_buf *out);
+/* Adds ST_IS_OWN_MEMORY or ST_IS_DISTRUSTED_MEMORY to *facts if the file is kept apart. Call it after reading the file. */
+int st_own_memory_facts(strata *s, const char *path, unsigned *facts);
 /* Refuses a file that is kept apart, and sets t->refusal. Call it after reading the file. */
 int st_own_memory_screen(struct st_tracked *t);
 /* Brings the copy up to date. `screened` is the result of the screening, which this passes on. */

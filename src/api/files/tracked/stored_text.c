@@ -1,10 +1,10 @@
 /* stored_text.c - see stored_text.h. */
 #include "api/files/tracked/stored_text.h"
 
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "base/os/file_io.h"
 #include "base/util/text_scan.h"
 #include "engine/core/limits.h"
+#include "engine/privacy/file_verdict.h"
 
 #include <inttypes.h>
 
@@ -142,6 +142,20 @@ bool st_bytes_need_pointer(const char *path, struct st_str file)
     if (file.n == 0 || st_name_is_prose(path))
         return false;
     return memchr(file.p, '\0', file.n) != NULL || st_bytes_long_line(file) != 0;
+}
+
+unsigned st_bytes_facts(const char *path, struct st_str file, bool is_whole)
+{
+    bool has_nul = file.n > 0 && memchr(file.p, '\0', file.n) != NULL;
+    bool has_pointer = is_whole && st_bytes_need_pointer(path, file);
+    unsigned facts = has_nul ? ST_HAS_NUL : 0;
+    if (has_nul && st_str_equal(st_str_of(file.p), ST_STR("SQLite format 3")))
+        facts |= ST_IS_SQLITE;
+    if ((has_nul || has_pointer) && file.n > ST_BINARY_SIZE_MAX)
+        facts |= ST_IS_TOO_LARGE;
+    if (!has_pointer && st_bytes_long_line(file) != 0)
+        facts |= ST_HAS_LONG_LINE;
+    return facts;
 }
 
 void st_stored_text_of(const char *path, struct st_str file, struct st_buf *out)

@@ -36,6 +36,8 @@ void st_stored_text_of(const char *path, struct st_str file, struct st_buf *out)
 /* The first line that is too long for a record once it is escaped, from 1. 0: there is none. */
 size_t st_bytes_long_line(struct st_str bytes);
 bool st_bytes_need_pointer(const char *path, struct st_str file);
+/* What the type, size and encoding tell the verdict: bits of enum st_file_fact. */
+unsigned st_bytes_facts(const char *path, struct st_str file, bool is_whole);
 /* Whether the whole text is a pointer. */
 bool st_pointer_parse(struct st_str text, struct st_pointer *out);
 bool st_stored_has_pointer(struct st_str text);

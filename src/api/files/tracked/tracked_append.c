@@ -8,7 +8,6 @@
 #include "api/files/tracked/tracked_observe.h"
 
 #include "api/files/tracked/tracked_content.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 
 static int record(struct st_tracked *t, struct st_line_place end, struct st_str lines)
 {

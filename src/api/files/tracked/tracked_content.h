@@ -36,8 +36,6 @@ int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin);
 
 /* --- tracked_screen.c: each refusal is an error ----------------------------------------------- */
 
-/* A few words, which other replicas see too. */
-const char *st_file_refusal_text(enum st_file_refusal refusal);
 /* Judges only the type, size and encoding. Pure. */
 enum st_file_refusal st_file_refusal_of(const char *path, struct st_str file, bool is_whole);
 

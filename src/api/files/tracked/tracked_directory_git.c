@@ -20,13 +20,18 @@ static struct st_file_stamp git_file_stamp(const strata *s, const char *name)
     return has_git ? st_file_stamp_follow(path) : (struct st_file_stamp){0};
 }
 
+static const char *stand_in_git_dir(const strata *s)
+{
+    return s->files->preview != NULL ? s->files->preview->git_dir : NULL;
+}
+
 static int run_git(strata *s, struct st_git_call *call)
 {
     struct st_git git;
     struct st_fault fault;
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, s->files->root, &fault);
-    if (s->files->stand_in_git_dir != NULL)
-        (void)snprintf(git.dir, sizeof git.dir, "%s", s->files->stand_in_git_dir);
+    if (stand_in_git_dir(s) != NULL)
+        (void)snprintf(git.dir, sizeof git.dir, "%s", stand_in_git_dir(s));
     return st_git_must(&git, call) == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
 }
 
@@ -185,7 +190,7 @@ static int check_ignore(strata *s, const char *top, const char *prefix, struct s
 int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
 {
     const char *root = s->files->root;
-    if (git_file_stamp(s, "HEAD").inode == 0 && s->files->stand_in_git_dir == NULL)
+    if (git_file_stamp(s, "HEAD").inode == 0 && stand_in_git_dir(s) == NULL)
         return STRATA_OK;
 
     int code = check_ignore(s, root, folder, paths, out);

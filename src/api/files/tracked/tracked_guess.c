@@ -2,10 +2,10 @@
 #include "api/files/tracked/tracked_guess.h"
 
 #include "api/files/tracked/stored_text.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "engine/merge/line_merge.h"
+#include "engine/privacy/file_names.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

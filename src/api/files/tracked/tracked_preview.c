@@ -151,7 +151,7 @@ int st_track_preview(const struct st_preview_request *request, strata_error *err
     snprintf(f->root, sizeof f->root, "%s", request->root);
     f->lock_fd = f->root_fd = -1;
     f->skipped_names = st_buf_new();
-    f->stand_in_git_dir = request->git_dir;
+    f->preview = request;
     s->files = f;
     s->log.env = st_env_posix();
     if (request->workspace != NULL)

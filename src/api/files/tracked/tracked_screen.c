@@ -7,27 +7,9 @@
 
 #include "api/files/inherited_files.h"
 #include "api/files/tracked/own_memory.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "api/files/views/view_holds.h"
 #include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
-
-const char *st_file_refusal_text(enum st_file_refusal refusal)
-{
-    static const char *const texts[ST_REFUSAL_KINDS] = {
-        [ST_REFUSAL_NONE] = "cannot be shared",
-        [ST_REFUSAL_BINARY] = "binary file",
-        [ST_REFUSAL_SIZE] = "too large",
-        [ST_REFUSAL_LONG_LINE] = "a line is too long",
-        [ST_REFUSAL_DATABASE] = ST_SKIP_DATABASE,
-        [ST_REFUSAL_SECRET] = "on hold for a possible secret",
-        [ST_REFUSAL_OWN_MEMORY] = ("OpenClaw's own memory; shared as a copy in " ST_MEMORY_COPIES),
-        [ST_REFUSAL_DISTRUSTED] = "OpenClaw distrusts it",
-        [ST_REFUSAL_LINK] = ST_SKIP_LINK,
-        [ST_REFUSAL_NESTED] = "in a nested repository or the like",
-    };
-    return texts[refusal];
-}
 
 /* --- type, size and encoding ------------------------------------------------------------------ */
 
@@ -38,16 +20,9 @@ static const char *find_nul(struct st_str file)
 
 enum st_file_refusal st_file_refusal_of(const char *path, struct st_str file, bool is_whole)
 {
-    const char *nul = find_nul(file);
-    if (nul != NULL && !is_whole)
-        return ST_REFUSAL_BINARY;
-    if (nul != NULL && st_str_equal(st_str_of(file.p), ST_STR("SQLite format 3")))
-        return ST_REFUSAL_DATABASE;
-
-    bool has_pointer = is_whole && st_bytes_need_pointer(path, file);
-    if ((nul != NULL || has_pointer) && file.n > ST_BINARY_SIZE_MAX)
-        return ST_REFUSAL_SIZE;
-    return !has_pointer && st_bytes_long_line(file) != 0 ? ST_REFUSAL_LONG_LINE : ST_REFUSAL_NONE;
+    struct st_file_question question = {is_whole ? ST_TAKEN_BY_WHOLE_DIRECTORY : ST_TAKEN_BY_NAME,
+                                        .facts = st_bytes_facts(path, file, is_whole)};
+    return st_file_verdict(&question).refusal;
 }
 
 static size_t line_number(struct st_str file, const char *place)

@@ -58,16 +58,6 @@ static const char program_extensions[] =
 static const char program_credential_stems[] = "credential *credentials creds secret *secrets "
                                                "password *passwords apikey apikeys api_key api-key";
 
-static const char prose_extensions[] =
-    ST_SHARED_EXTENSIONS " mdx tsv log rst org adoc asciidoc text";
-
-static const char code_extensions[] = "sh bash zsh fish ps1 py js mjs cjs jsx ts tsx rb pl php lua "
-                                      "go rs c h cc cpp java kt cs swift sql";
-
-static const char instruction_files[] =
-    "AGENTS*.md CLAUDE*.md GEMINI.md SOUL.md TOOLS.md IDENTITY.md USER.md HEARTBEAT.md BOOT.md "
-    "BOOTSTRAP.md SKILL.md";
-
 static bool matches(struct st_str pattern, struct st_str name)
 {
     struct st_str end = pattern;
@@ -86,12 +76,6 @@ static bool is_one_of(struct st_str name, const char *patterns)
     return false;
 }
 
-bool st_name_has_extension(const char *path, const char *extensions)
-{
-    const char *dot = strrchr(path, '.');
-    return dot != NULL && is_one_of(st_str_of(dot + 1), extensions);
-}
-
 bool st_name_is_shared_type(const char *path)
 {
     return st_name_has_extension(path, ST_SHARED_EXTENSIONS);
@@ -101,24 +85,6 @@ static const char *last_part(const char *path)
 {
     const char *slash = strrchr(path, '/');
     return slash != NULL ? slash + 1 : path;
-}
-
-bool st_name_is_instructions(const char *path)
-{
-    return is_one_of(st_str_of(last_part(path)), instruction_files);
-}
-
-bool st_name_is_prose(const char *path)
-{
-    return st_name_has_extension(path, prose_extensions);
-}
-
-bool st_name_is_code(const char *path, bool is_whole)
-{
-    const char *name = last_part(path);
-    if (strchr(name, '.') != NULL)
-        return is_whole ? !st_name_is_prose(name) : st_name_has_extension(name, code_extensions);
-    return is_one_of(st_str_of(name), "*file") && strcasecmp(name, "file") != 0;
 }
 
 bool st_skip_is_for_type(const char *reason)

@@ -10,8 +10,6 @@
 
 #include "api/internal/front_files.h"
 
-#define ST_SKIP_EXCLUDED "excluded by you"
-
 enum st_name_rules { ST_NAMES_OF_PATTERN, ST_NAMES_OF_DIRECTORY, ST_NAMES_OF_WHOLE_DIRECTORY };
 
 /* Why a path below a tracked directory is skipped, as a static text; NULL: it is not. The path of a
@@ -19,16 +17,7 @@ enum st_name_rules { ST_NAMES_OF_PATTERN, ST_NAMES_OF_DIRECTORY, ST_NAMES_OF_WHO
 const char *st_name_skip_reason(const char *path, enum st_name_rules rules);
 /* Whether that reason, which may be NULL, is ST_SKIP_TYPE or one of its like. */
 bool st_skip_is_for_type(const char *reason);
-/* Whether the extension is that of a note, of data or of a log. */
-bool st_name_is_prose(const char *path);
-/* Whether it has the extension of a programming language, or is a name like Makefile. In a whole directory,
- * each extension counts that is not for prose. */
-bool st_name_is_code(const char *path, bool is_whole);
 /* Whether the name has one of ST_SHARED_EXTENSIONS. */
 bool st_name_is_shared_type(const char *path);
-/* `extensions` has spaces between them, and no dots. */
-bool st_name_has_extension(const char *path, const char *extensions);
-/* Whether agents read a file of this name as their instructions. */
-bool st_name_is_instructions(const char *path);
 
 #endif

@@ -16,6 +16,7 @@ static const struct {
     [ST_REMARK_ELSEWHERE] = {"elsewhere", "reason"},
     [ST_REMARK_DECLINED] = {"declined", "reason"},
     [ST_REMARK_STILL_SHARED] = {"still_shared", "reason"},
+    [ST_REMARK_ADOPTED] = {"adopted_ignores", NULL},
 };
 
 /* `groups` has an object for each kind of remark: by the replica and the detail, a group. That has these
@@ -97,7 +98,7 @@ static void say(struct cli *c, enum st_track_remark remark, json_t *group)
 
 int track_answer(struct cli *c)
 {
-    json_auto_t *groups = json_pack("[{},{},{},{},{},{}]");
+    json_auto_t *groups = json_pack("[{},{},{},{},{},{},{}]");
     json_auto_t *answer = json_pack("{s:O}", "files", c->list);
     if (st_track_remark_each(c->s, collect, groups) != STRATA_OK)
         cli_warn(c, "cannot tell which files are skipped: %s", strata_last_error(c->s)->message);

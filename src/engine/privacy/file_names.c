@@ -1,0 +1,127 @@
+/* file_names.c - see file_names.h. */
+#include "engine/privacy/file_names.h"
+
+#define LANGUAGES                                                                                  \
+    "sh bash zsh fish ps1 py js mjs cjs jsx ts tsx rb pl php lua go rs c h cc cpp java kt cs "     \
+    "swift"
+#define MARKUP "mdx rst org adoc asciidoc"
+
+static bool is_capital(char c)
+{
+    return c >= 'A' && c <= 'Z';
+}
+
+static int lowercase(char c)
+{
+    return is_capital(c) ? c - 'A' + 'a' : c;
+}
+
+static bool is_letter(char c)
+{
+    return lowercase(c) >= 'a' && lowercase(c) <= 'z';
+}
+
+bool st_name_matches(struct st_str pattern, struct st_str name, bool case_counts)
+{
+    /* After a mismatch, the last star takes one more character, and the rest is tried again. */
+    size_t p = 0, n = 0, after_star = 0, star_end = 0;
+    while (n < name.n) {
+        bool has_more = p < pattern.n;
+        if (has_more && pattern.p[p] == '*') {
+            after_star = ++p;
+            star_end = n;
+        } else if (has_more && (case_counts ? pattern.p[p] == name.p[n]
+                                            : lowercase(pattern.p[p]) == lowercase(name.p[n]))) {
+            p++;
+            n++;
+        } else if (after_star > 0) {
+            p = after_star;
+            n = ++star_end;
+        } else {
+            return false;
+        }
+    }
+    while (p < pattern.n && pattern.p[p] == '*')
+        p++;
+    return p == pattern.n;
+}
+
+bool st_name_is_one_of(struct st_str name, const char *patterns)
+{
+    for (struct st_str rest = st_str_of(patterns); rest.n > 0;)
+        if (st_name_matches(st_take_until(&rest, ' '), name, false))
+            return true;
+    return false;
+}
+
+struct st_str st_name_next_word(struct st_str *rest)
+{
+    while (rest->n > 0 && !is_letter(rest->p[0]))
+        st_take_front(rest, 1);
+
+    size_t size = rest->n > 0;
+    while (size < rest->n && is_letter(rest->p[size]) &&
+           (!is_capital(rest->p[size]) || is_capital(rest->p[size - 1])))
+        size++;
+    return st_take_front(rest, size);
+}
+
+size_t st_name_stem_size(struct st_str name)
+{
+    for (size_t i = name.n; i > 0; i--)
+        if (name.p[i - 1] == '.')
+            return i - 1;
+    return name.n;
+}
+
+static bool has_extension(struct st_str name, const char *extensions)
+{
+    st_take_front(&name, st_name_stem_size(name));
+    return st_take_text(&name, ".") && st_name_is_one_of(name, extensions);
+}
+
+enum st_name_kind st_name_kind_of(struct st_str name)
+{
+    if (has_extension(name, "md markdown"))
+        return ST_NAME_NOTE;
+    if (has_extension(name, ST_SHARED_EXTENSIONS))
+        return ST_NAME_DATA;
+    if (has_extension(name, LANGUAGES " bat cmd mts html css vue"))
+        return ST_NAME_PROGRAM;
+    if (has_extension(name, MARKUP " sql tex pdf docx pptx png jpg jpeg gif webp svg ico mp3 mp4"))
+        return ST_NAME_DOCUMENT;
+    return ST_NAME_UNKNOWN;
+}
+
+static struct st_str last_part(const char *path)
+{
+    struct st_str rest = st_str_of(path), name = rest;
+    while (rest.n > 0)
+        name = st_take_until(&rest, '/');
+    return name;
+}
+
+bool st_name_has_extension(const char *path, const char *extensions)
+{
+    return has_extension(st_str_of(path), extensions);
+}
+
+bool st_name_is_prose(const char *path)
+{
+    return st_name_has_extension(path, ST_SHARED_EXTENSIONS " " MARKUP " tsv log text");
+}
+
+bool st_name_is_code(const char *path, bool is_whole)
+{
+    struct st_str name = last_part(path);
+    if (st_name_stem_size(name) < name.n)
+        return is_whole ? !st_name_is_prose(path) : has_extension(name, LANGUAGES " sql");
+    return st_name_is_one_of(name, "*file") && !st_name_is_one_of(name, "file");
+}
+
+bool st_name_is_instructions(const char *path)
+{
+    return st_name_is_one_of(last_part(path),
+                             "AGENTS*.md CLAUDE*.md GEMINI.md SOUL.md TOOLS.md IDENTITY.md USER.md "
+                             "HEARTBEAT.md BOOT.md BOOTSTRAP.md SKILL.md");
+}

@@ -1,0 +1,389 @@
+/* file_verdict.c - the rules, and how they are read. See file_verdict.h. */
+#include "engine/privacy/file_verdict.h"
+
+/* No record can have a longer path, so such a file stays here anyway. Bytes. */
+#define PATH_SIZE_MAX 4096
+
+/* A rule fits if all conditions hold that it has. A list has spaces between its patterns. */
+struct privacy_rule {
+    struct st_file_verdict verdict;
+    unsigned by;         /* enum st_taken_by */
+    unsigned kinds;      /* enum st_name_kind */
+    const char *names;   /* of the file */
+    const char *stems;   /* its name without the extension */
+    const char *starts;  /* its name, or that up to any dot */
+    const char *words;   /* in its name */
+    const char *folders; /* the name of any folder on its path */
+    unsigned
+        signs; /* a folder on its path has all of these; the top one counts only with `paths` */
+    /* From any such folder. A pattern covers all below it, and letter case counts. */
+    const char *paths, *but_paths;
+    unsigned fact, but_fact;
+};
+
+#define PRIVATE(words)                                                                             \
+    {                                                                                              \
+        ST_KEEP_LOCAL, words, .is_private = true                                                   \
+    }
+#define LOCAL(words)                                                                               \
+    {                                                                                              \
+        ST_KEEP_LOCAL, words, .is_private = false                                                  \
+    }
+#define REFUSED(kind, words)                                                                       \
+    {                                                                                              \
+        ST_KEEP_LOCAL, words, .refusal = ST_REFUSAL_##kind                                         \
+    }
+#define OF_CLIENT(words) PRIVATE(words ST_OF_THIS_MACHINE), .by = WHOLE
+
+#define WHOLE       ST_TAKEN_BY_WHOLE_DIRECTORY
+#define DIRECTORIES (ST_TAKEN_BY_DIRECTORY | WHOLE)
+#define NOTES_ONLY  (ST_TAKEN_BY_PATTERN | ST_TAKEN_BY_DIRECTORY)
+#define RULES       (ST_TAKEN_BY_PATTERN | DIRECTORIES)
+
+#define NO_CODE     (ST_NAME_DOCUMENT | ST_NAME_UNKNOWN)
+#define OTHER_TYPES (ST_NAME_PROGRAM | NO_CODE)
+
+#define CREDENTIALS "may hold credentials"
+#define CREDENTIAL_FILES                                                                           \
+    "*.pem *.key *.p12 *.pfx *.env id_rsa* id_ecdsa* id_ed25519* credentials.* secrets.* "         \
+    "passwords.* api-keys.* api_keys.*"
+#define KEY_STORES                                                                                 \
+    "*.jks *.keystore *.kdbx *.ppk *.p8 *.gpg *.ovpn *.keytab *.tfstate *.tfvars *.token "         \
+    "*.secret "                                                                                    \
+    "*.session *.cookies *netrc *htpasswd *pgpass id_dsa* env env.sh *.envrc rclone.conf "         \
+    "wallet.dat"
+#define CREDENTIAL_STEMS                                                                           \
+    "*credential *credentials credentials* *creds *secret *secrets secrets* client_secret* "       \
+    "client-secret* *token *tokens *password *passwords *apikey *apikeys key keys *-key *_key "    \
+    "*-keys *_keys auth *-auth *_auth auth-profiles *oauth oauth* *cookies *service-account "      \
+    "*service_account service-account* service_account* serviceaccount* kubeconfig*"
+#define CLIENT_CONFIGURATIONS                                                                      \
+    "openclaw.json clawdbot.json moltbot.json opencode.json* claude_desktop_config.json "          \
+    "gemini-extension.json mcp.json *.mcp.json mcp_*.json mcp-config.json mcp-servers.json "       \
+    "mcporter.json plugin.json *.plugin.json settings.json settings.local.json "                   \
+    "exec-approvals.json hooks.json hooks.yml hooks.yaml HOOK.md lefthook*.yml lefthook*.yaml "    \
+    "lefthook*.json devcontainer.json"
+#define MANIFESTS                                                                                  \
+    "package.json package.yaml package-lock.json npm-shrinkwrap.json pnpm-*.yaml composer.json "   \
+    "deno.json bower.json lerna.json nx.json turbo.json vcpkg.json pubspec.yaml environment.yml "  \
+    "environment.yaml requirements*.txt *-requirements.txt constraints.txt conanfile.txt "         \
+    "CMakeLists.txt CMake*Presets.json pyproject.toml setup.py Cargo.toml Gemfile"
+#define BUILD_FILES                                                                                \
+    "compose*.yml compose*.yaml docker-compose* nodemon.json Taskfile.yml Taskfile.yaml "          \
+    "mkdocs.yml "                                                                                  \
+    "*-pipelines.yml action.yml action.yaml Makefile GNUmakefile justfile Rakefile Dockerfile"
+#define CLAUDE_CODE_NOTES "CLAUDE.md agents commands rules skills output-styles projects/*/memory"
+
+/* clang-format off */
+static const struct privacy_rule rules[] = {
+    /* What is meant to stay. These come first, so that no such name is sent with a later reason. */
+    {PRIVATE("dot file"), .folders = ".*"},
+    {PRIVATE("dot file"), .names = ".*"},
+    {PRIVATE("dependency folder"), RULES,
+     .folders = "node_modules bower_components jspm_packages vendor site-packages dist-packages venv "
+                "__pycache__ __pypackages__ *.egg-info *.dist-info"},
+    {PRIVATE(CREDENTIALS), RULES, .folders = "credentials secrets"},
+    {PRIVATE("nested repository"), WHOLE, .folders = "*.git"},
+    {{ST_KEEP_LOCAL, CREDENTIALS, .is_private = true, .is_guess = true}, RULES,
+     ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = ST_IS_SHARED_ALREADY,
+     .words = "token tokens *secret *secrets *password *passwords passwd passphrase *credential "
+              "*credentials creds key keys *apikey *apikeys privatekey accesskey secretkey auth oauth "
+              "accesstoken authtoken refreshtoken jwt cookies kubeconfig"},
+    {PRIVATE(CREDENTIALS), RULES, .names = CREDENTIAL_FILES},
+    {PRIVATE(CREDENTIALS), RULES, ST_NAME_DATA | NO_CODE, .stems = CREDENTIAL_STEMS},
+    {PRIVATE(CREDENTIALS), DIRECTORIES, NO_CODE,
+     .starts = CREDENTIAL_FILES " " KEY_STORES " " CREDENTIAL_STEMS},
+    /* A program that refreshes a token is no token. So with `--all`, fewer names count for programs. */
+    {PRIVATE(CREDENTIALS), NOTES_ONLY, ST_NAME_PROGRAM, .stems = CREDENTIAL_STEMS},
+    {PRIVATE(CREDENTIALS), DIRECTORIES, ST_NAME_PROGRAM, .names = KEY_STORES},
+    {PRIVATE(CREDENTIALS), DIRECTORIES, ST_NAME_PROGRAM,
+     .starts = "credential *credentials creds secret *secrets password *passwords apikey apikeys "
+               "api_key api-key"},
+    {PRIVATE("temporary file"), DIRECTORIES, ST_NAME_UNKNOWN,
+     .names = "*.tmp *.tmp.* *.tmp-* *.swp *~ #*# *.pid *.part *.crdownload"},
+    {PRIVATE("ignored by Git"), RULES, .fact = ST_IS_IGNORED},
+    {PRIVATE(ST_SKIP_EXCLUDED), .fact = ST_IS_EXCEPTED},
+    {PRIVATE("ignored on another replica"), RULES, .fact = ST_IS_IGNORED_ELSEWHERE,
+     .but_fact = ST_IS_SHARED_ALREADY},
+
+    /* What a tool would run by itself, and what cannot be merged. */
+    {REFUSED(LINK, ST_SKIP_LINK), .fact = ST_IS_SPECIAL},
+    {LOCAL(ST_SKIP_MANIFEST), NOTES_ONLY, .names = MANIFESTS},
+    {LOCAL(ST_SKIP_CONFIGURATION), NOTES_ONLY, .names = BUILD_FILES},
+    {LOCAL(ST_SKIP_CONFIGURATION), RULES, .names = CLIENT_CONFIGURATIONS},
+    {LOCAL(ST_SKIP_TYPE), ST_TAKEN_BY_DIRECTORY, OTHER_TYPES, .names = "*"},
+    {LOCAL(ST_SKIP_CONFIGURATION), WHOLE, OTHER_TYPES,
+     .starts = CLIENT_CONFIGURATIONS " openclaw.json5 settings.jsonc mcp.jsonc mcp.toml hooks.toml "
+               "lefthook*.toml mise.toml *.code-workspace sitecustomize.py usercustomize.py"},
+    /* A journal would be applied to the other machine's database, also if ours is gone. */
+    {LOCAL(ST_SKIP_DATABASE), WHOLE, ST_NAME_UNKNOWN,
+     .names = "*.db *.db3 *.sqlite *.sqlite3 *.duckdb *.mdb *.ldb *.rdb *.wal *-wal *-shm *.*-journal"},
+    /* Clients load hooks/NAME/handler.* by themselves, and its HOOK.md may be written later. */
+    {LOCAL(ST_SKIP_CONFIGURATION), WHOLE, OTHER_TYPES, .names = "handler.*", .paths = "hooks/*/*"},
+
+    /* A client's home gains files with each release, and most are state. So there, all is local that is not
+     * listed. If a folder has only the client's signs, only what is listed is local. */
+    {OF_CLIENT("sessions"), .signs = ST_IS_OF_OPENCLAW, .paths = "agents sessions"},
+    {OF_CLIENT("schedules"), .signs = ST_IS_OF_OPENCLAW, .paths = "cron"},
+    {OF_CLIENT("configuration"), .signs = ST_IS_OF_OPENCLAW, .paths = "openclaw.json*"},
+    {OF_CLIENT("state"), .signs = ST_IS_OF_OPENCLAW | ST_IS_CLIENT_HOME, .paths = "*",
+     .but_paths = "workspace workspace-* skills"},
+    {OF_CLIENT("sessions"), .signs = ST_IS_OF_HERMES, .paths = "sessions state.db*"},
+    {OF_CLIENT("schedules"), .signs = ST_IS_OF_HERMES, .paths = "cron"},
+    {OF_CLIENT("configuration"), .signs = ST_IS_OF_HERMES, .paths = "config.yaml hooks plugins"},
+    {OF_CLIENT("state"), .signs = ST_IS_OF_HERMES,
+     .paths = "memories/MEMORY.md.lock memories/USER.md.lock"},
+    {OF_CLIENT("state"), .signs = ST_IS_OF_HERMES | ST_IS_CLIENT_HOME, .paths = "*",
+     .but_paths = "memories skills SOUL.md profiles/*/memories profiles/*/skills profiles/*/SOUL.md"},
+    {OF_CLIENT("sessions"), .signs = ST_IS_OF_CLAUDE_CODE, .paths = "projects sessions history.jsonl",
+     .but_paths = CLAUDE_CODE_NOTES},
+    {OF_CLIENT("schedules"), .signs = ST_IS_OF_CLAUDE_CODE, .paths = "scheduled* tasks"},
+    {OF_CLIENT("configuration"), .signs = ST_IS_OF_CLAUDE_CODE, .paths = "settings* hooks plugins"},
+    {OF_CLIENT("state"), .signs = ST_IS_OF_CLAUDE_CODE | ST_IS_CLIENT_HOME, .paths = "*",
+     .but_paths = CLAUDE_CODE_NOTES},
+    {OF_CLIENT("dreams"), .signs = ST_IS_AGENT_WORKSPACE,
+     .paths = "DREAMS.md dreams.md memory/dreaming memory/.dreams"},
+    {OF_CLIENT("state"), .signs = ST_IS_AGENT_WORKSPACE,
+     .paths = "BOOTSTRAP.md openclaw-workspace-state.json .openclaw"},
+
+    /* Folders that belong to something else. */
+    {PRIVATE("Strata's state"), RULES, .signs = ST_IS_STATE},
+    {PRIVATE("nested repository"), RULES, .signs = ST_IS_REPOSITORY},
+    {PRIVATE("nested workspace"), RULES, .signs = ST_IS_WORKSPACE},
+    {PRIVATE("dependency folder"), RULES, .signs = ST_IS_PYTHON_ENVIRONMENT},
+    {LOCAL(ST_SKIP_CONFIGURATION), WHOLE, OTHER_TYPES, .signs = ST_IS_HOOK},
+    {LOCAL(ST_SKIP_CONFIGURATION), WHOLE, ST_NAME_DATA, MANIFESTS " " BUILD_FILES, .signs = ST_IS_HOOK},
+
+    /* The content. Only these rules count for a file that is tracked already. */
+    {REFUSED(BINARY, "binary file"), ST_TAKEN_BY_NAME | NOTES_ONLY, .fact = ST_HAS_NUL},
+    {REFUSED(DATABASE, ST_SKIP_DATABASE), .fact = ST_IS_SQLITE},
+    {REFUSED(SIZE, "too large"), .fact = ST_IS_TOO_LARGE},
+    {REFUSED(LONG_LINE, "a line is too long"), .fact = ST_HAS_LONG_LINE},
+    {{ST_HOLD, "on hold for a possible secret", .refusal = ST_REFUSAL_SECRET}, .fact = ST_HAS_NEW_SECRET},
+    {REFUSED(DISTRUSTED, "OpenClaw distrusts it"), .fact = ST_IS_DISTRUSTED_MEMORY},
+    {REFUSED(OWN_MEMORY, "OpenClaw's own memory; shared as a copy in " ST_MEMORY_COPIES),
+     .fact = ST_IS_OWN_MEMORY},
+};
+/* clang-format on */
+#define RULES_END (rules + sizeof rules / sizeof *rules)
+
+/* --- one rule --------------------------------------------------------------------------------- */
+
+/* The file in question, or an original of it. */
+struct judged_file {
+    const struct st_file_question *question;
+    struct st_str path;
+    struct st_str name; /* empty for a folder */
+    unsigned kind;      /* 0 for a folder */
+    unsigned facts;
+    unsigned signs; /* of all folders on the path together */
+    bool is_original;
+};
+
+static unsigned look_up(const struct st_file_question *q, struct st_str path, unsigned wanted)
+{
+    return q->look_up != NULL ? q->look_up(q->arg, path, wanted) & wanted : 0;
+}
+
+static struct judged_file judged_file_at(const struct st_file_question *q, struct st_str path)
+{
+    struct judged_file file = {.question = q, .path = path, .name = path};
+    for (size_t at = 0; path.n > 0 && at <= path.n; at++) {
+        if (at > 0 && path.p[at - 1] != '/')
+            continue;
+        file.signs |= look_up(q, (struct st_str){path.p, at}, ST_FOLDER_SIGNS);
+        file.name = (struct st_str){path.p + at, path.n - at};
+    }
+    file.kind = file.name.n > 0 ? st_name_kind_of(file.name) : 0;
+    return file;
+}
+
+static bool has_fact(const struct judged_file *file, unsigned fact)
+{
+    bool may_look = file->path.n > 0 && (file->is_original || fact < ST_HAS_NUL);
+    return (file->facts & fact) != 0 ||
+           (may_look && look_up(file->question, file->path, fact) != 0);
+}
+
+static bool starts_as_one_of(struct st_str name, const char *patterns)
+{
+    for (size_t size = 1; size < name.n; size++)
+        if ((name.p[size] == '.' || name.p[size] == '~') &&
+            st_name_is_one_of((struct st_str){name.p, size}, patterns))
+            return true;
+    return st_name_is_one_of(name, patterns);
+}
+
+static bool has_word(struct st_str name, const char *words)
+{
+    for (struct st_str word; (word = st_name_next_word(&name)).n > 0;)
+        if (st_name_is_one_of(word, words))
+            return true;
+    return false;
+}
+
+static bool name_fits(const struct privacy_rule *rule, struct st_str name)
+{
+    if (rule->names != NULL)
+        return name.n > 0 && st_name_is_one_of(name, rule->names);
+    if (rule->stems != NULL)
+        return st_name_is_one_of((struct st_str){name.p, st_name_stem_size(name)}, rule->stems);
+    if (rule->starts != NULL)
+        return starts_as_one_of(name, rule->starts);
+    return rule->words == NULL || has_word(name, rule->words);
+}
+
+/* A folder on the way to a shared path must be entered, so with `or_leads_to` it is covered too. */
+static bool covers(const char *patterns, struct st_str path, bool or_leads_to)
+{
+    bool is_folder = path.n > 0 && path.p[path.n - 1] == '/';
+    for (struct st_str list = st_str_of(patterns); list.n > 0;) {
+        struct st_str pattern = st_take_until(&list, ' '), rest = path;
+        bool matches = true;
+        while (matches && pattern.n > 0 && rest.n > 0)
+            matches =
+                st_name_matches(st_take_until(&pattern, '/'), st_take_until(&rest, '/'), true);
+        if (matches && (pattern.n == 0 || (or_leads_to && is_folder)))
+            return true;
+    }
+    return false;
+}
+
+static bool place_fits(const struct privacy_rule *rule, const struct judged_file *file)
+{
+    if (rule->folders == NULL && rule->signs == 0 && rule->paths == NULL)
+        return true;
+
+    size_t folders_size = file->path.n - file->name.n;
+    struct st_str rest = file->path, folder_name = ST_STR("");
+    for (; file->path.n - rest.n <= folders_size; folder_name = st_take_until(&rest, '/')) {
+        struct st_str folder = {file->path.p, file->path.n - rest.n};
+        bool fits = folder.n > 0;
+        if (rule->paths != NULL)
+            fits = covers(rule->paths, rest, false) && !covers(rule->but_paths, rest, true);
+        else if (fits && rule->folders != NULL)
+            fits = st_name_is_one_of(folder_name, rule->folders);
+
+        if (fits &&
+            (rule->signs == 0 || look_up(file->question, folder, rule->signs) == rule->signs))
+            return true;
+        if (rest.n == 0)
+            break;
+    }
+    return false;
+}
+
+/* The cheap conditions come first, because a fact may need a look at the disk. */
+static bool rule_fits(const struct privacy_rule *rule, const struct judged_file *file)
+{
+    return (rule->by == 0 || (rule->by & file->question->taken_by) != 0) &&
+           (rule->kinds == 0 || (rule->kinds & file->kind) != 0) &&
+           (rule->signs & file->signs) == rule->signs && name_fits(rule, file->name) &&
+           place_fits(rule, file) && (rule->fact == 0 || has_fact(file, rule->fact)) &&
+           (rule->but_fact == 0 || !has_fact(file, rule->but_fact));
+}
+
+static struct st_file_verdict first_fitting(const struct judged_file *file)
+{
+    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
+        if (rule_fits(rule, file))
+            return rule->verdict;
+    return (struct st_file_verdict){.sharing = ST_SHARE};
+}
+
+/* --- copies ----------------------------------------------------------------------------------- */
+
+struct original_search {
+    const struct judged_file *copy;
+    struct st_str before, after; /* the path around the name whose originals are visited */
+    struct st_file_verdict verdict;
+};
+
+static bool has_reason(struct st_file_verdict verdict, const char *reason)
+{
+    return st_str_equal(st_str_of(verdict.reason), st_str_of(reason));
+}
+
+/* Whether the verdict on an original passes to its copy. A type or a link says nothing about another file,
+ * and a copy with a secret is held for its own content. */
+static bool passes_on(struct st_file_verdict original, struct st_file_verdict copy, bool is_guess)
+{
+    if (original.is_private)
+        return true;
+    return original.sharing == ST_KEEP_LOCAL && copy.sharing == ST_SHARE && !is_guess &&
+           !has_reason(original, ST_SKIP_TYPE) && !has_reason(original, ST_SKIP_LINK);
+}
+
+static void judge_original(void *arg, struct st_original_name name)
+{
+    struct original_search *search = arg;
+    const struct judged_file *copy = search->copy;
+    bool is_guessed_folder = name.is_guess && search->after.n > 0;
+    if (search->verdict.is_private || is_guessed_folder)
+        return;
+
+    char text[PATH_SIZE_MAX + sizeof ".json"];
+    struct st_str path = {text, 0};
+    const struct st_str parts[] = {search->before, name.stem, name.extension, search->after};
+    for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
+        memcpy(text + path.n, parts[i].p, parts[i].n);
+        path.n += parts[i].n;
+    }
+    if (name.is_guess && look_up(copy->question, path, ST_EXISTS_HERE | ST_IS_EXCEPTED) == 0)
+        return;
+
+    struct judged_file original = judged_file_at(copy->question, path);
+    original.is_original = true;
+    struct st_file_verdict verdict = first_fitting(&original);
+    if (!passes_on(verdict, search->verdict, name.is_guess))
+        return;
+
+    bool is_note_or_data = (copy->kind & (ST_NAME_NOTE | ST_NAME_DATA)) != 0;
+    if (!is_note_or_data || !has_fact(copy, ST_IS_SHARED_ALREADY))
+        search->verdict = verdict;
+}
+
+/* --- the verdict ------------------------------------------------------------------------------ */
+
+struct st_file_verdict st_file_verdict(const struct st_file_question *question)
+{
+    struct st_str path = st_str_of(question->path != NULL ? question->path : "");
+    if (st_name_is_one_of(path, "/* *//*"))
+        return (struct st_file_verdict)PRIVATE("invalid path");
+
+    struct judged_file file = judged_file_at(question, path);
+    file.facts = question->facts;
+    struct original_search search = {&file, .verdict = first_fitting(&file)};
+    for (struct st_str rest = path; rest.n > 0 && path.n <= PATH_SIZE_MAX;) {
+        struct st_str name = st_take_until(&rest, '/');
+        search.before = (struct st_str){path.p, (size_t)(name.p - path.p)};
+        search.after = (struct st_str){name.p + name.n, path.n - search.before.n - name.n};
+        st_name_each_original(name, judge_original, &search);
+    }
+    return search.verdict;
+}
+
+const char *st_client_folder_reason(const struct st_file_question *question)
+{
+    struct judged_file file = judged_file_at(question, st_str_of(question->path));
+    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
+        if (rule->signs != 0 && rule->paths != NULL && rule_fits(rule, &file))
+            return rule->verdict.reason;
+    return NULL;
+}
+
+const char *st_file_refusal_text(enum st_file_refusal refusal)
+{
+    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
+        if (refusal != ST_REFUSAL_NONE && rule->verdict.refusal == refusal)
+            return rule->verdict.reason;
+    return refusal == ST_REFUSAL_NESTED ? "in a nested repository or the like" : "cannot be shared";
+}
+
+bool st_reason_is_private(const char *reason)
+{
+    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
+        if (has_reason(rule->verdict, reason))
+            return rule->verdict.is_private;
+    return true;
+}

@@ -1,0 +1,113 @@
+/*
+ * file_verdict.h - the one decision whether a file leaves this machine: share it, keep it local, or hold it.
+ *
+ * The rules are one table in file_verdict.c, and the first that fits gives the reason. One more rule stands
+ * outside the table: a copy of a local file is local too, for the same reason.
+ *
+ * Whoever can write to one replica can create files on the others. So the same verdict decides whether a
+ * received file is written.
+ */
+#ifndef ST_FILE_VERDICT_H
+#define ST_FILE_VERDICT_H
+
+#include "engine/privacy/file_names.h"
+
+/* The reasons that other code compares. Records and JSON have the words of all reasons, so none may change. */
+#define ST_SKIP_TYPE          "other file type"
+#define ST_SKIP_MANIFEST      "package manifest"
+#define ST_SKIP_CONFIGURATION "configuration that can run commands"
+#define ST_SKIP_DATABASE      "database"
+#define ST_SKIP_LINK          "symbolic link or special file"
+#define ST_SKIP_EXCLUDED      "excluded by you"
+#define ST_OF_THIS_MACHINE    " of this machine" /* ends each reason in a client's folder */
+#define ST_MEMORY_COPIES      "strata-memory/"
+
+/* Why the bytes of a tracked file are not recorded. The list of files stores these numbers. */
+enum st_file_refusal {
+    ST_REFUSAL_NONE,
+    ST_REFUSAL_BINARY,
+    ST_REFUSAL_SIZE,
+    ST_REFUSAL_LONG_LINE,
+    ST_REFUSAL_DATABASE,
+    ST_REFUSAL_SECRET,
+    ST_REFUSAL_OWN_MEMORY, /* these two: see api/files/tracked/own_memory.h */
+    ST_REFUSAL_DISTRUSTED,
+    ST_REFUSAL_LINK,
+    ST_REFUSAL_NESTED, /* its folder has become a repository of its own, or the like */
+    ST_REFUSAL_KINDS
+};
+
+/* What takes the file. These are bits, so that a rule of the table can name several. */
+enum st_taken_by {
+    ST_TAKEN_BY_NAME = 1,            /* `track FILE`, or a pattern for the files of one folder */
+    ST_TAKEN_BY_PATTERN = 2,         /* any other pattern */
+    ST_TAKEN_BY_DIRECTORY = 4,       /* `track DIR/` */
+    ST_TAKEN_BY_WHOLE_DIRECTORY = 8, /* `track DIR/ --all`, and `share` */
+};
+
+/* What a name does not tell. */
+enum st_file_fact {
+    /* The *signs* of a folder. The list of files stores the lowest 16 bits. */
+    ST_IS_REPOSITORY = 1 << 0,
+    ST_IS_WORKSPACE = 1 << 1,
+    ST_IS_PYTHON_ENVIRONMENT = 1 << 2,
+    ST_IS_HOOK = 1 << 3, /* a client loads the programs of this folder by itself */
+    ST_IS_STATE = 1 << 4,
+    ST_IS_OF_OPENCLAW = 1 << 6,
+    ST_IS_OF_HERMES = 1 << 7,
+    ST_IS_OF_CLAUDE_CODE = 1 << 8,
+    ST_IS_AGENT_WORKSPACE = 1 << 9,
+    ST_HAS_IGNORE_FILE = 1 << 10,
+    ST_IS_CLIENT_HOME = 1 << 11, /* of the one client whose sign it has */
+    ST_FOLDER_SIGNS = 0xffff,
+
+    ST_EXISTS_HERE = 1 << 16,
+    ST_IS_SPECIAL = 1 << 17, /* a symbolic link, a pipe or the like */
+    ST_IS_EXCEPTED = 1 << 18,
+    ST_IS_IGNORED = 1 << 19,
+    ST_IS_IGNORED_ELSEWHERE = 1 << 20, /* by a rule that this replica has adopted */
+    ST_IS_SHARED_ALREADY = 1 << 21,    /* the records have it, and no other text is in its place */
+
+    /* The content. */
+    ST_HAS_NUL = 1 << 22,
+    ST_IS_SQLITE = 1 << 23,
+    ST_IS_TOO_LARGE = 1 << 24,
+    ST_HAS_LONG_LINE = 1 << 25,
+    ST_HAS_NEW_SECRET = 1 << 26,
+    ST_IS_DISTRUSTED_MEMORY = 1 << 27,
+    ST_IS_OWN_MEMORY = 1 << 28,
+};
+
+struct st_file_question {
+    enum st_taken_by taken_by;
+    /* Below the directory of what takes it; that of a folder ends with a slash. NULL: the file is tracked
+     * already, so its name no longer counts. */
+    const char *path;
+    unsigned facts; /* of this file, as far as the caller has them */
+    /* Tells further facts about the file, an original of it, or a folder above these; "" is the top one. It
+     * must tell those in `wanted`, and may tell others. Facts of the content are wanted only of originals.
+     * May be NULL. */
+    unsigned (*look_up)(void *arg, struct st_str path, unsigned wanted);
+    void *arg;
+};
+
+enum st_sharing { ST_SHARE, ST_KEEP_LOCAL, ST_HOLD };
+
+struct st_file_verdict {
+    enum st_sharing sharing;
+    const char *reason; /* static; NULL with ST_SHARE */
+    enum st_file_refusal refusal;
+    bool is_private; /* not even its name may leave */
+    bool is_guess;   /* only a word in its name speaks against it, so the operator is told */
+};
+
+struct st_file_verdict st_file_verdict(const struct st_file_question *question);
+
+/* The reason that goes with a stored refusal. */
+const char *st_file_refusal_text(enum st_file_refusal refusal);
+/* Whether verdicts with this reason are private. */
+bool st_reason_is_private(const char *reason);
+/* The reason that the rules for clients' folders alone give; NULL: none. */
+const char *st_client_folder_reason(const struct st_file_question *question);
+
+#endif
