@@ -29,6 +29,7 @@ fuzz_targets = [
   'record',
   'redaction',
   'schedule',
+  'secret_formats',
   'segment_draft',
   'server_url',
   'shell_naming',

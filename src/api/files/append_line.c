@@ -4,8 +4,8 @@
 #include "api/files/appended_files.h"
 
 #include "api/files/tracked/own_memory.h"
-#include "api/files/tracked/secret_formats.h"
 #include "engine/merge/line_merge.h"
+#include "engine/privacy/secret_formats.h"
 
 #include <errno.h>
 

@@ -3,3 +3,9 @@ core_sources += files(
   'file_verdict.c',
   'original_names.c',
 )
+
+library_sources += files(
+  'secret_fields.c',
+  'secret_formats.c',
+  'secret_shapes.c',
+)

@@ -1,5 +1,4 @@
 /* test_file_content.c - which names and bytes are shared, how they are stored, and how code is merged. */
-#include "api/files/tracked/secret_formats.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 
@@ -99,58 +98,6 @@ static void test_refusals(void **state)
     free(bytes);
 }
 
-/* The samples are put together here, so that no scanner takes this file for a leak. */
-static void test_secrets(void **state)
-{
-    (void)state;
-    static const char filling[] = "A1B2C3D4E5F6G7H8I9J0A1B2C3D4E5F6G7H8I9J0A1B2C3D4E5F6G7H8I9J0";
-    static const struct {
-        const char *start;
-        int size;
-        const char *kind; /* "": none */
-    } rows[] = {
-        {"ghp_", 36, "a GitHub token"},
-        {"ghp_", 8, ""},
-        {"ghp_xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx", 0, ""},
-        {"{\"log\": \"one\\nghp_", 36, "a GitHub token"},
-        {"\033[32mghp_", 36, "a GitHub token"},
-        {"?token%3Dghp_", 36, "a GitHub token"},
-        {"KEY=sk-ant-api03-", 40, "an Anthropic key"},
-        {"key: sk-", 48, "an API key"},
-        {"task-", 48, ""},
-        {"sk-learn-is-a-library-for-machine-learning-in-python", 0, ""},
-        {"id AKIA", 16, "an AWS access key"},
-        {"AKIA", 17, ""},
-        {"bot123456789:AA", 33, "a Telegram bot token"},
-        {"-----BEGIN OPENSSH PRIVATE "
-         "KEY-----",
-         0, "a private key"},
-        {"------BEGIN PGP PRIVATE "
-         "KEY BLOCK-----\n",
-         60, "a private key"},
-        {"-----BEGIN PUBLIC KEY-----\n", 60, ""},
-    };
-    for (size_t i = 0; i < COUNT(rows); i++) {
-        ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-        st_buf_printf(&text, "%s%.*s", rows[i].start, rows[i].size, filling);
-        struct st_str rest = st_buf_str(&text);
-        struct st_found_secret secret;
-        if (strcmp(st_secret_next(&rest, &secret) ? secret.kind : "", rows[i].kind) != 0)
-            fail_msg("%s gets another verdict", rows[i].start);
-
-        /* UTF-16 and UTF-32, each in both byte orders */
-        static const size_t layouts[][2] = {{2, 0}, {2, 1}, {4, 0}, {4, 3}};
-        for (size_t k = 0; k < COUNT(layouts); k++) {
-            char wide[1024] = {0};
-            for (size_t at = 0; at < text.n; at++)
-                wide[at * layouts[k][0] + layouts[k][1]] = text.p[at];
-            rest = (struct st_str){wide, text.n * layouts[k][0]};
-            if (strcmp(st_secret_next(&rest, &secret) ? secret.kind : "", rows[i].kind) != 0)
-                fail_msg("%s gets another verdict in layout %zu", rows[i].start, k);
-        }
-    }
-}
-
 static void test_merges_of_code(void **state)
 {
     (void)state;
@@ -190,8 +137,9 @@ static void test_merges_of_code(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_names),          cmocka_unit_test(test_any_bytes_return_unchanged),
-        cmocka_unit_test(test_refusals),       cmocka_unit_test(test_secrets),
+        cmocka_unit_test(test_names),
+        cmocka_unit_test(test_any_bytes_return_unchanged),
+        cmocka_unit_test(test_refusals),
         cmocka_unit_test(test_merges_of_code),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,2 +1,6 @@
 test('file-verdict', executable('test_file_verdict', 'test_file_verdict.c',
     include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))
+test('secret-formats', executable('test_secret_formats', 'test_secret_formats.c',
+    include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))
+executable('bench_screen', '../../../bench/screen.c', include_directories: inc, dependencies: [sqlite, xxhash],
+  link_with: libstrata)

@@ -3,7 +3,6 @@ library_sources += files(
   'openclaw_marks.c',
   'own_memory.c',
   'own_memory_prompt.c',
-  'secret_formats.c',
   'stored_text.c',
   'tracked.c',
   'tracked_append.c',

@@ -5,9 +5,9 @@
 #ifndef ST_TRACKED_CONTENT_H
 #define ST_TRACKED_CONTENT_H
 
-#include "api/files/tracked/secret_formats.h"
 #include "api/files/tracked/stored_text.h"
 #include "api/files/tracked/tracked.h"
+#include "engine/privacy/secret_formats.h"
 
 /* --- tracked_content.c ------------------------------------------------------------------------ */
 

@@ -6,10 +6,10 @@
  */
 #include "api/files/tracked/tracked_rules.h"
 
-#include "api/files/tracked/secret_formats.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_skipped_names.h"
 #include "api/internal/front_sharing.h"
+#include "engine/privacy/secret_formats.h"
 
 #include <stdio.h>
 #include <stdlib.h>

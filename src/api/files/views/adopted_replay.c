@@ -4,11 +4,11 @@
  * The edit is merged into a new version, and the result is recorded as an edit of that. So only the author's
  * own changes count, however old the rest of the text is. Nothing here writes the file.
  */
-#include "api/files/tracked/secret_formats.h"
 #include "api/files/views/adopted_pairing.h"
 #include "api/files/views/adopted_update.h"
 #include "engine/markdown/view_renderings.h"
 #include "engine/merge/line_merge.h"
+#include "engine/privacy/secret_formats.h"
 
 /* Appends the next version to `shown`, unless the latest stays. */
 static int advance(strata *s, struct st_file_entry *e, struct st_str text, bool is_from_other_clone,

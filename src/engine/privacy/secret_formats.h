@@ -1,4 +1,4 @@
-/* secret_formats.h - finds access tokens of well-known formats, and private keys. Pure. */
+/* secret_formats.h - finds secrets by their prefix or their shape: keys, tokens, passwords and private keys. Pure. */
 #ifndef ST_SECRET_FORMATS_H
 #define ST_SECRET_FORMATS_H
 
@@ -6,7 +6,7 @@
 
 struct st_found_secret {
     const char *kind;   /* such as "a GitHub token"; static */
-    struct st_str text; /* points into the bytes */
+    struct st_str text; /* the value, without the word that names it; points into the bytes */
 };
 
 /* Takes the next secret off *rest, with all that precedes it. False: there is none. */
