@@ -304,9 +304,30 @@ struct st_file_entry *st_files_add(strata *s, const struct st_file_entry *entry)
 #define RECORD_VALUES_MAX ((ST_LINE_SIZE_MAX - 4096) / 2)
 #define OP_SIZE           256 /* of its names, punctuation and a few dots of a context */
 
+/* Stands for the dot of a draft until that is pushed. */
+static const struct st_dot draft_dot = {.counter = 1};
+
 static size_t op_weight(const struct st_op *op)
 {
     return OP_SIZE + op->entity.n + op->attribute.n + op->value.n + op->at_count * 56;
+}
+
+static int append_record(strata *s, struct st_record *record)
+{
+    struct st_files *f = s->files;
+    unsigned flags = STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE);
+    int code = st_lib_append_or_draft(s, record, flags, &f->drafts);
+    if (code != STRATA_OK)
+        return code;
+
+    if (f->drafts.is_open) {
+        record->dot = draft_dot;
+    } else {
+        f->recorded = true;
+        f->unflushed = record->dot;
+    }
+    st_removals_note_record(s, record);
+    return STRATA_OK;
 }
 
 int st_files_append(strata *s, const struct st_file_ops *ops, size_t *written)
@@ -331,14 +352,8 @@ int st_files_append(strata *s, const struct st_file_ops *ops, size_t *written)
             .agent = agent.n > 0 ? agent : st_str_of(s->files->agent), .ops = batch, .op_count = n};
         code = st_twins_before_record(s, batch, n);
         if (code == STRATA_OK)
-            code =
-                st_lib_append(s, &last, NULL, NULL, STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE));
-        s->files->recorded = s->files->recorded || code == STRATA_OK;
+            code = append_record(s, &last);
         *written += code == STRATA_OK ? n : 0;
-        if (code == STRATA_OK) {
-            s->files->unflushed = last.dot;
-            st_removals_note_record(s, &last);
-        }
     }
     free(batch);
     return code;
@@ -363,6 +378,39 @@ int st_files_write(strata *s, const struct st_file_ops *ops)
 {
     size_t written;
     return st_files_write_counting(s, ops, &written);
+}
+
+bool st_files_draft_begin(strata *s)
+{
+    struct st_files *f = s->files;
+    f->earlier_draft_count = f->drafts.count;
+    f->drafts.is_open = st_log_is_ephemeral(&s->log);
+    return f->drafts.is_open;
+}
+
+uint64_t st_files_draft_end(strata *s)
+{
+    struct st_files *f = s->files;
+    f->drafts.is_open = false;
+    return f->drafts.count > f->earlier_draft_count ? f->drafts.count : 0;
+}
+
+int st_files_push_drafts(strata *s, uint64_t number)
+{
+    struct st_files *f = s->files;
+    if (f->drafts.lines.n > 0) { /* otherwise this would need a push of its own at the end */
+        (void)st_files_draft_begin(s);
+        st_left_out_publish(s);
+        (void)st_files_draft_end(s);
+    }
+
+    int code = st_drafts_push(s, &f->drafts, number);
+    f->recorded |= f->drafts.pushed_count > 0;
+    if (code != STRATA_OK)
+        f->result.taken_in = 0;
+    if (st_dot_compare(f->removals.first_record, draft_dot) == 0 && f->drafts.lines.n == 0)
+        f->removals.first_record = f->drafts.first;
+    return code;
 }
 
 /* --- the lock --------------------------------------------------------------------------------- */
@@ -524,8 +572,13 @@ static bool review_update(strata *s)
 int st_files_end(strata *s, int code)
 {
     struct st_files *f = s->files;
+    int pushed = f->drafts.lines.n > 0 ? st_files_push_drafts(s, f->drafts.count) : STRATA_OK;
+    if (pushed != STRATA_OK)
+        code = pushed;
+
     if (!review_update(s))
         f->was_interrupted = true;
+    st_drafts_release(&f->drafts);
     st_git_stage_new_files(s);
     int saved = st_files_flush(s);
     f->unflushed.counter = 0;

@@ -9,7 +9,7 @@
 #define ST_FILES_H
 
 #include "api/files/file_list.h"
-#include "api/handle/handle.h"
+#include "api/handle/ephemeral_writing.h"
 #include "base/os/file_events.h"
 #include "engine/markdown/view.h"
 #include "engine/store/log/fork_repair.h"
@@ -67,6 +67,8 @@ struct st_files {
     struct st_dot unflushed;    /* the last record of st_files_append(); counter 0: it is durable */
     bool recorded;              /* this call has written a record, or appended to a file */
     strata_files_result result; /* of the current strata_files_update() */
+    struct st_drafts drafts;    /* under this lock; see st_files_draft_begin() */
+    uint64_t earlier_draft_count;
     struct st_watch watch;
     struct st_removal_watch removals;
 };
@@ -134,6 +136,15 @@ int st_files_write_counting(strata *s, const struct st_file_ops *ops, size_t *wr
  * the list flush first. */
 int st_files_append(strata *s, const struct st_file_ops *ops, size_t *written);
 int st_files_flush(strata *s);
+
+/* In an ephemeral clone, each append is a push. So between these two calls, appends there only make drafts, which
+ * share a push. No read shows a draft, and so nothing may depend on one, until st_files_push_drafts() has
+ * succeeded for it. st_files_end() pushes the rest. False: the clone is not ephemeral. */
+bool st_files_draft_begin(strata *s);
+/* Returns the number of the last draft since the beginning; 0: there was none. */
+uint64_t st_files_draft_end(strata *s);
+/* Returns when the remote has the drafts up to that number. */
+int st_files_push_drafts(strata *s, uint64_t number);
 
 /* Whether the same edit would get this error again. */
 bool st_files_is_refusal(int code);

@@ -6,6 +6,8 @@
  */
 #include "api/handle/ephemeral_writing.h"
 
+#include "base/util/text_scan.h"
+#include "engine/store/log/parcel.h"
 #include "engine/strong/ledger/git_ledger.h"
 
 #include <stdio.h>
@@ -70,8 +72,114 @@ int st_ephemeral_begin_write(strata *s, bool fetches, int *lock_fd)
     return got == ST_OK ? STRATA_OK : st_lib_log_code(s, remote_failed(s, got));
 }
 
+/* --- drafts ----------------------------------------------------------------------------------- */
+
+void st_drafts_release(struct st_drafts *drafts)
+{
+    st_vector_release(&drafts->view);
+    st_buf_release(&drafts->lines);
+    *drafts = (struct st_drafts){0};
+}
+
+/* The lines that fill a parcel, or all. */
+static struct st_str take_parcel(struct st_str *lines)
+{
+    struct st_str all = *lines;
+    while (lines->n > 0 && all.n - lines->n < ST_PARCEL_SIZE)
+        (void)st_take_until(lines, '\n');
+    return (struct st_str){all.p, all.n - lines->n};
+}
+
+/* The view grows only by what is pushed here. So each parcel can continue the lane of the one before. */
+static enum st_code push_waiting(strata *s, struct st_drafts *drafts)
+{
+    enum st_code code = ST_OK;
+    for (struct st_str rest = st_buf_str(&drafts->lines); code == ST_OK && rest.n > 0;) {
+        struct st_str lines = take_parcel(&rest);
+        struct st_record last = {0};
+        code = st_git_ledger_write(s->ledger, &drafts->view, lines, &last);
+        if (code != ST_OK) {
+            code = remote_failed(s, code);
+            break;
+        }
+
+        uint64_t count = st_line_count(lines);
+        if (drafts->pushed_count == 0)
+            drafts->first = (struct st_dot){last.dot.writer, last.dot.counter - count + 1};
+        drafts->pushed_count += count;
+        if (!st_vector_raise(&drafts->view, last.dot.writer, last.dot.counter))
+            code = st_fail(&s->log.fault, ST_NO_MEMORY, "out of memory");
+    }
+
+    st_buf_reset(&drafts->lines);
+    if (code != ST_OK)
+        drafts->failure = s->log.fault;
+    return code;
+}
+
+int st_drafts_push(strata *s, struct st_drafts *drafts, uint64_t count)
+{
+    if (count > drafts->pushed_count && drafts->lines.n > 0) {
+        ST_AUTO(st_fd_close) int write_lock = -1;
+        int code = take_lock(s, &write_lock);
+        if (code != STRATA_OK) {
+            st_buf_reset(&drafts->lines);
+            st_fail(&drafts->failure, code, "%s", s->error.message);
+            return code;
+        }
+        (void)push_waiting(s, drafts);
+    }
+    return count > drafts->pushed_count ? st_lib_fault(s, &drafts->failure) : STRATA_OK;
+}
+
+static enum st_code add_draft(strata *s, const struct st_vector *view, const struct st_record *r,
+                              struct st_drafts *drafts)
+{
+    if (drafts->failure.code != ST_OK) {
+        s->log.fault = drafts->failure;
+        return drafts->failure.code;
+    }
+    if (drafts->count == 0) {
+        st_vector_init(&drafts->view, s->log.alloc);
+        drafts->lines = st_buf_new();
+    }
+    if (!st_vector_join(&drafts->view, view))
+        return st_fail(&s->log.fault, ST_NO_MEMORY, "out of memory");
+
+    enum st_code code = st_lane_draft(&s->log, r, &drafts->lines);
+    drafts->count += code == ST_OK;
+    return code;
+}
+
+/* A parcel has one view, and a lane keeps the order of writing. So unless the next record is a draft with the
+ * same view, the drafts go first. It has seen them then, but nothing else that their push fetches. */
+static enum st_code make_way(strata *s, struct st_vector *view, struct st_drafts *drafts)
+{
+    bool can_join = drafts->is_open && st_vector_within(view, &drafts->view);
+    if (drafts->lines.n == 0 || can_join)
+        return ST_OK;
+
+    enum st_code code = push_waiting(s, drafts);
+    if (code == ST_OK && !st_vector_join(view, &drafts->view))
+        return st_fail(&s->log.fault, ST_NO_MEMORY, "out of memory");
+    return code;
+}
+
+/* --- appending -------------------------------------------------------------------------------- */
+
+static enum st_code write_or_draft(strata *s, const struct st_vector *view, struct st_record *r,
+                                   struct st_drafts *drafts)
+{
+    if (drafts->is_open)
+        return add_draft(s, view, r, drafts);
+
+    enum st_code code = st_git_ledger_write(s->ledger, view, ST_STR(""), r);
+    return code == ST_OK ? ST_OK : remote_failed(s, code);
+}
+
 /* A record that has no room for the name goes without. */
-static enum st_code write_with_name(strata *s, const struct st_vector *view, struct st_record *r)
+static enum st_code write_with_name(strata *s, const struct st_vector *view, struct st_record *r,
+                                    struct st_drafts *drafts)
 {
     char version[ST_AGENT_SIZE_MAX + 1];
     int room = (int)(sizeof version - sizeof VERSION_PREFIX);
@@ -80,13 +188,13 @@ static enum st_code write_with_name(strata *s, const struct st_vector *view, str
     struct st_record named = *r;
     struct st_op *ops = calloc(r->op_count + 1, sizeof *ops);
     if (ops == NULL)
-        return st_git_ledger_write(s->ledger, view, r);
+        return write_or_draft(s, view, r, drafts);
     memcpy(ops, r->ops, r->op_count * sizeof *ops);
     ops[r->op_count] = (struct st_op){.kind = ST_OP_VERSION, .value = st_str_of(version)};
     named.ops = ops;
     named.op_count++;
 
-    enum st_code code = st_git_ledger_write(s->ledger, view, &named);
+    enum st_code code = write_or_draft(s, view, &named, drafts);
     if (code == ST_OK) {
         memcpy(r->ops, ops, r->op_count * sizeof *ops); /* the names of new tasks were filled in */
         named.ops = r->ops;
@@ -94,20 +202,26 @@ static enum st_code write_with_name(strata *s, const struct st_vector *view, str
         *r = named;
     }
     free(ops);
-    return code == ST_LIMIT ? st_git_ledger_write(s->ledger, view, r) : code;
+    return code == ST_LIMIT ? write_or_draft(s, view, r, drafts) : code;
 }
 
-enum st_code st_ephemeral_append(strata *s, struct st_record *r)
+enum st_code st_ephemeral_append(strata *s, struct st_record *r, struct st_drafts *drafts)
 {
+    struct st_drafts none = {0};
+    if (drafts == NULL)
+        drafts = &none;
+
     ST_AUTO(st_vector_release) struct st_vector view = {.alloc = s->log.alloc};
     enum st_code code = st_lane_view(&s->log, &view);
     if (code != ST_OK)
         return code;
 
     st_log_unlock(&s->log);
-    code = write_with_name(s, &view, r);
+    code = make_way(s, &view, drafts);
+    if (code == ST_OK)
+        code = write_with_name(s, &view, r, drafts);
     if (code != ST_OK)
-        return remote_failed(s, code);
+        return code;
 
     /* The remote has the write, so it must not be reported as failed. Only a further write needs the lock. */
     (void)st_log_lock(&s->log);

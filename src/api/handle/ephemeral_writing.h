@@ -8,8 +8,25 @@
 /* Call it before the append lock is taken for a write. In an ephemeral clone, it sets *lock_fd, which the
  * caller closes after the write, and fetches if `fetches` is set. It leaves the arena alone. */
 int st_ephemeral_begin_write(strata *s, bool fetches, int *lock_fd);
-/* Like st_log_append(), but it releases the append lock until the remote has answered. */
-enum st_code st_ephemeral_append(strata *s, struct st_record *r);
+
+/* Records that are checked, and wait to share one push. No read shows them until then. All zero: none. */
+struct st_drafts {
+    bool is_open; /* an append adds a draft; otherwise it pushes the drafts, and then its record */
+    struct st_vector view; /* of those that wait */
+    struct st_buf lines;
+    uint64_t count, pushed_count;
+    struct st_dot first;     /* of the first one that was pushed */
+    struct st_fault failure; /* of a push; it also applies to all later drafts */
+};
+void st_drafts_release(struct st_drafts *drafts);
+/* Returns when the remote has the first `count` drafts. If it has to push, it pushes all. */
+int st_drafts_push(strata *s, struct st_drafts *drafts, uint64_t count);
+/* writing.c: st_lib_append() without a check of the caller. A draft gets no dot. */
+int st_lib_append_or_draft(strata *s, struct st_record *r, unsigned flags,
+                           struct st_drafts *drafts);
+
+/* Like st_log_append(), but it releases the append lock until the remote has answered. `drafts` may be NULL. */
+enum st_code st_ephemeral_append(strata *s, struct st_record *r, struct st_drafts *drafts);
 /* The name of the job that wrote the record, or else of its replica. Lent. */
 const char *st_lib_author_name(strata *s, const struct st_record *r);
 

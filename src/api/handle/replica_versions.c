@@ -8,7 +8,6 @@
  */
 #include "api/handle/handle.h"
 
-#include "api/handle/ephemeral_writing.h"
 #include "engine/core/version_rows.h"
 
 #include <inttypes.h>
@@ -44,9 +43,6 @@ void st_version_announced(strata *s)
 
 enum st_code st_version_append(strata *s, struct st_record *r)
 {
-    if (st_log_is_ephemeral(&s->log))
-        return st_ephemeral_append(s, r);
-
     const struct st_op *op = r->op_count < ST_RECORD_OPS_MAX ? st_version_due(s) : NULL;
     struct st_record alone = *r;
     struct st_op *ops = op != NULL ? calloc(r->op_count + 1, sizeof *ops) : NULL;

@@ -79,7 +79,15 @@ static bool edits_file(const struct st_record *r)
     return false;
 }
 
-int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags)
+static int append_locked(strata *s, struct st_record *r, struct st_drafts *drafts)
+{
+    enum st_code code =
+        st_log_is_ephemeral(&s->log) ? st_ephemeral_append(s, r, drafts) : st_version_append(s, r);
+    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &s->log.fault);
+}
+
+static int append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags,
+                  struct st_drafts *drafts)
 {
     bool flushes = (flags & STRATA_NO_FLUSH) == 0;
     bool once = (flags & ST_APPEND_ONCE) != 0;
@@ -91,7 +99,8 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
     reads = reads || needs_own_guard(r, flags) || needs_person_guard(s, r, flags);
 
     ST_AUTO(st_fd_close) int write_lock = -1;
-    int code = st_ephemeral_begin_write(s, !edits_file(r), &write_lock);
+    bool is_draft = drafts != NULL && drafts->is_open;
+    int code = st_ephemeral_begin_write(s, !is_draft && !edits_file(r), &write_lock);
 
     /* The index does most of its catching up before the lock is taken. */
     struct st_index_totals totals;
@@ -101,8 +110,8 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
         return code;
     if (st_log_lock(&s->log) == ST_OK) {
         code = reads ? check_locked(s, r, check, arg, flags) : STRATA_OK;
-        if (code == STRATA_OK && st_version_append(s, r) != ST_OK)
-            code = st_lib_fault(s, &s->log.fault);
+        if (code == STRATA_OK)
+            code = append_locked(s, r, drafts);
         st_log_unlock(&s->log);
     } else {
         code = st_lib_fault(s, &s->log.fault);
@@ -113,6 +122,16 @@ int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg
     if (code == STRATA_OK)
         st_background_wake(s);
     return code == STRATA_OK && flushes ? st_lib_wait(s, r) : code;
+}
+
+int st_lib_append(strata *s, struct st_record *r, st_lib_check *check, void *arg, unsigned flags)
+{
+    return append(s, r, check, arg, flags, NULL);
+}
+
+int st_lib_append_or_draft(strata *s, struct st_record *r, unsigned flags, struct st_drafts *drafts)
+{
+    return append(s, r, NULL, NULL, flags, drafts);
 }
 
 int strata_check(strata *s)

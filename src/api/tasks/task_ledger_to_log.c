@@ -276,7 +276,7 @@ static int append_change(strata *s, const struct claim_change *c, struct st_dot 
     add_change(&t, c);
     struct st_record r = {.agent = c->kept.by, .ops = t.ops, .op_count = t.count};
     enum st_code code = st_log_is_ephemeral(&s->log)
-                            ? st_ephemeral_append(s, &r)
+                            ? st_ephemeral_append(s, &r, NULL)
                             : st_log_append(&s->log, &r, (struct st_hlc){0});
     if (code != ST_OK)
         return st_lib_fault(s, &s->log.fault);

@@ -39,6 +39,7 @@ struct st_tracked {
     bool failed;            /* memory ran out while they were collected */
     const char *author;
     struct st_file_writer writer;
+    uint64_t last_draft; /* see st_files_draft_end() */
     enum st_file_refusal refusal;
     uint64_t allowed_content; /* the checksum of bytes that may leave with their secrets; 0: none */
     bool is_from_git;         /* Git may have merged the save */
@@ -179,7 +180,8 @@ void st_tracked_undo_deletions(struct st_tracked *t);
 int st_document_keep(strata *s, struct st_file_entry *e, bool *changed);
 /* Records that the missing file was deleted, as it last showed. */
 int st_document_delete(strata *s, struct st_file_entry *e);
-/* The same; needs t->text. */
+/* Only records that; needs t->text. st_tracked_update() with ST_REQUEST_RESTORE then drops the entry, or
+ * brings the file back for the edits that it did not show. */
 int st_tracked_delete(struct st_tracked *t);
 /* Tells the replicas that share this path as a plain file. */
 int st_document_announce_view(strata *s, const char *path, bool is_view);

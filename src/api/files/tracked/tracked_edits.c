@@ -201,8 +201,9 @@ static int apply_save(struct st_tracked *t)
     uint64_t before = t->now.edits, count = st_tracked_count_edits(t);
     int code = st_tracked_apply(t);
     if (t->writer.first_edit == 0) {
+        bool may_be_alone = t->now.edits == before + count || t->s->files->drafts.is_open;
         t->writer.first_edit = before + 1;
-        t->writer.last_edit = t->now.edits == before + count ? t->now.edits : before;
+        t->writer.last_edit = may_be_alone ? before + count : before;
     }
     return code;
 }

@@ -224,27 +224,57 @@ static bool is_in_item(const struct st_file_list *r, const struct st_file_entry 
     return subject != NULL && st_path_is_within(directory, subject);
 }
 
+static bool is_missing(const struct st_file_entry *e)
+{
+    return e->content == 0 && !st_entry_is_unshared(e);
+}
+
+static bool awaits_answer(const struct st_file_list *r, const struct st_file_entry *e,
+                          const char *directory, enum st_file_problem only)
+{
+    if (e->kind != ST_ENTRY_FILE || e->scope != ST_SCOPE_DIRECTORY || e->is_dropped ||
+        e->refusal != ST_REFUSAL_NONE || !(is_missing(e) || e->held) ||
+        !st_path_is_within(e->path, directory))
+        return false;
+    return only == ST_PROBLEM_NONE || is_in_item(r, e, directory, only);
+}
+
+/* In an ephemeral clone, this records the deletions with one push. Each file then finds its own recorded. */
+static int push_deletions(strata *s, const char *directory, enum st_file_problem only)
+{
+    if (!st_files_draft_begin(s))
+        return STRATA_OK;
+
+    struct st_file_list *r = &s->files->registry;
+    int code = STRATA_OK;
+    for (struct st_file_entry *e = r->list; code == STRATA_OK && e < r->list + r->count; e++) {
+        if (!is_missing(e) || !awaits_answer(r, e, directory, only))
+            continue;
+        ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+        code = st_tracked_read(&t);
+        if (code == STRATA_OK)
+            code = st_tracked_delete(&t);
+    }
+    uint64_t last_draft = st_files_draft_end(s);
+    return code == STRATA_OK ? st_files_push_drafts(s, last_draft) : code;
+}
+
 /* Answers for the files of a directory that are missing, or on hold: all, or `only` those with one
  * problem. With `take`, what is on disk counts. Otherwise the shared state does. */
 static int settle_directory(strata *s, const char *directory, enum st_file_problem only, bool take)
 {
     struct st_file_list *r = &s->files->registry;
-    int code = STRATA_OK;
+    int code = take ? push_deletions(s, directory, only) : STRATA_OK;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        bool is_missing = e->content == 0 && !st_entry_is_unshared(e);
-        if (e->kind != ST_ENTRY_FILE || e->scope != ST_SCOPE_DIRECTORY || e->is_dropped ||
-            e->refusal != ST_REFUSAL_NONE || !(is_missing || e->held) ||
-            !st_path_is_within(e->path, directory))
-            continue;
-        if (only != ST_PROBLEM_NONE && !is_in_item(r, e, directory, only))
+        if (!awaits_answer(r, e, directory, only))
             continue;
 
         /* Nobody has been asked yet about a file that this very call has put on hold. */
         if (!take && !(e->is_new && e->held))
             code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
         else if (take)
-            code = is_missing ? st_document_delete(s, e) : st_document_take(s, e);
+            code = is_missing(e) ? st_document_delete(s, e) : st_document_take(s, e);
     }
     return code;
 }

@@ -142,18 +142,11 @@ static int update_present(struct st_step step)
 {
     struct st_tracked *t = step.t;
     enum st_file_action action = step.order->action;
-    const struct st_join_facts *join = &step.facts->join;
-    int code = join->recorded_edits > 0 ? st_join_withdraw(t, step.seen) : STRATA_OK;
-    if (code == STRATA_OK && step.facts->disk == ST_DISK_CHANGED)
-        code = st_tracked_reconcile(t);
-    if (code == STRATA_OK)
-        code = act_on_text(step);
-    if (code == STRATA_OK)
-        code = tidy(t);
+    int code = tidy(t);
     if (code != STRATA_OK)
         return code;
 
-    if (join->has_company)
+    if (step.facts->join.has_company)
         t->e->adopted_edits = 0;
     if (!st_tracked_was_created(t) && t->e->scope == ST_SCOPE_LOCAL && action != ST_ACTION_HOLD)
         return STRATA_OK;
@@ -185,16 +178,12 @@ static void leave_missing(struct st_step step)
 static int update_missing(struct st_step step)
 {
     struct st_tracked *t = step.t;
-    int code = tidy(t);
-    if (code != STRATA_OK)
-        return code;
-
     st_buf_reset(&t->file);
     switch (step.order->action) {
     case ST_ACTION_SHOW:
         return st_tracked_show(t, true);
     case ST_ACTION_DELETE:
-        return st_tracked_delete(t);
+        return st_tracked_update(t, ST_REQUEST_RESTORE);
     case ST_ACTION_FORGET:
         st_tracked_forget(t);
         return STRATA_OK;
@@ -276,13 +265,17 @@ static int screen_shared(struct st_step step, bool is_missing)
     return code;
 }
 
+static bool is_missing_on_disk(struct st_step step)
+{
+    return step.facts->disk == ST_DISK_MISSING || step.facts->disk == ST_DISK_VANISHED;
+}
+
 static int update_mode(struct st_step step)
 {
     struct st_tracked *t = step.t;
     const struct st_file_facts *f = step.facts;
     enum st_file_action action = step.order->action;
-    bool is_missing = f->disk == ST_DISK_MISSING || f->disk == ST_DISK_VANISHED;
-    if (t->e->held || (is_missing && action != ST_ACTION_SHOW))
+    if (t->e->held || (is_missing_on_disk(step) && action != ST_ACTION_SHOW))
         return STRATA_OK;
 
     if (action == ST_ACTION_CREATE)
@@ -292,20 +285,91 @@ static int update_mode(struct st_step step)
     return st_tracked_update_mode(t, is_of_writer ? ST_MODE_OF_WRITER : ST_MODE_OF_STRATA);
 }
 
-int st_step_carry_out(struct st_step step)
+/* If the push fails, the entry must still show that the bit has changed. */
+static int draft_mode(struct st_step step)
+{
+    bool was_executable = step.t->e->is_executable;
+    int code = update_mode(step);
+    step.t->e->is_executable = was_executable;
+    return code;
+}
+
+static int record_present(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    int code = step.facts->join.recorded_edits > 0 ? st_join_withdraw(t, step.seen) : STRATA_OK;
+    if (code == STRATA_OK && step.facts->disk == ST_DISK_CHANGED)
+        code = st_tracked_reconcile(t);
+    if (code != STRATA_OK)
+        return code;
+
+    /* An offer is two edits, and the second needs the lines of the first. */
+    if (step.order->action == ST_ACTION_OFFER || !st_files_draft_begin(t->s))
+        return act_on_text(step);
+
+    code = act_on_text(step);
+    if (code == STRATA_OK)
+        code = draft_mode(step);
+    t->last_draft = st_files_draft_end(t->s);
+    return code;
+}
+
+static int record_missing(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    int code = tidy(t);
+    if (code != STRATA_OK || step.order->action != ST_ACTION_DELETE)
+        return code;
+
+    (void)st_files_draft_begin(t->s);
+    code = st_tracked_delete(t);
+    t->last_draft = st_files_draft_end(t->s);
+    return code;
+}
+
+/* Only the text after the push tells which edits the save has become. */
+static int push_drafts(struct st_tracked *t)
+{
+    bool is_first_text = t->now.edits == 0 && st_tracked_is_adopted(t);
+    int code = st_files_push_drafts(t->s, t->last_draft);
+    if (code == STRATA_OK)
+        code = st_tracked_read(t);
+    if (code != STRATA_OK)
+        return code;
+
+    if (is_first_text)
+        t->e->adopted_edits = t->now.edits;
+    if (t->writer.first_edit != 0 && t->writer.last_edit != t->now.edits)
+        t->writer.last_edit = t->writer.first_edit - 1;
+    return STRATA_OK;
+}
+
+int st_step_begin(struct st_step step)
 {
     struct st_tracked *t = step.t;
     t->stamp = step.seen->stamp;
+    t->last_draft = 0;
     t->reads_recent &= !step.facts->join.is_joining;
     int code = st_files_path(t->s, t->e->path, t->path);
     if (code == STRATA_OK)
         code = st_tracked_read(t);
 
-    bool is_missing = step.facts->disk == ST_DISK_MISSING || step.facts->disk == ST_DISK_VANISHED;
+    bool is_missing = is_missing_on_disk(step);
     if (code == STRATA_OK)
         code = screen_shared(step, is_missing);
     if (code == STRATA_OK)
-        code = is_missing ? update_missing(step) : update_present(step);
+        code = is_missing ? record_missing(step) : record_present(step);
+    return code;
+}
+
+int st_step_finish(struct st_step step, int code)
+{
+    struct st_tracked *t = step.t;
+    int pushed = t->last_draft != 0 ? push_drafts(t) : STRATA_OK;
+    if (pushed != STRATA_OK)
+        code = pushed;
+    if (code == STRATA_OK)
+        code = is_missing_on_disk(step) ? update_missing(step) : update_present(step);
     if (code == STRATA_OK)
         code = update_mode(step);
     st_tracked_note_outcome(t, code);
@@ -314,4 +378,9 @@ int st_step_carry_out(struct st_step step)
     if (code == STRATA_OK)
         st_file_marks_advance(t);
     return code;
+}
+
+int st_step_carry_out(struct st_step step)
+{
+    return st_step_finish(step, st_step_begin(step));
 }

@@ -121,14 +121,14 @@ int st_tracked_delete(struct st_tracked *t)
         set_presence(t, member);
         code = st_tracked_write(t);
     }
-
-    /* This drops the entry, or brings the file back for the edits that it did not show. */
-    return code == STRATA_OK ? st_tracked_update(t, ST_REQUEST_RESTORE) : code;
+    return code;
 }
 
 int st_document_delete(strata *s, struct st_file_entry *e)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     int code = st_tracked_read(&t);
-    return code == STRATA_OK ? st_tracked_delete(&t) : code;
+    if (code == STRATA_OK)
+        code = st_tracked_delete(&t);
+    return code == STRATA_OK ? st_tracked_update(&t, ST_REQUEST_RESTORE) : code;
 }

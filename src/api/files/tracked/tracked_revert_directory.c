@@ -93,6 +93,20 @@ static bool is_missing_here(const struct st_file_entry *e)
     return e != NULL && e->content == 0 && !st_entry_is_unshared(e);
 }
 
+/* The update after the revert writes all files but the missing ones. `e` may be NULL. */
+static int put_back(struct st_tracked *t, struct st_file_entry *e, struct st_str lines,
+                    uint64_t as_of_ms)
+{
+    (void)st_files_draft_begin(t->s);
+    int code = st_tracked_put_back(t, lines, as_of_ms);
+    uint64_t last_draft = st_files_draft_end(t->s);
+    if (code != STRATA_OK || !is_missing_here(e))
+        return code;
+
+    code = st_files_push_drafts(t->s, last_draft);
+    return code == STRATA_OK ? st_document_update(t->s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE) : code;
+}
+
 static int revert_file(struct reverting *r, const char *path)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(r->s, path);
@@ -132,9 +146,7 @@ static int revert_file(struct reverting *r, const char *path)
         return STRATA_OK;
 
     if (!r->request->is_dry_run)
-        code = st_tracked_put_back(&t, st_buf_str(&past.text), as_of_ms);
-    if (code == STRATA_OK && !r->request->is_dry_run && is_missing_here(e))
-        code = st_document_update(r->s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
+        code = put_back(&t, e, st_buf_str(&past.text), as_of_ms);
 
     file.change = is_absent ? ST_REVERT_RESTORED : ST_REVERT_REPLACED;
     return code == STRATA_OK ? r->request->visit(r->request->arg, &file) : code;

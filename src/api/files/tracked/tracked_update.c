@@ -179,6 +179,7 @@ struct file_batch {
     struct st_observation *seen;
     struct st_file_facts *facts;
     struct st_file_order *orders;
+    struct st_tracked **unfinished; /* NULL, or between the halves of its step */
     size_t count;
 };
 
@@ -192,6 +193,7 @@ static void file_batch_release(struct file_batch *batch)
     free(batch->seen);
     free(batch->facts);
     free(batch->orders);
+    free(batch->unfinished);
 }
 
 /* `track` and `doctor` name a file that is left out, so no other command has to. */
@@ -221,15 +223,36 @@ static int observe_next(strata *s, struct file_batch *batch, const struct st_doc
     return code;
 }
 
+static struct st_step step_of(const struct file_batch *batch, size_t i)
+{
+    return (struct st_step){batch->unfinished[i], &batch->seen[i], &batch->facts[i],
+                            &batch->orders[i]};
+}
+
+static void finish_step(const struct file_batch *batch, size_t i, int code)
+{
+    report(batch, batch->entries[i], st_step_finish(step_of(batch, i), code));
+    st_tracked_end(batch->unfinished[i]);
+    free(batch->unfinished[i]);
+    batch->unfinished[i] = NULL;
+}
+
+/* A file with drafts stays unfinished, so that one push takes them all. */
 static void carry_out_all(strata *s, const struct file_batch *batch, bool deletions)
 {
     for (size_t i = 0; i < batch->count; i++) {
         if ((batch->orders[i].action == ST_ACTION_DELETE) != deletions)
             continue;
-        ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_update(s, batch->entries[i]);
-        int code = st_step_carry_out(
-            (struct st_step){&t, &batch->seen[i], &batch->facts[i], &batch->orders[i]});
-        report(batch, t.e, code);
+        struct st_tracked *t = batch->unfinished[i] = malloc(sizeof *t);
+        if (t == NULL) {
+            report(batch, batch->entries[i], st_lib_no_memory(s));
+            continue;
+        }
+
+        *t = st_tracked_begin_update(s, batch->entries[i]);
+        int code = st_step_begin(step_of(batch, i));
+        if (code != STRATA_OK || t->last_draft == 0)
+            finish_step(batch, i, code);
     }
 }
 
@@ -268,6 +291,9 @@ static int update_batch(strata *s, struct file_batch *batch)
     /* If the process dies in between, a renamed file has both names, and not neither. */
     carry_out_all(s, batch, false);
     carry_out_all(s, batch, true);
+    for (size_t i = 0; i < batch->count; i++)
+        if (batch->unfinished[i] != NULL)
+            finish_step(batch, i, STRATA_OK);
     report_questions(s, batch);
     return STRATA_OK;
 }
@@ -281,9 +307,10 @@ int st_documents_update(strata *s, const struct st_documents_update *call)
                                .entries = calloc(call->count, sizeof(struct st_file_entry *)),
                                .seen = calloc(call->count, sizeof *batch.seen),
                                .facts = calloc(call->count, sizeof *batch.facts),
-                               .orders = calloc(call->count, sizeof *batch.orders)};
-    bool has_memory =
-        batch.entries != NULL && batch.seen != NULL && batch.facts != NULL && batch.orders != NULL;
+                               .orders = calloc(call->count, sizeof *batch.orders),
+                               .unfinished = calloc(call->count, sizeof(struct st_tracked *))};
+    bool has_memory = batch.entries != NULL && batch.seen != NULL && batch.facts != NULL &&
+                      batch.orders != NULL && batch.unfinished != NULL;
     int code = has_memory ? update_batch(s, &batch) : st_lib_no_memory(s);
     file_batch_release(&batch);
     return code;

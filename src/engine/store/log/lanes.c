@@ -110,6 +110,37 @@ static enum st_code add_context(struct st_log *log, const struct st_lane_write *
     return add_record(log, write->lane, tail, &r, parcel);
 }
 
+enum st_code st_lane_draft(struct st_log *log, const struct st_record *r, struct st_buf *drafts)
+{
+    ST_ASSERT(r->new_count == 0);
+    struct st_record draft = *r;
+    enum st_code code = st_line_encode(log, st_log_writer(log), &(struct st_tail){0}, &draft);
+    if (code != ST_OK)
+        return code;
+
+    st_buf_add_str(drafts, st_buf_str(&log->line));
+    return drafts->failed ? st_fail(&log->fault, ST_NO_MEMORY, "out of memory") : ST_OK;
+}
+
+static enum st_code add_drafts(struct st_log *log, const struct st_lane_write *write,
+                               struct st_tail *tail, struct st_buf *parcel)
+{
+    ST_AUTO(st_record_scratch_release) struct st_record_scratch scratch;
+    st_record_scratch_init(&scratch, log->alloc);
+    enum st_code code = ST_OK;
+    for (struct st_str rest = write->drafts; code == ST_OK && rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        line.n++; /* the decoder needs the newline */
+
+        struct st_record r;
+        code = st_record_decode(line, &scratch, &r);
+        if (code != ST_OK)
+            return st_fail(&log->fault, code, "nothing was recorded: %s", st_code_name(code));
+        code = add_record(log, write->lane, tail, &r, parcel);
+    }
+    return code;
+}
+
 enum st_code st_lane_pack(struct st_log *log, const struct st_lane_write *write,
                           struct st_record *r, struct st_buf *parcel)
 {
@@ -121,7 +152,14 @@ enum st_code st_lane_pack(struct st_log *log, const struct st_lane_write *write,
     st_buf_reset(parcel);
     st_buf_printf(parcel, "%" PRIu64 "\n", tail.counter + 1);
     code = add_context(log, write, &tail, parcel);
-    return code == ST_OK ? add_record(log, write->lane, &tail, r, parcel) : code;
+    if (code != ST_OK)
+        return code;
+    if (write->drafts.n == 0)
+        return add_record(log, write->lane, &tail, r, parcel);
+
+    code = add_drafts(log, write, &tail, parcel);
+    *r = (struct st_record){.dot = {write->lane, tail.counter}, .checksum = tail.checksum};
+    return code;
 }
 
 enum st_code st_lane_rename_clone(struct st_log *log, const char *name)

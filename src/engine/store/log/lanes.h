@@ -28,12 +28,18 @@ struct st_lane_choice {
 /* A lane that the write can continue without having seen more than its view, or else a new one. Pure. */
 struct st_writer st_lane_choose(const struct st_lane_choice *choice);
 
+/* Checks the record, and appends it to *drafts as a line. It gets its dot and its time when it is packed. So it
+ * must make no new task. */
+enum st_code st_lane_draft(struct st_log *log, const struct st_record *r, struct st_buf *drafts);
+
 struct st_lane_write {
     struct st_writer lane;
     const struct st_vector *view;
+    struct st_str drafts;
     uint64_t machine; /* tells the write from an equal one of another clone */
 };
-/* Replaces *parcel. Fills in *r as st_log_append() does. */
+/* Replaces *parcel. Packs *r, and fills it in as st_log_append() does. If there are drafts, it packs those
+ * instead, and *r gets the dot and the checksum of the last one. */
 enum st_code st_lane_pack(struct st_log *log, const struct st_lane_write *write,
                           struct st_record *r, struct st_buf *parcel);
 

@@ -10,6 +10,7 @@
 
 struct lane_push {
     const struct st_vector *view;
+    struct st_str drafts;
     const struct st_record *asked;
 
     enum st_git_fate fate;
@@ -35,7 +36,7 @@ static enum st_code make_parcel(struct st_git_engine *g, struct lane_push *p)
         return st_fail_system(g->fault, error, "cannot get random numbers");
 
     enum st_code code = st_lane_view(log, &here);
-    struct st_lane_write write = {st_lane_choose(&choice), p->view, g->numbers.current};
+    struct st_lane_write write = {st_lane_choose(&choice), p->view, p->drafts, g->numbers.current};
     p->record = *p->asked;
     if (code == ST_OK)
         code = st_lane_pack(log, &write, &p->record, &p->records.parcel);
@@ -129,11 +130,11 @@ static enum st_code write_turn(struct st_git_engine *g, void *push)
 }
 
 enum st_code st_git_ledger_write(struct st_ledger *s, const struct st_vector *view,
-                                 struct st_record *r)
+                                 struct st_str drafts, struct st_record *r)
 {
     struct st_git_engine *g = st_file_of(s->order)->git;
     ST_AUTO(lane_push_release)
-    struct lane_push p = {.view = view, .asked = r, .records = {st_buf_new(), st_buf_new()}};
+    struct lane_push p = {view, drafts, r, .records = {st_buf_new(), st_buf_new()}};
     enum st_code code = st_git_pursue(g, (struct st_git_goal){.is_reached = has_final_fate,
                                                               .is_unsettled = is_unsettled,
                                                               .turn = write_turn,
@@ -141,7 +142,7 @@ enum st_code st_git_ledger_write(struct st_ledger *s, const struct st_vector *vi
                                                               .yields = true});
     if (p.fate == ST_GIT_ORDERED) {
         *r = p.record;
-        g->written_count++;
+        g->written_count += drafts.n > 0 ? st_line_count(drafts) : 1;
         return ST_OK;
     }
     if (p.fate == ST_GIT_WAITING || p.fate == ST_GIT_BOUNCED)

@@ -110,9 +110,9 @@ bool st_git_ledger_confirm_tip(struct st_ledger *s, const char *tip, uint64_t as
 bool st_git_ledger_is_pausing(struct st_ledger *s);
 
 /* For an ephemeral clone: has the remote order a record whose author had `view`, and receives it. Fills in *r
- * as st_log_append() does. No lock of a log may be held. */
+ * as st_log_append() does. With `drafts`, see st_lane_pack(). No lock of a log may be held. */
 enum st_code st_git_ledger_write(struct st_ledger *s, const struct st_vector *view,
-                                 struct st_record *r);
+                                 struct st_str drafts, struct st_record *r);
 /* How many records the handle has written so since the last call. */
 uint64_t st_git_ledger_take_written_count(struct st_ledger *s);
 

@@ -5,6 +5,7 @@ command_tests += {
   'git-ledger-joining': files('joining.bats'),
   'git-ledger-short-lived': files('short_lived.bats'),
   'git-ledger-ephemeral': files('ephemeral.bats'),
+  'git-ledger-ephemeral-batches': files('ephemeral_batches.bats'),
   'git-ledger-hosts': files('hosts.bats'),
   'git-ledger-time': files('time.bats'),
   'git-ledger-identity': files('identity.bats'),

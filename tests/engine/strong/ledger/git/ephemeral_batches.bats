@@ -1,0 +1,158 @@
+#!/usr/bin/env bats
+# ephemeral_batches.bats - an ephemeral clone sends the changes of all its files with one push.
+# shellcheck disable=SC2016,SC2154
+
+load ../../../../support/helpers
+load ../../../../support/remote_ledger
+
+setup_file() {
+    make_hub
+}
+
+teardown() {
+    end_clones
+}
+
+# The replica `a` shares the committed folder notes/.
+setup() {
+    begin_clones
+    move_ledger 0
+    mkdir notes
+    for i in {1..12}; do printf 'note %s\nfirst of %s\nlast of %s\n' "$i" "$i" "$i" >"notes/$i.md"; done
+    git add notes
+    git commit -qm Notes
+    git push -q origin HEAD
+    strata track notes/ --all
+    strata sync
+}
+
+tracking_job() { # tracking_job NAME
+    job "$1" --ephemeral
+    strata track notes/ --all
+}
+
+change_each_kind() {
+    for i in {1..20}; do echo "finding $i" >"notes/found$i.md"; done
+    echo more | tee -a notes/1.md >>notes/2.md
+    rm notes/3.md
+    mv notes/4.md notes/four.md
+    chmod +x notes/5.md
+    echo 'echo run' >notes/run.sh
+    chmod +x notes/run.sh
+    { printf '\0'; seq 30000; } >notes/picture.png
+}
+
+traced() { # traced STATUS ARGUMENT...
+    rm -f "$TOP/calls"
+    GIT_TRACE2=$TOP/calls GIT_TRACE2_BRIEF=1 try "$@"
+}
+
+# How many of these Git commands Strata itself has started. One that Git starts has a name with a slash.
+started() { # started PATTERN
+    grep -cE "^cmd_name $1 \([^/]*\)$" "$TOP/calls" || true
+}
+
+# The replica `a` gets exactly the job's files, and has nothing to decide.
+arrives_from() { # arrives_from JOB
+    on a
+    strata sync
+    diff -r notes "$TOP/$1/notes"
+    same "$(find notes -type f -perm -u+x | sort | xargs)" "notes/5.md notes/run.sh"
+    try 0 pending --json
+    json '.data.cases == [] and .data.pending == []'
+}
+
+@test "new, edited, deleted, renamed, executable and binary files share one push, and jobs one lane" {
+    tracking_job first
+    change_each_kind
+    ln -s 1.md notes/link.md
+    traced 0 sync
+    same "$(started push)" 1
+    rm notes/link.md
+    arrives_from first
+
+    tracking_job second
+    echo again | tee -a notes/1.md >>notes/found1.md
+    traced 0 list
+    same "$(started push)" 1
+    arrives_from second
+    same "$(writer_count)" 2
+}
+
+@test "a batch that loses a race takes another lane, and has not seen the winner's edit" {
+    tracking_job left
+    sed -i 's/first/left/' notes/1.md notes/6.md
+    tracking_job right
+    sed -i 's/first/right/' notes/6.md
+    change_each_kind
+    on_next_pushes "$(printf '%q ' env -u GIT_DIR "$STRATA" -C "$TOP/left" sync) >/dev/null; push"
+    strata sync
+    same "$(xargs <notes/1.md)" "note 1 left of 1 last of 1 more"
+
+    on a
+    strata sync
+    diff -r notes "$TOP/right/notes"
+    has "$(strata pending)" notes/6.md
+}
+
+@test "a batch counts once after a refusal, a lost reply, a late arrival or a kill" {
+    local number=0 script
+    while read -r script; do
+        number=$((number + 1))
+        tracking_job "job$number"
+        [ $number != 1 ] || change_each_kind
+        echo "round $number" | tee -a notes/1.md notes/2.md >"notes/round$number.md"
+        rm "notes/$((number + 6)).md"
+        on_next_pushes "$script" '[ ! -e "$TOP/late" ] || "$BASH" "$TOP/late"; rm -f "$TOP/late"; push'
+        run "$STRATA" sync --wait 1s </dev/null
+        rm -f "$TOP"/shim/scripts/*
+        [ ! -e "$TOP/away" ] || mv "$TOP/away" "$TOP/hub"
+        strata sync </dev/null
+        arrives_from "job$number"
+        same "$(grep -c "round $number" notes/1.md)$(cat "notes/round$number.md")" "1round $number"
+        [ ! -e "notes/$((number + 6)).md" ]
+    done <<'END'
+mv "$TOP/hub" "$TOP/away"; push
+push; exit 128
+keep; exit 128
+push; mv "$TOP/hub" "$TOP/away"; exit 128
+kill -9 $PPID
+push; kill -9 $PPID
+END
+    same "$number" 6
+}
+
+@test "a batch above the limit of a parcel takes several pushes in one lane" {
+    tracking_job worker
+    change_each_kind
+    for i in 1 2 3; do { printf '\0'; seq "$i" 100000; } >"notes/large$i.png"; done
+    traced 0 sync
+    [ "$(started push)" -gt 1 ]
+    [ "$(started push)" -le 3 ]
+    arrives_from worker
+    same "$(writer_count)" 2
+}
+
+@test "a large removal in a batch is reported, and a revert and a confirmed deletion are batches too" {
+    mkdir notes/old
+    for i in 1 2 3; do echo "old $i" >"notes/old/$i.md"; done
+    strata sync
+    tracking_job worker
+    rm -r notes/old
+    traced 0 sync
+    same "$(started push)" 2
+    try 0 pending --json
+    json '[.data.cases[].kind] == ["deletion"]'
+
+    traced 0 revert notes/ --deleted --to 1h
+    [ "$(started push)" -le 2 ]
+    [ -s notes/old/3.md ]
+
+    rm notes/*.md
+    try 3 sync
+    traced 0 track --take notes/
+    [ "$(started push)" -le 2 ]
+    on a
+    strata sync
+    same "$(ls notes)" old
+}
