@@ -112,6 +112,15 @@ static enum st_code note_operation(struct removal_review *v, const struct st_rec
     return ST_OK;
 }
 
+/* All ephemeral clones are one replica. So there, only the lane of the first removal counts, if that is known. */
+static bool is_own_writer(const struct removal_review *v, struct st_writer writer)
+{
+    const struct st_removal_watch *watch = &v->s->files->removals;
+    if (st_replica_is_ephemeral(v->replica) && watch->interrupted_ms == 0)
+        return st_writer_compare(writer, watch->first_record.writer) == 0;
+    return writer.replica == v->replica && !st_writer_stays_local(writer);
+}
+
 static bool is_before_lock(const struct removal_review *v, const struct st_record *record)
 {
     const struct st_removal_watch *watch = &v->s->files->removals;
@@ -133,7 +142,7 @@ static enum st_code read_fresh_removals(struct removal_review *v)
         if (code != ST_OK)
             break;
 
-        bool is_own = past.record.dot.writer.replica == v->replica;
+        bool is_own = is_own_writer(v, past.record.dot.writer);
         if (is_own && is_before_lock(v, &past.record))
             break;
 
