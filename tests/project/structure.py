@@ -48,6 +48,16 @@ ONE_PLACE: list[tuple[str, Callable[[str], bool], str]] = [
      "only frontends/ prints: pass an event or use runner/host/host.h"),
 ]
 
+# The records of a shared file are written by st_tracked_append(), which screens them for secrets. These files may write
+# past it. Some write no text of a file, such as names and settlements. The others screen the text before.
+WRITES_RECORDS = r"\b(?:st_files_(?:append|write|write_counting)|st_lib_append)\("
+BESIDE_THE_GATE = {
+    "files.c", "appended_files.c", "merges/tracked_items.c", "removals/removal_answer.c", "removals/removal_repair.c",
+    "removals/removal_review.c", "tracked/tracked_authors.c", "tracked/tracked_edits.c", "tracked/tracked_left_out.c",
+    "views/adopted_layout.c", "views/adopted_pull.c", "views/adopted_tasks.c", "views/view_merge_driver.c",
+    "views/view_missing.c", "views/view_task_edits.c"}
+MAKES_EDIT = r"\bkind = ST_OP_EDIT\b"
+
 # These run the ledger on a Git remote, or move a ledger between engines. All others ask for a trait of engine.h.
 KNOW_THE_ENGINE = ("engine/strong/ledger/", "api/remote_ledger_", "api/ledger_file.c", "api/coordination/remote_ledger_use.c",
                    "api/coordination/coordinator.c", "frontends/cli/cmd_init.c", "frontends/cli/cluster/service_launch.c",
@@ -100,6 +110,10 @@ def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | 
 def misplaced(path: str, text: str) -> Iterator[str]:
     if not path.startswith(KNOW_THE_ENGINE):
         yield from (f"{at}: ask for a trait of engine.h, not for the engine" for at, _ in matches(WHICH_ENGINE, path, text))
+    if path.startswith("api/files/") and path.endswith(".c") and path.removeprefix("api/files/") not in BESIDE_THE_GATE:
+        yield from (f"{at}: write through st_tracked_append(), which screens for secrets" for at, _ in matches(WRITES_RECORDS, path, text))
+    if not path.startswith(("api/files/", "engine/")):
+        yield from (f"{at}: only api/files/ edits a shared file" for at, _ in matches(MAKES_EDIT, path, text))
     for pattern, applies, why in ONE_PLACE:
         if applies(folder(path)):
             yield from (f"{at}: {why}" for at, _ in matches(pattern, path, COMMENT.sub("", text)))
@@ -144,6 +158,8 @@ def can_fail() -> bool:
         {"engine/core/a.c": "struct x {", "api/b.c": "struct x {"},
         {"engine/sync/a.c": "st_up();", "runner/scheduler/b.c": function},
         {"new/a.c": ""},
+        {"api/files/tracked/a.c": "st_files_append(s, &ops, &written);"},
+        {"api/tasks/a.c": "op.kind = ST_OP_EDIT;"},
         {"api/tasks/a.c": "if (st_remote_ledger_name(s) != NULL)"},
         {"runner/merge_queue/a.c": 'const char *argv[] = {"git", "push"};'},
         {"runner/scheduler/a.c": 'printf("done");'},

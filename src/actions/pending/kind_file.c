@@ -200,6 +200,40 @@ static int show_joined_lines(strata *s, struct found_case *c)
     return code;
 }
 
+/* The files that are on hold for a secret, and the deepest folder that has them all. */
+struct secret_holds {
+    size_t count;
+    struct st_pathname folder;
+};
+
+static int add_hold(void *arg, const struct st_problem_file *file)
+{
+    struct secret_holds *holds = arg;
+    if (file->problem != ST_PROBLEM_SECRET)
+        return STRATA_OK;
+
+    struct st_pathname path = st_path_in(file->root, "%s", file->path);
+    if (holds->count++ == 0)
+        holds->folder = path;
+    size_t size = 0;
+    for (size_t i = 0; path.text[i] != '\0' && path.text[i] == holds->folder.text[i]; i++)
+        size = path.text[i] == '/' ? i + 1 : size;
+    holds->folder.text[size] = '\0';
+    return STRATA_OK;
+}
+
+static void offer_all_holds(strata *s, struct found_case *c)
+{
+    struct secret_holds holds = {0};
+    if (st_problem_file_each(s, add_hold, &holds) != STRATA_OK || holds.count < 2)
+        return;
+
+    char label[80];
+    (void)snprintf(label, sizeof label, "Share all %zu such files as they are", holds.count);
+    struct case_call call = {{"track"}, {"--allow-secret"}, holds.folder.text, .unguarded = true};
+    case_offer(c, (struct case_answer[]){{"allow-all", label, call, .terminal = true}, {0}});
+}
+
 int file_case_describe(strata *s, struct found_case *c)
 {
     const struct file_wording *wording = wording_of(c->evidence);
@@ -229,6 +263,8 @@ int file_case_describe(strata *s, struct found_case *c)
         }
         case_offer(c, (struct case_answer[]){{a->name, a->label, call, .terminal = true}, {0}});
     }
+    if (wording == &wordings[ST_PROBLEM_SECRET])
+        offer_all_holds(s, c);
     case_say_meanwhile(c, wording->meanwhile);
     return STRATA_OK;
 }

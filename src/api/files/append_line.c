@@ -5,7 +5,6 @@
 
 #include "api/files/tracked/own_memory.h"
 #include "engine/merge/line_merge.h"
-#include "engine/privacy/secret_formats.h"
 
 #include <errno.h>
 
@@ -35,15 +34,8 @@ static int append_plain(strata *s, const char *relative, const char *path, struc
                        relative);
 }
 
-static bool is_for_held_file(const struct st_file_entry *e, struct st_str line)
-{
-    struct st_found_secret secret;
-    if (st_refusal_is_of_memory(e->refusal))
-        return true;
-    return e->is_whole && (e->problem == ST_PROBLEM_SECRET || st_secret_next(&line, &secret));
-}
-
-/* Such a line must not be recorded first. So it becomes a save like any other. */
+/* A line with a secret, or for a file that is kept apart, must not be recorded first. So it becomes a
+ * save like any other. */
 static int append_and_hold(strata *s, struct st_file_entry *e, const char *path, struct st_str line)
 {
     int code = append_plain(s, e->path, path, line);
@@ -75,11 +67,12 @@ int strata_append(strata *s, const char *given, const char *text, size_t size)
         code = st_files_path(s, relative, path);
     struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, relative) : NULL;
     bool is_tracked = e != NULL && e->kind == ST_ENTRY_FILE;
-    if (is_tracked && is_for_held_file(e, line))
+    bool is_held = is_tracked && st_refusal_is_of_memory(e->refusal);
+    if (is_tracked && !is_held)
+        code = st_document_append(s, e, line, &is_held);
+    if (is_held)
         code = append_and_hold(s, e, path, line);
-    else if (is_tracked)
-        code = st_document_append(s, e, line);
-    else if (code == STRATA_OK)
+    else if (code == STRATA_OK && !is_tracked)
         code = append_plain(s, relative, path, line);
     if (code == STRATA_OK)
         st_appended_note(s, relative);

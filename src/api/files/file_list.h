@@ -86,7 +86,7 @@ struct st_file_entry {
     const char *name, *subject; /* view */
     const char *path;           /* relative to the work tree; a directory ends with a slash */
     const char *base, *last;    /* file; never NULL */
-    const char *arrivals;       /* file: see tracked_guess.h; view: view_holds.h; never NULL */
+    const char *arrivals;       /* file: see tracked_guess.h; never NULL */
     const char *reason;         /* for the problem; never NULL */
     /* file: the edits that `track` recorded as its first text, until another replica saves it */
     uint64_t adopted_edits;

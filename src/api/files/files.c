@@ -48,6 +48,7 @@ void st_files_close(strata *s)
         return;
     st_file_list_release(&s->files->registry);
     st_buf_release(&s->files->skipped_names);
+    (void)st_map_release(&s->files->known_secrets);
     st_file_watch_close(&s->files->watch.events);
     st_fd_close(&s->files->lock_fd);
     st_fd_close(&s->files->root_fd);
@@ -588,7 +589,9 @@ int st_files_end(strata *s, int code)
         f->loaded = false;
     if (saved == STRATA_OK && f->is_busy && !f->was_interrupted)
         (void)st_file_remove(busy_mark(s).text);
-    f->is_busy = f->has_asked_remotes = f->is_adopting = false;
+    f->is_busy = f->has_asked_remotes = f->is_adopting = f->has_recorded_secrets = false;
+    (void)st_map_release(&f->known_secrets);
+    f->known_secrets = (struct st_map){0};
     files_unlock(s);
     bool recorded = s->files->recorded;
     s->files->recorded = false;

@@ -11,6 +11,7 @@
 #include "api/files/file_list.h"
 #include "api/handle/ephemeral_writing.h"
 #include "base/os/file_events.h"
+#include "base/util/hash_map.h"
 #include "engine/markdown/view.h"
 #include "engine/store/log/fork_repair.h"
 
@@ -69,6 +70,8 @@ struct st_files {
     strata_files_result result; /* of the current strata_files_update() */
     struct st_drafts drafts;    /* under this lock; see st_files_draft_begin() */
     uint64_t earlier_draft_count;
+    struct st_map known_secrets; /* see tracked/new_secrets.h; the scopes are their checksums */
+    bool has_recorded_secrets;   /* that map has those of all records */
     struct st_watch watch;
     struct st_removal_watch removals;
 };
@@ -219,14 +222,16 @@ struct st_documents_update {
 
 /* The same for all files of an update, which are judged together. */
 int st_documents_update(strata *s, const struct st_documents_update *call);
+/* Deletes the old names of the files that were moved to a held name, if that is shared now. */
+int st_held_moves_finish(strata *s);
 /* Makes the file's text the shared text. */
 int st_document_take(strata *s, struct st_file_entry *e);
 /* Whether the base of the entry names another text than the file had. A restore of the state does
  * that to a linked work tree: its list stays, and the edits are counted anew. */
 bool st_document_base_moved(strata *s, struct st_file_entry *e);
 /* Records any edit, then appends a line by the handle's agent: first to the log, then to the
- * file. */
-int st_document_append(strata *s, struct st_file_entry *e, struct st_str text);
+ * file. *has_secret: it has refused for a secret, and recorded nothing. */
+int st_document_append(strata *s, struct st_file_entry *e, struct st_str text, bool *has_secret);
 /* As st_view_absorb(). */
 int st_document_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now);
 /* As st_files_put_aside(), and `pending --unseen` lists the text. */

@@ -130,6 +130,15 @@ static void report_file(void *arg, const char *path, int code)
     report(w->s, w, path, code);
 }
 
+/* Each update reads a held view again, but only the first one reports the secret. */
+static void update_view(strata *s, struct work *w, struct st_file_entry *e, unsigned why)
+{
+    const char *reported = e->problem == ST_PROBLEM_SECRET ? e->reason : "";
+    int code = st_view_update(s, e, why);
+    if (code != STRATA_DENIED || strcmp(reported, s->error.message) != 0)
+        report(s, w, e->path, code);
+}
+
 static bool is_tracked_file(const struct st_file_entry *e)
 {
     return e->kind == ST_ENTRY_FILE && !e->is_dropped;
@@ -167,7 +176,7 @@ static int update_listed(strata *s, struct work *w, size_t first, unsigned *whys
     for (size_t i = first; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
         if (whys[i] != 0 && e->kind == ST_ENTRY_VIEW)
-            report(s, w, e->path, st_view_update(s, e, whys[i]));
+            update_view(s, w, e, whys[i]);
         else if (whys[i] != 0)
             jobs[files.count++] = (struct st_document_job){e, whys[i]};
     }
@@ -209,6 +218,7 @@ void st_files_update_locked(strata *s, unsigned flags)
     if (w.moved && st_files_has_tracked(f))
         report(s, &w, "received files", st_file_news_read(s, &news));
     update_entries(s, &w, 0);
+    report(s, &w, "moved files", st_held_moves_finish(s));
 
     /* A deleted file may be in the way of a received one, so these come last. */
     size_t first_received = r->count;

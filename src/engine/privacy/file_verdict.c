@@ -43,7 +43,7 @@ struct privacy_rule {
 #define NO_CODE     (ST_NAME_DOCUMENT | ST_NAME_UNKNOWN)
 #define OTHER_TYPES (ST_NAME_PROGRAM | NO_CODE)
 
-#define CREDENTIALS "may hold credentials"
+#define CREDENTIALS ST_SKIP_CREDENTIALS
 #define CREDENTIAL_FILES                                                                           \
     "*.pem *.key *.p12 *.pfx *.env id_rsa* id_ecdsa* id_ed25519* credentials.* secrets.* "         \
     "passwords.* api-keys.* api_keys.*"

@@ -16,6 +16,7 @@
 #define ST_SKIP_TYPE          "other file type"
 #define ST_SKIP_MANIFEST      "package manifest"
 #define ST_SKIP_CONFIGURATION "configuration that can run commands"
+#define ST_SKIP_CREDENTIALS   "may hold credentials"
 #define ST_SKIP_DATABASE      "database"
 #define ST_SKIP_LINK          "symbolic link or special file"
 #define ST_SKIP_EXCLUDED      "excluded by you"

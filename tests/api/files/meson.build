@@ -7,6 +7,7 @@ library_tests += {'lib-saves': files('test_lib_saves.c')}
 library_tests += {'lib-stories': files('test_lib_stories.c')}
 library_tests += {'lib-view_merge': files('test_lib_view_merge.c')}
 library_tests += {'lib-views': files('test_lib_views.c')}
+library_tests += {'lib-holds': files('test_lib_holds.c')}
 library_tests += {'lib-whole': files('test_lib_whole.c')}
 
 test('removal-judge', executable('test_removal_judge', 'test_removal_judge.c',

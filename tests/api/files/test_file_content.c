@@ -77,24 +77,30 @@ static void test_any_bytes_return_unchanged(void **state)
     must_return_unchanged(ST_STR(MARK "binary file, 1 bytes, checksum 0123456789abcdef\n"));
 }
 
+static enum st_file_refusal refusal_of(const char *path, struct st_str file, bool is_whole)
+{
+    struct st_file_question question = {is_whole ? ST_TAKEN_BY_WHOLE_DIRECTORY : ST_TAKEN_BY_NAME,
+                                        .facts = st_bytes_facts(path, file, is_whole)};
+    return st_file_verdict(&question).refusal;
+}
+
 static void test_refusals(void **state)
 {
     (void)state;
     char *bytes = calloc(ST_BINARY_SIZE_MAX + 1, 1);
     assert_non_null(bytes);
     struct st_str largest = {bytes, ST_BINARY_SIZE_MAX}, larger = {bytes, ST_BINARY_SIZE_MAX + 1};
-    assert_int_equal(st_file_refusal_of("a.png", largest, true), ST_REFUSAL_NONE);
-    assert_int_equal(st_file_refusal_of("a.png", larger, true), ST_REFUSAL_SIZE);
-    assert_int_equal(st_file_refusal_of("a.md", ST_STR("a\0"), true), ST_REFUSAL_NONE);
-    assert_int_equal(st_file_refusal_of("a.md", ST_STR("a\0"), false), ST_REFUSAL_BINARY);
-    assert_int_equal(st_file_refusal_of("a.md", ST_STR("\033\xff"), false), ST_REFUSAL_NONE);
-    assert_int_equal(st_file_refusal_of("a.bin", ST_STR("SQLite format 3\0"), true),
-                     ST_REFUSAL_DATABASE);
+    assert_int_equal(refusal_of("a.png", largest, true), ST_REFUSAL_NONE);
+    assert_int_equal(refusal_of("a.png", larger, true), ST_REFUSAL_SIZE);
+    assert_int_equal(refusal_of("a.md", ST_STR("a\0"), true), ST_REFUSAL_NONE);
+    assert_int_equal(refusal_of("a.md", ST_STR("a\0"), false), ST_REFUSAL_BINARY);
+    assert_int_equal(refusal_of("a.md", ST_STR("\033\xff"), false), ST_REFUSAL_NONE);
+    assert_int_equal(refusal_of("a.bin", ST_STR("SQLite format 3\0"), true), ST_REFUSAL_DATABASE);
 
     struct st_str long_line = {memset(bytes, '\033', 50000), 50000}; /* once it is escaped */
-    assert_int_equal(st_file_refusal_of("a.js", long_line, true), ST_REFUSAL_NONE);
-    assert_int_equal(st_file_refusal_of("a.js", long_line, false), ST_REFUSAL_LONG_LINE);
-    assert_int_equal(st_file_refusal_of("a.json", long_line, true), ST_REFUSAL_LONG_LINE);
+    assert_int_equal(refusal_of("a.js", long_line, true), ST_REFUSAL_NONE);
+    assert_int_equal(refusal_of("a.js", long_line, false), ST_REFUSAL_LONG_LINE);
+    assert_int_equal(refusal_of("a.json", long_line, true), ST_REFUSAL_LONG_LINE);
     free(bytes);
 }
 

@@ -3,6 +3,7 @@
 
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/merges/tracked_saves.h"
+#include "api/files/tracked/tracked_content.h"
 #include "engine/eventual/merge_items.h"
 #include "engine/markdown/outline.h"
 #include "engine/markdown/text_edit.h"
@@ -188,6 +189,16 @@ static struct st_version left_of_case(struct answering *x, struct st_str given)
     return left;
 }
 
+static int screen_answer(struct st_tracked *t, struct st_str text)
+{
+    ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
+    st_document_text(&t->text, &shared);
+    if (st_tracked_screen_secrets(t, text, st_buf_str(&shared)) == STRATA_OK)
+        return STRATA_OK;
+    return st_lib_hint(t->s, "answer without the secret; to share it, save it in the file, and ask "
+                             "an operator to run `strata track --allow-secret FILE`");
+}
+
 static int record_choice(struct st_tracked *t, struct st_str attribute, struct st_str given)
 {
     ST_AUTO(answering_release)
@@ -208,6 +219,8 @@ static int record_choice(struct st_tracked *t, struct st_str attribute, struct s
     }
     if (code == STRATA_OK)
         code = st_tracked_check(t, t->e->path, st_buf_str(&x.text));
+    if (code == STRATA_OK)
+        code = screen_answer(t, st_buf_str(&x.text));
     if (code == STRATA_OK)
         code = st_lib_begin(t->s);
     if (code == STRATA_OK)
@@ -236,6 +249,8 @@ int st_merge_choice_apply(strata *s, const char *entity, const char *attribute, 
     code = st_tracked_read(&t);
     if (code == STRATA_OK && !st_is_case(st_str_of(entity), st_str_of(attribute)))
         code = st_tracked_reconcile(&t);
+    if (code == STRATA_OK) /* the caller records it too, in the operation that settles the item */
+        code = screen_answer(&t, text);
     if (code == STRATA_OK)
         code = record_choice(&t, st_str_of(attribute), text);
     return st_files_end(s, code);

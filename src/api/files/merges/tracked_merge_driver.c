@@ -235,10 +235,10 @@ static int merge_without_records(struct st_tracked *t, const struct st_str sides
         code = st_lib_no_memory(t->s);
     if (code == STRATA_OK && t->ops.count > 0) {
         st_lib_notice(t->s, "%s: check the merge; see: strata pending", t->e->path);
-        code = st_files_write(t->s, &t->ops);
+        code = st_tracked_append(t, &t->ops);
     }
     st_file_ops_release(&t->ops);
-    return code;
+    return code == STRATA_OK ? st_files_flush(t->s) : code;
 }
 
 static bool are_code(const struct st_tracked *t, const struct st_str sides[3])

@@ -1,5 +1,7 @@
 library_sources += files(
+  'held_moves.c',
   'machine_local.c',
+  'new_secrets.c',
   'openclaw_marks.c',
   'own_memory.c',
   'own_memory_prompt.c',

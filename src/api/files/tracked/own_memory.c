@@ -44,18 +44,6 @@ int st_own_memory_read_copy(strata *s, const struct st_memory_path *file, const 
     return code;
 }
 
-void st_own_memory_add_copy_text(struct st_tracked *t, struct st_buf *out)
-{
-    struct st_memory_path file;
-    if (!parse_original(t->e->path, &file))
-        return;
-
-    ST_AUTO(st_tracked_end) struct st_tracked copy;
-    bool exists;
-    if (st_own_memory_read_copy(t->s, &file, t->s->log.identity.name, &copy, &exists) == STRATA_OK)
-        st_document_text(&copy.text, out);
-}
-
 int st_own_memory_facts(strata *s, const char *path, unsigned *facts)
 {
     struct st_memory_path file;
@@ -66,19 +54,6 @@ int st_own_memory_facts(strata *s, const char *path, unsigned *facts)
     else if (mark == ST_TRUST_GIVEN && file.is_curated)
         *facts |= ST_IS_OWN_MEMORY;
     return code;
-}
-
-int st_own_memory_screen(struct st_tracked *t)
-{
-    struct st_file_question question = {.taken_by = ST_TAKEN_BY_NAME};
-    int code = st_own_memory_facts(t->s, t->e->path, &question.facts);
-    if (code != STRATA_OK || question.facts == 0)
-        return code;
-
-    t->refusal = st_file_verdict(&question).refusal;
-    st_lib_fail(t->s, ST_DENIED, "Strata leaves %s to OpenClaw's agent on this machine",
-                t->e->path);
-    return st_lib_hint(t->s, "nothing was changed; the agent can edit it with its own file tools");
 }
 
 static int record_copy(struct st_tracked *copy, struct st_str lines)

@@ -30,12 +30,8 @@ static inline bool st_refusal_is_of_memory(enum st_file_refusal refusal)
 /* Begins the copy that a replica has of a file, and reads its text. False in *exists: it has none. */
 int st_own_memory_read_copy(strata *s, const struct st_memory_path *file, const char *replica,
                             struct st_tracked *out, bool *exists);
-/* Appends the text of this replica's copy of the file, if there is one. */
-void st_own_memory_add_copy_text(struct st_tracked *t, struct st_buf *out);
 /* Adds ST_IS_OWN_MEMORY or ST_IS_DISTRUSTED_MEMORY to *facts if the file is kept apart. Call it after reading the file. */
 int st_own_memory_facts(strata *s, const char *path, unsigned *facts);
-/* Refuses a file that is kept apart, and sets t->refusal. Call it after reading the file. */
-int st_own_memory_screen(struct st_tracked *t);
 /* Brings the copy up to date. `screened` is the result of the screening, which this passes on. */
 int st_own_memory_copy(struct st_tracked *t, struct st_str file, int screened);
 /* The file is missing, so its copy is emptied. */

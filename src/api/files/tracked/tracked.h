@@ -41,9 +41,9 @@ struct st_tracked {
     struct st_file_writer writer;
     uint64_t last_draft; /* see st_files_draft_end() */
     enum st_file_refusal refusal;
-    uint64_t allowed_content; /* the checksum of bytes that may leave with their secrets; 0: none */
-    bool is_from_git;         /* Git may have merged the save */
-    bool reads_recent;        /* texts may lack old lines, until st_tracked_read_history() */
+    bool is_screened;  /* the text that is being recorded has passed the gate as a whole */
+    bool is_from_git;  /* Git may have merged the save */
+    bool reads_recent; /* texts may lack old lines, until st_tracked_read_history() */
     /* The text as it is now; read anew by st_tracked_read(). */
     struct st_document text;
     struct st_shown now;
@@ -116,6 +116,7 @@ enum st_file_request {
     ST_REQUEST_NONE,
     ST_REQUEST_RESTORE, /* the operator wants the shared text in the file */
     ST_REQUEST_TAKE,    /* the operator wants the file's text shared */
+    ST_REQUEST_ALLOW,   /* the operator has allowed its secrets */
     ST_REQUEST_RECORD,  /* the text is no longer on disk, so it cannot be put on hold */
 };
 
@@ -147,6 +148,9 @@ void st_tracked_add(struct st_tracked *t, struct st_op op, const struct st_buf *
 uint64_t st_tracked_count_edits(const struct st_tracked *t);
 /* Collects the operation that gives the file another form. */
 void st_tracked_reform(struct st_tracked *t, unsigned form);
+/* The gate: the only way for text into the records of a file. Unless t->is_screened, it refuses
+ * operations with a new secret. Does not flush. */
+int st_tracked_append(struct st_tracked *t, const struct st_file_ops *ops);
 /* Writes the collected operations. The text has to be read anew then. */
 int st_tracked_write(struct st_tracked *t);
 /* Writes them, if there are any, and reads the text again. */

@@ -7,6 +7,7 @@
  */
 #include "api/files/tracked/tracked_observe.h"
 
+#include "api/files/tracked/new_secrets.h"
 #include "api/files/tracked/tracked_content.h"
 
 static int record(struct st_tracked *t, struct st_line_place end, struct st_str lines)
@@ -113,23 +114,46 @@ static bool awaits_answer(const struct st_file_entry *e)
     return st_entry_hold(e) == ST_PROBLEM_MARKERS || st_entry_hold(e) == ST_PROBLEM_REWRITTEN;
 }
 
-static int append(struct st_tracked *t, struct st_str lines)
+/* A secret may begin in the lines before, as a private key does. t->file is recorded. */
+static int screen(struct st_tracked *t, struct st_str lines)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_str file = st_buf_str(&t->file);
+    size_t start = file.n > ST_SECRET_CONTEXT_SIZE ? file.n - ST_SECRET_CONTEXT_SIZE : 0;
+    struct st_str end = st_text_from(file, start);
+    st_buf_add_str(&text, end);
+    if (end.n > 0 && end.p[end.n - 1] != '\n')
+        st_buf_add_char(&text, '\n');
+    st_bytes_unescape(lines, &text);
+    if (text.failed)
+        return st_lib_no_memory(t->s);
+    return st_tracked_screen_secrets(t, st_buf_str(&text), end);
+}
+
+static int append(struct st_tracked *t, struct st_str lines, bool *has_secret)
 {
     struct st_line_place end;
     int code = st_tracked_check(t, "the text to append", lines);
     if (code == STRATA_OK)
         code = st_tracked_look(t);
     bool may_be_binary = t->e->is_whole && !st_name_is_prose(t->e->path);
-    if (code == STRATA_OK && !may_be_binary && is_untouched(t, &end)) {
+    bool is_current = code == STRATA_OK && !may_be_binary && is_untouched(t, &end) &&
+                      (!t->e->is_whole || st_tracked_is_as_left(t));
+    if (code == STRATA_OK && !is_current)
+        code = st_tracked_update(t, awaits_answer(t->e) ? ST_REQUEST_NONE : ST_REQUEST_RESTORE);
+    if (code == STRATA_OK && may_be_binary &&
+        st_bytes_need_pointer(t->e->path, st_buf_str(&t->file)))
+        return st_lib_fail(t->s, ST_INVALID, "%s is binary, so no line was appended", t->e->path);
+    if (code == STRATA_OK)
+        code = screen(t, lines);
+    *has_secret = t->refusal == ST_REFUSAL_SECRET;
+    if (code != STRATA_OK)
+        return code;
+
+    if (is_current) {
         code = record(t, end, lines);
         return code == STRATA_OK ? show_lines(t, lines) : code;
     }
-    if (code == STRATA_OK)
-        code = st_tracked_update(t, awaits_answer(t->e) ? ST_REQUEST_NONE : ST_REQUEST_RESTORE);
-    if (code != STRATA_OK)
-        return code;
-    if (may_be_binary && st_bytes_need_pointer(t->e->path, st_buf_str(&t->file)))
-        return st_lib_fail(t->s, ST_INVALID, "%s is binary, so no line was appended", t->e->path);
     if (awaits_answer(t->e))
         return append_while_held(t, lines);
 
@@ -140,7 +164,7 @@ static int append(struct st_tracked *t, struct st_str lines)
 }
 
 /* The lines get the endings of the file, whatever they came with. */
-int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
+int st_document_append(strata *s, struct st_file_entry *e, struct st_str text, bool *has_secret)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_update(s, e);
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
@@ -153,5 +177,6 @@ int st_document_append(strata *s, struct st_file_entry *e, struct st_str text)
         if (text.n > 0)
             st_buf_add_char(&lines, '\n');
     }
-    return lines.failed ? st_lib_no_memory(s) : append(&t, st_lib_text(lines.p, lines.n));
+    return lines.failed ? st_lib_no_memory(s)
+                        : append(&t, st_lib_text(lines.p, lines.n), has_secret);
 }

@@ -83,23 +83,29 @@ static bool collect_parts(struct st_tracked *t, struct st_pointer pointer, struc
     return true;
 }
 
+static struct st_pointer pointer_to(struct st_str file)
+{
+    return (struct st_pointer){file.n, st_checksum(file.p, file.n)};
+}
+
+bool st_bytes_are_recorded(strata *s, struct st_str file)
+{
+    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
+    bool is_stored;
+    (void)read_bytes(s, pointer_to(file), &stored, &is_stored);
+    return is_stored;
+}
+
 int st_tracked_store_bytes(struct st_tracked *t, struct st_str file)
 {
-    if (!st_bytes_need_pointer(t->e->path, file))
+    ST_ASSERT(t->is_screened); /* the gate cannot read base64 */
+    if (!st_bytes_need_pointer(t->e->path, file) || st_bytes_are_recorded(t->s, file))
         return STRATA_OK;
 
-    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
-    struct st_pointer pointer = {file.n, st_checksum(file.p, file.n)};
-    bool is_stored;
-    int code = read_bytes(t->s, pointer, &stored, &is_stored);
-    if (code != STRATA_OK || is_stored)
-        return code;
-
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
-    size_t written;
-    if (!collect_parts(t, pointer, file, &ops))
+    if (!collect_parts(t, pointer_to(file), file, &ops))
         return st_lib_no_memory(t->s);
-    return st_files_append(t->s, &ops, &written);
+    return st_tracked_append(t, &ops);
 }
 
 /* --- bytes and lines -------------------------------------------------------------------------- */

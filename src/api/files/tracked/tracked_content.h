@@ -7,7 +7,6 @@
 
 #include "api/files/tracked/stored_text.h"
 #include "api/files/tracked/tracked.h"
-#include "engine/privacy/secret_formats.h"
 
 /* --- tracked_content.c ------------------------------------------------------------------------ */
 
@@ -18,7 +17,9 @@ int st_tracked_bytes_of(struct st_tracked *t, struct st_str lines, unsigned form
                         struct st_buf *out);
 /* The same for the text after so many edits. */
 int st_tracked_bytes_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out);
-/* If the file needs a pointer, records its bytes. Call it before the pointer is recorded. */
+/* Whether the records have these bytes of a binary file, under any name. */
+bool st_bytes_are_recorded(strata *s, struct st_str file);
+/* If the screened file needs a pointer, records its bytes. Call it before the pointer is recorded. */
 int st_tracked_store_bytes(struct st_tracked *t, struct st_str file);
 
 /* Whether the bit on disk, the one in the list and the shared one agree. Needs t->now. Without
@@ -36,13 +37,14 @@ int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin);
 
 /* --- tracked_screen.c: each refusal is an error ----------------------------------------------- */
 
-/* Judges only the type, size and encoding. Pure. */
-enum st_file_refusal st_file_refusal_of(const char *path, struct st_str file, bool is_whole);
-
-/* Fails with words that do not quote the secret, which is in `file`. */
-int st_refuse_secret(strata *s, struct st_str file, const struct st_found_secret *secret);
-/* Refuses bytes that must not be recorded, and sets t->refusal. Needs t->text. */
+/* Refuses a text with a new secret. Sets t->refusal, or else t->is_screened. `shared` is the text
+ * that it was made from. A whole text tells more than its changed lines do, such as the first line
+ * of a private key. */
+int st_tracked_screen_secrets(struct st_tracked *t, struct st_str text, struct st_str shared);
+/* The same for all reasons why a file's bytes must not be recorded. Needs t->text. */
 int st_tracked_screen(struct st_tracked *t, struct st_str file);
+/* The same for a file that has passed before. */
+int st_tracked_screen_unchanged(struct st_tracked *t);
 /* Refuses to follow a binary text, unless the file is tracked with `--all`. Needs t->text. */
 int st_tracked_screen_shared(struct st_tracked *t);
 

@@ -156,7 +156,7 @@ static void survey_losses(struct update_survey *survey)
 {
     const struct st_update_facts *u = survey->update;
     for (const struct st_file_facts *f = u->files; f < u->files + u->file_count; f++) {
-        if (f->disk != ST_DISK_VANISHED || follows_deletion(f))
+        if (f->disk != ST_DISK_VANISHED || follows_deletion(f) || f->held_move != NULL)
             continue;
 
         size_t *namesakes =
@@ -209,6 +209,8 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
         return ask_about(directory, "Git's sparse checkout leaves them out");
     if (directory != NULL && survey->update->head_moved)
         return ask_about(directory, "Git has moved HEAD");
+    if (directory != NULL && f->held_move != NULL)
+        return ask_about(directory, f->held_move);
     if (directory != NULL && emptied == NULL && survey->restores_backup)
         return ask_about(directory, "other files are back from a backup");
     if (emptied != NULL)
@@ -340,6 +342,8 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
                        "it has an unresolved merge conflict");
     if (st_facts_are_of_namesake(f))
         return decide_namesake(survey, f);
+    if (f->join.own_text_wins && f->earlier_edits == 0 && !f->was_saved)
+        return order_to(ST_ACTION_PREVAIL, "it was on hold while another text was shared");
     if (f->join.is_joining && f->earlier_edits == 0 && !f->was_saved)
         return decide_join(f);
     if (f->join.is_joining)
@@ -508,7 +512,7 @@ void st_file_order_describe(const struct st_file_order *order, struct st_buf *ou
         [ST_ACTION_DELETE] = "delete",     [ST_ACTION_HOLD] = "hold",
         [ST_ACTION_RECORD] = "record",     [ST_ACTION_CREATE] = "create",
         [ST_ACTION_OFFER] = "offer",       [ST_ACTION_COMBINE] = "combine",
-        [ST_ACTION_GIVE_WAY] = "give way",
+        [ST_ACTION_GIVE_WAY] = "give way", [ST_ACTION_PREVAIL] = "prevail",
     };
     static const char *const bases[] = {
         [ST_BASE_NONE] = "no",

@@ -58,6 +58,7 @@ struct st_join_facts {
     bool is_joining;
     bool shared_text_wins; /* the folder was set up by `strata share` */
     bool is_job;           /* the clone is ephemeral */
+    bool own_text_wins;    /* it was on hold for a secret, and must stay as it is */
     bool has_company; /* another replica has saved the file, so no later update can find a join */
     /* If `track` ran before their records came: the edits that it recorded. Otherwise 0. */
     uint64_t recorded_edits;
@@ -114,6 +115,7 @@ struct st_file_facts {
     const struct st_mark_facts *marks;
     size_t mark_count;
     size_t shown_distance; /* as that of a mark */
+    const char *held_move; /* of a vanished file: the reason, which names its new place; or NULL */
     struct st_git_facts git;
     struct st_join_facts join;
 };
@@ -154,6 +156,7 @@ enum st_file_action {
     ST_ACTION_COMBINE,  /* add a joining text, with a pending item to undo that */
     ST_ACTION_OFFER,    /* add nothing, but offer its unknown lines in a pending item */
     ST_ACTION_GIVE_WAY, /* add nothing */
+    ST_ACTION_PREVAIL,  /* replace the shared text, and offer its lines in a pending item */
 };
 
 enum st_base_kind {

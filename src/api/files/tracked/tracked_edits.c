@@ -7,6 +7,7 @@
 
 #include "api/files/inherited_files.h"
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/new_secrets.h"
 #include "api/files/tracked/stored_text.h"
 #include "base/util/text_scan.h"
 #include "engine/markdown/text_edit.h"
@@ -87,13 +88,28 @@ static void name_old_copies(struct st_tracked *t)
     st_lib_end(t->s);
 }
 
+int st_tracked_append(struct st_tracked *t, const struct st_file_ops *ops)
+{
+    const char *path = t->entity + strlen(ST_DOCUMENT_PREFIX);
+    for (size_t i = 0; !t->is_screened && i < ops->count; i++) {
+        struct st_outgoing_text change = {path, .text = ops->list[i].op.value};
+        struct st_found_secret secret;
+
+        /* Old lines that are restored together can look like a secret that no single edit had. */
+        if (st_new_secret_find(t->s, change, &secret) && !st_tracked_knows(t, change.text))
+            return st_refuse_secret(t->s, ST_STR(""), &secret);
+    }
+
+    size_t written;
+    return st_files_append(t->s, ops, &written);
+}
+
 int st_tracked_write(struct st_tracked *t)
 {
     st_tracked_name_git_user(t);
     st_files_note_own_edit(t->s);
     st_files_busy(t->s);
-    size_t written;
-    int code = t->failed ? st_lib_no_memory(t->s) : st_files_append(t->s, &t->ops, &written);
+    int code = t->failed ? st_lib_no_memory(t->s) : st_tracked_append(t, &t->ops);
     st_file_ops_release(&t->ops);
     if (code == STRATA_OK) {
         t->s->files->result.taken_in++;

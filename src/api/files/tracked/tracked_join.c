@@ -163,10 +163,28 @@ static int observe_head(struct st_tracked *t, struct st_observation *seen, struc
     return kept.failed ? st_lib_no_memory(t->s) : code;
 }
 
+/* While a file is on hold, other machines lack it, and their agents write a template in its place.
+ * So a text that began during the hold must not replace the file. Neither may any other text once an
+ * operator has allowed the file: prose is combined then, but two versions of data cannot be. */
+static bool keeps_own_text(const struct st_tracked *t, const struct st_file_facts *f)
+{
+    bool was_only_held = t->e->problem == ST_PROBLEM_SECRET && f->past == ST_PAST_UNLISTED;
+    if (!was_only_held || f->shared != ST_SHARED_PRESENT)
+        return false;
+
+    bool began_during_hold = true;
+    for (size_t i = 0; i < t->text.run_count; i++)
+        began_during_hold &= t->text.runs[i].time.ms >= t->e->problem_ms;
+    bool is_data = f->is_code || st_tracked_is_data(t);
+    return began_during_hold || (f->request == ST_REQUEST_ALLOW && is_data);
+}
+
 int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
 {
     int code = STRATA_OK;
+    bool is_allowed = f->request == ST_REQUEST_ALLOW;
     f->join.is_job = st_log_is_ephemeral(&t->s->log);
+    f->join.own_text_wins = keeps_own_text(t, f);
     if (st_tracked_is_adopted(t))
         f->join.is_joining = t->now.edits > 0 || f->shared == ST_SHARED_DELETED;
     else if (t->e->adopted_edits > 0 && !t->e->held && f->has_shown &&
@@ -175,7 +193,8 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
     if (code != STRATA_OK || !f->join.is_joining || f->earlier_edits != 0 || f->was_saved)
         return code;
 
-    f->join.shared_text_wins = st_exists(st_path_in(t->s->log.dir, ST_SHARE_FILE).text);
+    f->join.shared_text_wins =
+        !is_allowed && st_exists(st_path_in(t->s->log.dir, ST_SHARE_FILE).text);
     if (f->join.recorded_edits == 0)
         st_document_text(&t->text, &seen->others_text);
     ST_AUTO(st_buf_release) struct st_buf kept = st_buf_new();
@@ -185,7 +204,8 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
     if (kept.failed || seen->others_text.failed)
         return st_lib_no_memory(t->s);
 
-    code = st_git_has_committed(t, text, f->form, &f->join.is_committed);
+    if (!is_allowed) /* a committed text would give way */
+        code = st_git_has_committed(t, text, f->form, &f->join.is_committed);
     if (code != STRATA_OK)
         return code;
     if (!f->join.is_committed)
@@ -345,11 +365,31 @@ static int add_unknown_lines(struct st_tracked *t, const struct st_file_facts *f
     return st_tracked_record_lines(t, st_buf_str(&both), ST_ACTION_COMBINE, ST_BASE_CURRENT, 0);
 }
 
+/* Accepting the offer undoes the last edit. For prose, that edit only removes the others' lines. */
+static int prevail(struct st_tracked *t, const struct st_file_facts *f)
+{
+    ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new(), both = st_buf_new();
+    st_document_text(&t->text, &shared);
+    if (shared.failed || !add_further_lines(f->text, st_buf_str(&shared), &both))
+        return st_lib_no_memory(t->s);
+
+    int code = STRATA_OK;
+    if (!f->is_code && !st_tracked_is_data(t))
+        code = st_tracked_record_lines(t, st_buf_str(&both), ST_ACTION_RECORD, ST_BASE_CURRENT, 0);
+    if (code == STRATA_OK)
+        code = st_tracked_record_lines(t, f->text, ST_ACTION_OFFER, ST_BASE_CURRENT, 0);
+    if (code == STRATA_OK && f->form != t->now.form)
+        st_tracked_reform(t, f->form);
+    return code == STRATA_OK ? st_tracked_apply(t) : code;
+}
+
 int st_join_record(struct st_tracked *t, const struct st_observation *seen,
                    const struct st_file_facts *f, const struct st_file_order *order)
 {
     enum st_file_action action = order->action;
     bool continues_held_commit = f->hold == ST_PROBLEM_HELD && !st_tracked_is_json(t);
+    if (action == ST_ACTION_PREVAIL)
+        return prevail(t, f);
     if (action == ST_ACTION_COMBINE && continues_held_commit)
         return add_unknown_lines(t, f);
     if (action == ST_ACTION_COMBINE)

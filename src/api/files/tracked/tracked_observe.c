@@ -374,7 +374,7 @@ static int screen_disk(struct st_tracked *t, enum st_disk_state disk, struct st_
     if (disk == ST_DISK_CHANGED)
         return st_own_memory_copy(t, file, st_tracked_screen(t, file));
     if (disk == ST_DISK_UNCHANGED)
-        return st_own_memory_copy(t, file, st_own_memory_screen(t));
+        return st_own_memory_copy(t, file, st_tracked_screen_unchanged(t));
     return st_own_memory_forget(t);
 }
 
@@ -489,5 +489,9 @@ int st_update_observe(strata *s, struct st_file_facts *files, size_t count,
     }
     update->directories = *directories;
     update->head_moved = any_vanished && st_git_head_moved(s);
-    return any_vanished ? st_git_observe_sparse(s, files, count) : STRATA_OK;
+    if (!any_vanished)
+        return STRATA_OK;
+
+    code = st_git_observe_sparse(s, files, count);
+    return code == STRATA_OK ? st_held_moves_observe(s, files, count) : code;
 }

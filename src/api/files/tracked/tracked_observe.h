@@ -38,6 +38,11 @@ int st_tracked_observe_displaced(struct st_tracked *t, struct st_str file,
 int st_update_observe(strata *s, struct st_file_facts *files, size_t count,
                       struct st_update_facts *update, struct st_directory_facts **directories);
 
+/* --- held_moves.c ----------------------------------------------------------------------------- */
+
+/* Sets `held_move` of the vanished files. */
+int st_held_moves_observe(strata *s, struct st_file_facts *files, size_t count);
+
 /* --- tracked_git.c ---------------------------------------------------------------------------- */
 
 /* Sets facts->git for a changed file. If Git cannot answer, the file has to wait: recording it could
@@ -71,7 +76,7 @@ int st_git_observe_deleted(strata *s, struct st_file_facts *files, size_t count)
 int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *facts);
 /* Takes back what `track` recorded before the records of other replicas came. */
 int st_join_withdraw(struct st_tracked *t, const struct st_observation *seen);
-/* Carries out ST_ACTION_COMBINE, ST_ACTION_OFFER or ST_ACTION_GIVE_WAY. */
+/* Carries out ST_ACTION_COMBINE, ST_ACTION_OFFER, ST_ACTION_GIVE_WAY or ST_ACTION_PREVAIL. */
 int st_join_record(struct st_tracked *t, const struct st_observation *seen,
                    const struct st_file_facts *facts, const struct st_file_order *order);
 

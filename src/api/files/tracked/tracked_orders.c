@@ -304,7 +304,8 @@ static int record_present(struct st_step step)
         return code;
 
     /* An offer is two edits, and the second needs the lines of the first. */
-    if (step.order->action == ST_ACTION_OFFER || !st_files_draft_begin(t->s))
+    enum st_file_action action = step.order->action;
+    if (action == ST_ACTION_OFFER || action == ST_ACTION_PREVAIL || !st_files_draft_begin(t->s))
         return act_on_text(step);
 
     code = act_on_text(step);
@@ -349,6 +350,7 @@ int st_step_begin(struct st_step step)
     struct st_tracked *t = step.t;
     t->stamp = step.seen->stamp;
     t->last_draft = 0;
+    t->is_screened = true; /* when the file was observed */
     t->reads_recent &= !step.facts->join.is_joining;
     int code = st_files_path(t->s, t->e->path, t->path);
     if (code == STRATA_OK)
@@ -372,6 +374,7 @@ int st_step_finish(struct st_step step, int code)
         code = is_missing_on_disk(step) ? update_missing(step) : update_present(step);
     if (code == STRATA_OK)
         code = update_mode(step);
+    t->is_screened = false;
     st_tracked_note_outcome(t, code);
 
     /* Not earlier: after a kill or a full disk, the next command reads the same edit again. */

@@ -80,7 +80,9 @@ static enum st_file_refusal find_refusal(strata *s, const struct st_file_entry *
 
     struct st_found_secret secret;
     struct st_str bytes = st_buf_str(&file);
-    enum st_file_refusal refusal = st_file_refusal_of(e->path, bytes, true);
+    struct st_file_question question = {ST_TAKEN_BY_WHOLE_DIRECTORY,
+                                        .facts = st_bytes_facts(e->path, bytes, true)};
+    enum st_file_refusal refusal = st_file_verdict(&question).refusal;
     bool is_recorded = e->content == st_checksum(file.p, file.n);
     bool is_held = refusal == ST_REFUSAL_NONE && !is_recorded && st_secret_next(&bytes, &secret);
     return is_held ? ST_REFUSAL_SECRET : refusal;

@@ -201,7 +201,8 @@ static int record_saved(struct st_tracked *t, struct st_str saved, const char *r
     op.value = st_str_of(why);
     op.dot = t->now.at;
     added = added && st_file_ops_add(&ops, ST_STR(ST_REPAIR_AGENT), &op, NULL, 0);
-    return added ? st_files_write(t->s, &ops) : st_lib_no_memory(t->s);
+    int code = added ? st_tracked_append(t, &ops) : st_lib_no_memory(t->s);
+    return code == STRATA_OK ? st_files_flush(t->s) : code;
 }
 
 int st_tracked_list_saved(struct st_tracked *t, struct st_str saved, const char *reason)

@@ -5,7 +5,7 @@
 
 #include <strings.h>
 
-#define CREDENTIALS "may hold credentials"
+#define CREDENTIALS ST_SKIP_CREDENTIALS
 
 /* These lists have spaces between their patterns. A pattern may have one `*`. */
 static const char dependency_folders[] =

@@ -4,11 +4,11 @@
  * The edit is merged into a new version, and the result is recorded as an edit of that. So only the author's
  * own changes count, however old the rest of the text is. Nothing here writes the file.
  */
+#include "api/files/tracked/new_secrets.h"
 #include "api/files/views/adopted_pairing.h"
 #include "api/files/views/adopted_update.h"
 #include "engine/markdown/view_renderings.h"
 #include "engine/merge/line_merge.h"
-#include "engine/privacy/secret_formats.h"
 
 /* Appends the next version to `shown`, unless the latest stays. */
 static int advance(strata *s, struct st_file_entry *e, struct st_str text, bool is_from_other_clone,
@@ -53,14 +53,6 @@ int st_adopted_take_prose(strata *s, const struct st_file_entry *e, const char *
 }
 
 /* --- what cannot be replayed ------------------------------------------------------------------ */
-
-static bool adds_secret(struct st_str shown, struct st_str merged)
-{
-    for (struct st_found_secret secret; st_secret_next(&merged, &secret);)
-        if (memmem(shown.p, shown.n, secret.text.p, secret.text.n) == NULL)
-            return true;
-    return false;
-}
 
 enum { OLD_LINE, OWNER_OF_NOTE };
 
@@ -108,9 +100,7 @@ static enum st_code screen_merge(const struct st_buf texts[SIDES], struct st_str
         st_queue_file_read(merged, &result) != ST_OK)
         return ST_NO_MEMORY;
 
-    if (adds_secret(st_buf_str(&texts[OURS]), merged))
-        *why = "an edit was not recorded, because it has a secret";
-    else if (result.conflict_line != 0)
+    if (result.conflict_line != 0)
         *why = "an edit was not recorded, because it has a Git conflict";
     else if (misplaces_note(&base, &edited, &result))
         *why = "an edit was not recorded, because it has a note for a task that has moved or gone";
@@ -174,6 +164,12 @@ static int replay_stage(struct edit_replay *r, struct st_str before, struct st_s
         code = memory_code(r->s, screen_merge(r->texts, st_buf_str(&r->merged), &refusal));
     if (code != STRATA_OK)
         return code;
+
+    struct st_found_secret secret;
+    struct st_outgoing_text merged = {r->e->path, st_buf_str(&r->merged),
+                                      .shared = st_buf_str(&r->texts[OURS])};
+    if (st_new_secret_find(r->s, merged, &secret))
+        refusal = "an edit was not recorded, because it has a secret";
     if (refusal != NULL) {
         r->why = refusal;
         return STRATA_OK;

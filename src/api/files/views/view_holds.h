@@ -1,19 +1,16 @@
 /*
- * view_holds.h - views that are on hold in a directory with `--all`: for a new secret, or since their update is refused.
- *
- * A view also shows what commands have recorded, and a secret among that has left already. So the entry
- * lists the checksums of the secrets that its file had when it was last accepted or written.
+ * view_holds.h - views that are on hold in a directory with `--all`: for a new secret, or since their
+ * update is refused.
  */
 #ifndef ST_VIEW_HOLDS_H
 #define ST_VIEW_HOLDS_H
 
 #include "api/files/files.h"
 
-/* Refuses a text with a secret that is not listed, and makes that the entry's problem until it is gone. */
+/* Refuses the text of a view's file if it has a new secret, and puts the view on hold. */
 int st_view_screen(strata *s, struct st_file_entry *e, struct st_str text);
-/* Replaces the list by the secrets of these two texts. */
-void st_view_note_secrets(strata *s, struct st_file_entry *e, struct st_str read,
-                          struct st_str written);
+/* The gate for the operations that an edit of the view at `path` has become. Refuses them likewise. */
+int st_view_screen_ops(strata *s, const char *path, const struct st_file_ops *ops);
 
 /* Takes the result of an update. A view whose update is refused neither shows nor records any change, so the
  * operator and the other replicas must learn of it. */

@@ -17,6 +17,7 @@
  */
 #include "api/files/files.h"
 
+#include "api/files/tracked/new_secrets.h"
 #include "api/files/views/adopted_queue.h"
 #include "engine/markdown/view_line_merge.h"
 #include "engine/markdown/view_renderings.h"
@@ -338,6 +339,20 @@ static bool record_edits(const struct block *b, const struct st_edits *edits)
            ops.wish_count + ops.unknown == 0 && st_files_write(b->m->s, &ops) == STRATA_OK;
 }
 
+/* Git does not tell which view's file this is, so each file of that view counts. */
+static bool has_new_secret(const struct block *b, const struct face *f)
+{
+    const struct st_file_list *r = &b->m->s->files->registry;
+    struct st_found_secret secret;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        struct st_outgoing_text side = {e->path, f->source, .shared = st_buf_str(&f->shown.text)};
+        bool is_of_view = e->kind == ST_ENTRY_VIEW && st_view_find(e->name) == b->view;
+        if (is_of_view && st_new_secret_find(b->m->s, side, &secret))
+            return true;
+    }
+    return false;
+}
+
 /* Whether all that both sides show was in the state; then b->body is what it shows now. */
 static bool from_state(struct block *b)
 {
@@ -348,7 +363,7 @@ static bool from_state(struct block *b)
     st_rendering_init(&now);
     for (int i = OURS; is && i < SIDES; i++)
         if (b->face[i].kept && !b->face[i].pure)
-            is = record_edits(b, &b->face[i].edits);
+            is = !has_new_secret(b, &b->face[i]) && record_edits(b, &b->face[i].edits);
     is = is && st_view_begin(s, b->view) == STRATA_OK;
     if (is) {
         struct st_view_source source = st_view_source(s, b->subject);

@@ -6,7 +6,7 @@
  * the work, or the file would never be read or written again.
  */
 #include "api/commits/git_tree.h"
-#include "api/files/files.h"
+#include "api/files/views/view_holds.h"
 #include "api/internal/saved_outcomes.h"
 #include "api/tasks/task_unclear_dependencies.h"
 
@@ -368,7 +368,9 @@ int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, 
 int st_files_record(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused)
 {
     struct task_edits w = {.s = s, .path = path, .ops = ops};
-    int code = ops->count > 0 ? write_lines(&w, ops->list, ops->count) : STRATA_OK;
+    int code = st_view_screen_ops(s, path, ops);
+    if (code == STRATA_OK && ops->count > 0)
+        code = write_lines(&w, ops->list, ops->count);
     if (code == STRATA_OK && ops->wish_count > 0)
         code = grant_wishes(&w);
 

@@ -385,7 +385,8 @@ static int step(struct job *j)
 static int screen(struct job *j)
 {
     struct st_str text = st_buf_str(&j->text), file = st_buf_str(&j->file);
-    int refusal = st_view_screen(j->s, j->e, text);
+    decode(j);
+    int refusal = st_view_screen(j->s, j->e, j->utf8);
     if (refusal == STRATA_OK || st_str_equal(text, file))
         return refusal;
 
@@ -403,8 +404,6 @@ static int step_until_done(struct job *j)
             return code;
 
         code = step(j);
-        if (code == STRATA_OK)
-            st_view_note_secrets(j->s, j->e, st_buf_str(&j->file), st_buf_str(&j->next));
         if (code != ST_CONFLICT)
             return code;
         /* The first displaced text has everything outside the block. The author of a later one may

@@ -28,7 +28,10 @@ static const struct cli_option opt_without_joined = {
 static const struct cli_option opt_whole_directory = {
     "--all", 0, NULL, "with DIR/: also share scripts, other text, and binary files up to 4 MiB", 0};
 static const struct cli_option opt_allow_secret = {
-    "--allow-secret", 0, NULL, "share FILE although it seems to have a secret; needs an operator",
+    "--allow-secret", 0, NULL,
+    "share FILE, or all files of DIR/ that are on hold, although they seem to have secrets; needs "
+    "an "
+    "operator",
     0};
 static const struct cli_option opt_shared_files = {
     "--shared", 0, NULL, "list the files of all replicas, also deleted and left-out ones", 0};
@@ -210,7 +213,7 @@ static int cmd_track(struct cli *c)
     }
 
     const char *only = cli_value(c, &opt_only_problem);
-    if (mode == NULL && only == NULL) {
+    if ((mode == NULL || mode->option == &opt_allow_secret) && only == NULL) {
         add_slashes(c, c->args, c->arg_count);
         add_slashes(c, c->repeated, c->repeat_count);
     }

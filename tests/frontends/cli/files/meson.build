@@ -15,6 +15,7 @@ command_tests += {'refused-edits': files('refused_edits.bats')}
 command_tests += {'removals': files('removals.bats')}
 command_tests += {'saves': files('saves.bats')}
 command_tests += {'share': files('share.bats')}
+command_tests += {'holds': files('holds.bats')}
 command_tests += {'whole-directory': files('whole_directory.bats')}
 
 test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
