@@ -147,5 +147,7 @@ int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg);
 /* Visits what may surprise: the files that some replica lacks though nobody has excluded them there, and
  * those that are still shared. `detail` is always the reason. */
 int st_left_behind_each(strata *s, st_track_remark_visit *visit, void *arg);
+/* Visits the files that other replicas have left out, unless this one has done the same. */
+int st_left_out_each(strata *s, bool with_own, st_track_remark_visit *visit, void *arg);
 
 #endif

@@ -76,8 +76,6 @@ void st_folders_look_again(strata *s, const char *directory);
 
 /* A scan has skipped this name, and st_left_out_publish() may have to send it. */
 void st_left_out_note(strata *s, const char *path);
-/* Visits the names that other replicas have sent, unless this one has sent the same. */
-int st_left_out_each(strata *s, bool with_own, st_track_remark_visit *visit, void *arg);
 
 /* --- tracked_news.c --------------------------------------------------------------------------- */
 

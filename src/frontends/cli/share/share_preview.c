@@ -340,6 +340,22 @@ static void add_arrivals(struct share_survey *p)
             add_file(p, "arrives", json_object_iter_key(at), json_object());
 }
 
+/* An agent here would start without such a file, perhaps its memory, and so the user must know. */
+static void note_left_elsewhere(void *arg, const struct st_remark *remark)
+{
+    struct share_survey *p = arg;
+    bool may_be_own =
+        p->sh->s != NULL && st_exists(st_path_in(p->sh->root, "%s", remark->path).text);
+    if (may_be_own)
+        return;
+
+    if (json_object_get(p->sh->files, "elsewhere") == NULL)
+        (void)json_object_set_new(p->sh->files, "elsewhere", json_array());
+    add_file(
+        p, "elsewhere", remark->path,
+        json_pack("{s:s,s:o}", "replica", remark->replica, "reason", cli_string(remark->detail)));
+}
+
 static int read_folder(struct share_survey *p)
 {
     struct share *sh = p->sh;
@@ -385,6 +401,8 @@ int share_preview_make(struct share *sh, bool asks_remote)
         status = read_folder(&p);
     if (status == 0)
         add_arrivals(&p);
+    if (status == 0 && p.replica != NULL)
+        (void)st_left_out_each(p.replica, false, note_left_elsewhere, &p);
     return status;
 }
 
@@ -411,12 +429,12 @@ static void put_list(const struct share *sh, const char *list, const char *title
     cli_line("  %s", names_of(sh->c, files));
 }
 
-static void put_staying(const struct share *sh)
+static void put_by_reason(const struct share *sh, const char *list, const char *title)
 {
     json_auto_t *by_reason = json_object();
     size_t i;
     json_t *file;
-    json_array_foreach(json_object_get(sh->files, "stays"), i, file)
+    json_array_foreach(json_object_get(sh->files, list), i, file)
     {
         const char *reason = out_json_get(file, "reason");
         if (json_object_get(by_reason, reason) == NULL)
@@ -425,7 +443,7 @@ static void put_staying(const struct share *sh)
     }
 
     if (json_object_size(by_reason) > 0)
-        cli_line("Stays on this machine:");
+        cli_line("%s:", title);
     for (void *at = json_object_iter(by_reason); at != NULL;
          at = json_object_iter_next(by_reason, at))
         cli_line("  %s: %s", json_object_iter_key(at), names_of(sh->c, json_object_iter_value(at)));
@@ -439,5 +457,6 @@ void share_preview_put(const struct share *sh)
     put_list(sh, "differs", "Differs, and the shared state wins; yours becomes a pending item");
     put_list(sh, "held",
              "Seems to have a secret, and is on hold; `git add -A` would still take it");
-    put_staying(sh);
+    put_by_reason(sh, "stays", "Stays on this machine");
+    put_by_reason(sh, "elsewhere", "Stays on another machine, and does not arrive");
 }

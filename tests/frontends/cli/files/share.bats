@@ -949,3 +949,22 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     try 0 -C a reopen 1
     has "$(cat a/QUEUE.md)" "- [ ] [seq:1]"
 }
+
+@test "joining names a held file, and allowing it later replaces the template" {
+    put a/USER.md '# User' '- Name: Ann' "- token $TOKEN"
+    put a/day.md one
+    cp a/USER.md original
+    create
+    try 0 -C b share "$HUB" --dry-run --json
+    json '.data.elsewhere == [{file: "USER.md", replica: "a", reason: "on hold for a possible secret"}]'
+    join
+    has "$output" $'does not arrive:\n  on hold for a possible secret: USER.md'
+
+    put b/USER.md '# User' '- Name: (unknown)'
+    syncs b a
+    person 0 -C a track --allow-secret USER.md
+    syncs a b
+    cmp original a/USER.md
+    cmp original b/USER.md
+    has "$(strata -C b pending)" "(unknown)"
+}
