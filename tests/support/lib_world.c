@@ -232,7 +232,13 @@ static bool name_kept(uint64_t dir, const char *name, uint64_t *inode)
 
 static bool lose_indexes;
 
-/* Files first, then their directory. */
+static int lose_entry(const char *path, const struct stat *st, int type, struct FTW *ftw)
+{
+    (void)st, (void)type, (void)ftw;
+    return remove(path);
+}
+
+/* Files first, then their directory. If its name was not flushed, its flushed files are lost too. */
 static int lose_one(const char *path, const struct stat *st, int type, struct FTW *ftw)
 {
     const char *name = path + ftw->base;
@@ -246,7 +252,7 @@ static int lose_one(const char *path, const struct stat *st, int type, struct FT
     if (type == FTW_F && rebuilt_file(name))
         return lose_indexes && strncmp(name, "index-11.db", 11) == 0 ? remove(path) : 0;
     if (!name_kept((uint64_t)of.st_ino, name, &inode))
-        return remove(path);
+        return nftw(path, lose_entry, 16, FTW_DEPTH | FTW_PHYS);
     if (type != FTW_F)
         return 0;
     int to = open(path, O_WRONLY | O_TRUNC), from = open(noted('i', inode), O_RDONLY);

@@ -96,7 +96,9 @@ static int take_back_start(strata *s, struct st_str key, uint64_t token)
     struct st_ledger_result results[2];
     struct st_command entry[] = {{.kind = ST_CMD_LAPSE, .key = key, .token = token},
                                  {.kind = ST_CMD_RUN_ENDED, .key = key, .token = token}};
-    return st_lib_submit(s, entry, 2, results);
+    int code = st_lib_submit(s, entry, 2, results);
+    return st_lib_after_write(s, code, "the start is in the ledger",
+                              "it did not run; ask again with the same key");
 }
 
 /* A release without budgets would accept a start in the entry of a refused amount. So a spend starts
