@@ -96,6 +96,20 @@ def check_progress(world: GitWorld, name: str) -> None:
         world.at_rest(copy, "log", "verify")
 
 
+def check_version_of_box(world: GitWorld) -> None:
+    """A replica records its version. So this shows that the earlier release has really taken part."""
+    desk, box, _ = world.copies
+    expected = world.must(world.home, world.program_of_box, "--version").out.split()[1]
+    world.at_rest(box, "fact", "set", "box", "program", expected)
+    for copy in (box, desk):
+        world.at_rest(copy, "sync")
+
+    versions = {replica["name"]: replica["version"] for replica in world.ask(desk.root, "status")["replicas"]}
+    if versions[box.name] != expected:
+        world.journal.fault(f"box has not run {expected}", str(versions))
+    say(f"box has run {versions[box.name]}, and desk {versions[desk.name]}")
+
+
 def soak(world: GitWorld, seconds: int, seed: int, slowness: float, only: str | None) -> None:
     journal = world.journal
     mishaps = Mishaps(world, seed, brief=seconds < SHORT_S)
@@ -126,6 +140,9 @@ def soak(world: GitWorld, seconds: int, seed: int, slowness: float, only: str | 
             world.as_operator(mishaps.random.choice(world.copies), "archive", "--older-than=1ms", "--drop", "--force")
             journal.count("archive")
 
+    if world.program_of_box != world.strata:
+        check_version_of_box(world)
+
     # On a crowded machine, all calls of one kind may fail in a brief round.
     if seconds >= SHORT_S:
         for what in WORK:
@@ -141,6 +158,7 @@ def main() -> None:
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     parser.add_argument("--slowness", type=float, help="stretches pauses and leases; default: 2, with Gitea 15")
     parser.add_argument("--only", metavar="MISHAP", help="one kind, such as fork or host_move")
+    parser.add_argument("--beside", type=Path, metavar="PROGRAM", help="an earlier release, which the clone box runs")
     args = parser.parse_args()
     if args.gitea and not git_remotes.GITEA:
         say("SKIP: it needs Gitea: set STRATA_GITEA to the program, which conda-forge has")
@@ -150,7 +168,7 @@ def main() -> None:
         say(line)
     slowness = args.slowness or (15 if args.gitea else 2)
     with Site(args.strata) as site, git_remotes.gitea() if args.gitea else git_remotes.bare(site.home) as remote:
-        world = GitWorld(site, remote)
+        world = GitWorld(site, remote, args.beside)
         try:
             world.guarded(partial(soak, world, args.seconds, args.seed, slowness, args.only))
         finally:

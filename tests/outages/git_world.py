@@ -34,14 +34,18 @@ class GitWorld(World):
     undecided_statuses = (UNAVAILABLE, UNKNOWN)
     has_late_entries = True
 
-    def __init__(self, site: Site, remote: Remote) -> None:
+    def __init__(self, site: Site, remote: Remote, earlier_release: Path | None = None) -> None:
         super().__init__(site.home, Path(site.program), [Disk(site.home / name) for name in ("desk", "box", "pi")])
         self.remote = remote
+        self.program_of_box = str(earlier_release.resolve()) if earlier_release else self.strata
         self.clone_env = {**site.env, "SOAK_GIT": str(shutil.which("git"))}
         shutil.copy(Path(__file__).with_name("git_shim.sh"), site.home / "bin/git")
 
     def decides(self, copy: Copy) -> bool:
         return True
+
+    def program_in(self, cwd: Path) -> str:
+        return self.program_of_box if cwd.parent.name == "box" else self.strata
 
     def place_of(self, cwd: Path) -> tuple[dict[str, str], Door]:
         if cwd == self.home:
@@ -59,7 +63,7 @@ class GitWorld(World):
         """Also the background process, which is no child of the soak."""
         for entry in processes_of(copy):
             with suppress(OSError):
-                if os.readlink(entry / "exe") == self.strata:
+                if os.readlink(entry / "exe") == self.program_in(copy.root):
                     os.kill(int(entry.name), signal.SIGKILL)
 
     def end_processes(self, copy: Copy) -> None:

@@ -3,6 +3,9 @@
 In each round, some jobs run in parallel. Each is killed at a random moment, or right after its last command, and some of
 its pushes fail. Then all clocks advance, so that what the dead jobs held may end. In the second half, no lasting clone is
 online. The program is tests/strata_mortal, whose clocks a file advances.
+
+With --beside, one lasting clone and the first job of each round run an earlier release. A preloaded library advances
+its clocks.
 """
 
 import argparse
@@ -11,6 +14,7 @@ import os
 import random
 import shutil
 import signal
+import struct
 import subprocess
 import sys
 import tempfile
@@ -21,6 +25,10 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from pathlib import Path
 from typing import Any, Callable
+
+sys.path.append(str(Path(__file__).resolve().parents[1] / "soak"))
+
+from process import make_preload
 
 JOBS_IN_PARALLEL = 3
 STEPS_OF_A_JOB = 4
@@ -59,8 +67,8 @@ class Destroyed(Exception):
 class World:
     """What the commands have answered, and the files that show what really happened."""
 
-    def __init__(self, home: Path, strata: Path) -> None:
-        self.home, self.strata = home, str(strata)
+    def __init__(self, home: Path, strata: Path, earlier_release: Path | None) -> None:
+        self.home, self.strata, self.earlier_release = home, str(strata), earlier_release
         self.env = {"PATH": f"{home}/bin:{os.environ['PATH']}", "HOME": str(home), "GIT_CONFIG_NOSYSTEM": "1",
                     "SOAK_GIT": str(shutil.which("git")), "STRATA_PASSED": str(home / "passed")}
         self.passed_s = 0
@@ -75,11 +83,14 @@ class World:
         (home / "bin/git").chmod(0o755)
         (home / ".gitconfig").write_text(GIT_CONFIG)
         (home / "effects").touch()
+        (home / "clocks").write_bytes(struct.pack("qq", 0, 0))
 
     def pass_time(self) -> None:
         self.passed_s += DEATH_S
         (self.home / "passed.new").write_text(f"{self.passed_s}\n")
         (self.home / "passed.new").replace(self.home / "passed")
+        with open(self.home / "clocks", "r+b") as clocks:  # running processes have mapped the file
+            clocks.write(struct.pack("qq", self.passed_s, self.passed_s))
 
     def expect(self, holds: bool, fault: str) -> None:
         if not holds:
@@ -87,10 +98,14 @@ class World:
 
 
 class Clone:
-    def __init__(self, world: World, name: str) -> None:
+    def __init__(self, world: World, name: str, may_be_earlier: bool = False) -> None:
         self.world, self.name = world, name
         self.root = world.home / name
         self.env = {**world.env, "SOAK_CLONE": str(self.root), "STRATA_AGENT": name}
+        self.strata = world.strata
+        if may_be_earlier and world.earlier_release:
+            self.strata = str(world.earlier_release)
+            self.env |= {"LD_PRELOAD": str(make_preload(world.home)), "SOAK_CLOCKS": str(world.home / "clocks")}
         self.is_destroyed = False
         self.starting = threading.Lock()
         subprocess.run(["git", "clone", "-q", "--depth=1", "--template=", f"file://{world.home}/hub", self.root],
@@ -108,17 +123,17 @@ class Clone:
         return subprocess.CompletedProcess(words, process.returncode, out.strip(), err)
 
     def succeeds(self, *words: str) -> bool:
-        return self.run(self.world.strata, *words).returncode == 0
+        return self.run(self.strata, *words).returncode == 0
 
     def ask(self, *words: str) -> Any:
-        answer = self.run(self.world.strata, "--json", *words)
+        answer = self.run(self.strata, "--json", *words)
         if answer.returncode != 0:
             sys.exit(f"FAILED: {words} in {self.name}: exit {answer.returncode}: {answer.stdout} {answer.stderr}")
         return json.loads(answer.stdout)["data"]
 
     def as_operator(self, *words: str) -> None:
         keyboard, terminal = os.openpty()
-        answer = self.run("env", "-u", "STRATA_AGENT", self.world.strata, *words, "--yes", stdin=terminal)
+        answer = self.run("env", "-u", "STRATA_AGENT", self.strata, *words, "--yes", stdin=terminal)
         os.close(keyboard)
         os.close(terminal)
         self.world.expect(answer.returncode == 0, f"{words} in {self.name}: {answer.stderr}")
@@ -175,12 +190,12 @@ class Clone:
         self.note("lock", mark, "lock", "section", "--wait=2s", "--", "sh", "-c", section)
 
     def finish_task(self, mark: str) -> bool:
-        taken = self.run(self.world.strata, "next", "--json")
+        taken = self.run(self.strata, "next", "--json")
         if taken.returncode != 0:
             return False
 
         task = str(json.loads(taken.stdout)["data"]["seq"])
-        answer = self.run(self.world.strata, "done", task, "--result", mark)
+        answer = self.run(self.strata, "done", task, "--result", mark)
         if answer.returncode == 0 and "saved" not in answer.stdout:
             self.world.finished.append((task, mark))
         return True
@@ -192,10 +207,10 @@ class Clone:
             step(f"{label}-{number}")
 
 
-def run_job(world: World, name: str, seed: float, lifetime_s: float) -> float:
+def run_job(world: World, name: str, seed: float, lifetime_s: float, may_be_earlier: bool) -> float:
     """Returns how long it has lived."""
     seeds = random.Random(seed)
-    job = Clone(world, name)
+    job = Clone(world, name, may_be_earlier)
     mishaps = seeds.choices(("none", "lost-reply", "lost-push"), (6, 2, 1), k=20)
     Path(f"{job.root}.mishaps").write_text("".join(f"{mishap}\n" for mishap in mishaps))
 
@@ -226,7 +241,7 @@ def found_project(world: World) -> list[Clone]:
     desk.as_operator("coordinator", "move", "--to-remote", "origin")
     desk.run("sh", "-c", "git add .strata-ledger && git commit -qm Begin && git push -q origin HEAD:main")
 
-    box = Clone(world, "box")
+    box = Clone(world, "box", may_be_earlier=True)
     box.ask("init", "--name", "box")
     return [desk, box]
 
@@ -237,7 +252,7 @@ def play_round(world: World, number: int, seeds: random.Random, online: list[Clo
         lives = []
         for index in range(JOBS_IN_PARALLEL):
             lifetime_s = seeds.uniform(0, usual_s) if usual_s and seeds.random() < 0.5 else threading.TIMEOUT_MAX
-            lives.append(pool.submit(run_job, world, f"job-{number}-{index}", seeds.random(), lifetime_s))
+            lives.append(pool.submit(run_job, world, f"job-{number}-{index}", seeds.random(), lifetime_s, index == 0))
         if online:
             clone = seeds.choice(online)
             pool.submit(clone.work, random.Random(seeds.random()), f"{clone.name}-{number}").result()
@@ -260,7 +275,7 @@ def check_state(world: World, clone: Clone) -> str:
         for mark in acknowledged[kind]:
             world.expect(found.count(mark) == 1, f"{clone.name} has the {kind} {mark} {found.count(mark)} times")
 
-    total = int(clone.run(world.strata, "count", "steps").stdout or 0)
+    total = int(clone.run(clone.strata, "count", "steps").stdout or 0)
     world.expect(len(acknowledged["count"]) <= total <= len(world.counts_tried), f"{clone.name} counts {total} steps")
     for task in tasks:
         world.expect(task["state"] == "done", f"{clone.name} shows task {task['seq']} as {task['state']}")
@@ -273,7 +288,7 @@ def check_effects(world: World, clone: Clone) -> None:
     effects = Counter((world.home / "effects").read_text().split())
     for key in {*effects, *world.acknowledged["once"]}:
         world.expect(effects[key] == 1, f"{key} has run {effects[key]} times")
-        shown = clone.run(world.strata, "--json", "op", "show", key)
+        shown = clone.run(clone.strata, "--json", "op", "show", key)
         if "known before (committed)" not in shown.stderr:  # an archive has pruned its result
             state = json.loads(shown.stdout or "{}").get("data", {}).get("state", shown.stderr)
             world.expect(state in ("committed", "in_doubt"), f"{key} is still {state}")
@@ -306,8 +321,12 @@ def soak(world: World, lasting: list[Clone], rounds: int, seed: int) -> None:
     checksums = {check_state(world, clone) for clone in lasting}
     world.expect(len(checksums) == 1, "the clones differ")
 
-    names = {replica["name"] for replica in lasting[0].ask("status")["replicas"]}
-    world.expect(names <= {"desk", "box"}, f"status lists {names}")
+    desk, box, _ = lasting
+    versions = {replica["name"]: replica["version"] for replica in desk.ask("status")["replicas"]}
+    world.expect(versions.keys() <= {"desk", "box"}, f"status lists {list(versions)}")
+    if world.earlier_release:
+        expected = box.run(str(world.earlier_release), "--version").stdout.split()[1]
+        world.expect(versions.get("box") == expected, f"box has not run {expected}: {versions}")
 
 
 def main() -> None:
@@ -315,10 +334,11 @@ def main() -> None:
     parser.add_argument("strata", type=Path, help="tests/strata_mortal")
     parser.add_argument("--rounds", type=int, default=4)
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
+    parser.add_argument("--beside", type=Path, metavar="PROGRAM", help="an earlier release, from 0.8.0 on")
     args = parser.parse_args()
 
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as home:
-        world = World(Path(home).resolve(), args.strata.resolve())
+        world = World(Path(home).resolve(), args.strata.resolve(), args.beside and args.beside.resolve())
         lasting = found_project(world)
         try:
             soak(world, lasting, args.rounds, args.seed)

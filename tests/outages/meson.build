@@ -11,6 +11,13 @@ foreach name, args : {'git-soak': [], 'git-soak-gitea': ['--gitea']}
 endforeach
 
 test('jobs-soak', python, args: ['-B', files('jobs_soak.py'), strata_mortal, '--seed', '1'], timeout: 600)
+
+# The same, while some clones run the previous release.
+foreach name, command : {'git': [files('git_soak.py'), strata, '--seconds', '0'], 'jobs': [files('jobs_soak.py'), strata_mortal]}
+  test(f'compat-@name@-soak', files('../compat/beside.sh'), args: ['0.8.0', python.full_path(), '-B', command, '--seed', '2'],
+    env: {'STRATA_OLD_DIR': old_dir}, suite: 'compat', timeout: 900, priority: 70)
+endforeach
+
 test('ci-guide', python, args: ['-B', files('ci_guide.py'), strata], timeout: 600)
 
 if not has_cluster
