@@ -72,12 +72,18 @@ def simulate(transport: Transport, args: argparse.Namespace) -> None:
         breaches = [breach for breach in breaches if breach.startswith(args.rule)]
         for breach in breaches:
             print(f"VIOLATION in round {number}, {breach}")
+        if breaches == [args.known_breach]:
+            print(f"expected failure: seed {args.seed} has the known breach, and no other")
+            return
         if breaches:
             sys.exit(f"seed {args.seed} fails")
 
         tally["saves"] += len(journal.saves)
         tally["stale"] += sum(save.stale for save in journal.saves)
         tally.update(item.kind for item in journal.items)
+
+    if args.known_breach:
+        sys.exit(f"seed {args.seed} no longer has the known breach. If it is fixed, run this seed without --known-breach.")
     print(f"ok seed {args.seed}:", ", ".join(f"{count} {what}" for what, count in tally.items()))
 
 
@@ -89,6 +95,7 @@ def main() -> None:
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     parser.add_argument("--rounds", type=int, default=6, help="six have each mix of hooks and kills")
     parser.add_argument("--rule", default="", help="report only the breaches of this rule")
+    parser.add_argument("--known-breach", metavar="TEXT", help="pass only if a round has exactly this breach")
     parser.add_argument("--focus", metavar="FILE", help="short rounds on one file, such as state.json or QUEUE.md")
     parser.add_argument("--accidents", nargs="*", choices=ACCIDENTS, metavar="NAME",
                         help=f"after each round, play these, or else a third of all in turn: {', '.join(ACCIDENTS)}")
