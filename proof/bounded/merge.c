@@ -84,8 +84,6 @@ static void mark(bool present)
 #define st_unseen_key(...) assert(false) /* the writes are blind */
 #define st_unseen_encode(...)
 
-#include "engine/eventual/fact_crdt.c"
-
 struct any_record {
     struct st_record r;
     struct st_op op;
@@ -93,7 +91,25 @@ struct any_record {
     struct st_dot at;
     struct st_vector_entry entry;
     struct st_vector seen;
+    struct st_dot other; /* the dot of the other record */
+    bool knows_other;
 };
+
+static const struct any_record *applied;
+
+/* The solver can need over half an hour to see that two calls of st_change_knows() with equal
+ * arguments agree. So meet() calls it once for each record. The merge gets that answer, and must
+ * have asked the same question. */
+static bool known_answer(const struct st_change *c, struct st_dot d)
+{
+    assert(c->r == &applied->r && c->seen == &applied->seen && c->state == NULL);
+    assert(st_dot_compare(d, applied->other) == 0);
+    return applied->knows_other;
+}
+
+#define st_change_knows known_answer
+#include "engine/eventual/fact_crdt.c"
+#undef st_change_knows
 
 static struct st_dot any_dot(void)
 {
@@ -117,6 +133,7 @@ static void choose(struct any_record *a, enum st_op_kind kind)
 static void apply(const struct any_record *a)
 {
     struct st_work work = {0};
+    applied = a;
     st_attribute_apply(&(struct st_change){&work, &a->r, &a->op, 0, &a->seen});
     assert(work.code == ST_OK);
 }
@@ -129,9 +146,10 @@ static struct store merge(const struct any_record *first, const struct any_recor
     return store;
 }
 
-static bool knows(const struct any_record *a, const struct any_record *b)
+static void meet(struct any_record *a, const struct any_record *b)
 {
-    return st_change_knows(&(struct st_change){.r = &a->r, .seen = &a->seen}, b->r.dot);
+    a->other = b->r.dot;
+    a->knows_other = st_change_knows(&(struct st_change){.r = &a->r, .seen = &a->seen}, a->other);
 }
 
 static void assert_equal(const struct row *a, const struct row *b)
@@ -147,10 +165,12 @@ void check_merge(void)
     static struct any_record a, b;
     choose(&a, FIRST);
     choose(&b, SECOND);
-    __CPROVER_assume(st_dot_compare(a.r.dot, b.r.dot) != 0 && !knows(&a, &b));
+    meet(&a, &b);
+    meet(&b, &a);
+    __CPROVER_assume(st_dot_compare(a.r.dot, b.r.dot) != 0 && !a.knows_other);
     struct store ab = merge(&a, &b);
     size_t kept = ab.values.count + ab.adds.count;
-    if (knows(&b, &a)) {
+    if (b.knows_other) {
         if (b.op.kind <= ST_OP_UNSET && !b.op.has_at)
             assert(kept == 1 && !ab.pending &&
                    st_dot_compare(ab.values.items[0].dot, b.r.dot) == 0);
