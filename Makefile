@@ -1,10 +1,8 @@
 # Forwards to Meson and to the scripts; nothing is built here.
 BUILD ?= build
 MESON_ARGS ?=
-# With SMALL=1, judges, soak, fuzz, bench, experiment and coverage only show that they still build and start. CI runs that.
+# With SMALL=1, judges, soak, fuzz, bench, experiment and coverage do a small part of their work. Each target says which.
 SMALL ?=
-# These tests compile programs with the flags of the usual build, so other builds leave them out.
-OWN_PROGRAMS_OUT = --no-suite defects --no-suite proof
 
 .PHONY: all test-programs demo check check-long check-all check-dist dist judges soak proof screenshots pictures bench asan asan-programs tidy \
     fuzz format lint manual docs install coverage experiment uninstall clean
@@ -24,21 +22,15 @@ check:
 	$(MAKE) all
 	./scripts/test.sh $(BUILD) quick
 
-# The tests that `check` leaves out. CI runs both.
+# The tests that neither tests/quick.txt nor tests/costly.txt names. CI runs them, and `check`.
 check-long:
 	./scripts/deps.sh check-long
 	$(MAKE) test-programs
 	./scripts/test.sh $(BUILD) long
 
-# Also on etcd, on the portable and the static build, and the files of a release. The soak cannot shift a static
-# program's clock, and four tests of the page are skipped for the same reason.
-check-all: check check-long check-dist
-	meson test -C $(BUILD) --print-errorlogs --suite on-etcd --suite on-git --suite simulations
-	STRATA_ALL_FAULTS=1 meson test -C $(BUILD) --print-errorlogs faults
-	$(MAKE) all BUILD=$(BUILD)-portable MESON_ARGS=-Dportable=true
-	meson test -C $(BUILD)-portable --print-errorlogs $(OWN_PROGRAMS_OUT)
-	packaging/build.sh linux-x86_64 $(BUILD)-dist/linux-x86_64 -Dlab=true
-	meson test -C $(BUILD)-dist/linux-x86_64 --print-errorlogs $(OWN_PROGRAMS_OUT)
+# Every check, in hours. It resumes where it has stopped. PARTS: only these; `scripts/check_all.py --help` lists them.
+check-all:
+	scripts/check_all.py --build $(BUILD) $(PARTS)
 
 # See docs/internals/release.md.
 dist:
@@ -50,18 +42,18 @@ check-dist: dist
 	DIST=dist DIST_BUILD=$(BUILD)-dist bats tests/release/dist.bats tests/release/systems.bats
 
 # Claude Code, Codex and OpenClaw themselves connect; 1.5 GB of packages from npm, kept in the build
-# directory. No part of `make check`.
+# directory. No part of `make check`. SMALL: one test of one client.
 judges: all
 	meson test -C $(BUILD) --print-errorlogs --suite clients --logbase testlog-judges $(if $(SMALL),--test-args small)
 
 # Three copies and a cluster, all layers at once, every kind of mishap: looks for what no other test thinks of.
 # It takes an hour, or SECONDS, after 10,000 seeds of the simulator.
-# `make check-long` runs a round of each soak, so the small version only starts them.
+# SMALL: 20 seeds, and one short round of each soak.
 soak:
 	./scripts/deps.sh check-long
 	$(MAKE) test-programs
-	$(BUILD)/tests/engine/store/log/test_log_sim $(if $(SMALL),-c 0,-n 10000)
-	scripts/soak.sh $(BUILD)/strata $(or $(SECONDS),3600) $(SEED:%=--seed %) $(if $(SMALL),--help)
+	$(BUILD)/tests/engine/store/log/test_log_sim $(if $(SMALL),-q -n 20,-n 10000)
+	scripts/soak.sh $(BUILD)/strata $(or $(SECONDS),$(if $(SMALL),20,3600)) $(SEED:%=--seed %)
 
 # See proof/README.md.
 proof:
@@ -69,7 +61,7 @@ proof:
 	./scripts/setup.sh $(BUILD) $(MESON_ARGS)
 	ninja -C $(BUILD) tests/project/proof_histories tests/project/proof_file_histories
 	BUILD=$(BUILD) HISTORIES=100000 proof/check.sh
-	proof/bounded/check.sh
+	proof/bounded/cases.py
 
 screenshots:
 	./scripts/deps.sh check-long
@@ -83,6 +75,7 @@ pictures:
 	STRATA=$(BUILD)/strata tests/frontends/serve/node.sh pictures docs
 
 # Writes the tables of docs/internals/performance.md; ONLY: only these. Use an idle machine.
+# SMALL: the quickest benchmarks at their smallest sizes; the others are only loaded, and the page stays as it is.
 bench:
 	./scripts/bench.sh $(BUILD) $(if $(SMALL),--small) $(ONLY)
 
@@ -100,16 +93,18 @@ tidy: all
 	./scripts/deps.sh style
 	./scripts/tidy.sh $(BUILD)
 
-# See docs/internals/failure-rates.md. ONLY: replicas, downtime or one-machine.
+# See docs/internals/failure-rates.md. ONLY: replicas, downtime or one-machine. SMALL: each arm once.
 experiment:
 	./scripts/deps.sh experiment
 	$(MAKE) all
 	python3 -B bench/experiment/experiment.py $(BUILD)/strata $(if $(SMALL),--small) $(ONLY:%=--only %)
 
+# SMALL: only what one test of the core reaches.
 coverage:
 	./scripts/deps.sh coverage
 	scripts/coverage.sh $(BUILD)-coverage $(if $(SMALL),small)
 
+# SMALL: 1,000 fixed inputs for one target.
 fuzz:
 	./scripts/deps.sh check-long
 	./scripts/fuzz.sh $(if $(SMALL),0 record)

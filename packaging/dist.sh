@@ -3,7 +3,7 @@
 #
 #   packaging/dist.sh WORK OUT [quick]     WORK holds the build directories
 #
-# `quick` is for CI: it builds only for Linux on x86-64, and no Debian package.
+# `quick` builds only for Linux on x86-64, and no Debian package.
 # RELEASE_URL is where the files will be published. Without it, install.sh and the formula look beside themselves.
 set -eu
 # shellcheck source=packaging/common.sh

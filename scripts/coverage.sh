@@ -2,7 +2,7 @@
 # coverage.sh - runs the tests, and prints the share of the lines of src/ that they reach.
 #
 #   scripts/coverage.sh DIR [TEST...]    DIR: a build directory of its own
-#   scripts/coverage.sh DIR small        for CI: builds only the core, and counts what one of its tests reaches
+#   scripts/coverage.sh DIR small        builds only the core, and counts what one of its tests reaches
 #
 # DIR/lines.txt has each line with its count, and DIR/functions.txt the functions that no test reaches.
 #

@@ -1,7 +1,7 @@
 #!/bin/sh
-# summary.sh - what `meson test` found, from its log: the names of failed and skipped tests, with the
-# last lines of what the failed ones said (all that some keep of a CI run is its end), then "N passed,
-# N failed" alone on the last line. Exit status 1 when something failed or nothing ran.
+# summary.sh - what `meson test` found, from its logs: the slowest tests, the skipped ones, and the failed ones with
+# the last lines of their output. The last line is "N passed, N failed". Failures come late, because some CI services
+# keep only the end of a log. The exit code is 1 if something failed or nothing ran.
 #
 # A compatibility check that is skipped protects no promise. So its test counts as failed.
 #
@@ -23,7 +23,9 @@ done | jq -nrj --argjson more "$more" '
     | ($tests | map(select(.result | IN("OK", "EXPECTEDFAIL")))) as $passed
     | ($tests | map(select(.result | IN("SKIP")))) as $skipped
     | ($tests | map(select(.result | IN("OK", "EXPECTEDFAIL", "SKIP") | not))) as $failed
-    | ($skipped[] | "skipped: \(.name)\n"),
+    | "the slowest tests, of \($tests | map(.duration) | add // 0 | round) s in all; several ran in parallel:\n",
+      ($tests | sort_by(-.duration) | .[:60][] | "    \(.duration | round) s  \(.name)\n"),
+      ($skipped[] | "skipped: \(.name)\n"),
       ($failed[] | "failed: \(.name) (\(.result))\n",
            ((.stdout // "") + (.stderr // "") | split("\n") | map(select(test("\\S") and
              (test("^ok |^caught|\\[ RUN |\\[ +OK ") | not))) | .[-8:][] | "    \(.[:200])\n")),

@@ -1,41 +1,48 @@
 #!/bin/sh
-# test.sh - builds and runs the quick tests, which tests/quick.txt names, or all the others.
+# test.sh - builds and runs one set of tests.
 #
-#   scripts/test.sh BUILD_DIR quick|commands|long [ARGUMENT OF meson test...]
+#   scripts/test.sh BUILD_DIR SET [ARGUMENT OF meson test...]
 #
-# `commands` selects the quick tests that bats runs, which need almost no test programs.
-# With STRATA_THIRD, `commands` runs only a third of them, and `long` a third of those that tests/costly.txt names.
+#   quick     those that tests/quick.txt names
+#   costly    those that tests/costly.txt names
+#   long      all others, except the real clients of `make judges`
+#   all       the three sets together
+#
+# If STRATA_TESTS_PASSED names a file, the tests that it lists are left out. That is how check_all.py resumes.
 set -eu
 
 cd "$(dirname "$0")/.."
 build=$(cd "${1:?build directory}" && pwd)
-suite=${2:?quick, commands or long}
+suite=${2:?quick, long, costly or all}
 shift 2
 
-meson introspect "$build" --tests | jq -r --arg suite "$suite" '.[]
-    | select(.suite | all(IN("strata:clients", "strata:on-etcd", "strata:on-git", "strata:simulations") | not))
-    | select($suite != "commands" or (.cmd | any(endswith(".bats"))))
-    | .name' >"$build/tests.txt"
+# If a meson.build has changed, the list of tests is out of date until this has run.
+ninja -C "$build" --quiet build.ninja
+every_test=$(meson introspect "$build" --tests | jq -r '.[] | select(.suite | index("strata:clients") | not) | .name')
+
+# grep fails if it selects no line.
+only() { grep -Fxf "$1" || [ $? = 1 ]; }
+without() { grep -vFxf "$1" || [ $? = 1 ]; }
 
 # Many tests wait, so several run on each processor. Clusters time out on a crowded machine, so the long tests get fewer.
+per_processor=2
 case $suite in
-quick | commands) names=$(grep -Fxf tests/quick.txt "$build/tests.txt") per_processor=3 ;;
-long) names=$(grep -vFxf tests/quick.txt "$build/tests.txt") per_processor=2 ;;
-*) echo "test.sh: the suite is quick, commands or long, not $suite" >&2 && exit 2 ;;
+quick) names=$(echo "$every_test" | only tests/quick.txt) per_processor=3 ;;
+long) names=$(echo "$every_test" | without tests/quick.txt | without tests/costly.txt) ;;
+costly) names=$(echo "$every_test" | only tests/costly.txt) ;;
+all) names=$every_test ;;
+*) echo "test.sh: the set is quick, long, costly or all, not $suite" >&2 && exit 2 ;;
 esac
+[ -n "$names" ] || { echo "test.sh: $build has no test of the set $suite" >&2 && exit 1; }
 
-if [ "$suite" = long ] && [ -n "${STRATA_THIRD:-}" ]; then
-    grep '^[a-z]' tests/costly.txt | awk -v third="$STRATA_THIRD" 'NR % 3 != third % 3' >"$build/left-out.txt"
-    names=$(echo "$names" | grep -vFxf "$build/left-out.txt")
-    echo "left to other commits: $(xargs <"$build/left-out.txt")"
-fi
-if [ "$suite" = commands ] && [ -n "${STRATA_THIRD:-}" ]; then
-    names=$(echo "$names" | awk -v third="$STRATA_THIRD" 'NR % 3 == third % 3')
-fi
+# Without names, Meson would run every test.
+names=$(echo "$names" | without "${STRATA_TESTS_PASSED:-/dev/null}")
+[ -n "$names" ] || { echo "test.sh: no test of the set $suite is left to run" && exit; }
+unset STRATA_TESTS_PASSED
 
 # Meson makes every program of a test overwrite the memory that it allocates. That adds half to the page faults,
 # and a tenth to the time. The quick tests keep that check, and so do `core_tests` and `library_tests`.
-if [ "$suite" = long ]; then
+if [ "$suite" = long ] || [ "$suite" = costly ]; then
     export MALLOC_PERTURB_=0
 fi
 

@@ -5,12 +5,11 @@
 #   scripts/tidy.sh BUILD_DIR [PATTERN]    only files whose path matches the extended regular expression
 #   scripts/tidy.sh BUILD_DIR changed      for CI: the sources and tests that have changed since the last release
 #
-# The static analyzer takes many times as long as the other checks. So with `changed`, it sees only the files
-# that changed last.
+# The static analyzer takes many times as long as the other checks, so `changed` leaves it out. The selection depends
+# only on the files' content: a later commit cannot take a file with a finding out of it.
 set -eu
 
 last_release=4ea0457a512a87591071ea686d636d7ef8f72766
-analyzed_max=15
 
 cd "$(dirname "$0")/.."
 build=${1:?build directory}
@@ -21,14 +20,13 @@ mkdir -p "$dir"
 jq 'unique_by(.file)' "$build/compile_commands.json" >"$dir/compile_commands.json"
 jq -r '.[] | .directory + "/" + .file' "$dir/compile_commands.json" | xargs realpath --relative-to=. >"$dir/files"
 
-# The newest change first. A move, and new includes or comments, are no change of the code.
+# A move, and new includes or comments, are no change of the code.
 changed_files() {
     git diff -M -l0 -U0 -I '^#include' -I '^ */?[*] ' "$last_release" -- '*.c' >"$dir/diff"
-    sed -n 's|^+++ b/||p' "$dir/diff" | grep -Fxf "$dir/files" >"$dir/changed" || true
-    git log --format= --name-only "$last_release.." | cat - "$dir/changed" | grep -Fxf "$dir/changed" | awk '!seen[$0]++'
+    sed -n 's|^+++ b/||p' "$dir/diff" | grep -Fxf "$dir/files" || true
 }
 
-status=0
+status=0 scope=
 tidy() { # LIST FILES_PER_PROCESS [OPTION]
     list=$1 batch=$2
     shift 2
@@ -38,11 +36,9 @@ tidy() { # LIST FILES_PER_PROCESS [OPTION]
 rm -f "$dir/findings" "$dir/log"
 if [ "$pattern" = changed ]; then
     changed_files >"$dir/checked"
-    head -n $analyzed_max "$dir/checked" >"$dir/newest"
-    tail -n +$((analyzed_max + 1)) "$dir/checked" >"$dir/older"
-    tidy "$dir/newest" 1
+    scope=" (those changed since the last release, without the static analyzer)"
     # Without the analyzer, starting clang-tidy takes nearly as long as checking a file.
-    tidy "$dir/older" 20 '--checks=-clang-analyzer-*'
+    tidy "$dir/checked" 20 '--checks=-clang-analyzer-*'
 else
     grep -E "$pattern" "$dir/files" >"$dir/checked"
     tidy "$dir/checked" 1
@@ -52,5 +48,5 @@ cat "$dir/findings"
 if [ "$status" -ne 0 ] && [ ! -s "$dir/findings" ]; then
     cat "$dir/log" >&2
 fi
-echo "clang-tidy: $(wc -l <"$dir/checked") of $(wc -l <"$dir/files") files, $(grep -c ' error: ' "$dir/findings") findings"
+echo "clang-tidy: $(wc -l <"$dir/checked") of $(wc -l <"$dir/files") files$scope, $(grep -c ' error: ' "$dir/findings") findings"
 exit "$status"

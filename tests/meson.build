@@ -5,7 +5,8 @@
 #   core_tests    += {'NAME': files('FILE.c')}      cmocka, on the core and a store in memory
 #   library_tests += {'NAME': files('FILE.c')}      cmocka, on the library and support/lib_world.h
 #
-# Any other test calls test() itself. `make check` runs those that quick.txt names, and `make check-long` the others.
+# Any other test calls test() itself. `make check` runs those that quick.txt names, and `make check-long` all others
+# except those in costly.txt.
 command_tests = {}
 compat_tests = {}
 core_tests = {}
@@ -70,7 +71,7 @@ foreach name : ['CLAUDE_CODE_SESSION_ID', 'CLAUDE_PID', 'CODEX_SESSION_ID', 'COD
     'COPILOT_AGENT_SESSION_ID', 'CURSOR_CONVERSATION_ID', 'STRATA_OPENCODE_SESSION', 'STRATA_OPENCLAW_SESSION']
   no_client += ['-u', name]
 endforeach
-add_test_setup('default', exe_wrapper: no_client, is_default: true, exclude_suites: ['clients', 'on-etcd', 'on-git'])
+add_test_setup('default', exe_wrapper: no_client, is_default: true, exclude_suites: ['clients'])
 
 # --- the folders that mirror src/
 

@@ -44,7 +44,6 @@ def end_group(process: "subprocess.Popen[str]") -> None:
 def run(command: str, folder: Path) -> tuple[int, list[str]]:
     """Returns the exit status and the lines of output."""
     environment = {**os.environ, "TMPDIR": str(folder), "PYTHONDONTWRITEBYTECODE": "1"}
-    environment.pop("STRATA_THIRD", None)  # only the whole test is sure to catch the defect
     process = subprocess.Popen(command, shell=True, cwd=ROOT, env=environment, start_new_session=True,
                                stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
                                text=True, errors="replace")
@@ -140,14 +139,6 @@ def read_defects(names: list[str]) -> dict[str, Defect]:
     return defects
 
 
-def chosen_third(defects: dict[str, Defect]) -> dict[str, Defect]:
-    """All of them, unless STRATA_THIRD is set. See CONTRIBUTING.md."""
-    if "STRATA_THIRD" not in os.environ:
-        return defects
-    names = sorted(defects)[int(os.environ["STRATA_THIRD"]) % 3 :: 3]
-    return {name: defects[name] for name in names} or defects
-
-
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("names", nargs="*", metavar="NAME", help="a defect, or a folder of them (default: all)")
@@ -158,7 +149,7 @@ def main() -> int:
     parser.add_argument("--also-without", action="store_true", help="also run each test without the defect")
     args = parser.parse_args()
 
-    defects = chosen_third(read_defects(args.names))
+    defects = read_defects(args.names)
     if args.by:
         defects = {name: Defect([Test(args.by, args.saying)], each.pieces) for name, each in defects.items()}
 

@@ -5,7 +5,7 @@ A run without a fault gives the right answer, and the state before and after. Ea
 workspace, with a view and a tracked file. strace lets the call fail, so SQLite's calls count too. judge() has
 the rules. The faults hit the command's own process, not those that it starts.
 
-Without CASE the six main commands run, or all with STRATA_ALL_FAULTS=1. With STRATA_THIRD, every third fault is tried.
+Without CASE, all commands run.
 """
 import os
 import re
@@ -27,15 +27,13 @@ class Case(NamedTuple):
 
 
 EFFECT = "-- sh -c 'echo ran >>effects; echo paid'"
-MAIN = {
+CASES = {
     "get": Case("fact get api port"),
     "set": Case("fact set api port 90"),
     "add": Case("add three"),
     "next": Case("next --agent bob", "list --json"),
     "done": Case("done 1 --result good"),
     "prime": Case("prime"),
-}
-CASES = MAIN | {
     "member": Case("fact add api tag public"),
     "checkpoint": Case("checkpoint 1 --data half", "show 1"),
     "send": Case("send ann again"),
@@ -186,20 +184,16 @@ def judge(w: Workspace, answer: Answer) -> None:
     w.must("fact set api later yes")
 
 
-def is_chosen(number: int) -> bool:
-    return "STRATA_THIRD" not in os.environ or number % 3 == int(os.environ["STRATA_THIRD"]) % 3
-
-
 def failed_calls(w: Workspace) -> Iterator[tuple[str, Answer]]:
     trace = Path("../trace")
     w.reset()
     w.run(w.case.command, "strace", "-yo", str(trace))
     counts: Counter[str] = Counter()
     in_main = False  # it begins by opening /dev/null; the calls before are the loader's
-    for number, (line, call) in enumerate(re.findall(r"^((\w+)\(.*)", trace.read_text(), re.M)):
+    for line, call in re.findall(r"^((\w+)\(.*)", trace.read_text(), re.M):
         counts[call] += 1
         in_main = in_main or '"/dev/null"' in line
-        if not in_main or INFALLIBLE.fullmatch(call) or RELEASES.match(line) or not is_chosen(number):
+        if not in_main or INFALLIBLE.fullmatch(call) or RELEASES.match(line):
             continue
         w.reset()
         answer = w.run(w.case.command, "strace", "-yo", str(trace), f"--trace={call}",
@@ -211,7 +205,7 @@ def failed_calls(w: Workspace) -> Iterator[tuple[str, Answer]]:
 
 def failed_allocations(w: Workspace, library: str) -> Iterator[tuple[str, Answer]]:
     mark = Path("../mark").resolve()
-    for n in filter(is_chosen, range(1, sys.maxsize)):
+    for n in range(1, sys.maxsize):
         w.reset()
         answer = w.run(w.case.command, LD_PRELOAD=library, FAIL_ALLOCATION=str(n), FAIL_MARK=str(mark))
         if not mark.exists():
@@ -239,7 +233,7 @@ def count_findings(name: str, w: Workspace, trials: Iterator[tuple[str, Answer]]
 def main() -> int:
     strata, library = (os.path.abspath(path) for path in sys.argv[1:3])
     findings = 0
-    for name in sys.argv[3:] or (CASES if os.environ.get("STRATA_ALL_FAULTS") else MAIN):
+    for name in sys.argv[3:] or CASES:
         with tempfile.TemporaryDirectory(dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None) as top:
             os.mkdir(f"{top}/box")
             os.mkdir(f"{top}/work")

@@ -4,7 +4,7 @@
 #
 #   FLEET=build/fleet STRATA=build/strata tests/fleet/fleet.sh
 #
-# STRATA_FLEET_SECONDS: how long it writes (10; 60 on the machine that checks every change).
+# STRATA_FLEET_SECONDS: how long it writes (10; 60 in `make check-all`).
 set -eu
 
 : "${FLEET:?path of the fleet}" "${STRATA:?path of the program}"

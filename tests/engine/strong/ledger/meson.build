@@ -17,17 +17,15 @@ test('ledger-rewrite', executable('test_rewrite', 'test_rewrite.c', dependencies
 
 # --- the other tests of the ledger once more, with each workspace on another engine
 
-# `make check-long` runs the tests in `always`, and `make check-all` the suites on-etcd and on-git.
+# These are the suites on-etcd and on-git.
 other_engines = {
   'etcd': {
     'moves_in': declare_dependency(sources: 'etcd/in_cluster.c', link_args: '-Wl,--wrap=strata_init'),
     'served': declare_dependency(sources: 'etcd/as_if_served.c', link_args: '-Wl,--wrap=strata_open'),
-    'always': ['lib-claims', 'lib-operations', 'retry'],
   },
   'git': {
     'moves_in': declare_dependency(sources: 'git/on_remote.c', link_args: '-Wl,--wrap=strata_init,--wrap=st_ledger_set_host'),
     'served': [],
-    'always': ['evidence', 'retry'],
   },
 }
 lib_wraps = {
@@ -70,6 +68,6 @@ foreach engine, setup : other_engines
   foreach name, command : repeated
     test(f'@engine@-@name@', files('on_engine.py'), args: [engine, command],
       env: {'STRATA': program.full_path(), 'STRATA_MORTAL': program.full_path(), 'STRATA_OLD_DIR': old_dir},
-      depends: program, suite: name in setup['always'] ? '' : 'on-' + engine, timeout: 900)
+      depends: program, suite: 'on-' + engine, timeout: 900, priority: 40)
   endforeach
 endforeach
