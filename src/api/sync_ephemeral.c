@@ -1,6 +1,7 @@
 /* sync_ephemeral.c - the sync of an ephemeral clone, which is the last chance to save a job's edits. */
-#include "api/files/files.h"
+#include "api/files/inherited_files.h"
 #include "api/files/tracked/tracked_differences.h"
+#include "api/files/tracked/tracked_rules.h"
 #include "api/internal/file_history.h"
 #include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
@@ -11,18 +12,89 @@
 
 #define QUEUE_FILE "QUEUE.md"
 
+/* --- recording -------------------------------------------------------------------------------- */
+
+struct untracked_edits {
+    strata *s;
+    struct st_buf paths; /* each with a NUL */
+};
+
 /* Only this sync can save such an edit. A file that the job has left alone keeps its committed text. */
-static int track_if_edited(void *handle, const struct st_shared_file *file)
+static int note_if_edited(void *arg, const struct st_shared_file *file)
 {
-    strata *s = handle;
-    if (file->is_tracked)
+    struct untracked_edits *edits = arg;
+    strata *s = edits->s;
+    if (file->is_tracked || !st_is_file(st_path_in(s->files->root, "%s", file->path).text) ||
+        st_git_is_as_in_head(s, file->path))
         return STRATA_OK;
 
-    struct st_pathname path = st_path_in(s->files->root, "%s", file->path);
-    if (!st_is_file(path.text) || st_git_has_unchanged(s, file->path))
-        return STRATA_OK;
-    return strata_track(s, path.text);
+    st_buf_add(&edits->paths, file->path, strlen(file->path) + 1);
+    return edits->paths.failed ? st_lib_no_memory(s) : STRATA_OK;
 }
+
+static int add_entries(strata *s, struct st_str paths)
+{
+    while (paths.n > 0) {
+        struct st_file_entry entry = {.kind = ST_ENTRY_FILE,
+                                      .scope = ST_SCOPE_LOCAL,
+                                      .path = st_take_until(&paths, '\0').p,
+                                      .is_new = true,
+                                      .is_job_edit = true};
+        if (st_files_entry(s, entry.path) == NULL && st_files_add(s, &entry) == NULL)
+            return s->error.code;
+    }
+    return STRATA_OK;
+}
+
+/* With an entry, a file that could not be recorded would no longer count as joining the shared text. */
+static void drop_failed_entries(struct st_file_list *r)
+{
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        e->is_dropped |= e->is_job_edit && e->content == 0;
+        e->is_job_edit = false;
+    }
+}
+
+/* The scan comes first, because a file that a rule takes is not tracked by its name. */
+static int update_locked(strata *s, struct untracked_edits *edits)
+{
+    int code = st_folders_scan(s, false);
+    if (code == STRATA_OK)
+        code = st_shared_file_each(s, NULL, note_if_edited, edits);
+    if (code == STRATA_OK)
+        code = add_entries(s, st_buf_str(&edits->paths));
+    if (s->files->registry.count > 0)
+        st_files_update_locked(s, 0);
+    drop_failed_entries(&s->files->registry);
+    return code;
+}
+
+/* One update records the tracked files and the edits of other shared files, so all share a push. */
+static int record_edits(strata *s)
+{
+    int code = st_files_list(s);
+    if (code == STRATA_OK && !s->files->loaded)
+        code = st_files_inherit(s);
+    if (code == STRATA_OK)
+        code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct untracked_edits edits = {s, st_buf_new()};
+    code = st_files_end(s, update_locked(s, &edits));
+
+    /* The update gives only a notice for a file that has failed. This gives the error. */
+    for (struct st_str rest = st_buf_str(&edits.paths); code == STRATA_OK && rest.n > 0;) {
+        const char *path = st_take_until(&rest, '\0').p;
+        const struct st_file_entry *e = st_files_entry(s, path);
+        if (e == NULL || e->kind != ST_ENTRY_FILE)
+            code = strata_track(s, st_path_in(s->files->root, "%s", path).text);
+    }
+    st_buf_release(&edits.paths);
+    return code;
+}
+
+/* --- what was not sent ------------------------------------------------------------------------ */
 
 static int find_queue(void *is_adopted, const strata_view *view)
 {
@@ -33,14 +105,11 @@ static int find_queue(void *is_adopted, const strata_view *view)
 /* A hold waits for an answer in this clone, which nobody will give. */
 static int check_held_edits(strata *s)
 {
-    if (!st_files_find(s))
-        return STRATA_OK;
-
     int code = st_files_list(s);
     const struct st_file_list *r = &s->files->registry;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         const char *path = r->list[i].path, *why = st_entry_why_held_back(&r->list[i]);
-        if (why == NULL || st_git_has_unchanged(s, path))
+        if (why == NULL || st_git_is_as_in_head(s, path))
             continue;
         st_lib_fail(s, ST_CONFLICT, "the change of %s was not sent (%s), and ends with this clone",
                     path, why);
@@ -57,7 +126,7 @@ static int check_queue(strata *s)
     bool has_marker = text != NULL && st_queue_has_marker(st_str_of(text));
     free(text);
     int code = has_marker ? strata_view_each(s, find_queue, &is_adopted) : STRATA_OK;
-    if (code != STRATA_OK || !has_marker || is_adopted || st_git_has_unchanged(s, QUEUE_FILE))
+    if (code != STRATA_OK || !has_marker || is_adopted || st_git_is_as_in_head(s, QUEUE_FILE))
         return code;
 
     st_lib_fail(s, ST_CONFLICT,
@@ -67,6 +136,8 @@ static int check_queue(strata *s)
     return st_lib_hint(s, "run `strata share --yes`");
 }
 
+/* --- the sync --------------------------------------------------------------------------------- */
+
 /* The ledger's ref carries all that an ephemeral clone writes, and only edits of files can be unsent. So a
  * failure with either fails the sync. */
 int st_sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync_result *out,
@@ -74,9 +145,7 @@ int st_sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync
 {
     *out = (strata_sync_result){.remote = "", .url = ""};
     ledger->is_for_agent = true; /* so a new URL does not move the ledger */
-    int code = strata_files_update(s, 0, NULL);
-    if (code == STRATA_OK)
-        code = st_shared_file_each(s, NULL, track_if_edited, s);
+    int code = record_edits(s);
     if (code == STRATA_OK)
         code = st_lib_sync(s, options, out, ledger);
     if (code != STRATA_OK)
@@ -92,5 +161,8 @@ int st_sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync
     if (ledger->ends != NULL)
         ledger->ends->report->sent.count = out->sent;
     code = check_held_edits(s);
-    return code == STRATA_OK ? check_queue(s) : code;
+    if (code == STRATA_OK)
+        code = check_queue(s);
+    st_git_head_close(s);
+    return code;
 }

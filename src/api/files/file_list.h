@@ -101,6 +101,7 @@ struct st_file_entry {
     bool committed; /* view: Git has the file; written after edits and by render only */
     /* Steps of the current update. Not saved. */
     bool is_new, has_news, has_vanished, is_dropped;
+    bool is_job_edit;  /* a job's sync begins to track it, because it differs from HEAD */
     bool cuts_unshown; /* its edits remove only dead lines, or those of a join */
     char rendering[ST_BLOCK_HASH_SIZE];
     uint64_t content;

@@ -580,6 +580,7 @@ int st_files_end(strata *s, int code)
     if (!review_update(s))
         f->was_interrupted = true;
     st_drafts_release(&f->drafts);
+    st_git_head_close(s);
     st_git_stage_new_files(s);
     int saved = st_files_flush(s);
     f->unflushed.counter = 0;

@@ -72,6 +72,7 @@ struct st_files {
     uint64_t earlier_draft_count;
     struct st_map known_secrets; /* see tracked/new_secrets.h; the scopes are their checksums */
     bool has_recorded_secrets;   /* that map has those of all records */
+    struct st_head_reader *head; /* NULL: none runs; see st_git_head_file() */
     struct st_watch watch;
     struct st_removal_watch removals;
 };
@@ -259,6 +260,15 @@ void st_removals_note_record(strata *s, const struct st_record *record);
 void st_removals_are_ordered(strata *s);
 /* Reports large removals, and closes the reports of repaired ones. False: try again later. */
 bool st_removals_review(strata *s);
+
+/* --- git_head.c ------------------------------------------------------------------------------- */
+
+/* Lends the content of a file in HEAD until the next call. STRATA_NOT_FOUND: HEAD lacks it. One process
+ * reads all files, until st_git_head_close() or st_files_end(). */
+int st_git_head_file(strata *s, const char *path, struct st_str *out);
+/* As st_git_has_unchanged(), but Git compares all files once for that time. */
+bool st_git_is_as_in_head(strata *s, const char *path);
+void st_git_head_close(strata *s);
 
 /* --- git_exclude.c ---------------------------------------------------------------------------- */
 

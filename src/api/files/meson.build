@@ -11,6 +11,7 @@ library_sources += files(
   'files_update.c',
   'files_write.c',
   'git_exclude.c',
+  'git_head.c',
   'inherited_files.c',
   'late_writes.c',
   'own_changes.c',

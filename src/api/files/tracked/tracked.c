@@ -54,7 +54,8 @@ bool st_tracked_caller_may_track(const struct st_tracked *t)
 
 bool st_tracked_is_adopted(const struct st_tracked *t)
 {
-    return t->s->files->is_adopting && t->e->content == 0 && t->e->base[0] == '\0';
+    bool is_adopting = t->s->files->is_adopting || t->e->is_job_edit;
+    return is_adopting && t->e->content == 0 && t->e->base[0] == '\0';
 }
 
 enum st_file_problem st_entry_hold(const struct st_file_entry *e)

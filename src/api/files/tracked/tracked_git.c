@@ -340,8 +340,20 @@ int st_git_observe(struct st_tracked *t, const struct st_observation *seen, stru
     return code == STRATA_OK ? check_answered(t, &q) : code;
 }
 
+static int has_in_head(struct st_tracked *t, struct st_str lines, bool *has)
+{
+    ST_AUTO(st_buf_release) struct st_buf head = st_buf_new();
+    int code = st_git_read_head(t, &head);
+    *has = head.n > 0 && st_str_equal(st_buf_str(&head), lines);
+    return code;
+}
+
 int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned form, bool *has)
 {
+    /* A job began at HEAD. So any other text is its edit, even that of an earlier commit. */
+    if (t->e->is_job_edit)
+        return has_in_head(t, lines, has);
+
     struct question q;
     char index[ST_PATH_SIZE], id[ST_OBJECT_ID_SIZE];
     *has = false;
@@ -366,14 +378,17 @@ bool st_git_was_committed_since_shared(const struct st_tracked *t)
 
 int st_git_read_head(struct st_tracked *t, struct st_buf *lines)
 {
-    struct question q;
-    char index[ST_PATH_SIZE], id[ST_OBJECT_ID_SIZE];
-    if (!st_find_git_file(t->s->files->root, "index", index) || !st_exists(index) ||
-        !begin(&q, t->s, t->e->path))
+    char index[ST_PATH_SIZE];
+    if (!st_find_git_file(t->s->files->root, "index", index) || !st_exists(index))
         return STRATA_OK;
 
-    (void)read_committed(t, &q, "HEAD", id, lines);
-    return lines->failed ? st_lib_no_memory(t->s) : check_answered(t, &q);
+    struct st_str file;
+    int code = st_git_head_file(t->s, t->e->path, &file);
+    if (code != STRATA_OK)
+        return code == STRATA_NOT_FOUND ? STRATA_OK : code;
+
+    (void)st_tracked_lines_of(t, file, lines);
+    return lines->failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 
 bool st_tracked_committed_here(const struct st_tracked *t)

@@ -79,6 +79,35 @@ arrives_from() { # arrives_from JOB
     same "$(writer_count)" 2
 }
 
+@test "the edits of files that the job has not tracked join the batch, and start no Git of their own" {
+    local count calls=()
+    for count in 2 8; do
+        job "worker$count" --ephemeral
+        for i in $(seq "$count") 12; do echo "by $count" >>"notes/$i.md"; done
+        traced 0 sync
+        same "$(started push)" 1
+        calls[count]=$(started '.*')
+    done
+    same "${calls[8]}" "${calls[2]}"
+
+    on a
+    strata sync
+    same "$(grep -c by notes/{1,8,9,12}.md | xargs)" "notes/1.md:2 notes/8.md:1 notes/9.md:0 notes/12.md:2"
+}
+
+@test "if the host declines the edits of untracked files, sync fails, and a later one doubles no line" {
+    job worker --ephemeral
+    echo good >>notes/1.md
+    echo forbidden >>notes/2.md
+    hub_scans_for forbidden
+    try 6 sync
+    git checkout -q notes/2.md
+    strata sync
+    on a
+    strata sync
+    same "$(cat notes/1.md notes/2.md | wc -l)" 7
+}
+
 @test "a batch that loses a race takes another lane, and has not seen the winner's edit" {
     tracking_job left
     sed -i 's/first/left/' notes/1.md notes/6.md
