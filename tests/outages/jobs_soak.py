@@ -32,6 +32,7 @@ from process import make_preload
 
 JOBS_IN_PARALLEL = 3
 STEPS_OF_A_JOB = 4
+NOTES = ("notes.md", "diary.md")
 DEATH_S = 26 * 60  # a claim's ten minutes, and the margin
 GIT_CONFIG = """[user]
 name = Ann
@@ -175,9 +176,11 @@ class Clone:
         self.note("task", mark, "add", mark)
 
     def edit_file(self, mark: str) -> None:
-        if self.succeeds("track", "notes.md"):
-            with open(self.root / "notes.md", "a", encoding="utf-8") as notes:
-                notes.write(f"- {mark}\n")
+        """Both files go in one batch."""
+        if self.succeeds("track", *NOTES):
+            for name in NOTES:
+                with open(self.root / name, "a", encoding="utf-8") as notes:
+                    notes.write(f"- {mark}\n")
             self.note("line", mark, "sync")
 
     def run_once(self, _mark: str) -> None:
@@ -234,8 +237,9 @@ def found_project(world: World) -> list[Clone]:
     subprocess.run(["git", "init", "-q", "--bare", "--template=", world.home / "hub"], env=world.env, check=True)
     desk = Clone(world, "desk")
     desk.ask("init", "--name", "desk")
-    (desk.root / "notes.md").write_text("# Notes\n")
-    desk.ask("track", "notes.md")
+    for name in NOTES:
+        (desk.root / name).write_text("# Notes\n")
+    desk.ask("track", *NOTES)
     for number in range(3):
         desk.ask("add", f"first-{number}")
     desk.as_operator("coordinator", "move", "--to-remote", "origin")
@@ -266,12 +270,12 @@ def check_state(world: World, clone: Clone) -> str:
     """Returns the checksum of the state."""
     acknowledged = world.acknowledged
     clone.ask("sync")
-    clone.succeeds("track", "notes.md")
+    clone.succeeds("track", *NOTES)
     facts = [mark for mark in acknowledged["fact"] if clone.succeeds("fact", "get", "soak", mark)]
-    lines = (clone.root / "notes.md").read_text().split()
+    lines = [("line", (clone.root / name).read_text().split()) for name in NOTES]
     tasks = clone.ask("list", "--all", "--limit=0")
     titles = [task["title"] for task in tasks]
-    for kind, found in (("fact", facts), ("line", lines), ("task", titles)):
+    for kind, found in (("fact", facts), *lines, ("task", titles)):
         for mark in acknowledged[kind]:
             world.expect(found.count(mark) == 1, f"{clone.name} has the {kind} {mark} {found.count(mark)} times")
 
