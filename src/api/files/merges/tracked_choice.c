@@ -189,12 +189,18 @@ static struct st_version left_of_case(struct answering *x, struct st_str given)
     return left;
 }
 
-static int screen_answer(struct st_tracked *t, struct st_str text)
+/* The lines before a value may tell that it is a secret. */
+static int screen_answer(struct st_tracked *t, struct st_str before, struct st_str answer)
 {
-    ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), shared = st_buf_new();
+    st_buf_add_str(&text, before);
+    st_buf_add_str(&text, answer);
     st_document_text(&t->text, &shared);
-    if (st_tracked_screen_secrets(t, text, st_buf_str(&shared)) == STRATA_OK)
+    if (text.failed)
+        return st_lib_no_memory(t->s);
+    if (st_tracked_screen_secrets(t, st_buf_str(&text), st_buf_str(&shared)) == STRATA_OK)
         return STRATA_OK;
+
     return st_lib_hint(t->s, "answer without the secret; to share it, save it in the file, and ask "
                              "an operator to run `strata track --allow-secret FILE`");
 }
@@ -213,6 +219,8 @@ static int record_choice(struct st_tracked *t, struct st_str attribute, struct s
 
     /* The CRDT's own conflict is settled by an edit, so it needs only its outcome here. */
     if (x.conflict->origin == ST_ORIGIN_CRDT) {
+        for (size_t i = 0; code == STRATA_OK && i < x.conflict->version_count; i++)
+            code = screen_answer(t, x.conflict->versions[i].before, given);
         st_conflicts_add_outcome(&x.all, x.conflict, left_of_case(&x, given));
     } else {
         code = edit_text(&x, attribute, given);
@@ -220,7 +228,7 @@ static int record_choice(struct st_tracked *t, struct st_str attribute, struct s
     if (code == STRATA_OK)
         code = st_tracked_check(t, t->e->path, st_buf_str(&x.text));
     if (code == STRATA_OK)
-        code = screen_answer(t, st_buf_str(&x.text));
+        code = screen_answer(t, ST_STR(""), st_buf_str(&x.text));
     if (code == STRATA_OK)
         code = st_lib_begin(t->s);
     if (code == STRATA_OK)
@@ -250,7 +258,7 @@ int st_merge_choice_apply(strata *s, const char *entity, const char *attribute, 
     if (code == STRATA_OK && !st_is_case(st_str_of(entity), st_str_of(attribute)))
         code = st_tracked_reconcile(&t);
     if (code == STRATA_OK) /* the caller records it too, in the operation that settles the item */
-        code = screen_answer(&t, text);
+        code = screen_answer(&t, ST_STR(""), text);
     if (code == STRATA_OK)
         code = record_choice(&t, st_str_of(attribute), text);
     return st_files_end(s, code);

@@ -36,6 +36,17 @@ is_in_no_record() {
     is_in_no_record
 }
 
+@test "an answer is screened with the line before it" {
+    put a/day.md one 'API key:' two three
+    share ./ --all
+    sed -i s/two/left/ a/day.md
+    sed -i s/two/right/ b/day.md
+    syncs a b a
+    TOKEN=q7Lm2Xc9VbT4rYp0HsK8dFz1NwE6uJa3
+    try 4 -C a resolve "$(on a pending --json | jq -r '.data.pending[0].id')" --value "$TOKEN"
+    is_in_no_record
+}
+
 @test "a secret in the queue is reported once" {
     put a/QUEUE.md '- [ ] first'
     on a view add queue --adopt
