@@ -277,6 +277,22 @@ static void test_a_note_without_its_secret_replaces_a_template(void **state)
     problems_are("pi", "<offered USER.md>");
 }
 
+static void test_a_template_that_arrives_after_the_answer(void **state)
+{
+    (void)state;
+    put("box/.strata/" ST_SHARE_FILE, "");
+    put("box/USER.md", "- Ann\n- " SECRET "\n");
+    put("box/a.json", "{\"name\": \"" SECRET "\"}\n");
+    exchange();
+    put("pi/USER.md", "- (unknown)\n");
+    put("pi/a.json", "{\"name\": \"\"}\n");
+    files_update_by("pi");
+    call("box", st_secret_allow, "./");
+    exchange();
+    file_must_have(world_path("pi/USER.md"), "- Ann\n- " SECRET "\n");
+    file_must_have(world_path("pi/a.json"), SECRET);
+}
+
 static void test_an_allowed_note_joins_an_older_shared_one(void **state)
 {
     (void)state;
@@ -319,6 +335,7 @@ int main(void)
         TEST(test_an_allowed_note_replaces_a_template),
         TEST(test_allowed_data_and_code_replace_a_template),
         TEST(test_a_note_without_its_secret_replaces_a_template),
+        TEST(test_a_template_that_arrives_after_the_answer),
         TEST(test_an_allowed_note_joins_an_older_shared_one),
         TEST(test_one_answer_allows_a_folder),
     };

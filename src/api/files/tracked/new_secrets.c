@@ -54,12 +54,13 @@ static void add_file(strata *s, struct st_str entity)
     add_stored_text(s, st_buf_str(&text));
 }
 
-static void add_field(strata *s, struct st_str task, struct st_str name)
+/* For a field of a task, and for the versions that a conflict of a file keeps. */
+static void add_values(strata *s, struct st_str entity, struct st_str name)
 {
-    struct st_attribute field;
-    enum st_code code = st_attribute_read(st_index_kv(s->index), task, name, &s->read, &field);
-    for (size_t i = 0; code == ST_OK && i < field.count; i++)
-        st_secrets_add_known(s, field.items[i].value);
+    struct st_attribute values;
+    enum st_code code = st_attribute_read(st_index_kv(s->index), entity, name, &s->read, &values);
+    for (size_t i = 0; code == ST_OK && i < values.count; i++)
+        st_secrets_add_known(s, values.items[i].value);
 }
 
 static enum st_code list_attribute(void *names, struct st_str key, struct st_str value)
@@ -86,10 +87,11 @@ static void add_records(strata *s)
     for (struct st_str rest = st_buf_str(&names); rest.n > 0;) {
         struct st_str entity = st_take_until(&rest, '\n');
         struct st_str attribute = st_take_until(&rest, '\n');
-        if (st_text_starts(entity, "#"))
-            add_field(s, entity, attribute);
-        else if (st_str_equal(attribute, ST_STR(ST_DOCUMENT_TEXT)))
+        bool is_file = st_text_starts(entity, ST_DOCUMENT_PREFIX);
+        if (is_file && st_str_equal(attribute, ST_STR(ST_DOCUMENT_TEXT)))
             add_file(s, entity);
+        else if (!st_text_starts(entity, ST_FILE_DATA_PREFIX))
+            add_values(s, entity, attribute);
     }
     st_lib_end(s);
 }

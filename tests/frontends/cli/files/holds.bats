@@ -85,6 +85,20 @@ is_in_no_record() {
     same "$(problems a)" ""
 }
 
+@test "a move to a held name is finished by the answer and one sync" {
+    put a/old.md 'a line that moves'
+    share ./ --all
+    mv a/old.md a/new.md
+    echo "$TOKEN" >>a/new.md
+    has "$(on a sync 2>&1)" "its text is now in a file that is not shared: new.md"
+    syncs b
+    [ -e b/old.md ]
+
+    person 0 -C a track --allow-secret new.md
+    syncs a b
+    same "$(cd b && echo *.md)$(problems a)" new.md
+}
+
 @test "pending offers one answer for all holds, in their common folder" {
     share ./ --all
     put a/notes/one.md "$TOKEN"
