@@ -4,17 +4,14 @@
 Both of Strata's replicas run the sync service. Git and Unison have no such service, so a loop runs them as often as
 it looks. All three get each edit at the same moment, and the two sides take turns.
 """
-import os
-import signal
 import statistics
-import subprocess
 import time
-from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack
+from functools import partial
 from pathlib import Path
 
 from benchmark import print_table, setting
-from folder_pairs import STRATA, Git, Pair, Shared, Unison, begun, fresh_home
+from folder_pairs import Git, Kind, Pair, Shared, Unison, begun, fresh_home, running
 
 GIVEN = setting()
 EDITS = GIVEN.size(7, 1)
@@ -23,16 +20,6 @@ ISOLATION_S = GIVEN.size(31, 20)
 LOOK_S = 3
 DELAY_S_MAX = 200
 GIT_ROUND = "git add --all; git commit -qm Save; git pull -q --rebase origin main; git push -q origin main"
-
-
-@contextmanager
-def running(where: Path, trace: Path, *words: str) -> Iterator[None]:
-    with subprocess.Popen(words, cwd=where, env={**os.environ, "GIT_TRACE": str(trace)}, start_new_session=True,
-                          stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
-        try:
-            yield
-        finally:
-            os.killpg(process.pid, signal.SIGTERM)
 
 
 def delays_s(pairs: list[Pair], number: int) -> list[float]:
@@ -61,13 +48,14 @@ def commands_in_idle_round(trace: Path) -> float:
 
 def main() -> None:
     with fresh_home() as top, ExitStack() as services:
-        pairs = [begun(top, kind, 1) for kind in (Shared, Git, Unison)]
+        kinds: list[Kind] = [partial(Shared, GIVEN.strata), Git, Unison]
+        pairs = [begun(top, kind, 1) for kind in kinds]
         strata, git, unison = pairs
-        trace, no_trace = top / "trace", Path(os.devnull)
+        trace = top / "trace"
         for side in ("a", "b"):
-            services.enter_context(running(strata.top / side, trace, STRATA, "sync", "--watch", "auto"))
-            services.enter_context(running(git.top / side, no_trace, "sh", "-c", f"while sleep {LOOK_S}; do {GIT_ROUND}; done"))
-        services.enter_context(running(unison.top, no_trace, "unison", "-batch", "-repeat", str(LOOK_S), "a", "b"))
+            services.enter_context(running(strata.top / side, GIVEN.strata, "sync", "--watch", "auto", trace=trace))
+            services.enter_context(running(git.top / side, "sh", "-c", f"while sleep {LOOK_S}; do {GIT_ROUND}; done"))
+        services.enter_context(running(unison.top, "unison", "-batch", "-repeat", str(LOOK_S), "a", "b"))
 
         turns = []
         for number in range(EDITS):

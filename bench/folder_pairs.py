@@ -1,19 +1,31 @@
 """Two folders that Strata, Git or Unison keeps alike. Strata and Git also get a bare repository on this disk."""
+import os
 import shutil
+import signal
 import subprocess
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
-from benchmark import as_person, setting, use_home
+from benchmark import as_person, use_home
 
-STRATA = setting().strata
 NOTES_IN_FOLDER = 50
 
 
 def run(where: Path, *words: str) -> None:
     subprocess.run(words, cwd=where, check=True, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
+
+
+@contextmanager
+def running(where: Path, *words: str, trace: Path | None = None) -> Iterator[None]:
+    tracing = {"GIT_TRACE": str(trace)} if trace else {}
+    with subprocess.Popen(words, cwd=where, env={**os.environ, **tracing}, start_new_session=True,
+                          stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        try:
+            yield
+        finally:
+            os.killpg(process.pid, signal.SIGTERM)
 
 
 class Pair:
@@ -67,18 +79,22 @@ class Unison(Pair):
 class Tracked(Pair):
     """Only the files: the ledger stays on the first replica."""
 
+    def __init__(self, program: str, top: Path, note_count: int) -> None:
+        super().__init__(top, note_count)
+        self.program = program
+
     def begin(self) -> None:
         self.make_repositories()
         run(self.top, "git", "init", "-q", "b")
         run(self.b, "git", "remote", "add", "origin", str(self.hub))
         for replica in (self.a, self.b):
-            run(replica, STRATA, "init", "--name", replica.name)
-            run(replica, STRATA, "track", "./", "--all")
-            run(replica, STRATA, "sync", "origin", "--yes")
+            run(replica, self.program, "init", "--name", replica.name)
+            run(replica, self.program, "track", "./", "--all")
+            run(replica, self.program, "sync", "origin", "--yes")
 
     def carry(self) -> None:
-        run(self.a, STRATA, "sync")
-        run(self.b, STRATA, "sync")
+        run(self.a, self.program, "sync")
+        run(self.b, self.program, "sync")
 
 
 class Shared(Tracked):
@@ -86,10 +102,13 @@ class Shared(Tracked):
         run(self.top, "git", "init", "-q", "--bare", "hub")
         self.b.mkdir()
         for replica in (self.a, self.b):
-            as_person(replica, STRATA, "--quiet", "share", str(self.hub), "--yes", "--name", replica.name)
+            as_person(replica, self.program, "--quiet", "share", str(self.hub), "--yes", "--name", replica.name)
 
 
-def begun(top: Path, kind: type[Pair], note_count: int) -> Pair:
+Kind = Callable[[Path, int], Pair]
+
+
+def begun(top: Path, kind: Kind, note_count: int) -> Pair:
     pair = kind(Path(tempfile.mkdtemp(dir=top)), note_count)
     pair.begin()
     return pair
@@ -100,5 +119,9 @@ def fresh_home() -> Iterator[Path]:
     assert shutil.which("unison"), "unison is missing; `scripts/deps.sh bench` installs it"
     with tempfile.TemporaryDirectory() as top:
         use_home(Path(top))
+        # `share` must not start a service of the user's.
+        for manager in ("systemctl", "loginctl"):
+            Path(top, manager).symlink_to("/bin/true")
+        os.environ["PATH"] = f"{top}:{os.environ['PATH']}"
         run(Path(top), "git", "config", "--global", "init.defaultBranch", "main")
         yield Path(top)

@@ -5,26 +5,72 @@ The figures are processor time with all child processes, also those that outlive
 turns, and the median counts.
 """
 import ctypes
+import multiprocessing
 import os
+import random
 import resource
 import statistics
+import subprocess
 import tempfile
 import time
 from collections.abc import Callable, Iterator
+from concurrent.futures import ProcessPoolExecutor
+from functools import partial
 from pathlib import Path
+from typing import NamedTuple
 
-from benchmark import print_table, setting
-from folder_pairs import STRATA, Git, Pair, Shared, Tracked, Unison, begun, fresh_home, run
+from benchmark import Setting, argument_parser, print_table
+from folder_pairs import Git, Kind, Pair, Shared, Tracked, Unison, begun, fresh_home, run, running
 
-GIVEN = setting()
+PARSER = argument_parser()
+PARSER.add_argument("--beside", metavar="PROGRAM", type=Path, help="also measure this strata program, in the same turns")
+PARSER.add_argument("--only", action="append", choices=["edit", "services", "share", "json", "rewrites", "log"],
+                    help="only these rows; can be repeated")
+ARGUMENTS = PARSER.parse_args()
+GIVEN = Setting(ARGUMENTS.build.resolve(), ARGUMENTS.small)
+PROGRAMS = [GIVEN.strata] + ([str(ARGUMENTS.beside.resolve())] if ARGUMENTS.beside else [])
+
 FEW_NOTES = GIVEN.size(500, 5)
 MANY_NOTES = GIVEN.size(5_000, 20)
 REWRITES = GIVEN.size(100_000, 20)
 LOG_BYTES = GIVEN.size(20_000_000, 20_000)
+JSON_ENTRIES = GIVEN.size(29_000, 20)
+SERIES = GIVEN.size(50, 1)
 TURNS = GIVEN.size(9, 1)
+LONG_TURNS = GIVEN.size(3, 1)
 # Git and Strata both read a file again while its timestamp is too recent to trust.
 AGING_S = GIVEN.size(3, 0)
+# An agent that works steadily saves about so often.
+SAVE_INTERVAL_S = 2
+# A paced service may hold a change back for two minutes.
+DELAY_S_MAX = 200
+NOTE = "notes/0/0.md"
 PR_SET_CHILD_SUBREAPER = 36
+
+Step = Callable[[Pair], float]
+
+
+class Row(NamedTuple):
+    work: str
+    strata_ms: list[float]  # for each of PROGRAMS
+    git_ms: float
+    unison_ms: float | None = None
+    small_ms: float | None = None
+
+    def cells(self) -> list[str]:
+        own_ms = self.strata_ms[0]
+        cells = [self.work, f"{own_ms:,.0f} ms", f"{own_ms / self.git_ms:.2f}",
+                 f"{own_ms / self.unison_ms:.1f}" if self.unison_ms else "",
+                 f"{own_ms / self.small_ms:.2f}" if self.small_ms else ""]
+        return cells + [f"{own_ms / other_ms:.2f}" for other_ms in self.strata_ms[1:]]
+
+
+# --- measuring ---
+
+
+def adopt_orphans() -> None:
+    """So the ledger's background process becomes a child of this one, and its time counts."""
+    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
 
 
 def children_ms() -> float:
@@ -43,84 +89,170 @@ def cost_ms(step: Callable[[], object]) -> float:
     return children_ms() - before
 
 
-def edit_ms(pair: Pair, name: str, mode: str) -> float:
-    with open(pair.a / name, mode) as file:
-        file.write(f'{{\n  "runs": {time.time_ns()}\n}}\n' if mode == "w" else f"- written at {time.time_ns()}\n")
+def has_arrived(pair: Pair, name: str) -> bool:
+    return (pair.b / name).read_bytes() == (pair.a / name).read_bytes()
+
+
+def carry_ms(pair: Pair, name: str) -> float:
     cost = cost_ms(pair.carry)
-    assert (pair.b / name).read_bytes() == (pair.a / name).read_bytes(), "the edit has not arrived"
+    assert has_arrived(pair, name), "the edit has not arrived"
     return cost
 
 
-def medians(*steps: Callable[[], float]) -> list[float]:
+def medians(step: Step, pairs: list[Pair], turns: int = TURNS) -> list[float]:
     """A first turn warms the caches, and does not count."""
     time.sleep(AGING_S)
-    costs = [[step() for step in steps] for _ in range(1 + TURNS)]
+    costs = [[step(pair) for pair in pairs] for _ in range(1 + turns)]
     return [statistics.median(column) for column in zip(*costs[1:])]
 
 
-def row(work: str, strata_ms: float, git_ms: float, unison_ms: float, small_ms: float | None = None) -> list[str]:
-    beside_small = f"{strata_ms / small_ms:.2f}" if small_ms is not None else ""
-    return [work, f"{strata_ms:,.0f} ms", f"{strata_ms / git_ms:.2f}", f"{strata_ms / unison_ms:.1f}", beside_small]
+def each_program(kind: type[Tracked]) -> list[Kind]:
+    return [partial(kind, program) for program in PROGRAMS]
 
 
-def first_share(top: Path) -> Iterator[list[str]]:
-    pairs = [kind(Path(tempfile.mkdtemp(dir=top)), MANY_NOTES) for kind in (Tracked, Shared, Git, Unison)]
+def begin_all(top: Path, note_count: int, *kinds: Kind) -> list[Pair]:
+    return [begun(top, kind, note_count) for kind in kinds]
+
+
+# --- edits ---
+
+
+def append_line(pair: Pair, name: str) -> None:
+    with open(pair.a / name, "a") as file:
+        file.write(f"- written at {time.time_ns()}\n")
+
+
+def append_ms(name: str, pair: Pair) -> float:
+    append_line(pair, name)
+    return carry_ms(pair, name)
+
+
+def rewrite_ms(pair: Pair) -> float:
+    (pair.a / "state.json").write_text(f'{{\n  "runs": {time.time_ns()}\n}}\n')
+    return carry_ms(pair, "state.json")
+
+
+def new_prices_ms(pair: Pair) -> float:
+    """Each pair gets the same texts, because the last text is the seed of the next."""
+    path = pair.a / "prices.json"
+    chance = random.Random(path.read_bytes() if path.exists() else b"")
+    entry = ' {\n  "id": %d,\n  "name": "item %d",\n  "price": %.3f,\n  "note": "some constant words about it"\n }'
+    entries = (entry % (number, number, chance.uniform(0, 1000)) for number in range(JSON_ENTRIES))
+    path.write_text("[\n" + ",\n".join(entries) + "\n]\n")
+    return carry_ms(pair, path.name)
+
+
+def await_arrival(pair: Pair) -> None:
+    began = time.monotonic()
+    while not has_arrived(pair, NOTE):
+        assert time.monotonic() < began + DELAY_S_MAX, "an edit does not arrive"
+        time.sleep(0.05)
+
+
+def series_ms(top: Path, program: str, watch: str) -> float:
+    """The cost of both services from their start to their end, for each edit."""
+    def serve_edits() -> None:
+        with running(pair.a, program, "sync", "--watch", watch), running(pair.b, program, "sync", "--watch", watch):
+            for _ in range(SERIES):
+                append_line(pair, NOTE)
+                if watch == "auto":
+                    time.sleep(SAVE_INTERVAL_S)
+                else:
+                    await_arrival(pair)
+            await_arrival(pair)
+
+    adopt_orphans()
+    pair = begun(top, partial(Shared, program), FEW_NOTES)
     time.sleep(AGING_S)
-    tracked_ms, shared_ms, git_ms, unison_ms = (cost_ms(pair.begin) for pair in pairs)
-    for pair in pairs:
-        assert len(list(pair.b.glob("notes/*/*"))) == MANY_NOTES, "notes have not arrived"
-    yield row(f"`track`, `sync` and join {MANY_NOTES:,} notes", tracked_ms, git_ms, unison_ms)
-    yield row("the same with `share`", shared_ms, git_ms, unison_ms)
+    return cost_ms(serve_edits) / SERIES
 
 
-def one_edit(top: Path) -> Iterator[list[str]]:
-    pairs = [begun(top, kind, FEW_NOTES) for kind in (Tracked, Shared, Git, Unison)]
-    tracked_ms, shared_ms, git_ms, unison_ms = medians(*(appending(pair, "notes/0/0.md") for pair in pairs))
-    yield row(f"one edit among {FEW_NOTES} notes, and two syncs", tracked_ms, git_ms, unison_ms)
-    yield row("the same after `share`", shared_ms, git_ms, unison_ms)
+# --- rows ---
 
 
-def appending(pair: Pair, name: str) -> Callable[[], float]:
-    return lambda: edit_ms(pair, name, "a")
+def one_edit(top: Path) -> Iterator[Row]:
+    pairs = begin_all(top, FEW_NOTES, Git, Unison, *each_program(Tracked), *each_program(Shared))
+    git_ms, unison_ms, *strata_ms = medians(partial(append_ms, NOTE), pairs)
+    yield Row(f"one edit among {FEW_NOTES} notes, and two syncs", strata_ms[:len(PROGRAMS)], git_ms, unison_ms)
+    yield Row("the same after `share`", strata_ms[len(PROGRAMS):], git_ms, unison_ms)
 
 
-def rewriting(pair: Pair) -> Callable[[], float]:
-    return lambda: edit_ms(pair, "state.json", "w")
+def services(top: Path) -> Iterator[Row]:
+    """Services mostly wait, so all series run in parallel. Each has a process of its own, which counts its children."""
+    works = {"1s": f"an edit between two running services, in a series of {SERIES}",
+             "auto": f"the same with `--watch auto`, and a save every {SAVE_INTERVAL_S} s"}
+    with ProcessPoolExecutor(len(works) * len(PROGRAMS), multiprocessing.get_context("fork")) as pool:
+        series = {watch: [pool.submit(series_ms, top, program, watch) for program in PROGRAMS] for watch in works}
+
+    git_ms, unison_ms = medians(partial(append_ms, NOTE), begin_all(top, FEW_NOTES, Git, Unison), SERIES)
+    for watch, work in works.items():
+        yield Row(work, [one.result() for one in series[watch]], git_ms, unison_ms)
 
 
-def large_log(top: Path) -> Iterator[list[str]]:
-    small, *large = (begun(top, kind, 1) for kind in (Tracked, Tracked, Git, Unison))
+def first_share(top: Path) -> Iterator[Row]:
+    kinds: list[Kind] = [Git, Unison, *each_program(Tracked), *each_program(Shared)]
+    turns = []
+    for _ in range(LONG_TURNS):
+        pairs = [kind(Path(tempfile.mkdtemp(dir=top)), MANY_NOTES) for kind in kinds]
+        time.sleep(AGING_S)
+        turns.append([cost_ms(pair.begin) for pair in pairs])
+        for pair in pairs:
+            assert len(list(pair.b.glob("notes/*/*"))) == MANY_NOTES, "notes have not arrived"
+
+    git_ms, unison_ms, *strata_ms = (statistics.median(column) for column in zip(*turns))
+    yield Row(f"`track`, `sync` and join {MANY_NOTES:,} notes", strata_ms[:len(PROGRAMS)], git_ms, unison_ms)
+    yield Row("the same with `share`", strata_ms[len(PROGRAMS):], git_ms, unison_ms)
+
+
+def large_json(top: Path) -> Iterator[Row]:
+    """The turn that does not count creates the file."""
+    pairs = begin_all(top, 1, Git, Unison, *each_program(Shared))
+    git_ms, unison_ms, *strata_ms = medians(new_prices_ms, pairs, LONG_TURNS)
+    size = (pairs[0].a / "prices.json").stat().st_size
+    yield Row(f"a {size / 1e6:.0f} MB JSON file with every value changed, after `share`", strata_ms, git_ms, unison_ms)
+
+
+def many_rewrites(top: Path) -> Iterator[Row]:
+    """Only Strata gets the old versions."""
+    others = begin_all(top, 1, partial(Tracked, GIVEN.strata), Git, Unison)
+    old = begin_all(top, 1, *each_program(Tracked))
+    for pair in old:
+        run(top, str(GIVEN.build / "tests/growth/aged"), "state", str(REWRITES), str(pair.a))
+        pair.carry()
+
+    for work in (f"a rewrite of a small file after {REWRITES:,} others", "the same after `archive`"):
+        small_ms, git_ms, unison_ms, *strata_ms = medians(rewrite_ms, others + old)
+        yield Row(work, strata_ms, git_ms, unison_ms, small_ms)
+        for pair, program in zip(old, PROGRAMS):
+            for replica in (pair.a, pair.b):
+                run(replica, program, "archive", "--older-than", "0")
+            for _ in range(2):
+                pair.carry()
+
+
+def large_log(top: Path) -> Iterator[Row]:
+    pairs = begin_all(top, 1, partial(Tracked, GIVEN.strata), Git, Unison, *each_program(Tracked))
     line = "- run %07d read and sorted the mail of the day, and found nothing to answer\n"
-    for pair in large:
+    for pair in pairs[1:]:
         (pair.a / "log.md").write_text("".join(line % number for number in range(LOG_BYTES // len(line % 0))))
         pair.carry()
-    small_ms, strata_ms, git_ms, unison_ms = medians(*(appending(pair, "log.md") for pair in (small, *large)))
-    yield row(f"a line appended to a log of {LOG_BYTES / 1e6:g} MB", strata_ms, git_ms, unison_ms, small_ms)
-
-
-def many_rewrites(top: Path) -> Iterator[list[str]]:
-    """Only Strata gets the old versions."""
-    pairs = [begun(top, kind, 1) for kind in (Tracked, Tracked, Git, Unison)]
-    old = pairs[1]
-    run(top, str(GIVEN.build / "tests/growth/aged"), "state", str(REWRITES), str(old.a))
-    old.carry()
-    for work in (f"a rewrite of a small file after {REWRITES:,} others", "the same after `archive`"):
-        small_ms, strata_ms, git_ms, unison_ms = medians(*map(rewriting, pairs))
-        yield row(work, strata_ms, git_ms, unison_ms, small_ms)
-        for replica in (old.a, old.b):
-            run(replica, STRATA, "archive", "--older-than", "0")
-        for _ in range(2):
-            old.carry()
+    small_ms, git_ms, unison_ms, *strata_ms = medians(partial(append_ms, "log.md"), pairs)
+    yield Row(f"a line appended to a log of {LOG_BYTES / 1e6:g} MB", strata_ms, git_ms, unison_ms, small_ms)
 
 
 def main() -> None:
-    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
-    rows: list[list[str]] = []
-    for measure in (one_edit, first_share, many_rewrites, large_log):
+    adopt_orphans()
+    measures = {"edit": one_edit, "services": services, "share": first_share, "json": large_json,
+                "rewrites": many_rewrites, "log": large_log}
+    rows: list[Row] = []
+    for name in ARGUMENTS.only or measures:
         with fresh_home() as top:
-            rows += measure(top)
+            rows += measures[name](top)
             children_ms()
-    print_table(["Work", "Strata", "Times Git", "Times Unison", "Times a small, new file"], rows)
+
+    versions = (subprocess.check_output([program, "--version"], text=True).splitlines()[0] for program in PROGRAMS[1:])
+    headings = ["Work", "Strata", "Times Git", "Times Unison", "Times a small, new file"]
+    print_table(headings + [f"Times {version}" for version in versions], (row.cells() for row in rows))
 
 
 if __name__ == "__main__":
