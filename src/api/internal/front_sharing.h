@@ -100,9 +100,15 @@ struct st_preview_request {
  * Secrets are held only from that command on, so run it before a queue is adopted. */
 int st_track_preview(const struct st_preview_request *request, strata_error *error);
 
+/* The next two are for a temporary replica: they change its state, but write no file of its worktree. */
+
+/* Visits the files that `track ./ --all` would receive into an empty worktree. */
+int st_shared_path_each(strata *s, void (*visit)(void *arg, const char *path), void *arg);
+
 /* What the shared history of a path says of a text that would join it. */
 struct st_shared_past {
     bool is_deleted;
+    bool has_text; /* now, byte for byte; then the next two are not set */
     bool had_text;
     bool had_all_lines; /* each at some time */
 };
@@ -117,6 +123,10 @@ int st_shared_past_get(strata *s, const char *path, const char *bytes, size_t si
  * `path` is below the directory `root`, need not exist, and ends with a slash if it is a directory. The
  * client's folder is `root`, or lies between the two. Needs no workspace. */
 const char *st_machine_local_reason(const char *root, const char *path);
+/* The same for many paths. `homes` remembers each directory on the way, and borrows the paths. */
+struct st_map;
+const char *st_machine_local_reason_cached(const char *root, const char *path,
+                                           struct st_map *homes);
 
 /* `replica` is NULL for lines from replicas that share the file as usual. The text is borrowed. */
 typedef void st_memory_visit(void *arg, const char *replica, const char *text, size_t size);

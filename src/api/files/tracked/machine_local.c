@@ -223,10 +223,15 @@ const char *st_machine_local_reason_in(const char *root, enum st_client_home hom
     return reason;
 }
 
+const char *st_machine_local_reason_cached(const char *root, const char *path, struct st_map *homes)
+{
+    return st_machine_local_reason_in(root, ST_HOME_UNDECIDED, path, homes);
+}
+
 const char *st_machine_local_reason(const char *root, const char *path)
 {
     struct st_map homes = {0};
-    const char *reason = st_machine_local_reason_in(root, ST_HOME_UNDECIDED, path, &homes);
+    const char *reason = st_machine_local_reason_cached(root, path, &homes);
     (void)st_map_release(&homes);
     return reason;
 }

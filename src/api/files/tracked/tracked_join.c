@@ -13,7 +13,7 @@
 
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/merges/tracked_saves.h"
-#include "api/files/tracked/stored_text.h"
+#include "api/files/tracked/tracked_content.h"
 #include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
 #include "engine/merge/line_merge.h"
@@ -216,26 +216,43 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
     return STRATA_OK;
 }
 
+static int compare_with_past(struct st_tracked *t, struct st_str file, struct st_shared_past *out)
+{
+    ST_AUTO(st_buf_release)
+    struct st_buf shared = st_buf_new(), lines = st_buf_new(), kept = st_buf_new();
+    out->is_deleted = t->now.edits > 0 && st_tracked_is_deleted(t);
+    out->has_text = !out->is_deleted && st_tracked_file_now(t, &shared) == STRATA_OK &&
+                    st_str_equal(st_buf_str(&shared), file);
+    if (out->has_text || t->now.edits == 0)
+        return STRATA_OK;
+
+    struct st_edit_range all = {0, t->now.edits};
+    (void)st_tracked_lines_of(t, file, &lines);
+    out->had_text = st_tracked_was_saved(t, st_buf_str(&lines), 0);
+    out->had_all_lines =
+        without_removed_lines(&t->text, all, ST_STR(""), st_buf_str(&lines), &kept) == 0;
+    return lines.failed || kept.failed ? st_lib_no_memory(t->s) : STRATA_OK;
+}
+
 int st_shared_past_get(strata *s, const char *path, const char *bytes, size_t size,
                        struct st_shared_past *out)
 {
     ST_ENTER(s);
     *out = (struct st_shared_past){0};
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    struct st_file_entry e = {.kind = ST_ENTRY_FILE,
+                              .scope = ST_SCOPE_DIRECTORY,
+                              .path = path,
+                              .base = "",
+                              .is_whole = true};
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &e);
     int code = st_tracked_read(&t);
-    if (code != STRATA_OK || t.now.edits == 0)
+    if (code != STRATA_OK)
         return code;
 
-    ST_AUTO(st_buf_release)
-    struct st_buf stored = st_buf_new(), lines = st_buf_new(), kept = st_buf_new();
-    struct st_edit_range all = {0, t.now.edits};
-    st_stored_text_of(path, (struct st_str){bytes, size}, &stored);
-    (void)st_form_take_off(st_buf_str(&stored), &lines);
-    out->had_text = st_tracked_was_saved(&t, st_buf_str(&lines), 0);
-    out->is_deleted = st_document_is_deleted(&t.text, &t.presence);
-    out->had_all_lines =
-        without_removed_lines(&t.text, all, ST_STR(""), st_buf_str(&lines), &kept) == 0;
-    return stored.failed || lines.failed || kept.failed ? st_lib_no_memory(s) : STRATA_OK;
+    /* Concurrent saves that no replica has merged yet will be merged by the join. */
+    if (t.now.edits > 1 && (code = st_files_begin(s)) == STRATA_OK)
+        code = st_files_end(s, st_tracked_reconcile(&t));
+    return code == STRATA_OK ? compare_with_past(&t, (struct st_str){bytes, size}, out) : code;
 }
 
 /* --- carrying out ----------------------------------------------------------------------------- */

@@ -8,6 +8,7 @@
 
 #include "api/facts/facts.h"
 #include "api/files/tracked/tracked_skipped_names.h"
+#include "api/internal/front_sharing.h"
 
 #include <stdio.h>
 
@@ -97,8 +98,11 @@ int st_file_news_read(strata *s, struct st_file_news *news)
 static bool is_present(strata *s, const char *path)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
-    return st_tracked_read(&t) == STRATA_OK && st_tracked_was_created(&t) &&
-           !st_tracked_is_deleted(&t);
+    if (st_tracked_look(&t) != STRATA_OK || !st_tracked_was_created(&t))
+        return false;
+    if (t.presence.deletion_count == 0)
+        return true;
+    return st_tracked_read(&t) == STRATA_OK && !st_tracked_is_deleted(&t);
 }
 
 static int admit(strata *s, const struct st_path_candidate *c)
@@ -148,17 +152,40 @@ static void remark_on_missed(strata *s, const struct st_path_candidate *c,
         visit(arg, &(struct st_remark){ST_REMARK_DECLINED, c->path, c->skipped, NULL});
 }
 
-int st_file_news_each_missed(strata *s, st_track_remark_visit *visit, void *arg)
+/* Lists each file that has records but no entry, with the verdict of the rules. */
+static int judge_all(strata *s, struct st_file_news *news)
 {
-    ST_AUTO(st_file_news_release) struct st_file_news news = {0};
-    struct news_reading reading = {s, &news, ""};
+    struct news_reading reading = {s, news, ""};
     int code = st_lib_begin(s);
     if (code == STRATA_OK)
         code = st_lib_end_with(s, read_all(&reading));
-    if (code == STRATA_OK)
-        code = st_path_candidates_judge(s, &news.unlisted);
+    return code == STRATA_OK ? st_path_candidates_judge(s, &news->unlisted) : code;
+}
 
+int st_file_news_each_missed(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    ST_AUTO(st_file_news_release) struct st_file_news news = {0};
+    int code = judge_all(s, &news);
     for (size_t i = 0; code == STRATA_OK && i < news.unlisted.count; i++)
         remark_on_missed(s, &news.unlisted.list[i], visit, arg);
     return code;
+}
+
+int st_shared_path_each(strata *s, void (*visit)(void *arg, const char *path), void *arg)
+{
+    ST_ENTER(s);
+    int code = st_files_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_file_news_release) struct st_file_news news = {0};
+    struct st_file_entry rule = {
+        .kind = ST_ENTRY_RULE, .scope = ST_SCOPE_DIRECTORY, .path = "./", .is_whole = true};
+    code = st_files_add(s, &rule) != NULL ? judge_all(s, &news) : s->error.code;
+    for (size_t i = 0; code == STRATA_OK && i < news.unlisted.count; i++) {
+        const struct st_path_candidate *c = &news.unlisted.list[i];
+        if (c->scope != ST_SCOPE_NONE && is_present(s, c->path))
+            visit(arg, c->path);
+    }
+    return st_files_end(s, code);
 }

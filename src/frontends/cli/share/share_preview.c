@@ -1,14 +1,15 @@
 /*
  * share_preview.c - what `strata share` would send and receive.
  *
- * Only a replica can tell what the records mean. So a temporary one joins the remote's workspace, sends
- * nothing, and writes the shared files into its own directory, where they are compared with the folder's.
+ * Only a replica can tell what the records mean. So a temporary one joins the remote's workspace. It sends
+ * nothing and writes no file: it names the shared files, and compares those that the folder has too.
  */
 #include "frontends/cli/share/share.h"
 
 #include "api/internal/front_agents.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
+#include "base/util/hash_map.h"
 #include "frontends/cli/common/git_call.h"
 
 #include <errno.h>
@@ -27,14 +28,16 @@ static const char *const queue_places[] = {"QUEUE.md", "tasks/QUEUE.md", "worksp
 
 struct share_survey {
     struct share *sh;
-    json_t *theirs;  /* the paths of the shared files that are not compared yet, as keys */
-    json_t *tracked; /* those that this replica tracks already */
-    json_t *queues;  /* those that are a queue here or elsewhere */
-    strata *replica; /* the temporary one; NULL: the remote was not read */
+    json_t *theirs;      /* the paths of the shared files that are not compared yet, as keys */
+    json_t *tracked;     /* those that this replica tracks already */
+    json_t *queues;      /* those that are a queue here or elsewhere */
+    strata *replica;     /* the temporary one; NULL: the remote was not read */
+    struct st_map homes; /* see st_machine_local_reason_cached() */
 };
 
 static void survey_release(struct share_survey *p)
 {
+    (void)st_map_release(&p->homes);
     json_decref(p->theirs);
     json_decref(p->tracked);
     json_decref(p->queues);
@@ -50,7 +53,7 @@ static int note_path(void *paths, const strata_tracked *file)
 
 /* --- the temporary replica -------------------------------------------------------------------- */
 
-/* It gets the shared files, so only this user may enter it. */
+/* It gets the shared records, so only this user may enter it. */
 static bool make_temp(struct share *sh)
 {
     const char *dir = getenv("TMPDIR");
@@ -90,6 +93,11 @@ void share_preview_end(struct share *sh)
     sh->temp.text[0] = '\0';
 }
 
+static void note_shared_path(void *paths, const char *path)
+{
+    (void)json_object_set_new(paths, path, json_true());
+}
+
 static int list_theirs(struct share_survey *p, strata *replica)
 {
     struct share *sh = p->sh;
@@ -106,14 +114,10 @@ static int list_theirs(struct share_survey *p, strata *replica)
         code = STRATA_OK; /* the real sync names that ref */
 
     sync_progress_show(&sh->progress, "comparing the files");
-    for (size_t i = 0; code == STRATA_OK && i < json_array_size(sh->exceptions); i++)
-        code = st_track_except(replica, json_string_value(json_array_get(sh->exceptions, i)));
-    if (code == STRATA_OK)
-        code = st_track_whole(replica, "./");
     for (const char *const *place = queue_places; code == STRATA_OK && *place != NULL; place++)
         if (st_path_is_shared_view(replica, *place))
             (void)json_object_set_new(p->queues, *place, json_true());
-    return code == STRATA_OK ? strata_file_each(replica, note_path, p->theirs) : code;
+    return code == STRATA_OK ? st_shared_path_each(replica, note_shared_path, p->theirs) : code;
 }
 
 /* An empty replica takes the workspace of its first sync. */
@@ -224,19 +228,6 @@ static void add_file(struct share_survey *p, const char *list, const char *path,
     out_need_memory(cli_append(json_object_get(p->sh->files, list), entry) == 0);
 }
 
-static bool is_same_there(const struct share *sh, const char *path, uint64_t size)
-{
-    size_t our_size = 0, their_size = 0;
-    char *ours = st_file_read(st_path_in(sh->root, "%s", path).text, size + 1, &our_size);
-    char *theirs = st_file_read(st_path_in(sh->temp.text, "%s", path).text, size + 1, &their_size);
-    bool is_same =
-        ours != NULL && theirs != NULL &&
-        st_str_equal((struct st_str){ours, our_size}, (struct st_str){theirs, their_size});
-    free(ours);
-    free(theirs);
-    return is_same;
-}
-
 static bool is_queue_place(const char *path)
 {
     for (const char *const *place = queue_places; *place != NULL; place++)
@@ -274,9 +265,9 @@ static bool is_as_committed(struct share *sh, const char *path)
 
 /* The list for a file that is not tracked yet, and is not as the others have it. */
 static const char *list_of_joining(const struct share_survey *p,
-                                   const struct st_previewed_file *file, bool is_there)
+                                   const struct st_previewed_file *file, struct st_shared_past past,
+                                   bool is_there)
 {
-    struct st_shared_past past = past_of(p, file);
     if (!is_there && past.is_deleted)
         return past.had_text ? "deleted" : "differs";
     if (!is_there)
@@ -300,17 +291,18 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
     bool is_queue = is_queue_place(file->path);
     if (is_queue)
         (void)json_object_set_new(p->queues, file->path, json_true());
-    if (is_there && is_same_there(p->sh, file->path, file->size))
+    struct st_shared_past past = past_of(p, file);
+    if (is_there && past.has_text)
         return;
 
     /* A queue and a file that is tracked already are merged as usual. */
     bool is_joining = !is_queue && json_object_get(p->tracked, file->path) == NULL;
-    add_file(p, is_joining ? list_of_joining(p, file, is_there) : "leaves", file->path,
+    add_file(p, is_joining ? list_of_joining(p, file, past, is_there) : "leaves", file->path,
              json_pack("{s:I}", "size", (json_int_t)file->size));
 }
 
 /* Whether a folder that stays local, or an exception, covers a path that does not exist here. */
-static bool would_stay(const struct share_survey *p, const char *path)
+static bool would_stay(struct share_survey *p, const char *path)
 {
     size_t i;
     const json_t *one;
@@ -318,7 +310,7 @@ static bool would_stay(const struct share_survey *p, const char *path)
                        one) if (st_path_is_within(path, json_string_value(one))) return true;
 
     bool is_excepted = p->sh->s != NULL && st_path_is_excepted(p->sh->s, path);
-    return is_excepted || st_machine_local_reason(p->sh->root, path) != NULL;
+    return is_excepted || st_machine_local_reason_cached(p->sh->root, path, &p->homes) != NULL;
 }
 
 static void add_arrivals(struct share_survey *p)
@@ -384,7 +376,7 @@ static int read_folder(struct share_survey *p)
 int share_preview_make(struct share *sh, bool asks_remote)
 {
     ST_AUTO(survey_release)
-    struct share_survey p = {sh, json_object(), json_object(), json_object(), NULL};
+    struct share_survey p = {sh, json_object(), json_object(), json_object(), .replica = NULL};
     sh->queues = cli_array(sh->c);
     sh->files = json_pack("{s:[],s:[],s:[],s:[],s:[],s:[]}", "leaves", "arrives", "deleted",
                           "differs", "held", "stays");

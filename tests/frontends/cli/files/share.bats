@@ -761,6 +761,29 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     same "$(xargs <a/edited.md)" "edited mine"
 }
 
+@test "the preview compares bytes, and merges the saves that no replica has merged yet" {
+    put a/state.json '{"left": 0, "right": 0}'
+    printf 'one\r\n' | tee a/same.md >a/other-ends.md
+    printf '\0\1' >a/same.bin
+    : >a/empty.md
+    create
+    join
+
+    # b sends its save to a mirror, so that it does not get a's.
+    git clone -q --mirror hub mirror
+    put b/state.json '{"left": 0, "right": 1}'
+    strata -C b sync "$TOP/mirror" --yes
+    put a/state.json '{"left": 1, "right": 0}'
+    syncs a
+    git -C mirror push -q ../hub "refs/strata/$(strata -C b status --json | jq -r .data.replica)"
+
+    put c/state.json '{"left": 1, "right": 1}'
+    put c/other-ends.md one
+    cp a/same.* a/empty.md c
+    try 0 -C c share "$HUB" --dry-run --json
+    same "$(files_of leaves)|$(files_of arrives)|$(files_of differs)" "|other-ends.md|"
+}
+
 @test "a joining replica does not take the name of another" {
     person 0 -C a share "$HUB" --yes
     local host
