@@ -63,6 +63,25 @@ never_silent() {
     diff -r -x .git long "$BATS_FILE_TMPDIR/long"
 }
 
+@test "the preview of a join opens no more files for more shared notes" {
+    local few_files files
+    try 0 -C short share "$BATS_FILE_TMPDIR/short.git" --dry-run
+    read -r _ _ few_files <counts
+    try 0 -C long share "$BATS_FILE_TMPDIR/long.git" --dry-run --json
+    read -r _ _ files <counts
+    json '.data.arrives | length > 150'
+    echo "$few_files and $files opened files"
+    ((files <= few_files + 20))
+}
+
+@test "a join stages many files as one pack" {
+    try 0 -C long share "$BATS_FILE_TMPDIR/long.git" --yes --name packed
+    (($(git -C long ls-files | wc -l) > 150))
+    git -C long diff --exit-code
+    git -C long fsck --no-dangling
+    (($(git -C long count-objects | cut -d ' ' -f 1) < 100))
+}
+
 @test "init joins in proportion to the history" {
     git init -q short
     git init -q long

@@ -5,6 +5,7 @@
 
 #include "api/tasks/task_duplicates.h"
 #include "base/os/path_names.h"
+#include "engine/store/index/index_defer.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -357,6 +358,8 @@ int st_files_append(strata *s, const struct st_file_ops *ops, size_t *written)
         *written += code == STRATA_OK ? n : 0;
     }
     free(batch);
+    if (s->files->defers_index && s->index != NULL)
+        (void)st_index_defer(s->index);
     return code;
 }
 
@@ -590,6 +593,7 @@ int st_files_end(strata *s, int code)
         f->loaded = false;
     if (saved == STRATA_OK && f->is_busy && !f->was_interrupted)
         (void)st_file_remove(busy_mark(s).text);
+    st_files_journal_close(s);
     f->is_busy = f->has_asked_remotes = f->is_adopting = f->has_recorded_secrets = false;
     (void)st_map_release(&f->known_secrets);
     f->known_secrets = (struct st_map){0};

@@ -63,6 +63,7 @@ struct st_files {
     bool has_asked_remotes;   /* for records; once is enough for all files of an update */
     bool has_asked_git_user;  /* see tracked_authors.c */
     bool is_adopting;         /* `track` is adding files that were there before */
+    bool defers_index;        /* many files are recorded, so several share a commit of the index */
     bool left_out_may_differ; /* see tracked_left_out.c */
     struct st_buf skipped_names; /* that it may have to add, each with a NUL */
     struct st_dot unflushed;    /* the last record of st_files_append(); counter 0: it is durable */
@@ -166,6 +167,8 @@ int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, 
 int st_files_read(strata *s, const char *path, struct st_buf *text, struct st_file_stamp *stamp);
 /* Cleans up after a process that died while it replaced a file. Needs the lock. */
 int st_files_recover(strata *s);
+/* At the end of an update: removes the journal, unless it names a file that needs recovery. */
+void st_files_journal_close(strata *s);
 
 /*
  * Replaces a file. `made_from` is the text that `text` was made from. ST_OK, or ST_CONFLICT:

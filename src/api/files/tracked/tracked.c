@@ -131,6 +131,9 @@ int st_tracked_read_since(struct st_tracked *t, uint64_t from, uint64_t edits,
                           struct st_document *out)
 {
     *out = (struct st_document){0};
+    if (edits == 0 && t->now.edits == 0)
+        return STRATA_OK;
+
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
         return code;
@@ -180,12 +183,10 @@ static enum st_code read_mode(struct st_tracked *t)
     return code;
 }
 
-int st_tracked_look(struct st_tracked *t)
+/* Within a read. */
+static enum st_code read_facts(struct st_tracked *t)
 {
     struct st_str name = st_str_of(t->entity);
-    int code = st_lib_begin(t->s);
-    if (code != STRATA_OK)
-        return code;
     const struct st_kv *kv = st_index_kv(t->s->index);
     enum st_code got = st_document_edits(kv, name, &t->s->read, &t->now.edits, &t->now.latest);
     if (got == ST_OK)
@@ -195,15 +196,29 @@ int st_tracked_look(struct st_tracked *t)
     if (got == ST_OK)
         got = read_mode(t);
     t->now.at = st_index_applied(t->s->index);
-    return st_lib_end_with(t->s, got);
+    return got;
+}
+
+int st_tracked_look(struct st_tracked *t)
+{
+    int code = st_lib_begin(t->s);
+    return code == STRATA_OK ? st_lib_end_with(t->s, read_facts(t)) : code;
 }
 
 int st_tracked_read(struct st_tracked *t)
 {
     st_document_release(&t->text);
-    int code = st_tracked_look(t);
-    /* Edits that arrive between the two reads are left for the next update. */
-    return code == STRATA_OK ? st_tracked_read_at(t, t->now.edits, &t->text) : code;
+    t->text = (struct st_document){0};
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+
+    enum st_code got = read_facts(t);
+    uint64_t edits = t->now.edits, from = t->reads_recent ? edits : 0;
+    if (got == ST_OK && edits > 0)
+        got = st_document_read_recent(st_index_kv(t->s->index), st_str_of(t->entity), from, edits,
+                                      st_alloc_libc(), &t->text);
+    return st_lib_end_with(t->s, got);
 }
 
 int st_tracked_file_at(struct st_tracked *t, uint64_t edits, unsigned form, struct st_buf *out)

@@ -11,6 +11,10 @@
 #define GIT_STEP_MS 100
 /* A Git command that is still at work after so many steps counts as one that moves HEAD. */
 #define GIT_STEPS_MAX 20
+/* Git unpacks a pack with fewer objects than this (transfer.unpackLimit). */
+#define PACKED_FILES_MIN 100
+/* Files that go into one pack are read into memory first. Bytes. */
+#define PACK_INPUT_SIZE ((size_t)32 * 1024 * 1024)
 
 /* All 0 if it is missing. */
 static struct st_file_stamp git_file_stamp(const strata *s, const char *name)
@@ -150,6 +154,13 @@ bool st_git_find_pulls(strata *s, struct st_pulls *pulls)
 
 /* --- ignored files ---------------------------------------------------------------------------- */
 
+static struct st_str folder_of(struct st_str path)
+{
+    while (path.n > 0 && path.p[path.n - 1] != '/')
+        path.n--;
+    return path;
+}
+
 /* Git refuses a path behind a symbolic link, and with it all others. Strata writes no such path. */
 static bool is_behind_link(const char *directory, struct st_str path)
 {
@@ -164,12 +175,16 @@ static int check_ignore(strata *s, const char *top, const char *prefix, struct s
                         struct st_buf *out)
 {
     ST_AUTO(st_buf_release) struct st_buf asked = st_buf_new(), ignored = st_buf_new();
+    struct st_str checked = {0}; /* the folder of the last path that was asked about */
     while (paths.n > 0) {
         /* With "./", a leading colon is no pathspec magic. */
         struct st_str path = st_take_until(&paths, '\0');
         struct st_pathname name = st_path_in(".", "%s%.*s", prefix, (int)path.n, path.p);
-        if (!is_behind_link(top, st_str_of(name.text)))
-            st_buf_add(&asked, name.text, strlen(name.text) + 1);
+        bool is_checked = checked.n > 0 && st_str_equal(folder_of(path), checked);
+        if (!is_checked && is_behind_link(top, st_str_of(name.text)))
+            continue;
+        checked = folder_of(path);
+        st_buf_add(&asked, name.text, strlen(name.text) + 1);
     }
 
     const char *const args[] = {
@@ -284,13 +299,6 @@ bool st_git_index_paths(strata *s, struct st_buf *out)
     return run_git(s, &call) == STRATA_OK;
 }
 
-static struct st_str folder_of(struct st_str path)
-{
-    while (path.n > 0 && path.p[path.n - 1] != '/')
-        path.n--;
-    return path;
-}
-
 /* With the last committed file of a folder, Git also removes the ignored ones. */
 int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count)
 {
@@ -370,6 +378,30 @@ void st_git_settle_autostash(strata *s)
         st_lib_notice(s, "check `git status` for unmerged files: %s", s->error.message);
 }
 
+/* `git update-index` writes and flushes an object file for each content that Git lacks. One pack for all
+ * takes a tenth of that time. A failure here only loses that saving. */
+static void pack_contents(strata *s, struct st_str paths)
+{
+    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new(), stream = st_buf_new();
+    const char *const args[] = {"fast-import", "--quiet", "--depth=0", NULL};
+    /* Git sets up zlib for each blob. Without this, glibc gives that memory back to the system each time. */
+    const char *const environment[] = {"MALLOC_TOP_PAD_=1048576", NULL};
+    while (paths.n > 0) {
+        struct st_pathname path = st_path_in(s->files->root, "%s", st_take_until(&paths, '\0').p);
+        if (st_files_read(s, path.text, &file, NULL) == STRATA_OK) {
+            st_buf_printf(&stream, "blob\ndata %zu\n", file.n);
+            st_buf_add_str(&stream, st_buf_str(&file));
+        }
+        if (paths.n > 0 && stream.n < PACK_INPUT_SIZE)
+            continue;
+
+        struct st_git_call call = {args, environment, .input = st_buf_str(&stream)};
+        if (stream.failed || run_git(s, &call) != STRATA_OK)
+            return;
+        st_buf_reset(&stream);
+    }
+}
+
 /* `git pull` refuses to overwrite an untracked file, even with the same text. But its autostash
  * carries a staged one along, and the merge driver then joins the two. */
 static int stage(strata *s, const struct st_map *paths)
@@ -377,11 +409,16 @@ static int stage(strata *s, const struct st_map *paths)
     ST_AUTO(st_buf_release) struct st_buf untracked = st_buf_new(), wanted = st_buf_new();
     const char *const list[] = {"ls-files", "--others", "--exclude-standard", "-z", NULL};
     int code = run_git(s, &(struct st_git_call){list, .out = &untracked});
+    size_t count = 0;
     for (struct st_str rest = st_buf_str(&untracked); code == STRATA_OK && rest.n > 0;) {
         struct st_str path = st_take_until(&rest, '\0');
-        if (st_map_get(paths, 0, path) != 0)
-            st_buf_add(&wanted, path.p, path.n + 1);
+        if (st_map_get(paths, 0, path) == 0)
+            continue;
+        st_buf_add(&wanted, path.p, path.n + 1);
+        count++;
     }
+    if (count >= PACKED_FILES_MIN && !wanted.failed)
+        pack_contents(s, st_buf_str(&wanted));
     return code == STRATA_OK ? update_index(s, &wanted) : code;
 }
 

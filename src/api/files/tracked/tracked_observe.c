@@ -384,13 +384,13 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
     begin_facts(t->e, request, seen, f);
     t->refusal = ST_REFUSAL_NONE;
     int code = read_disk(t, seen, f);
-    if (code == STRATA_OK)
-        code = st_tracked_look(t);
 
     /* Most files of an update only receive lines. Then the decision needs none. */
     bool is_present = f->disk == ST_DISK_CHANGED || f->disk == ST_DISK_UNCHANGED;
     bool needs_text = is_present && (f->disk == ST_DISK_CHANGED || t->e->held ||
                                      t->e->adopted_edits > 0 || t->s->files->was_interrupted);
+    if (code == STRATA_OK && !needs_text)
+        code = st_tracked_look(t);
     if (code == STRATA_OK && (needs_text || t->presence.deletion_count > 0))
         code = st_tracked_read(t);
     if (code == STRATA_OK && f->disk == ST_DISK_CHANGED && request != ST_REQUEST_TAKE)

@@ -117,12 +117,15 @@ static int check_quickly(struct st_tracked *t, unsigned why, bool *is_done)
     struct st_file_entry *e = t->e;
     *is_done = why == ST_VIEW_STALE && st_entry_hold(e) == ST_PROBLEM_HELD &&
                e->scope != ST_SCOPE_DIRECTORY;
-    int code = *is_done ? STRATA_OK : st_tracked_look(t);
+    bool shows_nothing = e->base[0] == '\0';
+    if (*is_done || shows_nothing)
+        return STRATA_OK;
+
+    int code = st_tracked_look(t);
     bool is_plain = e->problem == ST_PROBLEM_NONE &&
                     st_tracked_shared_problem(t) == ST_PROBLEM_NONE &&
                     t->presence.creation_count + t->presence.is_restored < 2;
-    if (code != STRATA_OK || *is_done || (why & ST_VIEW_FORCE) != 0 || !is_plain ||
-        !st_tracked_is_current(t))
+    if (code != STRATA_OK || (why & ST_VIEW_FORCE) != 0 || !is_plain || !st_tracked_is_current(t))
         return code;
 
     /* Most new records concern something else. And a file that was just written counts as dirty,
@@ -289,11 +292,15 @@ static int update_batch(strata *s, struct file_batch *batch)
         return code;
 
     /* If the process dies in between, a renamed file has both names, and not neither. */
+    s->files->defers_index = batch->count > 1;
     carry_out_all(s, batch, false);
     carry_out_all(s, batch, true);
     for (size_t i = 0; i < batch->count; i++)
         if (batch->unfinished[i] != NULL)
             finish_step(batch, i, STRATA_OK);
+    if (s->files->defers_index && s->files->recorded && s->index != NULL)
+        (void)st_index_catch_up(s->index, 0); /* or else the next commit of any process does it */
+    s->files->defers_index = false;
     report_questions(s, batch);
     return STRATA_OK;
 }
