@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # merges.bats - concurrent edits of tracked files keep their meaning, or ask once.
 # tests/engine/entries/ has the merge's rules as tables. These tests take them through two replicas and Git.
-# A story that needs no answer and no command's output is a row of api/files/test_lib_stories.c.
+# A story that needs only two replicas and no command's output is a row of api/files/test_lib_stories.c.
 
 load ../../../support/helpers
 load ../../../support/shared_directory
@@ -132,56 +132,6 @@ nothing_is_pending() {
     both_have plan.md '# Plan|- on Thursday'
     same "$(on a search Thursday)" "file:plan.md:2: - on Thursday"
     nothing_is_pending
-}
-
-@test "two opposite answers do not lose both versions silently" {
-    begin plan.md '# Plan|- on Monday|- lunch' '# Plan|- on Tuesday|- lunch' '# Plan|- on Friday|- lunch'
-    merge_all
-    sed -i /Friday/d a/plan.md
-    take b plan.md Friday
-    syncs a b a
-    same "$(versions a plan.md)" '- on Friday / - on Tuesday'
-
-    take a plan.md Friday
-    syncs a b
-    both_have plan.md '# Plan|- on Friday|- lunch'
-    nothing_is_pending
-}
-
-@test "two opposite answers about a move lose no task, and each version keeps its place" {
-    begin queue.md '## R|- pay|## Doing|## Done' '## R|## Doing|- pay|## Done' '## R|## Doing|## Done|- pay'
-    merge_all
-    take a queue.md Done
-    take b queue.md Doing
-    syncs a b a
-    take a queue.md Done
-    syncs a b
-    both_have queue.md '## R|## Doing|## Done|- pay'
-    nothing_is_pending
-}
-
-@test "if the check rejects a merge, the file has the later save, and the other is on offer" {
-    begin site.yaml 'db:|  host: x' 'db:|    host: x' 'db:|  host: x|  port: 1'
-    merge_all
-    both_have site.yaml 'db:|  host: x|  port: 1'
-    same "$(versions a site.yaml)" 'db:|    host: x / db:|  host: x|  port: 1'
-
-    take a site.yaml '    host'
-    syncs a b
-    both_have site.yaml 'db:|    host: x'
-    nothing_is_pending
-}
-
-@test "a merge stays right if one save was archived before it" {
-    lines a/q.md '- t|- u'
-    syncs a b
-    lines a/q.md '- t'
-    on a status
-    lines b/q.md '- t|- u|  - by Ida'
-    on b status
-    on b archive --older-than 0
-    syncs a b a b a b
-    both_have q.md '- t|- u|  - by Ida'
 }
 
 @test "replicas that each tracked an equal file merge from what they both got from a third" {

@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # removals.bats - large removals from tracked files: their pending item, and `revert DIR/`.
+# A story that needs no command's output is a row of api/files/test_lib_removals.c.
 
 load ../../../support/helpers
 load ../../../support/shared_directory
@@ -69,18 +70,6 @@ now() {
     same "$(deletions a)$(deletions b)" ""
 }
 
-@test "restoring an emptied file ends its conflict with a concurrent addition" {
-    workspace
-    : >a/MEMORY.md
-    on a status
-    echo '- a later fact' >>b/MEMORY.md
-    syncs a b a
-    answer b restore
-    syncs b a
-    same "$(cat a/MEMORY.md)" "$(cat before/MEMORY.md && echo '- a later fact')"
-    same "$(on a pending)" "nothing is pending"
-}
-
 three_lists() {
     { echo '# Tasks' && seq -f '- [ ] task %g' 24; } >a/list.md
     jq -n '[range(24) | {key: "k\(.)", value: .}] | from_entries' >a/state.json
@@ -100,29 +89,6 @@ b_changes_lists() {
         {b,before}/{list.md,state.json,log.jsonl}
     rm {b,before}/*.old
     on b status
-}
-
-@test "restoring keeps concurrent changes, on the replica that removed the lines" {
-    three_lists
-    a_empties_lists
-    b_changes_lists
-    syncs a b a
-
-    answer a restore
-    syncs a b
-    is_as_before a
-    is_as_before b
-    same "$(on b pending --json | jq .data.total)" 0
-}
-
-@test "restoring keeps concurrent changes that the merge with the removal has dropped" {
-    three_lists
-    b_changes_lists
-    a_empties_lists
-    syncs a b a
-
-    answer b restore
-    is_as_before b
 }
 
 @test "restoring keeps concurrent changes beside later ones" {
@@ -162,119 +128,6 @@ b_changes_lists() {
     is_as_before a
 }
 
-# Its merge with an emptied file writes the changed row again, below a heading and a header of its own.
-table_with_change() {
-    { printf '# Prices\n\n## Shop\n\n| n | price |\n|---|---|\n' && seq -f '| %g | old |' 24; } >a/table.md
-    printf '\n## Notes\n\n- none\n' >>a/table.md
-    workspace
-    sed 's/| 5 | old/| 5 | new/' a/table.md | tee before/table.md >changed
-}
-
-@test "restoring keeps a concurrent change in its place, also after an archive" {
-    table_with_change
-    : >a/table.md
-    on a status
-    cp changed b/table.md
-    syncs a b a b
-    on a archive --older-than 0
-
-    answer a restore
-    cmp a/table.md before/table.md
-}
-
-@test "restoring a recreated file keeps a concurrent change in its place" {
-    table_with_change
-    mv a/table.md a/MEMORY.md .
-    on a status
-    printf '# Prices\n- written anew\n' >a/table.md
-    on a status
-    cp changed b/table.md
-    syncs a b a
-
-    answer a restore
-    same "$(grep -v 'written anew' a/table.md)" "$(cat before/table.md)"
-    grep -q 'written anew' a/table.md
-}
-
-@test "restoring works if two replicas have emptied a file at once" {
-    workspace
-    : >a/MEMORY.md
-    : >b/MEMORY.md
-    on b status
-    syncs a b a
-    answer a restore
-    [ -z "$(deletions a)" ] || answer a restore
-    is_as_before a
-}
-
-@test "a recreated file stays in the item, although another replica has revived the old one" {
-    workspace
-    rm -r a/memory
-    syncs a
-    echo '- written on b' >>b/memory/day1.md
-    syncs b
-    put a/memory/day1.md '- a new thought'
-    syncs a b a
-
-    answer a restore
-    same "$(sort a/memory/day1.md)" "$({ cat before/memory/day1.md && printf '%s\n' '- a new thought' '- written on b'; } | sort)"
-}
-
-@test "restoring brings back line endings and valid JSON, also if two replicas answer" {
-    seq -f 'line %g' 30 | sed 's/$/\r/' >a/dos.txt
-    jq -n '[range(30) | {key: "key\(.)", value: .}] | from_entries' >a/state.json
-    workspace
-    : >a/dos.txt
-    echo '{}' >a/state.json
-    syncs a b
-
-    answer a restore
-    answer b restore
-    syncs a b a
-    is_as_before a
-    is_as_before b
-    same "$(on a pending --json | jq .data.total)" 0
-}
-
-@test "restoring a folder keeps a file that was created again" {
-    workspace
-    rm -r a/memory
-    syncs a b
-    put b/memory/day1.md '- a new thought'
-    syncs b a
-
-    answer a restore
-    same "$(cat a/memory/day1.md)" "$(cat before/memory/day1.md && echo '- a new thought')"
-    cmp a/memory/day2.md before/memory/day2.md
-}
-
-@test "restoring a file that was created again does not depend on an older edit that arrives late" {
-    workspace
-    echo '- written offline' >>b/memory/day1.md
-    on b status >/dev/null
-    sleep 0.1
-    rm -r a/memory
-    syncs a
-    put a/memory/day1.md '- a new thought'
-    syncs a b a
-
-    answer a restore
-    same "$(sort a/memory/day1.md)" "$({ cat before/memory/day1.md && printf '%s\n' '- a new thought' '- written offline'; } | sort)"
-}
-
-@test "later lines keep their headings, and a changed title stays first" {
-    { printf '# Plan\n## Steps\n' && seq -f '- step %g' 30; } >a/plan.md
-    workspace
-    put a/plan.md '# Plan'
-    syncs a
-    put a/plan.md '# New plan'
-    syncs a
-    printf '## Steps\n- later\n' >>a/plan.md
-
-    answer a restore
-    same "$(cat a/plan.md)" "$(sed 's/Plan/New plan/' before/plan.md && printf '## Steps\n- later')"
-}
-
 @test "a note that is written again hides no removal, and a renamed one is no part of it" {
     put a/memory/early.md '- renamed at once'
     put a/memory/late.md '- renamed in two steps'
@@ -297,15 +150,6 @@ table_with_change() {
     for i in 1 2 3 4; do on a append MEMORY.md -- "- new fact $i"; done
     seq -f 'Template hint %g' 50 >a/MEMORY.md
     has "$(deletions a)" "removed 44 lines"
-}
-
-@test "restoring puts the title first, although a merge has kept it for a concurrent line" {
-    workspace
-    : >a/MEMORY.md
-    echo '- a concurrent fact' >>b/MEMORY.md
-    syncs a b a
-    on a resolve "$(on a pending --json | jq -r '.data.cases[] | select(.kind == "deletion") | .id')" --restore
-    same "$(grep . a/MEMORY.md)" "$(cat before/MEMORY.md && echo '- a concurrent fact')"
 }
 
 @test "a file that is emptied again stays one item, and gets both texts back" {
