@@ -30,11 +30,12 @@ static int refuse_replica(strata *s)
 /* The fetch of the search has brought all refs. */
 static int join_from_fetched(strata *s, const char *remote)
 {
-    int code = st_sync_take_fetched_from(s, remote);
+    struct st_git_fetched fetched;
+    int code = st_sync_take_fetched_from(s, remote, &fetched);
     if (code == STRATA_OK)
         code = st_lib_ledger_found(s);
     if (code == STRATA_OK)
-        code = st_lib_ledger_code(s, st_git_ledger_join_fetched(s->ledger, remote));
+        code = st_lib_ledger_code(s, st_git_ledger_join(s->ledger, remote, &fetched));
     return code == STRATA_OK ? st_remote_ledger_consent(s) : code;
 }
 

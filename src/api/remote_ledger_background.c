@@ -13,6 +13,7 @@
 #include "api/storage/redact.h"
 #include "api/tasks/tasks.h"
 #include "engine/store/log/lanes.h"
+#include "engine/sync/sync.h"
 
 /* Below the time for which a command that cannot reach the remote keeps trying (git_turn.c). */
 #define STEP_MS 200
@@ -75,15 +76,17 @@ static bool is_awaited(const struct background *b)
     return b->now_ms < st_background_noted_ms(b->s, ST_NOTE_AWAITED) + ST_GIT_POLL_MS;
 }
 
-/* An entry often follows a record at once, and then carries it. While commands run, one surely does. */
+/* An entry often follows a record at once, and then carries it. While commands run, one surely does.
+ * A sync carries the records too. */
 static bool records_are_due(const struct background *b, uint64_t pushed_ms)
 {
     if (b->unsent_ms == 0 || b->now_ms < b->unsent_ms + LOOK_MS || pushed_ms > b->unsent_ms)
         return false;
     if (b->refused_ms == 0 && st_background_noted_ms(b->s, ST_NOTE_URGENT) >= pushed_ms)
         return true;
-    return !b->tending.has_commands &&
-           b->now_ms >= st_background_noted_ms(b->s, ST_NOTE_SENT) + PAUSE_MS;
+
+    bool has_paused = b->now_ms >= st_background_noted_ms(b->s, ST_NOTE_SENT) + PAUSE_MS;
+    return !b->tending.has_commands && has_paused && !st_sync_is_running(&b->s->log);
 }
 
 /* An entry that waits or is under way takes the records along, so it goes first. */
@@ -213,6 +216,22 @@ static bool work(struct background *b, int lock)
         st_sleep_ms(STEP_MS);
     }
     return false;
+}
+
+void st_background_leave_to_sync(strata *s)
+{
+    s->will_sync = true;
+}
+
+void st_background_resume(strata *s)
+{
+    if (s == NULL)
+        return;
+
+    bool is_owed = s->owes_wake && st_lib_carries_records(s) && st_git_ledger_has_unsent(s->ledger);
+    s->will_sync = s->owes_wake = false;
+    if (is_owed)
+        st_background_wake(s);
 }
 
 /* A command that has found the lock taken relies on this process, until it may wake another one. So the

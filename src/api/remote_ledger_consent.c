@@ -59,37 +59,43 @@ struct st_move_warning st_move_warning_get(strata *s, const char *remote)
     return warn_of_move(s, remote, home.address);
 }
 
-enum st_code st_ledger_consent_check(strata *s, const char *remote, const char *home,
-                                     struct st_fault *fault)
+enum st_code st_ledger_consent_check_url(void *handle, const char *name,
+                                         const struct st_git_remote *remote, const char *home,
+                                         struct st_fault *fault)
 {
-    struct st_git git;
+    strata *s = handle;
     bool has_consent = false;
-    enum st_code code = open_clone(s, &git, fault);
-    if (code != ST_OK)
-        return code;
-
-    code = st_sync_may_push_ledger(&git, s->log.dir, remote, &has_consent);
-    bool has_several_urls = code == ST_UNAVAILABLE && git.status == 0;
-    if (has_several_urls && home != NULL)
-        return st_git_refusal_note_own(s->log.dir, remote, fault);
+    enum st_code code = st_sync_may_push_ledger(s->log.dir, name, remote, &has_consent, fault);
+    if (remote->has_more_push_urls && home != NULL)
+        return st_git_refusal_note_own(s->log.dir, name, fault);
     if (code != ST_OK || has_consent)
         return code;
 
     struct st_move_warning warning = {0};
     if (home != NULL)
-        warning = warn_of_move(s, remote, home);
+        warning = warn_of_move(s, name, home);
     st_fail(fault, ST_UNAVAILABLE,
             "the ledger is on %s, and pushing it to that URL has not been approved on this replica",
-            remote);
+            name);
     if (warning.text[0] != '\0') {
-        st_hint(fault, "an operator's `strata sync %s --ledger` %s", remote, warning.text);
-        return st_git_refusal_note_own(s->log.dir, remote, fault);
+        st_hint(fault, "an operator's `strata sync %s --ledger` %s", name, warning.text);
+        return st_git_refusal_note_own(s->log.dir, name, fault);
     }
 
     /* A replica may be meant only to read, so this is no pending item. */
-    return st_hint(fault,
-                   "nothing was sent; an operator can approve it with `strata sync %s --ledger`",
-                   remote);
+    return st_hint(
+        fault, "nothing was sent; an operator can approve it with `strata sync %s --ledger`", name);
+}
+
+enum st_code st_ledger_consent_check(strata *s, const char *remote, const char *home,
+                                     struct st_fault *fault)
+{
+    struct st_git git;
+    struct st_git_remote config;
+    if (open_clone(s, &git, fault) != ST_OK ||
+        st_git_remote_read(&git, remote, s->log.identity.replica, &config) != ST_OK)
+        return fault->code;
+    return st_ledger_consent_check_url(s, remote, &config, home, fault);
 }
 
 bool st_remote_has_consent(strata *s, const char *remote)

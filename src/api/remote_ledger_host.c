@@ -30,12 +30,6 @@ static bool find_repository(void *handle, char git_dir[ST_PATH_SIZE])
     return st_lib_repository(s, s->dir, git_dir);
 }
 
-static enum st_code check_consent(void *handle, const char *remote, const char *home,
-                                  struct st_fault *fault)
-{
-    return st_ledger_consent_check(handle, remote, home, fault);
-}
-
 static void find_project_home(void *handle, char out[ST_NAME_SIZE_MAX + 1])
 {
     st_ledger_file_home(handle, out);
@@ -128,7 +122,7 @@ static struct st_git_patience patience_of(void *handle)
 
 const struct st_git_host st_lib_git_host = {
     .repository = find_repository,
-    .check_consent = check_consent,
+    .check_consent = st_ledger_consent_check_url,
     .project_home = find_project_home,
     .met = remember_name,
     .sync = sync_records,
@@ -144,20 +138,41 @@ bool st_lib_ledger_is_on(strata *s, const char *remote)
     return st_str_equal(st_str_of(st_remote_ledger_name(s)), st_str_of(remote));
 }
 
+static uint64_t position_of(strata *s)
+{
+    uint64_t position = 0;
+    (void)st_ledger_position(s->ledger, &position);
+    return position;
+}
+
+static void count_entries(strata *s, uint64_t before, strata_sync_result *out)
+{
+    uint64_t after = position_of(s);
+    if (after > before)
+        out->ledger_taken += after - before;
+}
+
+int st_lib_ledger_take_fetched(strata *s, struct st_sync *y, strata_sync_result *out)
+{
+    uint64_t before = position_of(s);
+    enum st_code code = st_git_ledger_receive(s->ledger, &y->git_ledger, &y->git);
+    count_entries(s, before, out);
+    return code == ST_CONFLICT ? STRATA_OK : st_lib_ledger_code(s, code);
+}
+
+/* Usually the sync's own fetch and push have left nothing to do here. */
 static int receive_entries(strata *s, const strata_sync_options *options,
-                           const struct st_ledger_sync *ledger, uint64_t *count)
+                           const struct st_git_fetched *fetched, strata_sync_result *out)
 {
     uint64_t wait_ms = options->network_ms != 0 ? options->network_ms : ST_GIT_NETWORK_WAIT_MS;
     if (ST_HAS(options, total_ms) && options->total_ms != 0)
         wait_ms = options->total_ms;
 
-    uint64_t before = 0, after = 0;
-    (void)st_ledger_position(s->ledger, &before);
+    uint64_t before = position_of(s);
     int code = STRATA_OK;
-    if (!st_git_ledger_confirm_tip(s->ledger, ledger->tip, ledger->listed_ns))
+    if (!st_git_ledger_confirm_tip(s->ledger, fetched->tip, fetched->asked_ns))
         code = st_lib_ledger_code(s, st_git_ledger_exchange(s->ledger, false, wait_ms));
-    if (st_ledger_position(s->ledger, &after) == ST_OK && after > before)
-        *count += after - before;
+    count_entries(s, before, out);
 
     /* Whoever comes back online wants to know now whether a saved `done` counts. */
     if (code == STRATA_OK && !options->take_only)
@@ -185,7 +200,7 @@ static bool takes_over_ledger(strata *s, const char *remote)
     struct st_git git;
     if (old == NULL || strcmp(old, remote) == 0 || !find_repository(s, git_dir) ||
         st_git_init(&git, s->log.alloc, git_dir, &fault) != ST_OK ||
-        check_consent(s, remote, NULL, &fault) != ST_OK)
+        st_ledger_consent_check(s, remote, NULL, &fault) != ST_OK)
         return false;
 
     if (st_lib_remote_is_gone(s, old))
@@ -238,20 +253,31 @@ static int follow_new_url(strata *s, const char *remote, const struct st_ledger_
     return STRATA_OK;
 }
 
+static int join_ledger(strata *s, const char *remote, const struct st_git_fetched *fetched,
+                       strata_sync_result *out)
+{
+    int code = st_lib_ledger_found(s);
+    if (code != STRATA_OK)
+        return code;
+
+    uint64_t before = position_of(s);
+    code = st_lib_ledger_code(s, st_git_ledger_join(s->ledger, remote, fetched));
+    count_entries(s, before, out);
+    return code;
+}
+
 int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
                                 const struct st_ledger_sync *ledger, strata_sync_result *out)
 {
-    const char *remote = options->remote, *tip = ledger->tip;
+    const char *remote = options->remote, *tip = ledger->fetched.tip;
     bool is_attached = st_remote_ledger_name(s) != NULL;
     if (is_attached && ledger->precedes_move)
         return STRATA_OK;
 
     int code = STRATA_OK;
     if (tip[0] != '\0' && !is_attached) {
-        code = st_lib_ledger_found(s);
-        if (code == STRATA_OK)
-            code = st_lib_ledger_code(s, st_git_ledger_join(s->ledger, remote, tip));
-        if (code == STRATA_OK && st_lib_ledger_is_on(s, remote) && !options->take_only)
+        code = join_ledger(s, remote, &ledger->fetched, out);
+        if (st_lib_ledger_is_on(s, remote) && !options->take_only)
             st_lib_notice(s, "the ledger is on %s now", remote);
     } else if (tip[0] != '\0' && takes_over_ledger(s, remote)) {
         code = st_lib_ledger_code(s, st_git_ledger_rename(s->ledger, remote));
@@ -261,7 +287,7 @@ int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
 
     if (is_attached && ledger->is_newly_approved)
         code = follow_new_url(s, remote, ledger, out);
-    return code == STRATA_OK ? receive_entries(s, options, ledger, &out->ledger_taken) : code;
+    return code == STRATA_OK ? receive_entries(s, options, &ledger->fetched, out) : code;
 }
 
 /* --- moving and joining ----------------------------------------------------------------------- */
@@ -356,13 +382,13 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
     struct st_fault fault;
     sync.ledger = true;
     code = st_lib_sync(s, &sync, &result, &ledger);
-    if (code == STRATA_OK && check_consent(s, sync.remote, NULL, &fault) != ST_OK)
+    if (code == STRATA_OK && st_ledger_consent_check(s, sync.remote, NULL, &fault) != ST_OK)
         code = st_lib_fault(s, &fault);
     if (code == STRATA_OK)
         code = st_lib_ledger_found(s);
     if (code != STRATA_OK)
         return code;
-    if (is_same_repository && (ledger.tip[0] == '\0' || st_remote_ledger_name(s) == NULL)) {
+    if (is_same_repository && (ledger.fetched.tip[0] == '\0' || st_remote_ledger_name(s) == NULL)) {
         st_lib_fail(s, ST_CONFLICT, "%s has no ledger that this replica uses", sync.remote);
         return st_lib_hint(s, "to move the ledger there, leave out --same-repository");
     }

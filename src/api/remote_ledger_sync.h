@@ -26,8 +26,7 @@ struct st_ledger_sync {
     bool is_newly_approved;
     bool has_brought_records;            /* after the round, with the ledger's entries */
     char former_address[ST_REMOTE_SIZE]; /* that had the consent until then; "": none */
-    char tip[ST_OBJECT_ID_SIZE];         /* "": the remote has no ledger */
-    uint64_t listed_ns;                  /* when it was asked for that */
+    struct st_git_fetched fetched;
 
     strata_error error; /* of the ledger, for which strata_sync() only leaves a notice */
 };
@@ -40,18 +39,25 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
 int st_sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync_result *out,
                       struct st_ledger_sync *ledger);
 
-/* sync_service.c: tells the service which remote the sync has selected. Lends the round's listing, or NULL. */
+/* sync_service.c: tells the service which remote the sync has selected. Lends the round's listing
+ * if that shows nothing new, else NULL. */
 const struct st_sync_listing *st_sync_service_follow(struct st_sync_service *service,
                                                      const struct st_sync *y);
 
 /* sync_report.c: fills ends->report. It begins a read. */
 int st_sync_ends_report(strata *s, const char *remote, struct st_sync_ends *ends);
 
+/* remote_ledger_host.c: receives what the sync's fetch has brought of the ledger, without a request. */
+int st_lib_ledger_take_fetched(strata *s, struct st_sync *y, strata_sync_result *out);
 /* remote_ledger_host.c: attaches this replica, and receives the new entries. Adds to the counts. */
 int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
                                 const struct st_ledger_sync *ledger, strata_sync_result *out);
 
 /* remote_ledger_consent.c: see check_consent in struct st_git_host. */
+enum st_code st_ledger_consent_check_url(void *handle, const char *name,
+                                         const struct st_git_remote *remote, const char *home,
+                                         struct st_fault *fault);
+/* The same, and it reads the remote's configuration. */
 enum st_code st_ledger_consent_check(strata *s, const char *remote, const char *home,
                                      struct st_fault *fault);
 /* Whether only a push can show that this replica may use the ledger. Notes a refusal that needs no network. */

@@ -9,6 +9,7 @@
 #include "api/storage/redact.h"
 #include "api/storage/retired_replicas.h"
 #include "api/workspace.h"
+#include "base/git/git_maintenance.h"
 #include "base/git/git_refusal.h"
 #include "base/git/git_repair.h"
 #include "base/os/trace.h"
@@ -300,6 +301,59 @@ static int receive(struct round *r)
     return STRATA_OK;
 }
 
+/* --- a ledger that the remote orders ---------------------------------------------------------- */
+
+/* Whether the ledger can use this sync's fetch and push. If it may be about to move, it cannot. */
+static bool shares_requests(const struct round *r)
+{
+    const struct st_ledger_sync *ledger = r->for_ledger;
+    bool may_move = ledger->precedes_move || ledger->is_newly_approved;
+    return !may_move && !r->s->is_nested && st_lib_ledger_is_on(r->s, r->y.remote);
+}
+
+static enum st_code add_records(void *arg, const struct st_replica_sum *sum)
+{
+    struct st_replica_sum *others = arg;
+    if (sum->replica != others->replica || st_replica_is_ephemeral(sum->replica))
+        others->records += sum->records;
+    return ST_OK;
+}
+
+static int count_received(strata *s, uint64_t *count)
+{
+    struct st_replica_sum others = {.replica = s->log.identity.replica};
+    int code = st_lib_begin(s);
+    if (code == STRATA_OK)
+        code = st_lib_end_with(s, st_index_each_replica(s->index, add_records, &others));
+    *count = others.records;
+    return code;
+}
+
+static int take_fetched_entries(struct round *r)
+{
+    return st_lib_ledger_take_fetched(r->s, &r->y, r->out);
+}
+
+static int follow_ledger(struct round *r)
+{
+    return st_lib_ledger_follow_remote(r->s, r->o, r->for_ledger, r->out);
+}
+
+/* Returns whether the ledger's entries have brought records. A failure does not stop the sync. */
+static bool run_ledger_step(struct round *r, int (*step)(struct round *r))
+{
+    strata *s = r->s;
+    uint64_t before = 0, after = 0;
+    bool counts = r->y.git_ledger.tip[0] != '\0' && count_received(s, &before) == STRATA_OK;
+    if (step(r) != STRATA_OK)
+        r->for_ledger->error = s->error;
+
+    if (!counts || count_received(s, &after) != STRATA_OK || after <= before)
+        return false;
+    r->out->taken += after - before;
+    return true;
+}
+
 /* --- the round -------------------------------------------------------------------------------- */
 
 static int refused(struct round *r)
@@ -317,7 +371,7 @@ static int dry_run(struct round *r)
 {
     ST_AUTO(st_holding_release) struct st_holding there = {0};
     bool ledger = ledger_wanted(r) || r->consent == ST_SYNC_LEDGER;
-    if (st_sync_look(&r->y) != ST_OK || st_sync_base(&r->y) != ST_OK ||
+    if (st_sync_look_without_fetch(&r->y) != ST_OK || st_sync_base(&r->y) != ST_OK ||
         ledger_offer(r, ledger) != ST_OK || st_holding_of_remote(&r->y, &there) != ST_OK ||
         st_holding_lacks(&r->y, &there, &r->out->sent, &r->out->ledger_sent) != ST_OK)
         return sync_fault(r);
@@ -404,7 +458,11 @@ static int send_news(struct round *r, bool *again)
     if (!watch_ends(r, &sent))
         return st_lib_no_memory(r->s);
 
+    bool pushes_ledger = shares_requests(r) && r->for_ledger->error.code == STRATA_OK;
+    r->y.joint.ledger = pushes_ledger ? r->s->ledger : NULL;
+    r->y.joint.published = &records;
     enum st_code code = st_sync_send(&r->y, with_ledger, &sent);
+    r->y.joint = (struct st_git_joint_push){0};
     r->out->sent += sent.records;
     r->out->ledger_sent += sent.entries;
     *again = code == ST_CONFLICT;
@@ -421,8 +479,11 @@ static int send_news(struct round *r, bool *again)
 /* Sets *again if another process changed the remote meanwhile. */
 static int exchange(struct round *r, bool *again)
 {
+    if (shares_requests(r))
+        st_git_ledger_known_tip(r->s->ledger, r->y.git_ledger.known);
+
     bool collected = st_sync_look(&r->y) == ST_OK && st_sync_collect(&r->y) == ST_OK;
-    *again = r->y.outdated;
+    *again = false;
     r->has_collected = collected;
     if (!collected)
         return sync_fault(r);
@@ -430,6 +491,8 @@ static int exchange(struct round *r, bool *again)
         ST_TRACE("sync: skips %s, which cannot be used", r->y.refusals[i].ref);
 
     int code = receive(r);
+    if (code == STRATA_OK && r->y.has_fetched && shares_requests(r))
+        (void)run_ledger_step(r, take_fetched_entries);
     if (code == STRATA_OK && ST_HAS(r->o, retire) && r->o->retire != NULL)
         code = st_lib_copy_retire(r->s, &r->y, r->o->retire);
 
@@ -491,11 +554,13 @@ static int run(struct round *r)
     if (ST_HAS(r->o, if_written) && r->o->if_written && st_sync_is_sent(&r->y, r->url))
         return STRATA_OK;
     st_sync_clear_locks(&r->y, r->url);
-    bool again = true;
+    bool again = true, has_repaired = false;
     for (int i = 0; again && i < ST_SYNC_ATTEMPTS; i++) {
         code = exchange(r, &again);
-        if (i == 0 && !again)
+        if (!again && !has_repaired) {
+            has_repaired = true;
             again = st_git_repair_after(r->y.git.dir, (enum st_code)code, r->y.git.answer);
+        }
     }
     note_answer(r, code);
     if (code == STRATA_OK && !again)
@@ -532,39 +597,6 @@ static int describe(struct round *r)
     r->out->refused = list;
     r->out->refused_count = good ? count : 0;
     return good ? STRATA_OK : st_lib_no_memory(s);
-}
-
-static enum st_code add_records(void *arg, const struct st_replica_sum *sum)
-{
-    struct st_replica_sum *others = arg;
-    if (sum->replica != others->replica || st_replica_is_ephemeral(sum->replica))
-        others->records += sum->records;
-    return ST_OK;
-}
-
-static int count_received(strata *s, uint64_t *count)
-{
-    struct st_replica_sum others = {.replica = s->log.identity.replica};
-    int code = st_lib_begin(s);
-    if (code == STRATA_OK)
-        code = st_lib_end_with(s, st_index_each_replica(s->index, add_records, &others));
-    *count = others.records;
-    return code;
-}
-
-/* The ledger's entries bring records too. */
-static void follow_ledger(struct round *r)
-{
-    strata *s = r->s;
-    uint64_t before = 0, after = 0;
-    bool counts = r->y.ledger_tip[0] != '\0' && count_received(s, &before) == STRATA_OK;
-    if (st_lib_ledger_follow_remote(s, r->o, r->for_ledger, r->out) != STRATA_OK)
-        r->for_ledger->error = s->error;
-
-    if (counts && count_received(s, &after) == STRATA_OK && after > before) {
-        r->out->taken += after - before;
-        r->for_ledger->has_brought_records = true;
-    }
 }
 
 /* Otherwise the log would read its whole last segment to find what this replica has. */
@@ -611,11 +643,12 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     /* The ledger may need a sync of its own, so the lock goes first. */
     ledger_close(&r);
     st_sync_unlock(&r.y);
-    memcpy(ledger->tip, r.y.ledger_tip, sizeof ledger->tip);
-    ledger->listed_ns = r.y.listed_ns;
+    ledger->fetched = r.y.git_ledger;
     bool follows_ledger = r.has_collected && r.y.named && !s->is_nested;
-    if (follows_ledger)
-        follow_ledger(&r);
+    if (follows_ledger && ledger->error.code == STRATA_OK)
+        ledger->has_brought_records = run_ledger_step(&r, follow_ledger);
+    if (r.has_collected)
+        st_git_maintain_if_due(repository, s->log.dir);
 
     bool is_whole = r.has_collected && !options->take_only && !s->is_nested;
     if (is_whole && code == STRATA_OK && ledger->error.code == STRATA_OK)
@@ -697,7 +730,7 @@ int st_sync_take_fetched(strata *s, bool *took)
     return code;
 }
 
-int st_sync_take_fetched_from(strata *s, const char *remote)
+int st_sync_take_fetched_from(strata *s, const char *remote, struct st_git_fetched *ledger)
 {
     char repository[ST_PATH_SIZE] = "", space[ST_REMOTE_SIZE];
     struct st_fault fault;
@@ -711,6 +744,7 @@ int st_sync_take_fetched_from(strata *s, const char *remote)
     memcpy(space, r.y.space, sizeof space);
     if (code == STRATA_OK)
         code = take_space(&r, space);
+    *ledger = r.y.git_ledger;
     ledger_close(&r);
     st_sync_end(&r.y);
     return code;

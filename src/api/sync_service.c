@@ -13,7 +13,6 @@
 #include "engine/sync/unsent.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 /* A listing does not show all upkeep, such as the new ref after an archive. So a sync comes this often. */
 #define UPKEEP_MS (UINT64_C(60) * 60 * 1000)
@@ -23,6 +22,7 @@ struct st_sync_service {
     uint32_t network_ms;
     struct st_probe probe;
     bool is_listed; /* in this round */
+    bool has_news;  /* that listing shows something that is not here */
     struct st_sync_pace pace;
     uint64_t exchanged_ms; /* 0: never, or the last try has failed */
     uint64_t ledger_moves; /* before that */
@@ -38,7 +38,7 @@ struct st_sync_service *st_sync_service_new(bool is_paced, uint32_t network_ms)
 {
     struct st_sync_service *service = calloc(1, sizeof *service);
     if (service != NULL)
-        *service = (struct st_sync_service){is_paced, network_ms, .pace.push_count = 1};
+        *service = (struct st_sync_service){.is_paced = is_paced, .network_ms = network_ms};
     return service;
 }
 
@@ -53,9 +53,9 @@ const struct st_sync_listing *st_sync_service_follow(struct st_sync_service *ser
                                                      const struct st_sync *y)
 {
     st_probe_aim(&service->probe, y);
-    bool is_listed = service->is_listed;
+    bool saves_fetch = service->is_listed && !service->has_news;
     service->is_listed = false;
-    return is_listed ? &service->probe.listing : NULL;
+    return saves_fetch ? &service->probe.listing : NULL;
 }
 
 /* --- what waits here -------------------------------------------------------------------------- */
@@ -97,7 +97,8 @@ static void owe_exchange(strata *s, struct st_sync_pace *pace)
         pace->owed_ms = now_ms(s);
 }
 
-static void look_here(strata *s, struct st_sync_service *service)
+/* Returns whether more than a confirmation waits. */
+static bool look_here(strata *s, struct st_sync_service *service)
 {
     struct st_sync_pace *pace = &service->pace;
     const char *remote = service->probe.remote;
@@ -112,13 +113,14 @@ static void look_here(strata *s, struct st_sync_service *service)
     bool ledger_waits = has_ledger
                             ? st_git_ledger_has_unsent(s->ledger)
                             : st_ledger_moves(s->log.env, s->log.dir) != service->ledger_moves;
-    pace->push_count = has_ledger ? 2 : 1;
-    if (waiting != WAITS_NOTHING || ledger_waits || has_trouble(s, remote))
+    bool has_work = waiting == WAITS_CHANGE || ledger_waits || has_trouble(s, remote);
+    if (has_work || waiting == WAITS_CONFIRMATION)
         owe_exchange(s, pace);
 
     /* The background process would push the same records, beyond the pace. */
     if (has_ledger && service->is_paced && pace->failures == 0)
         st_background_note(s, ST_NOTE_SENT);
+    return has_work;
 }
 
 uint64_t st_sync_service_pause_ms(strata *s, struct st_sync_service *service)
@@ -126,7 +128,7 @@ uint64_t st_sync_service_pause_ms(strata *s, struct st_sync_service *service)
     if (service->pace.looked_ms == 0)
         return 0;
 
-    look_here(s, service);
+    (void)look_here(s, service);
     uint64_t due_ms = st_sync_pace_due_ms(&service->pace), now = now_ms(s);
     return due_ms > now ? due_ms - now : 0;
 }
@@ -139,16 +141,14 @@ static void count_pushes(strata *s, struct st_sync_service *service, uint64_t li
     for (unsigned i = 0; i < probe->own_pushes + probe->other_pushes; i++)
         st_sync_pace_note_push(&service->pace, i < probe->own_pushes, now_ms(s));
 
-    if (!probe->has_ledger_moved)
+    /* The ledger's ref usually moves in the same push as a replica's. If it has moved alone, that was for
+     * an entry, such as a claim. */
+    if (!probe->has_ledger_moved || probe->own_pushes + probe->other_pushes > 0)
         return;
 
-    /* The ledger is one ref, but each machine that has sent something may have pushed it. */
     bool is_own = st_lib_ledger_is_on(s, probe->remote) &&
                   st_git_ledger_contact(s->ledger).pushed_ns >= listed_before_ns;
-    if (is_own)
-        st_sync_pace_note_push(&service->pace, true, now_ms(s));
-    for (unsigned i = 0; i < MAX(probe->other_pushes, is_own ? 0U : 1U); i++)
-        st_sync_pace_note_push(&service->pace, false, now_ms(s));
+    st_sync_pace_note_push(&service->pace, is_own, now_ms(s));
 }
 
 static bool has_ledger_news(strata *s, const struct st_probe *probe)
@@ -161,14 +161,18 @@ static bool has_ledger_news(strata *s, const struct st_probe *probe)
 static enum st_sync_step choose_step(strata *s, struct st_sync_service *service)
 {
     struct st_sync_pace *pace = &service->pace;
+    bool has_work = look_here(s, service);
     bool has_news = service->probe.has_news || has_ledger_news(s, &service->probe);
+    service->has_news = has_news;
     if (service->probe.has_news || now_ms(s) >= service->exchanged_ms + UPKEEP_MS)
         owe_exchange(s, pace);
 
+    /* With a fixed interval, only a confirmation waits. A long interval is pause enough for that too. */
     uint64_t send_ms = st_sync_pace_send_ms(pace);
-    if (!service->is_paced)
-        return has_news || send_ms != UINT64_MAX ? ST_SYNC_EXCHANGES : ST_SYNC_SKIPS;
-    if (send_ms <= now_ms(s))
+    bool has_paused = now_ms(s) >= pace->looked_ms + ST_CONFIRM_PAUSE_MS;
+    bool has_anything = has_news || send_ms != UINT64_MAX;
+    bool sends_now = !service->is_paced && (has_work || (has_paused && has_anything));
+    if (sends_now || send_ms <= now_ms(s))
         return ST_SYNC_EXCHANGES;
     return has_news ? ST_SYNC_RECEIVES : ST_SYNC_SKIPS;
 }
@@ -187,7 +191,6 @@ enum st_sync_step st_sync_service_begin(strata *s, struct st_sync_service *servi
                          st_probe_run(&service->probe, &s->log, git_dir, service->network_ms);
     if (service->is_listed) {
         count_pushes(s, service, listed_before_ns);
-        look_here(s, service);
         step = choose_step(s, service);
     }
 

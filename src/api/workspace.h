@@ -27,7 +27,8 @@ int st_lib_pending(strata *s, uint64_t *count);
  * again. */
 int st_sync_take_fetched(strata *s, bool *took);
 /* The same for one remote, whether its references have changed or not. */
-int st_sync_take_fetched_from(strata *s, const char *remote);
+struct st_git_fetched;
+int st_sync_take_fetched_from(strata *s, const char *remote, struct st_git_fetched *ledger);
 /* The repository of the state directory, when that is in its usual place; else the one around dir. */
 bool st_lib_repository(const strata *s, const char *dir, char out[ST_PATH_SIZE]);
 

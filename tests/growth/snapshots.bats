@@ -205,14 +205,14 @@ archive_after_rollback() {
     same "$(digest b)" "$(digest a)"
 }
 
-@test "a reference that is deleted between the listing and the fetch costs one more round" {
+@test "a reference that is deleted right after the fetch does not fail the sync" {
     clones a
     write a x
     sync a
     archive a
     clone b
     strata init --new b
-    STRATA_DIE_AT=sync.listed STRATA_THERE="'$STRATA' -C a sync" "$STRATA_MORTAL" -C b sync origin --yes
+    STRATA_DIE_AT=sync.fetched STRATA_THERE="'$STRATA' -C a sync" "$STRATA_MORTAL" -C b sync origin --yes
     same "$(generations a) $(get b x n1)" "1 1"
 }
 

@@ -170,6 +170,14 @@ void st_background_wake(strata *s)
         st_background_wake_for_holder(s);
 }
 
+void st_background_wake_for_record(strata *s)
+{
+    if (s->will_sync)
+        s->owes_wake = true;
+    else
+        st_background_wake(s);
+}
+
 void st_background_note(strata *s, const char *note)
 {
     if (is_needed(s))

@@ -12,6 +12,8 @@
 void st_background_wake_for_holder(strata *s);
 /* The same, but not in an ephemeral clone, where the process only renews what the clone holds. */
 void st_background_wake(strata *s);
+/* The same after a write, unless the handle is about to sync. */
+void st_background_wake_for_record(strata *s);
 /* The same for a strong operation, which needs it even after `uninit`, and in an ephemeral clone. */
 void st_background_wake_for_ledger(strata *s);
 /* Whether a wait cannot rely on it: the clone is ephemeral, or none runs although this handle has woken it. */

@@ -90,7 +90,8 @@ struct strata {
     const struct st_git_host *git_host;
     bool is_nested, is_syncing;
     uint64_t woken_ms;
-    uint64_t deadline_ms; /* see st_remote_ledger_set_deadline() */
+    bool will_sync, owes_wake; /* see st_background_leave_to_sync() */
+    uint64_t deadline_ms;      /* see st_remote_ledger_set_deadline() */
     bool has_set_wait, is_background;
     bool stays_local;     /* a ledger on a Git remote counts as unavailable */
     bool has_left_upkeep; /* see st_lib_leave_upkeep() */

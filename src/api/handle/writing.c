@@ -120,7 +120,7 @@ static int append(strata *s, struct st_record *r, st_lib_check *check, void *arg
     if (code == STRATA_OK && is_decision(r, flags))
         st_background_note(s, ST_NOTE_URGENT);
     if (code == STRATA_OK)
-        st_background_wake(s);
+        st_background_wake_for_record(s);
     return code == STRATA_OK && flushes ? st_lib_wait(s, r) : code;
 }
 

@@ -91,6 +91,10 @@ bool st_remote_ledger_return(const char *state_dir);
 /* The hidden command that calls st_background_run(), and its program. The default is on the PATH. */
 #define ST_BACKGROUND_COMMAND "ledger-background"
 void st_background_set_program(bool (*find)(char *path));
+/* For a command that syncs: its writes do not start that process, since the sync sends them. */
+void st_background_leave_to_sync(strata *s);
+/* Ends that. If the sync has left such writes unsent, it starts the process. */
+void st_background_resume(strata *s);
 /* Returns when nothing is left to do, or at once if another process does it. The handle has no agent. */
 void st_background_run(strata *s);
 

@@ -2,7 +2,7 @@
  * sync_service.h - the rounds of `strata sync --watch` with one remote.
  *
  * A round begins with one listing of the remote's refs. If that shows nothing new and nothing waits to be
- * sent, the round is over. Otherwise the caller syncs, and the sync uses that listing.
+ * sent, the round is over. Otherwise the caller syncs. If the listing shows nothing new, that sync needs no fetch.
  */
 #ifndef ST_SYNC_SERVICE_H
 #define ST_SYNC_SERVICE_H
@@ -14,7 +14,7 @@ struct st_sync_service;
 enum st_sync_step { ST_SYNC_SKIPS, ST_SYNC_RECEIVES, ST_SYNC_EXCHANGES };
 
 /* With `is_paced`, the service chooses the times of its rounds and pushes (engine/sync/sync_pace.h).
- * Otherwise each round sends what waits. `network_ms` limits a listing; 0: the default. NULL: out of memory. */
+ * Otherwise each round sends the changes that wait. `network_ms` limits a listing; 0: the default. NULL: out of memory. */
 struct st_sync_service *st_sync_service_new(bool is_paced, uint32_t network_ms);
 void st_sync_service_free(struct st_sync_service *service);
 

@@ -4,7 +4,8 @@
  *   git.h             runs it, with or without hooks, and reads objects
  *   git_answer.h      what a host has answered; git_refusal.h keeps a refusal
  *   git_url.h         a URL without its login
- *   git_import.h      the people of a commit for `git fast-import`
+ *   git_remote.h      what the configuration says about a remote, and about a commit's people
+ *   git_maintenance.h when Git may pack the clone
  *   git_repair.h      refs whose objects are gone
  *   git_layout.h      where a work tree's and a repository's own files are
  *   git_tree.h        which commits a work tree has
@@ -34,10 +35,10 @@
 #include "base/os/file_io.h"
 
 /* The first arguments of a fetch of records. It uses no filter: a partial clone would fetch each
- * blob later, over its own connection. */
+ * blob later, over its own connection. Git's maintenance is left to git_maintenance.h. */
 #define ST_GIT_FETCH                                                                               \
     "fetch", "--quiet", "--no-tags", "--no-write-fetch-head", "--no-recurse-submodules",           \
-        "--no-filter", "--refmap="
+        "--no-filter", "--no-auto-gc", "--refmap="
 
 /* The same for a push. */
 #define ST_GIT_PUSH                                                                                \
@@ -114,8 +115,8 @@ struct st_git {
     enum st_git_answer answer;  /* to the last call over the network */
     struct st_fault unanswered; /* the first question that has failed; ST_OK: none */
     struct st_fault *fault;     /* where errors go */
-    struct st_git_reader *sizes, *contents; /* NULL: not running */
-    struct st_progress progress;            /* shown again while a call lasts */
+    struct st_git_reader *objects, *sizes; /* NULL: not running; see git_objects.c */
+    struct st_progress progress;           /* shown again while a call lasts */
 };
 
 struct st_git_call {
@@ -208,9 +209,11 @@ static inline void st_git_start_over(struct st_git *g)
 /* These two leave a process running until st_git_release(). `name` is an id, or an expression such as
  * ID^{tree}. ST_NOT_FOUND: Git lacks the object, or cannot read it. */
 enum st_code st_git_object_size(struct st_git *g, const char *name, uint64_t *size);
-/* Lends the content, with a NUL behind it, until the next read. ST_LIMIT: it is larger than `max`. */
+/* Lends the content, with a NUL behind it, until the next call of either. ST_LIMIT: it is larger than `max`. */
 enum st_code st_git_object_read(struct st_git *g, const char *name, size_t max, struct st_str *out);
 void st_git_release(struct st_git *g);
+/* Hands the running process to another runner of the same repository, which ends any of its own. */
+void st_git_pass_on(struct st_git *from, struct st_git *to);
 
 /* These two run Git in `dir` for a person: with their settings, and without a limit of time or size. */
 

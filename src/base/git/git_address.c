@@ -102,6 +102,19 @@ bool st_git_address_equal(const char *a, const char *b)
     return strcmp(a, b) == 0 || (a[0] == '/' && b[0] == '/' && st_is_same_file(a, b));
 }
 
+void st_git_url_address(const struct st_git *g, const char *url, char out[ST_PATH_SIZE])
+{
+    struct url_parts parts = parts_of(url);
+    if (parts.transport != BY_PATH) {
+        (void)st_git_url_without_login(url, out, ST_PATH_SIZE);
+        return;
+    }
+
+    bool is_relative = parts.path.p[0] != '/' && parts.path.p[0] != '~';
+    if (!is_relative || !st_real_path(st_path_in(g->cwd, "%s", parts.path.p).text, out))
+        (void)snprintf(out, ST_PATH_SIZE, "%s", parts.path.p);
+}
+
 enum st_code st_git_remote_address(struct st_git *g, const char *remote,
                                    enum st_git_direction direction, char out[ST_PATH_SIZE])
 {
@@ -109,17 +122,7 @@ enum st_code st_git_remote_address(struct st_git *g, const char *remote,
     const char *which = direction == ST_GIT_FOR_PUSH ? "--push" : "--no-push";
     enum st_code code =
         st_git_line(g, ST_GIT_ARGS("remote", "get-url", which, "--", remote), url, sizeof url);
-    if (code != ST_OK)
-        return code;
-
-    struct url_parts parts = parts_of(url);
-    if (parts.transport != BY_PATH) {
-        (void)st_git_url_without_login(url, out, ST_PATH_SIZE);
-        return ST_OK;
-    }
-
-    bool is_relative = parts.path.p[0] != '/' && parts.path.p[0] != '~';
-    if (!is_relative || !st_real_path(st_path_in(g->cwd, "%s", parts.path.p).text, out))
-        (void)snprintf(out, ST_PATH_SIZE, "%s", parts.path.p);
-    return ST_OK;
+    if (code == ST_OK)
+        st_git_url_address(g, url, out);
+    return code;
 }

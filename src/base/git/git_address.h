@@ -11,6 +11,8 @@
 
 enum st_git_direction { ST_GIT_FOR_FETCH, ST_GIT_FOR_PUSH };
 
+/* `url` is one that Git has rewritten already. */
+void st_git_url_address(const struct st_git *g, const char *url, char out[ST_PATH_SIZE]);
 /* `remote` is the name of a remote of the clone. */
 enum st_code st_git_remote_address(struct st_git *g, const char *remote,
                                    enum st_git_direction direction, char out[ST_PATH_SIZE]);

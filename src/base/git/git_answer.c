@@ -157,6 +157,19 @@ enum st_git_answer st_git_answer_of(const char *report, const char *error_text)
     return is_limited ? ST_GIT_BUSY : answer;
 }
 
+/* A line of the report is "FLAG\tFROM:TO\tSUMMARY". */
+bool st_git_has_accepted(const char *report, const char *ref)
+{
+    for (struct st_str rest = st_str_of(report); rest.n > 0;) {
+        struct st_str line = st_take_until(&rest, '\n');
+        struct st_str flag = st_take_until(&line, '\t');
+        (void)st_take_until(&line, ':');
+        if (st_str_equal(st_take_until(&line, '\t'), st_str_of(ref)))
+            return !st_str_equal(flag, ST_STR("!"));
+    }
+    return false;
+}
+
 /* --- the quotation ---------------------------------------------------------------------------- */
 
 static bool is_worth_quoting(struct st_str line)

@@ -1,12 +1,20 @@
 /* git_objects.c - reads objects through processes that stay; see git.h. */
 #include "base/git/git_internal.h"
 
+#include "base/util/text_scan.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 
-/* `git cat-file` answers each name with "<id> <type> <size>" or "<name> missing", on one line. With
- * --batch, the content and a newline follow. */
+/* The exit code of Git for an option that it does not know. */
+#define UNKNOWN_OPTION 129
+
+/* One process gives both sizes and contents, but only since Git 2.36. An older Git needs one for each. */
+static _Atomic bool is_git_old;
+
+/* `git cat-file` answers each name with "<id> <type> <size>" or "<name> missing", on one line. If the
+ * content is asked for, that and a newline follow. */
 struct st_git_reader {
     const char *args[3];
     struct st_git_call call;
@@ -32,14 +40,32 @@ static void reader_end(struct st_git_reader **reader)
 /* After a failure, the next read starts another process, unless this one only lacked an object. */
 static void reader_recover(struct st_git_reader **reader, enum st_code code)
 {
-    if (code != ST_OK && (code != ST_NOT_FOUND || st_process_ended(&(*reader)->process)))
+    if (code == ST_OK || *reader == NULL)
+        return;
+    if (code != ST_NOT_FOUND || st_process_ended(&(*reader)->process))
         reader_end(reader);
 }
 
 void st_git_release(struct st_git *g)
 {
     reader_end(&g->sizes);
-    reader_end(&g->contents);
+    reader_end(&g->objects);
+}
+
+static void reader_move(struct st_git_reader **from, struct st_git_reader **to,
+                        struct st_git *owner)
+{
+    *to = *from;
+    *from = NULL;
+    if (*to != NULL)
+        (*to)->output.git = owner;
+}
+
+void st_git_pass_on(struct st_git *from, struct st_git *to)
+{
+    st_git_release(to);
+    reader_move(&from->objects, &to->objects, to);
+    reader_move(&from->sizes, &to->sizes, to);
 }
 
 /* NULL: see g->fault. */
@@ -75,13 +101,13 @@ static enum st_code reader_await(struct st_git_reader *r, size_t size)
     return st_fail(fault, ST_NOT_FOUND, "git cannot read an object: %s", r->call.message);
 }
 
-static enum st_code reader_ask(struct st_git_reader *r, const char *name, uint64_t *size)
+static enum st_code reader_ask(struct st_git_reader *r, const char *command, const char *name,
+                               uint64_t *size)
 {
     enum st_code code;
     st_buf_reset(&r->question);
     st_buf_reset(&r->answer);
-    st_buf_add_text(&r->question, name);
-    st_buf_add_char(&r->question, '\n');
+    st_buf_printf(&r->question, "%s%s\n", command, name);
     r->process.input = st_buf_str(&r->question);
     do
         code = reader_await(r, r->answer.n + 1);
@@ -91,30 +117,68 @@ static enum st_code reader_ask(struct st_git_reader *r, const char *name, uint64
     return code;
 }
 
+struct object_question {
+    const char *command;    /* of --batch-command */
+    const char *old_option; /* that takes its place */
+    struct st_git_reader **reader;
+};
+
+static enum st_code ask_as_old_git(struct st_git *g, const struct object_question *q,
+                                   const char *name, uint64_t *size)
+{
+    if (*q->reader == NULL)
+        *q->reader = reader_start(g, q->old_option);
+    return *q->reader != NULL ? reader_ask(*q->reader, "", name, size) : g->fault->code;
+}
+
+/* Sets q->reader to the one that has answered. */
+static enum st_code ask(struct st_git *g, struct object_question *q, const char *name,
+                        uint64_t *size)
+{
+    if (is_git_old)
+        return ask_as_old_git(g, q, name, size);
+    if (g->objects == NULL)
+        g->objects = reader_start(g, "--batch-command");
+    if (g->objects == NULL)
+        return g->fault->code;
+
+    enum st_code code = reader_ask(g->objects, q->command, name, size);
+    struct st_process *process = &g->objects->process;
+    if (code != ST_OK && st_process_ended(process) && process->status == UNKNOWN_OPTION) {
+        is_git_old = true;
+        reader_end(&g->objects);
+        return ask_as_old_git(g, q, name, size);
+    }
+
+    q->reader = &g->objects;
+    return code;
+}
+
 enum st_code st_git_object_size(struct st_git *g, const char *name, uint64_t *size)
 {
-    if (g->sizes == NULL && (g->sizes = reader_start(g, "--batch-check")) == NULL)
-        return g->fault->code;
-    enum st_code code = reader_ask(g->sizes, name, size);
-    reader_recover(&g->sizes, code);
+    struct object_question q = {"info ", "--batch-check", &g->sizes};
+    enum st_code code = ask(g, &q, name, size);
+    reader_recover(q.reader, code);
     return code;
 }
 
 enum st_code st_git_object_read(struct st_git *g, const char *name, size_t max, struct st_str *out)
 {
-    *out = ST_STR("");
-    if (g->contents == NULL && (g->contents = reader_start(g, "--batch")) == NULL)
-        return g->fault->code;
-    struct st_buf *answer = &g->contents->answer;
+    struct object_question q = {"contents ", "--batch", &g->objects};
     uint64_t size = 0;
-    enum st_code code = reader_ask(g->contents, name, &size);
+    *out = ST_STR("");
+    enum st_code code = ask(g, &q, name, &size);
+    if (g->objects == NULL)
+        return code;
+
+    struct st_buf *answer = &g->objects->answer;
     if (code == ST_OK && size > max)
         code = st_fail(g->fault, ST_LIMIT,
                        "a file stored in Git has %" PRIu64 " bytes; the limit is %zu", size, max);
     size_t head = code == ST_OK ? strcspn(answer->p, "\n") + 1 : 0;
     if (code == ST_OK)
-        code = reader_await(g->contents, head + size + 1);
-    reader_recover(&g->contents, code);
+        code = reader_await(g->objects, head + size + 1);
+    reader_recover(&g->objects, code);
     if (code != ST_OK)
         return code;
     answer->p[head + size] = '\0';

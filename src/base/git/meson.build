@@ -5,11 +5,12 @@ library_sources += files(
   'git_ask.c',
   'git_changes.c',
   'git_command.c',
-  'git_import.c',
   'git_layout.c',
+  'git_maintenance.c',
   'git_objects.c',
   'git_reflog.c',
   'git_refusal.c',
+  'git_remote.c',
   'git_repair.c',
   'git_url.c',
 )

@@ -142,7 +142,7 @@ static enum st_code look_at_own(struct st_sync *y)
 enum st_code st_sync_collect(struct st_sync *y)
 {
     struct st_tail tail = {0};
-    enum st_code code = st_sync_fetch(y);
+    enum st_code code = ST_OK;
     for (size_t i = 0; code == ST_OK && i < y->ref_count; i++)
         if (!y->refs[i].taken)
             code = look_at(y, &y->refs[i]);

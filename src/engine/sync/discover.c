@@ -37,7 +37,6 @@ static enum st_code look_at(struct st_sync *y, const char *remote, bool look_onl
                             struct st_found *out)
 {
     char url[ST_REMOTE_SIZE];
-    y->ledger_tip[0] = '\0';
     enum st_code code = st_sync_remote(y, remote, url);
     if (code == ST_OK)
         code = out->fetches_all && !look_only ? st_sync_list_by_fetch(y) : list_soon(y);
@@ -45,8 +44,8 @@ static enum st_code look_at(struct st_sync *y, const char *remote, bool look_onl
         return code;
 
     uint64_t here = look_only ? MAX(out->wanted, 1) : 0;
-    if (!look_only)
-        code = st_sync_fetch(y);
+    if (!look_only && !y->has_fetched)
+        code = st_sync_list_by_fetch(y);
     for (size_t i = 0; !look_only && code == ST_OK && i < y->ref_count; i++) {
         uint64_t workspace = workspace_of(y, y->refs[i].fetched);
         if (workspace != 0 && here != 0 && workspace != here)
@@ -56,7 +55,7 @@ static enum st_code look_at(struct st_sync *y, const char *remote, bool look_onl
     }
     if (here != 0) {
         out->workspace = here;
-        out->has_ledger = y->ledger_tip[0] != '\0';
+        out->has_ledger = y->git_ledger.tip[0] != '\0';
         snprintf(out->remote, sizeof out->remote, "%s", y->remote);
     }
     return code;

@@ -80,7 +80,8 @@ enum st_code st_sync_taken(struct st_sync *y)
     ST_AUTO(st_buf_release) struct st_buf ids = {.alloc = y->log->alloc};
     st_buf_printf(&ids, "%016" PRIx64 "\n", y->log->identity.epoch);
     for (struct st_remote_ref *r = y->refs; r < y->refs + y->ref_count; r++) {
-        if (r->own || r->refused)
+        bool is_ahead_of_ours = r->own && !r->taken;
+        if (is_ahead_of_ours || r->refused)
             continue;
         if (!r->taken)
             memcpy(r->id, r->fetched, ST_OBJECT_ID_SIZE);

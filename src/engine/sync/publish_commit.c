@@ -13,7 +13,7 @@
 #include <stdlib.h>
 
 /* Bounds the memory of a large publication. Bytes. */
-#define SCRIPT_SIZE_MAX ((size_t)8 * 1024 * 1024)
+#define SCRIPT_SIZE_MAX ST_JOINT_SIZE_MAX
 
 /* Git keeps a received pack only if it has so many objects (transfer.unpackLimit). Otherwise the server
  * compresses the blobs again, and searches them for deltas for each copy that fetches them. */
@@ -24,7 +24,7 @@
 enum { COMMIT_MARK = 1, MANIFEST_MARK, FIRST_PIECE_MARK };
 
 /* Pieces have little in common, so no deltas are searched. A large pack is not unpacked again. */
-static struct st_git_call import_call(const struct st_publication *k)
+static struct st_git_call import_call(const struct st_sync *y)
 {
     static const char *const small[] = {"fast-import", "--quiet",   "--force",
                                         "--done",      "--depth=0", NULL};
@@ -32,7 +32,7 @@ static struct st_git_call import_call(const struct st_publication *k)
                                         "fast-import", "--quiet",
                                         "--force",     "--done",
                                         "--depth=0",   NULL};
-    return (struct st_git_call){.args = k->y->blobs_size < PADDED_SIZE_MIN ? small : large};
+    return (struct st_git_call){.args = y->blobs_size < PADDED_SIZE_MIN ? small : large};
 }
 
 static void add_data(struct st_buf *script, struct st_str bytes)
@@ -48,6 +48,26 @@ static void add_blob(struct st_buf *script, size_t mark, struct st_str bytes)
     add_data(script, bytes);
 }
 
+static enum st_code take_id(struct st_sync *y, struct st_str *lines, char id[ST_OBJECT_ID_SIZE])
+{
+    struct st_str line = st_take_until(lines, '\n');
+    (void)snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)line.n, line.p);
+    return st_object_id_valid(id)
+               ? ST_OK
+               : st_fail(&y->fault, ST_IO, "git fast-import has not stored all records");
+}
+
+/* Runs the script, which prints the ids into *ids, and releases it. */
+static enum st_code import(struct st_sync *y, struct st_buf *script, struct st_buf *ids)
+{
+    struct st_git_call call = import_call(y);
+    call.out = ids;
+    st_buf_add_text(script, "done\n");
+    enum st_code code = st_sync_feed(y, call, script);
+    *script = st_buf_new();
+    return code;
+}
+
 /* --- pieces ----------------------------------------------------------------------------------- */
 
 static enum st_code store_blobs(struct st_publication *k)
@@ -55,26 +75,16 @@ static enum st_code store_blobs(struct st_publication *k)
     struct st_sync *y = k->y;
     struct st_catalog *next = &k->next;
     ST_AUTO(st_buf_release) struct st_buf ids = st_buf_new();
+    st_git_joint_push_end(&y->joint, ST_GIT_UNREACHED); /* it is too large for that */
     for (size_t i = 0; i < next->piece_count; i++)
         if (next->pieces[i].id[0] == '\0')
             st_buf_printf(&k->script, "get-mark :%zu\n", FIRST_PIECE_MARK + i);
-    st_buf_add_text(&k->script, "done\n");
-
-    struct st_git_call call = import_call(k);
-    call.out = &ids;
-    enum st_code code = st_sync_feed(y, call, &k->script);
-    k->script = st_buf_new();
+    enum st_code code = import(y, &k->script, &ids);
 
     struct st_str rest = st_buf_str(&ids);
-    for (size_t i = 0; code == ST_OK && i < next->piece_count; i++) {
-        struct st_piece *piece = &next->pieces[i];
-        if (piece->id[0] != '\0')
-            continue;
-        struct st_str id = st_take_until(&rest, '\n');
-        (void)snprintf(piece->id, sizeof piece->id, "%.*s", (int)id.n, id.p);
-        if (!st_object_id_valid(piece->id))
-            code = st_fail(&y->fault, ST_IO, "git fast-import has not stored all records");
-    }
+    for (size_t i = 0; code == ST_OK && i < next->piece_count; i++)
+        if (next->pieces[i].id[0] == '\0')
+            code = take_id(y, &rest, next->pieces[i].id);
     return code;
 }
 
@@ -167,24 +177,41 @@ enum st_code st_publication_commit(struct st_publication *k, struct st_str manif
                                    struct st_str taken)
 {
     struct st_sync *y = k->y;
-    const struct st_identity *id = &y->log->identity;
     struct st_buf *script = &k->script;
     add_blob(script, MANIFEST_MARK, manifest);
     st_buf_printf(script, "commit %s\nmark :%d\n", y->own_ref, COMMIT_MARK);
-    st_git_add_people(&y->git, id->replica, id->name, script);
+    st_git_add_people(&y->config, y->log->identity.name, script);
     st_buf_printf(script, "data <<END\nstrata: %" PRIu64 " records\nEND\n", k->records);
     add_parents(y, script);
     add_tree(k, taken);
-    st_buf_printf(script, "\nget-mark :%d\ndone\n", COMMIT_MARK);
-    if (script->failed)
-        return st_sync_no_memory(y);
+    st_buf_printf(script, "\nget-mark :%d\n", COMMIT_MARK);
 
+    bool is_joint = y->joint.turn != NULL;
+    if (is_joint)
+        st_buf_add_str(script, st_buf_str(&y->joint.script));
+
+    ST_AUTO(st_buf_release) struct st_buf ids = st_buf_new();
     st_point(y->log, "sync.hashed");
-    struct st_git_call call = import_call(k);
-    call.input = st_buf_str(script);
-    enum st_code code = st_git_make(&y->git, call, y->commit);
+    enum st_code code = import(y, script, &ids);
+    struct st_str rest = st_buf_str(&ids);
+    if (code == ST_OK)
+        code = take_id(y, &rest, y->commit);
     if (code == ST_OK)
         memcpy(y->local_value, y->commit, sizeof y->local_value);
+    if (code == ST_OK && is_joint)
+        code = take_id(y, &rest, y->joint.commit);
     st_point(y->log, "sync.referenced");
     return code;
+}
+
+void st_sync_commit_joint(struct st_sync *y)
+{
+    if (y->joint.turn == NULL || y->joint.commit[0] != '\0')
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf ids = st_buf_new();
+    enum st_code code = import(y, &y->joint.script, &ids);
+    struct st_str rest = st_buf_str(&ids);
+    if (code != ST_OK || take_id(y, &rest, y->joint.commit) != ST_OK)
+        st_git_joint_push_end(&y->joint, ST_GIT_UNREACHED);
 }

@@ -33,23 +33,71 @@ static enum st_code push_failed(struct st_sync *y, const char *ref, const struct
                    st_git_refusal_advice(answer, y->remote));
 }
 
+/* `spec` may be NULL if `joint` is not. */
+static enum st_code run_push(struct st_sync *y, const char *spec,
+                             const struct st_git_joint_push *joint, struct st_git_call *call)
+{
+    /* A remote that is set up as a mirror would be sent everything. */
+    char mirror[ST_REMOTE_SIZE + 32], ledger_spec[ST_OBJECT_ID_SIZE + sizeof ST_GIT_LEDGER_REF];
+    (void)snprintf(mirror, sizeof mirror, "remote.%s.mirror=false",
+                   y->named ? y->remote : "strata");
+    if (joint == NULL) {
+        call->args =
+            ST_GIT_ARGS("-c", NO_DELTAS, "-c", mirror, ST_GIT_PUSH, "--", y->address, spec);
+        return st_git_run(&y->git, call);
+    }
+
+    /* Without a pin, the other setting only appears twice. */
+    const char *pin = joint->pin[0] != '\0' ? joint->pin : mirror;
+    const char *atomic = joint->must_be_atomic ? "--atomic" : "--no-atomic";
+    (void)snprintf(ledger_spec, sizeof ledger_spec, "%s:" ST_GIT_LEDGER_REF, joint->commit);
+    call->args = ST_GIT_ARGS("-c", NO_DELTAS, "-c", mirror, "-c", pin, ST_GIT_PUSH, atomic,
+                             joint->lease, "--", y->address, ledger_spec, spec);
+    return st_git_run(&y->git, call);
+}
+
 enum st_code st_sync_push_spec(struct st_sync *y, const char *spec)
 {
-    char mirror[ST_REMOTE_SIZE + 32];
-    /* A remote that is set up as a mirror would be sent everything. */
-    snprintf(mirror, sizeof mirror, "remote.%s.mirror=false", y->named ? y->remote : "strata");
-    const char *const args[] = {"-c", NO_DELTAS,  "-c", mirror, ST_GIT_PUSH,
-                                "--", y->address, spec, NULL};
-    struct st_buf report = {.alloc = y->log->alloc};
-    struct st_git_call call = {.args = args, .out = &report, .network = true};
+    ST_AUTO(st_buf_release) struct st_buf report = {.alloc = y->log->alloc};
+    struct st_git_call call = {.out = &report, .network = true};
     st_sync_say(y, "sending");
-    enum st_code code = st_git_run(&y->git, &call);
+    enum st_code code = run_push(y, spec, NULL, &call);
     y->push_answer = y->git.answer;
     st_point(y->log, "sync.pushed");
     if (code == ST_OK && call.status != 0)
         code = push_failed(y, strchr(spec, ':') + 1, &call);
-    st_buf_release(&report);
     return code;
+}
+
+/* Whether the records may have failed only because the ledger's ref came with them. */
+static bool may_succeed_alone(const struct st_sync *y, const struct st_git_call *call)
+{
+    bool lacks_atomic = strstr(call->message, "not support --atomic") != NULL;
+    return y->git.answer >= ST_GIT_LOST_RACE || lacks_atomic;
+}
+
+/* A host may take either ref without the other. This returns the outcome of the records, and the ledger
+ * later sends by itself what it still lacks. `spec` is NULL if the remote has the records. */
+static enum st_code push_with_ledger(struct st_sync *y, const char *spec)
+{
+    ST_AUTO(st_buf_release) struct st_buf report = {.alloc = y->log->alloc};
+    struct st_git_call call = {.out = &report, .network = true};
+    st_sync_say(y, "sending");
+    enum st_code code = run_push(y, spec, &y->joint, &call);
+    st_point(y->log, "sync.pushed");
+
+    bool has_ledger = code == ST_OK && st_git_has_accepted(report.p, ST_GIT_LEDGER_REF);
+    bool has_records = code == ST_OK && st_git_has_accepted(report.p, y->own_ref);
+    st_git_joint_push_end(&y->joint, has_ledger ? ST_GIT_ACCEPTED : y->git.answer);
+
+    y->push_answer = has_records ? ST_GIT_ACCEPTED : y->git.answer;
+    if (has_records || spec == NULL)
+        return ST_OK;
+    if (code != ST_OK)
+        return code;
+    if (!has_ledger && may_succeed_alone(y, &call))
+        return st_sync_push_spec(y, spec);
+    return push_failed(y, y->own_ref, &call);
 }
 
 enum st_code st_sync_push(struct st_sync *y)
@@ -57,9 +105,14 @@ enum st_code st_sync_push(struct st_sync *y)
     char spec[160];
     snprintf(spec, sizeof spec, "%s:%s", y->own_ref, y->own_ref);
     enum st_code code = y->generation > 0 ? st_signposts_push(y) : ST_OK;
-    if (code != ST_OK || y->commit[0] == '\0' || strcmp(y->commit, y->remote_own) == 0)
+    if (code != ST_OK)
         return code;
-    return st_sync_push_spec(y, spec);
+
+    bool is_there = y->commit[0] == '\0' || strcmp(y->commit, y->remote_own) == 0;
+    st_sync_commit_joint(y);
+    if (y->joint.turn != NULL)
+        return push_with_ledger(y, is_there ? NULL : spec);
+    return is_there ? ST_OK : st_sync_push_spec(y, spec);
 }
 
 /* --- what was sent ---------------------------------------------------------------------------- */

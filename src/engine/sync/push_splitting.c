@@ -142,6 +142,8 @@ static enum st_code send_step(struct sending *g, bool *again)
     if (code != ST_OK)
         return code;
     struct st_surplus more = st_holding_surplus(y, &c, &g->there);
+    if (y->partial || more.size > ST_JOINT_SIZE_MAX)
+        st_git_joint_push_end(&y->joint, ST_GIT_UNREACHED);
 
     code = st_sync_push(y);
     ST_TRACE("sync: %s %s: records %" PRIu64 ", entries of the ledger %" PRIu64 ", bytes %" PRIu64,
@@ -185,8 +187,12 @@ enum st_code st_sync_send(struct st_sync *y, bool ledger_allowed, struct st_sent
         code = keep_ledger_back(&g);
 
     g.has_old_commits = y->local[0] != '\0' && strcmp(y->local, y->remote_own) != 0;
-    for (bool again = true; code == ST_OK && again;)
+    if (code == ST_OK && y->joint.ledger != NULL)
+        st_git_joint_push_begin(&y->joint, &y->git, &y->config);
+    for (bool again = true; code == ST_OK && again;) {
         code = send_step(&g, &again);
+        st_git_joint_push_end(&y->joint, ST_GIT_UNREACHED); /* if the step has failed early */
+    }
     if (code == ST_OK && out->after != NULL && !st_vector_join(out->after, &g.there.records))
         code = st_sync_no_memory(y);
     st_holding_release(&g.there);

@@ -1,7 +1,6 @@
 /* refs.c - the references of the replicas: on a remote, fetched from it, and our own. */
 #include "engine/sync/sync_internal.h"
 
-#include "base/git/git_refusal.h"
 #include "base/util/text_scan.h"
 #include "engine/strong/ledger/git_ledger.h"
 
@@ -41,11 +40,20 @@ void st_sync_turn_to(struct st_sync *y, uint64_t generation)
     y->remote_ahead = false;
 }
 
+/* Whether `ref` is the remote's reference `name`, with `prefix` in the place of ST_REF_PREFIX. */
+static bool is_copy_of(const char *ref, const char *prefix, const char *name)
+{
+    struct st_str rest = st_str_of(ref);
+    return st_take_text(&rest, prefix) && strcmp(rest.p, name + strlen(ST_REF_PREFIX)) == 0;
+}
+
 static enum st_code add_ref(struct st_sync *y, const char *id, const char *ref, void *prefix)
 {
     struct st_remote_ref r = {0};
-    if (strcmp(ref, ST_GIT_LEDGER_REF) == 0)
-        snprintf(y->ledger_tip, sizeof y->ledger_tip, "%s", id);
+    if (is_copy_of(ref, prefix, ST_GIT_LEDGER_REF))
+        snprintf(y->git_ledger.tip, sizeof y->git_ledger.tip, "%s", id);
+    if (is_copy_of(ref, prefix, ST_GIT_SIGNAL_REF))
+        snprintf(y->git_ledger.signal, sizeof y->git_ledger.signal, "%s", id);
     if (!ref_parse(ref, prefix, &r))
         return ST_OK;
     if (r.replica >= ST_SIGNPOST_FIRST) {
@@ -66,11 +74,13 @@ static enum st_code add_ref(struct st_sync *y, const char *id, const char *ref, 
 
 typedef enum st_code ref_visit(struct st_sync *y, const char *id, const char *ref, void *arg);
 
-/* The text has lines of <id> <tab> <reference>. Visits each that is well-formed, and overwrites the text. */
-static enum st_code visit_refs(struct st_sync *y, struct st_buf *text, ref_visit *visit, void *arg)
+/* The text has lines of <id> <tab> <reference>. Visits each that is well-formed. */
+static enum st_code visit_refs(struct st_sync *y, struct st_str text, ref_visit *visit, void *arg)
 {
-    enum st_code code = text->failed ? st_sync_no_memory(y) : ST_OK;
-    char *rest = text->p, *line;
+    ST_AUTO(st_buf_release) struct st_buf lines = {.alloc = y->log->alloc};
+    st_buf_add_str(&lines, text);
+    enum st_code code = lines.failed ? st_sync_no_memory(y) : ST_OK;
+    char *rest = lines.p, *line;
     while (code == ST_OK && (line = strsep(&rest, "\n")) != NULL) {
         const char *id = strsep(&line, "\t");
         if (line != NULL && st_object_id_valid(id))
@@ -98,7 +108,6 @@ static bool is_leftover(const struct st_sync *y, const char *ref)
     return replaced;
 }
 
-/* What was fetched may be newer than what was listed. */
 static enum st_code visit_local(struct st_sync *y, const char *id, const char *ref, void *unused)
 {
     struct st_remote_ref r;
@@ -117,36 +126,29 @@ static enum st_code visit_local(struct st_sync *y, const char *id, const char *r
     return ST_OK;
 }
 
-static enum st_code local_refs_read(struct st_sync *y, ref_visit *visit, void *arg)
+/* Lists our own references, and those that were fetched from the remote. */
+static enum st_code list_local(struct st_sync *y, struct st_buf *out)
 {
     const char *const args[] = {"for-each-ref", "--format=%(objectname)\t%(refname)", ST_REF_PREFIX,
                                 y->space, NULL};
-    ST_AUTO(st_buf_release) struct st_buf text = {.alloc = y->log->alloc};
-    enum st_code code = st_git_must(&y->git, &(struct st_git_call){.args = args, .out = &text});
-    return code == ST_OK ? visit_refs(y, &text, visit, arg) : code;
+    return st_git_must(&y->git, &(struct st_git_call){.args = args, .out = out});
 }
 
-enum st_code st_sync_local_refs(struct st_sync *y)
+/* `listed` has the remote's references. If it is NULL, they are those that were fetched. */
+static enum st_code read_refs(struct st_sync *y, const struct st_sync_listing *listed)
 {
-    y->local_value[0] = '\0';
-    enum st_code code = local_refs_read(y, visit_local, NULL);
+    ST_AUTO(st_buf_release) struct st_buf local = {.alloc = y->log->alloc};
+    char prefix[] = ST_REF_PREFIX;
+    enum st_code code = list_local(y, &local);
+    if (code == ST_OK && listed != NULL)
+        code = visit_refs(y, st_buf_str(&listed->text), add_ref, prefix);
+    else if (code == ST_OK)
+        code = visit_refs(y, st_buf_str(&local), add_ref, y->space);
+    if (code == ST_OK)
+        code = visit_refs(y, st_buf_str(&local), visit_local, NULL);
+
     memcpy(y->local, y->local_value, sizeof y->local);
     return code;
-}
-
-enum st_code st_sync_fetched_refs(struct st_sync *y)
-{
-    for (struct st_remote_ref *r = y->refs; r < y->refs + y->ref_count; r++) {
-        if (r->taken || strcmp(r->fetched, r->id) == 0)
-            continue;
-
-        char ref[ST_REMOTE_SIZE + sizeof(struct st_ref_name)];
-        (void)snprintf(ref, sizeof ref, "%s%s", y->space,
-                       st_ref_name(r->replica, r->generation).text);
-        if (!st_git_read_loose_ref(y->git.dir, ref, r->fetched))
-            return st_sync_local_refs(y);
-    }
-    return ST_OK;
 }
 
 static enum st_code visit_leftover(struct st_sync *y, const char *id, const char *ref, void *orders)
@@ -160,7 +162,10 @@ enum st_code st_sync_drop_leftovers(struct st_sync *y)
 {
     const char *const args[] = {"update-ref", "--no-deref", "--stdin", NULL};
     ST_AUTO(st_buf_release) struct st_buf orders = {.alloc = y->log->alloc};
-    enum st_code code = local_refs_read(y, visit_leftover, &orders);
+    ST_AUTO(st_buf_release) struct st_buf local = {.alloc = y->log->alloc};
+    enum st_code code = list_local(y, &local);
+    if (code == ST_OK)
+        code = visit_refs(y, st_buf_str(&local), visit_leftover, &orders);
     return code == ST_OK ? st_sync_feed(y, (struct st_git_call){.args = args}, &orders) : code;
 }
 
@@ -172,16 +177,6 @@ static bool descends(struct st_sync *y, const char *theirs, const char *ours)
     /* Only a yes saves work. So a damaged history need not stop the sync. */
     st_git_start_over(&y->git);
     return is_known;
-}
-
-static void advise_after_failure(struct st_sync *y, enum st_code code)
-{
-    if (code == ST_UNAVAILABLE && st_git_is_refusal(y->git.answer))
-        st_hint(&y->fault, "nothing was exchanged; %s",
-                st_git_refusal_advice(y->git.answer, y->remote));
-    else if (code == ST_UNAVAILABLE)
-        st_hint(&y->fault, "nothing was exchanged; check whether `git ls-remote %.200s` works here",
-                y->remote);
 }
 
 enum st_code st_sync_listing_ask(struct st_sync_listing *out, struct st_git *git,
@@ -196,54 +191,32 @@ enum st_code st_sync_listing_ask(struct st_sync_listing *out, struct st_git *git
     return st_git_must(git, &call);
 }
 
-enum st_code st_sync_list(struct st_sync *y)
+static enum st_code list_as_given(struct st_sync *y, const struct st_sync_listing *listing)
 {
-    char prefix[] = ST_REF_PREFIX;
-    struct st_sync_listing listing = {.text.alloc = y->log->alloc};
-    enum st_code code = ST_OK;
     st_sync_forget(y);
-    if (y->given_listing != NULL) {
-        st_buf_add_str(&listing.text, st_buf_str(&y->given_listing->text));
-        listing.asked_ns = y->given_listing->asked_ns;
-        y->given_listing = NULL;
-    } else {
-        st_sync_say(y, "asking the remote");
-        code = st_sync_listing_ask(&listing, &y->git, y->log, y->address);
-        advise_after_failure(y, code);
-    }
-
-    y->listed_ns = listing.asked_ns;
-    if (code == ST_OK)
-        code = visit_refs(y, &listing.text, add_ref, prefix);
-    st_buf_release(&listing.text);
-    return code == ST_OK ? st_sync_local_refs(y) : code;
+    y->git_ledger.asked_ns = listing->asked_ns;
+    return read_refs(y, listing);
 }
 
-static enum st_code add_fetched_ref(struct st_sync *y, const char *id, const char *ref,
-                                    void *unused)
+enum st_code st_sync_list(struct st_sync *y)
 {
-    struct st_str name = st_str_of(ref);
-    (void)unused;
-    bool is_ledger = st_take_text(&name, y->space) && st_str_equal(name, ST_STR("ledger"));
-    return add_ref(y, id, is_ledger ? ST_GIT_LEDGER_REF : ref, y->space);
+    struct st_sync_listing listing;
+    st_sync_say(y, "asking the remote");
+    enum st_code code = st_sync_listing_ask(&listing, &y->git, y->log, y->address);
+    st_sync_advise(y, code);
+    if (code == ST_OK)
+        code = list_as_given(y, &listing);
+    st_buf_release(&listing.text);
+    return code;
 }
 
 enum st_code st_sync_list_by_fetch(struct st_sync *y)
 {
-    /* Unlike a name, a pattern may match nothing. */
-    static const char ledger[] = "+" ST_GIT_LEDGER_REF "*:" ST_GIT_FETCHED_REF "*";
-    char all[ST_REMOTE_SIZE + 32];
-    (void)snprintf(all, sizeof all, "+" ST_REF_PREFIX "*:%s*", y->space);
-    struct st_git_call call = {
-        .args = ST_GIT_ARGS(ST_GIT_FETCH, "--prune", "--", y->address, all, ledger),
-        .network = true};
     st_sync_forget(y);
-    st_sync_say(y, "fetching");
-    enum st_code code = st_git_must(&y->git, &call);
-    advise_after_failure(y, code);
-    if (code == ST_OK)
-        code = local_refs_read(y, add_fetched_ref, NULL);
-    return code == ST_OK ? st_sync_local_refs(y) : code;
+    y->git_ledger.asked_ns = y->log->env->boot_ns(y->log->env->ctx);
+    enum st_code code = st_sync_fetch(y);
+    y->has_fetched = code == ST_OK;
+    return code == ST_OK ? read_refs(y, NULL) : code;
 }
 
 /* Decides which of the listed references to receive. */
@@ -261,7 +234,27 @@ static enum st_code compare(struct st_sync *y)
     return ST_OK;
 }
 
+static bool has_all_listed(const struct st_sync *y)
+{
+    for (const struct st_remote_ref *r = y->refs; r < y->refs + y->ref_count; r++)
+        if (!r->taken && strcmp(r->fetched, r->id) != 0)
+            return false;
+    return true;
+}
+
 enum st_code st_sync_look(struct st_sync *y)
+{
+    const struct st_sync_listing *given = y->given_listing;
+    y->given_listing = NULL;
+    if (given != NULL && list_as_given(y, given) == ST_OK && compare(y) == ST_OK &&
+        has_all_listed(y))
+        return ST_OK;
+
+    enum st_code code = st_sync_list_by_fetch(y);
+    return code == ST_OK ? compare(y) : code;
+}
+
+enum st_code st_sync_look_without_fetch(struct st_sync *y)
 {
     enum st_code code = st_sync_list(y);
     return code == ST_OK ? compare(y) : code;
@@ -275,9 +268,8 @@ enum st_code st_sync_look_fetched(struct st_sync *y, const char *space)
     snprintf(y->space, sizeof y->space, "%s", space);
     snprintf(y->remote, sizeof y->remote, "%.*s", (int)(strlen(space) - sizeof ST_REMOTE_PREFIX),
              space + sizeof ST_REMOTE_PREFIX - 1);
-    enum st_code code = local_refs_read(y, add_ref, y->space);
-    if (code == ST_OK)
-        code = st_sync_local_refs(y);
+    y->git_ledger.asked_ns = y->log->env->boot_ns(y->log->env->ctx);
+    enum st_code code = read_refs(y, NULL);
     return code == ST_OK ? compare(y) : code;
 }
 

@@ -10,6 +10,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#define LOCK_FILE "sync.lock"
+
 /* --- directories ------------------------------------------------------------------------------ */
 
 enum st_code st_sync_path(struct st_sync *y, const char *name, char out[ST_PATH_SIZE])
@@ -59,7 +61,7 @@ static enum st_code lock_take(struct st_sync *y)
 {
     const struct st_env *env = y->log->env;
     char path[ST_PATH_SIZE];
-    const char *name = y->here ? "fetched.lock" : "sync.lock";
+    const char *name = y->here ? "fetched.lock" : LOCK_FILE;
     enum st_code code = st_path(&y->fault, path, y->log->dir, name, NULL);
     if (code != ST_OK)
         return code;
@@ -117,6 +119,15 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
     return code;
 }
 
+bool st_sync_is_running(const struct st_log *log)
+{
+    const struct st_env *env = log->env;
+    int fd = env->open(env->ctx, st_path_in(log->dir, LOCK_FILE).text, ST_OPEN_WRITE);
+    bool is_running = fd >= 0 && env->lock_try(env->ctx, fd) == -EWOULDBLOCK;
+    st_fd_close(&fd);
+    return is_running;
+}
+
 void st_sync_forget(struct st_sync *y)
 {
     for (size_t i = 0; i < y->ref_count; i++)
@@ -127,7 +138,8 @@ void st_sync_forget(struct st_sync *y)
     y->refusals = NULL;
     y->ref_count = y->ref_cap = y->refusal_count = y->kept_from = y->signposts = 0;
     st_sync_turn_to(y, 0);
-    y->leftovers = y->outdated = y->own_refused = y->staged = false;
+    y->leftovers = y->has_fetched = y->own_refused = y->staged = false;
+    y->git_ledger.tip[0] = y->git_ledger.signal[0] = '\0';
     y->mine = (struct st_remote_ref){0};
     st_catalog_release(&y->base);
     st_git_release(&y->git);
@@ -196,14 +208,14 @@ enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_R
     enum st_code code = check_text(y, remote);
     if (code != ST_OK)
         return code;
-    const char *const args[] = {"remote", "get-url", "--push", "--", remote, NULL};
-    code = st_git_line(&y->git, args, url, ST_REMOTE_SIZE);
+    code = st_git_remote_read(&y->git, remote, y->log->identity.replica, &y->config);
     y->named = code == ST_OK;
-    bool is_no_remote = code == ST_NOT_FOUND || y->git.status == 2; /* see git-remote(1) */
-    if (is_no_remote)
+    if (code == ST_NOT_FOUND)
         return remote_address(y, remote, url);
     if (code != ST_OK)
         return code;
+    if (snprintf(url, ST_REMOTE_SIZE, "%s", y->config.push_url) >= ST_REMOTE_SIZE)
+        return st_fail(&y->fault, ST_LIMIT, "the URL of the remote is too long");
     st_git_remove_logins(url);
     int n = snprintf(y->space, sizeof y->space, ST_REMOTE_PREFIX "%s/", remote);
     if (n >= (int)sizeof y->space)
@@ -266,24 +278,21 @@ void st_sync_agreed_address(const struct st_log *log, const char *remote, char o
     free(text);
 }
 
-enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, const char *remote,
-                                     bool *out)
+enum st_code st_sync_may_push_ledger(const char *state_dir, const char *name,
+                                     const struct st_git_remote *remote, bool *out,
+                                     struct st_fault *fault)
 {
-    char urls[ST_REMOTE_SIZE], line[CONSENT_SIZE];
-    enum st_code code = st_git_line(
-        git, ST_GIT_ARGS("remote", "get-url", "--push", "--all", "--", remote), urls, sizeof urls);
-    if (code == ST_OK && strchr(urls, '\n') != NULL) {
-        st_fail(git->fault, ST_UNAVAILABLE,
-                "%s has several push URLs, and only one repository can order the ledger", remote);
-        code = st_hint(git->fault,
+    char url[ST_REMOTE_SIZE], line[CONSENT_SIZE];
+    *out = false;
+    if (remote->has_more_push_urls) {
+        st_fail(fault, ST_UNAVAILABLE,
+                "%s has several push URLs, and only one repository can order the ledger", name);
+        return st_hint(fault,
                        "use a remote that has a single push URL; `git remote -v` lists them");
     }
-    *out = false;
-    if (code != ST_OK)
-        return code;
 
-    st_git_remove_logins(urls);
-    consent_line(remote, urls, ST_SYNC_LEDGER, line);
+    st_git_url_without_login(remote->push_url, url, sizeof url);
+    consent_line(name, url, ST_SYNC_LEDGER, line);
     char *text = st_sync_read_consents(st_env_posix(), state_dir);
     *out = has_consent_line(text, line);
     free(text);

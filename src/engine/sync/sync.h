@@ -8,11 +8,12 @@
  * mirrors and `git gc` harmless. One round, in this order:
  *
  *   st_sync_begin     one at a time in a clone (sync.lock)
- *   st_sync_look      what the remote has, what we have published
- *   st_sync_collect   fetch what is new, check it, lay its logs out in <state>/sync/in like a state
+ *   st_sync_look      one fetch of all of Strata's refs, also of the ledger's
+ *   st_sync_collect   check what is new, and lay its logs out in <state>/sync/in like a state
  *   (receive)         engine/store/log/log_receive.h receives from there
  *   st_sync_taken     remember it
- *   st_sync_send      one commit on our own reference here, push; a large backlog in steps
+ *   st_sync_send      one commit on our own reference here, and one push, which takes the ledger's
+ *                     ref along (git_with_sync.h); a large backlog goes in steps
  *                     ST_CONFLICT: another copy pushed meanwhile; begin again with st_sync_look
  *   st_sync_retire    delete the references that are no longer needed
  *   st_sync_end
@@ -41,6 +42,7 @@
 #ifndef ST_SYNC_SYNC_H
 #define ST_SYNC_SYNC_H
 
+#include "engine/strong/ledger/git_with_sync.h"
 #include "engine/sync/catalog.h"
 
 /* References that a remote may have. Each has a writer, or is an earlier generation. */
@@ -98,16 +100,17 @@ struct st_sync {
     char remote[ST_REMOTE_SIZE];  /* the same without it, to show and to store */
     bool named;                   /* a remote of the clone's configuration, else an address */
     char space[ST_REMOTE_SIZE];   /* refs/strata-remote/<...>, with a slash at the end */
-    /* If set, the next st_sync_look() uses it instead of asking. Borrowed. */
+    struct st_git_remote config;  /* of the remote */
+    /* If set, the next st_sync_look() fetches only if this shows something new. Borrowed. */
     const struct st_sync_listing *given_listing;
     /* what st_sync_look() found */
-    uint64_t listed_ns;
+    bool has_fetched;
     struct st_remote_ref *refs; /* by replica, then by generation */
     size_t ref_count, ref_cap;
     unsigned signposts;  /* a bit for each that the remote has, see old_release_refs.c */
     bool leftovers;      /* the clone has references that later generations have replaced */
     uint64_t generation; /* of our own reference */
-    char ledger_tip[ST_OBJECT_ID_SIZE]; /* of a ledger that the remote orders; "": none */
+    struct st_git_fetched git_ledger; /* that the remote orders; the caller sets `known` */
     char own_ref[64];
     char local_value[ST_OBJECT_ID_SIZE]; /* our own reference here; "": none */
     char local[ST_OBJECT_ID_SIZE];       /* the same; "" also when its commit is not readable */
@@ -118,14 +121,14 @@ struct st_sync {
     /* what st_sync_collect() found */
     struct st_remote_ref mine; /* our local publication; completes a rolled-back ledger */
     uint64_t kept_from;        /* as the last commit's manifest says */
-    bool outdated;             /* the fetch failed because a listed reference is gone: look again */
     bool staged;
     uint64_t workspace; /* of what is staged */
     struct st_refusal *refusals;
     size_t refusal_count;
     /* how much st_sync_publish() may add */
-    uint64_t push_size_max; /* bytes */
-    bool small_pieces;      /* the host has a low limit, so pieces are not joined */
+    uint64_t push_size_max;         /* bytes */
+    bool small_pieces;              /* the host has a low limit, so pieces are not joined */
+    struct st_git_joint_push joint; /* the caller may set `ledger` and `published` */
     /* what it did */
     uint64_t blobs_size; /* of the blobs that it made; bytes */
     bool partial;        /* records are left for the next commit */
@@ -141,6 +144,8 @@ struct st_sync {
  * failure nothing has to be ended. */
 enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *git_dir, bool here,
                            struct st_fault *fault);
+/* Whether any process is in a sync with a remote. */
+bool st_sync_is_running(const struct st_log *log);
 /* The first part of st_sync_end(). What the round has found stays readable. */
 void st_sync_unlock(struct st_sync *y);
 void st_sync_end(struct st_sync *y);
@@ -164,9 +169,11 @@ enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_con
 /* The address that the remote had when it got consent. "": it has none. */
 void st_sync_agreed_address(const struct st_log *log, const char *remote, char out[ST_REMOTE_SIZE]);
 enum st_code st_sync_agree(struct st_sync *y, const char *url, enum st_sync_consent to);
-/* Whether a push to the remote would reach only an address that may have the ledger. Needs no lock. */
-enum st_code st_sync_may_push_ledger(struct st_git *git, const char *state_dir, const char *remote,
-                                     bool *out);
+/* Whether a push to the remote would reach only an address that may have the ledger. Needs no lock.
+ * ST_UNAVAILABLE: it would reach several. */
+enum st_code st_sync_may_push_ledger(const char *state_dir, const char *name,
+                                     const struct st_git_remote *remote, bool *out,
+                                     struct st_fault *fault);
 /* The remotes of the file, newline after each, appended to *out. A URL that another line covers is left out. */
 enum st_code st_sync_remotes(struct st_log *log, struct st_buf *out, struct st_fault *fault);
 /* Up to 0.7.0, the files in <state>/sync had whole URLs. The caller has the lock, or a private copy. */
@@ -177,6 +184,8 @@ void st_sync_remove_logins(const struct st_env *env, const char *state_dir,
 bool st_sync_has_new_login(const struct st_sync *y);
 
 enum st_code st_sync_look(struct st_sync *y);
+/* The same from a listing, for a dry run. */
+enum st_code st_sync_look_without_fetch(struct st_sync *y);
 
 /*
  * A mark stands for the state of the repository's references. It comes from the times of

@@ -4,7 +4,6 @@
 #ifndef ST_SYNC_SYNC_INTERNAL_H
 #define ST_SYNC_SYNC_INTERNAL_H
 
-#include "base/git/git_import.h"
 #include "base/git/git_layout.h"
 #include "engine/store/log/snapshot_file.h"
 #include "engine/sync/sync.h"
@@ -12,6 +11,10 @@
 /* What a replica publishes, and where it is kept once it was fetched. */
 #define ST_REF_PREFIX    "refs/strata/"
 #define ST_REMOTE_PREFIX "refs/strata-remote/"
+
+/* The ledger's ref goes only with a push up to this size. The machine cannot renew a lease meanwhile, and
+ * after a lost race for that ref the records may have to go again. Bytes. */
+#define ST_JOINT_SIZE_MAX ((size_t)8 * 1024 * 1024)
 
 /* The end of a reference's name: <replica>, or <replica>-<generation, 8 digits>. */
 struct st_ref_name {
@@ -60,13 +63,14 @@ enum st_code st_sync_refuse(struct st_sync *y, struct st_remote_ref *ref);
 /* The caller releases out->text, also after a failure. */
 enum st_code st_sync_listing_ask(struct st_sync_listing *out, struct st_git *git,
                                  const struct st_log *log, const char *address);
-/* The first part of st_sync_look(): what the remote has, and what of it is here. */
+/* Asks what the remote has, and reads what of it is here. */
 enum st_code st_sync_list(struct st_sync *y);
-/* The same from one fetch, which brings all refs, and that of the ledger into ST_GIT_FETCHED_REF. */
+/* The same with one fetch, after which all is here. */
 enum st_code st_sync_list_by_fetch(struct st_sync *y);
-/* Fetches what is listed, not here, and not received. References whose objects are gone are
- * dropped. */
+/* Fetches all of Strata's refs into y->space, and removes those that the remote no longer has. */
 enum st_code st_sync_fetch(struct st_sync *y);
+/* Adds the way out to the fault of a fetch or a listing. */
+void st_sync_advise(struct st_sync *y, enum st_code code);
 /* Whether the log has the record that a piece ends with. If the record is archived, its
  * fingerprint in the snapshot decides. If a segment has it, the reader stands behind it. */
 enum st_code st_sync_has_end(struct st_sync *y, struct st_log_reader *r,
@@ -75,10 +79,6 @@ enum st_code st_sync_has_end(struct st_sync *y, struct st_log_reader *r,
 enum st_code st_sync_has(struct st_sync *y, const struct st_piece *piece, bool *yes);
 /* st_git_must() with `input` as standard input. Releases the input. */
 enum st_code st_sync_feed(struct st_sync *y, struct st_git_call call, struct st_buf *input);
-/* Reads our own reference and those fetched from the remote, as they are here now. */
-enum st_code st_sync_local_refs(struct st_sync *y);
-/* The same for those that were just fetched, usually without another process. */
-enum st_code st_sync_fetched_refs(struct st_sync *y);
 
 /* --- known_commits.c -------------------------------------------------------------------------- */
 
@@ -144,6 +144,7 @@ struct st_publication {
 
 /* Commits what is new, up to y->push_size_max, and moves our own reference here. */
 enum st_code st_sync_publish(struct st_sync *y);
+/* Pushes our own reference if the remote lacks y->commit, and with it y->joint, which it ends. */
 enum st_code st_sync_push(struct st_sync *y);
 
 /* Sets y->renewed if a new generation is due. The receive lock is held. */
@@ -163,6 +164,8 @@ enum st_code st_publication_add_piece(struct st_publication *k, struct st_piece 
 /* Commits k->next, moves our own reference here, and sets y->commit. */
 enum st_code st_publication_commit(struct st_publication *k, struct st_str manifest,
                                    struct st_str taken);
+/* Makes the commit of y->joint, unless a publication has made it. */
+void st_sync_commit_joint(struct st_sync *y);
 /* Appends our heartbeats. */
 void st_sync_board_format(struct st_sync *y, struct st_buf *out);
 /* Appends the entry `taken` of the next commit. Returns whether our last commit says less. */

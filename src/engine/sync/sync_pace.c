@@ -13,8 +13,6 @@
 /* Afterwards, the interval is this part of the time without a change. */
 #define IDLE_DIVISOR 60
 
-/* An answer often follows within this time, and takes the confirmation along. */
-#define CONFIRM_MS 15000
 /* Neither a confirmation nor one busy machine takes the last pushes, which a change of any machine needs. */
 #define RESERVED_PUSHES 2
 #define RIVALRY_MS      (5 * MINUTE_MS)
@@ -42,13 +40,13 @@ void st_sync_pace_note_push(struct st_sync_pace *pace, bool is_own, uint64_t now
     pace->active_ms = now_ms;
 }
 
-/* From when on `count` more pushes keep to `limit` a minute. Machines that push together can exceed it, and
+/* From when on one more push keeps to `limit` a minute. Machines that push together can exceed it, and
  * the longer periods make up for that. */
-static uint64_t room_ms(const struct st_push_times *times, unsigned count, unsigned limit)
+static uint64_t room_ms(const struct st_push_times *times, unsigned limit)
 {
     uint64_t at_ms = 0;
     for (unsigned minutes = 1; minutes <= ST_PACE_MINUTES; minutes++) {
-        uint64_t last_to_expire_ms = times->ms[minutes * limit - count];
+        uint64_t last_to_expire_ms = times->ms[minutes * limit - 1];
         if (last_to_expire_ms != 0)
             at_ms = MAX(at_ms, last_to_expire_ms + minutes * MINUTE_MS);
     }
@@ -64,11 +62,11 @@ static uint64_t hesitation_ms(const struct st_sync_pace *pace, uint64_t at_ms)
 
 static uint64_t change_ms(const struct st_sync_pace *pace)
 {
-    uint64_t at_ms = room_ms(&pace->all, pace->push_count, ST_PUSHES_A_MINUTE);
+    uint64_t at_ms = room_ms(&pace->all, ST_PUSHES_A_MINUTE);
     bool has_rival = pace->rival_ms != 0 && pace->changed_ms < pace->rival_ms + RIVALRY_MS;
     if (has_rival) {
         unsigned share = ST_PUSHES_A_MINUTE - RESERVED_PUSHES;
-        at_ms = MAX(at_ms, room_ms(&pace->own, pace->push_count, share));
+        at_ms = MAX(at_ms, room_ms(&pace->own, share));
         if (at_ms > pace->changed_ms)
             at_ms += hesitation_ms(pace, at_ms);
     }
@@ -77,8 +75,9 @@ static uint64_t change_ms(const struct st_sync_pace *pace)
 
 static uint64_t confirmation_ms(const struct st_sync_pace *pace)
 {
-    uint64_t at_ms = room_ms(&pace->all, 1, ST_PUSHES_A_MINUTE - RESERVED_PUSHES);
-    return MIN(MAX(at_ms, pace->owed_ms + CONFIRM_MS), pace->owed_ms + PATIENCE_MS);
+    uint64_t at_ms = room_ms(&pace->all, ST_PUSHES_A_MINUTE - RESERVED_PUSHES);
+    uint64_t quiet_ms = MAX(pace->owed_ms, pace->rival_ms) + ST_CONFIRM_PAUSE_MS;
+    return MIN(MAX(at_ms, quiet_ms), pace->owed_ms + PATIENCE_MS);
 }
 
 /* A round sends all that waits. So while a change waits, a confirmation goes with it. */

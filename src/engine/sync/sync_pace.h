@@ -17,6 +17,10 @@
 /* The limit also holds for the average of so many minutes. */
 #define ST_PACE_MINUTES 3
 
+/* A confirmation waits until no other machine has pushed for this long. An answer often follows by then and
+ * takes it along, and one confirmation covers a whole series of changes. */
+#define ST_CONFIRM_PAUSE_MS 30000
+
 /* The latest pushes, the newest first. */
 struct st_push_times {
     uint64_t ms[ST_PACE_MINUTES * ST_PUSHES_A_MINUTE];
@@ -29,7 +33,6 @@ struct st_sync_pace {
     unsigned failures; /* of the last rounds, in a row */
 
     uint64_t changed_ms; /* since when a change of this replica waits */
-    unsigned push_count; /* that sending it takes */
     uint64_t owed_ms;    /* since when anything less urgent waits, such as a confirmation */
 
     struct st_push_times all, own;

@@ -7,6 +7,7 @@
 #include "actions/pending/cases.h"
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/ledger_home.h"
+#include "api/internal/remote_ledger.h"
 #include "api/internal/sync_service.h"
 #include "base/git/git_url.h"
 #include "base/util/alloc.h"
@@ -421,7 +422,7 @@ static bool has_login(struct cli *c, const char *url)
     return strcmp(shown, url) != 0;
 }
 
-static int cmd_sync(struct cli *c)
+static int run_sync(struct cli *c)
 {
     if (cli_given(c, &opt_before_push))
         return before_push(c);
@@ -469,6 +470,13 @@ static int cmd_sync(struct cli *c)
     return sync_now(&y);
 }
 
+static int cmd_sync(struct cli *c)
+{
+    int status = run_sync(c);
+    st_background_resume(c->s);
+    return status;
+}
+
 /* clang-format off */
 const struct cli_command cli_sync_commands[] = {
     {"sync", "[REMOTE]", 0, 1,
@@ -510,7 +518,7 @@ const struct cli_command cli_sync_commands[] = {
       {"strata sync origin", "asks only the first time"},
       {"strata sync origin --unit", "and from now on in the background, also after a reboot"},
       {"strata sync origin --dry-run", "show what would be sent, and whether there is news"}},
-     cmd_sync, 0},
+     cmd_sync, CLI_SYNCS},
     {0},
 };
 /* clang-format on */

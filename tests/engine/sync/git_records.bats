@@ -83,7 +83,7 @@ snapshot() { # all that `uninit` has to put back
     printf '#!/bin/sh\necho "$*" >>%q\nexec %q "$@"\n' "$PWD/calls" "$(command -v git)" >bin/git
     chmod +x bin/git
     PATH=$PWD/bin:$PATH "$STRATA" -C a sync origin --before-push
-    hasnt "$(cat calls)" ls-remote
+    hasnt "$(cat calls)" " fetch "
     hasnt "$(cat calls)" porcelain
     git init -q --bare other
     "$STRATA" -C a fact set api port 1 >/dev/null

@@ -96,6 +96,21 @@ has_sent() { # has_sent REPLICA COUNT
     cmp a/notes.md b/notes.md
 }
 
+@test "a series of saves takes one push each, and the receiver confirms none of them at once" {
+    serve a 1s
+    serve b 1s
+    soon rests a
+    soon rests b
+    : >a.trace
+    : >b.trace
+    for number in {1..3}; do
+        echo "- save $number" >>a/notes.md
+        soon grep -q "save $number" b/notes.md
+    done
+    same "$(commands a | grep -cx push)" 3
+    (($(commands b | grep -cx push) <= SECONDS / 30))
+}
+
 @test "after an outage of the remote, the service sends what has waited" {
     serve a 1s
     mv hub away

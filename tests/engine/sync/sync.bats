@@ -205,7 +205,7 @@ slow_git() { # a git whose calls over the network take two seconds longer
     cat >bin/git <<EOF
 #!/bin/sh
 PATH=$PATH
-case " \$* " in *" ls-remote "*) sleep 2 ;; esac
+case " \$* " in *" fetch "*) sleep 2 ;; esac
 exec git "\$@"
 EOF
     chmod +x bin/git
@@ -960,7 +960,7 @@ forge() { # forge REF MODE NAME FILE: adds an entry to the tree of a reference o
     git -C b config remote.origin.uploadpack "$PWD/served"
     sync b origin --yes
     same "$(get b x4 n3)" 3
-    same "$(wc -l <calls)" 2 # what is there, and all that is new
+    same "$(wc -l <calls)" 1
     try_in 0 b sync origin --git-records
     has "$stderr" "a partial clone"
     hasnt "$(git -C b config --get-all remote.origin.fetch)" strata

@@ -50,7 +50,7 @@ static void test_a_push_of_another_machine_ends_the_idle_time(void **state)
 static void test_claims_that_use_up_all_pushes_delay_a_change_by_two_minutes(void **state)
 {
     (void)state;
-    struct st_sync_pace pace = {.changed_ms = START_MS, .push_count = 2};
+    struct st_sync_pace pace = {.changed_ms = START_MS};
     uint64_t now_ms = START_MS - MINUTE_MS;
     for (; st_sync_pace_send_ms(&pace) > now_ms || now_ms < START_MS; now_ms += SECOND_MS)
         st_sync_pace_note_push(&pace, false, now_ms);
@@ -99,13 +99,10 @@ static void look(struct fleet *f, size_t index)
 static void send_waiting(struct fleet *f, size_t index)
 {
     struct st_sync_pace *pace = &f->machines[index].pace;
-    unsigned count = pace->changed_ms != 0 ? pace->push_count : 1;
-    for (unsigned i = 0; i < count; i++) {
-        assert_true(f->push_count < PUSHES_MAX);
-        f->pushes[f->push_count].machine = index;
-        f->pushes[f->push_count].began_ms = f->now_ms;
-        f->pushes[f->push_count++].edited_ms = pace->changed_ms;
-    }
+    assert_true(f->push_count < PUSHES_MAX);
+    f->pushes[f->push_count].machine = index;
+    f->pushes[f->push_count].began_ms = f->now_ms;
+    f->pushes[f->push_count++].edited_ms = pace->changed_ms;
     pace->changed_ms = pace->owed_ms = 0;
     f->machines[index].busy_until_ms = f->now_ms + PUSH_MS;
 }
@@ -132,10 +129,9 @@ static void run_hour(struct fleet *f, const uint64_t *periods_ms, size_t count, 
 {
     *f = (struct fleet){.count = count};
     for (size_t i = 0; i < count; i++)
-        f->machines[i] =
-            (struct machine){.pace = {.seed = i * 7919, .active_ms = START_MS, .push_count = 2},
-                             .edit_period_ms = periods_ms[i],
-                             .next_edit_ms = START_MS + i * apart_ms};
+        f->machines[i] = (struct machine){.pace = {.seed = i * 7919, .active_ms = START_MS},
+                                          .edit_period_ms = periods_ms[i],
+                                          .next_edit_ms = START_MS + i * apart_ms};
 
     for (f->now_ms = START_MS; f->now_ms < START_MS + 60 * MINUTE_MS; f->now_ms += STEP_MS)
         for (size_t i = 0; i < count; i++)
@@ -152,6 +148,33 @@ static void test_an_isolated_edit_waits_only_for_the_next_look(void **state)
         run_hour(&f, periods_ms, 2, apart_ms);
         assert_in_range(f.longest_delay_ms, 1, PUSH_MS + 3 * SECOND_MS);
     }
+}
+
+static void test_a_reader_confirms_a_series_of_edits_every_two_minutes(void **state)
+{
+    (void)state;
+    static struct fleet f;
+    const uint64_t periods_ms[] = {25 * SECOND_MS, 0};
+    run_hour(&f, periods_ms, 2, 0);
+
+    size_t confirmations = 0;
+    for (size_t i = 0; i < f.push_count; i++)
+        confirmations += f.pushes[i].machine == 1;
+    assert_in_range(confirmations, 25, 30);
+}
+
+static void test_a_confirmation_goes_alone_after_a_pause(void **state)
+{
+    (void)state;
+    struct st_sync_pace pace = {.owed_ms = START_MS};
+    st_sync_pace_note_push(&pace, false, START_MS);
+    assert_int_equal(st_sync_pace_send_ms(&pace), START_MS + 30 * SECOND_MS);
+
+    st_sync_pace_note_push(&pace, false, START_MS + 10 * SECOND_MS);
+    assert_int_equal(st_sync_pace_send_ms(&pace), START_MS + 40 * SECOND_MS);
+
+    pace.changed_ms = START_MS + 12 * SECOND_MS;
+    assert_int_equal(st_sync_pace_send_ms(&pace), pace.changed_ms);
 }
 
 static void test_busy_machines_share_six_pushes_a_minute(void **state)
@@ -176,6 +199,8 @@ int main(void)
         cmocka_unit_test(test_a_push_of_another_machine_ends_the_idle_time),
         cmocka_unit_test(test_claims_that_use_up_all_pushes_delay_a_change_by_two_minutes),
         cmocka_unit_test(test_an_isolated_edit_waits_only_for_the_next_look),
+        cmocka_unit_test(test_a_reader_confirms_a_series_of_edits_every_two_minutes),
+        cmocka_unit_test(test_a_confirmation_goes_alone_after_a_pause),
         cmocka_unit_test(test_busy_machines_share_six_pushes_a_minute),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -25,6 +25,7 @@ load ../../support/sync_helpers
     git -C a config gc.autoDetach false
     write b news
     sync b
+    touch -d '61 minutes ago' a/.git/strata/sync/maintained
     GIT_TRACE=$PWD/trace sync a
     grep -q "git repack" trace
     git -C a cat-file -e "$old"

@@ -44,13 +44,16 @@ static bool expects_same_tip(const struct st_git_engine *g)
     return g->reached_ns != 0 && (has_listened || !is_busy);
 }
 
+bool st_git_is_at_tip(struct st_git_engine *g)
+{
+    return is_ready(&g->cursor) && st_git_copy_read(g) == ST_OK &&
+           st_chain_equal(&g->end, &g->cursor.header.after);
+}
+
 /* A push on an old tip only fails. So a handle that has just fetched does not fetch again. */
 bool st_git_may_skip_fetch(struct st_git_engine *g)
 {
-    if (!expects_same_tip(g) || st_git_has_lost_on_tip(g))
-        return false;
-    return is_ready(&g->cursor) && st_git_copy_read(g) == ST_OK &&
-           st_chain_equal(&g->end, &g->cursor.header.after);
+    return expects_same_tip(g) && !st_git_has_lost_on_tip(g) && st_git_is_at_tip(g);
 }
 
 static enum st_code append_turn(struct st_git_engine *g, void *waiter)
@@ -299,13 +302,13 @@ static int end_at_any(void *unused, const char *name)
 }
 
 /* Within a turn. */
-static bool has_tip(struct st_git_engine *g, const char *tip)
+static bool is_current(struct st_git_engine *g, const char *tip, uint64_t asked_ns)
 {
     const struct st_env *env = g->file->log.env;
     st_git_cursor_load(g);
-    bool is_same = is_ready(&g->cursor) && strcmp(g->cursor.tip, tip) == 0;
-    return is_same && env->list(env->ctx, st_git_path(g, "queue").text, end_at_any, NULL) >= 0 &&
-           st_git_copy_read(g) == ST_OK && st_chain_equal(&g->end, &g->cursor.header.after);
+    bool has_read_it = strcmp(g->cursor.tip, tip) == 0 || g->cursor.contact.heard_ns > asked_ns;
+    bool has_no_entries = env->list(env->ctx, st_git_path(g, "queue").text, end_at_any, NULL) >= 0;
+    return has_read_it && has_no_entries && st_git_is_at_tip(g);
 }
 
 bool st_git_ledger_confirm_tip(struct st_ledger *s, const char *tip, uint64_t asked_ns)
@@ -315,7 +318,7 @@ bool st_git_ledger_confirm_tip(struct st_ledger *s, const char *tip, uint64_t as
     int fd = env->open(env->ctx, st_git_path(g, "send.lock").text, ST_OPEN_WRITE);
     g->has_turn = fd >= 0 && env->lock_try(env->ctx, fd) >= 0;
 
-    bool is_confirmed = g->has_turn && has_tip(g, tip);
+    bool is_confirmed = g->has_turn && is_current(g, tip, asked_ns);
     if (is_confirmed && asked_ns > g->cursor.contact.heard_ns) {
         g->cursor.contact.heard_ns = asked_ns;
         is_confirmed = st_git_cursor_store(g) == ST_OK;

@@ -78,8 +78,12 @@ struct st_git_engine {
     uint64_t reached_ns;          /* when the remote last answered it */
     uint64_t gave_up_ns;          /* when it last gave up on the remote, and why: */
     struct st_fault outage;
-    bool has_fetched_ref;   /* the caller has fetched, so a turn only reads the clone */
     uint64_t written_count; /* records, by an ephemeral clone */
+
+    /* Of this turn. */
+    const struct st_git_fetched *fetched; /* it stands in for the turn's fetch; may be NULL */
+    struct st_git_remote remote;          /* see st_git_remote_load() */
+    char remote_name[sizeof((struct st_shared_settings *)0)->remote];
 
     /* What a turn leaves for the time after it. */
     bool request_failed, got_records, has_fetched;
@@ -119,6 +123,8 @@ static inline bool st_git_is_ephemeral(const struct st_git_engine *g)
 /* Sets f->git, but not the handle's engine. */
 enum st_code st_git_engine_open(struct st_file *f, const struct st_shared_settings *settings);
 void st_git_engine_close(struct st_git_engine *g);
+/* Whether the ledger is open, and the copy ends at the cursor's tip. If so, it has read the copy. */
+bool st_git_is_at_tip(struct st_git_engine *g);
 /* Whether a turn may push on the cursor's tip without a fetch. If so, it has read the copy. */
 bool st_git_may_skip_fetch(struct st_git_engine *g);
 
@@ -132,7 +138,13 @@ enum st_code st_git_cursor_store(struct st_git_engine *g);
 /* Notes that the last call was refused with these words, and fails with the way out. */
 enum st_code st_ledger_ref_refused(struct st_git_engine *g, const char *remote,
                                    enum st_git_request request, const char *words);
+/* Sets g->remote, which a turn reads only once for a name. */
+enum st_code st_git_remote_load(struct st_git_engine *g, const char *name);
+bool st_git_may_use_fetched(const struct st_git_engine *g);
+/* Uses g->fetched if it may, and otherwise clears that. */
 enum st_code st_ledger_ref_fetch(struct st_git_engine *g, char tip[ST_OBJECT_ID_SIZE]);
+/* After a snapshot that a sync has fetched: lets go of the commits that it has replaced. */
+void st_ledger_ref_keep_only(struct st_git_engine *g, const char *tip);
 /* The commits after `known` ("": all) up to the tip, oldest first, one on each line. */
 enum st_code st_ledger_ref_list(struct st_git_engine *g, const char *known, const char *tip,
                                 struct st_buf *out);
@@ -154,6 +166,10 @@ struct st_git_push {
 void st_git_push_release(struct st_git_push *push);
 void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
                      const struct st_git_batch *batch);
+/* Makes the script print its last commit. */
+void st_git_push_finish(struct st_git_push *push);
+/* The option of a push that replaces the cursor's tip, and no other. */
+void st_git_lease_format(const struct st_git_engine *g, char out[ST_GIT_LEASE_SIZE]);
 /* Sets push->commit. */
 enum st_code st_ledger_ref_make(struct st_git_engine *g, struct st_git_push *push);
 /* Replaces the cursor's tip, and no other. */
@@ -285,6 +301,8 @@ struct st_git_turn {
     uint64_t began_ms;
     uint64_t wait_ms, limit_ms; /* of its request: the time for an answer, and when it gives up */
     bool has_fetched, has_won, has_lost;
+    int lock_fd;       /* only after st_git_turn_enter() */
+    bool was_deferred; /* the same */
 };
 void st_git_rivals_load(struct st_git_engine *g);
 /* Whether the machine's last race was lost by a push that expected the cursor's tip. */
@@ -301,12 +319,20 @@ struct st_git_goal {
     bool (*is_unsettled)(struct st_git_engine *g, void *arg);
     enum st_code (*turn)(struct st_git_engine *g, void *arg);
     void *arg;
-    uint64_t wait_ms;  /* 0: as long as an entry may take */
-    bool yields;       /* it can wait for the turns of other machines */
-    uint64_t lease_ms; /* of the lease that it is for; 0: none */
+    uint64_t wait_ms;                     /* 0: as long as an entry may take */
+    bool yields;                          /* it can wait for the turns of other machines */
+    uint64_t lease_ms;                    /* of the lease that it is for; 0: none */
+    const struct st_git_fetched *fetched; /* for its first turn; may be NULL */
 };
 /* Takes turns until the goal is reached, or the time is up. */
 enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal);
+
+/* One turn whose steps the caller takes itself, with the time limits of `like`. False: another process has
+ * the turn for more than a moment, or the ledger has left the remote. */
+bool st_git_turn_enter(struct st_git_engine *g, const struct st_git *like, struct st_git_turn *out);
+void st_git_turn_leave(struct st_git_engine *g, struct st_git_turn *turn);
+/* A sync has begun after the cursor's tip was read. */
+void st_git_note_sync(struct st_git_engine *g);
 
 /* The usual start of a turn: receives, and fails unless entries can be ordered. */
 enum st_code st_git_turn_begin(struct st_git_engine *g);

@@ -85,61 +85,31 @@ bool st_git_ledger_is_at(struct st_ledger *s, const char *home)
 
 /* --- transports ------------------------------------------------------------------------------- */
 
-/* What Git's configuration says about a remote. The texts lie in the caller's buffer. */
-struct remote_config {
-    struct st_str url;
-    bool has_push_url, has_helper;
-};
-
-static struct remote_config read_config(struct st_git_engine *g, const char *remote,
-                                        struct st_buf *listing)
-{
-    struct remote_config config = {0};
-    (void)st_git_ask(&g->git, listing, "config", "--null", "--get-regexp", "^remote\\.");
-    for (struct st_str rest = st_buf_str(listing); rest.n > 0;) {
-        struct st_str item = st_take_until(&rest, '\0');
-        if (!st_take_text(&item, "remote.") || !st_take_text(&item, remote))
-            continue;
-
-        struct st_str key = st_take_until(&item, '\n');
-        config.has_helper |= st_str_equal(key, ST_STR(".vcs"));
-        config.has_push_url |= st_str_equal(key, ST_STR(".pushurl"));
-        if (st_str_equal(key, ST_STR(".url")))
-            config.url = item;
-    }
-    return config;
-}
-
 /* `git remote set-url` may run between the check of an address and the push. So the push gets that URL as a
  * setting. Git would add it to a configured push URL, and rewrite it differently, so those go without. */
-static void pin_url(struct st_git_candidate *c, struct remote_config config)
+static void pin_url(struct st_git_candidate *c, const struct st_git_remote *remote)
 {
-    char url[ST_PATH_SIZE], address[ST_PATH_SIZE];
-    (void)snprintf(url, sizeof url, "%.*s", (int)config.url.n,
-                   config.url.n > 0 ? config.url.p : "");
-    st_git_url_without_login(url, address, sizeof address);
-
+    const char *url = remote->url;
     int size = snprintf(c->pin, sizeof c->pin, "remote.%s.pushurl=%s", c->remote, url);
     if (size < 0 || size >= (int)sizeof c->pin)
         c->pin[0] = '\0';
-    if (config.has_push_url || !st_git_address_equal(address, c->address))
+    if (strcmp(url, remote->push_url) != 0)
         c->pin[0] = '\0';
 }
 
 enum st_code st_git_candidate_locate(struct st_git_engine *g, struct st_git_candidate *c)
 {
-    enum st_code code = st_git_remote_address(&g->git, c->remote, ST_GIT_FOR_PUSH, c->address);
+    enum st_code code = st_git_remote_load(g, c->remote);
     if (code != ST_OK)
         return code;
 
-    ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
-    struct remote_config config = read_config(g, c->remote, &listing);
-    pin_url(c, config);
+    st_git_url_address(&g->git, g->remote.push_url, c->address);
+    pin_url(c, &g->remote);
 
-    bool uses_helper = !st_git_address_is_native(c->address) || config.has_helper;
+    bool uses_helper = !st_git_address_is_native(c->address) || g->remote.has_helper;
     struct st_pathname allowed = st_path_in(g->file->state_dir, ST_GIT_HELPERS_FILE);
     if (!uses_helper || st_file_has_line(allowed.text, c->address))
-        return st_git_answered(&g->git);
+        return ST_OK;
 
     st_fail(g->fault, ST_UNAVAILABLE,
             "%s is reached through a Git remote helper, which may accept two pushes that race, so "
@@ -361,7 +331,11 @@ enum st_code st_git_consent_check(struct st_git_engine *g)
     char home[ST_PATH_SIZE];
     bool may_move = st_git_home_find(g, home) && !g->head.sealed;
     const char *remote = g->settings.remote, *state_dir = g->file->state_dir;
-    if (host->check_consent(g->file->host_arg, remote, may_move ? home : NULL, g->fault) == ST_OK)
+    enum st_code code = st_git_remote_load(g, remote);
+    if (code == ST_OK)
+        code = host->check_consent(g->file->host_arg, remote, &g->remote, may_move ? home : NULL,
+                                   g->fault);
+    if (code == ST_OK)
         return ST_OK;
 
     /* An earlier reason may be about a URL that the remote no longer has. */

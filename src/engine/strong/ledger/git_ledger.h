@@ -5,12 +5,15 @@
 #ifndef ST_GIT_LEDGER_H
 #define ST_GIT_LEDGER_H
 
+#include "base/git/git_remote.h"
 #include "engine/store/log/log.h"
 #include "engine/strong/ledger/ledger.h"
 
 #define ST_GIT_LEDGER_REF "refs/strata/ledger"
-/* Where a clone keeps what it has fetched of that. */
-#define ST_GIT_FETCHED_REF "refs/strata-ledger/fetched"
+/* See git_rivals.c. */
+#define ST_GIT_SIGNAL_REF "refs/strata/signal"
+/* Of the option --force-with-lease for that ref. Bytes. */
+#define ST_GIT_LEASE_SIZE 128
 /* In the state directory: the queue, the locks and the cursor. All of it may be lost. */
 #define ST_GIT_LEDGER_DIR "strong/git"
 /* Exists once the replica has had such a ledger. */
@@ -39,8 +42,8 @@ struct st_git_patience {
 struct st_git_host {
     bool (*repository)(void *arg, char git_dir[ST_PATH_SIZE]);
     /* `home` is the ledger's, for the hint; "": none is named; NULL: an approval would move nothing. */
-    enum st_code (*check_consent)(void *arg, const char *remote, const char *home,
-                                  struct st_fault *fault);
+    enum st_code (*check_consent)(void *arg, const char *name, const struct st_git_remote *remote,
+                                  const char *home, struct st_fault *fault);
     /* The home in the project's committed file; "": it names none for this workspace. */
     void (*project_home)(void *arg, char out[ST_NAME_SIZE_MAX + 1]);
     void (*met)(void *arg, uint64_t replica, struct st_str name);
@@ -51,6 +54,15 @@ struct st_git_host {
     const struct st_op *(*version_due)(void *arg);
     void (*records_arrived)(void *arg);
     struct st_git_patience (*patience)(void *arg);
+};
+
+/* What the fetch of a sync has brought of the ledger. A turn can use that instead of fetching, unless
+ * another turn has read a different tip meanwhile, which may be a later one. */
+struct st_git_fetched {
+    char tip[ST_OBJECT_ID_SIZE];    /* "": the remote has no ledger */
+    char signal[ST_OBJECT_ID_SIZE]; /* "": none */
+    uint64_t asked_ns;              /* when that fetch began, on the boot clock */
+    char known[ST_OBJECT_ID_SIZE];  /* the tip that this machine had read before then; "": none */
 };
 
 /* Borrows all three. A ledger without a host only reads its copy. */
@@ -83,11 +95,9 @@ struct st_git_ledger_move {
 };
 /* From this replica, or from another repository, where it seals the ledger. */
 enum st_code st_git_ledger_move_to(struct st_ledger *s, struct st_git_ledger_move *move);
-/* Attaches this replica if the remote has the current ledger of its workspace. `tip` is what the remote
- * has listed. */
-enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const char *tip);
-/* The same, and receives the entries, from ST_GIT_FETCHED_REF, which the caller has just fetched. */
-enum st_code st_git_ledger_join_fetched(struct st_ledger *s, const char *remote);
+/* Attaches this replica if the remote has the current ledger of its workspace, and receives the entries. */
+enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote,
+                                const struct st_git_fetched *fetched);
 
 /* --- only if st_ledger_remote() is set --------------------------------------------------------- */
 
@@ -102,8 +112,8 @@ enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms);
  * that this machine is present. With `wait_ms` 0, it waits as long as an entry does. */
 enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uint64_t wait_ms);
 
-/* A listing that began at `asked_ns` has shown this tip. True: the copy ends there and no entry waits, so
- * that counts as a fetch. Neither waits nor uses the network. */
+/* A listing that began at `asked_ns` has shown this tip. True: the copy ends there or was brought up to
+ * date since, and no entry waits. So that counts as a fetch. Neither waits nor uses the network. */
 bool st_git_ledger_confirm_tip(struct st_ledger *s, const char *tip, uint64_t asked_ns);
 
 /* Whether this machine leaves the remote to others for the moment. */

@@ -20,6 +20,15 @@ static enum st_code pursue_patiently(struct st_git_engine *g,
         g, (struct st_git_goal){.turn = turn, .arg = arg, .wait_ms = ST_GIT_NETWORK_WAIT_MS});
 }
 
+static enum st_code pursue_with_fetched(struct st_git_engine *g,
+                                        enum st_code (*turn)(struct st_git_engine *g, void *arg),
+                                        void *arg, const struct st_git_fetched *fetched)
+{
+    struct st_git_goal goal = {
+        .turn = turn, .arg = arg, .wait_ms = ST_GIT_NETWORK_WAIT_MS, .fetched = fetched};
+    return st_git_pursue(g, goal);
+}
+
 /* --- attaching -------------------------------------------------------------------------------- */
 
 /* Lets a replica that is not attached speak to the remote. */
@@ -90,7 +99,14 @@ static enum st_code attach(struct st_git_engine *g)
     return code == ST_OK ? st_engine_follow(g->file) : code;
 }
 
-static enum st_code join(struct st_ledger *s, const char *remote, const char *tip, bool is_fetched)
+static enum st_code receive_turn(struct st_git_engine *g, void *unused)
+{
+    (void)unused;
+    return st_git_receive(g);
+}
+
+enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote,
+                                const struct st_git_fetched *fetched)
 {
     struct st_file *f = st_file_of(s->order);
     bool decides = st_ledger_here(s);
@@ -100,13 +116,12 @@ static enum st_code join(struct st_ledger *s, const char *remote, const char *ti
     if (code != ST_OK)
         return code;
 
-    /* After a move out, the ref stays. Each later sync lists it, and need not fetch it. */
+    /* After a move out, the ref stays. Each later sync finds it, and need not read it. */
     struct st_git_engine *g = f->git;
-    g->has_fetched_ref = is_fetched;
     st_git_cursor_load(g);
     bool has_new_home = false;
-    if (strcmp(tip, g->cursor.tip) != 0 || g->cursor.header.state != ST_BATCH_SEALED)
-        code = pursue_patiently(g, look_turn, &has_new_home);
+    if (strcmp(fetched->tip, g->cursor.tip) != 0 || g->cursor.header.state != ST_BATCH_SEALED)
+        code = pursue_with_fetched(g, look_turn, &has_new_home, fetched);
 
     /* At an old home, the replica attaches too, so that it learns the new address. */
     struct st_git_header there = g->cursor.header;
@@ -119,33 +134,11 @@ static enum st_code join(struct st_ledger *s, const char *remote, const char *ti
         return pursue_patiently(g, stop_outdated_turn, NULL);
 
     /* A rival of the same generation attaches too. Its copy has forked, so both sides stop. */
-    return there.generation >= g->head.generation ? attach(g) : ST_OK;
-}
-
-enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote, const char *tip)
-{
-    return join(s, remote, tip, false);
-}
-
-static enum st_code receive_turn(struct st_git_engine *g, void *unused)
-{
-    (void)unused;
-    enum st_code code = st_git_receive(g);
-
-    /* After a sync, or after Git has pruned objects, the next turn needs the remote. */
-    g->has_fetched_ref = false;
-    return code;
-}
-
-enum st_code st_git_ledger_join_fetched(struct st_ledger *s, const char *remote)
-{
-    enum st_code code = join(s, remote, "", true);
-    struct st_git_engine *g = st_file_of(s->order)->git;
-    if (code == ST_OK && st_ledger_remote(s) != NULL)
-        code = pursue_patiently(g, receive_turn, NULL);
-    if (g != NULL)
-        g->has_fetched_ref = false;
-    return code;
+    if (there.generation < g->head.generation)
+        return ST_OK;
+    code = attach(g);
+    bool is_attached = code == ST_OK && st_ledger_remote(s) != NULL;
+    return is_attached ? pursue_with_fetched(g, receive_turn, NULL, fetched) : code;
 }
 
 enum st_code st_git_ledger_rename(struct st_ledger *s, const char *remote)

@@ -12,6 +12,7 @@
 #include "engine/strong/ledger/rewrite.h"
 
 #include <inttypes.h>
+#include <sys/param.h>
 
 /* The commits that are being read. */
 struct git_arrival {
@@ -220,6 +221,8 @@ static enum st_code list_needed(struct git_arrival *in)
      * of a machine nor the age of a batch is known. */
     g->cursor.peers.complete_ms = st_git_now_ns(g) / ST_NS_PER_MS;
     g->cursor.contact.heard_ns = 0;
+    if (g->fetched != NULL && g->cursor.tip[0] != '\0')
+        st_ledger_ref_keep_only(g, in->tip);
     code = list_after(in, "");
     g->cursor.jobs = (struct st_git_jobs){.complete_s = in->start_wall_ms / 1000};
     g->cursor.history = (struct st_git_history){.began_ms = in->start_wall_ms};
@@ -337,6 +340,8 @@ enum st_code st_git_receive(struct st_git_engine *g)
     struct st_git_cursor *c = &g->cursor;
     uint64_t asked_ns = st_git_now_ns(g);
     enum st_code code = st_ledger_ref_fetch(g, in.tip);
+    if (g->fetched != NULL) /* a later request may have shown the same tip */
+        asked_ns = MAX(g->fetched->asked_ns, c->contact.heard_ns);
     if (code == ST_OK)
         code = st_git_copy_read(g);
 

@@ -1,7 +1,6 @@
 /* git_ref.c - fetching, reading and swapping the ledger's ref. */
 #include "engine/strong/ledger/git_engine.h"
 
-#include "base/git/git_import.h"
 #include "base/git/git_layout.h"
 #include "base/git/git_repair.h"
 
@@ -9,21 +8,35 @@
 #include <stdio.h>
 
 /* In the clone. They keep the objects, and tell a fetch what is here. */
-#define FETCHED_REF ST_GIT_FETCHED_REF
+#define FETCHED_REF "refs/strata-ledger/fetched"
 #define MADE_REF    "refs/strata-ledger/made"
 #define HEARD_REF   "refs/strata-ledger/signal"
-/* On the remote; see git_rivals.c. */
-#define SIGNAL_REF "refs/strata/signal"
 /* The file `replaces` has the start of each commit's id that snapshots have replaced, oldest first. */
 #define REPLACED_DIGITS   15
 #define REPLACED_SIZE_MAX ((size_t)65536 * (REPLACED_DIGITS + 1))
 /* Beyond its limit, a batch may have one more entry, and a parcel that begins with whole segments. */
 #define BATCH_SIZE_MAX (12 * ST_GIT_BATCH_SIZE)
+/* For more new commits, a process of `git rev-list` costs less than reading each. */
+#define WALKED_COMMITS_MAX 32
+/* A commit's header and its short message. Bytes. */
+#define COMMIT_SIZE_MAX 4096
 
 /* Only a turn writes these refs. So a lock that is there at its start was left by a killed Git. */
 static void remove_stale_lock(const struct st_git_engine *g, const char *ref)
 {
     (void)st_file_remove(st_path_in(g->git.dir, "%s.lock", ref).text);
+}
+
+enum st_code st_git_remote_load(struct st_git_engine *g, const char *name)
+{
+    if (strcmp(name, g->remote_name) == 0)
+        return ST_OK;
+
+    g->remote_name[0] = '\0';
+    if (st_git_remote_read(&g->git, name, g->file->records->identity.replica, &g->remote) != ST_OK)
+        return g->fault->code;
+    (void)snprintf(g->remote_name, sizeof g->remote_name, "%s", name);
+    return ST_OK;
 }
 
 /* --- failures --------------------------------------------------------------------------------- */
@@ -88,17 +101,28 @@ static enum st_code read_local_ref(struct st_git_engine *g, char id[ST_OBJECT_ID
                        ST_OBJECT_ID_SIZE);
 }
 
+bool st_git_may_use_fetched(const struct st_git_engine *g)
+{
+    const struct st_git_fetched *fetched = g->fetched;
+    if (fetched == NULL || fetched->tip[0] == '\0')
+        return false;
+    return strcmp(g->cursor.tip, fetched->known) == 0 || strcmp(g->cursor.tip, fetched->tip) == 0;
+}
+
 enum st_code st_ledger_ref_fetch(struct st_git_engine *g, char tip[ST_OBJECT_ID_SIZE])
 {
     static const char spec[] = "+" ST_GIT_LEDGER_REF ":" FETCHED_REF;
     /* Unlike a name, a pattern may match nothing. */
-    static const char signal[] = "+" SIGNAL_REF "*:" HEARD_REF "*";
+    static const char signal[] = "+" ST_GIT_SIGNAL_REF "*:" HEARD_REF "*";
     struct st_git_call call = {
         .args = ST_GIT_ARGS(ST_GIT_FETCH, "--", g->settings.remote, spec, signal), .network = true};
-    tip[0] = '\0';
-    if (g->has_fetched_ref)
-        return read_local_ref(g, tip);
+    if (st_git_may_use_fetched(g)) {
+        memmove(tip, g->fetched->tip, ST_OBJECT_ID_SIZE);
+        return ST_OK;
+    }
 
+    g->fetched = NULL;
+    tip[0] = '\0';
     remove_stale_lock(g, FETCHED_REF);
     remove_stale_lock(g, HEARD_REF);
     enum st_code code = st_git_must(&g->git, &call);
@@ -114,9 +138,49 @@ enum st_code st_ledger_ref_fetch(struct st_git_engine *g, char tip[ST_OBJECT_ID_
     return code == ST_OK ? read_local_ref(g, tip) : ST_OK;
 }
 
+void st_ledger_ref_keep_only(struct st_git_engine *g, const char *tip)
+{
+    remove_stale_lock(g, FETCHED_REF);
+    (void)st_git_do(&g->git, "update-ref", "--no-deref", FETCHED_REF, tip);
+}
+
+/* False: the commit has no parent, or cannot be read. */
+static bool read_parent(struct st_git_engine *g, const char *commit, char out[ST_OBJECT_ID_SIZE])
+{
+    struct st_str text;
+    (void)st_git_object_read(&g->git, commit, COMMIT_SIZE_MAX, &text);
+    (void)st_take_until(&text, '\n');
+    if (!st_take_text(&text, "parent "))
+        return false;
+
+    struct st_str parent = st_take_until(&text, '\n');
+    (void)snprintf(out, ST_OBJECT_ID_SIZE, "%.*s", (int)parent.n, parent.p);
+    return !st_text_starts(text, "parent ");
+}
+
+/* Usually a few batches follow the known one, and the process that reads them can list them too. */
+static bool list_by_parents(struct st_git_engine *g, const char *known, const char *tip,
+                            struct st_buf *out)
+{
+    char commits[WALKED_COMMITS_MAX + 1][ST_OBJECT_ID_SIZE];
+    size_t count = 0;
+    (void)snprintf(commits[0], sizeof commits[0], "%s", tip);
+    for (; strcmp(commits[count], known) != 0; count++)
+        if (count == WALKED_COMMITS_MAX || !read_parent(g, commits[count], commits[count + 1]))
+            return false;
+
+    st_buf_reset(out);
+    while (count > 0)
+        st_buf_printf(out, "%s\n", commits[--count]);
+    return !out->failed;
+}
+
 enum st_code st_ledger_ref_list(struct st_git_engine *g, const char *known, const char *tip,
                                 struct st_buf *out)
 {
+    if (known[0] != '\0' && list_by_parents(g, known, tip, out))
+        return ST_OK;
+
     const char *last = known[0] != '\0' ? known : NULL;
 
     /* Only `known` may be missing: an empty list for a pruned tip would look like a rewound ref. */
@@ -194,9 +258,11 @@ void st_git_push_add(struct st_git_engine *g, struct st_git_push *push,
 {
     struct st_buf *script = &push->script;
     bool follows_tip = script->n == 0 && g->cursor.tip[0] != '\0' && !push->is_signal;
+    remove_stale_lock(g, MADE_REF);
     st_buf_printf(script, "commit " MADE_REF "\nmark :1\n");
-    const struct st_identity *id = &g->file->records->identity;
-    st_git_add_people(&g->git, id->replica, id->name, script);
+    if (g->remote.author[0] == '\0')
+        (void)st_git_remote_load(g, g->settings.remote); /* a visited address has people too */
+    st_git_add_people(&g->remote, g->file->records->identity.name, script);
 
     st_buf_printf(script, "data <<END\nstrata: the ledger up to entry %" PRIu64 "\n",
                   batch->header.after.position);
@@ -243,6 +309,17 @@ static bool find_replaced_tip(struct st_git_engine *g, char tip[ST_OBJECT_ID_SIZ
     return tip[0] != '\0';
 }
 
+void st_git_push_finish(struct st_git_push *push)
+{
+    st_buf_add_text(&push->script, "\nget-mark :1\n");
+}
+
+void st_git_lease_format(const struct st_git_engine *g, char out[ST_GIT_LEASE_SIZE])
+{
+    (void)snprintf(out, ST_GIT_LEASE_SIZE, "--force-with-lease=" ST_GIT_LEDGER_REF ":%s",
+                   g->cursor.tip);
+}
+
 enum st_code st_ledger_ref_make(struct st_git_engine *g, struct st_git_push *push)
 {
     char tip[ST_OBJECT_ID_SIZE];
@@ -250,13 +327,13 @@ enum st_code st_ledger_ref_make(struct st_git_engine *g, struct st_git_push *pus
     if (replaces && add_replaced(g, tip, &push->script) != ST_OK)
         return g->fault->code;
 
-    st_buf_add_text(&push->script, "\nget-mark :1\ndone\n");
+    st_git_push_finish(push);
+    st_buf_add_text(&push->script, "done\n");
     if (push->script.failed)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 
     struct st_git_call call = {.args = ST_GIT_ARGS("fast-import", "--quiet", "--force", "--done"),
                                .input = st_buf_str(&push->script)};
-    remove_stale_lock(g, MADE_REF);
     if (st_git_make(&g->git, call, push->commit) == ST_OK)
         return ST_OK;
     return local_call_failed(g, g->cursor.tip);
@@ -285,10 +362,9 @@ enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *pus
     if (code != ST_OK)
         return code;
 
-    char mirror[sizeof g->settings.remote + 32], lease[128], spec[128];
+    char mirror[sizeof g->settings.remote + 32], lease[ST_GIT_LEASE_SIZE], spec[128];
     (void)snprintf(mirror, sizeof mirror, "remote.%s.mirror=false", remote);
-    (void)snprintf(lease, sizeof lease, "--force-with-lease=" ST_GIT_LEDGER_REF ":%s",
-                   g->cursor.tip);
+    st_git_lease_format(g, lease);
     (void)snprintf(spec, sizeof spec, "%s:" ST_GIT_LEDGER_REF, push->commit);
 
     /* Without a pin, the other setting only appears twice. */
@@ -315,6 +391,10 @@ enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *pus
 /* A new signal is a loose file wherever the tip is one. So usually no process is needed. */
 bool st_ledger_ref_signal(struct st_git_engine *g, char commit[ST_OBJECT_ID_SIZE])
 {
+    if (g->fetched != NULL) {
+        memcpy(commit, g->fetched->signal, ST_OBJECT_ID_SIZE);
+        return commit[0] != '\0';
+    }
     if (!st_exists(st_path_in(g->git.dir, FETCHED_REF).text))
         return st_git_line(&g->git, ST_GIT_ARGS("rev-parse", "--verify", HEARD_REF), commit,
                            ST_OBJECT_ID_SIZE) == ST_OK;
@@ -334,7 +414,7 @@ enum st_code st_ledger_ref_send_signal(struct st_git_engine *g, const struct st_
 
     char mirror[sizeof g->settings.remote + 32], spec[128];
     (void)snprintf(mirror, sizeof mirror, "remote.%s.mirror=false", remote);
-    (void)snprintf(spec, sizeof spec, "+%s:" SIGNAL_REF, push.commit);
+    (void)snprintf(spec, sizeof spec, "+%s:" ST_GIT_SIGNAL_REF, push.commit);
     struct st_git_call call = {.args = ST_GIT_ARGS("-c", mirror, ST_GIT_PUSH, "--", remote, spec),
                                .network = true};
     return st_git_must(&g->git, &call);

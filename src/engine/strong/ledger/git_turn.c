@@ -1,6 +1,7 @@
 /* git_turn.c - taking turns at the remote: the lock, the deadline, and when to try again. */
 #include "engine/strong/ledger/git_engine.h"
 
+#include "base/git/git_maintenance.h"
 #include "base/os/process_sandbox.h"
 #include "base/os/this_process.h"
 #include "base/os/trace.h"
@@ -26,6 +27,8 @@
 #define YIELDING_LEASE_MS_MIN (2ull * ST_GIT_PAUSE_MS_MAX)
 /* One sync in each direction is enough, unless much is written meanwhile. */
 #define SYNCS_MAX 4
+/* How long st_git_turn_enter() waits: about one turn of another process. */
+#define ENTER_MS 2000
 
 /* --- whether entries can be ordered ----------------------------------------------------------- */
 
@@ -95,6 +98,21 @@ static bool is_reached(const struct pursuit *p)
     return p->goal.is_reached != NULL && p->goal.is_reached(p->g, p->goal.arg);
 }
 
+/* The lock is held. */
+static void open_turn(struct st_git_engine *g)
+{
+    st_git_cursor_load(g);
+    g->has_turn = true;
+    g->remote_name[0] = g->remote.author[0] = '\0';
+}
+
+static void close_turn(struct st_git_engine *g)
+{
+    g->has_turn = false;
+    g->fetched = NULL;
+    st_git_release(&g->git);
+}
+
 static enum st_code run_turn(struct pursuit *p)
 {
     struct st_git_engine *g = p->g;
@@ -125,11 +143,11 @@ static enum st_code turn_locked(struct pursuit *p)
     if (p->is_attached != (g->file->order.engine == &g->engine))
         return st_file_moved(g->file);
 
-    st_git_cursor_load(g);
-    g->has_turn = true;
+    open_turn(g);
+    g->fetched = p->goal.fetched;
+    p->goal.fetched = NULL;
     code = run_turn(p);
-    g->has_turn = false;
-    st_git_release(&g->git);
+    close_turn(g);
     g->reached_ns = code == ST_OK ? st_git_now_ns(g) : 0;
     if (g->request_failed) {
         g->cursor.contact.failed_ns = st_git_now_ns(g);
@@ -138,16 +156,22 @@ static enum st_code turn_locked(struct pursuit *p)
     return code;
 }
 
+void st_git_note_sync(struct st_git_engine *g)
+{
+    g->sync_count++;
+    st_buf_reset(&g->synced_ends);
+    st_buf_add_str(&g->synced_ends, st_buf_str(&g->ends));
+}
+
 static enum st_code sync_records(struct st_git_engine *g)
 {
-    if (++g->sync_count > SYNCS_MAX) {
+    if (g->sync_count >= SYNCS_MAX) {
         st_fail(g->fault, ST_UNAVAILABLE, "the records could not be synced with %s",
                 g->settings.remote);
         return st_hint(g->fault, "`strata sync %s` says why", g->settings.remote);
     }
 
-    st_buf_reset(&g->synced_ends);
-    st_buf_add_str(&g->synced_ends, st_buf_str(&g->ends));
+    st_git_note_sync(g);
     return g->file->host->sync(g->file->host_arg, g->settings.remote,
                                g->needs == ST_GIT_NEEDS_TO_SEND, MAX(left_ms(g), 1), g->fault);
 }
@@ -306,24 +330,29 @@ static enum st_code prepare(struct st_git_engine *g)
     return code;
 }
 
-enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal)
+static enum st_code open_lock(struct st_git_engine *g, int *fd)
 {
     const struct st_env *env = g->file->log.env;
+    struct st_pathname lock = st_git_path(g, "send.lock");
+    *fd = env->open(env->ctx, lock.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    return *fd < 0 ? st_fail_system(g->fault, *fd, "cannot open %s", lock.text) : ST_OK;
+}
+
+enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal)
+{
+    struct pursuit p = {.g = g, .goal = goal, .is_attached = g->file->order.engine == &g->engine};
     enum st_code code = prepare(g);
+    if (code == ST_OK)
+        code = open_lock(g, &p.lock_fd);
     if (code != ST_OK)
         return code;
-
-    struct st_pathname lock = st_git_path(g, "send.lock");
-    struct pursuit p = {.g = g, .goal = goal, .is_attached = g->file->order.engine == &g->engine};
-    p.lock_fd = env->open(env->ctx, lock.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
-    if (p.lock_fd < 0)
-        return st_fail_system(g->fault, p.lock_fd, "cannot open %s", lock.text);
 
     set_limits(&p);
     code = take_turns(&p);
     st_fd_close(&p.lock_fd);
     if (code == ST_OK) {
         g->reached_ns = st_git_now_ns(g);
+        st_git_maintain_if_due(g->git.dir, g->file->state_dir);
     } else if (g->request_failed) {
         g->gave_up_ns = st_git_now_ns(g);
         g->outage = *g->fault;
@@ -332,4 +361,46 @@ enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal)
     if (g->got_records)
         g->file->host->records_arrived(g->file->host_arg);
     return code;
+}
+
+/* --- a turn within a sync ---------------------------------------------------------------------- */
+
+static bool lock_soon(const struct st_env *env, int fd)
+{
+    for (uint64_t waited_ms = 0; waited_ms < ENTER_MS; waited_ms += LOOK_MS) {
+        if (env->lock_try(env->ctx, fd) >= 0)
+            return true;
+        st_sleep_ms(LOOK_MS);
+    }
+    return false;
+}
+
+bool st_git_turn_enter(struct st_git_engine *g, const struct st_git *like, struct st_git_turn *out)
+{
+    *out = (struct st_git_turn){.lock_fd = -1};
+    bool has_lock = prepare(g) == ST_OK && open_lock(g, &out->lock_fd) == ST_OK &&
+                    lock_soon(g->file->log.env, out->lock_fd);
+    if (!has_lock || st_engine_follow(g->file) != ST_OK || g->file->order.engine != &g->engine) {
+        st_fd_close(&out->lock_fd);
+        return false;
+    }
+
+    out->was_deferred = st_defer_ctrl_z(true);
+    out->began_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    out->wait_ms = like->network_ms != 0 ? like->network_ms : ST_GIT_NETWORK_WAIT_MS;
+    out->limit_ms = like->until_ms != 0 ? like->until_ms : out->began_ms + out->wait_ms;
+    g->git.until_ms = out->limit_ms;
+    g->needs = ST_GIT_NEEDS_NO_SYNC;
+    st_git_rivals_load(g);
+    open_turn(g);
+    return true;
+}
+
+void st_git_turn_leave(struct st_git_engine *g, struct st_git_turn *turn)
+{
+    close_turn(g);
+    st_fd_close(&turn->lock_fd);
+    (void)st_defer_ctrl_z(turn->was_deferred);
+    if (g->got_records)
+        g->file->host->records_arrived(g->file->host_arg);
 }

@@ -37,6 +37,7 @@ library_sources += files(
   'git_rivals.c',
   'git_send.c',
   'git_turn.c',
+  'git_with_sync.c',
   'coordinator_handover.c',
   'hash_chain.c',
   'lease_expiry.c',

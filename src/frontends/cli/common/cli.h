@@ -79,6 +79,7 @@ enum cli_trait {
     CLI_PAGE_LISTS = 128,  /* the same, but only without arguments */
     CLI_PAGE_ACTS = 256,   /* the page may run it for a person */
     CLI_PASSES_ON = 512,   /* behind its first argument, an option that it lacks is an argument */
+    CLI_SYNCS = 1024,      /* it sends what cli_open() records, and calls st_background_resume() */
     CLI_PASSES_ALL = 4096, /* each option that it lacks is an argument, wherever it stands */
 };
 

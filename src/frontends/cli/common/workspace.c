@@ -154,6 +154,8 @@ int cli_open(struct cli *c)
 
     st_clone_check_refs(c->s);
     st_remote_ledger_replace_background(c->s);
+    if (cli_has(c->command, CLI_SYNCS))
+        st_background_leave_to_sync(c->s);
     update_files(c, STRATA_FILES_EDITS);
     c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
     return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;

@@ -106,7 +106,7 @@ checkout() { # checkout NAME REPOSITORY [OPTION...]
 @test "init fails if it cannot fetch the ledger, and completes the join when it is run again" {
     fork_project
     mkdir "$TOP/bin"
-    printf '#!/bin/sh\ncase $* in *fetch*%s*) exit 128 ;; esac\nexec %s "$@"\n' "$LEDGER_REF" "$(command -v git)" >"$TOP/bin/git"
+    printf '#!/bin/sh\ncase $* in *" fetch "*) [ ! -d .git/strata ] || exit 128 ;; esac\nexec %s "$@"\n' "$(command -v git)" >"$TOP/bin/git"
     chmod +x "$TOP/bin/git"
     checkout b hub
     PATH=$TOP/bin:$PATH try 6 init

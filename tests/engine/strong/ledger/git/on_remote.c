@@ -28,10 +28,11 @@ static bool find_clone(void *handle, char git_dir[ST_PATH_SIZE])
     return true;
 }
 
-static enum st_code always_consent(void *handle, const char *remote, const char *home,
+static enum st_code always_consent(void *handle, const char *name,
+                                   const struct st_git_remote *remote, const char *home,
                                    struct st_fault *fault)
 {
-    (void)handle, (void)remote, (void)home, (void)fault;
+    (void)handle, (void)name, (void)remote, (void)home, (void)fault;
     return ST_OK;
 }
 

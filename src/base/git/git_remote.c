@@ -1,0 +1,103 @@
+/* git_remote.c - see git_remote.h. */
+#include "base/git/git_remote.h"
+
+#include "base/util/text_scan.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* See git-remote(1). */
+#define NO_SUCH_REMOTE 2
+
+static void copy_text(char *out, size_t size, struct st_str text)
+{
+    (void)snprintf(out, size, "%.*s", (int)text.n, text.p);
+}
+
+/* `ident` is NAME <ADDRESS> TIME ZONE. */
+static void take_person(struct st_str ident, char out[ST_GIT_PERSON_SIZE])
+{
+    const char *address = memchr(ident.p, '<', ident.n);
+    if (address == NULL)
+        return;
+
+    struct st_str person = st_text_from(ident, (size_t)(address - ident.p));
+    if (person.n < ST_GIT_PERSON_SIZE)
+        copy_text(out, ST_GIT_PERSON_SIZE, person);
+}
+
+static bool take_remote_key(struct st_str *line, const char *name)
+{
+    return st_take_text(line, "remote.") && st_take_text(line, name) && st_take_text(line, ".");
+}
+
+/* `git var -l` prints a line KEY=VALUE for each setting, and then one for each of Git's variables. */
+static void take_listing(struct st_str listing, const char *name, struct st_git_remote *out)
+{
+    size_t url_count = 0;
+    bool has_push_url = false, has_rewriting = false;
+    while (listing.n > 0) {
+        struct st_str line = st_take_until(&listing, '\n');
+        has_rewriting |= st_text_starts(line, "url.");
+        if (st_take_text(&line, "GIT_AUTHOR_IDENT=")) {
+            take_person(line, out->author);
+        } else if (st_take_text(&line, "GIT_COMMITTER_IDENT=")) {
+            take_person(line, out->committer);
+        } else if (take_remote_key(&line, name)) {
+            struct st_str key = st_take_until(&line, '=');
+            out->has_helper |= st_str_equal(key, ST_STR("vcs"));
+            has_push_url |= st_str_equal(key, ST_STR("pushurl"));
+            if (st_str_equal(key, ST_STR("url")) && url_count++ == 0)
+                copy_text(out->url, sizeof out->url, line);
+        }
+    }
+
+    if (has_push_url)
+        out->url[0] = '\0';
+    out->is_plain = url_count == 1 && out->url[0] != '\0' && !has_rewriting;
+}
+
+enum st_code st_git_remote_recheck(struct st_git *g, const char *name, struct st_git_remote *remote)
+{
+    if (remote->is_plain)
+        return ST_OK;
+
+    char *url = remote->push_url;
+    enum st_code code = st_git_line(
+        g, ST_GIT_ARGS("remote", "get-url", "--push", "--all", "--", name), url, ST_PATH_SIZE);
+    if (code != ST_OK)
+        return g->status == NO_SUCH_REMOTE ? ST_NOT_FOUND : code;
+
+    size_t first_size = strcspn(url, "\n");
+    remote->has_more_push_urls = url[first_size] != '\0';
+    url[first_size] = '\0';
+    return ST_OK;
+}
+
+enum st_code st_git_remote_read(struct st_git *g, const char *name, uint64_t replica,
+                                struct st_git_remote *out)
+{
+    *out = (struct st_git_remote){0};
+    (void)snprintf(out->author, sizeof out->author, "<%016" PRIx64 "@strata> %" PRIu64 " +0000",
+                   replica, st_clock_ms(ST_CLOCK_WALL) / 1000);
+    memcpy(out->committer, out->author, sizeof out->committer);
+
+    /* After a failure the remote is not plain, so the next command says what is wrong. */
+    ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
+    struct st_git_email email = st_git_fallback_email(replica);
+    struct st_git_call call = {.args = ST_GIT_ARGS("var", "-l"),
+                               .environment = ST_GIT_ARGS(email.variable, "GIT_AUTHOR_NAME=strata",
+                                                          "GIT_COMMITTER_NAME=strata"),
+                               .out = &listing};
+    if (st_git_must(g, &call) == ST_OK)
+        take_listing(st_buf_str(&listing), name, out);
+
+    memcpy(out->push_url, out->url, sizeof out->push_url);
+    return st_git_remote_recheck(g, name, out);
+}
+
+void st_git_add_people(const struct st_git_remote *remote, const char *name, struct st_buf *script)
+{
+    st_buf_printf(script, "author %s %s\n", name, remote->author);
+    st_buf_printf(script, "committer %s %s\n", name, remote->committer);
+}
