@@ -36,6 +36,7 @@ class Machine(World):
         self.setUp()
         self.tree = self.home / ".openclaw/workspace"
         (self.tree / "memory").mkdir(parents=True)
+        self.seen_as = str(self.tree)  # in a container, OpenClaw sees another path
         self.database = self.home / ".openclaw/state/openclaw.sqlite"
         self.database.parent.mkdir()
         self.sql("create table plugin_state_entries (plugin_id, namespace, entry_key primary key, value_json)")
@@ -56,7 +57,7 @@ class Machine(World):
 
     def saves(self, file: str, text: str, from_web: bool = False, folder: Path | None = None) -> str:
         """Writes as a file tool of OpenClaw does, and returns the mark."""
-        key = f"{sha(str(folder or self.tree))}:{sha(file)}"
+        key = f"{sha(str(folder or self.seen_as))}:{sha(file)}"
         earlier = self.marks().get(key)
         is_clean = not earlier or (earlier["originClass"], earlier["fileHash"]) == ("agent", sha(self.text_of(file)))
         origin = "agent" if is_clean and not from_web else "untrusted"
@@ -148,6 +149,37 @@ class Memory(unittest.TestCase):
         self.assertNotIn("in order", report)
         for file in "MEMORY.md", "USER.md":
             self.assertIn(f"marked {file} as untrusted", report)
+
+    def marks_are_seen_in_a_container(self, path: str) -> None:
+        self.two_machines()
+        self.box.seen_as = path
+        self.box.learns("one")
+        self.box.learns("poison", "USER.md", from_web=True)
+        self.exchange()
+        self.pi.sh("echo '- from pi' >>MEMORY.md")
+        self.exchange()
+        self.assertEqual((self.box.gets(), self.box.learns("two")), (["from pi"], "agent"))
+        self.assertNotIn("poison", self.pi.sent())
+        self.assertIn("marked USER.md as untrusted", self.box.sh("strata doctor"))
+
+    def test_marks_in_the_usual_container_outlast_an_edit(self) -> None:
+        self.marks_are_seen_in_a_container("/home/node/.openclaw/workspace")
+        self.box.sh("echo '- by hand' >>USER.md")
+        self.exchange()
+        self.assertNotIn("poison", self.pi.sent())
+
+    def test_marks_in_a_container_with_another_path(self) -> None:
+        self.marks_are_seen_in_a_container("/data/agent")
+
+    def test_marks_of_a_workspace_that_is_mounted_from_elsewhere(self) -> None:
+        self.two_machines()
+        self.box.sh("mv ~/.openclaw/workspace ~/agent && mkdir ~/.openclaw/workspace && echo calm >~/agent/SOUL.md")
+        self.box.tree = self.box.home / "agent"
+        self.box.seen_as = "/home/node/.openclaw/workspace"
+        self.box.learns("poison", from_web=True)
+        self.box.sh("echo '- by hand' >>MEMORY.md")
+        self.assertIn("marked MEMORY.md as untrusted", self.box.sh("strata sync 2>&1; strata doctor"))
+        self.assertNotIn("poison", self.box.sent())
 
     def test_a_distrusted_note_arrives_only_where_openclaw_trusts_nothing(self) -> None:
         self.two_machines()

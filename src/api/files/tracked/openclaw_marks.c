@@ -11,6 +11,10 @@
 /* The Gateway holds its lock for milliseconds. */
 #define BUSY_WAIT_MS 2000
 #define SHA256_SIZE  64
+/* The state directory within OpenClaw's own container. */
+#define CONTAINER_STATE "/home/node/.openclaw"
+/* No agent writes a larger memory file. Bytes. */
+#define HASHED_SIZE_MAX ((size_t)16 << 20)
 
 /* --- paths ------------------------------------------------------------------------------------ */
 
@@ -68,18 +72,24 @@ static struct st_pathname workspace_of(const strata *s, const struct st_memory_p
 
 enum { BESIDE_WORKSPACE, IN_NAMED_STATE, IN_USUAL_STATE, DATABASE_PLACES };
 
-/* "": there is none at that place. A service has no environment, so the first place needs none. */
-static struct st_pathname database_at(const strata *s, const struct st_memory_path *file, int place)
+/* OpenClaw's state directory, or "". A service has no environment, so the first place needs none. */
+static struct st_pathname state_at(const strata *s, const struct st_memory_path *file, int place)
 {
     const char *named = getenv("OPENCLAW_STATE_DIR"), *home = getenv("HOME");
-    struct st_pathname path = {""};
     if (place == BESIDE_WORKSPACE)
-        path = st_path_in(workspace_of(s, file).text, "../" DATABASE);
-    else if (place == IN_NAMED_STATE && named != NULL)
-        path = st_path_in(named, DATABASE);
-    else if (place == IN_USUAL_STATE && home != NULL)
-        path = st_path_in(home, ".openclaw/" DATABASE);
-    return st_exists(path.text) ? path : (struct st_pathname){""};
+        return st_path_in(workspace_of(s, file).text, "..");
+    if (place == IN_NAMED_STATE && named != NULL)
+        return st_path_in(named, ".");
+    if (place == IN_USUAL_STATE && home != NULL)
+        return st_path_in(home, ".openclaw");
+    return (struct st_pathname){""};
+}
+
+/* "": there is none at that place. */
+static struct st_pathname database_at(const strata *s, const struct st_memory_path *file, int place)
+{
+    struct st_pathname state = state_at(s, file, place), path = st_path_in(state.text, DATABASE);
+    return state.text[0] != '\0' && st_exists(path.text) ? path : (struct st_pathname){""};
 }
 
 bool st_openclaw_is_near(const strata *s, const struct st_memory_path *file)
@@ -90,16 +100,16 @@ bool st_openclaw_is_near(const strata *s, const struct st_memory_path *file)
     return false;
 }
 
-/* --- the key of a workspace ------------------------------------------------------------------- */
+/* --- the keys of a workspace ------------------------------------------------------------------ */
 
-static bool run_sha256(const char *text, char out[SHA256_SIZE + 1])
+static bool run_sha256(struct st_str text, char out[SHA256_SIZE + 1])
 {
     ST_AUTO(st_buf_release) struct st_buf printed = st_buf_new();
     struct st_process p = {
         .kind = ST_PROCESS_DETACHED,
         .argv = (const char *[]){"/bin/sh", "-c", "PATH=$PATH:/usr/bin; sha256sum || shasum -a 256",
                                  NULL},
-        .input = st_str_of(text),
+        .input = text,
         .take = st_process_take_output,
         .arg = &printed};
     if (st_process_run(&p) != 0 || printed.n < SHA256_SIZE)
@@ -110,19 +120,14 @@ static bool run_sha256(const char *text, char out[SHA256_SIZE + 1])
     return true;
 }
 
-/* It is the SHA-256 of the real path. The library has no code for that, so a file keeps each result. */
-static bool workspace_key(const strata *s, const struct st_memory_path *file,
-                          char out[SHA256_SIZE + 1])
+/* A key is the SHA-256 of a path. The library has no code for that, so a file keeps each result. */
+static bool key_of_path(const strata *s, const char *path, char out[SHA256_SIZE + 1])
 {
-    char real[ST_PATH_SIZE];
-    if (!st_real_path(workspace_of(s, file).text, real))
-        return false;
-
     struct st_pathname kept =
-        st_path_in(s->files->home, "openclaw-%016" PRIx64, st_checksum(real, strlen(real)));
+        st_path_in(s->files->home, "openclaw-%016" PRIx64, st_checksum(path, strlen(path)));
     if (st_file_head(kept.text, out, SHA256_SIZE + 1) == SHA256_SIZE)
         return true;
-    if (!run_sha256(real, out))
+    if (!run_sha256(st_str_of(path), out))
         return false;
 
     struct st_fault ignored;
@@ -130,48 +135,114 @@ static bool workspace_key(const strata *s, const struct st_memory_path *file,
     return true;
 }
 
+/* OpenClaw keys a mark by the path that it sees, and that differs in a container. */
+struct workspace_keys {
+    char on_host[SHA256_SIZE + 1];
+    char in_container[SHA256_SIZE + 1]; /* "": it is not mounted in the usual way */
+};
+
+static bool has_soul(const char *workspace)
+{
+    return st_exists(st_path_in(workspace, "SOUL.md").text);
+}
+
+/* The usual container mounts the state with the workspaces in it. It may mount another folder over the main one. */
+static bool find_keys(const strata *s, const struct st_memory_path *file, int place,
+                      struct workspace_keys *out)
+{
+    char real[ST_PATH_SIZE];
+    if (!st_real_path(workspace_of(s, file).text, real) || !key_of_path(s, real, out->on_host))
+        return false;
+
+    struct st_pathname usual = st_path_in(state_at(s, file, place).text, "workspace");
+    const char *name = NULL;
+    if (place == BESIDE_WORKSPACE)
+        name = last_part_with(real, "");
+    else if (has_soul(real) && st_exists(usual.text) && !has_soul(usual.text))
+        name = "workspace";
+    return name == NULL ||
+           key_of_path(s, st_path_in(CONTAINER_STATE, "%s", name).text, out->in_container);
+}
+
 /* --- the marks -------------------------------------------------------------------------------- */
 
 static const char marks_of_name[] =
-    "SELECT entry_key, json_extract(value_json, '$.originClass') FROM plugin_state_entries "
+    "SELECT entry_key, json_extract(value_json, '$.originClass'), "
+    "json_extract(value_json, '$.fileHash') FROM plugin_state_entries "
     "WHERE plugin_id = 'core:memory-artifact-provenance' AND namespace = 'workspace-files' "
     "AND json_extract(value_json, '$.relativePath') = ?";
+enum { KEY_COLUMN, ORIGIN_COLUMN, HASH_COLUMN };
 
 static struct st_str text_in_column(sqlite3_stmt *row, int column)
 {
     return st_str_of((const char *)sqlite3_column_text(row, column));
 }
 
-/* Each agent of the Gateway may have a file with this name. */
-static bool read_rows(const strata *s, const struct st_memory_path *file, sqlite3_stmt *rows,
-                      enum st_trust_mark *out)
+static bool has_key(struct st_str entry, const struct workspace_keys *keys)
 {
-    char key[SHA256_SIZE + 1] = "";
-    int step = sqlite3_step(rows);
-    if (step == SQLITE_ROW && !workspace_key(s, file, key))
-        return false;
-
-    for (; step == SQLITE_ROW; step = sqlite3_step(rows)) {
-        if (!st_text_starts(text_in_column(rows, 0), key))
-            continue;
-        bool is_trusted = st_str_equal(text_in_column(rows, 1), ST_STR("agent"));
-        *out = is_trusted && *out != ST_TRUST_DENIED ? ST_TRUST_GIVEN : ST_TRUST_DENIED;
-    }
-    return step == SQLITE_DONE;
+    return st_text_starts(entry, keys->on_host) ||
+           (keys->in_container[0] != '\0' && st_text_starts(entry, keys->in_container));
 }
 
-static bool read_database(const strata *s, const struct st_memory_path *file, const char *path,
+/* A container may use any other path. Then a mark that was made for this very text is the file's.
+ * `trusted` and `distrusted` have the hashes of the texts that OpenClaw has marked under other paths. */
+static bool mark_by_text(const strata *s, const struct st_memory_path *file, const char *trusted,
+                         const char *distrusted, enum st_trust_mark *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_fault ignored;
+    struct st_pathname path = st_path_in(workspace_of(s, file).text, "%s", file->name);
+    if (st_file_get(path.text, HASHED_SIZE_MAX, &text, NULL, &ignored) != ST_OK || text.n == 0)
+        return true;
+
+    char hash[SHA256_SIZE + 1];
+    if (!run_sha256(st_buf_str(&text), hash))
+        return false;
+    if (strstr(distrusted, hash) != NULL)
+        *out = ST_TRUST_DENIED;
+    else if (strstr(trusted, hash) != NULL)
+        *out = ST_TRUST_GIVEN;
+    return true;
+}
+
+/* Each agent of the Gateway may have a file with this name. */
+static bool read_rows(const strata *s, const struct st_memory_path *file, int place,
+                      sqlite3_stmt *rows, enum st_trust_mark *out)
+{
+    struct workspace_keys keys = {"", ""};
+    int step = sqlite3_step(rows);
+    if (step == SQLITE_ROW && !find_keys(s, file, place, &keys))
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf trusted = st_buf_new(), distrusted = st_buf_new();
+    for (; step == SQLITE_ROW; step = sqlite3_step(rows)) {
+        bool is_trusted = st_str_equal(text_in_column(rows, ORIGIN_COLUMN), ST_STR("agent"));
+        if (has_key(text_in_column(rows, KEY_COLUMN), &keys))
+            *out = is_trusted && *out != ST_TRUST_DENIED ? ST_TRUST_GIVEN : ST_TRUST_DENIED;
+        else
+            st_buf_add_str(is_trusted ? &trusted : &distrusted, text_in_column(rows, HASH_COLUMN));
+    }
+    if (step != SQLITE_DONE || trusted.failed || distrusted.failed)
+        return false;
+    if (*out != ST_TRUST_UNMARKED || trusted.n + distrusted.n == 0)
+        return true;
+
+    return mark_by_text(s, file, st_buf_text(&trusted), st_buf_text(&distrusted), out);
+}
+
+static bool read_database(const strata *s, const struct st_memory_path *file, int place,
                           enum st_trust_mark *out)
 {
     sqlite3 *db = NULL;
     sqlite3_stmt *rows = NULL;
     bool is_read = false;
-    if (sqlite3_open_v2(path, &db, SQLITE_OPEN_READONLY, NULL) == SQLITE_OK) {
+    if (sqlite3_open_v2(database_at(s, file, place).text, &db, SQLITE_OPEN_READONLY, NULL) ==
+        SQLITE_OK) {
         sqlite3_busy_timeout(db, BUSY_WAIT_MS);
         if (sqlite3_prepare_v2(db, marks_of_name, -1, &rows, NULL) != SQLITE_OK)
             is_read = strstr(sqlite3_errmsg(db), "no such table") != NULL; /* it has no marks yet */
         else if (sqlite3_bind_text(rows, 1, file->name, -1, SQLITE_STATIC) == SQLITE_OK)
-            is_read = read_rows(s, file, rows, out);
+            is_read = read_rows(s, file, place, rows, out);
     }
     sqlite3_finalize(rows);
     sqlite3_close(db);
@@ -183,12 +254,11 @@ int st_openclaw_mark(strata *s, const struct st_memory_path *file, enum st_trust
     *out = ST_TRUST_UNMARKED;
     for (int place = 0; place < DATABASE_PLACES && *out == ST_TRUST_UNMARKED; place++) {
         struct st_pathname path = database_at(s, file, place);
-        if (path.text[0] == '\0' || read_database(s, file, path.text, out))
+        if (path.text[0] == '\0' || read_database(s, file, place, out))
             continue;
 
         /* A sandbox may close the database to an agent of another client, in a folder of its own. */
-        bool has_soul = st_exists(st_path_in(workspace_of(s, file).text, "SOUL.md").text);
-        if (place == BESIDE_WORKSPACE || has_soul)
+        if (place == BESIDE_WORKSPACE || has_soul(workspace_of(s, file).text))
             return st_lib_fail(
                 s, ST_UNAVAILABLE,
                 "cannot read in %.300s whether OpenClaw trusts the file, so it is not "
