@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures the secret screen: how many made-up keys it holds, and which files of any folders.
 
-    ninja -C build tests/bench_screen
-    bench/screen.py build/tests/bench_screen [--seed N] [FOLDER ...]
+    ninja -C build tests/engine/privacy/bench_screen
+    bench/screen.py build/tests/engine/privacy/bench_screen [--seed N] [FOLDER ...]
 
 All keys come from a seeded generator. For a folder, it lists the files that would be held, without their values.
 """

@@ -97,6 +97,11 @@ static bool is_base64(char c)
     return st_is_alphanumeric(c) || c == '+' || c == '/';
 }
 
+static bool is_hex(char c)
+{
+    return st_is_digit(c) || (c >= 'a' && c <= 'f');
+}
+
 /* --- known prefixes --------------------------------------------------------------------------- */
 
 /* A placeholder has its text, but no kind. */
@@ -127,18 +132,29 @@ static bool is_discord_token(struct st_str value)
            rest.n >= 27;
 }
 
-/* The kind of secret that the beginning of a whole value suggests, or NULL. */
-static const char *kind_by_prefix(struct st_str value)
+/* These keys have no prefix that would be rare enough by itself. */
+static bool has_vendor_mark(struct st_str value)
+{
+    bool is_of_azure = st_text_find(value, "8Q~") != NULL;
+    bool is_of_terraform = st_text_find(value, ".atlasv1.") != NULL;
+    bool is_of_airtable = value.n == 82 && st_text_starts(value, "pat") && value.p[17] == '.';
+    bool is_of_mailgun = value.n == 36 && st_text_starts(value, "key-") &&
+                         front(st_text_from(value, 4), is_hex).n == 32;
+    bool is_of_mailchimp = (value.n == 36 || value.n == 37) && front(value, is_hex).n == 32 &&
+                           st_text_starts(st_text_from(value, 32), "-us") &&
+                           st_is_digit(value.p[35]);
+    return is_of_azure || is_of_terraform || is_of_airtable || is_of_mailgun || is_of_mailchimp;
+}
+
+/* The kind of secret that the form of a whole value suggests, or NULL. */
+static const char *kind_by_form(struct st_str value)
 {
     if (st_text_starts(value, "eyJ") && memchr(value.p, '.', value.n) != NULL)
         return "a JSON Web Token";
     if (is_discord_token(value))
         return "a Discord bot token";
 
-    /* Azure's, Terraform's and Airtable's keys have their mark within. */
-    bool is_of_airtable = st_text_starts(value, "pat") && value.n == 82 && value.p[17] == '.';
-    if (st_text_find(value, "8Q~") != NULL || st_text_find(value, ".atlasv1.") != NULL ||
-        is_of_airtable)
+    if (has_vendor_mark(value))
         return "an API key";
 
     /* Among the many lines of an attachment, some begin with a prefix by chance. */
@@ -189,7 +205,7 @@ static struct st_found_secret secret_in_value(struct st_str before, struct st_st
 
     if (ends_with(value, ST_STR(".")) && !ends_with(value, ST_STR("...")))
         value.n--; /* it ends a sentence */
-    const char *kind = value.n >= TOKEN_SIZE_MIN ? kind_by_prefix(value) : NULL;
+    const char *kind = value.n >= TOKEN_SIZE_MIN ? kind_by_form(value) : NULL;
     if (kind != NULL && st_value_is_random(value))
         return (struct st_found_secret){kind, value};
     if (st_value_is_secret(before, value))
@@ -251,11 +267,6 @@ static struct st_found_secret secret_in_field(const struct st_field_reader *r)
 }
 
 /* --- private keys ----------------------------------------------------------------------------- */
-
-static bool is_hex(char c)
-{
-    return st_is_digit(c) || (c >= 'a' && c <= 'f');
-}
 
 /* If the field ends the first line of a private key, returns the bytes after that line. */
 static struct st_str after_key_header(const struct st_field_reader *r)

@@ -109,7 +109,8 @@ static struct shape shape_of(struct st_str value)
 
     for (struct st_str gap; value.n > 0;) {
         struct st_str word = take_last_word(&value, &gap);
-        shape.word_letters += is_pronounceable(word) ? word.n : 0;
+        bool is_stray_capitals = has_lower && word.n > 0 && st_is_upper(word.p[word.n - 1]);
+        shape.word_letters += is_pronounceable(word) && !is_stray_capitals ? word.n : 0;
     }
     return shape;
 }

@@ -49,6 +49,8 @@ static const struct {
     {"use [[fc-<h32>]]", key},
     {"use [[sbp_<h40>]]", key},
     {"use [[<a3>8Q~<a34>]]", key},
+    {"use [[key-<h32>]]", key},
+    {"use [[<h32>-us14]]", key},
     {"use [[MT<a24>.G<a5>.<a38>]]", "a Discord bot token"},
     /* shapes */
     {"use [[nvapi-<a64>]]", labelled},

@@ -323,6 +323,17 @@ is_in_no_record() {
     same "$(problems a)$(elsewhere b)" ""
 }
 
+@test "a secret is known by its shape, and a placeholder is shared" {
+    random=$(printf 'q7Zk2Wm9%.0s' {1..6})
+    put a/gemini.md "use AQ.$random"
+    put a/url.md "postgres://app:$random@db/shop"
+    printf 'The key is %s.\r\n' "$random" | iconv -t UTF-16 >a/wide.txt
+    put a/skill.md "KEY=sk-ant-api03-${random//?/x}" AKIAIOSFODNN7EXAMPLE "-----BEGIN PRIVATE KEY-----"
+    share ./ --all
+    same "$(problems a | sort | xargs)" "secret gemini.md secret url.md secret wide.txt"
+    cmp a/skill.md b/skill.md
+}
+
 @test "an operator lets a secret through, but not the next one" {
     share ./ --all
     put a/day.md "$TOKEN"
