@@ -21,6 +21,7 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* --- struct st_git_host ----------------------------------------------------------------------- */
 
@@ -340,6 +341,17 @@ int st_remote_helper_allow(strata *s, const char *remote)
     bool is_listed = st_file_has_line(path.text, address) ||
                      st_file_print(path.text, ST_FILE_APPEND, "%s\n", address);
     return is_listed ? STRATA_OK : st_lib_fail_system(s, -errno, "write", path.text);
+}
+
+bool st_ledger_leaves_machine(strata *s)
+{
+    if (s == NULL || strata_ledger_is_shared(s))
+        return true;
+
+    char *consents = st_sync_read_consents(s->log.env, s->log.dir);
+    bool is_synced = consents != NULL && strstr(consents, "\tledger") != NULL;
+    free(consents);
+    return is_synced;
 }
 
 struct st_ledger_home st_ledger_home_get(strata *s)

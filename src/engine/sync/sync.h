@@ -165,6 +165,8 @@ void st_sync_clear_locks(struct st_sync *y, const char *url);
  * agree again. A login does not count, so a new access token needs no new consent.
  */
 enum st_sync_consent { ST_SYNC_NOTHING, ST_SYNC_RECORDS, ST_SYNC_LEDGER };
+/* The file `remotes` without logins, or NULL. The caller frees it. */
+char *st_sync_read_consents(const struct st_env *env, const char *state_dir);
 enum st_code st_sync_agreed(struct st_sync *y, const char *url, enum st_sync_consent *out);
 /* The address that the remote had when it got consent. "": it has none. */
 void st_sync_agreed_address(const struct st_log *log, const char *remote, char out[ST_REMOTE_SIZE]);

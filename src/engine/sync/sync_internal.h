@@ -52,8 +52,6 @@ static inline const char *st_sync_stage_name(const struct st_sync *y)
 {
     return y->here ? "fetched" : "in";
 }
-/* The file `remotes` without logins, or NULL. The caller frees it. */
-char *st_sync_read_consents(const struct st_env *env, const char *state_dir);
 /* The URL y->remote, with the login that 0.7.0 has stored for it, if any. */
 void st_sync_stored_login(const struct st_sync *y, char out[ST_REMOTE_SIZE]);
 /* Forgets what was found of one remote. */

@@ -95,6 +95,18 @@ class Output(RemoteWorld):
         self.assertEqual(self.data("op", "show", "k")["runs"], 1)
         self.assertEqual(self.local("op", "output", "k").stdout, b"\xff\0x")
 
+    def test_private_output_never_reaches_the_server(self) -> None:
+        env = {"TOKEN": "ghp_" + "A1b2" * 9}
+        for key, ending, status in ("failed", "exit 3", 3), ("killed", "kill -9 $$", 117):
+            command = ["--", "sh", "-c", f"echo $TOKEN; {ending}"]
+            private = self.job("once", "--key", key, "--private-output", *command, status=status, env=env)
+            self.assertEqual((private.stdout.decode(), b"redact" in private.stderr), (env["TOKEN"] + "\n", False))
+            shown = self.local("--json", "op", "show", key).stdout
+            self.assertEqual((b"ghp_" in shown, b"--private-output" in shown), (False, True))
+
+            public = self.job("once", "--key", f"{key}-public", *command, status=status, env=env)
+            self.assertEqual(public.stderr.count(b"strata redact"), 1)
+
     def test_a_message_stays_unread_until_it_is_printed(self) -> None:
         self.job("--agent", "ann", "beat")
         self.local("send", "ci.ann", "hello")

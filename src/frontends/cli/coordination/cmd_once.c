@@ -16,6 +16,7 @@
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "base/util/alloc.h"
+#include "engine/privacy/secret_formats.h"
 #include "frontends/cli/common/typed_numbers.h"
 #include "runner/host/child.h"
 
@@ -26,6 +27,8 @@
 static const struct cli_option opt_private = {
     "--private", 0, NULL, "record only a hash of the action, for example if it contains a secret",
     0};
+static const struct cli_option opt_private_output = {
+    "--private-output", 0, NULL, "show the output, but save only the exit code", 0};
 static const struct cli_option opt_timeout = {
     "--timeout", 0, "DURATION", "stop the command after this time; its outcome is then unknown", 0};
 static const struct cli_option opt_nothing_on = {"--nothing-happened-on", 0, "STATUS[,STATUS]",
@@ -86,6 +89,7 @@ struct once {
     bool means_nothing[256]; /* by exit status */
     bool cost_unknown;       /* a spend has failed, and may or may not have paid */
     bool refused;            /* our last run ended with such a status, and that is recorded */
+    bool has_warned;         /* of a secret in the output */
 
     /* Of our own run. */
     uint64_t token;
@@ -138,14 +142,40 @@ static void read_nothing(struct once *o, char *list)
 
 /* --- the kept result -------------------------------------------------------------------------- */
 
-static struct st_buf result_make(struct cli *c, const struct child *child)
+/* A private run saves this as its standard error. So each reader of the result learns why it has no
+ * output: `pending`, programs, and the replays of earlier versions. */
+#define PRIVATE_NOTE "strata: note: its output was not saved, because of --private-output\n"
+
+/* Each output passes here before it is saved. */
+static void warn_of_secret(struct once *o, struct st_str output)
 {
+    struct st_found_secret secret;
+    if (o->has_warned || !st_secret_next(&output, &secret) || !st_ledger_leaves_machine(o->c->s))
+        return;
+
+    o->has_warned = true;
+    cli_warn(
+        o->c,
+        "the output of %s has what looks like %s, and goes to everyone who can read the shared "
+        "ledger; change the secret, remove it with `strata redact`, and use --private-output "
+        "from now on",
+        o->key, secret.kind);
+}
+
+static struct st_buf result_make(struct once *o, const struct child *child)
+{
+    struct st_once_result kept = {child->process.status, child->cut, st_buf_str(&child->out),
+                                  st_buf_str(&child->err)};
+    if (cli_given(o->c, &opt_private_output))
+        kept = (struct st_once_result){.exit = kept.exit, .err = ST_STR(PRIVATE_NOTE)};
+    warn_of_secret(o, kept.out);
+    warn_of_secret(o, kept.err);
+
     struct st_buf result = {.alloc = st_alloc_libc()};
-    st_buf_add_text(&result,
-                    cli_format(c, ST_ONCE_RESULT_OPENING "%d out=%zu err=%zu cut=%d\n",
-                               child->process.status, child->out.n, child->err.n, child->cut));
-    st_buf_add(&result, child->out.p, child->out.n);
-    st_buf_add(&result, child->err.p, child->err.n);
+    st_buf_add_text(&result, cli_format(o->c, ST_ONCE_RESULT_OPENING "%d out=%zu err=%zu cut=%d\n",
+                                        kept.exit, kept.out.n, kept.err.n, kept.cut));
+    st_buf_add_str(&result, kept.out);
+    st_buf_add_str(&result, kept.err);
     return result;
 }
 
@@ -166,8 +196,9 @@ static int replay(struct once *o, const strata_operation *op)
     }
     /* Scripts take one line of standard error for the note, and the rest for the command's. */
     const char *failed = k.exit != 0 ? cli_format(o->c, "; %s", once_again(o->key).text) : "";
-    cli_note(o->c, "not run again: %s ran %s (%s, exit %d); this is its output%s", o->key, stamp,
-             holder, k.exit, failed);
+    bool is_private = k.out.n == 0 && st_str_equal(k.err, ST_STR(PRIVATE_NOTE));
+    cli_note(o->c, "not run again: %s ran %s (%s, exit %d)%s%s", o->key, stamp, holder, k.exit,
+             is_private ? "" : "; this is its output", failed);
     fwrite(k.out.p, 1, k.out.n, stdout);
     (void)cli_flush(o->c);
     fwrite(k.err.p, 1, k.err.n, stderr);
@@ -268,7 +299,7 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
             record_end(o, token, executor, cli_format(c, "exit status %d", p->status), ST_STR(""));
         o->refused = code == STRATA_OK && p->forwarded == 0;
     } else {
-        struct st_buf result = result_make(c, child);
+        struct st_buf result = result_make(o, child);
         if (result.failed) {
             st_buf_release(&result);
             st_fd_close(&executor);
@@ -348,6 +379,10 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
         .keep = CHILD_KEEP_ONCE,
         .output = &output,
     };
+    if (cli_given(o->c, &opt_private_output)) {
+        reach_output_add(&output, ST_STR(PRIVATE_NOTE));
+        child.output = NULL;
+    }
     o->token = token;
     if (o->request.term_ms != 0)
         watch_term(o, left_ms, &child);
@@ -355,6 +390,7 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
         watch_presence(o, &child);
 
     bool succeeded = child_run(cli_host(o->c), &child);
+    warn_of_secret(o, st_buf_str(&output.tail)); /* a server gets it, however the run has ended */
     reach_output_end(&output, succeeded);
     int status = finish(o, token, executor, &child);
     if (o->request.budget != NULL)
@@ -382,13 +418,15 @@ static int answered(struct once *o, const strata_op_answer *a)
                      advice.state);
 }
 
-/* The output of the check is the result. Only the form of result_make() can say that it was cut. */
+/* The output of the check is the result. Only the form of result_make() can say that it was cut, or is private. */
 static bool record_check(struct once *o, const char *evidence, const struct child *check)
 {
-    if (!check->cut)
+    if (!check->cut && !cli_given(o->c, &opt_private_output)) {
+        warn_of_secret(o, st_buf_str(&check->out));
         return reach_op_checked(o->c->s, o->key, evidence, st_buf_str(&check->out)) == STRATA_OK;
+    }
 
-    ST_AUTO(st_buf_release) struct st_buf result = result_make(o->c, check);
+    ST_AUTO(st_buf_release) struct st_buf result = result_make(o, check);
     if (result.failed)
         return false;
     return reach_op_checked(o->c->s, o->key, evidence, st_buf_str(&result)) == STRATA_OK;
@@ -565,7 +603,7 @@ const struct cli_command cli_once_commands[] = {
     {"once", "-- COMMAND [ARGUMENT ...]", 1, 4096,
      {&opt_key, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for, &opt_timeout,
       &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause, &opt_check,
-      &opt_private, &opt_run_term},
+      &opt_private, &opt_private_output, &opt_run_term},
      "run a command at most once, across all agents and restarts",
      "The first caller of a key runs the command. While it runs, other callers wait; --wait limits "
      "that. As long as the result is kept, later callers get the same output and exit code, byte "
@@ -576,8 +614,10 @@ const struct cli_command cli_once_commands[] = {
      "on Monday.\n\n"
      "A command that fails may have had its effect, so its failure is kept too. `strata pending` "
      "lists it, and an operator can let it run once more with `strata op again`.\n\n"
-     "`strata op show` has the command and its last output. The command goes into the ledger, and "
-     "so to whoever can read that; --private leaves it out.\n\n"
+     "`strata op show` has the command and its last output. Both go into the ledger, and so to "
+     "whoever can read that. --private leaves the command out. With --private-output, Strata saves "
+     "the output nowhere; later callers get the exit code, and a note on standard error. Without "
+     "it, Strata warns if output that seems to have a secret goes to a shared ledger.\n\n"
      "If a run exits with a code listed in --nothing-happened-on, --retry starts a new run under "
      "the same key. The pauses double, up to about a minute. The earlier run may be that of an "
      "earlier call: then --retry 0 runs it one more time. What an operator rejected stays "
@@ -595,12 +635,13 @@ const struct cli_command cli_once_commands[] = {
       {"strata once --key brief --per day -- ./send-brief", "in the crontab of each machine"},
       {"strata once --key mail-7 --nothing-happened-on 75 --retry 3 -- ./send-mail 7",
        "exit 75 means that nothing was sent: try again"},
+      {"strata once --key rotate-3 --private-output -- ./rotate", "it may print a secret"},
       {"strata once --key pay-9 --needs-approval -- ./pay 9", "require an operator's approval"}},
      cmd_once, CLI_WRAPS},
     {"spend", "BUDGET AMOUNT -- COMMAND [ARGUMENT ...]", 3, 4096,
      {&opt_key, &opt_up_to, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for,
       &opt_timeout, &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause,
-      &opt_check, &opt_private, &opt_run_term},
+      &opt_check, &opt_private, &opt_private_output, &opt_run_term},
      "run a command at most once, if its amount fits a budget",
      "This is `strata once` with an amount, which the command finds in STRATA_AMOUNT. Strata sets "
      "the amount aside before the command runs. If the command exits with 0, it is spent. After an "

@@ -4,6 +4,7 @@ command_tests += {'evidence': files('evidence.bats')}
 command_tests += {'late-answers': files('late_answers.bats')}
 command_tests += {'once-per': files('once_per.bats')}
 command_tests += {'once': files('once.bats')}
+command_tests += {'private-output': files('private_output.bats')}
 command_tests += {'reservations': files('reservations.bats')}
 command_tests += {'retry': files('retry.bats')}
 command_tests += {'unshare': files('unshare.bats')}
