@@ -30,6 +30,7 @@ compat_tests += {'compat-v9-holds': files('v9-holds.bats')}
 compat_tests += {'compat-v9-job-batches': files('v9-job-batches.bats')}
 compat_tests += {'compat-v9-private-output': files('v9-private-output.bats')}
 compat_tests += {'compat-v8-whole': files('v8-whole.bats')}
+compat_tests += {'compat-v9-staying-local': files('v9-staying-local.bats')}
 compat_tests += {'compat-v8-whole-file': files('v8-whole-file.bats')}
 compat_tests += {'compat-v7-own-work': files('v7-own-work.bats')}
 compat_tests += {'compat-v7-programs': files('v7-programs.bats')}

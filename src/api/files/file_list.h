@@ -70,7 +70,7 @@ enum st_scope {
     ST_SCOPE_NONE,      /* the rule is an exception */
 };
 
-/* Whose home a directory is (tracked/machine_local.h). The list stores these numbers. */
+/* Whose home a directory is (tracked/folder_signs.c). The list stores these numbers. */
 enum st_client_home {
     ST_HOME_UNDECIDED,
     ST_HOME_NONE,
@@ -94,7 +94,7 @@ struct st_file_entry {
     enum st_file_problem problem;
     enum st_file_refusal refusal; /* the cause of the problem, if it is one of these */
     enum st_client_home home;     /* rule: as decided when it got `--all` */
-    uint16_t signs;               /* rule, folder: st_folder_signs() at the last scan */
+    uint16_t signs;               /* rule, folder: enum st_file_fact, at the last scan */
     bool is_whole;                /* rule: `track DIR/ --all`; file: such a rule has taken it */
     bool is_executable;           /* file: as the last update left it */
     bool held;                    /* file: left as it is until it is edited */

@@ -209,11 +209,13 @@ void st_files_update_locked(strata *s, unsigned flags)
     struct st_files *f = s->files;
     struct st_file_list *r = &f->registry;
     ST_AUTO(st_file_news_release) struct st_file_news news = {0};
+    int rules_code = st_folders_follow_ignore_rules(s);
     struct work w = look(s, flags);
+    report(s, &w, "ignore rules", rules_code);
     uint64_t git_mark = st_git_head_mark(s);
     w.git_moved = scans(flags) && r->git_mark != git_mark;
 
-    if (scans(flags))
+    if (scans(flags) && rules_code == STRATA_OK)
         report(s, &w, "new files", st_folders_scan(s, (flags & STRATA_FILES_ALL) != 0));
     if (w.moved && st_files_has_tracked(f))
         report(s, &w, "received files", st_file_news_read(s, &news));

@@ -43,6 +43,8 @@ bool st_entity_is_file_data(const char *entity);
 
 /* Whether `path` is this file, or is at or below this directory, which ends with a slash. */
 bool st_path_is_within(const char *path, const char *file_or_directory);
+/* The same for the name of an exception, which covers a file and a directory, with or without a slash. */
+bool st_exception_covers(const char *name, const char *path);
 /* Whether `--except` or `untrack` keeps this file or DIR/ below the top out of the whole worktree's tracking. */
 bool st_path_is_excepted(strata *s, const char *path);
 /* Whether a replica that tracks its directory has a view in this file below the top. */

@@ -43,7 +43,6 @@ struct privacy_rule {
 #define NO_CODE     (ST_NAME_DOCUMENT | ST_NAME_UNKNOWN)
 #define OTHER_TYPES (ST_NAME_PROGRAM | NO_CODE)
 
-#define CREDENTIALS ST_SKIP_CREDENTIALS
 #define CREDENTIAL_FILES                                                                           \
     "*.pem *.key *.p12 *.pfx *.env id_rsa* id_ecdsa* id_ed25519* credentials.* secrets.* "         \
     "passwords.* api-keys.* api_keys.*"
@@ -82,32 +81,32 @@ static const struct privacy_rule rules[] = {
     {PRIVATE("dependency folder"), RULES,
      .folders = "node_modules bower_components jspm_packages vendor site-packages dist-packages venv "
                 "__pycache__ __pypackages__ *.egg-info *.dist-info"},
-    {PRIVATE(CREDENTIALS), RULES, .folders = "credentials secrets"},
+    {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .folders = "credentials secrets"},
     {PRIVATE("nested repository"), WHOLE, .folders = "*.git"},
-    {{ST_KEEP_LOCAL, CREDENTIALS, .is_private = true, .is_guess = true}, RULES,
+    {{ST_KEEP_LOCAL, ST_SKIP_CREDENTIALS, .is_private = true, .is_guess = true}, RULES,
      ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = ST_IS_SHARED_ALREADY,
      .words = "token tokens *secret *secrets *password *passwords passwd passphrase *credential "
               "*credentials creds key keys *apikey *apikeys privatekey accesskey secretkey auth oauth "
               "accesstoken authtoken refreshtoken jwt cookies kubeconfig"},
-    {PRIVATE(CREDENTIALS), RULES, .names = CREDENTIAL_FILES},
-    {PRIVATE(CREDENTIALS), RULES, ST_NAME_DATA | NO_CODE, .stems = CREDENTIAL_STEMS},
-    {PRIVATE(CREDENTIALS), DIRECTORIES, NO_CODE,
+    {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .names = CREDENTIAL_FILES},
+    {PRIVATE(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | NO_CODE, .stems = CREDENTIAL_STEMS},
+    {PRIVATE(ST_SKIP_CREDENTIALS), DIRECTORIES, NO_CODE,
      .starts = CREDENTIAL_FILES " " KEY_STORES " " CREDENTIAL_STEMS},
     /* A program that refreshes a token is no token. So with `--all`, fewer names count for programs. */
-    {PRIVATE(CREDENTIALS), NOTES_ONLY, ST_NAME_PROGRAM, .stems = CREDENTIAL_STEMS},
-    {PRIVATE(CREDENTIALS), DIRECTORIES, ST_NAME_PROGRAM, .names = KEY_STORES},
-    {PRIVATE(CREDENTIALS), DIRECTORIES, ST_NAME_PROGRAM,
+    {PRIVATE(ST_SKIP_CREDENTIALS), NOTES_ONLY, ST_NAME_PROGRAM, .stems = CREDENTIAL_STEMS},
+    {PRIVATE(ST_SKIP_CREDENTIALS), DIRECTORIES, ST_NAME_PROGRAM, .names = KEY_STORES},
+    {PRIVATE(ST_SKIP_CREDENTIALS), DIRECTORIES, ST_NAME_PROGRAM,
      .starts = "credential *credentials creds secret *secrets password *passwords apikey apikeys "
                "api_key api-key"},
     {PRIVATE("temporary file"), DIRECTORIES, ST_NAME_UNKNOWN,
      .names = "*.tmp *.tmp.* *.tmp-* *.swp *~ #*# *.pid *.part *.crdownload"},
-    {PRIVATE("ignored by Git"), RULES, .fact = ST_IS_IGNORED},
+    {PRIVATE(ST_SKIP_IGNORED), RULES, .fact = ST_IS_IGNORED},
     {PRIVATE(ST_SKIP_EXCLUDED), .fact = ST_IS_EXCEPTED},
     {PRIVATE("ignored on another replica"), RULES, .fact = ST_IS_IGNORED_ELSEWHERE,
      .but_fact = ST_IS_SHARED_ALREADY},
 
     /* What a tool would run by itself, and what cannot be merged. */
-    {REFUSED(LINK, ST_SKIP_LINK), .fact = ST_IS_SPECIAL},
+    {REFUSED(LINK, ST_SKIP_LINK), NOTES_ONLY, .fact = ST_IS_SPECIAL},
     {LOCAL(ST_SKIP_MANIFEST), NOTES_ONLY, .names = MANIFESTS},
     {LOCAL(ST_SKIP_CONFIGURATION), NOTES_ONLY, .names = BUILD_FILES},
     {LOCAL(ST_SKIP_CONFIGURATION), RULES, .names = CLIENT_CONFIGURATIONS},
@@ -155,6 +154,7 @@ static const struct privacy_rule rules[] = {
     {LOCAL(ST_SKIP_CONFIGURATION), WHOLE, ST_NAME_DATA, MANIFESTS " " BUILD_FILES, .signs = ST_IS_HOOK},
 
     /* The content. Only these rules count for a file that is tracked already. */
+    {REFUSED(LINK, ST_SKIP_LINK), .fact = ST_IS_SPECIAL},
     {REFUSED(BINARY, "binary file"), ST_TAKEN_BY_NAME | NOTES_ONLY, .fact = ST_HAS_NUL},
     {REFUSED(DATABASE, ST_SKIP_DATABASE), .fact = ST_IS_SQLITE},
     {REFUSED(SIZE, "too large"), .fact = ST_IS_TOO_LARGE},
@@ -329,7 +329,8 @@ static void judge_original(void *arg, struct st_original_name name)
         memcpy(text + path.n, parts[i].p, parts[i].n);
         path.n += parts[i].n;
     }
-    if (name.is_guess && look_up(copy->question, path, ST_EXISTS_HERE | ST_IS_EXCEPTED) == 0)
+    if (name.is_guess && look_up(copy->question, path, ST_IS_EXCEPTED) == 0 &&
+        look_up(copy->question, path, ST_EXISTS_HERE) == 0)
         return;
 
     struct judged_file original = judged_file_at(copy->question, path);
@@ -368,6 +369,14 @@ const char *st_client_folder_reason(const struct st_file_question *question)
     struct judged_file file = judged_file_at(question, st_str_of(question->path));
     for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
         if (rule->signs != 0 && rule->paths != NULL && rule_fits(rule, &file))
+            return rule->verdict.reason;
+    return NULL;
+}
+
+const char *st_foreign_folder_reason(unsigned signs)
+{
+    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
+        if ((rule->signs & signs) != 0 && rule->paths == NULL && rule->kinds == 0)
             return rule->verdict.reason;
     return NULL;
 }

@@ -19,6 +19,8 @@
 #define ST_SKIP_CREDENTIALS   "may hold credentials"
 #define ST_SKIP_DATABASE      "database"
 #define ST_SKIP_LINK          "symbolic link or special file"
+#define ST_SKIP_CREDENTIALS   "may hold credentials"
+#define ST_SKIP_IGNORED       "ignored by Git"
 #define ST_SKIP_EXCLUDED      "excluded by you"
 #define ST_OF_THIS_MACHINE    " of this machine" /* ends each reason in a client's folder */
 #define ST_MEMORY_COPIES      "strata-memory/"
@@ -60,6 +62,10 @@ enum st_file_fact {
     ST_IS_AGENT_WORKSPACE = 1 << 9,
     ST_HAS_IGNORE_FILE = 1 << 10,
     ST_IS_CLIENT_HOME = 1 << 11, /* of the one client whose sign it has */
+    ST_NESTED_SIGNS = ST_IS_REPOSITORY | ST_IS_WORKSPACE | ST_IS_PYTHON_ENVIRONMENT | ST_IS_STATE,
+    ST_FOREIGN_SIGNS = ST_NESTED_SIGNS | ST_IS_HOOK,
+    ST_CLIENT_SIGNS =
+        ST_IS_OF_OPENCLAW | ST_IS_OF_HERMES | ST_IS_OF_CLAUDE_CODE | ST_IS_AGENT_WORKSPACE,
     ST_FOLDER_SIGNS = 0xffff,
 
     ST_EXISTS_HERE = 1 << 16,
@@ -110,5 +116,7 @@ const char *st_file_refusal_text(enum st_file_refusal refusal);
 bool st_reason_is_private(const char *reason);
 /* The reason that the rules for clients' folders alone give; NULL: none. */
 const char *st_client_folder_reason(const struct st_file_question *question);
+/* Why all stays local that is in a folder with one of ST_NESTED_SIGNS; NULL: it has none. */
+const char *st_foreign_folder_reason(unsigned signs);
 
 #endif

@@ -1,6 +1,7 @@
 core_sources += files(
   'file_names.c',
   'file_verdict.c',
+  'ignore_lines.c',
   'original_names.c',
 )
 

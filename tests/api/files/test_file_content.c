@@ -1,6 +1,5 @@
 /* test_file_content.c - which names and bytes are shared, how they are stored, and how code is merged. */
 #include "api/files/tracked/tracked_content.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -10,47 +9,6 @@
 
 #define COUNT(rows) (sizeof(rows) / sizeof *(rows))
 #define MARK        "\xef\xb7\x90"
-
-static void test_names(void **state)
-{
-    (void)state;
-    static const char credentials[] = "may hold credentials";
-    static const struct {
-        const char *path, *with_all, *without; /* "": it is shared */
-    } rows[] = {
-        {"MEMORY.md", "", ""},
-        {"skills/tide/tide.py", "", ST_SKIP_TYPE},
-        {"logo.PNG", "", ST_SKIP_TYPE},
-        {"package.json", "", ST_SKIP_MANIFEST},
-        {"Makefile", "", ST_SKIP_CONFIGURATION},
-        {"refresh_token.py", "", credentials},
-        {"secrets.py", credentials, credentials},
-        {"api_key.sh", credentials, credentials},
-        {"token.json", credentials, credentials},
-        {"token.json.bak", credentials, credentials},
-        {"token.pickle", credentials, credentials},
-        {"prod.env~", credentials, credentials},
-        {"release.jks", credentials, credentials},
-        {"secrets/run.sh", credentials, credentials},
-        {"openclaw.json", ST_SKIP_CONFIGURATION, ST_SKIP_CONFIGURATION},
-        {"openclaw.json.bak", ST_SKIP_CONFIGURATION, ST_SKIP_TYPE},
-        {"hooks/greet/handler.ts", ST_SKIP_CONFIGURATION, ST_SKIP_TYPE},
-        {"state.sqlite-wal", ST_SKIP_DATABASE, ST_SKIP_TYPE},
-        {"state.json.tmp", "temporary file", "temporary file"},
-        {"backup.git/hooks/update", "nested repository", ST_SKIP_TYPE},
-        {"node_modules/a.js", "dependency folder", "dependency folder"},
-        {".bashrc", "dot file", "dot file"},
-        {"a/../../run.sh", "dot file", "dot file"},
-        {"/run.sh", "invalid path", "invalid path"},
-    };
-    for (size_t i = 0; i < COUNT(rows); i++) {
-        const char *with_all = st_name_skip_reason(rows[i].path, ST_NAMES_OF_WHOLE_DIRECTORY);
-        const char *without = st_name_skip_reason(rows[i].path, ST_NAMES_OF_DIRECTORY);
-        if (!st_str_equal(st_str_of(with_all), st_str_of(rows[i].with_all)) ||
-            !st_str_equal(st_str_of(without), st_str_of(rows[i].without)))
-            fail_msg("%s gets another verdict", rows[i].path);
-    }
-}
 
 static void must_return_unchanged(struct st_str bytes)
 {
@@ -143,7 +101,6 @@ static void test_merges_of_code(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_names),
         cmocka_unit_test(test_any_bytes_return_unchanged),
         cmocka_unit_test(test_refusals),
         cmocka_unit_test(test_merges_of_code),

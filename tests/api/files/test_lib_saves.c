@@ -2,7 +2,6 @@
 #include "support/file_tools.h"
 
 #include "api/files/tracked/tracked_decision.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -200,27 +199,6 @@ static void test_saved_while_it_is_deleted(void **state)
     world_run("diff -r -x .strata " A " " B);
 }
 
-static void test_names(void **state)
-{
-    (void)state;
-    static const char *const skipped[] = {
-        "../a.md",          "x/../../a.md",         "/etc/a.md",          "x//a.md",
-        ".git/a.md",        "x/.mcp.json",          "Node_Modules/",      "x/site-packages/a.txt",
-        "PACKAGE.JSON",     "requirements-dev.txt", "CMakeLists.txt",     "openclaw.json",
-        "hooks/x/HOOK.md",  "docker-compose.yml",   "credentials/x.json", "secrets.md",
-        "gmail_token.json", "client_secret_1.json", "auth-profiles.json", "api-key.txt"};
-    static const char *const shared[] = {
-        "MEMORY.md",   "memory/",          "memory/heartbeat-state.json",
-        "auth.md",     "token-usage.json", "monkey.txt",
-        "authors.csv", "requirements.md",  "life/areas/x/items.json"};
-    for (size_t i = 0; i < sizeof skipped / sizeof *skipped; i++)
-        if (st_name_skip_reason(skipped[i], ST_NAMES_OF_PATTERN) == NULL)
-            fail_msg("%s is shared", skipped[i]);
-    for (size_t i = 0; i < sizeof shared / sizeof *shared; i++)
-        if (st_name_skip_reason(shared[i], ST_NAMES_OF_PATTERN) != NULL)
-            fail_msg("%s is skipped", shared[i]);
-}
-
 /* Changes bytes of the list and of the marks at random. The update may fail, but must not crash. */
 static void test_damaged_lists_and_marks(void **state)
 {
@@ -266,7 +244,6 @@ int main(void)
         TEST(test_recent_counts_from_the_arrival),
         TEST(test_killed_at_each_step),
         TEST(test_saved_while_it_is_deleted),
-        TEST(test_names),
         TEST(test_damaged_lists_and_marks),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

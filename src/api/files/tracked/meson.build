@@ -1,6 +1,9 @@
 library_sources += files(
+  'file_facts.c',
+  'folder_signs.c',
   'held_moves.c',
-  'machine_local.c',
+  'ignore_rules.c',
+  'ignored_paths.c',
   'new_secrets.c',
   'openclaw_marks.c',
   'own_memory.c',
@@ -41,7 +44,6 @@ library_sources += files(
   'tracked_scan.c',
   'tracked_screen.c',
   'tracked_show.c',
-  'tracked_skipped_names.c',
   'tracked_update.c',
   'tracked_versions.c',
 )

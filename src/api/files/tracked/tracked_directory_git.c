@@ -24,18 +24,11 @@ static struct st_file_stamp git_file_stamp(const strata *s, const char *name)
     return has_git ? st_file_stamp_follow(path) : (struct st_file_stamp){0};
 }
 
-static const char *stand_in_git_dir(const strata *s)
-{
-    return s->files->preview != NULL ? s->files->preview->git_dir : NULL;
-}
-
 static int run_git(strata *s, struct st_git_call *call)
 {
     struct st_git git;
     struct st_fault fault;
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, s->files->root, &fault);
-    if (stand_in_git_dir(s) != NULL)
-        (void)snprintf(git.dir, sizeof git.dir, "%s", stand_in_git_dir(s));
     return st_git_must(&git, call) == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
 }
 
@@ -152,73 +145,6 @@ bool st_git_find_pulls(strata *s, struct st_pulls *pulls)
     return has_pulled;
 }
 
-/* --- ignored files ---------------------------------------------------------------------------- */
-
-static struct st_str folder_of(struct st_str path)
-{
-    while (path.n > 0 && path.p[path.n - 1] != '/')
-        path.n--;
-    return path;
-}
-
-/* Git refuses a path behind a symbolic link, and with it all others. Strata writes no such path. */
-static bool is_behind_link(const char *directory, struct st_str path)
-{
-    for (size_t i = 0; i < path.n; i++)
-        if (path.p[i] == '/' && st_is_link(st_path_in(directory, "%.*s", (int)i, path.p).text))
-            return true;
-    return false;
-}
-
-/* Asks about `prefix` and each of the paths, in a worktree whose top is `top`. */
-static int check_ignore(strata *s, const char *top, const char *prefix, struct st_str paths,
-                        struct st_buf *out)
-{
-    ST_AUTO(st_buf_release) struct st_buf asked = st_buf_new(), ignored = st_buf_new();
-    struct st_str checked = {0}; /* the folder of the last path that was asked about */
-    while (paths.n > 0) {
-        /* With "./", a leading colon is no pathspec magic. */
-        struct st_str path = st_take_until(&paths, '\0');
-        struct st_pathname name = st_path_in(".", "%s%.*s", prefix, (int)path.n, path.p);
-        bool is_checked = checked.n > 0 && st_str_equal(folder_of(path), checked);
-        if (!is_checked && is_behind_link(top, st_str_of(name.text)))
-            continue;
-        checked = folder_of(path);
-        st_buf_add(&asked, name.text, strlen(name.text) + 1);
-    }
-
-    const char *const args[] = {
-        "--work-tree=.", "check-ignore", "--no-index", "-z", "--stdin", NULL};
-    struct st_git_call call = {args, .dir = top, .input = st_buf_str(&asked), .out = &ignored,
-                               .may_say_no = true};
-    int code = asked.failed ? st_lib_no_memory(s) : run_git(s, &call);
-    for (struct st_str rest = st_buf_str(&ignored); code == STRATA_OK && rest.n > 0;) {
-        struct st_str path = st_take_until(&rest, '\0');
-        (void)st_take_text(&path, "./");
-        (void)st_take_text(&path, prefix);
-        st_buf_add_str(out, path);
-        st_buf_add_char(out, '\0');
-    }
-    return out->failed ? st_lib_no_memory(s) : code;
-}
-
-int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
-{
-    const char *root = s->files->root;
-    if (git_file_stamp(s, "HEAD").inode == 0 && stand_in_git_dir(s) == NULL)
-        return STRATA_OK;
-
-    int code = check_ignore(s, root, folder, paths, out);
-    if (code != STRATA_OK || out->n == 0 || folder[0] == '\0' || !st_git_ignores(s, folder))
-        return code;
-
-    /* Git ignores the whole directory, and yet the operator tracks it. So only the ignore files
-     * within it count. */
-    struct st_pathname top = st_path_in(root, "%s", folder);
-    st_buf_reset(out);
-    return st_is_directory(top.text) ? check_ignore(s, top.text, "", paths, out) : STRATA_OK;
-}
-
 /* --- files that were deleted before tracking began -------------------------------------------- */
 
 static bool is_received(const struct st_file_facts *f)
@@ -297,6 +223,13 @@ bool st_git_index_paths(strata *s, struct st_buf *out)
     const char *const args[] = {"ls-files", "-z", NULL};
     struct st_git_call call = {args, .out = out};
     return run_git(s, &call) == STRATA_OK;
+}
+
+static struct st_str folder_of(struct st_str path)
+{
+    while (path.n > 0 && path.p[path.n - 1] != '/')
+        path.n--;
+    return path;
 }
 
 /* With the last committed file of a folder, Git also removes the ignored ones. */

@@ -10,7 +10,6 @@
 
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_differences.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "base/util/hash_map.h"
 #include "engine/store/log/lanes.h"
 
@@ -127,22 +126,29 @@ static void want_refused(strata *s, struct wanted_members *wanted)
             want(wanted, e->path, st_file_refusal_text(e->refusal));
 }
 
+static void add_candidate(strata *s, const char *path, bool asks_git,
+                          struct st_path_candidates *out)
+{
+    struct st_file_stamp stamp;
+    enum st_file_type type = st_files_stamp(s, path, &stamp);
+    if ((type == ST_TYPE_FILE || type == ST_TYPE_LINK) && st_files_entry(s, path) == NULL)
+        st_path_candidates_add(out, (struct st_path_candidate){path, .asks_git_always = asks_git,
+                                                               .is_special = type == ST_TYPE_LINK});
+}
+
 /* Git was asked about a name before it was sent, so only `track` asks again. */
 static void add_candidates(strata *s, struct st_str members, struct st_path_candidates *out)
 {
     struct st_map named = {0};
     while (members.n > 0) {
         struct st_str member = st_take_until(&members, '\0');
-        struct st_pathname path = path_of_member(member);
+        add_candidate(s, path_of_member(member).text, s->files->is_adopting, out);
         *st_map_at(&named, 0, st_take_until(&member, '\t')) = 1;
-        st_path_candidates_add(
-            out, (struct st_path_candidate){path.text, .asks_git_always = s->files->is_adopting});
     }
     for (struct st_str rest = st_buf_str(&s->files->skipped_names); rest.n > 0;) {
         struct st_str path = st_take_until(&rest, '\0');
         if (++*st_map_at(&named, 0, path) == 1)
-            st_path_candidates_add(out,
-                                   (struct st_path_candidate){path.p, .asks_git_always = true});
+            add_candidate(s, path.p, true, out);
     }
     out->failed |= !st_map_release(&named) || s->files->skipped_names.failed;
 }
@@ -152,19 +158,9 @@ static int want_skipped(strata *s, struct st_str members, struct wanted_members 
     ST_AUTO(st_path_candidates_release) struct st_path_candidates all = {0};
     add_candidates(s, members, &all);
     int code = st_path_candidates_judge(s, &all);
-    for (size_t i = 0; code == STRATA_OK && i < all.count; i++) {
-        const struct st_path_candidate *c = &all.list[i];
-        bool is_taken = c->scope != ST_SCOPE_NONE;
-        if ((!is_taken && !c->is_left_out) || st_files_entry(s, c->path) != NULL)
-            continue;
-
-        struct st_file_stamp stamp;
-        enum st_file_type type = st_files_stamp(s, c->path, &stamp);
-        if (type == ST_TYPE_LINK)
-            want(wanted, c->path, ST_SKIP_LINK);
-        else if (type == ST_TYPE_FILE && !is_taken)
-            want(wanted, c->path, c->skipped);
-    }
+    for (size_t i = 0; code == STRATA_OK && i < all.count; i++)
+        if (all.list[i].is_left_out)
+            want(wanted, all.list[i].path, all.list[i].skipped);
     return code;
 }
 
@@ -199,6 +195,14 @@ static int write_difference(strata *s, const char *entity, struct st_str had, st
     return ops.count > 0 ? st_files_append(s, &ops, &written) : STRATA_OK;
 }
 
+int st_own_set_write(strata *s, const char *entity, const struct st_buf *members)
+{
+    ST_AUTO(st_buf_release) struct st_buf had = st_buf_new();
+    int code = members->failed ? st_lib_no_memory(s) : load_set(s, entity, own_set(s).text, &had);
+    return code == STRATA_OK ? write_difference(s, entity, st_buf_str(&had), st_buf_str(members))
+                             : code;
+}
+
 static int publish_left_out(strata *s)
 {
     ST_AUTO(st_buf_release) struct st_buf had = st_buf_new();
@@ -220,7 +224,6 @@ static int publish_left_out(strata *s)
 
 static int publish_held_back(strata *s)
 {
-    ST_AUTO(st_buf_release) struct st_buf had = st_buf_new();
     struct wanted_members wanted = {st_buf_new(), 0};
     const struct st_file_list *r = &s->files->registry;
     for (size_t i = 0; i < r->count; i++) {
@@ -229,10 +232,7 @@ static int publish_held_back(strata *s)
             want(&wanted, r->list[i].path, why);
     }
 
-    int code =
-        wanted.list.failed ? st_lib_no_memory(s) : load_set(s, HELD_BACK, own_set(s).text, &had);
-    if (code == STRATA_OK)
-        code = write_difference(s, HELD_BACK, st_buf_str(&had), st_buf_str(&wanted.list));
+    int code = st_own_set_write(s, HELD_BACK, &wanted.list);
     st_buf_release(&wanted.list);
     return code;
 }
@@ -263,79 +263,87 @@ void st_left_out_publish(strata *s)
 
 /* --- listing ---------------------------------------------------------------------------------- */
 
-static enum st_code note_set(void *arg, struct st_str key, struct st_str value)
+static enum st_code note_set(void *names, struct st_str key, struct st_str value)
 {
-    struct st_buf *names = arg;
+    struct st_buf *list = names;
     struct st_str entity, name;
     (void)value;
-    if (!st_key_split(key, &entity, &name) || !st_str_equal(entity, ST_STR(LEFT_OUT)) ||
-        name.n + 1 != sizeof(struct set_name))
+    if (!st_key_split(key, &entity, &name) || name.n + 1 != sizeof(struct set_name))
         return ST_OK;
 
-    bool is_noted = names->n > 0 && memcmp(names->p + names->n - name.n - 1, name.p, name.n) == 0;
+    bool is_noted = list->n > 0 && memcmp(list->p + list->n - name.n - 1, name.p, name.n) == 0;
     if (!is_noted) {
-        st_buf_add_str(names, name);
-        st_buf_add_char(names, '\0');
+        st_buf_add_str(list, name);
+        st_buf_add_char(list, '\0');
     }
-    return names->failed ? ST_NO_MEMORY : ST_OK;
+    return list->failed ? ST_NO_MEMORY : ST_OK;
 }
 
-static int list_sets(strata *s, struct st_buf *names)
+int st_other_sets_each(strata *s, const char *entity, st_replica_set_visit *visit, void *arg)
 {
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new(), members = st_buf_new();
+    char prefix[ST_NAME_SIZE_MAX + 2];
+    snprintf(prefix, sizeof prefix, "f%s", entity);
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
+
     const struct st_kv *kv = st_index_kv(s->index);
-    return st_lib_end_with(s, kv->scan(kv->ctx, ST_STR("f" LEFT_OUT), ST_STR(""), note_set, names));
+    code = st_lib_end_with(s, kv->scan(kv->ctx, st_str_of(prefix), ST_STR(""), note_set, &names));
+    for (size_t at = 0; code == STRATA_OK && at < names.n; at += sizeof(struct set_name)) {
+        uint64_t replica;
+        if (!st_parse_hex64(names.p + at, &replica) || replica == st_log_writer(&s->log).replica)
+            continue;
+
+        st_buf_reset(&members);
+        code = load_set(s, entity, names.p + at, &members);
+        if (code == STRATA_OK)
+            visit(arg, replica, st_buf_str(&members));
+    }
+    return code;
 }
 
-static void visit_members(struct st_str members, const struct st_map *hidden,
-                          struct st_remark remark, st_track_remark_visit *visit, void *arg)
+struct left_out_listing {
+    strata *s;
+    struct st_map hidden; /* members */
+    st_track_remark_visit *visit;
+    void *arg;
+};
+
+static void visit_members(const struct left_out_listing *listing, struct st_str members,
+                          struct st_remark remark)
 {
     while (members.n > 0) {
         struct st_str member = st_take_until(&members, '\0');
-        if (st_map_get(hidden, 0, member) != 0)
+        if (st_map_get(&listing->hidden, 0, member) != 0)
             continue;
 
         struct st_pathname path = path_of_member(member);
         (void)st_take_until(&member, '\t');
         remark.path = path.text;
         remark.detail = member.n > 0 ? member.p : "";
-        visit(arg, &remark);
+        listing->visit(listing->arg, &remark);
     }
 }
 
-static int visit_other_set(strata *s, const char *name, const struct st_map *own,
-                           st_track_remark_visit *visit, void *arg)
+static void visit_other_set(void *arg, uint64_t id, struct st_str members)
 {
-    uint64_t id;
-    if (!st_parse_hex64(name, &id) || id == st_log_writer(&s->log).replica)
-        return STRATA_OK;
-
-    ST_AUTO(st_buf_release) struct st_buf members = st_buf_new();
+    const struct left_out_listing *listing = arg;
     char replica[ST_NAME_SIZE_MAX + 1];
-    int code = load_set(s, LEFT_OUT, name, &members);
-    snprintf(replica, sizeof replica, "%s", st_lib_replica_name(s, id));
-    struct st_remark remark = {.kind = ST_REMARK_ELSEWHERE, .replica = replica};
-    if (code == STRATA_OK)
-        visit_members(st_buf_str(&members), own, remark, visit, arg);
-    return code;
+    snprintf(replica, sizeof replica, "%s", st_lib_replica_name(listing->s, id));
+    visit_members(listing, members, (struct st_remark){ST_REMARK_ELSEWHERE, .replica = replica});
 }
 
 int st_left_out_each(strata *s, bool with_own, st_track_remark_visit *visit, void *arg)
 {
-    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new(), own = st_buf_new();
-    int code = list_sets(s, &names);
-    if (code == STRATA_OK)
-        code = load_set(s, LEFT_OUT, own_set(s).text, &own);
-
-    struct st_map named_here = {0};
+    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
+    struct left_out_listing listing = {s, .visit = visit, .arg = arg};
+    int code = load_set(s, LEFT_OUT, own_set(s).text, &own);
     if (code == STRATA_OK && with_own)
-        visit_members(st_buf_str(&own), &named_here, (struct st_remark){.kind = ST_REMARK_SKIPPED},
-                      visit, arg);
+        visit_members(&listing, st_buf_str(&own), (struct st_remark){.kind = ST_REMARK_SKIPPED});
 
-    index_members(st_buf_str(&own), &named_here);
-    for (size_t at = 0; code == STRATA_OK && at < names.n; at += sizeof(struct set_name))
-        code = visit_other_set(s, names.p + at, &named_here, visit, arg);
-    return st_map_release(&named_here) ? code : st_lib_no_memory(s);
+    index_members(st_buf_str(&own), &listing.hidden);
+    if (code == STRATA_OK)
+        code = st_other_sets_each(s, LEFT_OUT, visit_other_set, &listing);
+    return st_map_release(&listing.hidden) ? code : st_lib_no_memory(s);
 }

@@ -2,7 +2,6 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/files/inherited_files.h"
-#include "api/files/tracked/machine_local.h"
 #include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_authors.h"
 #include "api/internal/front_sharing.h"
@@ -81,8 +80,12 @@ static struct st_file_entry *find_rule(strata *s, const char *path, bool is_exce
     struct st_file_list *r = &s->files->registry;
     for (size_t i = 0; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        if (e->kind == ST_ENTRY_RULE && (e->scope == ST_SCOPE_NONE) == is_exception &&
-            strcmp(e->path, path) == 0)
+        if (e->kind != ST_ENTRY_RULE || (e->scope == ST_SCOPE_NONE) != is_exception)
+            continue;
+
+        /* An exception is the same with and without its slash. */
+        bool has_name = st_exception_covers(e->path, path) && st_exception_covers(path, e->path);
+        if (is_exception ? has_name : strcmp(e->path, path) == 0)
             return e;
     }
     return NULL;
@@ -95,6 +98,15 @@ static bool remove_rule(strata *s, const char *path, bool is_exception)
         st_file_list_remove(&s->files->registry, rule);
     s->files->changed_set |= rule != NULL;
     return rule != NULL;
+}
+
+/* Ends this replica's exception for a file or DIR/, and the adopted ignore rule that spells it out. */
+static int remove_exception(strata *s, const char *path)
+{
+    bool is_removed;
+    while (remove_rule(s, path, true))
+        continue;
+    return st_adopted_rule_remove(s, path, &is_removed);
 }
 
 static int set_rule(strata *s, const char *path, enum st_scope scope)
@@ -144,7 +156,7 @@ static int apply_scope(strata *s, struct st_file_entry *e, const struct st_path_
         e->is_dropped = scope == ST_SCOPE_NONE && st_nested_reason(s, e->path) == NULL;
     else if (scope != ST_SCOPE_NONE)
         e->scope = scope;
-    else if (e->scope != ST_SCOPE_LOCAL && st_path_is_within(e->path, untracked))
+    else if (e->scope != ST_SCOPE_LOCAL && st_exception_covers(untracked, e->path))
         e->is_dropped = true;
     else if (e->scope == ST_SCOPE_PATTERN)
         e->scope = ST_SCOPE_LOCAL;
@@ -165,6 +177,7 @@ static int apply_rules(strata *s, const char *untracked)
             st_path_candidates_add(&listed, (struct st_path_candidate){e->path, .source = i});
     }
     r->counter = r->cursor = 0;
+    st_ignored_names_forget(s);
     s->files->changed_set = s->files->left_out_may_differ = true;
 
     int code = st_path_candidates_judge(s, &listed);
@@ -290,9 +303,9 @@ static int find_directory(strata *s, const char *given, char path[ST_PATH_SIZE])
 static void make_whole(strata *s, struct st_file_entry *rule)
 {
     rule->is_whole = true;
+    struct st_pathname folder = st_path_in(s->files->root, "%s", st_folder_of(rule).text);
     if (rule->home == ST_HOME_UNDECIDED)
-        rule->home =
-            st_client_home_at(st_path_in(s->files->root, "%s", st_folder_of(rule).text).text);
+        rule->home = st_client_home_at(folder.text, st_signs_at(folder.text, ST_CLIENT_SIGNS));
 }
 
 /* Pending items are answered with `track DIR/`, so that never takes `--all` back. */
@@ -311,8 +324,9 @@ static int track_directory(strata *s, const char *given, bool is_whole)
 
     /* What Git did before the first directory was tracked has removed none of its files. */
     bool has_mark = st_git_head_mark(s) != 0;
-    (void)remove_rule(s, path, true);
-    code = set_rule(s, path, ST_SCOPE_DIRECTORY);
+    code = remove_exception(s, path);
+    if (code == STRATA_OK)
+        code = set_rule(s, path, ST_SCOPE_DIRECTORY);
     if (code == STRATA_OK && is_whole)
         make_whole(s, find_rule(s, path, false));
     if (!has_mark)
@@ -377,10 +391,11 @@ static int track_file(strata *s, const char *given)
 {
     char path[ST_PATH_SIZE];
     int code = find_file(s, given, path);
+    if (code == STRATA_OK)
+        code = remove_exception(s, path);
     if (code != STRATA_OK)
         return code;
 
-    (void)remove_rule(s, path, true);
     struct st_file_entry *e = st_files_entry(s, path);
     if (e != NULL && e->kind != ST_ENTRY_FILE) {
         st_lib_fail(s, ST_EXISTS, "%s contains a view, so it cannot also be tracked", path);
@@ -415,6 +430,20 @@ static int track_file(strata *s, const char *given)
 
 /* --- the API ---------------------------------------------------------------------------------- */
 
+static int track_given(strata *s, const char *given)
+{
+    bool is_adopted_rule = false;
+    int code = given[0] == '!' ? st_adopted_rule_remove(s, given, &is_adopted_rule) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+
+    if (is_adopted_rule)
+        return adopt_files(s);
+    if (st_path_is_directory(given))
+        return track_directory(s, given, false);
+    return is_pattern(s, given) ? track_pattern(s, given) : track_file(s, given);
+}
+
 int strata_track(strata *s, const char *given)
 {
     ST_ENTER(s);
@@ -422,11 +451,7 @@ int strata_track(strata *s, const char *given)
     if (code != STRATA_OK)
         return code;
 
-    if (st_path_is_directory(given))
-        code = track_directory(s, given, false);
-    else
-        code = is_pattern(s, given) ? track_pattern(s, given) : track_file(s, given);
-    return st_files_end(s, code);
+    return st_files_end(s, track_given(s, given));
 }
 
 int st_track_whole(strata *s, const char *given)
@@ -509,7 +534,7 @@ static bool has_files_of_rule(strata *s, const char *directory)
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
         if (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY &&
-            st_path_is_within(e->path, directory))
+            st_exception_covers(directory, e->path))
             return true;
     return false;
 }
@@ -526,7 +551,9 @@ static int untrack_path(strata *s, const char *given, bool always_except)
     enum st_scope scope;
     bool had_rule = remove_rule(s, path, false);
     code = scope_of(s, path, &scope);
-    bool has_leftovers = !had_rule && st_path_is_directory(path) && has_files_of_rule(s, path);
+    const struct st_file_entry *listed = st_files_entry(s, path);
+    bool may_be_directory = listed == NULL || listed->kind == ST_ENTRY_FOLDER;
+    bool has_leftovers = !had_rule && may_be_directory && has_files_of_rule(s, path);
     bool needs_exception = always_except || shares_names(scope) || has_leftovers;
     if (code == STRATA_OK && needs_exception)
         code = set_rule(s, path, ST_SCOPE_NONE);

@@ -7,7 +7,6 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/facts/facts.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "api/internal/front_sharing.h"
 
 #include <stdio.h>
@@ -148,7 +147,7 @@ static void remark_on_missed(strata *s, const struct st_path_candidate *c,
     }
 
     visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, c->path, c->skipped, NULL});
-    if (!st_skip_is_for_type(c->skipped) && strcmp(c->skipped, ST_SKIP_EXCLUDED) != 0)
+    if (!c->is_left_out && strcmp(c->skipped, ST_SKIP_EXCLUDED) != 0)
         visit(arg, &(struct st_remark){ST_REMARK_DECLINED, c->path, c->skipped, NULL});
 }
 

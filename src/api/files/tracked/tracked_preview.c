@@ -6,10 +6,9 @@
  */
 #include "api/files/tracked/tracked_rules.h"
 
+#include "api/files/tracked/new_secrets.h"
 #include "api/files/tracked/tracked_content.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "api/internal/front_sharing.h"
-#include "engine/privacy/secret_formats.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -63,29 +62,41 @@ static int set_rules(const struct preview *p)
 static bool is_excepted(const struct st_preview_request *request, const char *path)
 {
     for (size_t i = 0; i < request->exception_count; i++)
-        if (st_path_is_within(path, request->exceptions[i]))
+        if (st_exception_covers(request->exceptions[i], path))
             return true;
     return false;
 }
 
-static enum st_file_refusal find_refusal(strata *s, const struct st_file_entry *e, int *code)
+/* Where the workspace screens already, it knows which secrets have left. */
+static bool has_new_secret(const struct preview *p, const char *path, struct st_str bytes)
+{
+    struct st_found_secret secret;
+    strata *workspace = p->request->workspace;
+    if (workspace != NULL && st_path_is_in_whole_directory(workspace, path))
+        return st_new_secret_find(workspace, (struct st_outgoing_text){path, .text = bytes},
+                                  &secret);
+    return st_secret_next(&bytes, &secret);
+}
+
+/* False: the file cannot be read. */
+static bool add_content_facts(const struct preview *p, const struct st_file_entry *e,
+                              unsigned *facts)
 {
     ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
     char path[ST_PATH_SIZE];
-    *code = st_files_path(s, e->path, path);
-    if (*code == STRATA_OK)
-        *code = st_files_read(s, path, &file, NULL);
-    if (*code != STRATA_OK)
-        return *code == STRATA_LIMIT ? ST_REFUSAL_SIZE : ST_REFUSAL_NONE;
+    int code = st_files_path(p->s, e->path, path);
+    if (code == STRATA_OK)
+        code = st_files_read(p->s, path, &file, NULL);
+    if (code != STRATA_OK) {
+        *facts |= code == STRATA_LIMIT ? ST_IS_TOO_LARGE : 0;
+        return code == STRATA_LIMIT;
+    }
 
-    struct st_found_secret secret;
-    struct st_str bytes = st_buf_str(&file);
-    struct st_file_question question = {ST_TAKEN_BY_WHOLE_DIRECTORY,
-                                        .facts = st_bytes_facts(e->path, bytes, true)};
-    enum st_file_refusal refusal = st_file_verdict(&question).refusal;
+    *facts |= st_bytes_facts(e->path, st_buf_str(&file), true);
     bool is_recorded = e->content == st_checksum(file.p, file.n);
-    bool is_held = refusal == ST_REFUSAL_NONE && !is_recorded && st_secret_next(&bytes, &secret);
-    return is_held ? ST_REFUSAL_SECRET : refusal;
+    if (!is_recorded && has_new_secret(p, e->path, st_buf_str(&file)))
+        *facts |= ST_HAS_NEW_SECRET;
+    return true;
 }
 
 static void visit_taken(const struct preview *p, const struct st_file_entry *e)
@@ -94,16 +105,19 @@ static void visit_taken(const struct preview *p, const struct st_file_entry *e)
     if (st_files_stamp(p->s, e->path, &stamp) != ST_TYPE_FILE)
         return;
 
-    int code = STRATA_OK;
-    struct st_previewed_file file = {e->path, {ST_REACH_SHARED, ""}, stamp.size, false};
-    if (is_excepted(p->request, e->path)) {
-        file.reach = (struct st_path_reach){ST_REACH_PRIVATE, ST_SKIP_EXCLUDED};
-    } else {
-        enum st_file_refusal refusal = find_refusal(p->s, e, &code);
-        file.has_secret = refusal == ST_REFUSAL_SECRET;
-        if (code != STRATA_OK || refusal != ST_REFUSAL_NONE)
-            file.reach = (struct st_path_reach){ST_REACH_LEFT_OUT, st_file_refusal_text(refusal)};
-    }
+    struct st_file_question question = {ST_TAKEN_BY_WHOLE_DIRECTORY,
+                                        .facts =
+                                            is_excepted(p->request, e->path) ? ST_IS_EXCEPTED : 0};
+    bool is_readable = question.facts != 0 || add_content_facts(p, e, &question.facts);
+    struct st_file_verdict verdict = st_file_verdict(&question);
+    struct st_previewed_file file = {
+        e->path, {ST_REACH_SHARED, ""}, stamp.size, verdict.sharing == ST_HOLD};
+    if (!is_readable)
+        file.reach =
+            (struct st_path_reach){ST_REACH_LEFT_OUT, st_file_refusal_text(ST_REFUSAL_NONE)};
+    else if (verdict.sharing != ST_SHARE)
+        file.reach = (struct st_path_reach){
+            verdict.is_private ? ST_REACH_PRIVATE : ST_REACH_LEFT_OUT, verdict.reason};
     p->request->visit(p->request->arg, &file);
 }
 
@@ -111,8 +125,7 @@ static void visit_skipped(void *arg, const struct st_remark *remark)
 {
     const struct preview *p = arg;
     struct st_file_stamp stamp;
-    bool is_left_out =
-        st_skip_is_for_type(remark->detail) || strcmp(remark->detail, ST_SKIP_LINK) == 0;
+    bool is_left_out = !st_reason_is_private(remark->detail);
     bool is_file = st_files_stamp(p->s, remark->path, &stamp) == ST_TYPE_FILE;
     struct st_previewed_file file = {.path = remark->path, .size = is_file ? stamp.size : 0};
     file.reach =
@@ -120,9 +133,19 @@ static void visit_skipped(void *arg, const struct st_remark *remark)
     p->request->visit(p->request->arg, &file);
 }
 
+static void visit_ignore_rule(void *arg, const struct st_remark *rule)
+{
+    const struct st_preview_request *request = ((const struct preview *)arg)->request;
+    request->visit_ignore_rule(request->arg, rule->path, rule->replica);
+}
+
 static int visit_all(struct preview *p)
 {
     int code = set_rules(p);
+    if (code == STRATA_OK && p->request->workspace != NULL)
+        code = st_ignore_rules_copy(p->request->workspace, p->s);
+    if (code == STRATA_OK)
+        code = st_folders_follow_ignore_rules(p->s);
     if (code == STRATA_OK)
         code = st_folders_scan(p->s, true);
 
@@ -136,6 +159,8 @@ static int visit_all(struct preview *p)
         else if (e->problem == ST_PROBLEM_FOLDER)
             p->request->visit(p->request->arg, &folder);
     }
+    if (code == STRATA_OK)
+        code = st_ignore_rules_each(p->s, true, visit_ignore_rule, p);
     return code == STRATA_OK ? st_folders_each_skipped(p->s, visit_skipped, p) : code;
 }
 
@@ -151,6 +176,7 @@ int st_track_preview(const struct st_preview_request *request, strata_error *err
     }
 
     snprintf(f->root, sizeof f->root, "%s", request->root);
+    snprintf(f->home, sizeof f->home, "%s", request->temp);
     f->lock_fd = f->root_fd = -1;
     f->skipped_names = st_buf_new();
     f->preview = request;

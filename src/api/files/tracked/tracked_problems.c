@@ -2,9 +2,7 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/files/merges/tracked_saves.h"
-#include "api/files/tracked/machine_local.h"
 #include "api/files/tracked/tracked_content.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -116,6 +114,8 @@ int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg)
         code = each_still_shared(s, visit, arg);
     if (code == STRATA_OK && has_rule)
         code = st_file_news_each_missed(s, visit, arg);
+    if (code == STRATA_OK && has_rule)
+        code = st_ignore_rules_each(s, false, visit, arg);
     return code == STRATA_OK ? st_left_out_each(s, false, visit, arg) : code;
 }
 
@@ -140,7 +140,7 @@ static void pass_if_missed(void *arg, const struct st_remark *remark)
     } else if (remark->kind == ST_REMARK_DECLINED && !is_missing) {
         missed.kind = ST_REMARK_DECLINED;
     } else if (remark->kind == ST_REMARK_SKIPPED &&
-               !(is_missing && st_skip_is_for_type(remark->detail))) {
+               !(is_missing && !st_reason_is_private(remark->detail))) {
         return;
     }
     filter->visit(filter->arg, &missed);
@@ -149,7 +149,7 @@ static void pass_if_missed(void *arg, const struct st_remark *remark)
 static void pass_if_guessed(void *arg, const struct st_remark *remark)
 {
     struct remark_filter *filter = arg;
-    if (st_skip_is_machine_local(remark->detail))
+    if (strstr(remark->detail, ST_OF_THIS_MACHINE) != NULL)
         filter->visit(filter->arg, remark);
 }
 

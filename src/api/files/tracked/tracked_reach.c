@@ -3,7 +3,6 @@
 
 #include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_content.h"
-#include "api/files/tracked/tracked_skipped_names.h"
 #include "api/internal/front_sharing.h"
 
 static struct st_path_reach reach_of_entry(const struct st_file_entry *e)
@@ -17,11 +16,8 @@ static struct st_path_reach reach_of_entry(const struct st_file_entry *e)
     return (struct st_path_reach){ST_REACH_SHARED, ""};
 }
 
-static struct st_path_reach reach_of_candidate(strata *s, const struct st_path_candidate *c)
+static struct st_path_reach reach_of_candidate(const struct st_path_candidate *c)
 {
-    struct st_file_stamp stamp;
-    if (c->scope != ST_SCOPE_NONE && st_files_stamp(s, c->path, &stamp) == ST_TYPE_LINK)
-        return (struct st_path_reach){ST_REACH_LEFT_OUT, ST_SKIP_LINK};
     if (c->scope != ST_SCOPE_NONE)
         return (struct st_path_reach){ST_REACH_SHARED, ""};
     if (c->skipped == NULL)
@@ -46,10 +42,13 @@ int st_path_reach(strata *s, const char *path, struct st_path_reach *out)
     }
 
     ST_AUTO(st_path_candidates_release) struct st_path_candidates one = {0};
-    st_path_candidates_add(&one, (struct st_path_candidate){.path = path, .asks_git_always = true});
+    struct st_file_stamp stamp;
+    bool is_link = st_files_stamp(s, path, &stamp) == ST_TYPE_LINK;
+    st_path_candidates_add(
+        &one, (struct st_path_candidate){path, .asks_git_always = true, .is_special = is_link});
     code = st_path_candidates_judge(s, &one);
     if (code == STRATA_OK)
-        *out = reach_of_candidate(s, &one.list[0]);
+        *out = reach_of_candidate(&one.list[0]);
     return code;
 }
 
@@ -77,7 +76,7 @@ bool st_path_is_excepted(strata *s, const char *path)
     for (size_t i = 0; i < r->count; i++) {
         const struct st_file_entry *rule = &r->list[i];
         bool is_exception = rule->kind == ST_ENTRY_RULE && rule->scope == ST_SCOPE_NONE;
-        if (is_exception && strcmp(rule->path, "./") != 0 && st_path_is_within(path, rule->path))
+        if (is_exception && strcmp(rule->path, "./") != 0 && st_exception_covers(rule->path, path))
             return true;
     }
     return false;

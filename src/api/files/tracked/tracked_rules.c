@@ -1,9 +1,7 @@
-/* tracked_rules.c - decides which rule of the worktree takes a name. */
+/* tracked_rules.c - finds the rules of the worktree that cover a name, and gets the verdict for each. */
 #include "api/files/tracked/tracked_rules.h"
 
-#include "api/files/tracked/machine_local.h"
-#include "api/files/tracked/tracked_skipped_names.h"
-#include "base/util/hash_map.h"
+#include "api/files/tracked/file_facts.h"
 #include "engine/strong/rules/glob.h"
 
 #include <stdio.h>
@@ -38,6 +36,21 @@ bool st_path_is_within(const char *path, const char *file_or_directory)
         return strcmp(path, file_or_directory) == 0;
     return strcmp(file_or_directory, "./") == 0 ||
            st_text_starts(st_str_of(path), file_or_directory);
+}
+
+bool st_exception_covers(const char *name, const char *path)
+{
+    size_t size = strlen(name) - st_path_is_directory(name);
+    bool begins_so = size > 0 && strncmp(path, name, size) == 0;
+    return strcmp(name, "./") == 0 || (begins_so && (path[size] == '\0' || path[size] == '/'));
+}
+
+strata *st_files_records(strata *s)
+{
+    const struct st_preview_request *preview = s->files->preview;
+    if (preview == NULL)
+        return s;
+    return preview->remote != NULL ? preview->remote : preview->workspace;
 }
 
 /* --- candidates ------------------------------------------------------------------------------- */
@@ -107,48 +120,26 @@ static bool covers(const struct st_file_entry *rule, const char *path)
     return st_glob_match(st_str_of(rule->path), st_str_of(path));
 }
 
-static const struct {
-    const char *name, *reason;
-    bool is_for_programs; /* a client loads the programs of such a folder by itself */
-} foreign_signs[] = {
-    {".git", "nested repository", false},
-    {".strata", "nested workspace", false},
-    {"pyvenv.cfg", "dependency folder", false},
-    {"HOOK.md", ST_SKIP_CONFIGURATION, true},
-    {"HOOK.yaml", ST_SKIP_CONFIGURATION, true},
-    {"openclaw.plugin.json", ST_SKIP_CONFIGURATION, true},
-};
-#define FOREIGN_SIGN_COUNT (sizeof foreign_signs / sizeof *foreign_signs)
+/* --- folders that belong to something else ---------------------------------------------------- */
 
-/* Looks at each directory of the path after the first `start` bytes. */
-static const char *foreign_folder_reason(strata *s, const char *path, size_t start, bool is_program)
+unsigned st_foreign_signs(strata *s, struct st_str folder, unsigned wanted)
 {
-    for (const char *end = strchr(path + start, '/'); end != NULL; end = strchr(end + 1, '/')) {
-        struct st_pathname folder = st_path_in(s->files->root, "%.*s", (int)(end - path), path);
-        if (strcmp(folder.text, s->log.dir) == 0)
-            return "Strata's state";
-        for (size_t i = 0; i < FOREIGN_SIGN_COUNT; i++)
-            if ((is_program || !foreign_signs[i].is_for_programs) &&
-                st_exists(st_path_in(folder.text, "%s", foreign_signs[i].name).text))
-                return foreign_signs[i].reason;
-    }
-    return NULL;
+    struct st_pathname path = st_path_in(s->files->root, "%.*s", (int)folder.n - 1, folder.p);
+    return strcmp(path.text, s->log.dir) == 0 ? ST_IS_STATE : st_signs_at(path.text, wanted);
 }
 
-uint16_t st_folder_signs(strata *s, const struct st_file_entry *e)
+/* Looks at each directory of the path after the first `start` bytes. */
+static const char *foreign_folder_reason(strata *s, const char *path, size_t start)
 {
-    struct st_pathname folder = st_path_in(s->files->root, "%s", st_folder_of(e).text);
-    bool is_whole = st_path_is_in_whole_directory(s, e->path);
-    unsigned signs = is_whole ? st_client_signs_at(folder.text) << FOREIGN_SIGN_COUNT : 0;
-    for (size_t i = 0; e->kind == ST_ENTRY_FOLDER && i < FOREIGN_SIGN_COUNT; i++)
-        if (st_exists(st_path_in(folder.text, "%s", foreign_signs[i].name).text))
-            signs |= 1U << i;
-    return (uint16_t)signs;
+    unsigned signs = 0;
+    for (const char *end = path + start; signs == 0 && (end = strchr(end, '/')) != NULL;)
+        signs = st_foreign_signs(s, (struct st_str){path, (size_t)(++end - path)}, ST_NESTED_SIGNS);
+    return signs != 0 ? st_foreign_folder_reason(signs) : NULL;
 }
 
 const char *st_nested_reason(strata *s, const char *path)
 {
-    if (foreign_folder_reason(s, path, 0, false) == NULL)
+    if (foreign_folder_reason(s, path, 0) == NULL)
         return NULL;
 
     const struct st_file_list *r = &s->files->registry;
@@ -158,7 +149,7 @@ const char *st_nested_reason(strata *s, const char *path)
         if (!is_rule || !(covers(rule, path) || strcmp(rule->path, path) == 0))
             continue;
 
-        reason = foreign_folder_reason(s, path, folder_size(rule), false);
+        reason = foreign_folder_reason(s, path, folder_size(rule));
         if (reason == NULL)
             break;
     }
@@ -175,141 +166,98 @@ bool st_entry_is_refused(const struct st_file_entry *e)
     return e->refusal != ST_REFUSAL_NONE && e->refusal != ST_REFUSAL_NESTED;
 }
 
-/* What earlier paths of a rule have shown about their directories. It spares looks at the disk. */
-struct known_folders {
-    struct st_map homes;
-    struct st_map own; /* those without a foreign sign; the scope is `is_program` */
-};
-
-static const char *skip_reason(strata *s, const struct st_file_entry *rule,
-                               const struct st_path_candidate *candidate,
-                               struct known_folders *known)
+bool st_path_is_in_directory(strata *s, const char *path)
 {
-    size_t start = folder_size(rule);
-    const char *below = candidate->path + start;
+    struct st_file_entry file = {.scope = ST_SCOPE_DIRECTORY, .path = path};
+    return st_entry_directory(&s->files->registry, &file) != NULL &&
+           st_nested_reason(s, path) == NULL;
+}
+
+/* --- verdicts --------------------------------------------------------------------------------- */
+
+static enum st_taken_by taker_of(const struct st_file_entry *rule,
+                                 const struct st_path_candidate *c)
+{
+    if (rule->scope == ST_SCOPE_DIRECTORY)
+        return rule->is_whole ? ST_TAKEN_BY_WHOLE_DIRECTORY : ST_TAKEN_BY_DIRECTORY;
 
     /* Whoever gives a pattern for one directory has chosen its local files. */
-    if (!is_recursive(rule) && !candidate->is_received)
-        return below[0] == '.' ? "dot file" : NULL;
-
-    enum st_name_rules rules = ST_NAMES_OF_PATTERN;
-    if (rule->scope == ST_SCOPE_DIRECTORY)
-        rules = rule->is_whole ? ST_NAMES_OF_WHOLE_DIRECTORY : ST_NAMES_OF_DIRECTORY;
-    const char *reason = st_name_skip_reason(below, rules);
-    if (reason == NULL && rule->is_whole)
-        reason = st_machine_local_reason_in(
-            st_path_in(s->files->root, "%.*s", (int)start, rule->path).text, rule->home, below,
-            &known->homes);
-    if (reason != NULL)
-        return reason;
-
-    bool is_program = rule->is_whole && !st_path_is_directory(below) &&
-                      (!st_name_is_shared_type(below) ||
-                       st_name_skip_reason(below, ST_NAMES_OF_DIRECTORY) != NULL);
-    const char *last_slash = strrchr(below, '/');
-    struct st_str folder = {below, last_slash != NULL ? (size_t)(last_slash - below) : 0};
-    if (st_map_get(&known->own, is_program, folder) != 0)
-        return NULL;
-
-    reason = foreign_folder_reason(s, candidate->path, start, is_program);
-    *st_map_at(&known->own, is_program, folder) = reason == NULL;
-    return reason;
+    return is_recursive(rule) || c->is_received ? ST_TAKEN_BY_PATTERN : ST_TAKEN_BY_NAME;
 }
 
-/* Sets the value of each path that Git ignores to 0. */
-static int drop_ignored(strata *s, const struct st_file_entry *rule, struct st_map *taken)
+static struct st_file_verdict verdict_of(struct st_fact_finder *facts,
+                                         const struct st_path_candidate *c)
 {
-    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new(), ignored = st_buf_new();
-    for (size_t i = 0; i < taken->count; i++) {
-        st_buf_add_str(&paths, taken->list[i].text);
-        st_buf_add_char(&paths, '\0');
-    }
-    if (paths.failed)
-        return st_lib_no_memory(s);
-
-    int code = st_git_ignored_below(s, st_folder_of(rule).text, st_buf_str(&paths), &ignored);
-    for (struct st_str rest = st_buf_str(&ignored); rest.n > 0;) {
-        struct st_str path = st_take_until(&rest, '\0');
-        if (st_map_get(taken, 0, path) != 0)
-            *st_map_at(taken, 0, path) = 0;
-    }
-    return code;
+    return st_file_verdict(
+        &(struct st_file_question){taker_of(facts->rule, c), c->path + folder_size(facts->rule),
+                                   c->is_special ? ST_IS_SPECIAL : 0, st_facts_look_up, facts});
 }
 
-static bool is_for_git(const struct st_path_candidate *c)
+/* One rule that takes the file is enough. If none does, the innermost gives the reason. */
+static void combine(const struct st_file_entry *rule, struct st_file_verdict verdict,
+                    struct st_path_candidate *c)
 {
-    return c->skipped == NULL || (c->asks_git_always && st_skip_is_for_type(c->skipped));
-}
-
-static void give_verdict(const struct st_file_entry *rule, struct st_path_candidate *c)
-{
-    if (c->skipped == NULL) {
+    bool is_taken = c->scope != ST_SCOPE_NONE;
+    if (verdict.sharing == ST_SHARE) {
         c->is_whole |= rule->is_whole;
-        if (c->scope != ST_SCOPE_NONE && c->scope > rule->scope)
+        if (is_taken && c->scope > rule->scope)
             return;
         c->scope = rule->scope;
-        c->rule = rule->path;
-    } else if (c->scope == ST_SCOPE_NONE && st_skip_is_for_type(c->skipped)) {
-        c->rule = rule->path;
+    } else if (is_taken || (c->rule != NULL && st_path_is_within(c->rule, rule->path))) {
+        return;
+    }
+    c->rule = rule->path;
+    c->skipped = verdict.reason;
+    c->is_left_out = verdict.sharing != ST_SHARE && !verdict.is_private;
+    c->is_guess = verdict.is_guess;
+}
+
+/* Gives the verdicts as if nothing were ignored, and leaves the paths for Git that may still change them. */
+static void judge_without_git(struct st_fact_finder *facts, struct st_path_candidates *all)
+{
+    for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
+        if (!covers(facts->rule, c->path))
+            continue;
+
+        size_t size = facts->for_git.n;
+        c->draft = verdict_of(facts, c);
+        bool may_leave =
+            c->draft.sharing == ST_SHARE || (c->asks_git_always && !c->draft.is_private);
+        if (!may_leave || !is_recursive(facts->rule))
+            st_buf_truncate(&facts->for_git, size);
     }
 }
 
 static int apply_rule(strata *s, const struct st_file_entry *rule, struct st_path_candidates *all)
 {
-    /* The paths below the rule's directory. With its slash, Git would take a directory for one of the
-     * names in it. */
-    struct st_map taken = {0};
-    struct known_folders known = {0};
-    size_t start = folder_size(rule);
+    struct st_fact_finder facts;
+    bool is_any_ignored;
+    st_facts_begin(&facts, s, rule);
+    judge_without_git(&facts, all);
+    int code = st_facts_ask_git(&facts, &is_any_ignored);
+
     for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
         if (!covers(rule, c->path))
             continue;
-        c->skipped = skip_reason(s, rule, c, &known);
-        if (is_for_git(c))
-            *st_map_at(&taken, 0, st_text_trim(st_str_of(c->path + start), "/")) = 1;
-    }
-    (void)st_map_release(&known.homes);
-    (void)st_map_release(&known.own);
 
-    int code = taken.count > 0 && is_recursive(rule) ? drop_ignored(s, rule, &taken) : STRATA_OK;
-    for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
-        if (!covers(rule, c->path))
-            continue;
-        struct st_str name = st_text_trim(st_str_of(c->path + start), "/");
-        if (is_for_git(c) && st_map_get(&taken, 0, name) == 0)
-            c->skipped = "ignored by Git";
-        give_verdict(rule, c);
+        bool may_differ = is_any_ignored && !c->draft.is_private;
+        struct st_file_verdict verdict = may_differ ? verdict_of(&facts, c) : c->draft;
+        if (may_differ && verdict.is_private && !c->is_received) {
+            bool is_own_rule = strcmp(verdict.reason, ST_SKIP_IGNORED) == 0;
+            st_facts_remember(&facts, c->path + folder_size(rule),
+                              is_own_rule ? ST_IS_IGNORED : ST_IS_IGNORED_ELSEWHERE);
+        }
+        combine(rule, verdict, c);
     }
-    return st_map_release(&taken) ? code : st_lib_no_memory(s);
-}
-
-/* A rule for a place within the exception is more specific, so it wins. */
-static void apply_exception(const struct st_file_entry *exception, struct st_path_candidates *all)
-{
-    for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
-        if (c->rule == NULL || !st_path_is_within(c->path, exception->path) ||
-            st_path_is_within(c->rule, exception->path))
-            continue;
-        c->scope = ST_SCOPE_NONE;
-        c->is_whole = false;
-        c->skipped = ST_SKIP_EXCLUDED;
-    }
+    return st_facts_end(&facts, code);
 }
 
 int st_path_candidates_judge(strata *s, struct st_path_candidates *all)
 {
     const struct st_file_list *r = &s->files->registry;
     int code = all->failed ? st_lib_no_memory(s) : STRATA_OK;
-    if (all->count == 0)
-        return code;
-
-    for (size_t i = 0; code == STRATA_OK && i < r->count; i++)
+    for (size_t i = 0; code == STRATA_OK && all->count > 0 && i < r->count; i++)
         if (r->list[i].kind == ST_ENTRY_RULE && r->list[i].scope != ST_SCOPE_NONE)
             code = apply_rule(s, &r->list[i], all);
-    for (size_t i = 0; i < r->count; i++)
-        if (r->list[i].kind == ST_ENTRY_RULE && r->list[i].scope == ST_SCOPE_NONE)
-            apply_exception(&r->list[i], all);
-    for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++)
-        c->is_left_out = c->scope == ST_SCOPE_NONE && st_skip_is_for_type(c->skipped);
     return code;
 }

@@ -18,17 +18,23 @@ bool st_path_is_directory(const char *path);
 /* The directory of a rule or folder, with its slash; "" for the top of the worktree. */
 struct st_pathname st_folder_of(const struct st_file_entry *e);
 
+/* The handle with the records. Only for a preview is it another one, or NULL. */
+strata *st_files_records(strata *s);
+
 struct st_path_candidate {
     const char *path;     /* that of a directory ends with a slash */
     bool is_received;     /* it comes from a record */
     size_t source;        /* for the caller */
     bool asks_git_always; /* whether it is ignored, also if it is skipped for its type */
+    bool is_special;      /* it is a symbolic link or the like */
     /* The verdict. */
     enum st_scope scope; /* the widest of the rules that take it; ST_SCOPE_NONE: none does */
-    const char *rule;    /* that rule, or one that skips it for its type */
-    const char *skipped; /* why a rule that covers it does not take it; NULL */
+    const char *rule;    /* that rule, or else the one that skips it */
+    const char *skipped; /* why that rule does not take it; NULL */
     bool is_whole;       /* a rule with `--all` takes it */
-    bool is_left_out;    /* only its type keeps it here; needs `asks_git_always` to be certain */
+    bool is_left_out; /* it stays, but its name may leave; needs `asks_git_always` to be certain */
+    bool is_guess;    /* see st_file_verdict */
+    struct st_file_verdict draft; /* of one rule, before Git is asked */
 };
 
 /* All zero: empty. */
@@ -42,13 +48,15 @@ struct st_path_candidates {
 /* Copies the path. */
 void st_path_candidates_add(struct st_path_candidates *all, struct st_path_candidate candidate);
 void st_path_candidates_release(struct st_path_candidates *all);
-/* Runs Git at most twice for each rule. */
+/* Runs Git only for new names, and for all of them together. */
 int st_path_candidates_judge(strata *s, struct st_path_candidates *all);
 /* Adds the entry of a candidate that a rule takes. NULL: see the error. */
 struct st_file_entry *st_path_candidate_track(strata *s, const struct st_path_candidate *candidate);
 
-/* A bit for each sign in the directory of this rule or folder that makes rules skip names below it. */
-uint16_t st_folder_signs(strata *s, const struct st_file_entry *e);
+/* Whether a tracked directory has this path, and no nested repository or the like. */
+bool st_path_is_in_directory(strata *s, const char *path);
+/* Those of the wanted signs that a folder below the top has. It ends with a slash. */
+unsigned st_foreign_signs(strata *s, struct st_str folder, unsigned wanted);
 /* "nested repository" or the like, if each rule for this path skips it for such a folder; else NULL. */
 const char *st_nested_reason(strata *s, const char *path);
 /* Whether the file was shared with `--all` before its folder became such a one. Then it is neither
@@ -57,10 +65,50 @@ bool st_entry_is_paused(strata *s, const struct st_file_entry *e);
 /* Whether it stays here for a reason of its own. Of paused files, only the folder is named. */
 bool st_entry_is_refused(const struct st_file_entry *e);
 
+/* --- folder_signs.c --------------------------------------------------------------------------- */
+
+/* Those of the wanted signs (enum st_file_fact) that the files in a directory prove. */
+unsigned st_signs_at(const char *directory, unsigned wanted);
+/* Whose home a directory with these signs seems to be. Never ST_HOME_UNDECIDED. */
+enum st_client_home st_client_home_at(const char *directory, unsigned signs);
+/* The signs of clients as the verdict needs them, after an earlier decision whose home it is. */
+unsigned st_client_signs_at(const char *directory, enum st_client_home home);
+
+/* --- ignore_rules.c --------------------------------------------------------------------------- */
+
+/* Sends this worktree's ignore rules, and adopts those of other replicas. Starts no Git command. */
+int st_ignore_rules_update(strata *s, bool *has_changed);
+/* Gives a preview the rules of its workspace. */
+int st_ignore_rules_copy(strata *from, strata *to);
+/* As st_git_ignored_below(), by the adopted rules. */
+int st_adopted_rules_match(strata *s, const char *folder, struct st_str paths, struct st_buf *out);
+/* `name` is "!RULE", or a path below the top that a rule spells out. */
+int st_adopted_rule_remove(strata *s, const char *name, bool *is_removed);
+/* Visits the adopted rules. Those of this worktree have no replica. */
+int st_ignore_rules_each(strata *s, bool with_own, st_track_remark_visit *visit, void *arg);
+
+/* --- ignored_paths.c -------------------------------------------------------------------------- */
+
+/* Whether there is a repository, without which Git matches no ignore rules. */
+bool st_git_can_ignore(const strata *s);
+/* Of `paths`, appends to `out` those that Git ignores below `folder`. They are relative to that
+ * folder, and each ends with a NUL; that of a directory with a slash and a NUL. */
+int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out);
+/* The same for a worktree whose only .gitignore has this text. */
+int st_git_ignored_by(strata *s, struct st_str rules, const char *folder, struct st_str paths,
+                      struct st_buf *out);
+
+/* --- file_facts.c ----------------------------------------------------------------------------- */
+
+/* Git is asked again about the names that it has ignored. */
+void st_ignored_names_forget(strata *s);
+
 /* --- tracked_scan.c --------------------------------------------------------------------------- */
 
 /* Whether names may have come into the directory of a rule or folder since its last scan. */
 bool st_folder_changed(strata *s, const struct st_file_entry *e);
+/* Follows changes of the ignore rules. Call it before new names are judged. */
+int st_folders_follow_ignore_rules(strata *s);
 /* Adds the new files and folders of those that have changed, or of all. */
 int st_folders_scan(strata *s, bool all);
 /* Visits the names on disk that the rules skip. */
@@ -73,6 +121,12 @@ void st_folders_each_paused(strata *s, st_track_remark_visit *visit, void *arg);
 void st_folders_look_again(strata *s, const char *directory);
 
 /* --- tracked_left_out.c ----------------------------------------------------------------------- */
+
+/* In an entity, each replica has a set that is named after its id. Each member here ends with a NUL. */
+int st_own_set_write(strata *s, const char *entity, const struct st_buf *members);
+/* The members come in bytewise order. */
+typedef void st_replica_set_visit(void *arg, uint64_t replica, struct st_str members);
+int st_other_sets_each(strata *s, const char *entity, st_replica_set_visit *visit, void *arg);
 
 /* A scan has skipped this name, and st_left_out_publish() may have to send it. */
 void st_left_out_note(strata *s, const char *path);
@@ -111,9 +165,6 @@ bool st_git_head_moved(strata *s);
 bool st_git_is_merging(const strata *s);
 /* Ends the conflicts that an autostash has left between shared deletions and shared edits. */
 void st_git_settle_autostash(strata *s);
-/* Of `paths`, appends to `out` those that Git ignores below `folder`. They are relative to that
- * folder, and each ends with a NUL. */
-int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out);
 /* Appends the paths of Git's index, each with a NUL. False: Git has failed. */
 bool st_git_index_paths(strata *s, struct st_buf *out);
 

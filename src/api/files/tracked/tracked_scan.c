@@ -2,12 +2,12 @@
  * tracked_scan.c - finds new files on disk.
  *
  * A new name changes the times of its directory. So each directory that a rule reaches has an entry,
- * and only one whose time has changed is read.
+ * and only one whose time has changed is read. The time of its .gitignore counts as its own.
  */
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/files/tracked/tracked_differences.h"
-#include "api/files/tracked/tracked_skipped_names.h"
+#include "base/util/hash_map.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -34,16 +34,39 @@ static int64_t changed_ns(strata *s, const struct st_file_entry *e)
     return type == ST_TYPE_DIRECTORY ? stamp.ctime_ns : 0;
 }
 
+/* All 0 if the folder had none at its last scan. */
+static struct st_file_stamp ignore_file_stamp(strata *s, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp = {0};
+    if ((e->signs & ST_HAS_IGNORE_FILE) == 0)
+        return stamp;
+
+    struct st_pathname path = st_path_in(".", "%s.gitignore", st_folder_of(e).text);
+    return st_files_stamp(s, path.text, &stamp) == ST_TYPE_FILE ? stamp : (struct st_file_stamp){0};
+}
+
+static int64_t later_of(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
 bool st_folder_changed(strata *s, const struct st_file_entry *e)
 {
-    return is_scanned(e) && changed_ns(s, e) != e->looked_ns;
+    if (!is_scanned(e))
+        return false;
+
+    /* An editor empties a file before it writes the new text. A scan then would share the ignored files. */
+    int64_t ns = changed_ns(s, e);
+    struct st_file_stamp rules = ignore_file_stamp(s, e);
+    bool is_being_written = rules.size == 0 && rules.ctime_ns > e->looked_ns && ns <= e->looked_ns;
+    return !is_being_written && later_of(ns, rules.ctime_ns) != e->looked_ns;
 }
 
 /* --- reading one directory -------------------------------------------------------------------- */
 
 struct folder_reading {
     strata *s;
-    struct st_pathname folder;
+    const char *folder;
     size_t index; /* of its entry */
     struct st_path_candidates *found;
 };
@@ -52,23 +75,25 @@ static int add_name(void *arg, const char *name)
 {
     struct folder_reading *reading = arg;
     char path[2 * ST_PATH_SIZE];
-    int size = snprintf(path, sizeof path, "%s%s", reading->folder.text, name);
+    int size = snprintf(path, sizeof path, "%s%s", reading->folder, name);
     struct st_file_stamp stamp;
-    if (st_files_stamp(reading->s, path, &stamp) == ST_TYPE_DIRECTORY)
+    enum st_file_type type = st_files_stamp(reading->s, path, &stamp);
+    if (type == ST_TYPE_DIRECTORY)
         memcpy(path + size, "/", sizeof "/");
+
+    struct st_path_candidate found = {path, .source = reading->index};
+    found.is_special = type != ST_TYPE_FILE && type != ST_TYPE_DIRECTORY;
     if (st_files_entry(reading->s, path) == NULL)
-        st_path_candidates_add(reading->found,
-                               (struct st_path_candidate){path, .source = reading->index});
+        st_path_candidates_add(reading->found, found);
     return 0;
 }
 
 /* Adds the names that have no entry. */
-static int read_folder(strata *s, size_t index, struct st_path_candidates *found)
+static int read_names(strata *s, const char *folder, size_t index, struct st_path_candidates *found)
 {
-    struct folder_reading reading = {s, st_folder_of(&s->files->registry.list[index]), index,
-                                     found};
+    struct folder_reading reading = {s, folder, index, found};
     char path[ST_PATH_SIZE];
-    int code = st_files_path(s, reading.folder.text, path);
+    int code = st_files_path(s, folder, path);
     if (code != STRATA_OK)
         return code;
 
@@ -77,11 +102,9 @@ static int read_folder(strata *s, size_t index, struct st_path_candidates *found
     return is_read ? STRATA_OK : st_lib_fail_system(s, result, "read", path);
 }
 
-static bool is_file_or_directory(strata *s, const char *path)
+static int read_folder(strata *s, size_t index, struct st_path_candidates *found)
 {
-    struct st_file_stamp stamp;
-    enum st_file_type type = st_files_stamp(s, path, &stamp);
-    return type == ST_TYPE_FILE || type == ST_TYPE_DIRECTORY;
+    return read_names(s, st_folder_of(&s->files->registry.list[index]).text, index, found);
 }
 
 /* --- tracking what is new --------------------------------------------------------------------- */
@@ -93,6 +116,7 @@ void st_folders_look_again(strata *s, const char *directory)
         if (is_scanned(e) && st_path_is_within(e->path, directory))
             e->looked_ns = SCAN_AGAIN;
     r->counter = r->cursor = 0;
+    st_ignored_names_forget(s);
     s->files->changed = s->files->changed_tracked = true;
 }
 
@@ -113,10 +137,9 @@ static bool has_unlisted_records(strata *s, const char *folder)
 
 static int track_found(strata *s, const struct st_path_candidate *c)
 {
-    bool is_special = c->scope != ST_SCOPE_NONE && !is_file_or_directory(s, c->path);
-    if (c->is_left_out || is_special)
+    if (c->is_left_out)
         st_left_out_note(s, c->path);
-    if (c->scope == ST_SCOPE_NONE || is_special || st_files_entry(s, c->path) != NULL)
+    if (c->scope == ST_SCOPE_NONE || st_files_entry(s, c->path) != NULL)
         return STRATA_OK;
 
     if (strlen(c->path) > ST_FILE_PATH_MAX)
@@ -132,6 +155,38 @@ static int track_found(strata *s, const struct st_path_candidate *c)
     return st_path_candidate_track(s, c) != NULL ? STRATA_OK : s->error.code;
 }
 
+/* A word for credentials is only a guess, so the operator hears of each such file, once. <home>/named-local
+ * has those paths, each with a NUL. `track` and `share` list what they skip by themselves. */
+static void tell_of_guesses(strata *s, const struct st_path_candidates *found)
+{
+    ST_AUTO(st_buf_release) struct st_buf told = st_buf_new(), fresh = st_buf_new();
+    struct st_pathname file = st_path_in(s->files->home, "named-local");
+    struct st_map is_told = {0};
+    struct st_fault ignored; /* then the operator hears of a file twice */
+    size_t guess_count = 0;
+    for (const struct st_path_candidate *c = found->list; c < found->list + found->count; c++) {
+        if (!c->is_guess)
+            continue;
+        if (guess_count++ == 0 &&
+            st_file_get(file.text, ST_FILE_SIZE_MAX, &told, NULL, &ignored) == ST_OK)
+            for (struct st_str rest = st_buf_str(&told); rest.n > 0;)
+                *st_map_at(&is_told, 0, st_take_until(&rest, '\0')) = 1;
+        if (st_map_get(&is_told, 0, st_str_of(c->path)) != 0)
+            continue;
+
+        st_buf_add(&fresh, c->path, strlen(c->path) + 1);
+        if (!s->files->is_adopting)
+            st_lib_notice(
+                s,
+                "%s stays on this machine, because by its name it may hold credentials; to "
+                "share it, run `strata track` with that name",
+                c->path);
+    }
+    (void)st_map_release(&is_told);
+    if (fresh.n > 0)
+        (void)st_file_write(file.text, ST_FILE_APPEND, st_buf_str(&fresh));
+}
+
 static void note_failure(strata *s, size_t index)
 {
     struct st_file_entry *e = &s->files->registry.list[index];
@@ -140,20 +195,31 @@ static void note_failure(strata *s, size_t index)
     st_entry_set_problem(s, e, ST_PROBLEM_FOLDER, s->error.message);
 }
 
+static uint16_t signs_of(strata *s, const struct st_file_entry *e)
+{
+    unsigned wanted = ST_HAS_IGNORE_FILE | (e->kind == ST_ENTRY_FOLDER ? ST_FOREIGN_SIGNS : 0);
+    if (st_path_is_in_whole_directory(s, e->path))
+        wanted |= ST_CLIENT_SIGNS;
+    return (uint16_t)st_signs_at(st_path_in(s->files->root, "%s", st_folder_of(e).text).text,
+                                 wanted);
+}
+
 /* Sets `has_news` of the entry, which stays unless a step of its scan fails. */
 static void begin_scan(strata *s, size_t index, struct st_path_candidates *found)
 {
     struct st_file_entry *e = &s->files->registry.list[index];
     int64_t ns = changed_ns(s, e);
 
-    /* What a sign has kept out is taken once the sign is gone. */
-    uint16_t signs = st_folder_signs(s, e);
-    if ((e->signs & ~signs) != 0)
+    /* What a sign has kept out is taken once the sign is gone. But a .gitignore may only be gone for a
+     * moment, during a save or a checkout. */
+    uint16_t signs = signs_of(s, e);
+    if ((e->signs & ~signs & ~ST_HAS_IGNORE_FILE) != 0)
         st_folders_look_again(s, e->path);
     e->signs = signs;
 
-    bool is_settled = ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL);
-    e->looked_ns = is_settled ? ns : SCAN_AGAIN;
+    int64_t latest_ns = later_of(ns, ignore_file_stamp(s, e).ctime_ns);
+    bool is_settled = latest_ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL);
+    e->looked_ns = is_settled ? latest_ns : SCAN_AGAIN;
     e->has_news = true;
     e->is_dropped = ns == 0 && e->kind == ST_ENTRY_FOLDER;
     st_files_changed(s, e);
@@ -178,6 +244,8 @@ static int scan_level(strata *s, size_t first, bool all)
     for (size_t i = 0; code == STRATA_OK && i < found.count; i++)
         if (track_found(s, &found.list[i]) != STRATA_OK)
             note_failure(s, found.list[i].source);
+    if (code == STRATA_OK)
+        tell_of_guesses(s, &found);
 
     for (size_t i = first; i < end; i++) {
         if (!is_scanned(&r->list[i]) || !r->list[i].has_news)
@@ -190,18 +258,99 @@ static int scan_level(strata *s, size_t first, bool all)
     return code;
 }
 
-int st_folders_scan(strata *s, bool all)
+/* A file that was always refused has never left. So unlike a shared one, it follows a new ignore rule. */
+static int drop_ignored_refusals(strata *s)
 {
-    int code = STRATA_OK;
-    for (size_t first = 0; code == STRATA_OK && first < s->files->registry.count;) {
-        size_t end = s->files->registry.count;
-        code = scan_level(s, first, all);
-        first = end;
-    }
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates refused = {0};
+    struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (r->list[i].scope != ST_SCOPE_LOCAL && r->list[i].content == 0 &&
+            st_entry_is_refused(&r->list[i]))
+            st_path_candidates_add(&refused,
+                                   (struct st_path_candidate){r->list[i].path, .source = i});
+
+    int code = st_path_candidates_judge(s, &refused);
+    for (size_t i = 0; code == STRATA_OK && i < refused.count; i++)
+        if (refused.list[i].skipped != NULL && !refused.list[i].is_left_out)
+            r->list[refused.list[i].source].is_dropped = s->files->left_out_may_differ = true;
     return code;
 }
 
+int st_folders_follow_ignore_rules(strata *s)
+{
+    bool has_changed;
+    int code = st_ignore_rules_update(s, &has_changed);
+    if (code != STRATA_OK || !has_changed)
+        return code;
+
+    st_ignored_names_forget(s);
+    return drop_ignored_refusals(s);
+}
+
+static size_t count_ignore_files(const struct st_file_list *r)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < r->count; i++)
+        count += (r->list[i].signs & ST_HAS_IGNORE_FILE) != 0;
+    return count;
+}
+
+int st_folders_scan(strata *s, bool all)
+{
+    const struct st_file_list *r = &s->files->registry;
+    size_t ignore_file_count = count_ignore_files(r);
+    int code = STRATA_OK;
+    for (size_t first = 0; code == STRATA_OK && first < r->count;) {
+        size_t end = r->count;
+        code = scan_level(s, first, all);
+        first = end;
+    }
+
+    bool has_changed = false;
+    if (code == STRATA_OK && count_ignore_files(r) > ignore_file_count)
+        code = st_ignore_rules_update(s, &has_changed);
+    return code == STRATA_OK && has_changed ? drop_ignored_refusals(s) : code;
+}
+
 /* --- naming what is skipped ------------------------------------------------------------------- */
+
+/* Whether a file or a rule within a skipped folder is tracked all the same. */
+static bool has_tracked_part(const struct st_file_list *r, const char *folder)
+{
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->scope != ST_SCOPE_NONE && !e->is_dropped &&
+            st_text_starts(st_str_of(e->path), folder))
+            return true;
+    return false;
+}
+
+static bool is_read_by_rule(const struct st_file_list *r, const char *folder)
+{
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind == ST_ENTRY_RULE && is_scanned(e) && strcmp(st_folder_of(e).text, folder) == 0)
+            return true;
+    return false;
+}
+
+/* A folder with a tracked part is not skipped as a whole. So the names in it are visited instead. */
+static int visit_skipped(strata *s, struct st_path_candidates *found, st_track_remark_visit *visit,
+                         void *arg)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates inner = {0};
+    const struct st_file_list *r = &s->files->registry;
+    int code = st_path_candidates_judge(s, found);
+    for (size_t i = 0; code == STRATA_OK && i < found->count; i++) {
+        const struct st_path_candidate *c = &found->list[i];
+        if (c->skipped == NULL || strcmp(c->path, ".git/") == 0 || strcmp(c->path, ".strata/") == 0)
+            continue;
+
+        if (!st_path_is_directory(c->path) || !has_tracked_part(r, c->path))
+            visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, c->path, c->skipped, NULL});
+        else if (!is_read_by_rule(r, c->path))
+            (void)read_names(s, c->path, c->source, &inner);
+    }
+    return code == STRATA_OK && inner.count > 0 ? visit_skipped(s, &inner, visit, arg) : code;
+}
 
 int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg)
 {
@@ -210,22 +359,7 @@ int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg)
     for (size_t i = 0; i < r->count; i++)
         if (is_scanned(&r->list[i]))
             (void)read_folder(s, i, &found); /* the scan has made a failure a pending item */
-
-    int code = st_path_candidates_judge(s, &found);
-    for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
-        const struct st_path_candidate *c = &found.list[i];
-        bool is_taken = c->scope != ST_SCOPE_NONE;
-        bool is_covered = is_taken || c->skipped != NULL;
-        if (!is_covered || strcmp(c->path, ".git/") == 0 || strcmp(c->path, ".strata/") == 0)
-            continue;
-
-        bool is_special = !is_file_or_directory(s, c->path);
-        if (is_special || !is_taken)
-            visit(arg, &(struct st_remark){.kind = ST_REMARK_SKIPPED,
-                                           .path = c->path,
-                                           .detail = is_special ? ST_SKIP_LINK : c->skipped});
-    }
-    return code;
+    return visit_skipped(s, &found, visit, arg);
 }
 
 int st_folders_list_new(strata *s, struct st_buf *out)
@@ -241,7 +375,7 @@ int st_folders_list_new(strata *s, struct st_buf *out)
         const struct st_path_candidate *c = &found.list[i];
         struct st_str path = st_str_of(c->path);
         bool is_shareable = path.n <= ST_FILE_PATH_MAX && st_name_check(path) == ST_OK;
-        if (c->scope != ST_SCOPE_NONE && is_shareable && is_file_or_directory(s, c->path))
+        if (c->scope != ST_SCOPE_NONE && is_shareable)
             st_buf_add(out, path.p, path.n + 1);
     }
     return code;
@@ -281,7 +415,8 @@ void st_folders_each_paused(strata *s, st_track_remark_visit *visit, void *arg)
 {
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
-        bool has_signs = e->kind == ST_ENTRY_FOLDER && !e->is_dropped && e->signs != 0;
+        bool has_signs =
+            e->kind == ST_ENTRY_FOLDER && !e->is_dropped && (e->signs & ST_NESTED_SIGNS) != 0;
         const char *reason = has_signs ? st_nested_reason(s, e->path) : NULL;
         if (reason != NULL && has_paused_file(s, e->path))
             visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, e->path, reason, NULL});

@@ -74,7 +74,7 @@ const struct cli_option opt_git_records = {
     "--git-records", 0, NULL,
     "make `git fetch` receive records and `git push` send them; also turns on Git's autostash", 0};
 const struct cli_option opt_except = {
-    "--except", 0, "PATH", "never share this file or DIR/ of the directory; can be repeated",
+    "--except", 0, "PATH", "never share this file or folder, even a later one; can be repeated",
     CLI_OPTION_REPEATS};
 const struct cli_option opt_replica_name = {
     "--name", 0, "NAME", "the name of this replica; default: the host's name", 0};

@@ -83,6 +83,11 @@ static void say(struct cli *c, enum st_track_remark remark, json_t *group)
             c,
             "still shared (%s), until you run `strata untrack FILE` or `strata untrack DIR/`: %s",
             detail, names);
+    else if (remark == ST_REMARK_ADOPTED)
+        cli_note(c,
+                 "exceptions from the .gitignore of the replica %s (`strata track '!RULE'` removes "
+                 "one): %s",
+                 out_json_get(group, "replica"), names);
     else if (remark == ST_REMARK_INSTRUCTIONS)
         cli_note(c,
                  "agents follow these instruction files, and any replica can change them "

@@ -307,7 +307,7 @@ static bool would_stay(struct share_survey *p, const char *path)
     size_t i;
     const json_t *one;
     json_array_foreach(p->sh->exceptions, i,
-                       one) if (st_path_is_within(path, json_string_value(one))) return true;
+                       one) if (st_exception_covers(json_string_value(one), path)) return true;
 
     bool is_excepted = p->sh->s != NULL && st_path_is_excepted(p->sh->s, path);
     return is_excepted || st_machine_local_reason_cached(p->sh->root, path, &p->homes) != NULL;
@@ -348,6 +348,15 @@ static void note_left_elsewhere(void *arg, const struct st_remark *remark)
         json_pack("{s:s,s:o}", "replica", remark->replica, "reason", cli_string(remark->detail)));
 }
 
+static void note_ignore_rule(void *arg, const char *rule, const char *replica)
+{
+    struct share_survey *p = arg;
+    const char *list = replica != NULL ? "adopted_ignores" : "ignores";
+    if (json_object_get(p->sh->files, list) == NULL)
+        (void)json_object_set_new(p->sh->files, list, json_array());
+    add_file(p, list, rule, json_pack("{s:s*}", "replica", replica));
+}
+
 static int read_folder(struct share_survey *p)
 {
     struct share *sh = p->sh;
@@ -365,8 +374,11 @@ static int read_folder(struct share_survey *p)
                                          .exceptions = exceptions,
                                          .exception_count = count,
                                          .workspace = sh->s,
+                                         .remote = p->replica,
+                                         .temp = git_dir.text,
                                          .git_dir = share_has_repository(sh) ? NULL : git_dir.text,
                                          .visit = compare_file,
+                                         .visit_ignore_rule = note_ignore_rule,
                                          .arg = p};
     strata_error error;
     int code = st_track_preview(&request, &error);
@@ -421,6 +433,16 @@ static void put_list(const struct share *sh, const char *list, const char *title
     cli_line("  %s", names_of(sh->c, files));
 }
 
+static void put_rules(const struct share *sh, const char *list, const char *title)
+{
+    const json_t *rules = json_object_get(sh->files, list);
+    if (rules == NULL)
+        return;
+
+    cli_line("%s:", title);
+    cli_line("  %s", names_of(sh->c, rules));
+}
+
 static void put_by_reason(const struct share *sh, const char *list, const char *title)
 {
     json_auto_t *by_reason = json_object();
@@ -451,4 +473,6 @@ void share_preview_put(const struct share *sh)
              "Seems to have a secret, and is on hold; `git add -A` would still take it");
     put_by_reason(sh, "stays", "Stays on this machine");
     put_by_reason(sh, "elsewhere", "Stays on another machine, and does not arrive");
+    put_rules(sh, "ignores", "Rules of .gitignore, which the other machines get and adopt");
+    put_rules(sh, "adopted_ignores", "Rules of .gitignore on other machines, which count here too");
 }

@@ -16,6 +16,7 @@ command_tests += {'removals': files('removals.bats')}
 command_tests += {'saves': files('saves.bats')}
 command_tests += {'share': files('share.bats')}
 command_tests += {'holds': files('holds.bats')}
+command_tests += {'staying-local': files('staying_local.bats')}
 command_tests += {'whole-directory': files('whole_directory.bats')}
 
 test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
@@ -27,5 +28,6 @@ foreach view : ['queue', 'facts']
 endforeach
 command_tests += {'adopt-restored': files('adopt_restored.bats')}
 test('concurrent-saves', files('concurrent_saves.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
+test('privacy-properties', files('privacy_properties.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
 test('merge-properties', files('merge_properties.py'), env: cli_env + in_memory, depends: strata, timeout: 600)
 tests_in_memory += ['accidents', 'merges']

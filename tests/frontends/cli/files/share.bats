@@ -186,6 +186,7 @@ rule_is() { # rule_is FOLDER [ON, DAYS, DROP]
     same "$(files_of differs)" SOUL.md
     same "$(files_of held)" keys.md
     same "$(files_of stays)" ".gitignore DREAMS.md private/ run.out"
+    same "$(files_of ignores)" '*.out'
     is_complete a
     try 4 -C b share ../hub
     has "$stderr" "needs consent"
@@ -276,13 +277,26 @@ rule_is() { # rule_is FOLDER [ON, DAYS, DROP]
     is_not_on_hub cron/
 }
 
+@test "the preview shows the ignore rules of both machines, and the joiner follows them" {
+    put a/.gitignore private/
+    put a/note.md 1
+    create
+    has "$output" "Rules of .gitignore, which the other machines get"
+    put b/private/door.md 1
+    try 0 -C b share "$HUB" --dry-run --json
+    json '.data | .adopted_ignores == [{file: "private/", replica: "a"}] and .leaves == []'
+    join
+    is_not_on_hub door.md
+}
+
 @test "share says if no file is shared, and gets the files that were skipped on arrival" {
     put a/.gitignore day.md
     create
     has "$output" "no file is shared yet"
     put b/day.md 1
     join
-    syncs a
+    strata -C b track day.md
+    syncs b a
     : >a/.gitignore
     has "$(strata -C a doctor)" "day.md is shared, but not received here: it was skipped when it arrived"
     create

@@ -27,7 +27,7 @@ elsewhere() {
 }
 
 is_in_no_record() {
-    run ! grep -rqF "$1" a/.strata/log b/.strata/log
+    run -1 grep -rqF "$1" a/.git/strata/log b/.git/strata/log
 }
 
 @test "a skill arrives with its script, manifest and image, and follows each change" {
@@ -149,7 +149,7 @@ is_in_no_record() {
     has "$(on b track 2>&1)" "left on the replica a (other file type): tide.py"
     has "$(on b doctor)" "tide.py stays on the replica a: other file type"
     has "$(on a doctor)" "tide.py stays on this replica"
-    for name in ignored excluded private token hidden; do is_in_no_record "$name"; done
+    for name in ignored.py excluded private token hidden; do is_in_no_record "$name"; done
 
     rm a/link.md
     on a track ./ --all
@@ -260,6 +260,7 @@ is_in_no_record() {
     share ./ --all
     put a/.gitignore state.json logs/
     put b/state.json 2
+    on b track state.json
     syncs b a
     try 0 -C a track --json
     json '[.data.still_shared[].file, .data.declined[].file] == ["logs/l.md", "state.json"]'
