@@ -191,9 +191,10 @@ write_much() {
 }
 
 @test "an entry that another process orders during the fetch is not taken for a rewound ledger" {
-    STRATA_DIE_AT=sync.fetched STRATA_THERE="'$STRATA' lock acquire db" run "$STRATA_MORTAL" sync
+    STRATA_TRACE=1 STRATA_DIE_AT=sync.fetched STRATA_THERE="'$STRATA' lock acquire db" run "$STRATA_MORTAL" sync
     same "$status" 0
-    hasnt "$output" stopped
+    readings=$(grep 'ledger: origin has' <<<"$output")
+    same "$(grep -v 'has \([0-9]*\) entries, and this replica \1$' <<<"$readings")" ""
     effect 0 mail
 }
 
