@@ -162,10 +162,50 @@ static int add_item(struct case_search *all, const char *subject, json_t *eviden
     return case_add(all, CASE_FILE, NULL, subject, since_ms, title, json_incref(evidence));
 }
 
+/* The files that are on hold for a secret, and the deepest folder that has them all. */
+struct secret_holds {
+    size_t count;
+    struct st_pathname folder;
+};
+
+static int add_hold(void *arg, const struct st_problem_file *file)
+{
+    struct secret_holds *holds = arg;
+    if (file->problem != ST_PROBLEM_SECRET)
+        return STRATA_OK;
+
+    struct st_pathname path = st_path_in(file->root, "%s", file->path);
+    if (holds->count++ == 0)
+        holds->folder = path;
+    size_t size = 0;
+    for (size_t i = 0; path.text[i] != '\0' && path.text[i] == holds->folder.text[i]; i++)
+        size = path.text[i] == '/' ? i + 1 : size;
+    holds->folder.text[size] = '\0';
+    return STRATA_OK;
+}
+
+/* If several files are on hold for a secret, each item names the folder for an answer about all. */
+static int note_all_holds(strata *s, json_t *items)
+{
+    struct secret_holds holds = {0};
+    int code = st_problem_file_each(s, add_hold, &holds);
+    if (holds.count < 2)
+        return code;
+
+    json_auto_t *all = json_pack("{s:I,s:o}", "count", (json_int_t)holds.count, "path",
+                                 out_json_text(holds.folder.text, strlen(holds.folder.text)));
+    for (void *at = json_object_iter(items); at != NULL; at = json_object_iter_next(items, at))
+        if (wording_of(json_object_iter_value(at)) == &wordings[ST_PROBLEM_SECRET])
+            (void)json_object_set(json_object_iter_value(at), "all", all);
+    return code;
+}
+
 int file_cases_find(struct case_search *all)
 {
     json_auto_t *items = json_object();
     int code = st_problem_file_each(all->s, collect, items);
+    if (code == STRATA_OK && json_object_size(items) > 1)
+        code = note_all_holds(all->s, items);
     for (void *at = json_object_iter(items); at != NULL && code == STRATA_OK;
          at = json_object_iter_next(items, at))
         code = add_item(all, strchr(json_object_iter_key(at), ' ') + 1, json_object_iter_value(at));
@@ -200,37 +240,13 @@ static int show_joined_lines(strata *s, struct found_case *c)
     return code;
 }
 
-/* The files that are on hold for a secret, and the deepest folder that has them all. */
-struct secret_holds {
-    size_t count;
-    struct st_pathname folder;
-};
-
-static int add_hold(void *arg, const struct st_problem_file *file)
+static void offer_all_holds(struct found_case *c, const json_t *all)
 {
-    struct secret_holds *holds = arg;
-    if (file->problem != ST_PROBLEM_SECRET)
-        return STRATA_OK;
-
-    struct st_pathname path = st_path_in(file->root, "%s", file->path);
-    if (holds->count++ == 0)
-        holds->folder = path;
-    size_t size = 0;
-    for (size_t i = 0; path.text[i] != '\0' && path.text[i] == holds->folder.text[i]; i++)
-        size = path.text[i] == '/' ? i + 1 : size;
-    holds->folder.text[size] = '\0';
-    return STRATA_OK;
-}
-
-static void offer_all_holds(strata *s, struct found_case *c)
-{
-    struct secret_holds holds = {0};
-    if (st_problem_file_each(s, add_hold, &holds) != STRATA_OK || holds.count < 2)
-        return;
-
     char label[80];
-    (void)snprintf(label, sizeof label, "Share all %zu such files as they are", holds.count);
-    struct case_call call = {{"track"}, {"--allow-secret"}, holds.folder.text, .unguarded = true};
+    (void)snprintf(label, sizeof label, "Share all %lld such files as they are",
+                   json_integer_value(json_object_get(all, "count")));
+    struct case_call call = {
+        {"track"}, {"--allow-secret"}, out_json_get(all, "path"), .unguarded = true};
     case_offer(c, (struct case_answer[]){{"allow-all", label, call, .terminal = true}, {0}});
 }
 
@@ -263,8 +279,8 @@ int file_case_describe(strata *s, struct found_case *c)
         }
         case_offer(c, (struct case_answer[]){{a->name, a->label, call, .terminal = true}, {0}});
     }
-    if (wording == &wordings[ST_PROBLEM_SECRET])
-        offer_all_holds(s, c);
+    if (json_object_get(c->evidence, "all") != NULL)
+        offer_all_holds(c, json_object_get(c->evidence, "all"));
     case_say_meanwhile(c, wording->meanwhile);
     return STRATA_OK;
 }

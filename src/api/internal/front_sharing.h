@@ -107,6 +107,9 @@ int st_track_preview(const struct st_preview_request *request, strata_error *err
 /* Visits the files that `track ./ --all` would receive into an empty worktree. */
 int st_shared_path_each(strata *s, void (*visit)(void *arg, const char *path), void *arg);
 
+/* Whether the records have each secret of this text, so that it will not be put on hold. */
+bool st_secrets_are_shared(strata *s, struct st_str text);
+
 /* What the shared history of a path says of a text that would join it. */
 struct st_shared_past {
     bool is_deleted;

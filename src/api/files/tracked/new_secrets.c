@@ -131,7 +131,9 @@ bool st_new_secret_find(strata *s, struct st_outgoing_text outgoing, struct st_f
 {
     struct st_str rest = outgoing.text, unrecorded = outgoing.unrecorded;
     keep_changed_part(&rest, &outgoing.shared);
-    if (!st_secret_next(&rest, secret) || !is_screened(s, outgoing.path))
+    if (!st_secret_next(&rest, secret))
+        return false;
+    if (outgoing.path != NULL && !is_screened(s, outgoing.path))
         return false;
 
     st_secrets_add_known(s, outgoing.shared);
@@ -145,6 +147,13 @@ bool st_new_secret_find(strata *s, struct st_outgoing_text outgoing, struct st_f
             return true;
     } while (st_secret_next(&rest, secret));
     return false;
+}
+
+bool st_secrets_are_shared(strata *s, struct st_str text)
+{
+    struct st_found_secret secret;
+    return st_files_find(s) &&
+           !st_new_secret_find(s, (struct st_outgoing_text){.text = text}, &secret);
 }
 
 int st_refuse_secret(strata *s, struct st_str text, const struct st_found_secret *secret)

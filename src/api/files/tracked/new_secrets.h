@@ -16,7 +16,7 @@
 
 /* All is borrowed. */
 struct st_outgoing_text {
-    const char *path;
+    const char *path; /* NULL: screen it, wherever it is */
     struct st_str text;
     struct st_str shared;     /* a recorded text like it, if there is one; it saves work */
     struct st_str unrecorded; /* the part of the text that will not be recorded */

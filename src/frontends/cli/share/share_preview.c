@@ -277,11 +277,29 @@ static const char *list_of_joining(const struct share_survey *p,
     return is_stale ? "arrives" : "differs";
 }
 
+/* The folder may be a clone whose secrets another machine has shared. */
+static bool has_only_shared_secrets(const struct share_survey *p,
+                                    const struct st_previewed_file *file)
+{
+    if (!file->has_secret || p->replica == NULL)
+        return false;
+    if (past_of(p, file).has_text) /* which is faster than a search of all records */
+        return true;
+
+    size_t size = 0;
+    char *text =
+        st_file_read(st_path_in(p->sh->root, "%s", file->path).text, file->size + 1, &size);
+    bool are_shared =
+        text != NULL && st_secrets_are_shared(p->replica, (struct st_str){text, size});
+    free(text);
+    return are_shared;
+}
+
 static void compare_file(void *arg, const struct st_previewed_file *file)
 {
     struct share_survey *p = arg;
     bool is_there = json_object_del(p->theirs, file->path) == 0;
-    if (file->reach.reach != ST_REACH_SHARED) {
+    if (file->reach.reach != ST_REACH_SHARED && !has_only_shared_secrets(p, file)) {
         (void)json_object_del(p->queues, file->path);
         add_file(p, file->has_secret ? "held" : "stays", file->path,
                  json_pack("{s:s}", "reason", file->reach.reason));

@@ -1004,4 +1004,11 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     cmp original a/USER.md
     cmp original b/USER.md
     has "$(strata -C b pending)" "(unknown)"
+
+    mkdir c
+    cp original c/USER.md
+    cp original c/copy.md
+    echo "${TOKEN/ghp/gho}" >c/new.md
+    try 0 -C c share "$HUB" --dry-run --json
+    same "$(files_of held)" new.md
 }
