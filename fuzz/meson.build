@@ -7,6 +7,7 @@ fuzz_targets = [
   'costs',
   'edit',
   'etcd_reply',
+  'file_names',
   'git_batch',
   'git_tree',
   'headless_result',

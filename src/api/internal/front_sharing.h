@@ -93,7 +93,7 @@ struct st_preview_request {
     /* If `root` is in no repository yet: an empty one, with which Git reads the ignore files. Or NULL. */
     const char *git_dir;
     void (*visit)(void *arg, const struct st_previewed_file *file); /* borrows the file */
-    /* Gets each ignore rule that would be sent, with `replica` NULL, and each that would be adopted. */
+    /* Gets each ignore rule that would be sent, with `replica` NULL, and each that would be adopted. Or NULL. */
     void (*visit_ignore_rule)(void *arg, const char *rule, const char *replica);
     void *arg;
 };

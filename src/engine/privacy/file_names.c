@@ -88,7 +88,9 @@ enum st_name_kind st_name_kind_of(struct st_str name)
         return ST_NAME_DATA;
     if (has_extension(name, LANGUAGES " bat cmd mts html css vue"))
         return ST_NAME_PROGRAM;
-    if (has_extension(name, MARKUP " sql tex pdf docx pptx png jpg jpeg gif webp svg ico mp3 mp4"))
+    if (has_extension(name,
+                      MARKUP " tex pdf docx pptx png jpg jpeg gif webp svg ico mp3 mp4 sql pyi "
+                             "ipynb hpp scala dart ex exs r jl zig hs clj svelte scss proto"))
         return ST_NAME_DOCUMENT;
     return ST_NAME_UNKNOWN;
 }

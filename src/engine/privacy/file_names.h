@@ -12,7 +12,7 @@ enum st_name_kind {
     ST_NAME_NOTE = 1,     /* Markdown */
     ST_NAME_DATA = 2,     /* the rest of ST_SHARED_EXTENSIONS */
     ST_NAME_PROGRAM = 4,  /* source code */
-    ST_NAME_DOCUMENT = 8, /* other prose, and pictures */
+    ST_NAME_DOCUMENT = 8, /* other prose, pictures, and code in further languages */
     ST_NAME_UNKNOWN = 16,
 };
 

@@ -85,9 +85,9 @@ static const struct privacy_rule rules[] = {
     {PRIVATE("nested repository"), WHOLE, .folders = "*.git"},
     {{ST_KEEP_LOCAL, ST_SKIP_CREDENTIALS, .is_private = true, .is_guess = true}, RULES,
      ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = ST_IS_SHARED_ALREADY,
-     .words = "token tokens *secret *secrets *password *passwords passwd passphrase *credential "
+     .words = "*token *tokens *secret *secrets *password *passwords passwd passphrase *credential "
               "*credentials creds key keys *apikey *apikeys privatekey accesskey secretkey auth oauth "
-              "accesstoken authtoken refreshtoken jwt cookies kubeconfig"},
+              "jwt cookies kubeconfig"},
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .names = CREDENTIAL_FILES},
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | NO_CODE, .stems = CREDENTIAL_STEMS},
     {PRIVATE(ST_SKIP_CREDENTIALS), DIRECTORIES, NO_CODE,

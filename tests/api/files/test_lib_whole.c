@@ -111,7 +111,10 @@ static void must_preview(strata *workspace, const char *const *wanted)
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
     char *root = realpath(world_path("box"), NULL);
     assert_non_null(root);
+    world_run("mkdir -p temp");
+    char *temp = realpath(world_path("temp"), NULL);
     struct st_preview_request request = {.root = root,
+                                         .temp = temp,
                                          .directory = "./",
                                          .exceptions = (const char *const[]){"mine/"},
                                          .exception_count = 1,
@@ -121,6 +124,7 @@ static void must_preview(strata *workspace, const char *const *wanted)
     strata_error error;
     assert_int_equal(st_track_preview(&request, &error), STRATA_OK);
     free(root);
+    free(temp);
 
     size_t size = 0;
     for (; *wanted != NULL; wanted++) {

@@ -101,12 +101,12 @@ static bool remove_rule(strata *s, const char *path, bool is_exception)
 }
 
 /* Ends this replica's exception for a file or DIR/, and the adopted ignore rule that spells it out. */
-static int remove_exception(strata *s, const char *path)
+static int remove_exception(strata *s, const char *path, bool *is_removed)
 {
-    bool is_removed;
+    int code = st_adopted_rule_remove(s, path, is_removed);
     while (remove_rule(s, path, true))
-        continue;
-    return st_adopted_rule_remove(s, path, &is_removed);
+        *is_removed = true;
+    return code;
 }
 
 static int set_rule(strata *s, const char *path, enum st_scope scope)
@@ -324,7 +324,8 @@ static int track_directory(strata *s, const char *given, bool is_whole)
 
     /* What Git did before the first directory was tracked has removed none of its files. */
     bool has_mark = st_git_head_mark(s) != 0;
-    code = remove_exception(s, path);
+    bool was_excepted;
+    code = remove_exception(s, path, &was_excepted);
     if (code == STRATA_OK)
         code = set_rule(s, path, ST_SCOPE_DIRECTORY);
     if (code == STRATA_OK && is_whole)
@@ -390,9 +391,10 @@ static int find_file(strata *s, const char *given, char path[ST_PATH_SIZE])
 static int track_file(strata *s, const char *given)
 {
     char path[ST_PATH_SIZE];
+    bool was_excepted = false;
     int code = find_file(s, given, path);
     if (code == STRATA_OK)
-        code = remove_exception(s, path);
+        code = remove_exception(s, path, &was_excepted);
     if (code != STRATA_OK)
         return code;
 
@@ -425,7 +427,9 @@ static int track_file(strata *s, const char *given)
         code = track_empty(s, path, added);
     if (code != STRATA_OK && added && !e->is_whole)
         st_file_list_remove(&s->files->registry, e);
-    return code;
+
+    /* The exception was for a file or folder that does not exist here yet. */
+    return code == STRATA_NOT_FOUND && was_excepted ? adopt_files(s) : code;
 }
 
 /* --- the API ---------------------------------------------------------------------------------- */
@@ -437,8 +441,13 @@ static int track_given(strata *s, const char *given)
     if (code != STRATA_OK)
         return code;
 
-    if (is_adopted_rule)
+    if (is_adopted_rule) {
+        st_lib_notice(s, "the adopted ignore rule %s no longer counts here", given + 1);
         return adopt_files(s);
+    }
+    if (given[0] == '!')
+        st_lib_notice(s, "%s is no adopted ignore rule, so %s is taken as a name", given + 1,
+                      given);
     if (st_path_is_directory(given))
         return track_directory(s, given, false);
     return is_pattern(s, given) ? track_pattern(s, given) : track_file(s, given);

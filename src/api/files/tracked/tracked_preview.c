@@ -159,7 +159,7 @@ static int visit_all(struct preview *p)
         else if (e->problem == ST_PROBLEM_FOLDER)
             p->request->visit(p->request->arg, &folder);
     }
-    if (code == STRATA_OK)
+    if (code == STRATA_OK && p->request->visit_ignore_rule != NULL)
         code = st_ignore_rules_each(p->s, true, visit_ignore_rule, p);
     return code == STRATA_OK ? st_folders_each_skipped(p->s, visit_skipped, p) : code;
 }

@@ -32,7 +32,7 @@ adopted() {
     text_is b/privateer.md ship
 
     on a track private/
-    on b track private/
+    on b track private
     syncs a b
     text_is b/private/diary.md salary
 }
