@@ -17,6 +17,7 @@ proof_file_histories = executable('proof_file_histories', '../../proof/file_hist
   dependencies: [sqlite, xxhash], link_with: [memory_core, libstrata])
 test('proof', files('../../proof/check.sh'), env: {'BUILD': meson.project_build_root()},
   depends: [proof_histories, proof_file_histories], suite: 'proof', timeout: 900)
+test('proof-record', files('test_bounded_cases.py'), suite: 'proof', timeout: 300)
 test('experiment-replicas', python, args: ['-B', files('../../bench/experiment/test_replicas.py')], env: cli_env,
   depends: strata, timeout: 600)
 test('experiment', python, args: ['-B', files('../../bench/experiment/test_tally.py')], env: cli_env, depends: strata,
