@@ -54,6 +54,8 @@ PARTS = {
     "static": ["scripts/deps.sh dist", f"scripts/with-tools.sh packaging/build.sh linux-x86_64 {STATIC} -Dlab=true",
                tests("all", NOT_ON_OTHER_BUILDS, STATIC)],
 }
+# The part `proof` writes this file, and no part's result depends on it.
+PROOF_RECORD = "proof/bounded/passed.txt"
 PASSING = ("OK", "EXPECTEDFAIL")
 
 
@@ -78,12 +80,13 @@ def current_tree() -> str:
     with tempfile.TemporaryDirectory() as folder:
         index = shutil.copy2(ROOT / git("rev-parse", "--git-path", "index"), folder)
         git("add", "--all", GIT_INDEX_FILE=index)
+        git("update-index", "--force-remove", PROOF_RECORD, GIT_INDEX_FILE=index)
         return git("write-tree", GIT_INDEX_FILE=index)
 
 
-def current_commit(tree: str) -> str:
+def current_commit() -> str:
     commit = git("rev-parse", "--short", "HEAD")
-    return commit if tree == git("rev-parse", "HEAD^{tree}") else f"{commit} with uncommitted changes"
+    return f"{commit} with uncommitted changes" if git("status", "--porcelain") else commit
 
 
 class Part:
@@ -119,7 +122,7 @@ class Part:
         result = self.load()
         if result is None or result.tree != tree:
             self.forget_log()
-            result = Result(tree, current_commit(tree))
+            result = Result(tree, current_commit())
 
         failures = failed_tests(result) or ([result.reason] if result.outcome == "failed" else [])
         result.failed_before = sorted({*result.failed_before, *failures})
@@ -182,7 +185,7 @@ def summarize(parts: list[Part]) -> set[str]:
     """Returns the names of the parts that have passed on the present files."""
     tree = current_tree()
     results = {part.name: part.load() for part in parts}
-    print(f"\ncheck-all on {current_commit(tree)}:")
+    print(f"\ncheck-all on {current_commit()}:")
     for name, result in results.items():
         print(f"{name:12} {describe(result, tree)}")
 

@@ -3,6 +3,7 @@
 import contextlib
 import io
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -58,6 +59,8 @@ class Driver(unittest.TestCase):
     def test_a_result_is_valid_only_for_its_files(self):
         output = self.check("long", status=0, ran="new other")
         self.assertRegex(output, r"quick +not run\nlong +passed, \d+ s; tests passed: 2\ncostly +not run\n1 of 3 parts")
+        (self.root / "proof/bounded").mkdir(parents=True)
+        self.write({check_all.PROOF_RECORD: "written by a part"})
         self.commit()
         self.assertIn("3 of 3 parts have passed", self.check(status=0, ran="fast slow"))
 
@@ -76,6 +79,7 @@ class Driver(unittest.TestCase):
         self.assertIn("tests passed: 2\n    failed in an earlier try on these files: new\n", output)
 
     def test_an_interrupted_part_keeps_its_finished_tests(self):
+        signal.signal(signal.SIGINT, signal.default_int_handler)  # a background job inherits that it is ignored
         check_all.PARTS["long"] = [PARTS["long"][0] + " --suite some", "kill -INT $PPID; sleep 1"]
         self.assertRegex(self.check("long", "costly", status=1, ran="new"), r"long +unfinished.*\ncostly +not run")
         check_all.PARTS["long"] = PARTS["long"]
