@@ -226,15 +226,27 @@ static bool change_runs(const struct st_change *c, uint64_t edit, struct st_run_
     if (c->op->dot.counter != 0)
         note_unseen(c);
 
-    bool has_added = c->op->place.n > 0 && add_run(c, edit, *run);
-    if (c->op->cuts.n > 0)
-        st_document_follow_cases(c);
-    return has_added;
+    return c->op->place.n > 0 && add_run(c, edit, *run);
+}
+
+/* The cases follow from the runs alone. So of several removals in a row, only the last has to look for them. */
+static bool is_followed_by_removal(const struct st_change *c)
+{
+    const struct st_op *end = c->r->ops + c->r->op_count;
+    for (const struct st_op *next = c->op + 1; next < end; next++) {
+        if (next->kind != ST_OP_EDIT || !st_str_equal(next->entity, c->op->entity))
+            return false;
+        if (next->cuts.n > 0)
+            return true;
+    }
+    return false;
 }
 
 void st_document_change(const struct st_change *c, uint64_t edit)
 {
     (void)change_runs(c, edit, &(struct st_run_id){0});
+    if (c->op->cuts.n > 0)
+        st_document_follow_cases(c);
 }
 
 void st_document_edit(const struct st_change *c)
@@ -243,5 +255,7 @@ void st_document_edit(const struct st_change *c)
     struct st_run_id run;
     uint64_t edit = note_edit(c, &earlier);
     bool has_added = change_runs(c, edit, &run);
+    if (c->op->cuts.n > 0 && !is_followed_by_removal(c))
+        st_document_follow_cases(c);
     st_recent_follow(c, edit, earlier, has_added ? &run : NULL);
 }

@@ -1,6 +1,7 @@
 /* text_compare.c - see text_compare.h. */
 #include "engine/markdown/text_compare.h"
 
+#include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "engine/merge/code_fences.h"
 
@@ -170,14 +171,25 @@ enum st_code st_compare_pieces(struct st_str before, struct st_str after, struct
     return code;
 }
 
+/* The code block that ends with this line. Empty if none does. */
+static struct st_str block_ending_at(const struct st_compared *s, size_t last)
+{
+    if (s->within[last] == 0 || s->within[last + 1] > 0)
+        return ST_STR("");
+
+    const char *start = s->lines[last - s->within[last]].p;
+    return (struct st_str){start, (size_t)(s->lines[last].p + s->lines[last].n - start)};
+}
+
 /* Whether a code block of the old text is paired with lines of two blocks, by its fences alone, or
  * with a part of one although the new text has it whole. */
 static bool tears_block(const struct st_compared *old, const struct st_compared *new,
-                        struct st_str after)
+                        const struct st_map *new_blocks)
 {
     for (size_t last = 0; last < old->count; last++) {
         size_t size = old->within[last], first = last - size, paired = 0;
-        if (size == 0 || old->within[last + 1] > 0)
+        struct st_str block = block_ending_at(old, last);
+        if (block.n == 0)
             continue;
         size_t a = old->other[first], b = old->other[last];
         if (a != ST_NO_LINE && b != ST_NO_LINE && new->within[b] > 0 && b - new->within[b] != a)
@@ -186,11 +198,23 @@ static bool tears_block(const struct st_compared *old, const struct st_compared 
             paired += old->other[i] != ST_NO_LINE;
         if (size > 2 && paired == 2 && a != ST_NO_LINE && b != ST_NO_LINE)
             return true;
-        const char *p = old->lines[first].p, *end = old->lines[last].p + old->lines[last].n;
-        if (paired > 0 && paired <= size && memmem(after.p, after.n, p, (size_t)(end - p)) != NULL)
+        if (paired > 0 && paired <= size && st_map_get(new_blocks, 0, block) != 0)
             return true;
     }
     return false;
+}
+
+static enum st_code find_torn_block(const struct st_compared *old, const struct st_compared *new,
+                                    bool *is_torn)
+{
+    struct st_map new_blocks = {0};
+    for (size_t last = 0; last < new->count; last++) {
+        struct st_str block = block_ending_at(new, last);
+        if (block.n > 0)
+            *st_map_at(&new_blocks, 0, block) = 1;
+    }
+    *is_torn = tears_block(old, new, &new_blocks);
+    return st_map_release(&new_blocks) ? ST_OK : ST_NO_MEMORY;
 }
 
 enum st_code st_compare_lines(struct st_str before, struct st_str after, struct st_compared *old,
@@ -206,11 +230,15 @@ enum st_code st_compare_lines(struct st_str before, struct st_str after, struct 
             new->other[match[i]] = i;
     }
     free(match);
+    bool is_torn = false;
     if (code == ST_OK) {
         slide(new, old);
         slide(old, new);
+        code = find_torn_block(old, new, &is_torn);
     }
-    if (code != ST_OK || !(tears_block(old, new, after) || tears_block(new, old, before)))
+    if (code == ST_OK && !is_torn)
+        code = find_torn_block(new, old, &is_torn);
+    if (code != ST_OK || !is_torn)
         return code;
     st_compared_release(old);
     st_compared_release(new);
@@ -289,4 +317,55 @@ void st_compared_keep_entries_whole(struct st_compared *old, struct st_compared 
 {
     renew_empty_lines(old, new);
     renew_sections(old, new);
+}
+
+/* --- very many changes ------------------------------------------------------------------------ */
+
+/* Whether lines were added or removed just before this line of the new text, which stays. */
+static bool follows_change(const struct st_compared *new, size_t j)
+{
+    if (j == 0)
+        return new->other[0] > 0;
+    return new->other[j - 1] == ST_NO_LINE || new->other[j - 1] + 1 < new->other[j];
+}
+
+static size_t count_changes(const struct st_compared *new)
+{
+    size_t count = 0;
+    for (size_t j = 0; j < new->count; j++)
+        count += new->other[j] != ST_NO_LINE &&follows_change(new, j);
+    return count;
+}
+
+/* Of the lines from `first` up to `end`, which is a line too. */
+static size_t size_between(const struct st_compared *s, size_t first, size_t end)
+{
+    return (size_t)(s->lines[end].p - s->lines[first].p);
+}
+
+void st_compared_join_changes(struct st_compared *old, struct st_compared *new, size_t size_max)
+{
+    if (count_changes(new) <= ST_SEPARATE_CHANGES_MAX)
+        return;
+
+    /* The lines from `first` up to `end` stay together. The change before them begins at `start`. */
+    size_t start = 0;
+    for (size_t first = 0, end; first < new->count; first = end) {
+        end = first + 1;
+        if (new->other[first] == ST_NO_LINE)
+            continue;
+        while (end < new->count &&new->other[end] == new->other[end - 1] + 1)
+            end++;
+
+        bool is_between_changes = first > 0 && end < new->count;
+        if (!is_between_changes || size_between(new, first, end) > ST_JOINED_GAP_SIZE_MAX ||
+            size_between(new, start, end) > size_max) {
+            start = end;
+            continue;
+        }
+        for (size_t j = first; j < end; j++) {
+            old->other[new->other[j]] = ST_NO_LINE;
+            new->other[j] = ST_NO_LINE;
+        }
+    }
 }

@@ -25,4 +25,14 @@ enum st_code st_compare_pieces(struct st_str before, struct st_str after, struct
 /* Unpairs the lines that a rewritten entry shares with the old one by chance. */
 void st_compared_keep_entries_whole(struct st_compared *old, struct st_compared *new);
 
+/* Each change becomes an operation, and a run that later readers have to put in order. No author makes more
+ * changes than this in one save, but a program that refreshes a list does so each time. */
+#define ST_SEPARATE_CHANGES_MAX 2000
+/* An operation and its rows cost more than writing so many bytes again. */
+#define ST_JOINED_GAP_SIZE_MAX 1024
+
+/* If there are over ST_SEPARATE_CHANGES_MAX changes, unpairs the lines between close ones, until the joined
+ * change has about `size_max` bytes. */
+void st_compared_join_changes(struct st_compared *old, struct st_compared *new, size_t size_max);
+
 #endif

@@ -1,6 +1,7 @@
 /* text_edit.c - turns the lines that a comparison leaves unpaired into operations. See text_edit.h. */
 #include "engine/markdown/text_edit.h"
 
+#include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "engine/markdown/text_compare.h"
 #include "engine/merge/code_fences.h"
@@ -19,7 +20,8 @@ struct finding {
     struct st_line_id *ids; /* of the old lines that are compared */
     size_t skipped_count;   /* the lines before those; then ids[-1] is the last of them */
     bool found;
-    uint64_t finder; /* 0: any copy */
+    bool joins_changes; /* see st_edit_find_in_data() */
+    uint64_t finder;    /* 0: any copy */
     struct st_file_ops *out;
     struct st_buf place, id, cuts;
 };
@@ -62,15 +64,21 @@ static struct st_str cuts_of(const struct finding *f)
     return whole.n > 2 ? (struct st_str){whole.p + 2, whole.n - 2} : (struct st_str){NULL, 0};
 }
 
+static struct st_writer hash_run(struct st_str place, struct st_str text, uint64_t earlier_tries)
+{
+    XXH64_hash_t seed = XXH3_64bits(place.p, place.n) + earlier_tries;
+    XXH128_hash_t h = XXH3_128bits_withSeed(text.p, text.n, seed);
+    return (struct st_writer){h.high64 | 1, h.low64 | 1};
+}
+
 /* A name that follows from the text and its place, and that no run has yet. */
 static struct st_run_id name_run(const struct finding *f, struct st_str text)
 {
     struct st_run_id id = {.dot.counter = 0};
-    XXH64_hash_t place = XXH3_64bits(f->place.p, f->place.n);
     do {
-        XXH128_hash_t h = XXH3_128bits_withSeed(text.p, text.n, place + id.dot.counter);
-        id.dot.writer = (struct st_writer){f->finder != 0 ? f->finder : h.high64 | 1, h.low64 | 1};
-        id.dot.counter++;
+        id.dot.writer = hash_run(st_buf_str(&f->place), text, id.dot.counter++);
+        if (f->finder != 0)
+            id.dot.writer.replica = f->finder;
     } while (st_document_run(f->base, id) != NULL);
     return id;
 }
@@ -186,27 +194,72 @@ static enum st_code find_changes(struct finding *f, const struct st_compared *ol
     return code;
 }
 
-/* An author who removes the older of two equal lines means the other to stay. If that is a
- * stand-in, its finder may take it out at the same time (api/files/tracked/tracked_commit_lines.c): so it
- * is written anew. */
-static void renew_standins(const struct finding *f, struct st_compared *old,
-                           struct st_compared *new)
+/* Whether a found run only goes on with a text that was too long for one run. */
+static bool continues_long_text(const struct st_document *d, const struct st_run *r)
 {
+    const struct st_run *parent = &d->runs[r->parent];
+    bool is_at_end = r->place.side == ST_SIDE_RIGHT && r->place.line.line + 1 == parent->line_count;
+    return is_at_end && parent->found && parent->text.n + 1 + st_run_line(r, 0).n > ST_RUN_SIZE;
+}
+
+/* A long text is found in several records, so its end is younger than its start. Unless its name has a
+ * finder in place of the hash, that does not make the end a stand-in. */
+static bool may_be_standin(struct finding *f, const struct st_run *r)
+{
+    if (!r->found || r->parent == ST_NO_RUN)
+        return false;
+    if (!continues_long_text(f->base, r))
+        return true;
+
+    st_buf_reset(&f->place);
+    st_line_place_add(&f->place, r->place);
+    struct st_writer hash = hash_run(st_buf_str(&f->place), r->text, r->id.dot.counter - 1);
+    return r->id.dot.writer.replica != hash.replica;
+}
+
+/* Maps each removed text to the oldest run that loses it: its number plus one. */
+static void find_oldest_removed(const struct finding *f, const struct st_compared *old,
+                                struct st_map *oldest)
+{
+    const struct st_run *runs = f->base->runs;
     for (size_t i = 0; i < old->count; i++) {
         if (old->other[i] != ST_NO_LINE || old->lines[i].n == 0 || st_is_fence(old->lines[i]))
             continue;
         const struct st_run *gone = st_document_run(f->base, f->ids[i].run);
-        for (size_t s = 0, k = 0; s < f->base->span_count; k += f->base->spans[s++].count) {
-            const struct st_run *r = &f->base->runs[f->base->spans[s].run];
-            if (!r->found || r->parent == ST_NO_RUN || st_hlc_compare(gone->time, r->time) >= 0)
+        size_t *known = st_map_at(oldest, 0, old->lines[i]);
+        if (*known == 0 || st_hlc_compare(gone->time, runs[*known - 1].time) < 0)
+            *known = (size_t)(gone - runs) + 1;
+    }
+}
+
+/* An author who removes the older of two equal lines means the other to stay. If that is a
+ * stand-in, its finder may take it out at the same time (api/files/tracked/tracked_commit_lines.c): so it
+ * is written anew. */
+static enum st_code renew_standins(struct finding *f, struct st_compared *old,
+                                   struct st_compared *new)
+{
+    const struct st_document *d = f->base;
+    struct st_map oldest = {0};
+    find_oldest_removed(f, old, &oldest);
+
+    const struct st_run *judged = NULL;
+    bool is_standin = false;
+    for (size_t s = 0, first = 0; oldest.count > 0 && s < d->span_count;
+         first += d->spans[s++].count) {
+        const struct st_run *r = &d->runs[d->spans[s].run];
+        if (r->found && r != judged) {
+            judged = r;
+            is_standin = may_be_standin(f, r);
+        }
+        for (size_t i = first; r->found && is_standin && i < first + d->spans[s].count; i++) {
+            size_t gone = old->other[i] != ST_NO_LINE ? st_map_get(&oldest, 0, old->lines[i]) : 0;
+            if (gone == 0 || st_hlc_compare(d->runs[gone - 1].time, r->time) >= 0)
                 continue;
-            for (size_t j = k; j < k + f->base->spans[s].count; j++)
-                if (old->other[j] != ST_NO_LINE && st_str_equal(old->lines[i], old->lines[j])) {
-                    new->other[old->other[j]] = ST_NO_LINE;
-                    old->other[j] = ST_NO_LINE;
-                }
+            new->other[old->other[i]] = ST_NO_LINE;
+            old->other[i] = ST_NO_LINE;
         }
     }
+    return st_map_release(&oldest) ? ST_OK : ST_NO_MEMORY;
 }
 
 /* A log only grows, and lines far above its end have no bearing on where the new ones go. So this takes those off
@@ -247,8 +300,12 @@ static enum st_code find(struct finding f, struct st_str text)
     if (code == ST_OK) {
         f.ids = ids + extra;
         if (f.skipped_count == 0)
-            renew_standins(&f, &old, &new);
+            code = renew_standins(&f, &old, &new);
+    }
+    if (code == ST_OK) {
         st_compared_keep_entries_whole(&old, &new);
+        if (f.joins_changes)
+            st_compared_join_changes(&old, &new, ST_RUN_SIZE / 2);
         code = find_changes(&f, &old, &new);
     }
     free(ids);
@@ -265,6 +322,12 @@ enum st_code st_edit_find(const struct st_document *base, struct st_str entity, 
                           bool found, struct st_file_ops *out)
 {
     return find((struct finding){.base = base, .entity = entity, .found = found, .out = out}, text);
+}
+
+enum st_code st_edit_find_in_data(const struct st_document *base, struct st_str entity,
+                                  struct st_str text, struct st_file_ops *out)
+{
+    return find((struct finding){base, entity, .joins_changes = true, .out = out}, text);
 }
 
 enum st_code st_edit_find_standins(const struct st_document *base, struct st_str entity,

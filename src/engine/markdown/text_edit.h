@@ -21,6 +21,10 @@
  */
 enum st_code st_edit_find(const struct st_document *base, struct st_str entity, struct st_str text,
                           bool found, struct st_file_ops *out);
+/* The same for a save of JSON or YAML, whose merge goes by keys and not by the names of lines. If it has
+ * thousands of changes, it also writes unchanged lines anew: see st_compared_join_changes(). */
+enum st_code st_edit_find_in_data(const struct st_document *base, struct st_str entity,
+                                  struct st_str text, struct st_file_ops *out);
 /* The same for a text that the copy `finder` found in a commit. New runs have that copy in their
  * names. */
 enum st_code st_edit_find_standins(const struct st_document *base, struct st_str entity,

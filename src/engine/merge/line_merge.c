@@ -125,24 +125,34 @@ struct anchor {
     size_t before; /* the previous anchor in the longest chain so far */
 };
 
+/* As the line of b in an anchor: a side has the text more than once. */
+#define REPEATED (NONE - 1)
+
 /* Lists the anchors in the order of a. Returns their number, or SIZE_MAX when out of memory. */
 static size_t find_anchors(const struct line_gap *g, struct anchor *out)
 {
-    enum { COUNT_IN_A, COUNT_IN_B, LINE_IN_B };
-    struct st_map map = {0};
-    size_t count = 0;
-    for (size_t i = g->a_from; i < g->a_to; i++)
-        ++*st_map_at(&map, COUNT_IN_A, g->a[i].text);
-    for (size_t i = g->b_from; i < g->b_to; i++) {
-        ++*st_map_at(&map, COUNT_IN_B, g->b[i].text);
-        *st_map_at(&map, LINE_IN_B, g->b[i].text) = i;
-    }
+    /* At first, `out` has each text of a once. The map gives its place there, plus one. */
+    struct st_map places = {0};
+    size_t text_count = 0, count = 0;
     for (size_t i = g->a_from; i < g->a_to; i++) {
-        struct st_str text = g->a[i].text;
-        if (st_map_get(&map, COUNT_IN_A, text) == 1 && st_map_get(&map, COUNT_IN_B, text) == 1)
-            out[count++] = (struct anchor){i, st_map_get(&map, LINE_IN_B, text), NONE};
+        size_t *place = st_map_at(&places, 0, g->a[i].text);
+        if (*place != 0) {
+            out[*place - 1].b = REPEATED;
+            continue;
+        }
+        out[text_count++] = (struct anchor){i, NONE, NONE};
+        *place = text_count;
     }
-    return st_map_release(&map) ? count : SIZE_MAX;
+    for (size_t i = g->b_from; i < g->b_to; i++) {
+        size_t place = st_map_get(&places, 0, g->b[i].text);
+        if (place != 0)
+            out[place - 1].b = out[place - 1].b == NONE ? i : REPEATED;
+    }
+
+    for (size_t i = 0; i < text_count; i++)
+        if (out[i].b != NONE && out[i].b != REPEATED)
+            out[count++] = out[i];
+    return st_map_release(&places) ? count : SIZE_MAX;
 }
 
 /* Matches the longest chain of anchors that are in the same order on both sides: patience sorting.

@@ -168,10 +168,18 @@ static void find_changes(struct st_new_save *save)
     bool is_first = t->now.edits == 0 && (!base->is_known || base->kind == ST_BASE_CURRENT);
     bool is_found =
         is_first || base->is_copy || (base->kind == ST_BASE_RESTORED && !base->is_known);
-    enum st_code got = base->is_merged && t->now.edits > 0
-                           ? st_edit_find_standins(&save->base, entity, text,
-                                                   st_log_writer(&t->s->log).replica, &t->ops)
-                           : st_edit_find(&save->base, entity, text, is_found, &t->ops);
+    enum st_format format = st_format_of(t->entity);
+    bool has_keys = format == ST_FORMAT_JSON || format == ST_FORMAT_YAML;
+    bool is_of_current_text = save->base.edits == t->now.edits;
+
+    enum st_code got;
+    if (base->is_merged && t->now.edits > 0)
+        got = st_edit_find_standins(&save->base, entity, text, st_log_writer(&t->s->log).replica,
+                                    &t->ops);
+    else if (has_keys && is_of_current_text && !is_found)
+        got = st_edit_find_in_data(&save->base, entity, text, &t->ops);
+    else
+        got = st_edit_find(&save->base, entity, text, is_found, &t->ops);
     t->failed = got != ST_OK;
     if (save->form != base->form)
         st_tracked_reform(t, save->form);
