@@ -51,8 +51,10 @@ static enum st_code run_push(struct st_sync *y, const char *spec,
     const char *pin = joint->pin[0] != '\0' ? joint->pin : mirror;
     const char *atomic = joint->must_be_atomic ? "--atomic" : "--no-atomic";
     (void)snprintf(ledger_spec, sizeof ledger_spec, "%s:" ST_GIT_LEDGER_REF, joint->commit);
+    const char *first = spec != NULL ? spec : ledger_spec;
+    const char *second = spec != NULL ? ledger_spec : NULL;
     call->args = ST_GIT_ARGS("-c", NO_DELTAS, "-c", mirror, "-c", pin, ST_GIT_PUSH, atomic,
-                             joint->lease, "--", y->address, ledger_spec, spec);
+                             joint->lease, "--", y->address, first, second);
     return st_git_run(&y->git, call);
 }
 
