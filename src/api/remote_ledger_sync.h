@@ -22,6 +22,10 @@ struct st_ledger_sync {
     bool is_for_agent;
     struct st_sync_service *service; /* whose round this is; may be NULL */
 
+    /* Runs once, after the fetch and before anything is received, unless the sync ends earlier. May be NULL. */
+    void (*before_receiving)(strata *s, struct st_sync *y, void *arg);
+    void *arg;
+
     /* From the sync. */
     bool is_newly_approved;
     bool has_brought_records;            /* after the round, with the ledger's entries */

@@ -72,9 +72,7 @@ static int update_locked(strata *s, struct untracked_edits *edits)
 /* One update records the tracked files and the edits of other shared files, so all share a push. */
 static int record_edits(strata *s)
 {
-    int code = st_files_list(s);
-    if (code == STRATA_OK && !s->files->loaded)
-        code = st_files_inherit(s);
+    int code = s->files->loaded ? STRATA_OK : st_files_inherit(s);
     if (code == STRATA_OK)
         code = st_files_begin(s);
     if (code != STRATA_OK)
@@ -138,6 +136,35 @@ static int check_queue(strata *s)
 
 /* --- the sync --------------------------------------------------------------------------------- */
 
+struct job_recording {
+    struct st_sync_ends *ends; /* may be NULL */
+    bool has_run;
+    strata_error error;
+};
+
+/* An edit must not count as having seen what the sync has fetched. So this comes before that is received.
+ * `y` is NULL if the sync had no need to fetch. */
+static void record_job(strata *s, struct st_sync *y, void *arg)
+{
+    struct job_recording *recording = arg;
+    recording->has_run = true;
+    if (y != NULL && st_files_is_main_worktree(s)) {
+        s->files->sync_git = &y->git;
+        s->files->git_user = y->config.is_listed ? y->config.user_name : NULL;
+    }
+    if (record_edits(s) != STRATA_OK)
+        recording->error = s->error;
+    s->files->sync_git = NULL;
+    s->files->git_user = NULL;
+
+    /* The clone receives its own records from the remote, but they are no news. */
+    if (recording->ends != NULL && st_lib_carries_records(s)) {
+        struct st_dot last = st_git_ledger_last_written(s->ledger);
+        if (last.counter != 0)
+            (void)st_vector_raise(&recording->ends->ours_before, last.writer, last.counter);
+    }
+}
+
 /* The ledger's ref carries all that an ephemeral clone writes, and only edits of files can be unsent. So a
  * failure with either fails the sync. */
 int st_sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync_result *out,
@@ -145,13 +172,23 @@ int st_sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync
 {
     *out = (strata_sync_result){.remote = "", .url = ""};
     ledger->is_for_agent = true; /* so a new URL does not move the ledger */
-    int code = record_edits(s);
+    struct job_recording recording = {.ends = ledger->ends};
+    ledger->before_receiving = record_job;
+    ledger->arg = &recording;
+    int code = st_files_list(s);
     if (code == STRATA_OK)
         code = st_lib_sync(s, options, out, ledger);
+    ledger->before_receiving = NULL;
+    ledger->arg = NULL;
     if (code != STRATA_OK)
         return code;
-    if (ledger->error.code != STRATA_OK) {
-        s->error = ledger->error;
+    if (!recording.has_run)
+        record_job(s, NULL, &recording);
+
+    const strata_error *error =
+        recording.error.code != STRATA_OK ? &recording.error : &ledger->error;
+    if (error->code != STRATA_OK) {
+        s->error = *error;
         return s->error.code;
     }
 

@@ -476,13 +476,35 @@ static int send_news(struct round *r, bool *again)
     return STRATA_OK;
 }
 
+/* A write to the ledger there can use this fetch. It may need a sync of its own, so the lock goes meanwhile. */
+static bool run_before_receiving(struct round *r)
+{
+    strata *s = r->s;
+    void (*step)(strata *, struct st_sync *, void *) = r->for_ledger->before_receiving;
+    r->for_ledger->before_receiving = NULL;
+    if (step == NULL)
+        return true;
+
+    const struct st_git_sync_loan loan = {&r->y.git_ledger, &r->y.config, &r->y.git};
+    if (r->y.has_fetched && shares_requests(r))
+        st_git_ledger_lend(s->ledger, &loan);
+    st_sync_unlock(&r->y);
+    s->is_syncing = false;
+    step(s, &r->y, r->for_ledger->arg);
+    s->is_syncing = true;
+    if (st_lib_carries_records(s))
+        st_git_ledger_lend(s->ledger, NULL);
+    return st_sync_lock(&r->y) == ST_OK;
+}
+
 /* Sets *again if another process changed the remote meanwhile. */
 static int exchange(struct round *r, bool *again)
 {
     if (shares_requests(r))
         st_git_ledger_known_tip(r->s->ledger, r->y.git_ledger.known);
 
-    bool collected = st_sync_look(&r->y) == ST_OK && st_sync_collect(&r->y) == ST_OK;
+    bool collected =
+        st_sync_look(&r->y) == ST_OK && run_before_receiving(r) && st_sync_collect(&r->y) == ST_OK;
     *again = false;
     r->has_collected = collected;
     if (!collected)

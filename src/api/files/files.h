@@ -74,6 +74,9 @@ struct st_files {
     struct st_map known_secrets; /* see tracked/new_secrets.h; the scopes are their checksums */
     bool has_recorded_secrets;   /* that map has those of all records */
     struct st_head_reader *head; /* NULL: none runs; see st_git_head_file() */
+    /* During a job's sync, in the main worktree; else NULL. They save a Git command each. */
+    struct st_git *sync_git;
+    const char *git_user; /* its user.name */
     struct st_watch watch;
     struct st_removal_watch removals;
 };

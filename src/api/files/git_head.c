@@ -5,6 +5,7 @@
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 struct st_head_reader {
@@ -45,17 +46,18 @@ int st_git_head_file(strata *s, const char *path, struct st_str *out)
     if (head == NULL)
         return st_lib_no_memory(s);
 
-    struct st_pathname name = st_path_in("HEAD:.", "%s", path);
-    enum st_code code = st_git_object_read(&head->git, name.text, ST_FILE_SIZE_MAX, out);
-    return code == ST_OK || code == ST_NOT_FOUND ? st_lib_code(code)
-                                                 : st_lib_fault(s, &head->fault);
+    char name[sizeof "HEAD:" + ST_PATH_SIZE];
+    (void)snprintf(name, sizeof name, "HEAD:%s", path);
+    struct st_git *git = s->files->sync_git != NULL ? s->files->sync_git : &head->git;
+    enum st_code code = st_git_object_read(git, name, ST_FILE_SIZE_MAX, out);
+    return code == ST_OK || code == ST_NOT_FOUND ? st_lib_code(code) : st_lib_fault(s, git->fault);
 }
 
 static void compare_all(struct st_head_reader *head)
 {
     head->has_asked = true;
     if (!st_git_read(&head->git, &head->paths, "--no-optional-locks", "diff", "--name-only",
-                     "--no-renames", "--relative", "-z", "HEAD", "--"))
+                     "--no-renames", "-z", "HEAD", "--"))
         return;
 
     for (struct st_str rest = st_buf_str(&head->paths); rest.n > 0;)

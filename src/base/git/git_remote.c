@@ -34,6 +34,7 @@ static bool take_remote_key(struct st_str *line, const char *name)
 /* `git var -l` prints a line KEY=VALUE for each setting, and then one for each of Git's variables. */
 static void take_listing(struct st_str listing, const char *name, struct st_git_remote *out)
 {
+    out->is_listed = true;
     size_t url_count = 0;
     bool has_push_url = false, has_rewriting = false;
     while (listing.n > 0) {
@@ -43,6 +44,8 @@ static void take_listing(struct st_str listing, const char *name, struct st_git_
             take_person(line, out->author);
         } else if (st_take_text(&line, "GIT_COMMITTER_IDENT=")) {
             take_person(line, out->committer);
+        } else if (st_take_text(&line, "user.name=")) {
+            copy_text(out->user_name, sizeof out->user_name, line);
         } else if (take_remote_key(&line, name)) {
             struct st_str key = st_take_until(&line, '=');
             out->has_helper |= st_str_equal(key, ST_STR("vcs"));

@@ -21,6 +21,8 @@ struct st_git_remote {
 
     /* Of Strata's commits. Unlike Git's other commands, `git fast-import` does not look them up. */
     char author[ST_GIT_PERSON_SIZE], committer[ST_GIT_PERSON_SIZE];
+    char user_name[ST_GIT_PERSON_SIZE]; /* the setting user.name; "": none */
+    bool is_listed;                     /* Git has listed its settings, so that is known */
 };
 
 /* `replica` gives the commits an address if the user has none. ST_NOT_FOUND: the clone has no remote of

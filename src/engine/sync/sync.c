@@ -57,7 +57,7 @@ void st_sync_say(struct st_sync *y, const char *step)
 
 /* --- beginning and ending --------------------------------------------------------------------- */
 
-static enum st_code lock_take(struct st_sync *y)
+enum st_code st_sync_lock(struct st_sync *y)
 {
     const struct st_env *env = y->log->env;
     char path[ST_PATH_SIZE];
@@ -102,7 +102,7 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
     if (code == ST_OK)
         code = st_path(&y->fault, dir, log->dir, "sync", NULL);
     if (code == ST_OK)
-        code = lock_take(y);
+        code = st_sync_lock(y);
     /* Git runs in another directory, so it needs the full path. y->dir stays empty without the
      * lock: st_sync_end() must not remove the files of the holder. */
     if (code == ST_OK && (!st_directory_make(dir, 0777) || !st_real_path(dir, y->dir))) {

@@ -148,6 +148,8 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
 bool st_sync_is_running(const struct st_log *log);
 /* The first part of st_sync_end(). What the round has found stays readable. */
 void st_sync_unlock(struct st_sync *y);
+/* Takes the lock again. What was laid out before is gone. */
+enum st_code st_sync_lock(struct st_sync *y);
 void st_sync_end(struct st_sync *y);
 /* Shows that a step begins. Borrows the text until the next step. */
 void st_sync_say(struct st_sync *y, const char *step);

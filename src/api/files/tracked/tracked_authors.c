@@ -159,7 +159,11 @@ static bool ask_git(strata *s, char name[USER_SIZE_MAX + 1])
     struct st_git git;
     st_git_init_at(&git, ST_GIT_AS_PERSON, s->files->root, &fault);
     git.local_ms = GIT_WAIT_MS;
-    enum st_code code = st_git_line(&git, ST_GIT_ARGS("config", "user.name"), line, sizeof line);
+    enum st_code code = ST_OK;
+    if (s->files->git_user != NULL)
+        (void)snprintf(line, sizeof line, "%s", s->files->git_user);
+    else
+        code = st_git_line(&git, ST_GIT_ARGS("config", "user.name"), line, sizeof line);
 
     bool has_name = code == ST_OK && st_name_check(st_str_of(line)) == ST_OK;
     struct st_str cut = st_text_cut(st_str_of(has_name ? line : ""), USER_SIZE_MAX);

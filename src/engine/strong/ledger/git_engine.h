@@ -79,6 +79,8 @@ struct st_git_engine {
     uint64_t gave_up_ns;          /* when it last gave up on the remote, and why: */
     struct st_fault outage;
     uint64_t written_count; /* records, by an ephemeral clone */
+    struct st_dot last_written;
+    const struct st_git_sync_loan *loan; /* see git_with_sync.h; may be NULL */
 
     /* Of this turn. */
     const struct st_git_fetched *fetched; /* it stands in for the turn's fetch; may be NULL */

@@ -7,11 +7,15 @@
 #include "engine/strong/ledger/git_engine.h"
 
 #include "engine/store/log/lanes.h"
+#include "engine/strong/ledger/git_with_sync.h"
+
+#include <stdio.h>
 
 struct lane_push {
     const struct st_vector *view;
     struct st_str drafts;
     const struct st_record *asked;
+    const struct st_git_sync_loan *loan; /* for the first turn; may be NULL */
 
     enum st_git_fate fate;
     char tip[ST_OBJECT_ID_SIZE]; /* that its last push has expected */
@@ -109,10 +113,32 @@ static bool is_unsettled(struct st_git_engine *g, void *push)
     return p->fate == ST_GIT_SENT;
 }
 
+static enum st_code begin_with_loan(struct st_git_engine *g, const struct st_git_sync_loan *loan)
+{
+    const char *name = g->settings.remote;
+    g->remote = *loan->remote;
+    if (st_git_remote_recheck(&g->git, name, &g->remote) == ST_OK)
+        (void)snprintf(g->remote_name, sizeof g->remote_name, "%s", name);
+
+    st_git_pass_on(loan->git, &g->git);
+    enum st_code code = st_git_turn_begin(g);
+    st_git_pass_on(&g->git, loan->git);
+    return code;
+}
+
+static enum st_code begin_turn(struct st_git_engine *g, struct lane_push *p)
+{
+    const struct st_git_sync_loan *loan = p->loan;
+    p->loan = NULL;
+    if (loan != NULL)
+        return begin_with_loan(g, loan);
+    return st_git_may_skip_fetch(g) ? ST_OK : st_git_turn_begin(g);
+}
+
 static enum st_code write_turn(struct st_git_engine *g, void *push)
 {
     struct lane_push *p = push;
-    enum st_code code = st_git_may_skip_fetch(g) ? ST_OK : st_git_turn_begin(g);
+    enum st_code code = begin_turn(g, p);
     if (code != ST_OK)
         return code;
     if (g->cursor.owes_sync)
@@ -134,14 +160,18 @@ enum st_code st_git_ledger_write(struct st_ledger *s, const struct st_vector *vi
 {
     struct st_git_engine *g = st_file_of(s->order)->git;
     ST_AUTO(lane_push_release)
-    struct lane_push p = {view, drafts, r, .records = {st_buf_new(), st_buf_new()}};
+    struct lane_push p = {view, drafts, r, g->loan, .records = {st_buf_new(), st_buf_new()}};
+    const struct st_git_fetched *fetched = g->loan != NULL ? g->loan->fetched : NULL;
+    g->loan = NULL;
     enum st_code code = st_git_pursue(g, (struct st_git_goal){.is_reached = has_final_fate,
                                                               .is_unsettled = is_unsettled,
                                                               .turn = write_turn,
                                                               .arg = &p,
-                                                              .yields = true});
+                                                              .yields = true,
+                                                              .fetched = fetched});
     if (p.fate == ST_GIT_ORDERED) {
         *r = p.record;
+        g->last_written = r->dot;
         g->written_count += drafts.n > 0 ? st_line_count(drafts) : 1;
         return ST_OK;
     }
@@ -152,6 +182,11 @@ enum st_code st_git_ledger_write(struct st_ledger *s, const struct st_vector *vi
             "a write was pushed to %.100s, which has not confirmed it", g->settings.remote);
     return st_hint(g->fault, "it may have taken effect: when the remote is back, run `strata "
                              "sync`, and look at `strata log` before you retry it");
+}
+
+struct st_dot st_git_ledger_last_written(struct st_ledger *s)
+{
+    return st_file_of(s->order)->git->last_written;
 }
 
 uint64_t st_git_ledger_take_written_count(struct st_ledger *s)

@@ -125,6 +125,8 @@ enum st_code st_git_ledger_write(struct st_ledger *s, const struct st_vector *vi
                                  struct st_str drafts, struct st_record *r);
 /* How many records the handle has written so since the last call. */
 uint64_t st_git_ledger_take_written_count(struct st_ledger *s);
+/* The last of all those; counter 0: none. */
+struct st_dot st_git_ledger_last_written(struct st_ledger *s);
 
 /* A sync has left all these records on the remote. */
 void st_git_ledger_note_synced(struct st_ledger *s, const struct st_vector *records);

@@ -50,6 +50,11 @@ enum st_code st_git_ledger_receive(struct st_ledger *s, const struct st_git_fetc
     return code;
 }
 
+void st_git_ledger_lend(struct st_ledger *s, const struct st_git_sync_loan *loan)
+{
+    engine_of(s)->loan = loan;
+}
+
 /* --- the push --------------------------------------------------------------------------------- */
 
 struct st_git_joint_turn {

@@ -16,6 +16,16 @@ void st_git_ledger_known_tip(struct st_ledger *s, char out[ST_OBJECT_ID_SIZE]);
 enum st_code st_git_ledger_receive(struct st_ledger *s, const struct st_git_fetched *fetched,
                                    struct st_git *git);
 
+/* What a sync has read of the remote. The next write of an ephemeral clone uses that instead of reading it
+ * again. All are borrowed. */
+struct st_git_sync_loan {
+    const struct st_git_fetched *fetched;
+    const struct st_git_remote *remote;
+    struct st_git *git; /* with the process that reads objects */
+};
+/* Borrows the loan until that write, or the next call. NULL: there is none. */
+void st_git_ledger_lend(struct st_ledger *s, const struct st_git_sync_loan *loan);
+
 /* A batch that goes with the push of a sync. It has only records, so no entry depends on its fate. */
 struct st_git_joint_push {
     /* In. All are borrowed. */

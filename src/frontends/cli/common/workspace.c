@@ -1,6 +1,7 @@
 /* workspace.c - opening the workspace: the agent's name and the options. */
 #include "frontends/cli/common/remote_open.h"
 
+#include "api/internal/ephemeral_clone.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/job_note.h"
@@ -152,12 +153,17 @@ int cli_open(struct cli *c)
     if (c->s == NULL)
         return 0;
 
-    st_clone_check_refs(c->s);
+    /* A job's sync records the edits with its own fetch and push, and repairs the refs if those fail. */
+    bool is_sync_of_job = cli_has(c->command, CLI_SYNCS) && st_clone_is_ephemeral(c->s);
+    if (!is_sync_of_job)
+        st_clone_check_refs(c->s);
     st_remote_ledger_replace_background(c->s);
     if (cli_has(c->command, CLI_SYNCS))
         st_background_leave_to_sync(c->s);
-    update_files(c, STRATA_FILES_EDITS);
-    c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    if (!is_sync_of_job) {
+        update_files(c, STRATA_FILES_EDITS);
+        c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    }
     return cli_has(c->command, CLI_AGENT) ? cli_need_agent(c) : 0;
 }
 

@@ -174,7 +174,7 @@ void shared_files_warn_left_behind(struct cli *c)
     json_auto_t *tracked = json_object();
     struct job_files files = {.shared = {.c = c, .names = ""}, .tracked = tracked};
     if (st_shared_file_each(c->s, NULL, add_job_file, &files) != STRATA_OK ||
-        files.shared.count == 0)
+        files.shared.count == 0 || st_path_is_in_whole_directory(c->s, files.shared.folder))
         return;
 
     ST_AUTO(st_buf_release) struct st_buf changed = st_buf_new();

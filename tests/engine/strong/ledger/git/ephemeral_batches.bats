@@ -52,6 +52,18 @@ started() { # started PATTERN
     grep -cE "^cmd_name $1 \([^/]*\)$" "$TOP/calls" || true
 }
 
+# One fetch, one push, and at most six other commands.
+took_one_round() {
+    same "$(started fetch) $(started push) $(started ls-remote)" "1 1 0"
+    [ "$(started '.*')" -le 8 ]
+}
+
+# The remote gets news after the job has begun.
+news_from_a() {
+    strata -C "$TOP/a" fact set news from a
+    strata -C "$TOP/a" sync
+}
+
 # The replica `a` gets exactly the job's files, and has nothing to decide.
 arrives_from() { # arrives_from JOB
     on a
@@ -65,16 +77,20 @@ arrives_from() { # arrives_from JOB
 @test "new, edited, deleted, renamed, executable and binary files share one push, and jobs one lane" {
     tracking_job first
     change_each_kind
-    ln -s 1.md notes/link.md
+    news_from_a
     traced 0 sync
-    same "$(started push)" 1
-    rm notes/link.md
+    took_one_round
+    has "$output" "received 1 change"
+    run ! grep "received files" <<<"$output"
     arrives_from first
 
     tracking_job second
     echo again | tee -a notes/1.md >>notes/found1.md
+    ln -s 1.md notes/link.md
     traced 0 list
     same "$(started push)" 1
+    rm notes/link.md
+    strata sync
     arrives_from second
     same "$(writer_count)" 2
 }
@@ -83,9 +99,11 @@ arrives_from() { # arrives_from JOB
     local count calls=()
     for count in 2 8; do
         job "worker$count" --ephemeral
+        strata track notes/12.md
         for i in $(seq "$count") 12; do echo "by $count" >>"notes/$i.md"; done
+        news_from_a
         traced 0 sync
-        same "$(started push)" 1
+        took_one_round
         calls[count]=$(started '.*')
     done
     same "${calls[8]}" "${calls[2]}"
@@ -122,6 +140,25 @@ arrives_from() { # arrives_from JOB
     strata sync
     diff -r notes "$TOP/right/notes"
     has "$(strata pending)" notes/6.md
+}
+
+@test "a job's edit has not seen what its sync fetches, even if that is too large for a parcel" {
+    tracking_job worker
+    change_each_kind
+    sed -i 's/first/job/' notes/6.md
+    on a
+    sed -i 's/first/a/' notes/6.md
+    { printf '\0'; seq 200000; } >notes/large.png
+    strata sync
+
+    on worker
+    strata sync
+    cmp notes/large.png ../a/notes/large.png
+    on a
+    strata sync
+    diff -r notes ../worker/notes
+    has "$(strata pending)" notes/6.md
+    same "$(writer_count)" 2
 }
 
 @test "a batch counts once after a refusal, a lost reply, a late arrival or a kill" {
