@@ -18,7 +18,8 @@ enum mark { NO_MARK, POSSIBLE_MARK, CERTAIN_MARK };
 
 static bool is_among(char c, const char *characters)
 {
-    return memchr(characters, c, strlen(characters)) != NULL;
+    struct st_str list = st_str_of(characters);
+    return memchr(list.p, c, list.n) != NULL;
 }
 
 static bool is_digit(char c)
