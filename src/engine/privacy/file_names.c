@@ -76,8 +76,10 @@ size_t st_name_stem_size(struct st_str name)
 
 static bool has_extension(struct st_str name, const char *extensions)
 {
-    st_take_front(&name, st_name_stem_size(name));
-    return st_take_text(&name, ".") && st_name_is_one_of(name, extensions);
+    size_t dot = st_name_stem_size(name);
+    if (name.p == NULL || dot == name.n)
+        return false;
+    return st_name_is_one_of((struct st_str){name.p + dot + 1, name.n - dot - 1}, extensions);
 }
 
 enum st_name_kind st_name_kind_of(struct st_str name)
