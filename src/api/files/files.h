@@ -136,6 +136,8 @@ enum st_file_type st_files_stamp(strata *s, const char *relative, struct st_file
 /* Whether any view shows claims or, if `claims` is false, heartbeats. */
 bool st_files_show(const struct st_file_list *r, bool claims);
 
+/* --- files_records.c -------------------------------------------------------------------------- */
+
 /* Appends the operations and flushes. Consecutive ones of one agent share a record if they fit. */
 int st_files_write(strata *s, const struct st_file_ops *ops);
 /* The same. The first *written operations are in the log, also after an error. */
@@ -153,6 +155,8 @@ bool st_files_draft_begin(strata *s);
 uint64_t st_files_draft_end(strata *s);
 /* Returns when the remote has the drafts up to that number. */
 int st_files_push_drafts(strata *s, uint64_t number);
+
+/* --- views/view_task_edits.c ------------------------------------------------------------------ */
 
 /* Whether the same edit would get this error again. */
 bool st_files_is_refusal(int code);

@@ -8,6 +8,7 @@ library_sources += files(
   'appended_files.c',
   'file_list.c',
   'files.c',
+  'files_records.c',
   'files_update.c',
   'files_write.c',
   'git_exclude.c',
