@@ -19,6 +19,7 @@ struct staging {
     struct st_vector context; /* what this copy has */
     struct st_vector reached; /* and what the stage adds to it, without gaps */
     uint64_t snapshot_count;
+    bool may_take_snapshot;
     struct st_remote_ref *ref; /* the one that is being read */
 };
 
@@ -113,7 +114,8 @@ static enum st_code check_archived(struct staging *k, const struct st_catalog *c
 
 /* --- records ---------------------------------------------------------------------------------- */
 
-/* A piece can be left out if the log has its segment up to a later piece. */
+/* A piece can be left out if the log has its segment up to a later piece. That does not hold beside a
+ * snapshot, which may replace that segment before the pieces are received. */
 static size_t skip_stored(struct staging *k, const struct st_catalog *c, size_t from, size_t end)
 {
     struct st_dot stored = {c->pieces[from].writer,
@@ -145,7 +147,7 @@ static enum st_code stage_writer(struct staging *k, const struct st_catalog *c, 
     for (size_t i = from; !ours && i < end && c->pieces[i].first <= known + 1; i++)
         if (c->pieces[i].first == c->pieces[i].segment)
             from = i;
-    if (!ours)
+    if (!ours && !k->may_take_snapshot)
         from = skip_stored(k, c, from, end);
     if (!y->staged)
         st_sync_say(y, "unpacking");
@@ -199,6 +201,12 @@ static uint64_t news_in(const struct staging *k, const struct st_vector *covers)
     return count;
 }
 
+static enum st_code note_snapshot(struct staging *k, const struct st_catalog *c)
+{
+    k->may_take_snapshot |= news_in(k, &c->snapshot.covers) > 0;
+    return ST_OK;
+}
+
 /* Lays out the snapshot that brings the most. ST_SCAN_STOP: none brings anything. */
 static enum st_code stage_snapshot(struct staging *k)
 {
@@ -242,6 +250,8 @@ static enum st_code stage_all(struct staging *k)
         code = st_layout_begin(y, "main", k->root);
     if (code == ST_OK)
         code = each_catalog(k, check_archived);
+    if (code == ST_OK)
+        code = each_catalog(k, note_snapshot);
     while (code == ST_OK && (code = each_catalog(k, stage_records)) == ST_OK)
         code = stage_snapshot(k);
     if (code == ST_SCAN_STOP)
