@@ -279,3 +279,16 @@ write_much() {
         STRATA_AGENT=${point/./-} b_claims "after $point"
     done
 }
+
+@test "records that exceed the host's limit for one push are split, and then only named by the ledger" {
+    git -C "$TOP/hub" config receive.maxInputSize 30000
+    for number in 1 2 3 4; do
+        strata fact set -q random "$number" "$(head -c 12000 /dev/urandom | base64 -w0)"
+    done
+    effect 0 mail
+    try 0 sync
+    same "$stderr" ""
+    on b
+    effect 0 other
+    same "$(strata fact get random 4 | wc -c)" 16001
+}

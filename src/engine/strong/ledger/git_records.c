@@ -147,6 +147,11 @@ static enum st_code read_durable(struct st_log *log, struct st_vector *context)
     return code == ST_OK && last > 0 ? st_log_wait_durable(log, own.epoch, last) : code;
 }
 
+static bool exceeds_host_limit(struct st_git_engine *g)
+{
+    return st_git_refusal_read(g->file->state_dir, g->settings.remote).answer == ST_GIT_TOO_LARGE;
+}
+
 enum st_code st_git_records_pack(struct st_git_engine *g, struct st_str ends,
                                  struct st_git_records *out)
 {
@@ -161,7 +166,7 @@ enum st_code st_git_records_pack(struct st_git_engine *g, struct st_str ends,
     enum st_code code = read_durable(log, &context);
     if (code == ST_OK)
         code = pack_after(log, &context, &sent, ST_PARCEL_SIZE, &out->parcel);
-    if (code == ST_NOT_FOUND) {
+    if (code == ST_NOT_FOUND || (code == ST_OK && exceeds_host_limit(g))) {
         char *synced = st_file_read(st_git_path(g, ST_GIT_SYNCED_FILE).text, SIZE_MAX, NULL);
         ends_join(&sent, st_str_of(synced));
         free(synced);

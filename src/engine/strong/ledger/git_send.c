@@ -149,6 +149,10 @@ enum st_code st_git_send_waiting(struct st_git_engine *g, bool always)
     else
         code = send_entries(g, ST_GIT_ALL_KINDS, &records, always, &backlog);
 
+    /* A sync can split the records over several pushes. The next batch then only names them. */
+    bool is_too_large = code == ST_UNAVAILABLE && g->git.answer == ST_GIT_TOO_LARGE;
+    if (is_too_large && records.parcel.n > 0 && g->sync_count == 0)
+        return st_git_records_ask_for_sync(g, ST_GIT_NEEDS_TO_SEND);
     return may_object_to_content(g, code) ? send_despite_refusal(g, always, backlog.has_unsure)
                                           : code;
 }
