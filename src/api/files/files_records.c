@@ -1,6 +1,7 @@
 /* files_records.c - makes records of the operations on files, and appends or drafts them. */
 #include "api/files/files.h"
 
+#include "api/internal/git_remotes.h"
 #include "api/tasks/task_duplicates.h"
 #include "engine/store/index/index_defer.h"
 
@@ -92,7 +93,7 @@ bool st_files_draft_begin(strata *s)
 {
     struct st_files *f = s->files;
     f->earlier_draft_count = f->drafts.count;
-    f->drafts.is_open = st_log_is_ephemeral(&s->log);
+    f->drafts.is_open = st_log_is_ephemeral(&s->log) && !f->drafts.was_refused;
     return f->drafts.is_open;
 }
 
@@ -119,4 +120,16 @@ int st_files_push_drafts(strata *s, uint64_t number)
     if (st_dot_compare(f->removals.first_record, draft_dot) == 0 && f->drafts.lines.n == 0)
         f->removals.first_record = f->drafts.first;
     return code;
+}
+
+bool st_files_drafts_are_declined(strata *s)
+{
+    return s->files->drafts.failure.code == ST_UNAVAILABLE &&
+           st_remote_ledger_refusal(s).answer >= ST_GIT_DECLINED;
+}
+
+void st_files_stop_drafting(strata *s)
+{
+    st_drafts_release(&s->files->drafts);
+    s->files->drafts.was_refused = true;
 }

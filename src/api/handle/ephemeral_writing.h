@@ -12,6 +12,7 @@ int st_ephemeral_begin_write(strata *s, bool fetches, int *lock_fd);
 /* Records that are checked, and wait to share one push. No read shows them until then. All zero: none. */
 struct st_drafts {
     bool is_open; /* an append adds a draft; otherwise it pushes the drafts, and then its record */
+    bool was_refused;      /* so there are no further drafts, and each record has its own push */
     struct st_vector view; /* of those that wait */
     struct st_buf lines;
     uint64_t count, pushed_count;

@@ -234,7 +234,9 @@ static struct st_step step_of(const struct file_batch *batch, size_t i)
 
 static void finish_step(const struct file_batch *batch, size_t i, int code)
 {
-    report(batch, batch->entries[i], st_step_finish(step_of(batch, i), code));
+    code = st_step_finish(step_of(batch, i), code);
+    bool is_tried_again = st_files_drafts_are_declined(batch->unfinished[i]->s);
+    report(batch, batch->entries[i], is_tried_again ? STRATA_OK : code);
     st_tracked_end(batch->unfinished[i]);
     free(batch->unfinished[i]);
     batch->unfinished[i] = NULL;
@@ -305,11 +307,8 @@ static int update_batch(strata *s, struct file_batch *batch)
     return STRATA_OK;
 }
 
-int st_documents_update(strata *s, const struct st_documents_update *call)
+static int update_once(strata *s, const struct st_documents_update *call)
 {
-    if (call->count == 0)
-        return STRATA_OK;
-
     struct file_batch batch = {.call = call,
                                .entries = calloc(call->count, sizeof(struct st_file_entry *)),
                                .seen = calloc(call->count, sizeof *batch.seen),
@@ -321,4 +320,15 @@ int st_documents_update(strata *s, const struct st_documents_update *call)
     int code = has_memory ? update_batch(s, &batch) : st_lib_no_memory(s);
     file_batch_release(&batch);
     return code;
+}
+
+/* A host declines a job's push as a whole, although it may object to only one file. So each then goes alone. */
+int st_documents_update(strata *s, const struct st_documents_update *call)
+{
+    int code = call->count > 0 ? update_once(s, call) : STRATA_OK;
+    if (code != STRATA_OK || call->count == 0 || !st_files_drafts_are_declined(s))
+        return code;
+
+    st_files_stop_drafting(s);
+    return update_once(s, call);
 }

@@ -222,3 +222,39 @@ END
     strata sync
     same "$(ls notes)" old
 }
+
+@test "if the host declines the batch because of one file, the others arrive, and the error names that one" {
+    tracking_job job
+    hub_scans_for hunter2
+    echo fine | tee notes/a.md >notes/z.md
+    echo hunter2 >notes/m.md
+    try 3 sync
+    has "$stderr" "the change of notes/m.md was not sent"
+    hasnt "$stderr" notes/a.md
+    on a
+    strata sync
+    same "$(cat notes/a.md notes/z.md | xargs)" "fine fine"
+}
+
+@test "a job that is behind another replica's archive receives the snapshot beside the rest of a segment" {
+    edit() {
+        echo "from $1" >>"$TOP/$1/notes/1.md"
+        strata -C "$TOP/$1" sync
+    }
+    clone b
+    strata track notes/ --all
+    edit b
+    edit a
+    tracking_job job
+    edit b
+    strata sync
+    edit a
+    edit b
+    strata -C "$TOP/b" archive --older-than 0
+    edit a
+    edit b
+    strata -C "$TOP/a" sync
+    strata -C "$TOP/b" sync
+    try 0 sync
+    cmp notes/1.md "$TOP/b/notes/1.md"
+}
