@@ -14,6 +14,7 @@ library_sources += files(
   'redact_progress.c',
   'redact_public_lines.c',
   'redact_spellings.c',
+  'redact_staged.c',
   'restore.c',
   'retired_replicas.c',
 )

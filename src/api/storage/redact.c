@@ -135,6 +135,7 @@ static int sweep(struct st_sweep *w)
 {
     int code = w->write ? st_sweep_work_trees(w) : STRATA_OK;
     w->set.needed = w->set.old_texts = 0;
+    w->staged.code = ST_OK;
     st_buf_truncate(&w->work_files, 0);
     if (code == STRATA_OK)
         code = st_sweep_logs(w);
@@ -218,6 +219,12 @@ static int carry_out(struct st_sweep *w, bool force)
             code = st_sweep_save_progress(w, &progress);
         if (code == STRATA_OK)
             code = st_lib_republish_due(w->s);
+    }
+
+    /* The replica does not confirm, and its next exchange sweeps again. */
+    if (code == STRATA_OK && w->staged.code != ST_OK) {
+        st_redact_forget_progress(w->s->log.dir);
+        return st_lib_fault(w->s, &w->staged);
     }
 
     bool confirms = w->done_ms == 0 && !st_log_is_ephemeral(&w->s->log);

@@ -72,18 +72,22 @@ int st_sweep_read(struct st_sweep *w, const char *path, uint64_t offset, struct 
     return r < 0 && r != -ENOENT ? st_lib_fail_system(w->s, r, "read", path) : STRATA_OK;
 }
 
-/* A view may show a value with the backslashes of Markdown. */
+size_t st_sweep_count_shown(struct st_sweep *w, char *p, size_t n)
+{
+    size_t size = 0;
+    size_t count = st_redact_bytes(&w->set, p, n);
+    for (size_t i = 0; i < n; i++) {
+        i += p[i] == '\\' && i + 1 < n;
+        p[size++] = p[i];
+    }
+    return count + (size < n ? st_redact_bytes(&w->set, p, size) : 0);
+}
+
 static size_t count_shown(struct st_sweep *w, const char *path)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    size_t size = 0;
     (void)st_sweep_read(w, path, 0, &text);
-    size_t count = st_redact_bytes(&w->set, text.p, text.n);
-    for (size_t i = 0; i < text.n; i++) {
-        i += text.p[i] == '\\' && i + 1 < text.n;
-        text.p[size++] = text.p[i];
-    }
-    return count + (size < text.n ? st_redact_bytes(&w->set, text.p, size) : 0);
+    return st_sweep_count_shown(w, text.p, text.n);
 }
 
 /* --- saved files ------------------------------------------------------------------------------ */
@@ -260,7 +264,10 @@ static int sweep_entries(struct st_sweep *w)
         sweep_entry(w, &s->files->registry.list[i]);
     code = st_sweep_each_file(w, st_path_in(s->files->home, "displaced").text, sweep_displaced,
                               &displaced);
-    return w->write ? st_files_end(s, code) : code;
+    if (w->write)
+        code = st_files_end(s, code);
+    st_sweep_staged(w); /* last, because st_files_end() stages new files */
+    return code;
 }
 
 /* A sweep may be a part of receiving. */

@@ -26,6 +26,7 @@ struct st_sweep {
     uint64_t told;               /* markers that it has heard of since the last st_sweep_count() */
     size_t keys;                 /* of the ledger that keep a value */
     struct st_buf work_files;    /* of work trees that keep a value; a NUL after each path */
+    struct st_fault staged;      /* why Git's index may keep a value; ST_OK: none does */
 };
 
 /* redact.c */
@@ -49,10 +50,16 @@ typedef int st_sweep_action(struct st_sweep *w, const char *path, void *arg);
 int st_sweep_each_file(struct st_sweep *w, const char *dir, st_sweep_action *act, void *arg);
 /* Reads a file from an offset on. A missing file is empty. */
 int st_sweep_read(struct st_sweep *w, const char *path, uint64_t offset, struct st_buf *out);
+/* Counts the values in a text, also those with the backslashes of Markdown, as in a view. Overwrites the text. */
+size_t st_sweep_count_shown(struct st_sweep *w, char *p, size_t n);
 /* Records the edits in all work trees, and writes their views and tracked files again. */
 int st_sweep_work_trees(struct st_sweep *w);
 /* Kept output, quarantine, and the saved texts of files. */
 int st_sweep_saved_files(struct st_sweep *w);
+
+/* redact_staged.c: the staged texts of the current worktree's views and tracked files. A failure must not keep the
+ * value everywhere else, so it only sets w->staged. */
+void st_sweep_staged(struct st_sweep *w);
 
 /* redact_progress.c */
 /* Sets *progress to the present ends of the logs. *due: the last sweep had other orders or did not

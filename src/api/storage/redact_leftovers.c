@@ -3,11 +3,14 @@
 #include "api/storage/backup_internal.h"
 #include "api/storage/redact_internal.h"
 #include "base/os/this_process.h"
+#include "engine/core/ephemeral.h"
 #include "engine/core/version_rows.h"
 #include "engine/sync/sync.h"
 
 #include <ctype.h>
+#include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* A person waits for the search. Milliseconds. */
 #define GIT_SEARCH_MS 10000
@@ -70,7 +73,7 @@ static int tell_readers(struct st_sweep *w, const strata_redaction *how,
             continue;
 
         bool is_self = strncmp(w->s->replica_id, id.p, 8) == 0;
-        if (!is_self && !has_written(copies, count, id))
+        if (!is_self && !st_replica_is_ephemeral(replica) && !has_written(copies, count, id))
             tell(how, "copy", st_lib_replica_name(w->s, replica),
                  "it has only read so far; it redacts at its next sync, and confirms that");
     }
@@ -84,12 +87,15 @@ static int tell_copies(struct st_sweep *w, const strata_redaction *how)
     int code = st_lib_begin(w->s);
     if (code == STRATA_OK)
         code = st_lib_end_with(w->s, st_lib_replicas(w->s, &copies, &count));
-    for (size_t i = 0; code == STRATA_OK && i < count; i++)
-        if (!copies[i].self && !st_sweep_is_done_by(w, copies[i].id))
+    for (size_t i = 0; code == STRATA_OK && i < count; i++) {
+        bool is_jobs =
+            st_replica_is_ephemeral(strtoull(copies[i].id, NULL, 16)); /* see tell_jobs() */
+        if (!copies[i].self && !is_jobs && !st_sweep_is_done_by(w, copies[i].id))
             tell(how, "copy", copies[i].name,
                  st_version_is_older(st_str_of(copies[i].version), ST_STR("0.4.0"))
                      ? "its Strata cannot redact; update it, and run `strata redact` there"
                      : "it redacts at its next sync, and has not confirmed that yet");
+    }
     return code == STRATA_OK ? tell_readers(w, how, copies, count) : code;
 }
 
@@ -264,6 +270,27 @@ static void tell_commits(struct st_sweep *w, const strata_redaction *how, const 
     }
 }
 
+/* The writes of jobs are in the ledger's ref, which a lasting replica redacts. Jobs have a ref of their own only
+ * once one of them has published a snapshot, and only a job can replace that ref. */
+static void tell_jobs(const struct st_sweep *w, const strata_redaction *how)
+{
+    char id[17], pattern[64], repository[ST_PATH_SIZE];
+    snprintf(id, sizeof id, "%016" PRIx64, ST_EPHEMERAL_REPLICA);
+    snprintf(pattern, sizeof pattern, "refs/strata-remote/**/%s*", id);
+    if (st_sweep_is_done_by(w, id) || !repository_of(w->s, repository))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf refs = st_buf_new();
+    ST_AUTO(st_git_release) struct st_git git = {0};
+    struct st_fault fault;
+    bool is_known = st_git_init(&git, st_alloc_libc(), repository, &fault) == ST_OK &&
+                    st_git_read(&git, &refs, "for-each-ref", pattern);
+    if (!is_known || refs.n > 0)
+        tell(how, "copy", ST_EPHEMERAL_NAME,
+             "the next CI job replaces the jobs' snapshot on the remote; to do that now, sync, run "
+             "`strata init --ephemeral` in a new clone, and sync here again");
+}
+
 /* All that this copy has sent or fetched is in its repository too. */
 static void tell_git(struct st_sweep *w, const strata_redaction *how)
 {
@@ -334,6 +361,7 @@ int st_sweep_leftovers(struct st_sweep *w, const strata_redaction *how)
     int code = tell_copies(w, how);
     if (code != STRATA_OK)
         return code;
+    tell_jobs(w, how);
     tell_git(w, how);
     return tell_backups(w, how);
 }

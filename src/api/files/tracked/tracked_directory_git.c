@@ -264,6 +264,12 @@ static bool has_git_records(const strata *s)
     return st_exists(st_path_in(s->log.dir, "git-records").text);
 }
 
+void st_git_await_index(strata *s)
+{
+    for (int i = 0; i < GIT_STEPS_MAX && git_file_stamp(s, "index.lock").inode != 0; i++)
+        s->log.env->sleep_ns(s->log.env->ctx, GIT_STEP_MS * ST_NS_PER_MS);
+}
+
 /* Gives the index these files as they are on disk, also if they are missing. */
 static int update_index(strata *s, const struct st_buf *paths)
 {
@@ -272,8 +278,7 @@ static int update_index(strata *s, const struct st_buf *paths)
     if (paths->n == 0)
         return STRATA_OK;
 
-    for (int i = 0; i < GIT_STEPS_MAX && git_file_stamp(s, "index.lock").inode != 0; i++)
-        s->log.env->sleep_ns(s->log.env->ctx, GIT_STEP_MS * ST_NS_PER_MS);
+    st_git_await_index(s);
     const char *const args[] = {"update-index", "--add", "--remove", "-z", "--stdin", NULL};
     return run_git(s, &(struct st_git_call){args, .input = st_buf_str(paths)});
 }

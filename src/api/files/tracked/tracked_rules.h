@@ -165,6 +165,8 @@ bool st_git_head_moved(strata *s);
 bool st_git_is_merging(const strata *s);
 /* Ends the conflicts that an autostash has left between shared deletions and shared edits. */
 void st_git_settle_autostash(strata *s);
+/* Waits briefly while Git's index is locked. */
+void st_git_await_index(strata *s);
 /* Appends the paths of Git's index, each with a NUL. False: Git has failed. */
 bool st_git_index_paths(strata *s, struct st_buf *out);
 

@@ -89,6 +89,56 @@ load secrets
     has "$(strata --dir ../three fact get own note)" "also [redacted-"
 }
 
+@test "each replica redacts its staged texts, and stages nothing else" {
+    clones
+    mkdir notes
+    echo "db: $SECRET" >notes/db.md
+    strata track notes/
+    strata sync
+    cd ../two
+    strata sync
+    strata track notes/
+    echo staged >>notes/db.md
+    echo "own $SECRET" >unshared.txt
+    git add notes/db.md unshared.txt
+    echo unstaged >>notes/db.md
+    redact --dir ../one
+    strata --dir ../one sync
+    strata sync
+    has "$(git show :notes/db.md)" "db: [redacted-"
+    same "$(git show :notes/db.md)" "$(head -n 2 notes/db.md)"
+    same "$(tail -n 2 notes/db.md)" $'staged\nunstaged'
+    same "$(git show :unshared.txt)" "own $SECRET"
+}
+
+@test "a locked index leaves the redaction unfinished, and says what to do" {
+    clones
+    echo "db: $SECRET" >db.md
+    strata track db.md
+    git add db.md
+    touch .git/index.lock
+    run ! strata redact - --yes <<<"$SECRET"
+    has "$output" "do not commit"
+    has "$output" ".git/index.lock"
+    clean db.md .git/strata
+    rm .git/index.lock
+    strata sync
+    has "$(git show :db.md)" "db: [redacted-"
+}
+
+@test "a staged view with an escaped value is named until it is staged again" {
+    clones
+    local value='Zq7xK9*_|mWp2Lr5'
+    strata fact set db password "$value"
+    strata view add facts
+    git add -f FACTS.md
+    run ! strata redact - --yes <<<"$value"
+    has "$output" "FACTS.md still has the secret"
+    git add -f FACTS.md
+    try 0 redact
+    hasnt "$(git show :FACTS.md)" Zq7xK9
+}
+
 @test "a remote that never got the value is not named" {
     clones
     leak

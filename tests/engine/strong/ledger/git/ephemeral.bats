@@ -379,6 +379,7 @@ commit_and_push() { # commit_and_push FILE...
     strata sync
     person 0 redact --fact api key --yes
     has "$output" "copy ephemeral"
+    has "$output" "strata init --ephemeral"
     strata sync
 
     ephemeral first
@@ -393,6 +394,20 @@ commit_and_push() { # commit_and_push FILE...
     strata sync
     person 0 redact
     run ! grep "copy ephemeral" <<<"$output"
+}
+
+@test "a redaction waits for no job if the jobs have no ref" {
+    ephemeral writer
+    strata fact set api key hunter2secret
+    destroy writer
+    on a
+    strata sync
+    person 0 redact --fact api key --yes
+    run ! grep "copy ephemeral" <<<"$output"
+    strata sync
+    git -C "$TOP/hub" rev-list --objects --no-object-names --all | git -C "$TOP/hub" cat-file --batch >objects
+    grep -q '"api"' objects
+    run ! grep -q hunter2secret objects
 }
 
 @test "a dead job's lock and claim end 15 minutes after they ran out, and a lasting clone's do not" {
