@@ -14,9 +14,8 @@ static unsigned everything_exists(void *arg, struct st_str path, unsigned wanted
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
 {
-    ST_AUTO(st_buf_release)
-    struct st_buf text = st_buf_new(),
-                  lines = st_buf_new(), again = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new(), again = st_buf_new();
     st_buf_add(&text, bytes, n < 300 ? n : 300);
     struct st_file_question question = {ST_TAKEN_BY_WHOLE_DIRECTORY, st_buf_text(&text),
                                         .look_up = everything_exists};
