@@ -74,6 +74,29 @@ never_silent() {
     ((files <= few_files + 20))
 }
 
+@test "a join downloads the records once, for the preview" {
+    cp -r "$BATS_FILE_TMPDIR/long.git" hub.git
+    printf '#!/bin/sh\ncase $PWD in */hub.git) "$@" | tee -a "%s/served" ;; *) exec "$@" ;; esac\n' "$PWD" >fakes/serve
+    chmod +x fakes/serve
+    GIT_CONFIG_GLOBAL=$PWD/gitconfig
+    git config --global uploadpack.packObjectsHook "$PWD/fakes/serve"
+    try 0 -C long share "$PWD/hub.git" --dry-run
+    previewed=$(wc -c <served)
+    : >served
+    try 0 -C long share "$PWD/hub.git" --yes --name once
+    echo "$previewed and $(wc -c <served) bytes"
+    ((previewed > 10000 && $(wc -c <served) < previewed * 5 / 4))
+}
+
+@test "Ctrl-C at the question of a join leaves no copy of the records" {
+    mkdir temp
+    { eventually grep -q "Share this folder" screen >&2 && printf '\003'; } |
+        TMPDIR=$PWD/temp script -qefc "env --default-signal $STRATA -C long share $BATS_FILE_TMPDIR/short.git" screen ||
+        status=$?
+    same "$status" 130
+    same "$(find temp long -mindepth 1)" ""
+}
+
 @test "a join stages many files as one pack" {
     try 0 -C long share "$BATS_FILE_TMPDIR/long.git" --yes --name packed
     (($(git -C long ls-files | wc -l) > 150))

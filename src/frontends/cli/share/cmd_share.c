@@ -8,6 +8,8 @@
 #include "base/os/trace.h"
 #include "base/util/text_scan.h"
 
+#include <signal.h>
+
 /* A machine that has just put its ledger on the remote publishes its replica with its next push. */
 #define WINNER_WAIT_MS  20000
 #define WINNER_PAUSE_MS 500
@@ -211,6 +213,13 @@ static void warn_of_git(struct share *sh)
     share_branch_warn(sh);
 }
 
+static volatile sig_atomic_t interrupted_by;
+
+static void note_interruption(int number)
+{
+    interrupted_by = number;
+}
+
 static int ask(struct share *sh)
 {
     struct cli *c = sh->c;
@@ -229,8 +238,14 @@ static int ask(struct share *sh)
                          "nothing was changed; an operator can agree at a terminal, or with --yes",
                          "sharing this folder through %s needs consent", sh->remote.address);
 
+    /* The preview's repository has the shared records, so Ctrl-C must not leave it behind. */
     (void)fflush(stdout);
-    if (cli_confirm_text("Share this folder?"))
+    st_on_end_signals(note_interruption);
+    bool agrees = cli_confirm_text("Share this folder?");
+    st_on_end_signals(NULL);
+    if (interrupted_by != 0)
+        return 128 + interrupted_by;
+    if (agrees)
         return 0;
     return cli_error(c, STRATA_DENIED, "--except PATH keeps a file or folder on this machine",
                      "nothing was changed");
@@ -332,7 +347,7 @@ static void begin_progress(struct share *sh)
     sync_progress_follow(&sh->progress);
 }
 
-static int share_once(struct share *sh)
+static int look_and_share(struct share *sh)
 {
     struct cli *c = sh->c;
     bool is_dry_run = cli_given(c, &opt_dry_run);
@@ -340,7 +355,6 @@ static int share_once(struct share *sh)
     int status = look(sh);
     sync_progress_end(&sh->progress);
     json_t *steps = status == 0 ? list_open_steps(sh) : NULL;
-    share_preview_end(sh);
     close_workspace(sh);
     if (status != 0)
         return status;
@@ -363,6 +377,13 @@ static int share_once(struct share *sh)
         status = carry_out(sh);
     sync_progress_end(&sh->progress);
     return status != 0 || sh->has_lost_race ? status : put_result(sh, steps);
+}
+
+static int share_once(struct share *sh)
+{
+    int status = look_and_share(sh);
+    share_preview_end(sh);
+    return status;
 }
 
 static int cmd_share(struct cli *c)

@@ -71,6 +71,8 @@ void share_branch_warn(struct share *sh);
 
 /* Makes `temp`. */
 int share_preview_begin(struct share *sh);
+/* Copies what the preview has fetched into the folder's repository, so that a join need not download it again. */
+void share_preview_hand_over(struct share *sh);
 void share_preview_end(struct share *sh);
 /* Sets `queues` and `files`, which has the arrays of --json: leaves, arrives, deleted, differs, held and stays. */
 int share_preview_make(struct share *sh, bool asks_remote);

@@ -86,6 +86,23 @@ int share_preview_begin(struct share *sh)
     return 0;
 }
 
+/* After a failure, the join only takes longer. */
+void share_preview_hand_over(struct share *sh)
+{
+    char fetched[ST_PATH_SIZE];
+    struct st_fault ignored;
+    struct st_git git;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, sh->temp.text, &ignored);
+    const char *const find[] = {"for-each-ref", "--count=1", "--format=%(refname:rstrip=1)",
+                                "refs/strata-remote/", NULL};
+    if (st_git_line(&git, find, fetched, sizeof fetched) != ST_OK)
+        return;
+
+    const char *spec = cli_format(sh->c, "+%s/*:refs/strata-remote/%s/*", fetched, sh->remote.name);
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, sh->root, &ignored);
+    (void)st_git_do(&git, ST_GIT_FETCH, "--", sh->temp.text, spec);
+}
+
 void share_preview_end(struct share *sh)
 {
     if (sh->temp.text[0] != '\0')

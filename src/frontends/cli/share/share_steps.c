@@ -197,6 +197,9 @@ static int make_workspace(struct share *sh)
                                    .network_ms = sh->c->wait_ms,
                                    .progress = sync_progress_show,
                                    .arg = &sh->progress};
+    share_preview_hand_over(sh);
+    share_preview_end(sh);
+
     strata_init_result made;
     strata_error error = {0};
     int code = strata_init(sh->root, &options, &made, &error);
