@@ -141,6 +141,14 @@ CONTEXTS = [
     '{{"output": "started\\n{{\\"{name}\\": \\"{value}\\"}}"}}\n',
     'client = Client({name}="{value}")\n',
 ]
+# Here, other words or lines stand between the name and the value.
+LOOSE_CONTEXTS = [
+    'const {camel}: string = "{value}";\n',
+    "| Service | {Words} | Owner |\n|---|---|---|\n| Maps | {value} | Ann |\n",
+    "service,{name}\nmaps,{value}\n",
+    "## {Words}\n{value}\n",
+    "* **{Words}** (production, read-only): `{value}`\n",
+]
 
 
 def make_key(form: str, rng: random.Random) -> str:
@@ -200,6 +208,7 @@ def main() -> None:
     formats = MARKED_FORMATS | PLAIN_FORMATS
     bare = ["- for the skill, use {value}\n"]
     measure_keys(args.program, "in context", formats, CONTEXTS, args.seed)
+    measure_keys(args.program, "in a loose context", formats, LOOSE_CONTEXTS, args.seed)
     measure_keys(args.program, "bare, with a prefix or structure", MARKED_FORMATS, bare, args.seed)
     measure_keys(args.program, "bare, without", PLAIN_FORMATS, bare, args.seed)
     for folder in args.folders:

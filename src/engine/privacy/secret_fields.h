@@ -14,7 +14,7 @@
 /* A longer field is cut. Servers accept no longer header, and so no longer token. Characters. */
 #define ST_FIELD_SIZE_MAX 8192
 /* How much of the text before a field is lent with it. Characters. */
-#define ST_FIELD_CONTEXT_SIZE 128
+#define ST_FIELD_CONTEXT_SIZE 256
 
 struct st_field_reader {
     struct st_str rest;   /* the bytes after the field */

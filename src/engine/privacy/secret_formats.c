@@ -14,6 +14,8 @@
 /* No token of the tables is shorter, with its prefix. */
 #define TOKEN_SIZE_MIN     20
 #define URL_LOGIN_SIZE_MAX 256
+/* A longer random user name is a token. Sentry's addresses, which are public, have one of this size. */
+#define URL_USER_SIZE_MAX 32
 
 /* A token is its prefix, and then letters, digits and the `others`. The first row that fits counts. */
 static const struct token_format {
@@ -213,10 +215,15 @@ static struct st_found_secret secret_in_value(struct st_str before, struct st_st
     return none;
 }
 
-/* The text begins with "://", which "USER:PASSWORD@" may follow. */
+/* The text begins with "://", which "USER:PASSWORD@" or "TOKEN@" may follow. */
 static struct st_found_secret url_password_at(struct st_str text)
 {
     struct st_str rest = st_text_cut(st_text_from(text, strlen("://")), URL_LOGIN_SIZE_MAX);
+    struct st_str token = front(rest, st_is_alphanumeric), after = st_text_from(rest, token.n);
+    bool is_user = st_text_starts(after, "@") || st_text_starts(after, ":x-oauth-basic@");
+    if (is_user && token.n > URL_USER_SIZE_MAX && st_value_is_random(token))
+        return (struct st_found_secret){"a token in a URL", token};
+
     struct st_str user = st_take_until(&rest, ':');
     struct st_str after_port = st_text_from(rest, front(rest, st_is_digit).n);
     bool has_port = after_port.n < rest.n && front(after_port, st_is_alphanumeric).n == 0;

@@ -1,4 +1,4 @@
-/* secret_shapes.c - see secret_shapes.h. docs/reference/shared-files.md gives the measured rates. */
+/* secret_shapes.c - see secret_shapes.h. docs/reference/secret-screen.md gives the measured rates. */
 #include "engine/privacy/secret_shapes.h"
 
 #include "base/util/text_scan.h"
@@ -7,11 +7,15 @@
 /* Sizes in characters. Shorter random values are mostly ids. */
 #define SECRET_SIZE_MIN   20
 #define PASSWORD_SIZE_MIN 10
-#define PASSWORD_SIZE_MAX 64
-/* After an unknown prefix. The ids of APIs, such as msg_..., have up to 29. */
-#define PREFIXED_SIZE_MIN 32
-/* "key for the staging server:" */
-#define LABEL_DISTANCE_MAX 4
+#define PASSWORD_SIZE_MAX 128
+/* After an unknown prefix, or far from its label. The ids of APIs, such as msg_..., have up to 29. */
+#define LONG_SIZE_MIN 32
+/* Longer ones are mostly pictures and certificates. */
+#define KEY_SIZE_MAX 256
+/* How many words may stand between a label and its value: "key for the staging server is". */
+#define NEAR_DISTANCE_MAX 5
+/* The same for a clear label and a long value, as from the head of a table to its first row. */
+#define FAR_DISTANCE_MAX 12
 
 #define WORDS(...)     ((const char *const[]){__VA_ARGS__, NULL})
 #define PASSWORD_WORDS WORDS("password", "passwd", "pwd", "passphrase", "pgpassword")
@@ -137,10 +141,11 @@ static bool is_typed(struct st_str value)
 
 bool st_value_is_placeholder(struct st_str value)
 {
-    /* A short run of random capitals, as in AWS's keys, can often be pronounced. */
+    /* Much of a run of random letters can be pronounced by chance, and all of a short one, as in AWS's keys. */
     struct shape shape = shape_of(value);
-    bool is_short_run = shape.longest_run == value.n && value.n < SECRET_SIZE_MIN;
-    return (is_plain_words(shape) && !is_short_run) || is_marked_as_example(value);
+    bool may_be_chance = shape.longest_run == value.n &&
+                         (value.n < SECRET_SIZE_MIN || 8 * shape.word_letters < 7 * shape.letters);
+    return (is_plain_words(shape) && !may_be_chance) || is_marked_as_example(value);
 }
 
 static bool is_random(struct st_str value, struct shape shape)
@@ -199,11 +204,11 @@ static bool is_prefixed_token(struct st_str value)
             break;
     }
     struct st_str body = st_text_from(value, prefix_size);
-    if (prefix_size == 0 || body.n < PREFIXED_SIZE_MIN)
+    if (prefix_size == 0 || body.n < LONG_SIZE_MIN)
         return false;
 
     struct shape shape = shape_of(body);
-    return shape.is_mixed_case && 2 * shape.longest_run >= PREFIXED_SIZE_MIN &&
+    return shape.is_mixed_case && 2 * shape.longest_run >= LONG_SIZE_MIN &&
            4 * shape.changes >= shape.size;
 }
 
@@ -246,57 +251,119 @@ static enum label label_of(struct st_str before, struct st_str word)
     return is_token || is_of_variable || is_of_login ? LABEL_CLEAR : LABEL_VAGUE;
 }
 
-/* Between a label and a value, such a word says that the value is something else: "key_id". */
+/* After a label or before a value, such a word says that the value is something else. Go's checksums follow "h1". */
 static bool names_other_thing(struct st_str word)
 {
     return st_text_is_one_of(word, WORDS("id", "ids", "uuid", "sid", "name", "file", "path", "url",
-                                         "hash", "sha", "md", "digest", "checksum", "fingerprint",
-                                         "commit", "version", "address", "request", "session",
-                                         "image", "public", "ssh"));
+                                         "hash", "sha", "md", "h", "digest", "checksum",
+                                         "fingerprint", "commit", "version", "address", "request",
+                                         "session", "image", "public", "ssh"));
 }
 
-/* Whether the punctuation between a word and a value shows that they have nothing to do with each other. */
-static bool separates(struct st_str gap, bool is_digest)
+/* Whether the punctuation between a word and a value shows that the word does not name the value. */
+static bool separates(struct st_str gap, const char *separators)
 {
-    if (has_character(gap, "{};") || (is_digest && has_character(gap, "(,@#")))
-        return true;
-
     const char *line_end = st_text_find(gap, "\n");
-    if (line_end == NULL)
-        return false;
+    if (line_end == NULL || has_character(gap, separators))
+        return has_character(gap, separators);
+
     struct st_str rest_of_line =
         st_text_trim((struct st_str){gap.p, (size_t)(line_end - gap.p)}, " \r*\"'");
-    bool goes_on = st_str_equal(rest_of_line, ST_STR(":")) || st_text_starts(gap, " =");
-    bool is_heading = rest_of_line.n == 0 && has_part(gap, WORDS("\n\n", "\n\r\n"));
-    return !goes_on && !(is_heading && !is_digest);
+    return !st_str_equal(rest_of_line, ST_STR(":")) && !st_text_starts(gap, " =");
 }
 
-/* Looks back from a value for the word that names it. `is_digest`: a looser connection does not count. */
-static enum label label_before(struct st_str before, bool is_digest)
+/* Takes the last run of token characters off the text, with the gap after it. */
+static struct st_str take_last_run(struct st_str *text)
 {
+    while (text->n > 0 && !st_is_token_character(text->p[text->n - 1]))
+        text->n--;
+    size_t end = text->n;
+    while (text->n > 0 && st_is_token_character(text->p[text->n - 1]))
+        text->n--;
+    return (struct st_str){text->p + text->n, end - text->n};
+}
+
+/* "curl -u NAME:" */
+static bool ends_with_login(struct st_str before)
+{
+    if (before.n == 0 || before.p[before.n - 1] != ':')
+        return false;
+    while (before.n > 0 && before.p[before.n - 1] > ' ')
+        before.n--;
+    struct st_str option = take_last_run(&before);
+    return st_str_equal(option, ST_STR("-u")) || st_str_equal(option, ST_STR("--user"));
+}
+
+/* Whether a clear label names the value directly: "token is ", "API_KEY_PROD=". */
+static bool is_named(struct st_str before)
+{
+    if (ends_with_login(before))
+        return true;
+
     struct st_str gap, word = take_last_word(&before, &gap);
-    if (separates(gap, is_digest))
-        return LABEL_NONE;
-
-    bool is_introduced = has_character(gap, ":");
-    if (st_text_is_one_of(word, WORDS("is", "to", "value", "basic", "bot"))) {
-        is_introduced = st_text_is_one_of(word, WORDS("is"));
+    if (separates(gap, "{};(,@#"))
+        return false;
+    if (st_text_is_one_of(word, WORDS("is", "to", "value", "basic", "bot")))
         word = take_last_word(&before, &gap);
-    }
 
-    enum label label = label_of(before, word);
-    for (int distance = 0; label == LABEL_NONE && distance < LABEL_DISTANCE_MAX; distance++) {
+    while (label_of(before, word) == LABEL_NONE) {
         if (names_other_thing(word))
-            return LABEL_NONE;
+            return false;
         word = take_last_word(&before, &gap);
-        bool is_same_name = gap.n == 0 || st_str_equal(gap, ST_STR("_"));
-        bool is_same_phrase = is_introduced && !has_character(gap, "\n,;.:=&{}\"");
-        bool is_variable = is_same_name && word.n > 0 && st_is_upper(word.p[word.n - 1]);
-        if (is_digest ? !is_variable : !is_same_name && !is_same_phrase)
-            return LABEL_NONE;
-        label = label_of(before, word);
+        bool is_same_variable =
+            st_str_equal(gap, ST_STR("_")) && word.n > 0 && st_is_upper(word.p[word.n - 1]);
+        if (!is_same_variable)
+            return false;
     }
-    return label;
+    return label_of(before, word) == LABEL_CLEAR;
+}
+
+/* The text after the last random value. A label before that value is taken, and one within it is chance. */
+static struct st_str after_last_value(struct st_str text)
+{
+    for (struct st_str rest = text; rest.n > 0;) {
+        struct st_str run = take_last_run(&rest);
+        if (run.n >= SECRET_SIZE_MIN && st_value_is_random(run))
+            return st_text_from(text, rest.n + run.n);
+    }
+    return text;
+}
+
+/* The less a value looks like a key, the closer its label must be. */
+static int distance_max_of(struct st_str value, struct shape shape)
+{
+    if (value.n > KEY_SIZE_MAX)
+        return 0;
+    if (value.n >= LONG_SIZE_MIN)
+        return FAR_DISTANCE_MAX;
+    bool may_be_identifier = 5 * shape.changes < shape.size;
+    return may_be_identifier ? 1 : NEAR_DISTANCE_MAX;
+}
+
+/* Whether a label stands shortly before a value, in whatever syntax. */
+static bool is_near_label(struct st_str before, int distance_max)
+{
+    struct st_str next = ST_STR("");
+    before = after_last_value(before);
+    for (int distance = 0; distance <= distance_max && before.n > 0; distance++) {
+        struct st_str gap, word = take_last_word(&before, &gap);
+        if (distance == 0 && names_other_thing(word))
+            return false;
+
+        enum label label = label_of(before, word);
+        bool is_in_reach =
+            label == LABEL_CLEAR || (label == LABEL_VAGUE && distance <= NEAR_DISTANCE_MAX);
+        bool is_qualified = st_text_trim(gap, " _-").n == 0 && names_other_thing(next);
+        next = word;
+        if (!is_in_reach || is_qualified)
+            continue;
+
+        /* "tokens=512", "keys: {" and "KEY-----" are about something else. */
+        bool is_count = has_character(gap, "=:") && has_character(gap, "0123456789");
+        bool is_map = label == LABEL_VAGUE && has_character(gap, "{");
+        return !is_count && !is_map && !st_text_starts(gap, "-----");
+    }
+    return false;
 }
 
 bool st_value_is_secret(struct st_str before, struct st_str value)
@@ -304,13 +371,20 @@ bool st_value_is_secret(struct st_str before, struct st_str value)
     if (value.n < SECRET_SIZE_MIN)
         return false;
 
-    bool is_digest = ends_with_digest(value);
-    bool is_labelled = label_before(before, is_digest) >= (is_digest ? LABEL_CLEAR : LABEL_VAGUE);
-    if (!is_labelled && !is_prefixed_token(value))
-        return false;
-
     struct shape shape = shape_of(value);
-    return is_random(value, shape) && !is_public(value, shape);
+    if (!is_random(value, shape) || is_public(value, shape))
+        return false;
+    return is_prefixed_token(value) || is_named(before) ||
+           (!ends_with_digest(value) && is_near_label(before, distance_max_of(value, shape)));
+}
+
+static bool follows_password_word(struct st_str before)
+{
+    struct st_str gap, word = take_last_word(&before, &gap);
+    if (st_text_is_one_of(word, WORDS("is")))
+        word = take_last_word(&before, &gap);
+    bool is_heading = has_part(gap, WORDS("\n\n", "\n\r\n"));
+    return st_text_is_one_of(word, PASSWORD_WORDS) && (is_heading || !separates(gap, "{};"));
 }
 
 bool st_value_is_password(struct st_str before, struct st_str value)
@@ -318,14 +392,15 @@ bool st_value_is_password(struct st_str before, struct st_str value)
     if (value.n < PASSWORD_SIZE_MIN || value.n > PASSWORD_SIZE_MAX)
         return false;
 
-    struct st_str rest = before, gap, word = take_last_word(&rest, &gap);
-    if (st_text_is_one_of(word, WORDS("is")))
-        word = take_last_word(&rest, &gap);
-    if (!st_text_is_one_of(word, PASSWORD_WORDS) || separates(gap, false))
+    /* Some keys have punctuation too, such as Django's. Code and URLs have other punctuation. */
+    bool is_key = value.n >= LONG_SIZE_MIN && has_character(value, "!#%^*@") &&
+                  !has_character(value, "./") && is_named(before);
+    if (!is_key && !follows_password_word(before))
         return false;
 
     struct shape shape = shape_of(value);
-    return shape.changes >= 3 && shape.word_letters <= 2 * shape.changes && !is_typed(value) &&
+    bool has_words = is_key ? is_plain_words(shape) : shape.word_letters > 2 * shape.changes;
+    return shape.changes >= 3 && !has_words && !is_typed(value) &&
            !has_part(value, WORDS("ssw0rd", "P4ss")) && st_url_password_is_real(value);
 }
 

@@ -35,6 +35,9 @@ static const struct {
      "ROBUTANEKILOMESA]]",
      "an AWS access key"},
     {"[[ghp_<036>]]", github},
+    {"[[hf_"
+     "RobutaneKilomesaWidapoTunefaXKCDPV]]",
+     "a Hugging Face token"},
     {"https://api.telegram.org/bot123456789[[:AA<a33>]]/getMe", "a Telegram bot token"},
     {"https://[[hooks.slack.com/services/T<U10>/B<U10>/<a24>]]", "a Slack webhook"},
     {"https://x-access-token@host/a/[[ghs_<a36>]]/b", github},
@@ -81,6 +84,18 @@ static const struct {
     {"<password>[[<a20>]]</password>", labelled},
     {"wifi password: [[k7#<a4>!<a4>]]", "a password"},
     {"PGPASSWORD=[[<a12>]] psql", "a password"},
+    {"curl -u ann@example.invalid:[[<h40>]] https://host", labelled},
+    {"https://[[<h40>]]@github.com/a/b", "a token in a URL"},
+    {"SECRET_KEY = '[[django-insecure-<a6>!<a6>&(<a8>@*<a9>=<a8>^<a6>]]'", "a password"},
+    /* a word shortly before the value */
+    {"const apiKey: string = \"[[<a32>]]\";", labelled},
+    {"| Service | API key | Owner |\n|---|---|---|\n| Maps | [[<h32>]] | Ann |", labelled},
+    {"name,api_key,url,notes,created_at,expires_at\r\nmaps,[[<a32>]],", labelled},
+    {"## Grafana token\n[[<a32>]]", labelled},
+    {"## API keys\n- Maps: [[<a24>]]", labelled},
+    {"* **API Key** (production, read-only): `[[<a32>]]`", labelled},
+    {"api_key: >-\n  [[<a32>]]", labelled},
+    {"token: [[<a32>]]\nproject: <a32>", labelled},
     /* escapes */
     {"{\"log\": \"one\\n[[ghp_<a36>]]\\n\"}", github},
     {"\"{\\\"token\\\": \\\"[[<a12>\\/<a20>]]\\\"}\"", labelled},
@@ -119,6 +134,8 @@ static const char *const harmless[] = {
     "mysql://root:mypassword1@db amqp://guest1:guest1@mq https://ann:********@host",
     "Log in with the password \"P@ssw0rd123\"",
     /* look-alikes */
+    "https://<h32>@o1.ingest.sentry.io/2",
+    "The key point is that we met on Monday in room <a32>",
     "task-<a24> AKIA<U17>",
     "sk-learn-is-a-library-for-machine-learning-in-python",
     "https://host:8443/users/@ann1 http://[::1]:80/a@b1 ssh://git@host:22/a1@b",
