@@ -38,12 +38,20 @@ static int append_plain(strata *s, const char *relative, const char *path, struc
  * save like any other. */
 static int append_and_hold(strata *s, struct st_file_entry *e, const char *path, struct st_str line)
 {
+    struct st_memory_path memory;
+    bool is_memory = st_memory_path_parse(e->path, &memory);
+    if (is_memory && st_openclaw_distrusts_by_text(s, &memory)) {
+        st_lib_fail(s, ST_DENIED,
+                    "OpenClaw distrusts %s, and after a change Strata would no longer know that",
+                    e->path);
+        return st_lib_hint(s, "nothing was changed; the agent can edit it with its own file tools");
+    }
+
     int code = append_plain(s, e->path, path, line);
     bool is_refused = code == STRATA_OK && st_document_update(s, e, ST_VIEW_DIRTY) != STRATA_OK;
-    struct st_memory_path memory;
     if (is_refused && e->refusal != ST_REFUSAL_OWN_MEMORY)
         st_lib_notice(s, "%s: %s", e->path, s->error.message);
-    else if (is_refused && st_memory_path_parse(e->path, &memory) && memory.is_curated)
+    else if (is_refused && is_memory && memory.is_curated)
         st_lib_notice(s,
                       "OpenClaw stops loading %s at its agent's next edit, because another program "
                       "has changed it; an agent should use its own file tools there",

@@ -170,6 +170,9 @@ class Memory(unittest.TestCase):
 
     def test_marks_in_a_container_with_another_path(self) -> None:
         self.marks_are_seen_in_a_container("/data/agent")
+        self.assertIn("exit 4", self.box.sh("strata append USER.md more || echo exit $?"))
+        self.exchange()
+        self.assertNotIn("poison", self.pi.sent())
 
     def test_marks_of_a_workspace_that_is_mounted_from_elsewhere(self) -> None:
         self.two_machines()

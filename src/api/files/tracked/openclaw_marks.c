@@ -184,10 +184,15 @@ static bool has_key(struct st_str entry, const struct workspace_keys *keys)
            (keys->in_container[0] != '\0' && st_text_starts(entry, keys->in_container));
 }
 
+struct found_mark {
+    enum st_trust_mark mark;
+    bool is_by_text;
+};
+
 /* A container may use any other path. Then a mark that was made for this very text is the file's.
  * `trusted` and `distrusted` have the hashes of the texts that OpenClaw has marked under other paths. */
 static bool mark_by_text(const strata *s, const struct st_memory_path *file, const char *trusted,
-                         const char *distrusted, enum st_trust_mark *out)
+                         const char *distrusted, struct found_mark *out)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     struct st_fault ignored;
@@ -199,15 +204,16 @@ static bool mark_by_text(const strata *s, const struct st_memory_path *file, con
     if (!run_sha256(st_buf_str(&text), hash))
         return false;
     if (strstr(distrusted, hash) != NULL)
-        *out = ST_TRUST_DENIED;
+        out->mark = ST_TRUST_DENIED;
     else if (strstr(trusted, hash) != NULL)
-        *out = ST_TRUST_GIVEN;
+        out->mark = ST_TRUST_GIVEN;
+    out->is_by_text = out->mark != ST_TRUST_UNMARKED;
     return true;
 }
 
 /* Each agent of the Gateway may have a file with this name. */
 static bool read_rows(const strata *s, const struct st_memory_path *file, int place,
-                      sqlite3_stmt *rows, enum st_trust_mark *out)
+                      sqlite3_stmt *rows, struct found_mark *out)
 {
     struct workspace_keys keys = {"", ""};
     int step = sqlite3_step(rows);
@@ -218,20 +224,21 @@ static bool read_rows(const strata *s, const struct st_memory_path *file, int pl
     for (; step == SQLITE_ROW; step = sqlite3_step(rows)) {
         bool is_trusted = st_str_equal(text_in_column(rows, ORIGIN_COLUMN), ST_STR("agent"));
         if (has_key(text_in_column(rows, KEY_COLUMN), &keys))
-            *out = is_trusted && *out != ST_TRUST_DENIED ? ST_TRUST_GIVEN : ST_TRUST_DENIED;
+            out->mark =
+                is_trusted && out->mark != ST_TRUST_DENIED ? ST_TRUST_GIVEN : ST_TRUST_DENIED;
         else
             st_buf_add_str(is_trusted ? &trusted : &distrusted, text_in_column(rows, HASH_COLUMN));
     }
     if (step != SQLITE_DONE || trusted.failed || distrusted.failed)
         return false;
-    if (*out != ST_TRUST_UNMARKED || trusted.n + distrusted.n == 0)
+    if (out->mark != ST_TRUST_UNMARKED || trusted.n + distrusted.n == 0)
         return true;
 
     return mark_by_text(s, file, st_buf_text(&trusted), st_buf_text(&distrusted), out);
 }
 
 static bool read_database(const strata *s, const struct st_memory_path *file, int place,
-                          enum st_trust_mark *out)
+                          struct found_mark *out)
 {
     sqlite3 *db = NULL;
     sqlite3_stmt *rows = NULL;
@@ -249,10 +256,10 @@ static bool read_database(const strata *s, const struct st_memory_path *file, in
     return is_read;
 }
 
-int st_openclaw_mark(strata *s, const struct st_memory_path *file, enum st_trust_mark *out)
+static int find_mark(strata *s, const struct st_memory_path *file, struct found_mark *out)
 {
-    *out = ST_TRUST_UNMARKED;
-    for (int place = 0; place < DATABASE_PLACES && *out == ST_TRUST_UNMARKED; place++) {
+    *out = (struct found_mark){.mark = ST_TRUST_UNMARKED};
+    for (int place = 0; place < DATABASE_PLACES && out->mark == ST_TRUST_UNMARKED; place++) {
         struct st_pathname path = database_at(s, file, place);
         if (path.text[0] == '\0' || read_database(s, file, place, out))
             continue;
@@ -266,4 +273,19 @@ int st_openclaw_mark(strata *s, const struct st_memory_path *file, enum st_trust
                 path.text);
     }
     return STRATA_OK;
+}
+
+int st_openclaw_mark(strata *s, const struct st_memory_path *file, enum st_trust_mark *out)
+{
+    struct found_mark found;
+    int code = find_mark(s, file, &found);
+    *out = found.mark;
+    return code;
+}
+
+bool st_openclaw_distrusts_by_text(strata *s, const struct st_memory_path *file)
+{
+    struct found_mark found;
+    return find_mark(s, file, &found) == STRATA_OK && found.mark == ST_TRUST_DENIED &&
+           found.is_by_text;
 }

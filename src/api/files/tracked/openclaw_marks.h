@@ -26,5 +26,7 @@ bool st_memory_path_parse(const char *path, struct st_memory_path *out);
 bool st_openclaw_is_near(const strata *s, const struct st_memory_path *file);
 /* To judge a text, read it first: a later write has its mark by then. STRATA_UNAVAILABLE: try again. */
 int st_openclaw_mark(strata *s, const struct st_memory_path *file, enum st_trust_mark *out);
+/* Whether OpenClaw distrusts the file, and only its present text shows that. Any change would hide the mark. */
+bool st_openclaw_distrusts_by_text(strata *s, const struct st_memory_path *file);
 
 #endif
