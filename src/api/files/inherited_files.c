@@ -78,8 +78,10 @@ bool st_files_is_whole_in_main_tree(strata *s, const char *path)
     if (is_further_tree(s))
         load_main_list(s, "tracked", &main_list);
 
-    const struct st_file_entry *e = st_file_list_find(&main_list, s->files->root, path);
-    return e != NULL && e->is_whole;
+    for (size_t i = 0; i < main_list.count; i++)
+        if (main_list.list[i].is_whole && st_path_is_within(path, main_list.list[i].path))
+            return true;
+    return false;
 }
 
 bool st_files_tracked_for_lander(strata *s, const char *path)

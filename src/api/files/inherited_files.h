@@ -20,7 +20,7 @@ void st_files_heritage(strata *s, struct st_file_list *out);
  * first has an edit of its own. Until then, it only mirrors the others. */
 void st_files_note_own_edit(const strata *s);
 bool st_files_only_mirror(const strata *s);
-/* Whether this is a further worktree, and the main one tracks the file with `--all`. */
+/* Whether this is a further worktree, and the main one tracks a directory above the file with `--all`. */
 bool st_files_is_whole_in_main_tree(strata *s, const char *path);
 
 #endif

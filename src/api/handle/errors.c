@@ -152,8 +152,26 @@ void st_lib_notice(strata *s, const char *format, ...)
         return;
     va_list args;
     va_start(args, format);
-    st_vformat_whole(s->notices[s->notice_count++], sizeof s->notices[0], format, args);
+    char *text = s->notices[s->notice_count];
+    st_vformat_whole(text, sizeof s->notices[0], format, args);
     va_end(args);
+
+    /* A command may update a file several times, and so find the same thing again. */
+    for (size_t i = s->notice_next; i < s->notice_count; i++)
+        if (strcmp(s->notices[i], text) == 0)
+            return;
+    s->notice_count++;
+}
+
+void st_lib_withdraw_notices(strata *s, const char *path, const char *words)
+{
+    size_t count = s->notice_next;
+    for (size_t i = s->notice_next; i < s->notice_count; i++) {
+        struct st_str rest = st_str_of(s->notices[i]);
+        if (!st_take_text(&rest, path) || !st_take_text(&rest, words))
+            memmove(s->notices[count++], s->notices[i], sizeof s->notices[0]);
+    }
+    s->notice_count = count;
 }
 
 const char *strata_next_notice(strata *s)

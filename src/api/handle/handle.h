@@ -156,6 +156,8 @@ const char *st_lib_shell_word(strata *s, const char *text);
 /* "cannot <verb> <path>", with the code and text of a negative errno value. */
 int st_lib_fail_system(strata *s, int negative_errno, const char *verb, const char *path);
 void st_lib_notice(strata *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* Drops the unread notices that begin with this path and these words. */
+void st_lib_withdraw_notices(strata *s, const char *path, const char *words);
 /* Notices about what the log did when it was opened or locked. */
 void st_lib_log_notices(strata *s);
 

@@ -118,13 +118,12 @@ static void keep_changed_part(struct st_str *a, struct st_str *b)
     *b = (struct st_str){b->p + start, b->n - start - end};
 }
 
-/* A further worktree has its files by name, perhaps from before the main one chose `--all`. */
+/* The place counts, and not what has tracked the file. A further worktree has no directories of its own. */
 static bool is_screened(strata *s, const char *path)
 {
     const struct st_file_entry *e = st_files_entry(s, path);
-    bool is_file = e != NULL && e->kind == ST_ENTRY_FILE;
-    bool is_whole = is_file ? e->is_whole : st_path_is_in_whole_directory(s, path);
-    return is_whole || st_files_is_whole_in_main_tree(s, path);
+    return (e != NULL && e->is_whole) || st_path_is_in_whole_directory(s, path) ||
+           st_files_is_whole_in_main_tree(s, path);
 }
 
 bool st_new_secret_find(strata *s, struct st_outgoing_text outgoing, struct st_found_secret *secret)

@@ -3,7 +3,7 @@
  *
  * A secret is *known* if a task has it, or if any shared file has ever had it. It has left already, so
  * holding it would protect nothing. Therefore neither an upgrade nor a move puts a shared file on hold.
- * Only a directory that is tracked with `--all` is screened.
+ * All files below a directory that is tracked with `--all` are screened, also those tracked by name, and no others.
  */
 #ifndef ST_NEW_SECRETS_H
 #define ST_NEW_SECRETS_H

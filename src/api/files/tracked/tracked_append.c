@@ -9,6 +9,7 @@
 
 #include "api/files/tracked/new_secrets.h"
 #include "api/files/tracked/tracked_content.h"
+#include "api/internal/front_sharing.h"
 
 static int record(struct st_tracked *t, struct st_line_place end, struct st_str lines)
 {
@@ -137,8 +138,9 @@ static int append(struct st_tracked *t, struct st_str lines, bool *has_secret)
     if (code == STRATA_OK)
         code = st_tracked_look(t);
     bool may_be_binary = t->e->is_whole && !st_name_is_prose(t->e->path);
+    bool is_screened = t->e->is_whole || st_path_is_in_whole_directory(t->s, t->e->path);
     bool is_current = code == STRATA_OK && !may_be_binary && is_untouched(t, &end) &&
-                      (!t->e->is_whole || st_tracked_is_as_left(t));
+                      (!is_screened || st_tracked_is_as_left(t));
     if (code == STRATA_OK && !is_current)
         code = st_tracked_update(t, awaits_answer(t->e) ? ST_REQUEST_NONE : ST_REQUEST_RESTORE);
     if (code == STRATA_OK && may_be_binary &&

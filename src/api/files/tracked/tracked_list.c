@@ -414,6 +414,8 @@ static int track_file(strata *s, const char *given)
     if (e == NULL)
         return s->error.code;
 
+    /* The scan at the start of this command may just have found the file. */
+    st_lib_withdraw_notices(s, path, " stays on this machine");
     s->files->is_adopting = true;
     code = st_document_keep(s, e, &is_restored);
     if (code == STRATA_OK)
@@ -425,7 +427,7 @@ static int track_file(strata *s, const char *given)
             st_files_relative(s, given, path); /* no replica has it, so its directory must exist */
     if (code == STRATA_OK && e->content == 0)
         code = track_empty(s, path, added);
-    if (code != STRATA_OK && added && !e->is_whole)
+    if (code != STRATA_OK && added && !e->is_whole && e->refusal != ST_REFUSAL_SECRET)
         st_file_list_remove(&s->files->registry, e);
 
     /* The exception was for a file or folder that does not exist here yet. */

@@ -14,7 +14,7 @@ setup() {
 }
 
 is_in_no_record() {
-    run ! grep -rqF "$TOKEN" a/.strata/log b/.strata/log
+    run -1 grep -rqF "$TOKEN" a/.git/strata/log b/.git/strata/log
 }
 
 @test "the answer to a conflict is refused if it has a secret" {
@@ -110,4 +110,34 @@ is_in_no_record() {
     syncs a b
     diff -r a/notes b/notes
     person 1 -C a track --allow-secret notes
+}
+
+@test "in a shared folder, what is tracked by name is screened too" {
+    put a/.gitignore drafts/
+    share ./ --all
+    local files=(token-usage.json drafts/x.md .learnings/x.md) file
+    mkdir -p a/drafts a/.learnings
+    for file in "${files[@]}"; do put "a/$file" '{}'; done
+    try 0 -C a track token-usage.json drafts/ .learnings/
+    hasnt "$stderr" "stays on this machine"
+
+    for file in "${files[@]}"; do put "a/$file" "{\"n\": \"$TOKEN\"}"; done
+    put a/.env "A=$TOKEN"
+    try 4 -C a track .env
+    syncs a b
+    same "$(problems a | grep -o secret | wc -l)" 4
+    is_in_no_record
+
+    person 0 -C a track --allow-secret .env
+    grep -rqF "$TOKEN" a/.git/strata/log
+}
+
+@test "append reports a secret once, also if its label is in a file that is tracked by name" {
+    put a/.notes.md 'API key:'
+    share ./ --all
+    on a track .notes.md
+    TOKEN=q7Lm2Xc9VbT4rYp0HsK8dFz1NwE6uJa3
+    try 0 -C a append .notes.md "$TOKEN"
+    same "$(grep -c '.notes.md: line 2' <<<"$stderr")" 1
+    is_in_no_record
 }
