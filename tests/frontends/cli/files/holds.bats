@@ -80,7 +80,7 @@ is_in_no_record() {
     same "$(problems a)" "secret STATUS.md"
     on a status
     is_in_no_record
-    run ! grep -rqF "$TOKEN" a/.strata/board
+    run -1 grep -rqF "$TOKEN" a/.git/strata
     person 0 -C a track --allow-secret STATUS.md
     same "$(problems a)" ""
 }
