@@ -240,7 +240,7 @@ static void check_row(const char *row, const char *kind)
         struct st_str rest = {bytes, sample.text.n * width};
         struct st_found_secret found;
         bool is_found = st_secret_next(&rest, &found);
-        if (is_found != (kind != NULL) || (is_found && strcmp(found.kind, kind) != 0))
+        if (strcmp(is_found ? found.kind : "", kind != NULL ? kind : "") != 0)
             fail_msg("layout %zu of %s has %s", k, row, is_found ? found.kind : "no secret");
 
         bool is_exact = !is_found || (found.text.p == bytes + sample.start * width + shift &&
