@@ -143,10 +143,21 @@ static void test_an_isolated_edit_waits_only_for_the_next_look(void **state)
     (void)state;
     static struct fleet f;
     for (uint64_t seed = 0; seed < SEEDS; seed++) {
-        uint64_t apart_ms = 35 * SECOND_MS + seed * 7300;
+        uint64_t apart_ms = ST_CONFIRM_PAUSE_MS + 20 * SECOND_MS + seed * 7300;
         const uint64_t periods_ms[] = {2 * apart_ms, 2 * apart_ms};
         run_hour(&f, periods_ms, 2, apart_ms);
         assert_in_range(f.longest_delay_ms, 1, PUSH_MS + 3 * SECOND_MS);
+    }
+}
+
+static void test_an_edit_that_meets_a_confirmation_waits_for_that_push_too(void **state)
+{
+    (void)state;
+    static struct fleet f;
+    for (uint64_t apart_ms = 20 * SECOND_MS; apart_ms < 50 * SECOND_MS; apart_ms += 700) {
+        const uint64_t periods_ms[] = {2 * apart_ms, 2 * apart_ms};
+        run_hour(&f, periods_ms, 2, apart_ms);
+        assert_in_range(f.longest_delay_ms, 1, PUSH_MS + PUSH_MS + 3 * SECOND_MS);
     }
 }
 
@@ -199,6 +210,7 @@ int main(void)
         cmocka_unit_test(test_a_push_of_another_machine_ends_the_idle_time),
         cmocka_unit_test(test_claims_that_use_up_all_pushes_delay_a_change_by_two_minutes),
         cmocka_unit_test(test_an_isolated_edit_waits_only_for_the_next_look),
+        cmocka_unit_test(test_an_edit_that_meets_a_confirmation_waits_for_that_push_too),
         cmocka_unit_test(test_a_reader_confirms_a_series_of_edits_every_two_minutes),
         cmocka_unit_test(test_a_confirmation_goes_alone_after_a_pause),
         cmocka_unit_test(test_busy_machines_share_six_pushes_a_minute),
