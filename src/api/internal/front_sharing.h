@@ -65,6 +65,8 @@ int st_stored_file_read(strata *s, const char *entity, struct st_stored_file *fi
 
 /* `track DIR/ --all`. */
 int st_track_whole(strata *s, const char *given);
+/* Both are as the operator has typed them. */
+bool st_given_path_is_outside(strata *s, const char *given, const char *given_directory);
 /* Takes the files, on disk and in the records, that were skipped for a cause that is gone. */
 int st_track_look_again(strata *s);
 /* Records a file that is on hold for a secret. The caller has made sure that an operator asks. */

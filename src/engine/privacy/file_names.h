@@ -39,13 +39,22 @@ bool st_name_is_instructions(const char *path);
 
 /* --- original_names.c ------------------------------------------------------------------------- */
 
+/* How surely a part of a name marks the file as a copy. */
+enum st_copy_mark {
+    ST_NO_MARK,
+    ST_POSSIBLE_MARK, /* unrelated files often have it: notes-2.md */
+    ST_LIKELY_MARK,   /* they seldom do: notes.md.Xk3p9Z */
+    ST_CERTAIN_MARK,
+};
+
 struct st_original_name {
-    struct st_str stem, extension; /* the name is the two together; they are parts of the copy's */
-    bool is_guess;                 /* unrelated files have such names too, as notes-2.md has */
+    struct st_str stem, extension; /* the name is the two together */
+    enum st_copy_mark mark;
+    bool is_packed_folder; /* the copy is an archive of this folder, whose extension is "/" */
 };
 
 /* Visits each name of which this one may be a backup, an autosave, a numbered or conflict copy, a
- * temporary file or a journal. */
+ * temporary file, a journal or an archive. */
 void st_name_each_original(struct st_str name,
                            void (*visit)(void *arg, struct st_original_name original), void *arg);
 

@@ -25,6 +25,10 @@ struct privacy_rule {
     {                                                                                              \
         ST_KEEP_LOCAL, words, .is_private = true                                                   \
     }
+#define GUESSED(words)                                                                             \
+    {                                                                                              \
+        ST_KEEP_LOCAL, words, .is_private = true, .is_guess = true                                 \
+    }
 #define LOCAL(words)                                                                               \
     {                                                                                              \
         ST_KEEP_LOCAL, words, .is_private = false                                                  \
@@ -43,6 +47,13 @@ struct privacy_rule {
 #define NO_CODE     (ST_NAME_DOCUMENT | ST_NAME_UNKNOWN)
 #define OTHER_TYPES (ST_NAME_PROGRAM | NO_CODE)
 
+/* A guess does not stop a name that has been shared. A rule does, once that file is deleted. */
+#define EVER_SHARED (ST_IS_SHARED_ALREADY | ST_WAS_SHARED)
+#define COPY_REASON "named like a copy of a local file"
+
+#define CREDENTIAL_WORDS                                                                           \
+    "token tokens secret password passwords passwd passphrase credential creds key keys apikey "   \
+    "apikeys privatekey accesskey secretkey auth oauth jwt cookies kubeconfig"
 #define CREDENTIAL_FILES                                                                           \
     "*.pem *.key *.p12 *.pfx *.env id_rsa* id_ecdsa* id_ed25519* credentials.* secrets.* "         \
     "passwords.* api-keys.* api_keys.*"
@@ -83,11 +94,9 @@ static const struct privacy_rule rules[] = {
                 "__pycache__ __pypackages__ *.egg-info *.dist-info"},
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .folders = "credentials secrets"},
     {PRIVATE("nested repository"), WHOLE, .folders = "*.git"},
-    {{ST_KEEP_LOCAL, ST_SKIP_CREDENTIALS, .is_private = true, .is_guess = true}, RULES,
-     ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = ST_IS_SHARED_ALREADY,
-     .words = "*token *tokens *secret *secrets *password *passwords passwd passphrase *credential "
-              "*credentials creds key keys *apikey *apikeys privatekey accesskey secretkey auth oauth "
-              "jwt cookies kubeconfig"},
+    {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = EVER_SHARED,
+     .words = CREDENTIAL_WORDS " *token *tokens *secret *secrets *password *passwords *credential "
+              "*credentials *apikey *apikeys"},
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .names = CREDENTIAL_FILES},
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | NO_CODE, .stems = CREDENTIAL_STEMS},
     {PRIVATE(ST_SKIP_CREDENTIALS), DIRECTORIES, NO_CODE,
@@ -100,10 +109,12 @@ static const struct privacy_rule rules[] = {
                "api_key api-key"},
     {PRIVATE("temporary file"), DIRECTORIES, ST_NAME_UNKNOWN,
      .names = "*.tmp *.tmp.* *.tmp-* *.swp *~ #*# *.pid *.part *.crdownload"},
-    {PRIVATE(ST_SKIP_IGNORED), RULES, .fact = ST_IS_IGNORED},
+    {PRIVATE("ignored by Git"), RULES, .fact = ST_IS_IGNORED},
     {PRIVATE(ST_SKIP_EXCLUDED), .fact = ST_IS_EXCEPTED},
-    {PRIVATE("ignored on another replica"), RULES, .fact = ST_IS_IGNORED_ELSEWHERE,
-     .but_fact = ST_IS_SHARED_ALREADY},
+    {PRIVATE(ST_SKIP_ADOPTED), RULES, .fact = ST_IS_IGNORED_ELSEWHERE, .but_fact = ST_IS_SHARED_ALREADY},
+    {GUESSED(ST_SKIP_FORMER_RULE), RULES, .fact = ST_WAS_IGNORED, .but_fact = ST_IS_SHARED_ALREADY},
+    {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .folders = CREDENTIAL_WORDS,
+     .but_fact = EVER_SHARED},
 
     /* What a tool would run by itself, and what cannot be merged. */
     {REFUSED(LINK, ST_SKIP_LINK), NOTES_ONLY, .fact = ST_IS_SPECIAL},
@@ -306,11 +317,11 @@ static bool has_reason(struct st_file_verdict verdict, const char *reason)
 
 /* Whether the verdict on an original passes to its copy. A type or a link says nothing about another file,
  * and a copy with a secret is held for its own content. */
-static bool passes_on(struct st_file_verdict original, struct st_file_verdict copy, bool is_guess)
+static bool passes_on(struct st_file_verdict original, struct st_file_verdict copy, bool is_weak)
 {
     if (original.is_private)
         return true;
-    return original.sharing == ST_KEEP_LOCAL && copy.sharing == ST_SHARE && !is_guess &&
+    return original.sharing == ST_KEEP_LOCAL && copy.sharing == ST_SHARE && !is_weak &&
            !has_reason(original, ST_SKIP_TYPE) && !has_reason(original, ST_SKIP_LINK);
 }
 
@@ -318,29 +329,34 @@ static void judge_original(void *arg, struct st_original_name name)
 {
     struct original_search *search = arg;
     const struct judged_file *copy = search->copy;
-    bool is_guessed_folder = name.is_guess && search->after.n > 0;
-    if (search->verdict.is_private || is_guessed_folder)
+    bool is_weak = name.mark == ST_POSSIBLE_MARK, is_folder = search->after.n > 0;
+    if (search->verdict.is_private || (is_folder && (is_weak || name.is_packed_folder)))
         return;
 
-    char text[PATH_SIZE_MAX + sizeof ".json"];
-    struct st_str path = {text, 0};
-    const struct st_str parts[] = {search->before, name.stem, name.extension, search->after};
+    /* An archive is judged as if it lay in the folder that it is named after. */
+    char text[2 * PATH_SIZE_MAX + sizeof ".json"];
+    struct st_str path = {text, 0}, after = name.is_packed_folder ? copy->name : search->after;
+    const struct st_str parts[] = {search->before, name.stem, name.extension, after};
     for (size_t i = 0; i < sizeof parts / sizeof *parts; i++) {
         memcpy(text + path.n, parts[i].p, parts[i].n);
         path.n += parts[i].n;
     }
-    if (name.is_guess && look_up(copy->question, path, ST_IS_EXCEPTED) == 0 &&
+    if (is_weak && look_up(copy->question, path, ST_IS_EXCEPTED) == 0 &&
         look_up(copy->question, path, ST_EXISTS_HERE) == 0)
         return;
 
     struct judged_file original = judged_file_at(copy->question, path);
     original.is_original = true;
     struct st_file_verdict verdict = first_fitting(&original);
-    if (!passes_on(verdict, search->verdict, name.is_guess))
+    if (!passes_on(verdict, search->verdict, is_weak))
         return;
 
+    if (verdict.is_private) {
+        verdict.reason = COPY_REASON;
+        verdict.is_guess |= name.mark != ST_CERTAIN_MARK;
+    }
     bool is_note_or_data = (copy->kind & (ST_NAME_NOTE | ST_NAME_DATA)) != 0;
-    if (!is_note_or_data || !has_fact(copy, ST_IS_SHARED_ALREADY))
+    if (!is_note_or_data || !has_fact(copy, is_weak ? EVER_SHARED : ST_IS_SHARED_ALREADY))
         search->verdict = verdict;
 }
 
@@ -387,6 +403,16 @@ const char *st_file_refusal_text(enum st_file_refusal refusal)
         if (refusal != ST_REFUSAL_NONE && rule->verdict.refusal == refusal)
             return rule->verdict.reason;
     return refusal == ST_REFUSAL_NESTED ? "in a nested repository or the like" : "cannot be shared";
+}
+
+bool st_reason_may_surprise(const char *reason)
+{
+    static const char *const reasons[] = {ST_SKIP_CREDENTIALS, ST_SKIP_ADOPTED, ST_SKIP_FORMER_RULE,
+                                          COPY_REASON};
+    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
+        if (st_str_equal(st_str_of(reason), st_str_of(reasons[i])))
+            return true;
+    return false;
 }
 
 bool st_reason_is_private(const char *reason)

@@ -2,7 +2,7 @@
  * file_verdict.h - the one decision whether a file leaves this machine: share it, keep it local, or hold it.
  *
  * The rules are one table in file_verdict.c, and the first that fits gives the reason. One more rule stands
- * outside the table: a copy of a local file is local too, for the same reason.
+ * outside the table: a copy of a local file is local too.
  *
  * Whoever can write to one replica can create files on the others. So the same verdict decides whether a
  * received file is written.
@@ -19,8 +19,8 @@
 #define ST_SKIP_CREDENTIALS   "may hold credentials"
 #define ST_SKIP_DATABASE      "database"
 #define ST_SKIP_LINK          "symbolic link or special file"
-#define ST_SKIP_CREDENTIALS   "may hold credentials"
-#define ST_SKIP_IGNORED       "ignored by Git"
+#define ST_SKIP_ADOPTED       "ignored on another replica"
+#define ST_SKIP_FORMER_RULE   "ignored by a line that .gitignore has lost"
 #define ST_SKIP_EXCLUDED      "excluded by you"
 #define ST_OF_THIS_MACHINE    " of this machine" /* ends each reason in a client's folder */
 #define ST_MEMORY_COPIES      "strata-memory/"
@@ -73,16 +73,18 @@ enum st_file_fact {
     ST_IS_EXCEPTED = 1 << 18,
     ST_IS_IGNORED = 1 << 19,
     ST_IS_IGNORED_ELSEWHERE = 1 << 20, /* by a rule that this replica has adopted */
-    ST_IS_SHARED_ALREADY = 1 << 21,    /* the records have it, and no other text is in its place */
+    ST_WAS_IGNORED = 1 << 21,          /* by a line that a .gitignore here no longer has */
+    ST_IS_SHARED_ALREADY = 1 << 22,    /* the records have it, and no other text is in its place */
+    ST_WAS_SHARED = 1 << 23,           /* the records have it as deleted */
 
     /* The content. */
-    ST_HAS_NUL = 1 << 22,
-    ST_IS_SQLITE = 1 << 23,
-    ST_IS_TOO_LARGE = 1 << 24,
-    ST_HAS_LONG_LINE = 1 << 25,
-    ST_HAS_NEW_SECRET = 1 << 26,
-    ST_IS_DISTRUSTED_MEMORY = 1 << 27,
-    ST_IS_OWN_MEMORY = 1 << 28,
+    ST_HAS_NUL = 1 << 24,
+    ST_IS_SQLITE = 1 << 25,
+    ST_IS_TOO_LARGE = 1 << 26,
+    ST_HAS_LONG_LINE = 1 << 27,
+    ST_HAS_NEW_SECRET = 1 << 28,
+    ST_IS_DISTRUSTED_MEMORY = 1 << 29,
+    ST_IS_OWN_MEMORY = 1 << 30,
 };
 
 struct st_file_question {
@@ -105,7 +107,7 @@ struct st_file_verdict {
     const char *reason; /* static; NULL with ST_SHARE */
     enum st_file_refusal refusal;
     bool is_private; /* not even its name may leave */
-    bool is_guess;   /* only a word in its name speaks against it, so the operator is told */
+    bool is_guess;   /* the operator may want it shared, and so is told */
 };
 
 struct st_file_verdict st_file_verdict(const struct st_file_question *question);
@@ -114,6 +116,8 @@ struct st_file_verdict st_file_verdict(const struct st_file_question *question);
 const char *st_file_refusal_text(enum st_file_refusal refusal);
 /* Whether verdicts with this reason are private. */
 bool st_reason_is_private(const char *reason);
+/* Whether a rule with this reason may be unknown to the operator: it is a guess, or is written in no file here. */
+bool st_reason_may_surprise(const char *reason);
 /* The reason that the rules for clients' folders alone give; NULL: none. */
 const char *st_client_folder_reason(const struct st_file_question *question);
 /* Why all stays local that is in a folder with one of ST_NESTED_SIGNS; NULL: it has none. */

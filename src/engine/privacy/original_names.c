@@ -7,14 +7,19 @@
  */
 #include "engine/privacy/file_names.h"
 
+#define SEPARATORS " .-_(~"
+
 static const char mark_words[] =
-    "bak bk bkp bkup backup old orig original prev previous new save saved autosave snapshot tmp "
-    "temp swp part rej copy kopie copie copia conflict conflicted sync base local remote";
+    "bak bk bkp bkup backup old orig autosave snapshot tmp swp rej copy kopie copie copia conflict "
+    "conflicted gz bz xz zst tar tgz tbz txz zip rar";
+/* Tools use these as marks, but people also give them to files of their own. */
+static const char weak_mark_words[] =
+    "original prev previous new save saved temp part sync base local remote";
+/* Such a file is made to be shared in the place of a local one. */
+static const char template_words[] = "example sample template tmpl tpl dist default defaults";
 
 /* No file system has a longer name, and the work grows with its square. Bytes. */
 #define NAME_SIZE_MAX 255
-
-enum mark { NO_MARK, POSSIBLE_MARK, CERTAIN_MARK };
 
 static bool is_among(char c, const char *characters)
 {
@@ -27,54 +32,91 @@ static bool is_digit(char c)
     return c >= '0' && c <= '9';
 }
 
-/* `tail` begins with a separator, and follows `head` in the name. */
-static enum mark mark_of(struct st_str head, struct st_str tail)
+/* `tail` has no words, so it is a number or nothing. */
+static enum st_copy_mark number_mark_of(struct st_str head, struct st_str tail)
 {
-    size_t mark_count = 0, other_count = 0;
-    bool begins_with_mark = false;
+    size_t digit_count = 0;
+    for (size_t i = 0; i < tail.n; i++)
+        digit_count += is_digit(tail.p[i]);
+
+    /* A year or a month names a part of a series. A full date may name a backup. */
+    bool is_period = (digit_count == 4 || digit_count == 6) && tail.p[1] == '2' && tail.p[2] == '0';
+    if (digit_count == 0 || is_period)
+        return ST_NO_MARK;
+    if (!is_among(tail.p[0], "-_"))
+        return ST_CERTAIN_MARK;
+
+    /* If it continues a number, it is part of a date or a version. */
+    return is_digit(head.p[head.n - 1]) ? ST_NO_MARK : ST_POSSIBLE_MARK;
+}
+
+/* `tail` begins with a separator, and follows `head` in the name. */
+static enum st_copy_mark mark_of(struct st_str head, struct st_str tail)
+{
+    bool has_mark = false, has_weak_mark = false, has_other_word = false, begins_with_mark = false;
     for (struct st_str rest = tail, word; (word = st_name_next_word(&rest)).n > 0;) {
-        bool is_mark = st_name_is_one_of(word, mark_words);
-        begins_with_mark |= is_mark && other_count == 0;
-        mark_count += is_mark;
-        other_count += !is_mark && word.n > 1; /* single letters occur in v2 and in times */
+        if (st_name_is_one_of(word, mark_words)) {
+            has_mark = true;
+            begins_with_mark |= !has_other_word;
+        } else if (st_name_is_one_of(word, weak_mark_words)) {
+            has_weak_mark = true;
+        } else {
+            has_other_word |= !st_name_is_one_of(word, "t z"); /* these occur in times */
+        }
     }
 
     /* A tool may add any text to its mark: a.sync-conflict-1-ABC.md, a (Ann's conflicted copy).md. */
     bool is_in_brackets =
         st_name_is_one_of(tail, "(*") || st_name_matches(ST_STR(" (*"), tail, true);
-    if (mark_count > 0 && (other_count == 0 || is_in_brackets))
-        return CERTAIN_MARK;
+    if (has_mark && (!has_other_word || is_in_brackets))
+        return ST_CERTAIN_MARK;
     if (tail.p[0] == '~' || (tail.p[0] == '.' && begins_with_mark))
-        return CERTAIN_MARK;
-
-    /* What remains is a number. If it continues one, it is part of a date or a version. */
-    bool has_digit = false;
-    for (size_t i = 0; i < tail.n; i++)
-        has_digit |= is_digit(tail.p[i]);
-    if (other_count > 0 || !has_digit)
-        return NO_MARK;
-    if (!is_among(tail.p[0], "-_"))
-        return CERTAIN_MARK;
-    return is_digit(head.p[head.n - 1]) ? NO_MARK : POSSIBLE_MARK;
+        return ST_CERTAIN_MARK;
+    if (has_other_word)
+        return ST_NO_MARK;
+    return has_weak_mark ? ST_POSSIBLE_MARK : number_mark_of(head, tail);
 }
 
 /* The mark of a name that has all of the original's in front of `tail`. */
-static enum mark final_mark_of(struct st_str head, struct st_str tail)
+static enum st_copy_mark final_mark_of(struct st_str head, struct st_str tail)
 {
     if (st_name_is_one_of(tail, "-wal -shm -journal"))
-        return CERTAIN_MARK;
+        return ST_CERTAIN_MARK;
 
-    /* Behind an extension, anything is a mark: a.md.Xk3p9Z, a.md.gz. But a.spec.ts is a file of its own. */
-    bool follows_extension = st_name_stem_size(head) < head.n;
     bool has_known_extension = st_name_kind_of(tail) != ST_NAME_UNKNOWN;
-    enum mark mark = mark_of(head, tail);
-    if (!follows_extension)
-        return has_known_extension ? NO_MARK : mark;
-    if (mark == NO_MARK && tail.p[0] != '.')
-        return NO_MARK;
+    enum st_copy_mark mark = mark_of(head, tail);
+    if (st_name_stem_size(head) == head.n)
+        return has_known_extension ? ST_NO_MARK : mark;
+    if (mark != ST_NO_MARK) {
+        bool may_be_own_file = has_known_extension && st_name_kind_of(head) == ST_NAME_UNKNOWN;
+        return may_be_own_file ? ST_POSSIBLE_MARK : ST_CERTAIN_MARK;
+    }
 
-    bool is_certain_anyway = mark != NO_MARK && st_name_kind_of(head) != ST_NAME_UNKNOWN;
-    return has_known_extension && !is_certain_anyway ? POSSIBLE_MARK : CERTAIN_MARK;
+    /* A further extension is that of a temporary file or an export: a.md.Xk3p9Z, a.md.pdf. But
+     * a.json.example is a template, and a.json.md is a note about a.json. */
+    struct st_str rest = tail;
+    if (tail.p[0] != '.' || st_name_is_one_of(st_name_next_word(&rest), template_words) ||
+        st_name_kind_of(tail) == ST_NAME_NOTE)
+        return ST_NO_MARK;
+    return has_known_extension ? ST_POSSIBLE_MARK : ST_LIKELY_MARK;
+}
+
+/* An archive may have a date or another mark on either side of the folder's name. */
+static void visit_packed_folders(struct st_str name,
+                                 void (*visit)(void *arg, struct st_original_name original),
+                                 void *arg)
+{
+    for (size_t at = 1; at < name.n; at++) {
+        struct st_str head = {name.p, at}, tail = {name.p + at, name.n - at};
+        if (is_among(tail.p[0], SEPARATORS) && mark_of(head, tail) != ST_NO_MARK)
+            visit(arg, (struct st_original_name){head, ST_STR("/"), ST_LIKELY_MARK, true});
+    }
+
+    struct st_str undated = name;
+    while (undated.n > 0 && is_among(undated.p[0], "0123456789-_ "))
+        st_take_front(&undated, 1);
+    if (undated.n < name.n && is_digit(name.p[0]) && !is_digit(undated.p[-1]))
+        visit_packed_folders(undated, visit, arg);
 }
 
 static struct st_str without_front_mark(struct st_str name)
@@ -101,32 +143,37 @@ void st_name_each_original(struct st_str name,
     struct st_str rest = without_front_mark(name);
     for (; rest.n < name.n; rest = without_front_mark(name)) {
         name = rest;
-        visit(arg, (struct st_original_name){name, none, false});
+        visit(arg, (struct st_original_name){name, none, ST_CERTAIN_MARK, false});
     }
 
     size_t stem_size = st_name_stem_size(name);
     struct st_str extension = {name.p + stem_size, name.n - stem_size};
+    if (st_name_is_one_of(name, "*.tar *.tar.* *.tgz *.tbz2 *.txz *.zip *.7z *.rar"))
+        visit_packed_folders(name, visit, arg);
+
     for (size_t at = 1; at < name.n; at++) {
-        if (!is_among(name.p[at], " .-_(~"))
+        if (!is_among(name.p[at], SEPARATORS))
             continue;
 
         struct st_str head = {name.p, at};
-        enum mark mark = final_mark_of(head, (struct st_str){name.p + at, name.n - at});
-        if (mark != NO_MARK)
-            visit(arg, (struct st_original_name){head, none, mark == POSSIBLE_MARK});
+        enum st_copy_mark mark = final_mark_of(head, (struct st_str){name.p + at, name.n - at});
+        if (mark != ST_NO_MARK)
+            visit(arg, (struct st_original_name){head, none, mark, false});
 
         /* Some editors put the mark in the place of the extension: a.bak. */
-        bool may_lack_extension = mark == CERTAIN_MARK && st_name_stem_size(head) == head.n;
+        bool may_lack_extension = mark == ST_CERTAIN_MARK && st_name_stem_size(head) == head.n;
         for (struct st_str usual = ST_STR(".md .txt .json"); may_lack_extension && usual.n > 0;)
-            visit(arg, (struct st_original_name){head, st_take_until(&usual, ' '), true});
+            visit(arg, (struct st_original_name){head, st_take_until(&usual, ' '), ST_POSSIBLE_MARK,
+                                                 false});
 
         bool is_in_stem = at < stem_size && extension.n > 0;
-        mark = is_in_stem ? mark_of(head, (struct st_str){name.p + at, stem_size - at}) : NO_MARK;
-        if (mark != NO_MARK)
-            visit(arg, (struct st_original_name){head, extension, mark == POSSIBLE_MARK});
+        mark =
+            is_in_stem ? mark_of(head, (struct st_str){name.p + at, stem_size - at}) : ST_NO_MARK;
+        if (mark != ST_NO_MARK)
+            visit(arg, (struct st_original_name){head, extension, mark, false});
 
         /* A copy of a copy has both marks: a (1).md.bak. */
-        bool is_last_mark = at == stem_size && final_mark_of(head, extension) == CERTAIN_MARK;
+        bool is_last_mark = at == stem_size && final_mark_of(head, extension) >= ST_LIKELY_MARK;
         if (is_last_mark)
             st_name_each_original(head, visit, arg);
     }

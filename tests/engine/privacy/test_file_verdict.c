@@ -12,6 +12,7 @@
 #define CREDENTIALS "may hold credentials"
 #define IGNORED     "ignored by Git"
 #define ADOPTED     "ignored on another replica"
+#define COPY        "named like a copy of a local file"
 #define TEMPORARY   "temporary file"
 
 /* The machine on which all rows are judged. */
@@ -21,14 +22,18 @@ static const struct {
 } machine[] = {
     {"diary.md", ST_IS_EXCEPTED},
     {"memories/USER.md", ST_IS_EXCEPTED},
-    {"private/", ST_IS_EXCEPTED},
-    {"private/a.md", ST_IS_EXCEPTED},
     {"notes", ST_IS_EXCEPTED},
     {"2026-01.md", ST_IS_EXCEPTED},
     {"salary.csv", ST_IS_IGNORED | ST_EXISTS_HERE},
     {"ignored.py", ST_IS_IGNORED | ST_EXISTS_HERE},
     {"app.spec", ST_IS_IGNORED},
     {"index.html", ST_IS_IGNORED},
+    {"config.json", ST_IS_IGNORED | ST_EXISTS_HERE},
+    {"out/out.zip", ST_IS_IGNORED},
+    {"lost.md", ST_WAS_IGNORED},
+    {"token-count.json", ST_WAS_SHARED},
+    {"deleted.md", ST_IS_IGNORED_ELSEWHERE | ST_WAS_SHARED},
+    {"keys/known.json", ST_IS_SHARED_ALREADY},
     {"door.md", ST_IS_IGNORED_ELSEWHERE},
     {"known.md", ST_IS_IGNORED_ELSEWHERE | ST_IS_SHARED_ALREADY},
     {"token-usage.json", ST_IS_SHARED_ALREADY},
@@ -50,6 +55,8 @@ static const struct {
 static unsigned look_up(void *arg, struct st_str path, unsigned wanted)
 {
     (void)arg;
+    if (st_name_is_one_of(path, "private/*"))
+        return ST_IS_EXCEPTED & wanted;
     for (size_t i = 0; i < COUNT(machine); i++)
         if (st_str_equal(path, st_str_of(machine[i].path)))
             return machine[i].facts & wanted;
@@ -106,20 +113,23 @@ static void test_names(void **state)
         {"claude/new.json|claude/todos/", "state of this machine", SHARED},
         {"claude/|claude/projects/p/|claude/projects/p/memory/a.md", SHARED, SHARED},
         {"ignored.py|salary.csv", IGNORED, IGNORED},
-        {"door.md", ADOPTED, ADOPTED},
+        {"door.md|deleted.md", ADOPTED, ADOPTED},
+        {"lost.md", ST_SKIP_FORMER_RULE, ST_SKIP_FORMER_RULE},
 
         /* Words for credentials. */
         {"token.json|token.pickle|release.jks|secrets/run.sh|secrets.py|api_key.sh|secrets.md|"
          "token_gmail.json|gmail-token-2.txt|googleCredentialsProd.yaml|API_KEYS_WORK.csv|"
-         "oauth2_google.toml|my password list.txt|token2.json|cookies_x.txt",
+         "oauth2_google.toml|my password list.txt|token2.json|cookies_x.txt|"
+         "tokens/gmail.json|x/Keys/openai.txt|secret/x.json|auth/deep/state.json",
          CREDENTIALS, CREDENTIALS},
-        {"auth.md|token-notes.md|monkey.txt|authors.csv|tokenizer.json|secretary.csv|tokens/a.json",
+        {"auth.md|token-notes.md|monkey.txt|authors.csv|tokenizer.json|secretary.csv|"
+         "auth/|auth/README.md|design-tokens/a.json",
          SHARED, SHARED},
-        {"token_counter.py|auth-flow.png|password_reset.html", SHARED, ST_SKIP_TYPE},
+        {"token_counter.py|auth-flow.png|auth/login.py|password_reset.html", SHARED, ST_SKIP_TYPE},
         {"refresh_token.py", SHARED, CREDENTIALS},
 
         /* What is shared already. A name that has always been refused is not received. */
-        {"token-usage.json|diary.old.md|known.md", SHARED, SHARED},
+        {"token-usage.json|diary.old.md|known.md|token-count.json|keys/known.json", SHARED, SHARED},
         {"auth.json", CREDENTIALS, CREDENTIALS},
         {"vectors.bin-journal", ST_SKIP_DATABASE, ST_SKIP_TYPE},
     };
@@ -142,37 +152,42 @@ static void test_copies(void **state)
     } rows[] = {
         {"diary.md.bak|diary.md.bak.20260101T1200Z|diary.md.1|diary.md.orig|diary.md.Xk3p9Z|"
          "diary.md.gz|diary.md-20260101|diary.md_backup|diary.md.bak.txt|diary.bak|diary.1.md|"
-         "diary (1).md|diary(2).md|diary 2.md|diary-2.md|diary_v2.md|diary copy.md|diary copy 2.md|"
+         "diary (1).md|diary(2).md|diary 2.md|diary-2.md|diary-new.md|diary copy.md|diary copy "
+         "2.md|"
          "diary - Copy (2).md|Copy of diary.md|Copy of Copy of diary (1).md|diary.backup.md|"
          "diary-old.md|diary_BACKUP_123.md|diary-2026-01-01.md|diary (1).md.bak|~$diary.md|"
          "diary.sync-conflict-20260101-120000-ABCDEFG.md|diary (Ann's conflicted copy "
          "2026-01-01).md|"
          "memories/USER.md.bak.1767225600|memories.bak/USER.md|private copy/|private.old/a.md",
-         ST_SKIP_EXCLUDED},
-        {"salary.csv.bak|salary (1).csv|salary-1.csv|index.html.orig", IGNORED},
-        {"door.md.save|door copy.md", ADOPTED},
-        {"token.json.bak|token.old.json|token (1).json|prod.env~|prod (1).env|secrets-old.md|"
-         "secrets.bak/",
-         CREDENTIALS},
+         COPY},
+        {"salary.csv.bak|salary (1).csv|salary-1.csv|index.html.orig", COPY},
+        {"door.md.save|door copy.md|lost.md.bak", COPY},
+        {"token.json.bak|token.old.json|token (1).json|prod.env~|prod (1).env", CREDENTIALS},
+        {"secrets-old.md|secrets.bak/|Copy of .profile|DREAMS.md.bak", COPY},
+        {"private.tar.gz|private.tgz|private.zip|private.7z|private.tar.bz2|private-backup.tgz|"
+         "private-2026-01-01.tar.gz|private_2026.zip|2026-01-01-private.zip|backup-private.tar|"
+         "diary.md.zip|out.zip|inner.tgz",
+         COPY},
         {"#prod.env#|#.env#", TEMPORARY},
-        {"Copy of .profile", "dot file"},
         {"vectors-journal|vectors.idx.bak|state.db.1", ST_SKIP_DATABASE},
         {"settings.old.json", ST_SKIP_CONFIGURATION},
         {"film.mp4.bak", "too large"},
         {"USER.md.bak|USER (1).md", "OpenClaw distrusts it"},
-        {"DREAMS.md.bak", "dreams of this machine"},
 
         /* These only resemble copies, or their original says nothing about them. */
         {"diary-ideas.md|diary-old-school.md|my-diary.md|diary.txt|notes-old.md|notes.md.bak|"
          "private-2/|private-notes/|2026-01-02.md|app.spec.ts|index-1.html|film-2.mp4|"
-         "token-old.md|work-journal|link.md.bak|TOOLS.md.bak",
+         "config.json.example|config.json.sample|config.json.template|config.json.dist|config.json."
+         "md|"
+         "config-v2.json|private-new/|diary-2026.md|diary-2026-01.md|diary 2026.md|memory.zip|"
+         "private-notes.zip|token-old.md|work-journal|link.md.bak|TOOLS.md.bak",
          SHARED},
     };
     int wrong = 0;
     for (size_t i = 0; i < COUNT(rows); i++)
         wrong += count_wrong(rows[i].paths, ST_TAKEN_BY_WHOLE_DIRECTORY, rows[i].reason);
     wrong += count_wrong("v1.2-old.md|a.py.txt", ST_TAKEN_BY_DIRECTORY, SHARED);
-    wrong += count_wrong("diary.md.bak", ST_TAKEN_BY_DIRECTORY, ST_SKIP_EXCLUDED);
+    wrong += count_wrong("diary.md.bak", ST_TAKEN_BY_DIRECTORY, COPY);
     assert_int_equal(wrong, 0);
 }
 
@@ -216,11 +231,22 @@ static void test_only_harmless_names_may_leave(void **state)
     assert_true(verdict_on("token_gmail.json", ST_TAKEN_BY_DIRECTORY).is_private);
 }
 
+static void test_a_guess_is_told(void **state)
+{
+    (void)state;
+    static const char *const guesses[] = {"diary-2.md",  "diary-new.md", "config.json.j2",
+                                          "private.zip", "keys/a.json",  "lost.md"};
+    for (size_t i = 0; i < COUNT(guesses); i++)
+        assert_true(verdict_on(guesses[i], ST_TAKEN_BY_WHOLE_DIRECTORY).is_guess);
+    assert_false(verdict_on("diary.md.bak", ST_TAKEN_BY_WHOLE_DIRECTORY).is_guess);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_names),
         cmocka_unit_test(test_copies),
+        cmocka_unit_test(test_a_guess_is_told),
         cmocka_unit_test(test_content_of_a_tracked_file),
         cmocka_unit_test(test_only_harmless_names_may_leave),
     };

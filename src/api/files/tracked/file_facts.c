@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#define IGNORED (ST_IS_IGNORED | ST_IS_IGNORED_ELSEWHERE)
+#define IGNORED (ST_IS_IGNORED | ST_IS_IGNORED_ELSEWHERE | ST_WAS_IGNORED)
 #define ON_DISK                                                                                    \
     (ST_EXISTS_HERE | ST_HAS_NUL | ST_IS_SQLITE | ST_IS_TOO_LARGE | ST_IS_OWN_MEMORY |             \
      ST_IS_DISTRUSTED_MEMORY)
@@ -41,10 +41,14 @@ void st_ignored_names_forget(strata *s)
     (void)st_file_remove(remembered_file(s).text);
 }
 
-void st_facts_remember(struct st_fact_finder *f, const char *path, enum st_file_fact ignored)
+void st_facts_remember(struct st_fact_finder *f, const char *path)
 {
-    st_buf_printf(&f->remembered, "%d %zu %s%s", (int)ignored, strlen(f->folder.text),
-                  f->folder.text, path);
+    size_t ignored = st_map_get(&f->known, IGNORED, st_str_of(path));
+    if (ignored == 0 || (ignored & IS_KNOWN) != 0)
+        return;
+
+    st_buf_printf(&f->remembered, "%zu %zu %s%s", ignored, strlen(f->folder.text), f->folder.text,
+                  path);
     st_buf_add_char(&f->remembered, '\0');
 }
 
@@ -74,16 +78,18 @@ static void note_ignored(struct st_fact_finder *f, struct st_str paths, enum st_
 
 int st_facts_ask_git(struct st_fact_finder *f, bool *any)
 {
-    ST_AUTO(st_buf_release) struct st_buf here = st_buf_new(), elsewhere = st_buf_new();
+    ST_AUTO(st_buf_release)
+    struct st_buf here = st_buf_new(), elsewhere = st_buf_new(), formerly = st_buf_new();
     struct st_str paths = st_buf_str(&f->for_git);
     int code = paths.n > 0 ? st_git_ignored_below(f->s, f->folder.text, paths, &here) : STRATA_OK;
     if (code == STRATA_OK && here.n < paths.n)
-        code = st_adopted_rules_match(f->s, f->folder.text, paths, &elsewhere);
+        code = st_kept_rules_match(f->s, f->folder.text, paths, &elsewhere, &formerly);
 
     note_ignored(f, st_buf_str(&here), ST_IS_IGNORED);
     note_ignored(f, st_buf_str(&elsewhere), ST_IS_IGNORED_ELSEWHERE);
+    note_ignored(f, st_buf_str(&formerly), ST_WAS_IGNORED);
     f->has_asked_git = true;
-    *any = here.n > 0 || elsewhere.n > 0;
+    *any = here.n > 0 || elsewhere.n > 0 || formerly.n > 0;
     return code;
 }
 
@@ -131,38 +137,40 @@ static unsigned disk_facts(const struct st_fact_finder *f, const char *path)
     return facts;
 }
 
-static bool has_only_shared_text(strata *s, strata *records, const char *path)
+static unsigned recorded_facts(strata *s, strata *records, const char *path)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(records, path);
     struct st_file_stamp stamp;
     struct st_shared_past past;
     if (st_tracked_look(&t) != STRATA_OK || !st_tracked_was_created(&t))
-        return false;
+        return 0;
     if (st_files_stamp(s, path, &stamp) == ST_TYPE_MISSING)
-        return true;
+        return ST_IS_SHARED_ALREADY;
 
-    return st_files_read(s, st_path_in(s->files->root, "%s", path).text, &t.file, NULL) ==
-               STRATA_OK &&
-           st_shared_past_get(records, path, t.file.p, t.file.n, &past) == STRATA_OK &&
-           past.had_text && !past.is_deleted;
+    if (st_files_read(s, st_path_in(s->files->root, "%s", path).text, &t.file, NULL) != STRATA_OK ||
+        st_shared_past_get(records, path, t.file.p, t.file.n, &past) != STRATA_OK)
+        return 0;
+    if (past.is_deleted)
+        return ST_WAS_SHARED;
+    return past.has_text || past.had_text ? ST_IS_SHARED_ALREADY : 0;
 }
 
-static bool is_shared_already(strata *s, const char *path)
+static unsigned sharing_facts(strata *s, const char *path)
 {
     const struct st_file_entry *e = st_files_entry(s, path);
     strata *records = st_files_records(s);
     if (e != NULL && e->content != 0)
-        return true;
+        return ST_IS_SHARED_ALREADY;
     if (records == NULL || st_path_is_directory(path))
-        return false;
+        return 0;
 
     /* A read empties the handle's arena, which may lend the caller's results. So this has its own. */
     struct st_arena lent = records->arena;
     records->arena = (struct st_arena){0};
-    bool is_shared = has_only_shared_text(s, records, path);
+    unsigned facts = recorded_facts(s, records, path);
     st_arena_reset(&records->arena);
     records->arena = lent;
-    return is_shared;
+    return facts;
 }
 
 static bool is_excepted(const struct st_fact_finder *f, const char *path)
@@ -205,8 +213,8 @@ unsigned st_facts_look_up(void *finder, struct st_str path, unsigned wanted)
         return ignored_facts(f, path, wanted);
     if (wanted == ST_IS_EXCEPTED && f->exceptions.n > 0)
         return is_excepted(f, below_top(f, path).text) ? wanted : 0;
-    if (wanted == ST_IS_SHARED_ALREADY)
-        return is_shared_already(f->s, below_top(f, path).text) ? wanted : 0;
+    if ((wanted & ST_IS_SHARED_ALREADY) != 0)
+        return sharing_facts(f->s, below_top(f, path).text);
     return 0;
 }
 

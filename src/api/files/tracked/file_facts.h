@@ -31,6 +31,6 @@ unsigned st_facts_look_up(void *finder, struct st_str path, unsigned wanted);
 int st_facts_ask_git(struct st_fact_finder *f, bool *any);
 /* Each save by rename makes the scan read the ignored names of its folder again. So that this needs no Git
  * command, a file keeps these facts until st_ignored_names_forget(). */
-void st_facts_remember(struct st_fact_finder *f, const char *path, enum st_file_fact ignored);
+void st_facts_remember(struct st_fact_finder *f, const char *path);
 
 #endif

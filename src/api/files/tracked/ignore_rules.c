@@ -4,11 +4,11 @@
  * A rule is one line for a .gitignore at the top of the worktree (ignore_lines.h), as a stored text
  * (stored_text.h). In the entity IGNORE_RULES, each replica has a set with the members "NUMBER\tRULE".
  *
- * <home>/ignore-rules has the lines "SOURCE\tRULE". The source is a replica's id, OWN or DECLINED.
+ * <home>/ignore-rules has the lines "SOURCE\tRULE". The source is a replica's id, OWN, FORMER or DECLINED.
  *
- * What has left cannot be called back. So an adopted rule stays if its source drops it, until an operator
- * removes it here. A rule that this worktree's own files have, or once had, is its own affair, and is
- * never adopted. Git matches the rules of each source apart, so a negation cannot undo another's rule.
+ * What has left cannot be called back. So a rule that this replica has known is *kept* until an operator
+ * removes it here: an adopted one if its source drops it, and an own one if a stash, a pull or an edit takes
+ * it out of its file. Git matches the rules of each source apart, so a negation cannot undo another's rule.
  */
 #include "api/files/tracked/tracked_rules.h"
 
@@ -18,10 +18,12 @@
 #include "engine/store/log/lanes.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 #define IGNORE_RULES ST_FILE_DATA_PREFIX "ignore-rules"
 #define OWN          "own"
+#define FORMER       "former"
 #define DECLINED     "declined"
 
 struct ignore_rule {
@@ -46,9 +48,20 @@ static bool is_adopted(struct ignore_rule rule, uint64_t *replica)
     return rule.source.n == 16 && st_parse_hex64(rule.source.p, replica);
 }
 
+static bool is_former(struct ignore_rule rule)
+{
+    return st_str_equal(rule.source, ST_STR(FORMER));
+}
+
 static bool is_negation(struct st_str text)
 {
     return st_text_starts(text, "!");
+}
+
+static bool is_kept(struct ignore_rule rule)
+{
+    uint64_t replica;
+    return (is_adopted(rule, &replica) || is_former(rule)) && !is_negation(rule.text);
 }
 
 static struct st_pathname rules_file(const strata *s)
@@ -105,31 +118,45 @@ static void list_folders(strata *s, bool looks_everywhere, struct st_buf *out)
     }
 }
 
-/* The rules of a folder come after those above it, because the later rule wins. */
-static void add_own_rules(strata *s, bool looks_everywhere, struct st_buf *out)
+static void add_rules_of(strata *s, struct st_str folder, struct st_buf *out)
 {
     ST_AUTO(st_buf_release)
-    struct st_buf list = st_buf_new(), file = st_buf_new(), lines = st_buf_new(),
-                  text = st_buf_new();
+    struct st_buf file = st_buf_new(), lines = st_buf_new(), text = st_buf_new();
+    struct st_fault ignored; /* Git cannot read such a file either */
+    struct st_pathname path = st_path_in(s->files->root, "%.*s.gitignore", (int)folder.n, folder.p);
+    if (st_file_get(path.text, ST_FILE_SIZE_MAX, &file, NULL, &ignored) != ST_OK)
+        return;
+
+    st_ignore_lines_add(folder, st_buf_str(&file), &lines);
+    st_bytes_escape(st_buf_str(&lines), &text);
+    for (struct st_str rest = st_buf_str(&text), line; st_line_next(&rest, &line);)
+        add_rule(out, ST_STR(OWN), line);
+    out->failed |= lines.failed || text.failed;
+}
+
+/* The rules of a folder come after those above it, because the later rule wins. The files above the
+ * tracked directories count too, but are not sent. */
+static void add_own_rules(strata *s, bool looks_everywhere, struct st_buf *above,
+                          struct st_buf *within)
+{
+    ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
     list_folders(s, looks_everywhere, &list);
-    const char **folders = (void *)list.p;
+    const char **folders = (void *)list.p, *outermost = NULL;
     size_t count = list.n / sizeof *folders;
     if (count > 0)
         qsort((void *)folders, count, sizeof *folders, by_path);
 
     for (size_t i = 0; i < count; i++) {
-        struct st_fault ignored; /* Git cannot read such a file either */
-        struct st_pathname path = st_path_in(s->files->root, "%s.gitignore", folders[i]);
-        st_buf_reset(&file);
-        if ((i == 0 || strcmp(folders[i], folders[i - 1]) != 0) &&
-            st_file_get(path.text, ST_FILE_SIZE_MAX, &file, NULL, &ignored) == ST_OK)
-            st_ignore_lines_add(st_str_of(folders[i]), st_buf_str(&file), &lines);
+        struct st_str folder = st_str_of(folders[i]);
+        if (outermost == NULL || !st_text_starts(folder, outermost)) {
+            outermost = folders[i];
+            for (struct st_str rest = folder; rest.n > 0; (void)st_take_until(&rest, '/'))
+                add_rules_of(s, (struct st_str){folder.p, folder.n - rest.n}, above);
+        }
+        if (i == 0 || strcmp(folders[i], folders[i - 1]) != 0)
+            add_rules_of(s, folder, within);
     }
-
-    st_bytes_escape(st_buf_str(&lines), &text);
-    for (struct st_str rest = st_buf_str(&text), line; st_line_next(&rest, &line);)
-        add_rule(out, ST_STR(OWN), line);
-    out->failed |= list.failed || lines.failed || text.failed;
+    within->failed |= list.failed;
 }
 
 static int publish(strata *s, struct st_str own_rules)
@@ -156,12 +183,12 @@ static void add_published(void *out, uint64_t replica, struct st_str members)
 }
 
 /* The scopes of a map of rules. Each other scope is a replica. */
-enum { IS_OWN, IS_DECLINED };
+enum { IS_OWN, IS_NOT_TO_ADOPT };
 
 static void index_rules(struct st_str rules, struct st_map *out)
 {
     for (struct ignore_rule rule; next_rule(&rules, &rule);) {
-        uint64_t scope = st_str_equal(rule.source, ST_STR(OWN)) ? IS_OWN : IS_DECLINED;
+        uint64_t scope = st_str_equal(rule.source, ST_STR(OWN)) ? IS_OWN : IS_NOT_TO_ADOPT;
         (void)is_adopted(rule, &scope);
         *st_map_at(out, (size_t)scope, rule.text) = 1;
     }
@@ -181,17 +208,20 @@ static size_t add_other_rules(struct st_str own, struct st_str before, struct st
     for (struct ignore_rule rule; next_rule(&before, &rule);) {
         if (is_negation(rule.text) || st_map_get(&now, IS_OWN, rule.text) != 0)
             continue;
-        if (!is_adopted(rule, &replica))
-            add_rule(out, ST_STR(DECLINED), rule.text);
-        else if (st_map_get(&now, (size_t)replica, rule.text) == 0)
+        if (st_str_equal(rule.source, ST_STR(OWN)))
+            add_rule(out, ST_STR(FORMER), rule.text);
+        else if (!is_adopted(rule, &replica) || st_map_get(&now, (size_t)replica, rule.text) == 0)
             add_rule(out, rule.source, rule.text);
     }
+    for (struct ignore_rule rule; next_rule(&own, &rule);)
+        if (is_negation(rule.text))
+            add_rule(out, ST_STR(FORMER), rule.text);
 
     size_t new_count = 0;
     for (struct ignore_rule rule; next_rule(&published, &rule) && is_adopted(rule, &replica);) {
         bool is_ours = st_map_get(&now, IS_OWN, rule.text) != 0 ||
                        st_map_get(&earlier, IS_OWN, rule.text) != 0 ||
-                       st_map_get(&earlier, IS_DECLINED, rule.text) != 0;
+                       st_map_get(&earlier, IS_NOT_TO_ADOPT, rule.text) != 0;
         if (is_negation(rule.text) || !is_ours)
             add_rule(out, rule.source, rule.text);
         new_count += !is_negation(rule.text) && !is_ours &&
@@ -210,11 +240,39 @@ static bool has_rule(const struct st_file_list *r)
     return false;
 }
 
+struct matched_files {
+    struct st_pathname first;
+    size_t count;
+};
+
+static void count_shared(void *arg, const struct st_remark *file)
+{
+    struct matched_files *files = arg;
+    if (files->count++ == 0)
+        snprintf(files->first.text, sizeof files->first.text, "%s", file->path);
+}
+
+static int tell_of_adoption(strata *s, size_t rule_count)
+{
+    struct matched_files files = {0};
+    int code = st_adopted_rules_each_shared(s, count_shared, &files);
+    st_lib_notice(s, "adopted %zu .gitignore rule%s of other replicas; `strata track` lists them",
+                  rule_count, rule_count == 1 ? "" : "s");
+    if (files.count > 0)
+        st_lib_notice(
+            s,
+            "under the adopted rules, %zu %s shared already, such as %s; see `strata track`. "
+            "`strata untrack FILE` keeps later changes local, and `strata redact` removes recorded "
+            "text",
+            files.count, files.count == 1 ? "file is" : "files are", files.first.text);
+    return code;
+}
+
 int st_ignore_rules_update(strata *s, bool *has_changed)
 {
     ST_AUTO(st_buf_release)
-    struct st_buf before = st_buf_new(), own = st_buf_new(), published = st_buf_new(),
-                  rules = st_buf_new();
+    struct st_buf before = st_buf_new(), own = st_buf_new(), sent = st_buf_new(),
+                  published = st_buf_new(), rules = st_buf_new();
     bool is_first;
     *has_changed = false;
     if (!has_rule(&s->files->registry) || !st_git_can_ignore(s))
@@ -227,22 +285,21 @@ int st_ignore_rules_update(strata *s, bool *has_changed)
     if (code != STRATA_OK)
         return code;
 
-    add_own_rules(s, is_first, &own);
+    add_own_rules(s, is_first, &own, &sent);
+    st_buf_add_str(&own, st_buf_str(&sent));
     st_buf_add_str(&rules, st_buf_str(&own));
     size_t new_count =
         add_other_rules(st_buf_str(&own), st_buf_str(&before), st_buf_str(&published), &rules);
-    rules.failed |= own.failed || published.failed;
+    rules.failed |= own.failed || sent.failed || published.failed;
     *has_changed = !st_str_equal(st_buf_str(&before), st_buf_str(&rules));
     if (*has_changed || is_first || rules.failed)
         code = save_rules(s, &rules);
     if (code == STRATA_OK && new_count > 0 && !s->files->is_adopting)
-        st_lib_notice(s,
-                      "adopted %zu .gitignore rule%s of other replicas; `strata track` lists them",
-                      new_count, new_count == 1 ? "" : "s");
+        code = tell_of_adoption(s, new_count);
 
     /* Nobody would ever update the set of an ephemeral clone. */
     bool publishes = records == s && st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
-    return code == STRATA_OK && publishes ? publish(s, st_buf_str(&own)) : code;
+    return code == STRATA_OK && publishes ? publish(s, st_buf_str(&sent)) : code;
 }
 
 int st_ignore_rules_copy(strata *from, strata *to)
@@ -252,18 +309,18 @@ int st_ignore_rules_copy(strata *from, strata *to)
     return code == STRATA_OK ? save_rules(to, &rules) : code;
 }
 
-/* --- the adopted rules ------------------------------------------------------------------------ */
+/* --- the kept rules --------------------------------------------------------------------------- */
 
 /* Fills `sources` with each source that has more than negations. */
 static void find_sources(struct st_str rules, struct st_map *sources)
 {
-    uint64_t replica;
     for (struct ignore_rule rule; next_rule(&rules, &rule);)
-        if (is_adopted(rule, &replica) && !is_negation(rule.text))
+        if (is_kept(rule))
             *st_map_at(sources, 0, rule.source) = 1;
 }
 
-int st_adopted_rules_match(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
+int st_kept_rules_match(strata *s, const char *folder, struct st_str paths, struct st_buf *adopted,
+                        struct st_buf *former)
 {
     ST_AUTO(st_buf_release)
     struct st_buf rules = st_buf_new(), file = st_buf_new(), last = st_buf_new();
@@ -271,6 +328,10 @@ int st_adopted_rules_match(strata *s, const char *folder, struct st_str paths, s
     int code = load_rules(s, &rules, NULL);
     find_sources(st_buf_str(&rules), &sources);
     for (size_t i = 0; code == STRATA_OK && i < sources.count; i++) {
+        struct st_buf *out = st_str_equal(sources.list[i].text, ST_STR(FORMER)) ? former : adopted;
+        if (out == NULL)
+            continue;
+
         struct st_str rest = st_buf_str(&rules);
         st_buf_reset(&file);
         for (struct ignore_rule rule; next_rule(&rest, &rule);)
@@ -291,23 +352,65 @@ int st_adopted_rules_match(strata *s, const char *folder, struct st_str paths, s
     return st_map_release(&sources) ? code : st_lib_no_memory(s);
 }
 
-int st_adopted_rule_remove(strata *s, const char *name, bool *is_removed)
+int st_adopted_rules_each_shared(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new(), matched = st_buf_new();
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY && e->content != 0)
+            st_buf_add(&paths, e->path, strlen(e->path) + 1);
+
+    int code = paths.failed ? st_lib_no_memory(s) : STRATA_OK;
+    if (code == STRATA_OK && paths.n > 0)
+        code = st_kept_rules_match(s, "", st_buf_str(&paths), &matched, NULL);
+
+    /* Several sources may match one file. */
+    struct st_map visited = {0};
+    for (struct st_str rest = st_buf_str(&matched); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (++*st_map_at(&visited, 0, path) == 1)
+            visit(arg, &(struct st_remark){ST_REMARK_STILL_SHARED, path.p, ST_SKIP_ADOPTED, NULL});
+    }
+    return st_map_release(&visited) ? code : st_lib_no_memory(s);
+}
+
+static bool has_name(struct ignore_rule rule, struct st_str name)
+{
+    if (st_take_text(&name, "!"))
+        return st_str_equal(rule.text, name);
+    return st_str_equal(st_text_trim(rule.text, "/"), st_text_trim(name, "/"));
+}
+
+/* Without a name, it declines all former rules. */
+static int decline(strata *s, const char *name, bool *is_removed)
 {
     ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), rules = st_buf_new();
     int code = load_rules(s, &before, NULL);
-    struct st_str rest = st_buf_str(&before), negated = st_str_of(name);
-    bool is_negated = st_take_text(&negated, "!");
-    uint64_t replica;
+    struct st_str rest = st_buf_str(&before);
     *is_removed = false;
     for (struct ignore_rule rule; next_rule(&rest, &rule);) {
-        bool is_named = is_negated ? st_str_equal(rule.text, negated)
-                                   : st_str_equal(st_text_trim(rule.text, "/"),
-                                                  st_text_trim(st_str_of(name), "/"));
-        bool is_declined = is_named && is_adopted(rule, &replica) && !is_negation(rule.text);
+        bool is_meant = name != NULL ? has_name(rule, st_str_of(name)) : is_former(rule);
+        bool is_declined = is_meant && is_kept(rule);
         add_rule(&rules, is_declined ? ST_STR(DECLINED) : rule.source, rule.text);
         *is_removed |= is_declined;
     }
     return code == STRATA_OK && *is_removed ? save_rules(s, &rules) : code;
+}
+
+int st_kept_rule_remove(strata *s, const char *name, bool *is_removed)
+{
+    return decline(s, name, is_removed);
+}
+
+int st_former_rules_remove(strata *s)
+{
+    bool is_removed;
+    int code = st_folders_follow_ignore_rules(s); /* a line may have gone just now */
+    if (code == STRATA_OK)
+        code = decline(s, NULL, &is_removed);
+    if (code == STRATA_OK && is_removed)
+        st_lib_notice(s, "the lines that .gitignore has lost no longer keep files on this machine");
+    return code;
 }
 
 int st_ignore_rules_each(strata *s, bool with_own, st_track_remark_visit *visit, void *arg)

@@ -100,10 +100,10 @@ static bool remove_rule(strata *s, const char *path, bool is_exception)
     return rule != NULL;
 }
 
-/* Ends this replica's exception for a file or DIR/, and the adopted ignore rule that spells it out. */
+/* Ends this replica's exception for a file or DIR/, and the kept ignore rule that spells it out. */
 static int remove_exception(strata *s, const char *path, bool *is_removed)
 {
-    int code = st_adopted_rule_remove(s, path, is_removed);
+    int code = st_kept_rule_remove(s, path, is_removed);
     while (remove_rule(s, path, true))
         *is_removed = true;
     return code;
@@ -326,6 +326,8 @@ static int track_directory(strata *s, const char *given, bool is_whole)
     bool has_mark = st_git_head_mark(s) != 0;
     bool was_excepted;
     code = remove_exception(s, path, &was_excepted);
+    if (code == STRATA_OK && find_rule(s, path, false) != NULL)
+        code = st_former_rules_remove(s);
     if (code == STRATA_OK)
         code = set_rule(s, path, ST_SCOPE_DIRECTORY);
     if (code == STRATA_OK && is_whole)
@@ -438,13 +440,13 @@ static int track_file(strata *s, const char *given)
 
 static int track_given(strata *s, const char *given)
 {
-    bool is_adopted_rule = false;
-    int code = given[0] == '!' ? st_adopted_rule_remove(s, given, &is_adopted_rule) : STRATA_OK;
+    bool is_kept_rule = false;
+    int code = given[0] == '!' ? st_kept_rule_remove(s, given, &is_kept_rule) : STRATA_OK;
     if (code != STRATA_OK)
         return code;
 
-    if (is_adopted_rule) {
-        st_lib_notice(s, "the adopted ignore rule %s no longer counts here", given + 1);
+    if (is_kept_rule) {
+        st_lib_notice(s, "the ignore rule %s no longer counts here", given + 1);
         return adopt_files(s);
     }
     if (given[0] == '!')

@@ -145,7 +145,7 @@ static int visit_all(struct preview *p)
     if (code == STRATA_OK && p->request->workspace != NULL)
         code = st_ignore_rules_copy(p->request->workspace, p->s);
     if (code == STRATA_OK)
-        code = st_folders_follow_ignore_rules(p->s);
+        code = st_former_rules_remove(p->s); /* as tracking the directory again would */
     if (code == STRATA_OK)
         code = st_folders_scan(p->s, true);
 

@@ -113,6 +113,8 @@ int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg)
     if (code == STRATA_OK && has_rule)
         code = each_still_shared(s, visit, arg);
     if (code == STRATA_OK && has_rule)
+        code = st_adopted_rules_each_shared(s, visit, arg);
+    if (code == STRATA_OK && has_rule)
         code = st_file_news_each_missed(s, visit, arg);
     if (code == STRATA_OK && has_rule)
         code = st_ignore_rules_each(s, false, visit, arg);

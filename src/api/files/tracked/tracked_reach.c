@@ -82,6 +82,14 @@ bool st_path_is_excepted(strata *s, const char *path)
     return false;
 }
 
+bool st_given_path_is_outside(strata *s, const char *given, const char *given_directory)
+{
+    char path[ST_PATH_SIZE], directory[ST_PATH_SIZE];
+    return st_files_find(s) && st_files_relative_any(s, given, path) == STRATA_OK &&
+           st_files_relative_any(s, given_directory, directory) == STRATA_OK &&
+           !st_path_is_within(path, directory);
+}
+
 bool st_path_is_shared_view(strata *s, const char *path)
 {
     if (!st_files_find(s))

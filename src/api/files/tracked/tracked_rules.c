@@ -242,11 +242,8 @@ static int apply_rule(strata *s, const struct st_file_entry *rule, struct st_pat
 
         bool may_differ = is_any_ignored && !c->draft.is_private;
         struct st_file_verdict verdict = may_differ ? verdict_of(&facts, c) : c->draft;
-        if (may_differ && verdict.is_private && !c->is_received) {
-            bool is_own_rule = strcmp(verdict.reason, ST_SKIP_IGNORED) == 0;
-            st_facts_remember(&facts, c->path + folder_size(rule),
-                              is_own_rule ? ST_IS_IGNORED : ST_IS_IGNORED_ELSEWHERE);
-        }
+        if (verdict.is_private && !c->is_received)
+            st_facts_remember(&facts, c->path + folder_size(rule));
         combine(rule, verdict, c);
     }
     return st_facts_end(&facts, code);

@@ -14,6 +14,8 @@
 
 /* As `looked_ns`: the next update has to read the directory again. */
 #define SCAN_AGAIN (-1)
+/* A command has room for few notices, so further guesses are only counted. */
+#define GUESSES_NAMED 4
 
 static bool is_scanned(const struct st_file_entry *e)
 {
@@ -52,14 +54,8 @@ static int64_t later_of(int64_t a, int64_t b)
 
 bool st_folder_changed(strata *s, const struct st_file_entry *e)
 {
-    if (!is_scanned(e))
-        return false;
-
-    /* An editor empties a file before it writes the new text. A scan then would share the ignored files. */
-    int64_t ns = changed_ns(s, e);
-    struct st_file_stamp rules = ignore_file_stamp(s, e);
-    bool is_being_written = rules.size == 0 && rules.ctime_ns > e->looked_ns && ns <= e->looked_ns;
-    return !is_being_written && later_of(ns, rules.ctime_ns) != e->looked_ns;
+    return is_scanned(e) &&
+           later_of(changed_ns(s, e), ignore_file_stamp(s, e).ctime_ns) != e->looked_ns;
 }
 
 /* --- reading one directory -------------------------------------------------------------------- */
@@ -155,33 +151,40 @@ static int track_found(strata *s, const struct st_path_candidate *c)
     return st_path_candidate_track(s, c) != NULL ? STRATA_OK : s->error.code;
 }
 
-/* A word for credentials is only a guess, so the operator hears of each such file, once. <home>/named-local
- * has those paths, each with a NUL. `track` and `share` list what they skip by themselves. */
-static void tell_of_guesses(strata *s, const struct st_path_candidates *found)
+static void tell_of_guess(strata *s, const struct st_path_candidate *c)
+{
+    bool is_for_rule =
+        strcmp(c->skipped, ST_SKIP_FORMER_RULE) == 0 && st_path_is_directory(c->rule);
+    st_lib_notice(s, "%s stays on this machine (%s); to share it, run: strata track %s", c->path,
+                  c->skipped, st_lib_shell_word(s, is_for_rule ? c->rule : c->path));
+}
+
+/* The operator hears of each guess once. <home>/named-local has those paths, each with a NUL. `track` and
+ * `share` list what they skip by themselves. */
+static void tell_of_guesses(strata *s, const struct st_path_candidates *guesses)
 {
     ST_AUTO(st_buf_release) struct st_buf told = st_buf_new(), fresh = st_buf_new();
     struct st_pathname file = st_path_in(s->files->home, "named-local");
     struct st_map is_told = {0};
     struct st_fault ignored; /* then the operator hears of a file twice */
-    size_t guess_count = 0;
-    for (const struct st_path_candidate *c = found->list; c < found->list + found->count; c++) {
-        if (!c->is_guess)
-            continue;
-        if (guess_count++ == 0 &&
-            st_file_get(file.text, ST_FILE_SIZE_MAX, &told, NULL, &ignored) == ST_OK)
-            for (struct st_str rest = st_buf_str(&told); rest.n > 0;)
-                *st_map_at(&is_told, 0, st_take_until(&rest, '\0')) = 1;
-        if (st_map_get(&is_told, 0, st_str_of(c->path)) != 0)
-            continue;
+    (void)st_file_get(file.text, ST_FILE_SIZE_MAX, &told, NULL, &ignored);
+    for (struct st_str rest = st_buf_str(&told); rest.n > 0;)
+        *st_map_at(&is_told, 0, st_take_until(&rest, '\0')) = 1;
 
+    size_t count = 0;
+    for (const struct st_path_candidate *c = guesses->list; c < guesses->list + guesses->count;
+         c++) {
+        if (++*st_map_at(&is_told, 0, st_str_of(c->path)) > 1)
+            continue;
         st_buf_add(&fresh, c->path, strlen(c->path) + 1);
-        if (!s->files->is_adopting)
-            st_lib_notice(
-                s,
-                "%s stays on this machine, because by its name it may hold credentials; to "
-                "share it, run `strata track` with that name",
-                c->path);
+        if (!s->files->is_adopting && ++count <= GUESSES_NAMED)
+            tell_of_guess(s, c);
     }
+    if (count > GUESSES_NAMED)
+        st_lib_notice(s, "%zu more %s on this machine; `strata track` lists all with their reasons",
+                      count - GUESSES_NAMED,
+                      count == GUESSES_NAMED + 1 ? "file stays" : "files stay");
+
     (void)st_map_release(&is_told);
     if (fresh.n > 0)
         (void)st_file_write(file.text, ST_FILE_APPEND, st_buf_str(&fresh));
@@ -231,7 +234,7 @@ static void begin_scan(strata *s, size_t index, struct st_path_candidates *found
 
 /* Scans the entries from `first` on. New folders go to the end of the list, for the next call. So Git
  * is asked once for each level, not for each folder. */
-static int scan_level(strata *s, size_t first, bool all)
+static int scan_level(strata *s, size_t first, bool all, struct st_path_candidates *guesses)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
     struct st_file_list *r = &s->files->registry;
@@ -241,11 +244,12 @@ static int scan_level(strata *s, size_t first, bool all)
             begin_scan(s, i, &found);
 
     int code = st_path_candidates_judge(s, &found);
-    for (size_t i = 0; code == STRATA_OK && i < found.count; i++)
+    for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
         if (track_found(s, &found.list[i]) != STRATA_OK)
             note_failure(s, found.list[i].source);
-    if (code == STRATA_OK)
-        tell_of_guesses(s, &found);
+        if (found.list[i].is_guess)
+            st_path_candidates_add(guesses, found.list[i]);
+    }
 
     for (size_t i = first; i < end; i++) {
         if (!is_scanned(&r->list[i]) || !r->list[i].has_news)
@@ -283,6 +287,13 @@ int st_folders_follow_ignore_rules(strata *s)
     if (code != STRATA_OK || !has_changed)
         return code;
 
+    /* A lost line may keep files in any folder, and the operator is to hear of them now. */
+    struct st_file_list *r = &s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (is_scanned(e)) {
+            e->looked_ns = SCAN_AGAIN;
+            st_files_changed(s, e);
+        }
     st_ignored_names_forget(s);
     return drop_ignored_refusals(s);
 }
@@ -297,14 +308,17 @@ static size_t count_ignore_files(const struct st_file_list *r)
 
 int st_folders_scan(strata *s, bool all)
 {
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates guesses = {0};
     const struct st_file_list *r = &s->files->registry;
     size_t ignore_file_count = count_ignore_files(r);
     int code = STRATA_OK;
     for (size_t first = 0; code == STRATA_OK && first < r->count;) {
         size_t end = r->count;
-        code = scan_level(s, first, all);
+        code = scan_level(s, first, all, &guesses);
         first = end;
     }
+    if (guesses.count > 0)
+        tell_of_guesses(s, &guesses);
 
     bool has_changed = false;
     if (code == STRATA_OK && count_ignore_files(r) > ignore_file_count)

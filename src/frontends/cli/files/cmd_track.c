@@ -64,9 +64,11 @@ static int call_each(struct cli *c, int (*fn)(strata *s, const char *path), cons
         int code = fn(c->s, c->args[i]);
         if (code != STRATA_OK)
             return cli_fail(c, code);
+
+        bool has_notice = fn == strata_track && c->args[i][0] == '!';
         if (c->json)
             (void)cli_append(c->list, cli_string(c->args[i]));
-        else if (!c->quiet)
+        else if (!c->quiet && !has_notice)
             cli_line("%s %s", c->args[i], did);
     }
     return 0;
@@ -107,12 +109,26 @@ static int count_file(void *count, const strata_tracked *file)
     return 0;
 }
 
+/* `track memory/ --except a.md` reads as if it meant memory/a.md. */
+static void warn_if_outside(struct cli *c, const char *exception)
+{
+    for (size_t i = 0; i < c->arg_count; i++)
+        if (!out_ends_with(c->args[i], "/") ||
+            !st_given_path_is_outside(c->s, exception, c->args[i]))
+            return;
+    cli_warn(c,
+             "--except %s keeps nothing in %s local, because its path starts at the current "
+             "directory; for a file in there, use --except %sNAME",
+             exception, c->args[0], c->args[0]);
+}
+
 static int track_given(struct cli *c)
 {
     for (size_t i = 0; i < c->repeat_count; i++) {
         int code = st_track_except(c->s, c->repeated[i]);
         if (code != STRATA_OK)
             return cli_fail(c, code);
+        warn_if_outside(c, c->repeated[i]);
     }
 
     bool has_rule = false;

@@ -39,6 +39,7 @@ IGNORE_RULES = [
 COPIES = ["{name}~", "#{name}#", "{name}.bak", "{name}.bak.1767225600", "{name}.1", "{name}.orig", "{name}.tmp.12.34",
           "{stem} (1){suffix}", "{stem} copy{suffix}", "{stem}.old{suffix}", "Copy of {name}", "{name}-journal",
           "{name}-wal", "{stem}.sync-conflict-20260101-120000-ABCDEFG{suffix}", "{stem} (conflicted copy 2026-01-01){suffix}"]
+ARCHIVES = ["{}.tar.gz", "{}.tgz", "{}.zip", "{}-2026-01-01.tar.gz", "{}_backup.zip", "20260101-{}.tar"]
 
 
 @dataclass
@@ -47,6 +48,9 @@ class Replica:
     has_joined: bool = False
     local: list[tuple[str, str]] = field(default_factory=list)  # paths that should stay here, each with its cause
     own_ignored: list[tuple[str, str]] = field(default_factory=list)  # those of them that its .gitignore files cause
+
+    folders: list[str] = field(default_factory=list)  # those that its own rules keep here as a whole
+    stashed: dict[Path, bytes] = field(default_factory=dict)  # the .gitignore files that are away
 
     def run(self, *words: str) -> None:
         done = subprocess.run(words, cwd=self.path, env={**ENV, "HOME": str(self.path.parent)}, capture_output=True, check=False)
@@ -95,22 +99,44 @@ class Story:
         if not replica.has_joined:
             self.join(replica)
         replica.run(STRATA, "sync", "origin")
-        self.published += [rule for rule in replica.own_ignored if rule not in self.published]
+        self.published += [rule for rule in replica.own_ignored if rule not in self.published and not replica.stashed]
         replica.local += [(path, f"adopted {cause}") for path, cause in self.published if (path, cause) not in replica.own_ignored]
 
     def track_again(self, replica: Replica) -> None:
+        self.restore_ignore_files(replica)  # or else this would remove their rules
         if replica.has_joined:
             replica.run(STRATA, "track", "./")
+
+    def stash_ignore_files(self, replica: Replica) -> None:
+        """As a stash, a pull or an editor does. The replica has seen them before."""
+        self.sync(replica)
+        if replica.stashed:
+            return
+        replica.stashed = {path: path.read_bytes() for path in sorted(replica.path.rglob(".gitignore"))}
+        self.published = [rule for rule in self.published if rule not in replica.own_ignored]
+        for path in replica.stashed:
+            path.write_bytes(b"")
+            if self.chance.random() < 0.5:
+                path.unlink()
+
+    def restore_ignore_files(self, replica: Replica) -> None:
+        for path, text in replica.stashed.items():
+            path.write_bytes(text)
+        replica.stashed = {}
 
     def add_exception(self, replica: Replica) -> None:
         name, covered = self.chance.choice(EXCEPTIONS)
         folder, [[name], covered] = self.fresh([name], covered)
+        self.restore_ignore_files(replica)
         if replica.has_joined:
             replica.run(STRATA, "track", "./", "--except", folder.replace("[b]", "b") + name)
+            replica.folders += [] if name.endswith(".md") else [folder.replace("[b]", "b") + name]
             replica.local += [(folder.replace("[b]", "b") + path, "exception") for path in covered]
 
     def add_ignore_rule(self, replica: Replica) -> None:
         folder, [lines, ignored, others] = self.fresh(*self.chance.choice(IGNORE_RULES))
+        self.restore_ignore_files(replica)
+        replica.folders += [folder + line for line in lines if line.endswith("/")]
         end = self.chance.choice(["\n", "\r\n"])
         (replica.path / folder).mkdir(parents=True, exist_ok=True)
         with open(replica.path / folder / ".gitignore", "ab") as file:
@@ -147,15 +173,27 @@ class Story:
             if not copy.startswith("Copy of .") and " copy/" not in name and ".bak/" not in name:
                 self.write(replica, str(path.with_name(copy)), f"copy, {cause}")
 
+    def write_archive(self, replica: Replica) -> None:
+        """The folder need not exist."""
+        if replica.folders:
+            path = PurePath(self.chance.choice(replica.folders))
+            self.write(replica, str(path.with_name(self.chance.choice(ARCHIVES).format(path.name))), "archive")
+
     # --- the story
 
     def play(self, event_count: int) -> None:
         events = {self.sync: 2, self.track_again: 0.2, self.add_exception: 1, self.add_ignore_rule: 2, self.add_credentials: 1,
-                  self.add_database: 0.5, self.write_ordinary: 3, self.write_local: 5, self.write_copy: 6}
+                  self.add_database: 0.5, self.write_ordinary: 3, self.write_local: 5, self.write_copy: 6,
+                  self.write_archive: 1, self.stash_ignore_files: 0.7, self.restore_ignore_files: 0.2}
         self.sync(self.replicas[0])
         for event in self.chance.choices(list(events), list(events.values()), k=event_count):
             event(self.chance.choice(self.replicas))
         for replica in self.replicas:
+            self.sync(replica)
+
+        # A lost negation is not kept, so its files are shared only once it is back.
+        for replica in self.replicas * 2:
+            self.restore_ignore_files(replica)
             self.sync(replica)
 
     def faults(self) -> list[str]:

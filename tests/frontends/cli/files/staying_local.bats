@@ -64,6 +64,33 @@ adopted() {
     text_is b/token_gmail.json refresh
 }
 
+@test "guesses beyond the first few are counted" {
+    share ./ --all --except diary.md
+    for name in key-{1..9}.csv keys/a.json diary-2.md; do put "a/$name" 1; done
+    has "$(on a sync 2>&1)" '7 more files stay on this machine; `strata track` lists'
+    has "$(on a track 2>&1)" "skipped (named like a copy of a local file): diary-2.md"
+}
+
+@test "a name with a word for credentials that was shared is shared again after its deletion" {
+    share ./ --all
+    put a/token_usage.json 1
+    on a track token_usage.json
+    on a track ./
+    syncs a b
+    rm a/token_usage.json
+    syncs a b
+    [ ! -e b/token_usage.json ]
+    put a/token_usage.json 2
+    syncs a b
+    text_is b/token_usage.json 2
+}
+
+@test "an exception outside the tracked directory gets a warning" {
+    put a/memory/day.md 1
+    has "$(on a track memory/ --except h2.md 2>&1)" "--except h2.md keeps nothing in memory/ local"
+    same "$(on a track memory/ --except ./memory/h2.md 2>&1 | grep -c 'keeps nothing')" 0
+}
+
 @test "a skipped folder with a tracked part is not listed as skipped" {
     put a/.claude/skills/x/SKILL.md 1
     put a/.claude/todo.md 1
@@ -96,7 +123,7 @@ adopted() {
     [ ! -e b/.gitignore ]
 
     on b track private/
-    on b track '!/sub/**/*.log'
+    same "$(on b track '!/sub/**/*.log' 2>/dev/null)" ""
     syncs b a b
     cat a/private/door.md
     has "$(on a track 2>&1)" "skipped (ignored by Git): sub/x/a.log"
@@ -128,13 +155,65 @@ adopted() {
     same "$(problems a)" ""
 }
 
-@test "a .gitignore that is empty for a moment shares nothing" {
-    put a/.gitignore diary.md
-    put a/diary.md salary
+@test "a line that .gitignore has lost keeps files local, says so once, and goes with track DIR/" {
+    put a/.gitignore diary.md '*.log' private/
+    for name in sub/diary.md run.log private/x.md; do put "a/$name" salary; done
     share ./ --all
-    : >a/.gitignore
+    put a/.gitignore '*.log' private/
+    has "$(on a sync 2>&1)" "sub/diary.md stays on this machine (ignored by a line that .gitignore has lost); to share it, run: strata track ./"
+    rm a/.gitignore
+    put a/sub/new.log salary
+    same "$(on a sync 2>&1 | grep -c diary)" 0
+    stays salary
+
+    on a track private/
+    syncs a b
+    text_is b/private/x.md salary
+    [ ! -e b/run.log ]
+    on a track ./
+    syncs a b
+    text_is b/sub/diary.md salary
+}
+
+@test "a .gitignore above the tracked directory is kept too, but not sent" {
+    put a/.gitignore '*.draft.md' elsewhere
+    put a/memory/day.md 1
+    share memory/
+    git -C a stash -q -u -- .gitignore
+    put a/memory/x.draft.md salary
     syncs a
     stays salary
+    stays elsewhere
+}
+
+@test "a new rule names the files under it that are shared already" {
+    share ./ --all
+    put a/.gitignore private/
+    syncs a
+    put b/private/door.md 1
+    has "$(on b sync 2>&1)" '1 file is shared already, such as private/door.md'
+    try 0 -C b track --json
+    json '.data.still_shared == [{file: "private/door.md", reason: "ignored on another replica"}]'
+}
+
+@test "a move under an adopted rule deletes nothing elsewhere, but one under an own rule does" {
+    put a/.gitignore archive/
+    put b/.gitignore mine/
+    for name in plan note day week; do put "a/$name.md" "the text of $name"; done
+    share ./ --all
+    mkdir -p b/archive/2026 b/mine
+    mv b/day.md b/mine/
+    syncs b
+    mv b/plan.md b/archive/2026/done.md
+    cp b/note.md b/archive/
+    rm b/note.md
+    syncs b a
+    same "$(cd a && echo *.md)" "note.md plan.md week.md"
+    has "$(problems b)" plan.md
+
+    on b track '!archive/'
+    syncs b
+    same "$(problems b)" ""
 }
 
 @test "an edit beside ignored files does not ask Git about them again" {
