@@ -322,11 +322,20 @@ int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms)
 /* STRATA_TIMEOUT: another process holds the lock. */
 static int files_lock(strata *s, uint64_t wait_ms)
 {
-    return st_files_lock(s, st_path_in(s->files->home, "lock").text, &s->files->lock_fd, wait_ms);
+    /* The lock would let its own holder in again, whose end would then move the entries that are in use. */
+    struct st_files *f = s->files;
+    if (f->is_locked)
+        return st_lib_fail(s, ST_TIMEOUT, "this process is already updating the files of %s",
+                           f->root);
+
+    int code = st_files_lock(s, st_path_in(f->home, "lock").text, &f->lock_fd, wait_ms);
+    f->is_locked = code == STRATA_OK;
+    return code;
 }
 
 static void files_unlock(strata *s)
 {
+    s->files->is_locked = false;
     st_fd_touch(s->files->lock_fd); /* for st_files_begin_in_turn() */
     s->log.env->unlock(s->log.env->ctx, s->files->lock_fd);
 }

@@ -58,7 +58,9 @@ struct st_files {
     bool loaded;
     bool changed, changed_tracked; /* a view or the state; any other entry */
     bool changed_set;              /* entries came or went */
-    bool is_busy;                  /* see st_files_busy() */
+    bool is_locked;
+    bool has_added_exception; /* so the operator wants less shared, not more */
+    bool is_busy;             /* see st_files_busy() */
     bool was_interrupted;     /* a process died while it was busy, so entries may be out of date */
     bool has_asked_remotes;   /* for records; once is enough for all files of an update */
     bool has_asked_git_user;  /* see tracked_authors.c */

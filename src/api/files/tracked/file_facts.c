@@ -3,6 +3,7 @@
 
 #include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/stored_text.h"
+#include "api/files/tracked/tracked_observe.h"
 
 #include <stdio.h>
 
@@ -148,7 +149,7 @@ static unsigned recorded_facts(strata *s, strata *records, const char *path)
         return ST_IS_SHARED_ALREADY;
 
     if (st_files_read(s, st_path_in(s->files->root, "%s", path).text, &t.file, NULL) != STRATA_OK ||
-        st_shared_past_get(records, path, t.file.p, t.file.n, &past) != STRATA_OK)
+        st_shared_past_read(records, path, st_buf_str(&t.file), &past) != STRATA_OK)
         return 0;
     if (past.is_deleted)
         return ST_WAS_SHARED;

@@ -234,10 +234,9 @@ static int compare_with_past(struct st_tracked *t, struct st_str file, struct st
     return lines.failed || kept.failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 
-int st_shared_past_get(strata *s, const char *path, const char *bytes, size_t size,
-                       struct st_shared_past *out)
+static int find_past(strata *s, const char *path, struct st_str bytes, bool merges,
+                     struct st_shared_past *out)
 {
-    ST_ENTER(s);
     *out = (struct st_shared_past){0};
     struct st_file_entry e = {.kind = ST_ENTRY_FILE,
                               .scope = ST_SCOPE_DIRECTORY,
@@ -249,10 +248,23 @@ int st_shared_past_get(strata *s, const char *path, const char *bytes, size_t si
     if (code != STRATA_OK)
         return code;
 
-    /* Concurrent saves that no replica has merged yet will be merged by the join. */
-    if (t.now.edits > 1 && (code = st_files_begin(s)) == STRATA_OK)
+    if (merges && t.now.edits > 1 && (code = st_files_begin(s)) == STRATA_OK)
         code = st_files_end(s, st_tracked_reconcile(&t));
-    return code == STRATA_OK ? compare_with_past(&t, (struct st_str){bytes, size}, out) : code;
+    return code == STRATA_OK ? compare_with_past(&t, bytes, out) : code;
+}
+
+int st_shared_past_read(strata *s, const char *path, struct st_str bytes,
+                        struct st_shared_past *out)
+{
+    return find_past(s, path, bytes, false, out);
+}
+
+/* The join will merge concurrent saves that no replica has merged yet. So its preview does that too. */
+int st_shared_past_get(strata *s, const char *path, const char *bytes, size_t size,
+                       struct st_shared_past *out)
+{
+    ST_ENTER(s);
+    return find_past(s, path, (struct st_str){bytes, size}, true, out);
 }
 
 /* --- carrying out ----------------------------------------------------------------------------- */

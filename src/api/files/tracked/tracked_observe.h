@@ -74,6 +74,10 @@ int st_git_observe_deleted(strata *s, struct st_file_facts *files, size_t count)
 
 /* Sets facts->join. Needs t->text. */
 int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *facts);
+/* As st_shared_past_get(), but it records nothing and takes no lock. */
+struct st_shared_past;
+int st_shared_past_read(strata *s, const char *path, struct st_str bytes,
+                        struct st_shared_past *out);
 /* Takes back what `track` recorded before the records of other replicas came. */
 int st_join_withdraw(struct st_tracked *t, const struct st_observation *seen);
 /* Carries out ST_ACTION_COMBINE, ST_ACTION_OFFER, ST_ACTION_GIVE_WAY or ST_ACTION_PREVAIL. */
