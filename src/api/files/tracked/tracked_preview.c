@@ -182,6 +182,7 @@ int st_track_preview(const struct st_preview_request *request, strata_error *err
     f->preview = request;
     s->files = f;
     s->log.env = st_env_posix();
+    s->log.alloc = st_alloc_libc();
     if (request->workspace != NULL)
         memcpy(s->log.dir, request->workspace->log.dir, sizeof s->log.dir);
 

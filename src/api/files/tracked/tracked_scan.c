@@ -317,7 +317,7 @@ int st_folders_scan(strata *s, bool all)
         code = scan_level(s, first, all, &guesses);
         first = end;
     }
-    if (guesses.count > 0)
+    if (guesses.count > 0 && s->files->preview == NULL)
         tell_of_guesses(s, &guesses);
 
     bool has_changed = false;

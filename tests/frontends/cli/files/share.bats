@@ -1012,3 +1012,17 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     try 0 -C c share "$HUB" --dry-run --json
     same "$(files_of held)" new.md
 }
+
+@test "the preview lists the files that stay for their names, on each machine" {
+    for name in token.json secrets/x.md secrets.zip; do
+        put "a/$name" hidden
+        put "b/$name" hidden
+    done
+    put a/notes.md shown
+    try 0 -C a share "$HUB" --dry-run --json
+    json '[.data.stays[].file] | contains(["token.json", "secrets.zip"])'
+    create
+    join
+    same "$(cat b/notes.md)" shown
+    run ! grep -a hidden <(git -C hub cat-file --batch-all-objects --batch)
+}
