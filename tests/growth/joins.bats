@@ -90,7 +90,10 @@ never_silent() {
 
 @test "Ctrl-C at the question of a join leaves no copy of the records" {
     mkdir temp
-    { eventually grep -q "Share this folder" screen >&2 && printf '\003'; } |
+    {
+        eventually grep -q "Share this folder" screen >&2
+        printf '\003'
+    } |
         TMPDIR=$PWD/temp script -qefc "env --default-signal $STRATA -C long share $BATS_FILE_TMPDIR/short.git" screen ||
         status=$?
     same "$status" 130

@@ -195,9 +195,9 @@ static void index_rules(struct st_str rules, struct st_map *out)
 }
 
 /* Appends the rules that have been dropped since `before`, and then the published ones. In that order, a
- * source's present negation wins over its earlier rule. Returns the number of new rules. */
+ * source's present negation wins over its earlier rule. Returns the number of new rules, and the last of them. */
 static size_t add_other_rules(struct st_str own, struct st_str before, struct st_str published,
-                              struct st_buf *out)
+                              struct st_buf *out, struct st_str *last_new)
 {
     struct st_map now = {0}, earlier = {0};
     index_rules(own, &now);
@@ -224,8 +224,11 @@ static size_t add_other_rules(struct st_str own, struct st_str before, struct st
                        st_map_get(&earlier, IS_NOT_TO_ADOPT, rule.text) != 0;
         if (is_negation(rule.text) || !is_ours)
             add_rule(out, rule.source, rule.text);
-        new_count += !is_negation(rule.text) && !is_ours &&
-                     st_map_get(&earlier, (size_t)replica, rule.text) == 0;
+        if (is_negation(rule.text) || is_ours ||
+            st_map_get(&earlier, (size_t)replica, rule.text) != 0)
+            continue;
+        new_count++;
+        *last_new = rule.text;
     }
     out->failed |= !st_map_release(&now);
     out->failed |= !st_map_release(&earlier);
@@ -252,12 +255,14 @@ static void count_shared(void *arg, const struct st_remark *file)
         snprintf(files->first.text, sizeof files->first.text, "%s", file->path);
 }
 
-static int tell_of_adoption(strata *s, size_t rule_count)
+static int tell_of_adoption(strata *s, size_t rule_count, struct st_str example)
 {
     struct matched_files files = {0};
     int code = st_adopted_rules_each_shared(s, count_shared, &files);
-    st_lib_notice(s, "adopted %zu .gitignore rule%s of other replicas; `strata track` lists them",
-                  rule_count, rule_count == 1 ? "" : "s");
+    st_lib_notice(s,
+                  "adopted %zu .gitignore rule%s of other replicas, such as `%.*s`, so new files "
+                  "that match stay on this machine; `strata track` lists them",
+                  rule_count, rule_count == 1 ? "" : "s", (int)example.n, example.p);
     if (files.count > 0)
         st_lib_notice(
             s,
@@ -288,14 +293,15 @@ int st_ignore_rules_update(strata *s, bool *has_changed)
     add_own_rules(s, is_first, &own, &sent);
     st_buf_add_str(&own, st_buf_str(&sent));
     st_buf_add_str(&rules, st_buf_str(&own));
-    size_t new_count =
-        add_other_rules(st_buf_str(&own), st_buf_str(&before), st_buf_str(&published), &rules);
+    struct st_str last_new = {0};
+    size_t new_count = add_other_rules(st_buf_str(&own), st_buf_str(&before),
+                                       st_buf_str(&published), &rules, &last_new);
     rules.failed |= own.failed || sent.failed || published.failed;
     *has_changed = !st_str_equal(st_buf_str(&before), st_buf_str(&rules));
     if (*has_changed || is_first || rules.failed)
         code = save_rules(s, &rules);
     if (code == STRATA_OK && new_count > 0 && !s->files->is_adopting)
-        code = tell_of_adoption(s, new_count);
+        code = tell_of_adoption(s, new_count, last_new);
 
     /* Nobody would ever update the set of an ephemeral clone. */
     bool publishes = records == s && st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
@@ -406,8 +412,10 @@ int st_former_rules_remove(strata *s)
 {
     bool is_removed;
     int code = st_folders_follow_ignore_rules(s); /* a line may have gone just now */
-    if (code == STRATA_OK)
-        code = decline(s, NULL, &is_removed);
+    if (code != STRATA_OK || s->files->has_added_exception)
+        return code;
+
+    code = decline(s, NULL, &is_removed);
     if (code == STRATA_OK && is_removed)
         st_lib_notice(s, "the lines that .gitignore has lost no longer keep files on this machine");
     return code;

@@ -4,6 +4,7 @@
 #include "api/files/inherited_files.h"
 #include "api/files/tracked/stored_text.h"
 #include "api/internal/front_sharing.h"
+#include "engine/store/log/lanes.h"
 
 /* Two texts are compared in blocks of this size. Bytes. */
 #define BLOCK_SIZE ((size_t)4096)
@@ -122,7 +123,9 @@ static void keep_changed_part(struct st_str *a, struct st_str *b)
 static bool is_screened(strata *s, const char *path)
 {
     const struct st_file_entry *e = st_files_entry(s, path);
-    return (e != NULL && e->is_whole) || st_path_is_in_whole_directory(s, path) ||
+    bool is_job =
+        st_log_is_ephemeral(&s->log); /* it tracks by name what others share as a folder */
+    return is_job || (e != NULL && e->is_whole) || st_path_is_in_whole_directory(s, path) ||
            st_files_is_whole_in_main_tree(s, path);
 }
 

@@ -592,6 +592,7 @@ int st_track_except(strata *s, const char *given)
     if (code != STRATA_OK)
         return code;
 
+    s->files->has_added_exception = true;
     if (is_pattern(s, given))
         code = st_lib_fail(s, ST_INVALID,
                            "'%.80s': --except takes a file or DIR/; put patterns in .gitignore",

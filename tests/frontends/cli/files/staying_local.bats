@@ -112,7 +112,7 @@ adopted() {
 
     echo later.md >>a/.gitignore
     syncs a
-    has "$(on b sync 2>&1)" "adopted 1 .gitignore rule"
+    has "$(on b sync 2>&1)" "adopted 1 .gitignore rule of other replicas, such as"
     put a/.gitignore other.md
     syncs a b
     for name in private/door.md sub/x/a.log later.md; do put "b/$name" code; done
@@ -232,4 +232,32 @@ adopted() {
     GIT_TRACE=$PWD/second on b sync
     grep -q push second
     run ! grep check-ignore second
+}
+
+@test "a deleted name that is back under an adopted rule does not make rm delete another file" {
+    for i in {1..9}; do put "a/n$i.md" "note $i"; done
+    put a/run.log first
+    share ./ --all
+    put a/.gitignore '*.log'
+    syncs a b
+    echo more >>b/run.log
+    syncs b
+    rm b/run.log
+    syncs b
+    put b/run.log again
+    syncs b
+    rm b/n2.md b/n3.md b/n5.md
+    syncs b a
+    same "$(echo a/n?.md)" "a/n1.md a/n4.md a/n6.md a/n7.md a/n8.md a/n9.md"
+}
+
+@test "adding an exception keeps the lines that .gitignore has lost" {
+    put a/.gitignore private/
+    put a/private/diary.md salary
+    share ./ --all
+    rm a/.gitignore
+    syncs a
+    on a track ./ --except drafts
+    syncs a
+    stays salary
 }

@@ -258,3 +258,12 @@ END
     try 0 sync
     cmp notes/1.md "$TOP/b/notes/1.md"
 }
+
+@test "a job screens a file that it tracks by name" {
+    job job --ephemeral
+    strata track notes/1.md
+    echo "ghp_$(printf 'A1b2%.0s' {1..9})" >>notes/1.md
+    try 3 sync
+    has "$stderr" "the change of notes/1.md was not sent"
+    run ! grep -a ghp_ <(git -C "$TOP/hub" cat-file --batch-all-objects --batch)
+}
