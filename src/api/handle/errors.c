@@ -152,15 +152,8 @@ void st_lib_notice(strata *s, const char *format, ...)
         return;
     va_list args;
     va_start(args, format);
-    char *text = s->notices[s->notice_count];
-    st_vformat_whole(text, sizeof s->notices[0], format, args);
+    st_vformat_whole(s->notices[s->notice_count++], sizeof s->notices[0], format, args);
     va_end(args);
-
-    /* A command may update a file several times, and so find the same thing again. */
-    for (size_t i = s->notice_next; i < s->notice_count; i++)
-        if (strcmp(s->notices[i], text) == 0)
-            return;
-    s->notice_count++;
 }
 
 void st_lib_withdraw_notices(strata *s, const char *path, const char *words)

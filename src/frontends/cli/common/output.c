@@ -8,6 +8,7 @@
 
 #include "actions/remote/local_or_remote.h"
 #include "base/os/utf8_snprintf.h"
+#include "base/util/alloc.h"
 
 #include <errno.h>
 #include <string.h>
@@ -192,11 +193,26 @@ void cli_warn(struct cli *c, const char *format, ...)
     va_end(args);
 }
 
+/* `texts` has a NUL after each. */
+static bool has_text(struct st_str texts, const char *text)
+{
+    while (texts.n > 0)
+        if (st_str_equal(st_take_until(&texts, '\0'), st_str_of(text)))
+            return true;
+    return false;
+}
+
 void cli_notices(struct cli *c)
 {
+    ST_AUTO(st_buf_release) struct st_buf shown = {.alloc = st_alloc_libc()};
     const char *notice;
     /* Once shown they are gone, so not even --quiet drops them. */
     while (c->s != NULL && (notice = strata_next_notice(c->s)) != NULL) {
+        /* A command may update a file several times, and so find the same thing again. */
+        if (has_text(st_buf_str(&shown), notice))
+            continue;
+        st_buf_add(&shown, notice, strlen(notice) + 1);
+
         bool quiet = c->quiet;
         c->quiet = false;
         cli_note(c, "%s", notice);
