@@ -483,7 +483,6 @@ int st_files_end(strata *s, int code)
         f->loaded = false;
     if (saved == STRATA_OK && f->is_busy && !f->was_interrupted)
         (void)st_file_remove(busy_mark(s).text);
-    st_files_journal_close(s);
     f->is_busy = f->has_asked_remotes = f->is_adopting = f->has_recorded_secrets = false;
     (void)st_map_release(&f->known_secrets);
     f->known_secrets = (struct st_map){0};

@@ -180,8 +180,6 @@ int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, 
 int st_files_read(strata *s, const char *path, struct st_buf *text, struct st_file_stamp *stamp);
 /* Cleans up after a process that died while it replaced a file. Needs the lock. */
 int st_files_recover(strata *s);
-/* At the end of an update: removes the journal, unless it names a file that needs recovery. */
-void st_files_journal_close(strata *s);
 
 /*
  * Replaces a file. `made_from` is the text that `text` was made from. ST_OK, or ST_CONFLICT:

@@ -3,9 +3,7 @@
  *
  * <home>/writing, while a file is being replaced:
  *   <path> <inode of the new text> <checksum of the new text> <of the text it was made from>
- * with tabs between them. st_files_recover() reads this journal. Creating and removing it would cost more than
- * writing a small file. So between two files a tab replaces its first byte, which makes it invalid, and
- * st_files_journal_close() removes it.
+ * with tabs between them. st_files_recover() reads this journal.
  */
 #include "api/files/files.h"
 
@@ -36,36 +34,16 @@ static void old_path(const char *beside, char out[ST_PATH_SIZE])
     snprintf(out, ST_PATH_SIZE, "%.*sold", (int)(strlen(beside) - 3), beside);
 }
 
-static struct st_pathname journal_path(const strata *s)
-{
-    return st_path_in(s->files->home, "writing");
-}
-
-/* Overwrites the start of the journal. Returns 0, or a negative errno value; then there is no journal. */
-static int journal_set(strata *s, struct st_str line)
-{
-    const struct st_env *env = s->log.env;
-    struct st_pathname path = journal_path(s);
-    int fd = env->open(env->ctx, path.text, ST_OPEN_WRITE | ST_OPEN_CREATE);
-    int result = fd >= 0 ? st_write_all(env, fd, line.p, line.n, 0) : fd;
-    if (fd >= 0)
-        env->close(env->ctx, fd);
-    if (result != 0)
-        env->unlink(env->ctx, path.text);
-    return result;
-}
-
 static enum st_code journal_write(strata *s, const struct st_file_entry *e,
                                   const struct st_replace *r, struct st_str text,
                                   struct st_str made_from, struct st_fault *fault)
 {
     char line[ST_PATH_SIZE + 128];
+    struct st_pathname path = st_path_in(s->files->home, "writing");
     int n =
         snprintf(line, sizeof line, "%s\t%" PRIu64 "\t%016" PRIx64 "\t%016" PRIx64 "\n", e->path,
                  r->new_inode, st_checksum(text.p, text.n), st_checksum(made_from.p, made_from.n));
-    int result = journal_set(s, (struct st_str){line, (size_t)n});
-    return result == 0 ? ST_OK
-                       : st_fail_system(fault, result, "cannot write %s", journal_path(s).text);
+    return st_file_put(s->log.env, path.text, (struct st_str){line, (size_t)n}, false, fault);
 }
 
 static void journal_end(strata *s, const char *beside)
@@ -75,7 +53,7 @@ static void journal_end(strata *s, const char *beside)
     old_path(beside, old);
     env->unlink(env->ctx, beside);
     env->unlink(env->ctx, old);
-    (void)journal_set(s, ST_STR("\t"));
+    env->unlink(env->ctx, st_path_in(s->files->home, "writing").text);
 }
 
 void st_files_displaced_done(strata *s, const char *path)
@@ -183,11 +161,10 @@ struct journal {
     uint64_t inode, text, made_from;
 };
 
-/* Removes an invalid journal. */
 static bool journal_read(strata *s, struct journal *j)
 {
     char line[sizeof j->path];
-    struct st_pathname path = journal_path(s);
+    struct st_pathname path = st_path_in(s->files->home, "writing");
     if (st_file_head(path.text, line, sizeof line) < 0)
         return false;
     if (sscanf(line, "%4095[^\t]\t%" SCNu64 "\t%" SCNx64 "\t%" SCNx64, j->path, &j->inode, &j->text,
@@ -195,12 +172,6 @@ static bool journal_read(strata *s, struct journal *j)
         return true;
     s->log.env->unlink(s->log.env->ctx, path.text);
     return false;
-}
-
-void st_files_journal_close(strata *s)
-{
-    struct journal unfinished;
-    (void)journal_read(s, &unfinished);
 }
 
 /* Treats a displaced, unread text as if it had just been found in the file. */
