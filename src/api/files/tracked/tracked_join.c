@@ -248,8 +248,13 @@ static int find_past(strata *s, const char *path, struct st_str bytes, bool merg
     if (code != STRATA_OK)
         return code;
 
-    if (merges && t.now.edits > 1 && (code = st_files_begin(s)) == STRATA_OK)
+    bool has_concurrent_saves = t.now.edits > 1;
+    if (merges && has_concurrent_saves) {
+        code = st_files_begin(s);
+        if (code != STRATA_OK)
+            return code;
         code = st_files_end(s, st_tracked_reconcile(&t));
+    }
     return code == STRATA_OK ? compare_with_past(&t, bytes, out) : code;
 }
 
