@@ -1,6 +1,7 @@
 /* init.c - making a workspace, or joining one. */
 #include "api/workspace.h"
 
+#include "api/earlier_job.h"
 #include "api/internal/service_joining.h"
 #include "api/ledger_file.h"
 #include "api/remote_ledger_sync.h"
@@ -104,6 +105,8 @@ static enum st_code init_locked(uint64_t replica, uint64_t workspace, strata_ini
                                         workspace == 0, fault);
     if (code == ST_OK)
         code = note_join(result, fault);
+    if (code == ST_OK && st_replica_is_ephemeral(replica))
+        code = st_job_remember(state, fault);
     if (code == ST_OK)
         code = st_log_create(st_env_posix(), st_alloc_libc(), state, &id, fault);
     result->created = code == ST_OK;
@@ -264,6 +267,17 @@ static enum st_code init_state(const char *dir, const strata_init_options *optio
     return code == ST_OK ? init_report(result->state_dir, result, fault) : code;
 }
 
+static enum st_code end_earlier_job(const char *dir, const strata_init_options *options,
+                                    const char *state, struct st_fault *fault)
+{
+    if (options->dry_run || !st_is_state(state))
+        return ST_OK;
+
+    ST_AUTO(st_fd_close) int fd = -1;
+    enum st_code code = init_lock(state, &fd, fault);
+    return code == ST_OK ? st_earlier_job_end(dir, state, options->network_ms, fault) : code;
+}
+
 /* After `--new`, or if the workspace was made before the file arrived. */
 static void warn_of_other_ledger(const char *dir, const strata_init_result *result,
                                  struct st_fault *warning)
@@ -313,6 +327,8 @@ int st_init_state(const char *dir, const strata_init_options *options, uint64_t 
         code = st_lib_state_of(NULL, options->state_dir, result->state_dir, &fault);
     else if (code == ST_OK)
         code = st_find_state(dir, true, result->state_dir, &fault);
+    if (code == ST_OK && st_replica_is_ephemeral(replica))
+        code = end_earlier_job(dir, options, result->state_dir, &fault);
     if (code != ST_OK)
         return st_lib_error_of(error, &fault);
     bool dry = ST_HAS(options, dry_run) && options->dry_run;

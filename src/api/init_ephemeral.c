@@ -2,6 +2,7 @@
 #include "api/internal/ephemeral_clone.h"
 
 #include "api/coordination/ledger_access.h"
+#include "api/coordination/unsent_results.h"
 #include "api/handle/ephemeral_writing.h"
 #include "api/internal/ledger_home.h"
 #include "api/remote_ledger_sync.h"
@@ -80,6 +81,8 @@ static int join(strata *s, const strata_init_options *options, strata_init_resul
 /* No lasting replica may be online to do this. A failure does not stop the job. */
 static void do_upkeep(strata *s, const char *remote, strata_error *warning)
 {
+    (void)st_unsent_results_send(s);
+
     const char *failed = NULL;
     if (st_lib_redact_for_jobs(s, remote) != STRATA_OK)
         failed = "a redaction";

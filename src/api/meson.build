@@ -13,6 +13,7 @@ subdir('cluster')
 
 library_sources += files(
   'doctor.c',
+  'earlier_job.c',
   'epochs.c',
   'git_remotes.c',
   'init.c',

@@ -3,6 +3,7 @@
 #include "api/files/tracked/erased_paths.h"
 #include "api/files/tracked/tracked_differences.h"
 #include "api/files/tracked/tracked_rules.h"
+#include "api/internal/ephemeral_clone.h"
 #include "api/internal/file_history.h"
 #include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
@@ -69,6 +70,10 @@ static int update_locked(strata *s, struct untracked_edits *edits)
     if (s->files->registry.count > 0)
         st_files_update_locked(s, 0);
     drop_failed_entries(&s->files->registry);
+
+    const struct st_fault *failed_push = &s->files->drafts.failure;
+    if (code == STRATA_OK && failed_push->code != ST_OK)
+        code = st_lib_fault(s, failed_push);
     return code;
 }
 
@@ -137,6 +142,28 @@ static int check_queue(strata *s)
     return st_lib_hint(s, "run `strata share --yes`");
 }
 
+static int check_all_sent(strata *s)
+{
+    int code = check_held_edits(s);
+    if (code == STRATA_OK)
+        code = check_queue(s);
+    st_git_head_close(s);
+    return code;
+}
+
+int st_job_send_edits(strata *s)
+{
+    if (!st_clone_is_ephemeral(s))
+        return STRATA_OK;
+
+    int code = st_files_list(s);
+    if (code != STRATA_OK || !st_files_is_main_worktree(s))
+        return code;
+
+    code = record_edits(s);
+    return code == STRATA_OK ? check_all_sent(s) : code;
+}
+
 /* --- the sync --------------------------------------------------------------------------------- */
 
 struct job_recording {
@@ -202,9 +229,5 @@ int st_sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync
         out->sent = st_git_ledger_take_written_count(s->ledger);
     if (ledger->ends != NULL)
         ledger->ends->report->sent.count = out->sent;
-    code = check_held_edits(s);
-    if (code == STRATA_OK)
-        code = check_queue(s);
-    st_git_head_close(s);
-    return code;
+    return check_all_sent(s);
 }

@@ -34,6 +34,7 @@ program_alone() {
     *) STRATA=$PWD/${STRATA:?path of the program} ;;
     esac
     unset STRATA_DIR STRATA_STATE_DIR STRATA_AGENT GIT_DIR GIT_WORK_TREE CLAUDE_ENV_FILE CI GITHUB_RUN_ID CI_JOB_ID
+    unset GITHUB_RUN_ATTEMPT GITHUB_JOB
     unset "${!CLAUDE@}" "${!CODEX_@}" "${!COPILOT_@}" "${!GEMINI_@}" "${!OPENCODE@}" "${!CURSOR_@}" "${!STRATA_OPEN@}"
 }
 

@@ -5,9 +5,13 @@
 #include "strata.h"
 
 /* Like strata_init(), but it also receives the workspace, whose ledger has to be on a remote of the clone.
- * In an ephemeral clone, it fetches, and takes the new name. */
+ * A new job replaces the clone of an earlier one. The same job only fetches, and takes the new name. */
 int st_init_ephemeral(const char *dir, const strata_init_options *options,
                       strata_init_result *result, strata_error *error);
+
+/* Sends a job's edits of shared files as its sync would, without receiving first. Fails if one stays unsent.
+ * Does nothing in a lasting clone, or in a linked worktree. Accepts NULL. */
+int st_job_send_edits(strata *s);
 
 /* Also accepts NULL. */
 bool st_clone_is_ephemeral(const strata *s);

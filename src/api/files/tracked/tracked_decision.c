@@ -236,6 +236,8 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
     const char *emptied = find_directory(survey, f, LOSES_MOST);
     if (directory != NULL && f->git.is_sparse)
         return ask_about(directory, "Git's sparse checkout leaves them out");
+    if (f->git.was_cleaned)
+        return order_to(ST_ACTION_SHOW, "Git has cleaned the job's checkout");
     if (directory != NULL && survey->update->head_moved)
         return ask_about(directory, "Git has moved HEAD");
     if (directory != NULL && f->held_move != NULL)

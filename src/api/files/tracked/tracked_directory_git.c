@@ -263,9 +263,38 @@ int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count)
     return st_map_release(&states) ? code : st_lib_no_memory(s);
 }
 
-static bool has_git_records(const strata *s)
+/* A job stages each uncommitted shared file, and `rm` leaves it in the index. But a reset or a forced checkout
+ * takes all such files out of the index. On a detached HEAD, that is the only trace. */
+int st_git_observe_cleaning(strata *s, bool head_moved, struct st_file_facts *files, size_t count)
 {
-    return st_exists(st_path_in(s->log.dir, "git-records").text);
+    bool has_committed = !head_moved && st_git_head_mark(s) != s->files->registry.git_mark;
+    if (!st_log_is_ephemeral(&s->log) || has_committed)
+        return STRATA_OK;
+
+    /* Without a commit, Git fails, and has nothing to reset to. */
+    ST_AUTO(st_buf_release) struct st_buf added = st_buf_new(), paths = st_buf_new();
+    const char *const args[] = {"diff-index", "--cached", "--diff-filter=A", "HEAD", "--", NULL};
+    if (run_git(s, &(struct st_git_call){args, .out = &added}) != STRATA_OK || added.n > 0)
+        return STRATA_OK;
+
+    struct st_map committed = {0};
+    list_deleted(s, &paths);
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
+        *st_map_at(&committed, 0, st_take_until(&rest, '\0')) = 1;
+
+    for (struct st_file_facts *f = files; f < files + count; f++) {
+        f->git.was_cleaned =
+            f->disk == ST_DISK_VANISHED && st_map_get(&committed, 0, st_str_of(f->path)) == 0;
+        if (f->git.was_cleaned) /* so that it is staged again */
+            st_files_entry(s, f->path)->is_new = true;
+    }
+    return st_map_release(&committed) && !paths.failed ? STRATA_OK : st_lib_no_memory(s);
+}
+
+/* Where records travel with commits, that is for `git pull`. In a job, it is for `git clean`. */
+static bool stages_shared_files(const strata *s)
+{
+    return st_log_is_ephemeral(&s->log) || st_exists(st_path_in(s->log.dir, "git-records").text);
 }
 
 void st_git_await_index(strata *s)
@@ -305,7 +334,7 @@ static bool is_decided(strata *s, const char *path)
  * runs no merge driver, and the unmerged file blocks each later pull. */
 void st_git_settle_autostash(strata *s)
 {
-    if (!has_git_records(s) || st_git_is_merging(s))
+    if (!stages_shared_files(s) || st_git_is_merging(s))
         return;
 
     ST_AUTO(st_buf_release) struct st_buf stages = st_buf_new(), decided = st_buf_new();
@@ -377,7 +406,7 @@ static void stage_deletions(strata *s)
         if (has_gone && st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
             st_buf_add(&paths, e->path, strlen(e->path) + 1);
     }
-    if (paths.n > 0 && has_git_records(s) && update_index(s, &paths) != STRATA_OK)
+    if (paths.n > 0 && stages_shared_files(s) && update_index(s, &paths) != STRATA_OK)
         st_lib_notice(s,
                       "run `git add` for the deleted files, or `git pull` may bring them back: %s",
                       s->error.message);
@@ -394,7 +423,7 @@ void st_git_stage_new_files(strata *s)
         e->is_new = e->cuts_unshown = false;
     }
 
-    bool is_wanted = paths.count > 0 && has_git_records(s);
+    bool is_wanted = paths.count > 0 && stages_shared_files(s);
     if (is_wanted && stage(s, &paths) != STRATA_OK)
         st_lib_notice(s, "run `git add` for the new shared files, or they may block `git pull`: %s",
                       s->error.message);

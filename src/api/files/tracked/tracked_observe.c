@@ -532,5 +532,7 @@ int st_update_observe(strata *s, struct st_file_facts *files, size_t count,
         return STRATA_OK;
 
     code = st_git_observe_sparse(s, files, count);
+    if (code == STRATA_OK)
+        code = st_git_observe_cleaning(s, update->head_moved, files, count);
     return code == STRATA_OK ? st_held_moves_observe(s, files, count) : code;
 }

@@ -10,6 +10,14 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+bool st_state_is_ephemeral(const struct st_env *env, const struct st_alloc *alloc, const char *dir)
+{
+    struct st_log log = {.env = env, .alloc = alloc};
+    struct st_identity identity;
+    return st_identity_read(&log, dir, &identity) == ST_OK &&
+           st_replica_is_ephemeral(identity.replica);
+}
+
 enum st_code st_lane_view(struct st_log *log, struct st_vector *out)
 {
     enum st_code code = st_log_context(log, out);

@@ -14,6 +14,9 @@ static inline bool st_log_is_ephemeral(const struct st_log *log)
     return st_replica_is_ephemeral(log->identity.replica);
 }
 
+/* Reads only the identity, so it also works for a state that cannot be opened. */
+bool st_state_is_ephemeral(const struct st_env *env, const struct st_alloc *alloc, const char *dir);
+
 /* Fills *out with all that the clone has, without its own epochs. */
 enum st_code st_lane_view(struct st_log *log, struct st_vector *out);
 
@@ -46,7 +49,7 @@ enum st_code st_lane_pack(struct st_log *log, const struct st_lane_write *write,
 /* The checksum of a record, also if the snapshot ends with it. 0: it is not known. */
 enum st_code st_lane_checksum(struct st_log *log, struct st_dot dot, uint64_t *out);
 
-/* The next job in the same checkout gives the clone its own name. */
+/* A job that resumes the clone may give it another name. */
 enum st_code st_lane_rename_clone(struct st_log *log, const char *name);
 
 #endif

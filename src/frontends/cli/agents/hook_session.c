@@ -8,6 +8,7 @@
 
 #include "actions/output/job_instructions.h"
 #include "actions/output/summaries/prime.h"
+#include "api/internal/ephemeral_clone.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/saved_outcomes.h"
 #include "frontends/cli/agents/client_setup.h"
@@ -44,6 +45,18 @@ bool hook_shares_name(const struct hook *h)
 {
     const strata_session *x = &h->c->session;
     return h->parent == NULL && x->sub != NULL && (x->id == NULL || strcmp(x->sub, x->id) != 0);
+}
+
+bool hook_send_job_edits(struct hook *h)
+{
+    if (st_job_send_edits(h->c->s) == STRATA_OK)
+        return true;
+
+    (void)fprintf(h->say,
+                  "Strata: an edit of a shared file is not sent yet: %s. Run `strata sync` "
+                  "before you stop, or the edit is lost with this job.\n",
+                  strata_last_error(h->c->s)->message);
+    return false;
 }
 
 /* --- start and end ---------------------------------------------------------------------------- */
@@ -141,6 +154,8 @@ void hook_session_end(struct hook *h)
     (void)st_file_remove(note_path(h, "idle"));
     (void)st_file_remove(note_path(h, "alone"));
     strata_session_end(c->s, &c->session);
+    if (st_job_send_edits(c->s) != STRATA_OK)
+        cli_warn(c, "end this job with `strata sync`: %s", strata_last_error(c->s)->message);
 
     /* The background process frees the claims and reservations of a session that has ended. */
     if (st_lib_is_slow(c->s))
@@ -167,9 +182,12 @@ void hook_stop(struct hook *h)
         return;
     if (h->c->s != NULL)
         strata_agent_tool_call(h->c->s, NULL, false);
+    if (!asked && !hook_send_job_edits(h))
+        h->verdict = HOOK_CONTINUES;
+
     const char *id = asked || is_under_work() ? NULL : held_task(h);
     if (id == NULL || st_task_waits_for_remote(h->c->s, id)) {
-        if (h->parent != NULL)
+        if (h->parent != NULL && h->verdict != HOOK_CONTINUES)
             hook_session_end(h);
         return;
     }

@@ -175,7 +175,8 @@ void hook_post_tool(struct hook *h)
             (void)strata_beat(s, NULL);
         /* Records the edit as this agent's, before another agent's command finds it. */
         hook_each_file(h, record_write);
-        (void)strata_files_update(s, 0, NULL);
+        if (hook_send_job_edits(h))
+            (void)strata_files_update(s, 0, NULL);
         h->c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
         if (h->dialect->takes_no_text_before_call)
             hook_each_file(h, warn_if_reserved);
