@@ -31,6 +31,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
     ST_ASSERT(st_git_batch_parse(st_buf_str(&text), &again) == ST_OK);
     ST_ASSERT(memcmp(&batch.header, &again.header, sizeof batch.header) == 0);
     ST_ASSERT(st_str_equal(batch.name, again.name) && st_str_equal(batch.entries, again.entries));
+    ST_ASSERT(st_str_equal(batch.jobs, again.jobs));
     ST_ASSERT(st_str_equal(batch.ends, again.ends) && st_str_equal(batch.parcel, again.parcel));
     return 0;
 }

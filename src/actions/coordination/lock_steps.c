@@ -2,6 +2,7 @@
 #include "actions/coordination/ledger_actions.h"
 
 #include "actions/dispatch/access_token_scope.h"
+#include "actions/output/evidence.h"
 #include "api/internal/remote_ledger.h"
 
 #include <inttypes.h>
@@ -240,12 +241,15 @@ static int visit_lock(void *arg, const strata_lock *lock)
     struct action_call *call = arg;
     if (!action_list_next(call))
         return 1;
-    if (call->out == NULL)
-        return action_list_append(call, lock_json(lock));
 
-    say_line(call->out, "%s: held by %s, token %" PRIu64 ", for another %s",
+    struct st_job_evidence job = st_lock_job(call->s, lock->name);
+    if (call->out == NULL)
+        return action_list_append(call, out_with_job(lock_json(lock), job));
+
+    const char *in = job.name[0] != '\0' ? ", in the CI job " : "";
+    say_line(call->out, "%s: held by %s, token %" PRIu64 ", for another %s%s%s",
              say_name(lock->name).text, out_holder(lock->holder), lock->token,
-             say_span(lock->left_ms).text);
+             say_span(lock->left_ms).text, in, job.name);
     return 0;
 }
 

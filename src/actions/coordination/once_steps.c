@@ -103,10 +103,14 @@ static int once_begin(struct action_call *call)
     if (code != STRATA_OK)
         return code;
 
+    json_t *pruned = NULL;
+    if (answer.answer == STRATA_OP_PRUNED)
+        pruned = json_integer(st_pruned_outcome(call->s, &request));
+
     bool is_known = answer.operation.state != STRATA_OP_UNKNOWN;
     json_t *operation = is_known ? out_json_operation(&answer.operation) : json_null();
-    return action_pack(call, "{s:i,s:I,s:o}", "answer", answer.answer, "token",
-                       (json_int_t)answer.token, "operation", operation);
+    return action_pack(call, "{s:i,s:I,s:o,s:o*}", "answer", answer.answer, "token",
+                       (json_int_t)answer.token, "operation", operation, "pruned", pruned);
 }
 
 static int once_retry(struct action_call *call)

@@ -258,8 +258,17 @@ static int op_machine_off(struct action_call *call)
     if (code != STRATA_OK)
         return code;
 
-    action_note(call, "%s can now be settled: strata op settle", key);
-    return action_pack(call, "{s:s}", "key", key);
+    json_t *result = out_with_job(json_pack("{s:s}", "key", key), st_operation_job(call->s, key));
+    struct say_words job = out_job_words(result);
+    if (job.text[0] != '\0')
+        action_note(call, "unless it pushes again, this CI job counts as gone: %s", job.text);
+
+    strata_operation now;
+    if (strata_op_get(call->s, key, &now) == STRATA_OK && now.state == STRATA_OP_PROPOSED)
+        action_note(call, "%s had not started: the next caller of the key runs it", key);
+    else
+        action_note(call, "%s can now be settled: strata op settle", key);
+    return action_result(call, result);
 }
 
 /* The help lists this with the commands for several machines, so it has a table of its own. */
@@ -267,14 +276,17 @@ const struct action op_machine_actions[] = {
     {
         .name = "op machine-off",
         .params = {&param_op_key, &param_ledger_evidence, &param_by},
-        .offered = TO_CLI,
+        .offered = TO_CLI | TO_PAGE,
         .who = WHO_PEOPLE,
         .run = op_machine_off,
         .summary = "state that an operation's machine is off (operators only)",
         .details = "If a cluster loses a machine, its operations are in doubt. They may still run "
                    "there, so Strata refuses to settle them as failed or for a retry. This command "
                    "ends that refusal. A machine that only sleeps is not off: its command goes on "
-                   "when it wakes.",
+                   "when it wakes.\n\n"
+                   "For an operation of a CI job (`init --ephemeral`), it works at once. So check "
+                   "first that the job has ended. It fetches, and shows when the job last pushed. "
+                   "If the job pushes again, `op settle` is refused again.",
         .examples = {{"strata op machine-off mail-7 --evidence \"its power supply is dead\"",
                       "then settle it"}},
     },

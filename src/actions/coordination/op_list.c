@@ -156,6 +156,9 @@ static void op_show_text(struct action_call *call, FILE *f)
     put_member(f, call->result, "directory", "directory");
     put_member(f, call->result, "task", "task");
     put_member(f, call->result, "asked_by", "asked by");
+    struct say_words job = out_job_words(call->result);
+    if (job.text[0] != '\0')
+        say_line(f, "CI job: %s; its log has the output", job.text);
     say_line(f, "class %s, token %" PRIu64 ", attempts %u, runs %u",
              out_json_get(call->result, "class"), operation->token, operation->attempts,
              operation->runs);
@@ -171,6 +174,8 @@ static void op_show_text(struct action_call *call, FILE *f)
         ledger_put_output(f, (struct st_str){operation->result, operation->result_size});
     else
         put_last_lines(f, json_object_get(call->result, "output"));
+    if (out_result_is_cut(operation) && job.text[0] != '\0')
+        say_line(f, "[cut here; the log of %s has the end]", out_json_get(call->result, "job"));
 }
 
 const struct action op_list_actions[] = {

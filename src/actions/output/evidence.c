@@ -3,6 +3,7 @@
 
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/once_advice.h"
+#include "base/os/utf8_snprintf.h"
 #include "base/pure/base64.h"
 #include "base/util/alloc.h"
 
@@ -80,6 +81,28 @@ json_t *out_json_repaired(struct st_str bytes)
     return text.failed ? NULL : json_stringn(st_buf_text(&text), text.n);
 }
 
+json_t *out_with_job(json_t *object, struct st_job_evidence job)
+{
+    if (job.name[0] != '\0')
+        object = out_json_set(object, "job", out_json_repaired(st_str_of(job.name)));
+    if (job.pushed_ms != 0)
+        object = out_json_set(object, "job_pushed_at", out_json_time(job.pushed_ms));
+    return object;
+}
+
+struct say_words out_job_words(const json_t *object)
+{
+    struct say_words words;
+    const char *job = out_json_get(object, "job");
+    uint64_t pushed_ms = out_json_get_ms(object, "job_pushed_at");
+    if (pushed_ms != 0)
+        st_format_whole(words.text, sizeof words.text, "%s, which last pushed %s", job,
+                        say_age(pushed_ms).text);
+    else
+        st_format_whole(words.text, sizeof words.text, "%s", job);
+    return words;
+}
+
 /* Takes the members. */
 static int add_members(json_t *object, json_t *members)
 {
@@ -93,9 +116,11 @@ int out_add_description(strata *s, json_t *operation)
     int code = key != NULL ? strata_op_describe(s, key, &d) : STRATA_NO_MEMORY;
     if (code != STRATA_OK)
         return code;
-    return add_members(operation, json_pack("{s:o,s:s,s:s,s:s}", "command",
-                                            out_json_repaired(st_str_of(d->command)), "directory",
-                                            d->directory, "task", d->task, "asked_by", d->agent));
+
+    json_t *members =
+        json_pack("{s:o,s:s,s:s,s:s}", "command", out_json_repaired(st_str_of(d->command)),
+                  "directory", d->directory, "task", d->task, "asked_by", d->agent);
+    return add_members(operation, out_with_job(members, st_operation_job(s, key)));
 }
 
 int out_add_output(strata *s, int kind, const char *name, json_t *object)

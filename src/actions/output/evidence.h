@@ -3,6 +3,8 @@
 #define ST_OUTPUT_EVIDENCE_H
 
 #include "actions/output/json.h"
+#include "actions/output/print_lines.h"
+#include "api/internal/job_evidence.h"
 #include "engine/strong/rules/once_result.h"
 
 json_t *out_json_base64(const void *bytes, size_t n); /* RFC 4648 */
@@ -17,9 +19,14 @@ bool out_result_is_cut(const strata_operation *o);
 json_t *out_json_operation(const strata_operation *o);
 json_t *out_json_command(const strata_command *k); /* of the ledger */
 
+/* Adds job and job_pushed_at, if they are known. Takes and returns the object. */
+json_t *out_with_job(json_t *object, struct st_job_evidence job);
+/* Those members for people; "": the object has none. */
+struct say_words out_job_words(const json_t *object);
+
 /* Both add members to an object, and return a code of strata.h. */
 
-/* To an operation: command, directory, task, asked_by. */
+/* To an operation: command, directory, task, asked_by, and its job. */
 int out_add_description(strata *s, json_t *operation);
 /* output, output_cut. A byte that is not text becomes U+FFFD. kind: STRATA_OUTPUT_... */
 int out_add_output(strata *s, int kind, const char *name, json_t *object);

@@ -105,6 +105,9 @@ static json_t *outcome_of(const strata_operation *o)
     struct st_once_result result;
     if (!out_once_result(o, &result))
         return out_json_line("nothing happened: %s", o->evidence);
+    if (result.cut)
+        return out_json_line("exit code %d; the end of its output is not in the ledger",
+                             result.exit);
 
     struct st_str said = last_line(result.err.n > 0 ? result.err : result.out);
     json_auto_t *text = out_json_repaired(said);
@@ -132,6 +135,7 @@ static int describe_failure(strata *s, struct found_case *c, size_t index)
     const char *key = out_json_get(operation, "key");
     case_show(c, "operation", key);
     case_show(c, "command", out_json_get(operation, "command"));
+    case_show(c, "CI job", out_json_get(operation, "job"));
     case_show(c, "outcome", json_string_value(outcome));
 
     char name[32] = "again", label[STRATA_NAME_SIZE_MAX + 32];

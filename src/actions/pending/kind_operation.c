@@ -23,6 +23,13 @@ static const struct case_answer doubt_answers[] = {
      .input = HOW_KNOWN},
     {0},
 };
+static const struct case_answer job_answers[] = {
+    {"machine-off",
+     "First: the job is gone",
+     {{"op", "machine-off"}, .options = {"--evidence", "TEXT"}},
+     .input = HOW_KNOWN},
+    {0},
+};
 static const struct case_answer approval_answers[] = {
     {"approve",
      "Approve",
@@ -102,9 +109,16 @@ int operation_case_describe(strata *s, struct found_case *c)
     case_show(c, "command", command[0] != '\0' ? command : "(not recorded)");
     case_show(c, "directory", out_json_get(o, "directory"));
     case_show(c, "asked by", out_json_get(o, "asked_by"));
-    if (json_is_true(json_object_get(o, "alive")))
+    case_show(c, "CI job", out_job_words(o).text);
+
+    bool awaits_job = c->kind == CASE_DOUBT && st_operation_awaits_job(s, c->subject);
+    if (awaits_job)
+        case_show(c, "note", "it may still run; see the job's log, which has the output");
+    else if (json_is_true(json_object_get(o, "alive")))
         case_show(c, "note", "one of its processes still runs; end that first");
     case_offer(c, c->kind == CASE_DOUBT ? doubt_answers : approval_answers);
+    if (awaits_job)
+        case_offer(c, job_answers);
     case_say_meanwhile(c,
                        c->kind == CASE_DOUBT ? "Its callers get no result." : "It does not run.");
     return case_show_output(s, c, STRATA_OUTPUT_OPERATION);

@@ -11,6 +11,7 @@
 #define ST_CLI_REMOTE_REACH_H
 
 #include "actions/output/prompt.h"
+#include "api/internal/job_evidence.h"
 
 #include <jansson.h>
 
@@ -31,6 +32,8 @@ int reach_op_period_key(strata *s, const char *key, int per, const char *zone,
 /* For a server, the request needs a term. If the operation is to run, *left_ms is what is left of it. */
 int reach_op_begin(strata *s, const strata_op_request *request, strata_op_answer *answer,
                    uint64_t *left_ms);
+/* Right after that call has answered STRATA_OP_PRUNED. */
+enum st_pruned_outcome reach_op_pruned(strata *s, const strata_op_request *request);
 int reach_op_renew(strata *s, const char *key, uint64_t token, uint64_t term_ms);
 int reach_op_report(strata *s, const char *key, uint64_t token, struct st_str result, int executor);
 int reach_op_refuse(strata *s, const char *key, uint64_t token, const char *proof, int executor);

@@ -200,6 +200,15 @@ int reach_op_begin(strata *s, const strata_op_request *request, strata_op_answer
     return STRATA_OK;
 }
 
+enum st_pruned_outcome reach_op_pruned(strata *s, const strata_op_request *request)
+{
+    if (s != NULL)
+        return st_pruned_outcome(s, request);
+
+    uint64_t outcome = out_json_get_u64(step_result(), "pruned");
+    return outcome <= ST_PRUNED_MISMATCH ? (enum st_pruned_outcome)outcome : ST_PRUNED_UNKNOWN;
+}
+
 int reach_op_renew(strata *s, const char *key, uint64_t token, uint64_t term_ms)
 {
     if (s != NULL)

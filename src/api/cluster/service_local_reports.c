@@ -10,6 +10,7 @@
 #include "api/coordination/operations.h"
 #include "api/handle/background_wake.h"
 #include "api/tasks/tasks.h"
+#include "engine/strong/ledger/ledger_notes.h"
 
 static bool renewal_is_asked(strata *s, const struct st_lease *lease)
 {
@@ -148,7 +149,11 @@ static enum st_code add_ended_run(void *arg, const struct st_operation *o)
     struct st_command c = {.kind = ST_CMD_LAPSE, .key = o->key, .token = o->token};
     if (e->request.count + 2 > ST_REQUEST_COMMANDS_MAX)
         return ST_SCAN_STOP;
-    enum st_run_state run = st_operation_run(e->s, o);
+
+    /* Only its heartbeats show that a job lives although an operator has declared it gone. */
+    struct st_operation restored = *o;
+    (void)st_job_restore_run(e->s->ledger, &restored);
+    enum st_run_state run = st_operation_run(e->s, &restored);
     e->progress->has_commands |= run == ST_RUN_ALIVE;
     if (o->run == 0 || run != ST_RUN_ENDED)
         return ST_OK;

@@ -1,7 +1,7 @@
 /*
  * dead_jobs.h - records that what dead ephemeral clones held has ended.
  *
- * A fresh clone tells that from the times of their entries and pushes. An archive drops both, and the wait would begin anew.
+ * A fresh clone tells that from the times of their entries. An archive drops those, and the wait would begin anew.
  */
 #ifndef ST_DEAD_JOBS_H
 #define ST_DEAD_JOBS_H

@@ -4,6 +4,16 @@
 #include "api/coordination/earlier_entries.h"
 #include "api/handle/background_wake.h"
 #include "engine/store/log/lanes.h"
+#include "engine/strong/ledger/ledger_notes.h"
+
+#include <stdlib.h>
+
+/* GitHub gives a rerun the id of the first run, but a log of its own. 0: unknown. */
+static uint64_t run_attempt(void)
+{
+    const char *attempt = getenv("GITHUB_RUN_ATTEMPT");
+    return attempt != NULL ? strtoull(attempt, NULL, 10) : 0;
+}
 
 int st_lib_ledger_code(strata *s, enum st_code code)
 {
@@ -34,6 +44,8 @@ int st_lib_ledger_open(strata *s)
     if (code != ST_OK)
         return st_lib_fault(s, &fault);
     st_ledger_set_tag(s->ledger, s->request.tag);
+    if (st_log_is_ephemeral(&s->log))
+        st_ledger_set_job(s->ledger, s->log.identity.name, run_attempt());
     st_ledger_set_host(s->ledger, s->git_host, s, &s->log);
     if (opened_joined(s))
         return STRATA_OK;

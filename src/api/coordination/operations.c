@@ -9,7 +9,9 @@
 
 #include "api/coordination/spending.h"
 #include "api/coordination/unsent_results.h"
+#include "api/internal/job_evidence.h"
 #include "base/os/trace.h"
+#include "engine/strong/ledger/ledger_notes.h"
 
 #define XXH_INLINE_ALL
 #include <xxhash.h>
@@ -414,6 +416,26 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
         ST_TRACE("once: %s does not run: the request failed (%s)", request->key,
                  strata_code_name(code));
     return code;
+}
+
+enum st_pruned_outcome st_pruned_outcome(strata *s, const strata_op_request *request)
+{
+    struct st_command propose =
+        propose_of(&(struct begin){.request = request, .spends = request->budget != NULL});
+    enum st_operation_state state;
+    uint64_t ended_ms, parameters = 0, exit_code = 0;
+    if (st_ledger_peek(s->ledger) != ST_OK)
+        return ST_PRUNED_UNKNOWN;
+
+    enum st_code code = st_pruned_read(st_ledger_rules(s->ledger), propose.key, &state, &ended_ms);
+    if (code == ST_OK && state == ST_OPERATION_COMMITTED)
+        code = st_pruned_note_read(s->ledger, propose.key, &parameters, &exit_code);
+    st_ledger_end(s->ledger);
+    if (code != ST_OK)
+        return ST_PRUNED_UNKNOWN;
+    if (state != ST_OPERATION_COMMITTED || exit_code != 0)
+        return ST_PRUNED_FAILURE;
+    return parameters == propose.parameters[0] ? ST_PRUNED_SUCCESS : ST_PRUNED_MISMATCH;
 }
 
 /* --- ending ----------------------------------------------------------------------------------- */

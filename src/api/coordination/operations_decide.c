@@ -4,6 +4,9 @@
  */
 #include "api/coordination/operations.h"
 
+#include "api/internal/job_evidence.h"
+#include "engine/core/ephemeral.h"
+
 #include <stdio.h>
 
 /* --- persons ---------------------------------------------------------------------------------- */
@@ -31,14 +34,20 @@ static int person_refused(strata *s, const struct st_command *c, const char *wha
     return st_lib_hint(s, "only an operation that waits for approval can be approved or rejected");
 }
 
-static int by_person(strata *s, struct st_command *c, const char *what)
+static int check_decision(strata *s, const struct st_command *c)
 {
-    struct st_ledger_result result;
     int code = st_lib_name(s, "key", c->key.p);
     if (code == STRATA_OK)
         code = st_lib_text_check(s, "operator's name", c->person.p, true);
     if (code == STRATA_OK)
         code = st_lib_text_check(s, "reason or evidence", c->evidence.p, c->kind != ST_CMD_APPROVE);
+    return code;
+}
+
+static int by_person(strata *s, struct st_command *c, const char *what)
+{
+    struct st_ledger_result result;
+    int code = check_decision(s, c);
     if (code == STRATA_OK)
         code = st_lib_ledger_open(s);
     if (code == STRATA_OK)
@@ -69,11 +78,38 @@ static int may_run_there(strata *s, const struct st_operation *o, bool lost)
     return st_lib_recommend(s, "op machine-off");
 }
 
-/* Reads the operation to settle. If its executor is dead, records the lapse. */
-static int settle_prepare(strata *s, const char *key, bool happened, size_t result_size,
-                          struct st_operation *known)
+static bool is_open_in_other_job(strata *s, const struct st_operation *o)
+{
+    bool is_open = o->state == ST_OPERATION_GRANTED || o->state == ST_OPERATION_EXECUTING ||
+                   o->state == ST_OPERATION_IN_DOUBT;
+    return is_open && o->token != 0 && st_machine_is_ephemeral(o->machine) &&
+           !st_ledger_is_own(s->ledger, o->machine);
+}
+
+bool st_operation_awaits_job(strata *s, const char *key)
 {
     strata_operation o;
+    struct st_operation known;
+    return st_operation_look(s, key, &o, &known) == STRATA_OK && is_open_in_other_job(s, &known) &&
+           (o.alive || known.run != 0);
+}
+
+static int may_run_in_job(strata *s, const char *key)
+{
+    st_lib_fail(s, ST_UNAVAILABLE, "%s may still run in the CI job %s", key,
+                st_operation_job(s, key).name);
+    st_lib_hint_format(
+        s,
+        "if the job is gone, an operator can say so with `strata op machine-off %s`, and then "
+        "settle the operation; a later push of the job cancels that statement",
+        st_lib_shell_word(s, key));
+    return st_lib_recommend(s, "op machine-off");
+}
+
+/* Reads the operation to settle. If its executor is dead, records the lapse. */
+static int settle_read(strata *s, const char *key, size_t result_size, strata_operation *o,
+                       struct st_operation *known)
+{
     bool lapsed;
     int code = st_lib_name(s, "key", key);
     if (code == STRATA_OK && result_size > ST_RESULT_SIZE_MAX)
@@ -84,17 +120,24 @@ static int settle_prepare(strata *s, const char *key, bool happened, size_t resu
     if (code == STRATA_OK)
         code = st_lib_refresh(s, 0);
     if (code == STRATA_OK)
-        code = st_operation_update(s, key, &o, known, &lapsed);
+        code = st_operation_update(s, key, o, known, &lapsed);
     if (code != STRATA_OK)
         return code;
-    if (known->state == ST_OPERATION_NONE)
-        return st_operation_unknown(s, key);
+    return known->state == ST_OPERATION_NONE ? st_operation_unknown(s, key) : STRATA_OK;
+}
+
+static int check_is_over(strata *s, const struct st_operation *known, bool alive, bool happened)
+{
     /* A process on a lost machine can still cause the effect, but cannot undo it. */
     enum st_run_state run = st_operation_run(s, known);
-    if (run == ST_RUN_ELSEWHERE || (run == ST_RUN_LOST && !happened))
+    bool may_run = run == ST_RUN_ELSEWHERE || (run == ST_RUN_LOST && !happened);
+    bool may_report = alive && known->state != ST_OPERATION_GRANTED;
+    if ((may_run || may_report) && is_open_in_other_job(s, known))
+        return may_run_in_job(s, known->key.p);
+    if (may_run)
         return may_run_there(s, known, run == ST_RUN_LOST);
-    if (o.alive && known->state != ST_OPERATION_GRANTED) {
-        st_lib_fail(s, ST_UNAVAILABLE, "%s: %s, so its outcome is not final", key,
+    if (may_report) {
+        st_lib_fail(s, ST_UNAVAILABLE, "%s: %s, so its outcome is not final", known->key.p,
                     known->run != 0
                         ? "one of its processes still runs"
                         : "its process may still report a result, as its lease has not expired");
@@ -103,6 +146,14 @@ static int settle_prepare(strata *s, const char *key, bool happened, size_t resu
         return ST_UNAVAILABLE;
     }
     return STRATA_OK;
+}
+
+static int settle_prepare(strata *s, const char *key, bool happened, size_t result_size,
+                          struct st_operation *known)
+{
+    strata_operation o;
+    int code = settle_read(s, key, result_size, &o, known);
+    return code == STRATA_OK ? check_is_over(s, known, o.alive, happened) : code;
 }
 
 int strata_op_checked(strata *s, const char *key, const char *evidence, const void *result,
@@ -164,21 +215,46 @@ int strata_op_settle(strata *s, const char *key, int outcome, const char *person
     return code;
 }
 
+/* The lapse puts the operation in doubt. If it had not started, the lapse frees it instead. */
+static int give_up_job(strata *s, struct st_command ended)
+{
+    struct st_ledger_result results[2];
+    struct st_command entry[] = {{.kind = ST_CMD_LAPSE, .key = ended.key, .token = ended.token},
+                                 ended};
+    int code = check_decision(s, &ended);
+    if (code == STRATA_OK)
+        code = st_lib_submit(s, entry, 2, results);
+    if (code != STRATA_OK || results[0].verdict == ST_VERDICT_DONE)
+        return code;
+    if (results[1].verdict == ST_VERDICT_DONE || results[1].verdict == ST_VERDICT_SAME)
+        return STRATA_OK;
+    return st_lib_fail(s, ST_CONFLICT, "%s has changed meanwhile: it is %s", ended.key.p,
+                       st_operation_state_name(results[1].state));
+}
+
 int strata_op_machine_off(strata *s, const char *key, const char *person, const char *evidence)
 {
     ST_ENTER(s);
+    strata_operation o;
     struct st_operation known;
-    int code = settle_prepare(s, key, true, 0, &known);
+    int code = settle_read(s, key, 0, &o, &known);
     if (code != STRATA_OK)
         return code;
-    if (st_operation_run(s, &known) != ST_RUN_LOST)
-        return st_lib_fail(s, ST_CONFLICT, "%s is not waiting for a lost machine: it is %s", key,
-                           st_operation_state_name(known.state));
+
     struct st_command c = {.kind = ST_CMD_RUN_ENDED,
                            .key = st_str_of(key),
                            .token = known.token,
                            .person = st_str_of(person),
                            .evidence = st_str_of(evidence)};
+    if (is_open_in_other_job(s, &known))
+        return give_up_job(s, c);
+
+    code = check_is_over(s, &known, o.alive, true);
+    if (code != STRATA_OK)
+        return code;
+    if (st_operation_run(s, &known) != ST_RUN_LOST)
+        return st_lib_fail(s, ST_CONFLICT, "%s is not waiting for a lost machine: it is %s", key,
+                           st_operation_state_name(known.state));
     return by_person(s, &c, "given up");
 }
 

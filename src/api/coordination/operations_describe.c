@@ -1,5 +1,8 @@
-/* operations_describe.c - the command, directory and task of an operation. */
+/* operations_describe.c - the command, directory, task and job of an operation. */
 #include "api/coordination/operations.h"
+#include "api/internal/job_evidence.h"
+#include "engine/core/ephemeral.h"
+#include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/rules/description.h"
 
 #include <stdio.h>
@@ -90,4 +93,49 @@ int strata_op_each_of_task(strata *s, const char *task,
             code = visit(arg, &o);
     }
     return code < 0 ? code : STRATA_OK;
+}
+
+/* --- jobs ------------------------------------------------------------------------------------- */
+
+/* Within a read. A job of Strata 0.8.0 does not give its name. */
+static struct st_job_evidence job_of(strata *s, const struct st_lease *grant)
+{
+    struct st_job_evidence job = {0};
+    struct st_job_note note;
+    if (grant->token == 0 || !st_machine_is_ephemeral(grant->machine))
+        return job;
+
+    (void)st_job_note_read(s->ledger, grant->kind, grant->name, grant->token, &note);
+    strcpy(job.name, note.job[0] != '\0' ? note.job : ST_EPHEMERAL_NAME);
+    uint64_t next_s = 0;
+    if (st_ledger_remote(s->ledger) != NULL)
+        next_s = st_git_ledger_job(s->ledger, grant->machine).pushed_s;
+    job.pushed_ms = next_s > 0 ? (next_s - 1) * 1000 : 0;
+    return job;
+}
+
+struct st_job_evidence st_operation_job(strata *s, const char *key)
+{
+    struct st_job_evidence job = {0};
+    struct st_operation o;
+    if (st_ledger_peek(s->ledger) != ST_OK)
+        return job;
+    if (st_operation_read(st_ledger_rules(s->ledger), st_str_of(key), &o) == ST_OK)
+        job = job_of(
+            s, &(struct st_lease){
+                   .kind = ST_LEASE_NONE, .name = o.key, .token = o.token, .machine = o.machine});
+    st_ledger_end(s->ledger);
+    return job;
+}
+
+struct st_job_evidence st_lock_job(strata *s, const char *name)
+{
+    struct st_job_evidence job = {0};
+    struct st_lease lock;
+    if (st_ledger_peek(s->ledger) != ST_OK)
+        return job;
+    if (st_lease_read(st_ledger_rules(s->ledger), ST_LEASE_LOCK, st_str_of(name), &lock) == ST_OK)
+        job = job_of(s, &lock);
+    st_ledger_end(s->ledger);
+    return job;
 }

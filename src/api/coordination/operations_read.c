@@ -1,5 +1,6 @@
 /* operations_read.c - reading once-only operations, and judging whether their executors live. */
 #include "api/coordination/operations.h"
+#include "engine/strong/ledger/ledger_notes.h"
 
 const char *strata_op_state_name(int state)
 {
@@ -66,6 +67,8 @@ static int look_once(strata *s, const char *key, strata_operation *out, struct s
     if (code != STRATA_OK)
         return code;
     enum st_code got = st_operation_read(st_ledger_rules(s->ledger), st_str_of(key), known);
+    if (got == ST_OK)
+        got = st_job_restore_run(s->ledger, known);
     if (got == ST_OK && !st_operation_for_caller(s, known, operation_alive(s, known), out))
         got = ST_NO_MEMORY;
     return st_lib_ledger_end(s, got == ST_NOT_FOUND ? ST_OK : got);
@@ -196,12 +199,18 @@ static bool listed_alive(const struct operation_listing *l, const struct st_oper
     return !may_be_gone || operation_alive(l->s, o);
 }
 
-static enum st_code visit_operation(void *arg, const struct st_operation *o)
+static enum st_code visit_operation(void *arg, const struct st_operation *row)
 {
     struct operation_listing *l = arg;
+    struct st_operation o = *row;
+    bool is_scan = l->state == STRATA_OP_UNKNOWN;
+    enum st_code code = is_scan ? ST_OK : st_job_restore_run(l->s->ledger, &o);
+    if (code != ST_OK)
+        return code;
+
     strata_operation out;
     st_arena_reset(&l->s->arena);
-    if (!st_operation_for_caller(l->s, o, listed_alive(l, o), &out))
+    if (!st_operation_for_caller(l->s, &o, listed_alive(l, &o), &out))
         return ST_NO_MEMORY;
     if (l->state != STRATA_OP_UNKNOWN && out.state != l->state)
         return ST_OK;

@@ -68,6 +68,14 @@ class Leases(RemoteWorld):
         self.job_env["STRATA_RETRY_FOR"] = "0s"
         self.assertEqual(self.check_stop_without_server("lock", cut_connections).wait(PATIENCE_S), 113)
 
+    def test_a_pruned_success_stays_one(self):
+        self.job("once", "--key", "good", "--", "true")
+        self.job("once", "--key", "bad", "--", "false", status=1)
+        self.person("op", "prune", "--older-than", "1ms")
+        self.job("once", "--key", "good", "--", "true", status=113)
+        self.job("once", "--key", "good", "--pruned-ok", "--", "true")
+        self.job("once", "--key", "bad", "--pruned-ok", "--", "false", status=113)
+
     def test_once_stops_its_command_before_the_term_ends(self) -> None:
         self.assertEqual(self.check_stop_without_server("once", self.relay.go_silent).wait(PATIENCE_S), 117)
         self.assertEqual(self.data("op", "show", "deploy")["state"], "in_doubt")

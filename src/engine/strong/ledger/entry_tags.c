@@ -1,5 +1,5 @@
 /*
- * entry_tags.c - entries that name the request that they belong to.
+ * entry_tags.c - entries that name the request or the job that they belong to.
  *
  * The tag is the last command of its entry: a description of an operation that does not exist. So it
  * changes no row, and earlier versions reach the same state.
@@ -10,15 +10,33 @@
 #include "engine/strong/ledger/rewrite.h"
 #include "engine/strong/ledger/rewritten_entries.h"
 
+#include <stdio.h>
+
 void st_ledger_set_tag(struct st_ledger *s, uint64_t tag)
 {
     s->tag = tag;
 }
 
-struct st_command st_tag_command(uint64_t tag)
+struct st_command st_tag_command(const struct st_ledger *s)
 {
-    return (struct st_command){
-        .kind = ST_CMD_DESCRIBE, .key = ST_STR(ST_REQUEST_TAG_KEY), .parameters = {tag, tag}};
+    return (struct st_command){.kind = ST_CMD_DESCRIBE,
+                               .key = ST_STR(ST_REQUEST_TAG_KEY),
+                               .parameters = {s->tag, s->tag},
+                               .evidence = st_str_of(s->job)};
+}
+
+static bool decode_tag(const struct st_entry *e, struct st_buf *scratch, struct st_command *c)
+{
+    return st_command_decode(st_entry_command(e, e->count - 1), scratch, c) == ST_OK &&
+           c->kind == ST_CMD_DESCRIBE && st_str_equal(c->key, ST_STR(ST_REQUEST_TAG_KEY));
+}
+
+void st_tag_read_job(struct st_ledger *s, const struct st_entry *e, char job[ST_NAME_SIZE_MAX + 1])
+{
+    ST_AUTO(st_buf_release) struct st_buf scratch = {.alloc = s->scratch.alloc};
+    struct st_command c;
+    if (decode_tag(e, &scratch, &c) && st_name_check(c.evidence) == ST_OK)
+        (void)snprintf(job, ST_NAME_SIZE_MAX + 1, "%.*s", (int)c.evidence.n, c.evidence.p);
 }
 
 enum st_code st_ledger_position(struct st_ledger *s, uint64_t *position)
@@ -33,7 +51,7 @@ enum st_code st_ledger_position(struct st_ledger *s, uint64_t *position)
 
 enum st_code st_ledger_barrier(struct st_ledger *s)
 {
-    struct st_command nothing = st_tag_command(s->tag);
+    struct st_command nothing = st_tag_command(s);
     struct st_ledger_result result;
     return st_ledger_submit(s, ST_STR(""), 0, &nothing, 1, &result);
 }
@@ -47,9 +65,7 @@ struct tag_search {
 static bool has_tag(struct st_ledger *s, const struct st_entry *e)
 {
     struct st_command c;
-    return st_command_decode(st_entry_command(e, e->count - 1), &s->event_scratch, &c) == ST_OK &&
-           c.kind == ST_CMD_DESCRIBE && c.parameters[0] == s->tag &&
-           st_str_equal(c.key, ST_STR(ST_REQUEST_TAG_KEY));
+    return decode_tag(e, &s->event_scratch, &c) && c.parameters[0] == s->tag;
 }
 
 static enum st_code visit_if_tagged(void *arg, uint64_t position, const struct st_entry *e)

@@ -10,6 +10,9 @@ void st_git_batch_format(const struct st_git_batch *batch, struct st_buf *out)
     st_buf_add_text(out, OPENING);
     st_hex_numbers_add(out, &batch->header, sizeof batch->header);
     st_buf_add_str(out, batch->name);
+    if (batch->jobs.n > 0)
+        st_buf_add_char(out, '\t');
+    st_buf_add_str(out, batch->jobs);
     st_buf_add_char(out, '\n');
     st_buf_add_str(out, batch->entries);
     st_buf_add_char(out, '\n');
@@ -50,7 +53,8 @@ enum st_code st_git_batch_parse(struct st_str text, struct st_git_batch *out)
     if (!has_header || header->state > ST_BATCH_STOPPED)
         return ST_DAMAGED;
 
-    out->name = st_take_until(&text, '\n');
+    out->jobs = st_take_until(&text, '\n');
+    out->name = st_take_until(&out->jobs, '\t');
     if (!take_entries(&text, out))
         return ST_DAMAGED;
     out->ends = st_take_until(&text, '\n');

@@ -1,7 +1,8 @@
 /*
  * git_batch.h - the file `batch` in each commit of the ledger's ref. Pure.
  *
- *   strata-ledger NUMBERS NAME\n    the numbers of struct st_git_header, and the sender's name
+ *   strata-ledger NUMBERS NAME\n    the numbers of struct st_git_header, and the sender's name;
+ *                                   in an archive's first batch, also a tab and the jobs (git_peers.h)
  *   ENTRIES                         one on each line (entry_lines.h)
  *   \n
  *   ENDS\n                          the numbers of a struct st_git_end for each writer
@@ -33,7 +34,7 @@ struct st_git_end {
 
 struct st_git_batch {
     struct st_git_header header;
-    struct st_str name, entries, ends, parcel; /* borrowed */
+    struct st_str name, jobs, entries, ends, parcel; /* borrowed */
 };
 
 void st_git_batch_format(const struct st_git_batch *batch, struct st_buf *out);

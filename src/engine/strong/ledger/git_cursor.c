@@ -33,6 +33,8 @@ void st_git_cursor_load(struct st_git_engine *g)
         c->clock = env->clock_id(env->ctx);
         c->contact.heard_ns = c->contact.failed_ns = c->contact.pushed_ns = 0;
         c->peers = (struct st_git_peers){.complete_ms = st_git_now_ns(g) / ST_NS_PER_MS};
+        for (size_t i = 0; i < ST_GIT_JOBS_MAX; i++)
+            c->jobs.list[i].seen_s = 0;
     }
 }
 

@@ -217,7 +217,13 @@ static bool git_gone(struct st_order *o, uint64_t machine)
 
     /* A copy's cursor says nothing about the original, which took its own batches for no sign. */
     bool has_listened = heard_ms >= g->numbers.since_ms + ST_GIT_PRESENCE_MS;
-    return has_listened && st_git_peers_is_gone(&g->cursor.peers, machine, heard_ms);
+
+    /* After an archive, only the list of jobs still shows how long one has been silent. */
+    uint64_t seen_ms = st_git_jobs_find(&g->cursor.jobs, machine).seen_s * UINT64_C(1000);
+    bool is_silent_job = st_machine_is_ephemeral(machine) && seen_ms != 0 &&
+                         heard_ms >= seen_ms + ST_GIT_PRESENCE_MS;
+    return has_listened &&
+           (is_silent_job || st_git_peers_is_gone(&g->cursor.peers, machine, heard_ms));
 }
 
 /* Batches can show that a clock is wrong, but never that it is right. */
@@ -338,6 +344,11 @@ struct st_git_history st_git_ledger_history(struct st_ledger *s)
 {
     st_git_cursor_load(git_of(s->order));
     return git_of(s->order)->cursor.history;
+}
+
+struct st_git_job st_git_ledger_job(struct st_ledger *s, uint64_t machine)
+{
+    return st_git_jobs_find(&git_of(s->order)->cursor.jobs, machine);
 }
 
 /* --- opening ---------------------------------------------------------------------------------- */

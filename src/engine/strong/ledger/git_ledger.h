@@ -7,6 +7,7 @@
 
 #include "base/git/git_remote.h"
 #include "engine/store/log/log.h"
+#include "engine/strong/ledger/git_peers.h"
 #include "engine/strong/ledger/ledger.h"
 
 #define ST_GIT_LEDGER_REF "refs/strata/ledger"
@@ -149,5 +150,7 @@ struct st_git_history {
     uint64_t batch_count;
 };
 struct st_git_history st_git_ledger_history(struct st_ledger *s);
+/* Within a read: the last batch of an ephemeral machine. */
+struct st_git_job st_git_ledger_job(struct st_ledger *s, uint64_t machine);
 
 #endif

@@ -2,6 +2,7 @@
 #include "engine/strong/ledger/git_peers.h"
 
 #include "engine/core/ephemeral.h"
+#include "engine/strong/ledger/entry_lines.h"
 #include "engine/strong/ledger/git_ledger.h"
 
 #include <sys/param.h>
@@ -88,9 +89,15 @@ int64_t st_git_peers_skew(const struct st_git_peers *peers, uint64_t now_ms, uin
 
 /* --- ephemeral machines ----------------------------------------------------------------------- */
 
-void st_git_jobs_note(struct st_git_jobs *jobs, uint64_t machine, uint64_t wall_ms)
+static uint32_t next_second(uint64_t ms)
 {
-    struct st_git_job job = {(uint32_t)machine, (uint32_t)MIN(wall_ms / 1000 + 1, UINT32_MAX)};
+    return (uint32_t)MIN(ms / 1000 + 1, UINT32_MAX);
+}
+
+void st_git_jobs_note(struct st_git_jobs *jobs, struct st_git_peer batch, uint64_t position)
+{
+    struct st_git_job job = {(uint32_t)batch.machine, next_second(batch.wall_ms),
+                             (uint32_t)position, next_second(batch.seen_ms)};
     struct st_git_job *oldest = jobs->list;
     for (struct st_git_job *j = jobs->list; j < jobs->list + ST_GIT_JOBS_MAX; j++) {
         if (j->machine == job.machine) {
@@ -105,11 +112,44 @@ void st_git_jobs_note(struct st_git_jobs *jobs, uint64_t machine, uint64_t wall_
     *oldest = job;
 }
 
-bool st_git_jobs_is_gone(const struct st_git_jobs *jobs, uint64_t machine, uint64_t heard_wall_ms)
+struct st_git_job st_git_jobs_find(const struct st_git_jobs *jobs, uint64_t machine)
 {
-    uint64_t sign_s = jobs->complete_s;
     for (size_t i = 0; i < ST_GIT_JOBS_MAX; i++)
         if (jobs->list[i].machine == (uint32_t)machine)
-            sign_s = MAX(sign_s, jobs->list[i].pushed_s);
+            return jobs->list[i];
+    return (struct st_git_job){0};
+}
+
+void st_git_jobs_format(const struct st_git_jobs *jobs, struct st_buf *out)
+{
+    st_hex_numbers_add(out, &jobs->complete_s, sizeof jobs->complete_s);
+    for (const struct st_git_job *j = jobs->list; j < jobs->list + ST_GIT_JOBS_MAX; j++) {
+        const uint64_t numbers[] = {j->machine, j->pushed_s, j->position};
+        if (j->pushed_s != 0)
+            st_hex_numbers_add(out, numbers, sizeof numbers);
+    }
+}
+
+void st_git_jobs_adopt(struct st_git_jobs *jobs, struct st_str text, uint64_t now_ms)
+{
+    uint64_t complete_s, numbers[3];
+    if (!st_hex_numbers_take(&text, &complete_s, sizeof complete_s))
+        return;
+
+    struct st_git_jobs adopted = {.complete_s = complete_s};
+    for (size_t i = 0; i < ST_GIT_JOBS_MAX && st_hex_numbers_take(&text, numbers, sizeof numbers);
+         i++) {
+        struct st_git_job job = {(uint32_t)numbers[0], (uint32_t)numbers[1], (uint32_t)numbers[2],
+                                 next_second(now_ms)};
+        struct st_git_job known = st_git_jobs_find(jobs, job.machine);
+        bool has_pushed = known.pushed_s != job.pushed_s || known.position != job.position;
+        adopted.list[i] = has_pushed ? job : known;
+    }
+    *jobs = adopted;
+}
+
+bool st_git_jobs_is_gone(const struct st_git_jobs *jobs, uint64_t machine, uint64_t heard_wall_ms)
+{
+    uint64_t sign_s = MAX(jobs->complete_s, st_git_jobs_find(jobs, machine).pushed_s);
     return heard_wall_ms >= sign_s * 1000 + ST_GIT_PRESENCE_MS + ST_EPHEMERAL_MARGIN_MS;
 }

@@ -3,8 +3,7 @@
 #ifndef ST_GIT_PEERS_H
 #define ST_GIT_PEERS_H
 
-#include <stdbool.h>
-#include <stdint.h>
+#include "base/pure/buffer.h"
 
 /* With more machines, a silent one only counts as gone later. */
 #define ST_GIT_PEERS_MAX 64
@@ -33,16 +32,25 @@ int64_t st_git_peers_skew(const struct st_git_peers *peers, uint64_t now_ms, uin
 /* With more ephemeral machines within 20 minutes, a dead one only counts as gone later. */
 #define ST_GIT_JOBS_MAX 1024
 
-/* When ephemeral machines last pushed. All times are their own, in seconds on the wall clock. */
-struct st_git_jobs {
-    uint64_t complete_s; /* the list reflects each batch after this */
-    struct st_git_job {
-        uint32_t machine; /* the low half */
-        uint32_t pushed_s;
-    } list[ST_GIT_JOBS_MAX];
+/* The last batch of an ephemeral machine. */
+struct st_git_job {
+    uint32_t machine;  /* the low half */
+    uint32_t pushed_s; /* on its wall clock, rounded up; 0: the machine is not listed */
+    uint32_t position; /* of the ledger after the batch */
+    uint32_t seen_s;   /* on this machine's boot clock; 0: before the boot */
 };
 
-void st_git_jobs_note(struct st_git_jobs *jobs, uint64_t machine, uint64_t wall_ms);
+struct st_git_jobs {
+    uint64_t complete_s; /* the list reflects each batch after this, on the wall clock */
+    struct st_git_job list[ST_GIT_JOBS_MAX];
+};
+
+void st_git_jobs_note(struct st_git_jobs *jobs, struct st_git_peer batch, uint64_t position);
+struct st_git_job st_git_jobs_find(const struct st_git_jobs *jobs, uint64_t machine);
+/* A snapshot drops the batches, so it carries the list: `complete_s`, and three numbers for each job. */
+void st_git_jobs_format(const struct st_git_jobs *jobs, struct st_buf *out);
+/* Replaces the list by that of a snapshot, unless the text has none. */
+void st_git_jobs_adopt(struct st_git_jobs *jobs, struct st_str text, uint64_t now_ms);
 /* `heard_wall_ms`: all batches up to that time are known. */
 bool st_git_jobs_is_gone(const struct st_git_jobs *jobs, uint64_t machine, uint64_t heard_wall_ms);
 

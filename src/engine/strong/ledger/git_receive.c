@@ -21,6 +21,7 @@ struct git_arrival {
     struct st_buf commits;
     struct st_chain start;  /* before the first one */
     uint64_t start_wall_ms; /* of the first one */
+    bool lists_jobs;        /* the first one does */
     bool is_behind;         /* the tip is an ancestor of the cursor's */
     bool is_passed_on;      /* to st_file_replace() */
 };
@@ -95,13 +96,17 @@ static void note_sender(struct st_git_engine *g, const struct st_git_batch *batc
     bool is_another = h->machine != g->numbers.current;
     if (is_another)
         g->file->host->met(g->file->host_arg, h->replica, batch->name);
+
+    struct st_git_peer peer = {.machine = h->machine,
+                               .wall_ms = h->wall_ms,
+                               .absent_ms = g->cursor.contact.heard_ns / ST_NS_PER_MS,
+                               .seen_ms = st_git_now_ns(g) / ST_NS_PER_MS};
+    st_git_jobs_adopt(&g->cursor.jobs, batch->jobs, peer.seen_ms);
     if (st_machine_is_ephemeral(h->machine))
-        st_git_jobs_note(&g->cursor.jobs, h->machine, h->wall_ms);
-    st_git_peers_note(&g->cursor.peers,
-                      (struct st_git_peer){.machine = h->machine,
-                                           .wall_ms = is_another ? h->wall_ms : 0,
-                                           .absent_ms = g->cursor.contact.heard_ns / ST_NS_PER_MS,
-                                           .seen_ms = st_git_now_ns(g) / ST_NS_PER_MS});
+        st_git_jobs_note(&g->cursor.jobs, peer, h->after.position);
+    if (!is_another)
+        peer.wall_ms = 0;
+    st_git_peers_note(&g->cursor.peers, peer);
 }
 
 /* The records come first, so that no reader sees a claim of a task that it does not know. */
@@ -204,6 +209,7 @@ static enum st_code list_after(struct git_arrival *in, const char *known)
 
     in->start = first.header.before;
     in->start_wall_ms = first.header.wall_ms;
+    in->lists_jobs = first.jobs.n > 0;
     return ST_OK;
 }
 
@@ -224,7 +230,8 @@ static enum st_code list_needed(struct git_arrival *in)
     if (g->fetched != NULL && g->cursor.tip[0] != '\0')
         st_ledger_ref_keep_only(g, in->tip);
     code = list_after(in, "");
-    g->cursor.jobs = (struct st_git_jobs){.complete_s = in->start_wall_ms / 1000};
+    if (!in->lists_jobs)
+        g->cursor.jobs = (struct st_git_jobs){.complete_s = in->start_wall_ms / 1000};
     g->cursor.history = (struct st_git_history){.began_ms = in->start_wall_ms};
     return code;
 }

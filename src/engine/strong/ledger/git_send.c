@@ -208,22 +208,25 @@ struct git_snapshot {
     struct st_git_engine *g;
     struct st_git_push push;
     struct st_git_batch batch;
-    struct st_buf lines;
+    struct st_buf lines, jobs;
 };
 
 static void snapshot_release(struct git_snapshot *s)
 {
     st_git_push_release(&s->push);
     st_buf_release(&s->lines);
+    st_buf_release(&s->jobs);
 }
 
 static void end_batch(struct git_snapshot *s)
 {
     s->batch.entries = st_buf_str(&s->lines);
+    s->batch.jobs = st_buf_str(&s->jobs);
     st_git_push_add(s->g, &s->push, &s->batch);
-    s->push.script.failed |= s->lines.failed;
+    s->push.script.failed |= s->lines.failed || s->jobs.failed;
     s->batch.header.before = s->batch.header.after;
     st_buf_reset(&s->lines);
+    st_buf_reset(&s->jobs);
 }
 
 static enum st_code add_entry(void *arg, const struct st_entry *entry)
@@ -281,7 +284,13 @@ enum st_code st_git_send_snapshot(struct st_git_engine *g, const struct st_comma
     struct git_snapshot s = {
         .g = g,
         .push = {.is_snapshot = true, .has_all_records = true, .script = st_buf_new()},
-        .lines = st_buf_new()};
+        .lines = st_buf_new(),
+        .jobs = st_buf_new()};
+
+    /* Before a move or a recovery, jobs may have pushed where this replica did not see it. */
+    if (generation == NULL && g->cursor.jobs.list[0].pushed_s != 0)
+        st_git_jobs_format(&g->cursor.jobs, &s.jobs);
+
     enum st_code code = st_git_push_check(g);
     if (code == ST_OK) /* the earlier parcels go with the earlier commits */
         code = st_git_records_pack(g, ST_STR(""), &records);

@@ -3,6 +3,7 @@
 
 #include "base/os/trace.h"
 #include "engine/strong/ledger/git_ledger.h"
+#include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/ledger/ledger_trace.h"
 #include "engine/strong/ledger/receipts.h"
 #include "engine/strong/ledger/rewrite.h"
@@ -41,7 +42,7 @@ static enum st_code apply_entry(void *ctx, const struct st_entry *e,
         if (c.kind == ST_CMD_SEAL && c.position == 0)
             c.position = chain.position + 1;
         if (code == ST_OK)
-            code = st_due_apply(s, &c, &results[i]);
+            code = st_notes_apply(s, e, chain.position + 1, &c, &results[i]);
         if (code != ST_OK)
             return code;
         bool done = results[i].verdict == ST_VERDICT_DONE;
@@ -315,8 +316,11 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_c
         all[first++] = st_machine_origin(s);
     memcpy(all + first, commands, count * sizeof *commands);
     size_t total = first + count;
-    if (s->tag != 0)
-        all[total++] = st_tag_command(s->tag);
+    bool is_tagged = s->tag != 0;
+    for (size_t i = 0; i < count && s->job[0] != '\0'; i++)
+        is_tagged |= st_command_names_job(&commands[i]);
+    if (is_tagged)
+        all[total++] = st_tag_command(s);
 
     enum st_code code = order(s, e, all, total, verdicts);
     if (code == ST_OK)

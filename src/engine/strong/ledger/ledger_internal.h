@@ -2,6 +2,7 @@
  * ledger_internal.h - shared by the files of the ledger, whatever the engine.
  *
  * Rows beside those of the rules (engine/strong/rules/rules.h), in the order of the log:
+ *   'M' .., 'W' ..                 jobs and pruned keys (ledger_notes.h)
  *   'N' ..                         positions and heads (hash_chain.c)
  *   'X' clock ns kind token name   a deadline that counts; empty value (lease_expiry.c)
  */
@@ -28,6 +29,7 @@ struct st_ledger {
     struct st_buf names;                  /* of what is due */
     struct st_fault *fault;               /* the engine's */
     uint64_t tag;                         /* of the request that it works for; 0: none */
+    char job[ST_NAME_SIZE_MAX + 1];       /* "": the clone is not ephemeral */
     /* In a cluster. */
     struct st_mark seen; /* by the last read */
     uint64_t founder, generation;
@@ -53,8 +55,10 @@ enum st_code st_ledger_refuse_move(struct st_ledger *s);
 
 /* --- entry_tags.c ----------------------------------------------------------------------------- */
 
-/* The last command of an entry that belongs to a request. */
-struct st_command st_tag_command(uint64_t tag);
+/* The last command of an entry that belongs to a request, or names its job. */
+struct st_command st_tag_command(const struct st_ledger *s);
+/* Leaves `job` as it is if the entry names none. */
+void st_tag_read_job(struct st_ledger *s, const struct st_entry *e, char job[ST_NAME_SIZE_MAX + 1]);
 
 /* --- machines.c ------------------------------------------------------------------------------- */
 

@@ -42,6 +42,7 @@ library_sources += files(
   'hash_chain.c',
   'lease_expiry.c',
   'ledger.c',
+  'ledger_notes.c',
   'ledger_probe.c',
   'ledger_trace.c',
   'machines.c',

@@ -3,6 +3,7 @@
 
 #include "engine/strong/ledger/file_engine_replace.h"
 #include "engine/strong/ledger/ledger_internal.h"
+#include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/rules/once_result.h"
 
 /* The rows with results, command lines, checkpoints, reasons and evidence. */
@@ -295,7 +296,7 @@ static enum st_code prune_early(struct st_ledger *s, struct st_str raw)
     code = kv->get(kv->ctx, ST_STR("z"), &value);
     if (code == ST_NOT_FOUND)
         code = kv->get(kv->ctx, st_buf_str(&s->raw), &value);
-    return code == ST_NOT_FOUND ? st_rules_apply(&s->rules, &c, &result) : code;
+    return code == ST_NOT_FOUND ? st_notes_prune(s, &c, &result) : code;
 }
 
 static enum st_code apply_up_to_base(void *ctx, const struct st_entry *e,

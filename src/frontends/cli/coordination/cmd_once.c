@@ -29,6 +29,9 @@ static const struct cli_option opt_private = {
     0};
 static const struct cli_option opt_private_output = {
     "--private-output", 0, NULL, "show the output, but save only the exit code", 0};
+static const struct cli_option opt_pruned_ok = {
+    "--pruned-ok", 0, NULL, "exit with 0 if the key had succeeded, and its result has been pruned",
+    0};
 static const struct cli_option opt_timeout = {
     "--timeout", 0, "DURATION", "stop the command after this time; its outcome is then unknown", 0};
 static const struct cli_option opt_nothing_on = {"--nothing-happened-on", 0, "STATUS[,STATUS]",
@@ -195,7 +198,13 @@ static int replay(struct once *o, const strata_operation *op)
         return 0;
     }
     /* Scripts take one line of standard error for the note, and the rest for the command's. */
-    const char *failed = k.exit != 0 ? cli_format(o->c, "; %s", once_again(o->key).text) : "";
+    const char *failed = "";
+    if (k.exit != 0)
+        failed =
+            cli_format(o->c,
+                       "; if that exit code means that nothing happened, `--nothing-happened-on %d "
+                       "--retry 0` lets a rerun retry future failures; for this one, %s",
+                       k.exit, once_again(o->key).text);
     bool is_private = k.out.n == 0 && st_str_equal(k.err, ST_STR(PRIVATE_NOTE));
     cli_note(o->c, "not run again: %s ran %s (%s, exit %d)%s%s", o->key, stamp, holder, k.exit,
              is_private ? "" : "; this is its output", failed);
@@ -401,11 +410,31 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
 
 /* --- the answers ------------------------------------------------------------------------------ */
 
+static int answer_pruned(struct once *o, const struct once_advice *advice)
+{
+    static const char *const outcomes[] = {
+        [ST_PRUNED_UNKNOWN] =
+            "an older Strata did not keep its exit code, so --pruned-ok does not apply",
+        [ST_PRUNED_SUCCESS] = "it had succeeded, so with --pruned-ok this exits with 0",
+        [ST_PRUNED_FAILURE] = "it had failed, so --pruned-ok does not apply",
+        [ST_PRUNED_MISMATCH] = "it had different arguments, so --pruned-ok does not apply",
+    };
+    enum st_pruned_outcome outcome = reach_op_pruned(o->c->s, &o->request);
+    if (outcome != ST_PRUNED_SUCCESS || !cli_given(o->c, &opt_pruned_ok))
+        return cli_error(o->c, STRATA_CONFLICT, advice->next, "not run: %s; %s", advice->state,
+                         outcomes[outcome]);
+
+    cli_note(o->c, "not run again: %s had succeeded, and its output has been pruned", o->key);
+    return 0;
+}
+
 static int answered(struct once *o, const strata_op_answer *a)
 {
     if (a->answer == STRATA_OP_REPLAY)
         return replay(o, &a->operation);
     struct once_advice advice = once_advice(o->key, a);
+    if (a->answer == STRATA_OP_PRUNED)
+        return answer_pruned(o, &advice);
     if (a->answer == STRATA_OP_ENDED && cli_given(o->c, &opt_nothing_on) &&
         !cli_given(o->c, &opt_retries))
         advice.next = cli_format(o->c, "if the command itself said so, --retry 3 runs it again; %s",
@@ -463,6 +492,12 @@ static void pause_for(const struct once *o, uint64_t ms)
 static int await_end(struct once *o, uint64_t start, uint64_t wait_ms)
 {
     strata *s = o->c->s;
+    if (s != NULL && st_operation_awaits_job(s, o->key))
+        cli_note(o->c,
+                 "waiting for the CI job %s, which has begun %s; if that job is gone, an operator "
+                 "can end the wait with `strata op machine-off`",
+                 st_operation_job(s, o->key).name, o->key);
+
     for (;;) {
         pause_for(o, s != NULL ? POLL_MS : POLL_SERVER_MS);
         int code = st_remote_ledger_await(s, ST_AWAITS_ENTRY);
@@ -603,7 +638,7 @@ const struct cli_command cli_once_commands[] = {
     {"once", "-- COMMAND [ARGUMENT ...]", 1, 4096,
      {&opt_key, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for, &opt_timeout,
       &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause, &opt_check,
-      &opt_private, &opt_private_output, &opt_run_term},
+      &opt_private, &opt_private_output, &opt_pruned_ok, &opt_run_term},
      "run a command at most once, across all agents and restarts",
      "The first caller of a key runs the command. While it runs, other callers wait; --wait limits "
      "that. As long as the result is kept, later callers get the same output and exit code, byte "
@@ -614,6 +649,8 @@ const struct cli_command cli_once_commands[] = {
      "on Monday.\n\n"
      "A command that fails may have had its effect, so its failure is kept too. `strata pending` "
      "lists it, and an operator can let it run once more with `strata op again`.\n\n"
+     "After `op prune` or `archive --drop`, an old key still does not run, but exits with 113. With "
+     "--pruned-ok, it exits with 0 and no output if the same command had succeeded.\n\n"
      "`strata op show` has the command and its last output. Both go into the ledger, and so to "
      "whoever can read that. --private leaves the command out. With --private-output, Strata saves "
      "the output nowhere; later callers get the exit code, and a note on standard error. Without "
@@ -641,7 +678,7 @@ const struct cli_command cli_once_commands[] = {
     {"spend", "BUDGET AMOUNT -- COMMAND [ARGUMENT ...]", 3, 4096,
      {&opt_key, &opt_up_to, &opt_once_per, &opt_period_zone, &opt_class, &opt_valid_for,
       &opt_timeout, &opt_needs_approval, &opt_nothing_on, &opt_retries, &opt_retry_pause,
-      &opt_check, &opt_private, &opt_private_output, &opt_run_term},
+      &opt_check, &opt_private, &opt_private_output, &opt_pruned_ok, &opt_run_term},
      "run a command at most once, if its amount fits a budget",
      "This is `strata once` with an amount, which the command finds in STRATA_AMOUNT. Strata sets "
      "the amount aside before the command runs. If the command exits with 0, it is spent. After an "

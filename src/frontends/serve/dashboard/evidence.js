@@ -54,7 +54,9 @@ function operation(one, output) {
     terminal(one.command, output),
     details([
       ['Command', !one.command && 'It was not recorded.'],
-      ['Process', one.alive && h('b', {}, 'One of its processes still runs.')],
+      ['Process', one.alive && h('b', {}, one.job ? 'It may still run.' : 'One of its processes still runs.')],
+      ['CI job', one.job && [text(one.job), '. Its log has the output.']],
+      ['Last push', one.job_pushed_at && time(one.job_pushed_at)],
       ['Asked', [one.asked_by && [text(one.asked_by), ', '], time(one.proposed_at)]],
       ['Started', one.started_at && [one.holder && [text(one.holder), ', '], time(one.started_at)]],
       [

@@ -217,6 +217,8 @@ interface Operation {
   state: string;
   holder: string;
   asked_by: string;
+  job?: string;
+  job_pushed_at?: string;
   command: string;
   directory: string;
   task: TaskId | null;

@@ -6,6 +6,7 @@ command_tests += {
   'git-ledger-short-lived': files('short_lived.bats'),
   'git-ledger-ephemeral': files('ephemeral.bats'),
   'git-ledger-ephemeral-batches': files('ephemeral_batches.bats'),
+  'git-ledger-dead-jobs': files('dead_jobs.bats'),
   'git-ledger-hosts': files('hosts.bats'),
   'git-ledger-time': files('time.bats'),
   'git-ledger-identity': files('identity.bats'),

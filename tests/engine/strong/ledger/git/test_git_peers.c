@@ -1,4 +1,5 @@
 /* test_git_peers.c - what batches prove about the presence and the clocks of other machines. */
+#include "base/util/alloc.h"
 #include "engine/strong/ledger/git_ledger.h"
 #include "engine/strong/ledger/git_peers.h"
 #include "support/lib_world.h"
@@ -60,17 +61,37 @@ static void test_a_job_is_gone_twenty_minutes_after_its_last_push(void **state)
 {
     (void)state;
     static struct st_git_jobs jobs;
-    st_git_jobs_note(&jobs, 1, NOON - 5 * MINUTE);
-    st_git_jobs_note(&jobs, 1, NOON);
+    st_git_jobs_note(&jobs, (struct st_git_peer){.machine = 1, .wall_ms = NOON - 5 * MINUTE}, 1);
+    st_git_jobs_note(&jobs, (struct st_git_peer){.machine = 1, .wall_ms = NOON}, 1);
     assert_false(st_git_jobs_is_gone(&jobs, 1, NOON + 20 * MINUTE - 1));
     assert_true(st_git_jobs_is_gone(&jobs, 1, NOON + 21 * MINUTE));
 
     /* The list drops it, but not its time. */
     for (uint64_t machine = 2; machine < 2 + ST_GIT_JOBS_MAX; machine++)
-        st_git_jobs_note(&jobs, machine, NOON + 10 * MINUTE);
+        st_git_jobs_note(
+            &jobs, (struct st_git_peer){.machine = machine, .wall_ms = NOON + 10 * MINUTE}, 1);
     assert_false(st_git_jobs_is_gone(&jobs, 1, NOON + 20 * MINUTE - 1));
     assert_true(st_git_jobs_is_gone(&jobs, 1, NOON + 21 * MINUTE));
     assert_false(st_git_jobs_is_gone(&jobs, 2, NOON + 21 * MINUTE));
+}
+
+static void test_a_snapshot_renews_only_the_jobs_that_have_pushed(void **state)
+{
+    (void)state;
+    static struct st_git_jobs reader, archiver;
+    st_git_jobs_note(&reader, (struct st_git_peer){.machine = 1, .wall_ms = NOON}, 7);
+    st_git_jobs_note(&reader, (struct st_git_peer){.machine = 2, .wall_ms = NOON}, 8);
+    archiver = reader;
+    st_git_jobs_note(&archiver, (struct st_git_peer){.machine = 2, .wall_ms = NOON + MINUTE}, 9);
+
+    struct st_buf text = st_buf_new();
+    st_git_jobs_format(&archiver, &text);
+    st_git_jobs_adopt(&reader, ST_STR("no list"), MINUTE);
+    st_git_jobs_adopt(&reader, st_buf_str(&text), MINUTE);
+    st_buf_release(&text);
+    assert_int_equal(st_git_jobs_find(&reader, 1).seen_s, 1);
+    assert_int_equal(st_git_jobs_find(&reader, 2).seen_s, 61);
+    assert_int_equal(st_git_jobs_find(&reader, 2).position, 9);
 }
 
 int main(void)
@@ -80,6 +101,7 @@ int main(void)
         cmocka_unit_test(test_skew_needs_evidence_from_most_machines),
         cmocka_unit_test(test_one_batch_of_unknown_age_is_no_evidence),
         cmocka_unit_test(test_a_job_is_gone_twenty_minutes_after_its_last_push),
+        cmocka_unit_test(test_a_snapshot_renews_only_the_jobs_that_have_pushed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,157 @@
+/* ledger_notes.c - see ledger_notes.h. */
+#include "engine/strong/ledger/ledger_notes.h"
+
+#include "engine/core/ephemeral.h"
+#include "engine/strong/ledger/git_ledger.h"
+#include "engine/strong/ledger/ledger_internal.h"
+#include "engine/strong/rules/once_result.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* Stands in for the run of an operation that had a term instead. No file has this number. */
+#define UNKNOWN_RUN UINT64_MAX
+
+static struct st_buf *note_key(struct st_ledger *s, const char *prefix, struct st_str name)
+{
+    st_buf_reset(&s->key);
+    st_buf_add_text(&s->key, prefix);
+    st_row_add_name(&s->key, name);
+    return &s->key;
+}
+
+static struct st_buf *job_key(struct st_ledger *s, enum st_lease_kind kind, struct st_str name)
+{
+    return note_key(s, kind == ST_LEASE_NONE ? "Mo" : "Ml", name);
+}
+
+static enum st_code note_get(struct st_ledger *s, const struct st_buf *key, struct st_str *row)
+{
+    return key->failed ? ST_NO_MEMORY : s->rules.kv->get(s->rules.kv->ctx, st_buf_str(key), row);
+}
+
+/* --- pruned keys ------------------------------------------------------------------------------ */
+
+enum st_code st_pruned_note_read(struct st_ledger *s, struct st_str key, uint64_t *parameters,
+                                 uint64_t *exit_code)
+{
+    struct st_str row;
+    enum st_code code = note_get(s, note_key(s, "W", key), &row);
+    if (code != ST_OK)
+        return code;
+    return st_take_varint(&row, parameters) && st_take_varint(&row, exit_code) ? ST_OK : ST_DAMAGED;
+}
+
+enum st_code st_notes_prune(struct st_ledger *s, const struct st_command *c,
+                            struct st_ledger_result *result)
+{
+    struct st_operation o;
+    struct st_once_result ran = {.exit = 0}; /* a result of another form replays as a success */
+    enum st_code code = st_operation_read(&s->rules, c->key, &o);
+    if (code == ST_OK)
+        (void)st_once_result_parse(o.result, &ran);
+    if (code == ST_OK || code == ST_NOT_FOUND)
+        code = st_due_apply(s, c, result);
+    if (code != ST_OK || result->verdict != ST_VERDICT_DONE)
+        return code;
+
+    code = st_kv_mark(s->rules.kv, job_key(s, ST_LEASE_NONE, c->key), false);
+    if (code != ST_OK || o.state != ST_OPERATION_COMMITTED)
+        return code;
+
+    struct st_buf *row = &s->rules.value;
+    st_buf_reset(row);
+    st_buf_add_varint(row, o.parameters[0]);
+    st_buf_add_varint(row, (uint64_t)ran.exit);
+    return st_kv_put(s->rules.kv, note_key(s, "W", c->key), row);
+}
+
+/* --- jobs ------------------------------------------------------------------------------------- */
+
+void st_ledger_set_job(struct st_ledger *s, const char *name, uint64_t attempt)
+{
+    if (attempt > 1)
+        (void)snprintf(s->job, sizeof s->job, "%s (attempt %" PRIu64 ")", name, attempt);
+    else
+        (void)snprintf(s->job, sizeof s->job, "%s", name);
+}
+
+bool st_command_names_job(const struct st_command *c)
+{
+    return c->kind == ST_CMD_GRANT ||
+           (c->kind == ST_CMD_LEASE_ACQUIRE && c->lease == ST_LEASE_LOCK);
+}
+
+enum st_code st_job_note_read(struct st_ledger *s, enum st_lease_kind kind, struct st_str name,
+                              uint64_t token, struct st_job_note *out)
+{
+    struct st_str row;
+    struct st_job_note note;
+    *out = (struct st_job_note){.token = token};
+    enum st_code code = note_get(s, job_key(s, kind, name), &row);
+    if (code != ST_OK)
+        return code == ST_NOT_FOUND ? ST_OK : code;
+    if (!st_take_varint(&row, &note.token) || !st_take_varint(&row, &note.run) ||
+        !st_take_varint(&row, &note.off_position))
+        return ST_DAMAGED;
+
+    (void)snprintf(note.job, sizeof note.job, "%.*s", (int)row.n, row.p);
+    if (note.token == token)
+        *out = note;
+    return ST_OK;
+}
+
+static enum st_code job_note_write(struct st_ledger *s, const struct st_command *c,
+                                   const struct st_job_note *note)
+{
+    struct st_buf *row = &s->rules.value;
+    st_buf_reset(row);
+    st_buf_add_varint(row, note->token);
+    st_buf_add_varint(row, note->run);
+    st_buf_add_varint(row, note->off_position);
+    st_buf_add_text(row, note->job);
+    return st_kv_put(s->rules.kv, job_key(s, st_command_lease(c), c->key), row);
+}
+
+enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint64_t position,
+                            const struct st_command *c, struct st_ledger_result *result)
+{
+    if (c->kind == ST_CMD_PRUNE)
+        return st_notes_prune(s, c, result);
+
+    enum st_code code = st_due_apply(s, c, result);
+    if (code != ST_OK || (result->verdict != ST_VERDICT_DONE && result->verdict != ST_VERDICT_SAME))
+        return code;
+
+    struct st_job_note note;
+    if (st_command_names_job(c) && st_machine_is_ephemeral(s->rules.machine)) {
+        note = (struct st_job_note){.token = result->token, .run = c->run};
+        st_tag_read_job(s, e, note.job);
+    } else if (c->kind == ST_CMD_RUN_ENDED && c->person.n > 0) {
+        code = st_job_note_read(s, ST_LEASE_NONE, c->key, c->token, &note);
+        note.off_position = position;
+    } else {
+        return ST_OK;
+    }
+    return code == ST_OK ? job_note_write(s, c, &note) : code;
+}
+
+enum st_code st_job_restore_run(struct st_ledger *s, struct st_operation *o)
+{
+    bool has_ended = o->state == ST_OPERATION_IN_DOUBT && o->run == 0;
+    if (!has_ended || !st_machine_is_ephemeral(o->machine) || st_ledger_remote(s) == NULL)
+        return ST_OK;
+
+    struct st_job_note note;
+    enum st_code code = st_job_note_read(s, ST_LEASE_NONE, o->key, o->token, &note);
+    if (code == ST_OK) /* its texts were only lent */
+        code = st_operation_read(&s->rules, o->key, o);
+    if (code != ST_OK || note.off_position == 0)
+        return code;
+
+    bool has_pushed = !st_ledger_is_own(s, o->machine) &&
+                      st_git_ledger_job(s, o->machine).position >= note.off_position;
+    if (has_pushed || st_ledger_run_file(s, note.run) == ST_RUN_FILE_LOCKED)
+        o->run = note.run != 0 ? note.run : UNKNOWN_RUN;
+    return ST_OK;
+}

@@ -1,0 +1,45 @@
+/*
+ * ledger_notes.h - what the entries say about jobs and pruned keys, and the rules do not keep.
+ *
+ *   'M' kind name 0   token run off-position job: the last grant of an operation or a lock to a job
+ *   'W' key 0         a hash of the parameters, and the exit code: a committed operation that was pruned
+ *
+ * No rule reads these rows. Strata 0.8.0 keeps those of a base, but makes none. So any may be missing.
+ */
+#ifndef ST_LEDGER_NOTES_H
+#define ST_LEDGER_NOTES_H
+
+#include "engine/strong/ledger/ledger.h"
+
+struct st_job_note {
+    uint64_t token, run;
+    uint64_t
+        off_position; /* of the last entry in which an operator declared the job gone; 0: none */
+    char job[ST_NAME_SIZE_MAX + 1];
+};
+
+/* From now on, the handle's requests for operations and locks name this job. `attempt` 0: unknown. */
+void st_ledger_set_job(struct st_ledger *s, const char *name, uint64_t attempt);
+
+/* The next three work within a read, but not within a scan. */
+
+/* `kind` is ST_LEASE_NONE for an operation. Without a note on that grant, only out->token is set. */
+enum st_code st_job_note_read(struct st_ledger *s, enum st_lease_kind kind, struct st_str name,
+                              uint64_t token, struct st_job_note *out);
+/* An operator may be wrong that a job is gone. If the job has pushed since, or its command runs here,
+ * this gives *o its run back. The key of *o must not be lent by the store. */
+enum st_code st_job_restore_run(struct st_ledger *s, struct st_operation *o);
+enum st_code st_pruned_note_read(struct st_ledger *s, struct st_str key, uint64_t *parameters,
+                                 uint64_t *exit_code);
+
+/* --- for the other files of the ledger -------------------------------------------------------- */
+
+bool st_command_names_job(const struct st_command *c);
+/* st_due_apply(), which also updates the notes. `position` is that of the command's entry. */
+enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint64_t position,
+                            const struct st_command *c, struct st_ledger_result *result);
+/* The same for a prune, which needs no entry. */
+enum st_code st_notes_prune(struct st_ledger *s, const struct st_command *c,
+                            struct st_ledger_result *result);
+
+#endif
