@@ -84,7 +84,7 @@ static void test_a_snapshot_renews_only_the_jobs_that_have_pushed(void **state)
     archiver = reader;
     st_git_jobs_note(&archiver, (struct st_git_peer){.machine = 2, .wall_ms = NOON + MINUTE}, 9);
 
-    struct st_buf text = st_buf_new();
+    struct st_buf text = {.alloc = st_alloc_libc()};
     st_git_jobs_format(&archiver, &text);
     st_git_jobs_adopt(&reader, ST_STR("no list"), MINUTE);
     st_git_jobs_adopt(&reader, st_buf_str(&text), MINUTE);
