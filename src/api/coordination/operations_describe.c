@@ -101,15 +101,13 @@ int strata_op_each_of_task(strata *s, const char *task,
 static struct st_job_evidence job_of(strata *s, const struct st_lease *grant)
 {
     struct st_job_evidence job = {0};
-    struct st_job_note note;
+    struct st_grant_note note;
     if (grant->token == 0 || !st_machine_is_ephemeral(grant->machine))
         return job;
 
-    (void)st_job_note_read(s->ledger, grant->kind, grant->name, grant->token, &note);
+    (void)st_grant_note_read(s->ledger, grant->kind, grant->name, grant->token, &note);
     strcpy(job.name, note.job[0] != '\0' ? note.job : ST_EPHEMERAL_NAME);
-    uint64_t next_s = 0;
-    if (st_ledger_remote(s->ledger) != NULL)
-        next_s = st_git_ledger_job(s->ledger, grant->machine).pushed_s;
+    uint64_t next_s = st_git_ledger_job(s->ledger, grant->machine).pushed_s;
     job.pushed_ms = next_s > 0 ? (next_s - 1) * 1000 : 0;
     return job;
 }

@@ -348,6 +348,8 @@ struct st_git_history st_git_ledger_history(struct st_ledger *s)
 
 struct st_git_job st_git_ledger_job(struct st_ledger *s, uint64_t machine)
 {
+    if (st_ledger_remote(s) == NULL)
+        return (struct st_git_job){0};
     return st_git_jobs_find(&git_of(s->order)->cursor.jobs, machine);
 }
 

@@ -150,7 +150,7 @@ struct st_git_history {
     uint64_t batch_count;
 };
 struct st_git_history st_git_ledger_history(struct st_ledger *s);
-/* Within a read: the last batch of an ephemeral machine. */
+/* Within a read: the last batch of an ephemeral machine. With another engine, it is all zero. */
 struct st_git_job st_git_ledger_job(struct st_ledger *s, uint64_t machine);
 
 #endif

@@ -82,12 +82,12 @@ bool st_command_names_job(const struct st_command *c)
            (c->kind == ST_CMD_LEASE_ACQUIRE && c->lease == ST_LEASE_LOCK);
 }
 
-enum st_code st_job_note_read(struct st_ledger *s, enum st_lease_kind kind, struct st_str name,
-                              uint64_t token, struct st_job_note *out)
+enum st_code st_grant_note_read(struct st_ledger *s, enum st_lease_kind kind, struct st_str name,
+                                uint64_t token, struct st_grant_note *out)
 {
     struct st_str row;
-    struct st_job_note note;
-    *out = (struct st_job_note){.token = token};
+    struct st_grant_note note;
+    *out = (struct st_grant_note){.token = token};
     enum st_code code = note_get(s, job_key(s, kind, name), &row);
     if (code != ST_OK)
         return code == ST_NOT_FOUND ? ST_OK : code;
@@ -101,8 +101,8 @@ enum st_code st_job_note_read(struct st_ledger *s, enum st_lease_kind kind, stru
     return ST_OK;
 }
 
-static enum st_code job_note_write(struct st_ledger *s, const struct st_command *c,
-                                   const struct st_job_note *note)
+static enum st_code grant_note_write(struct st_ledger *s, const struct st_command *c,
+                                     const struct st_grant_note *note)
 {
     struct st_buf *row = &s->rules.value;
     st_buf_reset(row);
@@ -123,27 +123,27 @@ enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint6
     if (code != ST_OK || (result->verdict != ST_VERDICT_DONE && result->verdict != ST_VERDICT_SAME))
         return code;
 
-    struct st_job_note note;
+    struct st_grant_note note;
     if (st_command_names_job(c) && st_machine_is_ephemeral(s->rules.machine)) {
-        note = (struct st_job_note){.token = result->token, .run = c->run};
+        note = (struct st_grant_note){.token = result->token, .run = c->run};
         st_tag_read_job(s, e, note.job);
     } else if (c->kind == ST_CMD_RUN_ENDED && c->person.n > 0) {
-        code = st_job_note_read(s, ST_LEASE_NONE, c->key, c->token, &note);
+        code = st_grant_note_read(s, ST_LEASE_NONE, c->key, c->token, &note);
         note.off_position = position;
     } else {
         return ST_OK;
     }
-    return code == ST_OK ? job_note_write(s, c, &note) : code;
+    return code == ST_OK ? grant_note_write(s, c, &note) : code;
 }
 
 enum st_code st_job_restore_run(struct st_ledger *s, struct st_operation *o)
 {
     bool has_ended = o->state == ST_OPERATION_IN_DOUBT && o->run == 0;
-    if (!has_ended || !st_machine_is_ephemeral(o->machine) || st_ledger_remote(s) == NULL)
+    if (!has_ended || !st_machine_is_ephemeral(o->machine))
         return ST_OK;
 
-    struct st_job_note note;
-    enum st_code code = st_job_note_read(s, ST_LEASE_NONE, o->key, o->token, &note);
+    struct st_grant_note note;
+    enum st_code code = st_grant_note_read(s, ST_LEASE_NONE, o->key, o->token, &note);
     if (code == ST_OK) /* its texts were only lent */
         code = st_operation_read(&s->rules, o->key, o);
     if (code != ST_OK || note.off_position == 0)

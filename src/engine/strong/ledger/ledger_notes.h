@@ -11,7 +11,7 @@
 
 #include "engine/strong/ledger/ledger.h"
 
-struct st_job_note {
+struct st_grant_note {
     uint64_t token, run;
     uint64_t
         off_position; /* of the last entry in which an operator declared the job gone; 0: none */
@@ -24,8 +24,8 @@ void st_ledger_set_job(struct st_ledger *s, const char *name, uint64_t attempt);
 /* The next three work within a read, but not within a scan. */
 
 /* `kind` is ST_LEASE_NONE for an operation. Without a note on that grant, only out->token is set. */
-enum st_code st_job_note_read(struct st_ledger *s, enum st_lease_kind kind, struct st_str name,
-                              uint64_t token, struct st_job_note *out);
+enum st_code st_grant_note_read(struct st_ledger *s, enum st_lease_kind kind, struct st_str name,
+                                uint64_t token, struct st_grant_note *out);
 /* An operator may be wrong that a job is gone. If the job has pushed since, or its command runs here,
  * this gives *o its run back. The key of *o must not be lent by the store. */
 enum st_code st_job_restore_run(struct st_ledger *s, struct st_operation *o);
