@@ -7,6 +7,7 @@ command_tests += {
   'git-ledger-ephemeral': files('ephemeral.bats'),
   'git-ledger-ephemeral-batches': files('ephemeral_batches.bats'),
   'git-ledger-reused-runner': files('reused_runner.bats'),
+  'git-ledger-dead-jobs': files('dead_jobs.bats'),
   'git-ledger-hosts': files('hosts.bats'),
   'git-ledger-time': files('time.bats'),
   'git-ledger-identity': files('identity.bats'),
