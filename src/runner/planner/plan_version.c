@@ -83,6 +83,7 @@ struct version_search {
     const char *file;
     const char *current_name; /* of its plan, which `source` is about */
     struct plan_source source;
+    const char *pull;    /* see find_pull() */
     uint64_t changed_ms; /* of the file, on the wall clock */
     bool has_commits;    /* the last search has met the file */
     bool is_in_git;      /* any search has */
@@ -214,36 +215,80 @@ static struct plan_version_verdict verdict_of(const struct version_search *x, en
     return (struct plan_version_verdict){is, text, remedy, is_of_other_replica(x), x->is_in_git};
 }
 
-static struct plan_version_verdict judge(struct version_search *x, const char *digest)
+static bool is_on_some_branch(struct version_search *x)
 {
-    const struct plan_version_verdict current = {.is = PLAN_VERSION_CURRENT};
-    bool is_of_other = is_of_other_replica(x);
-    const char *pull = find_pull(x, is_of_other && st_lib_carries_records(x->h->s));
-    if (pull != NULL)
-        return verdict_of(x, PLAN_VERSION_BEHIND, pull);
+    return has_source(x, "--branches", "--remotes");
+}
 
-    /* The other replica may have gone back to a version that HEAD has passed. Then the file is older than that split. */
+enum version_fact {
+    AWAITS_PULL = 1 << 0, /* a pull would bring the planned version */
+    IN_HISTORY = 1 << 1,  /* a commit of HEAD has that version */
+    OF_OTHER = 1 << 2,    /* another replica has planned it */
+    COMMITTED = 1 << 3,   /* a commit of HEAD has the file */
+    EARLIER = 1 << 4,     /* the text at hand was planned before */
+    OVERRULED = 1 << 5,   /* and the other replica has replaced it since the file last changed */
+};
+
+/* The first row that fits counts, and the last one always fits. */
+static const struct version_rule {
+    unsigned with, without;
+    bool (*only_if)(struct version_search *x); /* a fact that costs more calls of Git; or NULL */
+    enum plan_version is;
+    const char *remedy; /* NULL: the version has to come from elsewhere */
+} version_rules[] = {
+    {AWAITS_PULL, 0, NULL, PLAN_VERSION_BEHIND, NULL},
+    {IN_HISTORY, OVERRULED, NULL, PLAN_VERSION_CURRENT, NULL},
+    {EARLIER, OVERRULED, is_on_some_branch, PLAN_VERSION_BEHIND,
+     "pull or merge the branch that has it"},
+    {0, OF_OTHER, NULL, PLAN_VERSION_CURRENT, NULL},
+    {EARLIER, 0, is_reverted_in_shallow_clone, PLAN_VERSION_CURRENT, NULL},
+    {EARLIER, 0, NULL, PLAN_VERSION_BEHIND, NULL},
+    {COMMITTED, 0, has_later_edit_of_others, PLAN_VERSION_CURRENT, NULL},
+    {COMMITTED, 0, NULL, PLAN_VERSION_UNRELATED, NULL},
+    {0, 0, NULL, PLAN_VERSION_CURRENT, NULL},
+};
+
+static unsigned find_facts(struct version_search *x, const char *digest)
+{
+    bool is_of_other = is_of_other_replica(x);
+    x->pull = find_pull(x, is_of_other && st_lib_carries_records(x->h->s));
+    if (x->pull != NULL)
+        return AWAITS_PULL;
+
     bool is_earlier = plan_source_has_had(x->h->s, x->file, digest) ||
                       plan_source_has_had(x->h->s, x->current_name, digest);
     bool is_overruled = is_earlier && is_of_other && x->changed_ms < x->source.time_ms;
-    if (has_source(x, "HEAD", "HEAD") && !is_overruled)
-        return current;
+    unsigned facts = has_source(x, "HEAD", "HEAD") ? IN_HISTORY : 0;
+    facts |= x->has_commits ? COMMITTED : 0;
+    facts |= is_of_other ? OF_OTHER : 0;
+    facts |= is_earlier ? EARLIER : 0;
+    facts |= is_overruled ? OVERRULED : 0;
+    return facts;
+}
 
-    bool is_committed = x->has_commits;
-    if (is_earlier && !is_overruled && has_source(x, "--branches", "--remotes"))
-        return verdict_of(x, PLAN_VERSION_BEHIND, "pull or merge the branch that has it");
-    if (!is_of_other)
-        return current;
-
-    const char *remedy = host_format(x->h, "have it committed and pushed on %s, and run `git pull`",
-                                     x->source.replica);
+static const char *how_to_get_version(const struct version_search *x)
+{
+    if (x->pull != NULL)
+        return x->pull;
     if (st_text_starts(st_str_of(x->file), PLAN_OF_INPUT))
-        remedy = "run `git pull`, or ask for the text";
-    if (is_earlier && !is_reverted_in_shallow_clone(x))
-        return verdict_of(x, PLAN_VERSION_BEHIND, remedy);
+        return "run `git pull`, or ask for the text";
+    return host_format(x->h, "have it committed and pushed on %s, and run `git pull`",
+                       x->source.replica);
+}
 
-    bool is_unrelated = is_committed && !is_earlier && !has_later_edit_of_others(x);
-    return is_unrelated ? verdict_of(x, PLAN_VERSION_UNRELATED, remedy) : current;
+static struct plan_version_verdict judge(struct version_search *x, const char *digest)
+{
+    unsigned facts = find_facts(x, digest);
+    const struct version_rule *rule = version_rules;
+    for (;; rule++) {
+        bool fits = (facts & rule->with) == rule->with && (facts & rule->without) == 0;
+        if (fits && (rule->only_if == NULL || rule->only_if(x)))
+            break;
+    }
+
+    if (rule->is == PLAN_VERSION_CURRENT)
+        return (struct plan_version_verdict){.is = PLAN_VERSION_CURRENT};
+    return verdict_of(x, rule->is, rule->remedy != NULL ? rule->remedy : how_to_get_version(x));
 }
 
 struct plan_version_verdict plan_version_judge(struct host *h, const char *file, const char *former,
