@@ -10,6 +10,7 @@ fuzz_targets = [
   'file_names',
   'git_batch',
   'git_tree',
+  'guard_entries',
   'headless_result',
   'import_beads',
   'import_csv',
@@ -37,6 +38,7 @@ fuzz_targets = [
   'snapshot',
   'text_form',
   'view',
+  'worktree_state',
 ]
 
 is_fuzzing = '-fsanitize=fuzzer-no-link' in get_option('c_args')
