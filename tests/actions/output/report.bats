@@ -2,6 +2,7 @@
 # `strata report`, and the screens of `strata run`. tests/frontends/serve/report.js checks spans of hours.
 
 load ../../support/helpers
+load ../../support/clock
 
 setup() {
     program_alone
@@ -22,11 +23,11 @@ END
 
 @test "an empty workspace has an empty report, and a period cannot run backwards" {
     try 0 report --json
-    json '.data | .done.count == 0 and .time.wait_ms == 86400000 and (.chart.jobs | length) == 96'
+    json '.data | .done.count == 0 and .time.wait_ms == 0 and (.chart.jobs | length) == 96'
     try 2 report --since 1h --until 2h
 }
 
-@test "the parts of the time add up to the period, and a task that was reopened is not done" {
+@test "the parts of the time add up to the age of a new workspace, and a task that was reopened is not done" {
     strata add one && strata add two && strata add three
     strata next && strata done 1 && strata next && strata done 2 && strata reopen 2
     strata pause && strata status && strata resume
@@ -35,7 +36,25 @@ END
     try 0 report --since 1h --json
     json '.data | [.done.tasks[].seq] == [1] and .attempts == 3 and .unfinished == 2'
     json '.data.time | .work_ms > 0 and .pause_ms > 0 and .check_ms == 0'
-    json '.data.time | (.work_ms + .pause_ms + .wait_ms - 3600000) | . >= 0 and . < 60000'
+    local first ms='def ms: (.[:19] + "Z" | fromdate) * 1000 + (.[20:23] | tonumber);'
+    first=$(cat .strata/log/*/*.jsonl | jq -s 'map(.t[0]) | min')
+    json "$ms"' .data | (.until | ms) - (.time | .work_ms + .pause_ms + .wait_ms) == '"$first"
+}
+
+@test "an older workspace has waited for the whole period, also if its history is dropped" {
+    use_fake_clock
+    strata add one
+    pass_time 7200
+    try 0 report --since 1h --json
+    json '.data.time.wait_ms / 3600000 | round == 1'
+    try 0 report --until 3h --json
+    json '.data.time.wait_ms == 0'
+
+    person 0 archive --older-than 1h --drop --yes
+    try 0 report --since 1h --json
+    json '.data.time.wait_ms / 3600000 | round == 1'
+    try 0 report --since 24h --json
+    json '.data.time.wait_ms / 3600000 | round == 2'
 }
 
 @test "a recurring rule is not unfinished, and a failure shows only the first line of its reason" {

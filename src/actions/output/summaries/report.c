@@ -52,6 +52,7 @@ struct report_reading {
     json_t *ended_elsewhere; /* those of `added_later` that another replica has ended */
     char own[80];            /* how the ids of this copy's records begin */
     uint64_t own_ms;         /* of the last of them that was read */
+    uint64_t oldest_ms;      /* the workspace is known to have existed then */
 };
 
 /* The report has a list for each of these states. */
@@ -177,6 +178,7 @@ static void note_stopped(struct report_reading *r, const strata_event *count)
 static int visit_event(void *arg, const strata_event *e)
 {
     struct report_reading *r = arg;
+    r->oldest_ms = MIN(r->oldest_ms, e->time_ms);
     if (r->period.run != NULL && e->time_ms > r->period.until_ms)
         note_after_run(r, e);
     if (!is_within(r->period, e->time_ms))
@@ -205,12 +207,22 @@ static int visit_event(void *arg, const strata_event *e)
     return 0;
 }
 
+/* The events of this part may have been dropped, but it still shows the workspace's age. */
+static int note_archive(void *oldest_ms, const strata_archive_part *part)
+{
+    *(uint64_t *)oldest_ms = MIN(*(uint64_t *)oldest_ms, part->last_ms);
+    return 0;
+}
+
 static int read_log(strata *s, struct report_reading *r)
 {
     uint64_t after, next;
+    r->oldest_ms = r->period.run != NULL ? r->period.since_ms : r->period.until_ms;
     int code = find_first_event(s, r, &after);
     if (code == STRATA_OK)
         code = strata_events(s, after, 0, &next, visit_event, r);
+    if (code == STRATA_OK && r->oldest_ms > r->period.since_ms)
+        code = strata_archive_each(s, note_archive, &r->oldest_ms);
 
     for (void *at = json_object_iter(r->handed_in); at != NULL;
          at = json_object_iter_next(r->handed_in, at))
@@ -484,7 +496,7 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
     if (code == STRATA_OK)
         code = add_flaky(s, reading.flaky, limit, report);
     if (code == STRATA_OK)
-        code = report_add_time(s, period, reading.queued, report);
+        code = report_add_time(s, period, reading.oldest_ms, reading.queued, report);
     if (code == STRATA_OK)
         code = report_add_nights(s, report);
     if (code != STRATA_OK)

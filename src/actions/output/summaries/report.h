@@ -79,8 +79,10 @@ const char *report_night_advice(const json_t *night);
 /* --- report_time.c ---------------------------------------------------------------------------- */
 
 /* Sets the members "attempts", "time" and "chart", and "queue_delay_ms" if the queue has held the work up.
- * `queued` has [from, to] for each time that a task waited to land. Returns a code of strata.h. */
-int report_add_time(strata *s, struct report_period period, const json_t *queued, json_t *report);
+ * `queued` has [from, to] for each time that a task waited to land. Returns a code of strata.h.
+ * Nothing counts as waiting before `oldest_ms`. */
+int report_add_time(strata *s, struct report_period period, uint64_t oldest_ms,
+                    const json_t *queued, json_t *report);
 /* Adds "lanes" to the report's chart: for each job, when it held which task. Returns a code of strata.h. */
 int report_add_lanes(strata *s, struct report_period period, json_t *report);
 

@@ -3,7 +3,7 @@
  *
  * A job lasts as long as its claim on a task or a review, a check as long as a lander's lock, and a pause as its fact says.
  * Each moment counts once, for the first that applies: work, a check, a pause, or else waiting. So
- * the four parts add up to the period.
+ * the four parts add up to the period, less the time before the workspace's first record.
  *
  * The queue *delays* the work while a lander is busy, no job works, and more tasks wait to land than checks
  * may run. With enough checks at once, that time would be gone.
@@ -337,7 +337,7 @@ static int read_backlog(strata *s, const json_t *queued, struct report_spans *sp
 
 struct report_sums {
     struct report_period period;
-    uint64_t step_ms;
+    uint64_t oldest_ms, step_ms;
     uint64_t part_ms[LANES + 1]; /* the last is waiting */
     uint64_t job_ms, delay_ms;
     uint64_t steps_ms[LANES][STEPS];
@@ -360,6 +360,8 @@ static void add_stretch(struct report_sums *sums, const int64_t levels[LANES + 1
     size_t part = 0;
     while (part < LANES && levels[part] == 0)
         part++;
+    if (part == LANES)
+        from_ms = MIN(MAX(from_ms, sums->oldest_ms), to_ms);
     sums->part_ms[part] += to_ms - from_ms;
     sums->job_ms += (uint64_t)levels[LANE_JOBS] * (to_ms - from_ms);
     if (part == LANE_CHECKS && levels[LANE_PAUSES] == 0 && levels[LANE_BACKLOG] > 1)
@@ -406,10 +408,11 @@ static json_t *series_of(const struct report_sums *sums, enum report_lane lane)
     return series;
 }
 
-static json_t *members_of(struct report_spans *spans)
+static json_t *members_of(struct report_spans *spans, uint64_t oldest_ms)
 {
     uint64_t period_ms = spans->period.until_ms - spans->period.since_ms;
     struct report_sums sums = {.period = spans->period,
+                               .oldest_ms = oldest_ms,
                                .step_ms = MAX((period_ms + STEPS - 1) / STEPS, 1)};
     sum_up(spans, &sums);
 
@@ -455,7 +458,8 @@ static bool can_check_ahead(strata *s)
     return strata_landing_settings_get(s, NULL, &settings) != STRATA_OK || settings.via[0] == '\0';
 }
 
-int report_add_time(strata *s, struct report_period period, const json_t *queued, json_t *report)
+int report_add_time(strata *s, struct report_period period, uint64_t oldest_ms,
+                    const json_t *queued, json_t *report)
 {
     struct report_spans spans = spans_new(period);
     int code = read_leases(s, &spans);
@@ -464,7 +468,7 @@ int report_add_time(strata *s, struct report_period period, const json_t *queued
     if (code == STRATA_OK)
         code = read_backlog(s, queued, &spans);
     if (code == STRATA_OK) {
-        json_auto_t *members = members_of(&spans);
+        json_auto_t *members = members_of(&spans, oldest_ms);
         if (!can_check_ahead(s))
             (void)json_object_del(members, "queue_delay_ms");
         out_need_memory(json_object_update(report, members) == 0);
