@@ -10,6 +10,7 @@
 #include "api/commits/git_tree.h"
 #include "api/internal/front_rules.h"
 #include "base/os/file_io.h"
+#include "base/util/text_scan.h"
 
 #include <stdlib.h>
 
@@ -347,8 +348,8 @@ static bool is_full_path(struct action_call *call, const char *pattern)
 /* NULL: it can match what the person means. */
 static const char *fault_of_pattern(struct action_call *call, const char *pattern)
 {
-    if (pattern[0] == '!')
-        return "patterns cannot be negated with !";
+    if (pattern[0] == '!' && !st_text_starts(st_str_of(pattern), ST_GUARD_EXEMPTION))
+        return "patterns cannot be negated with !, except below .github/";
 
     const char *brace = strchr(pattern, '{');
     const char *comma = brace != NULL ? strchr(brace, ',') : NULL;

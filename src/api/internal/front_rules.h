@@ -63,4 +63,7 @@ int st_run_approval_begin(strata *s, const strata_landing_change *rules,
 void st_run_approval_share(strata *s, struct st_run_approval *out);
 void st_run_approval_end(struct st_run_approval *approval);
 
+/* A guard's pattern can be negated only in this folder, which mixes what CI runs with texts for people. */
+#define ST_GUARD_EXEMPTION "!.github/"
+
 #endif

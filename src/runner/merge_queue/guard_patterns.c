@@ -1,6 +1,7 @@
 /* guard_patterns.c - see guard_patterns.h. */
 #include "runner/merge_queue/guard_patterns.h"
 
+#include "api/internal/front_rules.h"
 #include "base/util/text_scan.h"
 
 #include <fnmatch.h>
@@ -104,14 +105,16 @@ static bool pattern_matches(const struct pattern *p, struct st_str path, bool le
 
 bool guard_matches(struct st_str patterns, const char *path, bool leads_on)
 {
+    bool matches = false;
     while (patterns.n > 0) {
         struct pattern p;
         struct st_str line = st_take_until(&patterns, '\n');
-        split(line, &p);
+        bool exempts = !leads_on && st_text_starts(line, ST_GUARD_EXEMPTION);
+        split(exempts ? st_text_from(line, 1) : line, &p);
         if (line.n > 0 && pattern_matches(&p, st_str_of(path), leads_on))
-            return true;
+            matches = !exempts;
     }
-    return false;
+    return matches;
 }
 
 struct st_str guard_next_entry(struct st_str *patterns, const char *path)
@@ -169,8 +172,7 @@ static const struct {
     {"make gmake", "Makefile::test\nMakefile::check\nGNUmakefile\n",
      "Makefile\n*.mk\nMakefile.am\nconfigure.ac\n"},
     {NODE_TOOLS,
-     "package.json::test\npackage.json::test:*\npackage.json::pretest\npackage.yaml\npackage."
-     "json5\n"
+     "package.json::test\npackage.json::pretest\npackage.yaml\npackage.json5\n"
      ".npmrc\n.yarnrc*\n.pnpmfile.*\nbunfig.toml\njest.config.*\nvitest.config.*\n"
      "vitest.workspace.*\n.mocharc*\n",
      "package.json\npnpm-workspace.yaml\nvite*.config.*\n"},

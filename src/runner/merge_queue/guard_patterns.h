@@ -3,7 +3,8 @@
  *
  * A pattern reads as in .gitignore. Without a slash inside, it matches at any depth, and otherwise from
  * the top. It also matches all below a folder that it matches. Many file systems ignore the case of
- * letters, so a pattern does too. A list has one pattern on each line.
+ * letters, so a pattern does too. A list has one pattern on each line, and the last one that matches counts.
+ * One that begins with ST_GUARD_EXEMPTION exempts files, but no link or submodule.
  *
  * A build file defines the check, but also lists sources and dependencies, which ordinary work changes. So
  * FILE::NAME guards only the *entries* of that name; see guard_entries.h.
@@ -38,7 +39,9 @@ void guard_add_tool_files(struct st_buf *patterns, const char *check);
     "\nconftest.py"
 /* What runs with a person's rights later: CI, hooks, and the project's settings for clients. */
 #define GUARD_AUTOMATION                                                                           \
-    ".github\n.gitlab-ci.yml\n.gitea\n.forgejo\n.circleci\nJenkinsfile\n.husky\n.githooks\n.pre-"  \
+    ".github\n!.github/FUNDING.yml\n!.github/ISSUE_TEMPLATE\n!.github/ISSUE_TEMPLATE.md\n"         \
+    "!.github/PULL_REQUEST_TEMPLATE\n!.github/PULL_REQUEST_TEMPLATE.md\n"                          \
+    ".gitlab-ci.yml\n.gitea\n.forgejo\n.circleci\nJenkinsfile\n.husky\n.githooks\n.pre-"           \
     "commit-config.yaml\n*lefthook*\n.claude\n"                                                    \
     ".mcp.json\n.codex\n.gemini\n.cursor\n.opencode\nopencode.json*"
 

@@ -31,6 +31,18 @@ static void patterns_read_as_in_gitignore(void **state)
         {"a/b/*.c", "a/c", false, false},
         {"x\n\n*.yml", ".ci.yml", true, true},
         {"\n", "a", false, false},
+        {GUARD_AUTOMATION, ".github/FUNDING.yml", false, true},
+        {GUARD_AUTOMATION, ".github/ISSUE_TEMPLATE/bug.yml", false, true},
+        {GUARD_AUTOMATION, ".github/issue_template.md", false, true},
+        {GUARD_AUTOMATION, ".github/pull_request_template.md", false, true},
+        {GUARD_AUTOMATION, ".github/PULL_REQUEST_TEMPLATE/fix.md", false, true},
+        {GUARD_AUTOMATION, ".github/workflows/FUNDING.yml", true, true},
+        {GUARD_AUTOMATION, ".github/issue_template.sh", true, true},
+        {GUARD_AUTOMATION, ".github/CODEOWNERS", true, true},
+        {GUARD_AUTOMATION "\n*.yml", ".github/FUNDING.yml", true, true},
+        {".github", ".github/FUNDING.yml", true, true},
+        {"a\n!a", "a", true, true},
+        {"!a", "!a", true, true},
     };
     for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
         struct st_str patterns = st_str_of(cases[i].patterns);

@@ -286,6 +286,21 @@ has_no_rule() {
     has "$output" " package.json::compile package.json::codegen .github "
 }
 
+@test "test:* is guarded only if a script test mentions such a script" {
+    local script
+    for script in jest 'run vitest:all'; do
+        project package.json '{"scripts": {"test": "'"$script"'", "test:debug": "npm run test:x"}}'
+        proposes " package.json::test " " .github !.github/FUNDING.yml "
+        [[ $output != *"::test:*"* ]]
+    done
+    for script in 'npm run test:unit' 'run-s \"lint\" \"test:*\"'; do
+        project package.json '{"scripts": {"test": "'"$script"'"}}'
+        proposes " package.json::test:* "
+    done
+    project package.json '{"workspaces": ["a"]}' a/package.json '{"scripts": {"test": "conc npm:test:*"}}'
+    proposes " package.json::test:* "
+}
+
 @test "the check covers all modules of a Go workspace, and fails if CMake's tests are switched off" {
     project CMakeLists.txt 'enable_testing()'
     proposes "--output-on-failure --no-tests=error"

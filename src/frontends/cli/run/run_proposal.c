@@ -9,7 +9,7 @@
 #include "actions/output/commit_message.h"
 #include "api/internal/front_rules.h"
 #include "api/internal/remote_ledger.h"
-#include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/run/run_budget.h"
@@ -394,16 +394,26 @@ static void propose_setup(struct project *p, const struct project_kind *kind,
     }
 }
 
+/* A script "test" in whose JSON string a word begins with "test:". */
+#define TEST_NAMES_SUBSCRIPT                                                                       \
+    "\"test\"[[:space:]]*:[[:space:]]*\"(([^\"\\]|\\\\.)*([^\"\\[:alnum:]]|\\\\.))?test:"
+
 /* A check proves little if the work may change what it runs. */
-static void propose_guards(struct cli *c, strata_landing_change *rule)
+static void propose_guards(struct project *p, strata_landing_change *rule)
 {
     ST_AUTO(st_buf_release) struct st_buf patterns = {.alloc = st_alloc_libc()};
     guard_add_definition(&patterns, rule->check);
+    p->folder = rule->folder != NULL ? rule->folder : "";
+    bool runs_test_script =
+        st_text_lists(st_buf_str(&patterns), '\n', ST_STR("package.json::test"));
+    if (runs_test_script && has_line(p, "**/package.json", TEST_NAMES_SUBSCRIPT))
+        st_buf_add_text(&patterns, "package.json::test:*\n");
+
     guard_add_scripts(&patterns, rule->setup);
     st_buf_add_text(&patterns, GUARD_AUTOMATION);
     out_need_memory(!patterns.failed);
 
-    rule->guard = cli_format(c, "%.*s", (int)patterns.n, patterns.p);
+    rule->guard = cli_format(p->c, "%.*s", (int)patterns.n, patterns.p);
 }
 
 /* Looks in the person's folder first, and then at the top. */
@@ -558,11 +568,11 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
                                   .hold_added = "yes",
                                   .target = target_for(c, head + strlen("refs/heads/"))};
     read_project(&project, &rule);
-    tree_caller_release(&project.caller);
     if (settings->setup != NULL) {
         rule.setup = settings->setup;
         rule.setup_when = NULL;
     }
-    propose_guards(c, &rule);
+    propose_guards(&project, &rule);
+    tree_caller_release(&project.caller);
     return ask_and_set(c, &rule, settings);
 }
