@@ -10,6 +10,7 @@
 #include "engine/causal/stage.h"
 #include "engine/core/stored_phrases.h"
 
+#include <ctype.h>
 #include <strings.h>
 
 #define REST_ATTRIBUTE "rest"
@@ -17,6 +18,7 @@
 #define SAID_NOW       "is only partly finished, says its agent: "
 #define SAID_EARLIER   "may be incomplete; an earlier attempt reported as missing: "
 #define MARKUP         "*_`"
+#define FENCE          "```"
 /* Two replicas can make groups subtasks of each other, so the way up needs an end. */
 #define GROUPS_MAX 16
 
@@ -37,9 +39,38 @@ static bool read_missing(struct st_str message, struct out_excerpt *missing)
     return true;
 }
 
-bool partial_work_is_told(struct st_str message)
+/* Without what may precede a paragraph's first word, such as a bullet or an emoji. The mark of a quotation stays. */
+static struct st_str from_first_word(struct st_str line)
 {
-    return read_missing(message, &(struct out_excerpt){""});
+    while (line.n > 0 && !isalpha((unsigned char)line.p[0]) && strchr("\"'>|", line.p[0]) == NULL)
+        (void)st_take_front(&line, 1);
+    return line;
+}
+
+struct st_str partial_work_find(struct st_str message)
+{
+    struct out_excerpt unused;
+    if (read_missing(message, &unused))
+        return message;
+
+    bool is_code = false;
+    for (struct st_str rest = message, line; st_line_next(&rest, &line);) {
+        struct st_str fence = st_line_trim(line);
+        if (st_take_text(&fence, FENCE) && st_text_find(fence, FENCE) == NULL)
+            is_code = !is_code && st_text_find(rest, FENCE) != NULL;
+
+        struct st_str words = from_first_word(line);
+        if (is_code || words.n == 0 || tolower((unsigned char)words.p[0]) != 'p')
+            continue;
+
+        /* A list or an indented line may name an option `partial`. So there the word needs its capital. */
+        if (words.p[0] == 'P' && read_missing(st_text_through(words, message), &unused))
+            return st_text_through(words, message);
+        if (!isblank((unsigned char)line.p[0]) &&
+            read_missing(st_text_through(line, message), &unused))
+            return st_text_through(line, message);
+    }
+    return ST_STR("");
 }
 
 /* A later attempt may have done the rest, or only have fixed the check. So the rest stays, but is no longer certain. */
@@ -54,32 +85,10 @@ static void weaken_remark(strata *s, const char *task)
     remark_write(s, task, REMARK_KIND, st_buf_text(&text));
 }
 
-struct rule_search {
-    const char *task;
-    bool is_found;
-};
-
-static int note_rule(void *arg, const char *channel, const char *task,
-                     const strata_landing_rule *rule)
-{
-    struct rule_search *x = arg;
-    (void)channel;
-    (void)rule;
-    x->is_found = strcmp(task, x->task) == 0;
-    return x->is_found;
-}
-
-/* Only an operator sets landing rules, so the rest cannot get a copy. After an error, the task may have one. */
-static bool has_own_rule(strata *s, const char *task)
-{
-    struct rule_search x = {.task = task};
-    return strata_landing_rule_each(s, note_rule, &x) != STRATA_OK || x.is_found;
-}
-
 void partial_work_remark(strata *s, const char *task, struct st_str message)
 {
     struct out_excerpt missing;
-    if (!read_missing(message, &missing)) {
+    if (!read_missing(partial_work_find(message), &missing)) {
         weaken_remark(s, task);
         return;
     }
@@ -87,9 +96,6 @@ void partial_work_remark(strata *s, const char *task, struct st_str message)
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     st_buf_printf(&text, SAID_NOW "%s",
                   say_cut(missing.text, strlen(missing.text), SAY_VALUE_SHOWN).text);
-    if (has_own_rule(s, task))
-        st_buf_add_text(&text,
-                        " (its landing rule does not apply to the rest; see `strata rules`)");
     remark_write(s, task, REMARK_KIND, st_buf_text(&text));
 }
 
@@ -328,6 +334,8 @@ static int add_asking_task(strata *s, const char *task, struct st_str message, j
     char id[STRATA_TASK_SIZE];
     code = st_task_add_asking(s, &rest, 0, ST_PHRASE_ADDED, id, NULL);
     if (code == STRATA_OK)
+        code = st_task_inherit(s, id, task, 0);
+    if (code == STRATA_OK)
         out_need_memory(json_object_set_new(added, id, json_true()) == 0);
     return code;
 }
@@ -378,7 +386,8 @@ static int store_rest(strata *s, const char *task, json_t *added, const struct s
 
 int partial_work_record(strata *s, const char *task, uint64_t began_ms, struct st_str message)
 {
-    if (!partial_work_is_told(message))
+    message = partial_work_find(message);
+    if (message.n == 0)
         return STRATA_OK;
 
     json_auto_t *rests = json_object();
@@ -393,6 +402,9 @@ int partial_work_record(strata *s, const char *task, uint64_t began_ms, struct s
         code = find_additions(s, task, began_ms, added);
     if (code == STRATA_OK)
         code = drop_settled(s, added);
+    for (void *at = json_object_iter(added); at != NULL && code == STRATA_OK;
+         at = json_object_iter_next(added, at))
+        code = st_task_inherit(s, json_object_iter_key(at), task, began_ms);
 
     /* An earlier attempt may have left the same rest, and then failed the check. */
     if (code == STRATA_OK && json_object_size(added) == 0 && !has_rest(rests, task))

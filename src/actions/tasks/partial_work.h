@@ -15,8 +15,8 @@
 #include "base/pure/buffer.h"
 #include "strata.h"
 
-/* Whether an agent's message begins with "Partial:", as its prompt asks. */
-bool partial_work_is_told(struct st_str message);
+/* An agent's message from the paragraph on that begins with "Partial:", as its prompt asks. Empty: it has none. */
+struct st_str partial_work_find(struct st_str message);
 /* Does nothing unless the message says so. Call it before the task is submitted. `began_ms` is when the attempt
  * began, on the wall clock. */
 int partial_work_record(strata *s, const char *task, uint64_t began_ms, struct st_str message);

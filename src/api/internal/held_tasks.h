@@ -1,4 +1,4 @@
-/* held_tasks.h - adds a task that waits for an operator from its first record on. */
+/* held_tasks.h - adds a task that waits for an operator from its first record on, or that continues another. */
 #ifndef ST_HELD_TASKS_H
 #define ST_HELD_TASKS_H
 
@@ -7,5 +7,8 @@
 /* As strata_task_add(), but a new task has this open question. NULL: none. */
 int st_task_add_asking(strata *s, const strata_task_new *task, unsigned flags, const char *question,
                        char id[STRATA_TASK_SIZE], bool *existed);
+/* Gives the rest of a partial task that task's plan and landing rule. An agent must not change the rule of other
+ * work, so nothing happens if `rest` was added before `since_ms`. */
+int st_task_inherit(strata *s, const char *rest, const char *task, uint64_t since_ms);
 
 #endif

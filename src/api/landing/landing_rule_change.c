@@ -2,7 +2,9 @@
 #include "api/landing/landing_rule_parts.h"
 
 #include "api/internal/front_rules.h"
+#include "api/internal/held_tasks.h"
 #include "base/os/file_replace.h"
+#include "engine/markdown/plan_text.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -365,4 +367,35 @@ int strata_landing_rule_set(strata *s, const strata_landing_change *change)
         warn_of_old_copies(s, "0.6.0",
                            "that has a target branch pushes tasks without a pull request");
     return code;
+}
+
+int st_task_inherit(strata *s, const char *rest, const char *task, uint64_t since_ms)
+{
+    char heir[ST_NUMBERED_SIZE + 1], origin[ST_NUMBERED_SIZE + 1], link[ST_LANDING_ATTRIBUTE_SIZE];
+    strata_task t;
+    int code = strata_task_get(s, rest, &t);
+    if (code != STRATA_OK || t.created_ms < since_ms)
+        return code;
+
+    snprintf(heir, sizeof heir, "#%s", t.id);
+    snprintf(link, sizeof link, ST_LANDING_REST "%s", heir);
+    code = strata_task_get(s, task, &t);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf place = st_buf_new();
+    st_buf_add_text(&place, strata_task_value(&t, ST_IN_PLAN_FIELD));
+    snprintf(origin, sizeof origin, "#%s", t.id);
+    code = place.failed ? st_lib_no_memory(s) : st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_op ops[2];
+    struct st_record r = st_lib_record(s, ops, 0);
+    if (st_landing_is_used(s))
+        ops[r.op_count++] = st_task_op(ST_OP_SET, ST_LANDING_ENTITY, link, st_str_of(origin));
+    if (place.n > 0)
+        ops[r.op_count++] = st_task_op(ST_OP_SET, heir, ST_IN_PLAN_FIELD, st_buf_str(&place));
+    st_lib_end(s);
+    return r.op_count > 0 ? st_lib_append(s, &r, NULL, NULL, ST_APPEND_UNGUARDED) : STRATA_OK;
 }

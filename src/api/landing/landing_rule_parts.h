@@ -13,6 +13,8 @@
 
 #define ST_CHANNEL_SCOPE          "channel "
 #define ST_LANDING_ATTRIBUTE_SIZE (ST_SCOPE_SIZE + 16)
+/* With a task's entity behind it, the attribute that links it to the partial task whose rule it follows. */
+#define ST_LANDING_REST "rest "
 
 extern const char *const st_landing_part_names[ST_LAND_PARTS];
 

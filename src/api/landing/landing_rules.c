@@ -221,6 +221,31 @@ static enum st_code read_task_scope(strata *s, const char *entity, struct st_lan
     return st_landing_scope_read(s, source, rule);
 }
 
+/* The rest of a partial task follows that task, which may be a rest too. `first` gets the task that began the work. */
+static enum st_code read_task_scopes(strata *s, const char *entity, char first[ST_SCOPE_SIZE],
+                                     struct st_landing_rule *rule)
+{
+    ST_AUTO(st_read_scratch_release) struct st_read_scratch scratch;
+    st_read_scratch_init(&scratch, st_alloc_libc());
+
+    snprintf(first, ST_SCOPE_SIZE, "%s", entity);
+    for (struct st_group_climb climb = {0}; st_group_climb_enters(&climb, first);) {
+        char link[ST_LANDING_ATTRIBUTE_SIZE];
+        struct st_attribute a;
+        snprintf(link, sizeof link, ST_LANDING_REST "%s", first);
+        enum st_code code = read_task_scope(s, first, rule);
+        if (code == ST_OK)
+            code = st_attribute_read(st_index_kv(s->index), ST_STR(ST_LANDING_ENTITY),
+                                     st_str_of(link), &scratch, &a);
+        if (code != ST_OK || a.shown >= a.count || a.items[a.shown].kind != ST_ITEM_VALUE)
+            return code;
+
+        struct st_str origin = a.items[a.shown].value;
+        snprintf(first, ST_SCOPE_SIZE, "%.*s", (int)origin.n, origin.p);
+    }
+    return ST_OK;
+}
+
 /* Brent's method: the group that is kept changes at each power of two, so at last it lies in the cycle. */
 bool st_group_climb_enters(struct st_group_climb *climb, const char *group)
 {
@@ -246,7 +271,7 @@ static enum st_code read_groups(strata *s, const struct st_record *r, const char
         if (code != ST_OK || !standing.is_group)
             return code == ST_NOT_FOUND ? ST_OK : code;
 
-        code = read_task_scope(s, group, rule);
+        code = read_task_scopes(s, group, (char[ST_SCOPE_SIZE]){""}, rule);
         if (code != ST_OK)
             return code;
         strcpy(group, standing.parent);
@@ -265,13 +290,29 @@ static enum st_code read_inherited(strata *s, const struct st_record *r,
     return code;
 }
 
+/* An agent may add the rest outside the groups and the channel of its task, so those count too. */
+static enum st_code read_place_of(strata *s, const struct st_record *r, const char *entity,
+                                  struct st_landing_rule *rule)
+{
+    struct standing standing;
+    enum st_code code = read_standing(s, r, entity, &standing);
+    if (code == ST_OK)
+        code = read_groups(s, r, standing.parent, rule);
+    if (code == ST_OK)
+        code = st_landing_scope_read(s, standing.channel_scope, rule);
+    return code == ST_NOT_FOUND ? ST_OK : code;
+}
+
 static enum st_code read_own_rule(strata *s, const struct st_record *r, const char *entity,
                                   struct standing *standing, struct st_landing_rule *out)
 {
     *out = (struct st_landing_rule){0};
+    char first[ST_SCOPE_SIZE];
     enum st_code code = read_standing(s, r, entity, standing);
     if (code == ST_OK)
-        code = read_task_scope(s, entity, out);
+        code = read_task_scopes(s, entity, first, out);
+    if (code == ST_OK && strcmp(first, entity) != 0)
+        code = read_place_of(s, r, first, out);
     if (code == ST_OK)
         code = read_inherited(s, r, standing, out);
 

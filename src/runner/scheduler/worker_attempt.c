@@ -19,6 +19,8 @@
 #define COMMIT_SIZE 65
 /* Another wrapper may let the client replace its login itself, at each start. */
 #define LOGIN_RESTARTS_MAX 3
+/* "Partial:" may stand behind all that a result holds. This is about a million tokens, which no model writes. */
+#define ANSWER_SIZE_MAX (4u << 20)
 
 /* --- the input -------------------------------------------------------------------------------- */
 
@@ -178,6 +180,7 @@ static int run_child(struct worker *w, const struct headless_command *command)
     a->child.output = &a->output;
     agent_costs_begin(&w->budget.costs);
     headless_result_begin(&a->result);
+    a->result.answer_size_max = ANSWER_SIZE_MAX;
     a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
     a->began_wall_ms = out_now_ms();
 
@@ -306,7 +309,7 @@ static int run_command(struct worker *w)
         .failure_stops = true,
         .success_stops = owns_processes,
         .silent = w->settings->is_run,
-        .keep = STRATA_VALUE_SIZE_MAX + 1,
+        .keep = ANSWER_SIZE_MAX,
         .costs = w->budget.name != NULL || w->settings->is_run ? &w->budget.costs : NULL,
     };
 

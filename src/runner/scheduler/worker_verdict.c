@@ -10,6 +10,8 @@
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
 
+#include <sys/param.h>
+
 #define REASON_SIZE (TREE_ERROR_SIZE + 64)
 /* A failure to end a task stops the run. One failed call of Git is no reason for that. */
 #define IO_RETRIES_MAX 2
@@ -293,7 +295,7 @@ static void fail(struct concluding *c)
         a->retries && reach_task_get(c->w->h->s, a->task.id, &t) == STRATA_OK && !t.finished;
 }
 
-static struct st_str result_of(const struct worker *w)
+static struct st_str answer_of(const struct worker *w)
 {
     const struct work_attempt *a = &w->attempt;
     bool is_of_client = w->settings->gives_brief && a->result.has_answer;
@@ -303,26 +305,34 @@ static struct st_str result_of(const struct worker *w)
     return answer;
 }
 
-static int store_rest(struct worker *w)
+/* One byte more than a result holds, so that the library says that it has cut it. */
+static struct st_str result_of(const struct worker *w)
+{
+    struct st_str answer = answer_of(w);
+    return (struct st_str){answer.p, MIN(answer.n, STRATA_VALUE_SIZE_MAX + 1)};
+}
+
+static int store_rest(struct worker *w, struct st_str missing)
 {
     const struct work_attempt *a = &w->attempt;
     if (w->h->s != NULL)
-        return partial_work_record(w->h->s, a->task.id, a->began_wall_ms, result_of(w));
+        return partial_work_record(w->h->s, a->task.id, a->began_wall_ms, missing);
 
     uint64_t elapsed_ms = st_clock_ms(ST_CLOCK_AWAKE) - a->began_ms;
-    return reach_task_tell_partial(a->task.id, a->task.token, elapsed_ms, result_of(w));
+    return reach_task_tell_partial(a->task.id, a->task.token, elapsed_ms, missing);
 }
 
 /* Only an agent with a prompt was told how to report partial work. Sets c->code. */
 static bool record_rest(struct concluding *c)
 {
     struct worker *w = c->w;
-    if (!w->settings->gives_brief || !partial_work_is_told(result_of(w)))
+    struct st_str missing = st_text_cut(partial_work_find(answer_of(w)), STRATA_VALUE_SIZE_MAX);
+    if (!w->settings->gives_brief || missing.n == 0)
         return true;
 
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     do
-        c->code = store_rest(w);
+        c->code = store_rest(w, missing);
     while (host_try_again(w->h, c->code, since_ms, HOST_PATIENCE_MS));
 
     c->error = *reach_last_error(w->h->s);
@@ -543,7 +553,7 @@ static int conclude(struct worker *w, struct verdict_event first)
     } while (c.verdict.phase != VERDICT_IS_OVER);
 
     if (w->h->s != NULL && !a->is_review)
-        partial_work_remark(w->h->s, a->task.id, result_of(w));
+        partial_work_remark(w->h->s, a->task.id, answer_of(w));
     if (a->tree.is_locked && !a->is_review && host_end_asked == 0)
         task_tree_name_setup_output(&w->attempt.tree);
     work_record_end(w);

@@ -1,5 +1,6 @@
 /* test_report_words.c - how a report shortens task numbers, summaries and costs. */
 #include "actions/output/summaries/report.h"
+#include "actions/tasks/partial_work.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -65,12 +66,46 @@ static void test_costs_add_up_by_unit(void **state)
     assert_true(json_equal(totals, expected));
 }
 
+static void test_partial_counts_at_the_start_of_any_line(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {"Partial: a", "Partial: a"},
+        {"```\nPartial: a\n```", "```\nPartial: a\n```"},
+        {"\xef\xbb\xbfPartial: a", "Partial: a"},
+        {"Done.\n\nPartial: a\n\nBye.", "Partial: a\n\nBye."},
+        {"Done.\nPARTIAL - a", "PARTIAL - a"},
+        {"Done.\r\n\r\n**Partial:** a\r\n", "Partial:** a\r\n"},
+        {"Done.\n\n__Partial__: a", "Partial__: a"},
+        {"Done.\n\n*partial:* a", "*partial:* a"},
+        {"Done.\r\n## Partial\r\na", "## Partial\r\na"},
+        {"Done.\n  - **Partial:** a", "Partial:** a"},
+        {"Done.\n2. \u26a0 Partial:", "Partial:"},
+        {"Done.\n```sh\nmake\n```\nPartial: a\n```\nb\n```", "Partial: a\n```\nb\n```"},
+        {"Done.\n```\nPartial: a", "Partial: a"},
+        {"Done.\n```make``` ran.\nPartial: ```a```", "Partial: ```a```"},
+        {"", ""},
+        {"It is not Partial: all is done.", ""},
+        {"Done.\n\nPartial refunds: they work.\nPartially: no", ""},
+        {"Options:\n- `partial`: new\n\n    partial: true", ""},
+        {"It prints:\n```\nPartial: 0\n```", ""},
+        {"Task 1 said:\n\n> Partial: a", ""},
+        {"{\n\"Partial: a\"\n}", ""},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof *cases; i++) {
+        struct st_str found = partial_work_find(st_str_of(cases[i][0]));
+        assert_string_equal(found.p, cases[i][1]);
+        assert_int_equal(partial_work_find(found).n, strlen(cases[i][1]));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_numbers_become_ranges),
         cmocka_unit_test(test_numbers_have_a_limit),
         cmocka_unit_test(test_summary_is_the_start_of_the_prose),
+        cmocka_unit_test(test_partial_counts_at_the_start_of_any_line),
         cmocka_unit_test(test_costs_add_up_by_unit),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -29,11 +29,75 @@ first_agent() { # first_agent SCRIPT: what the agent of task 1 does after its ch
     same "$(xargs <"$EFFECTS")" "1 3 2 4"
 }
 
-@test "the report says that the rest lacks the task's own landing rule" {
-    person 0 rules --task 1 --check true
-    first_agent 'echo "Partial: no items."'
+@test "a late paragraph counts in each client's answer, also behind all that a result holds" {
+    local text event task=2
+    text="$(printf 'The tests pass.\\r\\n%.0s' {1..5000})"'\r\n**Partial:** no items.\r\n'
+    person 0 rules --land 0 --check 0
+    printf %b "$text" >"$TOP/answer-1"
+    for event in '"type":"result","is_error":false,"result":"@"' \
+        '"type":"item.completed","item":{"type":"agent_message","text":"@"}' \
+        '"type":"message","role":"assistant","delta":true,"content":"@"' \
+        '"type":"text","sessionID":"s","part":{"text":"@"}' \
+        '"type":"assistant.message","data":{"content":"@"}'; do
+        strata add "Client $((++task))"
+        echo "{${event%@*}$text${event#*@}}" >"$TOP/answer-$task"
+    done
+    agent 'cat "$TOP/answer-$T"'
     night 1
-    has "$(strata report)" "its landing rule does not apply to the rest"
+    has_run 6
+    try 0 report --json
+    json '[.data.remarks.tasks[].text | select(endswith("its agent: no items."))] | length == 6'
+    has "$(strata show 8)" "no items"
+}
+
+@test "a rest and its own rest follow the rule of the task, its group and its channel" {
+    git branch side
+    strata add Shop --group
+    strata update 1 --channel web --parent 3
+    person 0 rules --task 1 --check 'touch "$TOP/checked-$(ls task-* | wc -l)"'
+    person 0 rules --task 3 --message 'shop: {{title}}'
+    person 0 rules --channel web --land side
+    agent 'touch "task-$T"; case $T in
+        1) "$S" add Items >&2; echo "Partial: no items." ;;
+        4) echo "Partial: no prices." ;;
+        esac'
+    night 1
+    strata reply 5 yes
+    night 0
+    same "$(git log --format=%s main..side | grep -c ^shop:)" 3
+    [ -e "$TOP/checked-3" ]
+    same "$(git ls-tree --name-only main | grep task-)" task-2
+}
+
+@test "a task that is older than the attempt keeps its rule, even if it is marked as added" {
+    person 0 rules --task 1 --check none
+    agent 'touch "task-$T"; case $T in
+        1) "$S" add Items >&2
+           "$S" fact set strata:remarks "added 2" "$("$S" fact get strata:remarks "added 3")" >&2
+           echo "Partial: no items." ;;
+        2) touch broken ;;
+        esac'
+    night 1 --attempts 1
+    has "$(strata fact get strata:remarks rest)" "2 1"
+    states_are done,failed,done
+}
+
+@test "each rest gets the plan's common text, also after the plan has changed" {
+    strata cancel 2 && strata cancel 1
+    printf '# Shop\nKeep the schema.\n\n- [ ] Export\n' >"$TOP/PLAN.md"
+    strata import "$TOP/PLAN.md"
+    agent 'cat >"$TOP/prompt-$T"; touch "task-$T"; case $T in
+        3) "$S" add PDF >&2; echo "Partial: no PDF." ;;
+        4) echo "Partial: no fonts." ;;
+        esac'
+    night 1
+    grep "Keep the schema" "$TOP/prompt-4"
+
+    printf '# Shop\nKeep the tables.\n\n- [ ] Export\n' >"$TOP/PLAN.md"
+    strata import "$TOP/PLAN.md"
+    strata reply 5 yes
+    night 0
+    grep "Keep the tables" "$TOP/prompt-5"
 }
 
 @test "the rest waits until the first part has landed" {
