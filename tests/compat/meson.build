@@ -28,6 +28,7 @@ compat_tests += {'compat-v7-queue': files('v7-queue.bats')}
 compat_tests += {'compat-v8-ephemeral': files('v8-ephemeral.bats')}
 compat_tests += {'compat-v9-drop-versions': files('v9-drop-versions.bats')}
 compat_tests += {'compat-v9-erase': files('v9-erase.bats')}
+compat_tests += {'compat-v9-fresh-check': files('v9-fresh-check.bats')}
 compat_tests += {'compat-v9-holds': files('v9-holds.bats')}
 compat_tests += {'compat-v9-job-batches': files('v9-job-batches.bats')}
 compat_tests += {'compat-v9-notify': files('v9-notify.bats')}

@@ -21,3 +21,7 @@ test('night-search-ahead', night, args: ['ahead', '2', '2', '1'], timeout: 600)
 requests = executable('requests', files('../../sim/night/requests.c', '../../src/runner/merge_queue/land_steps.c'), include_directories: inc,
   dependencies: xxhash, link_with: core, override_options: ['optimization=2'])
 test('night-requests', requests, args: ['3'], timeout: 600)
+
+fresh = executable('fresh', files('../../sim/night/fresh.c', '../../src/runner/scheduler/fresh_verdict.c', '../../src/runner/merge_queue/land_steps.c',
+  '../../src/actions/output/approvals.c'), include_directories: inc, dependencies: xxhash, link_with: core, override_options: ['optimization=2'])
+test('night-fresh', fresh, args: ['8'], timeout: 600)

@@ -1,6 +1,7 @@
 subdir('summaries')
 
 program_sources += files(
+  'approvals.c',
   'attempt_files.c',
   'attempt_pruning.c',
   'attempt_reading.c',

@@ -3,6 +3,7 @@
 
 #include "actions/output/print_lines.h"
 #include "actions/output/task_output.h"
+#include "base/util/text_scan.h"
 #include "engine/core/own_entities.h"
 
 /* With the NUL. */
@@ -13,9 +14,15 @@ void remark_write(strata *s, const char *task, const char *kind, const char *tex
     char attribute[STRATA_NAME_SIZE_MAX + 1];
     char line[REMARK_SIZE];
     (void)snprintf(attribute, sizeof attribute, "%s %s", kind, task);
-    (void)out_clean(text, line, sizeof line);
+    (void)out_clean(text != NULL ? text : "", line, sizeof line);
 
-    strata_op op = {.kind = STRATA_SET,
+    /* Another run may have written it. A write replaces only what its writer has read. */
+    strata_attribute before = {0};
+    (void)strata_fact_get(s, ST_REMARKS_ENTITY, attribute, 0, &before);
+    if (text == NULL && !before.present && !before.pending)
+        return;
+
+    strata_op op = {.kind = text != NULL ? STRATA_SET : STRATA_UNSET,
                     .entity = ST_REMARKS_ENTITY,
                     .attribute = attribute,
                     .value = line,
@@ -49,7 +56,40 @@ void remarks_note(json_t *remarks, const strata_event *e)
     (void)json_object_set_new(remarks, e->attribute, remark);
 }
 
-void remarks_add_fresh_checks(json_t *report, json_t *remarks)
+struct fresh_failure_search {
+    const char *target;
+    json_t *texts;
+};
+
+static int note_failure(void *arg, const strata_attribute *a)
+{
+    const struct fresh_failure_search *search = arg;
+    struct st_str task = st_str_of(a->attribute);
+    if (!st_take_text(&task, REMARK_FRESH_FAILED " "))
+        return 1;
+
+    /* If another clone has removed it concurrently, it stands until the next verdict replaces both writes. */
+    for (size_t i = 0; i < a->count; i++) {
+        struct st_str rest = st_str_of(a->items[i].value);
+        struct st_str target = st_take_until(&rest, ' ');
+        bool is_wanted = search->target == NULL || st_str_equal(target, st_str_of(search->target));
+        if (is_wanted && target.n > 0)
+            (void)json_object_set_new(search->texts, task.p, json_string(a->items[i].value));
+    }
+    return 0;
+}
+
+int remarks_find_fresh_failures(strata *s, const char *target, json_t *texts)
+{
+    strata_fact_query query = {.size = sizeof query,
+                               .entity = ST_REMARKS_ENTITY,
+                               .after_entity = ST_REMARKS_ENTITY,
+                               .after_attribute = REMARK_FRESH_FAILED,
+                               .with_absent = true};
+    return strata_fact_each(s, &query, note_failure, &(struct fresh_failure_search){target, texts});
+}
+
+void remarks_add_fresh_checks(strata *s, json_t *report, json_t *remarks)
 {
     json_auto_t *by_text = json_object();
     json_auto_t *all = json_copy(remarks);
@@ -60,13 +100,18 @@ void remarks_add_fresh_checks(json_t *report, json_t *remarks)
         if (!has_failed && strcmp(out_json_get(remark, "kind"), REMARK_FRESH_UNKNOWN) != 0)
             continue;
 
+        const char *attribute = json_object_iter_key(at);
+        (void)json_object_del(remarks, attribute);
+        strata_attribute now;
+        if (strata_fact_get(s, ST_REMARKS_ENTITY, attribute, 0, &now) == STRATA_NOT_FOUND)
+            continue;
+
         if (json_object_get(by_text, text) == NULL)
             (void)json_object_set_new(
                 by_text, text,
                 json_pack("{s:b,s:s,s:[]}", "failed", has_failed, "text", text, "tasks"));
         json_t *tasks = json_object_get(json_object_get(by_text, text), "tasks");
         out_need_memory(json_array_append(tasks, json_object_get(remark, "seq")) == 0);
-        (void)json_object_del(remarks, json_object_iter_key(at));
     }
 
     json_auto_t *list = json_array();

@@ -1,16 +1,17 @@
 /* kind_question.c - the cases that an agent opens itself: a question about a task, and a worker
  * that has stopped taking tasks, or has waited for hours. */
+#include "actions/output/approvals.h"
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/run_waits.h"
 #include "actions/output/task_output.h"
 #include "actions/pending/cases_internal.h"
-#include "engine/core/stored_phrases.h"
 
 static int add_question(void *all, const strata_question *q)
 {
-    return case_add(all, CASE_QUESTION, NULL, q->task, q->time_ms,
-                    out_json_line("%s asks about task %s: %s", out_holder(q->agent), q->task,
-                                  out_excerpt(q->text).text),
+    const char *asker = question_is_of_fresh_check(q->text) ? "Strata" : out_holder(q->agent);
+    json_t *title =
+        out_json_line("%s asks about task %s: %s", asker, q->task, out_excerpt(q->text).text);
+    return case_add(all, CASE_QUESTION, NULL, q->task, q->time_ms, title,
                     json_pack("{s:s,s:s}", "agent", q->agent, "question", q->text));
 }
 
@@ -72,7 +73,7 @@ static int describe_question(strata *s, struct found_case *c)
         {"cancel", "Cancel the task", .call.command = {"cancel"}},
         {0},
     };
-    bool is_added = strcmp(out_json_get(c->evidence, "question"), ST_PHRASE_ADDED) == 0;
+    bool is_for_approval = question_is_for_approval(out_json_get(c->evidence, "question"));
     strata_task_details d;
     int code = case_read_task(s, c, &d);
     if (code != STRATA_OK)
@@ -81,9 +82,9 @@ static int describe_question(strata *s, struct found_case *c)
     case_show(c, "task", d.task.title);
     case_show(c, "question", out_json_get(c->evidence, "question"));
     case_show(c, "checkpoint", d.task.checkpoint);
-    if (is_added)
+    if (is_for_approval)
         case_show(c, "data", d.task.data);
-    case_offer(c, is_added ? approvals : answers);
+    case_offer(c, is_for_approval ? approvals : answers);
     case_say_meanwhile(c, "No agent works on this task.");
     return STRATA_OK;
 }

@@ -2,8 +2,8 @@
 #include "actions/tasks/job_limits.h"
 #include "actions/tasks/task_params.h"
 
+#include "actions/output/approvals.h"
 #include "actions/output/task_output.h"
-#include "engine/core/stored_phrases.h"
 
 #include <strings.h>
 
@@ -199,29 +199,18 @@ static bool asks_a_person(struct action_call *call, const char *id)
 }
 
 struct approval_search {
-    const char *id;
-    bool is_awaited;
+    const char *id, *answer;
+    bool is_refused;
 };
 
 static int note_approval(void *arg, const strata_question *question)
 {
     struct approval_search *search = arg;
     if (strcmp(question->task, search->id) == 0)
-        search->is_awaited = strcmp(question->text, ST_PHRASE_ADDED) == 0;
+        search->is_refused = !question_takes_answer(question->text, search->answer);
     return STRATA_OK;
 }
 
-static bool begins_with_yes(const char *text)
-{
-    static const char *const words[] = {"y", "yes", "ok", "okay", "approve", "approved"};
-    size_t size = strcspn(text, " \r\n.,:;!");
-    for (size_t i = 0; i < sizeof words / sizeof *words; i++)
-        if (strlen(words[i]) == size && strncasecmp(text, words[i], size) == 0)
-            return true;
-    return false;
-}
-
-/* Any answer makes its task ready, even "no". So a task that waits under --hold-added takes only a yes. */
 static int check_approval(struct action_call *call, const strata_message_new *answer)
 {
     strata_task task;
@@ -230,9 +219,9 @@ static int check_approval(struct action_call *call, const strata_message_new *an
         return code;
 
     const char *id = action_format(call, "%s", task.id);
-    struct approval_search search = {.id = id};
+    struct approval_search search = {.id = id, .answer = answer->text};
     code = strata_question_each(call->s, note_approval, &search);
-    if (code != STRATA_OK || !search.is_awaited || begins_with_yes(answer->text))
+    if (code != STRATA_OK || !search.is_refused)
         return code;
 
     const char *hint = action_format(

@@ -29,6 +29,12 @@
 /* The remark on a task that an agent of a run has added, before the agent's own task. */
 #define ST_PHRASE_ADDED_BY "was added by the agent of task "
 
+/* A failed fresh check is "BRANCH (COMMIT)" and this phrase. The question and the data of the task for a fix go on
+ * with the next two. */
+#define ST_PHRASE_FRESH_FAILED " fails its check in a fresh worktree"
+#define ST_PHRASE_FIX_QUESTION ". Reply yes to have an agent fix it, or cancel this task."
+#define ST_PHRASE_FIX_DATA     ". It passed only on what earlier builds had left."
+
 /* Strata's messages to an agent begin with one of these, and then name the task. */
 #define ST_PHRASE_COMMENT    "On task "
 #define ST_PHRASE_REJECTION  "I reject your work on task "

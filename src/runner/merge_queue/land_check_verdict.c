@@ -125,7 +125,7 @@ static struct land_checked recall_or_check(struct lander *l, const strata_landin
     if (!await_check_ahead(l, task, subject.name))
         return stopped();
 
-    if (has_tree && !subject.afresh &&
+    if (has_tree && !subject.afresh && !l->rules.is_cold &&
         land_scratch_has_passed(g, scratch, subject.tree, rules_mark)) {
         ST_TRACE("land: the Git tree %.12s has passed before", subject.tree);
         return (struct land_checked){.verdict = LAND_CHECK_PASSED};

@@ -13,6 +13,8 @@
 
 /* In Git's directory of the scratch tree: the files that were last included there. */
 #define LAST_INCLUDED "strata-included"
+/* Also there: it was used after a failed fresh check, so it may have a build of the broken commit. */
+#define SINGLE_USE "strata-single-use"
 
 struct check_run {
     struct lander *lander;
@@ -124,8 +126,17 @@ static bool has_lost_included(const struct tree_preparation *p)
     return has_lost;
 }
 
+static bool is_single_use(const struct tree_preparation *p)
+{
+    return p->rules->is_cold || st_exists(st_git_own_file(p->tree, SINGLE_USE).text);
+}
+
 static bool note_inputs(const struct tree_preparation *p, const char *commit)
 {
+    struct st_pathname mark = st_git_own_file(p->tree, SINGLE_USE);
+    if (p->rules->is_cold && !st_file_write(mark.text, ST_FILE_OVERWRITE, ST_STR("")))
+        return false;
+
     return st_file_write(st_git_own_file(p->tree, LAND_LAST_CHECKED).text, ST_FILE_OVERWRITE,
                          st_str_of(commit)) &&
            st_file_write(st_git_own_file(p->tree, LAST_INCLUDED).text, ST_FILE_OVERWRITE,
@@ -137,7 +148,7 @@ static bool keep_setup(struct lander *l, const struct tree_preparation *p, const
 {
     bool would_repeat_setup =
         l->rules.setup_runs_once && tree_has_had_setup(p->tree) && tree_setup_is_due(p);
-    if (would_repeat_setup || has_lost_included(p))
+    if (is_single_use(p) || would_repeat_setup || has_lost_included(p))
         return false;
     return !may_have_orphans(l, p->tree, commit) || land_stale_remove_builds(p);
 }
@@ -151,7 +162,8 @@ static bool show_fresh(struct lander *l, struct tree_caller *caller, const char 
 
 static bool empty_tree(struct lander *l, const struct tree_preparation *p, const char *commit)
 {
-    bool is_emptied = l->rules.reuses_trees && land_stale_remove_all(p, commit);
+    bool is_emptied =
+        l->rules.reuses_trees && !is_single_use(p) && land_stale_remove_all(p, commit);
     return is_emptied || show_fresh(l, p->caller, commit);
 }
 

@@ -3,8 +3,8 @@
  *
  * A reused worktree has what earlier checks and setups have built, and that can make a broken commit pass. Any task
  * since the last fresh check (land_warm.h) may have been the first to depend on it. So unless the commit passes, each
- * gets a remark, and the report begins with that. The next run has another report, so a failure also adds a task that
- * asks an operator.
+ * gets a remark, and the report begins with that. The remarks of a failure reach all clones, and keep them from
+ * reusing worktrees (tree_rules_read()) until a pass removes them.
  */
 #include "runner/scheduler/leader_process.h"
 
@@ -12,8 +12,11 @@
 #include "actions/output/summaries/report.h"
 #include "api/internal/held_tasks.h"
 #include "base/util/text_scan.h"
+#include "engine/core/stored_phrases.h"
 #include "runner/merge_queue/land_warm.h"
+#include "runner/scheduler/fresh_verdict.h"
 #include "runner/worktrees/failing_target.h"
+#include "runner/worktrees/worktree_pool.h"
 
 #define DRAW_MS 500
 
@@ -22,7 +25,9 @@ struct fresh_checks {
     bool (*goes_on)(void *arg);
     struct land_git git;
     json_t *notes;    /* see land_warm_read() */
-    json_t *commits;  /* by each of those tasks that has landed */
+    json_t *failures; /* see remarks_find_fresh_failures() */
+    json_t *commits;  /* by each task of those two: the commit that has landed, or has failed */
+    json_t *fixes;    /* by each open task for a fix: its target branch */
     json_t *verdicts; /* by a target branch and its check: a STRATA_BYPASS_* */
 };
 
@@ -32,6 +37,7 @@ struct fresh_check {
     uint64_t drawn_ms;
     struct own_tree tree; /* only to name the task and its rules */
     json_t *tasks;        /* that have landed on its target branch */
+    struct fresh_facts facts;
     char commit[ST_OBJECT_ID_SIZE], tip[ST_OBJECT_ID_SIZE];
 };
 
@@ -62,6 +68,11 @@ static bool find_last_commit(struct fresh_check *check)
     struct st_git_target target;
     if (st_git_target_find(git, check->tree.target, &target) != ST_OK)
         return land_git_failed(g);
+
+    bool is_local = target.remote[0] == '\0';
+    struct fresh_facts *facts = &check->facts;
+    if (check->tree.rules->is_cold)
+        facts->may_be_behind = st_git_target_fetch(git, &target) != ST_OK;
     if (!st_git_resolve(git, target.ref, check->tip))
         check->tip[0] = '\0';
 
@@ -73,26 +84,36 @@ static bool find_last_commit(struct fresh_check *check)
         strata_landing_rule rule;
         bool is_elsewhere = strata_landing_rule_get(check->p->h->s, task, &rule) == STRATA_OK &&
                             strcmp(rule.target, check->tree.target) != 0;
-        if (is_elsewhere || !st_git_has_commit(git, commit))
-            continue;
-        if (target.remote[0] == '\0' && !is_below_tip(check, commit))
+        if (is_elsewhere)
             continue;
 
-        check->tasks = out_json_append(check->tasks, json_string(task));
-        if (check->commit[0] == '\0' || !st_git_is_ancestor(git, commit, check->commit))
+        bool is_here = st_git_has_commit(git, commit);
+        if (json_object_get(check->all->failures, task) != NULL) {
+            facts->has_failure = true;
+            facts->has_moved_since |= !st_text_starts(st_str_of(check->tip), commit);
+            facts->may_be_behind |= is_local && !is_here;
+        } else if (!is_here || (is_local && !is_below_tip(check, commit))) {
+            continue;
+        } else if (check->commit[0] == '\0' || !st_git_is_ancestor(git, commit, check->commit)) {
             (void)snprintf(check->commit, sizeof check->commit, "%s", commit);
+        }
+        facts->has_warm_work |= json_object_get(check->all->notes, task) != NULL;
+        check->tasks = out_json_append(check->tasks, json_string(task));
     }
+
+    if (facts->has_failure)
+        memcpy(check->commit, check->tip, sizeof check->commit);
     return land_git_answered(g);
 }
 
-/* What has passed in the reused worktrees proves nothing any more. So the next run starts cold, finds that the
- * target branch fails, and blames no new task. */
+/* What has passed in the reused worktrees proves nothing any more. */
 static void forget_warm_checks(struct fresh_check *check)
 {
     struct leader_process *p = check->p;
     land_scratch_forget(&check->all->git, p->trees.dir.text, check->tree.target,
                         check->tree.rules->check_jobs);
     st_tree_remove(st_path_in(p->trees.dir.text, "trial" TREE_PASSED).text);
+    tree_pool_trim(p->h->s, &p->trees, 0);
 }
 
 static void tell(struct fresh_check *check, const char *kind, const char *text, const char *output)
@@ -112,31 +133,74 @@ static void tell(struct fresh_check *check, const char *kind, const char *text, 
     strata_output_end(writer, false);
 }
 
+static int note_fix(void *fixes, const strata_task *t)
+{
+    const char *phrase = strstr(t->data, ")" ST_PHRASE_FRESH_FAILED ST_PHRASE_FIX_DATA);
+    struct st_str rest = st_str_of(t->data);
+    struct st_str target = st_take_until(&rest, ' ');
+    if (phrase != NULL && phrase == rest.p + strlen("(") + REPORT_COMMIT_SHOWN)
+        (void)json_object_set_new(fixes, t->id, json_stringn(target.p, target.n));
+    return STRATA_OK;
+}
+
+/* Updates all->fixes. If that fails, the next run sees to them. */
+static void find_fixes(struct fresh_checks *all)
+{
+    strata_task_query query = {.size = sizeof query, .view = STRATA_TASKS_UNFINISHED};
+    (void)strata_task_each(all->p->h->s, &query, note_fix, all->fixes);
+    query.view = STRATA_TASKS_FAILED;
+    (void)strata_task_each(all->p->h->s, &query, note_fix, all->fixes);
+}
+
+static bool has_fix_task(struct fresh_check *check)
+{
+    json_t *fixes = check->all->fixes;
+    find_fixes(check->all);
+    for (void *at = json_object_iter(fixes); at != NULL; at = json_object_iter_next(fixes, at))
+        if (strcmp(json_string_value(json_object_iter_value(at)), check->tree.target) == 0)
+            return true;
+    return false;
+}
+
+static void cancel_needless_fixes(struct fresh_checks *all)
+{
+    struct host *h = all->p->h;
+    json_t *fixes = all->fixes;
+    find_fixes(all);
+    for (void *at = json_object_iter(fixes); at != NULL; at = json_object_iter_next(fixes, at)) {
+        const char *target = json_string_value(json_object_iter_value(at));
+        json_auto_t *failures = json_object();
+        int code = remarks_find_fresh_failures(h->s, target, failures);
+        if (code != STRATA_OK || json_object_size(failures) > 0)
+            continue;
+
+        strata_task_change change = strata_task_no_change();
+        change.state = "cancelled";
+        change.reason = host_format(h, "%s no longer needs a fix", target);
+        (void)strata_task_update(h->s, json_object_iter_key(at), &change, 0);
+    }
+}
+
 /* The new task has the channel of the last one that landed, so that the same rules apply to it. */
 static void ask_for_fix(struct fresh_check *check, const char *finding)
 {
     struct host *h = check->p->h;
     size_t count = json_array_size(check->tasks);
     const char *last = json_string_value(json_array_get(check->tasks, count - 1));
-    const char *data = host_format(
-        h, "%s. It passed only on what earlier builds had left. `strata output %s` has the output.",
-        finding, last);
+    const char *data = host_format(h, "%s" ST_PHRASE_FIX_DATA " `strata output %s` has the output.",
+                                   finding, last);
     strata_task_new fix = {.size = sizeof fix,
                            .title = host_format(h, "Make %s pass its check", check->tree.target),
                            .data = data,
                            .data_size = strlen(data)};
 
     strata_task t;
-    int code = strata_task_get(h->s, last, &t);
-    if (code == STRATA_OK && t.channel[0] != '\0')
+    if (strata_task_get(h->s, last, &t) == STRATA_OK && t.channel[0] != '\0')
         fix.channel = host_format(h, "%s", t.channel);
 
     char id[STRATA_TASK_SIZE];
-    const char *question =
-        host_format(h, "%s. Reply yes to have an agent fix it, or cancel this task.", finding);
-    if (code == STRATA_OK)
-        code = st_task_add_asking(h->s, &fix, 0, question, id, NULL);
-    if (code != STRATA_OK)
+    const char *question = host_format(h, "%s" ST_PHRASE_FIX_QUESTION, finding);
+    if (st_task_add_asking(h->s, &fix, 0, question, id, NULL) != STRATA_OK)
         host_warn(h, "`strata pending` will not show that %s: %s", finding,
                   strata_last_error(h->s)->message);
 }
@@ -169,6 +233,25 @@ static int check_commit(struct fresh_check *check, const char *commit, char outp
     return result;
 }
 
+/* A later commit may have fixed it. If that gets a verdict, it becomes check->commit. */
+static int check_commit_or_tip(struct fresh_check *check, char output[TREE_ERROR_SIZE])
+{
+    int result = check_commit(check, check->commit, output);
+    if (result == STRATA_BYPASS_PASSES || strcmp(check->commit, check->tip) == 0 ||
+        !is_below_tip(check, check->commit))
+        return result;
+
+    char of_tip[TREE_ERROR_SIZE];
+    int later = check_commit(check, check->tip, of_tip);
+    if (later == STRATA_BYPASS_UNCHECKED)
+        return result;
+
+    memcpy(check->commit, check->tip, sizeof check->commit);
+    memcpy(output, of_tip, sizeof of_tip);
+    return later;
+}
+
+/* STRATA_BYPASS_NO_CHECK: none was due. */
 static int judge(struct fresh_check *check)
 {
     struct host *h = check->p->h;
@@ -180,27 +263,33 @@ static int judge(struct fresh_check *check)
     if (check->commit[0] == '\0')
         return STRATA_BYPASS_PASSES;
 
-    char output[TREE_ERROR_SIZE] = "the run was stopped";
-    int result = check_commit(check, check->commit, output);
+    check->facts.has_fix_task = has_fix_task(check);
+    if (!fresh_check_is_due(check->facts))
+        return STRATA_BYPASS_NO_CHECK;
 
-    /* A later commit may have fixed it. */
-    char of_tip[TREE_ERROR_SIZE];
-    bool may_be_fixed = result == STRATA_BYPASS_FAILS && strcmp(check->commit, check->tip) != 0 &&
-                        is_below_tip(check, check->commit);
-    if (may_be_fixed && check_commit(check, check->tip, of_tip) == STRATA_BYPASS_PASSES)
-        return STRATA_BYPASS_PASSES;
+    char output[TREE_ERROR_SIZE] = "the run was stopped";
+    int result = check_commit_or_tip(check, output);
+    check->facts.has_fix_task = has_fix_task(check); /* another run may have added one meanwhile */
+    struct fresh_orders orders = fresh_check_decide(check->facts, result);
 
     const char *subject = subject_of(check, check->commit);
-    if (result == STRATA_BYPASS_FAILS) {
-        const char *finding = host_format(h, "%s fails its check in a fresh worktree", subject);
+    const char *finding = host_format(h, "%s" ST_PHRASE_FRESH_FAILED, subject);
+    if (orders.records_failure) {
         tell(check, REMARK_FRESH_FAILED, finding, output);
-        ask_for_fix(check, finding);
         failing_target_note(h, check->tree.rules, check->commit, output);
-        forget_warm_checks(check);
     } else if (result != STRATA_BYPASS_PASSES) {
+        bool is_setup = st_text_starts(st_str_of(output), TREE_SETUP_FAILURE);
+        const char *why = is_setup ? " (the setup failed)" : "";
         tell(check, REMARK_FRESH_UNKNOWN,
-             host_format(h, "%s could not be checked in a fresh worktree", subject), output);
+             host_format(h, "%s could not be checked in a fresh worktree%s", subject, why), output);
+    } else {
+        failing_target_note(h, check->tree.rules, check->commit, NULL);
     }
+
+    if (orders.offers_fix)
+        ask_for_fix(check, finding);
+    if (orders.discards_worktrees)
+        forget_warm_checks(check);
     return result;
 }
 
@@ -208,7 +297,10 @@ static int verdict_for(struct fresh_checks *all, const char *task)
 {
     struct leader_process *p = all->p;
     ST_AUTO(tree_rules_release) struct tree_rules rules = {0};
-    if (tree_rules_read(p->h->s, task, p->settings->setup, &rules) != STRATA_OK) {
+    int code = tree_rules_read(p->h->s, task, p->settings->setup, &rules);
+    if (code == STRATA_NOT_FOUND) /* a failure outlives the archiving of its tasks */
+        code = tree_rules_read(p->h->s, NULL, p->settings->setup, &rules);
+    if (code != STRATA_OK) {
         host_warn(p->h, "cannot tell whether task %s needs a check in a fresh worktree: %s", task,
                   strata_last_error(p->h->s)->message);
         return STRATA_BYPASS_UNCHECKED;
@@ -252,6 +344,15 @@ static bool find_commits(struct fresh_checks *all)
         if (is_done && land_is_hash(d.commit))
             out_need_memory(json_object_set_new(all->commits, task, json_string(d.commit)) == 0);
     }
+
+    if (remarks_find_fresh_failures(s, NULL, all->failures) != STRATA_OK)
+        return land_trouble(&all->git, "%s", strata_last_error(s)->message);
+    for (void *at = json_object_iter(all->failures); at != NULL;
+         at = json_object_iter_next(all->failures, at)) {
+        char commit[ST_OBJECT_ID_SIZE] = "unknown";
+        (void)sscanf(json_string_value(json_object_iter_value(at)), "%*s (%40[0-9a-f]", commit);
+        all->commits = out_json_set(all->commits, json_object_iter_key(at), json_string(commit));
+    }
     return true;
 }
 
@@ -268,12 +369,20 @@ static bool check_all(struct fresh_checks *all)
          at = json_object_iter_next(all->commits, at)) {
         const char *task = json_object_iter_key(at);
         int verdict = verdict_for(all, task);
-        have_passed &= verdict == STRATA_BYPASS_PASSES;
+        have_passed &= verdict == STRATA_BYPASS_PASSES || verdict == STRATA_BYPASS_NO_CHECK;
+        if (verdict != STRATA_BYPASS_PASSES && verdict != STRATA_BYPASS_FAILS)
+            continue;
 
-        bool is_certain = verdict == STRATA_BYPASS_PASSES || verdict == STRATA_BYPASS_FAILS;
-        if (is_certain && !land_warm_settle(&all->git, out_json_get(all->notes, task), task))
+        remark_write(all->p->h->s, task, REMARK_FRESH_UNKNOWN, NULL);
+        if (verdict == STRATA_BYPASS_PASSES && json_object_get(all->failures, task) != NULL)
+            remark_write(all->p->h->s, task, REMARK_FRESH_FAILED, NULL);
+
+        const char *notes = out_json_get(all->notes, task);
+        if (notes[0] != '\0' && !land_warm_settle(&all->git, notes, task))
             host_warn(all->p->h, "the next run checks task %s again: %s", task, all->git.trouble);
     }
+
+    cancel_needless_fixes(all);
     return have_passed;
 }
 
@@ -284,10 +393,17 @@ void leader_check_afresh(struct leader_process *p, bool (*goes_on)(void *arg))
 
     json_auto_t *notes = json_object();
     json_auto_t *commits = json_object();
+    json_auto_t *failures = json_object();
+    json_auto_t *fixes = json_object();
     json_auto_t *verdicts = json_object();
-    struct fresh_checks all = {
-        .p = p, .goes_on = goes_on, .notes = notes, .commits = commits, .verdicts = verdicts};
+    struct fresh_checks all = {.p = p,
+                               .goes_on = goes_on,
+                               .notes = notes,
+                               .failures = failures,
+                               .commits = commits,
+                               .fixes = fixes,
+                               .verdicts = verdicts};
     land_git_open(&all.git, p->h);
-    p->has_failed_afresh |= !check_all(&all);
+    p->has_failed_afresh = !check_all(&all);
     land_git_close(&all.git);
 }

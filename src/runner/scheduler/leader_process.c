@@ -1,6 +1,7 @@
 /* leader_process.c - the leader's loop: it turns what jobs, the lander and signals do into events. */
 #include "runner/scheduler/leader_process.h"
 
+#include "actions/output/remarks.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/process_link.h"
 #include "runner/scheduler/unused_worktrees.h"
@@ -115,8 +116,10 @@ static void hear_lander(void *process, const struct landing_event *e)
 {
     struct leader_process *p = process;
     show_landing(p, e);
-    if (e->kind == LANDING_LANDED)
+    if (e->kind == LANDING_LANDED) {
         p->is_checked_afresh = false;
+        p->has_sought_fix = false;
+    }
 
     p->has_worked |=
         e->kind == LANDING_LANDED || e->kind == LANDING_CHECKED || e->kind == LANDING_RETURNED;
@@ -232,9 +235,21 @@ static void check_afresh_if_idle(struct leader_process *p)
     leader_check_afresh(p, is_not_urged_to_end);
 }
 
+/* While a failure stands, each build is cold, and an agent may be paid for a fix. So a run that has more to do looks
+ * for a pass at its start, and after each landing. */
+static void check_afresh_if_failed(struct leader_process *p)
+{
+    json_auto_t *failures = json_object();
+    (void)remarks_find_fresh_failures(p->h->s, NULL, failures);
+    if (json_object_size(failures) > 0 && run_may_get_work(p->h, p->settings))
+        leader_check_afresh(p, is_not_urged_to_end);
+    p->has_sought_fix = true;
+}
+
 static void lead(struct leader_process *p)
 {
     const struct run_display *display = &p->settings->display;
+    check_afresh_if_failed(p);
     leader_hear(p, (struct leader_event){.kind = LEADER_BEGIN});
 
     while (p->next.kind != LEADER_EXIT) {
@@ -247,6 +262,9 @@ static void lead(struct leader_process *p)
             display->draw(display->screen);
             listen(p, (int)p->next.ms);
         }
+
+        if (!p->has_sought_fix && interrupts == 0)
+            check_afresh_if_failed(p);
 
         int count = interrupts;
         if (count > p->leader->interrupts)

@@ -37,7 +37,8 @@ struct leader_process {
     bool is_closing;
     uint64_t busy_ms;       /* under --follow: when a job or the merge queue last had work */
     bool is_checked_afresh; /* since the last landing */
-    bool has_failed_afresh; /* or a fresh check could not run */
+    bool has_sought_fix;    /* likewise */
+    bool has_failed_afresh; /* the last time, or the check could not run */
 
     struct job_report report; /* the last one */
     struct leader_words words;
@@ -71,7 +72,7 @@ struct run_ending leader_ending(const struct leader_process *p, int signal_numbe
 
 /* --- leader_fresh_check.c --------------------------------------------------------------------- */
 
-/* For `run`: checks the last commit of each target branch again, if it has passed in a warm worktree. It stops when
+/* For `run`: checks each target branch in a fresh worktree, if that is due (fresh_verdict.h). It stops when
  * goes_on(NULL) is false. */
 void leader_check_afresh(struct leader_process *p, bool (*goes_on)(void *arg));
 

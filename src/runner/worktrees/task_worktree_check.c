@@ -36,11 +36,10 @@ static int prepare_and_check(struct own_tree *fresh, struct limited_check *check
         return STRATA_BYPASS_UNCHECKED;
 
     preparation.included = st_buf_str(&included);
-    enum tree_prepared prepared = tree_prepare(&preparation);
-    if (prepared == TREE_TROUBLE || !goes_on(check))
+
+    /* A setup also fails while a registry is down, so that is no verdict on the code. */
+    if (tree_prepare(&preparation) != TREE_PREPARED || !goes_on(check))
         return STRATA_BYPASS_UNCHECKED;
-    if (prepared == TREE_SETUP_FAILED)
-        return STRATA_BYPASS_FAILS;
 
     /* One stream keeps the order of the lines. */
     const char *const argv[] = {

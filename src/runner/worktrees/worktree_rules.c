@@ -2,6 +2,7 @@
 #include "runner/worktrees/worktree_setup.h"
 
 #include "actions/output/landing_output.h"
+#include "actions/output/remarks.h"
 #include "engine/core/own_entities.h"
 
 #include <inttypes.h>
@@ -88,8 +89,13 @@ int tree_rules_read(strata *s, const char *task, const char *run_setup, struct t
         *texts[i] = st_arena_text(&rules->texts, st_str_of(*texts[i]));
         out_need_memory(*texts[i] != NULL);
     }
-    if (task == NULL || rules->from[0] == '\0')
-        return STRATA_OK;
+
+    json_auto_t *failures = json_object();
+    code = remarks_find_fresh_failures(s, rules->rule.target, failures);
+    rules->is_cold = json_object_size(failures) > 0;
+    rules->reuses_trees &= !rules->is_cold;
+    if (code != STRATA_OK || task == NULL || rules->from[0] == '\0')
+        return code;
 
     strata_task t;
     code = strata_task_get(s, task, &t);

@@ -169,7 +169,7 @@ enum tree_prepared tree_prepare(const struct tree_preparation *p)
         return TREE_TROUBLE;
 
     if (failure[0] != '\0') {
-        tree_call_fail(p->caller, "the setup command failed: %s", failure);
+        tree_call_fail(p->caller, TREE_SETUP_FAILURE ": %s", failure);
         return TREE_SETUP_FAILED;
     }
 

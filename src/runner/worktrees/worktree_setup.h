@@ -39,6 +39,7 @@ struct tree_rules {
     const char *from, *via;
     const char *missing;
     bool auto_merge, reuses_trees;
+    bool is_cold; /* a failed fresh check of the target stands, so no worktree is reused */
     unsigned open_requests; /* with the default filled in */
     bool merges_source;     /* the task merges `from` into the target */
     bool setup_runs_once;   /* in a tree, so only a fresh tree can get it again */
@@ -61,6 +62,9 @@ uint64_t tree_rules_mark(const struct tree_rules *rules);
 struct st_pathname tree_start_dir(const char *tree, const struct tree_rules *rules);
 
 /* --- worktree_setup.c --------------------------------------------------------------------------- */
+
+/* The error of TREE_SETUP_FAILED begins so. */
+#define TREE_SETUP_FAILURE "the setup command failed"
 
 /* In Git's directory of the tree, so it goes with the tree. It exists once a set-up has begun there,
  * and has a stamp of the set-up's inputs while its results are whole. */

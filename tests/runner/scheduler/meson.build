@@ -20,6 +20,7 @@ command_tests += {'run-second-day': files('run_second_day.bats')}
 command_tests += {'run-prompt-facts': files('run_prompt_facts.bats')}
 command_tests += {'run-proposal': files('run_proposal.bats')}
 command_tests += {'run-fresh-check': files('fresh_check.bats')}
+command_tests += {'run-fresh-verdict': files('fresh_verdict.bats')}
 command_tests += {'run-repositories': files('repositories.bats')}
 command_tests += {'run-try': files('run_try.bats')}
 command_tests += {'run-trees': files('run_trees.bats')}

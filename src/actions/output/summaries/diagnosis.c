@@ -1,6 +1,7 @@
 /* diagnosis.c - the causes that lie in a task itself; see diagnosis.h. */
 #include "actions/output/summaries/diagnosis_internal.h"
 
+#include "actions/output/approvals.h"
 #include "actions/output/attempt_files.h"
 #include "actions/output/pause_output.h"
 #include "actions/output/run_records.h"
@@ -13,7 +14,6 @@
 #include "base/git/git_layout.h"
 #include "base/os/terminal.h"
 #include "base/util/alloc.h"
-#include "engine/core/stored_phrases.h"
 
 #include <stdlib.h>
 
@@ -235,7 +235,7 @@ static json_t *of_held(const struct task_facts *t)
 struct question_search {
     const char *task;
     struct out_excerpt text;
-    bool is_for_approval;
+    bool is_for_approval, is_of_fresh_check;
 };
 
 static int find_question(void *arg, const strata_question *q)
@@ -245,7 +245,8 @@ static int find_question(void *arg, const strata_question *q)
         return 0;
 
     search->text = report_summary_of(st_str_of(q->text));
-    search->is_for_approval = strcmp(q->text, ST_PHRASE_ADDED) == 0;
+    search->is_for_approval = question_is_for_approval(q->text);
+    search->is_of_fresh_check = question_is_of_fresh_check(q->text);
     return 1;
 }
 
@@ -256,7 +257,8 @@ static int of_asking(strata *s, const struct task_facts *t, json_t **out)
     if (code != STRATA_OK)
         return code;
 
-    *out = diagnosis_new(t, TASK_QUESTION, out_json_line("an agent asks: %s", search.text.text));
+    const char *opening = search.is_of_fresh_check ? "" : "an agent asks: ";
+    *out = diagnosis_new(t, TASK_QUESTION, out_json_line("%s%s", opening, search.text.text));
     if (search.is_for_approval)
         DIAGNOSIS_ADD_STEP(*out, "approve it", "reply", t->id, "--text", "yes");
     else

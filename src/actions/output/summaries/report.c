@@ -491,7 +491,7 @@ int report_make(strata *s, struct report_period period, size_t limit, json_t **o
         return code;
 
     remark_on_undone(report, reading.remarks);
-    remarks_add_fresh_checks(report, reading.remarks);
+    remarks_add_fresh_checks(s, report, reading.remarks);
     remarks_add(report, reading.remarks, limit);
     add_landings(reading.landings, "no_code", report);
     add_landings(reading.landings, "unchecked", report);
