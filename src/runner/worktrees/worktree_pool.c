@@ -321,17 +321,30 @@ bool tree_pool_check_out(struct own_tree *t)
 
 /* --- packing ---------------------------------------------------------------------------------- */
 
-/* Unlike an unlink, Git follows no symbolic link out of the worktree, and keeps a committed file. */
-static int remove_tracked(void *tree, const strata_tracked *file)
+static int note_tracked(void *paths, const strata_tracked *file)
 {
-    bool is_done = file->pattern || st_git_do(task_git(tree), "--literal-pathspecs", "clean",
-                                              "-qfx", "--", file->path);
-    return is_done ? STRATA_OK : STRATA_IO;
+    if (!file->pattern)
+        st_buf_add_item(paths, st_str_of(file->path));
+    return STRATA_OK;
 }
 
-static int remove_view(void *tree, const strata_view *view)
+static int note_view(void *paths, const strata_view *view)
 {
-    return remove_tracked(tree, &(strata_tracked){.path = view->path});
+    return note_tracked(paths, &(strata_tracked){.path = view->path});
+}
+
+/* Unlike an unlink, Git follows no symbolic link out of the worktree, and keeps a committed file. */
+static bool remove_paths(struct own_tree *t, struct st_str paths)
+{
+    enum { OPTION_COUNT = 4, ARGUMENTS_MAX = 64 };
+    while (paths.n > 0) {
+        const char *args[ARGUMENTS_MAX + 1] = {"--literal-pathspecs", "clean", "-qfx", "--"};
+        for (size_t i = OPTION_COUNT; i < ARGUMENTS_MAX && paths.n > 0; i++)
+            args[i] = st_take_until(&paths, '\0').p;
+        if (!st_git_do_call(task_git(t), (struct st_git_call){.args = args}))
+            return false;
+    }
+    return true;
 }
 
 /* To the next task, an outdated tracked file or view would look like an edit of its own. */
@@ -346,10 +359,11 @@ static bool remove_shared_files(struct own_tree *t)
     if (strata_open(t->path.text, &options, &s, &error) != STRATA_OK)
         return false;
 
-    bool is_done = strata_file_each(s, remove_tracked, t) == STRATA_OK &&
-                   strata_view_each(s, remove_view, t) == STRATA_OK;
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    bool is_listed = strata_file_each(s, note_tracked, &paths) == STRATA_OK &&
+                     strata_view_each(s, note_view, &paths) == STRATA_OK;
     strata_close(s);
-    return is_done;
+    return is_listed && !paths.failed && remove_paths(t, st_buf_str(&paths));
 }
 
 /* In a sandbox, the setup installs hooks and settings into a Git directory that the next task does not get. */
