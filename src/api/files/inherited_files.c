@@ -8,6 +8,9 @@
  * task's lines. So its tree follows no tracked file that Git has. There the file is an ordinary one, and
  * the main tree records its lines when they land. What the tree does follow stays out of its commits.
  *
+ * Code has to pass the check before other machines get it. So a task's worktree never records code, whether
+ * Git has the file or not. st_tracked_append() enforces that.
+ *
  * A tracked directory may cover the whole project. So no further tree takes that rule, and of its files
  * only those that Git does not have there.
  */
@@ -17,6 +20,8 @@
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
 #include "api/files/views/adopted_queue.h"
+#include "api/internal/run_sharing.h"
+#include "base/os/file_mode.h"
 #include "base/os/trace.h"
 
 #include <stdio.h>
@@ -32,10 +37,20 @@ static struct st_pathname own_edit_mark(const strata *s)
     return st_path_in(s->files->home, "edited");
 }
 
-void st_files_note_own_edit(const strata *s)
+void st_files_note_own_edit(const struct st_tracked *t)
 {
-    if (st_files_only_mirror(s))
+    const strata *s = t->s;
+    bool has_new_text = st_tracked_count_edits(t) > t->save.merge_edit_count;
+    if (has_new_text && st_files_is_tree_of_task(s))
+        (void)st_file_print(own_edit_mark(s).text, ST_FILE_APPEND, "%s\n", st_tracked_name(t));
+    else if (st_files_only_mirror(s))
         st_file_create(own_edit_mark(s).text);
+}
+
+void st_files_own_edits(strata *s, struct st_buf *lines)
+{
+    if (st_files_find(s))
+        (void)st_files_read(s, own_edit_mark(s).text, lines, NULL);
 }
 
 bool st_files_only_mirror(const strata *s)
@@ -89,9 +104,47 @@ bool st_files_tracked_for_lander(strata *s, const char *path)
     return is_tree_of_lander(s) && scope_in_main_tree(s, path) < ST_SCOPE_DIRECTORY;
 }
 
-bool st_files_is_lent_to_task(strata *s, const char *path)
+bool st_files_is_lent_to_task(strata *s, struct st_file_list *main_list, const char *path)
 {
-    return st_files_is_tree_of_task(s) && scope_in_main_tree(s, path) != ST_SCOPE_NONE;
+    if (main_list->count == 0 && st_files_is_tree_of_task(s))
+        load_main_list(s, "tracked", main_list);
+
+    const struct st_file_entry *e = st_file_list_find(main_list, s->files->root, path);
+    return e != NULL && e->scope != ST_SCOPE_NONE;
+}
+
+bool st_files_are_tracked(const strata *s)
+{
+    return st_exists(st_path_in(s->log.dir, "views/tracked").text);
+}
+
+bool st_file_is_shared(strata *s, const char *path)
+{
+    const struct st_file_entry *e = st_files_list(s) == STRATA_OK ? st_files_entry(s, path) : NULL;
+    return e != NULL && e->kind == ST_ENTRY_FILE && e->content != 0;
+}
+
+/* --- code ------------------------------------------------------------------------------------- */
+
+bool st_file_is_code(strata *s, const char *path)
+{
+    const struct st_file_entry *e = st_files_entry(s, path);
+    struct st_pathname file = st_path_in(s->files->root, "%s", path);
+    char start[sizeof "#!"] = "";
+    if (st_is_file(file.text))
+        (void)st_file_head(file.text, start, sizeof start);
+
+    bool is_program = !st_name_is_prose(path) && st_file_has_executable_bit(file.text);
+    return is_program || st_stored_is_code(path, e != NULL && e->is_whole, st_str_of(start));
+}
+
+/* A save may add or remove what makes a file a script. So both the shared text and the file count. */
+bool st_tracked_has_to_land(const struct st_tracked *t)
+{
+    const char *path = st_tracked_name(t);
+    if (t->s->files == NULL || !st_files_is_tree_of_task(t->s) || st_name_is_prose(path))
+        return false;
+    return t->is_executable || st_tracked_is_code(t) || st_file_is_code(t->s, path);
 }
 
 /* --- tracked files ---------------------------------------------------------------------------- */
@@ -114,6 +167,13 @@ static int inherit_file(strata *s, const char *path, bool is_whole)
         return s->error.code;
 
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+
+    /* An agent must not build on code that a commit has yet to bring. But none brings an ignored file. */
+    bool has_to_land = st_tracked_read(&t) == STRATA_OK && st_tracked_has_to_land(&t);
+    e->is_dropped = has_to_land && !st_git_ignores(s, path);
+    if (e->is_dropped)
+        return STRATA_OK;
+
     int code = st_files_path(s, path, t.path);
     if (code == STRATA_OK)
         code = st_files_read(s, t.path, &t.file, &t.stamp);

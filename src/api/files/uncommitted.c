@@ -21,6 +21,7 @@ struct tree_survey {
     struct st_git_changes changes;
     struct st_tree_state state;
     struct st_map left; /* the entries of ST_TREE_READY */
+    struct st_file_list main_list;
 };
 
 static void survey_release(struct tree_survey *v)
@@ -28,6 +29,7 @@ static void survey_release(struct tree_survey *v)
     st_git_changes_release(&v->changes);
     (void)st_map_release(&v->left);
     st_tree_state_release(&v->state);
+    st_file_list_release(&v->main_list);
 }
 
 /* --- what the set-up left --------------------------------------------------------------------- */
@@ -118,6 +120,22 @@ static bool views_explain(struct tree_survey *v, const struct st_git_change *cha
 
 enum verdict { IS_WORK, IS_RECORDED, IS_NO_WORK };
 
+static enum verdict judge_recorded(struct tree_survey *v, const char *path)
+{
+    bool is_of_others =
+        st_files_only_mirror(v->s) || st_files_is_lent_to_task(v->s, &v->main_list, path);
+    return is_of_others ? IS_NO_WORK : IS_RECORDED;
+}
+
+/* Taking the lock costs time for each file of the list. So the stamp answers where it can. */
+static bool is_surely_recorded(strata *s, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp;
+    bool is_plain = e->kind == ST_ENTRY_FILE && e->problem == ST_PROBLEM_NONE && !e->held;
+    return is_plain && st_files_stamp(s, e->path, &stamp) == ST_TYPE_FILE &&
+           st_entry_unchanged(e, &stamp);
+}
+
 static enum verdict judge_own_file(struct tree_survey *v, const struct st_git_change *change,
                                    const char *path)
 {
@@ -127,8 +145,7 @@ static enum verdict judge_own_file(struct tree_survey *v, const struct st_git_ch
     enum verdict verdict = IS_WORK;
     struct st_file_entry *e = st_files_entry(v->s, path);
     if (e != NULL && e->kind == ST_ENTRY_FILE && st_document_is_recorded(v->s, e)) {
-        bool is_of_others = st_files_only_mirror(v->s) || st_files_is_lent_to_task(v->s, path);
-        verdict = is_of_others ? IS_NO_WORK : IS_RECORDED;
+        verdict = judge_recorded(v, path);
     } else if (e != NULL && e->kind == ST_ENTRY_VIEW && views_explain(v, change, path)) {
         verdict = IS_NO_WORK;
     }
@@ -159,6 +176,8 @@ static enum verdict judge(struct tree_survey *v, const struct st_git_change *cha
     const char *path = st_path_for_strata(v->s, v->tree.root, change->path);
     if (path == NULL || st_files_entry(v->s, path) == NULL)
         return IS_WORK;
+    if (is_surely_recorded(v->s, st_files_entry(v->s, path)))
+        return judge_recorded(v, path);
     return judge_own_file(v, change, path);
 }
 

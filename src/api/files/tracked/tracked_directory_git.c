@@ -70,7 +70,7 @@ bool st_git_is_merging(const strata *s)
     return false;
 }
 
-/* A commit moves HEAD too, but touches no file. */
+/* A commit moves HEAD too, but touches no file. A landing only adds commits, so its deletions are meant too. */
 static bool has_only_commits(struct st_str reflog)
 {
     struct st_str line;
@@ -80,7 +80,8 @@ static bool has_only_commits(struct st_str reflog)
             continue;
 
         (void)st_take_until(&line, '\t');
-        if (!st_text_starts(line, "commit") || st_text_starts(line, "commit (merge)"))
+        bool is_commit = st_text_starts(line, "commit") && !st_text_starts(line, "commit (merge)");
+        if (!is_commit && !st_text_starts(line, "strata land"))
             return false;
     }
     return true;

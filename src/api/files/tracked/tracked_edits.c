@@ -92,6 +92,13 @@ static void name_old_copies(struct st_tracked *t)
 int st_tracked_append(struct st_tracked *t, const struct st_file_ops *ops)
 {
     const char *path = st_tracked_name(t);
+    if (st_tracked_has_to_land(t)) {
+        if (t->e != NULL)
+            st_tracked_forget(t);
+        return st_lib_fail(t->s, ST_DENIED,
+                           "%s is code, so a task shares its edits only by landing", path);
+    }
+
     for (size_t i = 0; !t->is_screened && i < ops->count; i++) {
         struct st_outgoing_text change = {path, .text = ops->list[i].op.value};
         struct st_found_secret secret;
@@ -107,7 +114,8 @@ int st_tracked_append(struct st_tracked *t, const struct st_file_ops *ops)
 int st_tracked_write_complete(struct st_tracked *t)
 {
     st_tracked_name_git_user(t);
-    st_files_note_own_edit(t->s);
+    if (!st_tracked_has_to_land(t))
+        st_files_note_own_edit(t);
     st_files_busy(t->s);
     int code = t->failed ? st_lib_no_memory(t->s) : st_tracked_append(t, &t->ops);
     st_file_ops_release(&t->ops);
