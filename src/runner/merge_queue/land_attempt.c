@@ -7,6 +7,7 @@
 
 #include "actions/output/attempt_files.h"
 #include "actions/output/remarks.h"
+#include "api/internal/front_sharing.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/work_elsewhere.h"
 #include "base/os/trace.h"
@@ -453,11 +454,26 @@ static struct land_step_event record(struct land_job *job)
     return answer(LAND_OK);
 }
 
+/* Nobody pulls in a shared folder, and other machines get only what it has. */
+static void update_shared_folder(struct land_job *job)
+{
+    struct host *host = job->lander->host;
+    bool is_shared = st_exists(st_path_in(strata_state_dir(host->s), ST_SHARE_FILE).text);
+    if (!is_shared || job->target.remote == NULL ||
+        land_target_follow(host->s, job->git, job->scratch, &job->target, job->merge.result.text))
+        return;
+
+    remark_write(host->s, job->task->id, "unpulled",
+                 land_format(job->git, "reaches the shared folder only after `git pull`: %s",
+                             job->git->trouble));
+}
+
 static struct land_step_event move_target(struct land_job *job)
 {
     switch (land_target_move(job->git, job->scratch, &job->target, job->merge.result.text)) {
     case LAND_MOVED:
         land_point("land:moved");
+        update_shared_folder(job);
         return answer(LAND_OK);
     case LAND_MOVE_OVERTAKEN:
         ST_TRACE("land: the target branch has moved; task %s starts again", job->task->id);

@@ -25,10 +25,10 @@
  */
 static const char move_script[] =
     "trap '' TERM PIPE\n"
-    "pipe=$1 branch=$2 base=$3 result=$4 stages=$5\n"
+    "pipe=$1 branch=$2 base=$3 result=$4 stages=$5 why=$6\n"
     "[ -p \"$pipe\" ] || mkfifo \"$pipe\" || exit\n"
     "exec 8<&0\n"
-    "git update-ref -m 'strata land' --stdin <\"$pipe\" | {\n"
+    "git update-ref -m \"$why\" --stdin <\"$pipe\" | {\n"
     "    exec 9>\"$pipe\"\n"
     "    printf 'start\\nupdate %s %s %s\\nprepare\\n' \"$branch\" \"$result\" \"$base\" >&9\n"
     "    read -r started && read -r prepared || exit\n"
@@ -117,11 +117,13 @@ enum land_moved land_checkout_move(struct land_git *g, const struct land_scratch
     if (clear != LAND_MOVED)
         return clear;
 
+    const char *why = target->is_pull ? "pull: for strata land" : "strata land";
     const char *const args[] = {land_format(g, "%s/pipe", scratch->home.text),
                                 target->branch,
                                 target->tip.text,
                                 result,
                                 stages.n > 0 ? "yes" : "",
+                                why,
                                 NULL};
     struct st_git_call call = {.dir = tree,
                                .script = move_script,

@@ -1,6 +1,7 @@
 /* land_edits.c - see land_edits.h. */
 #include "runner/merge_queue/land_edits.h"
 
+#include "api/internal/run_sharing.h"
 #include "base/git/git_changes.h"
 #include "base/os/file_replace.h"
 #include "engine/merge/checkboxes.h"
@@ -203,6 +204,11 @@ static bool merge_into_own_file(struct edit_search *e, const struct changed_file
         st_file_get(path.text, ST_FILE_SIZE_MAX, &text, &stamp, &fault) != ST_OK)
         return false;
 
+    /* The agent has never seen this code, so its own file of that name must not replace it. */
+    if (file->before == NULL && st_file_is_shared(e->s, file->path) &&
+        st_file_is_code(e->s, file->path))
+        return false;
+
     struct st_str versions[3] = {[1] = text.n > 0 ? st_buf_str(&text) : ST_STR("")};
     if (!read_blob(e, file->path, file->before, &versions[0]) ||
         !read_blob(e, file->path, file->after, &versions[2]))
@@ -235,9 +241,12 @@ static bool can_stay(struct edit_search *e, const struct changed_file *file, con
     if (file->after == NULL)
         return !st_exists(path.text) && !st_is_link(path.text) && strchr(" D", state[0]) != NULL;
 
-    /* If the index and the file both have changes, the index may have the only copy of one. */
+    /* If the index and the file both have changes, the index may have the only copy of one. But Strata
+     * itself stages a new shared file, and has recorded that text. */
     bool is_staged = strchr(" ?!", state[0]) == NULL;
-    if (is_staged && state[1] != ' ')
+    bool is_new_and_shared =
+        state[0] == 'A' && open_workspace(e) && st_file_is_shared(e->s, file->path);
+    if (is_staged && state[1] != ' ' && !is_new_and_shared)
         return false;
     if (!has_text_of_commit(e, file) && !merge_into_own_file(e, file))
         return false;

@@ -136,6 +136,29 @@ enum land_moved land_target_move(struct land_git *g, const struct land_scratch *
     return why_not_moved(g, target, moved);
 }
 
+bool land_target_follow(strata *s, struct land_git *g, const struct land_scratch *scratch,
+                        const struct land_target *target, const char *result)
+{
+    const char *tree;
+    struct land_target local = *target;
+    local.is_pull = true;
+    if (land_checkout_find(g, target, &tree) != LAND_MOVED)
+        return false;
+    if (tree == NULL)
+        return true;
+    if (!st_git_resolve(land_root(g), target->branch, local.tip.text) ||
+        !st_git_is_ancestor(land_root(g), local.tip.text, target->tip.text))
+        return land_trouble(g, "it has commits that %s lacks", target->name);
+
+    /* A sync may have brought what other machines have landed. In one step, that would conflict with the result. */
+    bool is_behind = strcmp(local.tip.text, target->tip.text) != 0;
+    if (is_behind && move_local(g, scratch, &local, target->tip.text) != LAND_MOVED)
+        return false;
+
+    (void)strata_files_update(s, 0, NULL); /* so the result does not count as pulled */
+    return move_local(g, scratch, target, result) == LAND_MOVED;
+}
+
 /* The commits with which the task has come back, with a comma behind each. */
 static const char *earlier_commits(struct land_git *g, const struct land_scratch *scratch,
                                    const char *task)

@@ -11,6 +11,7 @@ struct land_target {
     const char *branch; /* "refs/heads/main" */
     const char *ref;    /* what shows it in this repository */
     struct land_hash tip, tree;
+    bool is_pull; /* the move only brings commits of others, and the reflog says so */
 };
 
 enum land_moved {
@@ -28,6 +29,9 @@ bool land_target_fetch(struct land_git *g, const struct land_target *target, con
 /* Moves the branch from its tip to a descendant, unless it has moved since it was read. */
 enum land_moved land_target_move(struct land_git *g, const struct land_scratch *scratch,
                                  const struct land_target *target, const char *result);
+/* After a remote's branch has moved: fast-forwards the local branch of that name, if it is checked out. */
+bool land_target_follow(strata *s, struct land_git *g, const struct land_scratch *scratch,
+                        const struct land_target *target, const char *result);
 /* Notes that the task comes back with this commit, whose pin stays until the task has landed. */
 void land_target_note_pin(struct land_git *g, const struct land_scratch *scratch, const char *task,
                           const char *commit);
