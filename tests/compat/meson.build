@@ -30,6 +30,7 @@ compat_tests += {'compat-v9-drop-versions': files('v9-drop-versions.bats')}
 compat_tests += {'compat-v9-erase': files('v9-erase.bats')}
 compat_tests += {'compat-v9-holds': files('v9-holds.bats')}
 compat_tests += {'compat-v9-job-batches': files('v9-job-batches.bats')}
+compat_tests += {'compat-v9-live-files': files('v9-live-files.bats')}
 compat_tests += {'compat-v9-notify': files('v9-notify.bats')}
 compat_tests += {'compat-v9-private-output': files('v9-private-output.bats')}
 compat_tests += {'compat-v8-whole': files('v8-whole.bats')}

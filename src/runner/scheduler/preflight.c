@@ -3,6 +3,7 @@
 #include "actions/output/landing_output.h"
 #include "actions/output/plan_files.h"
 #include "api/internal/remote_ledger.h"
+#include "api/internal/run_sharing.h"
 
 bool run_target_exists(struct own_tree *t)
 {
@@ -86,6 +87,68 @@ static void name_unseen_work(struct host *h, struct own_tree *t)
         host_note(h, "%s", unseen.files);
 }
 
+/* The paths that the command prints. NULL: Git has failed. */
+static json_t *listed_by_git(const char *root, const char *const *args)
+{
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {0};
+    bool is_listed = st_git_do_call(tree_git_in(&caller, root), (struct st_git_call){.args = args});
+    return is_listed ? tree_name_set(st_buf_str(&caller.out)) : NULL;
+}
+
+static const char *gap_text(struct host *h, const char *target, const char *what, json_t *paths)
+{
+    if (json_object_size(paths) == 0)
+        return NULL;
+    return host_format(h, "%s lacks %s: %s", target, what, tree_name_set_text(h, paths));
+}
+
+#define DIFF_NAMES "diff", "-z", "--name-only", "--no-renames"
+
+struct shared_gaps run_shared_gaps(struct host *h, const char *root, const char *target,
+                                   const char *ref)
+{
+    if (!st_files_are_tracked(h->s))
+        return (struct shared_gaps){0};
+
+    /* No commit is due for a file that Git ignores, or that the target branch has deleted. */
+    const char *news = host_format(h, "HEAD...%s", ref);
+    json_auto_t *here = listed_by_git(root, ST_GIT_ARGS("ls-files", "-zco", "--exclude-standard"));
+    json_auto_t *deleted =
+        listed_by_git(root, ST_GIT_ARGS(DIFF_NAMES, "--diff-filter=D", news, "--"));
+    json_auto_t *there = listed_by_git(root, ST_GIT_ARGS("ls-tree", "-rz", "--name-only", ref));
+    json_auto_t *edited = listed_by_git(root, ST_GIT_ARGS(DIFF_NAMES, ref, "--"));
+    if (there == NULL)
+        return (struct shared_gaps){0};
+
+    json_auto_t *code = json_object(), *others = json_object(), *edits = json_object();
+    for (void *at = json_object_iter(here); at != NULL; at = json_object_iter_next(here, at)) {
+        const char *path = json_object_iter_key(at);
+        if (json_object_get(deleted, path) != NULL || !st_file_is_shared(h->s, path))
+            continue;
+
+        if (json_object_get(there, path) == NULL)
+            tree_name_set_add(st_file_is_code(h->s, path) ? code : others, path);
+        else if (json_object_get(edited, path) != NULL && st_file_is_code(h->s, path))
+            tree_name_set_add(edits, path);
+    }
+    return (struct shared_gaps){
+        .code = gap_text(h, target, "shared code, which agents would not see", code),
+        .others =
+            gap_text(h, target, "shared files, so agents' edits of them skip the check", others),
+        .edits_of_code = gap_text(h, target, "this folder's version of shared code", edits)};
+}
+
+int run_need_shared_code(struct host *h, const char *root, const char *target, const char *ref)
+{
+    struct shared_gaps gaps = run_shared_gaps(h, root, target, ref);
+    if (gaps.code == NULL)
+        return 0;
+
+    if (gaps.others != NULL)
+        host_warn(h, "%s", gaps.others);
+    return host_error(h, STRATA_INVALID, RUN_SHARED_FILES_HINT, "%s", gaps.code);
+}
+
 static void warn_of_local_target(struct host *h, const struct own_tree *t)
 {
     const char *remote = st_remote_ledger_name(h->s);
@@ -129,6 +192,8 @@ int run_preflight(struct host *h, const struct work_settings *settings)
     if (run_target_exists(&t)) {
         warn_of_local_target(h, &t);
         name_unseen_work(h, &t);
+        if (!settings->is_run)
+            status = run_need_shared_code(h, trees.root, target, t.start);
     } else {
         status = host_error(h, STRATA_INVALID, RUN_NO_TARGET_HINT, "%s", run_why_no_target(h, &t));
     }

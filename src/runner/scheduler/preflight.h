@@ -25,6 +25,20 @@ struct unseen_work {
 /* After run_target_exists(). */
 struct unseen_work run_unseen_work(struct host *h, struct own_tree *t);
 
+#define RUN_SHARED_FILES_HINT "commit them first, and push them if the target branch is a remote's"
+
+/* Sentences from host_format() on what the target branch lacks of the shared files; NULL: nothing. */
+struct shared_gaps {
+    const char *code; /* it stops a run */
+    const char *others, *edits_of_code;
+};
+
+/* `target` is the name of `ref`. */
+struct shared_gaps run_shared_gaps(struct host *h, const char *root, const char *target,
+                                   const char *ref);
+/* For a caller without a trial: refuses a target branch that lacks shared code. Returns 0 or an exit code. */
+int run_need_shared_code(struct host *h, const char *root, const char *target, const char *ref);
+
 /* Refuses a target that does not exist, and names the person's work that no agent would see.
  * Returns 0 or an exit status. */
 int run_preflight(struct host *h, const struct work_settings *settings);

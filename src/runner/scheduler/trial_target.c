@@ -287,6 +287,23 @@ static void name_unseen_work(struct trial *t, struct own_tree *tree)
     }
 }
 
+static void tell_of_gap(struct trial *t, enum trial_result result, const char *text)
+{
+    struct trial_point point = {
+        .name = "files", .result = result, .text = text, .remedy = RUN_SHARED_FILES_HINT};
+    if (text != NULL)
+        trial_tell(t, point);
+}
+
+static bool try_shared_files(struct trial *t, const struct own_tree *tree)
+{
+    struct shared_gaps gaps = run_shared_gaps(t->h, t->trees.root, tree->target, tree->start);
+    tell_of_gap(t, TRIAL_WARNING, gaps.others);
+    tell_of_gap(t, TRIAL_WARNING, gaps.edits_of_code);
+    tell_of_gap(t, TRIAL_HOPELESS, gaps.code);
+    return gaps.code == NULL;
+}
+
 /* --- files that pass through a filter --------------------------------------------------------- */
 
 /* The lines of the target's attributes that name a filter with this beginning; see host_format(). */
@@ -399,5 +416,5 @@ bool trial_of_target(struct trial *t, struct own_tree *tree)
         name_left_nights(t, tree);
     if (t->is_asked_for)
         name_unseen_work(t, tree);
-    return try_filters(t, tree);
+    return try_shared_files(t, tree) && try_filters(t, tree);
 }

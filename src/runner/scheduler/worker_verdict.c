@@ -24,6 +24,7 @@ struct concluding {
     const char *why_aside;
     struct tree_bypass bypass;
     char bypassed[ST_OBJECT_ID_SIZE]; /* to hand in, because the tree has nothing more; "": none */
+    bool has_live_edits, has_no_code;
     /* Of the last call that was to end the task. */
     int code;
     strata_error error;
@@ -272,7 +273,8 @@ static void finish(struct concluding *c, const char *state, struct st_str text, 
                            .text = text.p,
                            .text_size = text.n,
                            .retry_in_ms = w->settings->retry_in_ms,
-                           .commit = has_commit ? revision : NULL};
+                           .no_code = has_commit && c->has_no_code,
+                           .commit = has_commit && !c->has_no_code ? revision : NULL};
     uint64_t since_ms = st_clock_ms(ST_CLOCK_AWAKE);
     do
         c->code = has_commit ? finish_in_tree(w, &end, &c->error) : finish_here(w, &end, &c->error);
@@ -408,6 +410,12 @@ static void commit(struct concluding *c)
         .kind = is_committed ? VERDICT_COMMITTED : VERDICT_TREE_FAILED, .has_changes = changed};
     c->answer.has_bypassed = !changed && work_bypassed_commit(c->w, c->bypassed);
 
+    /* An edit of a live file is work that needs no commit. But an agent that was denied commands may only have
+     * noted that. */
+    bool has_commit = changed || c->answer.has_bypassed;
+    c->has_no_code = !has_commit && c->has_live_edits && a->result.denials.count == 0;
+    c->answer.has_changes |= c->has_no_code;
+
     /* A person may have taken a part of that work off again. Only the tree's commit shows that. */
     struct st_git_work work;
     if (c->answer.has_bypassed && task_tree_find_work(&a->tree, &work) && work.left_out_count > 0)
@@ -529,6 +537,8 @@ static int conclude(struct worker *w, struct verdict_event first)
                                                  .has_leader = w->link >= 0,
                                                  .gives_brief = w->settings->gives_brief,
                                                  .knows_not_now = w->settings->knows_not_now};
+
+    c.has_live_edits = a->tree.is_locked && task_tree_sync_live_files(&w->attempt.tree);
 
     struct verdict_orders orders;
     do {

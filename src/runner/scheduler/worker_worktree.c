@@ -129,6 +129,7 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
                            task_tree_enter(&a->tree, commit, a->is_review, advice)))
         return false;
 
+    (void)task_tree_sync_live_files(&a->tree);
     if (!a->is_review)
         tell_of_lost_prerequisite(w, advice);
     return task_tree_watch_target(&a->tree, w->agent);

@@ -13,6 +13,7 @@ program_sources += files(
   'task_worktree_earlier.c',
   'task_worktree_enter.c',
   'task_worktree_left.c',
+  'task_worktree_live.c',
   'task_worktree_moves.c',
   'task_worktree_nested.c',
   'task_worktree_omitted.c',

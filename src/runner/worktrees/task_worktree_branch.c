@@ -126,6 +126,8 @@ void task_tree_bring_in_target(struct own_tree *t)
     if (!leaves_out && st_git_is_ancestor(task_git(t), t->start, "HEAD"))
         return;
 
+    task_tree_drop_committed_live_files(t);
+
     /* Only Strata's own files have changed. If the task has no commits, it simply starts anew. */
     task_tree_reset(t, work.count == 0 ? t->start : "HEAD");
     bool is_done = work.count == 0;

@@ -13,6 +13,8 @@
 
 /* Names for one call of cp: far below the limit of any system for arguments. */
 #define BATCH_MAX 64
+/* A message has room for about this many names. */
+#define NAMED_MAX 8
 
 struct batch {
     struct st_pathname dir; /* in the new tree */
@@ -117,6 +119,19 @@ bool tree_list_included(const struct tree_preparation *p, struct st_buf *names)
 void tree_name_set_add(json_t *set, const char *name)
 {
     out_need_memory(json_object_set_new_nocheck(set, name, json_true()) == 0);
+}
+
+const char *tree_name_set_text(struct host *h, json_t *set)
+{
+    const char *text = "";
+    void *at = json_object_iter(set);
+    for (size_t i = 0; at != NULL && i < NAMED_MAX; i++) {
+        text = host_format(h, "%s%s%s", text, i > 0 ? ", " : "", json_object_iter_key(at));
+        at = json_object_iter_next(set, at);
+    }
+    if (at == NULL)
+        return text;
+    return host_format(h, "%s and %zu more", text, json_object_size(set) - NAMED_MAX);
 }
 
 json_t *tree_name_set(struct st_str names)

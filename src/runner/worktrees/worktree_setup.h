@@ -109,6 +109,8 @@ bool tree_list_included(const struct tree_preparation *p, struct st_buf *names);
 /* Such a list, as the keys of a new object. */
 json_t *tree_name_set(struct st_str names);
 void tree_name_set_add(json_t *set, const char *name);
+/* "a, b and 3 more"; see host_format(). */
+const char *tree_name_set_text(struct host *h, json_t *set);
 
 /* Both copy from the person's tree, and set *copied if they have copied a file. */
 bool tree_copy_included(const struct tree_preparation *p, bool *copied);

@@ -136,7 +136,7 @@ stays_warm() {
     strata track cache/notes.md
     task '$S status; grep old cache/notes.md'
     echo new >cache/notes.md
-    task 'test ! -e cache/notes.md; $S status; test "$(cat cache/notes.md)" = new'
+    task 'grep -x new cache/notes.md; $S status; test "$(cat cache/notes.md)" = new'
     setups_are "check pool-1"
 }
 

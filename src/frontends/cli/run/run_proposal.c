@@ -14,6 +14,7 @@
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/run/run_budget.h"
 #include "frontends/cli/run/run_offers.h"
+#include "frontends/cli/run/work_options.h"
 #include "runner/merge_queue/guard_patterns.h"
 #include "runner/scheduler/preflight.h"
 
@@ -557,6 +558,12 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
                                   .reuse_trees = "yes",
                                   .hold_added = "yes",
                                   .target = target_for(c, head + strlen("refs/heads/"))};
+
+    /* The proposal comes from committed files. So without the shared code, it would miss the tests. */
+    int status = run_need_shared_code(cli_host(c), root, rule.target, rule.target);
+    if (status != 0)
+        return cli_given(c, &opt_work_try) ? 1 : status;
+
     read_project(&project, &rule);
     tree_caller_release(&project.caller);
     if (settings->setup != NULL) {

@@ -1,0 +1,215 @@
+#!/usr/bin/env bats
+# run_shared.bats - a run in a shared folder: code travels only by landing, and uncommitted notes stay live.
+# shellcheck disable=SC2016,SC2154,SC2030,SC2031
+
+load ../../support/helpers
+load ../../support/remote_ledger
+load ../../support/share_command
+load ../../support/run
+load ../../support/confined
+load run_terminal
+
+# Shares the folder a, with one task and nothing committed, and goes there.
+in_shared_folder() {
+    export EFFECTS=$TOP/effects STRATA
+    touch "$EFFECTS"
+    put a/Makefile 'test:' $'\t@! grep BROKEN *.sh'
+    put a/prices.sh one two three four five
+    put a/old.sh old
+    put a/gone.sh gone
+    put a/notes.md first
+    git config --global init.defaultBranch main
+    create
+    cd a || return
+    add_tasks 1
+}
+
+# The same with committed code, a landing rule, and the second machine b.
+on_two_machines() { # on_two_machines TARGET [OPTION...]
+    in_shared_folder
+    git commit -qm code .strata-ledger Makefile ./*.sh
+    git push -q
+    person 0 rules --check 'make test' --land "$@"
+    (cd .. && join)
+}
+
+text_on_b() { # text_on_b FILE...
+    syncs "$TOP/a" "$TOP/b"
+    (cd "$TOP/b" && cat "$@" | xargs)
+}
+
+nothing_is_pending() {
+    same "$(strata -C "$TOP/a" pending)" "nothing is pending"
+    same "$(strata -C "$TOP/b" pending)" "nothing is pending"
+}
+
+@test "no rule is proposed until the shared code is committed and pushed" {
+    in_shared_folder
+    agent true
+    answering y 2 run -- "$TOP/agent"
+    has "$output" "Makefile, gone.sh, old.sh, prices.sh"
+    has "$output" "commit them first"
+    hasnt "$output" "No tests were found"
+
+    git commit -qm ledger .strata-ledger
+    git push -q
+    git commit -qm all
+    answering y 1 run --try -- "$TOP/agent"
+    has "$output" "origin/main lacks shared code"
+    git push -q
+    answering n 0 run --try -- "$TOP/agent"
+    has "$output" "make test"
+    has_run 0
+}
+
+@test "the preflight names what the target branch lacks, and stops for code" {
+    on_two_machines main
+    agent true
+    put by-line '#!/bin/sh'
+    put by-mode true
+    put by-name.conf x
+    put LICENSE free
+    chmod +x by-mode notes.md
+    night 2
+    has "$stderr" "would not see: by-line, by-mode, by-name.conf"$'\n'
+    has "$stderr" "skip the check: LICENSE, notes.md"
+    night 1 --try --json
+    json '.data.points | any(.point == "files" and .result == "failed")'
+    try 112 work --setup true -- "$TOP/agent"
+    has_run 0
+}
+
+failing_code_stays_here() {
+    put plain text
+    put other text
+    agent '[ "$N" = 1 ] || { "$S" fail 1 --reason no; exit; }
+        "$S" append prices.sh BROKEN; echo BROKEN >new.sh; rm gone.sh; mv old.sh moved.sh
+        printf "#!/bin/sh\nBROKEN\n" >plain; echo BROKEN >>other; chmod +x other
+        echo second >>notes.md; "$S" list'
+    night 1
+    has_run 2
+    has "$output" "not committed: notes.md"$'\n'
+    same "$(text_on_b ./*.sh plain other notes.md)" "gone old one two three four five text text first second"
+}
+
+@test "code that fails the check reaches no machine, even if it was a live file before" {
+    on_two_machines main
+    failing_code_stays_here
+}
+
+@test "the same holds in a sandbox" {
+    needs_bubblewrap
+    on_two_machines main --confine --confine-write "$TOP/effects"
+    failing_code_stays_here
+}
+
+landed_code_arrives() {
+    sed -i s/one/mine/ prices.sh
+    agent 'echo six >>prices.sh; echo new >new.sh; rm gone.sh; mv old.sh moved.sh'
+    night 0
+    has "$stderr" "this folder's version of shared code: prices.sh"
+    same "$(text_on_b prices.sh new.sh moved.sh)" "mine two three four five six new old"
+    same "$(cd ../b && echo ./*.sh)" "./moved.sh ./new.sh ./prices.sh"
+    same "$(git show main:prices.sh | head -1)" one
+    nothing_is_pending
+}
+
+@test "landed edits, new files, renames and deletions reach the other machine, beside a running service" {
+    on_two_machines main
+    "$STRATA" sync --watch auto >/dev/null 2>&1 3>&- &
+    local service=$!
+    landed_code_arrives
+    kill "$service"
+}
+
+@test "they also do with a target branch on origin, and the other machine builds on them" {
+    on_two_machines origin/main
+    landed_code_arrives
+
+    cd ../b
+    person 0 rules --land origin/main --check 'make test'
+    strata add more
+    agent 'echo newer >new.sh; rm moved.sh'
+    night 0
+    syncs . ../a
+    same "$(cat ../a/*.sh | xargs)" "newer mine two three four five six"
+    nothing_is_pending
+}
+
+@test "if the folder has unpushed commits, the report says to pull, and a landed deletion stops no run" {
+    on_two_machines origin/main
+    git commit -qm notes notes.md
+    agent 'rm gone.sh'
+    night 0
+    has "$output" 'only after `git pull`'
+    night 0 --try
+}
+
+@test "code that arrives during a run is not live in a reused worktree, and a namesake does not replace it" {
+    on_two_machines main --reuse-trees
+    strata add second --after 1
+    put ../b/late '#!/bin/sh'
+    agent 'if [ "$T" = 1 ]; then
+            echo six >>prices.sh; echo second >>notes.md; touch "$TOP/waits"
+            until [ -e "$TOP/a/late" ]; do sleep 0.1; done
+        else
+            "$S" list; [ -e late ] || echo blind >late
+        fi'
+    start_night
+    eventually test -e "$TOP/waits"
+    syncs ../b .
+    night_ends_with 1
+    has "$(cat "$TOP/log")" "in the way: late"
+    same "$(text_on_b late)" '#!/bin/sh'
+    try 0 report --json
+    json '[.data.remarks.tasks[] | select(.kind == "live").seq] == [1]'
+}
+
+@test "an agent finds the live notes, and a change of one finishes its task" {
+    on_two_machines main
+    strata add idle
+    agent '[ "$T" = 2 ] || sed -i s/first/better/ notes.md'
+    night 1 --attempts 1
+    states_are done,failed
+    has "$output" "changed shared files without a check, since they are not committed: notes.md"
+    same "$(text_on_b notes.md)" better
+    same "$(git ls-tree main notes.md)" ""
+}
+
+@test "a live note that the agent commits holds up no landing" {
+    on_two_machines main
+    agent 'echo second >>notes.md; git add -A; git commit -qm note; "$S" list; "$S" -C "$TOP/a" list'
+    night 0
+    same "$(text_on_b notes.md)" "first second"
+}
+
+@test "a retry gets the target branch, although a live note was committed meanwhile" {
+    on_two_machines main
+    agent 'echo "attempt $N" | tee prices.sh >>notes.md
+        [ "$N" != 1 ] || { cd "$TOP/a"; echo mine >prices.sh; git commit -qam all; }'
+    night 0
+    same "$(text_on_b prices.sh)" "attempt 2"
+    same "$(sort ../b/notes.md | xargs)" "attempt 1 attempt 2 first"
+}
+
+@test "a note is no success if the agent was denied commands" {
+    on_two_machines main
+    jq -nc '{type: "result", is_error: false, result: "No.",
+        permission_denials: [{tool_name: "Bash", tool_input: {command: "make"}}]}' >"$TOP/result"
+    fake_program claude '[ -z "$STRATA_TASK" ] || echo stuck >>notes.md; cat "$TOP/result"'
+    try 1 run claude
+    has "$output" "not committed: notes.md"
+    has "$(strata pending)" "tried again"
+}
+
+@test "tracked code that Git ignores stops no run, and an agent can only read it" {
+    on_two_machines main
+    mkdir -p .git/info
+    echo local.sh >>.git/info/exclude
+    put local.sh mine
+    strata track local.sh
+    agent 'cp local.sh seen; "$S" append local.sh more; echo more >>local.sh'
+    night 0
+    strata list
+    same "$(cat seen local.sh | xargs)" "mine mine"
+}
