@@ -62,3 +62,25 @@ configure() {
     [ "$status" -eq 1 ]
     [[ $output == *"this is 0.61.2"*"pipx install meson"* ]]
 }
+
+@test "each command of the guide for installing from source reaches Meson's install" {
+    local root=$BATS_TEST_DIRNAME/../.. commands command
+    for name in cc ninja pkg-config; do
+        program $name 'exit 0'
+    done
+    program meson 'if [ "$1" = --version ]; then echo 1.0.0; else echo "meson $*"; fi'
+    program sudo 'exec "$@"'
+    program git 'ln -s . "$3"'
+    ln -s "$(command -v make)" "$(command -v ln)" "$bin"
+    cd "$BATS_TEST_TMPDIR"
+    ln -s "$root/Makefile" "$root/scripts" .
+
+    mapfile -t commands < <(grep '^    .*make .*install' "$root/docs/guides/installing.md")
+    [ "${#commands[@]}" -eq 3 ]
+    for command in "${commands[@]}"; do
+        run env -i PATH="$bin" HOME=/home/ann DESTDIR="$PWD/root" /bin/sh -c "$command"
+        [ "$status" -eq 0 ]
+        [[ $output == *"meson install -C build"* ]]
+        [[ $command != *--prefix* || $output == *"meson setup"*"--prefix=/home/ann/.local"* ]]
+    done
+}
