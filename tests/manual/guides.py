@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """guides.py - runs the commands of the guides, and compares what they print with the page.
 
-    STRATA=build/strata tests/manual/guides.py [PAGE...]            default: the guides, and concept pages with examples
+    STRATA=build/strata tests/manual/guides.py [PAGE...]            default: the guides, and other pages with examples
     STRATA=build/strata tests/manual/guides.py --write [PAGE...]    puts the real output where it differs
 
 A page is one session of `sh`, so `cd` and `export` last. It begins in the empty directory /home/ann/project.
@@ -43,6 +43,7 @@ from pages import FENCED, ROOT
 
 GUIDES = ROOT / "docs" / "guides"
 CONCEPTS = ROOT / "docs" / "concepts"
+REFERENCE = ROOT / "docs" / "reference"
 SECONDS_MAX = 240
 PART = re.compile(r"^<!-- run: (?P<hidden>.*?) -->$"
                   r"|^(?:<!-- (?:file: (?P<file>\S+)|(?P<terminal>terminal)|(?P<script>script)|(?P<any_order>any order)) -->\n+)?"
@@ -248,7 +249,8 @@ def check_the_check() -> None:
 
 
 def default_pages() -> list[Path]:
-    with_examples = [page for page in CONCEPTS.glob("*.md") if "```console" in page.read_text(encoding="utf-8")]
+    others = [*CONCEPTS.glob("*.md"), *REFERENCE.glob("*.md")]
+    with_examples = [page for page in others if "```console" in page.read_text(encoding="utf-8")]
     return sorted(GUIDES.glob("*.md")) + sorted(with_examples)
 
 

@@ -164,10 +164,10 @@ class TypeScript(Python):
 class Guide(World):
     """Its programs use the modules that were installed from the checkout."""
 
-    def save_example(self, language: str, name: str) -> str:
+    def save_example(self, language: str, name: str, index: int = 0) -> str:
         blocks = re.findall(rf"^```{language}\n(.*?)^```$", (ROOT / "docs/guides/programs.md").read_text(), re.M | re.S)
         path = INSTALLED / "checkout" / name
-        path.write_text(blocks[0])
+        path.write_text(blocks[index])
         return str(path)
 
     def assert_sends_once(self, *program: str) -> None:
@@ -177,6 +177,10 @@ class Guide(World):
     def test_python(self) -> None:
         self.assert_sends_once(sys.executable, self.save_example("python", "invoice.py"))
         self.assertTrue((INSTALLED / "checkout/strata/py.typed").exists())
+
+    def test_python_checks_its_lease(self) -> None:
+        program = self.save_example("python", "books.py", index=1)
+        self.assertEqual(self.run_program(sys.executable, program).stdout, b"booking 7\nbooking 8\n")
 
     def test_typescript(self) -> None:
         self.assert_sends_once("node", self.save_example("ts", "invoice.mjs"))

@@ -30,7 +30,7 @@ teardown() {
 
 night_with_recipe() { # night_with_recipe HEADING [OPTION OF rules...]
     awk -v heading="### $1" '/^#/ { is_in = $0 == heading } is_in && sub(/^    /, "")' \
-        "$BATS_TEST_DIRNAME/../../../docs/guides/confinement.md" >"$TOP/confine"
+        "$BATS_TEST_DIRNAME/../../../docs/reference/sandbox.md" >"$TOP/confine"
     chmod +x "$TOP/confine"
     person 0 rules --land main --check 'test -e work && ! touch "$PROJECT/stray"' \
         --confine-with "$TOP/confine" --confine-write "$EFFECTS" "${@:2}"

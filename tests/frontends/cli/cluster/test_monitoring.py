@@ -12,6 +12,7 @@ from machines import Machine, Site, wait_for
 
 ROOT = Path(__file__).resolve().parents[4]
 GUIDE = (ROOT / "docs/guides/monitoring.md").read_text()
+REFERENCE = (ROOT / "docs/reference/metrics.md").read_text()
 RULES = GUIDE.split("```yaml\n")[1].split("```")[0]
 # The test has no network later.
 PROMTOOL = subprocess.check_output([ROOT / "scripts/debian-tool.sh", "promtool"], text=True).strip()
@@ -63,7 +64,8 @@ def an_outage_shows(site: Site) -> None:
     wait_for("health", lambda: get(desk, "health")[0] == 200)
     samples = await_metrics(desk, "cluster_members_reachable 3", "cluster_available 1", "cluster_ledger_bytes",
                             'cluster_lag_entries{name="box",role="member"} 0', 'sync_age_seconds{name="box"')
-    assert names_in(" ".join(samples)) == names_in(GUIDE)
+    assert names_in(" ".join(samples)) == names_in(REFERENCE)
+    assert names_in(GUIDE) <= names_in(REFERENCE)
     assert_alerts(site, samples)
     desk.ask("fact", "set", "desk", "is", "here")
     wait_for("confirmations", lambda: [one["state"] for one in desk.ask("status")["replica_states"]] == ["up_to_date"] * 3)
