@@ -10,6 +10,8 @@
 
 /* Between asking a process to end, so that it removes its locks, and ending it. Milliseconds. */
 #define GRACE_MS 2000
+/* A host's timeout that comes more often in a row is an outage. */
+#define TIMEOUT_RETRIES 2
 /* How often a long call shows its progress. */
 #define PROGRESS_MS 1000
 
@@ -242,6 +244,17 @@ static enum st_code run(struct st_git *g, struct st_git_call *call)
     return p.code;
 }
 
+/* A push that was cut off may have arrived, so its caller has to look first. */
+static bool has_passing_timeout(const struct st_git *g, const struct st_git_call *call)
+{
+    if (!call->network || g->manner != ST_GIT_FOR_RECORDS)
+        return false;
+
+    if (g->answer == ST_GIT_CUT_OFF)
+        return strcmp(name_of(call), "fetch") == 0;
+    return g->answer == ST_GIT_BUSY && st_git_names_timeout(call->message);
+}
+
 enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
 {
     if (call->network)
@@ -250,6 +263,11 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
     enum st_code code = st_git_answered(g);
     if (code == ST_OK)
         code = run(g, call);
+    for (int i = 0; i < TIMEOUT_RETRIES && code == ST_OK && has_passing_timeout(g, call); i++) {
+        if (call->out != NULL)
+            st_buf_reset(call->out);
+        code = run(g, call);
+    }
     if (code != ST_OK)
         call->status = -1;
     g->status = call->status;

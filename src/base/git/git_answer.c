@@ -68,6 +68,10 @@ static const char *const no_space[] = {"quota exceeded",
 static const char *const busy[] = {
     "rate limit",  "rate-limit",     "too many requests", "abuse detection", "try again later",
     "temporarily", "internal error", "internal server",   "internal API",    NULL};
+static const char *const timeout[] = {"timeout", "time-out", "timed out", "deadline exceeded",
+                                      NULL};
+static const char *const timeout_status[] = {"/': The requested URL returned error: 408",
+                                             "/': The requested URL returned error: 504", NULL};
 /* TF401027 is Azure DevOps' code. */
 static const char *const no_permission[] = {"not allowed to push",
                                             "permission denied",
@@ -98,6 +102,7 @@ static enum st_git_answer rejected(struct st_str rejection, struct st_str errors
         return ST_GIT_FORBIDDEN;
 
     bool host_has_failed =
+        says(rejection, timeout) || says(errors, timeout) ||
         says(rejection, PHRASES("unpacker error", "missing necessary objects", "(failure)"));
     return host_has_failed ? ST_GIT_BUSY : ST_GIT_DECLINED;
 }
@@ -144,6 +149,8 @@ static enum st_git_answer without_status(struct st_str errors)
     bool has_begun = says(errors, PHRASES(" objects: "));
     if (!has_begun && git_says(errors, PHRASES("Could not read from remote", "remote error:")))
         return turned_away(errors);
+    if (!has_begun && git_says(errors, timeout_status))
+        return ST_GIT_BUSY;
     if (!has_begun && git_says(errors, PHRASES("unable to access", "unable to connect")))
         return ST_GIT_UNREACHED;
     if (says(errors, too_large))
@@ -178,6 +185,11 @@ enum st_git_answer st_git_answer_of(const char *report, const char *error_text)
     bool is_refused = !st_git_may_have_arrived(answer) && answer != ST_GIT_LOST_RACE;
     bool names_space = says(rejection, no_space) || says(errors, no_space);
     return is_refused && names_space && !says(errors, busy) ? ST_GIT_NO_SPACE : answer;
+}
+
+bool st_git_names_timeout(const char *words)
+{
+    return says(st_str_of(words), timeout) || says(st_str_of(words), timeout_status);
 }
 
 /* A line of the report is "FLAG\tFROM:TO\tSUMMARY". */

@@ -39,6 +39,7 @@ static inline bool st_git_may_have_arrived(enum st_git_answer answer)
 
 /* Both take a failed call's standard output, which for a push is that of --porcelain, and its standard error. */
 enum st_git_answer st_git_answer_of(const char *report, const char *error_text);
+bool st_git_names_timeout(const char *words);
 /* Whether the report of a push says that the host has taken this ref. It may have refused others. */
 bool st_git_has_accepted(const char *report, const char *ref);
 /* The reason on one line, without Git's progress and its general advice. */

@@ -49,6 +49,11 @@ static void test_answers(void **state)
         {ST_GIT_BUSY, REJECTED("missing necessary objects"), SENT},
         {ST_GIT_BUSY, DECLINED, "remote: Internal API unreachable\n"},
 
+        {ST_GIT_BUSY, REJECTED("Unable to determine this due to timeout"), SENT},
+        {ST_GIT_BUSY, DECLINED, "remote: GitLab: Push operation timed out\n"},
+        {ST_GIT_BUSY, "", STATUS("504")},
+        {ST_GIT_UNREACHED, "", SSH("ssh: connect to host host port 22: Connection timed out")},
+
         {ST_GIT_LOST_RACE, "!\t1:refs/x\t[rejected] (stale info)\n", ""},
         {ST_GIT_LOST_RACE, REJECTED("cannot lock ref 'refs/x': is at 1 but expected 2"), SENT},
         {ST_GIT_LOST_RACE, REJECTED("failed to update ref"), SENT},
