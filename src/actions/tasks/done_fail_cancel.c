@@ -6,6 +6,7 @@
 #include "api/internal/front_landing.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/git_remotes.h"
+#include "api/internal/remote_ledger.h"
 
 /* The library tells when it cuts a text. It can only do so if it gets one byte too many. */
 #define END_TEXT_SIZE_MAX (STRATA_VALUE_SIZE_MAX + 1)
@@ -285,6 +286,14 @@ static int cancel(struct action_call *call)
         action_note(call, "%s", stays);
     if (code == STRATA_OK)
         landing_note_left_request(call, id);
+
+    /* Other clones may claim the task until they know, and this machine may be about to go. */
+    bool sends = code == STRATA_OK && !st_remote_ledger_is_left(call->s);
+    if (sends && st_remote_ledger_send(call->s) != STRATA_OK)
+        action_warn(call,
+                    "the cancellation is not sent yet, so other clones can still claim the task; "
+                    "`strata sync` sends it (%s)",
+                    strata_last_error(call->s)->message);
     return task_answer_changed(call, code, NULL);
 }
 

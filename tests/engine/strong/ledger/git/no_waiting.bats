@@ -57,7 +57,7 @@ wake_background() {
 
     local words
     for words in 'add two' 'update 1 --priority 1' 'comment 1 hello' 'send bob hello --create' inbox list 'show 1' status prime \
-        'fact set a b c' 'fact get a b' 'track notes.md' 'append notes.md two' 'view add queue' 'view render' 'cancel 3'; do
+        'fact set a b c' 'fact get a b' 'track notes.md' 'append notes.md two' 'view add queue' 'view render'; do
         echo "$words" | tee -a notes.md
         # shellcheck disable=SC2086
         locally strata $words
