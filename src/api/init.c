@@ -4,6 +4,7 @@
 #include "api/internal/service_joining.h"
 #include "api/ledger_file.h"
 #include "api/remote_ledger_sync.h"
+#include "base/git/git_address.h"
 #include "base/git/git_url.h"
 #include "base/os/file_replace.h"
 #include "base/os/mount_check.h"
@@ -138,10 +139,52 @@ static enum st_code init_report(const char *state, strata_init_result *result,
     "once-only "                                                                                   \
     "operation can run again"
 
-static enum st_code refuse_other_ledger(const struct st_ledger_file *project,
+#define RECOVER_ADVICE                                                                             \
+    "an operator recovers it in a clone that has used it, and is not ephemeral: `strata "          \
+    "coordinator move --to-remote origin --force --reason TEXT`"
+
+/* Only a ledger that is missing at its own home was deleted. */
+static bool has_remote_at(const char *dir, const char *home)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    char repository[ST_PATH_SIZE], address[ST_PATH_SIZE];
+    struct st_fault ignored;
+    struct st_git git;
+    if (!st_find_repository(dir, repository) ||
+        st_git_init(&git, st_alloc_libc(), repository, &ignored) != ST_OK)
+        return false;
+
+    (void)st_git_read(&git, &names, "remote");
+    for (char *rest = names.p; rest != NULL && rest[0] != '\0';) {
+        const char *name = strsep(&rest, "\n");
+        if (st_git_remote_address(&git, name, ST_GIT_FOR_FETCH, address) != ST_OK)
+            continue;
+        if (st_git_address_equal(address, home) || st_git_address_alike(address, home))
+            return true;
+    }
+    return false;
+}
+
+static enum st_code refuse_other_ledger(const char *dir, const struct st_ledger_file *project,
                                         const struct st_found *found, struct st_fault *fault)
 {
-    if (found->workspace != 0 && found->workspace != project->workspace) {
+    bool has_other_workspace = found->workspace != 0 && found->workspace != project->workspace;
+    if (has_remote_at(dir, project->home)) {
+        st_fail(fault, has_other_workspace ? ST_CONFLICT : ST_NOT_FOUND,
+                "this project's ledger was deleted from its home, %s, as by `git push --mirror`, a "
+                "restore or a new repository; nothing was created",
+                project->home);
+        if (has_other_workspace)
+            return st_hint(
+                fault,
+                "%.60s has another workspace, which `strata init --join %.60s` joins without the "
+                "old keys; once the home has no other workspace, " RECOVER_ADVICE,
+                found->remote, found->remote);
+        return st_hint(fault, RECOVER_ADVICE
+                       "; if no such clone is left, restore refs/strata/* from a backup");
+    }
+
+    if (has_other_workspace) {
         st_fail(fault, ST_CONFLICT,
                 ST_LEDGER_FILE " says that this project's ledger is at %s, but %.100s has another "
                                "workspace; nothing was created",
@@ -159,7 +202,9 @@ static enum st_code refuse_other_ledger(const struct st_ledger_file *project,
             project->home);
     return st_hint(fault,
                    "to share that ledger, add its URL with `git remote add upstream URL`, and "
-                   "run `strata init` again; " NEW_LEDGER_CHOICE);
+                   "try again; if the project has moved or was renamed, an operator gives a clone "
+                   "that has used the ledger the new URL, and runs `strata coordinator move "
+                   "--to-remote origin` there; " NEW_LEDGER_CHOICE);
 }
 
 static enum st_code refuse_ephemeral(const struct st_found *found, struct st_fault *fault)
@@ -173,7 +218,8 @@ static enum st_code refuse_ephemeral(const struct st_found *found, struct st_fau
     st_fail(fault, ST_NOT_FOUND,
             "an ephemeral clone needs the ledger on a remote, and no remote here has one; nothing "
             "was created");
-    return st_hint(fault, ST_HINT_MOVE_FOR_JOBS);
+    return st_hint(fault,
+                   ST_HINT_MOVE_FOR_JOBS "; if it was there and was deleted, " RECOVER_ADVICE);
 }
 
 /* The workspace that the clone around `dir` already belongs to; 0: none. */
@@ -225,7 +271,7 @@ static enum st_code init_discover(const char *dir, const strata_init_options *op
         return st_hint(fault, "try again when `git fetch` works without a prompt");
     }
     if (lacks_own_ledger)
-        return refuse_other_ledger(&project, &found, fault);
+        return refuse_other_ledger(dir, &project, &found, fault);
     if (is_ephemeral && !st_sync_has_found(&found))
         return refuse_ephemeral(&found, fault);
     if (found.workspace == 0 && found.unreached[0] != '\0') {

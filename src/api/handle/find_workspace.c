@@ -5,6 +5,7 @@
  * cost more than most commands.
  */
 #include "api/handle/handle.h"
+#include "api/internal/ledger_home.h"
 
 #include "base/git/git.h"
 #include "base/git/git_layout.h"
@@ -98,6 +99,11 @@ enum st_code st_find_state(const char *dir, bool for_init, char out[ST_PATH_SIZE
                    ? ST_OK
                    : st_fail(fault, ST_LIMIT, "the path of '%s' is too long", dir);
     st_fail(fault, ST_NO_WORKSPACE, "no Strata workspace in %s or above", start);
+    if (repository && st_is_file(st_path_in(at, ST_LEDGER_FILE).text))
+        return st_hint(
+            fault,
+            "this project has one on its remote: join it with `strata init`, with `strata share` "
+            "to get its shared files too, or in a CI job with `strata init --ephemeral`");
     return st_hint(fault, "run `strata init` in the workspace's directory");
 }
 

@@ -306,23 +306,25 @@ enum st_code st_git_home_refuse(struct st_git_engine *g, const struct st_git_can
     if (c->home_wants_login) {
         st_fail(g->fault, ST_UNAVAILABLE, "the ledger's home, %s, wants a login: %s", home,
                 c->home_says);
-        return st_hint(g->fault,
-                       "run `git remote add ledger-home %s`, with your login in that URL, and try "
-                       "again",
-                       home);
+        return st_hint(
+            g->fault,
+            "run `git remote add ledger-home %s`, with your login in that URL, and try "
+            "again; if the repository was renamed, an operator does so once in a lasting clone "
+            "that has the new URL, and runs `strata coordinator move --to-remote %.60s` there",
+            home, c->remote);
     }
 
     st_fail(g->fault, ST_UNAVAILABLE,
             "no ledger can be reached at its home, %s, and %.60s has another host or path, so it "
             "may be a mirror%s%s",
             home, c->remote, c->home_says[0] != '\0' ? "; Git says: " : "", c->home_says);
+    const char *if_renamed = "if it was renamed, and not copied, an operator runs `strata "
+                             "coordinator move --to-remote REMOTE` in a lasting clone that has the "
+                             "new URL, first with --same-repository and then without; ";
     return st_hint(g->fault,
-                   "try again when the home answers; if it is lost for good, an operator runs "
-                   "`strata coordinator move --to-remote %s --force --reason TEXT`%s",
-                   c->remote,
-                   c->tip[0] != '\0' ? "; only if it was renamed, and not copied, see "
-                                       "--same-repository in `strata help coordinator move`"
-                                     : "");
+                   "try again when the home answers; %sif it is lost for good, an operator runs "
+                   "`strata coordinator move --to-remote %s --force --reason TEXT`",
+                   c->tip[0] != '\0' ? if_renamed : "", c->remote);
 }
 
 enum st_code st_git_consent_check(struct st_git_engine *g)

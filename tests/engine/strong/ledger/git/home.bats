@@ -156,6 +156,7 @@ home() {
     move_ledger 6
     has "$output" "Permission denied"
     has "$output" "git remote add ledger-home ssh://host$TOP/hub"
+    has "$output" "if the repository was renamed"
     hasnt "$output" --same-repository
     move_ledger 6 --same-repository
 }
