@@ -188,6 +188,18 @@ void st_ledger_file_save(strata *s)
                       "start an empty ledger");
 }
 
+/* A change of a committed file would stop the `git pull` that brings the same change. */
+void st_ledger_file_follow(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_ledger_file present;
+    struct st_pathname path;
+    struct st_fault ignored;
+    bool is_ours = find_own(s, &path, &present) && present.workspace == s->log.identity.workspace;
+    if (is_ours && read_committed(s->dir, &text, &ignored) == ST_NOT_FOUND)
+        (void)st_ledger_file_write(s);
+}
+
 void st_ledger_file_remove(strata *s)
 {
     struct st_ledger_file present;

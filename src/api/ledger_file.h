@@ -27,5 +27,7 @@ bool st_ledger_file_glance(const char *dir, struct st_ledger_file *out);
 void st_ledger_file_home(strata *s, char out[STRATA_NAME_SIZE_MAX + 1]);
 /* If it names this workspace. */
 void st_ledger_file_remove(strata *s);
+/* After another replica has moved the ledger: updates the file, unless a commit will. */
+void st_ledger_file_follow(strata *s);
 
 #endif

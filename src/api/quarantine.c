@@ -1,10 +1,13 @@
 /* quarantine.c - lists what was set aside from the logs, and takes facts back out of it. */
 #include "api/handle/handle.h"
+#include "api/internal/service_recovery.h"
 #include "base/os/file_replace.h"
 #include "engine/core/own_entities.h"
 #include "engine/store/log/changed_lines.h"
+#include "engine/strong/ledger/git_ledger.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <stdlib.h>
 
 /* The names in the ledger's quarantine begin with this. */
@@ -236,4 +239,53 @@ int strata_quarantine_restore(strata *s, const char *name, bool dry_run,
     free(r.ops);
     st_arena_reset(&r.texts);
     return code;
+}
+
+/* --- after the recovery of a ledger on a Git remote ------------------------------------------- */
+
+static void restore_replaced(strata *s, const char *name, const char *person)
+{
+    struct st_lost_counts keys = {0};
+    strata_quarantine_restored facts = {0};
+    bool is_ledger = st_quarantined_is_ledger(s, name);
+    int code = is_ledger ? st_quarantined_restore(s, name, person, false, &keys)
+                         : strata_quarantine_restore(s, name, false, &facts);
+    if (code == STRATA_OK && is_ledger && keys.others == 0)
+        code = strata_quarantine_dismiss(s, name);
+
+    uint64_t kept = keys.recorded + facts.written;
+    if (code == STRATA_OK && kept > 0)
+        st_lib_notice(s, "kept the %s that only the remote had: %" PRIu64,
+                      is_ledger ? "idempotency keys" : "facts", kept);
+    if (code != STRATA_OK || keys.others + facts.others > 0)
+        st_lib_notice(s,
+                      "some of the remote's work could not be kept, and is in quarantine: read "
+                      "`strata quarantine show %s`",
+                      name);
+}
+
+bool st_quarantine_may_have_replaced(const strata *s)
+{
+    return st_exists(st_path_in(s->log.dir, ST_GIT_LEDGER_USED_FILE).text);
+}
+
+bool st_quarantined_is_replaced(const char *name)
+{
+    return st_text_starts(st_str_of(name), ST_GIT_REPLACED_LEDGER) ||
+           st_text_starts(st_str_of(name), ST_GIT_REPLACED_RECORDS);
+}
+
+static int note_if_replaced(void *names, const strata_quarantined *q)
+{
+    if (st_quarantined_is_replaced(q->name))
+        st_buf_add(names, q->name, strlen(q->name) + 1);
+    return 0;
+}
+
+void st_quarantine_restore_replaced(strata *s, const char *person)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    (void)strata_quarantine_each(s, note_if_replaced, &names);
+    for (struct st_str rest = st_buf_str(&names); rest.n > 0;)
+        restore_replaced(s, st_take_until(&rest, '\0').p, person);
 }

@@ -12,6 +12,7 @@
 #include "api/handle/ephemeral_writing.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/service_ledger.h"
+#include "api/internal/service_recovery.h"
 #include "api/ledger_file.h"
 #include "api/remote_ledger_sync.h"
 #include "api/storage/redact.h"
@@ -264,6 +265,8 @@ static int join_ledger(strata *s, const char *remote, const struct st_git_fetche
     uint64_t before = position_of(s);
     code = st_lib_ledger_code(s, st_git_ledger_join(s->ledger, remote, fetched));
     count_entries(s, before, out);
+    if (code == STRATA_OK && st_remote_ledger_name(s) == NULL && st_ledger_here(s->ledger))
+        st_quarantine_restore_replaced(s, "sync"); /* this replica may have taken over by force */
     return code;
 }
 
@@ -288,7 +291,11 @@ int st_lib_ledger_follow_remote(strata *s, const strata_sync_options *options,
 
     if (is_attached && ledger->is_newly_approved)
         code = follow_new_url(s, remote, ledger, out);
-    return code == STRATA_OK ? receive_entries(s, options, &ledger->fetched, out) : code;
+    if (code == STRATA_OK)
+        code = receive_entries(s, options, &ledger->fetched, out);
+    if (code == STRATA_OK && ledger->is_newly_approved)
+        st_ledger_file_follow(s);
+    return code;
 }
 
 /* --- moving and joining ----------------------------------------------------------------------- */
@@ -394,6 +401,10 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
     struct st_fault fault;
     sync.ledger = true;
     code = st_lib_sync(s, &sync, &result, &ledger);
+    if (code == STRATA_CONFLICT && reason != NULL)
+        return st_lib_hint(
+            s, "this replica cannot merge the records there; give the remote the URL of a new, "
+               "empty repository, and repeat this; the old one keeps its records");
     if (code == STRATA_OK && st_ledger_consent_check(s, sync.remote, NULL, &fault) != ST_OK)
         code = st_lib_fault(s, &fault);
     if (code == STRATA_OK)
@@ -419,7 +430,13 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
                       move.left_open);
     if (code == STRATA_OK && move.has_sealed && reason == NULL)
         warn_of_runs_elsewhere(s);
-    return code;
+    if (code != STRATA_OK || reason == NULL)
+        return code;
+
+    st_quarantine_restore_replaced(s, person);
+    if (st_remote_ledger_send(s) != STRATA_OK)
+        st_lib_notice(s, "run `strata sync` to tell the other replicas: %s", s->error.message);
+    return STRATA_OK;
 }
 
 int st_remote_ledger_begin(strata *s, strata_sync_options sync, const char *person)

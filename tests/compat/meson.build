@@ -79,6 +79,7 @@ compat_tests += {'compat-v7-directories': files('v7-directories.bats')}
 compat_tests += {'compat-v8-file-history': files('v8-file-history.bats')}
 compat_tests += {'compat-v8-hosts': files('v8-hosts.bats')}
 compat_tests += {'compat-v8-ledger-home': files('v8-ledger-home.bats')}
+compat_tests += {'compat-v9-recovery': files('v9-recovery.bats')}
 compat_tests += {'compat-v8-signal': files('v8-signal.bats')}
 compat_tests += {'compat-v8-states': files('v8-states.bats')}
 compat_tests += {'compat-v8-worktrees': files('v8-worktrees.bats')}

@@ -4,7 +4,6 @@
 
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/print_lines.h"
-#include "api/internal/remote_ledger.h"
 #include "api/internal/service_recovery.h"
 #include "base/os/file_replace.h"
 #include "engine/strong/rules/cluster_state.h"
@@ -163,15 +162,23 @@ int new_keys_case_describe(strata *s, struct found_case *c)
 
 /* --- ledgers in quarantine -------------------------------------------------------------------- */
 
-static int add_if_ledger(void *arg, const strata_quarantined *q)
+static int add_if_from_recovery(void *arg, const strata_quarantined *q)
 {
     struct case_search *all = arg;
-    if (!st_quarantined_is_ledger(all->s, q->name))
+    bool is_ledger = st_quarantined_is_ledger(all->s, q->name);
+    bool is_from_remote = st_quarantined_is_replaced(q->name);
+    const char *summary = NULL;
+    if (is_from_remote && !is_ledger)
+        summary = "the remote had changes of tasks, files or counters that the recovery could not "
+                  "keep; they are in quarantine";
+    else if (is_from_remote)
+        summary = "the remote had entries that the recovered ledger lacks; they are in quarantine";
+    else if (is_ledger)
+        summary = "this machine had entries that the shared ledger lacks; its ledger is now in "
+                  "quarantine";
+    else
         return STRATA_OK;
-
-    return case_add(all, CASE_QUARANTINE, NULL, q->name, q->time_ms,
-                    json_string("this machine had entries that the shared ledger lacks; "
-                                "its ledger is now in quarantine"),
+    return case_add(all, CASE_QUARANTINE, NULL, q->name, q->time_ms, json_string(summary),
                     json_object());
 }
 
@@ -179,9 +186,9 @@ int quarantine_cases_find(struct case_search *all)
 {
     bool is_in_cluster =
         st_exists(st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/machine").text);
-    if (!is_in_cluster && !st_lib_carries_records(all->s))
+    if (!is_in_cluster && !st_quarantine_may_have_replaced(all->s))
         return STRATA_OK;
-    return strata_quarantine_each(all->s, add_if_ledger, all);
+    return strata_quarantine_each(all->s, add_if_from_recovery, all);
 }
 
 static int note_lost(void *list, const struct st_lost_operation *o)
@@ -214,10 +221,18 @@ int quarantine_case_describe(strata *s, struct found_case *c)
     static const struct case_answer answers[] = {
         {"restore", "Record them, so that they do not run again", .terminal = true,
          .call = {{"quarantine", "restore"}, .unguarded = true}},
-        {"dismiss", "Ignore the quarantined ledger", .terminal = true,
+        {"dismiss", "Ignore what is in quarantine", .terminal = true,
          .call = {{"quarantine", "dismiss"}, .unguarded = true}},
         {0},
     };
+    if (!st_quarantined_is_ledger(s, c->subject)) {
+        json_auto_t *command = json_pack("[s+]", "strata quarantine show ", c->subject);
+        show_lines(c, "read them", command);
+        case_offer(c, answers + 1);
+        case_say_meanwhile(c, "These changes do not count until you make them again.");
+        return STRATA_OK;
+    }
+
     json_auto_t *operations = NULL;
     int code = cases_lost_operations(s, c->subject, &operations);
     if (code == STRATA_NO_MEMORY)

@@ -2,7 +2,8 @@
  * quarantined_ledger.c - the operations that only a ledger in quarantine has. See service_recovery.h.
  *
  * This copy's ledger does not know that they ran, so it would let them run again. A restore records each
- * start there, with the name of the ledger in quarantine as its executor.
+ * start there, with the name of the ledger in quarantine as its executor. The time of the start is its
+ * incarnation, since several ledgers in quarantine may have the same start.
  */
 #include "api/internal/service_recovery.h"
 
@@ -81,7 +82,8 @@ static enum knowledge knowledge_of(const struct ledger_pair *x, const struct st_
     if (here->runs > there->runs)
         return KNOWS_ALL; /* a person has asked for another run */
 
-    bool is_restored = st_str_equal(here->holder, st_str_of(x->name));
+    bool has_same_start = there->started_ms != 0 && here->incarnation == there->started_ms;
+    bool is_restored = has_same_start || st_str_equal(here->holder, st_str_of(x->name));
     bool same_grant = here->runs == there->runs && (here->token == there->token || is_restored);
     bool ended_only_there =
         there->state == ST_OPERATION_COMMITTED && here->state == ST_OPERATION_IN_DOUBT;
@@ -153,6 +155,35 @@ static enum st_code visit_if_lost(void *arg, const struct st_operation *there)
     return x->result != 0 ? ST_SCAN_STOP : ST_OK;
 }
 
+/* The row of a pruned key (rules.h) lacks the command and the result. So the key can only be named. */
+static enum st_code visit_if_lost_pruned(void *arg, struct st_str row, struct st_str value)
+{
+    struct ledger_pair *x = arg;
+    struct st_operation here;
+    enum knowledge known = KNOWS_ALL;
+    (void)value;
+    (void)st_take_text(&row, "K");
+    st_arena_reset(&x->s->arena);
+    struct st_lost_operation lost = {.key = st_arena_text(&x->s->arena, st_take_until(&row, '\0')),
+                                     .command = "",
+                                     .state = "pruned"};
+    if (lost.key == NULL)
+        return ST_NO_MEMORY;
+
+    struct st_operation there = {.key = st_str_of(lost.key)};
+    enum st_code code =
+        st_pruned_read(st_ledger_rules(x->aside), there.key, &there.state, &lost.started_ms);
+    if (code == ST_OK)
+        code = compare(x, &there, &here, &known);
+    if (code != ST_OK || there.state != ST_OPERATION_COMMITTED)
+        return code;
+
+    bool is_unstarted = here.state != ST_OPERATION_NONE && here.token == 0;
+    if (known == LACKS_START || is_unstarted)
+        x->result = x->visit(x->arg, &lost);
+    return x->result != 0 ? ST_SCAN_STOP : ST_OK;
+}
+
 static int visit_lost(struct ledger_pair *x)
 {
     int code = st_lib_ledger_read(x->s);
@@ -161,6 +192,9 @@ static int visit_lost(struct ledger_pair *x)
 
     enum st_code got = st_operation_each(st_ledger_rules(x->aside), ST_OPERATION_NONE, ST_STR(""),
                                          visit_if_lost, x);
+    const struct st_kv *rows = st_ledger_rules(x->aside)->kv;
+    if (got == ST_OK && x->result == 0)
+        got = rows->scan(rows->ctx, ST_STR("K"), ST_STR(""), visit_if_lost_pruned, x);
     code = st_lib_ledger_end(x->s, got);
     return code == STRATA_OK && x->result < 0 ? x->result : code;
 }
@@ -217,8 +251,8 @@ static int record_start(strata *s, const struct lost_run *run, uint64_t *token)
                                     .task = run->about.task});
     st_request_add(&r, (struct st_command){.kind = ST_CMD_START, .key = there->key});
 
-    int code = st_lib_ledger_code(
-        s, st_ledger_submit(s->ledger, run->executor, 0, r.commands, r.count, r.results));
+    int code = st_lib_ledger_code(s, st_ledger_submit(s->ledger, run->executor, there->started_ms,
+                                                      r.commands, r.count, r.results));
     const struct st_ledger_result *start = &r.results[r.count - 1];
     *token = code == STRATA_OK && start->verdict == ST_VERDICT_DONE ? start->token : 0;
     return code;
@@ -279,7 +313,8 @@ static int restore_one(struct ledger_pair *x, struct st_str key, const char *per
     enum st_code got = read_run(x, key, &run);
     if (got == ST_OK)
         got = compare(x, &run.there, &run.here, &known);
-    code = st_lib_ledger_end(s, got);
+    bool is_pruned = got == ST_NOT_FOUND;
+    code = st_lib_ledger_end(s, is_pruned ? ST_OK : got);
 
     bool needs_start = known == LACKS_START && has_room_for_start(&run);
     *recorded = needs_start || known == LACKS_RESULT;

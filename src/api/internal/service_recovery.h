@@ -24,7 +24,7 @@ int st_recovery_clear(strata *s, const char *const *keys, size_t count, const ch
 /* An operation whose start or result is only in a ledger in quarantine. Lent for the visit. */
 struct st_lost_operation {
     const char *key, *command; /* "": the command was not recorded */
-    const char *state;         /* there: "committed", or "in doubt" */
+    const char *state;         /* there: "committed", "in doubt" or "pruned" */
     uint64_t started_ms;
     bool started_twice; /* this copy's ledger has another start of the same run */
 };
@@ -42,5 +42,14 @@ struct st_lost_counts {
 /* Records their starts and results in this copy's ledger. A repeat is harmless. */
 int st_quarantined_restore(strata *s, const char *name, const char *person, bool dry_run,
                            struct st_lost_counts *out);
+
+/* --- api/quarantine.c ------------------------------------------------------------------------- */
+
+/* Whether the replica has ever had its ledger on a Git remote. */
+bool st_quarantine_may_have_replaced(const strata *s);
+/* Whether a recovery has found this entry on such a remote. */
+bool st_quarantined_is_replaced(const char *name);
+/* Restores those entries. Notices tell of that, and of what stays in quarantine. */
+void st_quarantine_restore_replaced(strata *s, const char *person);
 
 #endif

@@ -10,8 +10,9 @@ static const char *meaning(const char *kind)
 {
     if (strcmp(kind, "changed") == 0)
         return "lines that another program changed";
-    return strcmp(kind, "ledger") == 0 ? "a ledger that was replaced or damaged"
-                                       : "the end of a log, cut off after a crash or in a repair";
+    return strcmp(kind, "ledger") == 0
+               ? "a ledger that was replaced or damaged"
+               : "the end of a log, cut off after a crash, or in a repair or recovery";
 }
 
 static int put_entry(void *arg, const strata_quarantined *q)
@@ -90,7 +91,8 @@ static int restore_ledger(struct cli *c, const char *name, bool dry_run)
 
     if (n.others > 0)
         cli_note(c,
-                 "it stays in quarantine: this replica's ledger has another run or command for %s; "
+                 "it stays in quarantine: this replica's ledger has another run or command for %s, "
+                 "or the result was pruned; "
                  "read `strata quarantine show %s`, and then dismiss it",
                  say_count(n.others, "key", "keys").text, name);
     if (c->json)

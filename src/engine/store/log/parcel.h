@@ -51,5 +51,7 @@ enum st_code st_parcel_pack(struct st_log *log, const struct st_log_ends *ours,
 bool st_parcel_has_only_received(struct st_log *log, const struct st_vector *context);
 /* Raises *ends to the last records of the parcel. */
 enum st_code st_parcel_reach(struct st_log *log, struct st_str parcel, struct st_vector *ends);
+/* Appends the lines of the records that this copy lacks, also if it has others under their dots. */
+enum st_code st_parcel_list_missing(struct st_log *log, struct st_str parcel, struct st_buf *out);
 
 #endif

@@ -1,7 +1,9 @@
 /* parcel_read.c - verifies a parcel, and compares it with the logs. See parcel.h. */
 #include "engine/store/log/parcel_internal.h"
 
+#include "engine/store/log/lanes.h"
 #include "engine/store/log/log_search.h"
+#include "engine/store/log/snapshot_file.h"
 #include "engine/store/log/undo_replacements.h"
 
 /* --- reading ---------------------------------------------------------------------------------- */
@@ -52,6 +54,8 @@ static enum st_code compare_common(struct st_log *log, struct st_log_end theirs)
     uint64_t ours = 0;
     struct st_dot dot = {theirs.writer, theirs.counter};
     enum st_code code = dot.counter > 0 ? st_log_checksum_at(log, dot, &ours) : ST_OK;
+    if (code == ST_OK && ours == 0 && dot.counter > 0 && st_writer_is_lane(dot.writer))
+        code = st_lane_checksum(log, dot, &ours); /* the snapshot may end there */
     if (code != ST_OK || ours == 0 || ours == theirs.checksum)
         return code;
     return st_fail(&log->fault, ST_CONFLICT,
@@ -81,4 +85,39 @@ enum st_code st_parcel_compare(struct st_log *log, struct st_str parcel,
         }
     }
     return st_walk_close(&walk, code == ST_OK ? compare_common(log, common) : code);
+}
+
+/* An archived record has no checksum. But it cannot be later than its writer's last one in the snapshot. */
+static enum st_code has_record(struct st_log *log, const struct st_record *r, bool *out)
+{
+    struct st_snapshot_end end;
+    enum st_code code = st_snapshot_end(log, r->dot.writer, &end);
+    *out = st_hlc_compare(r->time, end.time) <= 0;
+    if (code != ST_OK || r->dot.counter <= end.dot.counter)
+        return code;
+
+    uint64_t checksum = 0;
+    code = st_log_checksum_at(log, r->dot, &checksum);
+    *out = checksum == r->checksum;
+    return code;
+}
+
+enum st_code st_parcel_list_missing(struct st_log *log, struct st_str parcel, struct st_buf *out)
+{
+    ST_AUTO(st_vector_release) struct st_vector context = {.alloc = log->alloc};
+    struct st_walk walk;
+    enum st_code code = parcel.n > 0 ? st_log_context(log, &context) : ST_OK;
+    st_walk_open(&walk, log, log->dir, (struct st_dot){st_log_writer(log), 1});
+    while (code == ST_OK && st_parcel_next(&walk, &parcel, ST_DECODE_WHOLE)) {
+        bool is_here = st_vector_has(&context, walk.record.dot);
+
+        /* A lasting replica repairs a fork of its own log. */
+        if (is_here && st_writer_is_lane(walk.record.dot.writer))
+            code = has_record(log, &walk.record, &is_here);
+        if (!is_here)
+            st_buf_add_str(out, walk.line);
+    }
+    if (out->failed)
+        code = st_fail(&log->fault, ST_NO_MEMORY, "out of memory");
+    return st_walk_close_at_break(&walk, code);
 }

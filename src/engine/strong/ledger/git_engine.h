@@ -150,6 +150,8 @@ void st_ledger_ref_keep_only(struct st_git_engine *g, const char *tip);
 /* The commits after `known` ("": all) up to the tip, oldest first, one on each line. */
 enum st_code st_ledger_ref_list(struct st_git_engine *g, const char *known, const char *tip,
                                 struct st_buf *out);
+/* Whether such a list continues an earlier commit than the cursor's tip. */
+bool st_ledger_ref_branches_off(struct st_git_engine *g, struct st_str commits);
 /* Lends the batch until the next call. */
 enum st_code st_ledger_ref_read(struct st_git_engine *g, struct st_str commit,
                                 struct st_git_batch *out);
@@ -202,6 +204,8 @@ enum st_code st_git_receive(struct st_git_engine *g);
 /* The same for the batch that this turn has just pushed. */
 enum st_code st_git_receive_own(struct st_git_engine *g, const struct st_git_push *push,
                                 const struct st_git_batch *batch, uint64_t asked_ns);
+/* Before the cursor's tip is given up: puts its ledger in quarantine, and the records that are not here. */
+enum st_code st_git_quarantine_ref(struct st_git_engine *g);
 
 /* --- git_send.c -------------------------------------------------------------------------------- */
 

@@ -122,6 +122,8 @@ static enum st_code seal_visited(struct st_git_engine *g, struct st_git_departur
                                  "--reason TEXT if it cannot be finished");
     }
     if (g->cursor.contact.is_stopped) {
+        if (d->move->reason != NULL && st_git_quarantine_ref(g) != ST_OK)
+            return g->fault->code;
         code = st_git_send_stop(g);
         return code == ST_OK && d->move->reason == NULL ? st_git_stopped(g) : code;
     }

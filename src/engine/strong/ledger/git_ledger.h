@@ -20,6 +20,9 @@
 #define ST_GIT_LEDGER_USED_FILE "sync/relays"
 /* The addresses at which an operator has allowed a remote helper, one on each line. */
 #define ST_GIT_HELPERS_FILE "sync/helpers"
+/* In quarantine, the names of what a recovery has found on the remote begin with these. */
+#define ST_GIT_REPLACED_LEDGER  "strong-remote-"
+#define ST_GIT_REPLACED_RECORDS "records-remote-"
 
 /* A machine that has pushed nothing for this long is gone. No default lease is shorter. */
 #define ST_GIT_PRESENCE_MS (5ull * 60 * 1000)

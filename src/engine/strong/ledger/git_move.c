@@ -86,7 +86,11 @@ static enum st_code stop_outdated_turn(struct st_git_engine *g, void *unused)
     struct st_git_batch last = {0};
     enum st_code code = read_tip(g, &last);
     bool is_outdated = code == ST_OK && g->cursor.header.generation < g->head.generation;
-    return is_outdated ? st_git_send_stop(g) : code;
+    if (!is_outdated)
+        return code;
+
+    code = st_git_quarantine_ref(g);
+    return code == ST_OK ? st_git_send_stop(g) : code;
 }
 
 static enum st_code attach(struct st_git_engine *g)
@@ -130,8 +134,8 @@ enum st_code st_git_ledger_join(struct st_ledger *s, const char *remote,
         return code;
 
     /* The server was restored to before a move out, or has come back after a forced move. */
-    if (decides && there.state == ST_BATCH_OPEN && there.generation < g->head.generation)
-        return pursue_patiently(g, stop_outdated_turn, NULL);
+    if (decides && there.state != ST_BATCH_SEALED && there.generation < g->head.generation)
+        return pursue_with_fetched(g, stop_outdated_turn, NULL, fetched);
 
     /* A rival of the same generation attaches too. Its copy has forked, so both sides stop. */
     if (there.generation < g->head.generation)
@@ -176,6 +180,9 @@ static enum st_code generation_turn(struct st_git_engine *g, void *arg)
     next->is_refused = !c->forced && g->cursor.header.generation > g->head.generation;
     if (next->is_refused)
         return ST_OK;
+
+    if (c->forced && st_git_quarantine_ref(g) != ST_OK)
+        return g->fault->code;
 
     if (!c->forced) /* the seal may spell the address in another way */
         memcpy(next->place, g->head.successor, sizeof next->place);

@@ -6,7 +6,9 @@
  */
 #include "engine/strong/ledger/git_engine.h"
 
+#include "base/os/file_replace.h"
 #include "base/os/trace.h"
+#include "engine/store/log/parcel.h"
 #include "engine/strong/ledger/file_engine_replace.h"
 #include "engine/strong/ledger/receipts.h"
 #include "engine/strong/ledger/rewrite.h"
@@ -21,8 +23,9 @@ struct git_arrival {
     struct st_buf commits;
     struct st_chain start;  /* before the first one */
     uint64_t start_wall_ms; /* of the first one */
-    bool is_behind;         /* the tip is an ancestor of the cursor's */
+    bool is_behind;         /* the ref has lost the cursor's tip */
     bool is_passed_on;      /* to st_file_replace() */
+    bool is_for_quarantine;
 };
 
 enum st_code st_git_copy_read(struct st_git_engine *g)
@@ -129,7 +132,7 @@ static enum st_code pass_on_entries(void *arg, st_entry_visit *add, void *add_ar
 {
     struct git_arrival *in = arg;
     if (in->is_passed_on)
-        return st_file_check_tail(in->g->file, in->g->tail);
+        return in->is_for_quarantine ? ST_OK : st_file_check_tail(in->g->file, in->g->tail);
 
     in->is_passed_on = true;
     enum st_code code = ST_OK;
@@ -161,12 +164,15 @@ static enum st_code replace_copy(struct git_arrival *in)
     return code == ST_OK ? st_git_copy_read(in->g) : code;
 }
 
-/* The name depends on the copy's hash, so a repeat after a crash uses the same directory. */
-static enum st_code keep_in_quarantine(struct st_git_engine *g)
+/* Keeps the ledger of these commits, or else the copy. The name depends on its hash, so a repeat after a
+ * crash uses the same directory. */
+static enum st_code keep_in_quarantine(struct st_git_engine *g, struct git_arrival *commits,
+                                       struct st_chain end)
 {
+    const char *prefix = commits != NULL ? ST_GIT_REPLACED_LEDGER : "strong-";
     const struct st_log *log = &g->file->log;
     struct st_pathname dir =
-        st_path_in(g->file->state_dir, "quarantine/strong-%08" PRIx32, (uint32_t)g->end.head[0]);
+        st_path_in(g->file->state_dir, "quarantine/%s%08" PRIx32, prefix, (uint32_t)end.head[0]);
     struct st_order *order = NULL;
     struct st_ledger *aside = NULL;
     (void)st_directory_make(dir.text, 0777);
@@ -180,9 +186,11 @@ static enum st_code keep_in_quarantine(struct st_git_engine *g)
         return code;
 
     code = order->engine->hold(order);
-    if (code == ST_OK)
+    if (code == ST_OK && commits != NULL)
+        code = st_file_replace(order, pass_on_entries, commits);
+    else if (code == ST_OK)
         code = st_ledger_replace(aside, st_git_ledger(g));
-    if (code != ST_OK)
+    if (code != ST_OK && order->fault.code != ST_OK)
         *g->fault = order->fault;
     st_ledger_close(aside);
     return code;
@@ -212,6 +220,14 @@ static enum st_code list_needed(struct git_arrival *in)
     struct st_git_engine *g = in->g;
     enum st_code code = list_after(in, g->cursor.tip);
     in->is_behind = in->commits.n == 0 && strcmp(in->tip, g->cursor.tip) != 0;
+
+    /* If the lost batches had only records, the hashes of the entries show no fork. */
+    if (code == ST_OK && in->commits.n > 0 &&
+        st_ledger_ref_branches_off(g, st_buf_str(&in->commits))) {
+        in->is_behind = true;
+        g->cursor.generation_min = MAX(g->cursor.generation_min, g->cursor.header.generation + 1);
+    }
+
     bool continues_copy = in->commits.n > 0 && in->start.position <= g->end.position &&
                           st_chain_equal(&in->start, &g->cursor.header.after);
     if (code != ST_OK || continues_copy)
@@ -254,7 +270,7 @@ static enum st_code take_commits(struct git_arrival *in, const struct st_git_hea
 
     if (code != ST_OK || st_chain_equal(&g->end, &tip->after) || !was_recovered)
         return code;
-    code = keep_in_quarantine(g);
+    code = keep_in_quarantine(g, NULL, g->end);
     if (code == ST_OK)
         code = list_after(in, "");
     if (code == ST_OK)
@@ -380,4 +396,46 @@ enum st_code st_git_receive_own(struct st_git_engine *g, const struct st_git_pus
     g->cursor.contact.heard_ns = asked_ns;
     g->cursor.contact.pushed_ns = asked_ns;
     return st_git_cursor_store(g);
+}
+
+/* --- a ref that is given up ------------------------------------------------------------------- */
+
+/* After a rewind, jobs continue a lane under dots that this replica has already. No log can take those records. */
+static enum st_code keep_missing_records(struct git_arrival *in)
+{
+    struct st_git_engine *g = in->g;
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    enum st_code code = ST_OK;
+    for (struct st_str rest = st_buf_str(&in->commits); code == ST_OK && rest.n > 0;) {
+        struct st_git_batch batch;
+        code = st_ledger_ref_read(g, st_take_until(&rest, '\n'), &batch);
+        if (code == ST_OK)
+            code = st_git_records_fault(
+                g, st_parcel_list_missing(g->file->records, batch.parcel, &lines));
+    }
+    if (code != ST_OK || lines.n == 0)
+        return code;
+
+    struct st_pathname path =
+        st_path_in(g->file->state_dir, "quarantine/" ST_GIT_REPLACED_RECORDS "%.8s", in->tip);
+    return st_file_put(g->file->log.env, path.text, st_buf_str(&lines), true, g->fault);
+}
+
+enum st_code st_git_quarantine_ref(struct st_git_engine *g)
+{
+    struct st_pathname note = st_git_path(g, "quarantined");
+    if (g->cursor.header.after.position == 0 || st_file_has_line(note.text, g->cursor.tip))
+        return ST_OK;
+
+    struct git_arrival in = {.g = g, .commits = st_buf_new(), .is_for_quarantine = true};
+    memcpy(in.tip, g->cursor.tip, sizeof in.tip);
+    enum st_code code = list_after(&in, "");
+    if (code == ST_OK)
+        code = keep_in_quarantine(g, &in, g->cursor.header.after);
+    if (code == ST_OK)
+        code = keep_missing_records(&in);
+    if (code == ST_OK)
+        (void)st_file_print(note.text, ST_FILE_APPEND, "%s\n", in.tip);
+    st_buf_release(&in.commits);
+    return code;
 }

@@ -158,6 +158,14 @@ static bool read_parent(struct st_git_engine *g, const char *commit, char out[ST
     return !st_text_starts(text, "parent ");
 }
 
+bool st_ledger_ref_branches_off(struct st_git_engine *g, struct st_str commits)
+{
+    char first[ST_OBJECT_ID_SIZE], parent[ST_OBJECT_ID_SIZE];
+    struct st_str line = st_take_until(&commits, '\n');
+    (void)snprintf(first, sizeof first, "%.*s", (int)line.n, line.p);
+    return read_parent(g, first, parent) && strcmp(parent, g->cursor.tip) != 0;
+}
+
 /* Usually a few batches follow the known one, and the process that reads them can list them too. */
 static bool list_by_parents(struct st_git_engine *g, const char *known, const char *tip,
                             struct st_buf *out)

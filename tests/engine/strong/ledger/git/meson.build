@@ -1,6 +1,7 @@
 command_tests += {
   'git-ledger-order': files('order.bats'),
   'git-ledger-moves': files('moves.bats'),
+  'git-ledger-recovery': files('recovery.bats'),
   'git-ledger-home': files('home.bats'),
   'git-ledger-joining': files('joining.bats'),
   'git-ledger-short-lived': files('short_lived.bats'),

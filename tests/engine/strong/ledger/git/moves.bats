@@ -134,7 +134,8 @@ recover() {
     effect 116 unaware
     has "$stderr" quarantine
     effect 0 lost
-    effect 117 unaware
+    effect 0 unaware
+    hasnt "$(strata pending)" "started a second time"
     has "$(strata pending)" quarantine
     person 0 coordinator clear --evidence checked
     effect 0 next
