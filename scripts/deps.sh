@@ -16,7 +16,7 @@ build="gcc libc6-dev meson ninja-build pkg-config libsqlite3-dev libjansson-dev 
 check="libcmocka-dev bats jq python3 git curl procps openssl strace"
 check_long="mandoc valgrind clang libclang-rt-dev lld spin bubblewrap socat ripgrep zsh fish mount
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm xxd
-       iproute2 nftables gh mkdocs
+       iproute2 nftables gh mkdocs python3-yaml
        git-lfs git-crypt cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"
 style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
 dist="make git tcl jq nodejs npm dpkg-dev xz-utils"

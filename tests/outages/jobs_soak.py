@@ -65,6 +65,26 @@ class Destroyed(Exception):
     pass
 
 
+def signal_all(root: Path, number: int) -> set[int]:
+    """Only the processes of this clone have its path in that variable."""
+    found = set()
+    for entry in Path("/proc").glob("[0-9]*"):
+        with suppress(OSError):
+            if b"SOAK_CLONE=" + bytes(root) in (entry / "environ").read_bytes().split(b"\0"):
+                os.kill(int(entry.name), number)
+                found.add(int(entry.name))
+    return found
+
+
+def switch_off(root: Path) -> None:
+    """All processes of the clone stop first, so that none can report the death of another."""
+    stopped: set[int] = set()
+    while (now := signal_all(root, signal.SIGSTOP)) - stopped:
+        stopped |= now
+    while signal_all(root, signal.SIGKILL):
+        time.sleep(0.01)
+
+
 class World:
     """What the commands have answered, and the files that show what really happened."""
 
@@ -139,25 +159,10 @@ class Clone:
         os.close(terminal)
         self.world.expect(answer.returncode == 0, f"{words} in {self.name}: {answer.stderr}")
 
-    def signal_all(self, number: int) -> set[int]:
-        """Only the processes of this clone have its path in that variable."""
-        found = set()
-        for entry in Path("/proc").glob("[0-9]*"):
-            with suppress(OSError):
-                if b"SOAK_CLONE=" + bytes(self.root) in (entry / "environ").read_bytes().split(b"\0"):
-                    os.kill(int(entry.name), number)
-                    found.add(int(entry.name))
-        return found
-
     def switch_off(self) -> None:
-        """All stop first, so that none can report the death of another."""
         with self.starting:
             self.is_destroyed = True
-            stopped: set[int] = set()
-            while (now := self.signal_all(signal.SIGSTOP)) - stopped:
-                stopped |= now
-            while self.signal_all(signal.SIGKILL):
-                time.sleep(0.01)
+            switch_off(self.root)
 
     # The steps of a job. `mark` is unique.
 
