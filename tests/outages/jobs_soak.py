@@ -4,8 +4,11 @@ In each round, some jobs run in parallel. Each is killed at a random moment, or 
 its pushes fail. Then all clocks advance, so that what the dead jobs held may end. In the second half, no lasting clone is
 online. The program is tests/strata_mortal, whose clocks a file advances.
 
-With --beside, one lasting clone and the first job of each round run an earlier release. A preloaded library advances
-its clocks.
+One job of a round has a fresh clone. The others run on two runners that keep their folders, and clean them as GitLab and
+actions/checkout do. At half time, the remote is restored from a backup, jobs go on there, and an operator recovers.
+
+With --beside, one lasting clone and the fresh job of each round run an earlier release. A preloaded library advances
+its clocks. With --everywhere too, all clones run that release, which shows whether the soak finds its faults.
 """
 
 import argparse
@@ -28,11 +31,17 @@ from typing import Any, Callable
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "soak"))
 
-from process import make_preload
+from process import UNAVAILABLE, UNKNOWN, Stuck, make_preload
 
-JOBS_IN_PARALLEL = 3
 STEPS_OF_A_JOB = 4
 NOTES = ("notes.md", "diary.md")
+# What a runner does to its folder before each job.
+CHECKOUTS = {
+    "gitlab": """rm -f .git/index.lock .git/shallow.lock .git/HEAD.lock .git/config.lock
+        git fetch -q --prune --depth=20 origin; git checkout -f -q --detach origin/main; git clean -ffdxq""",
+    "github": """rm -f .git/index.lock .git/shallow.lock; git clean -ffdxq; git reset -q --hard HEAD
+        git fetch -q --prune --depth=1 origin; git checkout -q --force -B main origin/main""",
+}
 DEATH_S = 26 * 60  # a claim's ten minutes, and the margin
 GIT_CONFIG = """[user]
 name = Ann
@@ -51,13 +60,13 @@ GIT_SHIM = """#!/bin/sh
 case $* in
 *" push "*:refs/strata/ledger)
     mishap=$(head -n 1 "$SOAK_CLONE.mishaps" 2>/dev/null) && sed -i 1d "$SOAK_CLONE.mishaps"
-    [ "$mishap" != lost-reply ] || "$SOAK_GIT" "$@" >/dev/null 2>&1
+    [ "$mishap" != lost-reply ] || "{git}" "$@" >/dev/null 2>&1
     case $mishap in lost-*)
         echo "fatal: the remote end hung up unexpectedly" >&2
         exit 128
     esac
 esac
-exec "$SOAK_GIT" "$@"
+exec "{git}" "$@"
 """
 
 
@@ -88,20 +97,25 @@ def switch_off(root: Path) -> None:
 class World:
     """What the commands have answered, and the files that show what really happened."""
 
-    def __init__(self, home: Path, strata: Path, earlier_release: Path | None) -> None:
+    def __init__(self, home: Path, strata: Path, earlier_release: Path | None, all_are_earlier: bool) -> None:
         self.home, self.strata, self.earlier_release = home, str(strata), earlier_release
+        self.all_are_earlier = all_are_earlier
         self.env = {"PATH": f"{home}/bin:{os.environ['PATH']}", "HOME": str(home), "GIT_CONFIG_NOSYSTEM": "1",
-                    "SOAK_GIT": str(shutil.which("git")), "STRATA_PASSED": str(home / "passed")}
+                    "STRATA_PASSED": str(home / "passed")}
         self.passed_s = 0
-        self.acknowledged: dict[str, list[str]] = {kind: [] for kind in ("fact", "count", "task", "line", "once", "lock")}
+        self.acknowledged: dict[str, list[str]] = {kind: [] for kind in ("fact", "count", "task", "line", "file", "once", "lock")}
         self.counts_tried: list[str] = []
         self.finished: list[tuple[str, str]] = []
+        self.keys_left_to_operator: set[str] = set()
+        self.jobs: list[str] = []
         self.killed: list[str] = []
         self.faults: list[str] = []
 
         (home / "bin").mkdir()
-        (home / "bin/git").write_text(GIT_SHIM)
+        (home / "bin/git").write_text(GIT_SHIM.format(git=shutil.which("git")))
         (home / "bin/git").chmod(0o755)
+        for program in ("systemctl", "loginctl"):
+            (home / "bin" / program).symlink_to("/bin/true")
         (home / ".gitconfig").write_text(GIT_CONFIG)
         (home / "effects").touch()
         (home / "clocks").write_bytes(struct.pack("qq", 0, 0))
@@ -124,13 +138,14 @@ class Clone:
         self.root = world.home / name
         self.env = {**world.env, "SOAK_CLONE": str(self.root), "STRATA_AGENT": name}
         self.strata = world.strata
-        if may_be_earlier and world.earlier_release:
+        if world.earlier_release and (may_be_earlier or world.all_are_earlier):
             self.strata = str(world.earlier_release)
             self.env |= {"LD_PRELOAD": str(make_preload(world.home)), "SOAK_CLOCKS": str(world.home / "clocks")}
         self.is_destroyed = False
         self.starting = threading.Lock()
-        subprocess.run(["git", "clone", "-q", "--depth=1", "--template=", f"file://{world.home}/hub", self.root],
-                       env=world.env, check=True, stderr=subprocess.DEVNULL)
+        if not self.root.exists():
+            subprocess.run(["git", "clone", "-q", "--depth=1", "--template=", f"file://{world.home}/hub", self.root],
+                           env=world.env, check=True, stderr=subprocess.DEVNULL)
 
     def run(self, *words: str, stdin: int = subprocess.DEVNULL) -> "subprocess.CompletedProcess[str]":
         with self.starting:
@@ -149,15 +164,16 @@ class Clone:
     def ask(self, *words: str) -> Any:
         answer = self.run(self.strata, "--json", *words)
         if answer.returncode != 0:
-            sys.exit(f"FAILED: {words} in {self.name}: exit {answer.returncode}: {answer.stdout} {answer.stderr}")
+            raise Stuck(f"{words} in {self.name}: exit {answer.returncode}: {answer.stdout} {answer.stderr}")
         return json.loads(answer.stdout)["data"]
 
-    def as_operator(self, *words: str) -> None:
+    def as_operator(self, *words: str) -> str:
         keyboard, terminal = os.openpty()
-        answer = self.run("env", "-u", "STRATA_AGENT", self.strata, *words, "--yes", stdin=terminal)
+        answer = self.run("env", "-u", "STRATA_AGENT", self.strata, *words, stdin=terminal)
         os.close(keyboard)
         os.close(terminal)
         self.world.expect(answer.returncode == 0, f"{words} in {self.name}: {answer.stderr}")
+        return answer.stdout + answer.stderr
 
     def switch_off(self) -> None:
         with self.starting:
@@ -190,7 +206,9 @@ class Clone:
 
     def run_once(self, _mark: str) -> None:
         """All jobs of a round want one key, and those of the next round too."""
-        key = f"key-{self.world.passed_s // DEATH_S // 2}"
+        self.deploy(f"key-{self.world.passed_s // DEATH_S // 2}")
+
+    def deploy(self, key: str) -> None:
         self.note("once", key, "once", "--key", key, "--wait=2s", "--", "sh", "-c", f'echo {key} >>"$HOME/effects"; sleep 0.2')
 
     def take_lock(self, mark: str) -> None:
@@ -214,11 +232,62 @@ class Clone:
         for number, step in enumerate(seeds.sample(steps, STEPS_OF_A_JOB)):
             step(f"{label}-{number}")
 
+    def expect_files(self, marks: list[str]) -> None:
+        files = {mark: self.root / f"memory/{mark}.md" for mark in marks}
+        lost = [mark for mark, file in files.items() if not file.exists() or file.read_text() != f"- {mark}\n"]
+        self.world.expect(not lost, f"{self.name} lacks the shared files {lost}")
 
-def run_job(world: World, name: str, seed: float, lifetime_s: float, may_be_earlier: bool) -> float:
+    def add_file(self, mark: str) -> None:
+        (self.root / "memory").mkdir(exist_ok=True)
+        (self.root / f"memory/{mark}.md").write_text(f"- {mark}\n")
+        self.note("file", mark, "sync")
+
+    def play(self, seeds: random.Random, label: str) -> None:
+        self.world.jobs.append(label)
+        if self.succeeds("init", "--ephemeral", "--name", label):
+            self.work(seeds, label)
+
+
+class Runner(Clone):
+    """Its name is a key of CHECKOUTS. All its jobs have the same folder, and so the same name for their agent."""
+
+    def unhindered(self, *words: str) -> bool:
+        """A lost push or a kill may fail the command, but what an earlier job has left must not."""
+        answer = self.run(self.strata, *words)
+        has_mishaps = Path(f"{self.root}.mishaps").exists()
+        is_excused = self.is_destroyed or (has_mishaps and answer.returncode in (UNAVAILABLE, UNKNOWN))
+        self.world.expect(answer.returncode == 0 or is_excused, f"{words} in {self.name}: {answer.stderr}")
+        return answer.returncode == 0
+
+    def begin_job(self, label: str) -> bool:
+        switch_off(self.root)
+        self.world.jobs.append(label)
+        variable = "CI_JOB_ID" if self.name == "gitlab" else "GITHUB_RUN_ID"
+        self.env |= {"CI": "true", variable: str(len(self.world.jobs))}
+
+        checkout = self.run("sh", "-ec", CHECKOUTS[self.name])
+        self.world.expect(checkout.returncode == 0 or self.is_destroyed, f"the checkout of {label}: {checkout.stderr}")
+        return self.unhindered("init", "--ephemeral", "--name", label)
+
+    def play(self, seeds: random.Random, label: str) -> None:
+        """Two jobs in a row. The first gets the shared files and leaves a claim; the second must inherit neither."""
+        earlier_files = list(self.world.acknowledged["file"])
+        if self.begin_job(f"{label}-a") and self.unhindered("share", "--yes"):
+            self.expect_files(earlier_files)
+            if seeds.random() < 0.5:
+                self.run("git", "clean", "-ffdxq")
+            self.add_file(label)
+            self.add_task(f"{label}-left")
+            self.succeeds("next")
+
+        if self.begin_job(f"{label}-b"):
+            self.world.expect(not self.succeeds("done"), f"{label}-b has finished a task that an earlier job claimed")
+            self.work(seeds, f"{label}-b")
+
+
+def run_job(job: Clone, label: str, seed: float, lifetime_s: float) -> float:
     """Returns how long it has lived."""
     seeds = random.Random(seed)
-    job = Clone(world, name, may_be_earlier)
     mishaps = seeds.choices(("none", "lost-reply", "lost-push"), (6, 2, 1), k=20)
     Path(f"{job.root}.mishaps").write_text("".join(f"{mishap}\n" for mishap in mishaps))
 
@@ -227,14 +296,13 @@ def run_job(world: World, name: str, seed: float, lifetime_s: float, may_be_earl
     death.daemon = True
     death.start()
     with suppress(Destroyed):
-        if job.succeeds("init", "--ephemeral", "--name", name):
-            job.work(seeds, name)
+        job.play(seeds, label)
     death.cancel()
     death.join()
     if job.is_destroyed:
-        world.killed.append(name)
+        job.world.killed.append(label)
     job.switch_off()
-    shutil.rmtree(job.root)
+    Path(f"{job.root}.mishaps").unlink()
     return time.monotonic() - began
 
 
@@ -247,28 +315,81 @@ def found_project(world: World) -> list[Clone]:
     desk.ask("track", *NOTES)
     for number in range(3):
         desk.ask("add", f"first-{number}")
-    desk.as_operator("coordinator", "move", "--to-remote", "origin")
-    desk.run("sh", "-c", "git add .strata-ledger && git commit -qm Begin && git push -q origin HEAD:main")
+    desk.as_operator("share", "--yes")
+    desk.add_file("committed")
+    desk.run("sh", "-ec", "git add .strata-ledger memory; git commit -qm Begin .strata-ledger memory; git push -q origin HEAD:main")
+    desk.add_file("uncommitted")
 
     box = Clone(world, "box", may_be_earlier=True)
     box.ask("init", "--name", "box")
     return [desk, box]
 
 
-def play_round(world: World, number: int, seeds: random.Random, online: list[Clone], usual_s: float) -> float:
-    """Returns the longest life of a job."""
-    with ThreadPoolExecutor(JOBS_IN_PARALLEL + 1) as pool:
+def play_round(world: World, number: int, seeds: random.Random, online: list[Clone], usual_s: list[float]) -> list[float]:
+    """`usual_s` says how long the fresh job and each runner usually work. Returns a new estimate."""
+    fresh = Clone(world, f"job-{number}", may_be_earlier=True)
+    jobs = [fresh, *(Runner(world, name) for name in CHECKOUTS)]
+    with ThreadPoolExecutor(len(jobs) + 1) as pool:
         lives = []
-        for index in range(JOBS_IN_PARALLEL):
-            lifetime_s = seeds.uniform(0, usual_s) if usual_s and seeds.random() < 0.5 else threading.TIMEOUT_MAX
-            lives.append(pool.submit(run_job, world, f"job-{number}-{index}", seeds.random(), lifetime_s, index == 0))
+        for index, job in enumerate(jobs):
+            may_die = usual_s[index] and seeds.random() < 0.5
+            lifetime_s = seeds.uniform(0, usual_s[index]) if may_die else threading.TIMEOUT_MAX
+            lives.append(pool.submit(run_job, job, f"job-{number}-{index}", seeds.random(), lifetime_s))
         if online:
             clone = seeds.choice(online)
             pool.submit(clone.work, random.Random(seeds.random()), f"{clone.name}-{number}").result()
             if number % 3 == 1:
-                clone.as_operator("archive", "--older-than=1ms", "--drop", "--force")
+                clone.as_operator("archive", "--older-than=1ms", "--drop", "--force", "--yes")
             clone.ask("sync")
-        return max(life.result() for life in lives)
+
+    shutil.rmtree(fresh.root)
+    return [max(earlier_s / 2, life.result()) for earlier_s, life in zip(usual_s, lives)]
+
+
+def back_up_remote(world: World) -> None:
+    subprocess.run(["git", "clone", "-q", "--mirror", "--no-local", "--template=", "hub", "backup"],
+                   cwd=world.home, env=world.env, check=True)
+
+
+def restore_remote(world: World, lasting: list[Clone], runner_name: str) -> None:
+    """The desk has seen all that the backup lacks, so none of that may be lost.
+
+    Before the desk notices, a job deploys on the restored remote. The recovery must keep that key, or name it.
+    It may lose the job's fact, but the later writes of that runner must count.
+    """
+    desk, box = lasting
+    box.ask("sync")
+    switch_off(box.root)
+    desk.deploy("before-the-restore")
+    desk.ask("sync")
+    switch_off(desk.root)
+    (world.home / "hub").rename(world.home / "lost-hub")
+    (world.home / "backup").rename(world.home / "hub")
+
+    key = "after-the-restore"
+    shutil.rmtree(world.home / runner_name)  # with its old folder, the runner might notice the loss
+    runner = Runner(world, runner_name)
+    runner.begin_job("job-unaware")
+    runner.deploy(key)
+    runner.succeeds("fact", "set", "soak", "unaware", "written")
+    switch_off(runner.root)
+    world.expect(key in world.acknowledged["once"], "no job has used the restored remote")
+
+    desk.succeeds("sync")
+    told = desk.as_operator("coordinator", "move", "--to-remote", "origin", "--force", "--reason=restored", "--yes")
+    told += desk.run(desk.strata, "pending").stdout
+    told += desk.as_operator("coordinator", "clear", "--evidence=the desk has seen all that the backup lacks")
+    for clone in lasting:
+        clone.ask("sync")
+
+    runner.begin_job("job-rerun")
+    runner.set_fact("after-the-recovery")
+    runner.deploy("before-the-restore")
+    if key in told and not desk.succeeds("op", "show", key):
+        world.keys_left_to_operator.add(key)
+    else:
+        runner.deploy(key)
+    runner.switch_off()
 
 
 def check_state(world: World, clone: Clone) -> str:
@@ -277,7 +398,7 @@ def check_state(world: World, clone: Clone) -> str:
     clone.ask("sync")
     clone.succeeds("track", *NOTES)
     facts = [mark for mark in acknowledged["fact"] if clone.succeeds("fact", "get", "soak", mark)]
-    lines = [("line", (clone.root / name).read_text().split()) for name in NOTES]
+    lines = [("line", clone.run("cat", name).stdout.split()) for name in NOTES]
     tasks = clone.ask("list", "--all", "--limit=0")
     titles = [task["title"] for task in tasks]
     for kind, found in (("fact", facts), *lines, ("task", titles)):
@@ -295,7 +416,7 @@ def check_state(world: World, clone: Clone) -> str:
 
 def check_effects(world: World, clone: Clone) -> None:
     effects = Counter((world.home / "effects").read_text().split())
-    for key in {*effects, *world.acknowledged["once"]}:
+    for key in {*effects, *world.acknowledged["once"]} - world.keys_left_to_operator:
         world.expect(effects[key] == 1, f"{key} has run {effects[key]} times")
         shown = clone.run(clone.strata, "--json", "op", "show", key)
         if "known before (committed)" not in shown.stderr:  # an archive has pruned its result
@@ -307,13 +428,18 @@ def check_effects(world: World, clone: Clone) -> None:
 
 def soak(world: World, lasting: list[Clone], rounds: int, seed: int) -> None:
     seeds = random.Random(seed)
-    usual_s = 0.0
+    usual_s = [0.0] * (1 + len(CHECKOUTS))
     for number in range(rounds):
         online = lasting if number < rounds // 2 else []
         if not online:
             for clone in lasting:
                 clone.switch_off()
-        usual_s = max(usual_s / 2, play_round(world, number, seeds, online, usual_s))
+        remote_loses_round = number == rounds // 2 - 1
+        if remote_loses_round:
+            back_up_remote(world)
+        usual_s = play_round(world, number, seeds, online, usual_s)
+        if remote_loses_round:
+            restore_remote(world, lasting, seeds.choice(list(CHECKOUTS)))
         world.pass_time()
 
     last = Clone(world, "last")
@@ -331,6 +457,7 @@ def soak(world: World, lasting: list[Clone], rounds: int, seed: int) -> None:
     world.expect(len(checksums) == 1, "the clones differ")
 
     desk, box, _ = lasting
+    desk.expect_files(world.acknowledged["file"])
     versions = {replica["name"]: replica["version"] for replica in desk.ask("status")["replicas"]}
     world.expect(versions.keys() <= {"desk", "box"}, f"status lists {list(versions)}")
     if world.earlier_release:
@@ -344,19 +471,22 @@ def main() -> None:
     parser.add_argument("--rounds", type=int, default=4)
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     parser.add_argument("--beside", type=Path, metavar="PROGRAM", help="an earlier release, from 0.8.0 on")
+    parser.add_argument("--everywhere", action="store_true", help="with --beside: all clones run that release")
     args = parser.parse_args()
 
     with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as home:
-        world = World(Path(home).resolve(), args.strata.resolve(), args.beside and args.beside.resolve())
+        world = World(Path(home).resolve(), args.strata.resolve(), args.beside and args.beside.resolve(), args.everywhere)
         lasting = found_project(world)
         try:
             soak(world, lasting, args.rounds, args.seed)
+        except Stuck as error:
+            world.faults.append(str(error))
         finally:
-            for clone in lasting:
-                clone.switch_off()
+            for name in (*CHECKOUTS, *(clone.name for clone in lasting)):
+                switch_off(world.home / name)
 
     tally = ", ".join(f"{kind} {len(marks)}" for kind, marks in world.acknowledged.items())
-    print(f"seed {args.seed}: {args.rounds * JOBS_IN_PARALLEL} jobs, {len(world.killed)} killed early; "
+    print(f"seed {args.seed}: {len(world.jobs)} jobs, {len(world.killed)} killed early; "
           f"acknowledged: {tally}, done {len(world.finished)}")
     if world.faults:
         sys.exit("\n".join(f"FAILED: {fault}" for fault in world.faults))
