@@ -18,7 +18,8 @@ foreach name, command : {'git': [files('git_soak.py'), strata, '--seconds', '0']
     env: {'STRATA_OLD_DIR': old_dir}, suite: 'compat', timeout: 900, priority: 70)
 endforeach
 
-test('ci-guide', python, args: ['-B', files('ci_guide.py'), strata, 'github', 'gitlab'], timeout: 900, priority: 70)
+test('ci-guide', python, args: ['-B', files('ci_guide.py'), strata, 'github'], timeout: 900, priority: 70)
+test('ci-guide-gitlab', python, args: ['-B', files('ci_guide.py'), strata, 'gitlab'], timeout: 900)
 test('ci-guide-build', python, args: ['-B', files('ci_guide.py'), strata, 'github', 'gitlab', '--build'], timeout: 3600)
 
 if not has_cluster
