@@ -103,18 +103,22 @@ hook() { # hook NAME [MORE JSON]
 }
 
 @test "a new job sends the result that the earlier one could not, also after a job in the outage" {
-    try 117 once --key deploy --timeout 5s -- sh -c 'mv "$0/hub" "$0/away"; echo live' "$TOP"
-    CI_JOB_ID=outage try 6 init --ephemeral --timeout 1s
+    try 0 op begin --key deploy -q
+    strata op start deploy --token "$output"
+    mv "$TOP/hub" "$TOP/away"
+    try 7 op report deploy --token "$output" --result live --wait 1s
+    CI_JOB_ID=outage try 6 init --ephemeral --wait 1s
     mv "$TOP/away" "$TOP/hub"
     next_job
 
     on a
-    try 0 once --key deploy -- sh -c 'mv "$0/hub" "$0/away"; echo live' "$TOP"
-    same "$output" live
+    strata sync
+    try 0 op show deploy --json
+    json '.data.state == "committed"'
 }
 
 @test "a new job frees the lock of the earlier job's dead command" {
-    try 137 lock deploy -- sh -c 'kill -9 "$(pgrep -of "lock deploy.*$0")"' "$TOP"
+    try 137 lock deploy -- sh -c 'kill -9 $PPID'
     next_job
     try 0 lock deploy --wait 0s -- true
 }
@@ -124,7 +128,7 @@ hook() { # hook NAME [MORE JSON]
     echo found >notes/wednesday.md
     strata sync
     git clean -qffdx
-    [ -e notes/monday.md ] && [ -e notes/wednesday.md ]
+    ls notes/monday.md notes/wednesday.md
 
     for cleaning in "git reset --hard" "git checkout -f HEAD" "git reset; git clean -fdx" "git checkout -f -B next"; do
         sh -c "$cleaning"
