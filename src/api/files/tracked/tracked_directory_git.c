@@ -264,12 +264,25 @@ int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count)
     return st_map_release(&states) ? code : st_lib_no_memory(s);
 }
 
+static bool is_vanished_uncommitted(strata *s, const struct st_file_facts *f)
+{
+    struct st_str content;
+    return f->disk == ST_DISK_VANISHED && f->shared == ST_SHARED_PRESENT &&
+           st_git_head_file(s, f->path, &content) == STRATA_NOT_FOUND;
+}
+
 /* A job stages each uncommitted shared file, and `rm` leaves it in the index. But a reset or a forced checkout
  * takes all such files out of the index. On a detached HEAD, that is the only trace. */
 int st_git_observe_cleaning(strata *s, bool head_moved, struct st_file_facts *files, size_t count)
 {
     bool has_committed = !head_moved && st_git_head_mark(s) != s->files->registry.git_mark;
     if (!st_log_is_ephemeral(&s->log) || has_committed)
+        return STRATA_OK;
+
+    size_t first = 0;
+    while (first < count && !is_vanished_uncommitted(s, &files[first]))
+        first++;
+    if (first == count)
         return STRATA_OK;
 
     /* Without a commit, Git fails, and has nothing to reset to. */
@@ -283,12 +296,18 @@ int st_git_observe_cleaning(strata *s, bool head_moved, struct st_file_facts *fi
     for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
         *st_map_at(&committed, 0, st_take_until(&rest, '\0')) = 1;
 
+    bool any_cleaned = false;
     for (struct st_file_facts *f = files; f < files + count; f++) {
         f->git.was_cleaned =
             f->disk == ST_DISK_VANISHED && st_map_get(&committed, 0, st_str_of(f->path)) == 0;
         if (f->git.was_cleaned) /* so that it is staged again */
             st_files_entry(s, f->path)->is_new = true;
+        any_cleaned |= f->git.was_cleaned;
     }
+    if (any_cleaned)
+        st_lib_notice(s,
+                      "Git has removed the uncommitted shared files, so Strata writes them again; "
+                      "to delete one on all machines, use a plain `rm`");
     return st_map_release(&committed) && !paths.failed ? STRATA_OK : st_lib_no_memory(s);
 }
 
