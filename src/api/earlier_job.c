@@ -68,6 +68,9 @@ static void report_last_news(const char *dir, const char *state, uint32_t wait_m
 
     s->is_background = true; /* it ends that process, and must not start another */
     bool can_report = st_remote_ledger_leave(s) == STRATA_OK && st_lib_is_slow(s);
+
+    /* If the remote has lost entries that this clone has, the fetch stops the ledger for all jobs. */
+    can_report = can_report && st_lib_refresh(s, 0) == STRATA_OK;
     if (can_report && !st_unsent_results_send(s))
         st_tend_holdings(s, &(struct st_tending){0});
     strata_close(s);
