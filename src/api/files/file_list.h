@@ -116,7 +116,7 @@ struct st_file_entry {
     bool held;                    /* file: left as it is until it is edited */
     bool committed; /* view: Git has the file; written after edits and by render only */
     /* Steps of the current update. Not saved. */
-    bool is_new, has_news, has_vanished, is_dropped, has_new_guess;
+    bool is_new, has_news, has_vanished, is_dropped, has_new_guess, may_be_unstaged;
     bool is_job_edit;  /* a job's sync begins to track it, because it differs from HEAD */
     bool cuts_unshown; /* its edits remove only dead lines, or those of a join */
     char rendering[ST_BLOCK_HASH_SIZE];

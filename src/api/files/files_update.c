@@ -240,6 +240,8 @@ void st_files_update_locked(strata *s, unsigned flags)
         r->git_mark = git_mark;
         f->was_interrupted &= w.later;
     }
+    if (scans(flags) && !w.later)
+        st_job_renew_seal(s);
     if (w.moved && !w.later) {
         r->epoch = st_log_writer(&s->log).epoch;
         r->counter = w.tail.counter;

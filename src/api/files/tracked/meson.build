@@ -9,6 +9,7 @@ library_sources += files(
   'hermes_limits.c',
   'ignore_rules.c',
   'ignored_paths.c',
+  'job_resets.c',
   'new_secrets.c',
   'open_files.c',
   'openclaw_marks.c',

@@ -236,7 +236,7 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
     const char *emptied = find_directory(survey, f, LOSES_MOST);
     if (directory != NULL && f->git.is_sparse)
         return ask_about(directory, "Git's sparse checkout leaves them out");
-    if (f->git.was_cleaned)
+    if (f->git.is_unstaged)
         return order_to(ST_ACTION_SHOW, "Git has cleaned the job's checkout");
     if (directory != NULL && survey->update->head_moved)
         return ask_about(directory, "Git has moved HEAD");
@@ -407,6 +407,14 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
                                       .base.kind = ST_BASE_COMMITTED};
     if (continues_commit && f->join.is_job && !f->is_code)
         return order_to(ST_ACTION_COMBINE, "it is an edit of a commit that was never shared");
+
+    /* The lines that such a file lacks were removed by Git. */
+    if (f->git.was_reset && f->join.head_text.n > 0)
+        return (struct st_file_order){.action = ST_ACTION_COMBINE,
+                                      .reason = "it was edited after a reset",
+                                      .base.kind = ST_BASE_COMMITTED};
+    if (f->git.is_unstaged && !f->is_code && !keeps_most_lines(f))
+        return order_to(ST_ACTION_COMBINE, "it was written anew after a reset");
 
     /* A backup may have a text that no update saw, or the file was edited after its return. */
     if (survey->restores_backup && count_beyond(f->shown_text, f->text) > 0)

@@ -158,9 +158,8 @@ static bool is_received(const struct st_file_facts *f)
            f->shared == ST_SHARED_PRESENT && f->request == ST_REQUEST_NONE;
 }
 
-/* Appends the paths that this worktree or its recent commits have deleted, each with a NUL. The limit
- * keeps a long history from slowing down each new file. Without a commit, Git fails and lists none. */
-static void list_deleted(strata *s, struct st_buf *out)
+/* The limit keeps a long history from slowing down each new file. Without a commit, Git fails and lists none. */
+void st_git_list_deleted(strata *s, struct st_buf *out)
 {
     const char *const uncommitted[] = {
         "diff-index", "--diff-filter=D", "--name-only", "-z", "HEAD", "--", NULL};
@@ -210,7 +209,7 @@ int st_git_observe_deleted(strata *s, struct st_file_facts *files, size_t count)
 
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
     struct st_map deleted = {0};
-    list_deleted(s, &paths);
+    st_git_list_deleted(s, &paths);
     for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
         *st_map_at(&deleted, 0, st_take_until(&rest, '\0')) = 1;
 
@@ -262,53 +261,6 @@ int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count)
                            st_map_get(&states, 0, folder_of(path)) == SKIPPED;
     }
     return st_map_release(&states) ? code : st_lib_no_memory(s);
-}
-
-static bool is_vanished_uncommitted(strata *s, const struct st_file_facts *f)
-{
-    struct st_str content;
-    return f->disk == ST_DISK_VANISHED && f->shared == ST_SHARED_PRESENT &&
-           st_git_head_file(s, f->path, &content) == STRATA_NOT_FOUND;
-}
-
-/* A job stages each uncommitted shared file, and `rm` leaves it in the index. But a reset or a forced checkout
- * takes all such files out of the index. On a detached HEAD, that is the only trace. */
-int st_git_observe_cleaning(strata *s, bool head_moved, struct st_file_facts *files, size_t count)
-{
-    bool has_committed = !head_moved && st_git_head_mark(s) != s->files->registry.git_mark;
-    if (!st_log_is_ephemeral(&s->log) || has_committed)
-        return STRATA_OK;
-
-    size_t first = 0;
-    while (first < count && !is_vanished_uncommitted(s, &files[first]))
-        first++;
-    if (first == count)
-        return STRATA_OK;
-
-    /* Without a commit, Git fails, and has nothing to reset to. */
-    ST_AUTO(st_buf_release) struct st_buf added = st_buf_new(), paths = st_buf_new();
-    const char *const args[] = {"diff-index", "--cached", "--diff-filter=A", "HEAD", "--", NULL};
-    if (run_git(s, &(struct st_git_call){args, .out = &added}) != STRATA_OK || added.n > 0)
-        return STRATA_OK;
-
-    struct st_map committed = {0};
-    list_deleted(s, &paths);
-    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
-        *st_map_at(&committed, 0, st_take_until(&rest, '\0')) = 1;
-
-    bool any_cleaned = false;
-    for (struct st_file_facts *f = files; f < files + count; f++) {
-        f->git.was_cleaned =
-            f->disk == ST_DISK_VANISHED && st_map_get(&committed, 0, st_str_of(f->path)) == 0;
-        if (f->git.was_cleaned) /* so that it is staged again */
-            st_files_entry(s, f->path)->is_new = true;
-        any_cleaned |= f->git.was_cleaned;
-    }
-    if (any_cleaned)
-        st_lib_notice(s,
-                      "Git has removed the uncommitted shared files, so Strata writes them again; "
-                      "to delete one on all machines, use a plain `rm`");
-    return st_map_release(&committed) && !paths.failed ? STRATA_OK : st_lib_no_memory(s);
 }
 
 /* Where records travel with commits, that is for `git pull`. In a job, it is for `git clean`. */
@@ -438,9 +390,10 @@ void st_git_stage_new_files(strata *s)
     struct st_map paths = {0};
     for (size_t i = 0; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        if (e->is_new && e->scope != ST_SCOPE_LOCAL && e->content != 0 && !e->is_dropped)
+        bool is_due = e->is_new || e->may_be_unstaged;
+        if (is_due && e->scope != ST_SCOPE_LOCAL && e->content != 0 && !e->is_dropped)
             *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
-        e->is_new = e->cuts_unshown = false;
+        e->is_new = e->may_be_unstaged = e->cuts_unshown = false;
     }
 
     bool is_wanted = paths.count > 0 && stages_shared_files(s);

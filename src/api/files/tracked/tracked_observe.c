@@ -1,6 +1,7 @@
 /* tracked_observe.c - see tracked_observe.h. */
 #include "api/files/tracked/tracked_observe.h"
 
+#include "api/files/tracked/job_resets.h"
 #include "api/files/merges/tracked_merge.h"
 #include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_content.h"
@@ -308,6 +309,8 @@ static int observe_save(struct st_tracked *t, struct st_observation *seen, struc
         code = st_git_observe(t, seen, f);
     if (code == STRATA_OK && f->request != ST_REQUEST_TAKE)
         code = search_history(t, f);
+    if (code == STRATA_OK && f->request != ST_REQUEST_TAKE)
+        st_job_observe_save(t, f);
     if (code == STRATA_OK && f->has_shown)
         code = read_contested(t, seen, f);
     f->is_of_other_epoch = is_of_other_epoch(t);
@@ -533,6 +536,6 @@ int st_update_observe(strata *s, struct st_file_facts *files, size_t count,
 
     code = st_git_observe_sparse(s, files, count);
     if (code == STRATA_OK)
-        code = st_git_observe_cleaning(s, update->head_moved, files, count);
+        code = st_job_observe_vanished(s, files, count);
     return code == STRATA_OK ? st_held_moves_observe(s, files, count) : code;
 }

@@ -81,8 +81,8 @@ struct st_pulls {
 
 /* Whether finished pulls have moved HEAD since the last update, and nothing else but commits. */
 bool st_git_find_pulls(strata *s, struct st_pulls *pulls);
-/* Sets `git.was_cleaned` of the files. */
-int st_git_observe_cleaning(strata *s, bool head_moved, struct st_file_facts *files, size_t count);
+/* Appends the paths that this worktree or its recent commits have deleted, each with a NUL. */
+void st_git_list_deleted(strata *s, struct st_buf *out);
 /* Sets `git.is_sparse` of the files. */
 int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count);
 /* Sets `git.was_deleted` of the files that are new to a tracked directory. */

@@ -1,0 +1,91 @@
+/* job_resets.c - see job_resets.h. */
+#include "api/files/tracked/job_resets.h"
+
+#include "api/files/tracked/tracked_rules.h"
+#include "base/git/git.h"
+
+/* The list of conflicts for `git rerere`. To Git, an empty one means the same as none. */
+#define SEAL_FILE "MERGE_RR"
+
+static bool lacks_seal(const strata *s, char path[ST_PATH_SIZE])
+{
+    return st_log_is_ephemeral(&s->log) && st_find_git_file(s->files->root, SEAL_FILE, path) &&
+           !st_exists(path);
+}
+
+void st_job_renew_seal(strata *s)
+{
+    char seal[ST_PATH_SIZE];
+    if (!lacks_seal(s, seal))
+        return;
+
+    struct st_file_list *r = &s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        e->may_be_unstaged = e->kind == ST_ENTRY_FILE && e->problem == ST_PROBLEM_NONE;
+    st_file_create(seal);
+}
+
+/* A file that Git has never committed leaves the index in a reset, but not with `rm`. */
+int st_job_observe_vanished(strata *s, struct st_file_facts *files, size_t count)
+{
+    char seal[ST_PATH_SIZE];
+    bool any_shared = false;
+    for (const struct st_file_facts *f = files; f < files + count; f++)
+        any_shared |= f->disk == ST_DISK_VANISHED && f->shared == ST_SHARED_PRESENT;
+    if (!any_shared || !lacks_seal(s, seal))
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    if (!st_git_index_paths(s, &paths))
+        return s->error.code;
+    st_git_list_deleted(s, &paths);
+
+    struct st_map known = {0};
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
+        *st_map_at(&known, 0, st_take_until(&rest, '\0')) = 1;
+
+    bool any_reset = false;
+    for (struct st_file_facts *f = files; f < files + count; f++) {
+        if (f->disk != ST_DISK_VANISHED || st_map_get(&known, 0, st_str_of(f->path)) != 0)
+            continue;
+        f->git.is_unstaged = true;
+        any_reset = true;
+    }
+    if (any_reset)
+        st_lib_notice(s, "shared files have vanished after a reset or checkout, so Strata writes them "
+                         "again; to delete one on all machines, remove it once more");
+    return st_map_release(&known) && !paths.failed ? STRATA_OK : st_lib_no_memory(s);
+}
+
+/* Of an entry that `git ls-files --debug` has printed; 0: unknown. */
+static int64_t indexed_mtime_ns(struct st_str entry)
+{
+    uint64_t seconds, rest_ns;
+    for (struct st_str line; st_line_next(&entry, &line);) {
+        if (st_take_text(&line, "  mtime: ") && st_take_decimal(&line, UINT32_MAX, &seconds) &&
+            st_take_text(&line, ":") && st_take_decimal(&line, UINT32_MAX, &rest_ns))
+            return (int64_t)(seconds * 1000 * ST_NS_PER_MS + rest_ns);
+    }
+    return 0;
+}
+
+/* The index has the time at which Git last wrote a file. */
+void st_job_observe_save(const struct st_tracked *t, struct st_file_facts *f)
+{
+    char seal[ST_PATH_SIZE];
+    bool is_edit = f->has_shown && !f->git.has_written && f->hold == ST_PROBLEM_NONE;
+    if (!is_edit || f->scope == ST_SCOPE_LOCAL || !lacks_seal(t->s, seal))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf entry = st_buf_new();
+    struct st_git git;
+    struct st_fault ignored;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, t->s->files->root, &ignored);
+    if (!st_git_read(&git, &entry, "--literal-pathspecs", "ls-files", "--debug", "--", f->path))
+        return;
+
+    f->git.is_unstaged = entry.n == 0;
+    f->git.was_reset = indexed_mtime_ns(st_buf_str(&entry)) > t->e->stamp.mtime_ns &&
+                       st_git_ask(&git, NULL, "--literal-pathspecs", "diff-index", "--cached",
+                                  "--quiet", "HEAD", "--", f->path);
+}
