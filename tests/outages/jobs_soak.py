@@ -281,7 +281,8 @@ class Runner(Clone):
             self.succeeds("next")
 
         if self.begin_job(f"{label}-b"):
-            self.world.expect(not self.succeeds("done"), f"{label}-b has finished a task that an earlier job claimed")
+            refusal = self.run(self.strata, "next").stderr  # with --json, it would take a second task
+            self.world.expect("one task at a time" not in refusal, f"{label}-b has inherited a claim")
             self.work(seeds, f"{label}-b")
 
 
