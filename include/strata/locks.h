@@ -55,7 +55,7 @@ int strata_reserve_resolve(strata *s, const char *dir, const char *given, bool p
 typedef struct strata_reserve_request {
     size_t size;
     const char *tree;    /* path of the work tree's root; its files are not those of another */
-    const char *pattern; /* relative to the root; see docs/concepts/ledger.md */
+    const char *pattern; /* relative to the root; see docs/concepts/locks.md */
     const char *reason;  /* may be NULL */
     bool shared;
     uint64_t ttl_ms; /* at most 30 days */

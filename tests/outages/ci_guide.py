@@ -109,7 +109,7 @@ class Project(ABC):
         return Run(commit, self.new_number())
 
     def as_the_guide_says(self, command: str, run: Run) -> None:
-        page = (ROOT / "docs/guides/ci-jobs.md").read_text(encoding="utf-8")
+        page = (ROOT / "docs/guides/ci-failures.md").read_text(encoding="utf-8")
         line = re.findall(rf"^\$ (strata {command} .*)", page, re.M)[0]
         self.at_desk(re.sub(r"deploy-\w+", f"deploy-{run.commit}", line))
 

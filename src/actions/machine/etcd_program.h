@@ -4,7 +4,7 @@
 
 #include "base/os/file_replace.h"
 
-/* docs/concepts/cluster.md gives the reasons. */
+/* docs/reference/cluster.md gives the reasons. */
 #define ETCD_VERSION_MIN "3.5.16"
 
 #define ETCD_VERSION_SIZE 32

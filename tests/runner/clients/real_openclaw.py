@@ -20,6 +20,7 @@ from mock_model import Model, Move
 from session_world import Json, Process, World, name_in
 
 GUIDE = Path(__file__).resolve().parents[3] / "docs/guides/openclaw.md"
+REFERENCE = GUIDE.parents[1] / "reference/openclaw.md"
 LIST_MESSAGE = "rules --once-tool message --key-from target --only-with-key"
 BRIEF = {"action": "send", "channel": "telegram", "target": "42", "message": "the-brief"}
 SEND: Move = ("tool_call", {"id": "message", "args": BRIEF})
@@ -37,8 +38,8 @@ END
 """
 
 
-def commands_of_guide(heading: str) -> list[str]:
-    section = GUIDE.read_text().partition(f"## {heading}\n")[2].partition("\n## ")[0]
+def commands_of_guide(heading: str, page: Path = GUIDE) -> list[str]:
+    section = page.read_text().partition(f"## {heading}\n")[2].partition("\n## ")[0]
     commands = []
     for kind, block in re.findall(r"^```(\w+)\n(.*?)^```$", section, re.M | re.S):
         commands += re.findall(r"^\$ (.*)", block, re.M) if kind == "console" else block.splitlines()
@@ -329,7 +330,7 @@ class Gateways(unittest.TestCase):
     def test_two_gateways_are_killed(self) -> None:
         box, pi = two_machines(self, self.channel)
         box.follow_guide("A daily message, sent once")
-        leave, start, sync, join = commands_of_guide("A cluster")
+        leave, start, sync, join = commands_of_guide("A cluster", REFERENCE)
         box.sh(f"script -qec {shlex.quote(leave)} /dev/null")
         box.sh(f"{start} --address 127.0.0.1 --wait 150s")
         pi.sh(f"{sync} && {join} --address 127.0.0.2 --wait 150s")
