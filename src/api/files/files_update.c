@@ -6,6 +6,7 @@
 #include "api/coordination/claims.h"
 #include "api/files/inherited_files.h"
 #include "api/files/tracked/erased_paths.h"
+#include "api/files/tracked/job_resets.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
 

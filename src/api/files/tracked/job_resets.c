@@ -52,8 +52,9 @@ int st_job_observe_vanished(strata *s, struct st_file_facts *files, size_t count
         any_reset = true;
     }
     if (any_reset)
-        st_lib_notice(s, "shared files have vanished after a reset or checkout, so Strata writes them "
-                         "again; to delete one on all machines, remove it once more");
+        st_lib_notice(s,
+                      "shared files have vanished after a reset or checkout, so Strata writes them "
+                      "again; to delete one on all machines, remove it once more");
     return st_map_release(&known) && !paths.failed ? STRATA_OK : st_lib_no_memory(s);
 }
 

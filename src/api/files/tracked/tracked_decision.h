@@ -41,7 +41,7 @@ struct st_git_facts {
     bool is_sparse;   /* a sparse checkout leaves the file out */
     bool was_deleted; /* it is missing here, and the shared text is that of an earlier commit */
     bool is_unstaged; /* in a job, a reset has taken it out of the index */
-    bool was_reset; /* in a job, it had the committed text since the last update */
+    bool was_reset;   /* in a job, it had the committed text since the last update */
     bool has_pulled;  /* since the last update */
     bool has_written; /* HEAD has the text, and the index has the file's times */
     bool was_just_committed; /* HEAD took this very text from the file */

@@ -3,6 +3,7 @@
 
 #include "api/files/inherited_files.h"
 #include "api/files/tracked/erased_paths.h"
+#include "api/files/tracked/job_resets.h"
 #include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_authors.h"
 #include "api/internal/front_sharing.h"
@@ -337,8 +338,10 @@ static int track_directory(strata *s, const char *given, bool is_whole)
         code = set_rule(s, path, ST_SCOPE_DIRECTORY);
     if (code == STRATA_OK && is_whole)
         make_whole(s, find_rule(s, path, false));
-    if (!has_mark)
+    if (!has_mark) {
         s->files->registry.git_mark = st_git_head_mark(s);
+        st_job_renew_seal(s);
+    }
 
     if (code == STRATA_OK)
         code = adopt_files(s);

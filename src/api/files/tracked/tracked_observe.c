@@ -1,8 +1,8 @@
 /* tracked_observe.c - see tracked_observe.h. */
 #include "api/files/tracked/tracked_observe.h"
 
-#include "api/files/tracked/job_resets.h"
 #include "api/files/merges/tracked_merge.h"
+#include "api/files/tracked/job_resets.h"
 #include "api/files/tracked/own_memory.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"

@@ -117,6 +117,15 @@ hook() { # hook NAME [MORE JSON]
     json '.data.state == "committed"'
 }
 
+@test "a new job does not run a key again that the earlier one has, and a restored remote lacks" {
+    mirror backup
+    effect 0 deploy
+    rm -rf "$TOP/hub"
+    mv "$TOP/backup" "$TOP/hub"
+    next_job
+    effect 116 deploy
+}
+
 @test "a new job frees the lock of the earlier job's dead command" {
     try 137 lock deploy -- sh -c 'kill -9 $PPID'
     next_job
@@ -130,21 +139,40 @@ hook() { # hook NAME [MORE JSON]
     git clean -qffdx
     ls notes/monday.md notes/wednesday.md
 
-    for cleaning in "git reset --hard" "git checkout -f HEAD" "git reset; git clean -fdx" "git checkout -f -B next"; do
+    for cleaning in "git reset --hard" "git checkout -f HEAD" "git reset; touch new.c; git add new.c; git clean -fdx" \
+        "git stash; git commit --allow-empty -m Fix" "git reset" "git checkout -f -B next"; do
         sh -c "$cleaning"
         try 0 sync
-        same "$(git diff --cached --name-only | wc -l)" 3
+        same "$(git diff --cached --name-only notes | wc -l)" 3
     done
     same "$(notes_of_a)" "call Ida,committed,buy tea,found"
 
     git rm -qf notes/wednesday.md
     strata sync
     rm notes/monday.md notes/tuesday.md
+    git add -A
     strata sync
     same "$(notes_of_a)" committed
     git rm -q notes/old.md
     strata sync
     same "$(notes_of_a)" ""
+}
+
+@test "an edit after a reset keeps the lines that the reset has removed" {
+    echo "by a" >>"$TOP/a/notes/old.md"
+    strata -C "$TOP/a" sync
+    strata sync
+    strata track notes/ --all
+    git reset -q --hard
+    echo "by job" | tee -a notes/old.md >>notes/monday.md
+    strata sync
+    same "$(notes_of_a)" "call Ida,by job,committed,by a,by job,buy tea"
+
+    git checkout -q -b next
+    sed -i '/by a/d' notes/old.md
+    echo "buy milk" >notes/tuesday.md
+    strata sync
+    same "$(notes_of_a)" "call Ida,by job,committed,by job,buy milk"
 }
 
 @test "hooks send an edit of a shared file that the job does not track" {
