@@ -484,8 +484,8 @@ const struct cli_command cli_init_commands[] = {
      "does not. Work is uncommitted changes, or commits that are not on the target branch. Files "
      "that Git ignores do not count, nor does anything in the worktree of a check. While a run "
      "is at work, everything stays.\n\n"
-     "The targets of `strata notify` are removed too. If nothing else stays, so are the landing "
-     "rules stored on this machine.",
+     "That cleanup also removes the destinations of `strata notify`. If nothing else stays, it "
+     "removes the landing rules stored on this machine.",
      {{"strata uninit", "undo the setup"},
       {"strata uninit --yes", "do not ask about each client"},
       {"strata uninit --clean", "also remove what holds no work"}},
