@@ -4,6 +4,7 @@
 #include "api/files/tracked/tracked.h"
 
 #include "api/files/tracked/erased_paths.h"
+#include "api/internal/run_sharing.h"
 #include "base/os/path_names.h"
 
 #include <errno.h>
@@ -144,8 +145,10 @@ static int list_save(strata *s)
     if (code == ST_OK && !has_two_lists && st_files_has_tracked(f))
         code =
             st_file_list_save(&f->registry, s->log.env, f->lists[1], false, f->changed_set, &fault);
-    if (code == ST_OK && f->changed_set)
+    if (code == ST_OK && f->changed_set) {
         s->log.env->sync_directory(s->log.env->ctx, f->home);
+        st_git_ignore_live_files(s);
+    }
     f->loaded = code == ST_OK && stamp_lists(f, f->stamps, &fault) == ST_OK;
     f->changed = f->changed_tracked = f->changed_set = false;
     return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);

@@ -256,7 +256,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
     bool received;
     *again = false;
     int code = st_files_list(s);
-    if (code == STRATA_OK && !s->files->loaded)
+    if (code == STRATA_OK && (!s->files->loaded || st_files_were_cleaned(s)))
         code = st_files_inherit(s);
     if (code != STRATA_OK || !s->files->loaded)
         return code;

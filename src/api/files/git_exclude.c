@@ -6,8 +6,11 @@
  *   # strata: files of views
  *   /FACTS.md
  *   # strata: end
+ *
+ * All worktrees share that file. So the live files of a task's worktree are in a list of its own.
  */
-#include "api/files/files.h"
+#include "api/files/inherited_files.h"
+#include "api/internal/run_sharing.h"
 
 static const char begin_line[] = "# strata: files of views";
 static const char end_line[] = "# strata: end";
@@ -76,4 +79,27 @@ void st_git_ignore(strata *s, const char *path, bool ignored)
     if (code != STRATA_OK || change(s, file, path, ignored) != STRATA_OK)
         st_lib_notice(s, "Git does not ignore %s: %s", path, s->error.message);
     st_fd_close(&fd);
+}
+
+void st_git_ignore_live_files(strata *s)
+{
+    if (s->files == NULL)
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), paths = st_buf_new();
+    struct st_fault fault;
+    struct st_pathname of_user = st_path_in(s->files->home, ST_IGNORED_BY_USER);
+    if (st_file_get(of_user.text, EXCLUDE_SIZE_MAX, &text, NULL, &fault) != ST_OK)
+        return;
+
+    st_buf_add_text(&text, "\n/" ST_CLEAN_SENTINEL "\n");
+    st_files_list_live(s, &paths);
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;) {
+        add_pattern(&text, st_take_until(&rest, '\0').p);
+        st_buf_add_char(&text, '\n');
+    }
+
+    struct st_pathname file = st_path_in(s->files->home, ST_IGNORED_BY_AGENT);
+    if (st_file_put_shared(s->log.env, file.text, st_buf_str(&text), false, &fault) != ST_OK)
+        st_lib_notice(s, "Git does not ignore the shared files: %s", fault.message);
 }

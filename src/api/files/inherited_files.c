@@ -104,13 +104,38 @@ bool st_files_tracked_for_lander(strata *s, const char *path)
     return is_tree_of_lander(s) && scope_in_main_tree(s, path) < ST_SCOPE_DIRECTORY;
 }
 
+/* What a task's worktree has inherited. A file stays lent even if the main tree deletes it. */
+static struct st_pathname lent_list(const strata *s)
+{
+    return st_path_in(s->files->home, "lent");
+}
+
 bool st_files_is_lent_to_task(strata *s, struct st_file_list *main_list, const char *path)
 {
-    if (main_list->count == 0 && st_files_is_tree_of_task(s))
+    if (main_list->texts[0] == NULL && st_files_is_tree_of_task(s)) {
+        struct st_fault ignored;
+        (void)st_file_list_load(main_list, lent_list(s).text, &ignored);
         load_main_list(s, "tracked", main_list);
+    }
 
     const struct st_file_entry *e = st_file_list_find(main_list, s->files->root, path);
     return e != NULL && e->scope != ST_SCOPE_NONE;
+}
+
+void st_files_list_live(strata *s, struct st_buf *paths)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
+    for (size_t i = 0; s->files != NULL && i < s->files->registry.count; i++) {
+        const struct st_file_entry *e = &s->files->registry.list[i];
+        if (e->kind == ST_ENTRY_FILE && st_files_is_lent_to_task(s, &main_list, e->path))
+            st_buf_add_item(paths, st_str_of(e->path));
+    }
+}
+
+bool st_files_were_cleaned(const strata *s)
+{
+    return is_further_tree(s) && st_exists(lent_list(s).text) &&
+           !st_exists(st_path_in(s->files->root, ST_CLEAN_SENTINEL).text);
 }
 
 bool st_files_are_tracked(const strata *s)
@@ -292,6 +317,29 @@ void st_files_heritage(strata *s, struct st_file_list *out)
     (void)st_file_list_compact(out);
 }
 
+/* After `git clean`, a file of the same name is no edit of the text that was there. If it joins as in a new
+ * worktree, it removes no line. So this drops the entries of the files, and leaves only those to inherit. */
+static void forget_cleaned(strata *s, struct st_file_list *heritage)
+{
+    for (size_t i = 0; i < heritage->count; i++) {
+        struct st_file_entry *from = &heritage->list[i];
+        struct st_file_entry *e = st_files_entry(s, from->path);
+        from->is_dropped = from->kind != ST_ENTRY_FILE || e == NULL;
+        if (!from->is_dropped)
+            e->is_dropped = true;
+    }
+    (void)st_file_list_compact(heritage);
+    s->files->changed_set |= st_file_list_compact(&s->files->registry);
+}
+
+static void note_lent(strata *s, const struct st_file_list *heritage)
+{
+    struct st_fault ignored; /* the main tree's list then answers alone */
+    struct st_pathname sentinel = st_path_in(s->files->root, ST_CLEAN_SENTINEL);
+    if (st_directory_make(sentinel.text, 0777) && !st_exists(lent_list(s).text))
+        (void)st_file_list_save(heritage, s->log.env, lent_list(s).text, false, false, &ignored);
+}
+
 int st_files_inherit(strata *s)
 {
     ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
@@ -303,12 +351,19 @@ int st_files_inherit(strata *s)
     if (code != STRATA_OK)
         return code;
 
+    bool was_cleaned = s->files->loaded && st_files_were_cleaned(s);
+    if (was_cleaned)
+        forget_cleaned(s, &main_list);
+
     /* Another process may have been faster. */
-    bool has_list = s->files->loaded;
+    bool has_list = s->files->loaded && !was_cleaned;
     for (size_t i = 0; !has_list && i < main_list.count; i++) {
         ST_TRACE("files: a new worktree follows %s", main_list.list[i].path);
         if (inherit_entry(s, &main_list.list[i]) != STRATA_OK)
             st_lib_notice(s, "%s: %s", main_list.list[i].path, s->error.message);
     }
+
+    if (st_files_is_tree_of_task(s))
+        note_lent(s, &main_list);
     return st_files_end(s, STRATA_OK);
 }

@@ -10,11 +10,15 @@ int st_files_inherit(strata *s);
 bool st_files_is_tree_of_task(const strata *s);
 /* Whether this is the scratch tree of a lander, and the main tree tracks the file. */
 bool st_files_tracked_for_lander(strata *s, const char *path);
-/* Whether this is the tree of a task of `run`, and the main tree tracks the file. If the tree follows such a
+/* Whether this is the tree of a task of `run`, and the main tree tracks or has lent the file. If the tree follows such a
  * file, it has the lines of all authors, and is no part of the task's work. `main_list` is a cache, empty at first. */
 bool st_files_is_lent_to_task(strata *s, struct st_file_list *main_list, const char *path);
 /* Whether this is the worktree of a task, and the file is code. */
 bool st_tracked_has_to_land(const struct st_tracked *t);
+/* An empty directory in a task's worktree. No commit can have it, and `git clean` removes it with the live files. */
+#define ST_CLEAN_SENTINEL ".strata-live"
+/* Then st_files_inherit() takes the live files anew. */
+bool st_files_were_cleaned(const strata *s);
 /* Fills an empty list with the entries that this would take from the main tree. */
 void st_files_heritage(strata *s, struct st_file_list *out);
 

@@ -159,7 +159,14 @@ static void warn_of_local_target(struct host *h, const struct own_tree *t)
                   t->target, remote, t->target);
 }
 
-int run_preflight(struct host *h, const struct work_settings *settings)
+static void warn_of_missing_code(struct host *h, const struct own_tree *t)
+{
+    const char *gap = run_shared_gaps(h, t->trees->root, t->target, t->start).code;
+    if (gap != NULL)
+        host_warn(h, "%s; " RUN_SHARED_FILES_HINT, gap);
+}
+
+int run_preflight(struct host *h, const struct work_settings *settings, bool is_dry_run)
 {
     struct task_trees trees;
     strata_landing_rule rule;
@@ -192,7 +199,9 @@ int run_preflight(struct host *h, const struct work_settings *settings)
     if (run_target_exists(&t)) {
         warn_of_local_target(h, &t);
         name_unseen_work(h, &t);
-        if (!settings->is_run)
+        if (is_dry_run)
+            warn_of_missing_code(h, &t);
+        else if (!settings->is_run)
             status = run_need_shared_code(h, trees.root, target, t.start);
     } else {
         status = host_error(h, STRATA_INVALID, RUN_NO_TARGET_HINT, "%s", run_why_no_target(h, &t));

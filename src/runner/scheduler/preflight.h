@@ -41,6 +41,6 @@ int run_need_shared_code(struct host *h, const char *root, const char *target, c
 
 /* Refuses a target that does not exist, and names the person's work that no agent would see.
  * Returns 0 or an exit status. */
-int run_preflight(struct host *h, const struct work_settings *settings);
+int run_preflight(struct host *h, const struct work_settings *settings, bool is_dry_run);
 
 #endif

@@ -43,6 +43,7 @@ struct work_attempt {
     struct tree_rules rules;               /* only if it has a target or a check */
     struct own_tree tree;                  /* the command runs in it, if it is locked */
     struct tree_environment environment;   /* of that tree */
+    const char *git_variable;              /* overrides that for the agent */
 
     /* On ST_CLOCK_BOOT. */
     uint64_t renewed_ms, looked_ms;

@@ -3,6 +3,7 @@
 #include "actions/output/task_output.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 #include "runner/host/retrying.h"
 #include "runner/merge_queue/forge_scripts.h"
 #include "runner/scheduler/worker_agent.h"
@@ -259,8 +260,11 @@ static void describe_attempt(const struct worker *w, struct variables *v)
     if (strcmp(a->rules.via, ST_VIA_GITEA) == 0 && !is_passed_on)
         add_variable(v, ST_GITEA_TOKEN, NULL);
 
-    for (size_t i = 0; i < a->environment.count; i++)
-        v->list[v->count++] = a->environment.list[i];
+    for (size_t i = 0; i < a->environment.count; i++) {
+        const char *setting = a->environment.list[i];
+        bool is_of_git = st_text_starts(st_str_of(setting), "GIT_CONFIG_PARAMETERS=");
+        v->list[v->count++] = is_of_git ? a->git_variable : setting;
+    }
     v->list[v->count] = NULL;
 }
 

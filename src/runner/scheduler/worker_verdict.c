@@ -9,6 +9,7 @@
 #include "runner/clients/client.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
+#include "runner/worktrees/task_worktree_live.h"
 
 #include <sys/param.h>
 
@@ -26,7 +27,8 @@ struct concluding {
     const char *why_aside;
     struct tree_bypass bypass;
     char bypassed[ST_OBJECT_ID_SIZE]; /* to hand in, because the tree has nothing more; "": none */
-    bool has_live_edits, has_no_code;
+    struct live_changes live;
+    bool has_no_code;
     /* Of the last call that was to end the task. */
     int code;
     strata_error error;
@@ -71,6 +73,12 @@ static const char *const fixed_reasons[] = {
     [REASON_STALE_LOGIN] = "the client's login was renewed outside the sandbox",
 };
 
+/* A deletion of a live file does not travel, so another attempt would end in the same way. */
+static bool has_only_deleted(const struct concluding *c)
+{
+    return c->worded == REASON_UNCHANGED && c->live.has_deletions;
+}
+
 /* Later calls overwrite the errors that a reason quotes. So it is worded once, when it first comes. */
 static void word_reason(struct concluding *c, enum verdict_reason reason)
 {
@@ -80,6 +88,13 @@ static void word_reason(struct concluding *c, enum verdict_reason reason)
 
     char span[OUT_AGE_SIZE];
     c->worded = reason;
+    if (has_only_deleted(c)) {
+        st_format_whole(
+            c->reason, REASON_SIZE,
+            "the agent only deleted shared files that are not committed, and those stay");
+        return;
+    }
+
     switch (reason) {
     case REASON_SILENT:
         out_span(c->w->settings->silence_ms, span);
@@ -290,7 +305,7 @@ static void finish(struct concluding *c, const char *state, struct st_str text, 
 static void fail(struct concluding *c)
 {
     const struct work_attempt *a = &c->w->attempt;
-    finish(c, a->retries ? "retry" : "failed", st_str_of(c->reason), false);
+    finish(c, a->retries && !has_only_deleted(c) ? "retry" : "failed", st_str_of(c->reason), false);
 
     strata_task t;
     c->answer.gets_retry =
@@ -423,7 +438,7 @@ static void commit(struct concluding *c)
     /* An edit of a live file is work that needs no commit. But an agent that was denied commands may only have
      * noted that. */
     bool has_commit = changed || c->answer.has_bypassed;
-    c->has_no_code = !has_commit && c->has_live_edits && a->result.denials.count == 0;
+    c->has_no_code = !has_commit && c->live.has_edits && a->result.denials.count == 0;
     c->answer.has_changes |= c->has_no_code;
 
     /* A person may have taken a part of that work off again. Only the tree's commit shows that. */
@@ -548,7 +563,8 @@ static int conclude(struct worker *w, struct verdict_event first)
                                                  .gives_brief = w->settings->gives_brief,
                                                  .knows_not_now = w->settings->knows_not_now};
 
-    c.has_live_edits = a->tree.is_locked && task_tree_sync_live_files(&w->attempt.tree);
+    if (a->tree.is_locked)
+        c.live = task_tree_sync_live_files(&w->attempt.tree);
 
     struct verdict_orders orders;
     do {

@@ -5,6 +5,7 @@
 #include "base/util/text_scan.h"
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
+#include "runner/worktrees/task_worktree_live.h"
 #include "runner/worktrees/worktree_pool.h"
 
 /* How often the claim is looked at while Git or the set-up runs: below a sixth of any term. */
@@ -129,7 +130,7 @@ bool work_enter_tree(struct worker *w, const char *commit, struct st_buf *advice
                            task_tree_enter(&a->tree, commit, a->is_review, advice)))
         return false;
 
-    (void)task_tree_sync_live_files(&a->tree);
+    a->git_variable = tree_git_variable(&a->environment, task_tree_lend_live_files(&a->tree));
     if (!a->is_review)
         tell_of_lost_prerequisite(w, advice);
     return task_tree_watch_target(&a->tree, w->agent);

@@ -215,11 +215,6 @@ void task_tree_setup_folders(const struct own_tree *t, bool with_ignored, struct
  * folder, and those that an earlier task has left. */
 void task_tree_name_setup_output(struct own_tree *t);
 void task_tree_name_inherited(struct own_tree *t);
-/* Records and receives the edits of the shared files that Git lacks. True: an agent has changed such a file in
- * this worktree, and the report names it. */
-bool task_tree_sync_live_files(struct own_tree *t);
-/* Removes those that the target branch has by now, because Git refuses to merge over them. */
-void task_tree_drop_committed_live_files(struct own_tree *t);
 /* Makes the worktree ready. Call it right after tree_prepare(), whose list it needs. */
 bool task_tree_write_ready(struct own_tree *t, const struct earlier_files *earlier,
                            struct st_str included);

@@ -1,5 +1,6 @@
 /* task_worktree_branch.c - the branch of a task's tree, and how it follows the target; see task_worktree.h. */
 #include "runner/worktrees/task_worktree.h"
+#include "runner/worktrees/task_worktree_live.h"
 
 /* With these options, a rebase drops a commit only if that changes nothing. */
 #define SKIPPING_NOTHING "--merge", ST_GIT_KEEP_ALIKE, "--empty=drop"

@@ -8,6 +8,7 @@
 #include "base/os/file_replace.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
+#include "runner/worktrees/task_worktree_live.h"
 
 #include <stdlib.h>
 
@@ -284,25 +285,25 @@ static bool make_one_commit(struct own_tree *t, const char *start, const char *m
            commit_changes(t, all.p, author);
 }
 
-/* With `git add -A`, an agent also commits what the setup has created. That must not even reach the history,
- * so the work becomes one commit without it. Work that cannot be rewritten is refused later. */
-static bool leave_out_setup(struct own_tree *t, const struct st_git_work *work, const char *start,
-                            const char *message)
+/* An agent may also commit what the setup has created, or live files. Those must not even reach the history,
+ * so the work becomes one commit without them, if it can be rewritten. */
+static bool leave_out_lent(struct own_tree *t, const struct st_git_work *work, const char *start,
+                           const char *message)
 {
-    ST_AUTO(st_buf_release) struct st_buf folders = st_buf_new();
-    task_tree_setup_folders(t, true, &folders);
-    if (folders.n == 0 || !has_one_start(t, work))
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    task_tree_setup_folders(t, true, &paths);
+    task_tree_list_live_files(t, &paths);
+    if (paths.n == 0 || !has_one_start(t, work))
         return true;
 
-    t->caller.input =
-        st_str_of(host_format(t->h, "HEAD\n^%s\n--\n%s", start, st_buf_text(&folders)));
+    t->caller.input = st_str_of(host_format(t->h, "HEAD\n^%s\n--\n%s", start, st_buf_text(&paths)));
     if (!st_git_do(task_git(t), "--literal-pathspecs", "rev-list", "-1", "--full-history",
                    "--stdin"))
         return false;
     if (t->caller.out.n == 0 || task_tree_has_commits_of_people(t))
         return true;
 
-    t->caller.input = st_buf_str(&folders);
+    t->caller.input = st_buf_str(&paths);
     return st_git_do(task_git(t), "--literal-pathspecs", "reset", "--quiet",
                      "--pathspec-from-file=-", start) &&
            make_one_commit(t, start, message);
@@ -333,7 +334,7 @@ bool task_tree_commit(struct own_tree *t, const char *message, bool linear, bool
         return tree_call_fail(&t->caller, "the work shares no history with %s", t->target);
     if (needs_one_commit(t, &work, linear) && !make_one_commit(t, start, message))
         return false;
-    if (!leave_out_setup(t, &work, start, message) || !task_tree_note_stashes(t))
+    if (!leave_out_lent(t, &work, start, message) || !task_tree_note_stashes(t))
         return false;
 
     struct st_git *git = task_git(t);

@@ -291,13 +291,25 @@ static void let_mise_trust(const struct task_trees *trees, struct tree_environme
 }
 
 /* The merge queue signs what lands. So a locked key fails no commit here, not even the agent's own. */
-static void switch_signing_off(struct tree_environment *environment)
+const char *tree_git_variable(struct tree_environment *environment, const char *setting)
 {
-    ST_AUTO(st_buf_release) struct st_buf settings = st_buf_new();
-    st_buf_add_str(&settings, st_str_of(getenv("GIT_CONFIG_PARAMETERS")));
-    st_buf_printf(&settings, "%s'commit.gpgSign=false'", settings.n > 0 ? " " : "");
-    out_need_memory(!settings.failed);
-    set_variable(environment, "GIT_CONFIG_PARAMETERS", st_buf_str(&settings));
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    const char *given = getenv("GIT_CONFIG_PARAMETERS");
+    st_buf_add_text(&text, "GIT_CONFIG_PARAMETERS=");
+    if (given != NULL && given[0] != '\0')
+        st_buf_printf(&text, "%s ", given);
+
+    st_buf_add_text(&text, "'commit.gpgSign=false'");
+    if (setting != NULL) {
+        st_buf_add_text(&text, " '");
+        for (const char *p = setting; *p != '\0'; p++)
+            st_buf_add_str(&text, *p == '\'' ? ST_STR("'\\''") : (struct st_str){p, 1});
+        st_buf_add_char(&text, '\'');
+    }
+
+    const char *variable = st_arena_text(&environment->texts, st_buf_str(&text));
+    out_need_memory(variable != NULL && !text.failed);
+    return variable;
 }
 
 void tree_environment_make(struct host *h, const struct task_trees *trees,
@@ -308,7 +320,7 @@ void tree_environment_make(struct host *h, const struct task_trees *trees,
     tree_environment_add(environment, "STRATA_DIR");
     set_variable(environment, "STRATA_ROOT", st_str_of(trees->root));
     let_mise_trust(trees, environment);
-    switch_signing_off(environment);
+    tree_environment_add(environment, tree_git_variable(environment, NULL));
 
     /* From another work tree, only the state in Git's own directory is found. */
     char state_dir[ST_PATH_SIZE];

@@ -145,6 +145,8 @@ void tree_environment_make(struct host *h, const struct task_trees *trees,
 void tree_environment_add(struct tree_environment *environment, const char *setting);
 /* For a Git that knows no name. `author` is "GIT_AUTHOR_NAME=...", and is borrowed; NULL: Strata. */
 void tree_environment_add_identity(struct tree_environment *environment, const char *author);
+/* The variable with Git's settings, and with one more KEY=VALUE unless that is NULL. The environment owns it. */
+const char *tree_git_variable(struct tree_environment *environment, const char *setting);
 void tree_environment_release(struct tree_environment *environment);
 
 /* The search paths from which a rule with a set-up removes entries: "PATH,

@@ -73,6 +73,8 @@ nothing_is_pending() {
     night 2
     has "$stderr" "would not see: by-line, by-mode, by-name.conf"$'\n'
     has "$stderr" "skip the check: LICENSE, notes.md"
+    night 0 --dry-run
+    has "$stderr" "would not see: by-line, by-mode, by-name.conf"
     night 1 --try --json
     json '.data.points | any(.point == "files" and .result == "failed")'
     try 112 work --setup true -- "$TOP/agent"
@@ -176,11 +178,12 @@ landed_code_arrives() {
     same "$(git ls-tree main notes.md)" ""
 }
 
-@test "a live note that the agent commits holds up no landing" {
+@test "a live note that the agent commits by force does not land" {
     on_two_machines main
-    agent 'echo second >>notes.md; git add -A; git commit -qm note; "$S" list; "$S" -C "$TOP/a" list'
+    agent 'echo second >>notes.md; echo six >>prices.sh; git add -Af; git commit -qm note; "$S" list; "$S" -C "$TOP/a" list'
     night 0
     same "$(text_on_b notes.md)" "first second"
+    same "$(git log --oneline main -- notes.md)" ""
 }
 
 @test "a retry gets the target branch, although a live note was committed meanwhile" {
@@ -212,4 +215,76 @@ landed_code_arrives() {
     night 0
     strata list
     same "$(cat seen local.sh | xargs)" "mine mine"
+}
+
+git_leaves_notes_alone() {
+    strata add second --after 1
+    put 'odd [1].md' odd
+    put "$HOME/.config/git/ignore" '*.junk'
+    agent 'set -e; echo "a$T" >>notes.md; touch x.junk "$T.sh"; git add -A; git commit -qm own
+        echo "b$T" >>notes.md; "$S" list; git checkout -- .; git reset --hard; git stash -u; git clean -fd
+        echo "c$T" >>notes.md; "$S" list; git clean -fdx; echo "d$T" >>notes.md; "$S" list; test -e odd*
+        if git -C "$STRATA_ROOT" check-ignore --no-index notes.md; then exit 1; fi
+        "$S" done "$T"'
+    night 0
+    has_run 2
+    hasnt "$output" "They stay"
+    same "$(git log --format= --name-only -2 main | xargs)" "2.sh 1.sh"
+    same "$(text_on_b odd*)" odd
+    same "$(sort ../b/notes.md | xargs)" "a1 a2 b1 b2 c1 c2 d1 d2 first"
+    nothing_is_pending
+}
+
+@test "an agent's Git neither commits nor harms live notes, also in a reused worktree" {
+    export XDG_CONFIG_HOME=$HOME/.config
+    on_two_machines main --reuse-trees
+    git_leaves_notes_alone
+}
+
+@test "nor does it in a sandbox, under a path with odd characters" {
+    needs_bubblewrap
+    export XDG_CONFIG_HOME=$HOME/.config XDG_STATE_HOME="$TOP/it's [a]=b"
+    on_two_machines main --confine --confine-write "$TOP/effects"
+    git_leaves_notes_alone
+}
+
+@test "an agent's Git ignores a note that arrives during the attempt" {
+    on_two_machines main
+    git commit -qm notes notes.md
+    agent 'set -e; echo late >"$TOP/a/late.md"; "$S" -C "$TOP/a" list; "$S" list; cp late.md seen.sh
+        git add -A; git commit -qm own; "$S" done 1'
+    night 0
+    same "$(git log --format= --name-only -1 main)" seen.sh
+}
+
+@test "a note that the operator deletes during the attempt does not return" {
+    on_two_machines main
+    put other.md other
+    agent 'echo more >>other.md; rm "$TOP/a/notes.md"; "$S" -C "$TOP/a" sync; "$S" list
+        touch new.sh; git add -A; git commit -qm own'
+    night 0
+    hasnt "$output" "They stay"
+    same "$(text_on_b ./*.md)" "other more"
+}
+
+@test "a live note that an agent deletes or renames stays, which the report says, and nothing is retried" {
+    on_two_machines main
+    strata add rename
+    put other.md other
+    agent 'if [ "$T" = 1 ]; then rm notes.md; else mv other.md new.md; fi'
+    night 1
+    has_run 2
+    states_are failed,done
+    has "$output" "only deleted shared files"
+    has "$output" "They stay until you delete them: notes.md"
+    has "$output" "They stay until you delete them: other.md"
+    same "$(text_on_b ./*.md)" "other first other"
+}
+
+@test "an agent's reset to a commit with an older text of a live note removes no line" {
+    on_two_machines main
+    agent 'set -e; (cd "$TOP/a"; git commit -qm notes notes.md; "$S" append notes.md second); "$S" list
+        git reset --hard main; "$S" list; echo third >>notes.md; touch new.sh'
+    night 0
+    same "$(text_on_b notes.md | xargs -n1 | sort | xargs)" "first second third"
 }

@@ -138,7 +138,7 @@ static int only_preview(struct cli *c, struct work_settings *settings)
     if (status == 0)
         status = run_budget_choose(c, settings);
     if (status == 0)
-        status = run_preflight(cli_host(c), settings);
+        status = run_preflight(cli_host(c), settings, true);
     if (status != 0)
         return status;
 
@@ -206,7 +206,7 @@ static int prepare_to_lead(struct cli *c, struct work_settings *settings)
     if (status == 0)
         status = run_budget_choose(c, settings);
     if (status == 0)
-        status = run_preflight(cli_host(c), settings);
+        status = run_preflight(cli_host(c), settings, false);
     if (status == 0 && expects_agents)
         status = run_try_before_agents(c, settings);
     return status;
