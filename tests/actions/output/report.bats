@@ -39,6 +39,9 @@ END
     local first ms='def ms: (.[:19] + "Z" | fromdate) * 1000 + (.[20:23] | tonumber);'
     first=$(cat .strata/log/*/*.jsonl | jq -s 'map(.t[0]) | min')
     json "$ms"' .data | (.until | ms) - (.time | .work_ms + .pause_ms + .wait_ms) == '"$first"
+    json "$ms"' .data | (.until | ms) - (.since | ms) > 3500000'
+    strata report --since 7d | grep -E 'Period: +[0-9.]+ (s|min)'
+    strata report --since 7d --markdown | grep -E 'Period: [0-9.]+ (s|min)'
 }
 
 @test "an older workspace has waited for the whole period, also if its history is dropped" {

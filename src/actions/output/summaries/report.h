@@ -50,6 +50,8 @@ struct report_span_words {
     char text[40]; /* "2 h 5 min" */
 };
 struct report_span_words report_span(uint64_t ms);
+/* The start of the period, or the workspace's first record if that is later. */
+uint64_t report_counted_since_ms(const json_t *report);
 
 /* --- report_text.c ---------------------------------------------------------------------------- */
 

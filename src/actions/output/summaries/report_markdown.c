@@ -118,7 +118,7 @@ static void put_remarks(FILE *f, const json_t *report)
 static void put_time(FILE *f, const json_t *report)
 {
     const json_t *time = json_object_get(report, "time");
-    uint64_t since_ms = out_json_get_ms(report, "since");
+    uint64_t since_ms = report_counted_since_ms(report);
     (void)fputs("\n### Time\n\n", f);
     say_line(f, "- Period: %s, from %.16s",
              report_span(out_json_get_ms(report, "until") - since_ms).text,

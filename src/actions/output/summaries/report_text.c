@@ -287,7 +287,7 @@ static void put_costs(FILE *f, const json_t *report)
 static void put_time(FILE *f, const json_t *report)
 {
     const json_t *time = json_object_get(report, "time");
-    uint64_t since_ms = out_json_get_ms(report, "since");
+    uint64_t since_ms = report_counted_since_ms(report);
     uint64_t until_ms = out_json_get_ms(report, "until");
     (void)fputc('\n', f);
     say_line(f, "Period:   %s, from %.16s", report_span(until_ms - since_ms).text,

@@ -136,6 +136,14 @@ json_t *report_cost_totals(const json_t *costs)
     return totals;
 }
 
+uint64_t report_counted_since_ms(const json_t *report)
+{
+    const json_t *time = json_object_get(report, "time");
+    uint64_t busy_ms = out_json_get_u64(time, "work_ms") + out_json_get_u64(time, "check_ms");
+    uint64_t idle_ms = out_json_get_u64(time, "pause_ms") + out_json_get_u64(time, "wait_ms");
+    return out_json_get_ms(report, "until") - busy_ms - idle_ms;
+}
+
 struct report_span_words report_span(uint64_t ms)
 {
     struct report_span_words words;
