@@ -47,6 +47,17 @@ static struct st_str from_first_word(struct st_str line)
     return line;
 }
 
+/* Each CR and each LF ends a line. False: none is left. */
+static bool next_line(struct st_str *rest, struct st_str *line)
+{
+    size_t size = 0;
+    while (size < rest->n && rest->p[size] != '\n' && rest->p[size] != '\r')
+        size++;
+
+    *line = st_take_front(rest, size);
+    return st_take_text(rest, "\r") || st_take_text(rest, "\n") || size > 0;
+}
+
 struct st_str partial_work_find(struct st_str message)
 {
     struct out_excerpt unused;
@@ -54,7 +65,7 @@ struct st_str partial_work_find(struct st_str message)
         return message;
 
     bool is_code = false;
-    for (struct st_str rest = message, line; st_line_next(&rest, &line);) {
+    for (struct st_str rest = message, line; next_line(&rest, &line);) {
         struct st_str fence = st_line_trim(line);
         if (st_take_text(&fence, FENCE) && st_text_find(fence, FENCE) == NULL)
             is_code = !is_code && st_text_find(rest, FENCE) != NULL;

@@ -71,6 +71,8 @@ static void test_partial_counts_at_the_start_of_any_line(void **state)
     (void)state;
     static const char *const cases[][2] = {
         {"Partial: a", "Partial: a"},
+        {"Done.\r\rPartial: a\r", "Partial: a\r"},
+        {"It prints:\r```\rPartial: 0\r```", ""},
         {"```\nPartial: a\n```", "```\nPartial: a\n```"},
         {"\xef\xbb\xbfPartial: a", "Partial: a"},
         {"Done.\n\nPartial: a\n\nBye.", "Partial: a\n\nBye."},

@@ -293,7 +293,7 @@ has_no_rule() {
         proposes " package.json::test " " .github !.github/FUNDING.yml "
         [[ $output != *"::test:*"* ]]
     done
-    for script in 'npm run test:unit' 'run-s \"lint\" \"test:*\"'; do
+    for script in 'npm run test:unit' 'run-p test*' 'run-s \"lint\" \"test:*\"'; do
         project package.json '{"scripts": {"test": "'"$script"'"}}'
         proposes " package.json::test:* "
     done

@@ -395,9 +395,9 @@ static void propose_setup(struct project *p, const struct project_kind *kind,
     }
 }
 
-/* A script "test" in whose JSON string a word begins with "test:". */
+/* A script "test" in whose JSON string a word begins with "test:" or "test*". */
 #define TEST_NAMES_SUBSCRIPT                                                                       \
-    "\"test\"[[:space:]]*:[[:space:]]*\"(([^\"\\]|\\\\.)*([^\"\\[:alnum:]]|\\\\.))?test:"
+    "\"test\"[[:space:]]*:[[:space:]]*\"(([^\"\\]|\\\\.)*([^\"\\[:alnum:]]|\\\\.))?test[:*]"
 
 /* A check proves little if the work may change what it runs. */
 static void propose_guards(struct project *p, strata_landing_change *rule)
