@@ -22,6 +22,11 @@ setup() {
     states_are done,cancelled
 }
 
+@test "its pending item has the answers that 0.8.0 offers" {
+    local answers='.data.cases[0].answers | map({name, input})'
+    same "$(strata pending --json | jq -c "$answers")" "$("$OLD" pending --json | jq -c "$answers")"
+}
+
 @test "after a yes, the fix is not checked on the build that 0.8.0 has left" {
     STRATA=$OLD night 1 --try
     try 0 reply 2 yes

@@ -89,6 +89,15 @@ int remarks_find_fresh_failures(strata *s, const char *target, json_t *texts)
     return strata_fact_each(s, &query, note_failure, &(struct fresh_failure_search){target, texts});
 }
 
+struct fresh_failure remark_failure_of(const json_t *text)
+{
+    struct fresh_failure failure = {.commit = "unknown"};
+    const char *line = json_string_value(text);
+    (void)snprintf(failure.target, sizeof failure.target, "%.*s", (int)strcspn(line, " "), line);
+    (void)sscanf(line, "%*s (%40[0-9a-f]", failure.commit);
+    return failure;
+}
+
 void remarks_add_fresh_checks(strata *s, json_t *report, json_t *remarks)
 {
     json_auto_t *by_text = json_object();

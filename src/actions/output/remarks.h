@@ -25,6 +25,12 @@ struct st_str remark_read(strata *s, const char *task, const char *kind);
 void remarks_note(json_t *remarks, const strata_event *e);
 /* Sets the text of each failed fresh check that stands, by its task. `target` NULL: of all branches. Returns a code. */
 int remarks_find_fresh_failures(strata *s, const char *target, json_t *texts);
+struct fresh_failure {
+    char target[STRATA_NAME_SIZE_MAX + 1];
+    char commit[41]; /* abbreviated, or "unknown" */
+};
+/* Parses one of those texts. */
+struct fresh_failure remark_failure_of(const json_t *text);
 /* Moves those of fresh checks from that object to the report's member "fresh_checks". */
 void remarks_add_fresh_checks(strata *s, json_t *report, json_t *remarks);
 /* If that object has any, sets the report's member "remarks". `limit` 0: all. */

@@ -74,6 +74,9 @@ static int describe_question(strata *s, struct found_case *c)
         {0},
     };
     bool is_for_approval = question_is_for_approval(out_json_get(c->evidence, "question"));
+    /* Programs for 0.8.0 give a fresh check its yes with `answer`. */
+    bool needs_text =
+        !is_for_approval || question_is_of_fresh_check(out_json_get(c->evidence, "question"));
     strata_task_details d;
     int code = case_read_task(s, c, &d);
     if (code != STRATA_OK)
@@ -84,7 +87,7 @@ static int describe_question(strata *s, struct found_case *c)
     case_show(c, "checkpoint", d.task.checkpoint);
     if (is_for_approval)
         case_show(c, "data", d.task.data);
-    case_offer(c, is_for_approval ? approvals : answers);
+    case_offer(c, needs_text ? answers : approvals);
     case_say_meanwhile(c, "No agent works on this task.");
     return STRATA_OK;
 }

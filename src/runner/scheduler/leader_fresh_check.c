@@ -4,7 +4,7 @@
  * A reused worktree has what earlier checks and setups have built, and that can make a broken commit pass. Any task
  * since the last fresh check (land_warm.h) may have been the first to depend on it. So unless the commit passes, each
  * gets a remark, and the report begins with that. The remarks of a failure reach all clones, and keep them from
- * reusing worktrees (tree_rules_read()) until a pass removes them.
+ * reusing worktrees (tree_rules_read()) until a pass removes them. Only a check that ran on the same branch is a pass.
  */
 #include "runner/scheduler/leader_process.h"
 
@@ -14,11 +14,18 @@
 #include "base/util/text_scan.h"
 #include "engine/core/stored_phrases.h"
 #include "runner/merge_queue/land_warm.h"
+#include "runner/scheduler/fresh_fix.h"
 #include "runner/scheduler/fresh_verdict.h"
 #include "runner/worktrees/failing_target.h"
 #include "runner/worktrees/worktree_pool.h"
 
 #define DRAW_MS 500
+/* How often an idle run looks at a branch that has failed. For a remote's branch, that takes a fetch. */
+#define WATCH_MS        2000
+#define WATCH_REMOTE_MS 30000
+
+/* Beside the STRATA_BYPASS_*: the check is left to a later run, or to another clone. */
+#define NOT_NOW (-1)
 
 struct fresh_checks {
     struct leader_process *p;
@@ -28,7 +35,7 @@ struct fresh_checks {
     json_t *failures; /* see remarks_find_fresh_failures() */
     json_t *commits;  /* by each task of those two: the commit that has landed, or has failed */
     json_t *fixes;    /* by each open task for a fix: its target branch */
-    json_t *verdicts; /* by a target branch and its check: a STRATA_BYPASS_* */
+    json_t *verdicts; /* by a target branch and its check: a STRATA_BYPASS_*, or NOT_NOW */
 };
 
 struct fresh_check {
@@ -59,6 +66,18 @@ static bool is_below_tip(struct fresh_check *check, const char *commit)
            st_git_is_ancestor(land_root(&check->all->git), commit, check->tip);
 }
 
+/* The rule may have changed since a failure, or differ between clones. So a failure names its own branch. */
+static bool is_of_branch(struct fresh_checks *all, const char *task, const char *target)
+{
+    const json_t *failure = json_object_get(all->failures, task);
+    if (failure != NULL)
+        return strcmp(remark_failure_of(failure).target, target) == 0;
+
+    strata_landing_rule rule;
+    return strata_landing_rule_get(all->p->h->s, task, &rule) != STRATA_OK ||
+           strcmp(rule.target, target) == 0;
+}
+
 /* Leaves out what an operator has taken off a local branch. Our copy of a remote's branch may be behind, so it proves
  * no such thing. False: Git has failed. */
 static bool find_last_commit(struct fresh_check *check)
@@ -81,10 +100,7 @@ static bool find_last_commit(struct fresh_check *check)
          at = json_object_iter_next(commits, at)) {
         const char *task = json_object_iter_key(at);
         const char *commit = json_string_value(json_object_iter_value(at));
-        strata_landing_rule rule;
-        bool is_elsewhere = strata_landing_rule_get(check->p->h->s, task, &rule) == STRATA_OK &&
-                            strcmp(rule.target, check->tree.target) != 0;
-        if (is_elsewhere)
+        if (!is_of_branch(check->all, task, check->tree.target))
             continue;
 
         bool is_here = st_git_has_commit(git, commit);
@@ -135,10 +151,8 @@ static void tell(struct fresh_check *check, const char *kind, const char *text, 
 
 static int note_fix(void *fixes, const strata_task *t)
 {
-    const char *phrase = strstr(t->data, ")" ST_PHRASE_FRESH_FAILED ST_PHRASE_FIX_DATA);
-    struct st_str rest = st_str_of(t->data);
-    struct st_str target = st_take_until(&rest, ' ');
-    if (phrase != NULL && phrase == rest.p + strlen("(") + REPORT_COMMIT_SHOWN)
+    struct st_str target = fresh_fix_target(t);
+    if (target.n > 0)
         (void)json_object_set_new(fixes, t->id, json_stringn(target.p, target.n));
     return STRATA_OK;
 }
@@ -171,13 +185,8 @@ static void cancel_needless_fixes(struct fresh_checks *all)
         const char *target = json_string_value(json_object_iter_value(at));
         json_auto_t *failures = json_object();
         int code = remarks_find_fresh_failures(h->s, target, failures);
-        if (code != STRATA_OK || json_object_size(failures) > 0)
-            continue;
-
-        strata_task_change change = strata_task_no_change();
-        change.state = "cancelled";
-        change.reason = host_format(h, "%s no longer needs a fix", target);
-        (void)strata_task_update(h->s, json_object_iter_key(at), &change, 0);
+        if (code == STRATA_OK && json_object_size(failures) == 0)
+            (void)fresh_fix_cancel(h, json_object_iter_key(at), target);
     }
 }
 
@@ -251,7 +260,7 @@ static int check_commit_or_tip(struct fresh_check *check, char output[TREE_ERROR
     return later;
 }
 
-/* STRATA_BYPASS_NO_CHECK: none was due. */
+/* STRATA_BYPASS_NO_CHECK: the branch or its new commits are gone. */
 static int judge(struct fresh_check *check)
 {
     struct host *h = check->p->h;
@@ -261,11 +270,11 @@ static int judge(struct fresh_check *check)
         return STRATA_BYPASS_UNCHECKED;
     }
     if (check->commit[0] == '\0')
-        return STRATA_BYPASS_PASSES;
+        return STRATA_BYPASS_NO_CHECK;
 
     check->facts.has_fix_task = has_fix_task(check);
     if (!fresh_check_is_due(check->facts))
-        return STRATA_BYPASS_NO_CHECK;
+        return NOT_NOW;
 
     char output[TREE_ERROR_SIZE] = "the run was stopped";
     int result = check_commit_or_tip(check, output);
@@ -298,7 +307,9 @@ static int verdict_for(struct fresh_checks *all, const char *task)
     struct leader_process *p = all->p;
     ST_AUTO(tree_rules_release) struct tree_rules rules = {0};
     int code = tree_rules_read(p->h->s, task, p->settings->setup, &rules);
-    if (code == STRATA_NOT_FOUND) /* a failure outlives the archiving of its tasks */
+    bool is_retargeted = code == STRATA_OK && !is_of_branch(all, task, rules.rule.target);
+    if (code == STRATA_NOT_FOUND ||
+        is_retargeted) /* a failure outlives its tasks and their rules */
         code = tree_rules_read(p->h->s, NULL, p->settings->setup, &rules);
     if (code != STRATA_OK) {
         host_warn(p->h, "cannot tell whether task %s needs a check in a fresh worktree: %s", task,
@@ -306,7 +317,14 @@ static int verdict_for(struct fresh_checks *all, const char *task)
         return STRATA_BYPASS_UNCHECKED;
     }
     if (!rules.rule.checks || !rules.rule.lands)
-        return STRATA_BYPASS_PASSES;
+        return STRATA_BYPASS_NO_CHECK;
+    if (!rules.rule.known && json_object_get(all->notes, task) != NULL) {
+        host_warn(p->h, "cannot check task %s in a fresh worktree: %s", task,
+                  tree_rules_lack(p->h, &rules));
+        return STRATA_BYPASS_UNCHECKED;
+    }
+    if (!rules.rule.known || !is_of_branch(all, task, rules.rule.target))
+        return NOT_NOW;
 
     const char *key = host_format(p->h, "%s %016llx", rules.rule.target,
                                   (unsigned long long)tree_rules_mark(&rules));
@@ -349,9 +367,9 @@ static bool find_commits(struct fresh_checks *all)
         return land_trouble(&all->git, "%s", strata_last_error(s)->message);
     for (void *at = json_object_iter(all->failures); at != NULL;
          at = json_object_iter_next(all->failures, at)) {
-        char commit[ST_OBJECT_ID_SIZE] = "unknown";
-        (void)sscanf(json_string_value(json_object_iter_value(at)), "%*s (%40[0-9a-f]", commit);
-        all->commits = out_json_set(all->commits, json_object_iter_key(at), json_string(commit));
+        struct fresh_failure failure = remark_failure_of(json_object_iter_value(at));
+        all->commits =
+            out_json_set(all->commits, json_object_iter_key(at), json_string(failure.commit));
     }
     return true;
 }
@@ -369,8 +387,8 @@ static bool check_all(struct fresh_checks *all)
          at = json_object_iter_next(all->commits, at)) {
         const char *task = json_object_iter_key(at);
         int verdict = verdict_for(all, task);
-        have_passed &= verdict == STRATA_BYPASS_PASSES || verdict == STRATA_BYPASS_NO_CHECK;
-        if (verdict != STRATA_BYPASS_PASSES && verdict != STRATA_BYPASS_FAILS)
+        have_passed &= verdict != STRATA_BYPASS_FAILS && verdict != STRATA_BYPASS_UNCHECKED;
+        if (verdict == STRATA_BYPASS_UNCHECKED || verdict == NOT_NOW)
             continue;
 
         remark_write(all->p->h->s, task, REMARK_FRESH_UNKNOWN, NULL);
@@ -384,6 +402,40 @@ static bool check_all(struct fresh_checks *all)
 
     cancel_needless_fixes(all);
     return have_passed;
+}
+
+bool leader_failed_branch_has_moved(struct leader_process *p, bool (*goes_on)(void *arg))
+{
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    if (now_ms < p->watch_due_ms || !p->settings->is_run || !p->leader->settings.has_trees)
+        return false;
+
+    ST_AUTO(tree_caller_release) struct tree_caller caller = {.goes_on = goes_on};
+    json_auto_t *all = json_object();
+    json_auto_t *seen = json_object();
+    uint64_t before = p->unchecked_tips;
+    p->unchecked_tips = 0;
+    p->watch_due_ms = now_ms + WATCH_MS;
+    (void)remarks_find_fresh_failures(p->h->s, NULL, all);
+    for (void *at = json_object_iter(all); at != NULL; at = json_object_iter_next(all, at)) {
+        struct fresh_failure failure = remark_failure_of(json_object_iter_value(at));
+        if (json_object_get(seen, failure.target) != NULL)
+            continue;
+
+        (void)json_object_set_new(seen, failure.target, json_true());
+        struct st_git *git = tree_git_in(&caller, p->trees.root);
+        struct st_git_target target;
+        (void)st_git_target_find(git, failure.target, &target);
+        if (target.remote[0] != '\0')
+            p->watch_due_ms = now_ms + WATCH_REMOTE_MS;
+
+        char tip[ST_OBJECT_ID_SIZE];
+        bool has_tip =
+            st_git_target_fetch(git, &target) == ST_OK && st_git_resolve(git, target.ref, tip);
+        if (has_tip && !st_text_starts(st_str_of(tip), failure.commit))
+            p->unchecked_tips += st_checksum(tip, strlen(tip));
+    }
+    return p->unchecked_tips != 0 && p->unchecked_tips != before;
 }
 
 void leader_check_afresh(struct leader_process *p, bool (*goes_on)(void *arg))

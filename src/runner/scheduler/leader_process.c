@@ -227,16 +227,16 @@ static void check_afresh_if_idle(struct leader_process *p)
     uint64_t now_ms = st_clock_ms(ST_CLOCK_AWAKE);
     if (has_job_in(p, JOB_BUSY) || (p->lander.runs && !p->lander_is_idle))
         p->busy_ms = now_ms;
-    if (p->is_checked_afresh || now_ms - p->busy_ms < IDLE_BEFORE_CHECK_MS ||
-        has_job_in(p, JOB_ASKED))
+    if (now_ms - p->busy_ms < IDLE_BEFORE_CHECK_MS || has_job_in(p, JOB_ASKED))
         return;
 
+    if (leader_failed_branch_has_moved(p, is_not_urged_to_end) || !p->is_checked_afresh)
+        leader_check_afresh(p, is_not_urged_to_end);
     p->is_checked_afresh = true;
-    leader_check_afresh(p, is_not_urged_to_end);
 }
 
-/* While a failure stands, each build is cold, and an agent may be paid for a fix. So a run that has more to do looks
- * for a pass at its start, and after each landing. */
+/* While a failure stands, each build is cold. So a run that has more to do looks for a pass at its start,
+ * and after each landing. */
 static void check_afresh_if_failed(struct leader_process *p)
 {
     json_auto_t *failures = json_object();

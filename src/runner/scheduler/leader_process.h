@@ -35,10 +35,12 @@ struct leader_process {
     struct run_lander tidier;
     json_t *untidy; /* its keys are the tasks that wait for the tidier */
     bool is_closing;
-    uint64_t busy_ms;       /* under --follow: when a job or the merge queue last had work */
-    bool is_checked_afresh; /* since the last landing */
-    bool has_sought_fix;    /* likewise */
-    bool has_failed_afresh; /* the last time, or the check could not run */
+    uint64_t busy_ms;        /* under --follow: when a job or the merge queue last had work */
+    bool is_checked_afresh;  /* since the last landing */
+    bool has_sought_fix;     /* likewise */
+    bool has_failed_afresh;  /* the last time, or the check could not run */
+    uint64_t watch_due_ms;   /* the next look at the branches that have failed */
+    uint64_t unchecked_tips; /* a checksum of those that had moved at the last look */
 
     struct job_report report; /* the last one */
     struct leader_words words;
@@ -75,6 +77,8 @@ struct run_ending leader_ending(const struct leader_process *p, int signal_numbe
 /* For `run`: checks each target branch in a fresh worktree, if that is due (fresh_verdict.h). It stops when
  * goes_on(NULL) is false. */
 void leader_check_afresh(struct leader_process *p, bool (*goes_on)(void *arg));
+/* True once for each new tip of a branch whose failure stands. It looks only every few seconds. */
+bool leader_failed_branch_has_moved(struct leader_process *p, bool (*goes_on)(void *arg));
 
 /* --- leader_tidying.c ------------------------------------------------------------------------- */
 

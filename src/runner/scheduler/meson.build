@@ -1,6 +1,7 @@
 program_sources += files(
   'attempt_verdict.c',
   'conversation_costs.c',
+  'fresh_fix.c',
   'fresh_verdict.c',
   'job_process.c',
   'lander_process.c',

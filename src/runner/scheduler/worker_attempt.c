@@ -5,6 +5,7 @@
 #include "base/util/alloc.h"
 #include "runner/host/retrying.h"
 #include "runner/merge_queue/forge_scripts.h"
+#include "runner/scheduler/fresh_fix.h"
 #include "runner/scheduler/worker_agent.h"
 #include "runner/worktrees/failing_target.h"
 
@@ -370,6 +371,14 @@ static int enter_and_run(struct worker *w, const char *commit)
     ST_AUTO(st_buf_release) struct st_buf advice = {.alloc = st_alloc_libc()};
     if (!work_enter_tree(w, commit, &advice))
         return work_conclude_unprepared(w);
+
+    bool is_cancelled = false;
+    if (a->tree.is_locked && !a->is_review && !fresh_fix_confirm(&a->tree, &is_cancelled))
+        return work_conclude_unprepared(w);
+    if (is_cancelled) {
+        work_show(w, RUN_NOTE, "cancelled, since its target branch no longer needs a fix");
+        return 0;
+    }
 
     out_need_memory(!advice.failed);
     ST_AUTO(st_buf_release) struct st_buf input = {.alloc = st_alloc_libc()};

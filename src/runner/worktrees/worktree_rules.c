@@ -92,7 +92,7 @@ int tree_rules_read(strata *s, const char *task, const char *run_setup, struct t
 
     json_auto_t *failures = json_object();
     code = remarks_find_fresh_failures(s, rules->rule.target, failures);
-    rules->is_cold = json_object_size(failures) > 0;
+    rules->is_cold = rules->rule.checks && json_object_size(failures) > 0;
     rules->reuses_trees &= !rules->is_cold;
     if (code != STRATA_OK || task == NULL || rules->from[0] == '\0')
         return code;

@@ -98,7 +98,7 @@ teardown() {
 
     hasnt "$(strata report)" "an agent asks"
     try 0 pending --json
-    json '.data.cases[0] | (.title | startswith("Strata asks")) and (.answers | map(.label)) == ["Approve", "Cancel the task"]'
+    json '.data.cases[0] | (.title | startswith("Strata asks")) and (.answers | map(.name)) == ["answer", "cancel"]'
 }
 
 @test "after a cancel, only another commit that fails asks again" {
@@ -140,6 +140,78 @@ teardown() {
     night_ends_with 130
     states_are done,asking
     rm "$TOP/down"
+    next_run_succeeds
+}
+
+@test "a run in a moved folder, which lacks the rule, closes nothing" {
+    break_main
+    mv ../work ../moved
+    cd "$TOP/moved"
+    night 1
+    states_are done,asking
+    stale_build_rule --land main
+    fix_by_hand
+    next_run_succeeds
+}
+
+@test "a removed branch, another target and a removed check are no pass, and no dead end" {
+    break_main
+    git branch -m trunk
+    fix_by_hand
+    night 2
+    person 0 rules --land trunk
+    night 1
+    git branch -m main
+    person 0 rules --land main --check 0
+    night 1
+    states_are done,asking
+
+    strata cancel 2
+    strata add -q Note
+    night 0
+    strata add -q Note
+    night 0
+    grep -x 4 "$TOP/reused"
+}
+
+@test "a run that follows closes the question after a fix by hand" {
+    break_main
+    start_night --follow
+    until grep -q "checking main" "$TOP/log"; do kill -0 "$NIGHT"; sleep 0.05; done
+    fix_by_hand
+    eventually states_are done,cancelled
+}
+
+@test "a fix by hand during a run starts no agent" {
+    break_main
+    strata add -q Wait
+    agent 'until [ -e "$TOP/go" ]; do sleep 0.05; done; "$S" done "$T" --no-code >&2'
+    start_night --jobs 1
+    eventually has_run 2
+    fix_by_hand
+    strata reply 2 yes
+    touch "$TOP/go"
+    night_ends_with 0
+    states_are done,cancelled,done
+    has_run 2
+}
+
+@test "a yes still counts after a commit that is no fix" {
+    break_main
+    git commit -q --allow-empty -m "no fix"
+    strata reply 2 yes
+    strata work --trees --wait 0 -- "$TOP/agent"
+    has_run 2
+}
+
+@test "no agent starts for the fix while a new commit cannot be checked" {
+    break_main
+    fix_by_hand
+    person 0 rules --check 'exit 75'
+    strata reply 2 yes
+    night 1 --attempts 1
+    has_run 1
+    stale_build_rule
     next_run_succeeds
 }
 
