@@ -170,10 +170,15 @@ static void op_show_text(struct action_call *call, FILE *f)
 
     if (out_result_is_cut(operation))
         say_line(f, OUT_RESULT_CUT ":");
-    if (operation->result_size > 0)
+    struct st_once_result ran;
+    if (out_once_result(operation, &ran)) {
+        ledger_put_output(f, ran.out);
+        ledger_put_output(f, ran.err);
+    } else if (operation->result_size > 0) {
         ledger_put_output(f, (struct st_str){operation->result, operation->result_size});
-    else
+    } else {
         put_last_lines(f, json_object_get(call->result, "output"));
+    }
     if (out_result_is_cut(operation) && job.text[0] != '\0')
         say_line(f, "[cut here; the log of %s has the end]", out_json_get(call->result, "job"));
 }

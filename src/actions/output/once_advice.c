@@ -69,7 +69,8 @@ struct once_advice once_advice(const char *key, const strata_op_answer *answer)
     case STRATA_OP_PRUNED:
         st_format_whole(a.state, sizeof a.state,
                         "%s was used before, and its result has been pruned", key);
-        a.next = "do not use another key for the same action; only an operator can allow a retry";
+        a.next = "this key can never run again; do not use another key for the same action, unless "
+                 "an operator tells you to";
         break;
     case STRATA_OP_ENDED:
         st_format_whole(a.state, sizeof a.state, "%s has %s%s%.600s; nothing happened; %s", key,

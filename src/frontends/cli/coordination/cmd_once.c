@@ -199,7 +199,9 @@ static int replay(struct once *o, const strata_operation *op)
     }
     /* Scripts take one line of standard error for the note, and the rest for the command's. */
     const char *failed = "";
-    if (k.exit != 0)
+    if (k.exit != 0 && cli_given(o->c, &opt_nothing_on))
+        failed = cli_format(o->c, "; %s", once_again(o->key).text);
+    else if (k.exit != 0)
         failed =
             cli_format(o->c,
                        "; if that exit code means that nothing happened, `--nothing-happened-on %d "
