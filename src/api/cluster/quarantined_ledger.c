@@ -9,6 +9,8 @@
 
 #include "api/coordination/operations.h"
 #include "base/os/file_replace.h"
+#include "engine/core/ephemeral.h"
+#include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/rules/description.h"
 
 /* If the process dies between a start and its end, the operation is in doubt after this time. */
@@ -79,17 +81,20 @@ static bool may_have_had_effect(const struct st_operation *o)
 static enum knowledge knowledge_of(const struct ledger_pair *x, const struct st_operation *here,
                                    const struct st_operation *there)
 {
-    if (here->runs > there->runs)
-        return KNOWS_ALL; /* a person has asked for another run */
-
     bool has_same_start = there->started_ms != 0 && here->incarnation == there->started_ms;
     bool is_restored = has_same_start || st_str_equal(here->holder, st_str_of(x->name));
-    bool same_grant = here->runs == there->runs && (here->token == there->token || is_restored);
+    bool same_grant = is_restored || (here->runs == there->runs && here->token == there->token);
     bool ended_only_there =
         there->state == ST_OPERATION_COMMITTED && here->state == ST_OPERATION_IN_DOUBT;
     if (same_grant && ended_only_there)
         return LACKS_RESULT;
-    if (is_restored)
+
+    /* Each ledger counts its own runs. So only a run that was asked for later can follow that start. */
+    bool has_next_run = here->runs > there->runs && here->proposed_ms >= there->started_ms;
+    bool ended_only_here = same_grant && here->started_ms == there->started_ms &&
+                           here->state == ST_OPERATION_FAILED &&
+                           there->state != ST_OPERATION_COMMITTED;
+    if (is_restored || has_next_run || ended_only_here)
         return KNOWS_ALL;
     if (here->runs < there->runs || !may_have_had_effect(here))
         return LACKS_START;
@@ -118,6 +123,8 @@ static enum st_code compare(const struct ledger_pair *x, const struct st_operati
 
     *here = (struct st_operation){.state = ST_OPERATION_NONE};
     code = st_pruned_read(rules, there->key, &state, &ended_ms);
+    if (code == ST_OK && state != ST_OPERATION_COMMITTED && there->started_ms > ended_ms)
+        *out = HAS_ANOTHER_START;
     if (code != ST_NOT_FOUND)
         return code;
     *out = LACKS_START;
@@ -173,13 +180,15 @@ static enum st_code visit_if_lost_pruned(void *arg, struct st_str row, struct st
     struct st_operation there = {.key = st_str_of(lost.key)};
     enum st_code code =
         st_pruned_read(st_ledger_rules(x->aside), there.key, &there.state, &lost.started_ms);
+    there.started_ms = lost.started_ms;
     if (code == ST_OK)
         code = compare(x, &there, &here, &known);
     if (code != ST_OK || there.state != ST_OPERATION_COMMITTED)
         return code;
 
     bool is_unstarted = here.state != ST_OPERATION_NONE && here.token == 0;
-    if (known == LACKS_START || is_unstarted)
+    bool is_pruned_failure = here.state == ST_OPERATION_NONE && known == HAS_ANOTHER_START;
+    if (known == LACKS_START || is_unstarted || is_pruned_failure)
         x->result = x->visit(x->arg, &lost);
     return x->result != 0 ? ST_SCAN_STOP : ST_OK;
 }
@@ -212,11 +221,18 @@ int st_quarantined_each(strata *s, const char *name,
 struct lost_run {
     struct st_operation there, here;
     struct st_description about;
+    struct st_grant_note grant; /* it names a job only if that may still run */
     struct st_str person, executor;
 };
 
-/* The key may be unknown, proposed, or in doubt without a grant. The ledger refuses the commands that
- * do not fit, and as they are one entry, no caller gets the grant in between. *token 0: no start. */
+static bool has_ended_without_effect(const struct st_operation *o)
+{
+    return o->state == ST_OPERATION_FAILED || o->state == ST_OPERATION_EXPIRED;
+}
+
+/* The key may be unknown, proposed, ended without an effect, or in doubt without a grant. The ledger
+ * refuses the commands that do not fit, and as they are one entry, no caller gets the grant in between.
+ * *token 0: no start. */
 static int record_start(strata *s, const struct lost_run *run, uint64_t *token)
 {
     const struct st_operation *there = &run->there;
@@ -227,13 +243,17 @@ static int record_start(strata *s, const struct lost_run *run, uint64_t *token)
                            .valid_until_ms = there->valid_until_ms,
                            .needs_approval = there->needs_approval,
                            .kind = ST_CMD_PROPOSE};
+    struct st_str evidence = ST_STR("a ledger in quarantine has its start");
+    if (has_ended_without_effect(&run->here))
+        c = (struct st_command){
+            .kind = ST_CMD_AGAIN, .key = there->key, .person = run->person, .evidence = evidence};
     st_request_add(&r, c);
 
     c = (struct st_command){.kind = ST_CMD_SETTLE,
                             .key = there->key,
                             .outcome = ST_OUTCOME_RETRY,
                             .person = run->person,
-                            .evidence = ST_STR("a ledger in quarantine has its start"),
+                            .evidence = evidence,
                             .quiescent = true};
     st_request_add(&r, c);
     st_request_add(
@@ -251,8 +271,14 @@ static int record_start(strata *s, const struct lost_run *run, uint64_t *token)
                                     .task = run->about.task});
     st_request_add(&r, (struct st_command){.kind = ST_CMD_START, .key = there->key});
 
+    bool names_job = run->grant.job[0] != '\0' && !st_replica_is_ephemeral(s->log.identity.replica);
+    if (names_job)
+        st_ledger_set_job(s->ledger, run->grant.job, 0);
     int code = st_lib_ledger_code(s, st_ledger_submit(s->ledger, run->executor, there->started_ms,
                                                       r.commands, r.count, r.results));
+    if (names_job)
+        st_ledger_set_job(s->ledger, "", 0);
+
     const struct st_ledger_result *start = &r.results[r.count - 1];
     *token = code == STRATA_OK && start->verdict == ST_VERDICT_DONE ? start->token : 0;
     return code;
@@ -281,7 +307,8 @@ static bool has_room_for_start(const struct lost_run *run)
     bool same_command =
         memcmp(here->parameters, run->there.parameters, sizeof here->parameters) == 0;
     bool never_granted = here->state == ST_OPERATION_IN_DOUBT && here->token == 0;
-    return same_command && (here->state == ST_OPERATION_PROPOSED || never_granted);
+    bool is_free = here->state == ST_OPERATION_PROPOSED || has_ended_without_effect(here);
+    return same_command && (is_free || never_granted);
 }
 
 /* Each read of a ledger ends the loans of the read before it, so the texts go into the arena. */
@@ -295,6 +322,15 @@ static enum st_code read_run(struct ledger_pair *x, struct st_str key, struct lo
         return code;
     if (!st_lib_keep(s, &run->there.result))
         return ST_NO_MEMORY;
+
+    const struct st_operation *there = &run->there;
+    bool may_run = there->state == ST_OPERATION_EXECUTING ||
+                   (there->state == ST_OPERATION_IN_DOUBT && there->run != 0);
+    if (may_run && st_machine_is_ephemeral(there->machine)) {
+        (void)st_grant_note_read(x->aside, ST_LEASE_NONE, key, there->token, &run->grant);
+        if (run->grant.job[0] == '\0')
+            strcpy(run->grant.job, ST_EPHEMERAL_NAME);
+    }
 
     code = st_description_read(rules, key, &run->about);
     return code == ST_NOT_FOUND ? ST_OK : code;

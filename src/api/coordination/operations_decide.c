@@ -82,8 +82,9 @@ static bool is_open_in_other_job(strata *s, const struct st_operation *o)
 {
     bool is_open = o->state == ST_OPERATION_GRANTED || o->state == ST_OPERATION_EXECUTING ||
                    o->state == ST_OPERATION_IN_DOUBT;
-    return is_open && o->token != 0 && st_machine_is_ephemeral(o->machine) &&
-           !st_ledger_is_own(s->ledger, o->machine);
+    bool is_this_job =
+        st_machine_is_ephemeral(o->machine) && st_ledger_is_own(s->ledger, o->machine);
+    return is_open && !is_this_job && st_operation_job(s, o->key.p).name[0] != '\0';
 }
 
 bool st_operation_awaits_job(strata *s, const char *key)

@@ -102,11 +102,16 @@ static struct st_job_evidence job_of(strata *s, const struct st_lease *grant)
 {
     struct st_job_evidence job = {0};
     struct st_grant_note note;
-    if (grant->token == 0 || !st_machine_is_ephemeral(grant->machine))
+    if (grant->token == 0)
         return job;
 
     (void)st_grant_note_read(s->ledger, grant->kind, grant->name, grant->token, &note);
-    strcpy(job.name, note.job[0] != '\0' ? note.job : ST_EPHEMERAL_NAME);
+    strcpy(job.name, note.job);
+    if (!st_machine_is_ephemeral(grant->machine))
+        return job; /* it has a name if a recovery has restored a job's start */
+
+    if (job.name[0] == '\0')
+        strcpy(job.name, ST_EPHEMERAL_NAME);
     uint64_t next_s = st_git_ledger_job(s->ledger, grant->machine).pushed_s;
     job.pushed_ms = next_s > 0 ? (next_s - 1) * 1000 : 0;
     return job;

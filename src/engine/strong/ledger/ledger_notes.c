@@ -124,9 +124,11 @@ enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint6
         return code;
 
     struct st_grant_note note;
-    if (st_command_names_job(c) && st_machine_is_ephemeral(s->rules.machine)) {
+    if (st_command_names_job(c)) {
         note = (struct st_grant_note){.token = result->token, .run = c->run};
         st_tag_read_job(s, e, note.job);
+        if (note.job[0] == '\0' && !st_machine_is_ephemeral(s->rules.machine))
+            return ST_OK;
     } else if (c->kind == ST_CMD_RUN_ENDED && c->person.n > 0) {
         code = st_grant_note_read(s, ST_LEASE_NONE, c->key, c->token, &note);
         note.off_position = position;
@@ -139,14 +141,19 @@ enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint6
 enum st_code st_job_restore_run(struct st_ledger *s, struct st_operation *o)
 {
     bool has_ended = o->state == ST_OPERATION_IN_DOUBT && o->run == 0;
-    if (!has_ended || !st_machine_is_ephemeral(o->machine))
+    if (!has_ended)
         return ST_OK;
 
     struct st_grant_note note;
     enum st_code code = st_grant_note_read(s, ST_LEASE_NONE, o->key, o->token, &note);
     if (code == ST_OK) /* its texts were only lent */
         code = st_operation_read(&s->rules, o->key, o);
-    if (code != ST_OK || note.off_position == 0)
+
+    /* A replica has restored this start for a job. So only an operator can say that the run is over. */
+    bool is_of_job = st_machine_is_ephemeral(o->machine);
+    if (!is_of_job && note.job[0] != '\0' && note.off_position == 0)
+        o->run = UNKNOWN_RUN;
+    if (code != ST_OK || !is_of_job || note.off_position == 0)
         return code;
 
     bool has_pushed = !st_ledger_is_own(s, o->machine) &&
