@@ -404,7 +404,9 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
     if (code == STRATA_CONFLICT && reason != NULL)
         return st_lib_hint(
             s, "this replica cannot merge the records there; give the remote the URL of a new, "
-               "empty repository, and repeat this; the old one keeps its records");
+               "empty repository, and repeat this; the old one keeps its records; to stay in this "
+               "repository, see \"Two versions of the jobs' records\" in "
+               "docs/reference/git-ledger.md");
     if (code == STRATA_OK && st_ledger_consent_check(s, sync.remote, NULL, &fault) != ST_OK)
         code = st_lib_fault(s, &fault);
     if (code == STRATA_OK)

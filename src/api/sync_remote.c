@@ -288,6 +288,9 @@ static int receive(struct round *r)
             return s->error.code;
         st_lib_take_names(s, stage);
     }
+    if (st_sync_check_lanes(&r->y) != ST_OK)
+        return sync_fault(r);
+
     for (size_t i = 0; i < r->y.ref_count; i++)
         if (r->y.refs[i].manifest.name[0] != '\0' && !r->y.refs[i].refused)
             st_lib_add_name(s, r->y.refs[i].replica, r->y.refs[i].manifest.name);

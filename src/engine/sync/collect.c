@@ -5,6 +5,8 @@
  */
 #include "engine/sync/sync_internal.h"
 
+#include "engine/core/ephemeral.h"
+
 #include <inttypes.h>
 #include <stdio.h>
 
@@ -164,6 +166,46 @@ enum st_code st_sync_collect(struct st_sync *y)
 enum st_code st_sync_stage(struct st_sync *y, char out[ST_PATH_SIZE])
 {
     return st_path(&y->fault, out, y->dir, st_sync_stage_name(y), "main");
+}
+
+/* --- lanes ------------------------------------------------------------------------------------ */
+
+/* A write to a lane is a whole segment. So if the log has the start of a piece, it must have that end. */
+static enum st_code check_lanes_of(struct st_sync *y, const struct st_remote_ref *ref,
+                                   const struct st_vector *context)
+{
+    struct st_writer checked = {0};
+    enum st_code code = ST_OK;
+    bool is_same = true;
+    for (size_t i = ref->catalog.piece_count; code == ST_OK && is_same && i > 0; i--) {
+        const struct st_piece *p = &ref->catalog.pieces[i - 1];
+        bool is_common = p->first <= st_vector_get(context, p->writer);
+        if (st_writer_is_lane(p->writer) && is_common &&
+            st_writer_compare(p->writer, checked) != 0) {
+            checked = p->writer;
+            code = st_sync_has(y, p, &is_same);
+        }
+    }
+    if (code != ST_OK || is_same)
+        return code;
+
+    st_fail(&y->fault, ST_CONFLICT,
+            "the records of CI jobs have two versions, as after a restore of the remote: this "
+            "clone has one, and the replica %.60s has the other, in " ST_REF_PREFIX "%s",
+            ref->manifest.name, st_ref_name(ref->replica, ref->generation).text);
+    return st_hint(&y->fault, "the version of the replica that recovers the ledger counts; an "
+                              "operator replaces each clone that has the other, and removes its "
+                              "ref from the remote (docs/reference/git-ledger.md has the steps)");
+}
+
+/* A version vector cannot tell two versions apart, so a new clone would take either without notice. */
+enum st_code st_sync_check_lanes(struct st_sync *y)
+{
+    ST_AUTO(st_vector_release) struct st_vector context = {.alloc = y->log->alloc};
+    enum st_code code = st_sync_log_code(y, st_log_context(y->log, &context));
+    for (size_t i = 0; code == ST_OK && i < y->ref_count; i++)
+        code = check_lanes_of(y, &y->refs[i], &context);
+    return code;
 }
 
 /* --- the ledger ------------------------------------------------------------------------------- */

@@ -214,6 +214,8 @@ enum st_code st_sync_look_fetched(struct st_sync *y, const char *space);
 /* References that cannot be used are refused one by one (y->refusals); ST_CONFLICT: the remote
  * carries another workspace and none of ours. */
 enum st_code st_sync_collect(struct st_sync *y);
+/* After the records are received. ST_CONFLICT: a ref has another version of a lane than the log. */
+enum st_code st_sync_check_lanes(struct st_sync *y);
 /* Where st_sync_collect() laid out what is new. */
 enum st_code st_sync_stage(struct st_sync *y, char out[ST_PATH_SIZE]);
 /* Lays out and verifies the whole ledger of a reference, as in a state directory. Replaces all that

@@ -84,6 +84,7 @@ struct st_git_engine {
 
     /* Of this turn. */
     const struct st_git_fetched *fetched; /* it stands in for the turn's fetch; may be NULL */
+    bool has_unusable_parcel;             /* since the last st_git_records_unpack_all() began */
     struct st_git_remote remote;          /* see st_git_remote_load() */
     char remote_name[sizeof((struct st_shared_settings *)0)->remote];
 
@@ -246,6 +247,8 @@ enum st_code st_git_records_ask_for_sync(struct st_git_engine *g, enum st_git_sy
 enum st_code st_git_records_fault(struct st_git_engine *g, enum st_code code);
 /* Whether `ends` names records that are neither here nor in `excused`. */
 bool st_git_records_lack(struct st_git_engine *g, struct st_str ends, struct st_str excused);
+/* For a job, after a sync. Fails if it still lacks writes that the tip names. */
+enum st_code st_git_records_check_job(struct st_git_engine *g);
 
 /* --- git_queue.c ------------------------------------------------------------------------------- */
 

@@ -339,13 +339,15 @@ static enum st_code take_news(struct git_arrival *in)
 
     struct st_git_cursor *c = &g->cursor;
     if (!c->owes_sync) {
-        c->owes_sync = st_git_records_lack(g, last.ends, st_buf_str(&g->ends));
+        c->owes_sync =
+            g->has_unusable_parcel || st_git_records_lack(g, last.ends, st_buf_str(&g->ends));
         memcpy(c->unpacked, c->tip, sizeof c->unpacked);
     }
     return move_cursor(g, in->tip, &last, in->is_behind);
 }
 
-/* What a sync has not brought, another would not bring either. So that is no longer owed. */
+/* What a sync has not brought, another would not bring either. So a lasting replica goes on without
+ * it. Nobody watches a job, so that fails instead. */
 static enum st_code unpack_after_sync(struct git_arrival *in)
 {
     struct st_git_engine *g = in->g;
@@ -353,7 +355,10 @@ static enum st_code unpack_after_sync(struct git_arrival *in)
     if (code == ST_OK)
         code = st_git_records_unpack_all(g, st_buf_str(&in->commits));
 
-    g->cursor.owes_sync = st_git_records_lack(g, st_buf_str(&g->ends), st_buf_str(&g->synced_ends));
+    bool has_news = st_git_records_lack(g, st_buf_str(&g->ends), st_buf_str(&g->synced_ends));
+    if (code == ST_OK && !has_news && st_git_is_ephemeral(g))
+        code = st_git_records_check_job(g);
+    g->cursor.owes_sync = has_news || code != ST_OK;
     return code;
 }
 

@@ -7,6 +7,7 @@
 #include "engine/strong/ledger/git_engine.h"
 
 #include "base/os/file_replace.h"
+#include "engine/core/ephemeral.h"
 #include "engine/store/log/log_receive.h"
 #include "engine/store/log/log_search.h"
 #include "engine/store/log/parcel.h"
@@ -263,8 +264,9 @@ enum st_code st_git_records_unpack(struct st_git_engine *g, struct st_str parcel
     log->receive_op = NULL;
     g->got_records |= received.records > 0;
 
-    /* A sync repairs or reports a fork, and the missing records lead to one. */
+    /* A sync repairs or reports a fork. */
     bool is_unusable = code == ST_CONFLICT || code == ST_DAMAGED;
+    g->has_unusable_parcel |= is_unusable;
     return is_unusable ? ST_OK : st_git_records_fault(g, code);
 }
 
@@ -289,17 +291,27 @@ static enum st_code join_or_unpack(struct st_git_engine *g, struct st_parcel_joi
     return st_git_records_unpack(g, parcel);
 }
 
-enum st_code st_git_records_unpack_all(struct st_git_engine *g, struct st_str commits)
+static enum st_code unpack_batches(struct st_git_engine *g, struct st_str commits, bool joins)
 {
     ST_AUTO(st_parcel_join_release) struct st_parcel_join join = {0};
     enum st_code code = ST_OK;
     while (code == ST_OK && commits.n > 0) {
         struct st_git_batch batch;
         code = st_ledger_ref_read(g, st_take_until(&commits, '\n'), &batch);
-        if (code == ST_OK)
+        if (code == ST_OK && joins)
             code = join_or_unpack(g, &join, batch.parcel);
+        else if (code == ST_OK)
+            code = st_git_records_unpack(g, batch.parcel);
     }
     return code == ST_OK ? unpack_joined(g, &join) : code;
+}
+
+/* One unusable parcel spoils all that are joined with it. So then each goes alone. */
+enum st_code st_git_records_unpack_all(struct st_git_engine *g, struct st_str commits)
+{
+    g->has_unusable_parcel = false;
+    enum st_code code = unpack_batches(g, commits, true);
+    return code == ST_OK && g->has_unusable_parcel ? unpack_batches(g, commits, false) : code;
 }
 
 bool st_git_records_lack(struct st_git_engine *g, struct st_str ends, struct st_str excused)
@@ -309,4 +321,27 @@ bool st_git_records_lack(struct st_git_engine *g, struct st_str ends, struct st_
     ends_join(&expected, excused);
     (void)st_log_context(g->file->records, &expected.all); /* after a failure, the sync says why */
     return !st_vector_within(&named.all, &expected.all);
+}
+
+/* A sync leaves out a replica's last records if they only say "seen". So unless a parcel was lost, only a
+ * lane shows that writes are missing. */
+enum st_code st_git_records_check_job(struct st_git_engine *g)
+{
+    ST_AUTO(st_vector_release) struct st_vector named = st_git_records_sent(g);
+    ST_AUTO(st_vector_release) struct st_vector context = {.alloc = st_alloc_libc()};
+    enum st_code code = st_git_records_fault(g, st_log_context(g->file->records, &context));
+    for (size_t i = 0; code == ST_OK && i < named.count; i++) {
+        struct st_dot end = {named.entries[i].writer, named.entries[i].counter};
+        bool is_needed = g->has_unusable_parcel || st_writer_is_lane(end.writer);
+        if (!is_needed || st_vector_has(&context, end))
+            continue;
+
+        st_fail(g->fault, ST_UNAVAILABLE,
+                "the ledger on %.100s names records that this job cannot get, so it could act on "
+                "old facts",
+                g->settings.remote);
+        code = st_hint(g->fault, "run `strata sync` in the lasting clones, which sends those "
+                                 "records or says why not; then rerun the job");
+    }
+    return code;
 }
