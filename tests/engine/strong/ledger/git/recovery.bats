@@ -140,6 +140,134 @@ quarantined() { # quarantined PREFIX
     has "$(strata pending)" "tuesday: pruned"
 }
 
+# `b` has received the version of the jobs' records that `a` lacks.
+fork_lane() { # fork_lane [COMMAND that the later job runs]
+    clone b
+    restore_hub
+    "$@"
+    on b
+    try 0 op list
+}
+
+@test "a recovery is refused while a ref has another version of the jobs' records, and a job fails too" {
+    local ref
+    fork_lane
+    try 0 sync
+    on a
+    try 3 sync
+    on tuesday
+    effect 116 other
+    on a
+    move_ledger 3 --force --reason restored
+    has "$output" "the replica b has the other"
+    ref=$(grep -o 'refs/strata/[0-9a-f]*' <<<"$output")
+    git push -q origin --delete "$ref"
+    recover
+    job wednesday --ephemeral
+    has_tuesday
+
+    git -C "$TOP/b" push -q origin "$ref"
+    git clone -q "$TOP/hub" "$TOP/thursday"
+    on thursday
+    try 3 init --ephemeral
+    has "$stderr" "two versions"
+}
+
+@test "after a recovery, a replica cannot send another version of the jobs' records" {
+    local before
+    fork_lane strata fact set -q staging commit tuesday
+    on a
+    recover
+    before=$(git ls-remote origin)
+    on b
+    strata fact set -q x y z
+    effect 116 other
+    effect 116 other
+    try 3 sync
+    has "$stderr" "two versions"
+    same "$(git ls-remote origin)" "$before"
+}
+
+@test "a job fails if it cannot get the records that the ledger names" {
+    clone b
+    strata fact set -q x y z
+    try 0 sync
+    job monday --ephemeral
+    strata fact set -q production commit monday
+    effect 0 monday
+    on a
+    try 0 sync
+    archive_all
+    try 0 sync
+    git -C "$TOP/hub" for-each-ref --format='delete %(refname)' 'refs/strata/[0-9a-f]*' |
+        grep -vF "$(git -C "$TOP/b" for-each-ref --format='%(refname)' refs/strata)" |
+        git -C "$TOP/hub" update-ref --stdin
+    git clone -q "$TOP/hub" "$TOP/tuesday"
+    on tuesday
+    try 6 init --ephemeral
+    has "$stderr" "this job cannot get"
+    on a
+    try 0 sync
+    job wednesday --ephemeral
+    same "$(strata fact get production commit)" monday
+}
+
+deploy() { # deploy STATUS KEY: the command exits with $CODE
+    try "$1" once --key "$2" --nothing-happened-on 75 --retry 0 -- \
+        sh -c '[ "$CODE" != 0 ] || echo deployed | tee -a "$EFFECTS"; exit "$CODE"'
+}
+
+fail_without_effect() {
+    for key in once twice twice never; do
+        CODE=75 deploy 75 "$key"
+    done
+}
+
+@test "a recovery keeps a success that follows lost runs without an effect" {
+    restore_hub fail_without_effect
+    export CODE=0
+    deploy 0 once
+    deploy 0 twice
+    on a
+    recover
+    hasnt "$(strata quarantine list -q)" strong
+    deploy 0 once
+    deploy 0 twice
+    same "$(grep -c deployed "$EFFECTS")" 2
+
+    person 0 coordinator clear --evidence checked
+    deploy 113 never
+    has "$stderr" "strata op again never"
+    person 0 op again never --reason checked
+    deploy 0 never
+}
+
+@test "a recovered operation names its job, and waits for the word that it is gone" {
+    restore_hub
+    run strata once --key deploy -- sh -c 'kill -9 $PPID'
+    on a
+    recover
+    has "$(strata op show deploy)" "CI job: tuesday"
+    has "$(strata pending)" "it may still run"
+    person 6 op settle deploy --outcome retry --evidence checked
+    has "$output" "may still run in the CI job tuesday"
+    try 117 once --key deploy --wait 1s -- sh -c 'kill -9 $PPID'
+    person 0 op machine-off deploy --evidence cancelled
+    person 0 op settle deploy --outcome retry --evidence checked
+}
+
+@test "the advice for a saved failure fits the caller's options, and for a pruned key promises no retry" {
+    CODE=1 deploy 1 broken
+    deploy 1 broken
+    has "$stderr" "strata op again broken"
+    hasnt "$stderr" --nothing-happened-on
+    hasnt "$(strata op show broken)" strata-result
+    CODE=75 deploy 75 old
+    archive_all
+    deploy 113 old
+    has "$stderr" "can never run again"
+}
+
 @test "a deleted ledger is told from a fork, and the advice for each works" {
     commit_ledger_file
     effect 0 deploy
