@@ -54,3 +54,24 @@ reads_a_batch() { # reads_a_batch VERSION
 @test "0.8.0 reads a job's batch, and edits its files" {
     reads_a_batch 0.8.0
 }
+
+@test "a new job replaces the clone that a job of 0.8.0 has left, and its cleaning deletes nothing" {
+    find_old 0.8.0
+    begin_clones
+    move_ledger 0
+    mkdir notes
+    echo kept >notes/note.md
+    strata track notes/
+    strata sync
+
+    CI_JOB_ID=1 STRATA=$old job runner --ephemeral
+    "$old" track notes/
+    git clean -qffdx
+    CI_JOB_ID=2 try 0 init --ephemeral --json
+    json .data.created
+    strata sync
+
+    on a
+    strata sync
+    same "$(cat notes/note.md)" kept
+}
