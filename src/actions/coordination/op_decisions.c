@@ -276,7 +276,7 @@ const struct action op_machine_actions[] = {
     {
         .name = "op machine-off",
         .params = {&param_op_key, &param_ledger_evidence, &param_by},
-        .offered = TO_CLI | TO_PAGE,
+        .offered = TO_CLI,
         .who = WHO_PEOPLE,
         .run = op_machine_off,
         .summary = "state that an operation's machine is off (operators only)",

@@ -27,6 +27,7 @@ static const struct case_answer job_answers[] = {
     {"machine-off",
      "First: the job is gone",
      {{"op", "machine-off"}, .options = {"--evidence", "TEXT"}},
+     .terminal = true,
      .input = HOW_KNOWN},
     {0},
 };

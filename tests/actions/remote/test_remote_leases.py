@@ -68,7 +68,7 @@ class Leases(RemoteWorld):
         self.job_env["STRATA_RETRY_FOR"] = "0s"
         self.assertEqual(self.check_stop_without_server("lock", cut_connections).wait(PATIENCE_S), 113)
 
-    def test_a_pruned_success_stays_one(self):
+    def test_a_pruned_success_stays_one(self) -> None:
         self.job("once", "--key", "good", "--", "true")
         self.job("once", "--key", "bad", "--", "false", status=1)
         self.person("op", "prune", "--older-than", "1ms")

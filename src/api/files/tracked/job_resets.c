@@ -20,19 +20,56 @@ void st_job_renew_seal(strata *s)
         return;
 
     struct st_file_list *r = &s->files->registry;
-    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        e->may_be_unstaged = e->kind == ST_ENTRY_FILE && e->problem == ST_PROBLEM_NONE;
+    for (size_t i = 0; i < r->count; i++)
+        r->list[i].may_be_unstaged = true;
     st_file_create(seal);
+}
+
+/* Git refuses to rebase over staged files. If this fails, its error names the remedy. */
+void st_job_begin_staging(strata *s)
+{
+    if (!st_log_is_ephemeral(&s->log))
+        return;
+
+    struct st_git git;
+    struct st_fault ignored;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, s->files->root, &ignored);
+    if (!st_git_ask(&git, NULL, "config", "rebase.autoStash"))
+        (void)st_git_do(&git, "config", "rebase.autoStash", "true");
+    st_job_renew_seal(s);
+}
+
+/* `git restore --staged --worktree .` leaves the seal. It looks like `git rm` of all uncommitted files. */
+static bool may_be_restored(strata *s)
+{
+    struct st_git git;
+    struct st_fault ignored;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, s->files->root, &ignored);
+    bool has_committed = st_git_head_mark(s) != s->files->registry.git_mark;
+    return !has_committed &&
+           st_git_ask(&git, NULL, "diff-index", "--cached", "--quiet", "HEAD", "--");
+}
+
+static bool has_lost_uncommitted(strata *s, const struct st_file_facts *files, size_t count)
+{
+    for (const struct st_file_facts *f = files; f < files + count; f++) {
+        struct st_str committed;
+        bool is_lost = f->disk == ST_DISK_VANISHED && f->shared == ST_SHARED_PRESENT;
+        if (is_lost && st_git_head_file(s, f->path, &committed) == STRATA_NOT_FOUND)
+            return true;
+    }
+    return false;
 }
 
 /* A file that Git has never committed leaves the index in a reset, but not with `rm`. */
 int st_job_observe_vanished(strata *s, struct st_file_facts *files, size_t count)
 {
     char seal[ST_PATH_SIZE];
-    bool any_shared = false;
-    for (const struct st_file_facts *f = files; f < files + count; f++)
-        any_shared |= f->disk == ST_DISK_VANISHED && f->shared == ST_SHARED_PRESENT;
-    if (!any_shared || !lacks_seal(s, seal))
+    if (!st_log_is_ephemeral(&s->log) || !has_lost_uncommitted(s, files, count))
+        return STRATA_OK;
+
+    bool was_reset = lacks_seal(s, seal);
+    if (!was_reset && !may_be_restored(s))
         return STRATA_OK;
 
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
@@ -48,8 +85,9 @@ int st_job_observe_vanished(strata *s, struct st_file_facts *files, size_t count
     for (struct st_file_facts *f = files; f < files + count; f++) {
         if (f->disk != ST_DISK_VANISHED || st_map_get(&known, 0, st_str_of(f->path)) != 0)
             continue;
-        f->git.is_unstaged = true;
-        any_reset = true;
+        f->git.is_unstaged = was_reset;
+        f->git.may_be_restored = !was_reset;
+        any_reset = was_reset;
     }
     if (any_reset)
         st_lib_notice(s,

@@ -12,9 +12,11 @@
 
 /* Each does nothing in a lasting clone. */
 
+/* For the first tracked directory. */
+void st_job_begin_staging(strata *s);
 /* Call it when all files are up to date. If the seal is missing, it also has them staged again. */
 void st_job_renew_seal(strata *s);
-/* Both set `git.is_unstaged`, and the second also `git.was_reset`. */
+/* Both set the facts about a job in `git`. */
 int st_job_observe_vanished(strata *s, struct st_file_facts *files, size_t count);
 void st_job_observe_save(const struct st_tracked *t, struct st_file_facts *f);
 

@@ -91,6 +91,7 @@ static int show_lines(struct st_tracked *t, struct st_str lines)
         last.line += lines.p[i] == '\n';
     code = st_tracked_shows(t, &t->now, &last);
     t->e->content = st_checksum(t->file.p, t->file.n);
+    t->e->may_be_unstaged = true;
     t->e->looked_ns = 0;
     if (st_tracked_is_as_left(t))
         st_files_looked(t->s, t->e, &t->stamp, st_buf_str(&t->file));

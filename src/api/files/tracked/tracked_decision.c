@@ -238,6 +238,8 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
         return ask_about(directory, "Git's sparse checkout leaves them out");
     if (f->git.is_unstaged)
         return order_to(ST_ACTION_SHOW, "Git has cleaned the job's checkout");
+    if (directory != NULL && f->git.may_be_restored)
+        return ask_about(directory, "Git may have removed all uncommitted files");
     if (directory != NULL && survey->update->head_moved)
         return ask_about(directory, "Git has moved HEAD");
     if (directory != NULL && f->held_move != NULL)

@@ -38,12 +38,13 @@ enum st_shared_state {
 /* Git is asked only if it may have written the file. Otherwise all are false. */
 struct st_git_facts {
     bool is_unmerged;
-    bool is_sparse;   /* a sparse checkout leaves the file out */
-    bool was_deleted; /* it is missing here, and the shared text is that of an earlier commit */
-    bool is_unstaged; /* in a job, a reset has taken it out of the index */
-    bool was_reset;   /* in a job, it had the committed text since the last update */
-    bool has_pulled;  /* since the last update */
-    bool has_written; /* HEAD has the text, and the index has the file's times */
+    bool is_sparse;       /* a sparse checkout leaves the file out */
+    bool was_deleted;     /* it is missing here, and the shared text is that of an earlier commit */
+    bool is_unstaged;     /* in a job, a reset has taken it out of the index */
+    bool may_be_restored; /* in a job, it has vanished, and the index is as in HEAD */
+    bool was_reset;       /* in a job, it had the committed text since the last update */
+    bool has_pulled;      /* since the last update */
+    bool has_written;     /* HEAD has the text, and the index has the file's times */
     bool was_just_committed; /* HEAD took this very text from the file */
     bool follows_shown;      /* the text that the file showed is in the history of HEAD */
     bool knows_shown;        /* that text is in some commit */

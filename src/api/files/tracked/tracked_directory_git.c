@@ -384,14 +384,36 @@ static void stage_deletions(strata *s)
                       s->error.message);
 }
 
+/* `git restore` writes the staged text. If that were outdated, a job would send it as an edit. */
+static void stage_again(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_file_entry *e = &r->list[i];
+        struct st_str committed;
+        bool is_shared = e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY &&
+                         e->problem == ST_PROBLEM_NONE && !e->is_dropped;
+        bool is_due = is_shared && e->may_be_unstaged && !e->is_new;
+        if (is_due && st_git_head_file(s, e->path, &committed) == STRATA_NOT_FOUND)
+            st_buf_add_item(&paths, st_str_of(e->path));
+    }
+    st_git_head_close(s);
+    if (update_index(s, &paths) != STRATA_OK)
+        st_lib_notice(s, "run `git add` for the shared files before you clean: %s",
+                      s->error.message);
+}
+
 void st_git_stage_new_files(strata *s)
 {
+    if (st_log_is_ephemeral(&s->log))
+        stage_again(s);
+
     struct st_file_list *r = &s->files->registry;
     struct st_map paths = {0};
     for (size_t i = 0; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        bool is_due = e->is_new || e->may_be_unstaged;
-        if (is_due && e->scope != ST_SCOPE_LOCAL && e->content != 0 && !e->is_dropped)
+        if (e->is_new && e->scope != ST_SCOPE_LOCAL && e->content != 0 && !e->is_dropped)
             *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
         e->is_new = e->may_be_unstaged = e->cuts_unshown = false;
     }

@@ -340,7 +340,7 @@ static int track_directory(strata *s, const char *given, bool is_whole)
         make_whole(s, find_rule(s, path, false));
     if (!has_mark) {
         s->files->registry.git_mark = st_git_head_mark(s);
-        st_job_renew_seal(s);
+        st_job_begin_staging(s);
     }
 
     if (code == STRATA_OK)

@@ -11,7 +11,6 @@ setup_file() {
 }
 
 teardown() {
-    [ -z "${server:-}" ] || kill "$server"
     touch "${TOP:?}/end"
     end_clones
 }
@@ -184,21 +183,16 @@ shows() { # shows FILTER
     has "$(strata op show deploy | tail -1)" "the log of job-9017 has the end"
 }
 
-@test "the dashboard settles a job whose command has left a process behind" {
-    local program port key
-    program=$(dirname "$STRATA")/../strata
-    [ -x "$program-serve" ] || skip "this build has no server"
+@test "the answers in pending settle a job whose command has left a process behind" {
+    local words
     job cancelled --ephemeral
     try 117 once --key deploy -- sh -c '(until [ -e "$TOP/end" ] || [ ! -d "$TOP" ]; do sleep 0.1; done) >&- 2>&- & kill $$' 3>&-
     on a
     strata sync
-    XDG_STATE_HOME=$TOP/state "$program" serve --port 0 --by pat --json >"$TOP/started" 3>&- &
-    server=$!
-    patiently test -s "$TOP/started"
-    read -r port key <"$TOP"/state/strata/serve/*/link
     for name in machine-off failed; do
-        strata pending --json | jq -c --arg name "$name" 'first(.. | .answers? // empty)[] | select(.name == $name).argv' | sed s/TEXT/checked/ |
-            curl -sS --noproxy '*' -H "Authorization: Bearer $key" "http://127.0.0.1:$port/api/run" -d @-
+        mapfile -t words < <(strata pending --json |
+            jq -r --arg name "$name" 'first(.. | .answers? // empty)[] | select(.name == $name).argv[]')
+        person 0 "${words[@]/TEXT/checked}"
     done
     shows '.data.state == "failed"'
 }

@@ -150,12 +150,29 @@ hook() { # hook NAME [MORE JSON]
     git rm -qf notes/wednesday.md
     strata sync
     rm notes/monday.md notes/tuesday.md
-    git add -A
+    git commit -qam Tidy --allow-empty
     strata sync
     same "$(notes_of_a)" committed
     git rm -q notes/old.md
     strata sync
     same "$(notes_of_a)" ""
+}
+
+@test "git restore in a job undoes nothing elsewhere, and staged files block no rebase" {
+    strata track notes/ --all
+    echo "by job" >>notes/monday.md
+    echo "by a" >>"$TOP/a/notes/tuesday.md"
+    strata -C "$TOP/a" sync
+    strata sync
+    git restore .
+    git rebase -q HEAD
+    strata sync
+
+    git restore --staged --worktree .
+    try 3 sync
+    same "$(notes_of_a)" "call Ida,by job,committed,buy tea,by a"
+    strata track --take notes/
+    same "$(notes_of_a)" committed
 }
 
 @test "an edit after a reset keeps the lines that the reset has removed" {
