@@ -136,19 +136,27 @@ static bool is_surely_recorded(strata *s, const struct st_file_entry *e)
            st_entry_unchanged(e, &stamp);
 }
 
+static enum verdict judge_locked(struct tree_survey *v, const struct st_git_change *change,
+                                 const char *path)
+{
+    struct st_file_entry *e = st_files_entry(v->s, path);
+    if (e != NULL && e->kind == ST_ENTRY_FILE && st_document_is_recorded(v->s, e))
+        return judge_recorded(v, path);
+
+    bool is_view = e != NULL && e->kind == ST_ENTRY_VIEW;
+    return is_view && views_explain(v, change, path) ? IS_NO_WORK : IS_WORK;
+}
+
+/* A tick in a queue submits the work during an update, which has the lock already. */
 static enum verdict judge_own_file(struct tree_survey *v, const struct st_git_change *change,
                                    const char *path)
 {
+    if (v->s->files->is_locked)
+        return judge_locked(v, change, path);
     if (st_files_begin_in_turn(v->s) != STRATA_OK)
         return IS_WORK;
 
-    enum verdict verdict = IS_WORK;
-    struct st_file_entry *e = st_files_entry(v->s, path);
-    if (e != NULL && e->kind == ST_ENTRY_FILE && st_document_is_recorded(v->s, e)) {
-        verdict = judge_recorded(v, path);
-    } else if (e != NULL && e->kind == ST_ENTRY_VIEW && views_explain(v, change, path)) {
-        verdict = IS_NO_WORK;
-    }
+    enum verdict verdict = judge_locked(v, change, path);
     return st_files_end(v->s, STRATA_OK) == STRATA_OK ? verdict : IS_WORK;
 }
 
