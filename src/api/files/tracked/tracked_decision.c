@@ -340,6 +340,12 @@ static struct st_file_order decide_namesake(const struct update_survey *survey,
     return order_to(ST_ACTION_CREATE, "it only has the name of a deleted file");
 }
 
+static struct st_file_order combine_from_commit(const char *reason)
+{
+    return (struct st_file_order){
+        .action = ST_ACTION_COMBINE, .reason = reason, .base.kind = ST_BASE_COMMITTED};
+}
+
 static struct st_file_order decide_join(const struct st_file_facts *f)
 {
     const struct st_join_facts *join = &f->join;
@@ -349,9 +355,7 @@ static struct st_file_order decide_join(const struct st_file_facts *f)
     /* A template that has replaced the committed text must not remove its lines. */
     struct st_file_facts from_head = {.shown_text = join->head_text, .text = f->text};
     if (join->head_text.n > 0 && keeps_most_lines(&from_head))
-        return (struct st_file_order){.action = ST_ACTION_COMBINE,
-                                      .reason = "it is an edit of a committed text that was shared",
-                                      .base.kind = ST_BASE_COMMITTED};
+        return combine_from_commit("it is an edit of a committed text that was shared");
     if (!join->is_committed && f->is_code)
         return order_to(ST_ACTION_OFFER, "it is another version of the code");
     if (!join->is_committed)
@@ -404,17 +408,13 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
     /* Such a text has no base among the shared ones. Recorded as it is, it would repeat their lines. */
     bool continues_commit = f->hold == ST_PROBLEM_HELD && !f->has_shown && f->earlier_edits == 0;
     if (continues_commit && f->join.head_text.n > 0)
-        return (struct st_file_order){.action = ST_ACTION_COMBINE,
-                                      .reason = "it is an edit of a dropped version",
-                                      .base.kind = ST_BASE_COMMITTED};
+        return combine_from_commit("it is an edit of a dropped version");
     if (continues_commit && f->join.is_job && !f->is_code)
         return order_to(ST_ACTION_COMBINE, "it is an edit of a commit that was never shared");
 
     /* The lines that such a file lacks were removed by Git. */
     if (f->git.was_reset && f->join.head_text.n > 0)
-        return (struct st_file_order){.action = ST_ACTION_COMBINE,
-                                      .reason = "it was edited after a reset",
-                                      .base.kind = ST_BASE_COMMITTED};
+        return combine_from_commit("it was edited after a reset");
     if (f->git.is_unstaged && !f->is_code && !keeps_most_lines(f))
         return order_to(ST_ACTION_COMBINE, "it was written anew after a reset");
 
