@@ -128,7 +128,9 @@ shows() { # shows FILTER
     on slow
     settle 6
 
-    has_pushed() { pass_time 7 && [ "$(tip)" != "$before" ]; }
+    # A clock that keeps jumping would time out each slow push. One jump makes the heartbeat due.
+    pass_time 80
+    has_pushed() { [ "$(tip)" != "$before" ]; }
     patiently has_pushed
     on a
     settle 6
