@@ -141,7 +141,7 @@ static enum st_code settle(struct st_log *log, struct old_epoch *old)
         next.checksum = old->tail.checksum;
         code = settle_segment(log, old, &next, &broken);
         bool continues = next.counter > old->tail.counter;
-        if (code == ST_OK && continues && old->copied && !log->repairing && next.segment > segment)
+        if (code == ST_OK && continues && old->copied && !log->repairing)
             code = st_segment_may_stay(log, &old->context, &old->tail, &next, &continues);
         if (!continues)
             break;

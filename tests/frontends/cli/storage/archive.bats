@@ -276,8 +276,6 @@ meet() {
 
 # The archive closes the segment, so the next one continues the backup's log without a gap.
 restored_before_an_archive() { # COMMAND
-    second_copy
-    archive
     away fact set far first 1
     strata merge-state ../away
     strata fact set api port 2
@@ -294,11 +292,23 @@ restored_before_an_archive() { # COMMAND
 }
 
 @test "a restore by cp drops later segments that name records which are gone" {
+    second_copy
+    archive
     restored_before_an_archive 'cp -a ../backup/. .strata'
 }
 
 @test "a restore by tar drops later segments that name records which are gone" {
+    second_copy
+    archive
     restored_before_an_archive 'tar -C ../backup -c . | tar -C .strata -x'
+}
+
+@test "a restore drops such segments also if the backup has no snapshot" {
+    # An archive would raise the format, and so begin an epoch. A redaction does that now, and writes no snapshot.
+    strata fact set api token hunter2-hunter2
+    strata redact --fact api token --yes
+    second_copy
+    restored_before_an_archive 'cp -a ../backup/. .strata'
 }
 
 @test "a copy keeps its own records if those of another copy are missing" {
