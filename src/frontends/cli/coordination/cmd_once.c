@@ -220,14 +220,20 @@ static int replay(struct once *o, const strata_operation *op)
 
 /* --- running ---------------------------------------------------------------------------------- */
 
+static const char *advice_in_doubt(const struct once *o)
+{
+    if (o->class == STRATA_IDEMPOTENT || o->class == STRATA_KEYED)
+        return "do not use another key; the next call with this one runs it again, as its class "
+               "allows";
+    if (o->class == STRATA_QUERYABLE && cli_given(o->c, &opt_check))
+        return "do not use another key; repeat this call, and its check looks up what happened";
+    return ONCE_ADVICE_IN_DOUBT;
+}
+
 /* Of our own run, which has ended. */
 static int in_doubt(struct once *o, const char *why)
 {
-    bool repeatable = o->class == STRATA_IDEMPOTENT || o->class == STRATA_KEYED;
-    const char *next = repeatable ? "do not use another key; the next call with this one runs it "
-                                    "again, as its class allows"
-                                  : ONCE_ADVICE_IN_DOUBT;
-    return cli_error(o->c, STRATA_OUTCOME_UNKNOWN, next, "%s: %s", o->key, why);
+    return cli_error(o->c, STRATA_OUTCOME_UNKNOWN, advice_in_doubt(o), "%s: %s", o->key, why);
 }
 
 /* Strata's own refusal does not count: it may only be the moment between a new URL and its approval. */

@@ -97,9 +97,8 @@ static void put_versions(struct cli *c, bool dry_run, const struct st_dropped_ve
     if (count > KEPT_FILES_NAMED)
         cli_done(c, NULL, "  and %zu more; --json lists all", count - KEPT_FILES_NAMED);
     if (dropped->versions > 0 && !dry_run)
-        cli_note(c, "each replica drops its own versions; a remote shrinks once all have done that "
-                    "and synced, you have deleted the refs of replicas that are gone, and `git gc` "
-                    "has run there");
+        cli_note(c, "only this replica has shrunk. To free the space on a remote too, follow "
+                    "docs/guides/archive.md");
 }
 
 /* --- one run ---------------------------------------------------------------------------------- */
