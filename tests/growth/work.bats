@@ -215,13 +215,13 @@ facts() { # facts COUNT
     clones a
     clone b
     # The remote answers once the screen shows the progress.
-    printf '#!/bin/sh\nfor i in $(seq 150); do grep -qs "asking the" ~/screen && break; sleep 0.1; done\nexec git-upload-pack "$@"\n' >slow
+    printf '#!/bin/sh\nfor i in $(seq 150); do grep -qs " s)" ~/screen && break; sleep 0.1; done\nexec git-upload-pack "$@"\n' >slow
     chmod +x slow
     git -C b config remote.origin.uploadpack "$PWD/slow"
-    for command in init "sync origin"; do
-        script -qefc "'$STRATA' -C b $command --yes" screen </dev/null
-        grep "strata: asking the remote ([0-9]* s)" screen
-    done
+    script -qefc "'$STRATA' -C b init --yes" screen </dev/null
+    grep "strata: asking the remote ([0-9]* s)" screen
+    script -qefc "'$STRATA' -C b sync origin --yes" screen </dev/null
+    grep "strata: fetching ([0-9]* s)" screen
 }
 
 @test "joining waits for a long fetch" {
