@@ -101,8 +101,16 @@ int st_sync_reported(strata *s, const strata_sync_options *options, bool is_for_
                      struct st_sync_service *service, strata_sync_result *out,
                      struct st_sync_report *report);
 
-/* `since_ms` is by the clock of that replica. The visitor must not use the workspace. */
-typedef void st_hold_visit(void *arg, const char *replica, const char *path, uint64_t since_ms);
+/* A file whose change waits for an operator on another replica. */
+struct st_held_file {
+    const char *replica, *path;
+    char reason[128];
+    bool has_secret;
+    uint64_t since_ms; /* by the clock of that replica */
+};
+
+/* The visitor must not use the workspace. */
+typedef void st_hold_visit(void *arg, const struct st_held_file *file);
 /* Visits the files that other replicas hold for a secret, unless this one does the same. */
 int st_held_elsewhere_each(strata *s, st_hold_visit *visit, void *arg);
 

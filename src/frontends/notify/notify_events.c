@@ -65,14 +65,25 @@ static int add_if_run_ended(strata *s, json_t *events)
     return add_event(events, out_json_get(event, "id"), event);
 }
 
-/* Only the replica that holds a file has the pending item, and that one may have no target. */
-static void add_if_held(void *events, const char *replica, const char *path, uint64_t since_ms)
+#define ANSWER_THERE "To answer, run `strata pending` in the shared folder there"
+
+static json_t *title_of_hold(const struct st_held_file *file)
 {
-    json_t *title = out_json_line("%s: may have a secret on %s, so it is not shared. To answer, "
-                                  "run `strata pending` in the shared folder there",
-                                  path, replica);
-    json_t *id = json_sprintf("held:%s:%s:%llx", replica, path, (unsigned long long)since_ms);
-    json_auto_t *event = out_json_set(notify_event("held", path, title), "id", id);
+    if (file->has_secret)
+        return out_json_line("%s: may have a secret on %s, so it is not shared. " ANSWER_THERE,
+                             file->path, file->replica);
+    return out_json_line("%s holds back changes, such as %s (%s). " ANSWER_THERE, file->replica,
+                         file->path, file->reason);
+}
+
+/* Only the replica that holds a file has the pending item, and that one may have no target. Each secret needs
+ * its own answer. Other files that were held at the same time, such as those of a deleted folder, share one event. */
+static void add_if_held(void *events, const struct st_held_file *file)
+{
+    json_t *id = json_sprintf("held:%s:%s:%llx", file->replica, file->has_secret ? file->path : "",
+                              (unsigned long long)file->since_ms);
+    json_auto_t *event = notify_event("held", file->path, title_of_hold(file));
+    event = out_json_set(event, "id", id);
     (void)add_event(events, out_json_get(event, "id"), event);
 }
 

@@ -221,6 +221,22 @@ END
     json '.[2:] | all(.subject == "plan.md")'
 }
 
+@test "a deletion that another machine holds back costs one message" {
+    mkdir a/skills
+    for n in {1..15}; do seq -f "line %.0f of skill $n" 30 >"a/skills/$n.md"; done
+    echo one >a/plan.md
+    share_folders a b
+    add_webhook a
+
+    rm -r b/skills
+    syncs b a
+    start_watcher a
+    arrived 1
+    fail_task last
+    arrived 2
+    json 'map(.kind) == ["held", "failed"] and (.[0].title | test("pi holds back .*skills/.*missing"))'
+}
+
 @test "a machine that was off between two holds of a file hears of the second" {
     echo clean | tee a/plan.md >a/other.md
     share_folders a b

@@ -357,6 +357,8 @@ int st_left_out_each(strata *s, bool with_own, st_track_remark_visit *visit, voi
 
 struct hold_listing {
     strata *s;
+    const char *entity;
+    bool wants_secrets;   /* or else all other reasons */
     struct st_map hidden; /* members */
     st_hold_visit *visit;
     void *arg;
@@ -373,26 +375,39 @@ static void visit_holds(void *arg, uint64_t id, struct st_str members)
         return;
 
     struct st_attribute set;
-    enum st_code code = st_attribute_read(st_index_kv(s->index), ST_STR(LEFT_OUT),
+    enum st_code code = st_attribute_read(st_index_kv(s->index), st_str_of(listing->entity),
                                           st_str_of(set_of(id).text), &s->read, &set);
     for (size_t i = 0; code == ST_OK && i < set.count; i++) {
         const struct st_item *item = &set.items[i];
         struct st_str reason = item->value;
         (void)st_take_until(&reason, '\t');
         bool has_secret = st_str_equal(reason, st_str_of(st_file_refusal_text(ST_REFUSAL_SECRET)));
-        if (has_secret && st_map_get(&listing->hidden, 0, item->value) == 0)
-            listing->visit(listing->arg, replica, path_of_member(item->value).text, item->time.ms);
+        bool is_hidden = st_map_get(&listing->hidden, 0, item->value) != 0;
+        struct st_pathname path = path_of_member(item->value);
+        struct st_held_file file = {replica, path.text, "", has_secret, item->time.ms};
+        snprintf(file.reason, sizeof file.reason, "%.*s", (int)reason.n, reason.p);
+        if (item->kind == ST_ITEM_MEMBER && has_secret == listing->wants_secrets && !is_hidden)
+            listing->visit(listing->arg, &file);
     }
     (void)st_lib_end_with(s, code);
 }
 
-int st_held_elsewhere_each(strata *s, st_hold_visit *visit, void *arg)
+static int list_holds(struct hold_listing listing)
 {
     ST_AUTO(st_buf_release) struct st_buf own = st_buf_new();
-    struct hold_listing listing = {s, .visit = visit, .arg = arg};
-    int code = st_set_load(s, LEFT_OUT, own_set(s).text, &own);
+    strata *s = listing.s;
+    int code = st_set_load(s, listing.entity, own_set(s).text, &own);
     index_members(st_buf_str(&own), &listing.hidden);
     if (code == STRATA_OK)
-        code = st_other_sets_each(s, LEFT_OUT, visit_holds, &listing);
+        code = st_other_sets_each(s, listing.entity, visit_holds, &listing);
     return st_map_release(&listing.hidden) ? code : st_lib_no_memory(s);
+}
+
+/* A CI job has no set in HELD_BACK, so the files with secrets come from LEFT_OUT. */
+int st_held_elsewhere_each(strata *s, st_hold_visit *visit, void *arg)
+{
+    struct hold_listing secrets = {s, LEFT_OUT, .wants_secrets = true, .visit = visit, .arg = arg};
+    struct hold_listing others = {s, HELD_BACK, .visit = visit, .arg = arg};
+    int code = list_holds(secrets);
+    return code == STRATA_OK ? list_holds(others) : code;
 }
