@@ -540,7 +540,8 @@ void share_preview_put(const struct share *sh)
     put_list(sh, "leaves", "Leaves this machine");
     put_list(sh, "arrives", "Arrives");
     put_list(sh, "deleted", "Was deleted elsewhere, and is deleted here too");
-    put_list(sh, "differs", "Differs, and the shared state wins; yours becomes a pending item");
+    put_list(sh, "differs",
+             "Differs: the shared text wins, and yours leaves this machine as a pending item");
     put_list(sh, "held",
              "Seems to have a secret, and is on hold; `git add -A` would still take it");
     put_by_reason(sh, "stays", "Stays on this machine");
