@@ -37,6 +37,7 @@ compat_tests += {'compat-v9-live-files': files('v9-live-files.bats')}
 compat_tests += {'compat-v9-notify': files('v9-notify.bats')}
 compat_tests += {'compat-v9-private-output': files('v9-private-output.bats')}
 compat_tests += {'compat-v8-whole': files('v8-whole.bats')}
+compat_tests += {'compat-v9-spare-rules': files('v9-spare-rules.bats')}
 compat_tests += {'compat-v9-staying-local': files('v9-staying-local.bats')}
 compat_tests += {'compat-v8-whole-file': files('v8-whole-file.bats')}
 compat_tests += {'compat-v7-own-work': files('v7-own-work.bats')}

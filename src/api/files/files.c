@@ -4,6 +4,7 @@
 #include "api/files/tracked/tracked.h"
 
 #include "api/files/tracked/erased_paths.h"
+#include "api/files/tracked/spare_rules.h"
 #include "api/internal/run_sharing.h"
 #include "base/os/path_names.h"
 
@@ -129,6 +130,9 @@ static int list_save(strata *s)
     f->changed_set |= st_file_list_compact(&f->registry);
     if (!f->changed && !f->changed_tracked && !f->changed_set)
         return STRATA_OK;
+
+    if (f->changed_set)
+        st_spare_exceptions_save(s);
 
     /* The state says that the tracked files are up to date, so it is saved after them. Format 1 has
      * it in both lists. */
@@ -404,6 +408,8 @@ static uint64_t busy_since_ms(const strata *s)
 static int load_and_recover(strata *s)
 {
     int code = st_files_list(s);
+    if (code == STRATA_OK)
+        code = st_spare_exceptions_restore(s);
     if (code != STRATA_OK)
         return code;
     s->files->is_busy = s->files->was_interrupted = st_exists(busy_mark(s).text);

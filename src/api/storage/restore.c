@@ -9,6 +9,7 @@
 #include "api/storage/backup_internal.h"
 
 #include "api/files/file_list.h"
+#include "api/files/tracked/spare_rules.h"
 #include "api/files/tracked/tracked_rules.h"
 #include "api/storage/redact.h"
 #include "base/os/mount_check.h"
@@ -81,10 +82,7 @@ static bool keep_untracked(struct restore_run *r, struct st_file_list *list)
     for (size_t i = 0; i < now.count; i++) {
         if (now.list[i].kind == ST_ENTRY_RULE && now.list[i].is_whole)
             keep_whole(list, now.list[i].path);
-        if (now.list[i].scope != ST_SCOPE_NONE || has_rule(list, &now.list[i]))
-            continue;
-        drop_files_within(list, now.list[i].path);
-        if (st_file_list_add(list, &now.list[i]) == NULL)
+        if (now.list[i].scope == ST_SCOPE_NONE && !st_exception_restore(list, now.list[i].path))
             return false;
     }
     (void)st_file_list_compact(list);

@@ -12,6 +12,7 @@
  */
 #include "api/files/tracked/tracked_rules.h"
 
+#include "api/files/tracked/spare_rules.h"
 #include "api/files/tracked/stored_text.h"
 #include "base/util/hash_map.h"
 #include "engine/privacy/ignore_lines.h"
@@ -64,9 +65,32 @@ static bool is_kept(struct ignore_rule rule)
     return (is_adopted(rule, &replica) || is_former(rule)) && !is_negation(rule.text);
 }
 
+static bool keeps_files_local(struct ignore_rule rule)
+{
+    return !is_negation(rule.text) && !st_str_equal(rule.source, ST_STR(DECLINED));
+}
+
 static struct st_pathname rules_file(const strata *s)
 {
     return st_path_in(s->files->home, "ignore-rules");
+}
+
+/* Appends the rules of the spare copy that this state has never known. */
+static void add_spare_rules(strata *s, struct st_buf *rules)
+{
+    ST_AUTO(st_buf_release) struct st_buf spare = st_buf_new(), lost = st_buf_new();
+    st_spare_rules_read(s, ST_SPARE_IGNORE_RULES, &spare);
+
+    struct st_map known = {0};
+    struct ignore_rule rule;
+    for (struct st_str rest = st_buf_str(rules); next_rule(&rest, &rule);)
+        *st_map_at(&known, 0, rule.text) = 1;
+    for (struct st_str rest = st_buf_str(&spare); next_rule(&rest, &rule);)
+        if (keeps_files_local(rule) && st_map_get(&known, 0, rule.text) == 0)
+            add_rule(&lost, rule.source, rule.text);
+
+    rules->failed |= !st_map_release(&known) || lost.failed;
+    st_buf_add_str(rules, st_buf_str(&lost));
 }
 
 /* STRATA_NOT_FOUND is not returned: *is_first tells it. `is_first` may be NULL. */
@@ -76,7 +100,11 @@ static int load_rules(strata *s, struct st_buf *out, bool *is_first)
     enum st_code code = st_file_get(rules_file(s).text, ST_FILE_SIZE_MAX, out, NULL, &fault);
     if (is_first != NULL)
         *is_first = code == ST_NOT_FOUND;
-    return code == ST_OK || code == ST_NOT_FOUND ? STRATA_OK : st_lib_fault(s, &fault);
+    if (code != ST_OK && code != ST_NOT_FOUND)
+        return st_lib_fault(s, &fault);
+
+    add_spare_rules(s, out);
+    return out->failed ? st_lib_no_memory(s) : STRATA_OK;
 }
 
 static int save_rules(strata *s, const struct st_buf *rules)
@@ -84,6 +112,8 @@ static int save_rules(strata *s, const struct st_buf *rules)
     struct st_fault fault;
     if (rules->failed)
         return st_lib_no_memory(s);
+
+    st_spare_rules_write(s, ST_SPARE_IGNORE_RULES, st_buf_str(rules));
     enum st_code code =
         st_file_put(s->log.env, rules_file(s).text, st_buf_str(rules), rules->n > 0, &fault);
     return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);

@@ -15,6 +15,7 @@ library_sources += files(
   'openclaw_marks.c',
   'own_memory.c',
   'own_memory_prompt.c',
+  'spare_rules.c',
   'stored_text.c',
   'tracked.c',
   'tracked_append.c',

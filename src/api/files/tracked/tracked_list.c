@@ -332,7 +332,9 @@ static int track_directory(strata *s, const char *given, bool is_whole)
     bool has_mark = st_git_head_mark(s) != 0;
     bool was_excepted;
     code = remove_exception(s, path, &was_excepted);
-    if (code == STRATA_OK && find_rule(s, path, false) != NULL)
+    const struct st_file_entry *rule = find_rule(s, path, false);
+    bool is_repeated = rule != NULL && (rule->is_whole || !is_whole);
+    if (code == STRATA_OK && is_repeated)
         code = st_former_rules_remove(s);
     if (code == STRATA_OK)
         code = set_rule(s, path, ST_SCOPE_DIRECTORY);

@@ -7,6 +7,7 @@
 #include "api/files/tracked/tracked_rules.h"
 
 #include "api/files/tracked/new_secrets.h"
+#include "api/files/tracked/spare_rules.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/internal/front_sharing.h"
 
@@ -41,19 +42,30 @@ static int copy_choices(const struct preview *p)
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         const struct st_file_entry *e = &r->list[i];
         bool is_exception = e->kind == ST_ENTRY_RULE && e->scope == ST_SCOPE_NONE;
-        bool is_lifted = strcmp(e->path, p->request->directory) == 0;
         bool is_file = e->kind == ST_ENTRY_FILE && e->content != 0 &&
                        st_path_is_within(e->path, p->request->directory);
-        if (((is_exception && !is_lifted) || is_file) && st_files_add(p->s, e) == NULL)
+        if ((is_exception || is_file) && st_files_add(p->s, e) == NULL)
             code = p->s->error.code;
     }
     return code;
+}
+
+/* Tracking a directory ends its own exception. */
+static void lift_exception(struct st_file_list *r, const char *directory)
+{
+    for (size_t i = 0; i < r->count; i++)
+        r->list[i].is_dropped |= strcmp(r->list[i].path, directory) == 0;
+    (void)st_file_list_compact(r);
 }
 
 static int set_rules(const struct preview *p)
 {
     const struct st_preview_request *request = p->request;
     int code = request->workspace != NULL ? copy_choices(p) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_spare_exceptions_restore(p->s);
+    lift_exception(&p->s->files->registry, request->directory);
+
     for (size_t i = 0; code == STRATA_OK && i < request->exception_count; i++)
         code = add_rule(p->s, request->exceptions[i], ST_SCOPE_NONE);
     return code == STRATA_OK ? add_rule(p->s, request->directory, ST_SCOPE_DIRECTORY) : code;
@@ -144,8 +156,6 @@ static int visit_all(struct preview *p)
     int code = set_rules(p);
     if (code == STRATA_OK && p->request->workspace != NULL)
         code = st_ignore_rules_copy(p->request->workspace, p->s);
-    if (code == STRATA_OK)
-        code = st_former_rules_remove(p->s); /* as tracking the directory again would */
     if (code == STRATA_OK)
         code = st_folders_scan(p->s, true);
 

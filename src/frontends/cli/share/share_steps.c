@@ -409,7 +409,10 @@ static int track_folder(struct share *sh)
     (void)st_remote_ledger_return(strata_state_dir(sh->s));
     sync_progress_show(&sh->progress,
                        sh->remote.has_workspace ? "writing the files" : "recording the files");
-    int code = st_track_whole(sh->s, "./");
+
+    /* Tracking it again would end the ignore rules whose lines are gone. */
+    bool is_tracked = st_path_is_in_whole_directory(sh->s, "./");
+    int code = is_tracked ? STRATA_OK : st_track_whole(sh->s, "./");
     return outcome(sh, code == STRATA_OK ? st_replica_announce_return(sh->s) : code);
 }
 
