@@ -7,7 +7,8 @@
  * Two agents work on the replicas a and b, and a's state file is rewritten every five minutes. The replica c
  * syncs once a week, and is away for four months. All have the rule for archiving that `strata share` sets.
  *
- * The clock always covers a year, but the agents work only on WORKDAYS of its days (6), and the others are skipped.
+ * The clock always covers a year, but the agents work only on WORKDAYS of its days (30), and the others are skipped.
+ * With much fewer, the fixed size of an empty state would distort the ratios.
  * 365 gives the whole year, with 105,120 rewrites. A replica syncs SYNCS_A_DAY times (2), which is less often than
  * its service would. DIRECTORY gets a copy of all that is left at the end.
  *
@@ -51,7 +52,7 @@ struct replica {
 };
 
 static struct replica a = {"a", NULL}, b = {"b", NULL}, c = {"c", NULL};
-static unsigned workdays = 6, syncs_a_day = 2;
+static unsigned workdays = 30, syncs_a_day = 2;
 static unsigned kept_days; /* 0: all versions stay */
 static unsigned picture_size = 50000, json_size = 1000000, rewrite_ticks = 1;
 static const char *keep;
