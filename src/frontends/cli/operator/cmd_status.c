@@ -367,7 +367,8 @@ static int put_executing(void *shown, const strata_operation *o)
 
 static int put_running(struct cli *c, uint64_t claimed)
 {
-    bool sees_claims = strata_ledger_is_shared(c->s) || strata_coordinator_here(c->s) == STRATA_OK;
+    bool sees_claims =
+        strata_ledger_is_shared(c->s) || strata_coordinator_here(c->s) != STRATA_UNAVAILABLE;
     if (!sees_claims) {
         cli_line("running    known only on the coordinator (strata coordinator show)");
         return STRATA_OK;
