@@ -57,6 +57,26 @@ rules_hold() {
     rules_hold
 }
 
+@test "after a rollback of the whole folder, the remote brings back a newer ignore rule" {
+    cp -a b monday
+    echo diary.md >b/.gitignore
+    syncs b
+    mv b tuesday
+    mv monday b
+    strata -C b sync --yes
+    strata -C b track --except later
+    echo salary >b/diary.md
+    rules_hold
+}
+
+@test "the preview knows a rule whose line was deleted after uninit" {
+    echo diary.md | tee b/.gitignore b/diary.md
+    strata -C b uninit
+    rm b/.gitignore
+    try 0 -C b share --dry-run
+    has "$output" "has lost: diary.md"
+}
+
 @test "rules hold when the machine joins anew, and the preview says so" {
     add_rules
     strata -C b uninit

@@ -75,21 +75,19 @@ static struct st_pathname rules_file(const strata *s)
     return st_path_in(s->files->home, "ignore-rules");
 }
 
-/* Appends the rules of the spare copy that this state has never known. */
-static void add_spare_rules(strata *s, struct st_buf *rules)
+/* A restored state lacks the newer rules. This appends those of `spare` that it has never known. */
+static void add_lost_rules(const struct st_buf *spare, struct st_buf *rules)
 {
-    ST_AUTO(st_buf_release) struct st_buf spare = st_buf_new(), lost = st_buf_new();
-    st_spare_rules_read(s, ST_SPARE_IGNORE_RULES, &spare);
-
+    ST_AUTO(st_buf_release) struct st_buf lost = st_buf_new();
     struct st_map known = {0};
     struct ignore_rule rule;
     for (struct st_str rest = st_buf_str(rules); next_rule(&rest, &rule);)
         *st_map_at(&known, 0, rule.text) = 1;
-    for (struct st_str rest = st_buf_str(&spare); next_rule(&rest, &rule);)
+    for (struct st_str rest = st_buf_str(spare); next_rule(&rest, &rule);)
         if (keeps_files_local(rule) && st_map_get(&known, 0, rule.text) == 0)
             add_rule(&lost, rule.source, rule.text);
 
-    rules->failed |= !st_map_release(&known) || lost.failed;
+    rules->failed |= !st_map_release(&known) || lost.failed || spare->failed;
     st_buf_add_str(rules, st_buf_str(&lost));
 }
 
@@ -103,7 +101,9 @@ static int load_rules(strata *s, struct st_buf *out, bool *is_first)
     if (code != ST_OK && code != ST_NOT_FOUND)
         return st_lib_fault(s, &fault);
 
-    add_spare_rules(s, out);
+    ST_AUTO(st_buf_release) struct st_buf spare = st_buf_new();
+    st_spare_rules_read(s, ST_SPARE_IGNORE_RULES, &spare);
+    add_lost_rules(&spare, out);
     return out->failed ? st_lib_no_memory(s) : STRATA_OK;
 }
 
@@ -193,6 +193,20 @@ static int publish(strata *s, struct st_str own_rules)
         st_buf_add_char(&members, '\0');
     }
     return st_own_set_write(s, IGNORE_RULES, &members);
+}
+
+/* After a rollback of the whole disk, only the remote knows which rules this replica has sent since. */
+static int add_rules_sent_before(strata *s, struct st_buf *rules)
+{
+    ST_AUTO(st_buf_release) struct st_buf members = st_buf_new(), sent = st_buf_new();
+    int code = st_set_load(s, IGNORE_RULES, s->replica_id, &members);
+    for (struct st_str rest = st_buf_str(&members); rest.n > 0;) {
+        struct st_str text = st_take_until(&rest, '\0');
+        (void)st_take_until(&text, '\t');
+        add_rule(&sent, ST_STR(OWN), text);
+    }
+    add_lost_rules(&sent, rules);
+    return rules->failed ? st_lib_no_memory(s) : code;
 }
 
 /* --- adopting --------------------------------------------------------------------------------- */
@@ -309,7 +323,12 @@ int st_ignore_rules_update(strata *s, bool *has_changed)
         return STRATA_OK;
 
     strata *records = st_files_records(s);
+    /* Nobody would ever update the set of an ephemeral clone. */
+    bool publishes = records == s && st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
     int code = load_rules(s, &before, &is_first);
+    size_t stored_size = before.n;
+    if (code == STRATA_OK && publishes)
+        code = add_rules_sent_before(s, &before);
     if (code == STRATA_OK && records != NULL)
         code = st_other_sets_each(records, IGNORE_RULES, add_published, &published);
     if (code != STRATA_OK)
@@ -322,14 +341,13 @@ int st_ignore_rules_update(strata *s, bool *has_changed)
     size_t new_count = add_other_rules(st_buf_str(&own), st_buf_str(&before),
                                        st_buf_str(&published), &rules, &last_new);
     rules.failed |= own.failed || sent.failed || published.failed;
-    *has_changed = !st_str_equal(st_buf_str(&before), st_buf_str(&rules));
+    *has_changed =
+        before.n != stored_size || !st_str_equal(st_buf_str(&before), st_buf_str(&rules));
     if (*has_changed || is_first || rules.failed)
         code = save_rules(s, &rules);
     if (code == STRATA_OK && new_count > 0 && !s->files->is_adopting)
         code = tell_of_adoption(s, new_count, last_new);
 
-    /* Nobody would ever update the set of an ephemeral clone. */
-    bool publishes = records == s && st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
     return code == STRATA_OK && publishes ? publish(s, st_buf_str(&sent)) : code;
 }
 

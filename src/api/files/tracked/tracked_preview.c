@@ -157,6 +157,8 @@ static int visit_all(struct preview *p)
     if (code == STRATA_OK && p->request->workspace != NULL)
         code = st_ignore_rules_copy(p->request->workspace, p->s);
     if (code == STRATA_OK)
+        code = st_folders_follow_ignore_rules(p->s);
+    if (code == STRATA_OK)
         code = st_folders_scan(p->s, true);
 
     const struct st_file_list *r = &p->s->files->registry;
