@@ -66,3 +66,19 @@ is_not_on_hub() {
     git -C hub cat-file --batch-all-objects --batch >objects
     run ! grep -qF "$1" objects
 }
+
+backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of Strata
+    git -C "$1" add -A
+    git -C "$1" commit -qm auto --allow-empty
+    git -C "$1" pull -q --no-edit "${2:---no-rebase}"
+    git -C "$1" push -q
+}
+
+share_with_commits() { # share_with_commits LINE...: of the queue
+    put a/QUEUE.md '# Queue' '' '## Ready' "$@" '' '## Done'
+    create
+    git -C a commit -qm one && git -C a push -q
+    join
+    backup b
+    backup a
+}

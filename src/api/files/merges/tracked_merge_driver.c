@@ -236,42 +236,86 @@ static bool are_code(const struct st_tracked *t, const struct st_str sides[3])
     return st_stored_merge_unit(t->e->path, t->e->is_whole, sides) != ST_MERGE_ENTRIES;
 }
 
-/* sides: base, ours, theirs, without their form. The records have once covered a side that is a dropped version. */
-static int merge(struct st_tracked *t, struct st_str sides[3], const bool is_dropped[3],
-                 bool is_landing, struct st_buf *out)
+/* Each array has the base, our side and their side. */
+struct git_merge {
+    struct st_str sides[3]; /* without their form */
+    bool is_dropped[3];     /* the records have once covered such a side */
+    bool is_landing;
+    int unrecorded_save; /* the side that is a save of this worktree, which no update has seen; or 0 */
+    uint64_t shown_edits; /* of the text from which that save began */
+};
+
+struct shared_lines {
+    struct st_str text;
+    struct sums now, ever;
+};
+
+static bool is_covered(struct st_tracked *t, const struct git_merge *m,
+                       const struct shared_lines *shared, int side)
 {
-    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
-    struct sums ever = {0}, now = {0};
-    st_document_text(&t->text, &lines);
-    bool good = !lines.failed && sum_runs(&t->text, &ever) && sum_text(st_buf_str(&lines), &now);
-    bool known = good;
-    for (int i = 1; known && i < 3; i++) {
-        if (is_dropped[i])
-            continue;
-        if (are_code(t, sides))
-            known = st_tracked_was_saved(t, sides[i], 0);
-        else if (are_json(
-                     t,
-                     sides)) /* the same lines can make another value, so only whole texts count */
-            known = lines.n > 0 && st_json_lax_valid(st_buf_str(&lines)) &&
-                    covers_json(t, st_buf_str(&lines), sides[0], sides[i]);
-        else
-            known =
-                is_known(&ever, &now, sides[0], sides[i]) || was_saved_after(t, sides[i], sides[0]);
-    }
-    if (known && is_landing)
-        known = was_shared(t, sides[2]) && !changes_nothing(t, sides);
-    if (known && !are_code(t, sides))
-        report_left_out(t, sides, &now);
-    free(ever.list);
-    free(now.list);
-    if (good && !known) {
-        int code = merge_without_records(t, sides, &lines);
-        if (code != STRATA_OK)
-            return code;
-    }
+    struct st_str base = m->sides[0], text = m->sides[side];
+    if (m->is_dropped[side])
+        return true;
+    if (are_code(t, m->sides))
+        return st_tracked_was_saved(t, text, 0);
+
+    /* The same lines can make another value, so only whole texts count. */
+    if (are_json(t, m->sides))
+        return shared->text.n > 0 && st_json_lax_valid(shared->text) &&
+               covers_json(t, shared->text, base, text);
+    return is_known(&shared->ever, &shared->now, base, text) || was_saved_after(t, text, base);
+}
+
+/* Git's base is a commit, which lacks the lines that have arrived since. But the author saw those lines, and
+ * may have changed them. So the base is the text that the file showed. */
+static int merge_unrecorded_save(struct st_tracked *t, const struct git_merge *m,
+                                 struct st_str shared, struct st_buf *out)
+{
+    ST_AUTO(st_document_release) struct st_document shown = {0};
+    ST_AUTO(st_buf_release) struct st_buf base = st_buf_new();
+    int code = st_tracked_read_at(t, m->shown_edits, &shown);
+    if (code != STRATA_OK)
+        return code;
+
+    st_document_text(&shown, &base);
+    const struct st_str sides[] = {st_buf_str(&base), shared, m->sides[m->unrecorded_save]};
+    return base.failed ? st_lib_no_memory(t->s) : merge_without_records(t, sides, out);
+}
+
+static int merge_lines(struct st_tracked *t, const struct git_merge *m,
+                       const struct shared_lines *shared, struct st_buf *out)
+{
+    int other_side = m->unrecorded_save == 1 ? 2 : 1;
+    if (m->unrecorded_save != 0 && is_covered(t, m, shared, other_side))
+        return merge_unrecorded_save(t, m, shared->text, out);
+
+    bool known = is_covered(t, m, shared, 1) && is_covered(t, m, shared, 2);
+    if (known && m->is_landing)
+        known = was_shared(t, m->sides[2]) && !changes_nothing(t, m->sides);
+    if (!known)
+        return merge_without_records(t, m->sides, out);
+
+    if (!are_code(t, m->sides))
+        report_left_out(t, m->sides, &shared->now);
+    st_buf_add_str(out, shared->text);
+    return STRATA_OK;
+}
+
+static int merge(struct st_tracked *t, const struct git_merge *m, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), lines = st_buf_new();
+    st_document_text(&t->text, &text);
+    struct shared_lines shared = {.text = st_buf_str(&text)};
+    bool has_memory =
+        !text.failed && sum_runs(&t->text, &shared.ever) && sum_text(shared.text, &shared.now);
+    int code = has_memory ? merge_lines(t, m, &shared, &lines) : st_lib_no_memory(t->s);
+    free(shared.ever.list);
+    free(shared.now.list);
+    if (code != STRATA_OK)
+        return code;
+
     /* The caller of the API gets memory even for an empty text. */
-    if (!good || lines.failed || !st_buf_allocate(out))
+    if (lines.failed || !st_buf_allocate(out))
         return st_lib_no_memory(t->s);
     return st_tracked_bytes_of(t, st_buf_str(&lines), t->now.form, out);
 }
@@ -305,12 +349,28 @@ static void record_ours(strata *s, const char *path, struct st_str ours)
     (void)st_files_end(s, STRATA_OK);
 }
 
+static void observe_side(struct st_tracked *t, struct st_str file, int side, struct git_merge *m)
+{
+    m->is_dropped[side] = st_git_has_dropped_text(t, file);
+
+    struct st_shown shown;
+    bool is_changed = t->e->content != st_checksum(file.p, file.n);
+    if (!is_changed || m->is_dropped[side] || t->e->held || !st_tracked_base(t, &shown))
+        return;
+
+    /* `git restore` leaves no trace in the reflog, so only a text that was never shared is surely an author's. */
+    if (st_git_has_set_aside(t, file) && !st_tracked_was_saved(t, m->sides[side], 0)) {
+        m->unrecorded_save = side;
+        m->shown_edits = shown.edits;
+    }
+}
+
 int strata_file_merge(strata *s, const char *path, const char *const texts[3],
                       const size_t sizes[3], char **merged, size_t *size)
 {
     ST_ENTER(s);
     struct st_buf out = st_buf_new(), lines[3];
-    struct st_str sides[3];
+    struct git_merge m = {0};
     bool received;
     *merged = NULL;
     int code = st_files_list(s);
@@ -320,8 +380,8 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
      * shared text all the same. */
     struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path, .base = "", .last = ""};
     unlisted.is_whole = st_path_is_in_whole_directory(s, path);
-    bool is_landing = code == STRATA_OK && e == NULL && st_files_tracked_for_lander(s, path);
-    bool is_unlisted = is_landing || (e == NULL && st_directory_shares(s, path));
+    m.is_landing = code == STRATA_OK && e == NULL && st_files_tracked_for_lander(s, path);
+    bool is_unlisted = m.is_landing || (e == NULL && st_directory_shares(s, path));
     if (is_unlisted)
         e = &unlisted;
 
@@ -340,19 +400,18 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
     for (int i = 0; i < 3; i++) {
         st_buf_init(&lines[i], st_alloc_libc());
         (void)st_tracked_lines_of(&t, (struct st_str){texts[i], sizes[i]}, &lines[i]);
-        sides[i] = st_buf_str(&lines[i]);
+        m.sides[i] = st_buf_str(&lines[i]);
     }
     code = st_tracked_read(&t);
     /* If Git rebases or applies a stash, the pulled commit is "ours". */
     for (int i = 1; code == STRATA_OK && i < 3 && st_tracked_was_pulled(&t); i++)
-        code = st_tracked_ask(&t, sides[i]);
+        code = st_tracked_ask(&t, m.sides[i]);
     if (code == STRATA_OK)
         code = admit_sides(&t, texts, sizes);
-    bool is_dropped[3] = {0};
     for (int i = 1; code == STRATA_OK && i < 3; i++)
-        is_dropped[i] = st_git_has_dropped_text(&t, (struct st_str){texts[i], sizes[i]});
+        observe_side(&t, (struct st_str){texts[i], sizes[i]}, i, &m);
     if (code == STRATA_OK)
-        code = merge(&t, sides, is_dropped, is_landing, &out);
+        code = merge(&t, &m, &out);
     for (int i = 0; i < 3; i++)
         st_buf_release(&lines[i]);
     if (code != STRATA_OK)

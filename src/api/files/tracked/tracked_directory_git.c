@@ -120,17 +120,17 @@ static void take_commit_id(struct st_str *line, char id[ST_OBJECT_ID_SIZE])
     snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)word.n, word.p);
 }
 
-bool st_git_find_pulls(strata *s, struct st_pulls *pulls)
+bool st_git_only_pulled(strata *s, struct st_pulls *pulls)
 {
     ST_AUTO(st_buf_release) struct st_buf reflog = st_buf_new();
     char path[ST_PATH_SIZE];
-    if (!st_git_head_moved(s) || st_git_is_merging(s) ||
-        !st_find_git_file(s->files->root, "logs/HEAD", path) ||
+    *pulls = (struct st_pulls){0};
+    if (!st_find_git_file(s->files->root, "logs/HEAD", path) ||
         st_files_read(s, path, &reflog, NULL) != STRATA_OK)
         return false;
 
     uint64_t mark = s->files->registry.git_mark;
-    if (mark >= reflog.n)
+    if (mark > reflog.n)
         return false;
 
     bool has_pulled = false;
@@ -147,7 +147,13 @@ bool st_git_find_pulls(strata *s, struct st_pulls *pulls)
         take_commit_id(&ids, pulls->after);
         has_pulled = true;
     }
-    return has_pulled;
+    return true;
+}
+
+bool st_git_find_pulls(strata *s, struct st_pulls *pulls)
+{
+    return st_git_head_moved(s) && !st_git_is_merging(s) && st_git_only_pulled(s, pulls) &&
+           pulls->after[0] != '\0';
 }
 
 /* --- files that were deleted before tracking began -------------------------------------------- */

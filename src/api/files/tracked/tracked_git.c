@@ -201,6 +201,45 @@ bool st_tracked_was_pulled(const struct st_tracked *t)
             has_git_written(t, "ORIG_HEAD"));
 }
 
+/* The commit that has the worktree as it was before the merge or rebase that is running. */
+static bool find_set_aside(const strata *s, char id[ST_OBJECT_ID_SIZE])
+{
+    static const char *const names[] = {"MERGE_AUTOSTASH", "rebase-merge/autostash",
+                                        "rebase-merge/orig-head"};
+    char path[ST_PATH_SIZE];
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
+        if (!st_find_git_file(s->files->root, names[i], path) ||
+            st_file_head(path, id, ST_OBJECT_ID_SIZE) <= 0)
+            continue;
+
+        id[strcspn(id, "\n")] = '\0';
+        return true;
+    }
+    return false;
+}
+
+static bool names_object(struct question *q, const char *name, const char *id)
+{
+    char found[ST_OBJECT_ID_SIZE];
+    const char *const args[] = {"rev-parse", "--verify", "--quiet", name, NULL};
+    return prints_line(q, args, found, sizeof found) && strcmp(found, id) == 0;
+}
+
+bool st_git_has_set_aside(const struct st_tracked *t, struct st_str file)
+{
+    struct question q;
+    struct st_pulls pulls;
+    char commit[ST_OBJECT_ID_SIZE], id[ST_OBJECT_ID_SIZE];
+    if (!find_set_aside(t->s, commit) || !st_git_only_pulled(t->s, &pulls) ||
+        !begin(&q, t->s, t->e->path))
+        return false;
+
+    char name[ST_OBJECT_ID_SIZE + ST_PATH_SIZE];
+    snprintf(name, sizeof name, "%s:%s", commit, q.path);
+    bool is_first_pull = pulls.before[0] == '\0' || names_object(&q, "ORIG_HEAD", pulls.before);
+    return is_first_pull && object_of(&q, file, id) && names_object(&q, name, id);
+}
+
 bool st_git_has_dropped_text(const struct st_tracked *t, struct st_str file)
 {
     struct question q;
@@ -226,6 +265,14 @@ bool st_git_head_is_dropped(const struct st_tracked *t)
 
 /* --- the facts -------------------------------------------------------------------------------- */
 
+/* A commit may have followed the pull, but a commit writes no file. */
+static bool comes_from_pull(const struct st_tracked *t, struct question *q)
+{
+    struct st_pulls pulls;
+    return !st_git_is_merging(t->s) &&
+           (last_moved_by(q, "pull") || st_git_find_pulls(t->s, &pulls));
+}
+
 static void observe_namesake(const struct st_tracked *t, struct question *q,
                              struct st_git_facts *git)
 {
@@ -239,7 +286,7 @@ static void observe_namesake(const struct st_tracked *t, struct question *q,
         return;
 
     git->is_older = is_older(q, t->presence.deleted_ms + 1000); /* Git counts whole seconds */
-    git->was_pulled = last_moved_by(q, "pull") && !st_git_is_merging(t->s);
+    git->was_pulled = comes_from_pull(t, q);
 }
 
 static uint64_t time_of_text(const struct st_document *d, uint64_t edits)
@@ -277,7 +324,7 @@ static int observe_repetition(struct st_tracked *t, struct question *q, struct s
     struct st_git_facts *git = &f->git;
     git->repeats_undone = true;
     git->is_revert = object_of(q, file, id) && was_committed_before(q, "HEAD", id);
-    git->was_pulled = last_moved_by(q, "pull") && !st_git_is_merging(t->s);
+    git->was_pulled = comes_from_pull(t, q);
 
     /* The undoing precedes both the latest edit and the writing of the shown text. */
     uint64_t undone_ms = (uint64_t)t->e->stamp.mtime_ns / ST_NS_PER_MS;

@@ -60,6 +60,8 @@ int st_git_observe(struct st_tracked *t, const struct st_observation *seen,
 int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned form, bool *has);
 /* Appends the lines that HEAD has as the file, if any. */
 int st_git_read_head(struct st_tracked *t, struct st_buf *lines);
+/* During a pull: whether the file had these bytes when the pull began, and no earlier move of HEAD wrote them. */
+bool st_git_has_set_aside(const struct st_tracked *t, struct st_str file);
 /* No record shows a dropped version. So a committed text counts as one if its commit precedes all versions that are
  * left. The first function looks at all branches, and the second asks about HEAD's text. */
 bool st_git_has_dropped_text(const struct st_tracked *t, struct st_str file);
@@ -79,7 +81,9 @@ struct st_pulls {
     char before[ST_OBJECT_ID_SIZE], after[ST_OBJECT_ID_SIZE];
 };
 
-/* Whether finished pulls have moved HEAD since the last update, and nothing else but commits. */
+/* Whether nothing but pulls and commits has moved HEAD since the last update. Without a pull, the ids are "". */
+bool st_git_only_pulled(strata *s, struct st_pulls *pulls);
+/* The same, but there must be a pull, and it must have finished. */
 bool st_git_find_pulls(strata *s, struct st_pulls *pulls);
 /* Appends the paths that this worktree or its recent commits have deleted, each with a NUL. */
 void st_git_list_deleted(strata *s, struct st_buf *out);

@@ -269,13 +269,6 @@ rule_is() { # rule_is FOLDER [ON, DAYS, DROP]
     same "$(cat a/file)" $'one\nfrom a\nfrom b'
 }
 
-backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of Strata
-    git -C "$1" add -A
-    git -C "$1" commit -qm auto --allow-empty
-    git -C "$1" pull -q --no-edit "${2:---no-rebase}"
-    git -C "$1" push -q
-}
-
 @test "folders that are no clones get one history, and an unrelated one is told what to run" {
     put a/QUEUE.md '- [ ] water the plants'
     put a/IDENTITY.md 'I am a.'
@@ -476,15 +469,6 @@ backup() { # backup FOLDER [PULL OPTION]: as a job does that knows nothing of St
     join
     syncs b a
     same "$(tasks_of a)" "rent ready, shop ready"
-}
-
-share_with_commits() { # share_with_commits LINE...: of the queue
-    put a/QUEUE.md '# Queue' '' '## Ready' "$@" '' '## Done'
-    create
-    git -C a commit -qm one && git -C a push -q
-    join
-    backup b
-    backup a
 }
 
 tasks_of() { # tasks_of FOLDER

@@ -1,0 +1,96 @@
+#!/usr/bin/env bats
+# edit_then_pull.bats - an author edits received lines, and pulls their commit before Strata has seen the edit.
+
+load ../../../support/helpers
+load ../../../support/remote_ledger
+load ../../../support/share_command
+
+# `a` has the texts of b's commit, but not the commit. Git has an older base of old.md, and none of the others.
+receive_uncommitted() {
+    put a/old.md '- Train.'
+    share_with_commits
+    for name in old new short; do put "b/$name.md" '- Train.' '- The dentist is on Monday.' '- Plants.'; done
+    put b/day.json '{"day":"Monday"}'
+    put b/day.sh '#!/bin/sh' 'echo Monday'
+    backup b
+    syncs b a
+}
+
+edit() {
+    sed -i s/Monday/Tuesday/ a/{old.md,new.md,day.json,day.sh}
+    sed -i /Monday/d a/short.md
+    mkdir edited
+    cp a/{old.md,new.md,short.md,day.json,day.sh} edited
+}
+
+pull_keeps_edits() { # pull_keeps_edits [OPTION]
+    git -C a pull -q --no-edit "$@"
+    syncs a b a
+    for file in edited/*; do
+        diff "$file" "a/${file#*/}"
+        diff "$file" "b/${file#*/}"
+    done
+    has "$(strata -C a pending)" "nothing is pending"
+}
+
+@test "uncommitted edits, and a fast-forward" {
+    receive_uncommitted
+    edit
+    pull_keeps_edits
+}
+
+@test "uncommitted edits, and a rebase" {
+    receive_uncommitted
+    git -C a commit -q --allow-empty --only -m other
+    edit
+    pull_keeps_edits --rebase
+}
+
+@test "committed edits, and a rebase" {
+    receive_uncommitted
+    edit
+    git -C a commit -qam edits
+    pull_keeps_edits --rebase
+}
+
+@test "committed edits beside an uncommitted one, and a merge" {
+    receive_uncommitted
+    edit
+    git -C a commit -qm edits new.md short.md day.json day.sh
+    pull_keeps_edits --no-rebase
+}
+
+@test "the pull also brings a line that the author has not seen" {
+    receive_uncommitted
+    edit
+    echo '- Rent.' | tee -a {b,edited}/{old,new,short}.md
+    backup b
+    pull_keeps_edits
+}
+
+@test "a commit after the pull does not keep a deleted file" {
+    receive_uncommitted
+    rm b/new.md
+    echo more >>b/old.md
+    syncs b a
+    git -C a pull -q
+    git -C a commit -qam auto
+    syncs a
+    [ ! -e a/new.md ]
+    has "$(strata -C a pending)" "nothing is pending"
+}
+
+@test "a text that git restore has put back before the pull is no edit" {
+    put a/old.md '- Train.'
+    share_with_commits
+    echo '- Rent.' >>a/old.md
+    git -C a commit -qam rent
+    syncs a b
+    echo '- Plants.' >>b/old.md
+    backup b
+    syncs b a
+    mkdir edited
+    cp a/old.md edited
+    git -C a restore old.md
+    pull_keeps_edits --rebase
+}
