@@ -88,9 +88,9 @@ class Operator:
             self.transport.settle()
 
     def resolve(self, item: Item) -> None:
-        """An earlier answer may have changed the lines of this conflict. Then only the file's text can be taken."""
+        """The lines of this conflict may have changed since, or the file may be gone. Then only its own text can be taken."""
         answer = self.first.machine.strata("resolve", item.id, "--take", "1", "--wait", "150s")
-        if "its lines have changed" in answer.err:
+        if "its lines have changed" in answer.err or "has been renamed or deleted" in answer.err:
             self.first.ask("resolve", item.id, "--take", "latest")
         elif answer.status != 0:
             raise Stuck(f"`resolve {item.id}`: exit {answer.status}: {answer.err}")
