@@ -127,9 +127,14 @@ static bool was_committed_before(struct question *q, const char *tip, const char
 {
     char find[ST_OBJECT_ID_SIZE + 16], commit[ST_OBJECT_ID_SIZE];
     snprintf(find, sizeof find, "--find-object=%s", id);
-    const char *const args[] = {"log", "--skip=1", "-1", "--format=%H", "-s",
-                                find,  tip,        "--", q->spec,       NULL};
-    return prints_line(q, args, commit, sizeof commit);
+
+    /* With --find-object, Git also counts a merge that only passes the change on. So a plain log finds the commit to skip. */
+    char last[ST_OBJECT_ID_SIZE];
+    const char *const latest[] = {"log", "-1", "--format=%H", tip, "--", q->spec, NULL};
+    const char *const earlier[] = {"log", "--skip=1", "-1", "--format=%H", "-s",
+                                   find,  last,       "--", q->spec,       NULL};
+    return prints_line(q, latest, last, sizeof last) &&
+           prints_line(q, earlier, commit, sizeof commit);
 }
 
 /* Appends the lines that the commit has as the file, and sets their object. False: it has none. */

@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# edit_then_pull.bats - an author edits received lines, and pulls their commit before Strata has seen the edit.
+# edit_then_pull.bats - an author edits received lines, and then pulls the commit that has them.
 
 load ../../../support/helpers
 load ../../../support/remote_ledger
@@ -93,4 +93,19 @@ pull_keeps_edits() { # pull_keeps_edits [OPTION]
     cp a/old.md edited
     git -C a restore old.md
     pull_keeps_edits --rebase
+}
+
+@test "a merge commit does not bring back a line whose removal was synced" {
+    put a/old.md '- Train.'
+    share_with_commits
+    echo '- Milk.' >>b/old.md
+    backup b
+    syncs b a
+    git -C a commit -q --allow-empty --only -m other
+    strata -C a track --seen old.md --agent ann
+    sed -i /Milk/d a/old.md
+    strata -C a sync --agent ann
+    mkdir edited
+    cp a/old.md edited
+    pull_keeps_edits --no-rebase
 }
