@@ -90,7 +90,7 @@ class Operator:
     def resolve(self, item: Item) -> None:
         """The lines of this conflict may have changed since, or the file may be gone. Then only its own text can be taken."""
         answer = self.first.machine.strata("resolve", item.id, "--take", "1", "--wait", "150s")
-        if "its lines have changed" in answer.err or "has been renamed or deleted" in answer.err:
+        if "later edits have changed" in answer.err or "has been renamed or deleted" in answer.err:
             self.first.ask("resolve", item.id, "--take", "latest")
         elif answer.status != 0:
             raise Stuck(f"`resolve {item.id}`: exit {answer.status}: {answer.err}")
