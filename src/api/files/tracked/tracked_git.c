@@ -128,7 +128,8 @@ static bool was_committed_before(struct question *q, const char *tip, const char
     char find[ST_OBJECT_ID_SIZE + 16], commit[ST_OBJECT_ID_SIZE];
     snprintf(find, sizeof find, "--find-object=%s", id);
 
-    /* With --find-object, Git also counts a merge that only passes the change on. So a plain log finds the commit to skip. */
+    /* With --find-object, Git also counts a merge that only passes the change on.
+     * So a plain log finds the commit to skip. */
     char last[ST_OBJECT_ID_SIZE];
     const char *const latest[] = {"log", "-1", "--format=%H", tip, "--", q->spec, NULL};
     const char *const earlier[] = {"log", "--skip=1", "-1", "--format=%H", "-s",
