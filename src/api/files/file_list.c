@@ -45,6 +45,11 @@ struct st_file_entry *st_file_list_add(struct st_file_list *r, const struct st_f
     return e;
 }
 
+bool st_entry_is_exception(const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_RULE && e->scope == ST_SCOPE_NONE;
+}
+
 void st_file_list_remove(struct st_file_list *r, struct st_file_entry *entry)
 {
     size_t i = (size_t)(entry - r->list);

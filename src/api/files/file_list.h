@@ -127,6 +127,8 @@ struct st_file_entry {
     uint64_t shown_epoch, shown_counter;
 };
 
+bool st_entry_is_exception(const struct st_file_entry *e);
+
 struct st_file_list {
     struct st_file_entry *list;
     size_t count, cap;

@@ -111,7 +111,7 @@ struct st_held_file {
 
 /* The visitor must not use the workspace. */
 typedef void st_hold_visit(void *arg, const struct st_held_file *file);
-/* Visits the files that other replicas hold for a secret, unless this one does the same. */
+/* Visits the files that other replicas hold back, for any reason, unless this one does the same. */
 int st_held_elsewhere_each(strata *s, st_hold_visit *visit, void *arg);
 
 #endif

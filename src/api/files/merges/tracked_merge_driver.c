@@ -359,7 +359,7 @@ static void observe_side(struct st_tracked *t, struct st_str file, int side, str
         return;
 
     /* `git restore` leaves no trace in the reflog, so only a text that was never shared is surely an author's. */
-    if (st_git_has_set_aside(t, file) && !st_tracked_was_saved(t, m->sides[side], 0)) {
+    if (!st_tracked_was_saved(t, m->sides[side], 0) && st_git_has_set_aside(t, file)) {
         m->unrecorded_save = side;
         m->shown_edits = shown.edits;
     }

@@ -237,8 +237,7 @@ void st_facts_begin(struct st_fact_finder *f, strata *s, const struct st_file_en
     /* A rule for a place within an exception is more specific, so it wins. */
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->kind == ST_ENTRY_RULE && e->scope == ST_SCOPE_NONE &&
-            !st_exception_covers(e->path, rule->path))
+        if (st_entry_is_exception(e) && !st_exception_covers(e->path, rule->path))
             st_buf_add(&f->exceptions, e->path, strlen(e->path) + 1);
 }
 

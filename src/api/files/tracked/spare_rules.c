@@ -53,11 +53,6 @@ void st_spare_rules_write(strata *s, const char *name, struct st_str text)
 
 /* --- exceptions ------------------------------------------------------------------------------- */
 
-static bool is_exception(const struct st_file_entry *e)
-{
-    return e->kind == ST_ENTRY_RULE && e->scope == ST_SCOPE_NONE;
-}
-
 /* As with `untrack DIR/`, the files and rules that the operator has named within a folder stay. */
 static bool ends_with_exception(const struct st_file_entry *e, const char *name)
 {
@@ -72,7 +67,7 @@ static bool ends_with_exception(const struct st_file_entry *e, const char *name)
 bool st_exception_restore(struct st_file_list *list, const char *name)
 {
     for (size_t i = 0; i < list->count; i++)
-        if (is_exception(&list->list[i]) && strcmp(list->list[i].path, name) == 0)
+        if (st_entry_is_exception(&list->list[i]) && strcmp(list->list[i].path, name) == 0)
             return true;
 
     for (size_t i = 0; i < list->count; i++)
@@ -85,7 +80,7 @@ bool st_exception_restore(struct st_file_list *list, const char *name)
 static void list_exceptions(const struct st_file_list *list, struct st_buf *out)
 {
     for (size_t i = 0; i < list->count; i++)
-        if (is_exception(&list->list[i]))
+        if (st_entry_is_exception(&list->list[i]))
             st_buf_printf(out, "%s\n", list->list[i].path);
 }
 

@@ -49,7 +49,7 @@ struct st_git_facts {
     bool follows_shown;      /* the text that the file showed is in the history of HEAD */
     bool knows_shown;        /* that text is in some commit */
     bool is_older;           /* the commit precedes that text, or the file's deletion */
-    bool was_pulled;         /* HEAD last moved by a finished pull */
+    bool was_pulled;         /* a finished pull moved HEAD; commits may have followed */
     bool repeats_undone;     /* HEAD has moved to an edit that the replicas have made and undone */
     bool is_revert;          /* and an earlier commit had that text too */
     /* A pull has replaced the shown text with the one after so many edits, which the replicas have

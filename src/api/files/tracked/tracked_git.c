@@ -75,13 +75,18 @@ static bool index_is_newer(const struct st_tracked *t)
            st_file_mtime_ns(index) >= t->stamp.mtime_ns;
 }
 
+static bool find_object(struct question *q, const char *name, char id[ST_OBJECT_ID_SIZE])
+{
+    const char *const args[] = {"rev-parse", "--verify", "--quiet", name, NULL};
+    return prints_line(q, args, id, ST_OBJECT_ID_SIZE);
+}
+
 static bool is_as_committed(struct question *q)
 {
     char name[ST_PATH_SIZE + 8], id[ST_OBJECT_ID_SIZE];
     snprintf(name, sizeof name, "HEAD:%s", q->path);
     const char *const same[] = {"diff-index", "--quiet", "HEAD", "--", q->spec, NULL};
-    const char *const there[] = {"rev-parse", "--verify", "--quiet", name, NULL};
-    return prints_line(q, there, id, sizeof id) && st_git_ask_args(&q->git, NULL, same);
+    return find_object(q, name, id) && st_git_ask_args(&q->git, NULL, same);
 }
 
 bool st_git_has_unchanged(strata *s, const char *path)
@@ -145,9 +150,8 @@ static bool read_committed(struct st_tracked *t, struct question *q, const char 
     ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
     char name[ST_OBJECT_ID_SIZE + ST_PATH_SIZE + 8];
     snprintf(name, sizeof name, "%s:%s", commit, q->path);
-    const char *const there[] = {"rev-parse", "--verify", "--quiet", name, NULL};
     const char *const blob[] = {"cat-file", "blob", id, NULL};
-    bool is_read = prints_line(q, there, id, ST_OBJECT_ID_SIZE) &&
+    bool is_read = find_object(q, name, id) &&
                    st_git_must(&q->git, &(struct st_git_call){blob, .out = &file}) == ST_OK;
     if (is_read)
         (void)st_tracked_lines_of(t, st_buf_str(&file), lines);
@@ -227,8 +231,7 @@ static bool find_set_aside(const strata *s, char id[ST_OBJECT_ID_SIZE])
 static bool names_object(struct question *q, const char *name, const char *id)
 {
     char found[ST_OBJECT_ID_SIZE];
-    const char *const args[] = {"rev-parse", "--verify", "--quiet", name, NULL};
-    return prints_line(q, args, found, sizeof found) && strcmp(found, id) == 0;
+    return find_object(q, name, found) && strcmp(found, id) == 0;
 }
 
 bool st_git_has_set_aside(const struct st_tracked *t, struct st_str file)

@@ -41,10 +41,9 @@ static int copy_choices(const struct preview *p)
     const struct st_file_list *r = &workspace->files->registry;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         const struct st_file_entry *e = &r->list[i];
-        bool is_exception = e->kind == ST_ENTRY_RULE && e->scope == ST_SCOPE_NONE;
         bool is_file = e->kind == ST_ENTRY_FILE && e->content != 0 &&
                        st_path_is_within(e->path, p->request->directory);
-        if ((is_exception || is_file) && st_files_add(p->s, e) == NULL)
+        if ((st_entry_is_exception(e) || is_file) && st_files_add(p->s, e) == NULL)
             code = p->s->error.code;
     }
     return code;

@@ -75,7 +75,7 @@ bool st_path_is_excepted(strata *s, const char *path)
     const struct st_file_list *r = &s->files->registry;
     for (size_t i = 0; i < r->count; i++) {
         const struct st_file_entry *rule = &r->list[i];
-        bool is_exception = rule->kind == ST_ENTRY_RULE && rule->scope == ST_SCOPE_NONE;
+        bool is_exception = st_entry_is_exception(rule);
         if (is_exception && strcmp(rule->path, "./") != 0 && st_exception_covers(rule->path, path))
             return true;
     }
