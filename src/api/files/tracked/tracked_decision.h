@@ -52,6 +52,7 @@ struct st_git_facts {
     bool was_pulled;         /* a finished pull moved HEAD; commits may have followed */
     bool repeats_undone;     /* HEAD has moved to an edit that the replicas have made and undone */
     bool is_revert;          /* and an earlier commit had that text too */
+    bool lacks_pulled_line;  /* a pull wrote a new shared line, and a later save does not have it */
     /* A pull has replaced the shown text with the one after so many edits, which the replicas have
      * undone since. The file may have been edited afterwards. 0: no such pull, or one of a revert. */
     uint64_t pulled_edits;

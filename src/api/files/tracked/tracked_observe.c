@@ -443,7 +443,9 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
         return code;
 
     note_records(t, f);
-    return needs_text ? observe_present(t, seen, f) : STRATA_OK;
+    if (needs_text)
+        code = observe_present(t, seen, f);
+    return code == STRATA_OK && is_present ? st_git_observe_pulled_lines(t, seen, f) : code;
 }
 
 /* --- the whole update ------------------------------------------------------------------------- */

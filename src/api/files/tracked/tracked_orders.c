@@ -124,6 +124,8 @@ static int act_on_text(struct st_step step)
         return hold(step);
 
     int code = order->doubt != NULL ? st_tracked_list_saved(step.t, file, order->doubt) : STRATA_OK;
+    if (order->asks == ST_ASKS_ALWAYS)
+        st_entry_note_guess(step.t->s, step.t->e);
     if (order->action == ST_ACTION_LEAVE && step.facts->request == ST_REQUEST_RESTORE)
         st_lib_notice(step.t->s, "%s stays on hold, because no other text of it is shared",
                       step.t->e->path);

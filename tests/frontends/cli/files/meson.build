@@ -23,6 +23,7 @@ command_tests += {'share-advice': files('share_advice.bats')}
 command_tests += {'holds': files('holds.bats')}
 command_tests += {'staying-local': files('staying_local.bats')}
 command_tests += {'edit-then-pull': files('edit_then_pull.bats')}
+command_tests += {'pull-then-edit': files('pull_then_edit.bats')}
 command_tests += {'whole-directory': files('whole_directory.bats')}
 
 test('adopt-random-edits', files('random_edits.py'), env: cli_env + in_memory, depends: strata, timeout: 300)
