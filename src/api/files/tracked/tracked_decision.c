@@ -515,19 +515,6 @@ static bool decide_file(const struct update_survey *survey, const struct st_file
     return !order->moved.failed && st_decide_base(survey->update, &file, order);
 }
 
-/* The writer may have read the file before the pull or after it, and only a mark tells which. So the pulled
- * lines stay, and the operator checks. */
-static void ask_about_pulled_lines(const struct st_file_facts *f, struct st_file_order *order)
-{
-    bool is_unmarked_edit = order->action == ST_ACTION_RECORD && order->base.kind == ST_BASE_SHOWN;
-    bool is_set_back = order->action == ST_ACTION_SHOW && f->disk == ST_DISK_UNCHANGED;
-    if (!f->git.lacks_pulled_line || !(is_unmarked_edit || is_set_back))
-        return;
-
-    order->asks = ST_ASKS_ALWAYS;
-    order->doubt = "the save lacked lines that a pull had just brought; it was merged with them";
-}
-
 static bool finds_backup(const struct update_survey *survey)
 {
     const struct st_update_facts *u = survey->update;
@@ -553,10 +540,9 @@ bool st_update_decide(const struct st_update_facts *update, struct st_file_order
         survey_losses(&survey);
         survey.restores_backup = finds_backup(&survey);
     }
-    for (size_t i = 0; has_memory && i < update->file_count; i++) {
-        has_memory = decide_file(&survey, &update->files[i], &orders[i]);
-        ask_about_pulled_lines(&update->files[i], &orders[i]);
-    }
+    for (size_t i = 0; has_memory && i < update->file_count; i++)
+        has_memory = decide_file(&survey, &update->files[i], &orders[i]) &&
+                     st_decide_by_pull(&update->files[i], &orders[i]);
 
     free(survey.lost);
     return st_map_release(&survey.moves) && has_memory;

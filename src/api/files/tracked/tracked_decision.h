@@ -52,10 +52,17 @@ struct st_git_facts {
     bool was_pulled;         /* a finished pull moved HEAD; commits may have followed */
     bool repeats_undone;     /* HEAD has moved to an edit that the replicas have made and undone */
     bool is_revert;          /* and an earlier commit had that text too */
-    bool lacks_pulled_line;  /* a pull wrote a new shared line, and a later save does not have it */
     /* A pull has replaced the shown text with the one after so many edits, which the replicas have
      * undone since. The file may have been edited afterwards. 0: no such pull, or one of a revert. */
     uint64_t pulled_edits;
+};
+
+/* Since the last update, records have come, Git has pulled, and a writer may have saved the file. */
+struct st_pull_facts {
+    struct st_str text; /* in the pulled commit; empty: there is no such pull */
+    struct st_str shared_text;
+    bool
+        is_next_text; /* Git wrote it over the shown text, and a replica saved it later than that */
 };
 
 /* A file was there before `track`, and other replicas have a text of their own. */
@@ -130,6 +137,7 @@ struct st_file_facts {
     size_t shown_distance; /* as that of a mark */
     const char *held_move; /* of a vanished file: the reason, which names its new place; or NULL */
     struct st_git_facts git;
+    struct st_pull_facts pull;
     struct st_join_facts join;
 };
 
@@ -206,7 +214,7 @@ struct st_save_base {
     bool is_committed;                    /* and HEAD has it */
     bool is_copy;                         /* another replica may have saved the same text first */
     const struct st_file_mark *own_edits; /* the writer's edits since its read; may be NULL */
-    struct st_str own_text; /* if not empty: the writer's last save, which it has gone on from */
+    struct st_str own_text; /* if not empty: the earlier save that the writer has gone on from */
 };
 
 /* Whether a guess opens a pending item. */
@@ -244,5 +252,8 @@ bool st_decide_base(const struct st_update_facts *update, const struct st_file_f
 /* For an order with a guess: takes the older text as its base if the evidence allows that, and
  * otherwise sets `asks`. False: out of memory. */
 bool st_decide_by_reads(const struct st_file_facts *file, struct st_file_order *order);
+/* For a complete order: takes the pulled text as its base if the evidence allows that, and sets `asks`
+ * if the save undoes a part of the pull. False: out of memory. */
+bool st_decide_by_pull(const struct st_file_facts *file, struct st_file_order *order);
 
 #endif

@@ -4,6 +4,9 @@
  * If no program has read an arrival, the writer has not seen it. But a job that generates the file has
  * not started from the older text either. So the save must also continue that text.
  * A read proves nothing, because the reader may have been a search or a backup.
+ *
+ * A pull also changes the file, and no update may have come between it and the save. Then only the saved
+ * text can tell whether its writer has read the pulled one.
  */
 #include "api/files/tracked/tracked_decision.h"
 
@@ -12,7 +15,7 @@
 
 #include <sys/param.h>
 
-enum { OLDER, SHOWN, SAVED, TEXTS, COUNTED = TEXTS };
+enum { OLDER, SHOWN, SAVED, PULLED, SHARED, TEXTS, COUNTED = TEXTS };
 
 /* What the save has done. The numbers count parts: lines, or the values of JSON. */
 struct part_counts {
@@ -34,6 +37,15 @@ static struct st_str take_part(struct st_str *text, bool is_json)
     (void)st_take_front(text, MIN(text->n, 1));
     return st_line_trim(part);
 }
+
+static void index_parts(const struct st_str texts[TEXTS], bool is_json, struct st_map *parts)
+{
+    for (size_t i = 0; i < TEXTS; i++)
+        for (struct st_str rest = texts[i]; rest.n > 0;)
+            ++*st_map_at(parts, i, take_part(&rest, is_json));
+}
+
+/* --- an arrival ------------------------------------------------------------------------------- */
 
 static void count_part(struct part_counts *c, struct st_str part, size_t older, size_t shown,
                        size_t saved)
@@ -58,9 +70,7 @@ static bool compare(const struct st_file_facts *f, bool is_json, struct part_cou
 {
     const struct st_str texts[TEXTS] = {f->older_text, f->shown_text, f->text};
     struct st_map parts = {0};
-    for (size_t i = 0; i < TEXTS; i++)
-        for (struct st_str rest = texts[i]; rest.n > 0;)
-            ++*st_map_at(&parts, i, take_part(&rest, is_json));
+    index_parts(texts, is_json, &parts);
 
     for (size_t i = 0; i < TEXTS; i++) {
         for (struct st_str rest = texts[i]; rest.n > 0;) {
@@ -119,6 +129,74 @@ bool st_decide_by_reads(const struct st_file_facts *f, struct st_file_order *ord
     } else if (is_stale && c.lacked == 0 && c.added > 0) {
         order->asks = ST_ASKS_ALWAYS;
         order->doubt = "the save had lines that another writer had just removed; they are back";
+    }
+    return true;
+}
+
+/* --- a pull ----------------------------------------------------------------------------------- */
+
+/* How the save relates to the changes of the pull. */
+struct pull_evidence {
+    bool lacks_addition, undoes_removal; /* that the shared text still has */
+    bool has_outdated_change;            /* the shared text has replaced or undone it since */
+    bool has_later_part; /* of the shared text, so the merge driver has written the file */
+};
+
+static void weigh_part(const struct st_map *parts, struct st_str part, struct pull_evidence *e)
+{
+    size_t shown = st_map_get(parts, SHOWN, part);
+    size_t saved = st_map_get(parts, SAVED, part);
+    size_t pulled = st_map_get(parts, PULLED, part);
+    size_t shared = st_map_get(parts, SHARED, part);
+
+    e->lacks_addition |= MIN(pulled, shared) > MAX(shown, saved);
+    e->undoes_removal |= MAX(pulled, shared) < MIN(shown, saved);
+    e->has_outdated_change |= MIN(pulled, saved) > MAX(shown, shared);
+    e->has_outdated_change |= MAX(pulled, saved) < MIN(shown, shared);
+    e->has_later_part |= MIN(shared, saved) > pulled;
+}
+
+static bool weigh_pull(const struct st_file_facts *f, struct pull_evidence *out)
+{
+    const struct st_str texts[TEXTS] = {[SHOWN] = f->shown_text,
+                                        [SAVED] = f->text,
+                                        [PULLED] = f->pull.text,
+                                        [SHARED] = f->pull.shared_text};
+    bool is_json = st_name_is_json(f->path);
+    struct st_map parts = {0};
+    index_parts(texts, is_json, &parts);
+
+    for (size_t i = 0; i < TEXTS; i++) {
+        for (struct st_str rest = texts[i]; rest.n > 0;) {
+            struct st_str part = take_part(&rest, is_json);
+            if (part.n > 0)
+                weigh_part(&parts, part, out);
+        }
+    }
+    return st_map_release(&parts);
+}
+
+bool st_decide_by_pull(const struct st_file_facts *f, struct st_file_order *order)
+{
+    bool is_unmarked_edit = order->action == ST_ACTION_RECORD && order->base.is_merged;
+    bool is_set_back = order->action == ST_ACTION_SHOW && f->disk == ST_DISK_UNCHANGED;
+    if (f->pull.text.n == 0 || !(is_unmarked_edit || is_set_back))
+        return true;
+
+    struct pull_evidence e = {0};
+    if (!weigh_pull(f, &e))
+        return false;
+
+    /* From the shown text, an outdated change would count as the writer's, and defeat the later edit. */
+    if (f->pull.is_next_text && e.has_outdated_change && !e.has_later_part) {
+        order->base.own_text = f->pull.text;
+        order->base.is_merged = false;
+        order->reason = "it was edited after a pull that lags";
+    }
+
+    if (e.lacks_addition || (e.undoes_removal && f->pull.is_next_text)) {
+        order->asks = ST_ASKS_ALWAYS;
+        order->doubt = "the save lacked a change that a pull had just brought";
     }
     return true;
 }

@@ -7,11 +7,9 @@
 #include "api/files/tracked/tracked_observe.h"
 
 #include "api/files/merges/tracked_merge.h"
-#include "api/files/tracked/stored_text.h"
 #include "api/files/tracked/tracked_content.h"
 #include "api/files/tracked/tracked_rules.h"
 #include "base/git/git.h"
-#include "base/util/hash_map.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -427,56 +425,51 @@ int st_git_observe(struct st_tracked *t, const struct st_observation *seen, stru
     return code == STRATA_OK ? check_answered(t, &q) : code;
 }
 
-/* Whether the shared text will give the file a line of `pulled` that it lacks, and has not shown. */
-static int find_returning_line(struct st_tracked *t, struct st_str pulled, struct st_str file,
-                               struct st_file_facts *f)
+static int read_pulled_texts(struct st_tracked *t, struct st_observation *seen,
+                             struct st_file_facts *f)
 {
-    enum { SAVED, SHOWN, SHARED, TEXTS };
-    struct st_buf texts[TEXTS] = {st_buf_new(), st_buf_new(), st_buf_new()};
-    (void)st_tracked_lines_of(t, file, &texts[SAVED]);
-    int code = st_tracked_file_at(t, f->shown.edits, 0, &texts[SHOWN]);
-    if (code == STRATA_OK)
-        code = st_tracked_file_at(t, f->now.edits, 0, &texts[SHARED]);
+    int code = st_tracked_file_at(t, f->now.edits, 0, &seen->shared_text);
+    f->pull.shared_text = st_buf_str(&seen->shared_text);
+    f->pull.text = st_buf_str(&seen->pulled_text);
+    if (code != STRATA_OK || f->disk == ST_DISK_CHANGED)
+        return code;
 
-    struct st_map lines = {0};
-    struct st_str line;
-    for (size_t i = 0; i < TEXTS; i++)
-        for (struct st_str rest = st_buf_str(&texts[i]); st_line_next(&rest, &line);)
-            *st_map_at(&lines, i, line) = 1;
-
-    while (!f->git.lacks_pulled_line && st_line_next(&pulled, &line)) {
-        bool is_new = st_map_get(&lines, SHARED, line) > st_map_get(&lines, SHOWN, line);
-        f->git.lacks_pulled_line = line.n > 0 && is_new && st_map_get(&lines, SAVED, line) == 0;
-    }
-
-    bool has_memory = st_map_release(&lines) && !texts[SAVED].failed;
-    for (size_t i = 0; i < TEXTS; i++)
-        st_buf_release(&texts[i]);
-    return has_memory ? code : st_lib_no_memory(t->s);
+    st_buf_reset(&seen->text);
+    (void)st_tracked_lines_of(t, st_buf_str(&seen->file), &seen->text);
+    f->text = f->shown_text = st_buf_str(&seen->text);
+    return seen->text.failed ? st_lib_no_memory(t->s) : STRATA_OK;
 }
 
-int st_git_observe_pulled_lines(struct st_tracked *t, const struct st_observation *seen,
-                                struct st_file_facts *f)
+int st_git_observe_pulled_text(struct st_tracked *t, struct st_observation *seen,
+                               struct st_file_facts *f)
 {
-    /* Removing the pulled lines restores the shown text, so only the stamp tells of that save. */
+    /* Undoing a pull restores the shown text, so only the stamp tells of that save. */
     bool was_written = !st_file_stamp_equal(&seen->stamp, &t->e->stamp);
-    bool has_news = f->has_shown && f->shown.edits < f->now.edits && f->shared == ST_SHARED_PRESENT;
-    if (!was_written || !has_news || f->was_saved || !st_tracked_was_pulled(t))
-        return STRATA_OK;
-
-    /* JSON is merged by keys, so a changed line of it may still have all pulled values. */
-    if (f->disk == ST_DISK_CHANGED && st_name_is_json(f->path))
+    bool is_new = f->past == ST_PAST_UNLISTED && f->earlier_edits == 0;
+    bool has_news = f->has_shown ? f->shown.edits < f->now.edits : is_new;
+    bool is_in_use = f->shared == ST_SHARED_PRESENT && f->hold == ST_PROBLEM_NONE;
+    if (!was_written || !has_news || !is_in_use || f->was_saved || !st_tracked_was_pulled(t))
         return STRATA_OK;
 
     struct question q;
     struct st_pulls pulls;
     char id[ST_OBJECT_ID_SIZE];
-    ST_AUTO(st_buf_release) struct st_buf pulled = st_buf_new();
     bool is_read = st_git_find_pulls(t->s, &pulls) && begin(&q, t->s, t->e->path) &&
-                   read_committed(t, &q, pulls.after, id, &pulled);
+                   read_committed(t, &q, pulls.after, id, &seen->pulled_text);
     if (!is_read)
-        return pulled.failed ? st_lib_no_memory(t->s) : STRATA_OK;
-    return find_returning_line(t, st_buf_str(&pulled), st_buf_str(&seen->file), f);
+        return seen->pulled_text.failed ? st_lib_no_memory(t->s) : STRATA_OK;
+
+    int code = read_pulled_texts(t, seen, f);
+    if (code != STRATA_OK || !f->has_shown)
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
+    bool replaced_shown = read_committed(t, &q, pulls.before, id, &before) &&
+                          st_str_equal(st_buf_str(&before), f->shown_text);
+    code = before.failed ? st_lib_no_memory(t->s) : st_tracked_read(t);
+    if (code == STRATA_OK && replaced_shown)
+        f->pull.is_next_text = st_tracked_was_saved(t, f->pull.text, f->shown.edits);
+    return code;
 }
 
 static int has_in_head(struct st_tracked *t, struct st_str lines, bool *has)

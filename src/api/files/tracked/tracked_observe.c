@@ -21,9 +21,10 @@
 
 void st_observation_release(struct st_observation *seen)
 {
-    struct st_buf *texts[] = {&seen->file,       &seen->text,        &seen->shown_text,
-                              &seen->first_text, &seen->others_text, &seen->own_lines,
-                              &seen->contested,  &seen->head_text,   &seen->older_text};
+    struct st_buf *texts[] = {&seen->file,        &seen->text,        &seen->shown_text,
+                              &seen->first_text,  &seen->others_text, &seen->own_lines,
+                              &seen->contested,   &seen->head_text,   &seen->older_text,
+                              &seen->pulled_text, &seen->shared_text};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
         st_buf_release(texts[i]);
     st_document_release(&seen->shown_lines);
@@ -37,6 +38,7 @@ static void begin_facts(const struct st_file_entry *e, enum st_file_request requ
 {
     seen->file = seen->text = seen->shown_text = seen->older_text = seen->contested = st_buf_new();
     seen->first_text = seen->others_text = seen->own_lines = seen->head_text = st_buf_new();
+    seen->pulled_text = seen->shared_text = st_buf_new();
     *f = (struct st_file_facts){.path = e->path,
                                 .scope = e->scope,
                                 .request = request,
@@ -445,7 +447,7 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
     note_records(t, f);
     if (needs_text)
         code = observe_present(t, seen, f);
-    return code == STRATA_OK && is_present ? st_git_observe_pulled_lines(t, seen, f) : code;
+    return code == STRATA_OK && is_present ? st_git_observe_pulled_text(t, seen, f) : code;
 }
 
 /* --- the whole update ------------------------------------------------------------------------- */

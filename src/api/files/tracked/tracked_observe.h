@@ -15,6 +15,7 @@ struct st_observation {
     struct st_file_stamp stamp;
     int64_t read_ns;
     struct st_buf text, shown_text, older_text, contested;
+    struct st_buf pulled_text, shared_text;
     struct st_document shown_lines;
     struct st_mark_facts *marks;
     struct st_buf head_text; /* of a joining file */
@@ -56,9 +57,9 @@ int st_held_moves_observe(strata *s, struct st_file_facts *files, size_t count);
  * remove lines on every replica. */
 int st_git_observe(struct st_tracked *t, const struct st_observation *seen,
                    struct st_file_facts *facts);
-/* Sets `git.lacks_pulled_line` of a file that is on disk. The other facts must be complete. */
-int st_git_observe_pulled_lines(struct st_tracked *t, const struct st_observation *seen,
-                                struct st_file_facts *facts);
+/* Sets facts->pull of a file that is on disk. The other facts must be complete. */
+int st_git_observe_pulled_text(struct st_tracked *t, struct st_observation *seen,
+                               struct st_file_facts *facts);
 /* Whether HEAD, or a commit before it, has these lines as the file. */
 int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned form, bool *has);
 /* Appends the lines that HEAD has as the file, if any. */

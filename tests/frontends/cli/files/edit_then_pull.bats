@@ -109,3 +109,16 @@ pull_keeps_edits() { # pull_keeps_edits [OPTION]
     cp a/old.md edited
     pull_keeps_edits --no-rebase
 }
+
+@test "the author changes the same lines again after the pull" {
+    put a/old.md '- Train.' '- Plants.'
+    share_with_commits
+    sed -i s/Train/Bus/ b/old.md
+    backup b
+    echo '- [ ] Rent.' >>a/old.md
+    git -C a pull -q
+    sed -i 's/\[ \]/[x]/' a/old.md
+    syncs a b
+    diff b/old.md <(printf '%s\n' '- Bus.' '- Plants.' '- [x] Rent.')
+    has "$(strata -C a pending)" "nothing is pending"
+}

@@ -48,3 +48,49 @@ keeps_line_and_asks() {
     diff b/notes.md <(printf '%s\n' '- Bus.' '- Plants.' '- The dentist is on Monday.' '- Rent.')
     has "$(strata -C a pending)" "nothing is pending"
 }
+
+@test "a deleted line of a new file returns only with a question" {
+    share_with_commits
+    put b/notes.md '- Train.' '- Plants.' '- The dentist is on Monday.'
+    syncs b
+    backup b
+    git -C a pull -q
+    sed -i /Monday/d a/notes.md
+    keeps_line_and_asks
+}
+
+@test "a line that the pull has removed goes again only with a question" {
+    put a/notes.md '- Train.' '- Plants.'
+    share_with_commits
+    put b/notes.md '- Train.'
+    backup b
+    git -C a pull -q
+    echo '- Plants.' >>a/notes.md
+    syncs a
+    diff a/notes.md b/notes.md
+    has "$(strata -C a pending)" "an entry was dropped or came back"
+}
+
+@test "edits that followed the pulled commit survive an edit of another line" {
+    for name in undone changed restored; do put "a/$name.md" '- Dentist: Monday.' '- Plants.' '- Train.'; done
+    for name in undone changed; do put "a/$name.json" '{"day":"Monday","by":"Train"}'; done
+    share_with_commits
+    sed -i s/Monday/Friday/ b/{undone,changed}.*
+    sed -i /Monday/d b/restored.md
+    backup b
+    sed -i s/Friday/Monday/ b/undone.*
+    sed -i s/Friday/Sunday/ b/changed.*
+    cp a/restored.md b
+    syncs b
+
+    mkdir expected
+    cp b/{undone,changed,restored}.* expected
+    git -C a pull -q
+    sed -i s/Train/Bus/ {a,expected}/{undone,changed,restored}.*
+    syncs a b
+    for file in expected/*; do
+        diff "$file" "a/${file#*/}"
+        diff "$file" "b/${file#*/}"
+    done
+    has "$(strata -C a pending)" "nothing is pending"
+}
