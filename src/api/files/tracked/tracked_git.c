@@ -211,19 +211,20 @@ bool st_tracked_was_pulled(const struct st_tracked *t)
             has_git_written(t, "ORIG_HEAD"));
 }
 
-/* The commit that has the worktree as it was before the merge or rebase that is running. */
-static bool find_set_aside(const strata *s, char id[ST_OBJECT_ID_SIZE])
+/* The commit that has the worktree as it was before the merge or rebase that is running. False also if an
+ * update has seen a later state of the file, because the shown text is then no base of that commit's text. */
+static bool find_set_aside(const struct st_tracked *t, char id[ST_OBJECT_ID_SIZE])
 {
     static const char *const names[] = {"MERGE_AUTOSTASH", "rebase-merge/autostash",
                                         "rebase-merge/orig-head"};
     char path[ST_PATH_SIZE];
     for (size_t i = 0; i < sizeof names / sizeof *names; i++) {
-        if (!st_find_git_file(s->files->root, names[i], path) ||
+        if (!st_find_git_file(t->s->files->root, names[i], path) ||
             st_file_head(path, id, ST_OBJECT_ID_SIZE) <= 0)
             continue;
 
         id[strcspn(id, "\n")] = '\0';
-        return true;
+        return t->e->stamp.ctime_ns < st_file_mtime_ns(path);
     }
     return false;
 }
@@ -239,7 +240,7 @@ bool st_git_has_set_aside(const struct st_tracked *t, struct st_str file)
     struct question q;
     struct st_pulls pulls;
     char commit[ST_OBJECT_ID_SIZE], id[ST_OBJECT_ID_SIZE];
-    if (!find_set_aside(t->s, commit) || !st_git_only_pulled(t->s, &pulls) ||
+    if (!find_set_aside(t, commit) || !st_git_only_pulled(t->s, &pulls) ||
         !begin(&q, t->s, t->e->path))
         return false;
 
@@ -425,6 +426,16 @@ int st_git_observe(struct st_tracked *t, const struct st_observation *seen, stru
     return code == STRATA_OK ? check_answered(t, &q) : code;
 }
 
+/* Does not wait for a running pull, whose merge driver may be waiting for this update. */
+static bool find_pulls_before(strata *s, int64_t time_ns, struct st_pulls *pulls)
+{
+    char reflog[ST_PATH_SIZE];
+    bool has_pulled =
+        !st_git_is_merging(s) && st_git_only_pulled(s, pulls) && pulls->after[0] != '\0';
+    return has_pulled && st_find_git_file(s->files->root, "logs/HEAD", reflog) &&
+           st_file_mtime_ns(reflog) <= time_ns;
+}
+
 static int read_pulled_texts(struct st_tracked *t, struct st_observation *seen,
                              struct st_file_facts *f)
 {
@@ -454,7 +465,7 @@ int st_git_observe_pulled_text(struct st_tracked *t, struct st_observation *seen
     struct question q;
     struct st_pulls pulls;
     char id[ST_OBJECT_ID_SIZE];
-    bool is_read = st_git_find_pulls(t->s, &pulls) && begin(&q, t->s, t->e->path) &&
+    bool is_read = find_pulls_before(t->s, seen->read_ns, &pulls) && begin(&q, t->s, t->e->path) &&
                    read_committed(t, &q, pulls.after, id, &seen->pulled_text);
     if (!is_read)
         return seen->pulled_text.failed ? st_lib_no_memory(t->s) : STRATA_OK;

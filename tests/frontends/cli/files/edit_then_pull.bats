@@ -122,3 +122,18 @@ pull_keeps_edits() { # pull_keeps_edits [OPTION]
     diff b/old.md <(printf '%s\n' '- Bus.' '- Plants.' '- [x] Rent.')
     has "$(strata -C a pending)" "nothing is pending"
 }
+
+@test "an update in the middle of the pull does not make the edit undo the pulled change" {
+    put a/old.md '- Train.' '- Plants.'
+    share_with_commits
+    sed -i s/Train/Bus/ b/old.md
+    backup b
+    echo '- Rent.' >>a/old.md
+
+    # Git runs this hook before it applies the autostash.
+    put a/.git/hooks/post-merge '#!/bin/sh' "'$STRATA' status >/dev/null"
+    chmod +x a/.git/hooks/post-merge
+    mkdir edited
+    put edited/old.md '- Bus.' '- Plants.' '- Rent.'
+    pull_keeps_edits
+}
