@@ -61,8 +61,8 @@ struct st_git_facts {
 struct st_pull_facts {
     struct st_str text; /* in the pulled commit; empty: there is no such pull */
     struct st_str shared_text;
-    bool
-        is_next_text; /* Git wrote it over the shown text, and a replica saved it later than that */
+    /* Git wrote the pulled text over the shown one, and a replica saved it later than that. */
+    bool is_next_text;
 };
 
 /* A file was there before `track`, and other replicas have a text of their own. */
