@@ -25,6 +25,11 @@ bool st_replacements_add(struct st_replacements *r, struct st_str was, struct st
     if (was.n > 0)
         memcpy(one.was, was.p, was.n);
     memcpy(one.is, is.p, is.n);
+
+    /* A damaged line may have NUL bytes. They would cut a word short, and an empty word matches without end. */
+    if (strlen(one.is) != is.n || strlen(one.was) != was.n)
+        return false;
+
     for (size_t i = 0; i < r->count; i++)
         if (strcmp(r->list[i].is, one.is) == 0 && strcmp(r->list[i].was, one.was) == 0)
             return true;
