@@ -211,7 +211,8 @@ static bool lower_marks(struct st_md *md, struct st_buf *text)
     ST_AUTO(st_buf_release) struct st_buf decoded = st_buf_new();
     bool changed = false;
 
-    for (const struct st_md_line *l = md->lines; l < md->lines + md->count; l++) {
+    for (size_t i = 0; i < md->count; i++) {
+        const struct st_md_line *l = &md->lines[i];
         struct st_task_line line;
         st_buf_reset(&copy);
         st_buf_add_str(&copy, l->text);
