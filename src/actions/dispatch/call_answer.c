@@ -10,6 +10,7 @@ void *action_memory(struct action_call *call, size_t size)
 {
     void *memory = st_arena_take(&call->memory, size);
     out_need_memory(memory != NULL);
+    ST_ASSERT(memory != NULL);
     return memset(memory, 0, size);
 }
 

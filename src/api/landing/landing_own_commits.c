@@ -170,7 +170,8 @@ bool st_hand_in_is_borrowed(struct hand_in *h)
         return false;
 
     /* An agent may have merged its work there. */
-    bool is_on_that_branch = strcmp(h->place.branch + strlen("refs/heads/"), h->tree.branch) == 0;
+    struct st_str target = st_str_of(h->place.branch + strlen("refs/heads/"));
+    bool is_on_that_branch = st_str_equal(target, st_str_of(h->tree.branch));
     return is_older_than_task(h) || (!is_on_that_branch && is_unpushed_on_target(h));
 }
 

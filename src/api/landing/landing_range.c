@@ -358,7 +358,7 @@ int st_range_note_landing(strata *s, const char *entity, const char *landed, con
                           struct st_buf *out)
 {
     strata_range range;
-    struct st_task_change last;
+    struct st_task_change last = {0};
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;

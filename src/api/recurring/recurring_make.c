@@ -189,7 +189,7 @@ static int plan_copy(strata *s, void *arg)
     if (code == ST_LIMIT)
         return st_lib_fail(s, code, "%s has too many dependencies to recur", c->source + 1);
 
-    if (c->announce && strcmp(c->source, c->recurring->entity) == 0)
+    if (c->announce && st_str_equal(st_str_of(c->source), st_str_of(c->recurring->entity)))
         c->record.ops[c->record.op_count++] = st_recurring_changed_op();
     return c->left_out ? STRATA_EXISTS : st_task_code(s, code);
 }

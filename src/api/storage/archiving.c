@@ -313,7 +313,7 @@ static bool is_due(strata *s, strata_archive_rule *rule)
 bool strata_archive_due(strata *s, strata_archive_options *out)
 {
     ST_ENTER_OR(s, false);
-    strata_archive_rule rule;
+    strata_archive_rule rule = {0};
     if (!is_due(s, &rule) || st_log_take(&s->log, ST_LOCK_APPEND, 0) != ST_OK)
         return false;
     bool due = is_due(s, &rule) && rule_store(s, &rule, mark_of_rule(s)) == ST_OK;

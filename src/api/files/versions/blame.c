@@ -116,6 +116,7 @@ static void note_removed(struct blame_pass *b, struct st_str cuts)
 static void credit_run(struct blame_pass *b, const struct st_save *save, const struct st_run *r,
                        bool is_merged)
 {
+    ST_ASSERT(b->authors != NULL);
     for (uint32_t k = 0; k < r->line_count; k++) {
         struct st_str line = st_run_line(r, k);
         const struct st_author *removed = author_of(b, b->scope, line);

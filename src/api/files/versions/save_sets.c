@@ -36,7 +36,7 @@ bool st_sets_equal(struct st_save_set a, struct st_save_set b)
 {
     if (a.first != b.first || a.end != b.end)
         return false;
-    return a.first == a.end || memcmp(a.has, b.has, a.end - a.first) == 0;
+    return b.first == b.end || memcmp(a.has, b.has, b.end - b.first) == 0;
 }
 
 struct st_save_set st_saves_union(struct st_saves *h, struct st_save_set a, struct st_save_set b)
