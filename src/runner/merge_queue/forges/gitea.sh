@@ -149,8 +149,8 @@ find_objections() {
 
 # A plain comment names no commit, so it counts if it is newer than the work.
 quote_comments() {
-    jq 'select((.commit_id | IN(env.STRATA_COMMITS | split(" ")[])) and
-        (.state | IN("COMMENT", "REQUEST_CHANGES")) and (.dismissed | not))' \
+    jq 'select(.commit_id | IN(env.STRATA_COMMITS | split(" ")[])) |
+        select(.state | IN("COMMENT", "REQUEST_CHANGES")) | select(.dismissed | not)' \
         "$work/reviews" >"$work/comments"
     for review in $(jq 'select(.comments_count > 0) | .id' "$work/comments"); do
         ask inline "pulls/$number/reviews/$review/comments"
