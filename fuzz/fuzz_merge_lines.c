@@ -90,18 +90,6 @@ static void makes_nothing_up(const struct merge *m)
     }
 }
 
-/* With ST_KEEP_BOTH, what both sides add at one place appears once. No other line may differ. */
-static void lacks_only_repetitions(const struct merge *both, struct st_str all)
-{
-    struct st_str out = st_buf_str(&both->out);
-    check(st_str_equal(out, all) || out.n < all.n);
-    for (struct st_str rest = all; rest.n > 0;) {
-        struct st_str line = take_line(&rest);
-        bool is_common = times(both->in[OURS], line) > 0 && times(both->in[THEIRS], line) > 0;
-        check(is_common ? times(out, line) > 0 : times(out, line) == times(all, line));
-    }
-}
-
 static void is(struct st_str base, struct st_str ours, struct st_str theirs, struct st_str wanted)
 {
     struct merge m;
@@ -127,10 +115,8 @@ static void try(const struct st_str in[SIDES])
     makes_nothing_up(&b);
     makes_nothing_up(&both);
     check(a.overlaps == b.overlaps && a.overlaps == both.overlaps && a.overlaps == turned.overlaps);
-    if (a.overlaps == 0) {
-        check(st_str_equal(st_buf_str(&a.out), st_buf_str(&b.out)));
-        lacks_only_repetitions(&both, st_buf_str(&a.out));
-    }
+    check(a.overlaps > 0 || (st_str_equal(st_buf_str(&a.out), st_buf_str(&b.out)) &&
+                             st_str_equal(st_buf_str(&a.out), st_buf_str(&both.out))));
     release(&a);
     release(&b);
     release(&both);
