@@ -94,3 +94,15 @@ keeps_line_and_asks() {
     done
     has "$(strata -C a pending)" "nothing is pending"
 }
+
+@test "a deleted key of JSON returns only with a question" {
+    put a/day.json '{"by":"Train"}'
+    share_with_commits
+    put b/day.json '{"by":"Train","day":"Monday"}'
+    backup b
+    git -C a pull -q
+    put a/day.json '{"by":"Bus"}'
+    syncs a b
+    jq -e '. == {by: "Bus", day: "Monday"}' b/day.json
+    has "$(strata -C a pending)" "an entry was dropped or came back"
+}
