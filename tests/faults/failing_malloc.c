@@ -11,9 +11,9 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-void *__libc_malloc(size_t size);
-void *__libc_calloc(size_t count, size_t size);
-void *__libc_realloc(void *p, size_t size);
+void *libc_malloc(size_t size) __asm__("__libc_malloc");
+void *libc_calloc(size_t count, size_t size) __asm__("__libc_calloc");
+void *libc_realloc(void *p, size_t size) __asm__("__libc_realloc");
 
 static _Atomic long countdown;
 static const char *mark;
@@ -38,15 +38,15 @@ static bool fails(void)
 
 void *malloc(size_t size)
 {
-    return fails() ? NULL : __libc_malloc(size);
+    return fails() ? NULL : libc_malloc(size);
 }
 
 void *calloc(size_t count, size_t size)
 {
-    return fails() ? NULL : __libc_calloc(count, size);
+    return fails() ? NULL : libc_calloc(count, size);
 }
 
 void *realloc(void *p, size_t size)
 {
-    return size != 0 && fails() ? NULL : __libc_realloc(p, size);
+    return size != 0 && fails() ? NULL : libc_realloc(p, size);
 }

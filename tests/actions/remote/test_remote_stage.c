@@ -38,8 +38,8 @@ static void add(strata_task_new task)
 
 static bool is_old_server;
 
-int __wrap_step_run(struct remote_request *step);
-int __wrap_step_run(struct remote_request *step)
+int wrap_step_run(struct remote_request *step) __asm__("__wrap_step_run");
+int wrap_step_run(struct remote_request *step)
 {
     int code = step_run_at(ann, "ann", step);
     if (is_old_server)

@@ -140,7 +140,8 @@ static void agree(int x, int y, int64_t written)
 
 static uint64_t number_from(const char *variable, uint64_t otherwise)
 {
-    return getenv(variable) != NULL ? strtoull(getenv(variable), NULL, 10) : otherwise;
+    const char *value = getenv(variable);
+    return value != NULL ? strtoull(value, NULL, 10) : otherwise;
 }
 
 /* --- the usual way ---------------------------------------------------------------------------- */

@@ -149,15 +149,17 @@ TEST(test_a_budget_has_32_limits)
 
 /* Runs between the check of a spend and its entry, when it makes its run file. */
 static void (*rival)(void);
-int __real_st_ledger_run_begin(void *ledger, uint64_t *run, int *fd);
-int __wrap_st_ledger_run_begin(void *ledger, uint64_t *run, int *fd);
-int __wrap_st_ledger_run_begin(void *ledger, uint64_t *run, int *fd)
+int real_st_ledger_run_begin(void *ledger, uint64_t *run,
+                             int *fd) __asm__("__real_st_ledger_run_begin");
+int wrap_st_ledger_run_begin(void *ledger, uint64_t *run,
+                             int *fd) __asm__("__wrap_st_ledger_run_begin");
+int wrap_st_ledger_run_begin(void *ledger, uint64_t *run, int *fd)
 {
     void (*once)(void) = rival;
     rival = NULL;
     if (once != NULL)
         once();
-    return __real_st_ledger_run_begin(ledger, run, fd);
+    return real_st_ledger_run_begin(ledger, run, fd);
 }
 
 static void bob_spends(void)

@@ -15,32 +15,34 @@ static bool times_out(struct st_ledger *s)
     return true;
 }
 
-enum st_code __real_st_ledger_begin(struct st_ledger *s);
-enum st_code __wrap_st_ledger_begin(struct st_ledger *s);
-enum st_code __wrap_st_ledger_begin(struct st_ledger *s)
+enum st_code real_st_ledger_begin(struct st_ledger *s) __asm__("__real_st_ledger_begin");
+enum st_code wrap_st_ledger_begin(struct st_ledger *s) __asm__("__wrap_st_ledger_begin");
+enum st_code wrap_st_ledger_begin(struct st_ledger *s)
 {
-    return times_out(s) ? ST_TIMEOUT : __real_st_ledger_begin(s);
+    return times_out(s) ? ST_TIMEOUT : real_st_ledger_begin(s);
 }
 
-enum st_code __real_st_ledger_peek(struct st_ledger *s);
-enum st_code __wrap_st_ledger_peek(struct st_ledger *s);
-enum st_code __wrap_st_ledger_peek(struct st_ledger *s)
+enum st_code real_st_ledger_peek(struct st_ledger *s) __asm__("__real_st_ledger_peek");
+enum st_code wrap_st_ledger_peek(struct st_ledger *s) __asm__("__wrap_st_ledger_peek");
+enum st_code wrap_st_ledger_peek(struct st_ledger *s)
 {
-    return times_out(s) ? ST_TIMEOUT : __real_st_ledger_peek(s);
+    return times_out(s) ? ST_TIMEOUT : real_st_ledger_peek(s);
 }
 
-enum st_code __real_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
-                                     struct st_command *commands, size_t count,
-                                     struct st_ledger_result *results);
-enum st_code __wrap_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
-                                     struct st_command *commands, size_t count,
-                                     struct st_ledger_result *results);
-enum st_code __wrap_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
-                                     struct st_command *commands, size_t count,
-                                     struct st_ledger_result *results)
+enum st_code
+real_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
+                      struct st_command *commands, size_t count,
+                      struct st_ledger_result *results) __asm__("__real_st_ledger_submit");
+enum st_code
+wrap_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
+                      struct st_command *commands, size_t count,
+                      struct st_ledger_result *results) __asm__("__wrap_st_ledger_submit");
+enum st_code wrap_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
+                                   struct st_command *commands, size_t count,
+                                   struct st_ledger_result *results)
 {
     return times_out(s) ? ST_TIMEOUT
-                        : __real_st_ledger_submit(s, agent, incarnation, commands, count, results);
+                        : real_st_ledger_submit(s, agent, incarnation, commands, count, results);
 }
 
 static const strata_task_query any = {.size = sizeof any};

@@ -1003,8 +1003,10 @@ static void test_a_long_output_ends_a_task(void **state)
     static const char *const states[] = {"done", "failed", "retry"};
     world_init("a");
     strata *s = world_open("a", "ann");
-    for (size_t i = 0; i + 1 < sizeof text; i += 2)
-        memcpy(text + i, "\xc3\xa9", 2);
+    for (size_t i = 0; i + 1 < sizeof text; i += 2) {
+        text[i] = '\xc3';
+        text[i + 1] = '\xa9';
+    }
     for (size_t size = 65531; size < sizeof text; size += 1 + size / 2)
         for (int i = 0; i < 3; i++) {
             strata_task_taken next;

@@ -113,6 +113,9 @@ static void take_step(struct model *m, struct st_buf *b)
 
 static bool agrees(const struct model *m, const struct st_buf *b)
 {
+    if (b->p == NULL && b->n > 0)
+        return false;
+
     bool has_room_for_nul = b->p == NULL || b->cap < m->allocated;
     bool has_bytes = st_str_equal(st_buf_str(b), (struct st_str){m->bytes, m->size});
     return has_room_for_nul && has_bytes && b->failed == m->failed && st_buf_text(b)[b->n] == '\0';

@@ -93,7 +93,8 @@ static void parse(const struct copy *c, struct st_snapshot_parser *p, st_snapsho
         struct st_str line = st_take_until(&rest, '\n');
         line.n++;
         MUST(st_snapshot_parse(p, line) == ST_OK && p->ended == (rest.n == 0));
-        MUST(p->kind == ST_SNAPSHOT_FRAME || visit(arg, p->kind, &p->record) == ST_OK);
+        if (p->kind != ST_SNAPSHOT_FRAME)
+            MUST(visit != NULL && visit(arg, p->kind, &p->record) == ST_OK);
     }
 }
 

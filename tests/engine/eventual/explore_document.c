@@ -435,7 +435,7 @@ static void try_step(struct step s, unsigned edits_left, unsigned takes_left)
 
 static void explore(unsigned edits_left, unsigned takes_left)
 {
-    unsigned lengths[COPIES_MAX], knows[COPIES_MAX];
+    unsigned lengths[COPIES_MAX] = {0}, knows[COPIES_MAX] = {0};
     run(lengths, knows);
     for (unsigned i = 0; i < scope->copies && edits_left > 0; i++)
         for (enum step_kind kind = ADD; kind <= (scope->same ? CHANGE_SAME : CHANGE); kind++)

@@ -68,7 +68,9 @@ static void shows(const char *name, const char *value)
 static bool starts_git(const char *name)
 {
     bool took;
-    char *path = strdup(getenv("PATH"));
+    const char *usual_path = getenv("PATH");
+    ST_ASSERT(usual_path != NULL);
+    char *path = strdup(usual_path);
     strata *s = world_open(name, NULL);
     setenv("PATH", "/nowhere", 1);
     int code = st_sync_take_fetched(s, &took);

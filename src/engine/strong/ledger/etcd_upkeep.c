@@ -32,7 +32,8 @@ enum st_code st_etcd_serve(struct st_ledger *s, struct st_etcd **out)
         return code;
     if (!st_ledger_traits(s).has_service) {
         st_fail(s->fault, ST_NOT_FOUND, "this replica is not in a cluster");
-        return st_hint(s->fault, "see `strata help cluster start` and `strata help cluster join`");
+        st_hint(s->fault, "see `strata help cluster start` and `strata help cluster join`");
+        return ST_NOT_FOUND;
     }
     *out = st_file_of(s->order)->etcd;
     st_etcd_allow(*out, ST_ETCD_WAIT_PATIENT);

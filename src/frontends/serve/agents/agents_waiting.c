@@ -38,6 +38,7 @@ static struct agents_waiter *waiter_new(const struct agents_request *r,
 {
     struct agents_waiter *waiter = calloc(1, sizeof *waiter);
     out_need_memory(waiter != NULL);
+    ST_ASSERT(waiter != NULL);
     waiter->request = r;
     waiter->event = awaited->event;
     st_monitor_init(&waiter->monitor);

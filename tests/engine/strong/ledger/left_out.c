@@ -3,11 +3,14 @@
 
 #include <stdlib.h>
 
-__typeof__(_cmocka_run_group_tests) __real__cmocka_run_group_tests, __wrap__cmocka_run_group_tests;
+__typeof__(_cmocka_run_group_tests)
+    real_cmocka_run_group_tests __asm__("__real__cmocka_run_group_tests");
+__typeof__(_cmocka_run_group_tests)
+    wrap_cmocka_run_group_tests __asm__("__wrap__cmocka_run_group_tests");
 
-int __wrap__cmocka_run_group_tests(const char *group, const struct CMUnitTest *const tests,
-                                   const size_t count, CMFixtureFunction setup,
-                                   CMFixtureFunction teardown)
+int wrap_cmocka_run_group_tests(const char *group, const struct CMUnitTest *const tests,
+                                const size_t count, CMFixtureFunction setup,
+                                CMFixtureFunction teardown)
 {
     const char *left_out = getenv("STRATA_TESTS_LEFT_OUT");
     struct CMUnitTest *wanted = calloc(count, sizeof *wanted);
@@ -18,7 +21,7 @@ int __wrap__cmocka_run_group_tests(const char *group, const struct CMUnitTest *c
         if (left_out == NULL || strstr(left_out, line) == NULL)
             wanted[n++] = tests[i];
     }
-    int failed = n > 0 ? __real__cmocka_run_group_tests(group, wanted, n, setup, teardown) : 1;
+    int failed = n > 0 ? real_cmocka_run_group_tests(group, wanted, n, setup, teardown) : 1;
     free(wanted);
     return failed;
 }

@@ -5,10 +5,11 @@
 #include "engine/strong/ledger/ledger.h"
 #include "strata.h"
 
-__typeof__(strata_open) __real_strata_open, __wrap_strata_open;
+__typeof__(strata_open) real_strata_open __asm__("__real_strata_open");
+__typeof__(strata_open) wrap_strata_open __asm__("__wrap_strata_open");
 
-int __wrap_strata_open(const char *dir, const strata_options *options, strata **out,
-                       strata_error *error)
+int wrap_strata_open(const char *dir, const strata_options *options, strata **out,
+                     strata_error *error)
 {
     struct st_ledger *ledger = NULL;
     struct st_fault fault;
@@ -16,5 +17,5 @@ int __wrap_strata_open(const char *dir, const strata_options *options, strata **
                        false, "service", 0, &fault) == ST_OK)
         (void)st_ledger_confirm(ledger);
     st_ledger_close(ledger);
-    return __real_strata_open(dir, options, out, error);
+    return real_strata_open(dir, options, out, error);
 }

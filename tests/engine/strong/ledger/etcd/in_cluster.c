@@ -6,15 +6,16 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-__typeof__(strata_init) __real_strata_init, __wrap_strata_init;
+__typeof__(strata_init) real_strata_init __asm__("__real_strata_init");
+__typeof__(strata_init) wrap_strata_init __asm__("__wrap_strata_init");
 
-int __wrap_strata_init(const char *dir, const strata_init_options *options,
-                       strata_init_result *result, strata_error *error)
+int wrap_strata_init(const char *dir, const strata_init_options *options,
+                     strata_init_result *result, strata_error *error)
 {
     strata_init_result own;
     strata *s;
     result = result != NULL ? result : &own;
-    int code = __real_strata_init(dir, options, result, error);
+    int code = real_strata_init(dir, options, result, error);
     if (code != STRATA_OK || !result->created || result->joined)
         return code;
     struct st_pathname link =
