@@ -6,4 +6,4 @@ From Strata Require Import FileModel.
 Extract Inlined Constant Nat.ltb => "(fun (a : int) b -> a < b)".
 Extract Inlined Constant Nat.eqb => "Stdlib.Int.equal".
 
-Extraction "model.ml" empty receive merge attribute shown pending total new_replica receive_all present content.
+Extraction "model.ml" empty receive merge attribute shown pending total new_replica receive_all present lines content.

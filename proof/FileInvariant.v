@@ -75,19 +75,19 @@ Proof.
 Qed.
 
 Lemma same_lines s t f : reachable h s -> reachable h t -> (forall d, got s d <-> got t d) ->
-  runs (documents s f) = runs (documents t f) /\ lines s f = lines t f.
+  runs (documents s f) = runs (documents t f) /\ live (documents s f) = live (documents t f).
 Proof.
   intros S T E. assert (R : runs (documents s f) = runs (documents t f)).
   { apply one_order; auto using runs_in_order. intros r. rewrite !runs_iff by easy. now setoid_rewrite E. }
-  split; trivial. apply same_text; trivial. intros id. rewrite !gone_iff by easy. now setoid_rewrite E.
+  split; trivial. apply same_live; trivial. intros id. rewrite !gone_iff by easy. now setoid_rewrite E.
 Qed.
 
 (* An id means the same line on all replicas. *)
-Lemma line_by_id s t f l : reachable h s -> reachable h t ->
-  In l (lines s f) -> In (id_of l) (map id_of (lines t f)) -> In l (lines t f).
+Lemma line_by_id s n t m f l : reachable h s -> reachable h t -> In l (listing n (documents s f)) ->
+  In (id_of l) (map id_of (listing m (documents t f))) -> In l (listing m (documents t f)).
 Proof.
-  intros S T (d & _ & A)%text_run%(only_added s f _ S) (x & [= N I] & X)%in_map_iff.
-  destruct (only_added t f _ T (text_run _ _ X)) as (e & _ & B).
+  intros S T (d & _ & A)%listing_run%(only_added s f _ S) (x & [= N I] & X)%in_map_iff.
+  destruct (only_added t f _ T (listing_run _ _ _ X)) as (e & _ & B).
   replace l with x; trivial. apply injective_projections; eauto using one_run_per_name.
 Qed.
 

@@ -124,6 +124,17 @@ Definition live doc := filter (fun l => negb (among (gone doc) (id_of l))) (flat
 Definition shown_as doc (l : line) : line := (oldest (runs doc) (fst l), snd l).
 Definition text doc := sort (position (runs doc)) (nodup line_eq (map (shown_as doc) (live doc))).
 
+(* A replica that drops old versions forgets removed twins. So a deletion lists the lines in two ways: each by its
+   oldest twin, and each by its oldest twin that is not removed. *)
+Inductive naming := Oldest | OldestLive.
+
+Definition twin_lines doc (a b : line) := (snd a =? snd b) && twins (runs doc) (length (runs doc)) (fst a) (fst b).
+Definition oldest_live doc (l : line) : line :=
+  fold_right (fun x best => if older (fst x) (fst best) && twin_lines doc l x then x else best) l (live doc).
+
+Definition listed_as n doc l := match n with Oldest => shown_as doc l | OldestLive => oldest_live doc l end.
+Definition listing n doc := map (listed_as n doc) (live doc).
+
 (** The directory *)
 
 (* A member of a file's attribute "presence", which is a set of Model.v. A deletion removes no line: it lists the
@@ -165,7 +176,8 @@ Definition deletes ids w :=
 
 (* An empty file has no run, so a write to its presence creates it. *)
 Definition created s f := any (runs (documents s f)) || any (presence s f) && negb (existsb is_view (presence s f)).
-Definition deleted s f := existsb (deletes (map id_of (lines s f))) (presence s f).
+Definition deleted_by n s f := existsb (deletes (map id_of (listing n (documents s f)))) (presence s f).
+Definition deleted s f := deleted_by Oldest s f || deleted_by OldestLive s f.
 Definition present s f := created s f && negb (deleted s f).
 
 End Directory.

@@ -130,17 +130,30 @@ Qed.
 Lemma text_in doc l : In l (text doc) <-> exists x, shown_as doc x = l /\ In x (live doc).
 Proof. unfold text. now rewrite sort_in, nodup_In, in_map_iff. Qed.
 
-Lemma text_run doc l : In l (text doc) -> In (fst l) (runs doc).
+Lemma oldest_live_in doc l : In (oldest_live doc l) (l :: live doc).
 Proof.
-  intros (x & <- & [R _]%live_in)%text_in. simpl.
-  now destruct (oldest_is_twin (runs doc) (fst x)) as [[<-|] _].
+  unfold oldest_live. induction (live doc) as [|x rest IH]; cbn [fold_right]; [now left|].
+  destruct (_ && _); simpl in *; tauto.
+Qed.
+
+Lemma listing_run n doc l : In l (listing n doc) -> In (fst l) (runs doc).
+Proof.
+  intros (x & <- & [R _]%live_in)%in_map_iff. destruct n; simpl.
+  - now destruct (oldest_is_twin (runs doc) (fst x)) as [[<-|] _].
+  - now destruct (oldest_live_in doc x) as [<-|[L _]%live_in].
 Qed.
 
 Lemma shown_content doc l : content (shown_as doc l) = content l.
 Proof. unfold content; simpl. now rewrite (proj2 (oldest_is_twin _ _)). Qed.
 
-Lemma same_text a b : runs a = runs b -> same_set (gone a) (gone b) -> text a = text b.
+Lemma same_live a b : runs a = runs b -> same_set (gone a) (gone b) -> live a = live b.
 Proof.
-  intros R G. unfold text, shown_as, live. rewrite R. do 3 f_equal. apply filter_ext; intros l.
+  intros R G. unfold live. rewrite R. apply filter_ext; intros l.
   f_equal. apply eq_true_iff_eq. rewrite !among_in. apply G.
 Qed.
+
+Lemma same_text a b : runs a = runs b -> live a = live b -> text a = text b.
+Proof. intros R L. unfold text, shown_as. now rewrite R, L. Qed.
+
+Lemma same_listing a b : runs a = runs b -> live a = live b -> forall n, listing n a = listing n b.
+Proof. intros R L n. unfold listing, listed_as, shown_as, oldest_live, twin_lines. now rewrite R, L. Qed.

@@ -35,6 +35,6 @@ Record well_written := {
   cuts_from_base : forall d f id, removes d f id ->
     exists base, could_read d base /\ has_run (documents base f) (fst id) = true;
   deletion_from_base : forall d f ids, deletes_file d f ids ->
-    exists base, could_read d base /\ same_set ids (map id_of (lines base f)) }.
+    exists base n, could_read d base /\ same_set ids (map id_of (listing n (documents base f))) }.
 
 End History.

@@ -41,4 +41,4 @@ tests/defects/try.py --build "$build" --by "build/tests/project/proof_histories 
     AT_COVERS COMPARE_CLOCKS EARLY_SHOWN FORGET_SEEN IGNORE_AT REMOVE_NO_DOT
 tests/defects/try.py --build "$build" --by "build/tests/project/proof_file_histories 1000 | $coq/compare_files" \
     --saying differ CUT_FORGOTTEN CUT_TAKES_UNSEEN_TWIN FOUND_MOVES ORDER_OF_EXCHANGE PLACE_BEHIND TWINS_APART \
-    TWINS_TWICE TWIN_STAYS DELETION_BEATS_EDIT SUM_OF_FIRST_TWIN
+    TWINS_TWICE TWIN_STAYS DELETION_BEATS_EDIT SUM_OF_FIRST_TWIN SUM_OF_REMOVED_TWIN

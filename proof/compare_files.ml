@@ -44,10 +44,13 @@ let expect_one_meaning what table key value =
   Hashtbl.replace table key value
 
 (* The model does not compute the sum of a deletion. It takes the lines from its own copy of the author's text. *)
+let listed_ids naming base = List.sort_uniq compare (List.map id_of (listing naming base))
+
 let member base =
   let member, mark =
     match word () with
-    | "deleted" -> (word (), Deleted (List.sort compare (List.map id_of (text base))))
+    | "deleted" -> (word (), Deleted (listed_ids Oldest base))
+    | "live" -> ("live " ^ word (), Deleted (listed_ids OldestLive base))
     | "returned" -> ("returned", Returned)
     | "restored" -> ("restored", Restored)
     | "view" -> ("view", View)
@@ -72,6 +75,14 @@ let check_edit dot time file base e =
   let run = run_of dot time e in
   expect_one_meaning "the run that a name stands for" named_runs (file, run.name) run
 
+(* A deletion adds both listings, or one if they are equal. *)
+let check_deletion base operations =
+  let ids_of_mark = function Deleted ids -> Some ids | _ -> None in
+  let added_ids o = match o.act with Insert number -> ids_of_mark (all.meaning number) | _ -> None in
+  let added = List.sort compare (List.filter_map added_ids operations) in
+  if added <> [] then
+    expect "the sums of a deletion" (added = List.sort_uniq compare [ listed_ids Oldest base; listed_ids OldestLive base ])
+
 let arrive replica dots = replicas.(replica) <- receive_all all replicas.(replica) dots
 
 let record () =
@@ -82,6 +93,7 @@ let record () =
   let base = (find_or new_replica bases (fst dot, file)).documents file in
   let edits, operations = List.partition_map Fun.id (list (operation file base)) in
   List.iter (check_edit dot time file base) edits;
+  check_deletion base operations;
 
   assert (word () = "saved");
   let saved = List.fold_left (apply_edit dot time) base edits in

@@ -231,17 +231,6 @@ static void mark(struct st_tracked *t, enum st_op_kind kind, const char *member)
     st_tracked_add(t, op, &t->file);
 }
 
-/* st_document_delete() needs a workspace on disk, so this writes its operations. */
-static void delete_file(struct st_tracked *t)
-{
-    char member[sizeof ST_PRESENCE_DELETED + 16];
-    snprintf(member, sizeof member, ST_PRESENCE_DELETED "%016" PRIx64,
-             st_document_line_sum(&t->text));
-    if (t->presence.is_written)
-        mark(t, ST_OP_UNSET, "");
-    mark(t, ST_OP_ADD, member);
-}
-
 static void act(struct st_tracked *t)
 {
     size_t kind = below(16);
@@ -252,7 +241,7 @@ static void act(struct st_tracked *t)
     else if (kind < 4)
         append_equal_runs(t);
     else if (kind < 7)
-        delete_file(t);
+        st_tracked_collect_deletion(t, &t->text);
     else
         save(t);
 }

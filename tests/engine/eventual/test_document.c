@@ -232,6 +232,24 @@ static void test_twins_have_one_sum(void **state)
     assert_int_equal(line_sum(A), line_sum(B));
 }
 
+/* The older twin gives the line another id. But that twin is removed, so it brings no new text. */
+static void test_a_removed_twin_undoes_no_deletion(void **state)
+{
+    (void)state;
+    begin("a\n");
+    edit(A, "a\nx\n");
+    edit(A, "a\n");
+    edit(B, "a\nx\n");
+    struct st_file_presence presence = {.deletion_count = 1, .deletions = {line_sum(B)}};
+
+    exchange();
+    assert_int_not_equal(line_sum(B), presence.deletions[0]);
+
+    struct st_document d = read_document(B, UINT64_MAX);
+    assert_true(st_document_is_deleted(&d, &presence));
+    st_document_release(&d);
+}
+
 static void test_settled_by_the_old_line(void **state)
 {
     (void)state;
@@ -662,6 +680,7 @@ int main(void)
         TEST(test_the_same_change),
         TEST(test_a_removal_spares_an_unseen_twin),
         TEST(test_twins_have_one_sum),
+        TEST(test_a_removed_twin_undoes_no_deletion),
         TEST(test_settled_by_the_old_line),
         TEST(test_a_change_of_an_older_text),
         TEST(test_a_change_that_was_found),
