@@ -58,6 +58,13 @@ lacks_draft() { # lacks_draft FOLDER
     "$BATS_TEST_DIRNAME/../../support/find_secret.py" firstdraftoftheplan "$1/.git/strata"
 }
 
+# A portable build cannot tell whether a replaced file is still open, so it keeps that file for an hour.
+outwait_slow_writers() { # outwait_slow_writers FOLDER
+    [ "$(strata --version --json | jq -r .data.calls)" = portable ] || return 0
+    echo 3601 >an-hour
+    STRATA_CLOCK_AHEAD=$PWD/an-hour "$STRATA_MORTAL" -C "$1" status
+}
+
 kilobytes() {
     du -sk --apparent-size "$1" | cut -f1
 }
@@ -103,6 +110,7 @@ now() {
     has "$(drop a --dry-run)" "would drop 1 version of 1 file"
     has "$(strata -C a blame plan.md --as-of "$earlier")" firstdraft
     drop a
+    outwait_slow_writers a
     lacks_draft a
     same "$(strata -C a blame plan.md --json)" "$authors"
     has "$(strata -C a history api port)" 8080
