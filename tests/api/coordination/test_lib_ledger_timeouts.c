@@ -15,28 +15,22 @@ static bool times_out(struct st_ledger *s)
     return true;
 }
 
-enum st_code real_st_ledger_begin(struct st_ledger *s) __asm__("__real_st_ledger_begin");
-enum st_code wrap_st_ledger_begin(struct st_ledger *s) __asm__("__wrap_st_ledger_begin");
+__typeof__(st_ledger_begin) real_st_ledger_begin __asm__("__real_st_ledger_begin");
+__typeof__(st_ledger_begin) wrap_st_ledger_begin __asm__("__wrap_st_ledger_begin");
 enum st_code wrap_st_ledger_begin(struct st_ledger *s)
 {
     return times_out(s) ? ST_TIMEOUT : real_st_ledger_begin(s);
 }
 
-enum st_code real_st_ledger_peek(struct st_ledger *s) __asm__("__real_st_ledger_peek");
-enum st_code wrap_st_ledger_peek(struct st_ledger *s) __asm__("__wrap_st_ledger_peek");
+__typeof__(st_ledger_peek) real_st_ledger_peek __asm__("__real_st_ledger_peek");
+__typeof__(st_ledger_peek) wrap_st_ledger_peek __asm__("__wrap_st_ledger_peek");
 enum st_code wrap_st_ledger_peek(struct st_ledger *s)
 {
     return times_out(s) ? ST_TIMEOUT : real_st_ledger_peek(s);
 }
 
-enum st_code
-real_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
-                      struct st_command *commands, size_t count,
-                      struct st_ledger_result *results) __asm__("__real_st_ledger_submit");
-enum st_code
-wrap_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
-                      struct st_command *commands, size_t count,
-                      struct st_ledger_result *results) __asm__("__wrap_st_ledger_submit");
+__typeof__(st_ledger_submit) real_st_ledger_submit __asm__("__real_st_ledger_submit");
+__typeof__(st_ledger_submit) wrap_st_ledger_submit __asm__("__wrap_st_ledger_submit");
 enum st_code wrap_st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t incarnation,
                                    struct st_command *commands, size_t count,
                                    struct st_ledger_result *results)
