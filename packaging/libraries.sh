@@ -45,7 +45,8 @@ library() {
 
 # The index is rebuilt rather than migrated, and its queries need none of these. They are part of the
 # grammar, so the parser has to be generated without them too.
-unused_sql=$(defines SQLITE_OMIT_ ALTERTABLE ANALYZE DATETIME_FUNCS EXPLAIN FOREIGN_KEY REINDEX WINDOWFUNC)
+# ANALYZE is unused as well, but has to stay: without it, SQLite 3.46 silently ignores every CAST.
+unused_sql=$(defines SQLITE_OMIT_ ALTERTABLE DATETIME_FUNCS EXPLAIN FOREIGN_KEY REINDEX WINDOWFUNC)
 
 amalgamate() { # DIR
     quietly make -C "$1" -f "$src/Makefile.linux-gcc" "TOP=$src" "OPTS=$unused_sql" sqlite3.c
