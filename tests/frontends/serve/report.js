@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { click, page, scene, sees } from './scene.js';
 
 export function report() {
-  scene('the report shows a period, with its jobs over time', async w => {
+  scene('the report shows a period, with its jobs over time [preload]', async w => {
     w.minutesAgo = 180;
     w.add('build <b>it</b>');
     w.add('ship it');

@@ -8,7 +8,12 @@ from pathlib import Path
 
 from clusters import (PATIENT, add_program, address_of, advice, await_fact, await_members, await_plain_copy, cluster_of,
                       done, holders, invite, join, lock, private_dir, refused, run, start, status, stop_service, take)
-from machines import Site, wait_for
+from machines import Machine, Site, wait_for
+
+
+def follows_shifted_clock(machine: Machine) -> bool:
+    """A preloaded library shifts the clock, so a static program keeps the true time."""
+    return machine.ask("--version")["linking"] != "static"
 
 
 def ledger_moves_in_and_out(site: Site) -> None:
@@ -29,9 +34,10 @@ def ledger_moves_in_and_out(site: Site) -> None:
     roles = r"machine +box .*: member, leader\nmachine +laptop .*: guest"
     wait_for("the roles", lambda: re.search(roles, done(laptop.strata("status"))))
 
-    laptop.set_clock(-3600)
-    wait_for("the advice", lambda: "the clocks of laptop and" in advice(box))
-    laptop.set_clock(0)
+    if follows_shifted_clock(laptop):
+        laptop.set_clock(-3600)
+        wait_for("the advice", lambda: "the clocks of laptop and" in advice(box))
+        laptop.set_clock(0)
 
     refused(laptop.strata("cluster", "end"), 4, "terminal")
     refused(laptop.at_terminal("cluster", "recover", "--reason", "none"), 3, "needs no recovery")
@@ -90,7 +96,7 @@ def invitations(site: Site) -> None:
     refused(desk.strata("cluster", "join", good[:-44] + "A" * 43 + "="), 6, "public key")
     for size in range(len("strata://"), len(good), 7):
         refused(desk.strata("cluster", "join", good[:size]), 2, "incomplete")
-    if box.ask("--version")["linking"] != "static":  # a static program keeps the true time
+    if follows_shifted_clock(box):
         box.set_clock(3601)
         refused(desk.strata("cluster", "join", good), 4, "older than an hour")
         early = invite(box, "other")
