@@ -314,7 +314,10 @@ static int remove_one(const char *path, const struct stat *st, int type, struct 
 
 void st_tree_remove(const char *path)
 {
-    nftw(path, remove_one, 8, FTW_DEPTH | FTW_PHYS);
+    /* musl silently skips what lies deeper than the limit on open directories. So the limit is far above the depth
+     * of real trees, such as node_modules, but below the usual limit on a process's open files. */
+    enum { OPEN_DIRECTORIES_MAX = 512 };
+    nftw(path, remove_one, OPEN_DIRECTORIES_MAX, FTW_DEPTH | FTW_PHYS);
 }
 
 static void note_failure(struct st_tree_sum *sum, int error)

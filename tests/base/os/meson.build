@@ -2,6 +2,7 @@ command_tests += {'disks': files('disks.bats')}
 command_tests += {'machines': files('machines.bats')}
 command_tests += {'readonly': files('readonly.bats')}
 library_tests += {'assertion': files('test_assertion.c')}
+library_tests += {'tree_remove': files('test_tree_remove.c')}
 library_tests += {'process_groups': files('test_process_groups.c')}
 core_tests += {'sim': files('test_sim.c') + sim_sources}
 
