@@ -77,8 +77,9 @@ struct st_str partial_work_find(struct st_str message)
         /* A list or an indented line may name an option `partial`. So there the word needs its capital. */
         if (words.p[0] == 'P' && read_missing(st_text_through(words, message), &unused))
             return st_text_through(words, message);
-        if (!isblank((unsigned char)line.p[0]) &&
-            read_missing(st_text_through(line, message), &unused))
+
+        bool is_indented = line.p[0] == ' ' || line.p[0] == '\t';
+        if (!is_indented && read_missing(st_text_through(line, message), &unused))
             return st_text_through(line, message);
     }
     return ST_STR("");

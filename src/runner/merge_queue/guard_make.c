@@ -163,7 +163,8 @@ static void note_program(struct make_reader *r, struct st_str word)
         while (name.n < rest.n && strchr(" \t,:)}$", rest.p[name.n]) == NULL)
             name.n++;
 
-        bool is_function = !is_call && name.n < rest.n && isblank((unsigned char)rest.p[name.n]);
+        bool has_arguments = name.n < rest.n && (rest.p[name.n] == ' ' || rest.p[name.n] == '\t');
+        bool is_function = !is_call && has_arguments;
         if (name.n > 0 && !is_function && !names_command(r, name))
             st_buf_printf(r->commands, "%.*s ", (int)name.n, name.p);
     }
