@@ -43,28 +43,26 @@ library() {
     rm "$out"/*.o
 }
 
-# The index is rebuilt rather than migrated, and its queries need none of these. They are part of the
-# grammar, so the parser has to be generated without them too.
-# ANALYZE is unused as well, but has to stay: without it, SQLite 3.46 silently ignores every CAST.
-unused_sql=$(defines SQLITE_OMIT_ ALTERTABLE DATETIME_FUNCS EXPLAIN FOREIGN_KEY REINDEX WINDOWFUNC)
-
 amalgamate() { # DIR
-    quietly make -C "$1" -f "$src/Makefile.linux-gcc" "TOP=$src" "OPTS=$unused_sql" sqlite3.c
+    quietly make -C "$1" -f "$src/Makefile.linux-gcc" "TOP=$src" sqlite3.c
 }
 
 # A command lives for a millisecond, so memory that SQLite sets up in advance only costs page faults.
 # SQLite is a third smaller if it is optimized for size. Without the checks for hooks that Strata never
 # sets, it regains part of the speed.
+#
+# Strata also reads OpenClaw's database, whose schema may use any SQL. So only parts of SQLite's C interface
+# are left out, and no part of the language.
 sqlite() {
-    whole=$(cached "${src##*/}-$(echo "$unused_sql" | digest)" amalgamate)
+    whole=$(cached "${src##*/}-whole" amalgamate)
     cp "$whole/sqlite3.h" "$out/include"
     case $system in
     linux) own=-DHAVE_FDATASYNC ;;
     darwin) own=$(defines SQLITE_ DEFAULT_CKPTFULLFSYNC ENABLE_LOCKING_STYLE=0 WITHOUT_ZONEMALLOC) ;;
     esac
-    library sqlite3 "$1" "$small $own $unused_sql
+    library sqlite3 "$1" "$small $own
         $(defines SQLITE_ ENABLE_FTS5 THREADSAFE=2 MAX_WORKER_THREADS=0 DEFAULT_MEMSTATUS=0 DEFAULT_PCACHE_INITSZ=0)
-        $(defines SQLITE_OMIT_ LOOKASIDE LOAD_EXTENSION DEPRECATED SHARED_CACHE JSON UTF16 DESERIALIZE)
+        $(defines SQLITE_OMIT_ LOOKASIDE LOAD_EXTENSION DEPRECATED SHARED_CACHE UTF16 DESERIALIZE)
         $(defines SQLITE_OMIT_ PROGRESS_CALLBACK AUTHORIZATION TRACE DECLTYPE)
         $(defines SQLITE_ UNTESTABLE MAX_EXPR_DEPTH=0)" "$whole/sqlite3.c"
 }
