@@ -13,7 +13,8 @@ from machines import Machine, Site, wait_for
 
 def follows_shifted_clock(machine: Machine) -> bool:
     """A preloaded library shifts the clock, so a static program keeps the true time."""
-    return machine.ask("--version")["linking"] != "static"
+    linking: str = machine.ask("--version")["linking"]
+    return linking != "static"
 
 
 def ledger_moves_in_and_out(site: Site) -> None:
