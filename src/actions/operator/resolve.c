@@ -55,7 +55,8 @@ static const struct param param_file = {
     .name = "file",
     .option = "--file",
     .placeholder = "PATH",
-    .help = "settle all conflicts in this file, with --from or --take latest",
+    .help = "settle all conflicts in this file, with --from or --take latest; PATH is as `pending` "
+            "shows it, or begins with ./",
     .type = PARAM_WORD,
 };
 static const struct param param_from = {

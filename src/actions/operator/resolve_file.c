@@ -8,6 +8,8 @@
 
 #include "actions/operator/case_option.h"
 #include "actions/pending/overlaps.h"
+#include "base/os/file_io.h"
+#include "base/util/text_scan.h"
 
 /* The conflicts of the file at one moment. */
 struct file_round {
@@ -102,9 +104,36 @@ static int answer_round(struct action_call *call, const struct file_round *round
     return STRATA_OK;
 }
 
-int resolve_file(struct action_call *call, const struct whole_file_answer *answer)
+/* `pending` shows paths from the top, and programs pass those on from any directory. So only the spellings
+ * that `pending` never shows begin at the caller's directory. */
+static const char *path_from_top(struct action_call *call, const struct whole_file_answer *answer)
 {
-    ST_AUTO(round_release) struct file_round round = {.answer = answer};
+    char nearby[STRATA_PATH_SIZE];
+    const char *dir = call->caller.dir != NULL ? call->caller.dir : ".";
+    if (strata_reserve_resolve(call->s, dir, answer->path, false, nearby) != STRATA_OK)
+        return answer->path;
+
+    struct st_str given = st_str_of(answer->path);
+    if (st_text_starts(given, "/") || st_text_starts(given, "./") || st_text_starts(given, "../"))
+        return action_format(call, "%s", nearby);
+
+    bool is_from_pending = answer->checksum != NULL;
+    bool is_ambiguous =
+        strcmp(nearby, answer->path) != 0 && st_is_file(st_path_in(dir, "%s", answer->path).text);
+    if (is_ambiguous && !is_from_pending)
+        action_warn(
+            call,
+            "--file counts from the top of the worktree; for the file in this directory, give %s",
+            say_shown(nearby).text);
+    return answer->path;
+}
+
+int resolve_file(struct action_call *call, const struct whole_file_answer *given)
+{
+    struct whole_file_answer answer = *given;
+    answer.path = path_from_top(call, given);
+
+    ST_AUTO(round_release) struct file_round round = {.answer = &answer};
     int code = look_up(call->s, &round);
     if (code == STRATA_OK)
         code = check_first_round(call, &round);
@@ -125,7 +154,7 @@ int resolve_file(struct action_call *call, const struct whole_file_answer *answe
     size_t settled = answered;
     if (answered + round.count < first_count)
         settled = first_count - round.count; /* the others closed along with those */
-    return action_pack(call, "{s:s,s:I,s:I}", "file", answer->path, "count", (json_int_t)settled,
+    return action_pack(call, "{s:s,s:I,s:I}", "file", answer.path, "count", (json_int_t)settled,
                        "open", (json_int_t)round.count);
 }
 

@@ -12,7 +12,7 @@ struct whole_file_answer {
 };
 
 /* Sets the result of the call. Returns a code. */
-int resolve_file(struct action_call *call, const struct whole_file_answer *answer);
+int resolve_file(struct action_call *call, const struct whole_file_answer *given);
 void resolve_file_text(struct action_call *call, const struct whole_file_answer *answer);
 
 /* Settling a conflict of Git's merge driver does not write the file. For such an attribute, a note says so. */

@@ -247,3 +247,17 @@ give() { # STATUS COMMAND
     try 0 pending --json
     json '.data.total == 2'
 }
+
+@test "--file counts from the top, unless the path is absolute or begins with a dot" {
+    mkdir sub
+    two_conflicts a.md b.md c.md sub/a.md
+    try 0 -C sub resolve --file a.md --from pi --json
+    json '.data.file == "a.md"'
+    try 1 -C sub resolve --file a.md --from pi
+    has "$stderr" "give sub/a.md"
+
+    for path in ./a.md ../b.md "$PWD/c.md"; do
+        try 0 -C sub resolve --file "$path" --from pi
+    done
+    hasnt "$(cat ./*.md sub/a.md)" Wednesday
+}
