@@ -91,10 +91,6 @@ static const struct {
     {ST_DOCUMENT_SAVED, STRATA_SET, "", "saved", "see `strata pending --unseen`"},
 };
 
-/* These attributes hold what a merge has left for an operator, in a form for programs. */
-static const char *const merge_items[] = {ST_ITEM_JSON, ST_ITEM_LINES, ST_ITEM_FILE,
-                                          ST_ITEM_HEADING};
-
 struct out_file_words out_file_event_words(const strata_event *e)
 {
     enum st_file_change change = st_file_change_of(e);
@@ -117,9 +113,8 @@ struct out_file_words out_file_event_words(const strata_event *e)
     }
 
     bool settles = st_text_starts(st_str_of(e->value), "settled ");
-    for (size_t i = 0; i < sizeof merge_items / sizeof *merge_items; i++)
-        if (st_text_starts(st_str_of(e->attribute), merge_items[i]))
-            return settles ? (struct out_file_words){"updated", "a conflict was settled"}
-                           : (struct out_file_words){"updated", "a conflict was noted"};
+    if (st_has_item_prefix(st_str_of(e->attribute)))
+        return settles ? (struct out_file_words){"updated", "a conflict was settled"}
+                       : (struct out_file_words){"updated", "a conflict was noted"};
     return words;
 }

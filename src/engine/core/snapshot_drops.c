@@ -2,6 +2,7 @@
 #include "engine/core/snapshot_drops.h"
 
 #include "base/pure/base64.h"
+#include "engine/eventual/merge_items.h"
 
 /* The bytes whose base64 fills one edit. */
 #define PIECE_SIZE ((size_t)ST_EDIT_SIZE_MAX / 4 * 3)
@@ -34,8 +35,48 @@ const struct st_drop *st_drops_find(const struct st_drops *drops, const struct s
     if (drop == NULL || drop->last.dot.counter == 0)
         return drop;
 
-    bool is_of_text = op->kind == ST_OP_EDIT || st_document_is_old(op);
+    bool is_of_text =
+        op->kind == ST_OP_EDIT || st_document_is_old(op) || st_op_quotes_file(&r->ops[index]);
     return is_of_text && st_vector_has(&drop->records, r->dot) ? drop : NULL;
+}
+
+/* --- conflicts -------------------------------------------------------------------------------- */
+
+/* A settlement is a single line, and quotes nothing. */
+bool st_op_quotes_file(const struct st_op *op)
+{
+    bool is_of_item = op->kind == ST_OP_SET && st_has_item_prefix(op->attribute);
+    return is_of_item && op->value.n > 0 && memchr(op->value.p, '\n', op->value.n) != NULL;
+}
+
+static bool checkpoint_has_line(const struct st_drop *drop, struct st_str line)
+{
+    for (struct st_str rest = st_buf_str(&drop->streams[ST_STREAM_TEXT]); rest.n > 0;)
+        if (st_str_equal(st_take_until(&rest, '\n'), line))
+            return true;
+    return false;
+}
+
+struct st_str st_drop_trim_outcome(struct st_work *w, const struct st_drop *drop,
+                                   struct st_str value)
+{
+    if (!st_take_text(&value, ST_ITEM_OUTCOME))
+        return value;
+
+    struct st_buf kept = {.alloc = &w->alloc};
+    st_buf_add_text(&kept, ST_ITEM_OUTCOME);
+    while (value.n > 0) {
+        struct st_str line = st_take_until(&value, '\n'), quoted = line;
+        bool is_quote = st_take_text(&quoted, "+ ") || st_take_text(&quoted, "^ ") ||
+                        st_take_text(&quoted, "@ ");
+        if (is_quote && !checkpoint_has_line(drop, quoted))
+            continue;
+
+        st_buf_add_str(&kept, line);
+        if (value.n > 0)
+            st_buf_add_char(&kept, '\n');
+    }
+    return st_buf_str(&kept);
 }
 
 /* --- pieces ----------------------------------------------------------------------------------- */

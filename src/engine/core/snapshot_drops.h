@@ -10,7 +10,7 @@ struct st_drop {
     struct st_run_id last; /* the edit that becomes the checkpoint */
     uint64_t edits;
     bool is_deleted;
-    struct st_vector records; /* that have those edits */
+    struct st_vector records; /* that have those edits, and their conflicts */
     struct st_buf streams[ST_STREAMS];
 };
 
@@ -24,6 +24,13 @@ const struct st_drop *st_drops_of_entity(const struct st_drops *drops, struct st
 /* The drop that takes an operation; NULL: it stays. A header goes with its edits. `drops` may be NULL. */
 const struct st_drop *st_drops_find(const struct st_drops *drops, const struct st_record *r,
                                     size_t index);
+
+/* Whether it stores a part of a conflict, with lines of its file (api/files/merges/item_values.h). */
+bool st_op_quotes_file(const struct st_op *op);
+/* A replica that is away may have answered the conflict differently, so an outcome outlives its save. It loses
+ * the lines that the checkpoint lacks. Other values come back unchanged. Lent by the work. */
+struct st_str st_drop_trim_outcome(struct st_work *w, const struct st_drop *drop,
+                                   struct st_str value);
 
 typedef void st_piece_visit(void *arg, struct st_dot dot, struct st_op piece);
 void st_drop_each_piece(struct st_work *w, const struct st_drop *drop, st_piece_visit *visit,

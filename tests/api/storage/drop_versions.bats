@@ -352,3 +352,79 @@ now() {
     patiently grep -rqs --include='archive-*' "dropped 1 version" a/.git/strata
     lacks_draft a
 }
+
+conflict() { # conflict [FILE]
+    change a s/middle/centre/ "$@"
+    change b s/middle/heart/ "$@"
+    syncs a b a
+}
+
+@test "the lines that a conflict has quoted go with their versions" {
+    local file
+    cp a/plan.md a/settled.md
+    cp a/plan.md a/open.md
+    echo '{"step": "firstdraftoftheplan middle"}' >a/open.json
+    syncs a b
+    for file in plan.md settled.md open.md open.json; do
+        conflict $file
+    done
+    change a s/last/end/ # stores the open conflict
+    syncs a b a
+    strata -C a archive --older-than 0
+    strata -C a resolve --file plan.md --take latest
+    strata -C a resolve --file settled.md --take latest
+    change a /firstdraft/d
+    rm a/settled.md a/open.*
+    syncs a b a
+
+    drop a
+    drop b
+    syncs a b a
+    outwait_slow_writers a
+    lacks_draft a
+    git -C hub gc -q --prune=now
+    run ! grep -a -e firstdraft -e centre <(git -C hub cat-file --batch-all-objects --batch)
+    plan_is "first heart end" a b
+    nothing_is_pending
+}
+
+@test "after a drop, two different answers to a conflict are a conflict again" {
+    conflict
+    change a /heart/d
+    change b /centre/d
+    change a /firstdraft/d
+    drop a
+    syncs a b a b
+    for folder in a b; do
+        has "$(strata -C $folder pending)" centre
+        has "$(strata -C $folder pending)" heart
+    done
+    strata -C a resolve --file plan.md --from laptop
+    syncs a b
+    plan_is "first centre last" a b
+    nothing_is_pending
+}
+
+@test "after a drop, two equal answers to a conflict stay settled" {
+    conflict
+    change a /centre/d
+    change b /centre/d
+    change a /firstdraft/d
+    strata -C b merge-state "$PWD/a"
+    change b s/last/end/
+    drop a
+    syncs a b a b
+    plan_is "first heart end" a b
+    nothing_is_pending
+}
+
+@test "after a drop, an answer whose line has changed since is not offered as an empty version" {
+    conflict
+    change a /centre/d
+    change b /centre/d
+    change a s/heart/core/
+    drop a
+    syncs a b a b
+    plan_is "first firstdraftoftheplan core last" a b
+    same "$(strata -C a pending --json | jq -c '[.data.cases[].evidence.items[].value]')" '["- heart","- core"]'
+}

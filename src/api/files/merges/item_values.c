@@ -9,7 +9,6 @@
 #include <stdlib.h>
 
 #define SETTLED     "settled"
-#define OUTCOME     "! left\n"
 #define NOTE        "-- note"
 #define NOTE_OF_NEW NOTE " new"
 /* Leaves room for the last line of a candidate. Bytes. */
@@ -78,7 +77,7 @@ void st_item_add_candidate(const struct st_conflict *c, const struct st_version 
     ST_AUTO(st_buf_release) struct st_buf marked = st_buf_new();
     struct st_str text = v->answer;
     if (c->kind == ST_CONFLICT_LINES) {
-        st_buf_add_text(&marked, c->is_outcome ? OUTCOME : "");
+        st_buf_add_text(&marked, c->is_outcome ? ST_ITEM_OUTCOME : "");
         add_marked(&marked, "@ ", v->place);
         add_marked(&marked, "^ ", v->before);
         add_marked(&marked, "+ ", v->answer);
@@ -195,7 +194,7 @@ bool st_item_read_value(struct st_conflicts *all, struct st_conflict *c, struct 
         return true;
     }
 
-    c->is_outcome = st_text_starts(text, OUTCOME);
+    c->is_outcome = st_text_starts(text, ST_ITEM_OUTCOME);
     v->place = marked_lines(all, text, "@ ");
     v->before = marked_lines(all, text, "^ ");
     v->answer = marked_lines(all, text, "+ ");

@@ -73,6 +73,16 @@ static void read_value(struct item_reading *item, struct st_str value, struct st
     item->is_open |= !st_item_is_settled(&item->stored, value);
 }
 
+/* Dropping versions takes lines out of an outcome (snapshot_drops.h). So two outcomes can differ without
+ * offering two answers. */
+static bool offers_choice(const struct st_conflict *c)
+{
+    size_t answer_count = 0;
+    for (size_t i = 0; i < c->version_count; i++)
+        answer_count += c->versions[i].answer.n > 0;
+    return !c->is_outcome || answer_count > 1;
+}
+
 enum st_code st_items_load(const struct st_tracked *t, const struct st_file_ops *listed,
                            struct st_conflicts *out)
 {
@@ -88,7 +98,7 @@ enum st_code st_items_load(const struct st_tracked *t, const struct st_file_ops 
             if (st_str_equal(item.stored.items[k].agent, ST_STR(ST_REPAIR_AGENT)))
                 item.conflict.origin = ST_ORIGIN_REPAIR;
         }
-        if (item.is_open)
+        if (item.is_open && offers_choice(&item.conflict))
             (void)st_conflicts_append(out, &item.conflict);
     }
     return out->failed ? ST_NO_MEMORY : ST_OK;

@@ -316,6 +316,11 @@ static const struct st_drop *choose_drop(struct st_dropping *d, struct st_saves 
     }
     drop->is_deleted = drops_all || st_save_lacks_text(last);
     encode_checkpoint(h, last, oldest_kept, drop);
+
+    /* A record without edits, such as the deletion, may have stored a conflict too. */
+    if (drops_all && !st_vector_join(&drop->records, d->cut))
+        st_saves_check(h, ST_NO_MEMORY);
+
     d->report->files++;
     d->report->versions += count;
     return drop;
