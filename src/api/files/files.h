@@ -68,6 +68,7 @@ struct st_files {
     bool has_added_exception; /* so the operator wants less shared, not more */
     bool is_busy;             /* see st_files_busy() */
     bool was_interrupted;     /* a process died while it was busy, so entries may be out of date */
+    bool has_skipped_update;  /* another process had the lock, so edits may be unrecorded */
     bool has_asked_remotes;   /* for records; once is enough for all files of an update */
     bool has_asked_git_user;  /* see tracked_authors.c */
     bool is_bystander;        /* see st_files_never_presume_caller() */

@@ -240,6 +240,7 @@ void st_files_update_locked(strata *s, unsigned flags)
         f->changed_tracked |= r->git_mark != git_mark;
         r->git_mark = git_mark;
         f->was_interrupted &= w.later;
+        f->has_skipped_update = false;
     }
     if (scans(flags) && !w.later)
         st_job_renew_seal(s);
@@ -273,6 +274,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
         st_lib_notice(s, "cannot receive the records that `git fetch` brought: %s",
                       s->error.message);
     code = st_files_begin_update(s);
+    s->files->has_skipped_update |= code == ST_TIMEOUT;
     if (code != STRATA_OK)
         return code == ST_TIMEOUT ? STRATA_OK : code;
     if (s->files->loaded)
@@ -304,4 +306,18 @@ int strata_files_update(strata *s, unsigned flags, strata_files_result *result)
     if (result != NULL)
         *result = s->files->result;
     return code;
+}
+
+int st_files_catch_up(strata *s)
+{
+    ST_ENTER(s);
+    if (!st_files_find(s) || !s->files->has_skipped_update)
+        return STRATA_OK;
+
+    int code = st_files_begin_in_turn(s);
+    if (code != STRATA_OK)
+        return code;
+
+    st_files_update_locked(s, STRATA_FILES_EDITS);
+    return st_files_end(s, STRATA_OK);
 }

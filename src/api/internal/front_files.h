@@ -14,6 +14,9 @@ bool st_directory_shares(strata *s, const char *path);
 int st_track_except(strata *s, const char *given);
 /* If records travel with commits, adds the files of tracked directories and patterns to Git's index. */
 int st_shared_files_stage(strata *s);
+/* strata_files_update() leaves its work to a process that has the lock, which may have looked before the last save.
+ * So a caller that needs every save calls this next. It waits for that process, and records the edits. */
+int st_files_catch_up(strata *s);
 
 /* --- hooks: for the handle's agent. STRATA_NOT_FOUND: the file is not tracked ------------------ */
 

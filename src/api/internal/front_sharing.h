@@ -40,6 +40,8 @@ bool st_entity_is_file_data(const char *entity);
 /* In the state directory, after `strata share`. While it exists, a file that this replica begins to track gets
  * the text of the others, and its own text is only offered. */
 #define ST_SHARE_FILE "shared-folder"
+/* In .git/info: an exception on each line. Each workspace of that worktree takes them (spare_rules.h). */
+#define ST_SPARE_EXCEPTIONS "strata-exceptions"
 
 /* Whether `path` is this file, or is at or below this directory, which ends with a slash. */
 bool st_path_is_within(const char *path, const char *file_or_directory);

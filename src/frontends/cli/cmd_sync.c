@@ -6,6 +6,7 @@
 #include "actions/output/summaries/diagnosis.h"
 #include "actions/pending/cases.h"
 #include "api/internal/ephemeral_clone.h"
+#include "api/internal/front_files.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/sync_service.h"
@@ -384,12 +385,24 @@ static int before_push(struct cli *c)
     return 0;
 }
 
+/* If a save may be missing, the other records still travel, but the sync has failed. */
+static int sync_with_all_saves(struct syncing *y)
+{
+    int code = st_files_catch_up(y->c->s);
+    const strata_error error = *strata_last_error(y->c->s);
+    int status = sync_all(y);
+    if (status != 0 || code == STRATA_OK)
+        return status;
+    return cli_error(y->c, code, error.hint, "the latest edits may not have been sent: %s",
+                     error.message);
+}
+
 /* The first sync asks for consent. So a unit comes only after it. */
 static int sync_now(struct syncing *y)
 {
     struct cli *c = y->c;
     struct sync_unit_report report = {0};
-    int status = sync_all(y);
+    int status = sync_with_all_saves(y);
     const char *const named[] = {y->unit_remote, NULL};
     const char *const *synced = y->unit_remote != NULL ? named : (const char *const *)y->remotes;
     if (status == 0 && cli_given(c, &opt_sync_unit))

@@ -11,8 +11,8 @@
 #define ST_SPARE_RULES_H
 
 #include "api/files/tracked/tracked.h"
+#include "api/internal/front_sharing.h"
 
-#define ST_SPARE_EXCEPTIONS   "strata-exceptions"   /* a path on each line */
 #define ST_SPARE_IGNORE_RULES "strata-ignore-rules" /* see ignore_rules.c */
 
 /* Without a spare copy, `out` stays empty. */

@@ -139,7 +139,8 @@ static bool is_pattern(strata *s, const char *given)
 
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
     bool has_records = st_tracked_look(&t) == STRATA_OK && st_tracked_was_created(&t);
-    bool is_file = has_records || st_files_entry(s, path) != NULL;
+    bool is_file =
+        has_records || st_files_entry(s, path) != NULL || find_rule(s, path, true) != NULL;
     return !is_file || find_rule(s, given, false) != NULL;
 }
 
@@ -607,7 +608,8 @@ int st_track_except(strata *s, const char *given)
         return code;
 
     s->files->has_added_exception = true;
-    if (is_pattern(s, given))
+    bool exists = st_exists(given[0] == '/' ? given : st_path_in(s->dir, "%s", given).text);
+    if (!exists && is_pattern(s, given))
         code = st_lib_fail(s, ST_INVALID,
                            "'%.80s': --except takes a file or DIR/; put patterns in .gitignore",
                            given);

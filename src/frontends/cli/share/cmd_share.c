@@ -7,7 +7,6 @@
 #include "api/internal/remote_ledger.h"
 #include "base/git/git_layout.h"
 #include "base/os/trace.h"
-#include "base/util/text_scan.h"
 
 #include <signal.h>
 
@@ -38,49 +37,6 @@ static int find_folder(struct share *sh)
     sh->root = c->dir = cli_format(c, "%s", top);
     share_warn_of_owner(sh); /* first, because Git may refuse such a folder */
     return 0;
-}
-
-static int add_exception(struct share *sh, const char *given)
-{
-    struct cli *c = sh->c;
-    struct st_str path = st_str_of(given);
-    (void)st_take_text(&path, cli_format(c, "%s/", sh->root));
-    while (st_take_text(&path, "./"))
-        continue;
-
-    const char *framed = cli_format(c, "/%s%s", path.p, out_ends_with(path.p, "/") ? "" : "/");
-    bool exists = st_exists(st_path_in(sh->root, "%s", path.p).text);
-    bool is_plain = strstr(framed, "//") == NULL && strstr(framed, "/./") == NULL &&
-                    strstr(framed, "/../") == NULL && (exists || strpbrk(framed, "*?[") == NULL);
-    if (!is_plain)
-        return cli_usage(c,
-                         "--except takes a file or DIR/ within this folder, not %s; put "
-                         "patterns in .gitignore",
-                         say_shown(given).text);
-
-    bool is_directory = st_is_directory(st_path_in(sh->root, "%s", path.p).text);
-    return cli_append(sh->exceptions, cli_string(is_directory ? framed + 1 : path.p));
-}
-
-/* `track ./` without --all has taken such files, and they would stay tracked. */
-static int except_if_local(void *arg, const strata_tracked *file)
-{
-    struct share *sh = arg;
-    bool is_local = file->in_directory && st_machine_local_reason(sh->root, file->path) != NULL;
-    return is_local ? cli_append(sh->exceptions, cli_string(file->path)) : 0;
-}
-
-static int find_exceptions(struct share *sh)
-{
-    struct cli *c = sh->c;
-    int status = 0;
-    sh->exceptions = cli_array(c);
-    for (size_t i = 0; status == 0 && i < c->repeat_count; i++)
-        status = add_exception(sh, c->repeated[i]);
-
-    if (sh->s != NULL && !st_path_is_in_whole_directory(sh->s, "./"))
-        (void)strata_file_each(sh->s, except_if_local, sh);
-    return status;
 }
 
 /* The helpers that look at the setup use c->s. */
@@ -154,7 +110,7 @@ static int look(struct share *sh)
     struct cli *c = sh->c;
     int status = open_to_read(sh);
     if (status == 0)
-        status = find_exceptions(sh);
+        status = share_exceptions_find(sh);
     if (status == 0)
         status = share_remote_choose(sh, c->arg_count > 0 ? c->args[0] : NULL);
     if (status == 0)

@@ -375,12 +375,7 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
 /* Whether a folder that stays local, or an exception, covers a path that does not exist here. */
 static bool would_stay(struct share_survey *p, const char *path)
 {
-    size_t i;
-    const json_t *one;
-    json_array_foreach(p->sh->exceptions, i,
-                       one) if (st_exception_covers(json_string_value(one), path)) return true;
-
-    bool is_excepted = p->sh->s != NULL && st_path_is_excepted(p->sh->s, path);
+    bool is_excepted = share_exceptions_cover(p->sh, path);
     return is_excepted || st_machine_local_reason_cached(p->sh->root, path, &p->homes) != NULL;
 }
 

@@ -95,7 +95,7 @@ static int make_repository(struct share *sh)
         status = run_git(sh, ST_GIT_ARGS("rev-parse", "--git-dir"));
     if (status != 0 && is_new)
         st_tree_remove(git_dir.text);
-    return status;
+    return status == 0 ? share_exceptions_store(sh) : status;
 }
 
 static bool has_remote(struct share *sh)
@@ -193,6 +193,9 @@ static int receive(struct share *sh)
 int share_begin(struct share *sh)
 {
     int status = open_workspace(sh);
+    if (status == 0)
+        status = share_exceptions_store(sh);
+
     bool may_be_behind = status == 0 && sh->files != NULL && sh->remote.has_workspace;
     return may_be_behind && has_workspace(sh) ? receive(sh) : status;
 }
@@ -317,14 +320,6 @@ static const char *describe_exceptions(struct share *sh)
     if (count == 1)
         return cli_format(sh->c, "keep %s on this machine", first);
     return cli_format(sh->c, "keep %s and %zu more on this machine", first, count - 1);
-}
-
-static int add_exceptions(struct share *sh)
-{
-    int code = STRATA_OK;
-    for (size_t i = 0; code == STRATA_OK && i < json_array_size(sh->exceptions); i++)
-        code = st_track_except(sh->s, json_string_value(json_array_get(sh->exceptions, i)));
-    return outcome(sh, code);
 }
 
 static int is_view_of(void *path, const strata_view *view)
@@ -538,7 +533,7 @@ const struct share_step share_steps[] = {
     {"workspace", has_workspace, describe_workspace, make_workspace, SHARE_WORKSPACE},
     {"ledger", has_ledger, describe_ledger, create_ledger, SHARE_WORKSPACE},
     {"archive", has_archiving, describe_archiving, add_archiving, SHARE_WORKSPACE},
-    {"exceptions", has_exceptions, describe_exceptions, add_exceptions, SHARE_FILES},
+    {"exceptions", has_exceptions, describe_exceptions, share_exceptions_store, SHARE_FILES},
     {"queue", has_queues, describe_queues, adopt_queues, SHARE_FILES},
     {"folder", has_folder, describe_folder, track_folder, SHARE_FILES},
     {"sync", is_syncing, describe_sync, share_sync, SHARE_WORKSPACE},
@@ -559,7 +554,11 @@ int share_undo(struct cli *c, bool *removed)
     if (!st_exists(share_file(c)) || !strata_work_tree(c->dir, root))
         return 0;
 
-    int code = strata_untrack(c->s, cli_format(c, "%s/", root));
+    int code = st_files_catch_up(c->s);
+    if (code != STRATA_OK)
+        return cli_fail(c, code);
+
+    code = strata_untrack(c->s, cli_format(c, "%s/", root));
     for (char *rest = user_file_read(c, share_file(c)); rest != NULL && rest[0] != '\0';) {
         const char *line = strsep(&rest, "\n");
         if (code != STRATA_OK && code != STRATA_NOT_FOUND)

@@ -1,4 +1,5 @@
 /* cmd_backup.c - strata backup, strata restore. */
+#include "api/internal/front_files.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/storage/lost_guards.h"
@@ -84,6 +85,9 @@ static int cmd_backup(struct cli *c)
     const char *file = c->args[0];
     if (strcmp(file, "-") == 0)
         return cli_usage(c, "a backup is read back to verify it, so it needs a file");
+
+    if (st_files_catch_up(c->s) != STRATA_OK)
+        cli_warn(c, "the backup may lack the latest edits: %s", strata_last_error(c->s)->message);
 
     int code = st_is_directory(file) ? back_up_into(c, c->args[0], &file, &b)
                                      : strata_backup(c->s, file, cli_given(c, &opt_overwrite), &b);

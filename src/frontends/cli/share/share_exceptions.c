@@ -1,0 +1,110 @@
+/*
+ * share_exceptions.c - the paths that `share --except` keeps on this machine.
+ *
+ * A later `share` without options continues a failed one. So the exceptions are stored as soon as there is a
+ * workspace or a repository for them, and before any file is recorded.
+ */
+#include "frontends/cli/share/share.h"
+
+#include "api/internal/front_files.h"
+#include "api/internal/front_sharing.h"
+#include "base/git/git_layout.h"
+#include "base/util/text_scan.h"
+#include "frontends/cli/common/user_file.h"
+
+static struct st_pathname spare_file(const struct share *sh)
+{
+    return st_git_own_file(sh->root, "info/" ST_SPARE_EXCEPTIONS);
+}
+
+/* --- finding ---------------------------------------------------------------------------------- */
+
+static int add_exception(struct share *sh, const char *given)
+{
+    struct cli *c = sh->c;
+    struct st_str path = st_str_of(given);
+    (void)st_take_text(&path, cli_format(c, "%s/", sh->root));
+    while (st_take_text(&path, "./"))
+        continue;
+
+    const char *framed = cli_format(c, "/%s%s", path.p, out_ends_with(path.p, "/") ? "" : "/");
+    bool exists = st_exists(st_path_in(sh->root, "%s", path.p).text);
+    bool is_plain = strstr(framed, "//") == NULL && strstr(framed, "/./") == NULL &&
+                    strstr(framed, "/../") == NULL && (exists || strpbrk(framed, "*?[") == NULL);
+    if (!is_plain)
+        return cli_usage(c,
+                         "--except takes a file or DIR/ within this folder, not %s; put "
+                         "patterns in .gitignore",
+                         say_shown(given).text);
+
+    bool is_directory = st_is_directory(st_path_in(sh->root, "%s", path.p).text);
+    return cli_append(sh->exceptions, cli_string(is_directory ? framed + 1 : path.p));
+}
+
+/* `track ./` without --all has taken such files, and they would stay tracked. */
+static int except_if_local(void *arg, const strata_tracked *file)
+{
+    struct share *sh = arg;
+    bool is_local = file->in_directory && st_machine_local_reason(sh->root, file->path) != NULL;
+    return is_local ? cli_append(sh->exceptions, cli_string(file->path)) : 0;
+}
+
+int share_exceptions_find(struct share *sh)
+{
+    struct cli *c = sh->c;
+    int status = 0;
+    sh->exceptions = cli_array(c);
+    sh->spare_exceptions = share_has_repository(sh) ? user_file_read(c, spare_file(sh).text) : NULL;
+    for (size_t i = 0; status == 0 && i < c->repeat_count; i++)
+        status = add_exception(sh, c->repeated[i]);
+
+    if (sh->s != NULL && !st_path_is_in_whole_directory(sh->s, "./"))
+        (void)strata_file_each(sh->s, except_if_local, sh);
+    return status;
+}
+
+bool share_exceptions_cover(const struct share *sh, const char *path)
+{
+    for (size_t i = 0; i < json_array_size(sh->exceptions); i++)
+        if (st_exception_covers(json_string_value(json_array_get(sh->exceptions, i)), path))
+            return true;
+
+    for (struct st_str rest = st_str_of(sh->spare_exceptions), line; st_line_next(&rest, &line);) {
+        struct st_pathname name;
+        snprintf(name.text, sizeof name.text, "%.*s", (int)line.n, line.p);
+        bool ends_with_sharing = strcmp(name.text, "./") == 0;
+        if (!ends_with_sharing && st_exception_covers(name.text, path))
+            return true;
+    }
+    return sh->s != NULL && st_path_is_excepted(sh->s, path);
+}
+
+/* --- storing ---------------------------------------------------------------------------------- */
+
+static int store_in_workspace(struct share *sh, const char *path)
+{
+    int code = st_path_is_excepted(sh->s, path) ? STRATA_OK : st_track_except(sh->s, path);
+    return code == STRATA_OK ? 0 : cli_fail(sh->c, code);
+}
+
+static int store_in_repository(struct share *sh, const char *path)
+{
+    struct st_pathname file = spare_file(sh);
+    (void)st_directory_make(st_git_own_file(sh->root, "info").text, 0777);
+    bool is_stored = st_file_has_line(file.text, path) ||
+                     st_file_print(file.text, ST_FILE_APPEND | ST_FILE_FLUSH, "%s\n", path);
+    return is_stored ? 0 : cli_cannot_write(sh->c, file.text);
+}
+
+int share_exceptions_store(struct share *sh)
+{
+    int status = 0;
+    for (size_t i = 0; status == 0 && i < json_array_size(sh->exceptions); i++) {
+        const char *path = json_string_value(json_array_get(sh->exceptions, i));
+        if (sh->s != NULL)
+            status = store_in_workspace(sh, path);
+        else if (share_has_repository(sh))
+            status = store_in_repository(sh, path);
+    }
+    return status;
+}
