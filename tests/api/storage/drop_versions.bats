@@ -428,3 +428,25 @@ conflict() { # conflict [FILE]
     plan_is "first firstdraftoftheplan core last" a b
     same "$(strata -C a pending --json | jq -c '[.data.cases[].evidence.items[].value]')" '["- heart","- core"]'
 }
+
+@test "a drop that keeps recent versions says how its text leaves the log files" {
+    export STRATA_PASSED=$PWD/passed
+    STRATA=$STRATA_MORTAL
+    echo 0 >passed
+    change a s/firstdraft.*/final/
+    syncs a b a
+    echo $((10 * 86400)) >passed
+    change a s/last/end/
+    syncs a b a
+
+    for folder in a b; do
+        run -0 strata -C $folder archive --older-than 7d --drop-versions --yes
+        has "$output" "too: strata archive --older-than 0"
+        strata -C $folder archive --older-than 0
+        syncs $folder
+    done
+    git -C hub gc -q --prune=now
+    run ! grep -a firstdraft <(git -C hub cat-file --batch-all-objects --batch)
+    strata -C a revert plan.md --to 1d
+    plan_is "first final middle last" a
+}

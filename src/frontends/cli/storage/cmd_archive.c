@@ -77,12 +77,13 @@ static void note_kept(void *arg, const char *path, uint64_t count, const char *r
     out_need_memory(cli_append(c->list, kept) == 0);
 }
 
-static void put_versions(struct cli *c, bool dry_run, const struct st_dropped_versions *dropped)
+static void put_versions(struct cli *c, const strata_archive_options *o,
+                         const struct st_dropped_versions *dropped)
 {
     if (dropped->versions == 0)
         cli_done(c, NULL, "no version of a file to drop");
     else
-        cli_done(c, NULL, "%s %s of %s", dry_run ? "would drop" : "dropped",
+        cli_done(c, NULL, "%s %s of %s", o->dry_run ? "would drop" : "dropped",
                  say_count(dropped->versions, "version", "versions").text,
                  say_count(dropped->files, "file", "files").text);
 
@@ -96,9 +97,15 @@ static void put_versions(struct cli *c, bool dry_run, const struct st_dropped_ve
     }
     if (count > KEPT_FILES_NAMED)
         cli_done(c, NULL, "  and %zu more; --json lists all", count - KEPT_FILES_NAMED);
-    if (dropped->versions > 0 && !dry_run)
-        cli_note(c, "only this replica has shrunk. To free the space on a remote too, follow "
-                    "docs/guides/archive.md");
+    if (dropped->versions == 0 || o->dry_run)
+        return;
+
+    if (o->older_than_ms > 0)
+        cli_note(c, "a log file that also has recent records keeps its dropped text, here and on "
+                    "the remote; to remove that text now, archive those records too: "
+                    "strata archive --older-than 0");
+    cli_note(c, "only this replica has shrunk. To free the space on a remote too, follow "
+                "docs/guides/archive.md");
 }
 
 /* --- one run ---------------------------------------------------------------------------------- */
@@ -110,7 +117,7 @@ static int run(struct cli *c, const strata_archive_options *o, struct st_dropped
     bool drops_versions = cli_given(c, &opt_drop_versions);
     int code = st_archive_run(c->s, o, drops_versions ? dropped : NULL, out);
     if (code == STRATA_OK && drops_versions && !c->json)
-        put_versions(c, o->dry_run, dropped);
+        put_versions(c, o, dropped);
     return code;
 }
 
