@@ -401,8 +401,7 @@ static struct st_op remainder_of(struct writing *k, const struct st_record *r, s
     struct st_unseen_row row;
     const struct st_drop *drop = st_drops_find(k->job->drops, r, index);
     if (drop != NULL) {
-        bool may_be_needed = st_op_quotes_file(&op) && !drop->is_deleted;
-        if (!may_be_needed)
+        if (!st_op_quotes_file(&op))
             return replace_dropped(k, drop, r, index);
         op.value = st_drop_trim_outcome(&k->w, drop, op.value);
     }

@@ -376,6 +376,11 @@ conflict() { # conflict [FILE]
     change a /firstdraft/d
     rm a/settled.md a/open.*
     syncs a b a
+    same "$(drop a --json | jq -c '[.data.versions.kept[] | [.file, .needed_by]]')" \
+        '[["open.json","an open conflict"],["open.md","an open conflict"]]'
+    strata -C a resolve --file open.md --take latest
+    strata -C a resolve --file open.json --take latest
+    syncs a b a
 
     drop a
     drop b

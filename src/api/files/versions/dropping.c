@@ -70,7 +70,7 @@ static int record_merge(struct st_dropping *d, struct st_tracked *t)
 {
     bool has_several_tips = t->merge.parents.n > sizeof(struct st_dot);
     bool is_at_rest = is_old(d, MAX(t->now.latest.time_ms, t->presence.deleted_ms));
-    bool awaits_answer = (t->conflicts.count > 0 && !t->is_deleted) || t->merge.lacks_saves;
+    bool awaits_answer = t->conflicts.count > 0 || t->merge.lacks_saves;
     if (!has_several_tips || !is_at_rest || awaits_answer || t->merge.is_dropped)
         return STRATA_OK;
 
@@ -258,7 +258,7 @@ static void note_pointers(struct st_dropping *d, const struct st_saves *h,
     }
 
     const struct st_conflicts *conflicts = &h->t->conflicts;
-    for (size_t i = 0; !h->t->is_deleted && i < conflicts->count; i++) {
+    for (size_t i = 0; i < conflicts->count; i++) {
         for (size_t k = 0; k < conflicts->list[i]->version_count; k++) {
             struct st_str answer = conflicts->list[i]->versions[k].answer;
             note_pointer(d, st_take_until(&answer, '\n'), USED_BY_KEPT);

@@ -120,7 +120,7 @@ struct st_needed_version st_needed_version_of(const struct st_dropping *d, struc
     size_t removal = st_map_get(&d->removed, 0, path), shown = st_map_get(&d->shown, 0, path);
 
     struct st_needed_version needed = {0};
-    if (t->conflicts.count > 0 && !t->is_deleted)
+    if (t->conflicts.count > 0)
         need(&needed, age_before_time(h, time_of_first_side(&t->conflicts)), "an open conflict");
     if (removal != 0)
         need(&needed, age_before_removal(h, &d->removals.list[removal - 1]), "a pending removal");
