@@ -353,6 +353,11 @@ now() {
     lacks_draft a
 }
 
+# An edit may arrive before its merge. Then a further round brings the whole file.
+sync_with_resending() {
+    syncs a b a b a b
+}
+
 conflict() { # conflict [FILE]
     change a s/middle/centre/ "$@"
     change b s/middle/heart/ "$@"
@@ -399,7 +404,7 @@ conflict() { # conflict [FILE]
     change b /centre/d
     change a /firstdraft/d
     drop a
-    syncs a b a b
+    sync_with_resending
     for folder in a b; do
         has "$(strata -C $folder pending)" centre
         has "$(strata -C $folder pending)" heart
@@ -418,7 +423,7 @@ conflict() { # conflict [FILE]
     strata -C b merge-state "$PWD/a"
     change b s/last/end/
     drop a
-    syncs a b a b
+    sync_with_resending
     plan_is "first heart end" a b
     nothing_is_pending
 }
@@ -429,7 +434,7 @@ conflict() { # conflict [FILE]
     change b /centre/d
     change a s/heart/core/
     drop a
-    syncs a b a b
+    sync_with_resending
     plan_is "first firstdraftoftheplan core last" a b
     same "$(strata -C a pending --json | jq -c '[.data.cases[].evidence.items[].value]')" '["- heart","- core"]'
 }
