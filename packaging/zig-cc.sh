@@ -24,7 +24,8 @@ is_cold() {
         case $argument in
         */src/engine/sync/*.c | */src/engine/strong/ledger/*.c | */src/engine/store/archive/*.c) return 0 ;;
         */src/engine/eventual/v0_1/*.c) return 0 ;;
-        */src/engine/*.c | */src/api/files/merges/*.c) return 1 ;;
+        */src/engine/*.c | */src/api/files/conflicts/*.c | */src/api/files/recording/rebase.c) return 1 ;;
+        */src/api/files/versions/*item*.c | */src/api/files/versions/merge_sides.c) return 1 ;;
         */src/base/git/*.c | */src/api/*.c | */src/actions/*.c | */src/runner/*.c | */src/frontends/*.c) return 0 ;;
         esac
     done

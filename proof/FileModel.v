@@ -1,5 +1,5 @@
 (* FileModel.v - a directory of tracked files, as functions that run. They follow src/engine/eventual/tracked_text*.c
-   and src/api/files/tracked/tracked_presence.c. Numbers stand for paths, and for the contents of lines. *)
+   and src/api/files/recording/presence_write.c. Numbers stand for paths, and for the contents of lines. *)
 From Strata Require Export Model.
 
 (** Edits *)

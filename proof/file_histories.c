@@ -13,7 +13,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "api/files/tracked/tracked.h"
+#include "api/files/recording/presence_write.h"
+#include "api/files/versions/collecting.h"
+#include "api/files/versions/presence.h"
 #include "base/util/alloc.h"
 #include "engine/markdown/text_edit.h"
 #include "support/memkv.h"

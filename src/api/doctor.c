@@ -1,8 +1,6 @@
 /* doctor.c - checks the logs, the index and the rest of the state. A repair moves aside and
  * rebuilds; it never deletes. */
-#include "api/files/file_list.h"
-#include "api/files/tracked/tracked_content.h"
-#include "api/files/versions/saves.h"
+#include "api/files/versions/save_checks.h"
 #include "api/handle/handle.h"
 #include "api/internal/service_request_seal.h"
 #include "api/recurring/schedule_check.h"

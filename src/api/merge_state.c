@@ -1,5 +1,5 @@
 /* merge_state.c - receiving the records of another copy from its state directory. */
-#include "api/files/merges/tracked_items.h"
+#include "api/files/conflicts/pending_conflicts.h"
 #include "api/workspace.h"
 
 #include "api/coordination/ledger_access.h"

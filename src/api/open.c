@@ -3,7 +3,7 @@
 
 #include "api/coordination/agent_heartbeats.h"
 #include "api/coordination/ledger_access.h"
-#include "api/files/uncommitted.h"
+#include "api/files/commands/uncommitted.h"
 #include "api/files/versions/file_merge.h"
 #include "api/landing/landing_state.h"
 #include "api/landing/task_git_advice.h"

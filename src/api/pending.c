@@ -1,7 +1,10 @@
 /* pending.c - what waits for a decision: values that two copies wrote concurrently, and values that
  * an agent overwrote after reading an older one. */
 #include "api/facts/facts.h"
-#include "api/files/merges/tracked_items.h"
+#include "api/files/commands/view_answer.h"
+#include "api/files/conflicts/choice.h"
+#include "api/files/conflicts/pending_conflicts.h"
+#include "api/files/versions/conflict_items.h"
 #include "api/tasks/once_tool_list.h"
 #include "api/tasks/tasks.h"
 #include "engine/core/own_entities.h"

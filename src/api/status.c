@@ -1,5 +1,5 @@
 /* status.c - the workspace as a whole: its size, its copies, its checksum. */
-#include "api/files/merges/tracked_items.h"
+#include "api/files/conflicts/pending_conflicts.h"
 #include "api/handle/handle.h"
 
 #include "engine/core/ephemeral.h"

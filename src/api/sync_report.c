@@ -1,5 +1,5 @@
 /* sync_report.c - a whole sync, with the ledger's part, and what it has sent and received. */
-#include "api/files/files.h"
+#include "api/files/list/worktree.h"
 #include "api/internal/file_history.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"

@@ -15,7 +15,10 @@ import layout
 PARTS = {
     "base": "pure util os git",
     "engine": "core strong/rules privacy store/log store/index store/archive strong/ledger merge markdown entries sync",
-    "api": "commits internal handle facts coordination tasks landing recurring imports files replicas storage cluster .",
+    "api": """commits internal handle facts coordination tasks landing recurring imports
+        files/list files/versions files/disk files/recording files/clients files/decision files/git files/rules
+        files/saves files/removals files/views files/update files/conflicts files/dropping files/commands
+        replicas storage cluster .""",
     "actions": """output import_export audit pending output/summaries machine
         dispatch facts agents coordination tasks operator . remote""",
     "runner": "clients host worktrees merge_queue scheduler planner",
@@ -25,9 +28,13 @@ PARTS = {
 ORDER = [str(PurePath(part, name)) for part, names in PARTS.items() for name in names.split()]
 # One record can carry operations of both layers, and one state machine applies it. So these count as engine/core.
 IN_CORE = ("engine/eventual", "engine/eventual/v0_1", "engine/causal")
-# One update brings views and tracked files up to date together. So these count as api/files.
-IN_FILES = ("api/files/views", "api/files/tracked", "api/files/merges", "api/files/removals", "api/files/versions",
-            "api/files/versions/older_releases")
+# The ancestors and merges of an older release's saves are part of each file's graph. So this counts as its parent.
+IN_VERSIONS = "api/files/versions/older_releases"
+# A file, and a name that it may use although that is in a later folder. Keep this to at most five, each with its reason.
+AGAINST_THE_ORDER = {
+    # The rules need OpenClaw's trust marks, and OpenClaw's prompt follows the rules. The code for OpenClaw stays together.
+    "api/files/clients/own_memory_prompt.c": "st_path_reach",
+}
 PURE = ("base/pure", "engine/core", "engine/strong/rules", "engine/privacy")
 # These reach a workspace through strata.h only, and through the headers for our own programs, which are not installed.
 FRONT = ("actions", "runner", "frontends")
@@ -53,10 +60,10 @@ ONE_PLACE: list[tuple[str, Callable[[str], bool], str]] = [
 # past it. Some write no text of a file, such as names and settlements. The others screen the text before.
 WRITES_RECORDS = r"\b(?:st_files_(?:append|append_save|write|write_counting)|st_lib_append)\("
 BESIDE_THE_GATE = {
-    "files_records.c", "appended_files.c", "removals/removal_answer.c", "removals/removal_repair.c",
-    "removals/removal_review.c", "tracked/tracked_authors.c", "tracked/tracked_edits.c", "tracked/tracked_left_out.c",
-    "views/adopted_layout.c", "views/adopted_pull.c", "views/adopted_tasks.c", "views/view_merge_driver.c",
-    "views/view_missing.c", "views/view_task_edits.c"}
+    "recording/appending.c", "recording/gate.c", "recording/writers.c", "rules/left_out.c", "removals/removal_repair.c",
+    "removals/removal_review.c", "views/adopted_layout.c", "views/adopted_pull.c", "views/adopted_tasks.c",
+    "views/view_missing.c", "views/view_task_edits.c", "commands/appended_files.c", "commands/removal_answer.c",
+    "commands/view_answer.c", "commands/view_merge_driver.c"}
 MAKES_EDIT = r"\bkind = ST_OP_EDIT\b"
 
 # These run the ledger on a Git remote, or move a ledger between engines. All others ask for a trait of engine.h.
@@ -67,6 +74,7 @@ WHICH_ENGINE = r"\b(?:st_remote_ledger_name|st_ledger_remote)\([^()]*\) [!=]= NU
 
 Sources = dict[str, str]  # by the path below src/
 DEFINITION = re.compile(r"^(?!static|typedef)[a-z_][^\n(;{}=]*?[ *\n](\w+)\([^;{]*\)\n\{", re.M)
+DECLARATION = re.compile(r"^(?!static|typedef)[a-z_][^\n(;{}=]*?[ *\n](\w+)\([^;{]*\);", re.M)
 WEAK_DEFINITION = re.compile(r"^__attribute__\(\(weak\)\) [^(;]*?(\w+)\([^;{]*\)\n\{", re.M)
 COMMENT = re.compile(r"/\*.*?\*/")
 PROSE = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])+'|"(?:\\.|[^"\\])*\"""", re.S)
@@ -74,8 +82,8 @@ PROSE = re.compile(r"""/\*.*?\*/|'(?:\\.|[^'\\])+'|"(?:\\.|[^"\\])*\"""", re.S)
 
 def folder(path: str) -> str:
     name = str(PurePath(path).parent)
-    if name in IN_FILES:
-        return "api/files"
+    if name == IN_VERSIONS:
+        return str(PurePath(name).parent)
     return "engine/core" if name in IN_CORE else name
 
 
@@ -98,7 +106,8 @@ def matches(pattern: str, path: str, text: str) -> Iterator[tuple[str, str]]:
 def wrong_use(path: str, name: str, other: str, for_service: set[str]) -> str | None:
     here, there = folder(path), folder(other)
     declares = path.startswith(INTERNAL_HEADERS) and path.endswith(".h") and module(there) == "api"  # as strata.h does
-    if ORDER.index(there) > ORDER.index(here) and not declares:
+    is_excused = AGAINST_THE_ORDER.get(path) == name
+    if ORDER.index(there) > ORDER.index(here) and not declares and not is_excused:
         return f"{here}/ uses {name} of {there}/, which comes after it: move one of the two, or pass a function"
     offered = name.startswith(("strata_", INTERNAL_HEADERS)) or name in for_service or there == WITHOUT_WORKSPACE
     if here.startswith(FRONT) and there.startswith(PRIVATE) and not offered:
@@ -120,6 +129,15 @@ def misplaced(path: str, text: str) -> Iterator[str]:
             yield from (f"{at}: {why}" for at, _ in matches(pattern, path, COMMENT.sub("", text)))
 
 
+def declared_elsewhere(path: str, text: str, home: dict[str, str]) -> Iterator[str]:
+    """In api/files/, a header declares only the functions of the C file with its name."""
+    if not path.startswith("api/files/") or not path.endswith(".h"):
+        return
+    for name in DECLARATION.findall(text):
+        if home.get(name) != path.removesuffix(".h") + ".c":
+            yield f"src/{path}: declare {name} in the header of the file that defines it"
+
+
 def faults(sources: Sources) -> Iterator[str]:
     if strangers := {folder(path) for path in sources} - set(ORDER):
         yield from (f"src/{name}: add this folder to PARTS in tests/project/structure.py" for name in strangers)
@@ -139,6 +157,7 @@ def faults(sources: Sources) -> Iterator[str]:
                  if name in home and name not in own]
         yield from (f"{at}: {why}" for at, name, other in uses if (why := wrong_use(path, name, other, for_service)))
         yield from misplaced(path, sources[path])
+        yield from declared_elsewhere(path, text, home)
         for at, name in includes:
             if folder(path) in PURE and name not in sources and name not in CORE_HEADERS:
                 yield f"{at}: pure code must not need {name}: let the caller pass in what you need"
@@ -159,7 +178,9 @@ def can_fail() -> bool:
         {"engine/core/a.c": "struct x {", "api/b.c": "struct x {"},
         {"engine/sync/a.c": "st_up();", "runner/scheduler/b.c": function},
         {"new/a.c": ""},
-        {"api/files/tracked/a.c": "st_files_append(s, &ops, &written);"},
+        {"api/files/saves/a.c": "st_files_append(s, &ops, &written);"},
+        {"api/files/versions/a.c": "st_up();", "api/files/disk/b.c": function},
+        {"api/files/saves/a.h": "int st_up(void);", "api/files/saves/b.c": function},
         {"api/tasks/a.c": "op.kind = ST_OP_EDIT;"},
         {"api/tasks/a.c": "if (st_remote_ledger_name(s) != NULL)"},
         {"runner/merge_queue/a.c": 'const char *argv[] = {"git", "push"};'},
@@ -174,6 +195,7 @@ def main() -> None:
     src = root / "src"
     sources = {str(p.relative_to(src)): p.read_text(encoding="utf-8") for p in sorted(src.rglob("*.[ch]"))}
     assert sources and can_fail() and layout.can_fail()
+    assert len(AGAINST_THE_ORDER) <= 5
 
     found = [*faults(sources), *layout.faults(layout.read_files(root))]
     sys.exit("\n".join(found) or 0)

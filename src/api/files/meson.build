@@ -1,23 +1,16 @@
-subdir('merges')
-subdir('removals')
-subdir('tracked')
+# Each folder uses only those before it.
+subdir('list')
 subdir('versions')
+subdir('disk')
+subdir('recording')
+subdir('clients')
+subdir('decision')
+subdir('git')
+subdir('rules')
+subdir('saves')
+subdir('removals')
 subdir('views')
-
-library_sources += files(
-  'append_line.c',
-  'appended_files.c',
-  'file_list.c',
-  'files.c',
-  'files_records.c',
-  'files_update.c',
-  'files_write.c',
-  'git_exclude.c',
-  'git_head.c',
-  'inherited_files.c',
-  'late_writes.c',
-  'own_changes.c',
-  'stranded_work.c',
-  'uncommitted.c',
-  'watch.c',
-)
+subdir('update')
+subdir('conflicts')
+subdir('dropping')
+subdir('commands')

@@ -77,7 +77,7 @@ struct strata {
     int (*person_guard)(strata *s, const struct st_record *r);
     bool person_asks;
     const struct st_task_hooks *task_hooks;                   /* api/tasks/task_hooks.h */
-    int (*name_uncommitted)(strata *s, struct st_buf *names); /* api/files/uncommitted.h */
+    int (*name_uncommitted)(strata *s, struct st_buf *names); /* api/files/commands/uncommitted.h */
     int lander_fd;                                            /* -1: this handle is no lander */
     uint64_t lander_id;
     uint64_t claims_copied;    /* the outbox is copied up to this position (claims.h) */

@@ -1,4 +1,4 @@
-/* run_sharing.h - what a run needs to know of shared files. api/files/inherited_files.c has the rules. */
+/* run_sharing.h - what a run needs to know of shared files. api/files/update/inherited_files.c has the rules. */
 #ifndef ST_RUN_SHARING_H
 #define ST_RUN_SHARING_H
 

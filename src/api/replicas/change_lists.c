@@ -2,7 +2,7 @@
 #include "api/replicas/replicas.h"
 
 #include "api/facts/facts.h"
-#include "api/files/tracked/tracked_differences.h"
+#include "api/files/commands/differences.h"
 #include "base/util/hash_map.h"
 #include "engine/causal/task.h"
 #include "engine/eventual/tracked_text_presence.h"

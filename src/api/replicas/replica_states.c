@@ -1,7 +1,8 @@
 /* replica_states.c - compares what each replica has confirmed with what is here. */
 #include "api/replicas/replicas.h"
 
-#include "api/files/tracked/tracked_differences.h"
+#include "api/files/commands/differences.h"
+#include "api/files/rules/left_out.h"
 #include "api/internal/remote_ledger.h"
 #include "engine/core/version_rows.h"
 #include "engine/store/log/heartbeat_slots.h"

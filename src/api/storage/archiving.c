@@ -7,7 +7,7 @@
  */
 #include "engine/store/archive/archive.h"
 
-#include "api/files/versions/dropping.h"
+#include "api/files/dropping/dropping.h"
 #include "api/handle/ephemeral_writing.h"
 #include "api/handle/handle.h"
 #include "api/internal/front_storage.h"

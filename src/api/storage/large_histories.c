@@ -1,7 +1,7 @@
 /* large_histories.c - finds the tracked files whose old versions take the most space. */
 #include "api/internal/front_storage.h"
 
-#include "api/files/files.h"
+#include "api/files/list/worktree.h"
 #include "engine/eventual/tracked_text_presence.h"
 
 #include <stdio.h>

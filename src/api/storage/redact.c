@@ -1,7 +1,7 @@
 /* redact.c - the orders to redact: giving, reading and carrying them out. See redact_internal.h. */
 #include "api/storage/redact_internal.h"
 
-#include "api/files/tracked/erased_paths.h"
+#include "api/files/rules/erased_paths.h"
 #include "api/handle/ephemeral_writing.h"
 #include "api/storage/retired_replicas.h"
 #include "engine/strong/ledger/git_ledger.h"

@@ -1,5 +1,5 @@
 /*
- * redact_erasure.c - the part of a sweep that erases files (api/files/tracked/erased_paths.h).
+ * redact_erasure.c - the part of a sweep that erases files (api/files/rules/erased_paths.h).
  *
  * All operations on an erased path go. But the parts of a binary file are named after their content, and only its
  * pointers tell whose they are. So a *survey* of the records comes first, and the words
@@ -7,9 +7,9 @@
  */
 #include "api/storage/redact_internal.h"
 
-#include "api/files/removals/removals.h"
-#include "api/files/tracked/erased_paths.h"
-#include "api/files/tracked/tracked_content.h"
+#include "api/files/removals/removal_reports.h"
+#include "api/files/rules/erased_paths.h"
+#include "api/files/versions/stored_bytes.h"
 #include "engine/store/archive/archive.h"
 #include "engine/store/log/erasure.h"
 #include "engine/store/log/undo_replacements.h"

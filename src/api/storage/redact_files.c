@@ -1,8 +1,13 @@
 /* redact_files.c - a sweep over the work trees, and over the files that Strata keeps beside the logs. */
 #include "api/coordination/kept_output.h"
 #include "api/coordination/unsent_results.h"
-#include "api/files/tracked/erased_paths.h"
-#include "api/files/tracked/tracked_content.h"
+#include "api/files/disk/replacing.h"
+#include "api/files/recording/content.h"
+#include "api/files/rules/erased_paths.h"
+#include "api/files/saves/file_update.h"
+#include "api/files/update/locking.h"
+#include "api/files/versions/stored_bytes.h"
+#include "api/files/views/views.h"
 #include "api/storage/redact_internal.h"
 #include "engine/sync/sync.h"
 
@@ -160,7 +165,7 @@ static int sweep_rendering(struct st_sweep *w, const char *path, void *arg)
     return count > 0 ? remove_file(w, path) : STRATA_OK;
 }
 
-/* The first line of <inode>.read ends with the path of the file <inode>; see api/files/late_writes.c. */
+/* The first line of <inode>.read ends with the path of the file <inode>; see api/files/update/late_writes.c. */
 static int erase_displaced(struct st_sweep *w, const char *path, void *arg)
 {
     char head[ST_PATH_SIZE], file[ST_PATH_SIZE];

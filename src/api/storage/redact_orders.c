@@ -1,7 +1,7 @@
 /* redact_orders.c - turns an operator's value or path into the text of an order. */
 #include "api/storage/redact_internal.h"
 
-#include "api/files/tracked/erased_paths.h"
+#include "api/files/rules/erased_paths.h"
 #include "api/internal/file_history.h"
 #include "api/internal/front_sharing.h"
 #include "api/storage/redact_secret.h"

@@ -4,8 +4,8 @@
  * Strata stages new shared files, and the user may stage edits. The next commit would publish those texts. So a
  * marker replaces the value in the staged text itself, which leaves all other edits staged or unstaged as they were.
  */
-#include "api/files/tracked/erased_paths.h"
-#include "api/files/tracked/tracked_rules.h"
+#include "api/files/git/directory_questions.h"
+#include "api/files/rules/erased_paths.h"
 #include "api/storage/redact_internal.h"
 #include "base/git/git.h"
 

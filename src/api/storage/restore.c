@@ -8,9 +8,7 @@
  */
 #include "api/storage/backup_internal.h"
 
-#include "api/files/file_list.h"
-#include "api/files/tracked/spare_rules.h"
-#include "api/files/tracked/tracked_rules.h"
+#include "api/files/rules/spare_rules.h"
 #include "api/storage/redact.h"
 #include "base/os/mount_check.h"
 #include "engine/markdown/view_renderings.h"

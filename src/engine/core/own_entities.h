@@ -54,7 +54,7 @@
 #define ST_LINES_ENTITY "strata:lines"
 /* The headings, prose and order of adopted queues; see engine/markdown/queue_layout.h. */
 #define ST_LAYOUT_ENTITY "strata:layout"
-/* Large removals from tracked files; see api/files/removals/removals.h. */
+/* Large removals from tracked files; see api/files/removals/removal_reports.h. */
 #define ST_DELETIONS_ENTITY "strata:deletions"
 /* Each attribute is TASK/TOKEN, of a `done` that was saved offline and refused. Its value is the agent,
  * a newline, and the result. */

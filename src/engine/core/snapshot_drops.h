@@ -25,7 +25,7 @@ const struct st_drop *st_drops_of_entity(const struct st_drops *drops, struct st
 const struct st_drop *st_drops_find(const struct st_drops *drops, const struct st_record *r,
                                     size_t index);
 
-/* Whether it stores a part of a conflict, with lines of its file (api/files/merges/item_values.h). */
+/* Whether it stores a part of a conflict, with lines of its file (api/files/versions/item_values.h). */
 bool st_op_quotes_file(const struct st_op *op);
 /* A replica that is away may have answered the conflict differently, so an outcome outlives its save. It loses
  * the lines that the checkpoint lacks. Other values come back unchanged. Lent by the work. */

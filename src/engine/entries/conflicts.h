@@ -1,6 +1,6 @@
 /*
  * conflicts.h - the open conflicts of one file, and how later merges, saves and answers change them.
- * Pure, except for memory. api/files/merges/tracked_items.h stores them.
+ * Pure, except for memory. api/files/versions/conflict_items.h stores them.
  *
  * A list borrows the texts that it is given, and has all others in its arena.
  */

@@ -1,4 +1,4 @@
-/* binary_parts.h - how to recognize the bytes of binary files, which tracked_content.c records. */
+/* binary_parts.h - how to recognize the bytes of binary files, which stored_bytes.c records. */
 #ifndef ST_BINARY_PARTS_H
 #define ST_BINARY_PARTS_H
 

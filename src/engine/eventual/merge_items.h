@@ -1,6 +1,6 @@
 /*
  * merge_items.h - how the attributes begin that hold what a merge of a tracked file has left for an
- * operator (api/files/merges/item_values.h). They are stored in records, and can never change.
+ * operator (api/files/versions/item_values.h). They are stored in records, and can never change.
  */
 #ifndef ST_CORE_MERGE_ITEMS_H
 #define ST_CORE_MERGE_ITEMS_H

@@ -5,7 +5,7 @@
  *
  *   deleted <sum>   an author deleted the file while it had the lines whose ids have this sum
  *   live <sum>      the same sum without removed twins, if that differs; a replica may have dropped those
- *   wanted <what>   a replica has dropped what it needs to read a save (versions/resending.c)
+ *   wanted <what>   a replica has dropped what it needs to read a save (saves/resending.c)
  *   folders <n>     so many folders above the deleted file are gone too
  *   returned        an edit undid a deletion, and no operator has confirmed that yet
  *   view            the file is a view on some replica

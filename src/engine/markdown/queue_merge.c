@@ -1,6 +1,6 @@
 /*
  * queue_merge.c - checks whether the content of a queue line was ever in the state. The merge
- * driver (api/files/views/view_merge_driver.c) needs this if a rendering is unknown here.
+ * driver (api/files/commands/view_merge_driver.c) needs this if a rendering is unknown here.
  *
  * Each field that differs from the earlier line must match the current state, or an earlier write.
  * The holder of a task is ignored, because the log does not record it.

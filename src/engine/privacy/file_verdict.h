@@ -33,7 +33,7 @@ enum st_file_refusal {
     ST_REFUSAL_LONG_LINE,
     ST_REFUSAL_DATABASE,
     ST_REFUSAL_SECRET,
-    ST_REFUSAL_OWN_MEMORY, /* these two: see api/files/tracked/own_memory.h */
+    ST_REFUSAL_OWN_MEMORY, /* these two: see api/files/clients/own_memory.h */
     ST_REFUSAL_DISTRUSTED,
     ST_REFUSAL_LINK,
     ST_REFUSAL_NESTED, /* its folder has become a repository of its own, or the like */

@@ -1,5 +1,7 @@
 /* test_file_content.c - which names and bytes are shared, how they are stored, and how code is merged. */
-#include "api/files/tracked/tracked_content.h"
+#include "api/files/versions/stored_text.h"
+#include "engine/core/record.h"
+#include "engine/privacy/file_verdict.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* test_lib_decision.c - what an update of tracked files means, as tables of facts and orders. */
 #include "support/file_tools.h"
 
-#include "api/files/tracked/tracked_decision.h"
+#include "api/files/decision/decision.h"
 
 #define NOW_MS    UINT64_C(1800000000000)
 #define FILES_MAX 16

@@ -2,7 +2,7 @@
  * writes, work trees that share a file of Git's, watching. */
 #include "support/file_tools.h"
 
-#include "api/files/tracked/tracked_read_marks.h"
+#include "api/files/disk/writer_marks.h"
 #include "engine/store/log/log.h"
 
 #include <fcntl.h>

@@ -1,8 +1,8 @@
 /* test_lib_holds.c - files on hold for a secret: the gate, known secrets, moves, and the operator's answer. */
 #include "support/file_tools.h"
 
-#include "api/files/tracked/going_back.h"
-#include "api/files/tracked/tracked.h"
+#include "api/files/recording/going_back.h"
+#include "api/files/update/locking.h"
 #include "api/internal/front_sharing.h"
 
 #include <stdlib.h>

@@ -1,7 +1,9 @@
 /* test_lib_save_headers.c - what `doctor` and the list of events make of the headers of saves. */
 #include "support/file_tools.h"
 
-#include "api/files/tracked/tracked.h"
+#include "api/files/recording/gate.h"
+#include "api/files/update/locking.h"
+#include "api/files/versions/save_write.h"
 
 static int share_note(void **state)
 {

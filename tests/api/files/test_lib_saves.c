@@ -1,7 +1,7 @@
 /* test_lib_saves.c - saves without hooks, kills, and the names that a tracked directory skips. */
 #include "support/file_tools.h"
 
-#include "api/files/tracked/tracked_decision.h"
+#include "api/files/list/file_list.h"
 
 #include <stdlib.h>
 #include <unistd.h>

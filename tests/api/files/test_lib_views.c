@@ -2,7 +2,7 @@
  * step, renderings that are old, unknown or damaged. */
 #include "support/file_tools.h"
 
-#include "api/files/files.h"
+#include "api/files/list/file_list.h"
 #include "engine/markdown/view.h"
 #include "engine/markdown/view_renderings.h"
 

@@ -1,7 +1,9 @@
 /* test_lib_whole.c - `track DIR/ --all`: its preview, races with a secret, and names that no file has. */
 #include "support/file_tools.h"
 
-#include "api/files/tracked/tracked.h"
+#include "api/files/recording/gate.h"
+#include "api/files/update/locking.h"
+#include "api/files/versions/collecting.h"
 #include "api/internal/front_sharing.h"
 
 #include <stdlib.h>

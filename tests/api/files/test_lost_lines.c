@@ -1,5 +1,5 @@
 /* test_lost_lines.c - which removed lines are lost entries, and which were only edited. */
-#include "api/files/tracked/tracked_guess.h"
+#include "api/files/decision/corrections.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,7 @@
 /* test_redact_mishaps.c - redacting and shrinking, with a kill at each change of a file, and beside
  * other processes. */
-#include "api/files/files.h"
+#include "api/files/saves/file_update.h"
+#include "api/files/update/locking.h"
 #include "api/internal/front_sharing.h"
 #include "api/storage/ledger_shrink.h"
 #include "support/lib_world.h"

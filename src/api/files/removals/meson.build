@@ -1,5 +1,4 @@
 library_sources += files(
-  'removal_answer.c',
   'removal_judge.c',
   'removal_lines.c',
   'removal_repair.c',

@@ -1,33 +1,8 @@
 /* removal_lines.c - counts the lines that a removal took from a file, and looks for them elsewhere. */
-#include "api/files/removals/removals.h"
+#include "api/files/removals/removal_lines.h"
 
-#include "base/util/hash_map.h"
-
-static bool is_part_of_word(char c)
-{
-    bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
-    return is_letter || (c >= '0' && c <= '9') || (unsigned char)c >= 0x80;
-}
-
-/* The part of a line that counts when texts are compared: from its first letter or digit to its last. */
-static struct st_str line_words(struct st_str line)
-{
-    while (line.n > 0 && !is_part_of_word(line.p[0]))
-        st_take_front(&line, 1);
-    while (line.n > 0 && !is_part_of_word(line.p[line.n - 1]))
-        line.n--;
-    return line;
-}
-
-/* Takes the words of the next line that has any. */
-static bool next_words(struct st_str *rest, struct st_str *words)
-{
-    struct st_str line;
-    *words = ST_STR("");
-    while (words->n == 0 && st_line_next(rest, &line))
-        *words = line_words(line);
-    return words->n > 0;
-}
+#include "api/files/disk/replacing.h"
+#include "api/files/versions/line_words.h"
 
 /* Where a line was found. A higher value replaces a lower one. */
 enum { MISSING = 1, IN_OLD_FILE, IN_NEW_FILE };
@@ -36,20 +11,8 @@ enum { MISSING = 1, IN_OLD_FILE, IN_NEW_FILE };
 static void note_lines(struct st_map *lines, struct st_str text)
 {
     struct st_str words;
-    for (struct st_str rest = text; next_words(&rest, &words);)
+    for (struct st_str rest = text; st_line_words_next(&rest, &words);)
         *st_map_at(lines, 0, words) = MISSING;
-}
-
-bool st_lines_count_lacking(struct st_str text, struct st_str other, size_t *count)
-{
-    struct st_map lines = {0};
-    note_lines(&lines, other);
-
-    struct st_str words;
-    *count = 0;
-    for (struct st_str rest = text; next_words(&rest, &words);)
-        *count += st_map_get(&lines, 0, words) == 0;
-    return st_map_release(&lines);
 }
 
 bool st_removal_count_lines(struct st_removal_texts *texts)
@@ -74,7 +37,7 @@ static void find_lines_in(strata *s, const struct st_file_entry *e, struct st_ma
 
     size_t place = e->is_new ? IN_NEW_FILE : IN_OLD_FILE;
     struct st_str words;
-    for (struct st_str rest = st_buf_str(&file); next_words(&rest, &words);) {
+    for (struct st_str rest = st_buf_str(&file); st_line_words_next(&rest, &words);) {
         size_t known = st_map_get(wanted, 0, words);
         if (known != 0 && known < place)
             *st_map_at(wanted, 0, words) = place;
@@ -95,7 +58,8 @@ int st_removals_search_files(strata *s, struct st_removal_texts *texts, size_t c
     for (size_t i = 0; i < count; i++) {
         struct st_str words;
         size_t missing = 0;
-        for (struct st_str rest = st_buf_str(&texts[i].undone); next_words(&rest, &words);) {
+        for (struct st_str rest = st_buf_str(&texts[i].undone);
+             st_line_words_next(&rest, &words);) {
             size_t place = st_map_get(&wanted, 0, words);
             missing += place == MISSING;
             texts[i].lines.in_new_files += place == IN_NEW_FILE;

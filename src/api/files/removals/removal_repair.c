@@ -1,6 +1,8 @@
 /* removal_repair.c - closes the report of a removal whose lines are back, or have turned up elsewhere. */
-#include "api/files/removals/removals.h"
+#include "api/files/removals/removal_repair.h"
 
+#include "api/files/recording/appending.h"
+#include "api/files/removals/removal_undo.h"
 #include "engine/eventual/merge_items.h"
 
 #include <stdlib.h>

@@ -1,5 +1,5 @@
-/* removal_reports.c - reads and writes the set of reported removals. removals.h has its format. */
-#include "api/files/removals/removals.h"
+/* removal_reports.c - reads and writes the set of reported removals. removal_reports.h has its format. */
+#include "api/files/removals/removal_reports.h"
 
 #include "base/util/alloc.h"
 #include "engine/core/own_entities.h"

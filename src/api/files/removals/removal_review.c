@@ -4,12 +4,15 @@
  * The removals are read from the log, so it does not matter which code has recorded them. After a
  * process has died, the next one reads from the time of its mark (st_files_busy()).
  */
-#include "api/files/removals/removals.h"
+#include "api/files/removals/removal_review.h"
 
 #include "api/facts/facts.h"
-#include "api/files/tracked/stored_text.h"
+#include "api/files/recording/appending.h"
+#include "api/files/removals/removal_repair.h"
+#include "api/files/removals/removal_undo.h"
+#include "api/files/versions/presence.h"
+#include "api/files/versions/stored_text.h"
 #include "base/os/trace.h"
-#include "base/util/hash_map.h"
 #include "engine/eventual/merge_items.h"
 
 #include <inttypes.h>
@@ -42,22 +45,6 @@ static void review_release(struct removal_review *v)
 }
 
 /* --- what was removed ------------------------------------------------------------------------- */
-
-static bool is_deletion(struct st_str attribute, struct st_str member)
-{
-    return st_str_equal(attribute, ST_STR(ST_DOCUMENT_PRESENCE)) &&
-           st_text_starts(member, ST_PRESENCE_DELETED);
-}
-
-void st_removals_note_record(strata *s, const struct st_record *record)
-{
-    struct st_dot *first = &s->files->removals.first_record;
-    for (size_t i = 0; first->counter == 0 && i < record->op_count; i++) {
-        const struct st_op *op = &record->ops[i];
-        if (op->cuts.n > 0 || is_deletion(op->attribute, op->value))
-            *first = record->dot;
-    }
-}
 
 static struct st_file_removal *find_removal(struct removal_review *v, struct st_str path)
 {
@@ -93,7 +80,7 @@ static enum st_code note_operation(struct removal_review *v, const struct st_rec
 {
     const struct st_op *op = &record->ops[index];
     struct st_str path = op->entity;
-    bool deletes = op->kind == ST_OP_ADD && is_deletion(op->attribute, op->value);
+    bool deletes = op->kind == ST_OP_ADD && st_op_is_file_deletion(op->attribute, op->value);
     bool edits = op->kind == ST_OP_EDIT && !st_op_is_save_detail(record, index);
     if ((!deletes && !edits) || !st_take_text(&path, ST_DOCUMENT_PREFIX))
         return ST_OK;
@@ -177,7 +164,7 @@ static enum st_code note_earlier_deletion(struct removal_review *v, const char *
     for (size_t i = 0; code == ST_OK && i < presence.count; i++) {
         const struct st_item *item = &presence.items[i];
         bool is_recent = item->dot.writer.replica == v->replica && item->time.ms > since_ms;
-        if (!is_recent || !is_deletion(presence.attribute, item->value) ||
+        if (!is_recent || !st_op_is_file_deletion(presence.attribute, item->value) ||
             find_removal(v, st_str_of(path)) != NULL)
             continue;
 

@@ -1,9 +1,11 @@
 /* removal_undo.c - finds the edits of a reported removal, to measure it or to undo it. */
-#include "api/files/removals/removals.h"
+#include "api/files/removals/removal_undo.h"
 
 #include "api/facts/facts.h"
-#include "api/files/merges/tracked_merge.h"
-#include "api/files/tracked/going_back.h"
+#include "api/files/recording/going_back.h"
+#include "api/files/recording/rebase.h"
+#include "api/files/versions/line_words.h"
+#include "api/files/versions/presence.h"
 
 static enum st_code find_edit(struct st_tracked *t, struct st_run_id id, uint64_t edit_count,
                               uint64_t *number, uint64_t *time_ms)

@@ -4,10 +4,14 @@
  * A line is by the save that added it, unless that save only wrote a line of its parents again. Merge edits do so
  * to move a line, and a save of JSON to give it a comma. So one pass over the saves hands the authors on.
  */
-#include "api/files/versions/saves.h"
+#include "api/files/versions/blame.h"
 
 #include "api/facts/facts.h"
-#include "base/util/hash_map.h"
+#include "api/files/versions/authors.h"
+#include "api/files/versions/heads_merge.h"
+#include "api/files/versions/past_texts.h"
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
 #include "engine/markdown/text_edit.h"
 #include "engine/merge/line_merge.h"
 
@@ -328,8 +332,8 @@ void st_saves_encode_authors(struct st_saves *h, const struct st_save *save, str
     free(authors);
 }
 
-static int visit_lines(struct st_tracked *t, uint64_t as_of_ms, st_file_line_visit *visit,
-                       void *arg)
+int st_tracked_line_each(struct st_tracked *t, uint64_t as_of_ms, st_file_line_visit *visit,
+                         void *arg)
 {
     int code = st_lib_begin(t->s);
     if (code != STRATA_OK)
@@ -354,39 +358,4 @@ static int visit_lines(struct st_tracked *t, uint64_t as_of_ms, st_file_line_vis
     }
     free(authors);
     return code;
-}
-
-int st_file_line_each(strata *s, const char *given, uint64_t as_of_ms, st_file_line_visit *visit,
-                      void *arg)
-{
-    ST_ENTER(s);
-    struct st_file_entry *e;
-    int code = st_files_list(s);
-    if (code == STRATA_OK)
-        code = st_tracked_entry(s, given, &e);
-    if (code != STRATA_OK)
-        return code;
-
-    e->is_dropped = e->is_new; /* without the lock, a deleted file's entry serves only this call */
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
-    code = visit_lines(&t, as_of_ms, visit, arg);
-    return code < 0 ? code : STRATA_OK;
-}
-
-struct line_visitor {
-    int (*visit)(void *arg, const strata_line *line);
-    void *arg;
-};
-
-static int pass_line(void *arg, struct st_str text, const struct st_change_origin *origin)
-{
-    const struct line_visitor *to = arg;
-    return to->visit(to->arg, &(strata_line){text.p, text.n, origin->agent, origin->time_ms});
-}
-
-int strata_file_lines(strata *s, const char *path, uint64_t as_of_ms,
-                      int (*visit)(void *arg, const strata_line *line), void *arg)
-{
-    ST_ENTER(s);
-    return st_file_line_each(s, path, as_of_ms, pass_line, &(struct line_visitor){visit, arg});
 }

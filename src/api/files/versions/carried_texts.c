@@ -2,8 +2,10 @@
  * carried_texts.c - Git and copying tools carry texts without their records. What one side got that way is no
  * change of its own, so it belongs in the base of the merge. See saves.h.
  */
-#include "api/files/versions/saves.h"
+#include "api/files/versions/carried_texts.h"
 
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
 #include "base/util/hash_map.h"
 
 /* --- whole texts ------------------------------------------------------------------------------ */

@@ -1,5 +1,10 @@
 /* earlier_parent.c - finds the parents of a save that was made from an earlier text. See tracked.h. */
-#include "api/files/versions/older_releases/older_releases.h"
+#include "api/files/versions/earlier_parent.h"
+
+#include "api/files/versions/older_releases/repairs.h"
+#include "api/files/versions/readable_saves.h"
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
 
 /* Each such save is one more head, and each head costs a merge. With so many, the save merges them all instead. */
 #define TIPS_MAX 4

@@ -1,7 +1,15 @@
 /* file_merge.c - see file_merge.h. */
 #include "api/files/versions/file_merge.h"
 
-#include "api/files/versions/older_releases/older_releases.h"
+#include "api/files/versions/conflict_items.h"
+#include "api/files/versions/heads_merge.h"
+#include "api/files/versions/older_releases/crdt_conflicts.h"
+#include "api/files/versions/older_releases/derived_parents.h"
+#include "api/files/versions/older_releases/line_joins.h"
+#include "api/files/versions/older_releases/repairs.h"
+#include "api/files/versions/readable_saves.h"
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
 #include "engine/core/kv_work.h"
 #include "engine/markdown/text_edit.h"
 #include "engine/store/index/index_notes.h"

@@ -7,7 +7,7 @@
 #ifndef ST_FILE_MERGE_H
 #define ST_FILE_MERGE_H
 
-#include "api/files/files.h"
+#include "api/files/list/worktree.h"
 #include "engine/eventual/tracked_text.h"
 
 /* All zero: not read. */
@@ -19,7 +19,7 @@ struct st_file_merge {
     /* A `set` for each value of each open conflict (item_values.h), and an `unset` for each pending item. */
     struct st_file_ops items;
     bool has_merged;     /* the text is not simply that of the last save */
-    bool has_older_head; /* see older_releases.h for these two */
+    bool has_older_head; /* see repairs.h for these two */
     bool is_recorded;
     /* After versions were dropped, here or elsewhere: */
     bool lacks_saves; /* the text is without some saves, which this replica cannot read */

@@ -1,7 +1,14 @@
 /* heads_merge.c - the text of a set of saves: the entry merge of its heads, over their recursive base. */
-#include "api/files/versions/older_releases/older_releases.h"
+#include "api/files/versions/heads_merge.h"
 
-#include "api/files/tracked/common_entries.h"
+#include "api/files/versions/carried_texts.h"
+#include "api/files/versions/common_entries.h"
+#include "api/files/versions/file_kind.h"
+#include "api/files/versions/older_releases/derived_parents.h"
+#include "api/files/versions/older_releases/repairs.h"
+#include "api/files/versions/readable_saves.h"
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
 #include "base/os/trace.h"
 
 /* The base of a merge may itself be a merge that no author has started from. This limit keeps the cost constant if

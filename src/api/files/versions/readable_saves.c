@@ -4,8 +4,10 @@
  * A save is stored as a difference. If its parent is dropped here, the CRDT gives some other text for it. The
  * checksum reveals that, and the file then shows the merge of the other saves.
  */
-#include "api/files/versions/saves.h"
+#include "api/files/versions/readable_saves.h"
 
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
 #include "engine/store/log/redaction.h"
 
 bool st_save_has_wrong_checksum(struct st_saves *h, const struct st_save *save)

@@ -1,5 +1,9 @@
 /* save_checks.c - what `doctor` checks of the saves of tracked files. See saves.h. */
-#include "api/files/versions/saves.h"
+#include "api/files/versions/save_checks.h"
+
+#include "api/files/versions/presence.h"
+#include "api/files/versions/readable_saves.h"
+#include "api/files/versions/save_sets.h"
 
 #include <stdio.h>
 

@@ -1,7 +1,11 @@
 /* save_sets.c - sets of saves: the ancestors of a save, and the heads of a set. See saves.h. */
-#include "api/files/versions/older_releases/older_releases.h"
+#include "api/files/versions/save_sets.h"
 
 #include "api/facts/facts.h"
+#include "api/files/versions/heads_merge.h"
+#include "api/files/versions/older_releases/derived_parents.h"
+#include "api/files/versions/older_releases/line_joins.h"
+#include "api/files/versions/readable_saves.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

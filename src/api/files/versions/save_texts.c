@@ -1,5 +1,7 @@
 /* save_texts.c - the lines that the CRDT has for a set of saves. See saves.h. */
-#include "api/files/versions/saves.h"
+#include "api/files/versions/save_texts.h"
+
+#include "api/files/versions/save_sets.h"
 
 #include <sys/param.h>
 

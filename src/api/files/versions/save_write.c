@@ -1,6 +1,11 @@
 /* save_write.c - turns the collected operations of a file into a save: merge edits, own edits, conflicts, header. */
-#include "api/files/versions/older_releases/older_releases.h"
+#include "api/files/versions/save_write.h"
 
+#include "api/files/versions/collecting.h"
+#include "api/files/versions/conflict_items.h"
+#include "api/files/versions/file_kind.h"
+#include "api/files/versions/older_releases/crdt_conflicts.h"
+#include "api/files/versions/save_texts.h"
 #include "engine/markdown/text_edit.h"
 #include "engine/privacy/file_names.h"
 

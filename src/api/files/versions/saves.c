@@ -2,7 +2,7 @@
 #include "api/files/versions/saves.h"
 
 #include "api/facts/facts.h"
-#include "api/files/versions/older_releases/older_releases.h"
+#include "api/files/versions/older_releases/derived_parents.h"
 
 #include <stdlib.h>
 #include <sys/param.h>

@@ -11,7 +11,7 @@
 #ifndef ST_SAVES_H
 #define ST_SAVES_H
 
-#include "api/files/tracked/tracked.h"
+#include "api/files/versions/tracked.h"
 #include "engine/eventual/merge_items.h"
 #include "engine/eventual/save_header.h"
 
@@ -80,8 +80,6 @@ struct st_saves {
     enum st_code code;
 };
 
-/* --- saves.c ---------------------------------------------------------------------------------- */
-
 /* The saves that the file had after so many edits. */
 struct st_saves st_saves_begin(const struct st_tracked *t, uint64_t edits);
 void st_saves_release(struct st_saves *h);
@@ -107,102 +105,5 @@ struct st_str st_saves_stream(struct st_saves *h, const struct st_save *checkpoi
 /* Raises both vectors to what a checkpoint replaces: each writer's last record, and its number of edits. */
 void st_saves_read_replaced(struct st_saves *h, const struct st_save *checkpoint,
                             struct st_vector *records, struct st_vector *edits);
-
-/* --- save_sets.c ------------------------------------------------------------------------------ */
-
-/* `flags` has one byte for each age from `first` on, and is released. The set also has all older saves. */
-struct st_save_set st_saves_set(struct st_saves *h, size_t first, struct st_buf *flags);
-bool st_set_has(struct st_save_set set, size_t age);
-bool st_set_is_empty(struct st_save_set set);
-bool st_sets_equal(struct st_save_set a, struct st_save_set b);
-struct st_save_set st_saves_union(struct st_saves *h, struct st_save_set a, struct st_save_set b);
-struct st_save_set st_saves_common(struct st_saves *h, struct st_save_set a, struct st_save_set b);
-uint64_t st_saves_count_edits(struct st_saves *h, struct st_save_set set);
-/* The saves that any replica had made by a time. With `names_save`, the exact time of a save gives its ancestry.
- * Fails if that version is dropped. */
-struct st_save_set st_saves_as_of(struct st_saves *h, uint64_t time_ms, bool names_save);
-/* The saves that `set` has and `other` lacks. */
-struct st_save_list st_saves_beyond(struct st_saves *h, struct st_save_set set,
-                                    struct st_save_set other);
-
-/* A save with all its ancestors. */
-struct st_save_set st_saves_ancestry(struct st_saves *h, size_t age);
-/* The ancestors alone. */
-struct st_save_set st_saves_ancestors(struct st_saves *h, size_t age);
-/* The saves of a set that have no child in it. The next save names these as its parents. */
-struct st_save_list st_saves_tips(struct st_saves *h, struct st_save_set set);
-/* The same, as if there were no repairs, and without those that lack a text. These are the sides of a merge. */
-struct st_save_list st_saves_heads(struct st_saves *h, struct st_save_set set);
-
-/* --- save_texts.c ----------------------------------------------------------------------------- */
-
-/* Reads h->lines, unless it has all lines that the file has had since so many edits. */
-const struct st_document *st_saves_load_lines(struct st_saves *h, uint64_t since);
-/* Makes h->lines show the CRDT's lines of a set. */
-void st_saves_show(struct st_saves *h, struct st_save_set set);
-/* What h->lines shows. The caller may have changed the states of its lines. */
-struct st_str st_saves_shown_text(struct st_saves *h);
-/* Both of these. For an ancestry, that is the saved text. */
-struct st_str st_saves_lines(struct st_saves *h, struct st_save_set set);
-/* A saved text, for a search through many: the caller releases it. */
-struct st_buf st_saves_text_of(struct st_saves *h, size_t age);
-/* The lines of a save's ancestors with its merge edits: the text that its author started from. */
-struct st_str st_saves_starting_text(struct st_saves *h, size_t age);
-/* The text of st_text_merge(). */
-struct st_str st_saves_merge_texts(struct st_saves *h, const struct st_merge_input *input);
-/* Whether a save that `set` has and `other` lacks had this text. */
-bool st_saves_had(struct st_saves *h, struct st_save_set set, struct st_save_set other,
-                  struct st_str text);
-/* As a header has it. */
-uint64_t st_text_checksum(struct st_str text);
-/* The sum of the checksums of all lines. Their order does not count. */
-uint64_t st_lines_sum(struct st_str text);
-
-/* --- readable_saves.c ------------------------------------------------------------------------- */
-
-bool st_save_has_wrong_checksum(struct st_saves *h, const struct st_save *save);
-/* The saves of a set whose text this replica can build, with their ancestors. */
-struct st_save_set st_saves_readable(struct st_saves *h, struct st_save_set set);
-/* Whether replicas may have different lines for these saves, so that their child has to be a full save. */
-bool st_saves_need_full(struct st_saves *h, struct st_save_set readable);
-/* Whether one is a checkpoint or a full save. */
-bool st_saves_have_reset(struct st_save_list saves);
-/* Whether two sets may have common ancestors that are dropped here. */
-bool st_saves_share_dropped(struct st_saves *h, const struct st_save_set sides[2]);
-
-/* --- blame.c ---------------------------------------------------------------------------------- */
-
-/* Appends the stream of authors for a checkpoint at this save. */
-void st_saves_encode_authors(struct st_saves *h, const struct st_save *save, struct st_buf *out);
-
-/* --- heads_merge.c ---------------------------------------------------------------------------- */
-
-/* What a file with these saves shows. Updates the open `conflicts`, unless that is NULL. */
-struct st_str st_saves_merge(struct st_saves *h, struct st_save_set set,
-                             struct st_conflicts *conflicts);
-
-/* --- carried_texts.c: what reached a side through Git or a copy, without its records ---------- */
-
-/* A text that one side has found, and the other has saved; empty: there is none. */
-struct st_str st_carried_text(struct st_saves *h, const struct st_save_set sides[2],
-                              struct st_save_set common);
-/* For data and code: the text of one side's save that Git has merged into the other side, or else `base`. */
-struct st_str st_base_with_carried_save(struct st_saves *h, const struct st_save_set sides[2],
-                                        struct st_save_set common, struct st_str base);
-/* For prose: adds the lines to `base` that both sides have added, and that one may have got from the other. */
-struct st_str st_base_with_carried_lines(struct st_saves *h, const struct st_save_set sides[2],
-                                         struct st_save_set common, struct st_str base);
-
-/* --- possible_copies.c: outside a read -------------------------------------------------------- */
-
-/* Needs t->text. */
-int st_tracked_list_possible_copy(struct st_tracked *t);
-
-/* --- save_checks.c ---------------------------------------------------------------------------- */
-
-enum st_save_fault { ST_SAVE_WRONG_CHECKSUM, ST_SAVE_OTHER_RULES };
-typedef void st_save_fault_visit(void *arg, enum st_save_fault fault, const char *path,
-                                 const struct st_save *save);
-enum st_code st_saves_check_all(strata *s, st_save_fault_visit *visit, void *arg);
 
 #endif

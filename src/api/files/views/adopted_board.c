@@ -5,8 +5,10 @@
  * Each such line outside the block sets that status, and leaves the text. If the file has no block,
  * one goes where the first of them stood. All other text stays.
  */
-#include "api/files/views/adopted_queue.h"
+#include "api/files/views/adopted_board.h"
 
+#include "api/files/views/view_task_edits.h"
+#include "api/files/views/views.h"
 #include "engine/markdown/view_reading.h"
 
 /* Text from a web page has a no-break space behind its bullet, and is no item to Markdown. */

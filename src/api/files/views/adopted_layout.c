@@ -2,8 +2,10 @@
  * adopted_layout.c - records and reads the layout that all replicas of an adopted queue share. See
  * engine/markdown/queue_layout.h.
  */
-#include "api/files/views/adopted_queue.h"
+#include "api/files/views/adopted_layout.h"
 
+#include "api/files/recording/appending.h"
+#include "api/files/views/views.h"
 #include "base/git/git_layout.h"
 
 bool st_adopted_shares_layout(const strata *s, const struct st_file_entry *e)

@@ -8,9 +8,10 @@
  * The key of a new task depends on the marker under which its line was written. So where the marker is
  * replaced, the line gets its key as a mark.
  */
-#include "api/files/views/adopted_queue.h"
+#include "api/files/views/adopted_merge.h"
 
 #include "api/files/views/adopted_pairing.h"
+#include "api/files/views/views.h"
 #include "engine/markdown/view_renderings.h"
 
 struct queue_marker {

@@ -1,6 +1,8 @@
 /* adopted_pairing.c - see adopted_pairing.h. */
 #include "api/files/views/adopted_pairing.h"
 
+#include "api/files/list/worktree.h"
+
 /* The scopes from BASE to THEIRS lead from an id to that side's task, from 1, or to SEVERAL_TASKS. */
 enum { NUMBER_OF_KEY = SIDES, NEW_NUMBER, WRITTEN_LINE };
 #define SEVERAL_TASKS SIZE_MAX

@@ -19,9 +19,14 @@
  * <home>/pulled-<hash of the file's path> has "MARK SEEN SETTLED": st_git_head_mark() and HEAD at the last
  * update, and the last HEAD that had no waiting commit.
  */
-#include "api/files/tracked/tracked_rules.h"
-#include "api/files/views/adopted_commits.h"
-#include "api/files/views/adopted_update.h"
+#include "api/files/views/adopted_pull.h"
+
+#include "api/files/git/directory_questions.h"
+#include "api/files/git/queue_commits.h"
+#include "api/files/recording/appending.h"
+#include "api/files/views/adopted_layout.h"
+#include "api/files/views/adopted_replay.h"
+#include "api/files/views/views.h"
 #include "api/internal/front_sharing.h"
 #include "engine/core/own_entities.h"
 #include "engine/markdown/view_renderings.h"

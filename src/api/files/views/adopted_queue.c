@@ -5,8 +5,13 @@
  * *latest* version that Strata wrote. Mostly the base is the latest. If it is older, the author has
  * overwritten what others added meanwhile, and that is put back.
  */
-#include "api/files/views/adopted_update.h"
+#include "api/files/views/adopted_queue.h"
 
+#include "api/files/views/adopted_tasks.h"
+#include "api/files/views/adopted_version.h"
+#include "api/files/views/view_missing.h"
+#include "api/files/views/view_task_edits.h"
+#include "api/files/views/views.h"
 #include "engine/markdown/view_renderings.h"
 #include "engine/store/log/redaction.h"
 

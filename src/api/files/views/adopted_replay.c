@@ -4,9 +4,15 @@
  * The edit is merged into a new version, and the result is recorded as an edit of that. So only the author's
  * own changes count, however old the rest of the text is. Nothing here writes the file.
  */
-#include "api/files/tracked/new_secrets.h"
+#include "api/files/views/adopted_replay.h"
+
+#include "api/files/recording/new_secrets.h"
+#include "api/files/saves/file_update.h"
+#include "api/files/views/adopted_layout.h"
+#include "api/files/views/adopted_merge.h"
 #include "api/files/views/adopted_pairing.h"
-#include "api/files/views/adopted_update.h"
+#include "api/files/views/adopted_version.h"
+#include "api/files/views/view_task_edits.h"
 #include "engine/markdown/view_renderings.h"
 #include "engine/merge/line_merge.h"
 

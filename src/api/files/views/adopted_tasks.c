@@ -5,7 +5,7 @@
  * highest that the file asks for, and as many more as the other tasks need. So later tasks count
  * above them.
  */
-#include "api/files/views/adopted_queue.h"
+#include "api/files/views/adopted_tasks.h"
 
 #include "api/imports/task_import.h"
 

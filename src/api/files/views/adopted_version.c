@@ -4,7 +4,11 @@
  * That takes two steps. The first writes the author's own text with the tasks as they are now. If the
  * file shares its layout, the second records that text there, and writes what all replicas have made of it.
  */
-#include "api/files/views/adopted_update.h"
+#include "api/files/views/adopted_version.h"
+
+#include "api/files/git/file_questions.h"
+#include "api/files/views/adopted_layout.h"
+#include "api/files/views/views.h"
 
 /* The state that a restore has replaced has these tasks. If their lines stayed, the next edit would add them
  * a second time. */

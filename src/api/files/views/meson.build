@@ -1,6 +1,5 @@
 library_sources += files(
   'adopted_board.c',
-  'adopted_commits.c',
   'adopted_layout.c',
   'adopted_merge.c',
   'adopted_pairing.c',
@@ -11,8 +10,6 @@ library_sources += files(
   'adopted_version.c',
   'view_adoption.c',
   'view_holds.c',
-  'view_list.c',
-  'view_merge_driver.c',
   'view_missing.c',
   'view_staleness.c',
   'view_task_edits.c',

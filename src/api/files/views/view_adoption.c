@@ -5,9 +5,12 @@
  * <home>/outside-<hash of the file's path> has the number of tasks that were last reported to stand
  * outside of a view's block.
  */
-#include "api/files/views/adopted_queue.h"
+#include "api/files/views/view_adoption.h"
 
+#include "api/files/disk/replacing.h"
+#include "api/files/views/views.h"
 #include "base/pure/text_encoding.h"
+#include "engine/markdown/queue_file.h"
 
 #include <inttypes.h>
 #include <stdio.h>

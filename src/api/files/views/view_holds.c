@@ -1,9 +1,9 @@
 /* view_holds.c - see view_holds.h. */
 #include "api/files/views/view_holds.h"
 
-#include "api/files/tracked/new_secrets.h"
-#include "api/files/tracked/tracked.h"
-#include "api/files/views/adopted_queue.h"
+#include "api/files/git/head_files.h"
+#include "api/files/list/entry_state.h"
+#include "api/files/recording/new_secrets.h"
 #include "api/internal/front_sharing.h"
 #include "base/git/git.h"
 #include "base/util/text_scan.h"

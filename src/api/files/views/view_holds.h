@@ -5,7 +5,7 @@
 #ifndef ST_VIEW_HOLDS_H
 #define ST_VIEW_HOLDS_H
 
-#include "api/files/files.h"
+#include "api/files/list/worktree.h"
 
 /* Refuses the text of a view's file if it has a new secret, and puts the view on hold. */
 int st_view_screen(strata *s, struct st_file_entry *e, struct st_str text);

@@ -6,7 +6,7 @@
  * index. If a process has received records, or written more than the limits below, all views are
  * rendered.
  */
-#include "api/files/files.h"
+#include "api/files/views/view_staleness.h"
 
 #include <stdlib.h>
 

@@ -5,7 +5,11 @@
  * A view is written only after its edit is recorded. So an error that would come again must not end
  * the work, or the file would never be read or written again.
  */
+#include "api/files/views/view_task_edits.h"
+
 #include "api/commits/git_tree.h"
+#include "api/files/git/file_questions.h"
+#include "api/files/recording/appending.h"
 #include "api/files/views/view_holds.h"
 #include "api/internal/saved_outcomes.h"
 #include "api/tasks/task_unclear_dependencies.h"

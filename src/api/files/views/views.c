@@ -5,9 +5,16 @@
  * It then renders the state, and replaces the file if that differs. If another process wrote in
  * between, the next step handles the displaced text.
  */
-#include "api/files/views/adopted_queue.h"
-#include "api/files/views/view_holds.h"
+#include "api/files/views/views.h"
 
+#include "api/files/disk/replacing.h"
+#include "api/files/views/adopted_board.h"
+#include "api/files/views/adopted_pull.h"
+#include "api/files/views/adopted_queue.h"
+#include "api/files/views/view_adoption.h"
+#include "api/files/views/view_holds.h"
+#include "api/files/views/view_missing.h"
+#include "api/files/views/view_task_edits.h"
 #include "api/recurring/recurring.h"
 #include "base/pure/text_encoding.h"
 #include "engine/markdown/view_renderings.h"

@@ -1,6 +1,6 @@
 // A binary file. If its first bytes are those of a common raster format, the page shows the picture.
 //
-// The bytes come from ordinary reads (tracked_content.c has their layout), and only the decoded pixels reach a
+// The bytes come from ordinary reads (stored_bytes.c has their layout), and only the decoded pixels reach a
 // canvas. So no URL serves a user's file, and the content security policy needs no exception.
 
 import { h } from './dom.js';

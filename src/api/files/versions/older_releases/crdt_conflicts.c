@@ -1,7 +1,9 @@
-/* crdt_conflicts.c - the conflicts that the line CRDT finds by itself. See older_releases.h. */
-#include "api/files/versions/older_releases/older_releases.h"
+/* crdt_conflicts.c - the conflicts that the line CRDT finds by itself. See repairs.h. */
+#include "api/files/versions/older_releases/crdt_conflicts.h"
 
 #include "api/facts/facts.h"
+#include "api/files/versions/conflict_items.h"
+#include "api/files/versions/save_texts.h"
 #include "base/util/hash_map.h"
 #include "engine/eventual/tracked_text_side.h"
 

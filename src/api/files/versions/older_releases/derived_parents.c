@@ -1,6 +1,9 @@
-/* derived_parents.c - the ancestors of a save that has no header. See older_releases.h. */
-#include "api/files/versions/older_releases/older_releases.h"
+/* derived_parents.c - the ancestors of a save that has no header. See repairs.h. */
+#include "api/files/versions/older_releases/derived_parents.h"
 
+#include "api/files/versions/file_kind.h"
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
 #include "engine/store/log/log_epoch_folding.h"
 
 /* How many entries after a save are searched for its receipt. That costs less than reading a whole

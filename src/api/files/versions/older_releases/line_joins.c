@@ -1,6 +1,8 @@
-/* line_joins.c - releases up to 0.6.0 join several first texts of a file by their lines. See older_releases.h. */
-#include "api/files/versions/older_releases/older_releases.h"
+/* line_joins.c - releases up to 0.6.0 join several first texts of a file by their lines. See repairs.h. */
+#include "api/files/versions/older_releases/line_joins.h"
 
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
 #include "base/util/hash_map.h"
 
 static void cut(struct st_saves *h, struct st_buf *cuts, struct st_file_ops *out)

@@ -1,7 +1,9 @@
-/* repairs.c - merges that are recorded: by an older release, or for one. See older_releases.h. */
-#include "api/files/versions/older_releases/older_releases.h"
+/* repairs.c - merges that are recorded: by an older release, or for one. See repairs.h. */
+#include "api/files/versions/older_releases/repairs.h"
 
-#include "base/os/trace.h"
+#include "api/files/versions/older_releases/derived_parents.h"
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
 #include "engine/core/version_rows.h"
 #include "engine/entries/entry_order.h"
 
@@ -217,45 +219,10 @@ void st_older_conflicts_mark_outdated(struct st_saves *h, struct st_save_list he
 
 /* --- recording -------------------------------------------------------------------------------- */
 
-/* An archive will drop the context of an older head, so its merge is recorded even if that replica has upgraded. */
-static bool is_wanted(const struct st_tracked *t)
+bool st_older_merge_is_wanted(const struct st_tracked *t)
 {
     const char *names;
     size_t count = 0;
     (void)st_old_copies(t->s, FIRST_RELEASE_WITH_PARENTS, &names, &count);
     return count > 0 || t->merge.has_older_head;
-}
-
-static enum st_code collect_repair(struct st_tracked *t)
-{
-    bool changes_crdt = t->merge.lines.count > 0;
-    enum st_code code = changes_crdt ? ST_OK : st_crdt_conflicts_find(t, &changes_crdt);
-    if (code == ST_OK)
-        code = st_items_store(t);
-
-    bool is_needed = changes_crdt || t->ops.count > 0;
-    return code == ST_OK && is_needed ? st_tracked_frame_save(t) : code;
-}
-
-int st_older_merge_record(struct st_tracked *t)
-{
-    bool is_due = t->merge.has_merged && !t->merge.is_recorded && !t->is_deleted;
-    if (!is_due || t->merge.is_full || st_tracked_is_current(t))
-        return STRATA_OK;
-
-    int code = st_lib_begin(t->s);
-    if (code != STRATA_OK)
-        return code;
-    if (!is_wanted(t))
-        return st_lib_end_with(t->s, ST_OK);
-
-    const char *author = t->author;
-    t->author = ST_REPAIR_AGENT;
-    code = st_lib_end_with(t->s, collect_repair(t));
-    t->author = author;
-    if (code == STRATA_OK && st_tracked_has_changes(t)) {
-        ST_TRACE("merge: %s: recording a repair for an older release", st_tracked_name(t));
-        code = st_tracked_write_complete(t);
-    }
-    return code == STRATA_OK ? st_tracked_read(t) : code;
 }

@@ -1,0 +1,138 @@
+/* problems.c - tells the operator about files. */
+#include "api/files/list/entry_state.h"
+#include "api/files/rules/ignore_rules.h"
+#include "api/files/rules/news.h"
+#include "api/files/rules/scan.h"
+
+#include <stdio.h>
+
+int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_problem_file *file),
+                         void *arg)
+{
+    if (!st_files_find(s) || st_files_list(s) != STRATA_OK)
+        return STRATA_OK; /* each update reports a damaged list, and so does `doctor` */
+
+    const struct st_file_list *r = &s->files->registry;
+    int code = STRATA_OK;
+    for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
+        const struct st_file_entry *e = &r->list[i];
+        if (e->problem != ST_PROBLEM_NONE && e->problem != ST_PROBLEM_LEFT_OUT)
+            code = visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path,
+                                                        st_entry_directory(r, e), e->reason,
+                                                        e->problem_ms, e->kind == ST_ENTRY_VIEW});
+        else if (e->guessed_ms != 0 && !e->held)
+            code = visit(arg, &(struct st_problem_file){ST_PROBLEM_GUESSED, s->files->root, e->path,
+                                                        .reason = "", .since_ms = e->guessed_ms});
+    }
+    return code;
+}
+
+static void remark_on_file(const struct st_file_entry *e, st_track_remark_visit *visit, void *arg)
+{
+    if (e->scope != ST_SCOPE_LOCAL && st_name_is_instructions(e->path))
+        visit(arg, &(struct st_remark){ST_REMARK_INSTRUCTIONS, e->path, "", NULL});
+    if (st_entry_is_refused(e))
+        visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, e->path, st_file_refusal_text(e->refusal),
+                                       NULL});
+}
+
+/* As in Git, a file stays tracked when it becomes ignored. */
+static int each_still_shared(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates listed = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY && e->content != 0)
+            st_path_candidates_add(&listed, (struct st_path_candidate){.path = e->path});
+
+    int code = st_path_candidates_judge(s, &listed);
+    for (size_t i = 0; code == STRATA_OK && i < listed.count; i++) {
+        const struct st_path_candidate *c = &listed.list[i];
+        bool is_skipped = c->scope == ST_SCOPE_NONE && c->skipped != NULL;
+        if (is_skipped && !st_entry_is_paused(s, st_files_entry(s, c->path)))
+            visit(arg, &(struct st_remark){ST_REMARK_STILL_SHARED, c->path, c->skipped, NULL});
+    }
+    return code;
+}
+
+int st_track_remark_each(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    if (!st_files_find(s))
+        return STRATA_OK;
+
+    const struct st_file_list *r = &s->files->registry;
+    int code = st_files_list(s);
+    bool has_rule = false;
+    for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
+        has_rule = has_rule || r->list[i].kind == ST_ENTRY_RULE;
+        if (r->list[i].kind == ST_ENTRY_FILE || r->list[i].kind == ST_ENTRY_VIEW)
+            remark_on_file(&r->list[i], visit, arg);
+    }
+
+    st_folders_each_paused(s, visit, arg);
+    if (code == STRATA_OK && has_rule)
+        code = st_folders_each_skipped(s, visit, arg);
+    if (code == STRATA_OK && has_rule)
+        code = each_still_shared(s, visit, arg);
+    if (code == STRATA_OK && has_rule)
+        code = st_adopted_rules_each_shared(s, visit, arg);
+    if (code == STRATA_OK && has_rule)
+        code = st_file_news_each_missed(s, visit, arg);
+    if (code == STRATA_OK && has_rule)
+        code = st_ignore_rules_each(s, false, visit, arg);
+    return code == STRATA_OK ? st_left_out_each(s, false, visit, arg) : code;
+}
+
+struct remark_filter {
+    strata *s;
+    st_track_remark_visit *visit;
+    void *arg;
+};
+
+/* A file of a skipped type that is on disk here is among this replica's own names. */
+static void pass_if_missed(void *arg, const struct st_remark *remark)
+{
+    struct remark_filter *filter = arg;
+    struct st_file_stamp stamp;
+    struct st_remark missed = {ST_REMARK_NOT_RECEIVED, remark->path, remark->detail, NULL};
+    bool is_missing = st_files_stamp(filter->s, remark->path, &stamp) == ST_TYPE_MISSING;
+    char advice[ST_PATH_SIZE];
+    if (remark->kind == ST_REMARK_NOT_RECEIVED) {
+        snprintf(advice, sizeof advice, "it was skipped when it arrived; run `strata track %s`",
+                 st_lib_shell_word(filter->s, remark->detail));
+        missed.detail = advice;
+    } else if (remark->kind == ST_REMARK_DECLINED && !is_missing) {
+        missed.kind = ST_REMARK_DECLINED;
+    } else if (remark->kind == ST_REMARK_SKIPPED &&
+               !(is_missing && !st_reason_is_private(remark->detail))) {
+        return;
+    }
+    filter->visit(filter->arg, &missed);
+}
+
+static void pass_if_guessed(void *arg, const struct st_remark *remark)
+{
+    struct remark_filter *filter = arg;
+    if (strstr(remark->detail, ST_OF_THIS_MACHINE) != NULL)
+        filter->visit(filter->arg, remark);
+}
+
+int st_left_behind_each(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    int code = st_left_out_each(s, true, visit, arg);
+    if (code != STRATA_OK || !st_files_find(s) || st_files_list(s) != STRATA_OK ||
+        !st_files_has_tracked(s->files))
+        return code;
+
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (st_entry_is_refused(e) && e->stamp.inode == 0)
+            visit(arg, &(struct st_remark){ST_REMARK_NOT_RECEIVED, e->path,
+                                           st_file_refusal_text(e->refusal), NULL});
+
+    struct remark_filter filter = {s, visit, arg};
+    code = st_file_news_each_missed(s, pass_if_missed, &filter);
+    if (code == STRATA_OK)
+        code = st_folders_each_skipped(s, pass_if_guessed, &filter);
+    return code == STRATA_OK ? each_still_shared(s, visit, arg) : code;
+}

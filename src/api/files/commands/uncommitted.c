@@ -1,0 +1,306 @@
+/* uncommitted.c - see uncommitted.h. */
+#include "api/files/commands/uncommitted.h"
+
+#include "api/commits/git_tree.h"
+#include "api/commits/worktree_state.h"
+#include "api/files/commands/own_changes.h"
+#include "api/files/list/linked_worktree.h"
+#include "api/files/update/inherited_files.h"
+#include "api/files/update/locking.h"
+#include "api/internal/ledger_home.h"
+#include "base/git/git_changes.h"
+
+#include <stdio.h>
+
+/* An error has room for about this many names of files. */
+#define FILES_NAMED_MAX 8
+
+/* The scopes of `left`. */
+enum { LEFT_UNTIL_CHANGED, LEFT_FOR_GOOD, LEFT_BY_EARLIER_TASK, LEFT_BY_CHECK };
+
+struct tree_survey {
+    strata *s;
+    struct st_git_tree tree;
+    struct st_git_changes changes;
+    struct st_tree_state state;
+    struct st_map left; /* the entries of ST_TREE_READY */
+    struct st_file_list main_list;
+};
+
+static void survey_release(struct tree_survey *v)
+{
+    st_git_changes_release(&v->changes);
+    (void)st_map_release(&v->left);
+    st_tree_state_release(&v->state);
+    st_file_list_release(&v->main_list);
+}
+
+/* --- what the set-up left --------------------------------------------------------------------- */
+
+static int read_setup_list(struct tree_survey *v)
+{
+    if (st_tree_state_read(v->tree.root, &v->state, &v->tree.fault) != ST_OK)
+        return st_lib_fault(v->s, &v->tree.fault);
+
+    for (struct st_str rest = st_tree_state_text(&v->state, ST_TREE_READY); rest.n > 0;) {
+        struct st_str entry = st_take_until(&rest, '\0');
+        if (st_take_text(&entry, ST_TREE_OF_CHECK)) {
+            *st_map_at(&v->left, LEFT_BY_CHECK, entry) = true;
+            continue;
+        }
+        if (st_take_text(&entry, ST_TREE_INHERITED)) {
+            *st_map_at(&v->left, LEFT_BY_EARLIER_TASK, entry) = true;
+            continue;
+        }
+
+        bool is_included = st_take_text(&entry, "!");
+        bool is_folder = entry.n > 0 && entry.p[entry.n - 1] == '/';
+        *st_map_at(&v->left, is_included || is_folder ? LEFT_FOR_GOOD : LEFT_UNTIL_CHANGED, entry) =
+            true;
+    }
+    return v->left.failed ? st_lib_no_memory(v->s) : STRATA_OK;
+}
+
+static bool has_changed_since_setup(const struct tree_survey *v, const char *path)
+{
+    return st_file_has_changed_since(st_path_in(v->tree.root, "%s", path).text,
+                                     v->state.parts[ST_TREE_READY].set_ns);
+}
+
+static bool is_of_setup(const struct tree_survey *v, const char *path)
+{
+    for (const char *slash = strchr(path, '/'); slash != NULL; slash = strchr(slash + 1, '/'))
+        if (st_map_get(&v->left, LEFT_FOR_GOOD, (struct st_str){path, (size_t)(slash - path) + 1}))
+            return true;
+
+    if (st_map_get(&v->left, LEFT_FOR_GOOD, st_str_of(path)))
+        return true;
+    return st_map_get(&v->left, LEFT_UNTIL_CHANGED, st_str_of(path)) &&
+           !has_changed_since_setup(v, path);
+}
+
+static bool is_of_earlier_task(const struct tree_survey *v, const char *path)
+{
+    bool is_listed = st_map_get(&v->left, LEFT_BY_EARLIER_TASK, st_str_of(path));
+    for (const char *slash = strchr(path, '/'); slash != NULL && !is_listed;
+         slash = strchr(slash + 1, '/'))
+        is_listed = st_map_get(&v->left, LEFT_BY_EARLIER_TASK,
+                               (struct st_str){path, (size_t)(slash - path) + 1});
+    return is_listed && !has_changed_since_setup(v, path);
+}
+
+/* --- views and tracked files ------------------------------------------------------------------ */
+
+const char *st_path_for_strata(const strata *s, const char *git_root, const char *path)
+{
+    if (s->files == NULL)
+        return NULL;
+
+    struct st_str folder = st_str_of(s->files->root);
+    if (!st_take_text(&folder, git_root))
+        return NULL;
+    if (!st_take_text(&folder, "/"))
+        return folder.n == 0 ? path : NULL;
+
+    bool is_inside = strncmp(path, folder.p, folder.n) == 0 && path[folder.n] == '/';
+    return is_inside ? path + folder.n + 1 : NULL;
+}
+
+/* A file that HEAD lacks counts as an empty one. */
+static bool views_explain(struct tree_survey *v, const struct st_git_change *change,
+                          const char *path)
+{
+    ST_AUTO(st_buf_release) struct st_buf committed = st_buf_new();
+    char name[ST_PATH_SIZE];
+    snprintf(name, sizeof name, "HEAD:%s", change->path);
+
+    char id[ST_OBJECT_ID_SIZE];
+    bool is_new = change->staged == '?' || change->staged == 'A';
+    if (!is_new && !st_git_read(&v->tree.git, &committed, "cat-file", "--filters", name))
+        return st_git_resolve(&v->tree.git, name, id) && st_git_no_answer(&v->tree.git, NULL);
+    return st_views_explain(v->s, path, st_buf_str(&committed));
+}
+
+enum verdict { IS_WORK, IS_RECORDED, IS_NO_WORK };
+
+static enum verdict judge_recorded(struct tree_survey *v, const char *path)
+{
+    bool is_of_others =
+        st_files_only_mirror(v->s) || st_files_is_lent_to_task(v->s, &v->main_list, path);
+    return is_of_others ? IS_NO_WORK : IS_RECORDED;
+}
+
+/* Taking the lock costs time for each file of the list. So the stamp answers where it can. */
+static bool is_surely_recorded(strata *s, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp;
+    bool is_plain = e->kind == ST_ENTRY_FILE && e->problem == ST_PROBLEM_NONE && !e->held;
+    return is_plain && st_files_stamp(s, e->path, &stamp) == ST_TYPE_FILE &&
+           st_entry_unchanged(e, &stamp);
+}
+
+static enum verdict judge_locked(struct tree_survey *v, const struct st_git_change *change,
+                                 const char *path)
+{
+    struct st_file_entry *e = st_files_entry(v->s, path);
+    if (e != NULL && e->kind == ST_ENTRY_FILE && st_document_is_recorded(v->s, e))
+        return judge_recorded(v, path);
+
+    bool is_view = e != NULL && e->kind == ST_ENTRY_VIEW;
+    return is_view && views_explain(v, change, path) ? IS_NO_WORK : IS_WORK;
+}
+
+/* A tick in a queue submits the work during an update, which has the lock already. */
+static enum verdict judge_own_file(struct tree_survey *v, const struct st_git_change *change,
+                                   const char *path)
+{
+    if (v->s->files->is_locked)
+        return judge_locked(v, change, path);
+    if (st_files_begin_in_turn(v->s) != STRATA_OK)
+        return IS_WORK;
+
+    enum verdict verdict = judge_locked(v, change, path);
+    return st_files_end(v->s, STRATA_OK) == STRATA_OK ? verdict : IS_WORK;
+}
+
+/* --- the survey ------------------------------------------------------------------------------- */
+
+/* A move of the ledger writes or removes it, whoever works in the tree. */
+static bool is_ledger_file(const char *path)
+{
+    const char *slash = strrchr(path, '/');
+    return strcmp(slash != NULL ? slash + 1 : path, ST_LEDGER_FILE) == 0;
+}
+
+/* In doubt, a change is work. */
+static enum verdict judge(struct tree_survey *v, const struct st_git_change *change)
+{
+    if (st_git_change_is_conflict(change))
+        return IS_WORK;
+    if (is_of_setup(v, change->path) || is_ledger_file(change->path))
+        return IS_NO_WORK;
+
+    bool is_of_check = st_map_get(&v->left, LEFT_BY_CHECK, st_str_of(change->path));
+    if (change->staged == '?' && (is_of_check || is_of_earlier_task(v, change->path)))
+        return IS_NO_WORK;
+
+    const char *path = st_path_for_strata(v->s, v->tree.root, change->path);
+    if (path == NULL || st_files_entry(v->s, path) == NULL)
+        return IS_WORK;
+    if (is_surely_recorded(v->s, st_files_entry(v->s, path)))
+        return judge_recorded(v, path);
+    return judge_own_file(v, change, path);
+}
+
+static int read_changes(struct tree_survey *v)
+{
+    st_git_changes_release(&v->changes);
+    if (st_git_changes_read(&v->tree.git, &(struct st_git_changes_query){0}, &v->changes) != ST_OK)
+        return st_lib_fault(v->s, &v->tree.fault);
+    return STRATA_OK;
+}
+
+static bool has_changed_heritage(const struct tree_survey *v)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list heritage = {0};
+    st_files_heritage(v->s, &heritage);
+
+    struct st_git_changes unread = v->changes;
+    for (struct st_git_change change; st_git_changes_next(&unread, &change);) {
+        const char *path = st_path_for_strata(v->s, v->tree.root, change.path);
+        for (size_t i = 0; path != NULL && i < heritage.count; i++)
+            if (strcmp(heritage.list[i].path, path) == 0)
+                return true;
+    }
+    return false;
+}
+
+/* A tree in which no command has run has no list yet. To give it one writes the lines of others into its
+ * tracked files, so we do that only if there is an edit to record. */
+static int record_edits_and_read_changes(struct tree_survey *v)
+{
+    strata *s = v->s;
+    if (!st_files_find(s))
+        return read_changes(v);
+
+    int code = st_files_list(s);
+    if (code == STRATA_OK && !s->files->loaded) {
+        code = read_changes(v);
+        if (code != STRATA_OK || !has_changed_heritage(v))
+            return code;
+    }
+
+    /* If this fails, the files count as work. */
+    (void)strata_files_update(s, STRATA_FILES_EDITS, NULL);
+    return read_changes(v);
+}
+
+int strata_uncommitted_each(strata *s, int (*visit)(void *arg, const strata_uncommitted *file),
+                            void *arg)
+{
+    ST_ENTER(s);
+    ST_AUTO(survey_release) struct tree_survey v = {.s = s};
+    if (s->dir == NULL || !st_git_tree_open(s->dir, &v.tree))
+        return STRATA_OK;
+
+    int code = record_edits_and_read_changes(&v);
+    if (code == STRATA_OK && v.changes.rest.n > 0)
+        code = read_setup_list(&v);
+
+    struct st_git_change change;
+    while (code == STRATA_OK && st_git_changes_next(&v.changes, &change)) {
+        enum verdict verdict = judge(&v, &change);
+        if (st_git_answered(&v.tree.git) != ST_OK)
+            return st_lib_fault(s, &v.tree.fault);
+
+        strata_uncommitted file = {.path = change.path,
+                                   .is_staged = change.unstaged == ' ',
+                                   .is_in_conflict = st_git_change_is_conflict(&change),
+                                   .is_recorded = verdict == IS_RECORDED};
+        if (verdict != IS_NO_WORK)
+            code = visit(arg, &file);
+    }
+    return code < 0 ? code : STRATA_OK;
+}
+
+/* --- naming ----------------------------------------------------------------------------------- */
+
+struct naming {
+    struct st_buf *names;
+    size_t named, unnamed;
+};
+
+static int name_file(void *arg, const strata_uncommitted *file)
+{
+    struct naming *n = arg;
+    if (file->is_recorded)
+        return 0;
+
+    if (n->named == FILES_NAMED_MAX || n->names->n >= ST_NAME_SIZE_MAX)
+        n->unnamed++;
+    else
+        st_buf_printf(n->names, "%s%s", n->named++ > 0 ? ", " : "", file->path);
+    return 0;
+}
+
+int st_uncommitted_names(strata *s, struct st_buf *names)
+{
+    struct naming naming = {.names = names};
+    int code = strata_uncommitted_each(s, name_file, &naming);
+    if (naming.unnamed > 0)
+        st_buf_printf(names, " and %zu more", naming.unnamed);
+    return names->failed ? st_lib_no_memory(s) : code;
+}
+
+int strata_uncommitted_files(strata *s, const char **names)
+{
+    ST_ENTER(s);
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    *names = "";
+    int code = st_uncommitted_names(s, &text);
+    if (code != STRATA_OK || text.n == 0)
+        return code;
+
+    *names = st_arena_text(&s->arena, st_buf_str(&text));
+    return *names != NULL ? STRATA_OK : st_lib_no_memory(s);
+}

@@ -1,0 +1,17 @@
+/*
+ * uncommitted.h - what is an agent's uncommitted work in a work tree.
+ *
+ * strata_uncommitted_each() is the one judge: `done` refuses what it finds, and `run` commits that, and
+ * removes no tree that has any. It leaves a changed file out only if nothing of the change can get lost.
+ */
+#ifndef ST_UNCOMMITTED_H
+#define ST_UNCOMMITTED_H
+
+#include "api/files/list/worktree.h"
+
+/* Appends "a.c, b.c and 3 more", or nothing. Files whose text is recorded do not count. */
+int st_uncommitted_names(strata *s, struct st_buf *names);
+/* Git's paths begin at the top of the repository, and Strata's may begin below. NULL: it is outside. */
+const char *st_path_for_strata(const strata *s, const char *git_root, const char *path);
+
+#endif

@@ -1,0 +1,4 @@
+library_sources += files(
+  'choice.c',
+  'pending_conflicts.c',
+)

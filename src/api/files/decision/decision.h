@@ -1,0 +1,251 @@
+/*
+ * decision.h - decides what an update of the tracked files means. Pure: facts go in, and
+ * orders come out. observe.c gathers the facts, and file_update.c carries out the orders.
+ *
+ * The decision sees all files of the update at once, because a missing file or line may have moved to
+ * another one. For each file it gives an action, a reason, and the *base* of a save: the text that
+ * its writer started from. The recorded edit is the difference from that text.
+ */
+#ifndef ST_DECISION_H
+#define ST_DECISION_H
+
+#include "api/files/decision/guess.h"
+#include "api/files/disk/writer_marks.h"
+
+/* --- facts ------------------------------------------------------------------------------------ */
+
+enum st_file_request {
+    ST_REQUEST_NONE,
+    ST_REQUEST_RESTORE, /* the operator wants the shared text in the file */
+    ST_REQUEST_TAKE,    /* the operator wants the file's text shared */
+    ST_REQUEST_ALLOW,   /* the operator has allowed its secrets */
+    ST_REQUEST_RECORD,  /* the text is no longer on disk, so it cannot be put on hold */
+};
+
+enum st_disk_state {
+    ST_DISK_UNCHANGED,
+    ST_DISK_CHANGED,
+    ST_DISK_UNFINISHED, /* a program is writing it, and no new part of it is saved yet */
+    ST_DISK_MISSING,
+    ST_DISK_VANISHED, /* it has left a tracked directory since the last update, and stays away */
+};
+
+/* What the last update found. */
+enum st_file_past {
+    ST_PAST_PRESENT,
+    ST_PAST_MISSING,
+    ST_PAST_UNLISTED, /* nothing: the file is new to this worktree's list */
+};
+
+enum st_shared_state {
+    ST_SHARED_PRESENT,
+    ST_SHARED_DELETED,
+    ST_SHARED_NONE, /* no replica has created the file */
+};
+
+/* Git is asked only if it may have written the file. Otherwise all are false. */
+struct st_git_facts {
+    bool is_unmerged;
+    bool is_sparse;       /* a sparse checkout leaves the file out */
+    bool was_deleted;     /* it is missing here, and the shared text is that of an earlier commit */
+    bool is_unstaged;     /* in a job, a reset has taken it out of the index */
+    bool may_be_restored; /* in a job, it has vanished, and the index is as in HEAD */
+    bool was_reset;       /* in a job, it had the committed text since the last update */
+    bool has_pulled;      /* since the last update */
+    bool has_written;     /* HEAD has the text, and the index has the file's times */
+    bool was_just_committed; /* HEAD took this very text from the file */
+    bool follows_shown;      /* the text that the file showed is in the history of HEAD */
+    bool knows_shown;        /* that text is in some commit */
+    bool is_older;           /* the commit precedes that text, or the file's deletion */
+    bool was_pulled;         /* a finished pull moved HEAD; commits may have followed */
+    bool repeats_undone;     /* HEAD has moved to an edit that the replicas have made and undone */
+    bool is_revert;          /* and an earlier commit had that text too */
+    /* A pull has replaced the shown text with the one after so many edits, which the replicas have
+     * undone since. The file may have been edited afterwards. 0: no such pull, or one of a revert. */
+    uint64_t pulled_edits;
+};
+
+/* Since the last update, records have come, Git has pulled, and a writer may have saved the file. */
+struct st_pull_facts {
+    struct st_str text; /* in the pulled commit; empty: there is no such pull */
+    struct st_str shared_text;
+    /* Git wrote the pulled text over the shown one, and a replica saved it later than that. */
+    bool is_next_text;
+};
+
+/* A file was there before `track`, and other replicas have a text of their own. */
+struct st_join_facts {
+    bool is_joining;
+    bool shared_text_wins; /* the folder was set up by `strata share` */
+    bool is_job;           /* the clone is ephemeral */
+    bool own_text_wins;    /* it was on hold for a secret, and must stay as it is */
+    bool has_company; /* another replica has saved the file, so no later update can find a join */
+    /* If `track` ran before their records came: the edits that it recorded. Otherwise 0. */
+    uint64_t recorded_edits;
+    /* About the text that `track` found. */
+    bool is_committed;
+    /* The commit follows the first shared text. Only `share` on a lasting clone asks Git that. */
+    bool is_recent_commit;
+    bool has_unknown_lines; /* the history of the other replicas never had them */
+    struct st_str
+        head_text; /* if it is not committed, and that history has had all lines of HEAD */
+};
+
+struct st_mark_facts {
+    struct st_file_mark mark;
+    bool has_text; /* the marked text can still be read */
+    struct st_shown shown;
+    size_t distance; /* of the save from that text, in lines; for `--seen` and patches */
+};
+
+/* Texts are lines without the file's form. Everything is borrowed. */
+struct st_file_facts {
+    const char *path;
+    enum st_scope scope;
+    bool is_code; /* two versions of it must not be mixed */
+    enum st_file_request request;
+    enum st_disk_state disk;
+    enum st_file_past past;
+    enum st_file_problem hold; /* why the file is on hold; ST_PROBLEM_NONE: it is not */
+    enum st_shared_state shared;
+    struct st_shown now;      /* the shared text */
+    uint64_t deleted_here_ms; /* when this replica deleted the file; 0: it has not */
+
+    /* The text that the file last showed. */
+    bool has_shown;
+    struct st_shown shown;
+    uint64_t shown_content;
+    struct st_str shown_text;
+    const struct st_document *shown_lines; /* the same with their authors; may be NULL */
+    const char *arrivals;                  /* see guess.h */
+    struct st_str contested;               /* the lines that are versions of open conflicts */
+    bool is_of_other_epoch; /* the state was restored since, so the file may show any later text */
+    bool may_be_later;      /* an update died, perhaps after it wrote a later text */
+
+    /* The text before the last arrival, if that is recent or unread. */
+    uint64_t older_edits; /* 0: there is none */
+    struct st_str older_text;
+    bool is_older_own; /* it is the last save here, which the file never showed unmerged */
+    bool is_unread;    /* it is certain that no program has read the file since */
+
+    /* The text on disk. */
+    struct st_str text;
+    unsigned form;
+    uint64_t content; /* its checksum */
+    uint64_t time_ms;
+    bool has_old_mtime;  /* it is from before the text that it replaces, or before the deletion */
+    bool may_be_dropped; /* it is from the time of versions that were dropped */
+    bool has_set_mtime;  /* a tool has set it, as one does that copies the file */
+    /* Looked up only if a rule can depend on them. */
+    uint64_t earlier_edits; /* the shared text was this one after so many edits; 0: never */
+    bool was_saved;         /* some replica saved it, later than the shown text */
+
+    const struct st_mark_facts *marks;
+    size_t mark_count;
+    size_t shown_distance; /* as that of a mark */
+    const char *held_move; /* of a vanished file: the reason, which names its new place; or NULL */
+    struct st_git_facts git;
+    struct st_pull_facts pull;
+    struct st_join_facts join;
+};
+
+/* Whether the file is on disk under the name of a deleted one, which it does not continue. */
+bool st_facts_are_of_namesake(const struct st_file_facts *file);
+
+/* A file that a process has open for writing. */
+struct st_open_file_facts {
+    const char *path;
+    struct st_str bytes;
+    size_t kept_size; /* of the last saved bytes, if these begin with them; otherwise 0 */
+    bool was_empty;   /* or it is new */
+    int64_t unchanged_ns;
+    bool is_last_chance; /* a job syncs, and its clone may end before the writer does */
+};
+
+/* Sets *saved to the start of the bytes that counts as saved. False: none does. All other facts of the file
+ * are about that part, so this is asked first. */
+bool st_decide_saved_part(const struct st_open_file_facts *file, struct st_str *saved);
+
+struct st_directory_facts {
+    const char *path;
+    size_t file_count;  /* at the last update */
+    bool awaits_answer; /* about a mass deletion */
+};
+
+struct st_update_facts {
+    const struct st_file_facts *files;
+    size_t file_count;
+    const struct st_directory_facts *directories; /* the tracked ones */
+    size_t directory_count;
+    uint64_t replica;
+    const char *author; /* of a save that no mark names */
+    const char *finder; /* the agent whose command runs the update */
+    bool head_moved;    /* other than by a commit; asked only if files have vanished */
+    bool was_interrupted;
+};
+
+/* --- orders ----------------------------------------------------------------------------------- */
+
+enum st_file_action {
+    ST_ACTION_LEAVE,  /* the file stays as it is, or stays missing */
+    ST_ACTION_SHOW,   /* write the shared text, or remove a deleted file */
+    ST_ACTION_FORGET, /* drop the entry of a missing file */
+    ST_ACTION_ASK,    /* whether a missing file is to be deleted everywhere */
+    ST_ACTION_DELETE,
+    ST_ACTION_HOLD, /* leave the text unshared, and ask */
+    /* These end with ST_ACTION_SHOW. */
+    ST_ACTION_RECORD,
+    ST_ACTION_CREATE,   /* record a new file in place of a deleted one */
+    ST_ACTION_COMBINE,  /* add a joining text, with a pending item to undo that */
+    ST_ACTION_OFFER,    /* add nothing, but offer its unknown lines in a pending item */
+    ST_ACTION_GIVE_WAY, /* add nothing */
+    ST_ACTION_PREVAIL,  /* replace the shared text, and offer its lines in a pending item */
+};
+
+enum st_base_kind {
+    ST_BASE_NONE,      /* the save is combined with the shared text, and removes nothing */
+    ST_BASE_CURRENT,   /* the shared text, so the save is taken as written */
+    ST_BASE_SHOWN,     /* what the file showed, less the lines that the writer has not seen */
+    ST_BASE_EARLIER,   /* exactly the shared text after so many edits */
+    ST_BASE_MARKED,    /* what a mark says that the writer read */
+    ST_BASE_RESTORED,  /* any text since the shown one */
+    ST_BASE_COMMITTED, /* the text in HEAD, for a join */
+};
+
+struct st_save_base {
+    enum st_base_kind kind;
+    uint64_t edits;
+    unsigned form;
+    bool is_known;                        /* false: it is the empty text, for want of another */
+    bool is_certain;                      /* the save is surely that of the mark's agent */
+    bool is_merged;                       /* Git may have put lines of others into the save */
+    bool is_committed;                    /* and HEAD has it */
+    bool is_copy;                         /* another replica may have saved the same text first */
+    const struct st_file_mark *own_edits; /* the writer's edits since its read; may be NULL */
+    struct st_str own_text; /* if not empty: the earlier save that the writer has gone on from */
+};
+
+/* Whether a guess opens a pending item. */
+enum st_guess_question { ST_ASKS_NEVER, ST_ASKS_IF_ENTRY_IS_LOST, ST_ASKS_ALWAYS };
+
+/* Points into the facts. */
+struct st_file_order {
+    enum st_file_action action;
+    const char *reason;                /* a clause, for the trace and for pending items */
+    enum st_file_problem problem;      /* of a hold */
+    const char *directory;             /* that is asked about */
+    struct st_save_base base;          /* of a held file: what its next save starts from */
+    const struct st_file_mark *writer; /* NULL: unknown */
+    const char *doubt;                 /* why the saved text is listed as unseen; may be NULL */
+    struct st_buf moved;               /* lines that went from this file to another */
+    struct st_guess guess;
+    enum st_guess_question asks;
+};
+
+/* Fills one order for each file. Release them in any case. False: out of memory. */
+bool st_update_decide(const struct st_update_facts *update, struct st_file_order *orders);
+void st_file_order_release(struct st_file_order *order);
+/* Appends "ACTION[ from BASE]: REASON". */
+void st_file_order_describe(const struct st_file_order *order, struct st_buf *out);
+
+#endif

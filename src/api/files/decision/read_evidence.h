@@ -1,0 +1,14 @@
+/* read_evidence.h - see read_evidence.c. */
+#ifndef ST_READ_EVIDENCE_H
+#define ST_READ_EVIDENCE_H
+
+#include "api/files/decision/decision.h"
+
+/* For an order with a guess: takes the older text as its base if the evidence allows that, and
+ * otherwise sets `asks`. False: out of memory. */
+bool st_decide_by_reads(const struct st_file_facts *file, struct st_file_order *order);
+/* For a complete order: takes the pulled text as its base if the evidence allows that, and sets `asks`
+ * if the save undoes a part of the pull. False: out of memory. */
+bool st_decide_by_pull(const struct st_file_facts *file, struct st_file_order *order);
+
+#endif

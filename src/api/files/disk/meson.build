@@ -1,0 +1,5 @@
+library_sources += files(
+  'displaced.c',
+  'replacing.c',
+  'writer_marks.c',
+)

@@ -1,0 +1,39 @@
+/* replacing.h - see replacing.c. */
+#ifndef ST_REPLACING_H
+#define ST_REPLACING_H
+
+#include "api/files/versions/tracked.h"
+
+/* Replaces *text with the content of a file. `stamp` may be NULL. STRATA_NOT_FOUND. */
+int st_files_read(strata *s, const char *path, struct st_buf *text, struct st_file_stamp *stamp);
+
+/*
+ * Replaces a file. `made_from` is the text that `text` was made from. ST_OK, or ST_CONFLICT:
+ * another process wrote in between; `text` is in the file, and what was displaced is in
+ * *displaced. The entry's content and stamp are set to what was written.
+ */
+int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struct st_str text,
+                     struct st_str made_from, struct st_buf *displaced);
+/* The displaced text is recorded, so a recovery must not read it again. */
+void st_files_displaced_done(strata *s, const char *path);
+/* Removes a file. As st_files_replace(); after ST_CONFLICT there is no file. */
+int st_files_take_away(strata *s, struct st_file_entry *e, const char *path,
+                       struct st_str made_from, struct st_buf *displaced);
+/* Saves a text that cannot be recorded in <state>/views/aside, and reports where. If that fails,
+ * the caller must keep the text. */
+int st_files_put_aside(strata *s, const char *path, struct st_str text, const char *why);
+
+/* Whether no program has read the text of the entry's last arrival. `path` may still have its inode. */
+bool st_entry_is_unread(strata *s, const struct st_file_entry *e, const char *path);
+
+/* Reads the file. True if it has the content that the list notes. */
+bool st_tracked_is_as_left(struct st_tracked *t);
+
+/* Where the handle keeps a descriptor of the entry's unread file. */
+int *st_entry_sealed_slot(strata *s, const struct st_file_entry *e);
+/* A displaced text stays in `.<name>.strata-old` until it is recorded. */
+void st_replaced_old_path(const char *beside, char out[ST_PATH_SIZE]);
+/* Removes the journal, and the texts beside the file. */
+void st_replace_journal_end(strata *s, const char *beside);
+
+#endif

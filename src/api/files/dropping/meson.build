@@ -1,0 +1,4 @@
+library_sources += files(
+  'dropping.c',
+  'needed_versions.c',
+)

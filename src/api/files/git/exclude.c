@@ -1,0 +1,107 @@
+/*
+ * exclude.c - keeps a file that was created for a view out of `git add -A`, with a line in the
+ * clone's info/exclude.
+ *
+ * The lines stand between two comments, so that they can be removed:
+ *   # strata: files of views
+ *   /FACTS.md
+ *   # strata: end
+ *
+ * All worktrees share that file. So the live files of a task's worktree are in a list of its own.
+ */
+#include "api/files/git/exclude.h"
+
+#include "api/files/list/linked_worktree.h"
+#include "api/internal/run_sharing.h"
+
+static const char begin_line[] = "# strata: files of views";
+static const char end_line[] = "# strata: end";
+
+/* People write info/exclude by hand, so it stays far below this size. Bytes. */
+#define EXCLUDE_SIZE_MAX (1024u * 1024)
+
+/* gitignore(5): a leading slash ties it to the top; what could be a pattern is escaped. */
+static void add_pattern(struct st_buf *out, const char *path)
+{
+    st_buf_add_char(out, '/');
+    for (const char *p = path; *p != '\0'; p++) {
+        if (strchr("*?[\\", *p) != NULL)
+            st_buf_add_char(out, '\\');
+        st_buf_add_char(out, *p);
+    }
+}
+
+/* Writes the text to `out`, with the pattern only if `ignored`. False: nothing to change. */
+static bool rewrite(struct st_str text, struct st_str pattern, bool ignored, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf ours = st_buf_new();
+    struct st_str line;
+    bool inside = false, there = false;
+    while (st_line_next(&text, &line)) {
+        bool mark = st_str_equal(line, st_str_of(inside ? end_line : begin_line));
+        if (mark) {
+            inside = !inside;
+            continue;
+        }
+        bool same = st_str_equal(line, pattern);
+        there = there || same;
+        if (inside && same)
+            continue;
+        st_buf_add_line(inside ? &ours : out, line);
+    }
+    if (ignored)
+        st_buf_printf(&ours, "%.*s\n", (int)pattern.n, pattern.p);
+    if (ours.n > 0)
+        st_buf_printf(out, "%s\n%.*s%s\n", begin_line, (int)ours.n, ours.p, end_line);
+    return !ours.failed && !out->failed && there != ignored;
+}
+
+/* Needs the lock, because all work trees of the clone share the file. */
+static int change(strata *s, const char *file, const char *path, bool ignored)
+{
+    struct st_fault fault;
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf pattern = st_buf_new();
+    add_pattern(&pattern, path);
+    enum st_code code = st_file_get(file, EXCLUDE_SIZE_MAX, &text, NULL, &fault);
+    if ((code == ST_OK || code == ST_NOT_FOUND) && !pattern.failed &&
+        rewrite(st_buf_str(&text), st_buf_str(&pattern), ignored, &out))
+        code = st_file_put(s->log.env, file, st_buf_str(&out), true, &fault);
+    return code == ST_OK || code == ST_NOT_FOUND ? STRATA_OK : st_lib_fault(s, &fault);
+}
+
+void st_git_ignore(strata *s, const char *path, bool ignored)
+{
+    char file[ST_PATH_SIZE];
+    int fd = -1, code = STRATA_OK;
+    if (!st_find_exclude(s->files->root, file))
+        return;
+    code = st_files_lock(s, st_path_in(s->log.dir, "views/exclude.lock").text, &fd, s->log.wait_ms);
+    if (code != STRATA_OK || change(s, file, path, ignored) != STRATA_OK)
+        st_lib_notice(s, "Git does not ignore %s: %s", path, s->error.message);
+    st_fd_close(&fd);
+}
+
+void st_git_ignore_live_files(strata *s)
+{
+    if (s->files == NULL)
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), paths = st_buf_new();
+    struct st_fault fault;
+    struct st_pathname of_user = st_path_in(s->files->home, ST_IGNORED_BY_USER);
+    if (st_file_get(of_user.text, EXCLUDE_SIZE_MAX, &text, NULL, &fault) != ST_OK)
+        return;
+
+    st_buf_add_text(&text, "\n/" ST_CLEAN_SENTINEL "\n");
+    st_files_list_live(s, &paths);
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;) {
+        add_pattern(&text, st_take_until(&rest, '\0').p);
+        st_buf_add_char(&text, '\n');
+    }
+
+    struct st_pathname file = st_path_in(s->files->home, ST_IGNORED_BY_AGENT);
+    if (st_file_put_shared(s->log.env, file.text, st_buf_str(&text), false, &fault) != ST_OK)
+        st_lib_notice(s, "Git does not ignore the shared files: %s", fault.message);
+}

@@ -1,0 +1,144 @@
+/* queue_commits.c - see queue_commits.h. */
+#include "api/files/git/queue_commits.h"
+
+#include "base/git/git_reflog.h"
+#include "base/pure/text_encoding.h"
+#include "engine/markdown/queue_file.h"
+#include "engine/markdown/view_renderings.h"
+
+#include <stdio.h>
+
+/* How many moves of HEAD an editor may have missed, and still save a pulled text. Each costs a read. */
+#define MOVES_SEARCHED_MAX 200
+
+static void keep_failure(struct st_queue_history *h, enum st_code code)
+{
+    if (h->code == ST_OK)
+        h->code = code;
+}
+
+static void check_memory(struct st_queue_history *h, bool has_failed)
+{
+    if (has_failed)
+        keep_failure(h, st_fail(&h->fault, ST_NO_MEMORY, "out of memory"));
+}
+
+static bool next_move(struct st_str *reflog, struct st_str *commit, enum st_git_move *move)
+{
+    if (reflog->n == 0)
+        return false;
+
+    struct st_str message = st_take_until(reflog, '\0');
+    *commit = st_take_until(&message, ' ');
+    *move = message.n > 0 ? st_git_move_of(message.p) : ST_GIT_MOVE_OTHER;
+    return true;
+}
+
+void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path)
+{
+    *h = (struct st_queue_history){.path = path, .reflog = st_buf_new()};
+    st_git_init_at(&h->git, ST_GIT_FOR_LANDING, root, &h->fault);
+
+    /* Before the first commit, Git fails at this. */
+    enum st_code code = st_git_reflog_read(&h->git, &h->reflog);
+    keep_failure(h, code == ST_OK ? ST_OK : st_git_answered(&h->git));
+
+    struct st_str rest = st_buf_str(&h->reflog), commit;
+    for (enum st_git_move move; next_move(&rest, &commit, &move);)
+        if (st_git_move_makes_commit(move))
+            *st_map_at(&h->made_here, 0, commit) = true;
+    check_memory(h, h->made_here.failed);
+}
+
+void st_queue_history_release(struct st_queue_history *h)
+{
+    st_git_release(&h->git);
+    st_map_release(&h->made_here);
+    st_buf_release(&h->reflog);
+}
+
+void st_queue_history_text(struct st_queue_history *h, struct st_str commit, const char *suffix,
+                           struct st_buf *out)
+{
+    char name[ST_OBJECT_ID_SIZE + ST_PATH_SIZE + 8];
+    snprintf(name, sizeof name, "%.*s%s:%s", (int)commit.n, commit.p, suffix, h->path);
+    st_buf_reset(out);
+    if (h->code != ST_OK)
+        return;
+
+    struct st_str bytes;
+    enum st_code code = st_git_object_read(&h->git, name, ST_KEPT_SIZE_MAX, &bytes);
+    if (code != ST_OK) {
+        keep_failure(h, code == ST_NOT_FOUND || code == ST_LIMIT ? ST_OK : code);
+        return;
+    }
+
+    ST_AUTO(st_buf_release) struct st_buf store = st_buf_new();
+    struct st_text_form form;
+    st_buf_add_str(out, st_text_decode(bytes, &form, &store));
+    check_memory(h, store.failed || out->failed);
+}
+
+void st_queue_history_list(struct st_queue_history *h, const char *known, const char *tip,
+                           struct st_buf *list)
+{
+    char range[2 * ST_OBJECT_ID_SIZE + 2];
+    bool has_start = known[0] != '\0' && st_git_has_commit(&h->git, known);
+    if (has_start)
+        snprintf(range, sizeof range, "%s..%s", known, tip);
+    else
+        snprintf(range, sizeof range, "%s", tip);
+
+    st_buf_reset(list);
+    if (h->code == ST_OK &&
+        !st_git_read(&h->git, list, "--literal-pathspecs", "log", "--reverse", "--topo-order",
+                     "--full-history", "--no-merges", "--no-follow", "--no-show-signature",
+                     "--format=%H %ct %ce", range, "--", h->path))
+        keep_failure(h, h->fault.code);
+}
+
+bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
+                          struct st_queue_commit *out)
+{
+    struct st_str line;
+    if (h->code != ST_OK || !st_line_next(list, &line))
+        return false;
+
+    *out = (struct st_queue_commit){.id = st_take_until(&line, ' ')};
+    struct st_str time = st_take_until(&line, ' ');
+    (void)st_take_decimal(&time, UINT32_MAX, &out->time_s);
+    out->committer = line;
+    out->is_own = st_map_get(&h->made_here, 0, out->id) != 0;
+    return true;
+}
+
+static bool has_marker(const struct st_buf *text, const char *marker)
+{
+    char name[ST_BLOCK_HASH_SIZE];
+    st_queue_marker_name(st_buf_str(text), name);
+    return text->n > 0 && strcmp(name, marker) == 0;
+}
+
+bool st_queue_history_find_pulled(struct st_queue_history *h, const char *marker, const char *until,
+                                  char id[ST_OBJECT_ID_SIZE], struct st_buf *text)
+{
+    struct st_str rest = st_buf_str(&h->reflog), commit;
+    enum st_git_move move;
+    for (size_t i = 0; i < MOVES_SEARCHED_MAX && next_move(&rest, &commit, &move); i++) {
+        if (st_str_equal(commit, st_str_of(until)))
+            break;
+
+        /* Of the commits that were made here, only a merge brings a text: that of its second parent. */
+        const char *suffix = st_map_get(&h->made_here, 0, commit) ? "^2" : "";
+        st_queue_history_text(h, commit, suffix, text);
+        if (!has_marker(text, marker))
+            continue;
+
+        char revision[ST_OBJECT_ID_SIZE + 2];
+        snprintf(revision, sizeof revision, "%.*s%s", (int)commit.n, commit.p, suffix);
+        if (st_git_resolve(&h->git, revision, id) && !st_map_get(&h->made_here, 0, st_str_of(id)))
+            return true;
+    }
+    keep_failure(h, st_git_answered(&h->git));
+    return false;
+}

@@ -1,0 +1,169 @@
+/* staging.c - keeps Git's index in step with the shared files. */
+#include "api/files/git/staging.h"
+
+#include "api/files/disk/replacing.h"
+#include "api/files/git/directory_questions.h"
+#include "api/files/git/head_files.h"
+#include "api/files/versions/presence.h"
+
+/* Git unpacks a pack with fewer objects than this (transfer.unpackLimit). */
+#define PACKED_FILES_MIN 100
+/* Files that go into one pack are read into memory first. Bytes. */
+#define PACK_INPUT_SIZE ((size_t)32 * 1024 * 1024)
+
+/* Where records travel with commits, that is for `git pull`. In a job, it is for `git clean`. */
+static bool stages_shared_files(const strata *s)
+{
+    return st_log_is_ephemeral(&s->log) || st_exists(st_path_in(s->log.dir, "git-records").text);
+}
+
+/* Gives the index these files as they are on disk, also if they are missing. */
+static int update_index(strata *s, const struct st_buf *paths)
+{
+    if (paths->failed)
+        return st_lib_no_memory(s);
+    if (paths->n == 0)
+        return STRATA_OK;
+
+    st_git_await_index(s);
+    const char *const args[] = {"update-index", "--add",   "--remove", "--replace",
+                                "-z",           "--stdin", NULL};
+    return st_files_run_git(s, &(struct st_git_call){args, .input = st_buf_str(paths)});
+}
+
+/* Whether the records have deleted the file, or have the text that is on disk. */
+static bool is_decided(strata *s, const char *path)
+{
+    const struct st_file_entry *e = st_files_entry(s, path);
+    if (e != NULL)
+        return e->scope == ST_SCOPE_DIRECTORY && e->problem == ST_PROBLEM_NONE;
+
+    struct st_file_stamp stamp;
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    return st_files_stamp(s, path, &stamp) == ST_TYPE_MISSING && st_tracked_read(&t) == STRATA_OK &&
+           st_tracked_is_deleted(&t);
+}
+
+/* To Git, what Strata writes or deletes is a local change. If a pull has the other of the two, Git
+ * runs no merge driver, and the unmerged file blocks each later pull. */
+void st_git_settle_autostash(strata *s)
+{
+    if (!stages_shared_files(s) || st_git_is_merging(s))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf stages = st_buf_new(), decided = st_buf_new();
+    const char *const args[] = {"ls-files", "--unmerged", "-z", NULL};
+    int code = st_files_run_git(s, &(struct st_git_call){args, .out = &stages});
+    for (struct st_str rest = st_buf_str(&stages); code == STRATA_OK && rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        (void)st_take_until(&path, '\t');
+        if (path.n > 0 && is_decided(s, path.p))
+            st_buf_add(&decided, path.p, path.n + 1);
+    }
+    if (code != STRATA_OK || update_index(s, &decided) != STRATA_OK)
+        st_lib_notice(s, "check `git status` for unmerged files: %s", s->error.message);
+}
+
+/* `git update-index` writes and flushes an object file for each content that Git lacks. One pack for all
+ * takes a tenth of that time. A failure here only loses that saving. */
+static void pack_contents(strata *s, struct st_str paths)
+{
+    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new(), stream = st_buf_new();
+    const char *const args[] = {"fast-import", "--quiet", "--depth=0", NULL};
+    /* Git sets up zlib for each blob. Without this, glibc gives that memory back to the system each time. */
+    const char *const environment[] = {"MALLOC_TOP_PAD_=1048576", NULL};
+    while (paths.n > 0) {
+        struct st_pathname path = st_path_in(s->files->root, "%s", st_take_until(&paths, '\0').p);
+        if (st_files_read(s, path.text, &file, NULL) == STRATA_OK) {
+            st_buf_printf(&stream, "blob\ndata %zu\n", file.n);
+            st_buf_add_str(&stream, st_buf_str(&file));
+        }
+        if (paths.n > 0 && stream.n < PACK_INPUT_SIZE)
+            continue;
+
+        struct st_git_call call = {args, environment, .input = st_buf_str(&stream)};
+        if (stream.failed || st_files_run_git(s, &call) != STRATA_OK)
+            return;
+        st_buf_reset(&stream);
+    }
+}
+
+/* `git pull` refuses to overwrite an untracked file, even with the same text. But its autostash
+ * carries a staged one along, and the merge driver then joins the two. */
+static int stage(strata *s, const struct st_map *paths)
+{
+    ST_AUTO(st_buf_release) struct st_buf untracked = st_buf_new(), wanted = st_buf_new();
+    const char *const list[] = {"ls-files", "--others", "--exclude-standard", "-z", NULL};
+    int code = st_files_run_git(s, &(struct st_git_call){list, .out = &untracked});
+    size_t count = 0;
+    for (struct st_str rest = st_buf_str(&untracked); code == STRATA_OK && rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (st_map_get(paths, 0, path) == 0)
+            continue;
+        st_buf_add(&wanted, path.p, path.n + 1);
+        count++;
+    }
+    if (count >= PACKED_FILES_MIN && !wanted.failed)
+        pack_contents(s, st_buf_str(&wanted));
+    return code == STRATA_OK ? update_index(s, &wanted) : code;
+}
+
+/* An autostash would bring back a file that is staged and missing. */
+static void stage_deletions(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_file_entry *e = &r->list[i];
+        struct st_file_stamp stamp;
+        bool has_gone = e->is_dropped && e->scope == ST_SCOPE_DIRECTORY && e->base[0] != '\0';
+        if (has_gone && st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
+            st_buf_add(&paths, e->path, strlen(e->path) + 1);
+    }
+    if (paths.n > 0 && stages_shared_files(s) && update_index(s, &paths) != STRATA_OK)
+        st_lib_notice(s,
+                      "run `git add` for the deleted files, or `git pull` may bring them back: %s",
+                      s->error.message);
+}
+
+/* `git restore` writes the staged text. If that were outdated, a job would send it as an edit. */
+static void stage_again(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_file_entry *e = &r->list[i];
+        struct st_str committed;
+        bool is_shared = e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY &&
+                         e->problem == ST_PROBLEM_NONE && !e->is_dropped;
+        bool is_due = is_shared && e->may_be_unstaged && !e->is_new;
+        if (is_due && st_git_head_file(s, e->path, &committed) == STRATA_NOT_FOUND)
+            st_buf_add_item(&paths, st_str_of(e->path));
+    }
+    st_git_head_close(s);
+    if (update_index(s, &paths) != STRATA_OK)
+        st_lib_notice(s, "run `git add` for the shared files before you clean: %s",
+                      s->error.message);
+}
+
+void st_git_stage_new_files(strata *s)
+{
+    if (st_log_is_ephemeral(&s->log))
+        stage_again(s);
+
+    struct st_file_list *r = &s->files->registry;
+    struct st_map paths = {0};
+    for (size_t i = 0; i < r->count; i++) {
+        struct st_file_entry *e = &r->list[i];
+        if (e->is_new && e->scope != ST_SCOPE_LOCAL && e->content != 0 && !e->is_dropped)
+            *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
+        e->is_new = e->may_be_unstaged = e->cuts_unshown = false;
+    }
+
+    bool is_wanted = paths.count > 0 && stages_shared_files(s);
+    if (is_wanted && stage(s, &paths) != STRATA_OK)
+        st_lib_notice(s, "run `git add` for the new shared files, or they may block `git pull`: %s",
+                      s->error.message);
+    (void)st_map_release(&paths);
+    stage_deletions(s);
+}

@@ -1,0 +1,127 @@
+/* entry_state.c - what the entries of a worktree say about a path, and the problems that they note. */
+#include "api/files/list/entry_state.h"
+
+/* The list holds lines of UTF-8, but a reason may quote any file name. */
+static const char *as_line(struct st_arena *arena, const char *reason)
+{
+    char *line = (char *)st_arena_text(arena, st_str_of(reason));
+    if (line == NULL)
+        return "";
+
+    bool is_utf8 = st_utf8_valid(st_str_of(line));
+    for (unsigned char *p = (unsigned char *)line; *p != '\0'; p++)
+        if (*p < ' ' || (*p > '~' && !is_utf8))
+            *p = '?';
+    return line;
+}
+
+void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_problem problem,
+                          const char *reason)
+{
+    if (e->problem == problem && strcmp(e->reason, reason) == 0)
+        return;
+
+    if (e->problem != problem)
+        e->problem_ms = problem != ST_PROBLEM_NONE ? s->log.env->wall_ms(s->log.env->ctx) : 0;
+    e->problem = problem;
+    e->reason = as_line(&s->files->registry.arena, reason);
+    st_files_changed(s, e);
+}
+
+void st_entry_note_guess(strata *s, struct st_file_entry *e)
+{
+    e->has_new_guess = true;
+    if (e->guessed_ms == 0)
+        e->guessed_ms = s->log.env->wall_ms(s->log.env->ctx);
+    st_files_changed(s, e);
+}
+
+const char *st_entry_directory(const struct st_file_list *r, const struct st_file_entry *e)
+{
+    for (size_t i = 0; e->scope == ST_SCOPE_DIRECTORY && i < r->count; i++) {
+        const struct st_file_entry *rule = &r->list[i];
+        bool is_directory = rule->kind == ST_ENTRY_RULE && rule->scope == ST_SCOPE_DIRECTORY;
+        if (is_directory && st_path_is_within(e->path, rule->path))
+            return rule->path;
+    }
+    return NULL;
+}
+
+enum st_file_problem st_entry_hold(const struct st_file_entry *e)
+{
+    if (!e->held)
+        return ST_PROBLEM_NONE;
+
+    bool has_own_reason = e->problem == ST_PROBLEM_MARKERS || e->problem == ST_PROBLEM_OLD_TEXT ||
+                          e->problem == ST_PROBLEM_REWRITTEN;
+    return has_own_reason ? e->problem : ST_PROBLEM_HELD;
+}
+
+/* A saved list wakes the service. So an update that only goes on waiting must change nothing. */
+void st_entry_set_unfinished(strata *s, struct st_file_entry *e, uint64_t since_ms)
+{
+    if (e->unfinished_ms != since_ms)
+        st_files_changed(s, e);
+    e->unfinished_ms = since_ms;
+}
+
+bool st_path_is_in_whole_directory(strata *s, const char *path)
+{
+    /* Callers point into the list, so it is never read a second time. */
+    if (!st_files_find(s) || (s->files->registry.count == 0 && st_files_list(s) != STRATA_OK))
+        return false;
+
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_file_entry *rule = &r->list[i];
+        if (rule->kind == ST_ENTRY_RULE && rule->is_whole && st_path_is_within(path, rule->path))
+            return true;
+    }
+    return false;
+}
+
+bool st_entry_has_text(const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_FILE || e->kind == ST_ENTRY_VIEW;
+}
+
+const char *st_entry_why_held_back(const struct st_file_entry *e)
+{
+    if (!st_entry_has_text(e) || e->is_dropped)
+        return NULL;
+
+    switch (e->problem) {
+    case ST_PROBLEM_LEFT_OUT:
+        return NULL;
+    case ST_PROBLEM_UNSHARED:
+    case ST_PROBLEM_SECRET:
+        return st_file_refusal_text(e->refusal);
+    case ST_PROBLEM_MARKERS:
+        return "on hold for conflict markers";
+    case ST_PROBLEM_VANISHED:
+    case ST_PROBLEM_MISSING:
+        return "missing";
+    default:
+        return e->held ? "on hold" : NULL;
+    }
+}
+
+bool st_path_is_directory(const char *path)
+{
+    return path[0] != '\0' && path[strlen(path) - 1] == '/';
+}
+
+bool st_path_is_within(const char *path, const char *file_or_directory)
+{
+    if (!st_path_is_directory(file_or_directory))
+        return strcmp(path, file_or_directory) == 0;
+    return strcmp(file_or_directory, "./") == 0 ||
+           st_text_starts(st_str_of(path), file_or_directory);
+}
+
+bool st_exception_covers(const char *name, const char *path)
+{
+    size_t size = strlen(name) - st_path_is_directory(name);
+    bool begins_so = size > 0 && strncmp(path, name, size) == 0;
+    return strcmp(name, "./") == 0 || (begins_so && (path[size] == '\0' || path[size] == '/'));
+}

@@ -1,0 +1,34 @@
+/* entry_state.h - see entry_state.c. */
+#ifndef ST_ENTRY_STATE_H
+#define ST_ENTRY_STATE_H
+
+#include "api/files/list/worktree.h"
+
+/* Opens the pending item ST_PROBLEM_GUESSED, unless the file has it. */
+void st_entry_note_guess(strata *s, struct st_file_entry *e);
+
+/* Why the last update has held the file back; NULL: it has not. A file that is left out is not held back,
+ * because no replica misses an edit of it. */
+const char *st_entry_why_held_back(const struct st_file_entry *e);
+
+/* Why the file is on hold; ST_PROBLEM_NONE: it is not. */
+enum st_file_problem st_entry_hold(const struct st_file_entry *e);
+
+void st_entry_set_unfinished(strata *s, struct st_file_entry *e, uint64_t since_ms);
+
+/* The list stores it, and so tells a mass deletion from other missing files. */
+#define ST_REASON_MASS_DELETION "that is over half of its files"
+
+/* Copies the reason. */
+void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_problem problem,
+                          const char *reason);
+/* The tracked directory whose pending items list the file; NULL. */
+const char *st_entry_directory(const struct st_file_list *r, const struct st_file_entry *e);
+
+/* Whether it ends with a slash. */
+bool st_path_is_directory(const char *path);
+
+/* Whether it is a file or a view. */
+bool st_entry_has_text(const struct st_file_entry *e);
+
+#endif

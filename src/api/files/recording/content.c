@@ -1,0 +1,100 @@
+/* content.c - records binary content and the executable bit. See stored_bytes.c. */
+#include "api/files/recording/content.h"
+
+#include "api/files/recording/gate.h"
+#include "api/files/versions/collecting.h"
+#include "api/files/versions/stored_bytes.h"
+#include "base/os/file_mode.h"
+#include "base/pure/base64.h"
+
+static bool collect_parts(struct st_tracked *t, struct st_pointer pointer, struct st_str file,
+                          struct st_file_ops *ops)
+{
+    ST_AUTO(st_buf_release) struct st_buf digits = st_buf_new();
+    for (size_t index = 0; file.n > 0; index++) {
+        struct st_part_name name = st_pointer_part(pointer, index);
+        st_buf_reset(&digits);
+        st_buf_add_base64(
+            &digits,
+            st_take_front(&file, file.n < ST_POINTER_PART_SIZE ? file.n : ST_POINTER_PART_SIZE));
+        struct st_op op = {.kind = ST_OP_SET,
+                           .entity = st_str_of(name.entity),
+                           .attribute = st_str_of(name.attribute),
+                           .value = st_buf_str(&digits)};
+        if (digits.failed || !st_file_ops_add(ops, st_str_of(t->author), &op, NULL, 0))
+            return false;
+    }
+    return true;
+}
+
+static int record_parts(struct st_tracked *t, struct st_str file)
+{
+    ST_ASSERT(t->is_screened); /* the gate cannot read base64 */
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    if (!collect_parts(t, st_pointer_to(file), file, &ops))
+        return st_lib_no_memory(t->s);
+    return st_tracked_append(t, &ops);
+}
+
+int st_tracked_store_bytes(struct st_tracked *t, struct st_str file)
+{
+    bool is_new = st_bytes_need_pointer(t->e->path, file) && !st_bytes_are_recorded(t->s, file);
+    return is_new ? record_parts(t, file) : STRATA_OK;
+}
+
+int st_tracked_store_bytes_again(struct st_tracked *t, struct st_pointer pointer, bool *is_stored)
+{
+    ST_AUTO(st_buf_release) struct st_buf bytes = st_buf_new();
+    int code = st_pointer_read_bytes(t->s, pointer, &bytes, is_stored);
+    return *is_stored ? record_parts(t, st_buf_str(&bytes)) : code;
+}
+
+/* Whoever tracks a directory without `--all` has asked for no script. */
+static bool shares_mode(const struct st_file_entry *e)
+{
+    return e->is_whole || e->scope != ST_SCOPE_DIRECTORY;
+}
+
+bool st_tracked_mode_is_current(const struct st_tracked *t, bool reads_disk)
+{
+    const struct st_file_entry *e = t->e;
+    if (!shares_mode(e))
+        return true;
+    return e->is_executable == t->is_executable &&
+           (!reads_disk || e->is_executable == st_file_has_executable_bit(t->path));
+}
+
+void st_tracked_collect_mode(struct st_tracked *t, bool is_executable)
+{
+    struct st_op op = {.kind = is_executable ? ST_OP_ADD : ST_OP_REMOVE,
+                       .attribute = ST_STR(ST_DOCUMENT_MODE),
+                       .value = ST_STR(ST_MODE_EXECUTABLE)};
+    st_tracked_add(t, op, &(struct st_buf){0});
+}
+
+int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin)
+{
+    struct st_file_entry *e = t->e;
+    if (!shares_mode(e) || e->is_dropped)
+        return STRATA_OK;
+
+    bool on_disk = st_file_has_executable_bit(t->path);
+    bool has_changed = on_disk != e->is_executable;
+    bool is_edit =
+        origin == ST_MODE_OF_NEW_FILE || (has_changed && (on_disk || origin == ST_MODE_OF_WRITER));
+
+    int code = STRATA_OK;
+    if (on_disk != t->is_executable && is_edit) {
+        st_tracked_collect_mode(t, on_disk);
+        code = st_tracked_apply(t);
+    } else if (on_disk != t->is_executable) {
+        st_file_set_executable_bit(t->path, t->is_executable);
+        on_disk = st_file_has_executable_bit(t->path); /* so a failure is never taken for an edit */
+    }
+
+    if (code == STRATA_OK && on_disk != e->is_executable) {
+        e->is_executable = on_disk;
+        st_files_changed(t->s, e);
+    }
+    return code;
+}

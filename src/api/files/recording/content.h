@@ -1,0 +1,28 @@
+/* content.h - see content.c. */
+#ifndef ST_CONTENT_H
+#define ST_CONTENT_H
+
+#include "api/files/versions/stored_text.h"
+#include "api/files/versions/tracked.h"
+
+/* If the screened file needs a pointer, records its bytes. Call it before the pointer is recorded. */
+int st_tracked_store_bytes(struct st_tracked *t, struct st_str file);
+/* Records the bytes a second time, if the records have them. */
+int st_tracked_store_bytes_again(struct st_tracked *t, struct st_pointer pointer, bool *is_stored);
+
+/* Whether the bit on disk, the one in the list and the shared one agree. Needs t->now. Without
+ * `reads_disk`, the list stands for the disk. */
+bool st_tracked_mode_is_current(const struct st_tracked *t, bool reads_disk);
+
+enum st_mode_origin {
+    ST_MODE_OF_STRATA, /* the text is no edit, so a missing bit is none either */
+    ST_MODE_OF_WRITER,
+    ST_MODE_OF_NEW_FILE, /* the bit of a deleted namesake does not count */
+};
+
+/* Collects the operation that sets or clears the shared bit. */
+void st_tracked_collect_mode(struct st_tracked *t, bool is_executable);
+/* Records a change of the bit, or else gives the file the shared one. The file is at t->path. */
+int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin);
+
+#endif

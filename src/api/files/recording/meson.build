@@ -1,0 +1,15 @@
+library_sources += files(
+  'appending.c',
+  'content.c',
+  'emptied_folders.c',
+  'gate.c',
+  'going_back.c',
+  'new_secrets.c',
+  'older_repairs.c',
+  'presence_notes.c',
+  'presence_write.c',
+  'rebase.c',
+  'task_edits.c',
+  'unseen.c',
+  'writers.c',
+)

@@ -1,0 +1,141 @@
+/* writers.c - names the writer of a save that has only the name of its worktree. See authors.c. */
+#include "api/files/recording/writers.h"
+
+#include "api/coordination/claims.h"
+#include "api/files/recording/appending.h"
+#include "api/files/versions/authors.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* Asking Git costs a process, so edits of a file that follow each other within this time do not ask. */
+#define SAME_USER_MS (60u * 60 * 1000)
+/* The worktree is locked while Git reads its configuration. */
+#define GIT_WAIT_MS 2000
+
+static bool needs_asking(const struct st_tracked *t)
+{
+    strata *s = t->s;
+    const struct st_files *f = s->files;
+    if (f->has_asked_git_user || t->ops.count == 0 || f->agent[0] == '\0')
+        return false;
+
+    const struct st_edit_origin *latest = &t->now.latest;
+    bool follows_own_edit = latest->id.dot.writer.replica == st_log_writer(&s->log).replica &&
+                            s->log.env->wall_ms(s->log.env->ctx) < latest->time_ms + SAME_USER_MS;
+    bool is_by_worktree = st_str_equal(t->ops.list[t->ops.count - 1].agent, st_str_of(f->agent));
+    return is_by_worktree && !follows_own_edit && st_files_is_main_worktree(s);
+}
+
+/* False: Git has not answered. */
+static bool ask_git(strata *s, char name[ST_GIT_USER_SIZE_MAX + 1])
+{
+    char line[ST_NAME_SIZE_MAX + 1];
+    struct st_fault fault;
+    struct st_git git;
+    st_git_init_at(&git, ST_GIT_AS_PERSON, s->files->root, &fault);
+    git.local_ms = GIT_WAIT_MS;
+    enum st_code code = ST_OK;
+    if (s->files->git_user != NULL)
+        (void)snprintf(line, sizeof line, "%s", s->files->git_user);
+    else
+        code = st_git_line(&git, ST_GIT_ARGS("config", "user.name"), line, sizeof line);
+
+    bool has_name = code == ST_OK && st_name_check(st_str_of(line)) == ST_OK;
+    struct st_str cut = st_text_cut(st_str_of(has_name ? line : ""), ST_GIT_USER_SIZE_MAX);
+    snprintf(name, ST_GIT_USER_SIZE_MAX + 1, "%.*s", (int)cut.n, cut.p);
+    return code == ST_OK || code == ST_NOT_FOUND;
+}
+
+/* Collects an operation if the user is a new one. False: out of memory. */
+static bool collect_user(strata *s, struct st_file_ops *ops)
+{
+    s->files->has_asked_git_user = true;
+
+    char name[ST_GIT_USER_SIZE_MAX + 1];
+    ST_AUTO(st_git_users_release) struct st_git_users users = {0};
+    if (!ask_git(s, name) || st_git_users_read(s, &users) != STRATA_OK)
+        return true;
+
+    struct st_str worktree = st_str_of(s->files->agent);
+    uint64_t replica = st_log_writer(&s->log).replica;
+    struct st_change_origin now = st_change_origin_at(s, worktree, replica, UINT64_MAX);
+    const struct st_git_user *known = st_git_users_find(&users, &now, true);
+    if (strcmp(known != NULL ? known->name : "", name) == 0)
+        return true;
+
+    char set[17], member[sizeof now.agent + sizeof name + 24];
+    snprintf(set, sizeof set, "%016" PRIx64, replica);
+    snprintf(member, sizeof member, "%zu %s %s", users.count + 1, now.agent, name);
+    struct st_op op = {.kind = ST_OP_ADD,
+                       .entity = ST_STR(ST_AUTHORS_ENTITY),
+                       .attribute = st_str_of(set),
+                       .value = st_str_of(member)};
+    return st_file_ops_add(ops, worktree, &op, NULL, 0);
+}
+
+void st_tracked_name_git_user(struct st_tracked *t)
+{
+    if (needs_asking(t) && !collect_user(t->s, &t->ops))
+        t->failed = true;
+}
+
+int st_files_name_git_user(strata *s)
+{
+    const struct st_files *f = s->files;
+    if (f->has_asked_git_user || f->agent[0] == '\0' || !st_files_is_main_worktree(s))
+        return STRATA_OK;
+    if (!st_workspace_has_peers(
+            s)) /* a replica can join a workspace only while it has no records */
+        return STRATA_OK;
+
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    if (!collect_user(s, &ops))
+        return st_lib_no_memory(s);
+    return ops.count > 0 ? st_files_write(s, &ops) : STRATA_OK;
+}
+
+void st_files_never_presume_caller(strata *s)
+{
+    ST_ENTER_VOID(s);
+    if (st_files_find(s))
+        s->files->is_bystander = true;
+}
+
+static bool is_claimed_in_worktree(strata *s, const struct st_lease *claim)
+{
+    char dir[ST_PATH_SIZE], root[STRATA_PATH_SIZE];
+    bool is_held_here = st_ledger_may_hold(s->ledger, claim) && st_claims_holds(s, claim);
+    return is_held_here && st_leases_directory(s, claim->holder.p, dir) &&
+           strata_work_tree(dir, root) && strcmp(root, s->files->root) == 0;
+}
+
+/* A job records its saves in its own commands, so its claims tell nothing more. */
+static const struct st_leases *read_claims(strata *s)
+{
+    if (s->is_nested || st_log_is_ephemeral(&s->log) || st_claims_moves(s) == 0)
+        return NULL;
+
+    struct st_leases *claims;
+    return st_lib_known_claims(s, &claims) == STRATA_OK ? claims : NULL;
+}
+
+void st_tracked_presume_writer(struct st_tracked *t, uint64_t saved_ms)
+{
+    strata *s = t->s;
+    bool follows_save = s->log.env->wall_ms(s->log.env->ctx) <= saved_ms + ST_RECENT_MS;
+    bool is_agent = !s->files->is_bystander && strcmp(s->agent, s->files->agent) != 0;
+    const char *writer = is_agent && follows_save ? s->agent : "";
+
+    for (const struct st_leases *claim = read_claims(s); claim != NULL; claim = claim->next) {
+        if (!is_claimed_in_worktree(s, &claim->lease))
+            continue;
+
+        bool has_rival = writer[0] != '\0' && strcmp(writer, claim->lease.holder.p) != 0;
+        if (has_rival)
+            return;
+        writer = claim->lease.holder.p;
+    }
+    if (strcmp(writer, s->files->agent) != 0)
+        snprintf(t->save.presumed_writer, sizeof t->save.presumed_writer, "%s", writer);
+}

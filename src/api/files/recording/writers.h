@@ -1,0 +1,16 @@
+/* writers.h - see writers.c. */
+#ifndef ST_WRITERS_H
+#define ST_WRITERS_H
+
+#include "api/files/versions/tracked.h"
+
+/* Under the worktree's lock. A replica that joins may only receive files, but its tasks and facts have an author. */
+int st_files_name_git_user(strata *s);
+
+/* If the collected operations have only the worktree's name, and Git has another user there than the
+ * records say, collects one more that names this user. */
+void st_tracked_name_git_user(struct st_tracked *t);
+/* Names the writer in the next save, if this command and the worktree's claims show just one agent. */
+void st_tracked_presume_writer(struct st_tracked *t, uint64_t saved_ms);
+
+#endif

@@ -1,0 +1,447 @@
+/*
+ * scan.c - finds new files on disk.
+ *
+ * A new name changes the times of its directory. So each directory that a rule reaches has an entry,
+ * and only one whose time has changed is read. The time of its .gitignore counts as its own.
+ */
+#include "api/files/rules/scan.h"
+
+#include "api/files/clients/folder_signs.h"
+#include "api/files/list/entry_state.h"
+#include "api/files/recording/emptied_folders.h"
+#include "api/files/rules/candidates.h"
+#include "api/files/rules/file_facts.h"
+#include "api/files/rules/ignore_rules.h"
+#include "api/files/rules/left_out.h"
+#include "api/files/versions/presence.h"
+#include "base/util/hash_map.h"
+
+#include <errno.h>
+#include <stdio.h>
+
+/* As `looked_ns`: the next update has to read the directory again. */
+#define SCAN_AGAIN (-1)
+/* A command has room for few notices, so further guesses are only counted. */
+#define GUESSES_NAMED 4
+
+static bool is_scanned(const struct st_file_entry *e)
+{
+    bool is_folder = e->kind == ST_ENTRY_FOLDER || e->kind == ST_ENTRY_RULE;
+    return is_folder && e->scope != ST_SCOPE_NONE && !e->is_dropped;
+}
+
+/* 0: it is no directory. */
+static int64_t changed_ns(strata *s, const struct st_file_entry *e)
+{
+    struct st_pathname folder = st_folder_of(e);
+    size_t size = strlen(folder.text);
+    if (size > 0)
+        folder.text[size - 1] = '\0'; /* with its slash, a link would be followed */
+
+    struct st_file_stamp stamp;
+    enum st_file_type type = st_files_stamp(s, size > 0 ? folder.text : ".", &stamp);
+    return type == ST_TYPE_DIRECTORY ? stamp.ctime_ns : 0;
+}
+
+/* All 0 if the folder had none at its last scan. */
+static struct st_file_stamp ignore_file_stamp(strata *s, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp = {0};
+    if ((e->signs & ST_HAS_IGNORE_FILE) == 0)
+        return stamp;
+
+    struct st_pathname path = st_path_in(".", "%s.gitignore", st_folder_of(e).text);
+    return st_files_stamp(s, path.text, &stamp) == ST_TYPE_FILE ? stamp : (struct st_file_stamp){0};
+}
+
+static int64_t later_of(int64_t a, int64_t b)
+{
+    return a > b ? a : b;
+}
+
+bool st_folder_changed(strata *s, const struct st_file_entry *e)
+{
+    return is_scanned(e) &&
+           later_of(changed_ns(s, e), ignore_file_stamp(s, e).ctime_ns) != e->looked_ns;
+}
+
+/* --- reading one directory -------------------------------------------------------------------- */
+
+struct folder_reading {
+    strata *s;
+    const char *folder;
+    size_t index; /* of its entry */
+    struct st_path_candidates *found;
+};
+
+static int add_name(void *arg, const char *name)
+{
+    struct folder_reading *reading = arg;
+    char path[2 * ST_PATH_SIZE];
+    int size = snprintf(path, sizeof path, "%s%s", reading->folder, name);
+    struct st_file_stamp stamp;
+    enum st_file_type type = st_files_stamp(reading->s, path, &stamp);
+    if (type == ST_TYPE_DIRECTORY)
+        memcpy(path + size, "/", sizeof "/");
+
+    struct st_path_candidate found = {path, .source = reading->index};
+    found.is_special = type != ST_TYPE_FILE && type != ST_TYPE_DIRECTORY;
+    if (st_files_entry(reading->s, path) == NULL)
+        st_path_candidates_add(reading->found, found);
+    return 0;
+}
+
+/* Adds the names that have no entry. */
+static int read_names(strata *s, const char *folder, size_t index, struct st_path_candidates *found)
+{
+    struct folder_reading reading = {s, folder, index, found};
+    char path[ST_PATH_SIZE];
+    int code = st_files_path(s, folder, path);
+    if (code != STRATA_OK)
+        return code;
+
+    int result = s->log.env->list(s->log.env->ctx, path, add_name, &reading);
+    bool is_read = result == 0 || result == -ENOENT || result == -ENOTDIR;
+    return is_read ? STRATA_OK : st_lib_fail_system(s, result, "read", path);
+}
+
+static int read_folder(strata *s, size_t index, struct st_path_candidates *found)
+{
+    return read_names(s, st_folder_of(&s->files->registry.list[index]).text, index, found);
+}
+
+/* --- tracking what is new --------------------------------------------------------------------- */
+
+void st_folders_look_again(strata *s, const char *directory)
+{
+    struct st_file_list *r = &s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (is_scanned(e) && st_path_is_within(e->path, directory))
+            e->looked_ns = SCAN_AGAIN;
+    r->counter = r->cursor = 0;
+    st_ignored_names_forget(s);
+    s->files->changed = s->files->changed_tracked = true;
+}
+
+/* A folder that is new here may have been skipped when its files arrived. */
+static bool has_unlisted_records(strata *s, const char *folder)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    bool reads_all_records = s->files->registry.cursor == 0;
+    if (reads_all_records || st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    (void)st_lib_end_with(s, st_tracked_paths_below(s, folder, &paths));
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
+        if (st_files_entry(s, st_take_until(&rest, '\0').p) == NULL)
+            return true;
+    return false;
+}
+
+static int track_found(strata *s, const struct st_path_candidate *c)
+{
+    if (c->is_left_out)
+        st_left_out_note(s, c->path);
+    if (c->scope == ST_SCOPE_NONE || st_files_entry(s, c->path) != NULL)
+        return STRATA_OK;
+
+    if (strlen(c->path) > ST_FILE_PATH_MAX)
+        return st_lib_fail(s, ST_LIMIT, "the path '%.120s...' is over %d bytes; shorten it",
+                           c->path, ST_FILE_PATH_MAX);
+    if (st_name_check(st_str_of(c->path)) != ST_OK)
+        return st_lib_fail(s, ST_INVALID,
+                           "the path '%.120s' has control characters, invalid UTF-8, or a space at "
+                           "an end; rename it",
+                           c->path);
+    if (st_path_is_directory(c->path) && has_unlisted_records(s, c->path))
+        st_folders_look_again(s, c->path);
+    return st_path_candidate_track(s, c) != NULL ? STRATA_OK : s->error.code;
+}
+
+static void tell_of_guess(strata *s, const struct st_path_candidate *c)
+{
+    bool is_for_rule =
+        strcmp(c->skipped, ST_SKIP_FORMER_RULE) == 0 && st_path_is_directory(c->rule);
+    st_lib_notice(s, "%s stays on this machine (%s); to share it, run: strata track %s", c->path,
+                  c->skipped, st_lib_shell_word(s, is_for_rule ? c->rule : c->path));
+}
+
+/* The operator hears of each guess once. <home>/named-local has those paths, each with a NUL. `track` and
+ * `share` list what they skip by themselves. */
+static void tell_of_guesses(strata *s, const struct st_path_candidates *guesses)
+{
+    ST_AUTO(st_buf_release) struct st_buf told = st_buf_new(), fresh = st_buf_new();
+    struct st_pathname file = st_path_in(s->files->home, "named-local");
+    struct st_map is_told = {0};
+    struct st_fault ignored; /* then the operator hears of a file twice */
+    (void)st_file_get(file.text, ST_FILE_SIZE_MAX, &told, NULL, &ignored);
+    for (struct st_str rest = st_buf_str(&told); rest.n > 0;)
+        *st_map_at(&is_told, 0, st_take_until(&rest, '\0')) = 1;
+
+    size_t count = 0;
+    for (const struct st_path_candidate *c = guesses->list; c < guesses->list + guesses->count;
+         c++) {
+        if (++*st_map_at(&is_told, 0, st_str_of(c->path)) > 1)
+            continue;
+        st_buf_add(&fresh, c->path, strlen(c->path) + 1);
+        if (!s->files->is_adopting && ++count <= GUESSES_NAMED)
+            tell_of_guess(s, c);
+    }
+    if (count > GUESSES_NAMED)
+        st_lib_notice(s, "%zu more %s on this machine; `strata track` lists all with their reasons",
+                      count - GUESSES_NAMED,
+                      count == GUESSES_NAMED + 1 ? "file stays" : "files stay");
+
+    (void)st_map_release(&is_told);
+    if (fresh.n > 0)
+        (void)st_file_write(file.text, ST_FILE_APPEND, st_buf_str(&fresh));
+}
+
+static void note_failure(strata *s, size_t index)
+{
+    struct st_file_entry *e = &s->files->registry.list[index];
+    e->looked_ns = SCAN_AGAIN;
+    e->has_news = false;
+    st_entry_set_problem(s, e, ST_PROBLEM_FOLDER, s->error.message);
+}
+
+static uint16_t signs_of(strata *s, const struct st_file_entry *e)
+{
+    unsigned wanted = ST_HAS_IGNORE_FILE | (e->kind == ST_ENTRY_FOLDER ? ST_FOREIGN_SIGNS : 0);
+    if (st_path_is_in_whole_directory(s, e->path))
+        wanted |= ST_CLIENT_SIGNS;
+    return (uint16_t)st_signs_at(st_path_in(s->files->root, "%s", st_folder_of(e).text).text,
+                                 wanted);
+}
+
+/* Sets `has_news` of the entry, which stays unless a step of its scan fails. */
+static void begin_scan(strata *s, size_t index, struct st_path_candidates *found)
+{
+    struct st_file_entry *e = &s->files->registry.list[index];
+    int64_t ns = changed_ns(s, e);
+
+    /* What a sign has kept out is taken once the sign is gone. But a .gitignore may only be gone for a
+     * moment, during a save or a checkout. */
+    uint16_t signs = signs_of(s, e);
+    if ((e->signs & ~signs & ~ST_HAS_IGNORE_FILE) != 0)
+        st_folders_look_again(s, e->path);
+    e->signs = signs;
+
+    int64_t latest_ns = later_of(ns, ignore_file_stamp(s, e).ctime_ns);
+    bool is_settled = latest_ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL);
+    e->looked_ns = is_settled ? latest_ns : SCAN_AGAIN;
+    e->has_news = true;
+    e->is_dropped = ns == 0 && e->kind == ST_ENTRY_FOLDER;
+    st_files_changed(s, e);
+    s->files->left_out_may_differ = true;
+
+    if (e->is_dropped && s->files->preview == NULL)
+        (void)st_folder_record_gone(s, e->path); /* at worst, an empty folder stays elsewhere */
+    if (ns != 0 && read_folder(s, index, found) != STRATA_OK)
+        note_failure(s, index);
+}
+
+/* Scans the entries from `first` on. New folders go to the end of the list, for the next call. So Git
+ * is asked once for each level, not for each folder. */
+static int scan_level(strata *s, size_t first, bool all, struct st_path_candidates *guesses)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
+    struct st_file_list *r = &s->files->registry;
+    size_t end = r->count;
+    for (size_t i = first; i < end; i++)
+        if (is_scanned(&r->list[i]) && (all || st_folder_changed(s, &r->list[i])))
+            begin_scan(s, i, &found);
+
+    int code = st_path_candidates_judge(s, &found);
+    for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
+        if (track_found(s, &found.list[i]) != STRATA_OK)
+            note_failure(s, found.list[i].source);
+        if (found.list[i].is_guess)
+            st_path_candidates_add(guesses, found.list[i]);
+    }
+
+    for (size_t i = first; i < end; i++) {
+        if (!is_scanned(&r->list[i]) || !r->list[i].has_news)
+            continue;
+        if (code == STRATA_OK)
+            st_entry_set_problem(s, &r->list[i], ST_PROBLEM_NONE, "");
+        else
+            note_failure(s, i);
+    }
+    return code;
+}
+
+/* A file that was always refused has never left. So unlike a shared one, it follows a new ignore rule. */
+static int drop_ignored_refusals(strata *s)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates refused = {0};
+    struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (r->list[i].scope != ST_SCOPE_LOCAL && r->list[i].content == 0 &&
+            st_entry_is_refused(&r->list[i]))
+            st_path_candidates_add(&refused,
+                                   (struct st_path_candidate){r->list[i].path, .source = i});
+
+    int code = st_path_candidates_judge(s, &refused);
+    for (size_t i = 0; code == STRATA_OK && i < refused.count; i++)
+        if (refused.list[i].skipped != NULL && !refused.list[i].is_left_out)
+            r->list[refused.list[i].source].is_dropped = s->files->left_out_may_differ = true;
+    return code;
+}
+
+int st_folders_follow_ignore_rules(strata *s)
+{
+    bool has_changed;
+    int code = st_ignore_rules_update(s, &has_changed);
+    if (code != STRATA_OK || !has_changed)
+        return code;
+
+    /* A lost line may keep files in any folder, and the operator is to hear of them now. */
+    struct st_file_list *r = &s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (is_scanned(e)) {
+            e->looked_ns = SCAN_AGAIN;
+            st_files_changed(s, e);
+        }
+    st_ignored_names_forget(s);
+    return drop_ignored_refusals(s);
+}
+
+static size_t count_ignore_files(const struct st_file_list *r)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < r->count; i++)
+        count += (r->list[i].signs & ST_HAS_IGNORE_FILE) != 0;
+    return count;
+}
+
+int st_folders_scan(strata *s, bool all)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates guesses = {0};
+    const struct st_file_list *r = &s->files->registry;
+    size_t ignore_file_count = count_ignore_files(r);
+    int code = STRATA_OK;
+    for (size_t first = 0; code == STRATA_OK && first < r->count;) {
+        size_t end = r->count;
+        code = scan_level(s, first, all, &guesses);
+        first = end;
+    }
+    if (guesses.count > 0 && s->files->preview == NULL)
+        tell_of_guesses(s, &guesses);
+
+    bool has_changed = false;
+    if (code == STRATA_OK && count_ignore_files(r) > ignore_file_count)
+        code = st_ignore_rules_update(s, &has_changed);
+    return code == STRATA_OK && has_changed ? drop_ignored_refusals(s) : code;
+}
+
+/* --- naming what is skipped ------------------------------------------------------------------- */
+
+/* Whether a file or a rule within a skipped folder is tracked all the same. */
+static bool has_tracked_part(const struct st_file_list *r, const char *folder)
+{
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->scope != ST_SCOPE_NONE && !e->is_dropped &&
+            st_text_starts(st_str_of(e->path), folder))
+            return true;
+    return false;
+}
+
+static bool is_read_by_rule(const struct st_file_list *r, const char *folder)
+{
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind == ST_ENTRY_RULE && is_scanned(e) && strcmp(st_folder_of(e).text, folder) == 0)
+            return true;
+    return false;
+}
+
+/* A folder with a tracked part is not skipped as a whole. So the names in it are visited instead. */
+static int visit_skipped(strata *s, struct st_path_candidates *found, st_track_remark_visit *visit,
+                         void *arg)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates inner = {0};
+    const struct st_file_list *r = &s->files->registry;
+    int code = st_path_candidates_judge(s, found);
+    for (size_t i = 0; code == STRATA_OK && i < found->count; i++) {
+        const struct st_path_candidate *c = &found->list[i];
+        if (c->skipped == NULL || strcmp(c->path, ".git/") == 0 || strcmp(c->path, ".strata/") == 0)
+            continue;
+
+        if (!st_path_is_directory(c->path) || !has_tracked_part(r, c->path))
+            visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, c->path, c->skipped, NULL});
+        else if (!is_read_by_rule(r, c->path))
+            (void)read_names(s, c->path, c->source, &inner);
+    }
+    return code == STRATA_OK && inner.count > 0 ? visit_skipped(s, &inner, visit, arg) : code;
+}
+
+int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (is_scanned(&r->list[i]))
+            (void)read_folder(s, i, &found); /* the scan has made a failure a pending item */
+    return visit_skipped(s, &found, visit, arg);
+}
+
+int st_folders_list_new(strata *s, struct st_buf *out)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (st_folder_changed(s, &r->list[i]))
+            (void)read_folder(s, i, &found);
+
+    int code = st_path_candidates_judge(s, &found);
+    for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
+        const struct st_path_candidate *c = &found.list[i];
+        struct st_str path = st_str_of(c->path);
+        bool is_shareable = path.n <= ST_FILE_PATH_MAX && st_name_check(path) == ST_OK;
+        if (c->scope != ST_SCOPE_NONE && is_shareable)
+            st_buf_add(out, path.p, path.n + 1);
+    }
+    return code;
+}
+
+int st_folders_each_misnamed(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (is_scanned(&r->list[i]) && r->list[i].problem == ST_PROBLEM_FOLDER)
+            (void)read_folder(s, i, &found);
+
+    int code = st_path_candidates_judge(s, &found);
+    for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
+        const struct st_path_candidate *c = &found.list[i];
+        bool is_long = strlen(c->path) > ST_FILE_PATH_MAX;
+        const char *reason = is_long ? "the path is too long" : "the name cannot be shared";
+        if (c->scope != ST_SCOPE_NONE && (is_long || st_name_check(st_str_of(c->path)) != ST_OK))
+            visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, c->path, reason, NULL});
+    }
+    return code;
+}
+
+/* Only then do the other replicas know the folder's name. */
+static bool has_paused_file(strata *s, const char *folder)
+{
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind == ST_ENTRY_FILE && e->content != 0 && !e->is_dropped &&
+            st_path_is_within(e->path, folder) && st_entry_is_paused(s, e))
+            return true;
+    return false;
+}
+
+void st_folders_each_paused(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool has_signs =
+            e->kind == ST_ENTRY_FOLDER && !e->is_dropped && (e->signs & ST_NESTED_SIGNS) != 0;
+        const char *reason = has_signs ? st_nested_reason(s, e->path) : NULL;
+        if (reason != NULL && has_paused_file(s, e->path))
+            visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, e->path, reason, NULL});
+    }
+}

@@ -1,0 +1,25 @@
+/* scan.h - see scan.c. */
+#ifndef ST_SCAN_H
+#define ST_SCAN_H
+
+#include "api/files/list/worktree.h"
+
+/* Appends the paths of the new files and folders that the next update will find, each with a NUL. May run Git. */
+int st_folders_list_new(strata *s, struct st_buf *out);
+
+/* Whether names may have come into the directory of a rule or folder since its last scan. */
+bool st_folder_changed(strata *s, const struct st_file_entry *e);
+/* Follows changes of the ignore rules. Call it before new names are judged. */
+int st_folders_follow_ignore_rules(strata *s);
+/* Adds the new files and folders of those that have changed, or of all. */
+int st_folders_scan(strata *s, bool all);
+/* Visits the names on disk that the rules skip. */
+int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg);
+/* Visits the names that a rule takes, but that no record can have. They are not escaped. */
+int st_folders_each_misnamed(strata *s, st_track_remark_visit *visit, void *arg);
+/* Visits the folders whose files are paused. */
+void st_folders_each_paused(strata *s, st_track_remark_visit *visit, void *arg);
+/* The next update reads this DIR/ and all below it again, and looks for files in all records. */
+void st_folders_look_again(strata *s, const char *directory);
+
+#endif

@@ -1,0 +1,85 @@
+/* doubted.c - lists the lines that a save removes, although its writer may not have seen them. */
+#include "api/files/saves/doubted.h"
+
+#include "api/files/decision/corrections.h"
+#include "api/files/list/entry_state.h"
+
+#include <stdlib.h>
+
+/* Enough of a line to recognise it. Bytes. */
+#define QUOTE_SIZE_MAX 80
+
+struct lost_lines {
+    size_t count;
+    struct st_str first;
+    const struct st_run *run; /* of the first */
+};
+
+/* False: out of memory. */
+static bool collect_added(const struct st_file_ops *ops, struct st_added_lines *out)
+{
+    for (size_t i = 0; i < ops->count; i++) {
+        const struct st_op *op = &ops->list[i].op;
+        for (struct st_str rest = op->value; op->kind == ST_OP_EDIT && rest.n > 0;) {
+            if (!st_grow(&out->list, &out->cap, out->count + 1, sizeof *out->list))
+                return false;
+            out->list[out->count++] = (struct st_added_line){.text = st_take_until(&rest, '\n')};
+        }
+    }
+    return true;
+}
+
+static void list_cuts(const struct st_new_save *save, struct st_op *op,
+                      struct st_added_lines *added, struct lost_lines *lost)
+{
+    enum st_format format = st_format_of(save->t->entity);
+    struct st_lines_id lines;
+    for (struct st_str cuts = op->cuts; cuts.n > 0 && st_lines_take(&cuts, &lines);) {
+        const struct st_run *r = st_document_run(&save->base, lines.run);
+        const struct st_unseen_run *unseen = st_guess_find(&save->order->guess, lines.run);
+        if (r == NULL || unseen == NULL || unseen->is_kept)
+            continue;
+
+        op->dot = r->id.dot;
+        for (uint32_t k = lines.first; k <= lines.last; k++) {
+            if (!st_line_is_lost(format, st_run_line(r, k), added))
+                continue;
+            if (lost->count == 0)
+                *lost = (struct lost_lines){.first = st_run_line(r, k), .run = r};
+            lost->count++;
+        }
+    }
+}
+
+static void report(struct st_tracked *t, const struct lost_lines *lost)
+{
+    char writer[ST_AGENT_SIZE_MAX + 1];
+    struct st_str agent = lost->run->agent.n > 0 ? lost->run->agent : ST_STR("another agent");
+    if (st_file_presumed_writer(t->s, t->e->path, lost->run->time.ms, writer))
+        agent = st_str_of(writer);
+
+    struct st_str line = st_text_cut(lost->first, QUOTE_SIZE_MAX);
+    st_lib_notice(t->s,
+                  "%s: %zu %s that %.*s added %s removed: \"%.*s\"; see: strata pending --unseen",
+                  t->e->path, lost->count, lost->count == 1 ? "line" : "lines", (int)agent.n,
+                  agent.p, lost->count == 1 ? "was" : "were", (int)line.n, line.p);
+}
+
+void st_new_save_list_doubted(struct st_new_save *save)
+{
+    struct st_tracked *t = save->t;
+    if (save->order->guess.count == 0)
+        return;
+
+    struct st_added_lines added = {.may_be_rivals = save->order->asks == ST_ASKS_IF_ENTRY_IS_LOST};
+    struct lost_lines lost = {0};
+    t->failed |= !collect_added(&t->ops, &added);
+    for (size_t i = 0; i < t->ops.count; i++)
+        list_cuts(save, &t->ops.list[i].op, &added, &lost);
+    free(added.list);
+
+    if (lost.count > 0)
+        report(t, &lost);
+    if (lost.count > 0 && save->order->asks == ST_ASKS_IF_ENTRY_IS_LOST)
+        st_entry_note_guess(t->s, t->e);
+}

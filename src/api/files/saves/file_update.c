@@ -1,0 +1,367 @@
+/*
+ * file_update.c - brings tracked files up to date, in three steps.
+ *
+ * It observes all files, lets decision.c decide, and carries out each order. A file may change
+ * after it was observed. Then replacing it displaces the new text, which takes the same three steps.
+ */
+#include "api/files/saves/file_update.h"
+
+#include "api/files/disk/replacing.h"
+#include "api/files/list/entry_state.h"
+#include "api/files/recording/content.h"
+#include "api/files/recording/presence_write.h"
+#include "api/files/recording/unseen.h"
+#include "api/files/rules/screen.h"
+#include "api/files/saves/drafts.h"
+#include "api/files/saves/observe.h"
+#include "api/files/saves/orders.h"
+#include "api/files/saves/resending.h"
+#include "api/files/saves/showing.h"
+#include "api/files/versions/presence.h"
+#include "base/os/trace.h"
+
+#include <stdlib.h>
+
+/* --- deciding --------------------------------------------------------------------------------- */
+
+static void trace_order(const struct st_file_facts *f, const struct st_file_order *order)
+{
+    if (!st_trace_is_on())
+        return;
+    ST_AUTO(st_buf_release) struct st_buf words = st_buf_new();
+    st_file_order_describe(order, &words);
+    ST_TRACE("files: %s: %.*s", f->path, (int)words.n, words.p);
+}
+
+/* `orders` is all zero. Release them in any case. */
+static int decide(strata *s, struct st_file_facts *files, size_t count,
+                  struct st_file_order *orders)
+{
+    struct st_update_facts update;
+    struct st_directory_facts *directories;
+    int code = st_update_observe(s, files, count, &update, &directories);
+    if (code == STRATA_OK && !st_update_decide(&update, orders))
+        code = st_lib_no_memory(s);
+    for (size_t i = 0; code == STRATA_OK && i < count; i++)
+        trace_order(&files[i], &orders[i]);
+    free(directories);
+    return code;
+}
+
+/* --- one file --------------------------------------------------------------------------------- */
+
+int st_tracked_update(struct st_tracked *t, enum st_file_request request)
+{
+    ST_AUTO(st_observation_release) struct st_observation seen = {0};
+    ST_AUTO(st_file_order_release) struct st_file_order order = {0};
+    struct st_file_facts facts;
+    t->writer = (struct st_file_writer){0};
+    t->author = t->s->files->agent;
+    int code = st_tracked_observe(t, request, &seen, &facts);
+    if (code == STRATA_OK)
+        code = decide(t->s, &facts, 1, &order);
+    if (code == STRATA_OK)
+        return st_step_carry_out((struct st_step){t, &seen, &facts, &order});
+
+    st_tracked_note_outcome(t, code);
+    return code;
+}
+
+/* The next update then finds the text as an edit of what the file showed before, and refuses it there. */
+static int give_back(struct st_tracked *t, struct st_str refused)
+{
+    ST_AUTO(st_buf_release) struct st_buf now = st_buf_new(), displaced = st_buf_new();
+    strata_error refusal = t->s->error;
+    uint64_t content = t->e->content;
+    int code = st_files_read(t->s, t->path, &now, NULL);
+    if (code == STRATA_NOT_FOUND || (code == STRATA_OK && st_checksum(now.p, now.n) == content)) {
+        code = st_files_replace(t->s, t->e, t->path, refused, st_buf_str(&now), &displaced);
+        t->e->content = content;
+        t->e->arrival.seal_s = 0;
+        t->e->looked_ns = 0;
+    } else {
+        code = st_files_put_aside(t->s, t->e->path, refused, "a save could not be recorded");
+        if (code == STRATA_OK)
+            st_files_displaced_done(t->s, t->path);
+    }
+
+    if (code != STRATA_OK) {
+        t->refusal = ST_REFUSAL_NONE;
+        return code;
+    }
+    t->s->error = refusal;
+    return refusal.code;
+}
+
+int st_tracked_record_displaced(struct st_tracked *t, struct st_str file)
+{
+    ST_AUTO(st_observation_release) struct st_observation seen = {0};
+    ST_AUTO(st_file_order_release) struct st_file_order order = {0};
+    struct st_file_facts facts;
+    if (st_tracked_screen(t, file) != STRATA_OK)
+        return give_back(t, file);
+
+    int code = st_tracked_observe_displaced(t, file, &seen, &facts);
+    if (code == STRATA_OK)
+        code = decide(t->s, &facts, 1, &order);
+    return code == STRATA_OK ? st_step_record((struct st_step){t, &seen, &facts, &order}) : code;
+}
+
+void st_tracked_record_committed(struct st_tracked *t, struct st_str file)
+{
+    ST_AUTO(st_observation_release) struct st_observation seen = {0};
+    ST_AUTO(st_file_order_release) struct st_file_order order = {0};
+    struct st_file_facts facts;
+    if (st_tracked_observe(t, ST_REQUEST_NONE, &seen, &facts) != STRATA_OK ||
+        !st_str_equal(st_buf_str(&seen.file), file) || !facts.git.has_written ||
+        decide(t->s, &facts, 1, &order) != STRATA_OK || order.action != ST_ACTION_RECORD)
+        return;
+    if (st_tracked_read(t) == STRATA_OK)
+        (void)st_step_record((struct st_step){t, &seen, &facts, &order});
+}
+
+/* Whether the file needs no decision. Then no line is read. */
+static int check_quickly(struct st_tracked *t, unsigned why, bool *is_done)
+{
+    struct st_file_entry *e = t->e;
+    *is_done = why == ST_VIEW_STALE && st_entry_hold(e) == ST_PROBLEM_HELD &&
+               e->scope != ST_SCOPE_DIRECTORY;
+    bool shows_nothing = e->base[0] == '\0';
+    if (*is_done || shows_nothing)
+        return STRATA_OK;
+
+    int code = st_tracked_look(t);
+    bool is_plain = e->problem == ST_PROBLEM_NONE && e->unfinished_ms == 0 &&
+                    !t->presence.is_wanted && st_tracked_shared_problem(t) == ST_PROBLEM_NONE;
+    if (code != STRATA_OK || (why & ST_VIEW_FORCE) != 0 || !is_plain || !st_tracked_is_current(t))
+        return code;
+
+    /* Most new records concern something else. And a file that was just written counts as dirty,
+     * because its times prove nothing. Usually its content is unchanged. */
+    *is_done = why == ST_VIEW_STALE ||
+               (st_files_path(t->s, e->path, t->path) == STRATA_OK && st_tracked_is_as_left(t));
+    *is_done = *is_done && st_tracked_mode_is_current(t, why != ST_VIEW_STALE);
+    bool has_read = *is_done && why != ST_VIEW_STALE;
+    if (has_read && t->stamp.ctime_ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL))
+        st_files_looked(t->s, e, &t->stamp, st_buf_str(&t->file));
+    return STRATA_OK;
+}
+
+static enum st_file_request request_of(unsigned why)
+{
+    return (why & ST_VIEW_FORCE) != 0 ? ST_REQUEST_RESTORE : ST_REQUEST_NONE;
+}
+
+int st_document_update(strata *s, struct st_file_entry *e, unsigned why)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_update(s, e);
+    bool is_done;
+    int code = check_quickly(&t, why, &is_done);
+    return code == STRATA_OK && !is_done ? st_tracked_update(&t, request_of(why)) : code;
+}
+
+int st_document_take(strata *s, struct st_file_entry *e)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    bool was_pending = e->problem == ST_PROBLEM_UNREADABLE;
+    int code = st_tracked_update(&t, ST_REQUEST_TAKE);
+    if (code == STRATA_OK && was_pending && t.merge.lacks_saves)
+        code = st_tracked_give_up_unreadable(&t);
+    return code;
+}
+
+int st_document_absorb(strata *s, struct st_file_entry *e, struct st_str unseen, struct st_str now)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    st_buf_add_str(&t.file, now);
+    int code = st_files_path(s, e->path, t.path);
+    if (code == STRATA_OK)
+        code = st_tracked_read(&t);
+    if (code == STRATA_OK)
+        code = st_tracked_record_displaced(&t, unseen);
+    if (t.refusal != ST_REFUSAL_NONE)
+        return STRATA_OK;
+    if (code == STRATA_OK && t.now.edits > 0)
+        code = st_tracked_write_file(&t, false);
+    return code == STRATA_OK ? st_files_flush(s) : code;
+}
+
+/* --- many files ------------------------------------------------------------------------------- */
+
+struct file_batch {
+    const struct st_documents_update *call;
+    struct st_file_entry **entries;
+    struct st_observation *seen;
+    struct st_file_facts *facts;
+    struct st_file_order *orders;
+    struct st_tracked **unfinished; /* NULL, or between the halves of its step */
+    size_t count;
+};
+
+static void file_batch_release(struct file_batch *batch)
+{
+    for (size_t i = 0; i < batch->count; i++) {
+        st_observation_release(&batch->seen[i]);
+        st_file_order_release(&batch->orders[i]);
+    }
+    free(batch->entries);
+    free(batch->seen);
+    free(batch->facts);
+    free(batch->orders);
+    free(batch->unfinished);
+}
+
+/* `track` and `doctor` name a file that is left out, so no other command has to. */
+static void report(const struct file_batch *batch, const struct st_file_entry *e, int code)
+{
+    bool is_quiet = e->problem == ST_PROBLEM_LEFT_OUT && !st_files_is_temporary(code);
+    batch->call->report(batch->call->arg, e->path, is_quiet ? STRATA_OK : code);
+}
+
+static int observe_next(strata *s, struct file_batch *batch, const struct st_document_job *job)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_update(s, job->e);
+    struct st_observation *seen = &batch->seen[batch->count];
+    bool is_done;
+    int code = check_quickly(&t, job->why, &is_done);
+    if (code != STRATA_OK || is_done)
+        return code;
+
+    code = st_tracked_observe(&t, request_of(job->why), seen, &batch->facts[batch->count]);
+    if (code == STRATA_OK) {
+        batch->entries[batch->count++] = job->e;
+        return STRATA_OK;
+    }
+    st_tracked_note_outcome(&t, code);
+    st_observation_release(seen);
+    *seen = (struct st_observation){0};
+    return code;
+}
+
+static struct st_step step_of(const struct file_batch *batch, size_t i)
+{
+    return (struct st_step){batch->unfinished[i], &batch->seen[i], &batch->facts[i],
+                            &batch->orders[i]};
+}
+
+static void finish_step(const struct file_batch *batch, size_t i, int code)
+{
+    code = st_step_finish(step_of(batch, i), code);
+    bool is_tried_again = st_files_drafts_are_declined(batch->unfinished[i]->s);
+    report(batch, batch->entries[i], is_tried_again ? STRATA_OK : code);
+    st_tracked_end(batch->unfinished[i]);
+    free(batch->unfinished[i]);
+    batch->unfinished[i] = NULL;
+}
+
+/* A file with drafts stays unfinished, so that one push takes them all. */
+static void carry_out_all(strata *s, const struct file_batch *batch, bool deletions)
+{
+    for (size_t i = 0; i < batch->count; i++) {
+        if ((batch->orders[i].action == ST_ACTION_DELETE) != deletions)
+            continue;
+        struct st_tracked *t = batch->unfinished[i] = malloc(sizeof *t);
+        if (t == NULL) {
+            report(batch, batch->entries[i], st_lib_no_memory(s));
+            continue;
+        }
+
+        *t = st_tracked_begin_update(s, batch->entries[i]);
+        int code = st_step_begin(step_of(batch, i));
+        if (code != STRATA_OK || t->last_draft == 0)
+            finish_step(batch, i, code);
+    }
+}
+
+/* One notice for each directory and reason. */
+static void report_questions(strata *s, const struct file_batch *batch)
+{
+    struct st_file_order *orders = batch->orders;
+    for (size_t i = 0; i < batch->count; i++) {
+        const char *directory = orders[i].directory;
+        size_t count = 0;
+        for (size_t k = i; directory != NULL && k < batch->count; k++) {
+            bool is_alike =
+                orders[k].directory == directory && orders[k].reason == orders[i].reason;
+            count += is_alike;
+            if (is_alike)
+                orders[k].directory = NULL;
+        }
+        if (count > 0)
+            st_lib_notice(s,
+                          "%zu %s missing from %s, and %s; nothing is deleted on other replicas "
+                          "until you decide: strata pending",
+                          count, count == 1 ? "file is" : "files are", directory, orders[i].reason);
+    }
+}
+
+static int update_batch(strata *s, struct file_batch *batch)
+{
+    const struct st_documents_update *call = batch->call;
+    for (const struct st_document_job *job = call->jobs; job < call->jobs + call->count; job++)
+        report(batch, job->e, observe_next(s, batch, job));
+
+    int code = decide(s, batch->facts, batch->count, batch->orders);
+    if (code != STRATA_OK)
+        return code;
+
+    /* If the process dies in between, a renamed file has both names, and not neither. */
+    s->files->defers_index = batch->count > 1;
+    carry_out_all(s, batch, false);
+    carry_out_all(s, batch, true);
+    for (size_t i = 0; i < batch->count; i++)
+        if (batch->unfinished[i] != NULL)
+            finish_step(batch, i, STRATA_OK);
+    if (s->files->defers_index && s->files->recorded && s->index != NULL)
+        (void)st_index_catch_up(s->index, 0); /* or else the next commit of any process does it */
+    s->files->defers_index = false;
+    report_questions(s, batch);
+    return STRATA_OK;
+}
+
+static int update_once(strata *s, const struct st_documents_update *call)
+{
+    struct file_batch batch = {.call = call,
+                               .entries = calloc(call->count, sizeof(struct st_file_entry *)),
+                               .seen = calloc(call->count, sizeof *batch.seen),
+                               .facts = calloc(call->count, sizeof *batch.facts),
+                               .orders = calloc(call->count, sizeof *batch.orders),
+                               .unfinished = calloc(call->count, sizeof(struct st_tracked *))};
+    bool has_memory = batch.entries != NULL && batch.seen != NULL && batch.facts != NULL &&
+                      batch.orders != NULL && batch.unfinished != NULL;
+    int code = has_memory ? update_batch(s, &batch) : st_lib_no_memory(s);
+    file_batch_release(&batch);
+    return code;
+}
+
+/* A host declines a job's push as a whole, although it may object to only one file. So each then goes alone. */
+int st_documents_update(strata *s, const struct st_documents_update *call)
+{
+    int code = call->count > 0 ? update_once(s, call) : STRATA_OK;
+    if (code != STRATA_OK || call->count == 0 || !st_files_drafts_are_declined(s))
+        return code;
+
+    st_files_stop_drafting(s);
+    return update_once(s, call);
+}
+
+int st_document_put_aside(strata *s, struct st_file_entry *e, struct st_str text, const char *why)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    int code = st_files_put_aside(s, e->path, text, why);
+    if (code == STRATA_OK)
+        code = st_tracked_read(&t);
+    if (code != STRATA_OK)
+        return code;
+    return st_tracked_record_saved(&t, st_tracked_screen(&t, text) == STRATA_OK ? text : ST_STR(""),
+                                   why);
+}
+
+int st_document_delete(strata *s, struct st_file_entry *e)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    int code = st_tracked_read(&t);
+    if (code == STRATA_OK)
+        code = st_tracked_delete(&t);
+    return code == STRATA_OK ? st_tracked_update(&t, ST_REQUEST_RESTORE) : code;
+}

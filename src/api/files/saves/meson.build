@@ -1,0 +1,16 @@
+library_sources += files(
+  'doubted.c',
+  'drafts.c',
+  'edits.c',
+  'file_update.c',
+  'held_moves.c',
+  'join.c',
+  'line_append.c',
+  'new_save.c',
+  'observe.c',
+  'open_files.c',
+  'orders.c',
+  'possible_copies.c',
+  'resending.c',
+  'showing.c',
+)

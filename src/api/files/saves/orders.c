@@ -1,0 +1,420 @@
+/* orders.c - carries out the order for one tracked file (decision.h). */
+#include "api/files/saves/orders.h"
+
+#include "api/files/clients/own_memory.h"
+#include "api/files/disk/replacing.h"
+#include "api/files/list/entry_state.h"
+#include "api/files/recording/content.h"
+#include "api/files/recording/emptied_folders.h"
+#include "api/files/recording/gate.h"
+#include "api/files/recording/older_repairs.h"
+#include "api/files/recording/presence_notes.h"
+#include "api/files/recording/presence_write.h"
+#include "api/files/recording/unseen.h"
+#include "api/files/recording/writers.h"
+#include "api/files/rules/screen.h"
+#include "api/files/saves/drafts.h"
+#include "api/files/saves/edits.h"
+#include "api/files/saves/file_update.h"
+#include "api/files/saves/join.h"
+#include "api/files/saves/possible_copies.h"
+#include "api/files/saves/resending.h"
+#include "api/files/saves/showing.h"
+#include "api/files/versions/presence.h"
+#include "api/files/versions/save_texts.h"
+
+#include <stdio.h>
+
+static void note_writer(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    const struct st_file_mark *mark = step.order->writer;
+    if (t->writer.content != 0)
+        return;
+
+    t->writer = (struct st_file_writer){.content = step.facts->content, .replaced = t->e->content};
+    t->writer.checksum = st_text_checksum(step.facts->text);
+    if (mark == NULL)
+        return;
+    snprintf(t->writer.agent, sizeof t->writer.agent, "%s", mark->agent);
+    t->writer.is_announced = st_file_mark_is_of_call(mark);
+    t->author = t->writer.agent;
+}
+
+int st_step_record(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    const struct st_file_order *order = step.order;
+    bool is_first_text = t->now.edits == 0 && st_tracked_is_adopted(t);
+    note_writer(step);
+    t->is_from_git = order->base.is_merged;
+
+    bool is_typed_here = !t->is_from_git && !t->s->files->is_adopting;
+    if (order->writer == NULL && is_typed_here)
+        st_tracked_presume_writer(t, step.facts->time_ms);
+
+    ST_AUTO(st_buf_release) struct st_buf formed = st_buf_new();
+    struct st_str stored = step.facts->text;
+    if (step.facts->form != 0) {
+        st_form_put_on(stored, step.facts->form, &formed);
+        stored = st_buf_str(&formed);
+    }
+
+    int code = formed.failed ? st_lib_no_memory(t->s)
+                             : st_tracked_store_bytes(t, st_buf_str(&step.seen->file));
+    if (code == STRATA_OK)
+        code = st_tracked_record_order(t, stored, order, &step.seen->shown_lines);
+    if (code != STRATA_OK)
+        return code;
+
+    t->e->arrival.seal_s = 0;
+    if (order->asks == ST_ASKS_ALWAYS)
+        st_entry_note_guess(t->s, t->e);
+    if (is_first_text)
+        t->e->adopted_edits = t->now.edits;
+    if (step.facts->hold == ST_PROBLEM_HELD && !order->base.is_known)
+        st_lib_notice(t->s,
+                      "%s was edited from another commit's version: its new lines are now shared, "
+                      "and the lines that it lacked are restored",
+                      t->e->path);
+    return STRATA_OK;
+}
+
+static void report_hold(struct st_step step)
+{
+    const char *path = step.t->e->path;
+    if (step.facts->git.is_unmerged)
+        st_lib_notice(
+            step.t->s,
+            "%s has an unresolved merge conflict: resolve it, then Strata records the result",
+            path);
+    else if (!st_tracked_caller_may_track(step.t))
+        return;
+    else if (step.order->problem != ST_PROBLEM_HELD)
+        st_lib_notice(step.t->s, "%s is not shared, because %s; see: strata pending", path,
+                      step.order->reason);
+    else
+        st_lib_notice(step.t->s,
+                      "%s has %s, written by Git: the file stays unchanged, and no shared line is "
+                      "removed; `strata track %s` writes the shared text, `strata track --take %s` "
+                      "shares this one instead",
+                      path,
+                      step.order->base.is_known ? "an older text" : "a text of another commit",
+                      path, path);
+}
+
+static int hold(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    const struct st_file_order *order = step.order;
+    report_hold(step);
+    t->e->held = true;
+    t->e->base = "";
+
+    /* Git moves a file that is tracked by name all the time, so a notice is enough there. */
+    bool is_pending = order->problem != ST_PROBLEM_HELD || t->e->scope != ST_SCOPE_LOCAL;
+    st_entry_set_problem(t->s, t->e, is_pending ? order->problem : ST_PROBLEM_NONE,
+                         order->problem != ST_PROBLEM_HELD ? order->reason : "");
+
+    struct st_shown shown = {.edits = order->base.edits, .form = order->base.form, .at = t->now.at};
+    return order->base.is_known ? st_tracked_shows(t, &shown, NULL) : STRATA_OK;
+}
+
+/* No commit and no record has such a text. */
+static int keep_held_text(struct st_step step)
+{
+    enum st_file_problem problem = step.order->problem;
+    bool is_unknown_backup = problem == ST_PROBLEM_OLD_TEXT && step.facts->earlier_edits == 0;
+    if (problem != ST_PROBLEM_MARKERS && problem != ST_PROBLEM_REWRITTEN && !is_unknown_backup)
+        return STRATA_OK;
+    return st_files_put_aside(step.t->s, step.t->e->path, st_buf_str(&step.seen->file),
+                              "it gets the shared text");
+}
+
+static int act_on_text(struct st_step step)
+{
+    const struct st_file_order *order = step.order;
+    struct st_str file = st_buf_str(&step.seen->file);
+    if (order->action == ST_ACTION_RECORD || order->action == ST_ACTION_CREATE)
+        return st_step_record(step);
+    if (order->action == ST_ACTION_HOLD)
+        return hold(step);
+
+    int code = order->doubt != NULL ? st_tracked_list_saved(step.t, file, order->doubt) : STRATA_OK;
+    if (order->asks == ST_ASKS_ALWAYS)
+        st_entry_note_guess(step.t->s, step.t->e);
+    if (order->action == ST_ACTION_LEAVE && step.facts->request == ST_REQUEST_RESTORE)
+        st_lib_notice(step.t->s, "%s stays on hold, because no other text of it is shared",
+                      step.t->e->path);
+    if (code != STRATA_OK || order->action == ST_ACTION_LEAVE)
+        return code;
+    if (order->action == ST_ACTION_SHOW)
+        return keep_held_text(step);
+
+    code = st_tracked_store_bytes(step.t, file);
+    return code == STRATA_OK ? st_join_record(step.t, step.seen, step.facts, order) : code;
+}
+
+static int update_present(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    enum st_file_action action = step.order->action;
+    int code = st_older_merge_record(t);
+    if (code == STRATA_OK)
+        code = st_tracked_resend(t, st_buf_str(&step.seen->file));
+    if (code == STRATA_OK)
+        code = st_tracked_list_possible_copy(t);
+    if (code == STRATA_OK && action == ST_ACTION_RECORD)
+        code = st_tracked_settle_joins(t);
+    if (code != STRATA_OK)
+        return code;
+
+    if (step.facts->join.has_company)
+        t->e->adopted_edits = 0;
+    if (!st_tracked_was_created(t) && t->e->scope == ST_SCOPE_LOCAL && action != ST_ACTION_HOLD)
+        return STRATA_OK;
+
+    st_buf_release(&t->file);
+    t->file = step.seen->file;
+    step.seen->file = st_buf_new();
+    st_files_looked(t->s, t->e, &t->stamp, st_buf_str(&t->file));
+    t->e->looked_ns = step.seen->read_ns;
+    return action == ST_ACTION_HOLD || action == ST_ACTION_LEAVE ? STRATA_OK
+                                                                 : st_tracked_show(t, false);
+}
+
+/* A checkout or a clean-up may have removed it. A tracked directory is judged by a full update only. */
+static void leave_missing(struct st_step step)
+{
+    struct st_file_entry *e = step.t->e;
+    if (e->scope == ST_SCOPE_DIRECTORY || step.facts->request == ST_REQUEST_RESTORE)
+        return;
+
+    if (e->content != 0 && st_tracked_caller_may_track(step.t))
+        st_lib_notice(step.t->s,
+                      "%s is gone; its text is kept, and `strata track %s` writes it again",
+                      e->path, e->path);
+    e->content = 0;
+    st_files_changed(step.t->s, e);
+}
+
+static int update_missing(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    st_buf_reset(&t->file);
+    switch (step.order->action) {
+    case ST_ACTION_SHOW:
+        return st_tracked_show(t, true);
+    case ST_ACTION_DELETE:
+        return st_tracked_update(t, ST_REQUEST_RESTORE);
+    case ST_ACTION_FORGET:
+        st_tracked_remove_folders(t, t->presence.folders_gone_ms);
+        st_tracked_forget(t);
+        return STRATA_OK;
+    case ST_ACTION_ASK:
+        t->e->content = 0;
+        t->e->looked_ns = 0;
+        st_entry_set_problem(t->s, t->e, ST_PROBLEM_VANISHED, step.order->reason);
+        return STRATA_OK;
+    default:
+        leave_missing(step);
+        return STRATA_OK;
+    }
+}
+
+static enum st_file_problem problem_of(struct st_tracked *t)
+{
+    const struct st_file_entry *e = t->e;
+    struct st_shown shown;
+    if (e->content == 0 && e->scope == ST_SCOPE_DIRECTORY)
+        return ST_PROBLEM_VANISHED;
+    if (e->content == 0) {
+        bool has_unshown_edits =
+            !e->held && st_tracked_base(t, &shown) && shown.edits < t->now.edits;
+        return has_unshown_edits ? ST_PROBLEM_MISSING : ST_PROBLEM_NONE;
+    }
+    if (e->held)
+        return e->scope != ST_SCOPE_LOCAL || st_entry_hold(e) != ST_PROBLEM_HELD ? st_entry_hold(e)
+                                                                                 : ST_PROBLEM_NONE;
+    return st_tracked_shared_problem(t);
+}
+
+/* A whole folder often has files that are not meant to be shared, such as a large video. */
+static enum st_file_problem problem_of_failure(const struct st_tracked *t)
+{
+    if (t->refusal == ST_REFUSAL_NONE || t->refusal == ST_REFUSAL_LINK)
+        return ST_PROBLEM_UNSHARED;
+    if (t->refusal == ST_REFUSAL_SECRET)
+        return ST_PROBLEM_SECRET;
+    if (st_refusal_is_of_memory(t->refusal) || t->refusal == ST_REFUSAL_NESTED)
+        return ST_PROBLEM_LEFT_OUT;
+
+    bool is_only_elsewhere = t->stamp.inode == 0;
+    bool is_only_here = t->e->is_whole && t->e->content == 0;
+    return is_only_elsewhere || is_only_here ? ST_PROBLEM_LEFT_OUT : ST_PROBLEM_UNSHARED;
+}
+
+void st_tracked_note_outcome(struct st_tracked *t, int code)
+{
+    struct st_file_entry *e = t->e;
+    enum st_file_refusal refusal = code != STRATA_OK ? t->refusal : ST_REFUSAL_NONE;
+    t->s->files->left_out_may_differ |= refusal != e->refusal;
+    e->is_new |= code == STRATA_OK && e->refusal != ST_REFUSAL_NONE; /* Git may not have it yet */
+    e->refusal = refusal;
+    if (code == STRATA_OK) {
+        enum st_file_problem problem = problem_of(t);
+        st_entry_set_problem(t->s, e, problem, problem == e->problem ? e->reason : "");
+        return;
+    }
+
+    /* A refused text needs no second look until it changes. After any other failure, each update
+     * tries again. */
+    e->stamp =
+        refusal != ST_REFUSAL_NONE ? t->stamp : (struct st_file_stamp){.size = e->stamp.size};
+    e->unfinished_ms = 0;
+    bool is_of_text = refusal != ST_REFUSAL_NONE && refusal != ST_REFUSAL_NESTED;
+    bool waits_for_change =
+        st_refusal_is_of_memory(refusal) || (is_of_text && e->scope != ST_SCOPE_LOCAL);
+    e->looked_ns = waits_for_change ? st_clock_ns(ST_CLOCK_WALL) : 0;
+    st_files_changed(t->s, e);
+    st_entry_set_problem(t->s, e, problem_of_failure(t), t->s->error.message);
+}
+
+/* The operator may replace a binary text, and a deletion needs none. */
+static int screen_shared(struct st_step step, bool is_missing)
+{
+    bool needs_text =
+        is_missing ? step.order->action == ST_ACTION_SHOW : step.facts->request != ST_REQUEST_TAKE;
+    int code = needs_text ? st_tracked_screen_shared(step.t) : STRATA_OK;
+    if (code != STRATA_OK && is_missing)
+        step.t->e->content = 0;
+    return code;
+}
+
+static bool is_missing_on_disk(struct st_step step)
+{
+    return step.facts->disk == ST_DISK_MISSING || step.facts->disk == ST_DISK_VANISHED;
+}
+
+static int update_mode(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    const struct st_file_facts *f = step.facts;
+    enum st_file_action action = step.order->action;
+    if (t->e->held || (is_missing_on_disk(step) && action != ST_ACTION_SHOW))
+        return STRATA_OK;
+
+    if (action == ST_ACTION_CREATE)
+        return st_tracked_update_mode(t, ST_MODE_OF_NEW_FILE);
+    bool is_as_shown = f->disk == ST_DISK_UNCHANGED && f->hold == ST_PROBLEM_NONE;
+    bool is_of_writer = is_as_shown || action == ST_ACTION_RECORD;
+    return st_tracked_update_mode(t, is_of_writer ? ST_MODE_OF_WRITER : ST_MODE_OF_STRATA);
+}
+
+/* If the push fails, the entry must still show that the bit has changed. */
+static int draft_mode(struct st_step step)
+{
+    bool was_executable = step.t->e->is_executable;
+    int code = update_mode(step);
+    step.t->e->is_executable = was_executable;
+    return code;
+}
+
+static int record_present(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    int code = step.facts->join.recorded_edits > 0 ? st_join_withdraw(t, step.seen) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+
+    /* An offer is two edits, and the second needs the lines of the first. */
+    enum st_file_action action = step.order->action;
+    if (action == ST_ACTION_OFFER || action == ST_ACTION_PREVAIL || !st_files_draft_begin(t->s))
+        return act_on_text(step);
+
+    code = act_on_text(step);
+    if (code == STRATA_OK)
+        code = draft_mode(step);
+    t->last_draft = st_files_draft_end(t->s);
+    return code;
+}
+
+static int record_missing(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    int code = st_older_merge_record(t);
+    if (code != STRATA_OK)
+        return code;
+    if (step.order->action != ST_ACTION_DELETE)
+        return st_tracked_resend(t, ST_STR(""));
+
+    (void)st_files_draft_begin(t->s);
+    code = st_tracked_delete(t);
+    t->last_draft = st_files_draft_end(t->s);
+    return code;
+}
+
+/* Only the text after the push tells which edits the save has become. */
+static int push_drafts(struct st_tracked *t)
+{
+    bool is_first_text = t->now.edits == 0 && st_tracked_is_adopted(t);
+    int code = st_files_push_drafts(t->s, t->last_draft);
+    if (code == STRATA_OK)
+        code = st_tracked_read(t);
+    if (code != STRATA_OK)
+        return code;
+
+    if (is_first_text)
+        t->e->adopted_edits = t->now.edits;
+    if (t->writer.first_edit != 0 && t->writer.last_edit != t->now.edits)
+        t->writer.last_edit = t->writer.first_edit - 1;
+    return STRATA_OK;
+}
+
+int st_step_begin(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    t->stamp = step.seen->stamp;
+    t->last_draft = 0;
+    t->is_screened = step.facts->disk != ST_DISK_UNFINISHED; /* when the file was observed */
+    t->reads_recent &= !step.facts->join.is_joining;
+    int code = st_files_path(t->s, t->e->path, t->path);
+    if (code == STRATA_OK)
+        code = st_tracked_read(t);
+    if (step.facts->disk == ST_DISK_UNFINISHED)
+        return code;
+
+    bool is_missing = is_missing_on_disk(step);
+    if (code == STRATA_OK)
+        code = screen_shared(step, is_missing);
+    if (code == STRATA_OK)
+        code = is_missing ? record_missing(step) : record_present(step);
+    return code;
+}
+
+int st_step_finish(struct st_step step, int code)
+{
+    struct st_tracked *t = step.t;
+    if (step.facts->disk == ST_DISK_UNFINISHED)
+        return code;
+
+    int pushed = t->last_draft != 0 ? push_drafts(t) : STRATA_OK;
+    if (pushed != STRATA_OK)
+        code = pushed;
+    if (code == STRATA_OK)
+        code = is_missing_on_disk(step) ? update_missing(step) : update_present(step);
+    if (code == STRATA_OK)
+        code = update_mode(step);
+    t->is_screened = false;
+    st_tracked_note_outcome(t, code);
+
+    /* Not earlier: after a kill or a full disk, the next command reads the same edit again. */
+    if (code == STRATA_OK)
+        st_file_marks_advance(t);
+    return code;
+}
+
+int st_step_carry_out(struct st_step step)
+{
+    return st_step_finish(step, st_step_begin(step));
+}

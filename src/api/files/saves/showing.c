@@ -1,0 +1,164 @@
+/* showing.c - makes a tracked file show the shared text: replaces, creates or removes it. */
+#include "api/files/saves/showing.h"
+
+#include "api/files/disk/replacing.h"
+#include "api/files/recording/emptied_folders.h"
+#include "api/files/recording/gate.h"
+#include "api/files/saves/file_update.h"
+#include "api/files/saves/open_files.h"
+#include "api/files/versions/past_texts.h"
+#include "api/files/versions/presence.h"
+#include "engine/merge/code_fences.h"
+
+static int shows_now(struct st_tracked *t)
+{
+    struct st_line_place last = st_tracked_last(t);
+    bool has_lasting_name = last.side != ST_SIDE_START && !t->merge.is_full;
+    return st_tracked_shows(t, &t->now, has_lasting_name ? &last.line : NULL);
+}
+
+/* Whether Strata has merged the shared text: with the save of this update, or from those of other replicas. */
+static bool is_merged(struct st_tracked *t)
+{
+    return t->writer.content != 0 || t->merge.has_merged;
+}
+
+/* Edits that are each right can leave a code block open together; so can a merge in Git. */
+static void check_fences(struct st_tracked *t, struct st_str before, struct st_str after)
+{
+    size_t line = st_fence_unpaired(after);
+    if (line == 0)
+        return;
+
+    bool was_paired = before.n > 0 && st_fence_unpaired(before) == 0;
+    if (t->is_from_git || (was_paired && is_merged(t)))
+        st_lib_notice(t->s, "%s:%zu: a code block lacks a fence after a merge; check it",
+                      t->e->path, line);
+}
+
+static void note_arrival(struct st_tracked *t, uint64_t edits)
+{
+    struct st_last_arrival *last = &t->e->arrival;
+    last->time_ms = t->s->log.env->wall_ms(t->s->log.env->ctx);
+
+    /* The writer of a save that was just merged has its own text, which only its checksum names. */
+    bool follows_save = t->writer.content != 0;
+    if (follows_save || !last->follows_unread)
+        last->saved = t->writer.checksum;
+    if (last->edits == 0 || !(follows_save || last->follows_unread))
+        last->edits = edits;
+
+    ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
+    st_arrivals_extend(t->e->arrivals, edits, last->time_ms, &list);
+    const char *copy = st_arena_text(&t->s->files->registry.arena, st_buf_str(&list));
+    if (copy != NULL)
+        t->e->arrivals = copy;
+}
+
+static int replace_file(struct st_tracked *t, struct st_str text, struct st_buf *displaced)
+{
+    struct st_shown before;
+    bool is_known = st_tracked_base(t, &before);
+    st_files_busy(t->s);
+    int code = st_files_replace(t->s, t->e, t->path, text, st_buf_str(&t->file), displaced);
+    if (code == STRATA_OK || code == ST_CONFLICT)
+        note_arrival(t, is_known ? before.edits : 0);
+    return code;
+}
+
+/* Writes the text into the file, until no other process writes in between. */
+int st_tracked_write_file(struct st_tracked *t, bool missing)
+{
+    int code = STRATA_OK;
+    bool done = false, raced = false;
+    for (int i = 0; code == STRATA_OK && !done && i < ST_FILES_TRIES; i++) {
+        struct st_buf next = st_buf_new(), displaced = st_buf_new();
+        struct st_str had = st_buf_str(&t->file);
+        struct st_shown shown = t->now;
+        code = st_tracked_file_now(t, &next);
+        if (code == STRATA_OK && (missing || !st_str_equal(st_buf_str(&next), had)))
+            code = replace_file(t, st_buf_str(&next), &displaced);
+        if (code == STRATA_OK) {
+            check_fences(t, had, st_buf_str(&next));
+            code = shows_now(t);
+            done = true;
+        } else if (code == ST_CONFLICT) {
+            /* The displaced text is an edit of what the file showed before. */
+            code = st_tracked_record_displaced(t, st_buf_str(&displaced));
+            if (code == STRATA_OK)
+                code = st_tracked_shows(t, &shown, NULL);
+            missing = false;
+            raced = true;
+        }
+        st_buf_release(&displaced);
+        st_buf_release(&t->file);
+        t->file = next;
+    }
+    if (code == STRATA_OK && raced)
+        st_files_displaced_done(t->s, t->path);
+    return code;
+}
+
+static int remove_file(struct st_tracked *t)
+{
+    if (st_file_writers(t->path) == ST_WRITERS_SOME)
+        return st_lib_fail(t->s, ST_CONFLICT,
+                           "another replica has deleted this file, but a program here "
+                           "still has it open for writing");
+
+    ST_AUTO(st_buf_release) struct st_buf displaced = st_buf_new();
+    st_files_busy(t->s);
+    int code = st_files_take_away(t->s, t->e, t->path, st_buf_str(&t->file), &displaced);
+    if (code == STRATA_OK) {
+        t->s->files->result.written++;
+        st_tracked_remove_folders(t, UINT64_MAX);
+        st_tracked_forget(t);
+    }
+    if (code != ST_CONFLICT)
+        return code;
+
+    /* It was saved at the last moment, which is an edit that the deletion had not seen. */
+    code = st_tracked_record_displaced(t, st_buf_str(&displaced));
+    return code == STRATA_OK ? st_tracked_write_file(t, true) : code;
+}
+
+bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp;
+    return e->scope == ST_SCOPE_DIRECTORY &&
+           st_files_stamp(s, e->path, &stamp) == ST_TYPE_DIRECTORY;
+}
+
+static int create_file(struct st_tracked *t)
+{
+    if (st_entry_is_directory_now(t->s, t->e))
+        st_empty_folders_remove(t->path);
+    if (st_entry_is_directory_now(t->s, t->e))
+        return st_lib_fail(t->s, ST_INVALID,
+                           "a directory with the same name is in the way; move it aside");
+
+    int code = st_files_make_parents(t->s, t->e->path);
+    return code == STRATA_OK ? st_tracked_write_file(t, true) : code;
+}
+
+int st_tracked_show(struct st_tracked *t, bool is_missing)
+{
+    bool is_deleted = t->e->scope == ST_SCOPE_DIRECTORY && st_tracked_is_deleted(t);
+    t->e->held = false;
+    if (is_missing && is_deleted) {
+        st_tracked_forget(t);
+        return STRATA_OK;
+    }
+
+    /* A file that is tracked by name outlives a deletion elsewhere, so it keeps the text that it has. */
+    if (t->merge.is_dropped && !is_deleted)
+        return is_missing ? st_tracked_refuse_dropped(t) : shows_now(t);
+
+    ST_AUTO(st_fd_close) int lock = -1;
+    int code = st_tracked_lock_for_client(t, t->s->log.wait_ms, &lock);
+    if (code != STRATA_OK)
+        return code;
+    if (is_missing)
+        return create_file(t);
+    return is_deleted ? remove_file(t) : st_tracked_write_file(t, false);
+}

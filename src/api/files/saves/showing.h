@@ -1,0 +1,15 @@
+/* showing.h - see showing.c. */
+#ifndef ST_SHOWING_H
+#define ST_SHOWING_H
+
+#include "api/files/versions/tracked.h"
+
+/* Ends a hold, and gives the file the shared text, or removes it. Needs t->text and t->file. */
+int st_tracked_show(struct st_tracked *t, bool is_missing);
+/* The part of that which writes. */
+int st_tracked_write_file(struct st_tracked *t, bool missing);
+
+/* Whether a directory has taken the name of a file in a tracked directory. That file is missing. */
+bool st_entry_is_directory_now(strata *s, const struct st_file_entry *e);
+
+#endif

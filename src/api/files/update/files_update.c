@@ -1,0 +1,337 @@
+/*
+ * files_update.c - brings all views and tracked files of a worktree up to date.
+ *
+ * If nothing has changed, that takes one stat(2) for each file and folder, and no lock.
+ */
+#include "api/files/update/files_update.h"
+
+#include "api/coordination/claims.h"
+#include "api/files/disk/displaced.h"
+#include "api/files/git/directory_questions.h"
+#include "api/files/git/job_resets.h"
+#include "api/files/git/staging.h"
+#include "api/files/list/linked_worktree.h"
+#include "api/files/rules/erased_paths.h"
+#include "api/files/rules/news.h"
+#include "api/files/rules/scan.h"
+#include "api/files/rules/screen.h"
+#include "api/files/saves/file_update.h"
+#include "api/files/saves/held_moves.h"
+#include "api/files/saves/observe.h"
+#include "api/files/update/inherited_files.h"
+#include "api/files/update/late_writes.h"
+#include "api/files/update/locking.h"
+#include "api/files/views/view_staleness.h"
+#include "api/files/views/views.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* Whether the log has changed since the views were last rendered. */
+static bool state_moved(strata *s, const struct st_file_list *r, struct st_tail *tail)
+{
+    memset(tail, 0, sizeof *tail);
+    if (st_log_tail(&s->log, tail) != ST_OK)
+        return false;
+    return r->epoch != st_log_writer(&s->log).epoch || r->counter != tail->counter;
+}
+
+bool st_files_show(const struct st_file_list *r, bool claims)
+{
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_view *v =
+            r->list[i].kind == ST_ENTRY_VIEW ? st_view_find(r->list[i].name) : NULL;
+        if (v != NULL && (claims ? v->shows_claims : v->shows_board))
+            return true;
+    }
+    return false;
+}
+
+/* A number that changes with the heartbeats and claims that views show. 0: no view shows any. */
+static uint64_t beside_of(strata *s, const struct st_file_list *r)
+{
+    char board[ST_PATH_SIZE + 8];
+    snprintf(board, sizeof board, "%s/board", s->log.dir);
+    return (st_files_show(r, false) ? (uint64_t)st_file_mtime_ns(board) : 0) +
+           (st_files_show(r, true) ? st_claims_moves(s) : 0);
+}
+
+static bool scans(unsigned flags)
+{
+    return (flags & STRATA_FILES_NO_SCAN) == 0;
+}
+
+static bool entry_dirty(strata *s, unsigned flags, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp;
+    if ((flags & STRATA_FILES_ALL) != 0)
+        return true;
+    if (e->kind != ST_ENTRY_VIEW && !scans(flags))
+        return false;
+    if (e->kind == ST_ENTRY_RULE || e->kind == ST_ENTRY_FOLDER)
+        return st_folder_changed(s, e);
+
+    if (e->refusal == ST_REFUSAL_NESTED)
+        return !st_entry_is_paused(s, e);
+    if (e->unfinished_ms != 0)
+        return true;
+    if (e->refusal == ST_REFUSAL_LONG_LINE && st_entry_may_be_long_json(s, e))
+        return true;
+
+    /* Only a refusal waits for a change. 0.7.0 notes none, so its stray bytes get a second look too. */
+    bool has_failed = e->problem == ST_PROBLEM_UNSHARED && e->refusal == ST_REFUSAL_NONE;
+    bool was_refused_on_disk = e->refusal != ST_REFUSAL_NONE && e->stamp.inode != 0;
+    if (st_files_stamp(s, e->path, &stamp) != ST_TYPE_FILE)
+        return e->kind == ST_ENTRY_VIEW || e->content != 0 || was_refused_on_disk || has_failed;
+    return has_failed || !st_entry_unchanged(e, &stamp);
+}
+
+struct work {
+    strata *s;
+    unsigned flags;
+    bool moved;    /* what the files show may have changed */
+    bool log_only; /* and only new records can be the cause */
+    struct st_tail tail;
+    uint64_t beside;
+    uint64_t now_ms;
+    bool git_moved; /* a commit may have brought an edit that no file shows */
+    bool later;     /* the next command has to try again */
+};
+
+/* What there is to do. Without the lock this is a guess. */
+static struct work look(strata *s, unsigned flags)
+{
+    const struct st_file_list *r = &s->files->registry;
+    uint64_t now = s->log.env->wall_ms(s->log.env->ctx);
+    struct work w = {.s = s, .flags = flags, .beside = beside_of(s, r), .now_ms = now};
+    bool aged = now < r->checked_ms || now - r->checked_ms > ST_FILES_BOARD_MS;
+    bool beside_moved = w.beside != 0 && (w.beside != r->beside || aged);
+    bool log_moved = state_moved(s, r, &w.tail);
+    w.log_only = !beside_moved && (flags & STRATA_FILES_RENDER) == 0;
+    w.moved = (log_moved || !w.log_only) && (flags & STRATA_FILES_EDITS) == 0;
+    return w;
+}
+
+static bool is_stale(strata *s, const struct work *w, const struct st_file_entry *e)
+{
+    if (e->kind == ST_ENTRY_FILE)
+        return e->has_news;
+    if (w->git_moved && !e->committed && st_view_find(e->name) == &st_view_adopted_queue)
+        return true;
+    return w->moved && !e->committed && (!w->log_only || st_files_moved(s, e, &w->tail));
+}
+
+static unsigned why_of(strata *s, const struct work *w, const struct st_file_entry *e)
+{
+    unsigned why = 0;
+    if (entry_dirty(s, w->flags, e))
+        why |= ST_VIEW_DIRTY;
+    if (is_stale(s, w, e))
+        why |= ST_VIEW_STALE;
+    if ((w->flags & STRATA_FILES_RENDER) == 0)
+        return why;
+
+    /* Only a restored state has files without a base. Other missing files were deleted. */
+    bool is_restored = e->scope != ST_SCOPE_DIRECTORY && e->content != 0 && e->base[0] == '\0';
+    why |= e->kind == ST_ENTRY_VIEW || is_restored ? ST_VIEW_STALE | ST_VIEW_FORCE : ST_VIEW_STALE;
+    return why;
+}
+
+static void report(strata *s, struct work *w, const char *subject, int code)
+{
+    if (code != STRATA_OK)
+        st_lib_notice(s, "%s: %s", subject, s->error.message);
+    w->later = w->later || st_files_is_temporary(code) || code == ST_OUTCOME_UNKNOWN;
+}
+
+static void report_file(void *arg, const char *path, int code)
+{
+    struct work *w = arg;
+    report(w->s, w, path, code);
+}
+
+/* Each update reads a held view again, but only the first one reports the secret. */
+static void update_view(strata *s, struct work *w, struct st_file_entry *e, unsigned why)
+{
+    const char *reported = e->problem == ST_PROBLEM_SECRET ? e->reason : "";
+    int code = st_view_update(s, e, why);
+    if (code != STRATA_DENIED || strcmp(reported, s->error.message) != 0)
+        report(s, w, e->path, code);
+}
+
+static bool is_tracked_file(const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_FILE && !e->is_dropped;
+}
+
+/* Files may go on vanishing after the first one is found. Then the update covers those, too. */
+static void add_vanished(strata *s, unsigned *whys)
+{
+    struct st_file_list *r = &s->files->registry;
+    bool any = false;
+    for (size_t i = 0; i < r->count; i++) {
+        r->list[i].has_vanished = whys[i] != 0 && st_entry_has_vanished(s, &r->list[i]);
+        any = any || r->list[i].has_vanished;
+    }
+    if (any)
+        st_vanished_await(s);
+    for (size_t i = 0; any && i < r->count; i++)
+        whys[i] |= r->list[i].has_vanished ? ST_VIEW_DIRTY : 0;
+}
+
+/* `whys` is all zero. Both arrays have room for each entry. */
+static int update_listed(strata *s, struct work *w, size_t first, unsigned *whys,
+                         struct st_document_job *jobs)
+{
+    struct st_file_list *r = &s->files->registry;
+    for (size_t i = first; i < r->count; i++) {
+        struct st_file_entry *e = &r->list[i];
+        whys[i] = e->kind == ST_ENTRY_VIEW || is_tracked_file(e) ? why_of(s, w, e) : 0;
+        e->has_news = false;
+    }
+    if (first == 0 && scans(w->flags))
+        add_vanished(s, whys);
+
+    struct st_documents_update files = {jobs, .report = report_file, .arg = w};
+    for (size_t i = first; i < r->count; i++) {
+        struct st_file_entry *e = &r->list[i];
+        if (whys[i] != 0 && e->kind == ST_ENTRY_VIEW)
+            update_view(s, w, e, whys[i]);
+        else if (whys[i] != 0)
+            jobs[files.count++] = (struct st_document_job){e, whys[i]};
+    }
+
+    int code = st_documents_update(s, &files);
+    for (size_t i = 0; i < files.count; i++)
+        jobs[i].e->has_vanished = false;
+    return code;
+}
+
+/* If one file fails, reports that and continues with the others. */
+static void update_entries(strata *s, struct work *w, size_t first)
+{
+    size_t count = s->files->registry.count;
+    if (first == count)
+        return;
+
+    unsigned *whys = calloc(count, sizeof *whys);
+    struct st_document_job *jobs = calloc(count, sizeof *jobs);
+    bool has_memory = whys != NULL && jobs != NULL;
+    int code = has_memory ? update_listed(s, w, first, whys, jobs) : st_lib_no_memory(s);
+    report(s, w, "tracked files", code);
+    w->later = w->later || code != STRATA_OK;
+    free(whys);
+    free(jobs);
+}
+
+void st_files_update_locked(strata *s, unsigned flags)
+{
+    struct st_files *f = s->files;
+    struct st_file_list *r = &f->registry;
+    ST_AUTO(st_file_news_release) struct st_file_news news = {0};
+    int rules_code = st_folders_follow_ignore_rules(s);
+    struct work w = look(s, flags);
+    report(s, &w, "ignore rules", rules_code);
+    uint64_t git_mark = st_git_head_mark(s);
+    w.git_moved = scans(flags) && r->git_mark != git_mark;
+
+    if (scans(flags) && rules_code == STRATA_OK)
+        report(s, &w, "new files", st_folders_scan(s, (flags & STRATA_FILES_ALL) != 0));
+    if (w.moved && st_files_has_tracked(f))
+        report(s, &w, "received files", st_file_news_read(s, &news));
+    update_entries(s, &w, 0);
+    report(s, &w, "moved files", st_held_moves_finish(s));
+
+    /* A deleted file may be in the way of a received one, so these come last. */
+    size_t first_received = r->count;
+    report(s, &w, "received files", st_file_news_admit(s, &news));
+    update_entries(s, &w, first_received);
+    st_late_writes_record(s);
+
+    if (w.git_moved)
+        st_git_settle_autostash(s);
+    if (scans(flags)) {
+        f->changed_tracked |= r->git_mark != git_mark;
+        r->git_mark = git_mark;
+        f->was_interrupted &= w.later;
+        f->has_skipped_update = false;
+    }
+    if (scans(flags) && !w.later)
+        st_job_renew_seal(s);
+    if (w.moved && !w.later) {
+        r->epoch = st_log_writer(&s->log).epoch;
+        r->counter = w.tail.counter;
+        r->cursor = news.cursor;
+        r->beside = w.beside;
+        r->checked_ms = w.now_ms;
+        f->changed = true;
+    }
+}
+
+static int update_once(strata *s, unsigned flags, bool *again)
+{
+    const struct st_file_list *r = &s->files->registry;
+    bool received;
+    *again = false;
+    int code = st_files_list(s);
+    if (code == STRATA_OK && (!s->files->loaded || st_files_were_cleaned(s)))
+        code = st_files_inherit(s);
+    if (code != STRATA_OK || !s->files->loaded)
+        return code;
+    bool dirty = scans(flags) && st_git_head_mark(s) != r->git_mark;
+    for (size_t i = 0; !dirty && i < r->count; i++)
+        dirty = entry_dirty(s, flags, &r->list[i]);
+    if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))
+        return STRATA_OK;
+    /* Receive first, so that lines which Git has put into a tracked file are known. */
+    if (dirty && st_files_has_tracked(s->files) && s->take_fetched(s, &received) != STRATA_OK)
+        st_lib_notice(s, "cannot receive the records that `git fetch` brought: %s",
+                      s->error.message);
+    code = st_files_begin_update(s);
+    s->files->has_skipped_update |= code == ST_TIMEOUT;
+    if (code != STRATA_OK)
+        return code == ST_TIMEOUT ? STRATA_OK : code;
+    if (s->files->loaded)
+        st_files_update_locked(s, flags);
+    code = st_files_end(s, code);
+    struct st_tail tail;
+    *again = code == STRATA_OK && (flags & STRATA_FILES_EDITS) == 0 && state_moved(s, r, &tail);
+    return code;
+}
+
+int strata_files_update(strata *s, unsigned flags, strata_files_result *result)
+{
+    ST_ENTER(s);
+    if (result != NULL)
+        memset(result, 0, sizeof *result);
+    if (s->log.read_only || !st_files_find(s))
+        return STRATA_OK;
+    s->files->result = (strata_files_result){0};
+    st_fd_close(&s->files->root_fd); /* the directory may have been replaced since */
+    int code = STRATA_OK;
+    bool again = true;
+    for (int i = 0; code == STRATA_OK && again && i < 4; i++) {
+        code = update_once(s, flags, &again);
+        flags &= ~(unsigned)(STRATA_FILES_ALL | STRATA_FILES_RENDER);
+        flags |= STRATA_FILES_NO_SCAN;
+    }
+    if (st_files_has_tracked(s->files))
+        st_erased_paths_tell(s);
+    if (result != NULL)
+        *result = s->files->result;
+    return code;
+}
+
+int st_files_catch_up(strata *s)
+{
+    ST_ENTER(s);
+    if (!st_files_find(s) || !s->files->has_skipped_update)
+        return STRATA_OK;
+
+    int code = st_files_begin_in_turn(s);
+    if (code != STRATA_OK)
+        return code;
+
+    st_files_update_locked(s, STRATA_FILES_EDITS);
+    return st_files_end(s, STRATA_OK);
+}

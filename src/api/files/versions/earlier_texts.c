@@ -1,0 +1,140 @@
+/*
+ * earlier_texts.c - whether a tracked file had a text at some time. A fresh clone often has an
+ * earlier text, and that is not an edit.
+ *
+ * Each edit changes the sum of the checksums of all lines. So one pass over what was ever there
+ * tells after which edits the sum was that of the text; only those texts are put together and
+ * compared.
+ */
+#include "api/files/versions/earlier_texts.h"
+
+#include "api/files/versions/heads_merge.h"
+#include "api/files/versions/known_lines.h"
+#include "api/files/versions/save_sets.h"
+#include "api/files/versions/save_texts.h"
+
+#include <stdlib.h>
+
+/* Among so many of the newest saves, each one that has led to a merge costs that merge again. */
+#define MERGES_SEARCHED_MAX 16
+
+/* The edit that removed a line; 0: none. */
+static uint64_t line_end(const struct st_run *r, uint32_t line)
+{
+    struct st_cuts cuts = r->cuts;
+    struct st_cut cut;
+    uint64_t end = 0;
+    while (st_cut_take(&cuts, &cut))
+        if (cut.first <= line && line - cut.first < cut.count && (end == 0 || cut.edit < end))
+            end = cut.edit;
+    return end;
+}
+
+/* What each edit adds to the sum. */
+static uint64_t *changes_of(const struct st_document *d, uint64_t edits)
+{
+    uint64_t *changes = calloc(edits + 1, sizeof *changes);
+    for (size_t i = 0; changes != NULL && i < d->run_count; i++) {
+        const struct st_run *r = &d->runs[i];
+        for (uint32_t k = 0; !r->is_unrecorded && k < r->line_count; k++) {
+            struct st_str line = st_run_line(r, k);
+            uint64_t sum = st_checksum(line.p, line.n), end = line_end(r, k);
+            if (r->edit <= edits)
+                changes[r->edit] += sum;
+            if (end != 0 && end <= edits)
+                changes[end] -= sum;
+        }
+    }
+    return changes;
+}
+
+/* The edits of a record arrive together, so no file ever had the text between two of them. */
+static bool is_within_record(const struct st_document *d, uint64_t edits)
+{
+    for (size_t i = 1; i < d->run_count; i++) {
+        const struct st_run *before = &d->runs[i - 1], *after = &d->runs[i];
+        bool spans = before->edit <= edits && edits < after->edit;
+        if (spans && st_dot_compare(before->id.dot, after->id.dot) == 0)
+            return true;
+    }
+    return false;
+}
+
+/* A merged text may have lines that the CRDT lacks, so the sums do not find it. Raises *edits if it is later. */
+static int find_among_merges(struct st_tracked *t, struct st_str text, uint64_t last,
+                             uint64_t *edits)
+{
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, last);
+    for (size_t age = 0;
+         age < MERGES_SEARCHED_MAX && st_saves_reach(&h, age) && h.list[age]->edits > *edits;
+         age++) {
+        struct st_save_set arrived = {age, age, NULL};
+        bool is_merge = !st_sets_equal(st_saves_ancestry(&h, age), arrived);
+        if (is_merge && st_str_equal(st_saves_merge(&h, arrived, NULL), text))
+            *edits = h.list[age]->edits;
+    }
+    return st_lib_end_with(t->s, h.code);
+}
+
+int st_tracked_find_until(struct st_tracked *t, struct st_str text, uint64_t last, uint64_t *edits)
+{
+    *edits = 0;
+    int code = st_tracked_read_history(t);
+    if (code != STRATA_OK)
+        return code;
+
+    uint64_t *changes = changes_of(&t->text, last), sum = 0, wanted = st_lines_sum(text);
+    if (changes == NULL)
+        return st_lib_no_memory(t->s);
+    for (uint64_t i = 1; i <= last; i++)
+        sum += changes[i];
+    for (uint64_t i = last; code == STRATA_OK && *edits == 0 && i > 0; i--) {
+        if (sum == wanted && !st_resets_lack_text(&t->resets, i) &&
+            !is_within_record(&t->text, i)) {
+            ST_AUTO(st_buf_release) struct st_buf was = st_buf_new();
+            code = st_tracked_file_at(t, i, 0, &was);
+            *edits = st_str_equal(st_buf_str(&was), text) ? i : 0;
+        }
+        sum -= changes[i];
+    }
+    free(changes);
+    return code == STRATA_OK && *edits < last ? find_among_merges(t, text, last, edits) : code;
+}
+
+int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
+{
+    return st_tracked_find_until(t, text, t->now.edits, edits);
+}
+
+bool st_tracked_was_saved(struct st_tracked *t, struct st_str text, uint64_t after)
+{
+    uint64_t edits = 0;
+    if (st_tracked_find(t, text, &edits) == STRATA_OK && edits > after)
+        return true;
+    bool may_be_known = t->merge.is_dropped || st_tracked_knows(t, text);
+    if (!may_be_known || st_lib_begin(t->s) != STRATA_OK)
+        return false;
+
+    ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, t->now.edits);
+    uint64_t checksum = st_text_checksum(text);
+    bool found = false;
+    for (size_t age = 0; !found && age < ST_SAVES_SEARCHED_MAX; age++) {
+        const struct st_save *save = st_saves_get(&h, age);
+        if (save->edits <= after)
+            break;
+
+        found = save->header.checksum == checksum;
+        if (save->header.checksum == 0) {
+            ST_AUTO(st_buf_release) struct st_buf saved = st_saves_text_of(&h, age);
+            found = st_str_equal(st_buf_str(&saved), text);
+        }
+        if (!found && save->header.parent_count > 1)
+            found = st_str_equal(st_saves_starting_text(&h, age), text);
+    }
+    st_lib_end(t->s);
+    return found && h.code == ST_OK;
+}

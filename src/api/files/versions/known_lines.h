@@ -1,0 +1,30 @@
+/* known_lines.h - see known_lines.c. */
+#ifndef ST_KNOWN_LINES_H
+#define ST_KNOWN_LINES_H
+
+#include "api/files/versions/tracked.h"
+
+/* As st_shared_past_get(), within the library. */
+int st_shared_past_read(strata *s, const char *path, struct st_str bytes,
+                        struct st_shared_past *out);
+
+/* Whether the file ever had all of these lines. Reads its history. */
+bool st_tracked_knows(struct st_tracked *t, struct st_str text);
+
+/* The sums of lines, sorted. */
+struct st_line_sums {
+    uint64_t *list;
+    size_t count;
+};
+
+/* How often the sum occurs, from the index *first on. */
+size_t st_line_sums_count(const struct st_line_sums *s, uint64_t sum, size_t *first);
+bool st_line_sums_have(const struct st_line_sums *s, struct st_str line);
+/* All that the file ever had. */
+bool st_line_sums_of_runs(const struct st_document *d, struct st_line_sums *out);
+/* Appends the lines of `text` that are in `current`, or that no edit in the range has added. Returns
+ * the number of the latter. An entry that loses all its lines loses a separator too. */
+size_t st_text_without_removed_lines(const struct st_document *d, struct st_edit_range history,
+                                     struct st_str current, struct st_str text, struct st_buf *out);
+
+#endif

@@ -1,0 +1,17 @@
+/* view_task_edits.h - see view_task_edits.c. */
+#ifndef ST_VIEW_TASK_EDITS_H
+#define ST_VIEW_TASK_EDITS_H
+
+#include "api/files/list/worktree.h"
+
+/* Whether the same edit would get this error again. */
+bool st_files_is_refusal(int code);
+/* Records an edit of a view: its operations, then its wishes. A line that is refused is reported and
+ * left out, so the next rendering restores it. *refused counts operations and wishes. */
+int st_files_record(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused);
+
+/* Applies the task changes that an edit asks for. Reports and counts refusals (another agent's
+ * claim, a cycle). After an error, some changes are missing, and the call can be repeated. */
+int st_files_wishes(strata *s, const char *path, const struct st_file_ops *ops, size_t *refused);
+
+#endif
