@@ -47,7 +47,7 @@ static int add_entries(strata *s, struct st_str paths)
                                       .scope = ST_SCOPE_LOCAL,
                                       .path = st_take_until(&paths, '\0').p,
                                       .is_new = true,
-                                      .is_job_edit = true};
+                                      .file.is_job_edit = true};
         if (st_files_entry(s, entry.path) == NULL && st_files_add(s, &entry) == NULL)
             return s->error.code;
     }
@@ -58,8 +58,8 @@ static int add_entries(strata *s, struct st_str paths)
 static void drop_failed_entries(struct st_file_list *r)
 {
     for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
-        e->is_dropped |= e->is_job_edit && e->content == 0 && e->unfinished_ms == 0;
-        e->is_job_edit = false;
+        e->is_dropped |= e->file.is_job_edit && e->content == 0 && e->file.unfinished_ms == 0;
+        e->file.is_job_edit = false;
     }
 }
 

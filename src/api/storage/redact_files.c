@@ -306,7 +306,7 @@ static void sweep_entry(struct st_sweep *w, struct st_file_entry *e)
         ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(w->s, e);
         (void)st_tracked_update(&t, ST_REQUEST_NONE);
     } else if (w->write && e->kind == ST_ENTRY_VIEW &&
-               (!e->committed || count_shown(w, path) > 0)) {
+               (!e->view.committed || count_shown(w, path) > 0)) {
         (void)st_view_update(w->s, e, ST_VIEW_DIRTY | ST_VIEW_STALE | ST_VIEW_FORCE);
     }
     (void)report_if_shown(w, path, NULL);

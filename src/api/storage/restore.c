@@ -105,9 +105,9 @@ static enum st_code forget_file_bases(struct restore_run *r)
                                 &r->fault);
     for (size_t i = 0; i < list.count; i++) {
         struct st_file_entry *e = &list.list[i];
-        e->base = e->last = e->arrivals = "";
-        e->arrival = (struct st_last_arrival){0};
-        e->adopted_edits = 0;
+        e->file.base = e->file.last = e->file.arrivals = "";
+        e->file.arrival = (struct st_last_arrival){0};
+        e->file.adopted_edits = 0;
         e->stamp = (struct st_file_stamp){0};
         e->looked_ns = st_clock_ns(ST_CLOCK_WALL); /* so no earlier fetch counts as the cause */
         const struct st_file_entry *was = st_file_list_find(&earlier, r->state.text, e->path);
@@ -123,14 +123,14 @@ static void carry_queue_version(struct restore_run *r, struct st_file_entry *e,
                                 const struct st_file_entry *earlier)
 {
     char key[ST_BLOCK_KEY_SIZE];
-    st_view_key(&st_view_adopted_queue, e->subject, key);
+    st_view_key(&st_view_adopted_queue, e->view.subject, key);
 
     ST_AUTO(st_rendering_release) struct st_rendering version = {0};
     struct st_pathname from = st_path_in(r->out->state_dir, "views/kept");
     struct st_pathname to = st_path_in(r->state.text, "views/kept");
-    if (st_kept_load(from.text, key, earlier->rendering, &version) == ST_OK &&
+    if (st_kept_load(from.text, key, earlier->view.rendering, &version) == ST_OK &&
         st_kept_save(st_env_posix(), to.text, key, &version, &r->fault) == ST_OK)
-        memcpy(e->rendering, earlier->rendering, sizeof e->rendering);
+        memcpy(e->view.rendering, earlier->view.rendering, sizeof e->view.rendering);
 }
 
 /* An adopted queue may show tasks that the backup lacks. They may be lost, so it must not wait for them. */
@@ -152,7 +152,7 @@ static enum st_code mark_views(struct restore_run *r)
 
         e->content = ST_CONTENT_RESTORED;
         e->stamp = (struct st_file_stamp){0};
-        bool is_adopted = st_view_find(e->name) == &st_view_adopted_queue;
+        bool is_adopted = st_view_find(e->view.name) == &st_view_adopted_queue;
         for (size_t k = 0; is_adopted && k < earlier.count; k++)
             if (strcmp(earlier.list[k].path, e->path) == 0)
                 carry_queue_version(r, e, &earlier.list[k]);

@@ -371,7 +371,7 @@ static void test_watch_ten_thousand_files(void **state)
         snprintf(name, sizeof name, "a/d%d/f%d.md", i % 100, i);
         int n = snprintf(line, sizeof line, "file %d\n", i);
         file_put_text(world_path(name), line);
-        struct st_file_entry e = {.kind = ST_ENTRY_FILE, .path = name + 2, .base = ""};
+        struct st_file_entry e = {.kind = ST_ENTRY_FILE, .path = name + 2, .file.base = ""};
         e.content = st_checksum(line, (size_t)n);
         assert_int_equal(st_file_stamp_get(world_path(name), &e.stamp, &fault), ST_OK);
         e.looked_ns = e.stamp.ctime_ns + 2 * ST_STAMP_GRAIN_NS; /* and was looked at later */

@@ -23,7 +23,7 @@ static int allow_file(strata *s, struct st_file_entry *e)
     /* The hold may date from `track`. Then the file still has to join the shared text. */
     s->files->is_adopting = true;
     code = st_tracked_update(&t, ST_REQUEST_ALLOW);
-    e->adopted_edits = 0; /* so it does not give way to a template that is still on its way */
+    e->file.adopted_edits = 0; /* so it does not give way to a template that is still on its way */
     return st_refusal_is_of_memory(t.refusal) ? STRATA_OK : code;
 }
 

@@ -12,7 +12,7 @@ static bool shows_all_edits(strata *s, const struct st_file_entry *e)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, e->path);
     struct st_shown shown;
-    return e->content != 0 && st_shown_parse(e->base, &shown) &&
+    return e->content != 0 && st_shown_parse(e->file.base, &shown) &&
            st_document_edits(st_index_kv(s->index), st_str_of(t.entity), &s->read, &t.now.edits,
                              &t.now.latest) == ST_OK &&
            shown.edits == t.now.edits;

@@ -294,7 +294,7 @@ static void record_ours(strata *s, const char *path, struct st_str ours)
     if (st_files_begin(s) != STRATA_OK)
         return;
     const struct st_file_entry *listed = st_files_entry(s, path);
-    if (listed != NULL && !listed->held && listed->content != st_checksum(ours.p, ours.n)) {
+    if (listed != NULL && !listed->file.held && listed->content != st_checksum(ours.p, ours.n)) {
         struct st_file_entry e = *listed; /* the list stays, too */
         ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &e);
         if (st_tracked_committed_here(&t))
@@ -309,7 +309,7 @@ static void observe_side(struct st_tracked *t, struct st_str file, int side, str
 
     struct st_shown shown;
     bool is_changed = t->e->content != st_checksum(file.p, file.n);
-    if (!is_changed || m->is_dropped[side] || t->e->held || !st_tracked_base(t, &shown))
+    if (!is_changed || m->is_dropped[side] || t->e->file.held || !st_tracked_base(t, &shown))
         return;
 
     /* `git restore` leaves no trace in the reflog, so only a text that was never shared is surely an author's. */
@@ -332,7 +332,8 @@ int strata_file_merge(strata *s, const char *path, const char *const texts[3],
 
     /* The tree of a lander follows no file, and a deleted file has no entry. Their merges need the
      * shared text all the same. */
-    struct st_file_entry unlisted = {.kind = ST_ENTRY_FILE, .path = path, .base = "", .last = ""};
+    struct st_file_entry unlisted = {
+        .kind = ST_ENTRY_FILE, .path = path, .file.base = "", .file.last = ""};
     unlisted.is_whole = st_path_is_in_whole_directory(s, path);
     m.is_landing = code == STRATA_OK && e == NULL && st_files_tracked_for_lander(s, path);
     bool is_unlisted = m.is_landing || (e == NULL && st_directory_shares(s, path));

@@ -24,7 +24,7 @@ static bool is_view_in(strata *s, const struct st_file_entry *e, const char *pat
 
 static bool is_adopted(const struct st_file_entry *e)
 {
-    return st_view_find(e->name) == &st_view_adopted_queue;
+    return st_view_find(e->view.name) == &st_view_adopted_queue;
 }
 
 /* Strata puts empty lines around what it writes. */
@@ -38,10 +38,10 @@ static void add_line(struct st_buf *lines, struct st_str line)
 
 static void cut_block(const struct st_file_entry *e, struct st_buf *text)
 {
-    const struct st_view *view = st_view_find(e->name);
+    const struct st_view *view = st_view_find(e->view.name);
     char key[ST_BLOCK_KEY_SIZE];
     struct st_blocks blocks;
-    st_view_key(view, e->subject, key);
+    st_view_key(view, e->view.subject, key);
     st_blocks_find(st_buf_str(text), key, view->classify, &blocks);
 
     ST_AUTO(st_buf_release) struct st_buf whole = *text;
@@ -104,8 +104,8 @@ static bool has_new_refused_line(strata *s, const struct st_file_entry *e, struc
 {
     ST_AUTO(st_queue_version_release) struct st_queue_version version = {0};
     char key[ST_BLOCK_KEY_SIZE];
-    st_view_key(&st_view_adopted_queue, e->subject, key);
-    if (st_kept_load(s->files->kept, key, e->rendering, &version.kept) != ST_OK ||
+    st_view_key(&st_view_adopted_queue, e->view.subject, key);
+    if (st_kept_load(s->files->kept, key, e->view.rendering, &version.kept) != ST_OK ||
         st_queue_version_read(&version) != ST_OK)
         return true;
 
@@ -153,7 +153,7 @@ bool st_views_explain(strata *s, const char *path, struct st_str committed)
 bool st_document_is_recorded(strata *s, struct st_file_entry *e)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    if (st_document_update(s, e, ST_VIEW_DIRTY) != STRATA_OK || e->held)
+    if (st_document_update(s, e, ST_VIEW_DIRTY) != STRATA_OK || e->file.held)
         return false;
     return read_file(s, e->path, &text) && st_checksum(text.p, text.n) == e->content;
 }

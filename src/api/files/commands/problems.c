@@ -20,9 +20,10 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
             code = visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path,
                                                         st_entry_directory(r, e), e->reason,
                                                         e->problem_ms, e->kind == ST_ENTRY_VIEW});
-        else if (e->guessed_ms != 0 && !e->held)
-            code = visit(arg, &(struct st_problem_file){ST_PROBLEM_GUESSED, s->files->root, e->path,
-                                                        .reason = "", .since_ms = e->guessed_ms});
+        else if (e->file.guessed_ms != 0 && !e->file.held)
+            code =
+                visit(arg, &(struct st_problem_file){ST_PROBLEM_GUESSED, s->files->root, e->path,
+                                                     .reason = "", .since_ms = e->file.guessed_ms});
     }
     return code;
 }

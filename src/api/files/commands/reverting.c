@@ -149,7 +149,7 @@ static bool compare_lines(const struct st_document *now, struct st_str then,
 /* Such a file is missing only here, so no record brings it back. */
 static bool is_missing_here(const struct st_file_entry *e)
 {
-    return e != NULL && e->content == 0 && e->unfinished_ms == 0 && !st_entry_is_unshared(e);
+    return e != NULL && e->content == 0 && e->file.unfinished_ms == 0 && !st_entry_is_unshared(e);
 }
 
 /* The update after the revert writes all files but the missing ones. `e` may be NULL. */

@@ -133,7 +133,7 @@ static bool is_shared_whole(strata *s, const char *path)
     const struct st_file_entry *e = st_files_entry(s, path);
     if (e == NULL || e->kind != ST_ENTRY_VIEW)
         return true;
-    return st_view_find(e->name) == &st_view_adopted_queue && st_adopted_shares_layout(s, e);
+    return st_view_find(e->view.name) == &st_view_adopted_queue && st_adopted_shares_layout(s, e);
 }
 
 static int name_if_work(struct stranded_search *w, const char *git_root, const char *git_path)

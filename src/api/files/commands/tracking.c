@@ -260,14 +260,14 @@ static bool is_in_item(const struct st_file_list *r, const struct st_file_entry 
 
 static bool is_missing(const struct st_file_entry *e)
 {
-    return e->content == 0 && e->unfinished_ms == 0 && !st_entry_is_unshared(e);
+    return e->content == 0 && e->file.unfinished_ms == 0 && !st_entry_is_unshared(e);
 }
 
 static bool awaits_answer(const struct st_file_list *r, const struct st_file_entry *e,
                           const char *directory, enum st_file_problem only)
 {
     if (e->kind != ST_ENTRY_FILE || e->scope != ST_SCOPE_DIRECTORY || e->is_dropped ||
-        e->refusal != ST_REFUSAL_NONE || !(is_missing(e) || e->held) ||
+        e->refusal != ST_REFUSAL_NONE || !(is_missing(e) || e->file.held) ||
         !st_path_is_within(e->path, directory))
         return false;
     return only == ST_PROBLEM_NONE || is_in_item(r, e, directory, only);
@@ -305,7 +305,7 @@ static int settle_directory(strata *s, const char *directory, enum st_file_probl
             continue;
 
         /* Nobody has been asked yet about a file that this very call has put on hold. */
-        if (!take && !(e->is_new && e->held))
+        if (!take && !(e->is_new && e->file.held))
             code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
         else if (take)
             code = is_missing(e) ? st_document_delete(s, e) : st_document_take(s, e);
@@ -325,8 +325,9 @@ static void make_whole(strata *s, struct st_file_entry *rule)
 {
     rule->is_whole = true;
     struct st_pathname folder = st_path_in(s->files->root, "%s", st_folder_of(rule).text);
-    if (rule->home == ST_HOME_UNDECIDED)
-        rule->home = st_client_home_at(folder.text, st_signs_at(folder.text, ST_CLIENT_SIGNS));
+    if (rule->directory.home == ST_HOME_UNDECIDED)
+        rule->directory.home =
+            st_client_home_at(folder.text, st_signs_at(folder.text, ST_CLIENT_SIGNS));
 }
 
 /* Pending items are answered with `track DIR/`, so that never takes `--all` back. */
@@ -442,8 +443,8 @@ static int track_file(strata *s, const char *given)
         return s->error.code;
 
     /* An item that this very command has opened is not answered yet. */
-    if (!e->has_new_guess)
-        e->guessed_ms = 0;
+    if (!e->file.has_new_guess)
+        e->file.guessed_ms = 0;
 
     /* The scan at the start of this command may just have found the file. */
     st_lib_withdraw_notices(s, path, " stays on this machine");
@@ -658,7 +659,7 @@ int strata_file_each(strata *s, int (*visit)(void *arg, const strata_tracked *fi
         bool is_file =
             e->kind == ST_ENTRY_FILE && !e->is_dropped && e->problem != ST_PROBLEM_LEFT_OUT;
         bool has_directory = e->scope == ST_SCOPE_DIRECTORY;
-        strata_tracked file = {e->path, is_rule, e->held, is_rule && has_directory,
+        strata_tracked file = {e->path, is_rule, e->file.held, is_rule && has_directory,
                                is_file && has_directory};
         if (is_rule || is_file)
             result = visit(arg, &file);

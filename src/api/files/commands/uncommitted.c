@@ -134,7 +134,7 @@ static enum verdict judge_recorded(struct tree_survey *v, const char *path)
 static bool is_surely_recorded(strata *s, const struct st_file_entry *e)
 {
     struct st_file_stamp stamp;
-    bool is_plain = e->kind == ST_ENTRY_FILE && e->problem == ST_PROBLEM_NONE && !e->held;
+    bool is_plain = e->kind == ST_ENTRY_FILE && e->problem == ST_PROBLEM_NONE && !e->file.held;
     return is_plain && st_files_stamp(s, e->path, &stamp) == ST_TYPE_FILE &&
            st_entry_unchanged(e, &stamp);
 }

@@ -15,16 +15,17 @@
 
 static bool is_adopted(const struct st_file_entry *e)
 {
-    return e->kind == ST_ENTRY_VIEW && strcmp(e->name, st_view_adopted_queue.name) == 0;
+    return e->kind == ST_ENTRY_VIEW && strcmp(e->view.name, st_view_adopted_queue.name) == 0;
 }
 
 static strata_view view_of(const struct st_file_entry *e)
 {
-    if (strcmp(e->name, ST_ADOPTED_HEARTBEAT) == 0)
-        return (strata_view){st_view_heartbeat.name, e->subject, e->path, e->committed, true};
+    if (strcmp(e->view.name, ST_ADOPTED_HEARTBEAT) == 0)
+        return (strata_view){st_view_heartbeat.name, e->view.subject, e->path, e->view.committed,
+                             true};
 
-    const char *name = is_adopted(e) ? st_view_queue.name : e->name;
-    return (strata_view){name, e->subject, e->path, e->committed, is_adopted(e)};
+    const char *name = is_adopted(e) ? st_view_queue.name : e->view.name;
+    return (strata_view){name, e->view.subject, e->path, e->view.committed, is_adopted(e)};
 }
 
 static struct st_file_entry *view_find(strata *s, const char *name, const char *subject,
@@ -33,7 +34,7 @@ static struct st_file_entry *view_find(strata *s, const char *name, const char *
     for (size_t i = 0; i < s->files->registry.count; i++) {
         struct st_file_entry *e = &s->files->registry.list[i];
         if (e->kind == ST_ENTRY_VIEW && strcmp(view_of(e).name, name) == 0 &&
-            (subject == NULL || strcmp(e->subject, subject) == 0) &&
+            (subject == NULL || strcmp(e->view.subject, subject) == 0) &&
             (path == NULL || strcmp(e->path, path) == 0))
             return e;
     }
@@ -143,14 +144,14 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
         return code;
     struct st_file_entry entry = {
         .kind = ST_ENTRY_VIEW,
-        .name = view->name,
-        .subject = subject,
+        .view.name = view->name,
+        .view.subject = subject,
         .path = relative,
-        .committed = ST_HAS(o, committed) && o->committed,
+        .view.committed = ST_HAS(o, committed) && o->committed,
     };
     bool existed = !is_missing(s, relative);
-    if (existed && !entry.committed && st_git_has(s, relative)) {
-        entry.committed = true;
+    if (existed && !entry.view.committed && st_git_has(s, relative)) {
+        entry.view.committed = true;
         st_lib_notice(s,
                       "%s is committed to Git, so it is rewritten only after edits, and by `strata "
                       "view render`",
@@ -164,7 +165,7 @@ static int add_locked(strata *s, const struct st_view *view, const strata_view_o
         st_file_list_remove(&s->files->registry, e);
         return code;
     }
-    if (!existed && !e->committed)
+    if (!existed && !e->view.committed)
         st_git_ignore(s, relative, true);
     *out = view_of(e);
     st_tracked_yield_to_view(s, relative);
@@ -224,7 +225,7 @@ static int check_adoptable(strata *s, const char *relative, const char *subject)
         if (e->kind == ST_ENTRY_FILE)
             return st_lib_fail(s, ST_CONFLICT, "%s is tracked; run `strata untrack %s` first",
                                relative, relative);
-        if (strcmp(e->name, st_view_queue.name) == 0 && strcmp(e->subject, subject) != 0)
+        if (strcmp(e->view.name, st_view_queue.name) == 0 && strcmp(e->view.subject, subject) != 0)
             return st_lib_fail(s, ST_CONFLICT,
                                "%s shows a queue for another choice of channels; remove that view "
                                "first, or give the same --channel",
@@ -263,10 +264,10 @@ static int adopt_board(strata *s, const strata_view_options *o, const char *rela
     }
 
     struct st_file_entry entry = {.kind = ST_ENTRY_VIEW,
-                                  .name = ST_ADOPTED_HEARTBEAT,
-                                  .subject = "",
+                                  .view.name = ST_ADOPTED_HEARTBEAT,
+                                  .view.subject = "",
                                   .path = relative,
-                                  .committed = ST_HAS(o, committed) && o->committed};
+                                  .view.committed = ST_HAS(o, committed) && o->committed};
     return adopt_entry(s, &entry, out);
 }
 
@@ -290,10 +291,10 @@ static int adopt_locked(strata *s, const strata_view_options *o, const char *sub
         return code;
 
     struct st_file_entry entry = {.kind = ST_ENTRY_VIEW,
-                                  .name = st_view_adopted_queue.name,
-                                  .subject = subject,
+                                  .view.name = st_view_adopted_queue.name,
+                                  .view.subject = subject,
                                   .path = relative,
-                                  .committed = ST_HAS(o, committed) && o->committed};
+                                  .view.committed = ST_HAS(o, committed) && o->committed};
     code = adopt_entry(s, &entry, out);
     if (code != STRATA_OK)
         return code;

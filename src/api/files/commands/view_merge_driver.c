@@ -107,11 +107,11 @@ static const char *subject_of(const struct view_merge *m, const struct st_view *
         return colon + 1;
     for (size_t i = 0; m->s != NULL && i < m->s->files->registry.count; i++) {
         const struct st_file_entry *e = &m->s->files->registry.list[i];
-        if (e->kind != ST_ENTRY_VIEW || st_view_find(e->name) != view)
+        if (e->kind != ST_ENTRY_VIEW || st_view_find(e->view.name) != view)
             continue;
-        st_view_key(view, e->subject, is);
+        st_view_key(view, e->view.subject, is);
         if (strcmp(is, key) == 0)
-            return e->subject;
+            return e->view.subject;
     }
     return NULL;
 }
@@ -347,7 +347,7 @@ static bool has_new_secret(const struct block *b, const struct face *f)
     struct st_found_secret secret;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
         struct st_outgoing_text side = {e->path, f->source, .shared = st_buf_str(&f->shown.text)};
-        bool is_of_view = e->kind == ST_ENTRY_VIEW && st_view_find(e->name) == b->view;
+        bool is_of_view = e->kind == ST_ENTRY_VIEW && st_view_find(e->view.name) == b->view;
         if (is_of_view && st_new_secret_find(b->m->s, side, &secret))
             return true;
     }

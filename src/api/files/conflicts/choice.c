@@ -207,7 +207,7 @@ int st_file_conflict_answer(strata *s, struct st_str entity, uint32_t id, struct
     /* Only the shared text changes, so this worktree need not track the file. */
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_reading(s, entity);
     struct st_file_entry e = {
-        .kind = ST_ENTRY_FILE, .path = st_tracked_name(&t), .base = "", .last = ""};
+        .kind = ST_ENTRY_FILE, .path = st_tracked_name(&t), .file.base = "", .file.last = ""};
     e.is_whole = st_tracked_is_whole(&t);
     t.e = &e;
     t.author = s->agent;

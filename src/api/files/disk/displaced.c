@@ -146,7 +146,7 @@ void st_late_writes_each_unfinished(strata *s, st_unfinished_visit *visit, void 
     const struct st_displaced *all = (void *)v.found.p;
     for (size_t i = 0; i < v.found.n / sizeof *all; i++) {
         const struct st_file_entry *e = st_files_entry(s, all[i].path);
-        if (all[i].is_open && all[i].changed && e != NULL && e->unfinished_ms == 0)
+        if (all[i].is_open && all[i].changed && e != NULL && e->file.unfinished_ms == 0)
             visit(arg, e->path, (uint64_t)all[i].mtime_ns / ST_NS_PER_MS);
     }
     st_buf_release(&v.found);

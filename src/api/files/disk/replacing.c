@@ -94,8 +94,8 @@ int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struc
     if (code != ST_OK)
         return st_lib_fault(s, &fault);
 
-    e->arrival.follows_unread = st_entry_is_unread(s, e, r.beside);
-    e->arrival.seal_s = seal_s;
+    e->file.arrival.follows_unread = st_entry_is_unread(s, e, r.beside);
+    e->file.arrival.seal_s = seal_s;
     int result = r.existed ? look_at_displaced(s, e, &r, made_from, displaced) : ST_NOT_FOUND;
     if (result == ST_NOT_FOUND)
         result = STRATA_OK; /* it was removed meanwhile, and is there again */
@@ -161,9 +161,9 @@ int *st_entry_sealed_slot(strata *s, const struct st_file_entry *e)
 
 bool st_entry_is_unread(strata *s, const struct st_file_entry *e, const char *path)
 {
-    ST_AUTO(st_fd_close) int fd = st_open_sealed(path, e->stamp.inode, e->arrival.seal_s);
+    ST_AUTO(st_fd_close) int fd = st_open_sealed(path, e->stamp.inode, e->file.arrival.seal_s);
     int kept = *st_entry_sealed_slot(s, e);
-    return fd >= 0 || (kept > 0 && st_fd_is_sealed(kept, e->stamp.inode, e->arrival.seal_s));
+    return fd >= 0 || (kept > 0 && st_fd_is_sealed(kept, e->stamp.inode, e->file.arrival.seal_s));
 }
 
 bool st_tracked_is_as_left(struct st_tracked *t)

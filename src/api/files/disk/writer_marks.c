@@ -22,7 +22,8 @@ bool st_file_mark_shown(struct st_tracked *t, const struct st_file_mark *mark, s
         return false;
 
     /* A mark can outlive a restore, and then name a text that the agent never read. */
-    struct st_file_entry seen = {.path = t->e->path, .content = mark->content, .base = mark->base};
+    struct st_file_entry seen = {
+        .path = t->e->path, .content = mark->content, .file.base = mark->base};
     return out->at.writer.epoch == st_log_writer(&s->log).epoch ||
            !st_document_base_moved(s, &seen);
 }
@@ -61,7 +62,7 @@ struct st_file_mark st_file_mark_of(strata *s, const struct st_file_entry *e,
     struct st_file_mark mark = {kind, .time_ms = s->log.env->wall_ms(s->log.env->ctx),
                                 .content = e->content};
     snprintf(mark.agent, sizeof mark.agent, "%s", agent);
-    snprintf(mark.base, sizeof mark.base, "%s", e->base[0] != '\0' ? e->base : "-");
+    snprintf(mark.base, sizeof mark.base, "%s", e->file.base[0] != '\0' ? e->file.base : "-");
     return mark;
 }
 

@@ -17,7 +17,7 @@ static int read_worktree(struct st_dropping *d, const char *path)
     for (size_t i = 0; i < files.count; i++) {
         const struct st_file_entry *e = &files.list[i];
         struct st_shown shown;
-        if (e->kind != ST_ENTRY_FILE || !st_shown_parse(e->base, &shown))
+        if (e->kind != ST_ENTRY_FILE || !st_shown_parse(e->file.base, &shown))
             continue;
 
         const char *name = st_arena_text(&d->arena, st_str_of(e->path));

@@ -496,7 +496,7 @@ static int has_in_head(struct st_tracked *t, struct st_str lines, bool *has)
 int st_git_has_committed(struct st_tracked *t, struct st_str lines, unsigned form, bool *has)
 {
     /* A job began at HEAD. So any other text is its edit, even that of an earlier commit. */
-    if (t->e->is_job_edit)
+    if (t->e->file.is_job_edit)
         return has_in_head(t, lines, has);
 
     struct question q;

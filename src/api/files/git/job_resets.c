@@ -22,7 +22,7 @@ void st_job_renew_seal(strata *s)
 
     struct st_file_list *r = &s->files->registry;
     for (size_t i = 0; i < r->count; i++)
-        r->list[i].may_be_unstaged = true;
+        r->list[i].file.may_be_unstaged = true;
     st_file_create(seal);
 }
 

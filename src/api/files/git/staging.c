@@ -116,7 +116,7 @@ static void stage_deletions(strata *s)
     for (size_t i = 0; i < r->count; i++) {
         const struct st_file_entry *e = &r->list[i];
         struct st_file_stamp stamp;
-        bool has_gone = e->is_dropped && e->scope == ST_SCOPE_DIRECTORY && e->base[0] != '\0';
+        bool has_gone = e->is_dropped && e->scope == ST_SCOPE_DIRECTORY && e->file.base[0] != '\0';
         if (has_gone && st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
             st_buf_add(&paths, e->path, strlen(e->path) + 1);
     }
@@ -136,7 +136,7 @@ static void stage_again(strata *s)
         struct st_str committed;
         bool is_shared = e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY &&
                          e->problem == ST_PROBLEM_NONE && !e->is_dropped;
-        bool is_due = is_shared && e->may_be_unstaged && !e->is_new;
+        bool is_due = is_shared && e->file.may_be_unstaged && !e->is_new;
         if (is_due && st_git_head_file(s, e->path, &committed) == STRATA_NOT_FOUND)
             st_buf_add_item(&paths, st_str_of(e->path));
     }
@@ -157,7 +157,7 @@ void st_git_stage_new_files(strata *s)
         struct st_file_entry *e = &r->list[i];
         if (e->is_new && e->scope != ST_SCOPE_LOCAL && e->content != 0 && !e->is_dropped)
             *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
-        e->is_new = e->may_be_unstaged = e->cuts_unshown = false;
+        e->is_new = e->file.may_be_unstaged = e->file.cuts_unshown = false;
     }
 
     bool is_wanted = paths.count > 0 && stages_shared_files(s);

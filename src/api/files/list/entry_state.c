@@ -30,9 +30,9 @@ void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_probl
 
 void st_entry_note_guess(strata *s, struct st_file_entry *e)
 {
-    e->has_new_guess = true;
-    if (e->guessed_ms == 0)
-        e->guessed_ms = s->log.env->wall_ms(s->log.env->ctx);
+    e->file.has_new_guess = true;
+    if (e->file.guessed_ms == 0)
+        e->file.guessed_ms = s->log.env->wall_ms(s->log.env->ctx);
     st_files_changed(s, e);
 }
 
@@ -49,7 +49,7 @@ const char *st_entry_directory(const struct st_file_list *r, const struct st_fil
 
 enum st_file_problem st_entry_hold(const struct st_file_entry *e)
 {
-    if (!e->held)
+    if (!e->file.held)
         return ST_PROBLEM_NONE;
 
     bool has_own_reason = e->problem == ST_PROBLEM_MARKERS || e->problem == ST_PROBLEM_OLD_TEXT ||
@@ -60,9 +60,9 @@ enum st_file_problem st_entry_hold(const struct st_file_entry *e)
 /* A saved list wakes the service. So an update that only goes on waiting must change nothing. */
 void st_entry_set_unfinished(strata *s, struct st_file_entry *e, uint64_t since_ms)
 {
-    if (e->unfinished_ms != since_ms)
+    if (e->file.unfinished_ms != since_ms)
         st_files_changed(s, e);
-    e->unfinished_ms = since_ms;
+    e->file.unfinished_ms = since_ms;
 }
 
 bool st_path_is_in_whole_directory(strata *s, const char *path)
@@ -102,7 +102,7 @@ const char *st_entry_why_held_back(const struct st_file_entry *e)
     case ST_PROBLEM_MISSING:
         return "missing";
     default:
-        return e->held ? "on hold" : NULL;
+        return e->file.held ? "on hold" : NULL;
     }
 }
 

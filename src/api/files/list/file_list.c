@@ -33,8 +33,8 @@ struct st_file_entry *st_file_list_add(struct st_file_list *r, const struct st_f
         return NULL;
     struct st_file_entry *e = &r->list[r->count];
     *e = *entry;
-    const char **texts[] = {&e->name, &e->subject,  &e->path,  &e->base,
-                            &e->last, &e->arrivals, &e->reason};
+    const char **texts[] = {&e->view.name, &e->view.subject,  &e->path,  &e->file.base,
+                            &e->file.last, &e->file.arrivals, &e->reason};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++) {
         struct st_str text = st_str_of(*texts[i]);
         *texts[i] = text.n > 0 ? st_arena_text(&r->arena, text) : "";
@@ -100,7 +100,7 @@ bool st_entry_is_unshared(const struct st_file_entry *e)
 
 bool st_entry_unchanged(const struct st_file_entry *e, const struct st_file_stamp *now)
 {
-    return e->looked_ns != 0 && e->unfinished_ms == 0 && st_file_stamp_equal(&e->stamp, now) &&
+    return e->looked_ns != 0 && e->file.unfinished_ms == 0 && st_file_stamp_equal(&e->stamp, now) &&
            now->mtime_ns + ST_STAMP_GRAIN_NS < e->looked_ns &&
            now->ctime_ns + ST_STAMP_GRAIN_NS < e->looked_ns;
 }
@@ -196,25 +196,28 @@ static bool take_time(char **text, int64_t *out)
 static void take_marks(struct st_str marks, struct st_file_entry *e)
 {
     uint64_t refusal, home, signs, seal_s;
-    (void)st_take_digits(&marks, UINT64_MAX / 16, &e->adopted_edits);
+    (void)st_take_digits(&marks, UINT64_MAX / 16, &e->file.adopted_edits);
     e->is_whole = st_take_text(&marks, "w");
-    e->is_executable = st_take_text(&marks, "x");
+    e->file.is_executable = st_take_text(&marks, "x");
     if (st_take_text(&marks, "r") && st_take_digits(&marks, ST_REFUSAL_KINDS - 1, &refusal))
         e->refusal = (enum st_file_refusal)refusal;
     if (st_take_text(&marks, "h") && st_take_digits(&marks, ST_HOME_KINDS - 1, &home))
-        e->home = (enum st_client_home)home;
+        e->directory.home = (enum st_client_home)home;
     if (st_take_text(&marks, "s") && st_take_digits(&marks, UINT16_MAX, &signs))
-        e->signs = (uint16_t)signs;
-    if (st_take_text(&marks, "u") && st_take_digits(&marks, UINT64_MAX / 16, &e->unfinished_ms))
-        e->awaits_adoption = st_take_text(&marks, "a");
-    if (st_take_text(&marks, "n") && st_take_digits(&marks, UINT64_MAX / 16, &e->arrival.edits) &&
-        st_take_text(&marks, "@") && st_take_digits(&marks, UINT64_MAX / 16, &e->arrival.time_ms) &&
+        e->directory.signs = (uint16_t)signs;
+    if (st_take_text(&marks, "u") &&
+        st_take_digits(&marks, UINT64_MAX / 16, &e->file.unfinished_ms))
+        e->file.awaits_adoption = st_take_text(&marks, "a");
+    if (st_take_text(&marks, "n") &&
+        st_take_digits(&marks, UINT64_MAX / 16, &e->file.arrival.edits) &&
+        st_take_text(&marks, "@") &&
+        st_take_digits(&marks, UINT64_MAX / 16, &e->file.arrival.time_ms) &&
         st_take_text(&marks, "@") && st_take_digits(&marks, UINT64_MAX / 16, &seal_s))
-        e->arrival.seal_s = (int64_t)seal_s;
+        e->file.arrival.seal_s = (int64_t)seal_s;
     if (st_take_text(&marks, "@") && marks.n >= 16)
-        (void)st_parse_hex64(st_take_front(&marks, 16).p, &e->arrival.saved);
+        (void)st_parse_hex64(st_take_front(&marks, 16).p, &e->file.arrival.saved);
     if (st_take_text(&marks, "g"))
-        (void)st_take_digits(&marks, UINT64_MAX / 16, &e->guessed_ms);
+        (void)st_take_digits(&marks, UINT64_MAX / 16, &e->file.guessed_ms);
 }
 
 /* The time of the last look, and what may follow it. */
@@ -232,7 +235,7 @@ static bool take_look(char *text, struct st_file_entry *e)
     e->scope = (enum st_scope)scope;
     e->problem = (enum st_file_problem)problem;
     char *marks = strsep(&text, " ");
-    e->arrivals = strsep(&marks, "j");
+    e->file.arrivals = strsep(&marks, "j");
     if (marks != NULL)
         take_marks(st_str_of(marks), e);
     e->reason = text != NULL ? text : "";
@@ -268,22 +271,23 @@ static bool take_entry(struct st_file_list *r, char *f[FIELDS_MAX], size_t n)
         return false;
     struct st_file_entry *e = &r->list[r->count++];
     *e = (struct st_file_entry){.path = f[n - 1]};
-    e->name = e->subject = e->base = e->last = e->arrivals = e->reason = "";
+    e->view.name = e->view.subject = e->file.base = e->file.last = e->file.arrivals = e->reason =
+        "";
 
     if (n == 3)
         return take_rule_or_folder(f, e);
-    if (n == 8 && strcmp(f[0], "view") == 0 && strlen(f[4]) < sizeof e->rendering) {
+    if (n == 8 && strcmp(f[0], "view") == 0 && strlen(f[4]) < sizeof e->view.rendering) {
         e->kind = ST_ENTRY_VIEW;
-        e->name = f[1];
-        e->subject = f[2];
-        e->committed = strcmp(f[3], "committed") == 0;
-        strcpy(e->rendering, f[4]);
+        e->view.name = f[1];
+        e->view.subject = f[2];
+        e->view.committed = strcmp(f[3], "committed") == 0;
+        strcpy(e->view.rendering, f[4]);
     } else if ((n == 5 || n == 6) && (strcmp(f[0], "file") == 0 || strcmp(f[0], "held") == 0)) {
         /* An entry of version 0.1.0 lacks the last line. */
         e->kind = ST_ENTRY_FILE;
-        e->base = f[1];
-        e->last = n == 6 ? f[2] : "";
-        e->held = f[0][0] == 'h';
+        e->file.base = f[1];
+        e->file.last = n == 6 ? f[2] : "";
+        e->file.held = f[0][0] == 'h';
     } else {
         return false;
     }
@@ -341,37 +345,40 @@ enum st_code st_file_list_load(struct st_file_list *r, const char *path, struct 
 
 static void add_marks(struct st_buf *out, const struct st_file_entry *e)
 {
-    st_buf_printf(out, "j%" PRIu64, e->adopted_edits);
+    st_buf_printf(out, "j%" PRIu64, e->file.adopted_edits);
     if (e->is_whole)
         st_buf_add_char(out, 'w');
-    if (e->is_executable)
+    if (e->file.is_executable)
         st_buf_add_char(out, 'x');
     if (e->refusal != ST_REFUSAL_NONE)
         st_buf_printf(out, "r%d", (int)e->refusal);
-    if (e->home != ST_HOME_UNDECIDED)
-        st_buf_printf(out, "h%d", (int)e->home);
-    if (e->signs != 0)
-        st_buf_printf(out, "s%d", (int)e->signs);
-    if (e->unfinished_ms != 0)
-        st_buf_printf(out, "u%" PRIu64 "%s", e->unfinished_ms, e->awaits_adoption ? "a" : "");
-    if (e->arrival.edits != 0)
-        st_buf_printf(out, "n%" PRIu64 "@%" PRIu64 "@%" PRId64 "@%016" PRIx64, e->arrival.edits,
-                      e->arrival.time_ms, e->arrival.seal_s, e->arrival.saved);
-    if (e->guessed_ms != 0)
-        st_buf_printf(out, "g%" PRIu64, e->guessed_ms);
+    if (e->directory.home != ST_HOME_UNDECIDED)
+        st_buf_printf(out, "h%d", (int)e->directory.home);
+    if (e->directory.signs != 0)
+        st_buf_printf(out, "s%d", (int)e->directory.signs);
+    if (e->file.unfinished_ms != 0)
+        st_buf_printf(out, "u%" PRIu64 "%s", e->file.unfinished_ms,
+                      e->file.awaits_adoption ? "a" : "");
+    if (e->file.arrival.edits != 0)
+        st_buf_printf(out, "n%" PRIu64 "@%" PRIu64 "@%" PRId64 "@%016" PRIx64,
+                      e->file.arrival.edits, e->file.arrival.time_ms, e->file.arrival.seal_s,
+                      e->file.arrival.saved);
+    if (e->file.guessed_ms != 0)
+        st_buf_printf(out, "g%" PRIu64, e->file.guessed_ms);
 }
 
 /* Ends the line. */
 static void add_look(struct st_buf *out, const struct st_file_entry *e)
 {
-    bool has_marks = e->adopted_edits > 0 || e->is_whole || e->is_executable ||
-                     e->refusal != ST_REFUSAL_NONE || e->signs != 0 || e->unfinished_ms != 0 ||
-                     e->arrival.edits != 0 || e->guessed_ms != 0;
+    bool has_marks = e->file.adopted_edits > 0 || e->is_whole || e->file.is_executable ||
+                     e->refusal != ST_REFUSAL_NONE || e->directory.signs != 0 ||
+                     e->file.unfinished_ms != 0 || e->file.arrival.edits != 0 ||
+                     e->file.guessed_ms != 0;
     st_buf_printf(out, "%" PRId64, e->looked_ns);
-    if (e->scope != ST_SCOPE_LOCAL || e->problem != ST_PROBLEM_NONE || e->arrivals[0] != '\0' ||
-        has_marks) {
+    if (e->scope != ST_SCOPE_LOCAL || e->problem != ST_PROBLEM_NONE ||
+        e->file.arrivals[0] != '\0' || has_marks) {
         st_buf_printf(out, " %d %d %" PRIu64 " %s", (int)e->scope, (int)e->problem, e->problem_ms,
-                      e->arrivals);
+                      e->file.arrivals);
         if (has_marks)
             add_marks(out, e);
         st_buf_printf(out, " %s", e->reason);
@@ -387,10 +394,11 @@ static void add_entry(struct st_buf *out, const struct st_file_entry *e)
         return;
     }
     if (e->kind == ST_ENTRY_VIEW)
-        st_buf_printf(out, "view\t%s\t%s\t%s\t%s", e->name, e->subject,
-                      e->committed ? "committed" : "", e->rendering);
+        st_buf_printf(out, "view\t%s\t%s\t%s\t%s", e->view.name, e->view.subject,
+                      e->view.committed ? "committed" : "", e->view.rendering);
     else
-        st_buf_printf(out, "%s\t%s\t%s", e->held ? "held" : "file", e->base, e->last);
+        st_buf_printf(out, "%s\t%s\t%s", e->file.held ? "held" : "file", e->file.base,
+                      e->file.last);
     st_buf_printf(out, "\t%016" PRIx64 "\t%" PRIu64 " %" PRIu64, e->content, e->stamp.size,
                   e->stamp.inode);
     st_buf_printf(out, " %" PRId64 " %" PRId64 " ", e->stamp.mtime_ns, e->stamp.ctime_ns);

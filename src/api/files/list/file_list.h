@@ -97,39 +97,61 @@ struct st_last_arrival {
     bool follows_unread; /* the replaced file still had its seal. Not saved. */
 };
 
+/* The part of an entry that only a view has. */
+struct st_listed_view {
+    const char *name, *subject;
+    bool committed; /* Git has the file; written after edits and by render only */
+    char rendering[ST_BLOCK_HASH_SIZE];
+    /* The log position of this process's last rendering; 0: none. Not saved. */
+    uint64_t shown_epoch, shown_counter;
+};
+
+/* The part that only a tracked file has. */
+struct st_listed_file {
+    const char *base, *last; /* never NULL */
+    const char *arrivals;    /* see guess.h; never NULL */
+    /* The edits that `track` recorded as its first text, until another replica saves it. */
+    uint64_t adopted_edits;
+    uint64_t unfinished_ms; /* since when an update waits for its writer; 0: none does */
+    uint64_t guessed_ms;    /* since when it has ST_PROBLEM_GUESSED; 0: it has not */
+    struct st_last_arrival arrival;
+    bool is_executable;   /* as the last update left it */
+    bool awaits_adoption; /* it was unfinished when `track` found it */
+    bool held;            /* left as it is until it is edited */
+    /* Steps of the current update. Not saved. */
+    bool has_vanished, has_new_guess, may_be_unstaged;
+    bool is_job_edit;  /* a job's sync begins to track it, because it differs from HEAD */
+    bool cuts_unshown; /* its edits remove only dead lines, or those of a join */
+};
+
+/* The part that only a rule or a folder has. */
+struct st_listed_directory {
+    enum st_client_home home; /* rule: as decided when it got `--all` */
+    uint16_t signs;           /* enum st_file_fact, at the last scan */
+};
+
+/* Code that walks the whole list reads any part, and finds those of other kinds empty. So they are no union. */
 struct st_file_entry {
     enum st_entry_kind kind;
     enum st_scope scope;
-    const char *name, *subject; /* view */
-    const char *path;           /* relative to the work tree; a directory ends with a slash */
-    const char *base, *last;    /* file; never NULL */
-    const char *arrivals;       /* file: see guess.h; never NULL */
-    const char *reason;         /* for the problem; never NULL */
-    /* file: the edits that `track` recorded as its first text, until another replica saves it */
-    uint64_t adopted_edits;
-    uint64_t problem_ms;
-    uint64_t unfinished_ms; /* file: since when an update waits for its writer; 0: none does */
-    uint64_t guessed_ms;    /* file: since when it has ST_PROBLEM_GUESSED; 0: it has not */
-    struct st_last_arrival arrival;
-    enum st_file_problem problem;
-    enum st_file_refusal refusal; /* the cause of the problem, if it is one of these */
-    enum st_client_home home;     /* rule: as decided when it got `--all` */
-    uint16_t signs;               /* rule, folder: enum st_file_fact, at the last scan */
-    bool is_whole;                /* rule: `track DIR/ --all`; file: such a rule has taken it */
-    bool is_executable;           /* file: as the last update left it */
-    bool awaits_adoption;         /* file: it was unfinished when `track` found it */
-    bool held;                    /* file: left as it is until it is edited */
-    bool committed; /* view: Git has the file; written after edits and by render only */
-    /* Steps of the current update. Not saved. */
-    bool is_new, has_news, has_vanished, is_dropped, has_new_guess, may_be_unstaged;
-    bool is_job_edit;  /* a job's sync begins to track it, because it differs from HEAD */
-    bool cuts_unshown; /* its edits remove only dead lines, or those of a join */
-    char rendering[ST_BLOCK_HASH_SIZE];
+    const char *path; /* relative to the work tree; a directory ends with a slash */
+    bool is_whole;    /* rule: `track DIR/ --all`; file: such a rule has taken it */
+
     uint64_t content;
     struct st_file_stamp stamp;
     int64_t looked_ns; /* rule, folder: change time of the directory */
-    /* view: the log position of this process's last rendering; 0: none. Not saved. */
-    uint64_t shown_epoch, shown_counter;
+
+    enum st_file_problem problem;
+    enum st_file_refusal refusal; /* the cause of the problem, if it is one of these */
+    const char *reason;           /* for the problem; never NULL */
+    uint64_t problem_ms;
+
+    /* Steps of the current update. Not saved. */
+    bool is_new, has_news, is_dropped;
+
+    struct st_listed_view view;
+    struct st_listed_file file;
+    struct st_listed_directory directory;
 };
 
 bool st_entry_is_exception(const struct st_file_entry *e);

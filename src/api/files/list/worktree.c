@@ -304,7 +304,7 @@ void st_files_looked(strata *s, struct st_file_entry *e, const struct st_file_st
                      struct st_str text)
 {
     uint64_t content = st_checksum(text.p, text.n);
-    e->may_be_unstaged |= content != e->content;
+    e->file.may_be_unstaged |= content != e->content;
     e->stamp = *stamp;
     e->content = content;
     e->looked_ns = st_clock_ns(ST_CLOCK_WALL);

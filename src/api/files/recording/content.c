@@ -60,8 +60,8 @@ bool st_tracked_mode_is_current(const struct st_tracked *t, bool reads_disk)
     const struct st_file_entry *e = t->e;
     if (!shares_mode(e))
         return true;
-    return e->is_executable == t->is_executable &&
-           (!reads_disk || e->is_executable == st_file_has_executable_bit(t->path));
+    return e->file.is_executable == t->is_executable &&
+           (!reads_disk || e->file.is_executable == st_file_has_executable_bit(t->path));
 }
 
 void st_tracked_collect_mode(struct st_tracked *t, bool is_executable)
@@ -79,7 +79,7 @@ int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin)
         return STRATA_OK;
 
     bool on_disk = st_file_has_executable_bit(t->path);
-    bool has_changed = on_disk != e->is_executable;
+    bool has_changed = on_disk != e->file.is_executable;
     bool is_edit =
         origin == ST_MODE_OF_NEW_FILE || (has_changed && (on_disk || origin == ST_MODE_OF_WRITER));
 
@@ -92,8 +92,8 @@ int st_tracked_update_mode(struct st_tracked *t, enum st_mode_origin origin)
         on_disk = st_file_has_executable_bit(t->path); /* so a failure is never taken for an edit */
     }
 
-    if (code == STRATA_OK && on_disk != e->is_executable) {
-        e->is_executable = on_disk;
+    if (code == STRATA_OK && on_disk != e->file.is_executable) {
+        e->file.is_executable = on_disk;
         st_files_changed(t->s, e);
     }
     return code;

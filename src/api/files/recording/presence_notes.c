@@ -217,7 +217,8 @@ static int describe_note(struct st_tracked *t, const struct edit_note *note,
 
 int st_join_lines(strata *s, const char *path, struct st_join_lines *out)
 {
-    struct st_file_entry e = {.kind = ST_ENTRY_FILE, .path = path, .base = "", .last = ""};
+    struct st_file_entry e = {
+        .kind = ST_ENTRY_FILE, .path = path, .file.base = "", .file.last = ""};
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &e);
     struct edit_notes notes = {0};
     int code = st_tracked_read(&t);

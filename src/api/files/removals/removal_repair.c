@@ -70,7 +70,7 @@ static bool renew_if_recreated(strata *s, const struct st_file_removal *removal,
                                struct st_file_ops *ops)
 {
     const struct st_file_entry *e = st_files_entry(s, removal->path);
-    bool is_recreated = removal->deleted_ms != 0 && e != NULL && e->cuts_unshown;
+    bool is_recreated = removal->deleted_ms != 0 && e != NULL && e->file.cuts_unshown;
     return !is_recreated || st_removal_report(ops, removal, removal->key);
 }
 

@@ -88,7 +88,7 @@ static enum st_code note_operation(struct removal_review *v, const struct st_rec
     char name[ST_NAME_SIZE_MAX + 1];
     snprintf(name, sizeof name, "%.*s", (int)path.n, path.p);
     const struct st_file_entry *e = st_files_entry(v->s, name);
-    if (e != NULL && e->cuts_unshown && !deletes)
+    if (e != NULL && e->file.cuts_unshown && !deletes)
         return ST_OK;
 
     struct st_run_id id = {record->dot, index};

@@ -120,7 +120,7 @@ static unsigned signs_of(const struct st_fact_finder *f, const char *folder)
     unsigned signs = is_top ? 0 : st_foreign_signs(f->s, st_str_of(folder), ST_FOREIGN_SIGNS);
     if (f->rule->is_whole)
         signs |= st_client_signs_at(st_path_in(f->s->files->root, "%s", folder).text,
-                                    is_top ? f->rule->home : ST_HOME_UNDECIDED);
+                                    is_top ? f->rule->directory.home : ST_HOME_UNDECIDED);
     return signs;
 }
 

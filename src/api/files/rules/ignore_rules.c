@@ -139,12 +139,12 @@ static void list_folders(strata *s, bool looks_everywhere, struct st_buf *out)
 
         const char *path = strcmp(e->path, "./") == 0 ? "" : e->path;
         if (looks_everywhere) {
-            e->signs |= (uint16_t)st_signs_at(st_path_in(s->files->root, "%s", path).text,
-                                              ST_HAS_IGNORE_FILE);
+            e->directory.signs |= (uint16_t)st_signs_at(st_path_in(s->files->root, "%s", path).text,
+                                                        ST_HAS_IGNORE_FILE);
             st_files_changed(s, e);
         }
         if (is_directory ||
-            ((e->signs & ST_HAS_IGNORE_FILE) != 0 && st_path_is_in_directory(s, path)))
+            ((e->directory.signs & ST_HAS_IGNORE_FILE) != 0 && st_path_is_in_directory(s, path)))
             st_buf_add(out, &path, sizeof path);
     }
 }

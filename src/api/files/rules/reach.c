@@ -7,7 +7,7 @@ static struct st_path_reach reach_of_entry(const struct st_file_entry *e)
         return (struct st_path_reach){ST_REACH_SHARED, ""};
     if (st_entry_is_unshared(e))
         return (struct st_path_reach){ST_REACH_LEFT_OUT, st_file_refusal_text(e->refusal)};
-    if (e->held || e->problem == ST_PROBLEM_VANISHED || e->problem == ST_PROBLEM_VIEW)
+    if (e->file.held || e->problem == ST_PROBLEM_VANISHED || e->problem == ST_PROBLEM_VIEW)
         return (struct st_path_reach){ST_REACH_LEFT_OUT, "on hold"};
     return (struct st_path_reach){ST_REACH_SHARED, ""};
 }

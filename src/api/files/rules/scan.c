@@ -47,7 +47,7 @@ static int64_t changed_ns(strata *s, const struct st_file_entry *e)
 static struct st_file_stamp ignore_file_stamp(strata *s, const struct st_file_entry *e)
 {
     struct st_file_stamp stamp = {0};
-    if ((e->signs & ST_HAS_IGNORE_FILE) == 0)
+    if ((e->directory.signs & ST_HAS_IGNORE_FILE) == 0)
         return stamp;
 
     struct st_pathname path = st_path_in(".", "%s.gitignore", st_folder_of(e).text);
@@ -223,9 +223,9 @@ static void begin_scan(strata *s, size_t index, struct st_path_candidates *found
     /* What a sign has kept out is taken once the sign is gone. But a .gitignore may only be gone for a
      * moment, during a save or a checkout. */
     uint16_t signs = signs_of(s, e);
-    if ((e->signs & ~signs & ~ST_HAS_IGNORE_FILE) != 0)
+    if ((e->directory.signs & ~signs & ~ST_HAS_IGNORE_FILE) != 0)
         st_folders_look_again(s, e->path);
-    e->signs = signs;
+    e->directory.signs = signs;
 
     int64_t latest_ns = later_of(ns, ignore_file_stamp(s, e).ctime_ns);
     bool is_settled = latest_ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL);
@@ -311,7 +311,7 @@ static size_t count_ignore_files(const struct st_file_list *r)
 {
     size_t count = 0;
     for (size_t i = 0; i < r->count; i++)
-        count += (r->list[i].signs & ST_HAS_IGNORE_FILE) != 0;
+        count += (r->list[i].directory.signs & ST_HAS_IGNORE_FILE) != 0;
     return count;
 }
 
@@ -438,8 +438,8 @@ void st_folders_each_paused(strata *s, st_track_remark_visit *visit, void *arg)
 {
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
-        bool has_signs =
-            e->kind == ST_ENTRY_FOLDER && !e->is_dropped && (e->signs & ST_NESTED_SIGNS) != 0;
+        bool has_signs = e->kind == ST_ENTRY_FOLDER && !e->is_dropped &&
+                         (e->directory.signs & ST_NESTED_SIGNS) != 0;
         const char *reason = has_signs ? st_nested_reason(s, e->path) : NULL;
         if (reason != NULL && has_paused_file(s, e->path))
             visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, e->path, reason, NULL});

@@ -52,7 +52,7 @@ static void note_presence(const struct st_new_save *save)
     bool is_new_and_empty = save->lines.n == 0 && t->now.edits == 0 && !t->presence.is_written;
     bool is_taken = action == ST_ACTION_RECORD && save->order->base.kind == ST_BASE_CURRENT;
 
-    t->e->cuts_unshown |= action != ST_ACTION_RECORD;
+    t->e->file.cuts_unshown |= action != ST_ACTION_RECORD;
     if (action == ST_ACTION_CREATE)
         st_tracked_create_anew(t);
     else if (is_taken ? t->presence.deletion_count > 0

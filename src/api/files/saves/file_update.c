@@ -77,7 +77,7 @@ static int give_back(struct st_tracked *t, struct st_str refused)
     if (code == STRATA_NOT_FOUND || (code == STRATA_OK && st_checksum(now.p, now.n) == content)) {
         code = st_files_replace(t->s, t->e, t->path, refused, st_buf_str(&now), &displaced);
         t->e->content = content;
-        t->e->arrival.seal_s = 0;
+        t->e->file.arrival.seal_s = 0;
         t->e->looked_ns = 0;
     } else {
         code = st_files_put_aside(t->s, t->e->path, refused, "a save could not be recorded");
@@ -126,12 +126,12 @@ static int check_quickly(struct st_tracked *t, unsigned why, bool *is_done)
     struct st_file_entry *e = t->e;
     *is_done = why == ST_VIEW_STALE && st_entry_hold(e) == ST_PROBLEM_HELD &&
                e->scope != ST_SCOPE_DIRECTORY;
-    bool shows_nothing = e->base[0] == '\0';
+    bool shows_nothing = e->file.base[0] == '\0';
     if (*is_done || shows_nothing)
         return STRATA_OK;
 
     int code = st_tracked_look(t);
-    bool is_plain = e->problem == ST_PROBLEM_NONE && e->unfinished_ms == 0 &&
+    bool is_plain = e->problem == ST_PROBLEM_NONE && e->file.unfinished_ms == 0 &&
                     !t->presence.is_wanted && st_tracked_shared_problem(t) == ST_PROBLEM_NONE;
     if (code != STRATA_OK || (why & ST_VIEW_FORCE) != 0 || !is_plain || !st_tracked_is_current(t))
         return code;

@@ -167,7 +167,7 @@ int st_held_moves_finish(strata *s)
 
         const struct st_file_entry *moved = st_files_entry(s, e->reason + strlen(REASON));
         bool is_shared = moved != NULL && moved->content != 0 && !moved->is_dropped &&
-                         !moved->held && !st_entry_is_unshared(moved);
+                         !moved->file.held && !st_entry_is_unshared(moved);
         if (is_shared)
             code = st_document_delete(s, e);
     }

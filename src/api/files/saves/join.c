@@ -92,7 +92,7 @@ static int observe_overtaken(struct st_tracked *t, struct st_observation *seen,
     if (code == STRATA_OK)
         code = st_tracked_read_unmerged(t, t->now.edits, &all);
     if (code == STRATA_OK)
-        code = st_tracked_file_at(t, t->e->adopted_edits, 0, &seen->first_text);
+        code = st_tracked_file_at(t, t->e->file.adopted_edits, 0, &seen->first_text);
     if (code == STRATA_OK)
         code = st_lib_begin(t->s);
     if (code != STRATA_OK)
@@ -109,7 +109,7 @@ static int observe_overtaken(struct st_tracked *t, struct st_observation *seen,
         (void)st_saves_lines(&h, others.saves);
         list_own_lines(&all, &h.lines, &seen->own_lines);
         f->join.is_joining = true;
-        f->join.recorded_edits = t->e->adopted_edits;
+        f->join.recorded_edits = t->e->file.adopted_edits;
         f->earlier_edits = 0;
         f->was_saved = false;
         if (h.code == ST_OK && st_document_is_deleted(&h.lines, &t->presence))
@@ -166,11 +166,11 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
     f->join.own_text_wins = keeps_own_text(t, f);
 
     /* Once the first text is dropped, nothing tells whether the others had seen it. */
-    bool may_be_overtaken = t->e->adopted_edits > 0 && st_resets_find(&t->resets, 1) == NULL;
+    bool may_be_overtaken = t->e->file.adopted_edits > 0 && st_resets_find(&t->resets, 1) == NULL;
     bool is_edit_of_held = f->hold == ST_PROBLEM_HELD && f->disk == ST_DISK_CHANGED;
     if (st_tracked_is_adopted(t))
         f->join.is_joining = t->now.edits > 0 || f->shared == ST_SHARED_DELETED;
-    else if (may_be_overtaken && !t->e->held && f->has_shown && f->shown.edits < t->now.edits)
+    else if (may_be_overtaken && !t->e->file.held && f->has_shown && f->shown.edits < t->now.edits)
         code = observe_overtaken(t, seen, f);
     else if (f->git.was_reset || (is_edit_of_held && st_git_head_is_dropped(t)))
         code = observe_head(t, seen, f);
@@ -255,7 +255,7 @@ int st_join_withdraw(struct st_tracked *t, const struct st_observation *seen)
         for (size_t k = 0; k < c->version_count; k++)
             c->is_closed |= c->versions[k].author.replica == st_log_writer(&t->s->log).replica;
     }
-    t->e->cuts_unshown = true;
+    t->e->file.cuts_unshown = true;
     code = st_tracked_write(t);
     return code == STRATA_OK ? st_tracked_read(t) : code;
 }

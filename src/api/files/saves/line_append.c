@@ -58,8 +58,8 @@ static bool is_untouched(struct st_tracked *t, struct st_line_place *end)
 {
     struct st_fault fault;
     struct st_lines_id line;
-    struct st_str text = st_str_of(t->e->last);
-    if (t->e->held || t->e->problem != ST_PROBLEM_NONE || !st_tracked_is_current(t) ||
+    struct st_str text = st_str_of(t->e->file.last);
+    if (t->e->file.held || t->e->problem != ST_PROBLEM_NONE || !st_tracked_is_current(t) ||
         t->now.form != 0 || text.n == 0 || !st_lines_take(&text, &line) ||
         st_files_path(t->s, t->e->path, t->path) != STRATA_OK ||
         st_file_stamp_get(t->path, &t->stamp, &fault) != ST_OK ||
@@ -102,7 +102,7 @@ static int show_lines(struct st_tracked *t, struct st_str lines)
         last.line += lines.p[i] == '\n';
     code = st_tracked_shows(t, &t->now, &last);
     t->e->content = st_checksum(t->file.p, t->file.n);
-    t->e->may_be_unstaged = true;
+    t->e->file.may_be_unstaged = true;
     t->e->looked_ns = 0;
     if (st_tracked_is_as_left(t))
         st_files_looked(t->s, t->e, &t->stamp, st_buf_str(&t->file));

@@ -56,9 +56,9 @@ static void begin_facts(const struct st_file_entry *e, enum st_file_request requ
                                 .request = request,
                                 .hold = st_entry_hold(e),
                                 .shown_content = e->content,
-                                .arrivals = e->arrivals};
+                                .arrivals = e->file.arrivals};
     if (e->content == 0)
-        f->past = e->base[0] == '\0' ? ST_PAST_UNLISTED : ST_PAST_MISSING;
+        f->past = e->file.base[0] == '\0' ? ST_PAST_UNLISTED : ST_PAST_MISSING;
 }
 
 /* Needs t->text only if the file has a deletion. */
@@ -76,9 +76,9 @@ static void note_records(struct st_tracked *t, struct st_file_facts *f)
 static bool is_of_other_epoch(const struct st_tracked *t)
 {
     struct st_shown base;
-    if (t->e->content == 0 || t->e->held)
+    if (t->e->content == 0 || t->e->file.held)
         return false;
-    return !st_shown_parse(t->e->base, &base) ||
+    return !st_shown_parse(t->e->file.base, &base) ||
            base.at.writer.epoch != st_log_writer(&t->s->log).epoch;
 }
 
@@ -291,7 +291,7 @@ static int read_contested(struct st_tracked *t, struct st_observation *seen,
 static int observe_arrival(struct st_tracked *t, struct st_observation *seen,
                            struct st_file_facts *f)
 {
-    const struct st_last_arrival *last = &t->e->arrival;
+    const struct st_last_arrival *last = &t->e->file.arrival;
     if (!f->has_shown || last->edits == 0 || last->edits >= f->shown.edits ||
         st_resets_lack_text(&t->resets, last->edits))
         return STRATA_OK;
@@ -363,7 +363,7 @@ static int read_disk(struct st_tracked *t, struct st_observation *seen, struct s
                            st_nested_reason(t->s, t->e->path));
     }
 
-    if (t->e->unfinished_ms == 0)
+    if (t->e->file.unfinished_ms == 0)
         st_file_await_writers(t->s->log.env, t->path);
     seen->read_ns = st_clock_ns(ST_CLOCK_WALL);
     code = st_files_read(t->s, t->path, &seen->file, &seen->stamp);
@@ -380,7 +380,7 @@ static int read_disk(struct st_tracked *t, struct st_observation *seen, struct s
     }
     if (code == STRATA_NOT_FOUND ||
         (code == STRATA_INVALID && st_entry_is_directory_now(t->s, t->e))) {
-        f->disk = t->e->has_vanished ? ST_DISK_VANISHED : ST_DISK_MISSING;
+        f->disk = t->e->file.has_vanished ? ST_DISK_VANISHED : ST_DISK_MISSING;
         return STRATA_OK;
     }
 
@@ -441,8 +441,8 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
 
     /* Most files of an update only receive lines. Then the decision needs none. */
     bool is_present = f->disk == ST_DISK_CHANGED || f->disk == ST_DISK_UNCHANGED;
-    bool needs_text = is_present && (f->disk == ST_DISK_CHANGED || t->e->held ||
-                                     t->e->adopted_edits > 0 || t->s->files->was_interrupted);
+    bool needs_text = is_present && (f->disk == ST_DISK_CHANGED || t->e->file.held ||
+                                     t->e->file.adopted_edits > 0 || t->s->files->was_interrupted);
     if (code == STRATA_OK && !needs_text)
         code = st_tracked_look(t);
     bool may_be_deleted =
@@ -468,7 +468,7 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
 static bool was_there(const struct st_file_entry *e)
 {
     return e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY && !e->is_dropped &&
-           !e->is_new && e->content != 0 && e->base[0] != '\0';
+           !e->is_new && e->content != 0 && e->file.base[0] != '\0';
 }
 
 bool st_entry_has_vanished(strata *s, const struct st_file_entry *e)
@@ -492,8 +492,8 @@ void st_vanished_await(strata *s)
         differs = false;
         for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
             bool has_vanished = st_entry_has_vanished(s, e);
-            differs = differs || has_vanished != e->has_vanished;
-            e->has_vanished = has_vanished;
+            differs = differs || has_vanished != e->file.has_vanished;
+            e->file.has_vanished = has_vanished;
         }
     }
 }

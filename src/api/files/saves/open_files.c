@@ -38,7 +38,7 @@ int st_tracked_lock_for_client(struct st_tracked *t, uint64_t wait_ms, int *fd)
 static bool is_locked_by_client(struct st_tracked *t)
 {
     ST_AUTO(st_fd_close) int lock = -1;
-    uint64_t wait_ms = t->e->unfinished_ms == 0 ? ST_WRITER_WAIT_MS : 0;
+    uint64_t wait_ms = t->e->file.unfinished_ms == 0 ? ST_WRITER_WAIT_MS : 0;
     return st_tracked_lock_for_client(t, wait_ms, &lock) == STRATA_TIMEOUT;
 }
 
@@ -93,7 +93,7 @@ int st_writers_observe(struct st_tracked *t, struct st_observation *seen, struct
         if (code != STRATA_OK)
             return code;
 
-        bool has_news = t->now.edits > 0 && !e->held && !st_tracked_is_current(t);
+        bool has_news = t->now.edits > 0 && !e->file.held && !st_tracked_is_current(t);
         bool has_save =
             st_checksum(saved.p, saved.n) != e->content || f->request == ST_REQUEST_TAKE;
         waits = !has_news && !has_save;
@@ -103,13 +103,13 @@ int st_writers_observe(struct st_tracked *t, struct st_observation *seen, struct
     uint64_t written_ms = (uint64_t)written_ns / ST_NS_PER_MS;
     if (waits) {
         f->disk = ST_DISK_UNFINISHED;
-        e->awaits_adoption |= st_tracked_is_adopted(t);
-        if (e->unfinished_ms == 0 || written_ms < e->unfinished_ms)
+        e->file.awaits_adoption |= st_tracked_is_adopted(t);
+        if (e->file.unfinished_ms == 0 || written_ms < e->file.unfinished_ms)
             st_entry_set_unfinished(t->s, e, written_ms);
         return STRATA_OK;
     }
 
-    e->is_new |= e->unfinished_ms != 0 && e->content == 0; /* Git does not have it yet */
+    e->is_new |= e->file.unfinished_ms != 0 && e->content == 0; /* Git does not have it yet */
     st_entry_set_unfinished(t->s, e, has_rest ? written_ms : 0);
     seen->stamp.size = saved.n;
     st_buf_truncate(&seen->file, saved.n);
@@ -125,8 +125,8 @@ void st_unfinished_file_each(strata *s, st_unfinished_visit *visit, void *arg)
 
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->unfinished_ms != 0)
-            visit(arg, e->path, e->unfinished_ms);
+        if (e->file.unfinished_ms != 0)
+            visit(arg, e->path, e->file.unfinished_ms);
     st_late_writes_each_unfinished(s, visit, arg);
 }
 

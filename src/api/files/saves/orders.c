@@ -67,11 +67,11 @@ int st_step_record(struct st_step step)
     if (code != STRATA_OK)
         return code;
 
-    t->e->arrival.seal_s = 0;
+    t->e->file.arrival.seal_s = 0;
     if (order->asks == ST_ASKS_ALWAYS)
         st_entry_note_guess(t->s, t->e);
     if (is_first_text)
-        t->e->adopted_edits = t->now.edits;
+        t->e->file.adopted_edits = t->now.edits;
     if (step.facts->hold == ST_PROBLEM_HELD && !order->base.is_known)
         st_lib_notice(t->s,
                       "%s was edited from another commit's version: its new lines are now shared, "
@@ -108,8 +108,8 @@ static int hold(struct st_step step)
     struct st_tracked *t = step.t;
     const struct st_file_order *order = step.order;
     report_hold(step);
-    t->e->held = true;
-    t->e->base = "";
+    t->e->file.held = true;
+    t->e->file.base = "";
 
     /* Git moves a file that is tracked by name all the time, so a notice is enough there. */
     bool is_pending = order->problem != ST_PROBLEM_HELD || t->e->scope != ST_SCOPE_LOCAL;
@@ -170,7 +170,7 @@ static int update_present(struct st_step step)
         return code;
 
     if (step.facts->join.has_company)
-        t->e->adopted_edits = 0;
+        t->e->file.adopted_edits = 0;
     if (!st_tracked_was_created(t) && t->e->scope == ST_SCOPE_LOCAL && action != ST_ACTION_HOLD)
         return STRATA_OK;
 
@@ -230,10 +230,10 @@ static enum st_file_problem problem_of(struct st_tracked *t)
         return ST_PROBLEM_VANISHED;
     if (e->content == 0) {
         bool has_unshown_edits =
-            !e->held && st_tracked_base(t, &shown) && shown.edits < t->now.edits;
+            !e->file.held && st_tracked_base(t, &shown) && shown.edits < t->now.edits;
         return has_unshown_edits ? ST_PROBLEM_MISSING : ST_PROBLEM_NONE;
     }
-    if (e->held)
+    if (e->file.held)
         return e->scope != ST_SCOPE_LOCAL || st_entry_hold(e) != ST_PROBLEM_HELD ? st_entry_hold(e)
                                                                                  : ST_PROBLEM_NONE;
     return st_tracked_shared_problem(t);
@@ -271,7 +271,7 @@ void st_tracked_note_outcome(struct st_tracked *t, int code)
      * tries again. */
     e->stamp =
         refusal != ST_REFUSAL_NONE ? t->stamp : (struct st_file_stamp){.size = e->stamp.size};
-    e->unfinished_ms = 0;
+    e->file.unfinished_ms = 0;
     bool is_of_text = refusal != ST_REFUSAL_NONE && refusal != ST_REFUSAL_NESTED;
     bool waits_for_change =
         st_refusal_is_of_memory(refusal) || (is_of_text && e->scope != ST_SCOPE_LOCAL);
@@ -301,7 +301,7 @@ static int update_mode(struct st_step step)
     struct st_tracked *t = step.t;
     const struct st_file_facts *f = step.facts;
     enum st_file_action action = step.order->action;
-    if (t->e->held || (is_missing_on_disk(step) && action != ST_ACTION_SHOW))
+    if (t->e->file.held || (is_missing_on_disk(step) && action != ST_ACTION_SHOW))
         return STRATA_OK;
 
     if (action == ST_ACTION_CREATE)
@@ -314,9 +314,9 @@ static int update_mode(struct st_step step)
 /* If the push fails, the entry must still show that the bit has changed. */
 static int draft_mode(struct st_step step)
 {
-    bool was_executable = step.t->e->is_executable;
+    bool was_executable = step.t->e->file.is_executable;
     int code = update_mode(step);
-    step.t->e->is_executable = was_executable;
+    step.t->e->file.is_executable = was_executable;
     return code;
 }
 
@@ -365,7 +365,7 @@ static int push_drafts(struct st_tracked *t)
         return code;
 
     if (is_first_text)
-        t->e->adopted_edits = t->now.edits;
+        t->e->file.adopted_edits = t->now.edits;
     if (t->writer.first_edit != 0 && t->writer.last_edit != t->now.edits)
         t->writer.last_edit = t->writer.first_edit - 1;
     return STRATA_OK;

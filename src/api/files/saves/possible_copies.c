@@ -49,7 +49,7 @@ int st_tracked_list_possible_copy(struct st_tracked *t)
 {
     struct st_shown shown;
     bool is_silent_merge = t->merge.has_merged && t->conflicts.count == 0;
-    if (!is_silent_merge || t->e->held || t->e->content == 0 || !st_tracked_base(t, &shown))
+    if (!is_silent_merge || t->e->file.held || t->e->content == 0 || !st_tracked_base(t, &shown))
         return STRATA_OK;
 
     int code = st_lib_begin(t->s);

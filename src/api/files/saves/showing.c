@@ -38,7 +38,7 @@ static void check_fences(struct st_tracked *t, struct st_str before, struct st_s
 
 static void note_arrival(struct st_tracked *t, uint64_t edits)
 {
-    struct st_last_arrival *last = &t->e->arrival;
+    struct st_last_arrival *last = &t->e->file.arrival;
     last->time_ms = t->s->log.env->wall_ms(t->s->log.env->ctx);
 
     /* The writer of a save that was just merged has its own text, which only its checksum names. */
@@ -49,10 +49,10 @@ static void note_arrival(struct st_tracked *t, uint64_t edits)
         last->edits = edits;
 
     ST_AUTO(st_buf_release) struct st_buf list = st_buf_new();
-    st_arrivals_extend(t->e->arrivals, edits, last->time_ms, &list);
+    st_arrivals_extend(t->e->file.arrivals, edits, last->time_ms, &list);
     const char *copy = st_arena_text(&t->s->files->registry.arena, st_buf_str(&list));
     if (copy != NULL)
-        t->e->arrivals = copy;
+        t->e->file.arrivals = copy;
 }
 
 static int replace_file(struct st_tracked *t, struct st_str text, struct st_buf *displaced)
@@ -144,7 +144,7 @@ static int create_file(struct st_tracked *t)
 int st_tracked_show(struct st_tracked *t, bool is_missing)
 {
     bool is_deleted = t->e->scope == ST_SCOPE_DIRECTORY && st_tracked_is_deleted(t);
-    t->e->held = false;
+    t->e->file.held = false;
     if (is_missing && is_deleted) {
         st_tracked_forget(t);
         return STRATA_OK;

@@ -40,7 +40,7 @@ bool st_files_show(const struct st_file_list *r, bool claims)
 {
     for (size_t i = 0; i < r->count; i++) {
         const struct st_view *v =
-            r->list[i].kind == ST_ENTRY_VIEW ? st_view_find(r->list[i].name) : NULL;
+            r->list[i].kind == ST_ENTRY_VIEW ? st_view_find(r->list[i].view.name) : NULL;
         if (v != NULL && (claims ? v->shows_claims : v->shows_board))
             return true;
     }
@@ -73,7 +73,7 @@ static bool entry_dirty(strata *s, unsigned flags, const struct st_file_entry *e
 
     if (e->refusal == ST_REFUSAL_NESTED)
         return !st_entry_is_paused(s, e);
-    if (e->unfinished_ms != 0)
+    if (e->file.unfinished_ms != 0)
         return true;
     if (e->refusal == ST_REFUSAL_LONG_LINE && st_entry_may_be_long_json(s, e))
         return true;
@@ -116,9 +116,9 @@ static bool is_stale(strata *s, const struct work *w, const struct st_file_entry
 {
     if (e->kind == ST_ENTRY_FILE)
         return e->has_news;
-    if (w->git_moved && !e->committed && st_view_find(e->name) == &st_view_adopted_queue)
+    if (w->git_moved && !e->view.committed && st_view_find(e->view.name) == &st_view_adopted_queue)
         return true;
-    return w->moved && !e->committed && (!w->log_only || st_files_moved(s, e, &w->tail));
+    return w->moved && !e->view.committed && (!w->log_only || st_files_moved(s, e, &w->tail));
 }
 
 static unsigned why_of(strata *s, const struct work *w, const struct st_file_entry *e)
@@ -132,7 +132,7 @@ static unsigned why_of(strata *s, const struct work *w, const struct st_file_ent
         return why;
 
     /* Only a restored state has files without a base. Other missing files were deleted. */
-    bool is_restored = e->scope != ST_SCOPE_DIRECTORY && e->content != 0 && e->base[0] == '\0';
+    bool is_restored = e->scope != ST_SCOPE_DIRECTORY && e->content != 0 && e->file.base[0] == '\0';
     why |= e->kind == ST_ENTRY_VIEW || is_restored ? ST_VIEW_STALE | ST_VIEW_FORCE : ST_VIEW_STALE;
     return why;
 }
@@ -170,13 +170,13 @@ static void add_vanished(strata *s, unsigned *whys)
     struct st_file_list *r = &s->files->registry;
     bool any = false;
     for (size_t i = 0; i < r->count; i++) {
-        r->list[i].has_vanished = whys[i] != 0 && st_entry_has_vanished(s, &r->list[i]);
-        any = any || r->list[i].has_vanished;
+        r->list[i].file.has_vanished = whys[i] != 0 && st_entry_has_vanished(s, &r->list[i]);
+        any = any || r->list[i].file.has_vanished;
     }
     if (any)
         st_vanished_await(s);
     for (size_t i = 0; any && i < r->count; i++)
-        whys[i] |= r->list[i].has_vanished ? ST_VIEW_DIRTY : 0;
+        whys[i] |= r->list[i].file.has_vanished ? ST_VIEW_DIRTY : 0;
 }
 
 /* `whys` is all zero. Both arrays have room for each entry. */
@@ -203,7 +203,7 @@ static int update_listed(strata *s, struct work *w, size_t first, unsigned *whys
 
     int code = st_documents_update(s, &files);
     for (size_t i = 0; i < files.count; i++)
-        jobs[i].e->has_vanished = false;
+        jobs[i].e->file.has_vanished = false;
     return code;
 }
 

@@ -70,7 +70,7 @@ static int inherit_file(strata *s, const char *path, bool is_whole)
     if (is_shared_text(&t) || !st_git_has_unchanged(s, path))
         return st_document_update(s, e, ST_VIEW_DIRTY);
 
-    e->held = true;
+    e->file.held = true;
     st_files_looked(s, e, &t.stamp, st_buf_str(&t.file));
     return STRATA_OK;
 }
@@ -79,7 +79,7 @@ static int inherit_file(strata *s, const char *path, bool is_whole)
 
 static bool is_adopted_queue(const struct st_file_entry *e)
 {
-    return e->kind == ST_ENTRY_VIEW && strcmp(e->name, st_view_adopted_queue.name) == 0;
+    return e->kind == ST_ENTRY_VIEW && strcmp(e->view.name, st_view_adopted_queue.name) == 0;
 }
 
 /* Without its marker, the text is from before the adoption, and would undo what happened since. */
@@ -98,16 +98,16 @@ static int inherit_queue(strata *s, const struct st_file_entry *from)
 
     /* If Strata wrote the file after every change, each commit of each agent would have it. */
     struct st_file_entry entry = {.kind = ST_ENTRY_VIEW,
-                                  .name = from->name,
-                                  .subject = from->subject,
+                                  .view.name = from->view.name,
+                                  .view.subject = from->view.subject,
                                   .path = from->path,
-                                  .committed = true};
+                                  .view.committed = true};
     struct st_file_entry *e = st_files_add(s, &entry);
     if (e == NULL)
         return s->error.code;
 
     /* An edit counts from the version that the marker names. */
-    snprintf(e->rendering, sizeof e->rendering, "%s", file.name);
+    snprintf(e->view.rendering, sizeof e->view.rendering, "%s", file.name);
 
     if (st_git_has_unchanged(s, from->path))
         st_files_looked(s, e, &stamp, st_buf_str(&text));

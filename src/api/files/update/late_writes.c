@@ -25,7 +25,7 @@ static int into_view(strata *s, struct st_file_entry *e, struct texts t)
     st_blocks_outside(t.read, &was);
     st_blocks_outside(t.now, &is);
     /* An adopted queue puts back what the late writer has not seen. */
-    bool merges = st_view_find(e->name) == &st_view_adopted_queue;
+    bool merges = st_view_find(e->view.name) == &st_view_adopted_queue;
     bool other_text = is.failed || !st_str_equal(st_buf_str(&was), st_buf_str(&is));
     if ((other_text && !merges) || st_checksum(t.now.p, t.now.n) != e->content || e->looked_ns == 0)
         code = st_files_put_aside(s, e->path, t.now, "a slow program has written over it");
@@ -36,7 +36,7 @@ static int into_document(strata *s, struct st_file_entry *e, struct texts t)
 {
     ST_AUTO(st_buf_release) struct st_buf merged = st_buf_new();
     size_t overlaps;
-    if (e->held || memchr(t.late.p, '\0', t.late.n) != NULL) /* the merge cannot read UTF-16 */
+    if (e->file.held || memchr(t.late.p, '\0', t.late.n) != NULL) /* the merge cannot read UTF-16 */
         return STRATA_INVALID;
     if (st_lines_merge(t.read, t.late, t.now, ST_KEEP_BOTH, &merged, &overlaps) != ST_OK)
         return st_lib_no_memory(s);

@@ -83,11 +83,11 @@ static void forget_moved_bases(strata *s)
     for (size_t i = 0; i < r->count; i++) {
         struct st_shown base;
         struct st_file_entry *e = &r->list[i];
-        if (e->kind == ST_ENTRY_FILE && st_shown_parse(e->base, &base) &&
+        if (e->kind == ST_ENTRY_FILE && st_shown_parse(e->file.base, &base) &&
             (!st_fork_keeps(&s->log, base.at) || st_document_base_moved(s, e))) {
-            e->base = e->arrivals = "";
-            e->arrival = (struct st_last_arrival){0};
-            e->adopted_edits = 0;
+            e->file.base = e->file.arrivals = "";
+            e->file.arrival = (struct st_last_arrival){0};
+            e->file.adopted_edits = 0;
             st_files_changed(s, e);
         }
     }

@@ -67,12 +67,12 @@ static void add_entry(strata *s, const char *relative)
  * stand in for that time, because they do not tell Strata's own reads from others. */
 static void keep_sealed(strata *s, const struct st_file_entry *e)
 {
-    if (e->arrival.seal_s == 0 ||
-        e->arrival.time_ms + ST_RECENT_MS < s->log.env->wall_ms(s->log.env->ctx))
+    if (e->file.arrival.seal_s == 0 ||
+        e->file.arrival.time_ms + ST_RECENT_MS < s->log.env->wall_ms(s->log.env->ctx))
         return;
 
     int fd = st_open_sealed(st_path_in(s->files->root, "%s", e->path).text, e->stamp.inode,
-                            e->arrival.seal_s);
+                            e->file.arrival.seal_s);
     int *slot = st_entry_sealed_slot(s, e);
     if (fd < 0)
         return;

@@ -119,7 +119,7 @@ int st_shared_past_read(strata *s, const char *path, struct st_str bytes,
     struct st_file_entry e = {.kind = ST_ENTRY_FILE,
                               .scope = ST_SCOPE_DIRECTORY,
                               .path = path,
-                              .base = "",
+                              .file.base = "",
                               .is_whole = true};
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &e);
     int code = st_tracked_read(&t);

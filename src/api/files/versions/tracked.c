@@ -49,7 +49,7 @@ struct st_tracked st_tracked_begin_update(strata *s, struct st_file_entry *e)
 {
     struct st_tracked t = st_tracked_begin(s, e);
     struct st_shown shown;
-    t.reads_recent = !e->held && e->content != 0 && st_shown_parse(e->base, &shown);
+    t.reads_recent = !e->file.held && e->content != 0 && st_shown_parse(e->file.base, &shown);
     return t;
 }
 
@@ -71,8 +71,9 @@ bool st_tracked_caller_may_track(const struct st_tracked *t)
 
 bool st_tracked_is_adopted(const struct st_tracked *t)
 {
-    bool is_adopting = t->s->files->is_adopting || t->e->is_job_edit || t->e->awaits_adoption;
-    return is_adopting && t->e->content == 0 && t->e->base[0] == '\0';
+    bool is_adopting =
+        t->s->files->is_adopting || t->e->file.is_job_edit || t->e->file.awaits_adoption;
+    return is_adopting && t->e->content == 0 && t->e->file.base[0] == '\0';
 }
 
 /* --- what a file shows ------------------------------------------------------------------------ */
@@ -102,8 +103,8 @@ int st_tracked_shows(struct st_tracked *t, const struct st_shown *shown,
     const char *end = text.failed ? NULL : st_arena_text(&r->arena, st_buf_str(&text));
     if (base == NULL || end == NULL)
         return st_lib_no_memory(t->s);
-    t->e->base = base;
-    t->e->last = end;
+    t->e->file.base = base;
+    t->e->file.last = end;
     st_files_changed(t->s, t->e);
     return STRATA_OK;
 }
@@ -113,10 +114,10 @@ bool st_tracked_base(struct st_tracked *t, struct st_shown *out)
     struct st_dot dot;
     struct st_past_op past;
     *out = (struct st_shown){0};
-    if (st_shown_parse(t->e->base, out))
+    if (st_shown_parse(t->e->file.base, out))
         return out->edits == t->now.edits || !st_resets_lack_text(&t->resets, out->edits);
     /* An entry of version 0.1.0 has the dot of a version. Find the number of that edit. */
-    if (!st_dot_parse(st_str_of(t->e->base), &dot) || st_lib_begin(t->s) != STRATA_OK)
+    if (!st_dot_parse(st_str_of(t->e->file.base), &dot) || st_lib_begin(t->s) != STRATA_OK)
         return false;
     enum st_code code = st_history_find(t->s, st_str_of(t->entity), ST_STR(ST_DOCUMENT_TEXT), dot,
                                         ST_ANY_OP, &past);
@@ -128,7 +129,7 @@ bool st_tracked_base(struct st_tracked *t, struct st_shown *out)
 bool st_tracked_is_current(const struct st_tracked *t)
 {
     struct st_shown base;
-    return st_shown_parse(t->e->base, &base) && base.edits == t->now.edits &&
+    return st_shown_parse(t->e->file.base, &base) && base.edits == t->now.edits &&
            base.form == t->now.form;
 }
 
@@ -299,7 +300,7 @@ bool st_document_base_moved(strata *s, struct st_file_entry *e)
 {
     struct st_shown base;
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
-    return !e->held && e->content != 0 && st_shown_parse(e->base, &base) &&
+    return !e->file.held && e->content != 0 && st_shown_parse(e->file.base, &base) &&
            st_tracked_look(&t) == STRATA_OK &&
            st_tracked_bytes_at(&t, base.edits, base.form, &t.file) == STRATA_OK &&
            (base.edits > t.now.edits || st_checksum(t.file.p, t.file.n) != e->content);

@@ -11,7 +11,7 @@
 bool st_adopted_shares_layout(const strata *s, const struct st_file_entry *e)
 {
     bool is_linked_worktree = st_exists(st_git_own_file(s->files->root, "commondir").text);
-    return !e->committed && !is_linked_worktree;
+    return !e->view.committed && !is_linked_worktree;
 }
 
 /* One read of the state. */
@@ -28,7 +28,7 @@ static int begin_layout_read(strata *s, const struct st_file_entry *e, struct st
     if (code != STRATA_OK)
         return code;
 
-    r->source = st_view_source(s, e->subject);
+    r->source = st_view_source(s, e->view.subject);
     r->call = st_view_call_begin(&r->source, ops);
     st_layout_load(&r->call, e->path, st_log_writer(&s->log).replica, &r->layout);
     return STRATA_OK;

@@ -51,7 +51,7 @@ static bool find_written(strata *s, struct queue_sides *q)
 {
     for (size_t i = 0; i < s->files->registry.count; i++) {
         const struct st_file_entry *e = &s->files->registry.list[i];
-        if (e->kind == ST_ENTRY_VIEW && load_written(s, e->subject, q))
+        if (e->kind == ST_ENTRY_VIEW && load_written(s, e->view.subject, q))
             return true;
     }
     return load_written(s, "", q);

@@ -63,7 +63,7 @@ static void pulling_release(struct pulling *p)
 
 static bool is_shared_queue(const strata *s, const struct st_file_entry *e)
 {
-    return e->kind == ST_ENTRY_VIEW && st_view_find(e->name) == &st_view_adopted_queue &&
+    return e->kind == ST_ENTRY_VIEW && st_view_find(e->view.name) == &st_view_adopted_queue &&
            st_exists(st_path_in(s->log.dir, ST_SHARE_FILE).text) && st_adopted_shares_layout(s, e);
 }
 
@@ -205,7 +205,7 @@ static int record_replaced(struct pulling *p, const char *pulled)
         return STRATA_OK;
 
     /* The commit is an edit of the latest version, or else of a text that was pulled before it. */
-    if (strcmp(marker, p->e->rendering) == 0)
+    if (strcmp(marker, p->e->view.rendering) == 0)
         return st_adopted_record(p->s, p->e, st_buf_str(&p->after));
 
     st_queue_history_text(&p->history, last.id, "^", &p->before);
@@ -414,8 +414,8 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
     /* A joining clone's file with a marker stems from a commit. But a shallow clone lacks the commit's parent,
      * so only the whole text can tell it of new lines. */
     bool joins_by_commit = is_joining && marker[0] != '\0' && !is_shallow(s);
-    bool is_own_first_text = e->rendering[0] == '\0' && !joins_by_commit;
-    bool may_be_pulled = out->has_moved || strcmp(marker, e->rendering) != 0;
+    bool is_own_first_text = e->view.rendering[0] == '\0' && !joins_by_commit;
+    bool may_be_pulled = out->has_moved || strcmp(marker, e->view.rendering) != 0;
     if (code != STRATA_OK || is_own_first_text || !may_be_pulled)
         return code;
     return ask_git(s, e, file, out);

@@ -52,7 +52,7 @@ static int take_text(struct st_queue_update *u, struct st_str text)
     ST_AUTO(st_redactions_release) struct st_redactions redactions = st_redactions_load(&u->s->log);
     bool is_empty = st_text_trim(text, " \t\n").n == 0;
     if (is_empty && is_known(&u->latest))
-        st_queue_file_rename(u->latest.text, u->e->rendering, &u->saved);
+        st_queue_file_rename(u->latest.text, u->e->view.rendering, &u->saved);
     else
         st_buf_add_str(&u->saved, text);
 
@@ -76,7 +76,7 @@ static bool is_same_text(struct st_str a, struct st_str b)
 static bool is_latest_text(const struct st_queue_update *u)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    st_queue_file_rename(u->latest.text, u->e->rendering, &text);
+    st_queue_file_rename(u->latest.text, u->e->view.rendering, &text);
     return is_known(&u->latest) && st_str_equal(st_buf_str(&text), st_buf_str(&u->saved));
 }
 
@@ -84,12 +84,12 @@ static bool is_latest_text(const struct st_queue_update *u)
 static int find_base(struct st_queue_update *u)
 {
     const struct st_queue_file *f = &u->file;
-    bool names_latest = f->marker_count == 1 && strcmp(f->name, u->e->rendering) == 0;
+    bool names_latest = f->marker_count == 1 && strcmp(f->name, u->e->view.rendering) == 0;
     bool lost_marker = f->marker_count == 0 && st_queue_file_resembles(f, &u->latest);
     int code = STRATA_OK;
     if (names_latest || lost_marker) {
         u->base = &u->latest;
-        u->base_name = u->e->rendering;
+        u->base_name = u->e->view.rendering;
     } else {
         u->base = &u->older;
         u->base_name = f->marker_count == 1 ? f->name : "";
@@ -110,7 +110,7 @@ static int renumber(struct st_queue_update *u)
     if (code != STRATA_OK)
         return code;
 
-    struct st_view_source source = st_view_source(u->s, u->e->subject);
+    struct st_view_source source = st_view_source(u->s, u->e->view.subject);
     struct st_view_call call = st_view_call_begin(&source, NULL);
     u->renumbered = st_buf_new();
     st_queue_file_renumber(&call, &u->file, u->base, &u->renumbered);
@@ -192,7 +192,7 @@ static void report_appended_state(struct st_queue_update *u, const struct st_new
 static bool may_be_ahead(const struct st_queue_update *u)
 {
     bool is_unknown = u->base_name[0] == '\0' && u->file.marker_count > 0;
-    bool was_written_here = u->base == &u->latest && u->e->rendering[0] != '\0';
+    bool was_written_here = u->base == &u->latest && u->e->view.rendering[0] != '\0';
     return is_unknown && !was_written_here && !u->next->follows_restore;
 }
 
@@ -204,7 +204,7 @@ static int find_changes(struct st_queue_update *u, const struct st_edits *edits,
     if (code != STRATA_OK)
         return code;
 
-    struct st_view_source source = st_view_source(u->s, u->e->subject);
+    struct st_view_source source = st_view_source(u->s, u->e->view.subject);
     u->call.src = &source;
     u->call.out = ops;
     st_view_check(&u->call, st_queue_apply(&source, edits, ops));
@@ -346,7 +346,7 @@ static int update_unedited(struct st_queue_update *u, struct st_str in_file, boo
     if (code != STRATA_OK)
         return code;
 
-    bool stays = (u->e->committed && !forced) || is_same_text(text, u->latest.text);
+    bool stays = (u->e->view.committed && !forced) || is_same_text(text, u->latest.text);
     return is_in_file && stays ? STRATA_OK : name_next(u, text);
 }
 
@@ -380,8 +380,8 @@ int st_adopted_update(strata *s, struct st_file_entry *e, struct st_str text, bo
     ST_AUTO(update_end)
     struct st_queue_update u = {.s = s, .e = e, .next = next, .saved = st_buf_new()};
     u.call = st_view_call_begin(NULL, NULL);
-    st_view_key(&st_view_adopted_queue, e->subject, u.key);
-    int code = load_version(&u, e->rendering, &u.latest);
+    st_view_key(&st_view_adopted_queue, e->view.subject, u.key);
+    int code = load_version(&u, e->view.rendering, &u.latest);
     if (code == STRATA_OK)
         code = take_text(&u, text);
     if (code != STRATA_OK)

@@ -29,11 +29,11 @@ static int advance(strata *s, struct st_file_entry *e, struct st_str text, bool 
 
     char key[ST_BLOCK_KEY_SIZE];
     struct st_fault fault;
-    st_view_key(&st_view_adopted_queue, e->subject, key);
+    st_view_key(&st_view_adopted_queue, e->view.subject, key);
     if (st_kept_save(s->log.env, s->files->kept, key, &version, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
 
-    memcpy(e->rendering, next.name, sizeof next.name);
+    memcpy(e->view.rendering, next.name, sizeof next.name);
     st_files_changed(s, e);
     return STRATA_OK;
 }
@@ -48,7 +48,7 @@ int st_adopted_take_prose(strata *s, const struct st_file_entry *e, const char *
 {
     ST_AUTO(st_queue_version_release) struct st_queue_version version = {0}, unused = {0};
     char key[ST_BLOCK_KEY_SIZE];
-    st_view_key(&st_view_adopted_queue, e->subject, key);
+    st_view_key(&st_view_adopted_queue, e->view.subject, key);
     if (st_kept_load(s->files->kept, key, name, &version.kept) != ST_OK)
         return STRATA_OK;
 

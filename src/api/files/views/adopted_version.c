@@ -37,7 +37,7 @@ static int write_version(struct st_queue_update *u, struct st_queue_file *f, boo
     int code = st_view_begin(u->s, &st_view_adopted_queue);
     if (code != STRATA_OK)
         return code;
-    struct st_view_source source = st_view_source(u->s, u->e->subject);
+    struct st_view_source source = st_view_source(u->s, u->e->view.subject);
     if (u->next->follows_restore)
         drop_newer_tasks(&source, f);
     return st_lib_end_with(u->s, st_queue_file_write(&source, f, version + 1, all, out, text));

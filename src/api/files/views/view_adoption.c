@@ -58,10 +58,10 @@ static int rewrite(strata *s, struct st_str bytes, const struct st_file_entry *e
         return st_lib_fail(s, ST_INVALID, "line %zu of %s is not text; save the file as UTF-8",
                            form.bad_line, e->path);
 
-    if (strcmp(e->name, ST_ADOPTED_HEARTBEAT) == 0)
+    if (strcmp(e->view.name, ST_ADOPTED_HEARTBEAT) == 0)
         st_buf_add_str(&changed, text);
     else if (adopting)
-        add_without_block(text, e->subject, &changed);
+        add_without_block(text, e->view.subject, &changed);
     else
         st_queue_file_rename(text, NULL, &changed);
     st_text_encode(st_buf_str(&changed), &form, out);
@@ -151,7 +151,7 @@ void st_view_note_outside(strata *s, const struct st_file_entry *e, struct st_st
     struct st_pathname note =
         st_path_in(s->files->home, "outside-%016" PRIx64, st_checksum(e->path, strlen(e->path)));
     char digits[24] = "0";
-    bool is_new_view = e->rendering[0] == '\0';
+    bool is_new_view = e->view.rendering[0] == '\0';
     if (st_file_head(note.text, digits, sizeof digits) < 0 || is_new_view)
         strcpy(digits, "0");
     size_t reported = strtoull(digits, NULL, 10);
@@ -167,10 +167,10 @@ void st_view_note_outside(strata *s, const struct st_file_entry *e, struct st_st
 
     const char *file = strcmp(e->path, st_view_queue.file) != 0 ? e->path : "";
     const char *file_option = file[0] != '\0' ? " --file " : "";
-    const char *channel_option = e->subject[0] != '\0' ? " --channel " : "";
+    const char *channel_option = e->view.subject[0] != '\0' ? " --channel " : "";
     st_lib_notice(s,
                   "%s: %zu %s outside the view's block, where Strata ignores tasks; to adopt the "
                   "whole file: `strata view add queue --adopt%s%s%s%s`",
                   e->path, count, count == 1 ? "task is" : "tasks are", file_option, file,
-                  channel_option, e->subject);
+                  channel_option, e->view.subject);
 }

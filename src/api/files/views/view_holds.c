@@ -30,10 +30,10 @@ int st_view_screen(strata *s, struct st_file_entry *e, struct st_str text)
 
     /* The last rendering shows what commands have recorded, and a secret among that has left. */
     ST_AUTO(st_rendering_release) struct st_rendering shown = {0};
-    const struct st_view *view = st_view_find(e->name);
+    const struct st_view *view = st_view_find(e->view.name);
     char key[ST_BLOCK_KEY_SIZE];
-    st_view_key(view, e->subject, key);
-    (void)st_kept_load(s->files->kept, key, e->rendering, &shown);
+    st_view_key(view, e->view.subject, key);
+    (void)st_kept_load(s->files->kept, key, e->view.rendering, &shown);
 
     ST_AUTO(st_buf_release) struct st_buf outside = st_buf_new();
     if (view != &st_view_adopted_queue)
@@ -76,7 +76,7 @@ static bool is_stashed(const strata *s, const struct st_file_entry *e)
         const char *id = st_take_until(&rest, '\0').p;
         char base[ST_OBJECT_ID_SIZE + 1];
         (void)snprintf(base, sizeof base, "%s^", id);
-        if (st_git_ask(&git, NULL, "grep", "--quiet", "-e", e->rendering, id, "--", e->path) &&
+        if (st_git_ask(&git, NULL, "grep", "--quiet", "-e", e->view.rendering, id, "--", e->path) &&
             !st_git_ask(&git, NULL, "diff", "--quiet", base, id, "--", e->path))
             return !st_git_ask(&git, NULL, "diff", "--quiet", "HEAD", id, "--", e->path);
     }
@@ -86,7 +86,7 @@ static bool is_stashed(const strata *s, const struct st_file_entry *e)
 int st_view_check_stash(strata *s, struct st_file_entry *e, bool is_missing)
 {
     bool is_shared =
-        e->rendering[0] != '\0' && st_exists(st_path_in(s->log.dir, ST_SHARE_FILE).text);
+        e->view.rendering[0] != '\0' && st_exists(st_path_in(s->log.dir, ST_SHARE_FILE).text);
     if (!is_shared || !may_have_stash(s))
         return STRATA_OK;
 

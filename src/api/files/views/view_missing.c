@@ -43,11 +43,11 @@ int st_view_missing_ask(strata *s, const struct st_file_entry *e, const struct s
 {
     ST_AUTO(st_rendering_release) struct st_rendering lines = {.text = st_buf_new()};
     ST_AUTO(st_buf_release) struct st_buf quote = st_buf_new();
-    const char *things = st_view_find(e->name)->things[edits->held_count > 1];
+    const char *things = st_view_find(e->view.name)->things[edits->held_count > 1];
     char hash[ST_BLOCK_HASH_SIZE], attribute[80];
     struct st_fault fault;
-    st_rendering_add_line(&lines, st_str_of(e->name));
-    st_rendering_add_line(&lines, st_str_of(e->subject));
+    st_rendering_add_line(&lines, st_str_of(e->view.name));
+    st_rendering_add_line(&lines, st_str_of(e->view.subject));
     for (const struct st_edit *edit = edits->list; edit < edits->list + edits->count; edit++) {
         if (edit->held.n == 0)
             continue;

@@ -73,10 +73,10 @@ bool st_files_moved(strata *s, const struct st_file_entry *e, const struct st_ta
 {
     const struct st_file_list *r = &s->files->registry;
     uint64_t epoch = st_log_writer(&s->log).epoch, counter = r->epoch == epoch ? r->counter : 0;
-    if (e->shown_epoch == epoch && e->shown_counter > counter)
-        counter = e->shown_counter;
+    if (e->view.shown_epoch == epoch && e->view.shown_counter > counter)
+        counter = e->view.shown_counter;
     else if (r->epoch != epoch)
         return true;
-    const struct st_view *view = st_view_find(e->name);
+    const struct st_view *view = st_view_find(e->view.name);
     return view == NULL || moved_since(s, view, counter, tail);
 }

@@ -46,13 +46,14 @@ struct job {
 
 static int job_begin(strata *s, struct st_file_entry *e, unsigned why, struct job *j)
 {
-    *j = (struct job){.s = s, .e = e, .why = why, .view = st_view_find(e->name)};
+    *j = (struct job){.s = s, .e = e, .why = why, .view = st_view_find(e->view.name)};
     j->text = j->decoded = j->below = j->file = j->next = st_buf_new();
     if (j->view == NULL)
         return st_lib_fail(
             s, ST_VERSION,
-            "the view %s needs a newer version of Strata; update Strata on this machine", e->name);
-    st_view_key(j->view, e->subject, j->key);
+            "the view %s needs a newer version of Strata; update Strata on this machine",
+            e->view.name);
+    st_view_key(j->view, e->view.subject, j->key);
     return st_files_path(s, e->path, j->path);
 }
 
@@ -113,7 +114,7 @@ static int render(struct job *j)
         return code;
     st_rendering_release(&j->now);
     st_rendering_init(&j->now);
-    struct st_view_source source = st_view_source(j->s, j->e->subject);
+    struct st_view_source source = st_view_source(j->s, j->e->view.subject);
     code = st_lib_end_with(j->s, j->view->render(&source, &j->now));
     st_rendering_hash(j->key, st_buf_str(&j->now.text), j->hash);
     return code;
@@ -195,7 +196,7 @@ static int record(struct job *j, const struct st_edits *edits)
     size_t refused = 0;
     int code = edits->held_count > 0 ? st_view_missing_ask(s, j->e, edits) : STRATA_OK;
     if (code == STRATA_OK && edits->changes > 0)
-        code = st_view_apply(s, j->view, j->e->subject, edits, &ops);
+        code = st_view_apply(s, j->view, j->e->view.subject, edits, &ops);
     if (code == STRATA_OK)
         code = st_files_record(s, j->e->path, &ops, &refused);
     if (code != STRATA_OK)
@@ -217,7 +218,7 @@ static int record_edits(struct job *j)
     decode(j);
     st_blocks_find(j->utf8, j->key, j->view->classify, &j->blocks);
     st_blocks_outside(j->utf8, &outside);
-    const char *hash = b->count == 0 ? j->e->rendering : b->damaged ? "" : b->pieces[0].hash;
+    const char *hash = b->count == 0 ? j->e->view.rendering : b->damaged ? "" : b->pieces[0].hash;
     enum st_code got = st_kept_load(j->s->files->kept, j->key, hash, &base);
     if (got != ST_OK && got != ST_NOT_FOUND)
         return st_lib_fail(
@@ -225,7 +226,7 @@ static int record_edits(struct job *j)
             "cannot read what the view showed before the edit, from Strata's saved copy: %s",
             st_code_text(got));
     bool known = got == ST_OK;
-    struct st_view_text in = {.subject = j->e->subject,
+    struct st_view_text in = {.subject = j->e->view.subject,
                               .outside = st_buf_str(&outside),
                               .shown = known ? &base : &j->now,
                               .exact = known};
@@ -301,8 +302,8 @@ static int keep_rendering(struct job *j)
 static int adopt_rendering(struct job *j)
 {
     strata *s = j->s;
-    if (strcmp(j->e->rendering, j->hash) != 0) {
-        memcpy(j->e->rendering, j->hash, sizeof j->hash);
+    if (strcmp(j->e->view.rendering, j->hash) != 0) {
+        memcpy(j->e->view.rendering, j->hash, sizeof j->hash);
         s->files->changed = true;
     }
     return st_kept_has(s->files->kept, j->hash) ? STRATA_OK : keep_rendering(j);
@@ -335,7 +336,7 @@ static int rewrite_adopted(struct job *j, struct st_str saved)
         code = st_files_replace(j->s, j->e, j->path, st_buf_str(&j->next), st_buf_str(&j->file),
                                 &j->text);
     if (code == STRATA_OK || code == ST_CONFLICT)
-        memcpy(j->e->rendering, next.name, sizeof next.name);
+        memcpy(j->e->view.rendering, next.name, sizeof next.name);
     return code;
 }
 
@@ -358,11 +359,11 @@ static int step(struct job *j)
         return step_adopted(j);
 
     int code = record_edits(j);
-    if (code == STRATA_OK && strcmp(j->e->name, ST_ADOPTED_HEARTBEAT) == 0)
+    if (code == STRATA_OK && strcmp(j->e->view.name, ST_ADOPTED_HEARTBEAT) == 0)
         code = gather_statuses(j);
     if (code == STRATA_OK && j->view == &st_view_queue && (j->why & ST_VIEW_DIRTY) != 0)
         st_view_note_outside(j->s, j->e, j->utf8);
-    if (j->blocks.count == 0 && j->e->rendering[0] != '\0' && !j->missing)
+    if (j->blocks.count == 0 && j->e->view.rendering[0] != '\0' && !j->missing)
         st_lib_notice(j->s,
                       "%s: the block of the view %s was missing, and has been restored; `strata "
                       "view remove %s` removes it for good",
@@ -378,13 +379,13 @@ static int step(struct job *j)
     if (st_str_equal(next, file))
         return adopt_rendering(j);
     /* A change of the state alone does not rewrite a committed file. */
-    if (j->e->committed && (j->why & ST_VIEW_FORCE) == 0 && j->blocks.count == 1)
+    if (j->e->view.committed && (j->why & ST_VIEW_FORCE) == 0 && j->blocks.count == 1)
         return STRATA_OK;
     code = keep_rendering(j);
     if (code == STRATA_OK)
         code = st_files_replace(j->s, j->e, j->path, next, file, &j->text);
     if (code == STRATA_OK)
-        memcpy(j->e->rendering, j->hash, sizeof j->hash);
+        memcpy(j->e->view.rendering, j->hash, sizeof j->hash);
     return code;
 }
 
@@ -474,13 +475,13 @@ int st_view_update(strata *s, struct st_file_entry *e, unsigned why)
     bool needed = (why & (ST_VIEW_DIRTY | ST_VIEW_FORCE)) != 0 || is_adopted(&j);
     if (code == STRATA_OK && !needed) {
         code = render(&j);
-        needed = strcmp(j.hash, e->rendering) != 0;
+        needed = strcmp(j.hash, e->view.rendering) != 0;
     }
     if (code == STRATA_OK)
         code = needed ? update_file(&j) : adopt_rendering(&j);
     if (code == STRATA_OK && j.shown_epoch != 0) {
-        e->shown_epoch = j.shown_epoch;
-        e->shown_counter = j.shown_counter;
+        e->view.shown_epoch = j.shown_epoch;
+        e->view.shown_counter = j.shown_counter;
     }
     st_view_note_outcome(s, e, code);
     return code;
