@@ -103,7 +103,7 @@ static enum st_code push_with_ledger(struct st_sync *y, const char *spec)
     return push_failed(y, y->own_ref, &call);
 }
 
-enum st_code st_sync_push(struct st_sync *y)
+static enum st_code push_once(struct st_sync *y)
 {
     char spec[160];
     snprintf(spec, sizeof spec, "%s:%s", y->own_ref, y->own_ref);
@@ -116,6 +116,17 @@ enum st_code st_sync_push(struct st_sync *y)
     if (y->joint.turn != NULL)
         return push_with_ledger(y, is_there ? NULL : spec);
     return is_there ? ST_OK : st_sync_push_spec(y, spec);
+}
+
+/* A turn of the ledger has less time than a sync. If that was too little, the records go alone. */
+enum st_code st_sync_push(struct st_sync *y)
+{
+    bool has_turn = y->joint.turn != NULL;
+    enum st_code code = push_once(y);
+    st_git_joint_push_end(&y->joint, ST_GIT_UNREACHED);
+
+    bool was_cut_short = code != ST_OK && has_turn && y->joint.was_late;
+    return was_cut_short ? push_once(y) : code;
 }
 
 /* --- what was sent ---------------------------------------------------------------------------- */

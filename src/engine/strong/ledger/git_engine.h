@@ -329,6 +329,7 @@ struct st_git_goal {
     enum st_code (*turn)(struct st_git_engine *g, void *arg);
     void *arg;
     uint64_t wait_ms;                     /* 0: as long as an entry may take */
+    bool is_large;                        /* one request may take all of that time */
     bool yields;                          /* it can wait for the turns of other machines */
     uint64_t lease_ms;                    /* of the lease that it is for; 0: none */
     const struct st_git_fetched *fetched; /* for its first turn; may be NULL */
@@ -336,7 +337,7 @@ struct st_git_goal {
 /* Takes turns until the goal is reached, or the time is up. */
 enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal);
 
-/* One turn whose steps the caller takes itself, with the time limits of `like`. False: another process has
+/* One turn whose steps the caller takes itself, within the limits of `like` and the ledger's. False: another process has
  * the turn for more than a moment, or the ledger has left the remote. */
 bool st_git_turn_enter(struct st_git_engine *g, const struct st_git *like, struct st_git_turn *out);
 void st_git_turn_leave(struct st_git_engine *g, struct st_git_turn *turn);

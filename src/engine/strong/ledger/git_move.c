@@ -12,21 +12,23 @@
 #include <sys/param.h>
 
 /* These turns may transfer the whole ledger. */
-static enum st_code pursue_patiently(struct st_git_engine *g,
-                                     enum st_code (*turn)(struct st_git_engine *g, void *arg),
-                                     void *arg)
-{
-    return st_git_pursue(
-        g, (struct st_git_goal){.turn = turn, .arg = arg, .wait_ms = ST_GIT_NETWORK_WAIT_MS});
-}
-
 static enum st_code pursue_with_fetched(struct st_git_engine *g,
                                         enum st_code (*turn)(struct st_git_engine *g, void *arg),
                                         void *arg, const struct st_git_fetched *fetched)
 {
-    struct st_git_goal goal = {
-        .turn = turn, .arg = arg, .wait_ms = ST_GIT_NETWORK_WAIT_MS, .fetched = fetched};
+    struct st_git_goal goal = {.turn = turn,
+                               .arg = arg,
+                               .wait_ms = ST_GIT_NETWORK_WAIT_MS,
+                               .is_large = true,
+                               .fetched = fetched};
     return st_git_pursue(g, goal);
+}
+
+static enum st_code pursue_patiently(struct st_git_engine *g,
+                                     enum st_code (*turn)(struct st_git_engine *g, void *arg),
+                                     void *arg)
+{
+    return pursue_with_fetched(g, turn, arg, NULL);
 }
 
 /* --- attaching -------------------------------------------------------------------------------- */

@@ -27,6 +27,11 @@
 #define YIELDING_LEASE_MS_MIN (2ull * ST_GIT_PAUSE_MS_MAX)
 /* One sync in each direction is enough, unless much is written meanwhile. */
 #define SYNCS_MAX 4
+/* The whole machine waits for a turn, so no caller's patience may prolong a request that hangs. A slow host gets
+ * more time in each further turn. */
+#define REQUEST_MS 20000
+/* A sync's turn ends before the requests that wait for it give up. */
+#define SYNC_TURN_MS (REQUEST_MS / 2)
 /* How long st_git_turn_enter() waits: about one turn of another process. */
 #define ENTER_MS 2000
 
@@ -81,6 +86,7 @@ struct pursuit {
     int lock_fd;
     bool is_attached; /* at its start */
     bool is_pausing, is_stuck;
+    bool was_cut_short; /* the last turn, by the limit for one request */
     unsigned races, failures;
 
     /* On ST_CLOCK_AWAKE. It gives up when the remote has not worked for `wait_ms`, or at `limit_ms`. */
@@ -121,6 +127,11 @@ static enum st_code run_turn(struct pursuit *p)
     uint64_t pushed_ns = g->cursor.contact.pushed_ns;
     g->has_fetched = false;
     enum st_code code = p->goal.turn(g, p->goal.arg);
+
+    uint64_t took_ms = st_clock_ms(ST_CLOCK_AWAKE) - turn.began_ms;
+    p->was_cut_short = g->request_failed && !p->goal.is_large && took_ms >= g->git.network_ms;
+    if (p->was_cut_short)
+        g->git.network_ms *= 2;
 
     turn.has_fetched = g->has_fetched;
     turn.has_won = g->cursor.contact.pushed_ns != pushed_ns;
@@ -182,7 +193,7 @@ static bool may_ask_again(struct pursuit *p)
 {
     bool is_unsettled = p->goal.is_unsettled != NULL && p->goal.is_unsettled(p->g, p->goal.arg);
     bool is_confined = getenv(ST_CONFINED_VARIABLE) != NULL;
-    return ++p->failures < FAILURES_MAX || is_unsettled || is_confined;
+    return ++p->failures < FAILURES_MAX || is_unsettled || is_confined || p->was_cut_short;
 }
 
 /* The lock is held, and is released here. ST_CONFLICT: take another turn. */
@@ -307,6 +318,7 @@ static void set_limits(struct pursuit *p)
     if (patience.deadline_ms != 0)
         p->limit_ms = MIN(p->limit_ms, patience.deadline_ms);
     p->g->git.until_ms = MIN(p->asked_ms + p->wait_ms, p->limit_ms);
+    p->g->git.network_ms = p->goal.is_large ? 0 : REQUEST_MS;
 }
 
 static enum st_code prepare(struct st_git_engine *g)
@@ -387,8 +399,10 @@ bool st_git_turn_enter(struct st_git_engine *g, const struct st_git *like, struc
 
     out->was_deferred = st_defer_ctrl_z(true);
     out->began_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    out->wait_ms = like->network_ms != 0 ? like->network_ms : ST_GIT_NETWORK_WAIT_MS;
-    out->limit_ms = like->until_ms != 0 ? like->until_ms : out->began_ms + out->wait_ms;
+    out->wait_ms = like->network_ms != 0 ? MIN(like->network_ms, SYNC_TURN_MS) : SYNC_TURN_MS;
+    out->limit_ms = out->began_ms + out->wait_ms;
+    if (like->until_ms != 0)
+        out->limit_ms = MIN(out->limit_ms, like->until_ms);
     g->git.until_ms = out->limit_ms;
     g->needs = ST_GIT_NEEDS_NO_SYNC;
     st_git_rivals_load(g);

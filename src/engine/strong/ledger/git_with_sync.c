@@ -59,6 +59,8 @@ void st_git_ledger_lend(struct st_ledger *s, const struct st_git_sync_loan *loan
 
 struct st_git_joint_turn {
     struct st_git_turn turn;
+    struct st_git *sync_git;
+    uint64_t sync_until_ms; /* its own limit */
     uint64_t began_ns;
     struct st_git_records records;
     struct st_git_batch batch;
@@ -116,7 +118,7 @@ static enum st_code make_batch(struct st_git_engine *g, struct st_git_joint_push
     return push->script.failed ? ST_NO_MEMORY : ST_OK;
 }
 
-void st_git_joint_push_begin(struct st_git_joint_push *push, const struct st_git *git,
+void st_git_joint_push_begin(struct st_git_joint_push *push, struct st_git *git,
                              const struct st_git_remote *remote)
 {
     struct st_git_engine *g = engine_of(push->ledger);
@@ -128,6 +130,10 @@ void st_git_joint_push_begin(struct st_git_joint_push *push, const struct st_git
         free(t);
         return;
     }
+
+    t->sync_git = git;
+    t->sync_until_ms = git->until_ms;
+    git->until_ms = t->turn.limit_ms;
 
     push->turn = t;
     push->commit[0] = '\0';
@@ -154,6 +160,8 @@ void st_git_joint_push_end(struct st_git_joint_push *push, enum st_git_answer an
     t->turn.has_won = answer == ST_GIT_ACCEPTED;
     t->turn.has_lost = answer == ST_GIT_LOST_RACE && !st_git_has_lost_on_tip(g);
 
+    t->sync_git->until_ms = t->sync_until_ms;
+    push->was_late = st_clock_ms(ST_CLOCK_AWAKE) >= t->turn.limit_ms;
     st_git_rivals_note(g, &t->turn);
     st_git_turn_leave(g, &t->turn);
     st_buf_release(&push->script);

@@ -38,12 +38,14 @@ struct st_git_joint_push {
     char lease[ST_GIT_LEASE_SIZE]; /* the option that makes the push a compare-and-swap */
     const char *pin;               /* a setting that holds the push to the approved URL, or "" */
     bool must_be_atomic; /* the batch names records that only the replica's own ref supplies */
+    bool was_late;       /* the turn has ended with its time used up */
 
     struct st_git_joint_turn *turn; /* NULL: it has not begun, or has ended */
 };
 
-/* Begins a turn, if the ledger lacks records and can be pushed. Otherwise push->turn stays NULL. */
-void st_git_joint_push_begin(struct st_git_joint_push *push, const struct st_git *git,
+/* Begins a turn, if the ledger lacks records and can be pushed. Otherwise push->turn stays NULL.
+ * Until the turn ends, `git` has the ledger's deadline. */
+void st_git_joint_push_begin(struct st_git_joint_push *push, struct st_git *git,
                              const struct st_git_remote *remote);
 /* Ends the turn, if there is one. `answer` is the host's for the ledger's ref; ST_GIT_UNREACHED if the batch
  * was not pushed. */
