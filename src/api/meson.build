@@ -10,6 +10,7 @@ subdir('files')
 subdir('replicas')
 subdir('storage')
 subdir('cluster')
+subdir('grants')
 
 library_sources += files(
   'doctor.c',

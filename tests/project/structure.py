@@ -18,7 +18,7 @@ PARTS = {
     "api": """commits internal handle facts coordination tasks landing recurring imports
         files/list files/versions files/disk files/recording files/clients files/decision files/git files/rules
         files/saves files/removals files/views files/update files/conflicts files/dropping files/commands
-        replicas storage cluster .""",
+        replicas storage cluster . grants""",
     "actions": """output import_export audit pending output/summaries machine
         dispatch facts agents coordination tasks operator . remote""",
     "runner": "clients host worktrees merge_queue scheduler planner",
@@ -60,8 +60,8 @@ ONE_PLACE: list[tuple[str, Callable[[str], bool], str]] = [
 # past it. Some write no text of a file, such as names and settlements. The others screen the text before.
 WRITES_RECORDS = r"\b(?:st_files_(?:append|append_save|write|write_counting)|st_lib_append)\("
 BESIDE_THE_GATE = {
-    "recording/appending.c", "recording/gate.c", "recording/writers.c", "rules/left_out.c", "removals/removal_repair.c",
-    "removals/removal_review.c", "views/adopted_layout.c", "views/adopted_pull.c", "views/adopted_tasks.c",
+    "recording/appending.c", "recording/gate.c", "recording/writers.c", "rules/left_out.c", "rules/stuck_files.c",
+    "removals/removal_repair.c", "removals/removal_review.c", "views/adopted_layout.c", "views/adopted_pull.c", "views/adopted_tasks.c",
     "views/view_missing.c", "views/view_task_edits.c", "commands/appended_files.c", "commands/removal_answer.c",
     "commands/view_answer.c", "commands/view_merge_driver.c"}
 MAKES_EDIT = r"\bkind = ST_OP_EDIT\b"

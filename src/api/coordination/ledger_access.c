@@ -123,7 +123,14 @@ int st_lib_submit(strata *s, struct st_command *commands, size_t count,
         return STRATA_OK;
     if (check_may_wait(s) != STRATA_OK)
         return STRATA_UNAVAILABLE;
+    if (s->grant_hooks == NULL)
+        return st_lib_submit_plain(s, commands, count, results);
+    return s->grant_hooks->submit(s, commands, count, results);
+}
 
+int st_lib_submit_plain(strata *s, struct st_command *commands, size_t count,
+                        struct st_ledger_result *results)
+{
     enum st_code code =
         st_ledger_submit(s->ledger, st_str_of(s->agent), s->incarnation, commands, count, results);
     if (!st_ledger_traits(s->ledger).is_slow)

@@ -20,9 +20,21 @@ int st_lib_ledger_open_for(strata *s, const char *what, const char *name);
 int st_lib_ledger_open_writable(strata *s);
 /* Passes on the result of a call of the ledger. Its fault becomes the handle's error. */
 int st_lib_ledger_code(strata *s, enum st_code code);
-/* st_ledger_submit() in the name of the handle's agent and incarnation. */
+/* st_ledger_submit() in the name of the handle's agent and incarnation. With s->grant_hooks, the files follow. */
 int st_lib_submit(strata *s, struct st_command *commands, size_t count,
                   struct st_ledger_result *results);
+/* The same without the files. */
+int st_lib_submit_plain(strata *s, struct st_command *commands, size_t count,
+                        struct st_ledger_result *results);
+
+/* Files come later in the order of folders, so api/grants/grants.c supplies these. */
+struct st_grant_hooks {
+    int (*submit)(strata *s, struct st_command *commands, size_t count,
+                  struct st_ledger_result *results);
+    /* The caller is about to get the saved result of this key. */
+    void (*before_replay)(strata *s, struct st_str key);
+};
+
 /* Begins a read of the open ledger. Pass the result of the read to st_lib_ledger_end(). */
 int st_lib_ledger_begin(strata *s);
 /* Opens it and begins to read. */

@@ -409,6 +409,8 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
         code = st_lib_ledger_code(s, st_ledger_check_clock(s->ledger));
     if (code == STRATA_OK && !answered)
         code = answer_by_entry(s, &b, out);
+    if (code == STRATA_OK && out->answer == STRATA_OP_REPLAY && s->grant_hooks != NULL)
+        s->grant_hooks->before_replay(s, st_str_of(request->key));
 
     if (code == STRATA_OK)
         ST_TRACE("once: %s %s", request->key, answer_words(out->answer));

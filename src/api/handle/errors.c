@@ -1,12 +1,14 @@
 /* errors.c - errors and notices of a handle. */
 #include "api/handle/handle.h"
 
+#include "api/internal/front_files.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/pure/shell_quoting.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 /* The public list of codes is a copy. Both lists must agree. */
 #undef STRATA_VERSION /* the only code whose public name differs */
@@ -154,6 +156,14 @@ void st_lib_notice(strata *s, const char *format, ...)
     va_start(args, format);
     st_vformat_whole(s->notices[s->notice_count++], sizeof s->notices[0], format, args);
     va_end(args);
+}
+
+void st_lib_warning(strata *s, const char *text)
+{
+    if (s->notice_count == ST_NOTICES_MAX)
+        s->notice_count--;
+    s->notice_next = MIN(s->notice_next, s->notice_count);
+    st_lib_notice(s, ST_WARNING_LEAD "%s", text);
 }
 
 void st_lib_withdraw_notices(strata *s, const char *path, const char *words)

@@ -20,6 +20,7 @@
 struct st_caller;
 struct st_ledger;
 struct st_files;
+struct st_grant_hooks;
 struct st_task_hooks;
 
 /* Each notice is reported once. More than these at one open would be noise. */
@@ -53,7 +54,7 @@ struct strata {
      * only for the error with this checksum; see errors.c. */
     uint64_t recorded_error, recommending_error;
     const char *recommended_action;
-    char notices[ST_NOTICES_MAX][256];
+    char notices[ST_NOTICES_MAX][512];
     size_t notice_count, notice_next;
     struct st_arena arena; /* lent to the caller until the next call */
     struct st_read_scratch read;
@@ -78,6 +79,7 @@ struct strata {
     bool person_asks;
     const struct st_task_hooks *task_hooks;                   /* api/tasks/task_hooks.h */
     int (*name_uncommitted)(strata *s, struct st_buf *names); /* api/files/commands/uncommitted.h */
+    const struct st_grant_hooks *grant_hooks;                 /* NULL: no file follows a grant */
     int lander_fd;                                            /* -1: this handle is no lander */
     uint64_t lander_id;
     uint64_t claims_copied;    /* the outbox is copied up to this position (claims.h) */
@@ -159,6 +161,8 @@ const char *st_lib_shell_word(strata *s, const char *text);
 /* "cannot <verb> <path>", with the code and text of a negative errno value. */
 int st_lib_fail_system(strata *s, int negative_errno, const char *verb, const char *path);
 void st_lib_notice(strata *s, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* A notice that begins with ST_WARNING_LEAD. If there is no room, it replaces the last one. */
+void st_lib_warning(strata *s, const char *text);
 /* Drops the unread notices that begin with this path and these words. */
 void st_lib_withdraw_notices(strata *s, const char *path, const char *words);
 /* Notices about what the log did when it was opened or locked. */

@@ -18,6 +18,12 @@ int st_shared_files_stage(strata *s);
  * So a caller that needs every save calls this next. It waits for that process, and records the edits. */
 int st_files_catch_up(strata *s);
 
+/* From now on, each grant of this handle writes the received files, and each release records the edits. See
+ * api/grants/grants.c. */
+void st_grants_carry_files(strata *s);
+/* A notice that begins so is a warning. */
+#define ST_WARNING_LEAD "warning: "
+
 /* --- hooks: for the handle's agent. STRATA_NOT_FOUND: the file is not tracked ------------------ */
 
 struct st_tool_write {

@@ -100,6 +100,8 @@
 #define ST_MERGE_KEY_PREFIX "strata-merge:"
 /* The key of a request's tag in an entry of the ledger. */
 #define ST_REQUEST_TAG_KEY "strata:request"
+/* The key of the note by which a release names its replica's last change. */
+#define ST_RELEASED_RECORD_KEY "strata:records"
 
 /* --- the table -------------------------------------------------------------------------------- */
 

@@ -3,6 +3,7 @@
 
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/summaries/prime.h"
+#include "api/internal/front_files.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/file_io.h"
 #include "frontends/mcp/auto_archive.h"
@@ -44,7 +45,10 @@ static int open_agent(struct mcp_session *x, const char *name, strata **s, strat
         .program = "strata mcp",
         .wait_ms = o->wait_ms,
     };
-    return strata_open(o->dir, &options, s, error);
+    int code = strata_open(o->dir, &options, s, error);
+    if (code == STRATA_OK)
+        st_grants_carry_files(*s);
+    return code;
 }
 
 struct mcp_agent *mcp_session_agent(struct mcp_session *x, const char *name, uint64_t now_ms,

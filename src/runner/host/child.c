@@ -125,6 +125,8 @@ bool child_run(struct host *h, struct child *child)
         watchdog.mark = p->mark;
         p->watchdog = &watchdog;
     }
+    if (h->show_notices != NULL)
+        h->show_notices(h); /* those about the grant */
     if (st_process_start(p)) {
         supervise(h->s, child, p);
         st_process_finish(p);

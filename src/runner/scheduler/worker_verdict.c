@@ -3,6 +3,7 @@
 #include "actions/output/remarks.h"
 #include "actions/output/task_past.h"
 #include "actions/tasks/partial_work.h"
+#include "api/internal/front_files.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
@@ -239,8 +240,12 @@ static int finish_in_tree(struct worker *w, const strata_task_end *end, strata_e
     if (code != STRATA_OK)
         return code;
 
+    st_grants_carry_files(s);
     code = strata_task_finish(s, end, NULL);
     *why = *strata_last_error(s);
+    for (struct st_str notice; (notice = st_str_of(strata_next_notice(s))).n > 0;)
+        if (st_take_text(&notice, ST_WARNING_LEAD))
+            w->h->tell(w->h, true, notice.p);
     strata_close(s);
     return code;
 }

@@ -8,14 +8,27 @@
 
 /* --- after an update -------------------------------------------------------------------------- */
 
-static bool shows_all_edits(strata *s, const struct st_file_entry *e)
+/* UINT64_MAX after an error. */
+static uint64_t count_shared_edits(strata *s, const struct st_file_entry *e)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, e->path);
+    enum st_code code = st_document_edits(st_index_kv(s->index), st_str_of(t.entity), &s->read,
+                                          &t.now.edits, &t.now.latest);
+    return code == ST_OK ? t.now.edits : UINT64_MAX;
+}
+
+bool st_entry_lacks_edits(strata *s, const struct st_file_entry *e)
+{
+    struct st_shown shown;
+    uint64_t shown_edits = st_shown_parse(e->file.base, &shown) ? shown.edits : 0;
+    return count_shared_edits(s, e) > shown_edits;
+}
+
+static bool shows_all_edits(strata *s, const struct st_file_entry *e)
+{
     struct st_shown shown;
     return e->content != 0 && st_shown_parse(e->file.base, &shown) &&
-           st_document_edits(st_index_kv(s->index), st_str_of(t.entity), &s->read, &t.now.edits,
-                             &t.now.latest) == ST_OK &&
-           shown.edits == t.now.edits;
+           shown.edits == count_shared_edits(s, e);
 }
 
 const char *st_file_why_unwritten(strata *s, const char *path, bool is_deleted)

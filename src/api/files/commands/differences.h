@@ -7,6 +7,8 @@
 
 #include "api/files/list/worktree.h"
 
+/* Within a read: whether the shared text has edits that the file has never shown. */
+bool st_entry_lacks_edits(strata *s, const struct st_file_entry *e);
 /* Within a read, after st_files_list(): why this worktree lacks the shared text or deletion; NULL: it has it. */
 const char *st_file_why_unwritten(strata *s, const char *path, bool is_deleted);
 

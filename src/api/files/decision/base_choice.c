@@ -154,6 +154,7 @@ static bool guess_unseen(const struct st_update_facts *update, const struct st_f
         .contested = f->contested,
         .time_ms = f->time_ms,
         .arrivals = f->arrivals,
+        .granted_ms = f->granted_ms,
         .replica = update->replica,
         .author = order->writer != NULL ? order->writer->agent : update->author,
         .finder = order->writer != NULL ? "" : update->finder,

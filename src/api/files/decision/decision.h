@@ -118,6 +118,7 @@ struct st_file_facts {
     struct st_str shown_text;
     const struct st_document *shown_lines; /* the same with their authors; may be NULL */
     const char *arrivals;                  /* see guess.h */
+    uint64_t granted_ms;                   /* the same */
     struct st_str contested;               /* the lines that are versions of open conflicts */
     bool is_of_other_epoch; /* the state was restored since, so the file may show any later text */
     bool may_be_later;      /* an update died, perhaps after it wrote a later text */

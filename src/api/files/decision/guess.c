@@ -90,7 +90,11 @@ static void read_arrivals(struct guess *g)
 {
     struct st_str rest = st_str_of(g->facts->arrivals);
     struct arrival first, second;
-    g->recent_after = take_recent(&rest, g->facts->time_ms, &first) ? first.edits : UINT64_MAX;
+    bool has_recent = take_recent(&rest, g->facts->time_ms, &first);
+    while (has_recent && first.time_ms <= g->facts->granted_ms)
+        has_recent = take_recent(&rest, g->facts->time_ms, &first);
+
+    g->recent_after = has_recent ? first.edits : UINT64_MAX;
     if (g->recent_after == 0)
         g->first_text = take_recent(&rest, 0, &second) ? second.edits : UINT64_MAX;
 }
@@ -116,6 +120,12 @@ static bool is_recent(const struct guess *g, const struct st_run *r)
 {
     if (r->edit > g->recent_after)
         return !is_written_by(g, r, g->facts->author);
+
+    uint64_t granted_ms = g->facts->granted_ms;
+    bool precedes_grant =
+        granted_ms != 0 && (!is_of_this_replica(g, r) || r->time.ms <= granted_ms);
+    if (precedes_grant)
+        return false;
 
     /* An edit that another agent has made in this file arrived when it was written. */
     return r->time.ms + ST_RECENT_MS >= g->facts->time_ms &&

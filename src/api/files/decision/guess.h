@@ -24,6 +24,8 @@ struct st_guess_facts {
     struct st_str contested; /* lines that are versions of open conflicts */
     uint64_t time_ms;
     const char *arrivals;
+    uint64_t
+        granted_ms; /* the writer has seen what was there by then (grant_marks.h); 0: no grant is open */
     uint64_t replica;
     const char *author;
     const char *finder;       /* whose command found the save; it may well be the writer */

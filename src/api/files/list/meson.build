@@ -1,6 +1,7 @@
 library_sources += files(
   'entry_state.c',
   'file_list.c',
+  'grant_marks.c',
   'linked_worktree.c',
   'worktree.c',
 )

@@ -12,6 +12,7 @@
 #include "api/files/recording/appending.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/scan.h"
+#include "api/files/rules/stuck_files.h"
 #include "api/internal/replica_states.h"
 #include "base/util/hash_map.h"
 #include "engine/eventual/tracked_text_presence.h"
@@ -251,11 +252,12 @@ static int publish(strata *s)
 {
     const struct st_files *f = s->files;
     bool has_changed = f->left_out_may_differ || f->changed_tracked || f->changed_set;
-    if (!has_changed || !st_files_is_main_worktree(s))
-        return STRATA_OK;
+    int code = has_changed ? st_stuck_files_prune(s) : STRATA_OK;
+    if (code != STRATA_OK || !has_changed || !st_files_is_main_worktree(s))
+        return code;
 
     /* No replica shows the state of an ephemeral clone, and nobody would empty its set. */
-    int code = f->left_out_may_differ ? publish_left_out(s) : STRATA_OK;
+    code = f->left_out_may_differ ? publish_left_out(s) : STRATA_OK;
     return code == STRATA_OK && !st_log_is_ephemeral(&s->log) ? publish_held_back(s) : code;
 }
 

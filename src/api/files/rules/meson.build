@@ -10,4 +10,5 @@ library_sources += files(
   'scan.c',
   'screen.c',
   'spare_rules.c',
+  'stuck_files.c',
 )

@@ -7,6 +7,7 @@
 #include "api/files/git/file_questions.h"
 #include "api/files/git/job_resets.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/grant_marks.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/screen.h"
 #include "api/files/saves/held_moves.h"
@@ -298,7 +299,8 @@ static int observe_arrival(struct st_tracked *t, struct st_observation *seen,
 
     /* The seal is not that of a displaced text. */
     f->is_unread = f->request != ST_REQUEST_RECORD && st_entry_is_unread(t->s, t->e, t->path);
-    if (!f->is_unread && last->time_ms + ST_RECENT_MS < f->time_ms)
+    bool is_settled = last->time_ms + ST_RECENT_MS < f->time_ms || last->time_ms <= f->granted_ms;
+    if (!f->is_unread && is_settled)
         return STRATA_OK;
 
     int code = STRATA_OK;
@@ -317,6 +319,8 @@ static int observe_arrival(struct st_tracked *t, struct st_observation *seen,
 static int observe_save(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
 {
     int code = read_shown_text(t, seen, f);
+    if (f->has_shown)
+        f->granted_ms = st_grant_marks_latest_ms(t->s);
     if (code == STRATA_OK)
         code = observe_arrival(t, seen, f); /* before Git reads the file */
     if (code == STRATA_OK && f->request != ST_REQUEST_TAKE)

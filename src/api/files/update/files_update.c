@@ -287,10 +287,11 @@ static int update_once(strata *s, unsigned flags, bool *again)
     if (dirty && st_files_has_tracked(s->files) && s->take_fetched(s, &received) != STRATA_OK)
         st_lib_notice(s, "cannot receive the records that `git fetch` brought: %s",
                       s->error.message);
-    code = st_files_begin_update(s);
+    bool must_wait = (flags & ST_FILES_AWAIT_LOCK) != 0;
+    code = must_wait ? st_files_begin_in_turn(s) : st_files_begin_update(s);
     s->files->has_skipped_update |= code == ST_TIMEOUT;
     if (code != STRATA_OK)
-        return code == ST_TIMEOUT ? STRATA_OK : code;
+        return code == ST_TIMEOUT && !must_wait ? STRATA_OK : code;
     if (s->files->loaded)
         st_files_update_locked(s, flags);
     code = st_files_end(s, code);

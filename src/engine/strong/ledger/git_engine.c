@@ -2,6 +2,7 @@
 #include "engine/strong/ledger/git_engine.h"
 
 #include "engine/strong/ledger/git_machine.h"
+#include "engine/strong/ledger/ledger_notes.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -63,6 +64,13 @@ static enum st_code append_turn(struct st_git_engine *g, void *waiter)
     return code == ST_OK ? st_git_send_waiting(g, false) : code;
 }
 
+static enum st_code release_alone_turn(struct st_git_engine *g, void *waiter)
+{
+    (void)waiter;
+    enum st_code code = st_git_turn_begin(g);
+    return code == ST_OK ? st_git_send_releases_alone(g) : code;
+}
+
 static bool has_final_fate(struct st_git_engine *g, void *waiter)
 {
     return st_git_queue_look(g, waiter).fate >= ST_GIT_ORDERED;
@@ -91,12 +99,21 @@ static enum st_code git_append(struct st_order *o, const struct st_entry *entry,
 
     if (entry->renews_ms >= ST_GIT_PRESENCE_MS)
         wait_for_company(g, &waiter);
-    code = st_git_pursue(g, (struct st_git_goal){.is_reached = has_final_fate,
-                                                 .turn = append_turn,
-                                                 .arg = &waiter,
-                                                 .is_unsettled = is_unsettled,
-                                                 .yields = entry->renews_ms == 0,
-                                                 .lease_ms = entry->lease_ms});
+    struct st_git_goal goal = {.is_reached = has_final_fate,
+                               .turn = append_turn,
+                               .arg = &waiter,
+                               .is_unsettled = is_unsettled,
+                               .yields = entry->renews_ms == 0,
+                               .lease_ms = entry->lease_ms};
+    bool is_outage = st_git_has_just_given_up(g);
+    code = st_git_pursue(g, goal);
+
+    /* Only the records may have been too much for the host. So their release gets the same time again. */
+    if (code != ST_OK && !is_outage && st_entry_named_record_ms(entry) != 0) {
+        g->gave_up_ns = 0;
+        goal.turn = release_alone_turn;
+        code = st_git_pursue(g, goal);
+    }
 
     struct st_git_ticket ticket = st_git_queue_leave(g, &waiter);
     *mark = (struct st_mark){.number = ticket.chain.position};

@@ -215,6 +215,8 @@ struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain 
 enum st_code st_git_push_check(struct st_git_engine *g);
 /* Pushes the waiting entries. If there are none, it pushes only with `always`. */
 enum st_code st_git_send_waiting(struct st_git_engine *g, bool always);
+/* Pushes the entries that may go ahead of records, without any. */
+enum st_code st_git_send_releases_alone(struct st_git_engine *g);
 enum st_code st_git_send_stop(struct st_git_engine *g);
 enum st_code st_git_send_seal(struct st_git_engine *g, const struct st_command *seal);
 /* Replaces the ref by the copy. `generation` is NULL, or the command of one more entry. */
@@ -282,20 +284,25 @@ struct st_git_ticket st_git_queue_look(struct st_git_engine *g, const struct st_
 /* No later push has the entry. Returns its last state. */
 struct st_git_ticket st_git_queue_leave(struct st_git_engine *g, struct st_git_waiter *waiter);
 
+/* The time for one request to the remote, unless its caller has less. */
+#define ST_GIT_REQUEST_MS 20000
+
 /* The kinds of entries, as bits. All but the last may go ahead of records that cannot be pushed. */
 enum {
     ST_GIT_RENEWALS = 1,
     ST_GIT_CHECKPOINTS = 2,
-    ST_GIT_REPORTS = 4, /* of operations that have run */
-    ST_GIT_OTHERS = 8,
-    ST_GIT_ALL_KINDS = 15,
+    ST_GIT_REPORTS = 4,  /* of operations that have run */
+    ST_GIT_RELEASES = 8, /* that name their records, so the next holder knows what it lacks */
+    ST_GIT_OTHERS = 16,
+    ST_GIT_ALL_KINDS = 31,
 };
 
 struct st_git_backlog {
     unsigned kinds;  /* of the entries that have no final fate */
     bool has_unsure; /* one of them is ST_GIT_SENT */
     bool has_waiting;
-    bool has_open_push; /* it has failed, but it expects the current tip */
+    bool has_overdue_release; /* its records have had their time */
+    bool has_open_push;       /* it has failed, but it expects the current tip */
 };
 /* Settles the entries of pushes that can no longer succeed. */
 enum st_code st_git_queue_settle(struct st_git_engine *g, struct st_git_backlog *out);
@@ -334,6 +341,8 @@ struct st_git_goal {
     uint64_t lease_ms;                    /* of the lease that it is for; 0: none */
     const struct st_git_fetched *fetched; /* for its first turn; may be NULL */
 };
+/* Then st_git_pursue() fails at once. */
+bool st_git_has_just_given_up(const struct st_git_engine *g);
 /* Takes turns until the goal is reached, or the time is up. */
 enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal);
 

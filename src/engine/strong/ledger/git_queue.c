@@ -5,6 +5,7 @@
  * checks that it still exists. So either the push lacks the entry, or the process knows that it may have it.
  */
 #include "engine/strong/ledger/git_engine.h"
+#include "engine/strong/ledger/ledger_notes.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -172,7 +173,15 @@ static unsigned kind_of(const struct queue_walk *w)
 
     bool reports = st_entry_has_command(entry, "{\"op\":\"report\"") ||
                    st_entry_has_command(entry, "{\"op\":\"refuse\"");
-    return reports ? ST_GIT_REPORTS : ST_GIT_OTHERS;
+    if (reports)
+        return ST_GIT_REPORTS;
+    return st_entry_named_record_ms(entry) != 0 ? ST_GIT_RELEASES : ST_GIT_OTHERS;
+}
+
+static bool is_overdue_release(const struct queue_walk *w)
+{
+    uint64_t made_ms = st_entry_named_record_ms(&w->line.entry);
+    return made_ms != 0 && made_ms + ST_GIT_REQUEST_MS <= w->g->engine.wall_ms(&w->g->file->order);
 }
 
 static enum st_code settle(struct queue_walk *w)
@@ -184,8 +193,10 @@ static enum st_code settle(struct queue_walk *w)
     else if (was_pushed)
         code = look_up_fate(w);
 
-    if (w->ticket.fate < ST_GIT_ORDERED)
+    if (w->ticket.fate < ST_GIT_ORDERED) {
         w->backlog->kinds |= kind_of(w);
+        w->backlog->has_overdue_release |= is_overdue_release(w);
+    }
     w->backlog->has_unsure |= w->ticket.fate == ST_GIT_SENT;
     w->backlog->has_waiting |= w->ticket.fate == ST_GIT_WAITING;
     return code;

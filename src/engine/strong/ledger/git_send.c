@@ -114,8 +114,8 @@ static bool has_pushed_in_this_round(const struct st_git_engine *g)
 }
 
 /* The host may object only to a record, or to the text of one entry. Work that is under way must not be lost
- * because of that. So its entries go without records, one kind at a time, and a heartbeat does too. All other
- * entries promise the next holder the records before them, so they get the refusal. */
+ * because of that. So its entries go without records, one kind at a time, and a heartbeat does too. So does a
+ * release that names its records. All other entries promise the next holder the records before them, so they get the refusal. */
 static enum st_code send_despite_refusal(struct st_git_engine *g, bool always, bool has_unsure)
 {
     const struct st_fault refusal = *g->fault;
@@ -130,12 +130,20 @@ static enum st_code send_despite_refusal(struct st_git_engine *g, bool always, b
     return refusal.code;
 }
 
+enum st_code st_git_send_releases_alone(struct st_git_engine *g)
+{
+    enum st_code code = st_git_push_check(g);
+    return code == ST_OK ? send_without_records(g, ST_GIT_ALL_KINDS & ~ST_GIT_OTHERS, false) : code;
+}
+
 enum st_code st_git_send_waiting(struct st_git_engine *g, bool always)
 {
     struct st_git_backlog backlog;
     enum st_code code = st_git_queue_settle(g, &backlog);
     if (code != ST_OK || !(always || backlog.has_waiting || backlog.has_open_push))
         return code;
+    if (backlog.has_overdue_release)
+        return st_git_send_releases_alone(g);
 
     ST_AUTO(st_git_records_release) struct st_git_records records = {0};
     code = st_git_push_check(g);

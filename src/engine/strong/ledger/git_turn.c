@@ -27,11 +27,8 @@
 #define YIELDING_LEASE_MS_MIN (2ull * ST_GIT_PAUSE_MS_MAX)
 /* One sync in each direction is enough, unless much is written meanwhile. */
 #define SYNCS_MAX 4
-/* The whole machine waits for a turn, so no caller's patience may prolong a request that hangs. A slow host gets
- * more time in each further turn. */
-#define REQUEST_MS 20000
 /* A sync's turn ends before the requests that wait for it give up. */
-#define SYNC_TURN_MS (REQUEST_MS / 2)
+#define SYNC_TURN_MS (ST_GIT_REQUEST_MS / 2)
 /* How long st_git_turn_enter() waits: about one turn of another process. */
 #define ENTER_MS 2000
 
@@ -318,7 +315,15 @@ static void set_limits(struct pursuit *p)
     if (patience.deadline_ms != 0)
         p->limit_ms = MIN(p->limit_ms, patience.deadline_ms);
     p->g->git.until_ms = MIN(p->asked_ms + p->wait_ms, p->limit_ms);
-    p->g->git.network_ms = p->goal.is_large ? 0 : REQUEST_MS;
+
+    /* The whole machine waits for a turn, so no caller's patience may prolong a request that hangs. A slow host
+     * gets more time in each further turn. */
+    p->g->git.network_ms = p->goal.is_large ? 0 : ST_GIT_REQUEST_MS;
+}
+
+bool st_git_has_just_given_up(const struct st_git_engine *g)
+{
+    return g->gave_up_ns != 0 && st_git_now_ns(g) - g->gave_up_ns < OUTAGE_NS;
 }
 
 static enum st_code prepare(struct st_git_engine *g)
@@ -330,8 +335,7 @@ static enum st_code prepare(struct st_git_engine *g)
                        "the ledger is on %s, and reaching it needs a writable clone",
                        g->settings.remote);
 
-    bool has_just_given_up = g->gave_up_ns != 0 && st_git_now_ns(g) - g->gave_up_ns < OUTAGE_NS;
-    if (has_just_given_up) {
+    if (st_git_has_just_given_up(g)) {
         *g->fault = g->outage;
         return g->fault->code;
     }

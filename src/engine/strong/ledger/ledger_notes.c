@@ -1,9 +1,12 @@
 /* ledger_notes.c - see ledger_notes.h. */
 #include "engine/strong/ledger/ledger_notes.h"
 
+#include "base/util/text_scan.h"
 #include "engine/core/ephemeral.h"
+#include "engine/core/own_entities.h"
 #include "engine/strong/ledger/git_ledger.h"
 #include "engine/strong/ledger/ledger_internal.h"
+#include "engine/strong/ledger/rewritten_entries.h"
 #include "engine/strong/rules/once_result.h"
 
 #include <inttypes.h>
@@ -66,6 +69,73 @@ enum st_code st_notes_prune(struct st_ledger *s, const struct st_command *c,
     return st_kv_put(s->rules.kv, note_key(s, "W", c->key), row);
 }
 
+/* --- released records ------------------------------------------------------------------------- */
+
+#define RELEASED_PREFIX "Mr"
+
+struct st_command st_released_record_command(struct st_dot record, struct st_buf *text)
+{
+    st_dot_add(text, record);
+    return (struct st_command){.kind = ST_CMD_DESCRIBE,
+                               .key = ST_STR(ST_RELEASED_RECORD_KEY),
+                               .evidence = st_buf_str(text)};
+}
+
+static bool names_record(const struct st_command *c)
+{
+    return c->kind == ST_CMD_DESCRIBE && st_str_equal(c->key, ST_STR(ST_RELEASED_RECORD_KEY));
+}
+
+uint64_t st_entry_named_record_ms(const struct st_entry *e)
+{
+    ST_AUTO(st_buf_release) struct st_buf scratch = st_buf_new();
+    struct st_command c;
+    for (size_t i = 0; i < e->count; i++)
+        if (st_command_decode(st_entry_command(e, i), &scratch, &c) == ST_OK && names_record(&c))
+            return c.time_ms;
+    return 0;
+}
+
+static enum st_code note_released_record(struct st_ledger *s, const struct st_command *c)
+{
+    struct st_dot record, known;
+    struct st_str row;
+    if (!st_dot_parse(c->evidence, &record))
+        return ST_OK;
+
+    char replica[17];
+    (void)snprintf(replica, sizeof replica, "%016" PRIx64, record.writer.replica);
+    struct st_buf *key = note_key(s, RELEASED_PREFIX, st_str_of(replica));
+    enum st_code code = note_get(s, key, &row);
+    if (code != ST_OK && code != ST_NOT_FOUND)
+        return code;
+
+    /* Two releases of one replica may overtake each other. */
+    bool is_outdated = code == ST_OK && st_dot_parse(row, &known) &&
+                       known.writer.epoch == record.writer.epoch && known.counter > record.counter;
+    if (is_outdated)
+        return ST_OK;
+
+    st_buf_reset(&s->rules.value);
+    st_dot_add(&s->rules.value, record);
+    return st_kv_put(s->rules.kv, key, &s->rules.value);
+}
+
+static enum st_code raise_to_row(void *vector, struct st_str key, struct st_str row)
+{
+    struct st_dot record;
+    (void)key;
+    if (!st_dot_parse(row, &record))
+        return ST_OK;
+    return st_vector_raise(vector, record.writer, record.counter) ? ST_OK : ST_NO_MEMORY;
+}
+
+enum st_code st_released_records_read(struct st_ledger *s, struct st_vector *out)
+{
+    const struct st_kv *kv = s->rules.kv;
+    return kv->scan(kv->ctx, ST_STR(RELEASED_PREFIX), ST_STR(""), raise_to_row, out);
+}
+
 /* --- jobs ------------------------------------------------------------------------------------- */
 
 void st_ledger_set_job(struct st_ledger *s, const char *name, uint64_t attempt)
@@ -120,6 +190,8 @@ enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint6
         return st_notes_prune(s, c, result);
 
     enum st_code code = st_due_apply(s, c, result);
+    if (code == ST_OK && names_record(c) && result->verdict != ST_VERDICT_SEALED)
+        return note_released_record(s, c);
     if (code != ST_OK || (result->verdict != ST_VERDICT_DONE && result->verdict != ST_VERDICT_SAME))
         return code;
 

@@ -1,7 +1,8 @@
 /*
- * ledger_notes.h - what the entries say about jobs and pruned keys, and the rules do not keep.
+ * ledger_notes.h - what the entries say about jobs, pruned keys and released records, and the rules do not keep.
  *
  *   'M' kind name 0   token run off-position job: the last grant of an operation or a lock to a job
+ *   'M' 'r' replica 0 a dot as text: the last record that a release of this replica has named
  *   'W' key 0         a hash of the parameters, and the exit code: a committed operation that was pruned
  *
  * No rule reads these rows. Strata 0.8.0 keeps those of a base, but makes none. So any may be missing.
@@ -21,6 +22,12 @@ struct st_grant_note {
 /* From now on, the handle's requests for operations and locks name this job. `attempt` 0: unknown. */
 void st_ledger_set_job(struct st_ledger *s, const char *name, uint64_t attempt);
 
+/* The command by which an entry names a record that the next holder needs. It describes an operation that does
+ * not exist, so earlier versions reach the same state. It borrows `text`. */
+struct st_command st_released_record_command(struct st_dot record, struct st_buf *text);
+/* Within a read: raises *out to the named records. */
+enum st_code st_released_records_read(struct st_ledger *s, struct st_vector *out);
+
 /* The next three work within a read, but not within a scan. */
 
 /* `kind` is ST_LEASE_NONE for an operation. Without a note on that grant, only out->token is set. */
@@ -34,6 +41,8 @@ enum st_code st_pruned_note_read(struct st_ledger *s, struct st_str key, uint64_
 
 /* --- for the other files of the ledger -------------------------------------------------------- */
 
+/* When the entry was made, on its proposer's wall clock. 0: it names no record. */
+uint64_t st_entry_named_record_ms(const struct st_entry *e);
 bool st_command_names_job(const struct st_command *c);
 /* st_due_apply(), which also updates the notes. `position` is that of the command's entry. */
 enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint64_t position,

@@ -7,6 +7,7 @@
 #include "frontends/cli/common/cli.h"
 
 #include "actions/remote/local_or_remote.h"
+#include "api/internal/front_files.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
@@ -207,7 +208,11 @@ void cli_notices(struct cli *c)
 
         bool quiet = c->quiet;
         c->quiet = false;
-        cli_note(c, "%s", notice);
+        struct st_str warning = st_str_of(notice);
+        if (st_take_text(&warning, ST_WARNING_LEAD))
+            cli_warn(c, "%s", warning.p);
+        else
+            cli_note(c, "%s", notice);
         c->quiet = quiet;
     }
 }

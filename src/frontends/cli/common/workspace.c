@@ -3,6 +3,7 @@
 
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/file_history.h"
+#include "api/internal/front_files.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/job_note.h"
@@ -131,6 +132,8 @@ const char *cli_dir(const struct cli *c)
 int cli_open_as_agent(struct cli *c, const strata_options *options, strata **s, strata_error *error)
 {
     int code = strata_open(c->dir, options, s, error);
+    if (code == STRATA_OK)
+        st_grants_carry_files(*s);
     if (code != STRATA_OK || c->named_by != CLI_NAMED_BY_SESSION)
         return code;
     /* If the name cannot be stored, the commands that need none still work. */

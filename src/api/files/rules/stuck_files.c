@@ -1,0 +1,148 @@
+/* stuck_files.c - see stuck_files.h. */
+#include "api/files/rules/stuck_files.h"
+
+#include "api/files/list/entry_state.h"
+#include "api/files/recording/appending.h"
+#include "base/os/utf8_snprintf.h"
+#include "engine/eventual/tracked_text_presence.h"
+
+#include <inttypes.h>
+
+#define ENTITY    ST_FILE_DATA_PREFIX "stuck"
+#define ATTRIBUTE "files"
+
+/* A job or a linked worktree usually ends soon, and then nobody would remove its members. */
+#define PASSING_WORKTREE_MS (UINT64_C(24) * 60 * 60 * 1000)
+
+const char *st_entry_why_stuck(const struct st_file_entry *e)
+{
+    const char *why = st_entry_why_held_back(e);
+    if (why == NULL && e->file.unfinished_ms != 0 && !e->is_dropped)
+        why = "still open for writing";
+    return why;
+}
+
+static uint64_t own_worktree(strata *s)
+{
+    return s->log.identity.replica ^ st_checksum(s->files->home, strlen(s->files->home));
+}
+
+static struct st_op member_op(enum st_op_kind kind, struct st_str member)
+{
+    return (struct st_op){
+        .kind = kind, .entity = ST_STR(ENTITY), .attribute = ST_STR(ATTRIBUTE), .value = member};
+}
+
+int st_stuck_files_add(strata *s, const char *path, const char *reason, const char *grant)
+{
+    bool is_lasting = st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
+    uint64_t lasts_ms = is_lasting ? ST_COPY_SILENT_MS : PASSING_WORKTREE_MS;
+    uint64_t until_ms = s->log.env->wall_ms(s->log.env->ctx) + lasts_ms;
+
+    ST_AUTO(st_buf_release) struct st_buf member = st_buf_new();
+    st_buf_printf(&member, "%s\t%s\t%016" PRIx64 "\t%" PRIu64 "\t%s", path, reason, own_worktree(s),
+                  until_ms, grant);
+
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    struct st_op op = member_op(ST_OP_ADD, st_buf_str(&member));
+    if (member.failed || !st_file_ops_add(&ops, ST_STR(""), &op, NULL, 0))
+        return st_lib_no_memory(s);
+    return st_files_write(s, &ops);
+}
+
+struct stuck_file {
+    struct st_str member, path, reason, grant;
+    uint64_t replica;
+    bool is_own, has_expired;
+};
+
+static bool parse_member(strata *s, const struct st_item *item, struct stuck_file *out)
+{
+    struct st_str rest = item->value;
+    *out = (struct stuck_file){.member = rest, .replica = item->dot.writer.replica};
+    out->path = st_take_until(&rest, '\t');
+    out->reason = st_take_until(&rest, '\t');
+
+    uint64_t worktree, until_ms;
+    struct st_str hash = st_take_until(&rest, '\t');
+    if (item->kind != ST_ITEM_MEMBER || hash.n != 16 || !st_parse_hex64(hash.p, &worktree) ||
+        !st_take_digits(&rest, UINT64_MAX / 16, &until_ms) || !st_take_text(&rest, "\t"))
+        return false;
+
+    out->grant = rest;
+    out->is_own = worktree == own_worktree(s);
+    out->has_expired = until_ms < s->log.env->wall_ms(s->log.env->ctx);
+    return true;
+}
+
+static int each_member(strata *s, void (*visit)(void *arg, const struct stuck_file *file),
+                       void *arg)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_attribute set;
+    struct stuck_file file;
+    enum st_code got =
+        st_attribute_read(st_index_kv(s->index), ST_STR(ENTITY), ST_STR(ATTRIBUTE), &s->read, &set);
+    for (size_t i = 0; got == ST_OK && i < set.count; i++)
+        if (parse_member(s, &set.items[i], &file))
+            visit(arg, &file);
+    return st_lib_end_with(s, got);
+}
+
+/* --- pruning ---------------------------------------------------------------------------------- */
+
+struct stuck_pruning {
+    strata *s;
+    struct st_file_ops removals;
+    bool failed;
+};
+
+static void remove_if_ended(void *arg, const struct stuck_file *file)
+{
+    struct stuck_pruning *p = arg;
+    char path[ST_PATH_SIZE];
+    st_format_whole(path, sizeof path, "%.*s", (int)file->path.n, file->path.p);
+    const struct st_file_entry *e = st_files_entry(p->s, path);
+    bool has_followed = file->is_own && (e == NULL || st_entry_why_stuck(e) == NULL);
+    if (!has_followed && !file->has_expired)
+        return;
+
+    struct st_op op = member_op(ST_OP_REMOVE, file->member);
+    p->failed |= !st_file_ops_add(&p->removals, ST_STR(""), &op, NULL, 0);
+}
+
+int st_stuck_files_prune(strata *s)
+{
+    struct stuck_pruning p = {.s = s};
+    int code = each_member(s, remove_if_ended, &p);
+    if (code == STRATA_OK && p.failed)
+        code = st_lib_no_memory(s);
+    if (code == STRATA_OK && p.removals.count > 0)
+        code = st_files_append(s, &p.removals, &(size_t){0});
+    st_file_ops_release(&p.removals);
+    return code;
+}
+
+/* --- listing ---------------------------------------------------------------------------------- */
+
+struct stuck_files_listing {
+    const char *grant;
+    st_stuck_file_visit *visit;
+    void *arg;
+};
+
+static void pass_if_of_other(void *arg, const struct stuck_file *file)
+{
+    const struct stuck_files_listing *listing = arg;
+    if (!file->is_own && !file->has_expired && st_str_equal(file->grant, st_str_of(listing->grant)))
+        listing->visit(listing->arg, file->path, file->reason, file->replica);
+}
+
+int st_stuck_files_each_of_others(strata *s, const char *grant, st_stuck_file_visit *visit,
+                                  void *arg)
+{
+    return each_member(s, pass_if_of_other, &(struct stuck_files_listing){grant, visit, arg});
+}

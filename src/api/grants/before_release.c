@@ -1,0 +1,154 @@
+/* before_release.c - see before_release.h. */
+#include "api/grants/before_release.h"
+
+#include "api/files/commands/differences.h"
+#include "api/files/rules/stuck_files.h"
+#include "api/files/update/files_update.h"
+#include "api/grants/file_warning.h"
+#include "api/replicas/replicas.h"
+#include "base/os/trace.h"
+#include "engine/strong/ledger/ledger_notes.h"
+
+#include <sys/param.h>
+
+#define LEAD "changed files did not follow the release"
+
+/* --- recording -------------------------------------------------------------------------------- */
+
+static bool has_changed_since(strata *s, const struct st_file_entry *e, uint64_t since_ms)
+{
+    struct st_file_stamp stamp;
+    if (st_files_stamp(s, e->path, &stamp) != ST_TYPE_FILE)
+        return e->problem_ms >= since_ms;
+
+    /* A shell creates the file for the output of the command itself. */
+    if (stamp.size == 0 && e->content == 0)
+        return false;
+    return stamp.ctime_ns + ST_STAMP_GRAIN_NS >= (int64_t)(since_ms * ST_NS_PER_MS);
+}
+
+/* One member makes the next grant warn, and each costs a record. So only the named files get one. */
+static void leave_behind(struct st_grant_step *step, struct st_file_warning *warning,
+                         const char *path, const char *reason)
+{
+    ST_TRACE("grant: %s cannot follow the release", path);
+    st_file_warning_add(warning, st_str_of(path), reason);
+    if (warning->unnamed_count == 0 &&
+        st_stuck_files_add(step->s, path, reason, step->grant) != STRATA_OK)
+        st_lib_notice(step->s, "cannot tell the next holder of %s: %s", path,
+                      step->s->error.message);
+}
+
+static void leave_unrecorded(struct st_grant_step *step, struct st_file_warning *warning)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    st_lib_notice(step->s, "%s", step->s->error.message);
+    (void)st_files_list_unrecorded(step->s, &paths);
+    for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
+        leave_behind(step, warning, st_take_until(&rest, '\0').p, "not recorded yet");
+}
+
+void st_release_record_edits(struct st_grant_step *step, uint64_t granted_ms)
+{
+    strata *s = step->s;
+    struct st_file_warning warning = {0};
+    if (strata_files_update(s, STRATA_FILES_EDITS | ST_FILES_AWAIT_LOCK, NULL) != STRATA_OK)
+        leave_unrecorded(step, &warning);
+
+    for (size_t i = 0; s->files != NULL && i < s->files->registry.count; i++) {
+        const struct st_file_entry *e = &s->files->registry.list[i];
+        const char *why = st_entry_why_stuck(e);
+        if (why != NULL && has_changed_since(s, e, granted_ms))
+            leave_behind(step, &warning, e->path, why);
+    }
+    st_file_warning_give(&warning, step->caller, LEAD,
+                         "the next holder may lack these changes, and is warned");
+}
+
+/* --- naming the records ----------------------------------------------------------------------- */
+
+/* The records of this replica that the next holder gets without a further note. */
+static void read_promised(struct st_grant_step *step, struct st_vector *out)
+{
+    struct st_ledger *ledger = step->caller->ledger;
+    if (st_ledger_traits(ledger).carries_records) {
+        (void)st_git_ledger_add_carried(ledger, out);
+    } else if (st_ledger_peek(ledger) == ST_OK) {
+        (void)st_released_records_read(ledger, out);
+        st_ledger_end(ledger);
+    }
+}
+
+static bool changes_file(const struct st_record *r)
+{
+    for (size_t i = 0; i < r->op_count; i++)
+        if (st_text_starts(r->ops[i].entity, ST_DOCUMENT_PREFIX))
+            return true;
+    return false;
+}
+
+/* On a Git remote, a note lets the release go without its records, which only files are worth. A job has pushed
+ * all its records already. */
+struct st_dot st_release_last_change(struct st_grant_step *step)
+{
+    strata *s = step->s;
+    struct st_ledger *ledger = step->caller->ledger;
+    struct st_dot last = {0};
+    struct st_tail tail;
+    if (!st_ledger_is_shared(ledger) || st_log_is_ephemeral(&s->log) ||
+        st_log_tail(&s->log, &tail) != ST_OK)
+        return last;
+
+    ST_AUTO(st_vector_release) struct st_vector promised = {.alloc = s->log.alloc};
+    read_promised(step, &promised);
+    struct st_writer own = st_log_writer(&s->log);
+    uint64_t first_read = tail.counter - MIN(tail.counter, ST_STATE_RECORDS_MAX);
+    struct st_dot at = {own, MAX(st_vector_get(&promised, own), first_read)};
+    if (at.counter >= tail.counter)
+        return last;
+
+    bool is_needed = !st_ledger_traits(ledger).carries_records;
+    ST_AUTO(st_record_reading_end) struct st_record_reading r;
+    st_record_reading_begin(&r, s, at);
+    while (at.counter++ < tail.counter && st_record_reading_next(&r)) {
+        if (st_record_is_change(&r.record))
+            last = at;
+        is_needed = is_needed || changes_file(&r.record);
+    }
+    return is_needed ? last : (struct st_dot){0};
+}
+
+/* --- records that the host has not taken ------------------------------------------------------ */
+
+static void add_names(struct st_file_warning *warning, const struct st_changed_list *files)
+{
+    uint64_t named_count = MIN(files->count, ST_CHANGES_NAMED_MAX);
+    for (uint64_t i = 0; i < named_count; i++)
+        st_file_warning_add(warning, st_str_of(files->named[i].name), "");
+    warning->unnamed_count += files->count - named_count;
+}
+
+void st_release_warn_of_unsent(struct st_grant_step *step, struct st_dot record)
+{
+    strata *s = step->s;
+    ST_AUTO(st_vector_release)
+    struct st_vector sent = {.alloc = s->log.alloc}, named = {.alloc = s->log.alloc};
+    if (!st_ledger_traits(step->caller->ledger).carries_records)
+        return;
+
+    read_promised(step, &sent);
+    if (st_vector_has(&sent, record) || !st_vector_raise(&named, record.writer, record.counter) ||
+        st_lib_begin(s) != STRATA_OK)
+        return;
+
+    struct st_change_summary unsent = {0};
+    struct st_file_warning warning = {0};
+    if (st_changes_between(s, &sent, &named, ST_STATE_RECORDS_MAX, &unsent) == ST_OK) {
+        add_names(&warning, &unsent.files);
+        add_names(&warning, &unsent.deleted_files);
+    }
+    st_lib_end(s);
+    st_file_warning_give(&warning, step->caller, LEAD,
+                         "the remote has not taken them, and the next holder is warned; `strata "
+                         "sync` sends them, or says why not");
+}

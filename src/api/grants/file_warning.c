@@ -1,0 +1,38 @@
+/* file_warning.c - see file_warning.h. */
+#include "api/grants/file_warning.h"
+
+#include "base/os/utf8_snprintf.h"
+
+#define SEPARATOR ", "
+
+void st_file_warning_add(struct st_file_warning *w, struct st_str path, const char *detail)
+{
+    char item[sizeof w->names];
+    if (detail[0] != '\0')
+        st_format_whole(item, sizeof item, SEPARATOR "%.*s (%s)", (int)path.n, path.p, detail);
+    else
+        st_format_whole(item, sizeof item, SEPARATOR "%.*s", (int)path.n, path.p);
+
+    bool is_repeated = detail[0] != '\0' && strstr(w->names, item) != NULL;
+    bool fits = strlen(w->names) + strlen(item) < sizeof w->names;
+    if (is_repeated)
+        return;
+    if (fits)
+        strcat(w->names, item);
+    else
+        w->unnamed_count++;
+}
+
+void st_file_warning_give(const struct st_file_warning *w, strata *s, const char *lead,
+                          const char *consequence)
+{
+    if (w->names[0] == '\0')
+        return;
+
+    char more[32] = "", text[sizeof s->notices[0]];
+    if (w->unnamed_count > 0)
+        st_format_whole(more, sizeof more, " and %zu more", w->unnamed_count);
+    st_format_whole(text, sizeof text, "%s: %s%s; %s", lead, w->names + strlen(SEPARATOR), more,
+                    consequence);
+    st_lib_warning(s, text);
+}

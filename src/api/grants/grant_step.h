@@ -1,0 +1,19 @@
+/* grant_step.h - one grant or release, for the files of this folder. */
+#ifndef ST_GRANT_STEP_H
+#define ST_GRANT_STEP_H
+
+#include "api/coordination/ledger_access.h"
+
+/* How long a step waits for the lock of the worktree, or for the records of another machine. A caller's longer
+ * wait is for the grant itself. */
+#define ST_GRANT_WAIT_MS 10000
+
+struct st_grant_step {
+    strata *caller; /* has the open ledger, and gets the warnings */
+    strata *s;      /* for the files and the records */
+    /* Which grants share their files: "lock NAME", "key KEY", "claim" or "reservation". A task builds on other
+     * tasks, and patterns overlap, so those two have no name. */
+    char grant[sizeof "lock " + ST_NAME_SIZE_MAX];
+};
+
+#endif

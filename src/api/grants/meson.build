@@ -1,0 +1,6 @@
+library_sources += files(
+  'after_grant.c',
+  'before_release.c',
+  'file_warning.c',
+  'grants.c',
+)
