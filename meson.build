@@ -16,6 +16,11 @@ if sanitized and cc.get_id() == 'clang' and cc.version().version_compare('<20')
   add_project_arguments('-fno-sanitize=pointer-overflow', language: 'c')
 endif
 
+# No program replaces a function of the library. So gcc may inline calls within a file, as clang always does.
+if cc.get_id() == 'gcc'
+  add_project_arguments('-fno-semantic-interposition', language: 'c')
+endif
+
 macos = host_machine.system() == 'darwin'
 portable = macos or get_option('portable')
 if portable
@@ -94,6 +99,7 @@ strata = executable('strata', program_sources,
   dependencies: program_dependencies,
   link_with: libstrata,
   link_args: program_link_args,
+  override_options: lightly_optimized,
   install: true)
 meson.override_find_program('strata', strata)
 if meson.can_run_host_binaries()
@@ -122,6 +128,7 @@ if microhttpd.found()
       include_directories: inc,
       dependencies: serve_dependencies,
       link_with: [strata_parts, libstrata],
+      override_options: lightly_optimized,
       install: true)
     programs += strata_serve
   endif

@@ -9,7 +9,7 @@
 # only on the files' content: a later commit cannot take a file with a finding out of it.
 set -eu
 
-last_release=4ea0457a512a87591071ea686d636d7ef8f72766
+last_release=170b8b1ae800bc408f4bc810b9f5150575a72769
 
 cd "$(dirname "$0")/.."
 build=${1:?build directory}

@@ -6,19 +6,32 @@ program_sources = []
 
 subdir('base')
 subdir('engine')
+engine_sources = library_sources
+library_sources = []
 subdir('api')
 subdir('actions')
 subdir('runner')
 subdir('frontends')
+
+# Commands spend their own time in base/ and engine/. Higher levels make the other folders no faster, and add half to
+# the time of their build. A release has its own rules, in packaging/zig-cc.sh.
+is_optimized = get_option('optimization') in ['2', '3'] and not meson.is_cross_build()
+lightly_optimized = is_optimized ? ['optimization=1'] : []
 
 core = static_library('core', core_sources,
   include_directories: inc,
   c_args: ['-ffreestanding'],
   pic: true)
 
-libstrata = static_library('strata', log_sources, library_sources,
+api = static_library('api', library_sources,
   include_directories: inc,
   dependencies: library_dependencies,
-  link_whole: core,
+  override_options: lightly_optimized,
+  pic: true)
+
+libstrata = static_library('strata', log_sources, engine_sources,
+  include_directories: inc,
+  dependencies: library_dependencies,
+  link_whole: [core, api],
   pic: true,
   install: true)

@@ -119,9 +119,10 @@ perturbed = {'MALLOC_PERTURB_': '165'}
 
 foreach name, sources : core_tests
   test(name, executable(fs.stem(sources[0]), sources, include_directories: test_inc,
-      dependencies: [cmocka, xxhash], link_with: memory_core), env: perturbed, timeout: 300)
+      dependencies: [cmocka, xxhash], link_with: memory_core, override_options: lightly_optimized), env: perturbed, timeout: 300)
 endforeach
 
 foreach name, sources : library_tests
-  test(name, executable(fs.stem(sources[0]), sources, dependencies: library_test), env: perturbed, timeout: 600)
+  test(name, executable(fs.stem(sources[0]), sources, dependencies: library_test, override_options: lightly_optimized),
+    env: perturbed, timeout: 600)
 endforeach

@@ -121,7 +121,7 @@ compat_tests += {'compat-v9-share': files('v9-share.bats')}
 compat_tests += {'compat-v9-sync': files('v9-sync.bats')}
 compat_tests += {'compat-v6-recipes': files('v6-recipes.bats')}
 compat_tests += {'compat-v6-outages': files('v6-outages.bats')}
-foreach release : ['0.7.0', '0.8.0']
+foreach release : ['0.7.0', '0.8.0', '0.9.0']
   test('compat-versions-' + release, files('beside.sh'), args: [release, files('../frontends/cli/files/version_properties.py')],
     env: cli_env + in_memory, depends: strata, suite: 'compat', timeout: 900)
 endforeach
