@@ -8,6 +8,7 @@ subdir('files')
 subdir('replicas')
 subdir('storage')
 subdir('cluster')
+subdir('grants')
 
 library_tests += {'lib-handles': files('test_lib_handles.c')}
 library_tests += {'lib-kill': files('test_lib_kill.c')}

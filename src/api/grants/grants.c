@@ -84,7 +84,6 @@ static bool step_begin(struct st_grant_step *step, strata *caller, const struct 
     }
 
     strcpy(step->s->agent, caller->agent);
-    step->s->is_nested = true;
     step->s->is_background = caller->is_background;
     name_grant(step, c);
     return true;

@@ -78,6 +78,7 @@ int out_put_shared_files(FILE *f, strata *s)
         put_paths(f, s, &paths, directory_count);
         (void)fprintf(f, "Not shared: %s (see `strata track`).\n",
                       what_stays(s, &paths, directory_count));
+        (void)fputs("To change a file one agent at a time: `strata lock NAME -- COMMAND`\n", f);
     }
     for (size_t i = 0; i < PATHS_NAMED_MAX; i++)
         free(paths.named[i]);

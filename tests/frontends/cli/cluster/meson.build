@@ -6,7 +6,8 @@ endif
 
 foreach name, file : {'cluster-commands': 'test_commands.py', 'cluster-members': 'test_members.py', 'cut-off': 'test_cut_off.py',
     'cluster-access': 'test_access.py', 'cluster-seats': 'test_seats.py', 'cluster-addresses': 'test_addresses.py',
-    'cluster-files': 'test_files.py', 'cluster-queue': 'test_queue.py', 'cluster-monitoring': 'test_monitoring.py'}
+    'cluster-files': 'test_files.py', 'cluster-grants': 'test_grants.py',
+    'cluster-queue': 'test_queue.py', 'cluster-monitoring': 'test_monitoring.py'}
   test(name, files(file), args: strata, env: cluster_env, depends: programs, timeout: 900, priority: 80)
 endforeach
 

@@ -1,0 +1,1 @@
+command_tests += {'grants': files('grants.bats')}
