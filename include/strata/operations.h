@@ -91,8 +91,8 @@ typedef struct strata_op_answer {
 
 enum { STRATA_ONCE_PER_HOUR, STRATA_ONCE_PER_DAY, STRATA_ONCE_PER_WEEK, STRATA_ONCE_PER_MONTH };
 /* The key for an operation that may run once in the current period, such as "brief@2026-12-26".
- * zone: such as "Europe/Berlin"; NULL: that of the machine. STRATA_UNAVAILABLE: the clock of this
- * machine differs from those of its cluster. */
+ * zone: such as "Europe/Berlin"; NULL: that of the machine, with a notice if another machine's differs.
+ * STRATA_UNAVAILABLE: the clocks of the other machines may show another period. */
 int strata_op_period_key(strata *s, const char *key, int per, const char *zone,
                          char out[STRATA_NAME_SIZE_MAX + 1]);
 

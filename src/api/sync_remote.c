@@ -2,6 +2,7 @@
 #include "api/coordination/ledger_access.h"
 
 #include "api/handle/ephemeral_writing.h"
+#include "api/internal/clocks.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "api/remote_ledger_sync.h"
@@ -687,6 +688,7 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     bool is_whole = r.has_collected && !options->take_only && !s->is_nested;
     if (is_whole && code == STRATA_OK && ledger->error.code == STRATA_OK)
         st_replicas_note_lagging(s);
+    st_clock_note_disagreement(s);
 
     int after = st_lib_pending(s, &out->pending_after);
     if (after == STRATA_OK && ledger->ends != NULL)

@@ -1,8 +1,13 @@
-/* kind_replica.c - the pending items of sync services: another replica's is silent, or this one's fails. */
+/* kind_replica.c - the pending items of replicas: another one's sync service is silent, this one's fails, or
+ * their clocks disagree. */
+#include "actions/output/print_lines.h"
 #include "actions/output/replica_output.h"
 #include "actions/pending/cases_internal.h"
+#include "api/internal/clocks.h"
 #include "api/internal/git_remotes.h"
 #include "api/internal/sync_service.h"
+
+#include <stdlib.h>
 
 static int add_overdue(void *all, const struct st_replica_state *r)
 {
@@ -28,14 +33,30 @@ static int add_if_failing(void *arg, const char *remote)
                     json_pack("{s:o}", "remote", out_json_text(remote, strlen(remote))));
 }
 
+static int add_if_clock_differs(struct case_search *all)
+{
+    uint64_t since_ms;
+    int64_t ahead_ms = st_clock_lasting_error_ms(all->s, &since_ms);
+    if (ahead_ms == 0)
+        return STRATA_OK;
+
+    json_t *title = out_json_line("this machine's clock is at least %s %s those of the others",
+                                  say_span((uint64_t)llabs(ahead_ms)).text,
+                                  ahead_ms > 0 ? "ahead of" : "behind");
+    return case_add(all, CASE_REPLICA, NULL, "clock", since_ms, title,
+                    json_pack("{s:I}", "ahead_ms", (json_int_t)ahead_ms));
+}
+
 int replica_cases_find(struct case_search *all)
 {
     int code = strata_sync_remotes(all->s, add_if_failing, all);
+    if (code == STRATA_OK)
+        code = add_if_clock_differs(all);
     return code == STRATA_OK ? st_replicas_overdue_each(all->s, add_overdue, all) : code;
 }
 
 /* Programs expect the state of the replica in each item of this kind. */
-static int describe_failing(strata *s, struct found_case *c)
+static int show_own_state(strata *s, struct found_case *c)
 {
     json_auto_t *states = NULL;
     int code = out_replica_states(s, &states);
@@ -44,7 +65,27 @@ static int describe_failing(strata *s, struct found_case *c)
         case_set(c, c->evidence, "replica", json_incref(own));
         case_show(c, "state", out_replica_line(own).text);
     }
+    return code;
+}
 
+static int describe_clock(strata *s, struct found_case *c)
+{
+    int code = show_own_state(s, c);
+    case_show(c, "advice",
+              "either side may be wrong: compare `date -u` on the machines, and run NTP");
+
+    struct case_call retry = {{"sync"}, .subject = "", .unguarded = true};
+    case_offer(c, (struct case_answer[]){
+                      {"retry", "It is corrected; sync now", retry, .terminal = true}, {0}});
+    case_say_meanwhile(c,
+                       "Periodic budgets and keyed operations are refused, and so is `once --per` "
+                       "where the clocks may show different periods.");
+    return code;
+}
+
+static int describe_failing(strata *s, struct found_case *c)
+{
+    int code = show_own_state(s, c);
     struct case_call retry = {
         {"sync"}, .subject = out_json_get(c->evidence, "remote"), .unguarded = true};
     case_offer(c, (struct case_answer[]){{"retry", "Try again now", retry, .terminal = true}, {0}});
@@ -56,6 +97,8 @@ int replica_case_describe(strata *s, struct found_case *c)
 {
     if (json_object_get(c->evidence, "remote") != NULL)
         return describe_failing(s, c);
+    if (json_object_get(c->evidence, "ahead_ms") != NULL)
+        return describe_clock(s, c);
 
     case_show(c, "state", out_replica_line(json_object_get(c->evidence, "replica")).text);
     case_show(c, "advice", "run `strata doctor` on that machine");

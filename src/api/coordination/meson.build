@@ -7,6 +7,7 @@ library_sources += files(
   'audit_ledger.c',
   'budgets.c',
   'claims.c',
+  'clocks.c',
   'coordinator.c',
   'dead_jobs.c',
   'earlier_entries.c',

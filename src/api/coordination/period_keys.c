@@ -4,13 +4,14 @@
  * The key names the period, so the ledger needs no rule for it, and no period blocks another.
  *
  * A clock that is ahead would still use up the period that it shows. In a cluster, the other machines
- * expose that clock, and its machine is refused. A single machine has no witness at that moment. But
- * later the ledger's order shows the error: earlier periods ran after that one. Then the period gets
- * a second key. One such period is no proof, as the clock may have been behind for that run instead;
- * and a run that is missed does less harm than one that is repeated.
+ * expose that clock, and its machine is refused if theirs may show another period. A single machine has
+ * no witness at that moment. But later the ledger's order shows the error: earlier periods ran after that
+ * one. Then the period gets a second key. One such period is no proof, as the clock may have been behind
+ * for that run instead; and a run that is missed does less harm than one that is repeated.
  */
 #include "api/coordination/operations.h"
 
+#include "api/internal/clocks.h"
 #include "base/os/trace.h"
 #include "base/os/zone_files.h"
 #include "base/pure/date.h"
@@ -23,6 +24,9 @@
 /* So many earlier periods must have run later, among so many before it. */
 #define WITNESSES_NEEDED 2
 #define PERIODS_SEARCHED 31
+
+/* Pushes show only the least error of a clock. The time that one takes may hide this much more. */
+#define ERROR_MARGIN_S 90
 
 /* The longest end of a key. */
 #define SUFFIX_SIZE sizeof "@2026-12-26T07:00Z.2"
@@ -133,6 +137,48 @@ static int load_zone(strata *s, const char *name, struct st_zone_file *out)
                               : "nothing was recorded; give a name such as Europe/Berlin or UTC");
 }
 
+/* Only the direction of the error counts. So if two machines disagree at the start of a period, the one
+ * that is behind still runs the command. */
+static int check_clock(strata *s, const struct period_series *series, int64_t now_s)
+{
+    int64_t error_s = st_ledger_clock_error_ms(s->ledger) / 1000;
+    if (error_s == 0)
+        return STRATA_OK;
+
+    st_clock_note_disagreement(s);
+    int64_t margin_s = error_s > 0 ? ERROR_MARGIN_S : -ERROR_MARGIN_S;
+    int64_t theirs_s = now_s - error_s - margin_s;
+    if (theirs_s >= 0 && period_at(series, theirs_s).start_s == period_at(series, now_s).start_s)
+        return STRATA_OK;
+    return st_lib_ledger_code(s, st_ledger_check_clock(s->ledger));
+}
+
+static bool has_same_period(const struct period_series *series, const char *zone, int64_t now_s)
+{
+    ST_AUTO(st_zone_file_release) struct st_zone_file file = {.bytes = NULL};
+    const struct period_series there = {series->key, series->per, &file.zone};
+    return st_zone_load(&file, zone) == ST_OK &&
+           period_at(&there, now_s).start_s == period_at(series, now_s).start_s;
+}
+
+static void warn_of_other_zones(strata *s, const struct period_series *series, const char *own,
+                                int64_t now_s)
+{
+    ST_AUTO(st_buf_release) struct st_buf zones = st_buf_new();
+    st_other_zones_list(s, &zones);
+    for (struct st_str rest = st_buf_str(&zones); !zones.failed && rest.n > 0;) {
+        const char *other = st_take_until(&rest, '\0').p;
+        if (has_same_period(series, other, now_s))
+            continue;
+
+        st_lib_notice(s,
+                      "this machine has the time zone %s, and another has %.64s, so a command may "
+                      "run twice or not at all; give the same --tz on all machines",
+                      own, other);
+        return;
+    }
+}
+
 int strata_op_period_key(strata *s, const char *key, int per, const char *zone,
                          char out[STRATA_NAME_SIZE_MAX + 1])
 {
@@ -151,13 +197,20 @@ int strata_op_period_key(strata *s, const char *key, int per, const char *zone,
     code = load_zone(s, zone, &file);
     if (code == STRATA_OK)
         code = st_lib_refresh(s, 0);
-    if (code == STRATA_OK)
-        code = st_lib_ledger_code(s, st_ledger_check_clock(s->ledger));
     if (code != STRATA_OK)
         return code;
 
     const struct period_series series = {key, per, &file.zone};
     int64_t now_s = (int64_t)(s->log.env->wall_ms(s->log.env->ctx) / 1000);
+    code = check_clock(s, &series, now_s);
+    if (code != STRATA_OK)
+        return code;
+
+    if (st_ledger_is_shared(s->ledger))
+        st_replica_announce_zone(s);
+    if (st_ledger_is_shared(s->ledger) && zone == NULL)
+        warn_of_other_zones(s, &series, file.name[0] != '\0' ? file.name : "UTC", now_s);
+
     struct calendar_period now = period_at(&series, now_s);
     bool early = false;
     code = ran_early(s, &series, now, &early);

@@ -82,6 +82,9 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
 /* The attributes of ST_REPLICAS_ENTITY are a replica's id, and one of these. */
 #define ST_REPLICA_SERVICE    ".service"
 #define ST_REPLICA_MAY_BE_OFF ".may_be_off"
+#define ST_REPLICA_HAS_LEFT   ".left"
+#define ST_REPLICA_RETIRED    ".retired"
+#define ST_REPLICA_ZONE       ".zone"
 /* Tells the other replicas whether this one has a sync service, unless they know. */
 int st_replica_announce_service(strata *s, bool has_service);
 

@@ -14,15 +14,12 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-#define LEFT    ".left"
-#define RETIRED ".retired"
-
 bool st_replica_has_left(strata *s)
 {
     if (st_lib_begin(s) != STRATA_OK)
         return false;
 
-    bool has_left = st_replica_fact_is_set(s, s->replica_id, LEFT);
+    bool has_left = st_replica_fact_is_set(s, s->replica_id, ST_REPLICA_HAS_LEFT);
     st_lib_end(s);
     return has_left;
 }
@@ -34,21 +31,23 @@ int st_replica_announce_leaving(strata *s)
 
     /* No replica waits for an ephemeral clone. */
     bool is_awaited = links.count > 0 && !st_log_is_ephemeral(&s->log);
-    return code == STRATA_OK && is_awaited ? st_replica_announce(s, LEFT, true) : code;
+    return code == STRATA_OK && is_awaited ? st_replica_announce(s, ST_REPLICA_HAS_LEFT, true)
+                                           : code;
 }
 
 int st_replica_announce_return(strata *s)
 {
-    return st_replica_announce(s, LEFT, false);
+    return st_replica_announce(s, ST_REPLICA_HAS_LEFT, false);
 }
 
 void st_replica_read_departure(strata *s, struct st_replica_state *r, uint64_t *retired_ms)
 {
-    r->has_left = st_replica_fact_is_set(s, r->id, LEFT);
+    r->has_left = st_replica_fact_is_set(s, r->id, ST_REPLICA_HAS_LEFT);
     *retired_ms = 0;
 
     struct st_attribute a;
-    if (st_fact_read(s, ST_REPLICAS_ENTITY, st_replica_attribute(r->id, RETIRED).text, &a) != ST_OK)
+    if (st_fact_read(s, ST_REPLICAS_ENTITY, st_replica_attribute(r->id, ST_REPLICA_RETIRED).text,
+                     &a) != ST_OK)
         return;
     for (size_t i = 0; a.present && i < a.count; i++) {
         struct st_str value = a.items[i].value;
@@ -91,7 +90,7 @@ int st_replica_note_retired(strata *s, uint64_t replica)
     if (code != STRATA_OK || heard_ms <= retired_ms)
         return code;
 
-    struct st_replica_attribute name = st_replica_attribute(id, RETIRED);
+    struct st_replica_attribute name = st_replica_attribute(id, ST_REPLICA_RETIRED);
     (void)snprintf(value, sizeof value, "%" PRIu64, heard_ms);
     const strata_op op = {STRATA_SET, ST_REPLICAS_ENTITY, name.text, value,
                           .value_size = STRATA_NUL};

@@ -67,18 +67,17 @@ int st_replica_announce_service(strata *s, bool has_service)
     return st_replica_announce(s, ST_REPLICA_SERVICE, has_service);
 }
 
-static int note_any(void *found, const strata_attribute *a)
+static int note_service(void *found, const strata_attribute *a)
 {
-    (void)a;
-    *(bool *)found = true;
-    return 1;
+    *(bool *)found = strstr(a->attribute, ST_REPLICA_SERVICE) != NULL;
+    return *(bool *)found;
 }
 
 static bool has_any_service(strata *s)
 {
     bool found = false;
     const strata_fact_query query = {.size = sizeof query, .entity = ST_REPLICAS_ENTITY};
-    (void)strata_fact_each(s, &query, note_any, &found);
+    (void)strata_fact_each(s, &query, note_service, &found);
     return found;
 }
 

@@ -613,6 +613,15 @@ static void test_a_machine_with_a_wrong_clock_gets_no_period(void **state)
                 STRATA_UNAVAILABLE);
     ok(copies[0], strata_op_period_key(copies[0], "brief", STRATA_ONCE_PER_DAY, "UTC", key));
     assert_string_equal(key, "brief@2027-01-01");
+
+    /* It is 00:01. Only a clock that is ahead may have left the period of the others. */
+    shared.machines[1].wall_error_ms = 40000;
+    expect_code(copies[1],
+                strata_op_period_key(copies[1], "brief", STRATA_ONCE_PER_DAY, "UTC", key),
+                STRATA_UNAVAILABLE);
+    shared.machines[1].wall_error_ms = -40000;
+    ok(copies[1], strata_op_period_key(copies[1], "brief", STRATA_ONCE_PER_DAY, "UTC", key));
+    assert_string_equal(key, "brief@2027-01-01");
 }
 
 int main(void)

@@ -235,6 +235,8 @@ void st_ledger_pause(struct st_ledger *s);
 #define ST_CLOCK_ERROR_MS_MAX 30000
 /* ST_UNAVAILABLE if the wall clock is known to be far from those of the other machines. */
 enum st_code st_ledger_check_clock(struct st_ledger *s);
+/* How far it is then ahead of them, as measured. 0: it is not known to be wrong. */
+int64_t st_ledger_clock_error_ms(struct st_ledger *s);
 
 enum st_run_state {
     ST_RUN_ALIVE,

@@ -155,6 +155,14 @@ struct st_command st_machine_origin(struct st_ledger *s)
                                .wrong_clock = known && !right};
 }
 
+int64_t st_ledger_clock_error_ms(struct st_ledger *s)
+{
+    int64_t ms = 0;
+    bool is_known = st_ledger_is_shared(s) && cluster_of(s)->clock_error(s->order, &ms);
+    bool is_wrong = ms < -ST_CLOCK_ERROR_MS_MAX || ms > ST_CLOCK_ERROR_MS_MAX;
+    return is_known && is_wrong ? ms : 0;
+}
+
 enum st_code st_ledger_check_clock(struct st_ledger *s)
 {
     if (!st_ledger_is_shared(s) || !st_machine_origin(s).wrong_clock)
