@@ -8,7 +8,9 @@
 #include "api/internal/service_local_reports.h"
 
 #include "api/coordination/operations.h"
+#include "api/coordination/unstarted.h"
 #include "api/handle/background_wake.h"
+#include "api/internal/clocks.h"
 #include "api/tasks/tasks.h"
 #include "engine/strong/ledger/ledger_notes.h"
 
@@ -157,6 +159,8 @@ static enum st_code add_ended_run(void *arg, const struct st_operation *o)
     e->progress->has_commands |= run == ST_RUN_ALIVE;
     if (o->run == 0 || run != ST_RUN_ENDED)
         return ST_OK;
+    if (st_ledger_is_unstarted(e->s->ledger, o->run)) /* its note needs the number of the run */
+        return ST_OK;
     if (!st_lib_keep(e->s, &c.key))
         return ST_NO_MEMORY;
     if (o->state != ST_OPERATION_IN_DOUBT)
@@ -196,6 +200,10 @@ void st_tend_holdings(strata *s, struct st_tending *progress)
 void st_service_tend(strata *s, struct st_tending *progress)
 {
     (void)st_task_settle(s);
-    if (strata_ledger_is_shared(s) && st_lib_reaches(s) == STRATA_OK)
-        st_tend_holdings(s, progress);
+    if (!strata_ledger_is_shared(s) || st_lib_reaches(s) != STRATA_OK)
+        return;
+
+    st_clock_note_disagreement(s);
+    (void)st_unstarted_send(s);
+    st_tend_holdings(s, progress);
 }

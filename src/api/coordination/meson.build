@@ -27,5 +27,6 @@ library_sources += files(
   'reservations.c',
   'spending.c',
   'unsent_results.c',
+  'unstarted.c',
   'waiting.c',
 )

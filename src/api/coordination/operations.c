@@ -9,6 +9,7 @@
 
 #include "api/coordination/spending.h"
 #include "api/coordination/unsent_results.h"
+#include "api/coordination/unstarted.h"
 #include "api/internal/job_evidence.h"
 #include "base/os/trace.h"
 #include "engine/strong/ledger/ledger_notes.h"
@@ -165,14 +166,17 @@ static bool is_outdated(strata *s, const struct st_operation *known)
            st_operation_outdated(&head, known);
 }
 
-/* The operation was not granted. Records the lapse of a dead executor, reissues an operation that
- * may be repeated, and then tries once more. */
+/* The operation was not granted. Frees the key of an attempt that never started, records the lapse of a
+ * dead executor, reissues an operation that may be repeated, and then tries once more. */
 static int try_again(strata *s, struct begin *b, strata_operation *operation,
                      struct st_operation *known)
 {
     const char *key = b->request->key;
     bool changed;
+    bool may_be_freed = st_unstarted_send(s) == ST_UNSTARTED_SENT;
     int code = st_operation_update(s, key, operation, known, &changed);
+    if (may_be_freed && known->state == ST_OPERATION_PROPOSED)
+        changed = b->results[0].verdict != ST_VERDICT_MISMATCH;
     if (code == STRATA_OK && may_reissue(known, operation->alive) && !is_outdated(s, known)) {
         struct st_command c = {.kind = ST_CMD_REISSUE, .key = st_str_of(key)};
         changed = true;
@@ -229,17 +233,34 @@ static int answer(strata *s, struct begin *b, strata_op_answer *out)
     return STRATA_OK;
 }
 
+/* The caller gets no grant. If the ledger may have one all the same, a note says that nothing has started.
+ * A resumed request could still use that grant. And on one machine, the failure is the disk's. */
+static void note_unstarted(strata *s, const struct begin *b, int code)
+{
+    bool has_token = b->results[1].verdict == ST_VERDICT_DONE && b->results[1].token != 0;
+    bool is_unknown = code == STRATA_OUTCOME_UNKNOWN || code == STRATA_TIMEOUT;
+    bool may_have_key = is_unknown || (has_token && b->unfunded == ST_VERDICT_DONE);
+    if (!may_have_key || s->request.tag != 0 || !st_ledger_is_shared(s->ledger))
+        return;
+
+    if (st_ledger_unstarted_note(s->ledger, b->run) && code == STRATA_OUTCOME_UNKNOWN)
+        st_lib_hint(s, "it did not run; when the ledger answers again, ask with the same key");
+}
+
 static int begin_run(strata *s, struct begin *b, strata_op_answer *out)
 {
     enum st_code got = b->term_ms == 0 ? st_ledger_run_begin(s->ledger, &b->run, &b->fd) : ST_OK;
     if (got != ST_OK)
         return st_lib_ledger_code(s, got);
+    s->unstarted_run = b->run;
     int code = answer(s, b, out);
     if (code == STRATA_OK && b->granted) {
         out->token = b->results[1].token;
         out->executor = s->op_fd = b->fd;
         s->op_run = b->run;
     } else if (b->run != 0) {
+        note_unstarted(s, b, code);
+        s->unstarted_run = 0;
         st_ledger_run_end(s->ledger, b->run, b->fd);
     }
     return code;
@@ -314,7 +335,10 @@ static int answer_by_reading(strata *s, struct begin *b, strata_op_answer *out, 
         verdict = pruned ? ST_VERDICT_PRUNED : verdict;
     else if (memcmp(known.parameters, propose.parameters, sizeof known.parameters) != 0)
         verdict = ST_VERDICT_MISMATCH;
-    *answered = verdict != ST_VERDICT_SAME || !needs_entry(&known, out->operation.alive);
+    bool may_be_freed =
+        known.state == ST_OPERATION_IN_DOUBT && st_ledger_is_unstarted(s->ledger, known.run);
+    bool may_change = may_be_freed || needs_entry(&known, out->operation.alive);
+    *answered = verdict != ST_VERDICT_SAME || !may_change;
     if (*answered)
         out->answer = answer_of(&known, verdict);
     return STRATA_OK;

@@ -1,6 +1,7 @@
 /* unsent_results.c - see unsent_results.h. */
 #include "api/coordination/unsent_results.h"
 
+#include "api/coordination/unstarted.h"
 #include "api/internal/git_remotes.h"
 #include "base/os/file_replace.h"
 
@@ -100,5 +101,7 @@ bool st_unsent_results_send(strata *s)
     (void)env->list(env->ctx, st_path_in(s->log.dir, ST_UNSENT_RESULTS_DIR).text, visit_result,
                     &walk);
     s->error = kept;
-    return walk.has_failed;
+    if (walk.has_failed || st_ledger_unstarted_find(s->ledger) == 0)
+        return walk.has_failed;
+    return is_declined(s) || st_unstarted_send(s) == ST_UNSTARTED_LEFT;
 }

@@ -16,7 +16,8 @@
  * then becomes STRATA_OUTCOME_UNKNOWN. With another engine, it only returns `code`. */
 int st_unsent_result_save(strata *s, const struct st_command *report, int code);
 void st_unsent_result_forget(strata *s, uint64_t token);
-/* Reports them, and returns whether some are left. Keeps the handle's error. Needs an open ledger. */
+/* Reports them and the notes of unstarted.h, and returns whether some are left. Keeps the handle's error.
+ * Needs an open ledger. */
 bool st_unsent_results_send(strata *s);
 
 #endif

@@ -65,6 +65,7 @@ struct strata {
     struct st_files *files; /* NULL until the files of the work tree are looked at */
     uint64_t op_run;        /* the run file of the operation begun last, and its descriptor */
     int op_fd;
+    volatile uint64_t unstarted_run; /* api/internal/giving_up.h; 0: none */
     /* Tracked files call it, so that the records of a commit are here before its text
      * (api/workspace.h). */
     int (*take_fetched)(strata *s, bool *took);

@@ -244,6 +244,67 @@ void st_defer_end_signals(void)
     sigprocmask(SIG_BLOCK, &blocked, NULL);
 }
 
+static struct {
+    bool (*prepare)(void *arg);
+    void *arg;
+    unsigned grace_s;
+    pid_t owner; /* a child has the handler until its program runs */
+    struct sigaction earlier[END_SIGNALS];
+    volatile sig_atomic_t asked_by;
+} postponed;
+
+void st_end_as_asked(void)
+{
+    sigset_t asked;
+    sigemptyset(&asked);
+    sigaddset(&asked, postponed.asked_by);
+    (void)signal(postponed.asked_by, SIG_DFL);
+    sigprocmask(SIG_UNBLOCK, &asked, NULL);
+    (void)raise(postponed.asked_by);
+    _exit(128 + postponed.asked_by); /* process 1 ignores it */
+}
+
+static void on_grace_over(int number)
+{
+    (void)number;
+    st_end_as_asked();
+}
+
+static void on_postponed(int number)
+{
+    if (postponed.asked_by != 0)
+        return;
+
+    int saved = errno;
+    postponed.asked_by = number;
+    if (getpid() != postponed.owner || !postponed.prepare(postponed.arg))
+        st_end_as_asked();
+    (void)signal(SIGALRM, on_grace_over);
+    alarm(postponed.grace_s);
+    errno = saved;
+}
+
+void st_postpone_end(bool (*prepare)(void *arg), void *arg, unsigned grace_s)
+{
+    struct sigaction action = {.sa_handler = on_postponed, .sa_flags = SA_RESTART};
+    postponed.prepare = prepare;
+    postponed.arg = arg;
+    postponed.grace_s = grace_s;
+    postponed.owner = getpid();
+    for (size_t i = 0; i < END_SIGNALS; i++) {
+        sigaction(end_signals[i], NULL, &postponed.earlier[i]);
+        if (postponed.earlier[i].sa_handler != SIG_IGN)
+            sigaction(end_signals[i], &action, NULL);
+    }
+}
+
+bool st_postpone_end_finish(void)
+{
+    for (size_t i = 0; i < END_SIGNALS && postponed.asked_by == 0; i++)
+        sigaction(end_signals[i], &postponed.earlier[i], NULL);
+    return postponed.asked_by != 0;
+}
+
 bool st_defer_ctrl_z(bool defers)
 {
     sigset_t stop, before;

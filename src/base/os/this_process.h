@@ -49,6 +49,12 @@ void st_on_end_signals(void (*handler)(int number));
 void st_on_end_signals_but_nohup(void (*handler)(int number));
 /* From now on, these signals arrive only during st_streams_wait(). */
 void st_defer_end_signals(void);
+/* From now on, such a signal calls `prepare` in its handler, unless it is ignored. If that returns true, the
+ * signal ends the process only after `grace_s`, or in st_end_as_asked(). */
+void st_postpone_end(bool (*prepare)(void *arg), void *arg, unsigned grace_s);
+/* Returns whether a signal has come. If not, the signals are as before, and `prepare` is not called any more. */
+bool st_postpone_end_finish(void);
+_Noreturn void st_end_as_asked(void);
 /* Whether Ctrl-Z has to wait. Returns the earlier setting. */
 bool st_defer_ctrl_z(bool defers);
 /* Whether a write to a closed pipe ends the process, or only fails. */

@@ -93,6 +93,18 @@ class Leases(RemoteWorld):
         self.job("lock", "deploy", "--ttl", "1s", "--", "touch", "ran", status=113)
         self.assertEqual(list(self.job_dir.iterdir()), [])
 
+    def test_a_signal_before_the_grant_arrives_leaves_the_key_free(self) -> None:
+        def interrupt(request: Request, forward: Callable[[], bytes]) -> bytes:
+            answer = forward()
+            if request.target == "/v1/once/begin":
+                job.terminate()
+            return answer
+        self.relay.policy = interrupt
+        job = self.start_job("once", "--key", "mail", "--", "touch", "ran")
+        self.assertEqual(job.wait(PATIENCE_S), -15)
+        self.assertEqual(list(self.job_dir.iterdir()), [])
+        self.assertEqual(self.data("op", "show", "mail")["state"], "proposed")
+
     def test_renewals_outlast_the_term(self) -> None:
         wait_for_end = 'echo >>"$MARKS/began"; until [ -e "$MARKS/end" ]; do sleep 0.1; done'
         jobs = [self.start_job(*words, "sh", "-c", wait_for_end) for words in HOLDERS.values()]

@@ -16,6 +16,7 @@
 #include <stdlib.h>
 
 #define NAME_SIZE 16
+#define UNSTARTED ".unstarted"
 
 /* Another process may remove a new file before it is locked. That does not happen this often in a
  * row by chance. */
@@ -124,4 +125,72 @@ void st_ledger_run_end(struct st_ledger *s, uint64_t run, int fd)
 {
     s->env->close(s->env->ctx, fd);
     st_ledger_run_clear(s, run);
+}
+
+/* --- runs that never start their command ------------------------------------------------------ */
+
+/* A signal handler may not call snprintf(). */
+static bool note_path(const struct st_ledger *s, uint64_t run, char out[ST_PATH_SIZE])
+{
+    size_t size = strlen(s->run_dir);
+    if (size == 0 || size + 1 + NAME_SIZE + sizeof UNSTARTED > ST_PATH_SIZE)
+        return false;
+
+    memcpy(out, s->run_dir, size);
+    out[size++] = '/';
+    for (int digit = NAME_SIZE - 1; digit >= 0; digit--)
+        out[size++] = "0123456789abcdef"[(run >> 4 * digit) % 16];
+    memcpy(out + size, UNSTARTED, sizeof UNSTARTED);
+    return true;
+}
+
+bool st_ledger_unstarted_note(struct st_ledger *s, uint64_t run)
+{
+    const struct st_env *env = s->env;
+    char path[ST_PATH_SIZE];
+    if (run == 0 || !note_path(s, run, path))
+        return false;
+
+    int fd = env->open(env->ctx, path, ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (fd < 0)
+        return false;
+    env->close(env->ctx, fd);
+    return env->sync_directory(env->ctx, s->run_dir) >= 0;
+}
+
+bool st_ledger_is_unstarted(struct st_ledger *s, uint64_t run)
+{
+    struct st_file_info info;
+    char path[ST_PATH_SIZE];
+    return run != 0 && note_path(s, run, path) && s->env->look(s->env->ctx, path, &info) >= 0;
+}
+
+bool st_ledger_unstarted_forget(struct st_ledger *s, uint64_t run)
+{
+    char path[ST_PATH_SIZE];
+    return note_path(s, run, path) && s->env->unlink(s->env->ctx, path) >= 0;
+}
+
+struct note_search {
+    struct st_ledger *s;
+    uint64_t run;
+};
+
+static int find_note(void *arg, const char *name)
+{
+    struct note_search *search = arg;
+    if (strlen(name) <= NAME_SIZE || strcmp(name + NAME_SIZE, UNSTARTED) != 0)
+        return 0;
+
+    uint64_t run = strtoull(name, NULL, 16);
+    if (st_ledger_run_file(search->s, run) != ST_RUN_FILE_LOCKED)
+        search->run = run;
+    return search->run != 0;
+}
+
+uint64_t st_ledger_unstarted_find(struct st_ledger *s)
+{
+    struct note_search search = {.s = s};
+    (void)s->env->list(s->env->ctx, s->run_dir, find_note, &search);
+    return search.run;
 }

@@ -401,6 +401,13 @@ enum st_code st_ledger_submit(struct st_ledger *s, struct st_str agent, uint64_t
 enum st_code st_ledger_submit_if(struct st_ledger *s, st_ledger_condition *condition, void *arg,
                                  struct st_command *c, struct st_ledger_result *result)
 {
+    return st_ledger_submit_all_if(s, condition, arg, c, 1, result);
+}
+
+enum st_code st_ledger_submit_all_if(struct st_ledger *s, st_ledger_condition *condition, void *arg,
+                                     struct st_command *c, size_t count,
+                                     struct st_ledger_result *result)
+{
     struct st_mark tail;
     struct st_entry e = {.agent = c->agent, .incarnation = c->incarnation, .after = &tail};
     *result = (struct st_ledger_result){.verdict = ST_VERDICT_REFUSED};
@@ -414,7 +421,7 @@ enum st_code st_ledger_submit_if(struct st_ledger *s, st_ledger_condition *condi
         if (code == ST_OK)
             code = st_ledger_end_with(s, condition(arg, &s->rules, &holds));
         if (code == ST_OK && holds)
-            code = st_ledger_order(s, e, c, 1, result);
+            code = st_ledger_order(s, e, c, count, result);
         if (code != ST_CONFLICT)
             return code;
     }

@@ -10,6 +10,7 @@
  *                                    anything, and inherited by its child and grandchildren: free
  *                                    means that nothing of it runs any more, unless a descendant
  *                                    closed it
+ *   strong/run/<number>.unstarted    empty; that executor has given up, and never starts its command
  *
  * Positions. Entries are counted from 1 in the order of the log; every engine, and every copy,
  * gives the same entry the same position. The head is a checksum over all entries up to a position,
@@ -90,6 +91,11 @@ typedef enum st_code st_ledger_condition(void *arg, struct st_rules *rules, bool
  * earlier versions reach the same state. */
 enum st_code st_ledger_submit_if(struct st_ledger *s, st_ledger_condition *condition, void *arg,
                                  struct st_command *c, struct st_ledger_result *result);
+/* The same for an entry of several commands, which the condition may fill in. The first one names the
+ * agent, and gets that verdict. */
+enum st_code st_ledger_submit_all_if(struct st_ledger *s, st_ledger_condition *condition, void *arg,
+                                     struct st_command *c, size_t count,
+                                     struct st_ledger_result *result);
 
 /* Begins a read of the state after everything ordered before the call, all of it durable. In a
  * cluster, the state is only as recent as st_ledger_reach() makes it. */
@@ -263,5 +269,12 @@ enum st_run_file st_ledger_run_file(struct st_ledger *s, uint64_t run);
 void st_ledger_run_end(struct st_ledger *s, uint64_t run, int fd);
 /* Removes the run file if no process holds it. */
 void st_ledger_run_clear(struct st_ledger *s, uint64_t run);
+
+/* Notes durably that the run never starts its command. A signal handler may call it. */
+bool st_ledger_unstarted_note(struct st_ledger *s, uint64_t run);
+bool st_ledger_is_unstarted(struct st_ledger *s, uint64_t run);
+bool st_ledger_unstarted_forget(struct st_ledger *s, uint64_t run);
+/* One run with such a note whose process has ended. 0: there is none. */
+uint64_t st_ledger_unstarted_find(struct st_ledger *s);
 
 #endif

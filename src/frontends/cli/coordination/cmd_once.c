@@ -13,8 +13,10 @@
 #include "actions/output/once_advice.h"
 #include "actions/remote/remote_settings.h"
 #include "api/internal/git_remotes.h"
+#include "api/internal/giving_up.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
+#include "base/os/this_process.h"
 #include "base/util/alloc.h"
 #include "engine/privacy/secret_formats.h"
 #include "frontends/cli/common/typed_numbers.h"
@@ -83,6 +85,9 @@ static const struct cli_option opt_run_term = {
 /* How long an executor that is cut off from its cluster keeps its result. Then a person is faster. */
 #define REPORT_PATIENCE_MS (10ull * 60 * 1000)
 #define REPORT_PAUSE_MS    500
+
+/* After a signal, the time to get the answer and to free the key. Docker kills after 10 s. Seconds. */
+#define GIVE_UP_GRACE_S 8
 
 struct once {
     struct cli *c;
@@ -297,7 +302,11 @@ static int finish(struct once *o, uint64_t token, int executor, const struct chi
         code = record_end(o, token, executor, proof, ST_STR(""));
         if (code != STRATA_OK)
             return in_doubt(o, "it did not run, but that could not be recorded");
-        return cli_error(c, STRATA_UNAVAILABLE, once_again(o->key).text, "%s: %s", o->key, proof);
+        bool is_free = reach_op_retry(c->s, o->key) == STRATA_OK;
+        return cli_error(c, STRATA_UNAVAILABLE,
+                         is_free ? "it did not run; ask again with the same key"
+                                 : once_again(o->key).text,
+                         "%s: %s", o->key, proof);
     }
     if (o->term.lost) {
         (void)reach_op_abandon(c->s, o->key, token, executor);
@@ -380,6 +389,27 @@ static void watch_presence(struct once *o, struct child *child)
     child->tick_ms = PRESENCE_TICK_MS;
 }
 
+/* In a signal handler. A server has no note of this process, so only its answer can help. */
+static bool give_up(void *s)
+{
+    return s == NULL || st_attempt_give_up(s);
+}
+
+/* If a signal has come since the request, frees the key and ends the process. `token` is 0 without a grant. */
+static void end_if_asked(struct once *o, uint64_t token, int executor)
+{
+    strata *s = o->c->s;
+    const char *proof = "it was asked to end before the command could start";
+    if (!st_postpone_end_finish())
+        return;
+
+    if (s != NULL)
+        st_attempt_return_key(s, executor);
+    else if (token != 0 && reach_op_refuse(s, o->key, token, proof, executor) == STRATA_OK)
+        (void)reach_op_retry(s, o->key);
+    st_end_as_asked();
+}
+
 static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
 {
     struct reach_output output = reach_output_begin(o->c->s, STRATA_OUTPUT_OPERATION, o->key);
@@ -406,6 +436,8 @@ static int run(struct once *o, uint64_t token, int executor, uint64_t left_ms)
     else if (st_lib_is_slow(o->c->s))
         watch_presence(o, &child);
 
+    end_if_asked(o, token, executor);
+    st_attempt_will_start(o->c->s);
     bool succeeded = child_run(cli_host(o->c), &child);
     warn_of_secret(o, st_buf_str(&output.tail)); /* a server gets it, however the run has ended */
     reach_output_end(&output, succeeded);
@@ -529,7 +561,10 @@ static int once_run(struct once *o)
     for (uint32_t retried_run = 0;;) {
         strata_op_answer a;
         uint64_t left_ms;
+        st_postpone_end(give_up, o->c->s, GIVE_UP_GRACE_S);
         int code = reach_op_begin(o->c->s, &o->request, &a, &left_ms);
+        if (code != STRATA_OK || a.answer != STRATA_OP_RUN)
+            end_if_asked(o, 0, -1);
         if (code != STRATA_OK)
             return cli_fail(o->c, code);
         o->class = a.operation.op_class;
@@ -654,7 +689,8 @@ const struct cli_command cli_once_commands[] = {
      "command's environment has STRATA_OP_KEY and STRATA_FENCE.\n\n"
      "With --per, the command runs once in each hour, day, week or month, on all machines of a "
      "workspace together. Strata adds the period to the key, as in brief@2026-12-26. A week begins "
-     "on Monday.\n\n"
+     "on Monday. Give --tz, so that all machines agree on the date. Without it, each uses its own "
+     "time zone, and Strata warns if those differ.\n\n"
      "A command that fails may have had its effect, so its failure is kept too. `strata pending` "
      "lists it, and an operator can let it run once more with `strata op again`.\n\n"
      "After `op prune` or `archive --drop`, an old key still does not run, but exits with 113. With "
@@ -669,7 +705,8 @@ const struct cli_command cli_once_commands[] = {
      "rejected, and each run needs its own approval.\n\n"
      "If the process dies while the command runs, the outcome is unknown, and the operation is in "
      "doubt. It does not run again until an operator finds out what happened and runs `strata op "
-     "settle`.\n\n"
+     "settle`. If it gives up before the command starts, after a lost connection or a signal other "
+     "than SIGKILL, the key becomes free again.\n\n"
      "With --class idempotent, or keyed within --valid-for, an operation in doubt is retried "
      "automatically. With --class queryable, Strata runs the --check command. If the check exits "
      "with 0, the action happened, and the check's output is the result. Only an operator can "
@@ -677,7 +714,8 @@ const struct cli_command cli_once_commands[] = {
      "The exit code is the command's own. Strata's own exit codes are 110 higher than usual: 113 "
      "the key stands for another action, 115 timed out, 116 unavailable, 117 in doubt.",
      {{"strata once --key deploy-42 -- ./deploy.sh staging", "deploys once"},
-      {"strata once --key brief --per day -- ./send-brief", "in the crontab of each machine"},
+      {"strata once --key brief --per day --tz Europe/Berlin -- ./send-brief",
+       "in the crontab of each machine"},
       {"strata once --key mail-7 --nothing-happened-on 75 --retry 3 -- ./send-mail 7",
        "exit 75 means that nothing was sent: try again"},
       {"strata once --key rotate-3 --private-output -- ./rotate", "it may print a secret"},

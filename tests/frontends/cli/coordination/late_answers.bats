@@ -22,3 +22,12 @@ setup() {
     echo '#!/no/such/shell' >broken && chmod +x broken # any start would be reported
     try 113 lock db --ttl 1m -- ./broken
 }
+
+@test "a signal while the grant is flushed leaves the key free" {
+    # shellcheck disable=SC2016 # the shell at that point expands it
+    STRATA_DIE_AT=append.written STRATA_THERE='kill -HUP $PPID' try 129 once --key mail -- touch sent
+    [ ! -e sent ]
+    hasnt "$(strata pending)" mail
+    try 0 once --key mail -- touch sent
+    [ -e sent ]
+}
