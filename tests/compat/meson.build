@@ -126,3 +126,4 @@ foreach release : ['0.7.0', '0.8.0', '0.9.0']
   test('compat-versions-' + release, files('beside.sh'), args: [release, files('../frontends/cli/files/version_properties.py')],
     env: cli_env + in_memory, depends: strata, suite: 'compat', timeout: 900)
 endforeach
+compat_tests += {'compat-v10-crontab': files('v10-crontab.bats')}

@@ -10,6 +10,7 @@ command_tests += {
   'git-ledger-reused-runner': files('reused_runner.bats'),
   'git-ledger-dead-jobs': files('dead_jobs.bats'),
   'git-ledger-hosts': files('hosts.bats'),
+  'git-ledger-crontab': files('crontab.bats'),
   'git-ledger-time': files('time.bats'),
   'git-ledger-identity': files('identity.bats'),
   'git-ledger-outcomes': files('outcomes.bats'),
