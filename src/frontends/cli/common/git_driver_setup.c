@@ -22,6 +22,11 @@ static const char end_mark[] = "# strata: end\n";
 
 #define STAND_IN "git merge-file"
 
+/* If a merge has several bases, Git first merges those. Our driver would answer with the present shared text, so
+ * that our side would look unchanged, and lose. Git's driver "binary" takes their common ancestor instead. */
+#define BASES_KEY    "merge.strata.recursive"
+#define BASES_DRIVER "binary"
+
 /* A second driver, which a lander sets up by itself. So it hides no conflict that Git would show,
  * except that of two additions. */
 #define ADDITIONS     "strata-additions"
@@ -148,6 +153,7 @@ static int add_patterns(struct cli *c, const char *const *patterns, size_t count
         return c->status;
     const char *command = driver_command(c, "");
     if (!st_git_do(cli_git(c), "config", "merge.strata.name", "strata: nothing is lost") ||
+        !st_git_do(cli_git(c), "config", BASES_KEY, BASES_DRIVER) ||
         !st_git_do(cli_git(c), "config", "merge.strata.driver", command))
         return cli_error(c, STRATA_IO, NULL, "--git-merge: cannot change Git's configuration");
     const char *wanted = with_patterns(c, text, "strata", patterns, count);
@@ -211,6 +217,11 @@ const char *git_driver_advice(struct cli *c)
         return cli_format(c,
                           "Git's merge driver has an old entry, which leaves out the other side of "
                           "a merge if the program is missing: `%s`",
+                          cli_shell_line(c, argv));
+    if (cli_git_line(c, ST_GIT_ARGS("config", "--get", BASES_KEY)) == NULL)
+        return cli_format(c,
+                          "Git's merge driver has an old entry, which can lose lines in a merge "
+                          "with two bases: `%s`",
                           cli_shell_line(c, argv));
     return NULL;
 }
