@@ -26,6 +26,7 @@ from cluster_world import ClusterWorld
 from history import CAUSAL, LINEARIZABLE
 from journal import say
 from keeper import CHORES, Keeper
+from locked_files import LockedFiles
 from outages import Outage, Outages
 from recorder import Client, Recording
 
@@ -35,7 +36,7 @@ DISK_MB = 300  # etcd alone reserves 128 MB
 SHORT_S = 60  # a shorter run has brief outages
 
 
-def play_round(outages: Outages, due: list[Outage], recording: Recording, end: float) -> None:
+def play_round(outages: Outages, due: list[Outage], recording: Recording, files: LockedFiles, end: float) -> None:
     world, seeds = outages.world, outages.random
     tally, before = world.journal.tally, world.journal.tally.copy()
     actors: list[Callable[[], None]] = []
@@ -44,6 +45,7 @@ def play_round(outages: Outages, due: list[Outage], recording: Recording, end: f
         actors.append(Keeper(world, copy, copy.root, "keeper", seeds.random()).work)
         actors += [Agent(world, copy, copy.root, a, seeds.random()).work for a in copy.agents]
         actors += [Client(recording, copy, i, seeds.random()).work for i in range(2)]
+        actors.append(files.actor(copy, seeds.random()))
     with world.working(actors):
         for outage in due:
             outages.befall(outage)
@@ -51,25 +53,28 @@ def play_round(outages: Outages, due: list[Outage], recording: Recording, end: f
                 return
         for what in WORK:
             world.wait_for(what, lambda: tally[what] > (0 if what in CHORES else before[what]))
+        files.await_handovers()
 
 
 def soak(world: ClusterWorld, seconds: int, seed: int, only: list[str]) -> None:
     journal = world.journal
     outages = Outages(world, seed, brief=seconds < SHORT_S)
     kinds = [kind for kind in outages.kinds if not only or kind.__name__ in only]
-    world.make()
+    world.make(with_locked_files=True)
+    files = LockedFiles(world, lease_s=3, pause_s=3)
     end = math.inf  # the first round is whole
     recovers = outages.lost_members_return in kinds
     others = [kind for kind in kinds if kind != outages.lost_members_return]
     due = outages.random.sample(others, len(others))
     while True:
         recording = Recording(world, LINEARIZABLE + CAUSAL, pause_s=1.5)
-        play_round(outages, due, recording, end)
+        play_round(outages, due, recording, files, end)
         end = world.began + seconds
         for name, why in checkers.objections(recording.events, world.home / "history.jsonl").items():
             if why:
                 journal.fault(f"history rejected by {name}", why)
         checker.check(world)
+        files.check()
         say(f"round checked at {time.monotonic() - world.began:.0f} s")
         for title, names in (("acknowledged", WORK), ("outages", [k.__name__ for k in kinds])):
             say(f"  {title}: " + ", ".join(f"{name} {journal.tally[name]}" for name in names))

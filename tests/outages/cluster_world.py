@@ -3,6 +3,7 @@
 from pathlib import Path
 
 import formation
+import locked_files
 from machines import Machine, Site
 from process import TIMEOUT, UNAVAILABLE, UNKNOWN, Door
 from world import FILES, HEADING, Copy, World
@@ -40,14 +41,19 @@ class ClusterWorld(World):
     def exchange(self) -> None:
         formation.wait_until_equal(self.site.machines)
 
-    def make(self) -> None:
+    def make(self, with_locked_files: bool = False) -> None:
         first, *others = self.site.machines
         self.effects_file.touch()
         for name in FILES:
             (first.root / name).write_text(HEADING + "\n")
+        tracked = list(FILES)
+        if with_locked_files:
+            locked_files.create(self.copy_on(first))
+            tracked += locked_files.PATHS
+
         first.ask("init", "--name", first.name)
-        first.ask("track", *FILES)
+        first.ask("track", *tracked)
         formation.form(self.site.machines)
         self.exchange()
         for machine in others:
-            machine.ask("track", *FILES)
+            machine.ask("track", *tracked)

@@ -1,7 +1,7 @@
 """Three clones share a ledger on a Git remote, while mishaps befall them. See docs/internals/ledger-checks.md.
 
 A round has each kind of mishap. After it, each clone must make progress, and the checkers judge the history,
-the effects and the budgets.
+the effects, the budgets, and the files that were changed under a lock.
 """
 
 import argparse
@@ -24,6 +24,7 @@ from agent import LIMIT, Agent
 from git_copies import CopyMishaps
 from git_world import GitWorld, Mishaps
 from journal import say
+from locked_files import LockedFiles
 from machines import Site
 from process import Stuck
 from recorder import Client, Recording
@@ -66,12 +67,15 @@ def operator_present(world: GitWorld, pause_s: float) -> Iterator[None]:
         thread.join()
 
 
-def play_round(mishaps: Mishaps, recording: Recording) -> None:
+def play_round(mishaps: Mishaps, recording: Recording, files: LockedFiles) -> None:
     world, seeds = mishaps.world, mishaps.random
     actors: list[Callable[[], None]] = []
     for copy in world.copies:
         spender = Spender(world, copy, copy.root, copy.agents[0], seeds.random())
         actors += [partial(spender.work_in, recording), Client(recording, copy, 0, seeds.random()).work]
+        actors.append(partial(world.serve, copy, seeds.random()))
+        if world.program_in(copy.root) == world.strata:  # an earlier release promises nothing about files
+            actors.append(files.actor(copy, seeds.random()))
 
     world.at_rest(world.decider, "budget", "set", recording.board, str(LIMIT), "EUR")
     with world.undecided, operator_present(world, recording.pause_s), world.working(actors):
@@ -80,6 +84,7 @@ def play_round(mishaps: Mishaps, recording: Recording) -> None:
             world.trace(f"{mishap.__name__} on {copy.name}")
             mishap(copy)
             world.journal.count(mishap.__name__)
+        files.await_handovers()
 
 
 def check_progress(world: GitWorld, name: str) -> None:
@@ -119,15 +124,18 @@ def soak(world: GitWorld, seconds: int, seed: int, slowness: float, only: str | 
     if not mishaps.kinds:
         raise Stuck(f"there is no mishap {only}")
 
+    files = LockedFiles(world, lease_s=4 * slowness, pause_s=slowness)
     while True:
         recording = Recording(world, KINDS, pause_s=slowness, term_factor=slowness)
-        world.guarded(partial(play_round, mishaps, recording))
+        world.guarded(partial(play_round, mishaps, recording, files))
         for name, why in checkers.objections(recording.events, world.home / "history.jsonl").items():
             if why:
                 journal.fault(f"history rejected by {name}", why)
         checker.check_effects(world)
         check_progress(world, recording.board)
         checker.check_budgets(world)
+        world.exchange()
+        files.check()
 
         journal.count("round")
         took_s = time.monotonic() - world.began
@@ -175,7 +183,7 @@ def main() -> None:
             world.end()
         if world.journal.faults:
             sys.exit(f"soak: failed with seed {args.seed}")
-    say("never two holders, no effect twice, no budget overspent")
+    say("never two holders, no effect twice, no budget overspent, no stale file under a lock")
 
 
 if __name__ == "__main__":

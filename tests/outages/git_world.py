@@ -5,20 +5,24 @@ import random
 import shutil
 import signal
 import struct
+import subprocess
 import time
 from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Callable, Iterator
 
+import locked_files
 import person
 from caller import SHIFTS_S
 from disk import Disk
 from git_remotes import Remote
 from machines import Site
-from process import HANG_S, UNAVAILABLE, UNKNOWN, Door, Stuck, no_door
+from process import CONFLICT, DENIED, FAILED, HANG_S, TIMEOUT, UNAVAILABLE, UNKNOWN, Door, Stuck, no_door
 from world import GIT_CONFIG, Copy, World
 
 OUTAGES_S = (1, 1, 2, 3, 5, 25)  # the last one outlasts a command's deadline
+SERVICE_LIFE_S_MAX = 60
+RESTART_S_MAX = 3
 BRANCH = "soak"  # Gitea protects its default branch
 
 
@@ -77,6 +81,34 @@ class GitWorld(World):
         for copy in self.copies:
             self.end_processes(copy)
 
+    def serve(self, copy: Copy, seed: float) -> None:
+        """An actor. It runs the clone's sync service, kills it now and then, and restarts it as systemd would.
+        A service also ends if a mishap makes its first sync fail."""
+        chance = random.Random(seed)
+        command = [self.program_in(copy.root), "sync", "--watch", "auto"]
+        env, _ = self.place_of(copy.root)
+        while not self.stop.wait(chance.uniform(0, RESTART_S_MAX)):
+            with open(copy.disk.path / "service.log", "ab") as log:
+                service = subprocess.Popen(
+                    command, cwd=copy.root, env=env, stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True
+                )
+
+            deadline = time.monotonic() + chance.uniform(0, SERVICE_LIFE_S_MAX)
+            while not self.stop.wait(0.2) and service.poll() is None and time.monotonic() < deadline:
+                pass
+
+            if service.poll() is None:
+                os.killpg(service.pid, signal.SIGKILL)
+            status = service.wait()
+            self.trace(f"the sync service of {copy.name} has ended with {status}")
+            self.journal.count("service killed" if status == -signal.SIGKILL else "service failed")
+            if status not in (-signal.SIGKILL, FAILED, CONFLICT, DENIED, TIMEOUT, UNAVAILABLE, UNKNOWN):
+                self.journal.fault("a sync service has crashed", f"{status}; see {log.name}")
+
+    def exchange(self) -> None:
+        for copy in (*self.copies, *self.copies[:-1]):
+            self.at_rest(copy, "sync")
+
     def at_rest(self, copy: Copy, *args: str) -> str:
         """No mishap excuses a refusal here."""
         return self.must(copy.root, self.strata, "--agent=pat", "--wait=80s", *args).out.strip()
@@ -105,6 +137,20 @@ class GitWorld(World):
             if copy is self.decider:
                 self.as_operator(copy, "coordinator", "move", "--to-remote", "origin")
                 self.commit_files(copy)
+                locked_files.create(copy)
+            self.track_locked_files(copy)
+
+    def track_locked_files(self, copy: Copy) -> None:
+        """Git ignores them, so that they travel only through Strata."""
+        (copy.root / ".git/info").mkdir(exist_ok=True)
+        with open(copy.root / ".git/info/exclude", "a") as exclude:
+            exclude.write(f"/{locked_files.FOLDER}/\n")
+
+        if copy is not self.decider:
+            self.at_rest(copy, "sync")
+        self.at_rest(copy, "track", *locked_files.PATHS)
+        if copy is self.decider:
+            self.at_rest(copy, "sync")
 
 
 class Mishaps:
