@@ -69,6 +69,7 @@ class Git(Pair):
 
 class Unison(Pair):
     def begin(self) -> None:
+        assert shutil.which("unison"), "unison is missing; `scripts/deps.sh bench` installs it"
         self.b.mkdir()
         self.carry()
 
@@ -116,7 +117,6 @@ def begun(top: Path, kind: Kind, note_count: int) -> Pair:
 
 @contextmanager
 def fresh_home() -> Iterator[Path]:
-    assert shutil.which("unison"), "unison is missing; `scripts/deps.sh bench` installs it"
     with tempfile.TemporaryDirectory() as top:
         use_home(Path(top))
         # `share` must not start a service of the user's.

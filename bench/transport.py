@@ -8,6 +8,7 @@ import ctypes
 import multiprocessing
 import os
 import random
+import re
 import resource
 import statistics
 import subprocess
@@ -19,12 +20,12 @@ from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
-from benchmark import Setting, argument_parser, print_table
+from benchmark import Setting, argument_parser, as_person, print_table
 from folder_pairs import Git, Kind, Pair, Shared, Tracked, Unison, begun, fresh_home, run, running
 
 PARSER = argument_parser()
 PARSER.add_argument("--beside", metavar="PROGRAM", type=Path, help="also measure this strata program, in the same turns")
-PARSER.add_argument("--only", action="append", choices=["edit", "services", "share", "json", "rewrites", "log"],
+PARSER.add_argument("--only", action="append", choices=["edit", "services", "share", "json", "rewrites", "log", "lock"],
                     help="only these rows; can be repeated")
 ARGUMENTS = PARSER.parse_args()
 GIVEN = Setting(ARGUMENTS.build.resolve(), ARGUMENTS.small)
@@ -53,16 +54,26 @@ Step = Callable[[Pair], float]
 class Row(NamedTuple):
     work: str
     strata_ms: list[float]  # for each of PROGRAMS
-    git_ms: float
+    git_ms: float | None = None
     unison_ms: float | None = None
     small_ms: float | None = None
 
     def cells(self) -> list[str]:
         own_ms = self.strata_ms[0]
-        cells = [self.work, f"{own_ms:,.0f} ms", f"{own_ms / self.git_ms:.2f}",
+        cells = [self.work, f"{own_ms:,.0f} ms",
+                 f"{own_ms / self.git_ms:.2f}" if self.git_ms else "",
                  f"{own_ms / self.unison_ms:.1f}" if self.unison_ms else "",
                  f"{own_ms / self.small_ms:.2f}" if self.small_ms else ""]
         return cells + [f"{own_ms / other_ms:.2f}" for other_ms in self.strata_ms[1:]]
+
+
+class ProcessRow(NamedTuple):
+    work: str
+    counts: list[float]  # for each of PROGRAMS
+
+    def cells(self) -> list[str]:
+        own, *others = self.counts
+        return [self.work, f"{own:g} processes", "", "", "", *(f"{own / other:.2f}" for other in others)]
 
 
 # --- measuring ---
@@ -87,6 +98,14 @@ def cost_ms(step: Callable[[], object]) -> float:
     before = children_ms()
     step()
     return children_ms() - before
+
+
+def process_count(where: Path, *words: str) -> int:
+    """The command and all its descendants, without their threads."""
+    with tempfile.TemporaryDirectory() as traces:
+        run(where, "strace", "-ff", "--trace=%process", f"--output={traces}/task", *words)
+        calls = [line for trace in Path(traces).iterdir() for line in trace.read_text().splitlines()]
+    return 1 + sum(bool(re.fullmatch(r"(clone3?|v?fork)\(.*= \d+", call)) and "CLONE_THREAD" not in call for call in calls)
 
 
 def has_arrived(pair: Pair, name: str) -> bool:
@@ -167,6 +186,32 @@ def series_ms(top: Path, program: str, watch: str) -> float:
     return cost_ms(serve_edits) / SERIES
 
 
+# --- locks ---
+
+
+def lock_ms(command: list[str], pair: Pair) -> float:
+    """The sync that follows is not timed. It keeps one lock from paying for the edit of another."""
+    assert isinstance(pair, Tracked)
+    cost = cost_ms(partial(run, pair.a, pair.program, "lock", "X", "--", *command))
+    carry_ms(pair, NOTE)
+    return cost
+
+
+def lock_process_count(top: Path, program: str, ledger_on_remote: bool) -> float:
+    """The first lock does not count."""
+    pair = Pair(Path(tempfile.mkdtemp(dir=top)), 0)
+    pair.make_repositories()
+    run(pair.a, program, "init")
+    if ledger_on_remote:
+        as_person(pair.a, program, "coordinator", "move", "--to-remote", "origin", "--yes", "--quiet")
+
+    counts = []
+    for _ in range(1 + LONG_TURNS):
+        children_ms()  # an earlier background process would serve this lock untraced
+        counts.append(process_count(pair.a, program, "lock", "X", "--", "true"))
+    return statistics.median(counts[1:])
+
+
 # --- rows ---
 
 
@@ -240,11 +285,21 @@ def large_log(top: Path) -> Iterator[Row]:
     yield Row(f"a line appended to a log of {LOG_BYTES / 1e6:g} MB", strata_ms, git_ms, unison_ms, small_ms)
 
 
+def locks(top: Path) -> Iterator[Row | ProcessRow]:
+    pairs = begin_all(top, MANY_NOTES, *each_program(Shared))
+    yield Row(f"`lock X -- true` among {MANY_NOTES:,} notes, after `share`", medians(partial(lock_ms, ["true"]), pairs))
+    edit = ["sh", "-c", f'echo "- written by $STRATA_FENCE" >>{NOTE}']
+    yield Row("the same with a command that edits one note", medians(partial(lock_ms, edit), pairs))
+
+    for work, on_remote in (("`lock X -- true` without tracked files", False), ("the same with the ledger on the remote", True)):
+        yield ProcessRow(work, [lock_process_count(top, program, on_remote) for program in PROGRAMS])
+
+
 def main() -> None:
     adopt_orphans()
     measures = {"edit": one_edit, "services": services, "share": first_share, "json": large_json,
-                "rewrites": many_rewrites, "log": large_log}
-    rows: list[Row] = []
+                "rewrites": many_rewrites, "log": large_log, "lock": locks}
+    rows: list[Row | ProcessRow] = []
     for name in ARGUMENTS.only or measures:
         with fresh_home() as top:
             rows += measures[name](top)
