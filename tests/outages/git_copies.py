@@ -141,11 +141,12 @@ class CopyMishaps:
         """One container holds a lock for as long as its twin asks for it. Each also writes a fact."""
         world, lock = self.world, self.new_name("twins")
         has_asked = world.home / f"{lock}.asked"
+        wait_s = 1 if self.mishaps.brief else 5
 
         def run_twin(image: Copy, name: str, then: str) -> None:
             command = shlex.quote(f'echo "{lock} $CALL" >>"$EFFECTS"; {then}')
             retry = "for _ in 1 2 3 4 5; do strata sync && break; done"
-            script = f"strata lock {lock} --wait=5s -- sh -c {command}; strata fact set {lock} {name} ran; {retry}"
+            script = f"strata lock {lock} --wait={wait_s}s -- sh -c {command}; strata fact set {lock} {name} ran; {retry}"
             world.run(image.root, *self.container(image.root, script), env=self.effect_env())
 
         with self.fresh_clone(world.remote.url) as image:

@@ -157,6 +157,7 @@ class Mishaps:
     def __init__(self, world: GitWorld, seed: int, brief: bool) -> None:
         self.world = world
         self.random = random.Random(seed)
+        self.brief = brief
         self.outages_s = OUTAGES_S[:1] if brief else OUTAGES_S
         self.kinds: list[Callable[[Copy], None]] = [
             self.lost_push,
