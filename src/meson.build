@@ -6,15 +6,15 @@ program_sources = []
 
 subdir('base')
 subdir('engine')
-engine_sources = library_sources
+hot_sources = library_sources # fully optimized
 library_sources = []
 subdir('api')
 subdir('actions')
 subdir('runner')
 subdir('frontends')
 
-# Commands spend their own time in base/ and engine/. Higher levels make the other folders no faster, and add half to
-# the time of their build. A release has its own rules, in packaging/zig-cc.sh.
+# Commands spend their own time in base/, engine/ and the list of files. Higher levels make the rest no
+# faster, and add half to the time of their build. A release has its own rules, in packaging/zig-cc.sh.
 is_optimized = get_option('optimization') in ['2', '3'] and not meson.is_cross_build()
 lightly_optimized = is_optimized ? ['optimization=1'] : []
 
@@ -29,7 +29,7 @@ api = static_library('api', library_sources,
   override_options: lightly_optimized,
   pic: true)
 
-libstrata = static_library('strata', log_sources, engine_sources,
+libstrata = static_library('strata', log_sources, hot_sources,
   include_directories: inc,
   dependencies: library_dependencies,
   link_whole: [core, api],

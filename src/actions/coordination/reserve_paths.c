@@ -90,7 +90,7 @@ static int warn_if_elsewhere(void *arg, const strata_reservation *reservation)
 {
     if (!reservation->here)
         action_warn(arg,
-                    "%s has reserved %s in another worktree: the files are separate, but a merge "
+                    "%s has reserved %s in another worktree: both of you may edit it, so a merge "
                     "may conflict",
                     out_holder(reservation->holder), reservation->pattern);
     return 0;
@@ -423,7 +423,8 @@ const struct action reserve_path_actions[] = {
             "directory covers its contents. * and ? match within a name, and ** matches any "
             "directories. If another agent has reserved some of the paths, nothing is reserved, "
             "and the exit code is 5. Two --shared reservations may overlap. An overlap with "
-            "another worktree only causes a warning, because its files are separate.\n\n"
+            "another worktree or machine only causes a warning. To change a shared file one agent "
+            "at a time, use `strata lock`.\n\n"
             "The lease lasts an hour, unless you give --ttl. Reserving again restarts it. `done` "
             "and the end of your session release your reservations. With the hooks of `init "
             "--agents`, other agents' clients refuse to edit a reserved file. Other editors can "

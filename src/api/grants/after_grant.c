@@ -10,6 +10,7 @@
 #include "api/files/rules/stuck_files.h"
 #include "api/files/update/files_update.h"
 #include "api/grants/file_warning.h"
+#include "api/grants/own_copies.h"
 #include "api/replicas/replicas.h"
 #include "base/os/trace.h"
 #include "base/os/utf8_snprintf.h"
@@ -133,6 +134,14 @@ static void add_stuck_elsewhere(void *arg, struct st_str path, struct st_str rea
     st_file_warning_add(&lacking->warning, path, detail);
 }
 
+static void add_here(void *arg, const char *path, const char *reason)
+{
+    struct lacking_files *lacking = arg;
+    char detail[ST_NAME_SIZE_MAX + 1];
+    st_format_whole(detail, sizeof detail, "here: %s", reason);
+    st_file_warning_add(&lacking->warning, st_str_of(path), detail);
+}
+
 static void add_stuck_here(struct lacking_files *lacking)
 {
     strata *s = lacking->s;
@@ -142,12 +151,8 @@ static void add_stuck_here(struct lacking_files *lacking)
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
         const char *why = e->kind == ST_ENTRY_FILE ? st_entry_why_stuck(e) : NULL;
-        if (why == NULL || !st_entry_lacks_edits(s, e))
-            continue;
-
-        char detail[ST_NAME_SIZE_MAX + 1];
-        st_format_whole(detail, sizeof detail, "here: %s", why);
-        st_file_warning_add(&lacking->warning, st_str_of(e->path), detail);
+        if (why != NULL && st_entry_lacks_edits(s, e))
+            add_here(lacking, e->path, why);
     }
     st_lib_end(s);
 }
@@ -168,6 +173,8 @@ static void write_files(struct st_grant_step *step)
     struct lacking_files lacking = {.s = s};
     (void)st_stuck_files_each_of_others(s, step->grant, add_stuck_elsewhere, &lacking);
     add_stuck_here(&lacking);
+    if (step->is_turn)
+        st_own_copies_each_differing(s, add_here, &lacking);
     st_file_warning_give(&lacking.warning, step->caller, "changed files did not follow",
                          "they may be out of date here");
 }

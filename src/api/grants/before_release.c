@@ -2,9 +2,11 @@
 #include "api/grants/before_release.h"
 
 #include "api/files/commands/differences.h"
+#include "api/files/recording/appending.h"
 #include "api/files/rules/stuck_files.h"
 #include "api/files/update/files_update.h"
 #include "api/grants/file_warning.h"
+#include "api/grants/own_copies.h"
 #include "api/replicas/replicas.h"
 #include "base/os/trace.h"
 #include "engine/strong/ledger/ledger_notes.h"
@@ -27,41 +29,67 @@ static bool has_changed_since(strata *s, const struct st_file_entry *e, uint64_t
     return stamp.ctime_ns + ST_STAMP_GRAIN_NS >= (int64_t)(since_ms * ST_NS_PER_MS);
 }
 
-/* One member makes the next grant warn, and each costs a record. So only the named files get one. */
-static void leave_behind(struct st_grant_step *step, struct st_file_warning *warning,
-                         const char *path, const char *reason)
+/* The files that cannot follow. */
+struct staying_files {
+    struct st_grant_step *step;
+    struct st_file_warning warning;
+    struct st_file_ops members;
+    bool failed;
+};
+
+static void add_staying(void *arg, const char *path, const char *reason)
 {
+    struct staying_files *files = arg;
+    struct st_grant_step *step = files->step;
     ST_TRACE("grant: %s cannot follow the release", path);
-    st_file_warning_add(warning, st_str_of(path), reason);
-    if (warning->unnamed_count == 0 &&
-        st_stuck_files_add(step->s, path, reason, step->grant) != STRATA_OK)
-        st_lib_notice(step->s, "cannot tell the next holder of %s: %s", path,
-                      step->s->error.message);
+    st_file_warning_add(&files->warning, st_str_of(path), reason);
+    files->failed |= !st_stuck_files_collect(step->s, path, reason, step->grant, &files->members);
 }
 
-static void leave_unrecorded(struct st_grant_step *step, struct st_file_warning *warning)
+static void add_unrecorded(struct staying_files *files)
 {
+    strata *s = files->step->s;
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
-    st_lib_notice(step->s, "%s", step->s->error.message);
-    (void)st_files_list_unrecorded(step->s, &paths);
+    st_lib_notice(s, "%s", s->error.message);
+    (void)st_files_list_unrecorded(s, &paths);
     for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
-        leave_behind(step, warning, st_take_until(&rest, '\0').p, "not recorded yet");
+        add_staying(files, st_take_until(&rest, '\0').p, "not recorded yet");
+}
+
+static void add_stuck(struct staying_files *files, uint64_t granted_ms)
+{
+    strata *s = files->step->s;
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        const char *why = st_entry_why_stuck(e);
+        if (why != NULL && has_changed_since(s, e, granted_ms))
+            add_staying(files, e->path, why);
+    }
 }
 
 void st_release_record_edits(struct st_grant_step *step, uint64_t granted_ms)
 {
     strata *s = step->s;
-    struct st_file_warning warning = {0};
-    if (strata_files_update(s, STRATA_FILES_EDITS | ST_FILES_AWAIT_LOCK, NULL) != STRATA_OK)
-        leave_unrecorded(step, &warning);
+    struct staying_files files = {.step = step};
+    if (!st_files_find(s))
+        return;
 
-    for (size_t i = 0; s->files != NULL && i < s->files->registry.count; i++) {
-        const struct st_file_entry *e = &s->files->registry.list[i];
-        const char *why = st_entry_why_stuck(e);
-        if (why != NULL && has_changed_since(s, e, granted_ms))
-            leave_behind(step, &warning, e->path, why);
-    }
-    st_file_warning_give(&warning, step->caller, LEAD,
+    if (strata_files_update(s, STRATA_FILES_EDITS | ST_FILES_AWAIT_LOCK, NULL) != STRATA_OK)
+        add_unrecorded(&files);
+    add_stuck(&files, granted_ms);
+
+    /* A task's changes in its worktree are meant to travel by commit. */
+    if (step->is_turn)
+        st_own_copies_each_changed(s, granted_ms, add_staying, &files);
+
+    int code = files.failed ? st_lib_no_memory(s) : STRATA_OK;
+    if (code == STRATA_OK && files.members.count > 0)
+        code = st_files_write(s, &files.members);
+    if (code != STRATA_OK)
+        st_lib_notice(s, "cannot tell the next holder which files are missing: %s",
+                      s->error.message);
+    st_file_ops_release(&files.members);
+    st_file_warning_give(&files.warning, step->caller, LEAD,
                          "the next holder may lack these changes, and is warned");
 }
 

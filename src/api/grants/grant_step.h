@@ -11,6 +11,7 @@
 struct st_grant_step {
     strata *caller; /* has the open ledger, and gets the warnings */
     strata *s;      /* for the files and the records */
+    bool is_turn;   /* it is a lock or a key */
     /* Which grants share their files: "lock NAME", "key KEY", "claim" or "reservation". A task builds on other
      * tasks, and patterns overlap, so those two have no name. */
     char grant[sizeof "lock " + ST_NAME_SIZE_MAX];

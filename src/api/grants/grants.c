@@ -47,6 +47,16 @@ static bool is_grant(const struct st_command *c, const struct st_ledger_result *
     return asks && c->token == 0 && result->verdict == ST_VERDICT_DONE;
 }
 
+/* The holders of a lock or key take turns at the same files. Strata's own locks guard no file. */
+static bool is_turn(const struct st_command *c)
+{
+    enum st_lease_kind kind = st_command_lease(c);
+    bool is_own = st_text_starts(c->key, ST_LAND_LOCK_PREFIX) ||
+                  st_text_starts(c->key, ST_REVIEW_LOCK_PREFIX) ||
+                  st_str_equal(c->key, ST_STR(ST_PLAN_LOCK));
+    return kind == ST_LEASE_NONE || (kind == ST_LEASE_LOCK && !is_own);
+}
+
 static void name_grant(struct st_grant_step *step, const struct st_command *c)
 {
     enum st_lease_kind kind = st_command_lease(c);
@@ -86,6 +96,7 @@ static bool step_begin(struct st_grant_step *step, strata *caller, const struct 
     strcpy(step->s->agent, caller->agent);
     step->s->is_background = caller->is_background;
     name_grant(step, c);
+    step->is_turn = is_turn(c);
     return true;
 }
 
@@ -168,7 +179,7 @@ static int submit(strata *s, struct st_command *commands, size_t count,
         has_files = has_files || follow_grant(s, &commands[i]);
         if (!has_files)
             break;
-        st_grant_mark_add(s, results[i].token);
+        st_grant_mark_add(s, results[i].token, is_turn(&commands[i]));
     }
     return code;
 }

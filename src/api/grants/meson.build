@@ -3,4 +3,5 @@ library_sources += files(
   'before_release.c',
   'file_warning.c',
   'grants.c',
+  'own_copies.c',
 )

@@ -25,6 +25,12 @@ gives() { # gives TEXT COMMAND...: without a word on standard error
     same "$output|$stderr" "$1|"
 }
 
+count_named() { # count_named TEXT: the jobs in its warning
+    local warning
+    warning=$(grep 'did not follow' <<<"$1")
+    echo $(($(grep -o job- <<<"$warning" | wc -l) + $(grep -oE '[0-9]+ more' <<<"$warning" | tr -dc 0-9)))
+}
+
 # The server goes on running, so only the grant itself can have written a file.
 serve_mcp() {
     coproc strata mcp --agent ann 3>&-
@@ -63,6 +69,38 @@ end_mcp() {
     gives $'- the plants were watered\n- a parcel has come\n- 12 invoices sent' locked a 'cat recent.md'
     try 0 -C a pending --unseen --json
     json '.data.pending == []'
+}
+
+@test "the holder of a lock may write a file anew without reading it" {
+    put a/up.txt h1 h2 h3
+    begin
+    locked a 'echo h4 >>up.txt'
+    gives "" locked b 'printf "h1\nh2\n" >up.txt'
+    gives $'h1\nh2' locked a 'cat up.txt'
+}
+
+@test "in a linked worktree, both sides hear of committed and new files" {
+    begin
+    git -C a commit -qm one
+    git -C a worktree add -q ../linked
+    gives "" locked linked true
+    locked b "$COUNT; echo sent >invoice-1.txt"
+
+    run -0 --separate-stderr locked linked "$COUNT; echo sent >invoice-2.txt; echo true >build.sh"
+    has "$stderr" "did not follow: count.txt (here: not shared in a linked worktree), invoice-1.txt ("
+    has "$(grep release <<<"$stderr")" invoice-2.txt
+    run ! grep build.sh <<<"$stderr"
+    run -0 --separate-stderr locked b true
+    has "$stderr" "count.txt (on a: not shared in a linked worktree)"
+}
+
+@test "both sides hear how many files are missing" {
+    for i in {10..39}; do put "a/spool/job-$i.md" "job $i"; done
+    begin
+    run -0 --separate-stderr locked a 'rm spool/*'
+    same "$(count_named "$stderr")" 30
+    run -0 --separate-stderr locked b true
+    same "$(count_named "$stderr")" 30
 }
 
 @test "a key, a spend and a replayed result bring the files" {

@@ -223,6 +223,13 @@ int st_git_observe_deleted(strata *s, struct st_file_facts *files, size_t count)
 
 /* --- the index -------------------------------------------------------------------------------- */
 
+void st_git_list_changed(strata *s, struct st_buf *out)
+{
+    struct st_git_call call = {
+        ST_GIT_ARGS("ls-files", "-z", "--modified", "--others", "--exclude-standard"), .out = out};
+    (void)st_files_run_git(s, &call);
+}
+
 bool st_git_index_paths(strata *s, struct st_buf *out)
 {
     const char *const args[] = {"ls-files", "-z", NULL};

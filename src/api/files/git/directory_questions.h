@@ -30,6 +30,8 @@ bool st_git_is_merging(const strata *s);
 
 /* Waits briefly while Git's index is locked. */
 void st_git_await_index(strata *s);
+/* Appends the paths that differ from Git's index, or are new and not ignored, each with a NUL. */
+void st_git_list_changed(strata *s, struct st_buf *out);
 /* Appends the paths of Git's index, each with a NUL. False: Git has failed. */
 bool st_git_index_paths(strata *s, struct st_buf *out);
 

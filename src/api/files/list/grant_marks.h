@@ -1,19 +1,27 @@
 /*
  * grant_marks.h - since when this machine has its open grants: locks, claims, reservations and keys.
  *
- * A mark is the empty file <state>/views/grants/<fencing token>-<wall clock, ms>. It is made when the received files
- * are on disk, so the holder can have no older text of them. Any process may record the holder's saves.
+ * A mark is the empty file <state>/views/grants/<fencing token>-<wall clock, ms>, with "-turn" behind it for a
+ * lock or a key. It is made when the received files are on disk. Any process may record the holder's saves.
+ *
+ * While a mark exists, Strata does not guess that a writer has missed an earlier line. The holder of a lock or key may
+ * also replace a line without reading it. But a machine has claims for hours, and other writers need that protection.
  */
 #ifndef ST_GRANT_MARKS_H
 #define ST_GRANT_MARKS_H
 
 #include "api/handle/handle.h"
 
-void st_grant_mark_add(strata *s, uint64_t token);
+/* The times of marks; 0: there is none. */
+struct st_grant_times {
+    uint64_t latest_ms;
+    uint64_t turn_ms; /* the latest of a lock or key */
+};
+
+void st_grant_mark_add(strata *s, uint64_t token, bool is_turn);
 /* The time of that mark; 0: there is none. */
 uint64_t st_grant_mark_ms(strata *s, uint64_t token);
 void st_grant_mark_remove(strata *s, uint64_t token);
-/* The time of the latest mark; 0: there is none. */
-uint64_t st_grant_marks_latest_ms(strata *s);
+struct st_grant_times st_grant_marks_read(strata *s);
 
 #endif

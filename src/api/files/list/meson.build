@@ -1,4 +1,5 @@
-library_sources += files(
+# Each command runs this code for every tracked file.
+hot_sources += files(
   'entry_state.c',
   'file_list.c',
   'grant_marks.c',

@@ -33,7 +33,8 @@ static struct st_op member_op(enum st_op_kind kind, struct st_str member)
         .kind = kind, .entity = ST_STR(ENTITY), .attribute = ST_STR(ATTRIBUTE), .value = member};
 }
 
-int st_stuck_files_add(strata *s, const char *path, const char *reason, const char *grant)
+bool st_stuck_files_collect(strata *s, const char *path, const char *reason, const char *grant,
+                            struct st_file_ops *ops)
 {
     bool is_lasting = st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
     uint64_t lasts_ms = is_lasting ? ST_COPY_SILENT_MS : PASSING_WORKTREE_MS;
@@ -43,11 +44,8 @@ int st_stuck_files_add(strata *s, const char *path, const char *reason, const ch
     st_buf_printf(&member, "%s\t%s\t%016" PRIx64 "\t%" PRIu64 "\t%s", path, reason, own_worktree(s),
                   until_ms, grant);
 
-    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     struct st_op op = member_op(ST_OP_ADD, st_buf_str(&member));
-    if (member.failed || !st_file_ops_add(&ops, ST_STR(""), &op, NULL, 0))
-        return st_lib_no_memory(s);
-    return st_files_write(s, &ops);
+    return !member.failed && st_file_ops_add(ops, ST_STR(""), &op, NULL, 0);
 }
 
 struct stuck_file {

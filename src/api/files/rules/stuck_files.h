@@ -16,8 +16,9 @@
 /* Why the file on disk and the shared text cannot be brought together now; NULL: they can. */
 const char *st_entry_why_stuck(const struct st_file_entry *e);
 
-/* Records a member. It needs no lock. */
-int st_stuck_files_add(strata *s, const char *path, const char *reason, const char *grant);
+/* Collects the operation that adds a member. Writing it needs no lock. False: out of memory. */
+bool st_stuck_files_collect(strata *s, const char *path, const char *reason, const char *grant,
+                            struct st_file_ops *ops);
 /* Under the lock: removes the members that have ended. */
 int st_stuck_files_prune(strata *s);
 

@@ -319,9 +319,12 @@ static int observe_arrival(struct st_tracked *t, struct st_observation *seen,
 static int observe_save(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
 {
     int code = read_shown_text(t, seen, f);
+    struct st_grant_times grants = {0};
     if (f->has_shown)
-        f->granted_ms = st_grant_marks_latest_ms(t->s);
-    if (code == STRATA_OK)
+        grants = st_grant_marks_read(t->s);
+    f->granted_ms = grants.latest_ms;
+
+    if (code == STRATA_OK && t->e->file.arrival.time_ms > grants.turn_ms)
         code = observe_arrival(t, seen, f); /* before Git reads the file */
     if (code == STRATA_OK && f->request != ST_REQUEST_TAKE)
         code = st_git_observe(t, seen, f);
