@@ -4,7 +4,7 @@
 #
 #   scripts/bench.sh BUILD_DIR [--small] [TABLE...]
 #
-# --small leaves the page alone. Without a TABLE it is for CI: it loads each benchmark, and runs the quickest ones.
+# --small leaves the page alone. Without a TABLE it is for `make check-all`: it loads each benchmark, and runs the quickest ones.
 set -eu
 cd "$(dirname "$0")/.."
 build=${1:?build directory}

@@ -12,6 +12,7 @@ compat_tests = {}
 core_tests = {}
 library_tests = {}
 tests_in_memory = [] # the names of command tests that flush much, and need no real disk
+tests_on_disk = [] # those that need one, even if TMPDIR is in memory
 
 fs = import('fs')
 cmocka = dependency('cmocka')
@@ -103,13 +104,17 @@ subdir('defects')
 
 # The longest start first, so that all processors have work to the end.
 longest = ['cli', 'files', 'merge', 'once', 'tasks', 'outcome', 'sync', 'git_records', 'archive', 'backup', 'redact', 'work',
-  'land', 'undo', 'plan-command', 'run']
+  'land', 'undo', 'plan-command', 'run', 'share', 'grants', 'accidents', 'git-ledger-run', 'git-ledger-ephemeral']
 
 foreach kind : [{'tests': command_tests, 'suite': ''}, {'tests': compat_tests, 'suite': 'compat'}]
   foreach name, command : kind['tests']
     is_bats = fs.name(command[0]).endswith('.bats')
+    env = name in tests_in_memory ? cli_env + in_memory : cli_env
+    if name in tests_on_disk
+      env += {'TMPDIR': '/tmp'}
+    endif
     test(name, is_bats ? bats : command[0], args: is_bats ? command : [],
-      env: name in tests_in_memory ? cli_env + in_memory : cli_env, depends: [programs, strata_mortal],
+      env: env, depends: [programs, strata_mortal],
       suite: kind['suite'], timeout: 900, priority: name in longest ? 50 : 0)
   endforeach
 endforeach

@@ -14,7 +14,7 @@ GROUP=61000
 setup() {
     program_alone
     [ "$(id -u)" -eq 0 ] || skip "NOTICE: only root can mount, and act as other users"
-    place=$(mktemp -d -p /tmp) # with its image in memory, btrfs does not free space in time
+    place=$(mktemp -d)
     chmod 755 "$place"
     cd "$place" || return
     install -m 755 "$STRATA" strata

@@ -8,6 +8,7 @@ test('client-table', executable('test_client_table', 'test_client_table.c', incl
     dependencies: [cmocka, jansson], link_with: [program_archive, libstrata]))
 
 command_tests += {'mcp-agents': files('agents.bats')}
+tests_on_disk += ['mcp-agents'] # its sandbox hides /dev/shm
 command_tests += {'listed-tools': files('listed_tools.py')}
 command_tests += {'missing-program': files('missing_program.py')}
 command_tests += {'openclaw-home': files('openclaw_home.py')}

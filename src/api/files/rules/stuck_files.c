@@ -104,8 +104,10 @@ static void remove_if_ended(void *arg, const struct stuck_file *file)
     char path[ST_PATH_SIZE];
     st_format_whole(path, sizeof path, "%.*s", (int)file->path.n, file->path.p);
     const struct st_file_entry *e = st_files_entry(p->s, path);
-    bool has_followed = file->is_own && (e == NULL || st_entry_why_stuck(e) == NULL);
-    if (!has_followed && !file->has_expired)
+
+    /* A linked worktree has no entry for a file that travels by commit. */
+    bool is_free = e != NULL ? st_entry_why_stuck(e) == NULL : st_files_is_main_worktree(p->s);
+    if (!(file->is_own && is_free) && !file->has_expired)
         return;
 
     struct st_op op = member_op(ST_OP_REMOVE, file->member);
