@@ -65,8 +65,9 @@ workspace_on() { # workspace_on TYPE SIZE [MKFS_OPTION...]
     "${first[@]}" reserve notes.md
 }
 
+# On a smaller image the metadata gets 8 MiB, most of which Linux 6.18 reserves. Freeing data then makes no room.
 on_btrfs() {
-    workspace_on btrfs 128M -m single
+    workspace_on btrfs 256M -m single
 }
 
 snapshot() {

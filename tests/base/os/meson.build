@@ -1,5 +1,4 @@
 command_tests += {'disks': files('disks.bats')}
-tests_on_disk += ['disks'] # its images of btrfs
 command_tests += {'machines': files('machines.bats')}
 command_tests += {'readonly': files('readonly.bats')}
 library_tests += {'assertion': files('test_assertion.c')}
