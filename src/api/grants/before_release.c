@@ -26,7 +26,7 @@ static bool has_changed_since(strata *s, const struct st_file_entry *e, uint64_t
     /* A shell creates the file for the output of the command itself. */
     if (stamp.size == 0 && e->content == 0)
         return false;
-    return stamp.ctime_ns + ST_STAMP_GRAIN_NS >= (int64_t)(since_ms * ST_NS_PER_MS);
+    return st_stamp_changed_since(&stamp, since_ms);
 }
 
 /* The files that cannot follow. */

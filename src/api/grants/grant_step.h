@@ -3,6 +3,7 @@
 #define ST_GRANT_STEP_H
 
 #include "api/coordination/ledger_access.h"
+#include "api/files/list/file_list.h"
 
 /* How long a step waits for the lock of the worktree, or for the records of another machine. A caller's longer
  * wait is for the grant itself. */
@@ -16,5 +17,11 @@ struct st_grant_step {
      * tasks, and patterns overlap, so those two have no name. */
     char grant[sizeof "lock " + ST_NAME_SIZE_MAX];
 };
+
+/* A file system's clock is coarse, so a change just before that time counts too. */
+static inline bool st_stamp_changed_since(const struct st_file_stamp *stamp, uint64_t since_ms)
+{
+    return stamp->ctime_ns + ST_STAMP_GRAIN_NS >= (int64_t)(since_ms * ST_NS_PER_MS);
+}
 
 #endif

@@ -4,6 +4,7 @@
 #include "api/files/disk/replacing.h"
 #include "api/files/git/directory_questions.h"
 #include "api/files/list/linked_worktree.h"
+#include "api/grants/grant_step.h"
 #include "api/internal/file_history.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/run_sharing.h"
@@ -98,7 +99,7 @@ void st_own_copies_each_changed(strata *s, uint64_t since_ms, st_own_copy_visit 
         const char *path = st_take_until(&rest, '\0').p;
         struct st_file_stamp stamp;
         bool is_written = st_files_stamp(s, path, &stamp) == ST_TYPE_FILE &&
-                          stamp.ctime_ns + ST_STAMP_GRAIN_NS >= (int64_t)(since_ms * ST_NS_PER_MS);
+                          st_stamp_changed_since(&stamp, since_ms);
         if (is_written && !is_hidden(path) && is_own_copy(&search, path))
             visit(arg, path, REASON);
     }
