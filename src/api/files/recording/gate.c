@@ -66,10 +66,16 @@ static void name_old_copies(struct st_tracked *t)
     int code = st_old_copies(t->s, "0.2.0", &names, &count);
     if (code == STRATA_OK && count > 0) {
         (void)st_file_put(t->s->log.env, mark.text, st_str_of(names), false, &fault);
-        st_lib_notice(t->s, "%s %s %s an older Strata: update %s, until then %s see edits of %s",
-                      count == 1 ? "copy" : "the copies", names, count == 1 ? "runs" : "run",
-                      count == 1 ? "it" : "them", count == 1 ? "it does not" : "they do not",
-                      st_tracked_name(t));
+        if (count == 1)
+            st_lib_notice(t->s,
+                          "copy %s runs an older Strata: update it, until then it does not see "
+                          "edits of %s",
+                          names, st_tracked_name(t));
+        else
+            st_lib_notice(t->s,
+                          "the copies %s run an older Strata: update them, until then they do not "
+                          "see edits of %s",
+                          names, st_tracked_name(t));
     }
     st_lib_end(t->s);
 }

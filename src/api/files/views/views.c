@@ -218,7 +218,9 @@ static int record_edits(struct job *j)
     decode(j);
     st_blocks_find(j->utf8, j->key, j->view->classify, &j->blocks);
     st_blocks_outside(j->utf8, &outside);
-    const char *hash = b->count == 0 ? j->e->view.rendering : b->damaged ? "" : b->pieces[0].hash;
+    const char *hash = j->e->view.rendering;
+    if (b->count > 0)
+        hash = b->damaged ? "" : b->pieces[0].hash;
     enum st_code got = st_kept_load(j->s->files->kept, j->key, hash, &base);
     if (got != ST_OK && got != ST_NOT_FOUND)
         return st_lib_fail(
