@@ -11,6 +11,7 @@ static const char *const flag_words[] = {"continues", "anew", "restored",   "who
 #define FLAG_COUNT (sizeof flag_words / sizeof *flag_words)
 #define UNDOES     "undoes:"
 #define AS         "as:"
+#define COMMIT     "commit:"
 #define BY         "by:"
 
 struct st_op st_save_header_op(const struct st_save_header *header, struct st_buf *text)
@@ -42,6 +43,10 @@ struct st_op st_save_header_op(const struct st_save_header *header, struct st_bu
         st_buf_add_u64(text, header->merged_ms);
         st_buf_add_char(text, ':');
         st_buf_add_hex64(text, header->merged_replica);
+    }
+    if (header->imported != 0) {
+        st_buf_add_text(text, " " COMMIT);
+        st_buf_add_hex64(text, header->imported);
     }
     if (header->presumed_writer[0] != '\0') {
         st_buf_add_text(text, " " BY);
@@ -82,6 +87,8 @@ static bool parse(const struct st_op *op, struct st_save_header *out)
             st_take_text(&word, AS) && st_take_decimal(&word, ST_U53_MAX, &header.merged_ms);
         if (has_time && st_take_text(&word, ":") && word.n == 16)
             (void)st_parse_hex64(word.p, &header.merged_replica);
+        if (st_take_text(&word, COMMIT) && word.n == 16)
+            (void)st_parse_hex64(word.p, &header.imported);
         if (st_take_text(&word, BY) && st_agent_check(word) == ST_OK) {
             memcpy(header.presumed_writer, word.p, word.n);
             header.presumed_writer[word.n] = '\0';

@@ -20,7 +20,6 @@ struct finding {
     size_t skipped_count;   /* the lines before those; then ids[-1] is the last of them */
     bool found;
     bool joins_changes; /* see st_edit_find_in_data() */
-    uint64_t finder;    /* 0: any copy */
     uint64_t salt; /* makes the names of found runs unique, without a look at the others; 0: none */
     struct st_file_ops *out;
     struct st_buf place, id, cuts;
@@ -80,8 +79,6 @@ static struct st_run_id name_run(const struct finding *f, struct st_str text)
     struct st_run_id id = {.dot.counter = 0};
     do {
         id.dot.writer = hash_run(st_buf_str(&f->place), text, id.dot.counter++);
-        if (f->finder != 0)
-            id.dot.writer.replica = f->finder;
     } while (st_document_run(f->base, id) != NULL);
     return id;
 }
@@ -295,13 +292,6 @@ enum st_code st_edit_find_in_data(const struct st_document *base, struct st_str 
                                   struct st_str text, struct st_file_ops *out)
 {
     return find((struct finding){base, entity, .joins_changes = true, .out = out}, text);
-}
-
-enum st_code st_edit_find_standins(const struct st_document *base, struct st_str entity,
-                                   struct st_str text, uint64_t finder, struct st_file_ops *out)
-{
-    struct finding f = {base, entity, .found = true, .finder = finder, .out = out};
-    return find(f, text);
 }
 
 enum st_code st_edit_find_for_merge(const struct st_document *base, struct st_str entity,

@@ -25,10 +25,6 @@ enum st_code st_edit_find(const struct st_document *base, struct st_str entity, 
  * thousands of changes, it also writes unchanged lines anew: see st_compared_join_changes(). */
 enum st_code st_edit_find_in_data(const struct st_document *base, struct st_str entity,
                                   struct st_str text, struct st_file_ops *out);
-/* The same for a text that the copy `finder` found in a commit. New runs have that copy in their
- * names. */
-enum st_code st_edit_find_standins(const struct st_document *base, struct st_str entity,
-                                   struct st_str text, uint64_t finder, struct st_file_ops *out);
 /* The same for the merge edits of a save (save_header.h). `merge` is a hash of its parents. New runs are named after
  * that, so they have the same names on each replica, and before they are recorded. */
 enum st_code st_edit_find_for_merge(const struct st_document *base, struct st_str entity,
@@ -43,10 +39,5 @@ struct st_str st_line_without_comma(struct st_str line);
  * that `text` has completely. */
 enum st_code st_edit_complete(struct st_document *base, const struct st_document *now,
                               struct st_str text, bool whole);
-
-/* Removes from the text the lines that the document received after the base. A merge in Git may put
- * such lines anywhere, and may keep some that are gone by now. Neither is an edit. But an equal
- * line with another head (outline.h) is one. The base is as before when this returns. */
-enum st_code st_edit_leave_out(struct st_document *base, struct st_buf *text);
 
 #endif

@@ -3,13 +3,9 @@
 
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
-#include "engine/markdown/outline.h"
 #include "engine/markdown/text_compare.h"
-#include "engine/merge/code_fences.h"
 
 #include <stdlib.h>
-
-/* --- later lines that the author already had -------------------------------------------------- */
 
 /* Marks the lines of a later run as part of the base. True if any line was marked. */
 static bool show_run(struct st_run *to, const struct st_run *now, const unsigned char *has,
@@ -90,117 +86,6 @@ enum st_code st_edit_complete(struct st_document *base, const struct st_document
         st_document_order(base);
     free(has);
     free(match);
-    st_buf_release(&lines);
-    return code;
-}
-
-/* --- known lines at another place ------------------------------------------------------------- */
-
-/* The value of `other` for a new line that is not an edit. */
-#define LEFT_OUT (ST_NO_LINE - 1)
-
-static struct st_str head_of(const struct st_outline_piece *p)
-{
-    return p->head != NULL ? p->head->text : ST_STR("");
-}
-
-/* Marks the first new piece with the text and the head of `known`, and the new empty lines in front
- * of it. Two entries may have a line in common, so its text alone proves nothing. */
-static void leave_out(struct st_compared *text, const struct st_outline *pieces,
-                      const struct st_outline_piece *known)
-{
-    for (size_t i = 0; i < pieces->count; i++) {
-        const struct st_outline_piece *p = &pieces->list[i];
-        size_t at = p->line;
-        if (text->other[at] != ST_NO_LINE || !st_str_equal(p->text, known->text))
-            continue;
-        if (!st_str_equal(head_of(p), head_of(known)))
-            continue;
-        for (size_t k = st_line_count(p->text); k-- > 0;)
-            text->other[at + k] = LEFT_OUT;
-        while (at-- > 0 && text->lines[at].n == 0 && text->other[at] == ST_NO_LINE)
-            text->other[at] = LEFT_OUT;
-        return;
-    }
-}
-
-/* Whether the comparison takes out a piece with this text: then the new text has moved it, and must
- * keep it. */
-static bool is_moved(const struct st_compared *old, struct st_str piece)
-{
-    for (size_t i = 0; i < old->count; i++) {
-        struct st_str last = old->lines[old->count - 1], there;
-        struct st_str rest = {old->lines[i].p, (size_t)(last.p + last.n - old->lines[i].p)};
-        if (old->other[i] == ST_NO_LINE && st_piece_next(&rest, &there) > 0 &&
-            st_str_equal(there, piece))
-            return true;
-    }
-    return false;
-}
-
-/* Appends the base with all later lines. Appends a flag for each line: whether the base lacks it. */
-static void add_with_later(struct st_document *base, struct st_buf *lines, struct st_buf *lacks)
-{
-    ST_AUTO(st_buf_release) struct st_buf states = st_buf_new();
-    unsigned char *all = base->runs[0].states;
-    st_buf_add(&states, all, base->line_count);
-    lines->failed = states.failed;
-    if (states.p == NULL)
-        return;
-
-    for (size_t i = 0; i < base->run_count; i++)
-        if (base->runs[i].edit > base->edits)
-            memset(base->runs[i].states, ST_LINE_SHOWN, base->runs[i].line_count);
-    st_document_order(base);
-    st_document_text(base, lines);
-
-    memcpy(all, states.p, states.n);
-    for (size_t i = 0; i < base->span_count; i++) {
-        const struct st_span *span = &base->spans[i];
-        for (uint32_t k = span->first; k < span->first + span->count; k++)
-            st_buf_add_char(lacks, (char)(base->runs[span->run].states[k] == ST_LINE_GONE));
-    }
-    st_document_order(base);
-}
-
-static enum st_code leave_out_later(struct st_document *base, struct st_str text,
-                                    const struct st_compared *old, struct st_compared *new)
-{
-    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new(), lacks = st_buf_new();
-    add_with_later(base, &lines, &lacks);
-    ST_AUTO(st_outline_release) struct st_outline known = st_outline_of(st_buf_str(&lines), true);
-    ST_AUTO(st_outline_release) struct st_outline pieces = st_outline_of(text, true);
-    if (lines.failed || lacks.failed || known.list == NULL || pieces.list == NULL)
-        return ST_NO_MEMORY;
-
-    for (size_t i = 0; i < known.count; i++) {
-        const struct st_outline_piece *p = &known.list[i];
-        if (lacks.p[p->line] && !is_moved(old, p->text))
-            leave_out(new, &pieces, p);
-    }
-    return ST_OK;
-}
-
-enum st_code st_edit_leave_out(struct st_document *base, struct st_buf *text)
-{
-    struct st_compared old = {0}, new = {0};
-    struct st_buf lines = st_buf_new();
-    st_document_text(base, &lines);
-    enum st_code code = lines.failed
-                            ? ST_NO_MEMORY
-                            : st_compare_pieces(st_buf_str(&lines), st_buf_str(text), &old, &new);
-    if (code == ST_OK && base->run_count > 0)
-        code = leave_out_later(base, st_buf_str(text), &old, &new);
-    size_t kept = 0;
-    for (size_t i = 0; code == ST_OK && i < new.count; i++)
-        if (new.other[i] != LEFT_OUT) {
-            size_t size = new.lines[i].n + 1;
-            memmove(text->p + kept, new.lines[i].p, size);
-            kept += size;
-        }
-    st_buf_truncate(text, kept);
-    st_compared_release(&old);
-    st_compared_release(&new);
     st_buf_release(&lines);
     return code;
 }

@@ -1,16 +1,18 @@
 /*
  * file_merge_driver.c - merges two commits of a tracked file for Git.
  *
- * If this copy has the records of both, the shared text is the result, so nothing is decided twice.
- * Otherwise the two texts are merged as concurrent saves are, and the next command records the result.
+ * It first records what the records lack: the commits that a pull brings, and the saves that it overwrites. Then
+ * the records have both sides, and the shared text is the result, so nothing is decided twice.
+ * Other merges, such as a revert or that of another branch, merge the two texts as concurrent saves are merged.
  * What needs an operator becomes a pending item. So a tracked file never stops a merge.
  */
-#include "api/files/git/file_questions.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/recording/content.h"
 #include "api/files/recording/gate.h"
 #include "api/files/rules/screen.h"
-#include "api/files/saves/file_update.h"
+#include "api/files/saves/git_replay.h"
+#include "api/files/saves/imports.h"
+#include "api/files/saves/showing.h"
 #include "api/files/update/locking.h"
 #include "api/files/versions/earlier_texts.h"
 #include "api/files/versions/file_kind.h"
@@ -18,8 +20,8 @@
 #include "api/files/versions/merge_sides.h"
 #include "api/files/versions/save_write.h"
 #include "api/files/versions/stored_bytes.h"
+#include "base/os/trace.h"
 #include "engine/merge/code_fences.h"
-#include "engine/merge/json_scan.h"
 
 #include <stdlib.h>
 
@@ -35,23 +37,6 @@ static bool sum_text(struct st_str text, struct st_line_sums *out)
     if (out->list != NULL)
         qsort(out->list, n, sizeof *out->list, st_compare_u64);
     return out->list != NULL;
-}
-
-/* Whether the records cover one side's changes: they know all its lines, and all its removals. */
-static bool is_known(const struct st_line_sums *ever, const struct st_line_sums *now,
-                     struct st_str base, struct st_str side)
-{
-    struct st_line_sums has;
-    struct st_str line;
-    bool known = sum_text(side, &has);
-    for (size_t i = 0, count, first; known && i < has.count; i += count) {
-        count = st_line_sums_count(&has, has.list[i], &first);
-        known = count <= st_line_sums_count(ever, has.list[i], &first);
-    }
-    while (known && st_line_next(&base, &line))
-        known = line.n == 0 || st_line_sums_have(&has, line) || !st_line_sums_have(now, line);
-    free(has.list);
-    return known;
 }
 
 /* Git carries lines without their records, and merges them in any order. So a line that both sides add is
@@ -82,46 +67,12 @@ static void add_base(const struct st_tracked *t, const struct st_str sides[3], s
     free(theirs.list);
 }
 
-/* A side may add a line that the records have removed. Either the removal came later, or the commit
- * restores the line and has no records. The texts do not show which, so a person has to check. */
-static void report_left_out(struct st_tracked *t, const struct st_str sides[3],
-                            const struct st_line_sums *now)
-{
-    struct st_line_sums base;
-    struct st_str line;
-    if (!sum_text(sides[0], &base))
-        return;
-    for (int i = 1; i < 3; i++) {
-        struct st_str first = {0};
-        size_t count = 0;
-        for (struct st_str rest = sides[i]; st_line_next(&rest, &line);)
-            if (line.n > 0 && !st_line_sums_have(&base, line) && !st_line_sums_have(now, line) &&
-                count++ == 0)
-                first = line;
-        if (count > 0)
-            st_lib_notice(t->s,
-                          "%s: the merge leaves out %zu %s that an author removed: \"%.*s\"; "
-                          "if a commit meant to restore that text, add it again",
-                          t->e->path, count, count == 1 ? "line" : "lines",
-                          first.n < 80 ? (int)first.n : 80, first.p);
-    }
-    free(base.list);
-}
-
 /* The edits of a task of `run` have no records. If they only move or restore lines, the records know each
  * line, but the shared text would undo them. */
 static bool was_shared(struct st_tracked *t, struct st_str text)
 {
     uint64_t edits = 0;
     return st_tracked_find(t, text, &edits) == STRATA_OK && edits > 0;
-}
-
-/* Then the records cover the side, even if a line that it removes was written again since. */
-static bool was_saved_after(struct st_tracked *t, struct st_str side, struct st_str base)
-{
-    uint64_t edits = 0;
-    return st_tracked_find(t, base, &edits) == STRATA_OK && edits > 0 &&
-           st_tracked_was_saved(t, side, edits);
 }
 
 static struct st_merged merge_plainly(const struct st_tracked *t, const struct st_str sides[3])
@@ -138,24 +89,6 @@ static bool changes_nothing(const struct st_tracked *t, const struct st_str side
 {
     ST_AUTO(st_merged_release) struct st_merged merged = merge_plainly(t, sides);
     return !merged.failed && st_str_equal(merged.text, sides[1]);
-}
-
-/* A save that meets another is recorded only as their merge. Then the shared text has all its changes. */
-static bool covers_json(struct st_tracked *t, struct st_str shared, struct st_str base,
-                        struct st_str side)
-{
-    if (st_tracked_was_saved(t, side, 0))
-        return true;
-
-    const struct st_str sides[] = {base, shared, side};
-    ST_AUTO(st_merged_release) struct st_merged merged = merge_plainly(t, sides);
-    return !merged.failed && merged.conflict_count == 0 && merged.rejection == NULL &&
-           st_str_equal(merged.text, shared);
-}
-
-static bool are_json(const struct st_tracked *t, const struct st_str sides[3])
-{
-    return st_tracked_is_json(t) && st_json_lax_valid(sides[1]) && st_json_lax_valid(sides[2]);
 }
 
 /* Theirs is the change that Git applies. So it counts as the later save, and wins a conflict. */
@@ -185,95 +118,6 @@ static int merge_without_records(struct st_tracked *t, const struct st_str sides
     return code == STRATA_OK ? st_files_flush(t->s) : code;
 }
 
-static bool are_code(const struct st_tracked *t, const struct st_str sides[3])
-{
-    return st_stored_merge_unit(t->e->path, t->e->is_whole, sides) != ST_MERGE_ENTRIES;
-}
-
-/* Each array has the base, our side and their side. */
-struct git_merge {
-    struct st_str sides[3]; /* without their form */
-    bool is_dropped[3];     /* the records have once covered such a side */
-    bool is_landing;
-    int unrecorded_save; /* the side that is a save of this worktree, which no update has seen; or 0 */
-    uint64_t shown_edits; /* of the text from which that save began */
-};
-
-struct shared_lines {
-    struct st_str text;
-    struct st_line_sums now, ever;
-};
-
-static bool is_covered(struct st_tracked *t, const struct git_merge *m,
-                       const struct shared_lines *shared, int side)
-{
-    struct st_str base = m->sides[0], text = m->sides[side];
-    if (m->is_dropped[side])
-        return true;
-    if (are_code(t, m->sides))
-        return st_tracked_was_saved(t, text, 0);
-
-    /* The same lines can make another value, so only whole texts count. */
-    if (are_json(t, m->sides))
-        return shared->text.n > 0 && st_json_lax_valid(shared->text) &&
-               covers_json(t, shared->text, base, text);
-    return is_known(&shared->ever, &shared->now, base, text) || was_saved_after(t, text, base);
-}
-
-/* Git's base is a commit, which lacks the lines that have arrived since. But the author saw those lines, and
- * may have changed them. So the base is the text that the file showed. */
-static int merge_unrecorded_save(struct st_tracked *t, const struct git_merge *m,
-                                 struct st_str shared, struct st_buf *out)
-{
-    ST_AUTO(st_document_release) struct st_document shown = {0};
-    ST_AUTO(st_buf_release) struct st_buf base = st_buf_new();
-    int code = st_tracked_read_at(t, m->shown_edits, &shown);
-    if (code != STRATA_OK)
-        return code;
-
-    st_document_text(&shown, &base);
-    const struct st_str sides[] = {st_buf_str(&base), shared, m->sides[m->unrecorded_save]};
-    return base.failed ? st_lib_no_memory(t->s) : merge_without_records(t, sides, out);
-}
-
-static int merge_lines(struct st_tracked *t, const struct git_merge *m,
-                       const struct shared_lines *shared, struct st_buf *out)
-{
-    int other_side = m->unrecorded_save == 1 ? 2 : 1;
-    if (m->unrecorded_save != 0 && is_covered(t, m, shared, other_side))
-        return merge_unrecorded_save(t, m, shared->text, out);
-
-    bool known = is_covered(t, m, shared, 1) && is_covered(t, m, shared, 2);
-    if (known && m->is_landing)
-        known = was_shared(t, m->sides[2]) && !changes_nothing(t, m->sides);
-    if (!known)
-        return merge_without_records(t, m->sides, out);
-
-    if (!are_code(t, m->sides))
-        report_left_out(t, m->sides, &shared->now);
-    st_buf_add_str(out, shared->text);
-    return STRATA_OK;
-}
-
-static int merge(struct st_tracked *t, const struct git_merge *m, struct st_buf *out)
-{
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new(), lines = st_buf_new();
-    st_document_text(&t->text, &text);
-    struct shared_lines shared = {.text = st_buf_str(&text)};
-    bool has_memory = !text.failed && st_line_sums_of_runs(&t->text, &shared.ever) &&
-                      sum_text(shared.text, &shared.now);
-    int code = has_memory ? merge_lines(t, m, &shared, &lines) : st_lib_no_memory(t->s);
-    free(shared.ever.list);
-    free(shared.now.list);
-    if (code != STRATA_OK)
-        return code;
-
-    /* The caller of the API gets memory even for an empty text. */
-    if (lines.failed || !st_buf_allocate(out))
-        return st_lib_no_memory(t->s);
-    return st_tracked_bytes_of(t, st_buf_str(&lines), t->now.form, out);
-}
-
 /* A pending item may quote any of the texts. So a merge with one that must not be recorded is left to Git. */
 static int admit_sides(struct st_tracked *t, const char *const texts[3], const size_t sizes[3])
 {
@@ -287,88 +131,176 @@ static int admit_sides(struct st_tracked *t, const char *const texts[3], const s
     return code == STRATA_OK ? st_files_flush(t->s) : code;
 }
 
-/* An edit that was committed before any command saw it gets its record now. The file is Git's, and
- * stays as it is. */
-static void record_ours(strata *s, const char *path, struct st_str ours)
+/* --- what the records have -------------------------------------------------------------------- */
+
+enum { BASE, OURS, THEIRS, SIDES };
+
+/* Whether a new commit that the records have leads to this side. Unless it is the upstream branch's text, it must
+ * start from the base: a revert has the same texts in the other order. */
+static bool is_of_covered_commit(struct st_git_texts *texts, const struct st_git_text sides[SIDES],
+                                 int side)
 {
-    if (st_files_begin(s) != STRATA_OK)
-        return;
-    const struct st_file_entry *listed = st_files_entry(s, path);
-    if (listed != NULL && !listed->file.held && listed->content != st_checksum(ours.p, ours.n)) {
-        struct st_file_entry e = *listed; /* the list stays, too */
-        ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, &e);
-        if (st_tracked_committed_here(&t))
-            st_tracked_record_committed(&t, ours);
+    const struct st_git_activity *a = texts->activity;
+    struct st_git_text upstream = st_git_text_in_commit(texts, st_str_of(a->upstream));
+    bool may_lead_there = st_git_texts_equal(upstream, sides[side]);
+    for (const struct st_new_change *c = st_git_changes_of(a, texts->t->e->path); c != NULL;
+         c = c->next) {
+        may_lead_there = may_lead_there || st_git_blob_is(texts, c->is.from, sides[BASE]);
+        if (may_lead_there && c->state == ST_CHANGE_COVERED &&
+            st_git_blob_is(texts, c->is.to, sides[side]))
+            return true;
     }
-    (void)st_files_end(s, STRATA_OK);
+    return false;
 }
 
-static void observe_side(struct st_tracked *t, struct st_str file, int side, struct git_merge *m)
+static bool has_our_side(struct st_git_texts *texts, const struct st_git_text sides[SIDES])
 {
-    m->is_dropped[side] = st_git_has_dropped_text(t, file);
+    struct st_git_text imported =
+        st_git_text_in_commit(texts, st_str_of(texts->activity->now.imported));
+    return st_git_texts_equal(imported, sides[OURS]) || is_of_covered_commit(texts, sides, OURS) ||
+           st_tracked_was_saved(texts->t, sides[OURS].lines, 0);
+}
 
-    struct st_shown shown;
-    bool is_changed = t->e->content != st_checksum(file.p, file.n);
-    if (!is_changed || m->is_dropped[side] || t->e->file.held || !st_tracked_base(t, &shown))
-        return;
+static bool has_their_side(struct st_git_texts *texts, const struct st_git_text sides[SIDES])
+{
+    return st_change_was_saved(texts->t, sides[BASE].lines, sides[THEIRS].lines) ||
+           is_of_covered_commit(texts, sides, THEIRS);
+}
 
-    /* `git restore` leaves no trace in the reflog, so only a text that was never shared is surely an author's. */
-    if (!st_tracked_was_saved(t, m->sides[side], 0) && st_git_has_set_aside(t, file)) {
-        m->unrecorded_save = side;
-        m->shown_edits = shown.edits;
+/* Git writes the result into the worktree, where no index entry will tell of it. */
+static int note_result_as_shown(struct st_tracked *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
+    int code = st_tracked_file_now(t, &file);
+    if (code != STRATA_OK)
+        return code;
+
+    st_tracked_note_arrival(t);
+    t->e->content = st_checksum(file.p, file.n);
+    t->e->file.held = false;
+    st_git_replay_end(t);
+    return st_tracked_shows(t, &t->now, NULL);
+}
+
+static int catch_up(struct st_tracked *t, const struct st_git_text sides[SIDES], bool *has_both)
+{
+    ST_AUTO(st_git_texts_release) struct st_git_texts texts = {.t = t};
+    bool is_worktree = false;
+    int code = st_git_activity(t->s, &texts.activity);
+
+    /* A filter's output, such as encrypted bytes, is no text of the file. */
+    if (code == STRATA_OK && texts.activity->has_acted &&
+        !st_git_is_filtered(texts.activity, t->e->path))
+        code = st_git_replay_for_merge(texts.activity, t, sides, &is_worktree);
+    if (code != STRATA_OK)
+        return code;
+
+    *has_both = has_our_side(&texts, sides) && (is_worktree || has_their_side(&texts, sides));
+    code = st_git_activity_check(texts.activity);
+    return code == STRATA_OK && *has_both && is_worktree ? note_result_as_shown(t) : code;
+}
+
+static bool has_both_for_landing(struct st_tracked *t, const struct st_str sides[SIDES])
+{
+    return st_tracked_was_saved(t, sides[OURS], 0) && was_shared(t, sides[THEIRS]) &&
+           st_change_was_saved(t, sides[BASE], sides[THEIRS]) && !changes_nothing(t, sides);
+}
+
+/* --- the merge -------------------------------------------------------------------------------- */
+
+static int merge(struct st_tracked *t, const struct st_git_text sides[SIDES], struct st_buf *out)
+{
+    const struct st_str texts[SIDES] = {sides[BASE].lines, sides[OURS].lines, sides[THEIRS].lines};
+    bool is_landing = !t->s->files->is_locked;
+    bool has_both = is_landing && has_both_for_landing(t, texts);
+    int code = is_landing ? STRATA_OK : catch_up(t, sides, &has_both);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    ST_TRACE("merge: the records have %s of %s", has_both ? "both sides" : "at most one side",
+             t->e->path);
+    if (has_both)
+        st_document_text(&t->text, &lines);
+    else
+        code = merge_without_records(t, texts, &lines);
+    if (code != STRATA_OK)
+        return code;
+
+    /* The caller of the API gets memory even for an empty text. */
+    if (lines.failed || !st_buf_allocate(out))
+        return st_lib_no_memory(t->s);
+    return st_tracked_bytes_of(t, st_buf_str(&lines), t->now.form, out);
+}
+
+static int merge_file(strata *s, const char *path, const char *const texts[SIDES],
+                      const size_t sizes[SIDES], struct st_buf *out)
+{
+    /* The worktree of the merge queue follows no file, and a new or deleted file has no entry. */
+    struct st_file_entry unlisted = {
+        ST_ENTRY_FILE, ST_SCOPE_DIRECTORY,
+        path,          st_path_is_in_whole_directory(s, path),
+        .reason = "",  .file = {.base = "", .last = "", .arrivals = ""}};
+    struct st_file_entry *e = st_files_entry(s, path);
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e != NULL ? e : &unlisted);
+    int code = st_tracked_read(&t);
+    if (code == STRATA_OK)
+        code = admit_sides(&t, texts, sizes);
+
+    struct st_buf lines[SIDES];
+    struct st_git_text sides[SIDES];
+    for (int i = 0; i < SIDES; i++) {
+        lines[i] = st_buf_new();
+        sides[i] = (struct st_git_text){.exists = i != BASE || sizes[i] > 0,
+                                        .bytes = {texts[i], sizes[i]}};
+        sides[i].form = st_tracked_lines_of(&t, sides[i].bytes, &lines[i]);
+        sides[i].lines = st_buf_str(&lines[i]);
+        if (lines[i].failed)
+            code = st_lib_no_memory(s);
     }
+    if (code == STRATA_OK)
+        code = merge(&t, sides, out);
+    for (int i = 0; i < SIDES; i++)
+        st_buf_release(&lines[i]);
+    return code;
+}
+
+static int merge_under_lock(strata *s, const char *path, const char *const texts[SIDES],
+                            const size_t sizes[SIDES], struct st_buf *out)
+{
+    s->files->is_merge_driver = true;
+    st_git_note_merge(s);
+    int code = st_files_begin_in_turn(s);
+    if (code == STRATA_OK)
+        code = st_files_end(s, merge_file(s, path, texts, sizes, out));
+    st_git_note_merge(s);
+    s->files->is_merge_driver = false;
+    return code;
 }
 
 int strata_file_merge(strata *s, const char *path, const char *const texts[3],
                       const size_t sizes[3], char **merged, size_t *size)
 {
     ST_ENTER(s);
-    struct st_buf out = st_buf_new(), lines[3];
-    struct git_merge m = {0};
-    bool received;
     *merged = NULL;
     int code = st_files_list(s);
-    struct st_file_entry *e = code == STRATA_OK ? st_files_entry(s, path) : NULL;
-
-    /* The tree of a lander follows no file, and a deleted file has no entry. Their merges need the
-     * shared text all the same. */
-    struct st_file_entry unlisted = {
-        .kind = ST_ENTRY_FILE, .path = path, .file.base = "", .file.last = ""};
-    unlisted.is_whole = st_path_is_in_whole_directory(s, path);
-    m.is_landing = code == STRATA_OK && e == NULL && st_files_tracked_for_lander(s, path);
-    bool is_unlisted = m.is_landing || (e == NULL && st_directory_shares(s, path));
-    if (is_unlisted)
-        e = &unlisted;
-
-    if (code == STRATA_OK && (e == NULL || e->kind != ST_ENTRY_FILE))
-        code = st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
     if (code != STRATA_OK)
         return code;
-    (void)s->take_fetched(s, &received);
-    if (!is_unlisted) {
-        record_ours(s, path, (struct st_str){texts[1], sizes[1]});
-        e = st_files_entry(s, path); /* the list was read anew */
-    }
-    if (e == NULL)
+
+    const struct st_file_entry *e = st_files_entry(s, path);
+    bool is_landing = e == NULL && st_files_tracked_for_lander(s, path);
+    bool is_tracked =
+        e != NULL ? e->kind == ST_ENTRY_FILE : is_landing || st_directory_shares(s, path);
+    if (!is_tracked)
         return st_lib_fail(s, ST_NOT_FOUND, "%s is not tracked", path);
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
-    for (int i = 0; i < 3; i++) {
-        st_buf_init(&lines[i], st_alloc_libc());
-        (void)st_tracked_lines_of(&t, (struct st_str){texts[i], sizes[i]}, &lines[i]);
-        m.sides[i] = st_buf_str(&lines[i]);
-    }
-    code = st_tracked_read(&t);
-    /* If Git rebases or applies a stash, the pulled commit is "ours". */
-    for (int i = 1; code == STRATA_OK && i < 3 && st_tracked_was_pulled(&t); i++)
-        code = st_tracked_ask(&t, m.sides[i]);
-    if (code == STRATA_OK)
-        code = admit_sides(&t, texts, sizes);
-    for (int i = 1; code == STRATA_OK && i < 3; i++)
-        observe_side(&t, (struct st_str){texts[i], sizes[i]}, i, &m);
-    if (code == STRATA_OK)
-        code = merge(&t, &m, &out);
-    for (int i = 0; i < 3; i++)
-        st_buf_release(&lines[i]);
+
+    struct st_buf out = st_buf_new();
+    bool received;
+    (void)s->take_fetched(s, &received);
+    if (is_landing || s->log.read_only)
+        code = merge_file(s, path, texts, sizes, &out);
+    else
+        code = merge_under_lock(s, path, texts, sizes, &out);
     if (code != STRATA_OK)
         st_buf_release(&out);
     *merged = out.p;

@@ -3,8 +3,8 @@
 
 #include "api/files/clients/folder_signs.h"
 #include "api/files/clients/own_memory.h"
+#include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
-#include "api/files/git/job_resets.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/recording/presence_write.h"
@@ -344,8 +344,6 @@ static int track_directory(strata *s, const char *given, bool is_whole)
     if (code != STRATA_OK)
         return code;
 
-    /* What Git did before the first directory was tracked has removed none of its files. */
-    bool has_mark = st_git_head_mark(s) != 0;
     bool was_excepted;
     code = remove_exception(s, path, &was_excepted);
     const struct st_file_entry *rule = find_rule(s, path, false);
@@ -356,10 +354,6 @@ static int track_directory(strata *s, const char *given, bool is_whole)
         code = set_rule(s, path, ST_SCOPE_DIRECTORY);
     if (code == STRATA_OK && is_whole)
         make_whole(s, find_rule(s, path, false));
-    if (!has_mark) {
-        s->files->registry.git_mark = st_git_head_mark(s);
-        st_job_begin_staging(s);
-    }
 
     if (code == STRATA_OK)
         code = adopt_files(s);
@@ -529,6 +523,8 @@ static int answer_directory(strata *s, const char *given, enum st_file_problem o
         return not_tracked(s, path);
 
     st_files_update_locked(s, 0);
+    if (take && s->files->git != NULL)
+        st_git_activity_adopt_branch(s->files->git);
     return settle_directory(s, path, only, take);
 }
 

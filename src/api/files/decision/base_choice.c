@@ -1,10 +1,10 @@
 /*
  * base_choice.c - the part of the decision that finds the writer of a save, and its base.
  *
+ *   Git has written the file            that text, unless the save ignores it (read_evidence.c)
  *   a hook has announced a whole text   the agent's last read, with its own edits since
  *   a hook has announced a patch        the text on disk
  *   `track --seen`                      the marked text that the save is closest to
- *   no mark, and a pull that lags       the pulled text
  *   no mark, and an unread arrival      the text before that (read_evidence.c)
  *   no mark                             the text that the file showed, after a guess
  *   it showed none                      an equal earlier text, or else no base
@@ -172,10 +172,7 @@ static bool guess_unseen(const struct st_update_facts *update, const struct st_f
 static void take_unmarked_base(const struct st_file_facts *f, struct st_file_order *order)
 {
     struct st_shown earlier = {.edits = f->earlier_edits, .form = f->now.form};
-    struct st_shown pulled = {.edits = f->git.pulled_edits, .form = f->shown.form};
-    if (f->has_shown && pulled.edits != 0) {
-        take_base(order, ST_BASE_SHOWN, pulled, "it was edited after a pull that lags");
-    } else if (f->has_shown) {
+    if (f->has_shown) {
         take_base(order, ST_BASE_SHOWN, f->shown, "it was edited");
     } else if (f->earlier_edits != 0) {
         take_base(order, ST_BASE_EARLIER, earlier, "it is an earlier shared text");
@@ -184,10 +181,8 @@ static void take_unmarked_base(const struct st_file_facts *f, struct st_file_ord
         order->reason = f->now.edits == 0 ? "it is new" : "it does not continue the shared text";
     }
 
-    order->base.is_merged = f->git.has_written || f->git.has_pulled;
-    order->base.is_committed = f->git.has_written;
     order->base.is_copy = f->has_set_mtime;
-    if (f->is_of_other_epoch && !order->base.is_merged)
+    if (f->is_of_other_epoch)
         order->base.kind = ST_BASE_RESTORED;
 }
 
@@ -199,10 +194,11 @@ bool st_decide_base(const struct st_update_facts *update, const struct st_file_f
         take_base(order, ST_BASE_CURRENT, f->now, NULL);
         return true;
     }
-    if (order->base.kind == ST_BASE_MARKED)
+    if (!st_decide_by_git(f, order))
+        return false;
+    if (order->base.kind == ST_BASE_MARKED || order->base.kind == ST_BASE_GIT)
         return true;
 
     take_unmarked_base(f, order);
-    bool starts_from_shown = f->has_shown && f->git.pulled_edits == 0;
-    return !starts_from_shown || f->shown_lines == NULL || guess_unseen(update, f, is_blind, order);
+    return !f->has_shown || f->shown_lines == NULL || guess_unseen(update, f, is_blind, order);
 }

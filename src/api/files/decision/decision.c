@@ -2,7 +2,6 @@
 #include "api/files/decision/decision.h"
 
 #include "api/files/decision/base_choice.h"
-#include "api/files/decision/read_evidence.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/versions/stored_text.h"
 #include "base/util/hash_map.h"
@@ -20,7 +19,7 @@
 #define REINSTALL_MS (UINT64_C(60) * 60 * 1000)
 
 /* The scopes of `moves`. */
-enum { CONTENT_CAME, CONTENT_WENT, LINE_CAME };
+enum { CONTENT_CAME, CONTENT_SAVED, CONTENT_WENT, LINE_CAME };
 
 /* What only the whole update tells. */
 struct update_survey {
@@ -107,12 +106,12 @@ static struct marker_count count_markers(struct st_str text)
 }
 
 /* A writer who quotes a conflict adds a code block around it. Git adds none. */
-static bool has_new_markers(const struct st_file_facts *f)
+bool st_text_has_new_markers(struct st_str text, struct st_str earlier)
 {
-    if (st_text_find(f->text, "<<<<<<< ") == NULL)
+    if (st_text_find(text, "<<<<<<< ") == NULL)
         return false;
 
-    struct marker_count is = count_markers(f->text), was = count_markers(f->shown_text);
+    struct marker_count is = count_markers(text), was = count_markers(earlier);
     bool is_quote = is.fences > was.fences;
     return is.outside > was.outside || (is.in_code > was.in_code && !is_quote);
 }
@@ -172,6 +171,8 @@ static bool survey_moves(struct update_survey *survey)
         bool is_changed = f->disk == ST_DISK_CHANGED;
         if (is_changed)
             ++*st_map_at(&survey->moves, CONTENT_CAME, st_map_key(&f->content));
+        if (is_changed && f->git.step == ST_GIT_NONE)
+            *st_map_at(&survey->moves, CONTENT_SAVED, st_map_key(&f->content)) = 1;
         if (is_changed || f->disk == ST_DISK_VANISHED)
             *st_map_at(&survey->moves, CONTENT_WENT, st_map_key(&f->shown_content)) = 1;
         may_lose_lines |= is_changed && f->shown_text.n > 0;
@@ -231,6 +232,26 @@ static struct st_file_order ask_about(const char *directory, const char *reason)
         .action = ST_ACTION_ASK, .reason = reason, .directory = directory};
 }
 
+/* If a writer has put the same content elsewhere, the file was renamed. */
+static bool is_removed_by_git(const struct update_survey *survey, const struct st_file_facts *f)
+{
+    bool is_renamed = st_map_get(&survey->moves, CONTENT_SAVED, st_map_key(&f->shown_content)) != 0;
+    return f->git.may_have_removed && (f->git.was_committed || !is_renamed);
+}
+
+static struct st_file_order decide_removed_by_git(const struct update_survey *survey,
+                                                  const struct st_file_facts *f,
+                                                  const char *directory)
+{
+    if (f->git.step == ST_GIT_FORWARD)
+        return order_to(ST_ACTION_SHOW, "the commit that deletes it lags behind the records");
+    if (f->git.was_committed)
+        return ask_about(directory, "Git has moved HEAD");
+    if (survey->update->is_job_cleaned)
+        return order_to(ST_ACTION_SHOW, "Git has cleaned the job's checkout");
+    return ask_about(directory, "Git may have removed what was never committed");
+}
+
 static struct st_file_order decide_vanished(const struct update_survey *survey,
                                             const struct st_file_facts *f)
 {
@@ -238,12 +259,8 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
     const char *emptied = find_directory(survey, f, LOSES_MOST);
     if (directory != NULL && f->git.is_sparse)
         return ask_about(directory, "Git's sparse checkout leaves them out");
-    if (f->git.is_unstaged)
-        return order_to(ST_ACTION_SHOW, "Git has cleaned the job's checkout");
-    if (directory != NULL && f->git.may_be_restored)
-        return ask_about(directory, "Git may have removed all uncommitted files");
-    if (directory != NULL && survey->update->head_moved)
-        return ask_about(directory, "Git has moved HEAD");
+    if (directory != NULL && is_removed_by_git(survey, f))
+        return decide_removed_by_git(survey, f, directory);
     if (directory != NULL && f->held_move != NULL)
         return ask_about(directory, f->held_move);
     if (directory != NULL && emptied == NULL && survey->restores_backup)
@@ -278,14 +295,14 @@ static struct st_file_order decide_missing(const struct update_survey *survey,
 
 /* --- a text that may be no edit --------------------------------------------------------------- */
 
-/* A checkout, reset, stash or rebase leaves out lines that no author has removed. But a commit on top
- * of the shown text is an edit, even a revert. So is one that was made before Strata saw the save. */
-static bool is_put_back_by_git(const struct st_file_facts *f)
+/* A text that Git writes is no edit. The file waits only if the user has taken it back. */
+static struct st_file_order decide_text_of_git(const struct st_file_facts *f)
 {
-    const struct st_git_facts *git = &f->git;
-    if (!git->has_written || git->follows_shown || git->was_just_committed)
-        return false;
-    return f->earlier_edits != 0 || git->is_older || git->knows_shown;
+    if (f->git.step != ST_GIT_BACK)
+        return order_to(ST_ACTION_SHOW, "the records have all that Git has brought");
+    if (st_facts_are_of_namesake(f))
+        return hold_as(ST_PROBLEM_HELD, "Git has put back a deleted file");
+    return hold_as(ST_PROBLEM_HELD, "Git has put back another text");
 }
 
 /* A backup tool keeps the time of a text. A writer who types an earlier text again cannot. */
@@ -315,7 +332,8 @@ static bool is_written_anew(const struct update_survey *survey, const struct st_
 /* Git may bring a text whose records came first, and a process may have died after writing one. */
 static bool is_later_text(const struct st_update_facts *update, const struct st_file_facts *f)
 {
-    bool is_copy = f->git.has_pulled || f->git.has_written || f->has_old_mtime;
+    bool may_be_from_stash = f->git.has_acted && f->git.step != ST_GIT_FORWARD;
+    bool is_copy = may_be_from_stash || f->has_old_mtime;
     return f->was_saved && (is_copy || update->was_interrupted);
 }
 
@@ -323,9 +341,7 @@ static bool is_later_text(const struct st_update_facts *update, const struct st_
 static struct st_file_order decide_namesake(const struct update_survey *survey,
                                             const struct st_file_facts *f)
 {
-    const struct st_git_facts *git = &f->git;
     bool was_shared = f->earlier_edits != 0 || f->was_saved || f->text.n == 0;
-    bool is_of_git = (git->has_written && !git->was_just_committed) || git->is_unmerged;
 
     if (f->join.is_joining && was_shared)
         return order_to(ST_ACTION_SHOW, "it is an earlier text of a deleted file");
@@ -333,9 +349,7 @@ static struct st_file_order decide_namesake(const struct update_survey *survey,
         return hold_as(ST_PROBLEM_HELD, "it is a committed text of a deleted file");
     if (f->join.is_joining && f->join.shared_text_wins)
         return hold_as(ST_PROBLEM_OLD_TEXT, "another replica has deleted a file of that name");
-    if (is_of_git && was_shared && git->is_older && git->was_pulled)
-        return order_to(ST_ACTION_SHOW, "the pulled commit lags behind the deletion");
-    if (is_of_git && (was_shared || git->is_older))
+    if (f->git.is_unmerged && was_shared)
         return hold_as(ST_PROBLEM_HELD, "Git has put back a deleted file");
     if (is_from_backup(survey, f))
         return hold_as(ST_PROBLEM_OLD_TEXT, "a deleted file is back with its old time");
@@ -376,8 +390,10 @@ static struct st_file_order decide_join(const struct st_file_facts *f)
 static struct st_file_order decide_changed(const struct update_survey *survey,
                                            const struct st_file_facts *f)
 {
-    if (has_new_markers(f) && f->earlier_edits == 0)
+    if (st_text_has_new_markers(f->text, f->shown_text) && f->earlier_edits == 0)
         return hold_as(ST_PROBLEM_MARKERS, "it has new conflict markers");
+    if (f->git.is_unedited && !f->join.is_joining)
+        return decide_text_of_git(f);
     if (f->git.is_unmerged && !st_facts_are_of_namesake(f))
         return hold_as(f->scope == ST_SCOPE_LOCAL ? ST_PROBLEM_MARKERS : ST_PROBLEM_HELD,
                        "it has an unresolved merge conflict");
@@ -389,17 +405,8 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
         return decide_join(f);
     if (f->join.is_joining)
         return order_to(ST_ACTION_SHOW, "it is an earlier shared text");
-    if (f->git.pulled_edits != 0 && f->git.pulled_edits == f->earlier_edits)
-        return order_to(ST_ACTION_SHOW, "a pull has only brought an edit that was undone");
-    if (is_put_back_by_git(f))
-        return hold_as(ST_PROBLEM_HELD, "Git has put back another text");
     if (is_later_text(survey->update, f))
         return order_to(ST_ACTION_SHOW, "its records are here already");
-
-    if (f->git.repeats_undone && !f->git.is_revert && f->git.is_older && f->git.was_pulled)
-        return order_to(ST_ACTION_SHOW, "the pulled commit lags behind a later edit");
-    if (f->git.repeats_undone && (!f->git.is_revert || f->git.is_older))
-        return hold_as(ST_PROBLEM_HELD, "Git has brought an edit that was undone");
 
     bool is_earlier = f->has_shown && f->earlier_edits < f->shown.edits;
     if (is_earlier && is_from_backup(survey, f))
@@ -409,16 +416,8 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
 
     /* Such a text has no base among the shared ones. Recorded as it is, it would repeat their lines. */
     bool continues_commit = f->hold == ST_PROBLEM_HELD && !f->has_shown && f->earlier_edits == 0;
-    if (continues_commit && f->join.head_text.n > 0)
-        return combine_from_commit("it is an edit of a dropped version");
     if (continues_commit && f->join.is_job && !f->is_code)
         return order_to(ST_ACTION_COMBINE, "it is an edit of a commit that was never shared");
-
-    /* The lines that such a file lacks were removed by Git. */
-    if (f->git.was_reset && f->join.head_text.n > 0)
-        return combine_from_commit("it was edited after a reset");
-    if (f->git.is_unstaged && !f->is_code && !keeps_most_lines(f))
-        return order_to(ST_ACTION_COMBINE, "it was written anew after a reset");
 
     /* A backup may have a text that no update saw, or the file was edited after its return. */
     if (survey->restores_backup && count_beyond(f->shown_text, f->text) > 0)
@@ -543,8 +542,7 @@ bool st_update_decide(const struct st_update_facts *update, struct st_file_order
         survey.restores_backup = finds_backup(&survey);
     }
     for (size_t i = 0; has_memory && i < update->file_count; i++)
-        has_memory = decide_file(&survey, &update->files[i], &orders[i]) &&
-                     st_decide_by_pull(&update->files[i], &orders[i]);
+        has_memory = decide_file(&survey, &update->files[i], &orders[i]);
 
     free(survey.lost);
     return st_map_release(&survey.moves) && has_memory;
@@ -574,6 +572,7 @@ void st_file_order_describe(const struct st_file_order *order, struct st_buf *ou
         [ST_BASE_MARKED] = "a marked",
         [ST_BASE_RESTORED] = "a restored",
         [ST_BASE_COMMITTED] = "the committed",
+        [ST_BASE_GIT] = "Git's",
     };
 
     st_buf_add_text(out, actions[order->action]);

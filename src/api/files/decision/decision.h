@@ -43,34 +43,31 @@ enum st_shared_state {
     ST_SHARED_NONE, /* no replica has created the file */
 };
 
-/* Git is asked only if it may have written the file. Otherwise all are false. */
-struct st_git_facts {
-    bool is_unmerged;
-    bool is_sparse;       /* a sparse checkout leaves the file out */
-    bool was_deleted;     /* it is missing here, and the shared text is that of an earlier commit */
-    bool is_unstaged;     /* in a job, a reset has taken it out of the index */
-    bool may_be_restored; /* in a job, it has vanished, and the index is as in HEAD */
-    bool was_reset;       /* in a job, it had the committed text since the last update */
-    bool has_pulled;      /* since the last update */
-    bool has_written;     /* HEAD has the text, and the index has the file's times */
-    bool was_just_committed; /* HEAD took this very text from the file */
-    bool follows_shown;      /* the text that the file showed is in the history of HEAD */
-    bool knows_shown;        /* that text is in some commit */
-    bool is_older;           /* the commit precedes that text, or the file's deletion */
-    bool was_pulled;         /* a finished pull moved HEAD; commits may have followed */
-    bool repeats_undone;     /* HEAD has moved to an edit that the replicas have made and undone */
-    bool is_revert;          /* and an earlier commit had that text too */
-    /* A pull has replaced the shown text with the one after so many edits, which the replicas have
-     * undone since. The file may have been edited afterwards. 0: no such pull, or one of a revert. */
-    uint64_t pulled_edits;
+/* What Git has done to the file's base since the last update, or before its hold. */
+enum st_git_step {
+    ST_GIT_NONE,
+    ST_GIT_FORWARD, /* it has written a text that continues the file's own, as a pull does */
+    ST_GIT_BACK,    /* it has written any other text, as a stash or an older branch does */
+    /* It may have done so, but the index does not tell. */
+    ST_GIT_MAYBE_FORWARD,
+    ST_GIT_MAYBE_BACK,
 };
 
-/* Since the last update, records have come, Git has pulled, and a writer may have saved the file. */
-struct st_pull_facts {
-    struct st_str text; /* in the pulled commit; empty: there is no such pull */
-    struct st_str shared_text;
-    /* Git wrote the pulled text over the shown one, and a replica saved it later than that. */
-    bool is_next_text;
+/* All zero, unless Git may have written or removed the file. */
+struct st_git_facts {
+    enum st_git_step step;
+    struct st_str text;     /* of that step */
+    struct st_str own_text; /* what a writer or Strata had last put there */
+    uint64_t own_edits;     /* the shared text has included that since so many edits */
+    bool has_acted;
+    bool is_unedited; /* the file has the text of the step */
+    bool is_unmerged;
+
+    /* Of a missing file. */
+    bool may_have_removed; /* it has left the index too, and HEAD lacks it */
+    bool was_committed;
+    bool is_sparse;   /* a sparse checkout leaves it out */
+    bool was_deleted; /* before it was tracked, and the shared text is that of an earlier commit */
 };
 
 /* A file was there before `track`, and other replicas have a text of their own. */
@@ -146,12 +143,14 @@ struct st_file_facts {
     size_t shown_distance; /* as that of a mark */
     const char *held_move; /* of a vanished file: the reason, which names its new place; or NULL */
     struct st_git_facts git;
-    struct st_pull_facts pull;
     struct st_join_facts join;
 };
 
 /* Whether the file is on disk under the name of a deleted one, which it does not continue. */
 bool st_facts_are_of_namesake(const struct st_file_facts *file);
+
+/* Whether the text has a conflict with Git's markers that the earlier one lacks. */
+bool st_text_has_new_markers(struct st_str text, struct st_str earlier);
 
 /* A file that a process has open for writing. */
 struct st_open_file_facts {
@@ -179,9 +178,9 @@ struct st_update_facts {
     const struct st_directory_facts *directories; /* the tracked ones */
     size_t directory_count;
     uint64_t replica;
-    const char *author; /* of a save that no mark names */
-    const char *finder; /* the agent whose command runs the update */
-    bool head_moved;    /* other than by a commit; asked only if files have vanished */
+    const char *author;  /* of a save that no mark names */
+    const char *finder;  /* the agent whose command runs the update */
+    bool is_job_cleaned; /* in a job, all uncommitted files have left the index */
     bool was_interrupted;
 };
 
@@ -211,6 +210,7 @@ enum st_base_kind {
     ST_BASE_MARKED,    /* what a mark says that the writer read */
     ST_BASE_RESTORED,  /* any text since the shown one */
     ST_BASE_COMMITTED, /* the text in HEAD, for a join */
+    ST_BASE_GIT,       /* exactly `own_text`, which Git has written or committed */
 };
 
 struct st_save_base {
@@ -219,8 +219,6 @@ struct st_save_base {
     unsigned form;
     bool is_known;                        /* false: it is the empty text, for want of another */
     bool is_certain;                      /* the save is surely that of the mark's agent */
-    bool is_merged;                       /* Git may have put lines of others into the save */
-    bool is_committed;                    /* and HEAD has it */
     bool is_copy;                         /* another replica may have saved the same text first */
     const struct st_file_mark *own_edits; /* the writer's edits since its read; may be NULL */
     struct st_str own_text; /* if not empty: the earlier save that the writer has gone on from */

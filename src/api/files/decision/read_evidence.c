@@ -5,8 +5,8 @@
  * not started from the older text either. So the save must also continue that text.
  * A read proves nothing, because the reader may have been a search or a backup.
  *
- * A pull also changes the file, and no update may have come between it and the save. Then only the saved
- * text can tell whether its writer has read the pulled one.
+ * Git also changes the file, and no update may have come between it and the save. Then only the saved
+ * text can tell whether its writer has read Git's.
  */
 #include "api/files/decision/read_evidence.h"
 
@@ -16,14 +16,14 @@
 
 #include <sys/param.h>
 
-enum { OLDER, SHOWN, SAVED, PULLED, SHARED, TEXTS, COUNTED = TEXTS };
+enum { OLDER, SHOWN, SAVED, TEXTS, COUNTED = TEXTS };
 
 /* What the save has done. The numbers count parts: lines, or the values of JSON. */
 struct part_counts {
     size_t known, lacked;     /* of those that the arrival added */
     size_t revived, replaced; /* of those that it removed: the save has them, or has not */
     size_t kept, removed;     /* of the others */
-    size_t added;
+    size_t added, corrected;  /* new ones; and those of them that resemble a lacked one */
     struct st_str last_lacked;
 };
 
@@ -63,13 +63,15 @@ static void count_part(struct part_counts *c, struct st_str part, size_t older, 
     /* A writer that extends a line knows it, perhaps from a prompt. New parts are counted last. */
     if (shown > MAX(older, saved))
         c->last_lacked = part;
-    if (older + shown == 0 && c->lacked > 0)
+    if (older + shown == 0 && c->lacked > 0) {
         c->known += st_extends_line(c->last_lacked, part);
+        c->corrected +=
+            st_corrects_line(c->last_lacked, part) || st_lines_share_label(c->last_lacked, part);
+    }
 }
 
-static bool compare(const struct st_file_facts *f, bool is_json, struct part_counts *out)
+static bool compare(const struct st_str texts[TEXTS], bool is_json, struct part_counts *out)
 {
-    const struct st_str texts[TEXTS] = {f->older_text, f->shown_text, f->text};
     struct st_map parts = {0};
     index_parts(texts, is_json, &parts);
 
@@ -92,14 +94,15 @@ bool st_decide_by_reads(const struct st_file_facts *f, struct st_file_order *ord
         order->asks = ST_ASKS_ALWAYS;
 
     const struct st_save_base *base = &order->base;
-    bool is_typed = base->kind == ST_BASE_SHOWN && !base->is_merged && !base->is_copy;
+    bool is_typed = base->kind == ST_BASE_SHOWN && !base->is_copy;
     if (f->older_edits == 0 || !is_typed || f->hold != ST_PROBLEM_NONE ||
         st_stored_is_binary(f->text))
         return true;
 
     struct part_counts c = {0};
     bool is_json = st_name_is_json(f->path);
-    if (!compare(f, is_json, &c))
+    const struct st_str texts[TEXTS] = {f->older_text, f->shown_text, f->text};
+    if (!compare(texts, is_json, &c))
         return false;
 
     /* A job replaces the very values that its last run replaced. Two entries of JSON can share values by chance. */
@@ -134,70 +137,54 @@ bool st_decide_by_reads(const struct st_file_facts *f, struct st_file_order *ord
     return true;
 }
 
-/* --- a pull ----------------------------------------------------------------------------------- */
+/* --- a text of Git ---------------------------------------------------------------------------- */
 
-/* How the save relates to the changes of the pull. */
-struct pull_evidence {
-    bool lacks_addition, undoes_removal; /* that the shared text still has */
-    bool has_outdated_change;            /* the shared text has replaced or undone it since */
-    bool has_later_part; /* of the shared text, so the merge driver has written the file */
-};
-
-static void weigh_part(const struct st_map *parts, struct st_str part, struct pull_evidence *e)
+/* Whether the save has none of what the newer text has added, although it is more than a removal or a correction. */
+static bool ignores_newer(const struct part_counts *c)
 {
-    size_t shown = st_map_get(parts, SHOWN, part);
-    size_t saved = st_map_get(parts, SAVED, part);
-    size_t pulled = st_map_get(parts, PULLED, part);
-    size_t shared = st_map_get(parts, SHARED, part);
-
-    e->lacks_addition |= MIN(pulled, shared) > MAX(shown, saved);
-    e->undoes_removal |= MAX(pulled, shared) < MIN(shown, saved);
-    e->has_outdated_change |= MIN(pulled, saved) > MAX(shown, shared);
-    e->has_outdated_change |= MAX(pulled, saved) < MIN(shown, shared);
-    e->has_later_part |= MIN(shared, saved) > pulled;
+    return c->lacked > c->corrected && c->added > 0 && c->known == 0 && c->replaced == 0;
 }
 
-static bool weigh_pull(const struct st_file_facts *f, struct pull_evidence *out)
+/* Whether it has most of the newer text's changes, as after `git stash pop`. */
+static bool continues_newer(const struct part_counts *c)
 {
-    const struct st_str texts[TEXTS] = {[SHOWN] = f->shown_text,
-                                        [SAVED] = f->text,
-                                        [PULLED] = f->pull.text,
-                                        [SHARED] = f->pull.shared_text};
-    bool is_json = st_name_is_json(f->path);
-    struct st_map parts = {0};
-    index_parts(texts, is_json, &parts);
-
-    for (size_t i = 0; i < TEXTS; i++) {
-        for (struct st_str rest = texts[i]; rest.n > 0;) {
-            struct st_str part = take_part(&rest, is_json);
-            if (part.n > 0)
-                weigh_part(&parts, part, out);
-        }
-    }
-    return st_map_release(&parts);
+    return c->known > c->lacked || (c->lacked == 0 && c->replaced > c->revived);
 }
 
-bool st_decide_by_pull(const struct st_file_facts *f, struct st_file_order *order)
+bool st_decide_by_git(const struct st_file_facts *f, struct st_file_order *order)
 {
-    bool is_unmarked_edit = order->action == ST_ACTION_RECORD && order->base.is_merged;
-    bool is_set_back = order->action == ST_ACTION_SHOW && f->disk == ST_DISK_UNCHANGED;
-    if (f->pull.text.n == 0 || !(is_unmarked_edit || is_set_back))
+    const struct st_git_facts *git = &f->git;
+    bool is_witnessed = order->base.kind == ST_BASE_MARKED && order->writer != NULL &&
+                        st_file_mark_is_of_call(order->writer);
+    if (git->step == ST_GIT_NONE || f->shared == ST_SHARED_NONE ||
+        (git->step == ST_GIT_MAYBE_BACK && is_witnessed))
         return true;
 
-    struct pull_evidence e = {0};
-    if (!weigh_pull(f, &e))
+    bool is_forward = git->step == ST_GIT_FORWARD || git->step == ST_GIT_MAYBE_FORWARD;
+    struct st_str older = is_forward ? git->own_text : git->text;
+    struct st_str newer = is_forward ? git->text : git->own_text;
+    const struct st_str texts[TEXTS] = {older, newer, f->text};
+    struct part_counts c = {0};
+    if (!compare(texts, st_name_is_json(f->path), &c))
         return false;
 
-    /* From the shown text, an outdated change would count as the writer's, and defeat the later edit. */
-    if (f->pull.is_next_text && e.has_outdated_change && !e.has_later_part) {
-        order->base.own_text = f->pull.text;
-        order->base.is_merged = false;
-        order->reason = "it was edited after a pull that lags";
+    /* The writer of a binary file replaces it whole, so its content tells nothing. */
+    bool has_had_newer = git->step == ST_GIT_FORWARD || git->step == ST_GIT_MAYBE_BACK;
+    bool is_in_doubt = has_had_newer && ignores_newer(&c) && !st_stored_is_binary(f->text);
+    bool starts_from_newer = has_had_newer ? !is_in_doubt : continues_newer(&c);
+    struct st_str base = starts_from_newer ? newer : older;
+    if (is_in_doubt) {
+        order->asks = ST_ASKS_ALWAYS;
+        order->doubt = is_forward
+                           ? "the save lacked lines that a pull had just brought; they were kept"
+                           : "the save lacked all uncommitted lines, which Git may have removed; "
+                             "they were kept";
     }
 
-    if (e.lacks_addition || (e.undoes_removal && f->pull.is_next_text)) {
-        order->asks = ST_ASKS_ALWAYS;
-        order->doubt = "the save lacked a change that a pull had just brought";
-    }
+    bool is_usual = f->has_shown && f->hold == ST_PROBLEM_NONE && st_str_equal(base, f->shown_text);
+    if (is_usual)
+        return true;
+    order->base = (struct st_save_base){ST_BASE_GIT, .form = f->now.form, .own_text = base};
+    order->reason = "it was edited after Git had written it";
     return true;
 }

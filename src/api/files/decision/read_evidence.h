@@ -7,8 +7,8 @@
 /* For an order with a guess: takes the older text as its base if the evidence allows that, and
  * otherwise sets `asks`. False: out of memory. */
 bool st_decide_by_reads(const struct st_file_facts *file, struct st_file_order *order);
-/* For a complete order: takes the pulled text as its base if the evidence allows that, and sets `asks`
- * if the save undoes a part of the pull. False: out of memory. */
-bool st_decide_by_pull(const struct st_file_facts *file, struct st_file_order *order);
+/* If Git has moved the base of the save away from the shown text, gives the order that base. Sets `asks` if lines
+ * are kept in doubt. False: out of memory. */
+bool st_decide_by_git(const struct st_file_facts *file, struct st_file_order *order);
 
 #endif

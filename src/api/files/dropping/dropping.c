@@ -2,6 +2,7 @@
 #include "api/files/dropping/dropping.h"
 
 #include "api/files/dropping/needed_versions.h"
+#include "api/files/git/staging.h"
 #include "api/files/saves/resending.h"
 #include "api/files/update/locking.h"
 #include "api/files/versions/blame.h"
@@ -97,6 +98,7 @@ int st_dropping_record_merges(struct st_dropping *d)
         return code;
 
     code = each_file(d, record_merge);
+    st_git_stage_anew(d->s);
     d->s->files->removals.first_record.counter = 0; /* a repeated deletion is no new removal */
     code = st_files_end(d->s, code);
     return code == STRATA_OK ? strata_files_update(d->s, 0, NULL) : code;

@@ -1,14 +1,13 @@
 /* directory_questions.c - what tracked directories and patterns ask of Git. */
 #include "api/files/git/directory_questions.h"
 
-#include "api/files/disk/replacing.h"
 #include "api/files/git/file_questions.h"
+#include "api/files/git/texts.h"
 
 #include <stdio.h>
 
-/* Git writes the files, then its index, then the reflog. The last step takes less than this. */
-#define GIT_STEP_MS 100
-/* A Git command that is still at work after so many steps counts as one that moves HEAD. */
+/* The wait for the lock of the index. */
+#define GIT_STEP_MS   100
 #define GIT_STEPS_MAX 20
 
 /* All 0 if it is missing. */
@@ -48,109 +47,6 @@ uint64_t st_git_head_mark(strata *s)
            (uint64_t)git_file_stamp(s, "reftable").mtime_ns;
 }
 
-static bool is_git_at_work(const strata *s)
-{
-    int64_t index_ns = git_file_stamp(s, "index").mtime_ns;
-    int64_t age_ms = (st_clock_ns(ST_CLOCK_WALL) - index_ns) / (int64_t)ST_NS_PER_MS;
-    return git_file_stamp(s, "index.lock").inode != 0 || (age_ms >= 0 && age_ms < GIT_STEP_MS);
-}
-
-bool st_git_is_merging(const strata *s)
-{
-    static const char *const signs[] = {"MERGE_HEAD", "CHERRY_PICK_HEAD", "REVERT_HEAD",
-                                        "rebase-merge", "rebase-apply"};
-    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
-        if (git_file_stamp(s, signs[i]).inode != 0)
-            return true;
-    return false;
-}
-
-/* A commit moves HEAD too, but touches no file. A landing only adds commits, so its deletions are meant too. */
-static bool has_only_commits(struct st_str reflog)
-{
-    struct st_str line;
-    while (st_line_next(&reflog, &line)) {
-        /* `git gc` adds a tab to an entry without a message, so an old newline can follow the mark. */
-        if (st_text_trim(line, "\n").n == 0)
-            continue;
-
-        (void)st_take_until(&line, '\t');
-        bool is_commit = st_text_starts(line, "commit") && !st_text_starts(line, "commit (merge)");
-        if (!is_commit && !st_text_starts(line, "strata land"))
-            return false;
-    }
-    return true;
-}
-
-bool st_git_head_moved(strata *s)
-{
-    for (int i = 0; is_git_at_work(s); i++) {
-        if (i == GIT_STEPS_MAX)
-            return true;
-        s->log.env->sleep_ns(s->log.env->ctx, GIT_STEP_MS * ST_NS_PER_MS);
-    }
-
-    /* An unfinished merge has changed files, and may still be aborted. */
-    if (st_git_is_merging(s))
-        return true;
-
-    uint64_t mark = s->files->registry.git_mark;
-    if (st_git_head_mark(s) == mark)
-        return false;
-
-    ST_AUTO(st_buf_release) struct st_buf reflog = st_buf_new();
-    char path[ST_PATH_SIZE];
-    if (!st_find_git_file(s->files->root, "logs/HEAD", path) ||
-        st_files_read(s, path, &reflog, NULL) != STRATA_OK || reflog.n == 0)
-        return true;
-
-    /* If the mark is beyond the end, the reflog is new or was pruned. */
-    size_t start = mark < reflog.n ? (size_t)mark : 0;
-    return !has_only_commits(st_text_from(st_buf_str(&reflog), start));
-}
-
-static void take_commit_id(struct st_str *line, char id[ST_OBJECT_ID_SIZE])
-{
-    struct st_str word = st_take_until(line, ' ');
-    snprintf(id, ST_OBJECT_ID_SIZE, "%.*s", (int)word.n, word.p);
-}
-
-bool st_git_only_pulled(strata *s, struct st_pulls *pulls)
-{
-    ST_AUTO(st_buf_release) struct st_buf reflog = st_buf_new();
-    char path[ST_PATH_SIZE];
-    *pulls = (struct st_pulls){0};
-    if (!st_find_git_file(s->files->root, "logs/HEAD", path) ||
-        st_files_read(s, path, &reflog, NULL) != STRATA_OK)
-        return false;
-
-    uint64_t mark = s->files->registry.git_mark;
-    if (mark > reflog.n)
-        return false;
-
-    bool has_pulled = false;
-    struct st_str rest = st_text_from(st_buf_str(&reflog), (size_t)mark);
-    for (struct st_str line; st_line_next(&rest, &line);) {
-        if (has_only_commits(line))
-            continue;
-
-        /* An entry is "OLD NEW AUTHOR TIME\tACTION". */
-        struct st_str ids = st_take_until(&line, '\t');
-        if (!st_text_starts(line, "pull"))
-            return false;
-        take_commit_id(&ids, has_pulled ? pulls->after : pulls->before);
-        take_commit_id(&ids, pulls->after);
-        has_pulled = true;
-    }
-    return true;
-}
-
-bool st_git_find_pulls(strata *s, struct st_pulls *pulls)
-{
-    return st_git_head_moved(s) && !st_git_is_merging(s) && st_git_only_pulled(s, pulls) &&
-           pulls->after[0] != '\0';
-}
-
 /* --- files that were deleted before tracking began -------------------------------------------- */
 
 static bool is_received(const struct st_file_facts *f)
@@ -159,8 +55,9 @@ static bool is_received(const struct st_file_facts *f)
            f->shared == ST_SHARED_PRESENT && f->request == ST_REQUEST_NONE;
 }
 
-/* The limit keeps a long history from slowing down each new file. Without a commit, Git fails and lists none. */
-void st_git_list_deleted(strata *s, struct st_buf *out)
+/* Appends the paths that this worktree or its recent commits have deleted, each with a NUL.
+ * The limit keeps a long history from slowing down each new file. Without a commit, Git fails and lists none. */
+static void list_deleted(strata *s, struct st_buf *out)
 {
     const char *const uncommitted[] = {
         "diff-index", "--diff-filter=D", "--name-only", "-z", "HEAD", "--", NULL};
@@ -210,7 +107,7 @@ int st_git_observe_deleted(strata *s, struct st_file_facts *files, size_t count)
 
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
     struct st_map deleted = {0};
-    st_git_list_deleted(s, &paths);
+    list_deleted(s, &paths);
     for (struct st_str rest = st_buf_str(&paths); rest.n > 0;)
         *st_map_at(&deleted, 0, st_take_until(&rest, '\0')) = 1;
 
@@ -269,6 +166,27 @@ int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count)
                            st_map_get(&states, 0, folder_of(path)) == SKIPPED;
     }
     return st_map_release(&states) ? code : st_lib_no_memory(s);
+}
+
+bool st_git_is_job_cleaned(strata *s, const struct st_file_facts *files, size_t count)
+{
+    bool has_lost_any = false;
+    for (const struct st_file_facts *f = files; f < files + count; f++)
+        has_lost_any |= f->git.may_have_removed && !f->git.was_committed;
+    if (!has_lost_any || !st_log_is_ephemeral(&s->log))
+        return false;
+
+    struct st_git_activity *a = s->files->git;
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool is_still_staged =
+            st_git_staged(a, e->path).blob.n > 0 && st_git_last_staged(a, e->path).blob.n > 0;
+        if (is_still_staged && !st_git_commit_has(a, a->last.head, e->path))
+            return false;
+    }
+    st_lib_notice(s, "shared files have vanished after a reset or checkout, so Strata writes them "
+                     "again; to delete one on all machines, remove it once more with `rm`");
+    return true;
 }
 
 void st_git_await_index(strata *s)

@@ -4,6 +4,7 @@
 #include "api/files/disk/replacing.h"
 #include "api/files/git/directory_questions.h"
 #include "api/files/git/head_files.h"
+#include "api/files/git/texts.h"
 #include "api/files/versions/presence.h"
 
 /* Git unpacks a pack with fewer objects than this (transfer.unpackLimit). */
@@ -44,24 +45,57 @@ static bool is_decided(strata *s, const char *path)
            st_tracked_is_deleted(&t);
 }
 
+/* Whether a merge, rebase, cherry-pick or revert waits to be continued. */
+static bool is_merging(struct st_git_activity *a)
+{
+    static const char *const refs[] = {"MERGE_HEAD", "REBASE_HEAD", "CHERRY_PICK_HEAD",
+                                       "REVERT_HEAD"};
+    char id[ST_OBJECT_ID_SIZE];
+    for (size_t i = 0; i < sizeof refs / sizeof *refs; i++) {
+        /* REBASE_HEAD can outlast its rebase, but during one, HEAD is detached. */
+        bool is_leftover = strcmp(refs[i], "REBASE_HEAD") == 0 &&
+                           st_git_ask(&a->git, NULL, "symbolic-ref", "--quiet", "HEAD");
+        if (!is_leftover && st_git_resolve(&a->git, refs[i], id))
+            return true;
+    }
+    return st_git_answered(&a->git) != ST_OK;
+}
+
 /* To Git, what Strata writes or deletes is a local change. If a pull has the other of the two, Git
  * runs no merge driver, and the unmerged file blocks each later pull. */
-void st_git_settle_autostash(strata *s)
+static void settle_autostash(struct st_git_activity *a)
 {
-    if (!stages_shared_files(s) || st_git_is_merging(s))
-        return;
+    ST_AUTO(st_buf_release) struct st_buf decided = st_buf_new();
+    struct st_index_file file;
+    for (struct st_str rest = st_git_staged_files(a); st_index_file_take(&rest, &file);)
+        if (file.is_unmerged && is_decided(a->s, file.path.p))
+            st_buf_add_item(&decided, file.path);
 
-    ST_AUTO(st_buf_release) struct st_buf stages = st_buf_new(), decided = st_buf_new();
-    const char *const args[] = {"ls-files", "--unmerged", "-z", NULL};
-    int code = st_files_run_git(s, &(struct st_git_call){args, .out = &stages});
-    for (struct st_str rest = st_buf_str(&stages); code == STRATA_OK && rest.n > 0;) {
-        struct st_str path = st_take_until(&rest, '\0');
-        (void)st_take_until(&path, '\t');
-        if (path.n > 0 && is_decided(s, path.p))
-            st_buf_add(&decided, path.p, path.n + 1);
+    if (decided.n > 0 && !is_merging(a) && update_index(a->s, &decided) != STRATA_OK)
+        st_lib_notice(a->s, "check `git status` for unmerged files: %s", a->s->error.message);
+}
+
+/* After `git reset`, an uncommitted file would block a pull, and `git clean` would look like `rm`. But if HEAD
+ * has had the file, the user is taking it out of Git. */
+static void note_unstaged(struct st_git_activity *a)
+{
+    struct st_file_list *r = &a->s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool is_shown = e->kind == ST_ENTRY_FILE && e->content != 0 && !e->file.held;
+        if (!is_shown || e->is_new || st_git_staged(a, e->path).blob.n > 0)
+            continue;
+        e->is_new = st_git_last_staged(a, e->path).blob.n > 0 &&
+                    !st_git_commit_has(a, a->last.head, e->path);
     }
-    if (code != STRATA_OK || update_index(s, &decided) != STRATA_OK)
-        st_lib_notice(s, "check `git status` for unmerged files: %s", s->error.message);
+}
+
+void st_git_repair_index(struct st_git_activity *a)
+{
+    if (!stages_shared_files(a->s) || a->last.since_s == 0 ||
+        a->now.stamps.index == a->last.stamps.index)
+        return;
+    settle_autostash(a);
+    note_unstaged(a);
 }
 
 /* `git update-index` writes and flushes an object file for each content that Git lacks. One pack for all
@@ -126,7 +160,27 @@ static void stage_deletions(strata *s)
                       s->error.message);
 }
 
-/* `git restore` writes the staged text. If that were outdated, a job would send it as an edit. */
+void st_git_stage_anew(strata *s)
+{
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    struct st_git_activity *a;
+    if (!stages_shared_files(s) || st_git_activity(s, &a) != STRATA_OK)
+        return;
+
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool is_shared = e->kind == ST_ENTRY_FILE && e->scope != ST_SCOPE_LOCAL &&
+                         e->content != 0 && !e->file.held && !st_entry_is_unshared(e);
+        if (is_shared && st_git_staged(a, e->path).blob.n > 0 &&
+            !st_git_commit_has(a, a->now.head, e->path))
+            st_buf_add_item(&paths, st_str_of(e->path));
+    }
+    if (st_git_activity_check(a) != STRATA_OK || update_index(s, &paths) != STRATA_OK)
+        st_lib_notice(s, "Git's index may still have old versions; run `git add -u`: %s",
+                      s->error.message);
+}
+
+/* `git restore` writes the staged text. If that were outdated, the file would be put on hold, and no operator answers in a job. */
 static void stage_again(strata *s)
 {
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();

@@ -2,13 +2,16 @@
 #ifndef ST_STAGING_H
 #define ST_STAGING_H
 
-#include "api/files/list/worktree.h"
+#include "api/files/git/activity.h"
 
 /* If records travel with commits, adds the files with `is_new` to Git's index, and removes the
  * deleted ones. Clears that flag, and `cuts_unshown`. */
 void st_git_stage_new_files(strata *s);
 
-/* Ends the conflicts that an autostash has left between shared deletions and shared edits. */
-void st_git_settle_autostash(strata *s);
+/* Ends the conflicts that an autostash has left between shared deletions and shared edits. Sets `is_new` of the
+ * uncommitted files that have left the index. */
+void st_git_repair_index(struct st_git_activity *a);
+/* Gives the index the present text of each uncommitted file, so that it keeps no version that is dropped. */
+void st_git_stage_anew(strata *s);
 
 #endif

@@ -218,6 +218,10 @@ static void take_marks(struct st_str marks, struct st_file_entry *e)
         (void)st_parse_hex64(st_take_front(&marks, 16).p, &e->file.arrival.saved);
     if (st_take_text(&marks, "g"))
         (void)st_take_digits(&marks, UINT64_MAX / 16, &e->file.guessed_ms);
+    if (st_take_text(&marks, "o"))
+        (void)st_take_digits(&marks, UINT64_MAX / 16, &e->file.edits_before_hold);
+    if (st_take_text(&marks, "m") && marks.n >= 16)
+        (void)st_parse_hex64(marks.p, &e->file.git_move);
 }
 
 /* The time of the last look, and what may follow it. */
@@ -365,6 +369,10 @@ static void add_marks(struct st_buf *out, const struct st_file_entry *e)
                       e->file.arrival.saved);
     if (e->file.guessed_ms != 0)
         st_buf_printf(out, "g%" PRIu64, e->file.guessed_ms);
+    if (e->file.edits_before_hold != 0)
+        st_buf_printf(out, "o%" PRIu64, e->file.edits_before_hold);
+    if (e->file.git_move != 0)
+        st_buf_printf(out, "m%016" PRIx64, e->file.git_move);
 }
 
 /* Ends the line. */
@@ -373,7 +381,8 @@ static void add_look(struct st_buf *out, const struct st_file_entry *e)
     bool has_marks = e->file.adopted_edits > 0 || e->is_whole || e->file.is_executable ||
                      e->refusal != ST_REFUSAL_NONE || e->directory.signs != 0 ||
                      e->file.unfinished_ms != 0 || e->file.arrival.edits != 0 ||
-                     e->file.guessed_ms != 0;
+                     e->file.guessed_ms != 0 || e->file.edits_before_hold != 0 ||
+                     e->file.git_move != 0;
     st_buf_printf(out, "%" PRId64, e->looked_ns);
     if (e->scope != ST_SCOPE_LOCAL || e->problem != ST_PROBLEM_NONE ||
         e->file.arrivals[0] != '\0' || has_marks) {

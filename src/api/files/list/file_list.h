@@ -29,9 +29,9 @@
  *
  * After a stamp or a <directory ns>, these may follow with spaces. Versions before 0.7.0 skip them:
  *   <scope> <problem> <since ms> <arrivals>[j<adopted edits>[w][x][r<refusal>][h<home>][s<signs>][u<ms>[a]]
- *   [n<edits>@<ms>@<seal>@<saved>][g<ms>]] <reason>
+ *   [n<edits>@<ms>@<seal>@<saved>][g<ms>][o<edits>][m<move>]] <reason>
  * "w": it is tracked with `--all`; "x": it was executable; "u": it is unfinished; "a": it has yet to be adopted.
- * "n": its last arrival; "g": a guess about it is pending.
+ * "n": its last arrival; "g": a guess about it is pending; "o": `edits_before_hold`; "m": `git_move`.
  * A list with a "w", or with a problem that 0.7.0 does not know, begins with "strata-files 3".
  *
  * <home>/files has the views, <home>/tracked the rest: version 0.1.0 keeps all in the first, and
@@ -112,8 +112,10 @@ struct st_listed_file {
     const char *arrivals;    /* see guess.h; never NULL */
     /* The edits that `track` recorded as its first text, until another replica saves it. */
     uint64_t adopted_edits;
-    uint64_t unfinished_ms; /* since when an update waits for its writer; 0: none does */
-    uint64_t guessed_ms;    /* since when it has ST_PROBLEM_GUESSED; 0: it has not */
+    uint64_t unfinished_ms;     /* since when an update waits for its writer; 0: none does */
+    uint64_t guessed_ms;        /* since when it has ST_PROBLEM_GUESSED; 0: it has not */
+    uint64_t edits_before_hold; /* what it showed before Git took it back; 0: unknown */
+    uint64_t git_move;          /* the move of HEAD that its last update has seen; or 0 */
     struct st_last_arrival arrival;
     bool is_executable;   /* as the last update left it */
     bool awaits_adoption; /* it was unfinished when `track` found it */

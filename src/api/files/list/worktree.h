@@ -88,6 +88,9 @@ struct st_files {
     uint64_t earlier_draft_count;
     struct st_map known_secrets; /* see recording/new_secrets.h; the scopes are their checksums */
     bool has_recorded_secrets;   /* that map has those of all records */
+    struct st_git_activity *git; /* NULL: not read yet; see git/activity.h */
+    bool is_merge_driver;        /* Git is waiting for this process */
+    bool has_met_git; /* a Git command has interrupted the update, so it has to be repeated */
     struct st_head_reader *head; /* NULL: none runs; see st_git_head_file() */
     /* During a job's sync, in the main worktree; else NULL. They save a Git command each. */
     struct st_git *sync_git;

@@ -114,17 +114,20 @@ void st_tracked_collect_deletion(struct st_tracked *t, const struct st_document 
 
 int st_tracked_delete(struct st_tracked *t)
 {
-    ST_AUTO(st_document_release) struct st_document seen = {0};
     struct st_shown shown;
-    if (!st_tracked_base(t, &shown))
-        shown = t->now;
-    int code = st_tracked_read_unmerged(t, shown.edits, &seen);
+    return st_tracked_delete_version(t, st_tracked_base(t, &shown) ? shown.edits : t->now.edits);
+}
+
+int st_tracked_delete_version(struct st_tracked *t, uint64_t edits)
+{
+    ST_AUTO(st_document_release) struct st_document seen = {0};
+    int code = st_tracked_read_unmerged(t, edits, &seen);
 
     if (code == STRATA_OK && t->presence.has_offer)
         code = list_offered_lines(t);
     if (code == STRATA_OK && !st_tracked_is_deleted(t)) {
         /* If replicas have different lines, the deletion comes with a full save, and names the lines of that. */
-        bool needs_save = t->merge.is_full && shown.edits == t->now.edits;
+        bool needs_save = t->merge.is_full && edits == t->now.edits;
         if (needs_save)
             t->save.flags = ST_SAVE_FULL;
         st_tracked_collect_deletion(t, needs_save ? &t->text : &seen);

@@ -19,6 +19,8 @@ void st_tracked_collect_deletion(struct st_tracked *t, const struct st_document 
 /* Records that the missing file was deleted; needs t->text. st_tracked_update() with ST_REQUEST_RESTORE then drops the entry, or
  * brings the file back for the edits that it did not show. */
 int st_tracked_delete(struct st_tracked *t);
+/* The same for a deletion of the text after so many edits. */
+int st_tracked_delete_version(struct st_tracked *t, uint64_t edits);
 /* Tells the replicas that share this path as a plain file. */
 int st_document_announce_view(strata *s, const char *path, bool is_view);
 

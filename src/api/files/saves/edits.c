@@ -32,10 +32,7 @@ static void find_changes(struct st_new_save *save)
     bool has_keys = format == ST_FORMAT_JSON || format == ST_FORMAT_YAML;
 
     enum st_code got;
-    if (base->is_merged && t->now.edits > 0)
-        got = st_edit_find_standins(&save->base, entity, text, st_log_writer(&t->s->log).replica,
-                                    &t->ops);
-    else if (has_keys && !is_found)
+    if (has_keys && !is_found)
         got = st_edit_find_in_data(&save->base, entity, text, &t->ops);
     else
         got = st_edit_find(&save->base, entity, text, is_found, &t->ops);
@@ -92,8 +89,9 @@ static enum st_base_knowledge knowledge_of(const struct st_save_base *base)
 {
     if (base->kind == ST_BASE_NONE)
         return ST_BASE_UNKNOWN;
-    bool is_by_writer = base->kind == ST_BASE_SHOWN || base->kind == ST_BASE_MARKED;
-    return is_by_writer && !base->is_merged && !base->is_copy ? ST_BASE_EDITED : ST_BASE_ASSUMED;
+    bool is_by_writer =
+        base->kind == ST_BASE_SHOWN || base->kind == ST_BASE_MARKED || base->kind == ST_BASE_GIT;
+    return is_by_writer && !base->is_copy ? ST_BASE_EDITED : ST_BASE_ASSUMED;
 }
 
 static void save_release(struct st_new_save *save)

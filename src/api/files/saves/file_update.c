@@ -7,6 +7,7 @@
 #include "api/files/saves/file_update.h"
 
 #include "api/files/disk/replacing.h"
+#include "api/files/git/activity.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/recording/content.h"
 #include "api/files/recording/presence_write.h"
@@ -93,31 +94,42 @@ static int give_back(struct st_tracked *t, struct st_str refused)
     return refusal.code;
 }
 
-int st_tracked_record_displaced(struct st_tracked *t, struct st_str file)
+static int record_former_text(struct st_tracked *t, struct st_str file, struct st_git_facts git)
 {
     ST_AUTO(st_observation_release) struct st_observation seen = {0};
     ST_AUTO(st_file_order_release) struct st_file_order order = {0};
     struct st_file_facts facts;
-    if (st_tracked_screen(t, file) != STRATA_OK)
-        return give_back(t, file);
-
     int code = st_tracked_observe_displaced(t, file, &seen, &facts);
+    facts.git = git;
     if (code == STRATA_OK)
         code = decide(t->s, &facts, 1, &order);
     return code == STRATA_OK ? st_step_record((struct st_step){t, &seen, &facts, &order}) : code;
 }
 
-void st_tracked_record_committed(struct st_tracked *t, struct st_str file)
+int st_tracked_record_displaced(struct st_tracked *t, struct st_str file)
 {
-    ST_AUTO(st_observation_release) struct st_observation seen = {0};
-    ST_AUTO(st_file_order_release) struct st_file_order order = {0};
-    struct st_file_facts facts;
-    if (st_tracked_observe(t, ST_REQUEST_NONE, &seen, &facts) != STRATA_OK ||
-        !st_str_equal(st_buf_str(&seen.file), file) || !facts.git.has_written ||
-        decide(t->s, &facts, 1, &order) != STRATA_OK || order.action != ST_ACTION_RECORD)
-        return;
-    if (st_tracked_read(t) == STRATA_OK)
-        (void)st_step_record((struct st_step){t, &seen, &facts, &order});
+    bool may_be_of_git = st_git_activity_is_outdated(t->s);
+    int code = may_be_of_git ? st_tracked_yield_to_git(t) : st_tracked_screen(t, file);
+    return code == STRATA_OK ? record_former_text(t, file, (struct st_git_facts){0})
+                             : give_back(t, file);
+}
+
+int st_tracked_record_overwritten(struct st_tracked *t, struct st_str file, struct st_git_facts git,
+                                  bool *is_refused)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked earlier = st_tracked_begin(t->s, t->e);
+    int code = st_tracked_read(&earlier);
+    if (code == STRATA_OK)
+        code = st_tracked_screen(&earlier, file);
+    *is_refused = earlier.refusal != ST_REFUSAL_NONE || st_text_has_new_markers(file, git.own_text);
+    if (*is_refused)
+        return STRATA_OK;
+
+    if (code == STRATA_OK)
+        code = record_former_text(&earlier, file, git);
+    if (code == STRATA_OK)
+        st_file_marks_advance(&earlier);
+    return code == STRATA_OK ? st_tracked_read(t) : code;
 }
 
 /* Whether the file needs no decision. Then no line is read. */
@@ -127,7 +139,8 @@ static int check_quickly(struct st_tracked *t, unsigned why, bool *is_done)
     *is_done = why == ST_VIEW_STALE && st_entry_hold(e) == ST_PROBLEM_HELD &&
                e->scope != ST_SCOPE_DIRECTORY;
     bool shows_nothing = e->file.base[0] == '\0';
-    if (*is_done || shows_nothing)
+    bool may_be_of_git = (why & ST_VIEW_DIRTY) != 0 && st_git_may_concern(t->s, e);
+    if (*is_done || shows_nothing || may_be_of_git)
         return STRATA_OK;
 
     int code = st_tracked_look(t);

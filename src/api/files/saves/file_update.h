@@ -36,8 +36,9 @@ int st_tracked_update(struct st_tracked *t, enum st_file_request request);
 /* Records a text that was in the file until Strata replaced it. A refused one goes back into the
  * file, or aside. Needs t->text. */
 int st_tracked_record_displaced(struct st_tracked *t, struct st_str file);
-/* Records the file if it has this text, HEAD has it too, and it is an edit. Does not write it. */
-void st_tracked_record_committed(struct st_tracked *t, struct st_str file);
+/* Records a save that Git has read and then overwritten, unless it must not be shared. Reads t->text anew. */
+int st_tracked_record_overwritten(struct st_tracked *t, struct st_str file, struct st_git_facts git,
+                                  bool *is_refused);
 
 /* Records that the missing file was deleted, as it last showed. */
 int st_document_delete(strata *s, struct st_file_entry *e);

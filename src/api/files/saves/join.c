@@ -167,13 +167,10 @@ int st_join_observe(struct st_tracked *t, struct st_observation *seen, struct st
 
     /* Once the first text is dropped, nothing tells whether the others had seen it. */
     bool may_be_overtaken = t->e->file.adopted_edits > 0 && st_resets_find(&t->resets, 1) == NULL;
-    bool is_edit_of_held = f->hold == ST_PROBLEM_HELD && f->disk == ST_DISK_CHANGED;
     if (st_tracked_is_adopted(t))
         f->join.is_joining = t->now.edits > 0 || f->shared == ST_SHARED_DELETED;
     else if (may_be_overtaken && !t->e->file.held && f->has_shown && f->shown.edits < t->now.edits)
         code = observe_overtaken(t, seen, f);
-    else if (f->git.was_reset || (is_edit_of_held && st_git_head_is_dropped(t)))
-        code = observe_head(t, seen, f);
     if (code != STRATA_OK || !f->join.is_joining || f->earlier_edits != 0 || f->was_saved)
         return code;
 

@@ -1,9 +1,11 @@
 /* new_save.c - reads the base that an order names, with the later lines that its writer had too. */
 #include "api/files/saves/new_save.h"
 
-#include "api/files/git/file_questions.h"
+#include "api/files/versions/common_entries.h"
+#include "api/files/versions/earlier_texts.h"
 #include "api/files/versions/file_kind.h"
 #include "api/files/versions/merge_sides.h"
+#include "api/files/versions/stored_text.h"
 #include "base/util/hash_map.h"
 #include "engine/markdown/text_edit.h"
 #include "engine/merge/json_scan.h"
@@ -200,22 +202,6 @@ static int complete_restored(struct st_tracked *t, struct st_document *base, str
     return code;
 }
 
-/* A merge in Git may put the later lines of others anywhere. That is no edit. */
-static int leave_out_merged(struct st_new_save *save)
-{
-    struct st_tracked *t = save->t;
-    size_t size = save->lines.n;
-    if (st_edit_complete(&save->base, &t->text, st_buf_str(&save->lines), true) != ST_OK ||
-        st_edit_leave_out(&save->base, &save->lines) != ST_OK)
-        return st_lib_no_memory(t->s);
-
-    /* If a commit has the text, Git keeps it. */
-    if (save->lines.n != size && (!save->order->base.is_committed || st_tracked_committed_here(t)))
-        save->doubt =
-            "some lines seemed to come from a Git merge, and were not added a second time";
-    return STRATA_OK;
-}
-
 static void hide_unseen_additions(struct st_document *base, const struct st_guess *guess)
 {
     for (size_t i = 0; i < guess->count; i++) {
@@ -229,14 +215,41 @@ static void hide_unseen_additions(struct st_document *base, const struct st_gues
         st_document_order(base);
 }
 
+/* --- a text of Git ---------------------------------------------------------------------------- */
+
+/* Git carries lines without their records. So an entry that both the save and the shared text have added is one
+ * entry, and belongs in the base. */
+static int read_base_of_git(struct st_new_save *save)
+{
+    struct st_tracked *t = save->t;
+    ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
+    st_document_text(&t->text, &shared);
+    struct st_merge_input input = {
+        .format = st_format_of(t->entity),
+        .texts = {save->order->base.own_text, st_buf_str(&shared), st_buf_str(&save->lines)}};
+    input.unit = st_stored_merge_unit(t->e->path, t->e->is_whole, input.texts);
+    if (st_str_equal(input.texts[ST_BASE], input.texts[ST_A]))
+        st_buf_add_str(&save->base_text, input.texts[ST_BASE]);
+    else
+        st_base_with_common_entries(&input, &save->base_text);
+    if (shared.failed || save->base_text.failed)
+        return st_lib_no_memory(t->s);
+
+    uint64_t edits;
+    int code = st_tracked_find(t, st_buf_str(&save->base_text), &edits);
+    return code == STRATA_OK ? st_tracked_read_at(t, edits, &save->base) : code;
+}
+
 int st_new_save_read_base(struct st_new_save *save, struct st_document *shown)
 {
     struct st_tracked *t = save->t;
     const struct st_save_base *base = &save->order->base;
     uint64_t edits = base->kind == ST_BASE_CURRENT ? t->now.edits : base->edits;
+    if (base->kind == ST_BASE_GIT)
+        return read_base_of_git(save);
 
     /* Such a save may add found lines, whose name must be that of no earlier run. */
-    bool may_be_found = base->is_copy || base->is_merged || base->kind == ST_BASE_RESTORED;
+    bool may_be_found = base->is_copy || base->kind == ST_BASE_RESTORED;
     int code = may_be_found ? st_tracked_read_history(t) : STRATA_OK;
     if (code != STRATA_OK)
         return code;
@@ -262,5 +275,5 @@ int st_new_save_read_base(struct st_new_save *save, struct st_document *shown)
         return complete_marked(save);
     if (base->kind == ST_BASE_RESTORED)
         return complete_restored(t, &save->base, st_buf_str(&save->lines));
-    return base->is_merged && !st_tracked_is_rigid(t) ? leave_out_merged(save) : complete(save);
+    return complete(save);
 }

@@ -4,12 +4,11 @@
 #include "api/files/clients/own_memory.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/git/directory_questions.h"
-#include "api/files/git/file_questions.h"
-#include "api/files/git/job_resets.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/grant_marks.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/screen.h"
+#include "api/files/saves/git_replay.h"
 #include "api/files/saves/held_moves.h"
 #include "api/files/saves/join.h"
 #include "api/files/saves/open_files.h"
@@ -34,10 +33,10 @@
 
 void st_observation_release(struct st_observation *seen)
 {
-    struct st_buf *texts[] = {&seen->file,        &seen->text,        &seen->shown_text,
-                              &seen->first_text,  &seen->others_text, &seen->own_lines,
-                              &seen->contested,   &seen->head_text,   &seen->older_text,
-                              &seen->pulled_text, &seen->shared_text};
+    struct st_buf *texts[] = {&seen->file,       &seen->text,        &seen->shown_text,
+                              &seen->first_text, &seen->others_text, &seen->own_lines,
+                              &seen->contested,  &seen->head_text,   &seen->older_text,
+                              &seen->git_text,   &seen->own_text};
     for (size_t i = 0; i < sizeof texts / sizeof *texts; i++)
         st_buf_release(texts[i]);
     st_document_release(&seen->shown_lines);
@@ -51,7 +50,7 @@ static void begin_facts(const struct st_file_entry *e, enum st_file_request requ
 {
     seen->file = seen->text = seen->shown_text = seen->older_text = seen->contested = st_buf_new();
     seen->first_text = seen->others_text = seen->own_lines = seen->head_text = st_buf_new();
-    seen->pulled_text = seen->shared_text = st_buf_new();
+    seen->git_text = seen->own_text = st_buf_new();
     *f = (struct st_file_facts){.path = e->path,
                                 .scope = e->scope,
                                 .request = request,
@@ -248,25 +247,17 @@ static int complete_shown_lines(struct st_tracked *t, struct st_observation *see
 
 static int search_history(struct st_tracked *t, struct st_file_facts *f)
 {
-    bool is_of_git = f->git.has_written || f->git.has_pulled;
     bool is_unrelated = !f->has_shown || f->shared == ST_SHARED_DELETED;
-    bool may_be_earlier = is_unrelated || f->has_old_mtime || f->git.has_written ||
+    bool may_be_earlier = is_unrelated || f->has_old_mtime || f->git.is_unedited ||
                           f->hold != ST_PROBLEM_NONE || st_text_find(f->text, "<<<<<<< ") != NULL;
     int code = STRATA_OK;
     if (may_be_earlier && t->now.edits > 0)
         code = st_tracked_find(t, f->text, &f->earlier_edits);
-
-    /* The records of a pulled commit may be a fetch away. */
-    if (code == STRATA_OK && is_of_git)
-        code = st_tracked_ask(t, f->text);
-    if (code == STRATA_OK && !f->has_shown && t->now.edits != f->now.edits)
-        code = st_tracked_find(t, f->text, &f->earlier_edits);
     if (code != STRATA_OK)
         return code;
 
-    f->now = t->now;
     bool is_new_here = f->past == ST_PAST_UNLISTED || f->hold != ST_PROBLEM_NONE;
-    bool may_be_copy = is_of_git || f->has_old_mtime || t->s->files->was_interrupted;
+    bool may_be_copy = f->git.has_acted || f->has_old_mtime || t->s->files->was_interrupted;
     if ((is_new_here && f->shared == ST_SHARED_DELETED) || st_tracked_is_adopted(t))
         f->was_saved = t->now.edits > 0 && st_tracked_was_saved(t, f->text, 0);
     else if (f->has_shown && f->shown.edits < t->now.edits && may_be_copy)
@@ -325,13 +316,9 @@ static int observe_save(struct st_tracked *t, struct st_observation *seen, struc
     f->granted_ms = grants.latest_ms;
 
     if (code == STRATA_OK && t->e->file.arrival.time_ms > grants.turn_ms)
-        code = observe_arrival(t, seen, f); /* before Git reads the file */
-    if (code == STRATA_OK && f->request != ST_REQUEST_TAKE)
-        code = st_git_observe(t, seen, f);
+        code = observe_arrival(t, seen, f);
     if (code == STRATA_OK && f->request != ST_REQUEST_TAKE)
         code = search_history(t, f);
-    if (code == STRATA_OK && f->request != ST_REQUEST_TAKE)
-        st_job_observe_save(t, f);
     if (code == STRATA_OK && f->has_shown)
         code = read_contested(t, seen, f);
     f->is_of_other_epoch = is_of_other_epoch(t);
@@ -402,6 +389,28 @@ static int read_disk(struct st_tracked *t, struct st_observation *seen, struct s
     return code;
 }
 
+/* A text that Git has written after it was asked would pass for a save. So then the file has to wait. */
+static int read_beside_git(struct st_tracked *t, struct st_observation *seen,
+                           struct st_file_facts *f)
+{
+    struct st_git_activity *activity;
+    int asked = st_git_activity(t->s, &activity);
+    t->awaits_git = activity == NULL;
+    int code = activity != NULL ? read_disk(t, seen, f) : asked;
+    if (code != STRATA_OK)
+        return code;
+
+    bool is_missing = f->disk == ST_DISK_MISSING;
+    if (!is_missing && st_git_activity_is_outdated(t->s) &&
+        !st_file_is_same_inode(t->path, &t->e->stamp))
+        code = st_tracked_yield_to_git(t);
+    else
+        code = st_git_replay(t, seen, f);
+    t->awaits_git = code != STRATA_OK;
+    activity->has_files_left |= t->awaits_git;
+    return code;
+}
+
 static int observe_present(struct st_tracked *t, struct st_observation *seen,
                            struct st_file_facts *f)
 {
@@ -442,7 +451,7 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
 {
     begin_facts(t->e, request, seen, f);
     t->refusal = ST_REFUSAL_NONE;
-    int code = read_disk(t, seen, f);
+    int code = read_beside_git(t, seen, f);
     if (f->disk == ST_DISK_UNFINISHED)
         return code;
 
@@ -464,9 +473,7 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
         return code;
 
     note_records(t, f);
-    if (needs_text)
-        code = observe_present(t, seen, f);
-    return code == STRATA_OK && is_present ? st_git_observe_pulled_text(t, seen, f) : code;
+    return needs_text ? observe_present(t, seen, f) : STRATA_OK;
 }
 
 /* --- the whole update ------------------------------------------------------------------------- */
@@ -553,12 +560,10 @@ int st_update_observe(strata *s, struct st_file_facts *files, size_t count,
         (*directories)[update->directory_count++] = observe_directory(r, rule->path);
     }
     update->directories = *directories;
-    update->head_moved = any_vanished && st_git_head_moved(s);
     if (!any_vanished)
         return STRATA_OK;
 
     code = st_git_observe_sparse(s, files, count);
-    if (code == STRATA_OK)
-        code = st_job_observe_vanished(s, files, count);
+    update->is_job_cleaned = st_git_is_job_cleaned(s, files, count);
     return code == STRATA_OK ? st_held_moves_observe(s, files, count) : code;
 }

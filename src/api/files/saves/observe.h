@@ -1,7 +1,8 @@
 /*
  * observe.h - the code around decision.h: it gathers the facts, and carries out orders.
  *
- * Observing records nothing, and writes no file. Git and the history are slow to ask. So a fact stays zero if no rule can depend on it.
+ * Observing writes no file, and records only what git_replay.h finds.
+ * Git and the history are slow to ask. So a fact stays zero if no rule can depend on it.
  */
 #ifndef ST_OBSERVE_H
 #define ST_OBSERVE_H

@@ -16,6 +16,7 @@
 #include "api/files/saves/drafts.h"
 #include "api/files/saves/edits.h"
 #include "api/files/saves/file_update.h"
+#include "api/files/saves/git_replay.h"
 #include "api/files/saves/join.h"
 #include "api/files/saves/possible_copies.h"
 #include "api/files/saves/resending.h"
@@ -47,10 +48,7 @@ int st_step_record(struct st_step step)
     const struct st_file_order *order = step.order;
     bool is_first_text = t->now.edits == 0 && st_tracked_is_adopted(t);
     note_writer(step);
-    t->is_from_git = order->base.is_merged;
-
-    bool is_typed_here = !t->is_from_git && !t->s->files->is_adopting;
-    if (order->writer == NULL && is_typed_here)
+    if (order->writer == NULL && !t->s->files->is_adopting)
         st_tracked_presume_writer(t, step.facts->time_ms);
 
     ST_AUTO(st_buf_release) struct st_buf formed = st_buf_new();
@@ -72,7 +70,7 @@ int st_step_record(struct st_step step)
         st_entry_note_guess(t->s, t->e);
     if (is_first_text)
         t->e->file.adopted_edits = t->now.edits;
-    if (step.facts->hold == ST_PROBLEM_HELD && !order->base.is_known)
+    if (step.facts->hold == ST_PROBLEM_HELD && !step.facts->has_shown)
         st_lib_notice(t->s,
                       "%s was edited from another commit's version: its new lines are now shared, "
                       "and the lines that it lacked are restored",
@@ -108,6 +106,8 @@ static int hold(struct st_step step)
     struct st_tracked *t = step.t;
     const struct st_file_order *order = step.order;
     report_hold(step);
+    if (!t->e->file.held)
+        t->e->file.edits_before_hold = step.facts->git.own_edits;
     t->e->file.held = true;
     t->e->file.base = "";
 
@@ -204,6 +204,7 @@ static int update_missing(struct st_step step)
     st_buf_reset(&t->file);
     switch (step.order->action) {
     case ST_ACTION_SHOW:
+        t->e->is_new = true; /* Git's index may lack it */
         return st_tracked_show(t, true);
     case ST_ACTION_DELETE:
         return st_tracked_update(t, ST_REQUEST_RESTORE);
@@ -256,6 +257,10 @@ static enum st_file_problem problem_of_failure(const struct st_tracked *t)
 
 void st_tracked_note_outcome(struct st_tracked *t, int code)
 {
+    /* The next try needs the entry as it is, to tell what Git has done. */
+    if (code != STRATA_OK && t->awaits_git)
+        return;
+
     struct st_file_entry *e = t->e;
     enum st_file_refusal refusal = code != STRATA_OK ? t->refusal : ST_REFUSAL_NONE;
     t->s->files->left_out_may_differ |= refusal != e->refusal;
@@ -376,6 +381,8 @@ int st_step_begin(struct st_step step)
     struct st_tracked *t = step.t;
     t->stamp = step.seen->stamp;
     t->last_draft = 0;
+    t->may_wait = step.facts->disk == ST_DISK_UNCHANGED && step.facts->request == ST_REQUEST_NONE &&
+                  step.facts->hold == ST_PROBLEM_NONE && step.order->action == ST_ACTION_SHOW;
     t->is_screened = step.facts->disk != ST_DISK_UNFINISHED; /* when the file was observed */
     t->reads_recent &= !step.facts->join.is_joining;
     int code = st_files_path(t->s, t->e->path, t->path);
@@ -411,6 +418,11 @@ int st_step_finish(struct st_step step, int code)
     /* Not earlier: after a kill or a full disk, the next command reads the same edit again. */
     if (code == STRATA_OK)
         st_file_marks_advance(t);
+
+    /* Only a full update judges a missing file. */
+    if (code == STRATA_OK &&
+        (step.facts->disk != ST_DISK_MISSING || step.order->action != ST_ACTION_LEAVE))
+        st_git_replay_end(t);
     return code;
 }
 

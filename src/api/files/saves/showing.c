@@ -2,6 +2,7 @@
 #include "api/files/saves/showing.h"
 
 #include "api/files/disk/replacing.h"
+#include "api/files/git/position.h"
 #include "api/files/recording/emptied_folders.h"
 #include "api/files/recording/gate.h"
 #include "api/files/saves/file_update.h"
@@ -36,8 +37,10 @@ static void check_fences(struct st_tracked *t, struct st_str before, struct st_s
                       t->e->path, line);
 }
 
-static void note_arrival(struct st_tracked *t, uint64_t edits)
+void st_tracked_note_arrival(struct st_tracked *t)
 {
+    struct st_shown before;
+    uint64_t edits = st_tracked_base(t, &before) ? before.edits : 0;
     struct st_last_arrival *last = &t->e->file.arrival;
     last->time_ms = t->s->log.env->wall_ms(t->s->log.env->ctx);
 
@@ -55,14 +58,22 @@ static void note_arrival(struct st_tracked *t, uint64_t edits)
         t->e->file.arrivals = copy;
 }
 
+int st_tracked_yield_to_git(struct st_tracked *t)
+{
+    t->awaits_git = t->s->files->has_met_git = true;
+    return st_lib_fail(t->s, ST_TIMEOUT, "Git is changing the worktree; try again");
+}
+
 static int replace_file(struct st_tracked *t, struct st_str text, struct st_buf *displaced)
 {
-    struct st_shown before;
-    bool is_known = st_tracked_base(t, &before);
+    /* Git stops a merge or rebase if a file changes meanwhile. */
+    if (t->may_wait && st_git_is_at_work(t->s))
+        return st_tracked_yield_to_git(t);
+
     st_files_busy(t->s);
     int code = st_files_replace(t->s, t->e, t->path, text, st_buf_str(&t->file), displaced);
     if (code == STRATA_OK || code == ST_CONFLICT)
-        note_arrival(t, is_known ? before.edits : 0);
+        st_tracked_note_arrival(t);
     return code;
 }
 
@@ -145,6 +156,7 @@ int st_tracked_show(struct st_tracked *t, bool is_missing)
 {
     bool is_deleted = t->e->scope == ST_SCOPE_DIRECTORY && st_tracked_is_deleted(t);
     t->e->file.held = false;
+    t->e->file.edits_before_hold = 0;
     if (is_missing && is_deleted) {
         st_tracked_forget(t);
         return STRATA_OK;

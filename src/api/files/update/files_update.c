@@ -7,9 +7,8 @@
 
 #include "api/coordination/claims.h"
 #include "api/files/disk/displaced.h"
+#include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
-#include "api/files/git/job_resets.h"
-#include "api/files/git/staging.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/news.h"
@@ -94,8 +93,9 @@ struct work {
     struct st_tail tail;
     uint64_t beside;
     uint64_t now_ms;
-    bool git_moved; /* a commit may have brought an edit that no file shows */
-    bool later;     /* the next command has to try again */
+    struct st_git_activity *git; /* NULL, unless the update visits all tracked files */
+    bool git_moved;              /* a commit may have brought an edit that no file shows */
+    bool later;                  /* the next command has to try again */
 };
 
 /* What there is to do. Without the lock this is a guess. */
@@ -124,7 +124,9 @@ static bool is_stale(strata *s, const struct work *w, const struct st_file_entry
 static unsigned why_of(strata *s, const struct work *w, const struct st_file_entry *e)
 {
     unsigned why = 0;
-    if (entry_dirty(s, w->flags, e))
+    bool has_new_commit =
+        e->kind == ST_ENTRY_FILE && w->git != NULL && st_git_changes_of(w->git, e->path) != NULL;
+    if (has_new_commit || entry_dirty(s, w->flags, e))
         why |= ST_VIEW_DIRTY;
     if (is_stale(s, w, e))
         why |= ST_VIEW_STALE;
@@ -139,7 +141,8 @@ static unsigned why_of(strata *s, const struct work *w, const struct st_file_ent
 
 static void report(strata *s, struct work *w, const char *subject, int code)
 {
-    if (code != STRATA_OK)
+    bool is_repeated = code == ST_TIMEOUT && s->files->has_met_git;
+    if (code != STRATA_OK && !is_repeated)
         st_lib_notice(s, "%s: %s", subject, s->error.message);
     w->later = w->later || st_files_is_temporary(code) || code == ST_OUTCOME_UNKNOWN;
 }
@@ -237,6 +240,8 @@ void st_files_update_locked(strata *s, unsigned flags)
 
     if (scans(flags) && rules_code == STRATA_OK)
         report(s, &w, "new files", st_folders_scan(s, (flags & STRATA_FILES_ALL) != 0));
+    if (scans(flags) && st_files_has_tracked(f))
+        w.later |= st_git_activity(s, &w.git) != STRATA_OK;
     if (w.moved && st_files_has_tracked(f))
         report(s, &w, "received files", st_file_news_read(s, &news));
     update_entries(s, &w, 0);
@@ -248,16 +253,14 @@ void st_files_update_locked(strata *s, unsigned flags)
     update_entries(s, &w, first_received);
     st_late_writes_record(s);
 
-    if (w.git_moved)
-        st_git_settle_autostash(s);
+    if (w.git != NULL)
+        w.git->has_visited_all = !w.later;
     if (scans(flags)) {
         f->changed_tracked |= r->git_mark != git_mark;
         r->git_mark = git_mark;
         f->was_interrupted &= w.later;
-        f->has_skipped_update = false;
+        f->has_skipped_update = f->has_met_git;
     }
-    if (scans(flags) && !w.later)
-        st_job_renew_seal(s);
     if (w.moved && !w.later) {
         r->epoch = st_log_writer(&s->log).epoch;
         r->counter = w.tail.counter;
@@ -278,7 +281,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
         code = st_files_inherit(s);
     if (code != STRATA_OK || !s->files->loaded)
         return code;
-    bool dirty = scans(flags) && st_git_head_mark(s) != r->git_mark;
+    bool dirty = scans(flags) && (st_git_head_mark(s) != r->git_mark || st_git_has_acted(s));
     for (size_t i = 0; !dirty && i < r->count; i++)
         dirty = entry_dirty(s, flags, &r->list[i]);
     if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))
@@ -312,7 +315,11 @@ int strata_files_update(strata *s, unsigned flags, strata_files_result *result)
     int code = STRATA_OK;
     bool again = true;
     for (int i = 0; code == STRATA_OK && again && i < 4; i++) {
+        s->files->has_met_git = false;
         code = update_once(s, flags, &again);
+        again |= s->files->has_met_git;
+        if (s->files->has_met_git)
+            continue;
         flags &= ~(unsigned)(STRATA_FILES_ALL | STRATA_FILES_RENDER);
         flags |= STRATA_FILES_NO_SCAN;
     }

@@ -2,12 +2,14 @@
 #include "api/files/update/locking.h"
 
 #include "api/files/git/head_files.h"
+#include "api/files/git/position.h"
 #include "api/files/git/staging.h"
 #include "api/files/removals/removal_review.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/left_out.h"
 #include "api/files/rules/spare_rules.h"
 #include "api/files/saves/drafts.h"
+#include "api/files/update/git_progress.h"
 #include "api/files/update/write_recovery.h"
 #include "api/files/versions/tracked.h"
 #include "api/internal/run_sharing.h"
@@ -59,6 +61,9 @@ static int files_lock(strata *s, uint64_t wait_ms)
         return st_lib_fail(s, ST_TIMEOUT, "this process is already updating the files of %s",
                            f->root);
 
+    f->has_met_git = false;
+    if (!f->is_merge_driver)
+        st_git_await_rest(s);
     int code = st_files_lock(s, st_path_in(f->home, "lock").text, &f->lock_fd, wait_ms);
     f->is_locked = code == STRATA_OK;
     return code;
@@ -177,6 +182,7 @@ static bool review_update(strata *s)
 int st_files_end(strata *s, int code)
 {
     struct st_files *f = s->files;
+    st_git_progress_record(s);
     int pushed = f->drafts.lines.n > 0 ? st_files_push_drafts(s, f->drafts.count) : STRATA_OK;
     if (pushed != STRATA_OK)
         code = pushed;
@@ -192,6 +198,7 @@ int st_files_end(strata *s, int code)
         saved = list_save(s);
     else
         f->loaded = false;
+    st_git_progress_store(s, saved == STRATA_OK && pushed == STRATA_OK);
     if (saved == STRATA_OK && f->is_busy && !f->was_interrupted)
         (void)st_file_remove(st_files_busy_mark(s).text);
     f->is_busy = f->has_asked_remotes = f->is_adopting = f->has_recorded_secrets = false;

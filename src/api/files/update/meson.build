@@ -1,5 +1,6 @@
 library_sources += files(
   'files_update.c',
+  'git_progress.c',
   'inherited_files.c',
   'late_writes.c',
   'locking.c',

@@ -83,11 +83,11 @@ static void list_writers(struct blame_pass *b)
 {
     bool has_commit = false;
     for (size_t age = 0; st_saves_reach(b->h, age); age++)
-        has_commit |= st_saves_get(b->h, age)->adds_standins;
+        has_commit |= st_save_is_of_commit(st_saves_get(b->h, age));
 
     for (size_t age = 0; has_commit && st_saves_reach(b->h, age); age++) {
         const struct st_save *save = st_saves_get(b->h, age);
-        bool is_typed = !save->is_repair && !save->adds_standins;
+        bool is_typed = !save->is_repair && !st_save_is_of_commit(save);
         for (size_t i = save->header.merge_edit_count; is_typed && i < save->count; i++)
             if (save->list[i].adds_run)
                 note_writer(b, save, st_document_run(&b->h->lines, save->list[i].run));
@@ -98,7 +98,7 @@ static const struct st_save *writer_of(struct blame_pass *b, const struct st_sav
                                        struct st_str line)
 {
     size_t known = st_map_get(&b->writers, 0, st_line_without_comma(line));
-    if (known == 0 || !save->adds_standins)
+    if (known == 0 || !st_save_is_of_commit(save))
         return save;
 
     const struct st_save *writer = b->h->list[known - 1];

@@ -8,6 +8,24 @@
 #include "api/files/versions/save_texts.h"
 #include "base/util/hash_map.h"
 
+/* --- imports ---------------------------------------------------------------------------------- */
+
+bool st_import_has_twin(const struct st_save *save, struct st_save_list others)
+{
+    uint64_t checksum = save->header.imported;
+    for (size_t i = 0; checksum != 0 && i < others.count; i++)
+        if (others.list[i]->header.imported == checksum ||
+            others.list[i]->header.checksum == checksum)
+            return true;
+    return false;
+}
+
+/* Whether it is of a commit whose text no save of the other side has exactly. */
+static bool may_carry_changes(const struct st_save *save, struct st_save_list others)
+{
+    return st_save_is_of_commit(save) && !save->is_repair && !st_import_has_twin(save, others);
+}
+
 /* --- whole texts ------------------------------------------------------------------------------ */
 
 /* So many saves before a Git merge are tried as its other parent. Each costs one merge. */
@@ -45,10 +63,10 @@ struct st_str st_carried_text(struct st_saves *h, const struct st_save_set sides
     return ST_STR("");
 }
 
-static const struct st_save *last_from_commit(struct st_save_list saves)
+static const struct st_save *last_from_commit(struct st_save_list saves, struct st_save_list others)
 {
     for (size_t i = saves.count; i-- > 0;)
-        if (saves.list[i]->adds_standins && !saves.list[i]->is_repair)
+        if (may_carry_changes(saves.list[i], others))
             return saves.list[i];
     return NULL;
 }
@@ -82,11 +100,12 @@ struct st_str st_base_with_carried_save(struct st_saves *h, const struct st_save
                                         struct st_save_set common, struct st_str base)
 {
     for (size_t side = 2; side-- > 0;) {
-        const struct st_save *pulled = last_from_commit(st_saves_beyond(h, sides[side], common));
+        struct st_save_list others = st_saves_beyond(h, sides[1 - side], common);
+        const struct st_save *pulled =
+            last_from_commit(st_saves_beyond(h, sides[side], common), others);
         if (pulled == NULL)
             continue;
 
-        struct st_save_list others = st_saves_beyond(h, sides[1 - side], common);
         struct st_str text = find_merged_text(h, pulled, others, common, base);
         if (text.n > 0)
             return text;
@@ -123,7 +142,7 @@ static struct st_str key_of(const struct st_run *r)
     return (struct st_str){(const char *)&r->first_twin, sizeof r->first_twin};
 }
 
-/* Notes the runs that the shown side has only added and still has, and all lines that it ever had. */
+/* Notes the runs that the shown side has only added and still has, and the lines that it has written. */
 static void note_side(struct text_carrier *c, size_t side)
 {
     for (size_t i = 0; i < c->own[side].count; i++) {
@@ -133,13 +152,10 @@ static void note_side(struct text_carrier *c, size_t side)
             bool is_whole = r != NULL && memchr(r->states, ST_LINE_GONE, r->line_count) == NULL;
             if (is_whole && save->list[k].cuts.n == 0)
                 *st_map_at(&c->known, ADDED_RUNS + side, key_of(r)) = 1;
+            for (uint32_t line = 0; c->has_standins && r != NULL && line < r->line_count; line++)
+                *st_map_at(&c->known, WRITTEN_LINES + side, st_run_line(r, line)) = 1;
         }
     }
-
-    const struct st_document *d = &c->h->lines;
-    for (size_t i = 0; c->has_standins && i < d->run_count; i++)
-        for (uint32_t k = 0; !d->runs[i].is_absent && k < d->runs[i].line_count; k++)
-            *st_map_at(&c->known, WRITTEN_LINES + side, st_run_line(&d->runs[i], k)) = 1;
 }
 
 static void show_line(struct text_carrier *c, const struct st_run *r, uint32_t line)
@@ -157,10 +173,10 @@ static void show_if_twin(struct text_carrier *c, const struct st_run *r, size_t 
         show_line(c, r, k);
 }
 
-/* Shows the found lines that the other side has written, unless they are shown elsewhere. */
+/* Shows the lines that the other side has written, unless they are shown elsewhere. */
 static void show_if_standin(struct text_carrier *c, const struct st_run *r, size_t side)
 {
-    for (uint32_t k = 0; r->found && k < r->line_count; k++) {
+    for (uint32_t k = 0; k < r->line_count; k++) {
         struct st_str line = st_run_line(r, k);
         size_t shown_by = st_map_get(&c->known, SHOWN_LINES, line);
         bool is_missing = shown_by == 0 || shown_by == side + 1 || line.n == 0;
@@ -171,17 +187,48 @@ static void show_if_standin(struct text_carrier *c, const struct st_run *r, size
     }
 }
 
-static void visit_own_runs(struct text_carrier *c,
-                           void (*visit)(struct text_carrier *c, const struct st_run *r,
-                                         size_t side))
+/* A commit that has overtaken its records has only their lines. In any other one, a line is equal by chance. */
+static bool has_overtaken_records(const struct text_carrier *c, const struct st_save *save,
+                                  size_t side)
+{
+    if (!may_carry_changes(save, c->own[1 - side]))
+        return false;
+
+    for (size_t k = 0; k < save->count; k++) {
+        const struct st_run *r = run_by_author(c, save, k);
+        for (uint32_t i = 0; r != NULL && i < r->line_count; i++) {
+            struct st_str line = st_run_line(r, i);
+            if (line.n > 0 && st_map_get(&c->known, WRITTEN_LINES + 1 - side, line) == 0)
+                return false;
+        }
+    }
+    return true;
+}
+
+static void show_twins(struct text_carrier *c, const struct st_save *save, size_t side)
+{
+    for (size_t k = 0; k < save->count; k++)
+        if (run_by_author(c, save, k) != NULL)
+            show_if_twin(c, run_by_author(c, save, k), side);
+}
+
+static void show_standins(struct text_carrier *c, const struct st_save *save, size_t side)
+{
+    bool has_overtaken = has_overtaken_records(c, save, side);
+    for (size_t k = 0; k < save->count; k++) {
+        const struct st_run *r = run_by_author(c, save, k);
+        if (r != NULL && (r->found || has_overtaken))
+            show_if_standin(c, r, side);
+    }
+}
+
+static void visit_own_saves(struct text_carrier *c,
+                            void (*visit)(struct text_carrier *c, const struct st_save *save,
+                                          size_t side))
 {
     for (size_t side = 0; side < 2; side++)
         for (size_t i = 0; i < c->own[side].count; i++)
-            for (size_t k = 0; k < c->own[side].list[i]->count; k++) {
-                const struct st_run *r = run_by_author(c, c->own[side].list[i], k);
-                if (r != NULL)
-                    visit(c, r, side);
-            }
+            visit(c, c->own[side].list[i], side);
 }
 
 static void show_carried_lines(struct text_carrier *c, const struct st_save_set sides[2],
@@ -196,11 +243,11 @@ static void show_carried_lines(struct text_carrier *c, const struct st_save_set 
     }
 
     st_saves_show(h, common);
-    visit_own_runs(c, show_if_twin);
+    visit_own_saves(c, show_twins);
     if (c->has_standins) {
         for (struct st_str text = st_saves_shown_text(h), line; st_line_next(&text, &line);)
             *st_map_at(&c->known, SHOWN_LINES, line) = SIZE_MAX;
-        visit_own_runs(c, show_if_standin);
+        visit_own_saves(c, show_standins);
     }
     st_saves_check(h, st_map_release(&c->known) ? ST_OK : ST_NO_MEMORY);
 }
@@ -208,12 +255,10 @@ static void show_carried_lines(struct text_carrier *c, const struct st_save_set 
 struct st_str st_base_with_carried_lines(struct st_saves *h, const struct st_save_set sides[2],
                                          struct st_save_set common, struct st_str base)
 {
-    struct text_carrier c = {.h = h};
-    for (size_t side = 0; side < 2; side++) {
-        c.own[side] = st_saves_beyond(h, sides[side], common);
-        for (size_t i = 0; i < c.own[side].count; i++)
-            c.has_standins |= c.own[side].list[i]->adds_standins;
-    }
+    struct text_carrier c = {
+        h, .own = {st_saves_beyond(h, sides[0], common), st_saves_beyond(h, sides[1], common)}};
+    c.has_standins = last_from_commit(c.own[0], c.own[1]) != NULL ||
+                     last_from_commit(c.own[1], c.own[0]) != NULL;
 
     bool are_related = c.has_standins || !st_set_is_empty(common);
     if (are_related)

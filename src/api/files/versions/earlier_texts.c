@@ -14,6 +14,7 @@
 #include "api/files/versions/save_texts.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* Among so many of the newest saves, each one that has led to a merge costs that merge again. */
 #define MERGES_SEARCHED_MAX 16
@@ -80,8 +81,9 @@ static int find_among_merges(struct st_tracked *t, struct st_str text, uint64_t 
     return st_lib_end_with(t->s, h.code);
 }
 
-int st_tracked_find_until(struct st_tracked *t, struct st_str text, uint64_t last, uint64_t *edits)
+int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
 {
+    uint64_t last = t->now.edits;
     *edits = 0;
     int code = st_tracked_read_history(t);
     if (code != STRATA_OK)
@@ -105,36 +107,69 @@ int st_tracked_find_until(struct st_tracked *t, struct st_str text, uint64_t las
     return code == STRATA_OK && *edits < last ? find_among_merges(t, text, last, edits) : code;
 }
 
-int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
+static bool has_text(struct st_saves *h, const struct st_save *save, struct st_str text,
+                     uint64_t checksum)
 {
-    return st_tracked_find_until(t, text, t->now.edits, edits);
+    if (save->header.checksum != 0)
+        return save->header.checksum == checksum || save->header.imported == checksum;
+
+    ST_AUTO(st_buf_release) struct st_buf saved = st_saves_text_of(h, save->age);
+    return st_str_equal(st_buf_str(&saved), text);
+}
+
+/* The last edit of the newest save after `after` that had the text, or that started from it as a merge; 0: none. */
+static uint64_t find_among_saves(struct st_saves *h, struct st_str text, uint64_t after)
+{
+    uint64_t checksum = st_text_checksum(text);
+    for (size_t age = 0; age < ST_SAVES_SEARCHED_MAX; age++) {
+        const struct st_save *save = st_saves_get(h, age);
+        if (save->edits <= after)
+            break;
+        if (has_text(h, save, text, checksum))
+            return save->edits;
+        if (save->header.parent_count > 1 && st_str_equal(st_saves_starting_text(h, age), text))
+            return MAX(save->edits_before, after + 1);
+    }
+    return 0;
+}
+
+static struct st_found_version version_after(struct st_saves *h, uint64_t edits)
+{
+    const struct st_save *save = st_saves_get(h, st_saves_age_of_edit(h, edits));
+    return (struct st_found_version){h->code == ST_OK ? edits : 0, save->time.ms,
+                                     save->dot.writer.replica};
+}
+
+struct st_found_version st_tracked_find_version(struct st_tracked *t, struct st_str text,
+                                                uint64_t after)
+{
+    struct st_found_version version = {0};
+    uint64_t edits = 0;
+    (void)st_tracked_find(t, text, &edits);
+    bool may_be_known = edits > 0 || t->merge.is_dropped || st_tracked_knows(t, text);
+    if (!may_be_known || st_lib_begin(t->s) != STRATA_OK)
+        return version;
+
+    ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, t->now.edits);
+    uint64_t saved = find_among_saves(&h, text, MAX(edits, after));
+    if (MAX(edits, saved) > after)
+        version = version_after(&h, MAX(edits, saved));
+    st_lib_end(t->s);
+    return version;
+}
+
+struct st_found_version st_tracked_first_version(struct st_tracked *t)
+{
+    if (t->now.edits == 0 || st_lib_begin(t->s) != STRATA_OK)
+        return (struct st_found_version){0};
+
+    ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, t->now.edits);
+    struct st_found_version version = version_after(&h, 1);
+    st_lib_end(t->s);
+    return version;
 }
 
 bool st_tracked_was_saved(struct st_tracked *t, struct st_str text, uint64_t after)
 {
-    uint64_t edits = 0;
-    if (st_tracked_find(t, text, &edits) == STRATA_OK && edits > after)
-        return true;
-    bool may_be_known = t->merge.is_dropped || st_tracked_knows(t, text);
-    if (!may_be_known || st_lib_begin(t->s) != STRATA_OK)
-        return false;
-
-    ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, t->now.edits);
-    uint64_t checksum = st_text_checksum(text);
-    bool found = false;
-    for (size_t age = 0; !found && age < ST_SAVES_SEARCHED_MAX; age++) {
-        const struct st_save *save = st_saves_get(&h, age);
-        if (save->edits <= after)
-            break;
-
-        found = save->header.checksum == checksum;
-        if (save->header.checksum == 0) {
-            ST_AUTO(st_buf_release) struct st_buf saved = st_saves_text_of(&h, age);
-            found = st_str_equal(st_buf_str(&saved), text);
-        }
-        if (!found && save->header.parent_count > 1)
-            found = st_str_equal(st_saves_starting_text(&h, age), text);
-    }
-    st_lib_end(t->s);
-    return found && h.code == ST_OK;
+    return st_tracked_find_version(t, text, after).edits != 0;
 }

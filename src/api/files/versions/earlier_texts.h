@@ -10,7 +10,16 @@ bool st_tracked_was_saved(struct st_tracked *t, struct st_str text, uint64_t aft
 
 /* Reads the file's history, and finds the latest edit after which it had this text; 0: it never had. */
 int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits);
-/* The same among the edits up to `last`. */
-int st_tracked_find_until(struct st_tracked *t, struct st_str text, uint64_t last, uint64_t *edits);
+
+/* All zero: there is none, or an error. */
+struct st_found_version {
+    uint64_t edits; /* this replica has known it since so many */
+    uint64_t time_ms, replica;
+};
+
+/* The latest version for which st_tracked_was_saved() holds. */
+struct st_found_version st_tracked_find_version(struct st_tracked *t, struct st_str text,
+                                                uint64_t after);
+struct st_found_version st_tracked_first_version(struct st_tracked *t);
 
 #endif

@@ -158,20 +158,55 @@ static const struct st_save *find_undone(struct st_saves *h, const struct st_sav
     return NULL;
 }
 
-/* If two replicas restore the same lines at once, neither has added them. So the base goes back too. */
-static struct st_str without_save(struct st_saves *h, struct st_str base,
-                                  const struct st_save *undone)
+/* Applies the change between two texts to the base, unless it has that already. */
+static struct st_str with_change(struct st_saves *h, struct st_str base, struct st_str from,
+                                 struct st_str to)
 {
-    struct st_merge_input input = {
-        .format = st_format_of(h->t->entity),
-        .texts = {ST_STR(""), st_saves_starting_text(h, undone->age), base}};
-    if ((undone->header.flags & ST_SAVE_ANEW) == 0)
-        input.texts[ST_BASE] = st_saves_lines(h, st_saves_ancestry(h, undone->age));
-
+    struct st_merge_input input = {.format = st_format_of(h->t->entity), .texts = {from, to, base}};
     struct st_buf with_common = st_buf_new();
     st_base_with_common_entries(&input, &with_common);
     input.texts[ST_BASE] = st_saves_keep(h, &with_common);
     return st_saves_merge_texts(h, &input);
+}
+
+/* If two replicas restore the same lines at once, neither has added them. So the base goes back too. */
+static struct st_str without_save(struct st_saves *h, struct st_str base,
+                                  const struct st_save *undone)
+{
+    struct st_str before = st_saves_starting_text(h, undone->age), after = ST_STR("");
+    if ((undone->header.flags & ST_SAVE_ANEW) == 0)
+        after = st_saves_lines(h, st_saves_ancestry(h, undone->age));
+    return with_change(h, base, after, before);
+}
+
+static bool is_import_of(struct st_save_list saves, uint64_t checksum)
+{
+    for (size_t i = 0; i < saves.count; i++)
+        if (saves.list[i]->header.imported == checksum)
+            return true;
+    return false;
+}
+
+/* A commit counts once, however many replicas import it. So if both sides have its change, the base gets it too. */
+static struct st_str with_common_imports(struct st_saves *h, const struct st_save_set sides[2],
+                                         struct st_str base)
+{
+    const struct st_save_list own[] = {st_saves_beyond(h, sides[0], sides[1]),
+                                       st_saves_beyond(h, sides[1], sides[0])};
+    for (size_t side = 0; side < 2; side++) {
+        for (size_t i = 0; i < own[side].count; i++) {
+            const struct st_save *save = own[side].list[i];
+            if (!st_import_has_twin(save, own[1 - side]))
+                continue;
+            if (side == 1 && is_import_of(own[0], save->header.imported))
+                continue;
+
+            struct st_str from = st_saves_starting_text(h, save->age);
+            struct st_str to = st_saves_lines(h, st_saves_ancestry(h, save->age));
+            base = st_str_equal(base, from) ? to : with_change(h, base, from, to);
+        }
+    }
+    return base;
 }
 
 /* False: the base is dropped. */
@@ -241,7 +276,12 @@ static struct st_merge_sides sides_of(struct st_saves *h, struct st_save_set set
             const struct st_save_set pair[] = {earlier, own};
             side->lacks_base = !find_base(h, pair, st_sides_are_prose(&sides), depth, &side->base);
             h->lacks_base |= side->lacks_base;
-            side->is_order_merged = has_merged_order(h, pair, side->base);
+
+            struct st_str common_text = side->base;
+            if (!side->lacks_base)
+                side->base = with_common_imports(h, pair, common_text);
+            side->is_order_merged =
+                !st_str_equal(side->base, common_text) || has_merged_order(h, pair, common_text);
 
             /* Across a reset, the CRDT's lines depend on the order of arrival. */
             struct st_save_set common = st_saves_common(h, earlier, own);

@@ -4,6 +4,7 @@
 #include "api/files/versions/earlier_texts.h"
 #include "api/files/versions/presence.h"
 #include "api/files/versions/stored_bytes.h"
+#include "engine/markdown/text_edit.h"
 
 #include <stdlib.h>
 
@@ -51,6 +52,47 @@ bool st_tracked_knows(struct st_tracked *t, struct st_str text)
         known = st_line_sums_have(&ever, line);
     free(ever.list);
     return known;
+}
+
+enum { IN_FROM, IN_TO, ADDED_SINCE, STILL_SHOWN };
+
+static void count_lines(struct st_map *counts, size_t scope, struct st_str text)
+{
+    while (text.n > 0)
+        ++*st_map_at(counts, scope, st_line_without_comma(st_take_until(&text, '\n')));
+}
+
+bool st_tracked_has_merged_change(struct st_tracked *t, struct st_str from, struct st_str to,
+                                  uint64_t since)
+{
+    ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
+    if (st_tracked_read_history(t) != STRATA_OK)
+        return false;
+
+    struct st_map counts = {0};
+    st_document_text(&t->text, &shared);
+    count_lines(&counts, IN_FROM, from);
+    count_lines(&counts, IN_TO, to);
+    count_lines(&counts, STILL_SHOWN, st_buf_str(&shared));
+    for (const struct st_run *r = t->text.runs; r < t->text.runs + t->text.run_count; r++)
+        if (r->edit > since)
+            count_lines(&counts, ADDED_SINCE, r->text);
+
+    size_t known = 0, unknown = 0;
+    for (const struct st_map_entry *line = counts.list; line < counts.list + counts.count; line++) {
+        size_t before = st_map_get(&counts, IN_FROM, line->text);
+        size_t after = st_map_get(&counts, IN_TO, line->text);
+        if (line->text.n == 0 || before == after ||
+            line->scope != (after > before ? IN_TO : IN_FROM))
+            continue;
+
+        bool is_known = after > before
+                            ? after - before <= st_map_get(&counts, ADDED_SINCE, line->text)
+                            : st_map_get(&counts, STILL_SHOWN, line->text) <= after;
+        known += is_known;
+        unknown += !is_known;
+    }
+    return st_map_release(&counts) && !shared.failed && unknown == 0 && known > 1;
 }
 
 static void add_lines(struct st_map *lines, struct st_str text)

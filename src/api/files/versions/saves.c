@@ -151,7 +151,7 @@ static void load_checkpoint(struct st_save *save)
     save->has_header = true;
     save->is_repair = false;
     save->header.rules = ST_MERGE_RULES;
-    save->header.merge_edit_count = save->header.undone_ms = 0;
+    save->header.merge_edit_count = save->header.undone_ms = save->header.imported = 0;
     save->header.flags = (save->header.flags & ST_SAVE_WHOLE) | ST_SAVE_UNMERGED;
 }
 
@@ -252,4 +252,9 @@ void st_saves_read_replaced(struct st_saves *h, const struct st_save *checkpoint
         if (!st_vector_raise(records, last.writer, last.counter) ||
             !st_vector_raise(edits, last.writer, count))
             st_saves_check(h, ST_NO_MEMORY);
+}
+
+bool st_save_is_of_commit(const struct st_save *save)
+{
+    return save->adds_standins || save->header.imported != 0;
 }

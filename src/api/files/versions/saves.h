@@ -53,7 +53,7 @@ struct st_save {
     bool is_repair;     /* it only records a merge, for an older release or by one */
     bool adds_written;  /* lines that are named after the record */
     bool adds_found;    /* lines of a file that was not tracked yet, or of a copy */
-    bool adds_standins; /* lines of a commit */
+    bool adds_standins; /* lines of a commit, as releases before 0.10.0 record them */
 
     bool has_ancestry;
     struct st_save_set ancestry;
@@ -96,6 +96,7 @@ size_t st_saves_age_of_edit(struct st_saves *h, uint64_t edit);
 struct st_author st_save_author(const struct st_save *save);
 /* An order that is the same on all replicas. */
 bool st_save_is_later(const struct st_save *a, const struct st_save *b);
+bool st_save_is_of_commit(const struct st_save *save);
 /* Whether it is a part of a full save, and no merge edit of that is still to come. */
 bool st_save_ends_full_text(const struct st_save *save);
 /* Whether it is the checkpoint of a deleted file. */

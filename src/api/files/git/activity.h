@@ -1,0 +1,78 @@
+/*
+ * activity.h - what Git has done in a worktree since the stored position (docs/internals/git-design.md).
+ *
+ * One activity serves all files while the process has the worktree's lock, and lends its answers for that time.
+ * If Git fails, later answers are empty. So call st_git_activity_check() before you act on one.
+ */
+#ifndef ST_GIT_ACTIVITY_H
+#define ST_GIT_ACTIVITY_H
+
+#include "api/files/git/listings.h"
+#include "api/files/git/position.h"
+
+enum st_change_state {
+    ST_CHANGE_OPEN,
+    ST_CHANGE_COVERED, /* the records have it */
+    ST_CHANGE_ON_DISK, /* a writer has made it here, and the update of the file records it */
+    ST_CHANGE_REFUSED, /* its text must not be shared */
+};
+
+/* A change of a commit that is new here. */
+struct st_new_change {
+    struct st_commit_change is;
+    const struct st_head_move *made_by;    /* NULL: it was made elsewhere, or earlier */
+    struct st_new_change *next, *previous; /* of the same file; parents come first */
+    bool is_on_usual_branch;
+    enum st_change_state state;
+    bool needs_receipt; /* see receipts.h */
+};
+
+/* The output of a Git command, with the offset of each path's item plus one. */
+struct st_git_listing {
+    bool is_read;
+    struct st_buf text;
+    struct st_map offsets;
+};
+
+struct st_git_activity {
+    strata *s;
+    struct st_git git;
+    struct st_fault fault;
+    struct st_git_position last, now;
+    bool has_acted;
+    bool has_receipts; /* st_receipts_read() has run */
+    /* `now` can be stored once an update has visited all files, unless some of them need another try. */
+    bool has_visited_all, has_files_left;
+    char upstream
+        [ST_OBJECT_ID_SIZE]; /* of the usual branch; only if HEAD is elsewhere, or in a merge */
+    char fork_point
+        [ST_OBJECT_ID_SIZE]; /* in a merge: the last imported commit that the upstream has */
+
+    struct st_head_move *moves; /* the oldest comes first */
+    size_t move_count, move_cap;
+    struct st_new_change *changes;
+    size_t change_count, change_cap;
+    struct st_map first_changes; /* of each path: the index plus one */
+
+    struct st_buf reflog, log;
+    struct st_git_listing index, last_index, filtered;
+};
+
+/* Starts Git only if it has acted. In the merge driver, the new commits include those of the upstream branch. */
+int st_git_activity(strata *s, struct st_git_activity **out);
+int st_git_activity_check(struct st_git_activity *a);
+void st_git_activity_close(strata *s);
+/* Whether Git is at work, or has acted since the activity was read. A text that was read meanwhile may be Git's. */
+bool st_git_activity_is_outdated(const strata *s);
+/* Makes the present branch the usual one. */
+void st_git_activity_adopt_branch(struct st_git_activity *a);
+
+/* The first new change of the file; NULL. */
+struct st_new_change *st_git_changes_of(const struct st_git_activity *a, const char *path);
+/* Whether the file has a new change, or Git may have written it. Then its content alone proves nothing. */
+bool st_git_may_concern(strata *s, const struct st_file_entry *e);
+
+/* Runs a command, which ends with "--", for the paths that the worktree tracks. */
+bool st_git_list_tracked(struct st_git_activity *a, struct st_git_call call);
+
+#endif

@@ -1,0 +1,97 @@
+/* receipts.c - see receipts.h. */
+#include "api/files/git/receipts.h"
+
+#include "api/files/recording/appending.h"
+#include "engine/core/own_entities.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+
+/* So many keys fit one value with room to spare. */
+#define MEMBER_KEYS_MAX 200
+
+struct receipt_word {
+    char text[32];
+};
+
+static struct receipt_word set_of(const struct st_new_change *c)
+{
+    struct receipt_word word;
+    snprintf(word.text, sizeof word.text, "changes %016" PRIx64, c->is.commit_key);
+    return word;
+}
+
+static struct receipt_word key_of(const struct st_new_change *c)
+{
+    struct receipt_word word;
+    snprintf(word.text, sizeof word.text, "%016" PRIx64, c->is.key);
+    return word;
+}
+
+/* The number of changes from `first` on that are of the same commit, but at most `max`. */
+static size_t count_of_commit(const struct st_git_activity *a, size_t first, size_t max)
+{
+    size_t count = 1;
+    while (first + count < a->change_count && count < max &&
+           a->changes[first + count].is.commit_key == a->changes[first].is.commit_key)
+        count++;
+    return count;
+}
+
+static enum st_code read_commit(strata *s, struct st_new_change *changes, size_t count)
+{
+    struct st_attribute set = {0};
+    enum st_code code = st_attribute_read(st_index_kv(s->index), ST_STR(ST_LAYOUT_ENTITY),
+                                          st_str_of(set_of(changes).text), &s->read, &set);
+    struct st_map keys = {0};
+    for (size_t i = 0; code == ST_OK && i < set.count; i++)
+        for (struct st_str rest = set.items[i].value; rest.n > 0;)
+            *st_map_at(&keys, 0, st_take_until(&rest, ' ')) = 1;
+
+    for (struct st_new_change *c = changes; c < changes + count; c++)
+        if (c->state == ST_CHANGE_OPEN && st_map_get(&keys, 0, st_str_of(key_of(c).text)) != 0)
+            c->state = ST_CHANGE_COVERED;
+    return st_map_release(&keys) ? code : ST_NO_MEMORY;
+}
+
+int st_receipts_read(struct st_git_activity *a)
+{
+    int code = st_lib_begin(a->s);
+    if (code != STRATA_OK)
+        return code;
+
+    enum st_code got = ST_OK;
+    for (size_t i = 0, count; got == ST_OK && i < a->change_count; i += count) {
+        count = count_of_commit(a, i, SIZE_MAX);
+        got = read_commit(a->s, a->changes + i, count);
+    }
+    a->has_receipts = got == ST_OK;
+    return st_lib_end_with(a->s, got);
+}
+
+/* False: out of memory. */
+static bool collect_member(struct st_new_change *changes, size_t count, struct st_file_ops *ops)
+{
+    ST_AUTO(st_buf_release) struct st_buf keys = st_buf_new();
+    for (struct st_new_change *c = changes; c < changes + count; c++)
+        if (c->needs_receipt && c->state == ST_CHANGE_COVERED)
+            st_buf_printf(&keys, "%s ", key_of(c).text);
+
+    struct receipt_word set = set_of(changes);
+    struct st_op op = {.kind = ST_OP_ADD,
+                       .entity = ST_STR(ST_LAYOUT_ENTITY),
+                       .attribute = st_str_of(set.text),
+                       .value = st_buf_str(&keys)};
+    return !keys.failed && (keys.n == 0 || st_file_ops_add(ops, ST_STR(""), &op, NULL, 0));
+}
+
+int st_receipts_write(struct st_git_activity *a)
+{
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    for (size_t i = 0, count; i < a->change_count; i += count) {
+        count = count_of_commit(a, i, MEMBER_KEYS_MAX);
+        if (!collect_member(a->changes + i, count, &ops))
+            return st_lib_no_memory(a->s);
+    }
+    return ops.count > 0 ? st_files_append(a->s, &ops, &(size_t){0}) : STRATA_OK;
+}

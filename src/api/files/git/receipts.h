@@ -1,0 +1,20 @@
+/*
+ * receipts.h - which changes of commits the records have.
+ *
+ * Texts alone cannot always tell: a commit may have a merge that only one replica ever showed, or an edit that was
+ * undone since. So the replica that makes or imports a commit writes a *receipt* for each of its changes.
+ *
+ * The set "changes COMMIT_KEY" in ST_LAYOUT_ENTITY has the receipts of one commit. Each member is the keys of some
+ * changes, with a space behind each. All keys have 16 hex digits; see struct st_commit_change.
+ */
+#ifndef ST_RECEIPTS_H
+#define ST_RECEIPTS_H
+
+#include "api/files/git/activity.h"
+
+/* Sets each open change that has a receipt to ST_CHANGE_COVERED. */
+int st_receipts_read(struct st_git_activity *a);
+/* Writes those of the covered changes that need one. */
+int st_receipts_write(struct st_git_activity *a);
+
+#endif

@@ -1,0 +1,492 @@
+/* git_replay.c - see git_replay.h. */
+#include "api/files/saves/git_replay.h"
+
+#include "api/files/git/receipts.h"
+#include "api/files/list/entry_state.h"
+#include "api/files/recording/gate.h"
+#include "api/files/recording/presence_write.h"
+#include "api/files/saves/file_update.h"
+#include "api/files/saves/imports.h"
+#include "api/files/versions/earlier_texts.h"
+#include "api/files/versions/presence.h"
+
+#include <sys/param.h>
+
+struct replay {
+    struct st_git_activity *a;
+    struct st_tracked *t;
+    struct st_git_texts texts;
+    int code;           /* the first error */
+    bool is_same_inode; /* so Git has not written the file */
+
+    struct st_git_text own;  /* the file's last text that is not from Git */
+    uint64_t own_edits;      /* the shared text has included it since so many edits */
+    struct st_git_text base; /* what the next save starts from */
+    enum st_git_step step;   /* how the file got that */
+    bool is_base_uncertain;  /* the last move of HEAD may have left the file alone */
+
+    /* A text that a writer has saved, and Git has read. Unless Git overwrites it, the text on disk includes it. */
+    bool has_save;
+    struct st_git_text save;
+
+    struct st_git_text head;       /* in HEAD, as far as the moves are replayed */
+    struct st_git_text restorable; /* what `git restore` would have written before that save */
+    bool has_reset, has_checkout;  /* among the moves: a reset, and any other that writes files */
+};
+
+static void replay_release(struct replay *r)
+{
+    st_git_texts_release(&r->texts);
+}
+
+static bool check(struct replay *r, int code)
+{
+    if (r->code == STRATA_OK)
+        r->code = code != STRATA_OK ? code : st_git_activity_check(r->a);
+    return r->code == STRATA_OK;
+}
+
+static struct st_new_change *changes_of(const struct replay *r)
+{
+    return st_git_changes_of(r->a, r->t->e->path);
+}
+
+static bool has_change(const struct replay *r, enum st_change_state state)
+{
+    for (const struct st_new_change *c = changes_of(r); c != NULL; c = c->next)
+        if (c->state == state)
+            return true;
+    return false;
+}
+
+static void cover_saves(struct st_new_change *c)
+{
+    for (; c != NULL; c = c->next)
+        if (c->state == ST_CHANGE_ON_DISK)
+            c->state = ST_CHANGE_COVERED;
+}
+
+/* --- the state at the last update ------------------------------------------------------------- */
+
+static struct st_git_text text_after(struct replay *r, uint64_t edits)
+{
+    ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
+    check(r, st_tracked_file_at(r->t, edits, 0, &lines));
+    const char *copy = st_arena_text(&r->texts.arena, st_buf_str(&lines));
+    if (copy == NULL)
+        check(r, st_lib_no_memory(r->t->s));
+    return (struct st_git_text){.exists = true, .lines = {copy, copy != NULL ? lines.n : 0}};
+}
+
+/* What the index had before the file's last update. It may be much older than the file's text. */
+static struct st_git_text staged_earlier(struct replay *r)
+{
+    struct st_index_file entry = st_git_last_staged(r->a, r->t->e->path);
+    bool is_earlier = entry.ctime_ns <= r->t->e->stamp.ctime_ns;
+    return st_git_text_of_blob(&r->texts, is_earlier ? entry.blob : ST_STR(""));
+}
+
+static bool was_staged_earlier(struct replay *r, struct st_git_text text)
+{
+    return text.exists && st_git_texts_equal(text, staged_earlier(r));
+}
+
+static void find_held_text(struct replay *r)
+{
+    const struct st_file_entry *e = r->t->e;
+    if (!r->base.exists) {
+        struct st_git_text staged = staged_earlier(r);
+        r->base = staged.exists ? staged : r->head;
+    }
+
+    bool knows_own = e->file.edits_before_hold != 0 && e->file.edits_before_hold <= r->t->now.edits;
+    r->own_edits = knows_own ? e->file.edits_before_hold : r->t->now.edits;
+    r->own = r->own_edits > 0 ? text_after(r, r->own_edits) : (struct st_git_text){0};
+    r->step = ST_GIT_BACK;
+}
+
+/* A command may have updated this file alone, after some of the moves. */
+static size_t find_first_move(const struct replay *r)
+{
+    size_t first = r->a->move_count;
+    while (first > 0 && r->a->moves[first - 1].name != r->t->e->file.git_move)
+        first--;
+    return first;
+}
+
+static struct st_git_text head_before(struct replay *r, size_t move)
+{
+    struct st_str commit = move > 0 ? r->a->moves[move - 1].commit : st_str_of(r->a->last.head);
+    return st_git_text_in_commit(&r->texts, commit);
+}
+
+static void read_last_state(struct replay *r)
+{
+    struct st_shown shown;
+    r->head = r->restorable = head_before(r, find_first_move(r));
+    if (st_tracked_base(r->t, &shown)) {
+        r->own = r->base = text_after(r, shown.edits);
+        r->own_edits = shown.edits;
+    }
+    if (st_entry_hold(r->t->e) == ST_PROBLEM_HELD)
+        find_held_text(r);
+}
+
+/* --- the facts for a save --------------------------------------------------------------------- */
+
+/* Whether the base continues the file's own text, and has nothing that the records lack. */
+static bool base_continues_own(struct replay *r)
+{
+    uint64_t edits = 0;
+    bool is_present = r->base.exists && !st_tracked_is_deleted(r->t);
+    if (is_present && check(r, st_tracked_find(r->t, r->base.lines, &edits)) && edits > 0 &&
+        edits >= r->own_edits)
+        return true;
+    if (has_change(r, ST_CHANGE_OPEN) || !st_git_texts_equal(r->base, r->head))
+        return false;
+
+    for (const struct st_new_change *c = changes_of(r); c != NULL; c = c->next)
+        if (!r->own.exists || st_git_blob_is(&r->texts, c->is.from, r->own))
+            return true;
+    return false;
+}
+
+static struct st_git_facts facts_of(struct replay *r)
+{
+    struct st_git_facts git = {r->step, .text = r->base.lines, .own_text = r->own.lines,
+                               .own_edits = r->own_edits};
+    if (r->step == ST_GIT_BACK && base_continues_own(r))
+        git.step = r->is_base_uncertain ? ST_GIT_MAYBE_FORWARD : ST_GIT_FORWARD;
+
+    /* Staging a save overwrites the index entry, which would have shown an earlier `git restore` or stash. */
+    bool may_hide_step = r->step == ST_GIT_NONE && r->has_save && r->own.exists;
+    if (may_hide_step && (r->has_reset || !r->has_checkout)) {
+        git.step = ST_GIT_MAYBE_BACK;
+        git.text =
+            r->restorable.exists || r->has_reset ? r->restorable.lines : staged_earlier(r).lines;
+        if (git.text.n == 0 && !r->has_reset)
+            git.step = ST_GIT_NONE;
+    }
+    return git;
+}
+
+/* --- the steps -------------------------------------------------------------------------------- */
+
+static void note_save(struct replay *r, struct st_git_text text)
+{
+    r->has_save = !st_git_texts_equal(text, r->base);
+    r->save = text;
+}
+
+static void take_as_own(struct replay *r, struct st_git_text text)
+{
+    r->own = r->base = text;
+    r->own_edits = MAX(r->own_edits, st_tracked_find_version(r->t, text.lines, 0).edits);
+    r->step = ST_GIT_FORWARD;
+    r->has_save = false;
+}
+
+static int record_deletion(struct replay *r)
+{
+    uint64_t edits;
+    int code = st_tracked_find(r->t, r->base.lines, &edits);
+    if (code == STRATA_OK && r->t->e->scope == ST_SCOPE_DIRECTORY)
+        code = st_tracked_delete_version(r->t, edits);
+    return code == STRATA_OK ? st_tracked_read(r->t) : code;
+}
+
+/* Git is about to overwrite the save, so no later step would find it. */
+static void record_save(struct replay *r)
+{
+    if (!r->has_save)
+        return;
+
+    struct st_git_facts git = facts_of(r);
+    bool is_refused = r->save.is_too_large;
+    if (check(r, STRATA_OK) && !is_refused)
+        check(r, r->save.exists
+                     ? st_tracked_record_overwritten(r->t, r->save.bytes, git, &is_refused)
+                     : record_deletion(r));
+    if (r->code != STRATA_OK)
+        return;
+
+    for (struct st_new_change *c = changes_of(r); c != NULL; c = c->next)
+        if (c->state == ST_CHANGE_ON_DISK)
+            c->state = is_refused ? ST_CHANGE_REFUSED : ST_CHANGE_COVERED;
+    take_as_own(r, r->save);
+}
+
+static void note_git_text(struct replay *r, struct st_git_text text, bool is_certain)
+{
+    if (r->is_same_inode)
+        return;
+
+    record_save(r);
+    if (st_git_texts_equal(text, r->base))
+        return;
+
+    r->base = text;
+    r->step = ST_GIT_BACK; /* until facts_of() finds that it continues the file's own text */
+    r->is_base_uncertain = !is_certain;
+}
+
+/* Returns whether the commit's change has a receipt already. */
+static bool note_commit_of_save(struct replay *r, const struct st_head_move *move)
+{
+    for (struct st_new_change *c = changes_of(r); c != NULL; c = c->next) {
+        if (c->made_by != move)
+            continue;
+        if (c->state == ST_CHANGE_OPEN) {
+            c->state = ST_CHANGE_ON_DISK;
+            c->needs_receipt = true;
+        }
+        return c->state == ST_CHANGE_COVERED;
+    }
+    return false;
+}
+
+static void replay_commit(struct replay *r, const struct st_head_move *move,
+                          struct st_git_text text)
+{
+    /* Committing a text that Git has written makes it an edit, which is imported like a revert. */
+    bool is_as_left = !r->has_save && st_git_texts_equal(text, r->base);
+    if (is_as_left && r->step == ST_GIT_BACK)
+        return;
+
+    bool is_recorded = note_commit_of_save(r, move);
+    if (is_as_left || st_git_texts_equal(text, r->head) || was_staged_earlier(r, text))
+        return;
+    if (is_recorded)
+        take_as_own(r, text);
+    else
+        note_save(r, text);
+}
+
+/* No writer runs between the steps of a rebase. So all moves between two commits count as one. */
+static void replay_moves(struct replay *r, size_t first, size_t end)
+{
+    for (size_t i = first; i < end && r->code == STRATA_OK; i++) {
+        const struct st_head_move *move = &r->a->moves[i];
+        r->has_reset |= move->is_reset;
+        r->has_checkout |= !move->is_reset && !move->reads_files;
+        if (!move->reads_files && i + 1 < end && !move[1].reads_files)
+            continue;
+
+        struct st_git_text text = st_git_text_in_commit(&r->texts, move->commit);
+        bool was_clean = st_git_texts_equal(r->has_save ? r->save : r->base, r->head);
+        if (move->reads_files)
+            replay_commit(r, move, text);
+        else if (!st_git_texts_equal(text, r->head))
+            note_git_text(r, text, was_clean && !r->has_reset);
+        r->head = text;
+    }
+}
+
+/* Whether the entry proves that the file has had its blob since the last update. */
+static bool is_fresh(const struct replay *r, struct st_index_file entry)
+{
+    const struct st_tracked *t = r->t;
+    if (t->e->stamp.ctime_ns != 0)
+        return entry.ctime_ns > t->e->stamp.ctime_ns;
+
+    /* A file that is new to the records may have been there for long, such as one that a rule has left out. */
+    bool is_known = st_tracked_was_created(t) || r->step != ST_GIT_NONE;
+    return is_known && entry.ctime_ns != 0 && entry.ctime_ns == t->stamp.ctime_ns;
+}
+
+/* Git can write only a text that it has had. Any other one in the index is a save. */
+static void replay_index(struct replay *r, struct st_index_file entry)
+{
+    if (entry.blob.n == 0) {
+        bool was_staged = st_git_last_staged(r->a, r->t->e->path).blob.n > 0;
+        if (was_staged && !r->head.exists && !r->has_save)
+            note_git_text(r, r->head, false);
+        return;
+    }
+    if (!is_fresh(r, entry))
+        return;
+
+    struct st_git_text text = st_git_text_of_blob(&r->texts, entry.blob);
+    if (st_git_texts_equal(text, r->has_save ? r->save : r->base))
+        r->is_base_uncertain &= r->has_save;
+    else if (st_git_texts_equal(text, r->head) || was_staged_earlier(r, text) ||
+             st_git_text_is_in_history(&r->texts, text, ST_STR("")))
+        note_git_text(r, text, true);
+    else
+        note_save(r, text);
+}
+
+static struct replay replay_begin(struct st_git_activity *a, struct st_tracked *t)
+{
+    struct replay r = {a, t, .texts = {a, .t = t}};
+    if (changes_of(&r) != NULL && !a->has_receipts)
+        check(&r, st_receipts_read(a));
+    if (r.code == STRATA_OK && check(&r, st_tracked_read(t)))
+        check(&r, st_changes_import(a, t, false));
+    return r;
+}
+
+static void note_commits_of_saves(struct replay *r, size_t end)
+{
+    for (size_t i = 0; i < end; i++)
+        if (r->a->moves[i].reads_files)
+            (void)note_commit_of_save(r, &r->a->moves[i]);
+}
+
+/* --- a file on disk --------------------------------------------------------------------------- */
+
+/* `rm` leaves the index alone, and `git rm` leaves HEAD alone. If both lack the file, Git may have removed it. */
+static int describe_missing(struct replay *r, struct st_index_file entry, struct st_git_facts *git)
+{
+    bool is_committed_here = r->has_save && !r->save.exists;
+    bool was_in_git = r->step != ST_GIT_NONE || r->has_reset || r->a->last.since_s == 0;
+    git->may_have_removed =
+        entry.blob.n == 0 && !r->head.exists && was_in_git && !is_committed_here;
+    git->was_committed = r->restorable.exists || changes_of(r) != NULL;
+    if (git->step != ST_GIT_FORWARD || !r->base.exists)
+        return STRATA_OK;
+
+    /* The writer has deleted the text that Git had brought. */
+    struct st_shown shown = r->t->now;
+    int code = st_tracked_find(r->t, r->base.lines, &shown.edits);
+    return code == STRATA_OK && shown.edits > 0 ? st_tracked_shows(r->t, &shown, NULL) : code;
+}
+
+static void describe_present(struct replay *r, struct st_observation *seen, struct st_file_facts *f)
+{
+    struct st_git_facts *git = &f->git;
+    struct st_git_text on_disk = st_git_text_of_bytes(&r->texts, st_buf_str(&seen->file));
+    git->is_unedited = r->step != ST_GIT_NONE && st_git_texts_equal(on_disk, r->base);
+
+    /* If Git has moved the file forward, even its old text is an edit. */
+    if (git->step == ST_GIT_FORWARD)
+        f->disk = ST_DISK_CHANGED;
+}
+
+static int describe(struct replay *r, struct st_index_file entry, struct st_observation *seen,
+                    struct st_file_facts *f)
+{
+    /* The records lack a refused commit, so the file's text has to pass as a save. */
+    for (const struct st_new_change *c = changes_of(r); c != NULL; c = c->next)
+        if (c->state == ST_CHANGE_REFUSED && st_git_blob_is(&r->texts, c->is.to, r->base))
+            return STRATA_OK;
+
+    f->git = facts_of(r);
+    f->git.has_acted = r->a->has_acted;
+    f->git.is_unmerged = entry.is_unmerged;
+    st_buf_add_str(&seen->git_text, f->git.text);
+    st_buf_add_str(&seen->own_text, f->git.own_text);
+    f->git.text = st_buf_str(&seen->git_text);
+    f->git.own_text = st_buf_str(&seen->own_text);
+    if (seen->git_text.failed || seen->own_text.failed)
+        return st_lib_no_memory(r->t->s);
+
+    if (f->disk == ST_DISK_VANISHED)
+        return describe_missing(r, entry, &f->git);
+    if (f->disk != ST_DISK_MISSING)
+        describe_present(r, seen, f);
+    return STRATA_OK;
+}
+
+int st_git_replay(struct st_tracked *t, struct st_observation *seen, struct st_file_facts *f)
+{
+    struct st_git_activity *a = t->s->files->git;
+    const struct st_file_entry *e = t->e;
+    bool is_held = f->hold == ST_PROBLEM_HELD && a->now.stamps.head != 0;
+    bool is_edited_hold = is_held && f->disk == ST_DISK_CHANGED;
+    if ((!a->has_acted && !is_edited_hold) || st_tracked_is_adopted(t))
+        return STRATA_OK;
+
+    bool has_changes = st_git_changes_of(a, e->path) != NULL;
+    bool may_have_written = a->move_count > 0 || a->now.stamps.index != a->last.stamps.index;
+    bool is_replaced = may_have_written && f->disk != ST_DISK_MISSING &&
+                       !st_file_stamp_equal(&seen->stamp, &e->stamp) &&
+                       !st_file_is_same_inode(t->path, &e->stamp);
+    if (!has_changes && !is_replaced && !is_edited_hold)
+        return STRATA_OK;
+    if (f->disk == ST_DISK_UNFINISHED) {
+        a->has_files_left = true;
+        return STRATA_OK;
+    }
+
+    ST_AUTO(replay_release) struct replay r = replay_begin(a, t);
+    struct st_index_file entry = {0};
+    r.is_same_inode = !is_replaced;
+    bool has_base = r.code == STRATA_OK && (is_replaced || is_held);
+    note_commits_of_saves(&r, has_base ? find_first_move(&r) : a->move_count);
+    if (has_base) {
+        entry = st_git_staged(a, e->path);
+        read_last_state(&r);
+        replay_moves(&r, find_first_move(&r), a->move_count);
+        if (is_replaced && !entry.is_unmerged)
+            replay_index(&r, entry);
+    }
+    if (r.code == STRATA_OK && check(&r, st_changes_import(a, t, true)) && has_base)
+        check(&r, describe(&r, entry, seen, f));
+    return r.code;
+}
+
+void st_git_replay_end(struct st_tracked *t)
+{
+    const struct st_git_activity *a = t->s->files->git;
+    if (a == NULL || a->move_count == 0)
+        return;
+
+    cover_saves(st_git_changes_of(a, t->e->path));
+    t->e->file.git_move = a->moves[a->move_count - 1].name;
+    st_files_changed(t->s, t->e);
+}
+
+/* --- a file that Git is merging --------------------------------------------------------------- */
+
+static bool is_pulled_text(struct replay *r, struct st_git_text text)
+{
+    for (const struct st_new_change *c = changes_of(r); c != NULL; c = c->next)
+        if (c->made_by == NULL && st_git_blob_is(&r->texts, c->is.to, text))
+            return true;
+    return false;
+}
+
+/* A pull ends by applying what it has stashed: the change from the old HEAD to the worktree, on the new HEAD. */
+static bool is_stash_of_pull(struct replay *r, const struct st_git_text sides[3])
+{
+    bool spans_pull = st_str_equal(sides[0].lines, r->head.lines) &&
+                      st_str_equal(sides[1].lines, head_before(r, r->a->move_count).lines);
+    if (!spans_pull)
+        return false;
+    return st_git_texts_equal(sides[2], r->base) ||
+           !st_git_text_is_in_history(&r->texts, sides[2], ST_STR("")) ||
+           is_pulled_text(r, sides[2]);
+}
+
+int st_git_replay_for_merge(struct st_git_activity *a, struct st_tracked *t,
+                            const struct st_git_text sides[3], bool *is_worktree)
+{
+    ST_AUTO(replay_release) struct replay r = replay_begin(a, t);
+    if (r.code != STRATA_OK)
+        return r.code;
+
+    /* The moves since the last commit are those of the running command. */
+    size_t first = find_first_move(&r), pull = a->move_count;
+    while (pull > first && !a->moves[pull - 1].reads_files)
+        pull--;
+    note_commits_of_saves(&r, first);
+    read_last_state(&r);
+    replay_moves(&r, first, pull);
+    r.has_checkout = true;
+
+    *is_worktree = false;
+    for (; pull < a->move_count && !*is_worktree; pull++) {
+        *is_worktree = is_stash_of_pull(&r, sides);
+        if (!*is_worktree)
+            replay_moves(&r, pull, pull + 1);
+    }
+    if (*is_worktree && !was_staged_earlier(&r, sides[2]))
+        note_save(&r, sides[2]);
+    record_save(&r);
+    if (r.code != STRATA_OK)
+        return r.code;
+
+    cover_saves(changes_of(&r));
+    return st_changes_import(a, t, true);
+}

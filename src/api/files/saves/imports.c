@@ -1,0 +1,293 @@
+/* imports.c - see imports.h. */
+#include "api/files/saves/imports.h"
+
+#include "api/files/git/file_questions.h"
+#include "api/files/git/receipts.h"
+#include "api/files/list/entry_state.h"
+#include "api/files/recording/content.h"
+#include "api/files/recording/gate.h"
+#include "api/files/recording/presence_write.h"
+#include "api/files/recording/unseen.h"
+#include "api/files/rules/screen.h"
+#include "api/files/saves/edits.h"
+#include "api/files/versions/earlier_texts.h"
+#include "api/files/versions/known_lines.h"
+#include "api/files/versions/presence.h"
+#include "api/files/versions/save_texts.h"
+#include "base/os/trace.h"
+
+#include <stdio.h>
+
+/* One change with its texts. */
+struct import {
+    struct st_git_texts texts;
+    struct st_tracked *t;
+    struct st_new_change *change;
+    struct st_git_text from, to;
+};
+
+static void import_release(struct import *m)
+{
+    st_git_texts_release(&m->texts);
+}
+
+/* The earlier change whose result this one starts from; NULL. */
+static struct st_new_change *find_parent(const struct st_new_change *c)
+{
+    struct st_new_change *parent = c->previous;
+    while (parent != NULL && !st_str_equal(parent->is.to, c->is.from))
+        parent = parent->previous;
+    return parent;
+}
+
+/* A later commit may remove the secret of a refused one. It then brings the other lines of that one along. */
+static struct import import_begin(struct st_git_activity *a, struct st_tracked *t,
+                                  struct st_new_change *c)
+{
+    const struct st_new_change *first = c;
+    while (find_parent(first) != NULL && find_parent(first)->state == ST_CHANGE_REFUSED)
+        first = find_parent(first);
+
+    struct import m = {{a, .t = t}, t, .change = c};
+    m.to = st_git_text_of_blob(&m.texts, c->is.to);
+    m.from = first->is.is_merge ? st_git_text_of_parents(&m.texts, first->is.commit)
+                                : st_git_text_of_blob(&m.texts, first->is.from);
+    return m;
+}
+
+/* --- a change without a receipt --------------------------------------------------------------- */
+
+bool st_change_was_saved(struct st_tracked *t, struct st_str from, struct st_str to)
+{
+    return st_tracked_was_saved(t, to, st_tracked_find_version(t, from, 0).edits);
+}
+
+static bool changes_mode(const struct import *m)
+{
+    const struct st_commit_change *c = &m->change->is;
+    return m->to.exists && c->is_executable != c->was_executable &&
+           c->is_executable != m->t->is_executable;
+}
+
+/* Such a commit is in the first text that another replica has shared, or else that replica imports it. */
+static bool precedes_sharing(const struct import *m)
+{
+    struct st_found_version first = st_tracked_first_version(m->t);
+    uint64_t committed_s = m->change->is.committed_s;
+    return first.replica != st_log_writer(&m->t->s->log).replica &&
+           committed_s <= first.time_ms / 1000 && committed_s <= m->texts.activity->now.since_s;
+}
+
+static bool history_has_change(struct import *m)
+{
+    struct st_tracked *t = m->t;
+    const struct st_commit_change *c = &m->change->is;
+    if (!st_tracked_was_created(t))
+        return false;
+    if (!m->to.exists && (st_tracked_is_deleted(t) || t->e->scope != ST_SCOPE_DIRECTORY))
+        return true;
+
+    struct st_found_version from = {0}, to = {0};
+    if (m->from.exists && !c->is_merge)
+        from = st_tracked_find_version(t, m->from.lines, 0);
+    if (from.edits == 0 && precedes_sharing(m))
+        return true;
+    if (!m->to.exists || m->to.is_too_large || changes_mode(m))
+        return false;
+
+    to = st_tracked_find_version(t, m->to.lines, 0);
+    if (to.edits == 0)
+        return st_tracked_has_merged_change(t, m->from.lines, m->to.lines, from.edits);
+    if (to.edits == t->now.edits && !st_tracked_is_deleted(t))
+        return from.edits != to.edits || m->from.form == m->to.form;
+
+    /* The commit either lags behind the records, or reverts to an earlier text. */
+    if (from.edits == 0)
+        return !st_git_text_is_in_history(&m->texts, m->to, c->commit);
+    bool was_undone_later =
+        from.time_ms / 1000 > c->authored_s && to.time_ms / 1000 <= c->authored_s;
+    return to.edits > from.edits || was_undone_later;
+}
+
+static void cover(struct st_new_change *c)
+{
+    c->state = ST_CHANGE_COVERED;
+    c->needs_receipt |= c->made_by != NULL;
+}
+
+/* A rebase copies a change, perhaps before the original has its receipt. */
+static bool is_copy_of_settled(const struct st_new_change *first, const struct st_new_change *c)
+{
+    for (const struct st_new_change *other = first; other != NULL; other = other->next) {
+        bool is_settled = other->state == ST_CHANGE_COVERED || other->state == ST_CHANGE_ON_DISK;
+        if (is_settled && other->is.key == c->is.key && other->is.commit_key == c->is.commit_key)
+            return true;
+    }
+    return false;
+}
+
+/* A replica that made a commit has had the text of its parent. So the search begins with the newest change,
+ * and need not look for old texts. Returns whether a change is left to import. */
+static bool cover_known(struct st_git_activity *a, struct st_tracked *t)
+{
+    struct st_new_change *c = st_git_changes_of(a, t->e->path);
+    while (c->next != NULL)
+        c = c->next;
+
+    bool is_any_left = false;
+    for (; c != NULL; c = c->previous) {
+        if (c->made_by != NULL)
+            continue;
+        if (c->state == ST_CHANGE_OPEN) {
+            ST_AUTO(import_release) struct import m = import_begin(a, t, c);
+            if (history_has_change(&m))
+                cover(c);
+        }
+        is_any_left |= c->state == ST_CHANGE_OPEN && c->is_on_usual_branch;
+
+        bool vouches = c->state == ST_CHANGE_COVERED && c->is_on_usual_branch;
+        struct st_new_change *parent = vouches ? find_parent(c) : NULL;
+        if (parent != NULL && parent->state == ST_CHANGE_OPEN && parent->made_by == NULL)
+            cover(parent);
+    }
+    return is_any_left;
+}
+
+/* --- importing -------------------------------------------------------------------------------- */
+
+static void name_author(struct st_tracked *t, struct st_str author)
+{
+    char *name = t->save.presumed_writer;
+    snprintf(name, sizeof t->save.presumed_writer, "%.*s", (int)author.n, author.p);
+    for (char *space; (space = strchr(name, ' ')) != NULL;)
+        *space = '-';
+    if (st_agent_check(st_str_of(name)) != ST_OK)
+        name[0] = '\0';
+}
+
+static int record_text(struct import *m)
+{
+    struct st_tracked *t = m->t;
+    struct st_file_order order = {
+        ST_ACTION_RECORD, .base = {ST_BASE_GIT, .form = m->from.form, .own_text = m->from.lines}};
+    if (!m->from.exists && st_tracked_is_deleted(t))
+        order = (struct st_file_order){ST_ACTION_CREATE,
+                                       .base = {ST_BASE_CURRENT, .form = t->now.form}};
+
+    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
+    st_form_put_on(m->to.lines, m->to.form, &stored);
+    int code = stored.failed ? st_lib_no_memory(t->s) : st_tracked_store_bytes(t, m->to.bytes);
+    if (code != STRATA_OK)
+        return code;
+
+    t->is_from_git = true;
+    t->save.imported = st_text_checksum(m->to.lines);
+    name_author(t, m->change->is.author);
+    code = st_tracked_record_order(t, st_buf_str(&stored), &order, NULL);
+    t->save = (struct st_save_header){0};
+    t->writer = (struct st_file_writer){0};
+    if (code == STRATA_OK && changes_mode(m))
+        st_tracked_collect_mode(t, m->change->is.is_executable);
+    return code == STRATA_OK ? st_tracked_apply(t) : code;
+}
+
+static int record_deletion(struct import *m)
+{
+    uint64_t edits;
+    int code = st_tracked_find(m->t, m->from.lines, &edits);
+    if (code == STRATA_OK)
+        code = st_tracked_delete_version(m->t, edits);
+    return code == STRATA_OK ? st_tracked_read(m->t) : code;
+}
+
+/* The commit may have text that an operator has dropped, so no record may quote it. */
+static int ask_about_dropped(struct import *m)
+{
+    char reason[256];
+    snprintf(reason, sizeof reason,
+             "commit %.12s was not imported, because the versions of its time are dropped; if the "
+             "file lacks its change, make that edit again",
+             m->change->is.commit.p);
+    st_entry_note_guess(m->t->s, m->t->e);
+    return st_tracked_list_saved(m->t, ST_STR(""), reason);
+}
+
+static int record_change(struct import *m)
+{
+    struct st_tracked *t = m->t;
+    bool may_be_dropped = m->change->is.committed_s <= st_tracked_dropped_until_ms(t) / 1000;
+    if (may_be_dropped && !st_tracked_was_saved(t, m->from.lines, 0))
+        return ask_about_dropped(m);
+    if (!m->to.exists)
+        return record_deletion(m);
+
+    t->refusal = m->to.is_too_large ? ST_REFUSAL_SIZE : ST_REFUSAL_NONE;
+    if (m->to.is_too_large || st_text_has_new_markers(m->to.lines, m->from.lines)) {
+        m->change->state = ST_CHANGE_REFUSED;
+        return STRATA_OK;
+    }
+
+    int code = st_tracked_screen(t, m->to.bytes);
+    if (t->refusal == ST_REFUSAL_NONE)
+        return code == STRATA_OK ? record_text(m) : code;
+
+    m->change->state = ST_CHANGE_REFUSED;
+    return STRATA_OK;
+}
+
+static int settle(struct st_git_activity *a, struct st_tracked *t, struct st_new_change *c)
+{
+    ST_AUTO(import_release) struct import m = import_begin(a, t, c);
+    bool is_known = is_copy_of_settled(st_git_changes_of(a, t->e->path), c) ||
+                    (c->made_by != NULL && history_has_change(&m));
+    int code = st_git_activity_check(a);
+    if (code == STRATA_OK && is_known)
+        cover(c);
+    if (code != STRATA_OK || is_known || !c->is_on_usual_branch)
+        return code;
+
+    /* A shallow or partial clone may lack a blob, and that is no deletion. */
+    if (m.to.exists != (c->is.to.n > 0))
+        return st_lib_fail(t->s, ST_UNAVAILABLE, "Git cannot read it in commit %.12s",
+                           c->is.commit.p);
+
+    ST_TRACE("files: %s: importing commit %.12s", t->e->path, c->is.commit.p);
+    code = record_change(&m);
+    t->refusal = ST_REFUSAL_NONE;
+    t->is_screened = false;
+    if (code != STRATA_OK || c->state == ST_CHANGE_REFUSED)
+        return code;
+
+    do {
+        c->state = ST_CHANGE_COVERED;
+        c->needs_receipt = true;
+        c = find_parent(c);
+    } while (c != NULL && c->state == ST_CHANGE_REFUSED);
+    return STRATA_OK;
+}
+
+/* A pull that names a branch brings no records, so those of a commit may be a fetch away. */
+static int search_records(struct st_git_activity *a, struct st_tracked *t)
+{
+    if (!cover_known(a, t) || !st_git_fetch_records(t->s))
+        return STRATA_OK;
+
+    int code = st_receipts_read(a);
+    if (code == STRATA_OK)
+        code = st_tracked_read(t);
+    if (code == STRATA_OK)
+        (void)cover_known(a, t);
+    return code;
+}
+
+int st_changes_import(struct st_git_activity *a, struct st_tracked *t, bool made_here)
+{
+    struct st_new_change *c = st_git_changes_of(a, t->e->path);
+    int code = c != NULL && !made_here ? search_records(a, t) : STRATA_OK;
+    for (; code == STRATA_OK && c != NULL; c = c->next) {
+        bool is_due = made_here ? c->made_by != NULL : c->made_by == NULL && c->is_on_usual_branch;
+        if (is_due && c->state == ST_CHANGE_OPEN)
+            code = settle(a, t, c);
+    }
+    return code == STRATA_OK ? st_git_activity_check(a) : code;
+}
