@@ -37,6 +37,7 @@ struct share {
     const char *name;        /* for a new replica; NULL: the host's */
     const char *new_name;    /* that `init` would give it */
     struct st_pathname temp; /* an empty repository for the preview; "": none */
+    const char *hash;        /* of `temp` and the folder's repository: "sha1" or "sha256" */
     strata *s;               /* read-only before the consent, then c->s; NULL: no workspace yet */
     struct share_remote remote;
     enum share_history history;
@@ -67,7 +68,8 @@ bool share_has_repository(struct share *sh);
 int share_remote_choose(struct share *sh, const char *given);
 /* Has `temp` read each file of Git's settings that the folder's repository reads, or will read. */
 void share_remote_copy_login(struct share *sh, struct st_git *temp);
-/* Finds out what the remote has, and fails unless it takes pushes. Needs `temp`. */
+/* Finds out what the remote has, and fails unless it takes pushes. Needs `temp`.
+ * If the folder has no repository yet, `temp` and `hash` follow the remote's hash. */
 int share_remote_look(struct share *sh);
 
 /* --- share_branch.c --------------------------------------------------------------------------- */
@@ -85,7 +87,7 @@ void share_branch_advise(struct share *sh);
 
 /* --- share_preview.c -------------------------------------------------------------------------- */
 
-/* Makes `temp`. */
+/* Makes `temp`. Unless `hash` is set, sets it to that of the folder's repository, or else to "sha1". */
 int share_preview_begin(struct share *sh);
 /* Copies what the preview has fetched into the folder's repository, so that a join need not download it again. */
 void share_preview_hand_over(struct share *sh);

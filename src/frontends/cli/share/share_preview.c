@@ -78,12 +78,11 @@ int share_preview_begin(struct share *sh)
     struct st_fault fault;
     struct st_git git;
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, sh->temp.text, &fault);
-    const char *hash = NULL; /* it ends the arguments */
     if (share_has_repository(sh))
-        hash = cli_git_line(sh->c, ST_GIT_ARGS("rev-parse", "--show-object-format"));
-    if (hash != NULL)
-        hash = cli_format(sh->c, "--object-format=%s", hash);
-    if (!st_git_do(&git, "init", "--quiet", "--template=", hash))
+        sh->hash = cli_git_line(sh->c, ST_GIT_ARGS("rev-parse", "--show-object-format"));
+    if (sh->hash == NULL)
+        sh->hash = "sha1"; /* most remotes have it, whatever Git's default is */
+    if (!st_git_do(&git, "init", "--quiet", "--template=", "--object-format", sh->hash))
         return cli_error(sh->c, fault.code, "nothing was changed", "%s", fault.message);
 
     share_remote_copy_login(sh, &git);

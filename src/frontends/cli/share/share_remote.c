@@ -222,33 +222,63 @@ static const char *choose_branch(struct share *sh, struct st_str listing)
     return chosen;
 }
 
-int share_remote_look(struct share *sh)
+/* Returns what Git cannot do: "read" or "push to". NULL: it can do both. */
+static const char *try_remote(struct share *sh, struct st_buf *listing, struct st_fault *fault)
 {
-    struct share_remote *remote = &sh->remote;
     const char *dir = share_has_repository(sh) ? sh->root : sh->temp.text;
-    const char *target = remote->is_added ? remote->name : remote->url;
+    const char *target = sh->remote.is_added ? sh->remote.name : sh->remote.url;
 
-    ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
-    struct st_fault fault;
     struct st_git git;
-    st_git_init_at(&git, ST_GIT_FOR_RECORDS, dir, &fault);
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, dir, fault);
     git.network_ms = sh->c->wait_ms != 0 ? sh->c->wait_ms : ASK_MS;
     struct st_git_call call = {.args = ST_GIT_ARGS("ls-remote", "--symref", "--quiet", "--", target,
                                                    "HEAD", "refs/heads/*", "refs/strata/*"),
-                               .out = &listing,
+                               .out = listing,
                                .network = true};
-    const char *failed = NULL;
+    st_buf_reset(listing);
     if (st_git_must(&git, &call) != ST_OK)
-        failed = "read";
-    else if (!sync_can_push(dir, target, NULL, &fault))
-        failed = "push to";
+        return "read";
+    return sync_can_push(dir, target, NULL, fault) ? NULL : "push to";
+}
 
-    if (failed != NULL && strstr(fault.message, "hash algorithm") != NULL)
-        return cli_error(sh->c, STRATA_UNAVAILABLE,
-                         "nothing was changed; if this folder is no Git repository yet, first run "
-                         "`git init --object-format=sha256` here (or sha1, as the remote has); "
-                         "otherwise use a remote with its hash",
-                         "%s uses another hash than Git does here", remote->address);
+static const char *other_hash(const struct share *sh)
+{
+    return strcmp(sh->hash, "sha1") == 0 ? "sha256" : "sha1";
+}
+
+static int take_other_hash(struct share *sh)
+{
+    if (share_has_repository(sh)) {
+        const char *hint = cli_format(
+            sh->c,
+            "nothing was changed; use a remote with %s, as from `git init --bare "
+            "--object-format=%s PATH`, or run this in a folder that is no Git repository yet",
+            sh->hash, sh->hash);
+        return cli_error(sh->c, STRATA_UNAVAILABLE, hint,
+                         "%s uses the hash %s, but this folder's repository uses %s",
+                         sh->remote.address, other_hash(sh), sh->hash);
+    }
+
+    sh->hash = other_hash(sh);
+    share_preview_end(sh);
+    return share_preview_begin(sh);
+}
+
+int share_remote_look(struct share *sh)
+{
+    struct share_remote *remote = &sh->remote;
+    ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
+    struct st_fault fault;
+    const char *failed = try_remote(sh, &listing, &fault);
+
+    /* An empty remote lists no id that would show its hash, but it refuses the trial push. */
+    bool has_other_hash = failed != NULL && strstr(fault.message, "hash algorithm") != NULL;
+    if (has_other_hash) {
+        int status = take_other_hash(sh);
+        if (status != 0)
+            return status;
+        failed = try_remote(sh, &listing, &fault);
+    }
     if (failed != NULL)
         return cli_error(sh->c, STRATA_UNAVAILABLE,
                          "nothing was changed; check that the repository exists, and that Git can "

@@ -89,7 +89,7 @@ static int make_repository(struct share *sh)
 {
     struct st_pathname git_dir = st_path_in(sh->root, ".git");
     bool is_new = !st_exists(git_dir.text);
-    int status = run_git(sh, ST_GIT_ARGS("init", "--quiet"));
+    int status = run_git(sh, ST_GIT_ARGS("init", "--quiet", "--object-format", sh->hash));
 
     /* In another user's folder, Git creates a repository that neither user may use. So that goes again. */
     if (status == 0)

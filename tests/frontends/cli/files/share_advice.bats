@@ -154,18 +154,36 @@ END
     try 6 -C elsewhere share "$URL" --dry-run
 }
 
-@test "a remote with SHA-256 works after the hinted command" {
-    HUB=$TOP/wide
-    git init -q --bare --object-format=sha256 wide
+shares_with_hash() { # shares_with_hash HASH: of the remote, which is empty for `a` only
+    HUB=$TOP/$1
+    git init -q --bare --object-format="$1" "$HUB"
     put a/note.md one
-    try 6 -C a share "$HUB" --yes
-    follow a 'git init'
     create
-    try 6 -C b share "$HUB" --yes
-    follow b 'git init'
     join
     has "$output" "Arrives (1 file)"
     cmp a/note.md b/note.md
+    same "$(git -C b rev-parse --show-object-format)" "$1"
+}
+
+@test "a new repository gets the remote's hash: SHA-256" {
+    GIT_DEFAULT_HASH=sha1 shares_with_hash sha256
+}
+
+@test "a new repository gets the remote's hash: SHA-1" {
+    GIT_DEFAULT_HASH=sha256 shares_with_hash sha1
+}
+
+@test "a repository with the other hash works with the hinted remote" {
+    for hashes in sha1:sha256 sha256:sha1; do
+        ours=${hashes%:*} theirs=${hashes#*:}
+        git init -q --object-format="$ours" "$ours"
+        git init -q --bare --object-format="$theirs" "$theirs.git"
+        try 6 -C "$ours" share "$TOP/$theirs.git" --yes
+        has "$stderr" "uses the hash $theirs, but this folder's repository uses $ours"
+        mkdir "for-$ours"
+        follow "for-$ours" 'git init'
+        try 0 -C "$ours" share "$TOP/for-$ours/PATH" --dry-run
+    done
 }
 
 @test "it warns in a code repository, but not of an agent's scripts" {
