@@ -163,16 +163,17 @@ void share_branch_advise(struct share *sh)
 
 /* --- beginning -------------------------------------------------------------------------------- */
 
-/* What is staged already stays so. */
+/* The commit wins for each path that it has, because its entries come last. Strata may have staged an older
+ * text when this machine joined, and the next commit would bring that back. Other paths stay staged. */
 static bool fill_index(struct st_git *git, const char *commit)
 {
     ST_AUTO(st_buf_release) struct st_buf entries = st_buf_new();
-    ST_AUTO(st_buf_release) struct st_buf staged = st_buf_new();
-    if (!st_git_read(git, &entries, "ls-tree", "-r", "-z", commit) ||
-        !st_git_read(git, &staged, "ls-files", "--stage", "-z"))
+    ST_AUTO(st_buf_release) struct st_buf committed = st_buf_new();
+    if (!st_git_read(git, &entries, "ls-files", "--stage", "-z") ||
+        !st_git_read(git, &committed, "ls-tree", "-r", "-z", commit))
         return false;
 
-    st_buf_add_str(&entries, st_buf_str(&staged));
+    st_buf_add_str(&entries, st_buf_str(&committed));
     out_need_memory(!entries.failed);
     struct st_git_call call = {.args = ST_GIT_ARGS("update-index", "-z", "--index-info"),
                                .input = st_buf_str(&entries)};

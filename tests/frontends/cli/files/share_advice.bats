@@ -133,6 +133,22 @@ END
     same "$(git -C b status --short)" ""
 }
 
+@test "what was staged at the join does not override a later commit" {
+    put a/.gitignore '*.pyc'
+    put a/app.py 'limit = 10'
+    create
+    git -C a add -A && git -C a commit -qm one && git -C a push -q
+    join
+    follow b 'git checkout'
+    put a/app.py 'limit = 20'
+    git -C a commit -qam fix && git -C a push -q
+    syncs a b
+    put b/.mine staged
+    git -C b add .mine
+    join
+    same "$(git -C b status --short)" "A  .mine"
+}
+
 @test "the preview has the login of a conditional include" {
     serve_by_ssh
     git config --file login core.sshCommand 'ssh --key'
