@@ -241,6 +241,14 @@ static const char *try_remote(struct share *sh, struct st_buf *listing, struct s
     return sync_can_push(dir, target, NULL, fault) ? NULL : "push to";
 }
 
+/* An empty remote lists no id that would show its hash, but the trial push fails. Git 2.39 gives the
+ * second message for a push from SHA-256 to an empty remote with SHA-1. */
+static bool is_about_hash(const struct st_fault *fault)
+{
+    return strstr(fault->message, "hash algorithm") != NULL ||
+           strstr(fault->message, "unexpected capabilities^{}") != NULL;
+}
+
 static const char *other_hash(const struct share *sh)
 {
     return strcmp(sh->hash, "sha1") == 0 ? "sha256" : "sha1";
@@ -271,9 +279,7 @@ int share_remote_look(struct share *sh)
     struct st_fault fault;
     const char *failed = try_remote(sh, &listing, &fault);
 
-    /* An empty remote lists no id that would show its hash, but it refuses the trial push. */
-    bool has_other_hash = failed != NULL && strstr(fault.message, "hash algorithm") != NULL;
-    if (has_other_hash) {
+    if (failed != NULL && is_about_hash(&fault)) {
         int status = take_other_hash(sh);
         if (status != 0)
             return status;
