@@ -300,6 +300,9 @@ static int cmd_init(struct cli *c)
     if (!options.dry_run && !result.created)
         return_to_replicas(c, result.state_dir);
     int status = options.dry_run ? 0 : finish_join(c, &result, &progress);
+    bool is_new_job = cli_given(c, &opt_ephemeral) && result.created && !options.dry_run;
+    if (status == 0 && is_new_job)
+        status = git_driver_end_earlier_job(c);
     if (status != 0)
         return status;
     if (cli_given(c, &opt_ephemeral) && !options.dry_run)

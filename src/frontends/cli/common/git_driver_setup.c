@@ -7,6 +7,7 @@
 
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
+#include "base/git/git_layout.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/user_file.h"
@@ -145,16 +146,21 @@ static const char *driver_command(struct cli *c, const char *options)
         program, options);
 }
 
+static bool define_driver(struct cli *c)
+{
+    struct st_git *git = cli_git(c);
+    return st_git_do(git, "config", "merge.strata.name", "strata: nothing is lost") &&
+           st_git_do(git, "config", BASES_KEY, BASES_DRIVER) &&
+           st_git_do(git, "config", "merge.strata.driver", driver_command(c, ""));
+}
+
 static int add_patterns(struct cli *c, const char *const *patterns, size_t count)
 {
     const char *path;
     char *text = NULL;
     if (check_all(c, patterns, count, &path, &text) != 0 || text == NULL)
         return c->status;
-    const char *command = driver_command(c, "");
-    if (!st_git_do(cli_git(c), "config", "merge.strata.name", "strata: nothing is lost") ||
-        !st_git_do(cli_git(c), "config", BASES_KEY, BASES_DRIVER) ||
-        !st_git_do(cli_git(c), "config", "merge.strata.driver", command))
+    if (!define_driver(c))
         return cli_error(c, STRATA_IO, NULL, "--git-merge: cannot change Git's configuration");
     const char *wanted = with_patterns(c, text, "strata", patterns, count);
     return strcmp(text, wanted) == 0 || put_attributes(path, wanted) ? 0
@@ -315,6 +321,51 @@ int git_driver_tracked(struct cli *c)
         status = add_patterns(c, p.list, p.count);
     free(p.list);
     return status;
+}
+
+/* --- for a job ----------------------------------------------------------------------------------- */
+
+/* As attributes_path(), but without a process. */
+static const char *job_attributes_path(struct cli *c)
+{
+    char top[STRATA_PATH_SIZE], own[ST_PATH_SIZE], common[ST_PATH_SIZE];
+    bool is_found = strata_work_tree(cli_dir(c), top) && st_git_own_dir(top, own) &&
+                    st_git_common_dir(own, common);
+    return is_found ? cli_format(c, "%s/info/attributes", common) : NULL;
+}
+
+static bool add_job_patterns(struct cli *c, const struct patterns *p)
+{
+    const char *path = job_attributes_path(c);
+    char *text = path != NULL ? user_file_read(c, path) : NULL;
+    if (text == NULL || git_program(c) == NULL)
+        return false;
+
+    /* The patterns come last, so the driver is defined if they are there. */
+    const char *wanted = with_patterns(c, text, "strata", p->list, p->count);
+    if (strcmp(text, wanted) == 0)
+        return true;
+    return define_driver(c) && put_attributes(path, wanted);
+}
+
+void git_driver_for_job(struct cli *c)
+{
+    struct patterns p = {.c = c};
+    bool good = strata_file_each(c->s, add_pattern, &p) == STRATA_OK;
+    if (good && p.count > 0)
+        good = add_job_patterns(c, &p);
+    if (!good)
+        cli_warn(c, "cannot set up Git's merge driver, so shared files may conflict in `git pull`");
+    free(p.list);
+}
+
+int git_driver_end_earlier_job(struct cli *c)
+{
+    const char *path = job_attributes_path(c);
+    const char *text = path != NULL ? user_file_read(c, path) : NULL;
+    bool has_patterns = text != NULL && strstr(text, end_mark) != NULL;
+    bool removed;
+    return has_patterns ? git_driver_remove(c, &removed) : 0;
 }
 
 /* --- for landing ------------------------------------------------------------------------------ */

@@ -10,6 +10,10 @@ int git_driver_check(struct cli *c);
 int git_driver_add(struct cli *c);
 /* For the files that are tracked in the workspace, which is open. */
 int git_driver_tracked(struct cli *c);
+/* The same in an ephemeral clone, which has staged them already. A failure is only a warning. */
+void git_driver_for_job(struct cli *c);
+/* A new job in a reused folder shares no files yet, so the last job's driver must not merge them. */
+int git_driver_end_earlier_job(struct cli *c);
 /* For the files that agents append to, and those that Strata writes, unless they have a driver. Then
  * two branches that add lines to one of them do not conflict. `common`: the repository's directory. */
 bool git_driver_for_landing(struct cli *c, const char *common);

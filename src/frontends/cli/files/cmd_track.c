@@ -256,6 +256,8 @@ static int cmd_track(struct cli *c)
     if (mode != NULL)
         return each_file(c, mode->call, mode->did);
     status = track_given(c);
+    if (status == 0)
+        git_records_set_up_job(c);
     /* Where a person has agreed that records travel with commits, Git merges the file with us,
      * too. */
     if (status == 0 && git_records_wanted(c, NULL))

@@ -1,6 +1,7 @@
 /* git_records_setup.c - see git_records_setup.h. */
 #include "frontends/cli/files/git_records_setup.h"
 
+#include "api/internal/ephemeral_clone.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/git_driver_setup.h"
 #include "frontends/cli/common/user_file.h"
@@ -254,6 +255,15 @@ int git_records_add(struct cli *c, const char *remote)
     return status == 0 ? git_driver_tracked(c) : status;
 }
 
+void git_records_set_up_job(struct cli *c)
+{
+    if (!st_clone_is_ephemeral(c->s))
+        return;
+
+    stash_set(c, true);
+    git_driver_for_job(c);
+}
+
 int git_records_remove(struct cli *c, bool *removed)
 {
     const char *path = remotes_path(c), *remote;
@@ -261,10 +271,11 @@ int git_records_remove(struct cli *c, bool *removed)
     *removed = false;
     for (char *rest = user_file_read(c, path); good && (remote = strsep(&rest, "\n")) != NULL;)
         good = remote[0] == '\0' || refspec_remove(c, remote, removed);
-    if (git_records_wanted(c, NULL)) {
+    bool has_hook = git_records_wanted(c, NULL);
+    if (has_hook || st_clone_is_ephemeral(c->s))
         stash_set(c, false);
+    if (has_hook)
         good = hook_remove(c, removed) && good;
-    }
     if (good && (st_file_remove(path) || errno == ENOENT))
         return 0;
     return cli_error(c, STRATA_IO, NULL, "cannot undo --git-records: %s", strerror(errno));

@@ -16,6 +16,8 @@ bool git_records_ask(const char *remote, bool is_shared);
 /* Git merges tracked files with strata then, too.
  * An exit status. What a person has to do by hand is a warning. */
 int git_records_add(struct cli *c, const char *remote);
+/* An ephemeral clone that shares files needs only autostash and the merge driver. Elsewhere, does nothing. */
+void git_records_set_up_job(struct cli *c);
 /* Undoes the changes to the refspec, the hook and autostash. */
 int git_records_remove(struct cli *c, bool *removed);
 /* Whether a person has agreed to it for this remote; NULL: for any. */

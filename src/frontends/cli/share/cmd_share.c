@@ -7,6 +7,7 @@
 #include "api/internal/remote_ledger.h"
 #include "base/git/git_layout.h"
 #include "base/os/trace.h"
+#include "frontends/cli/files/git_records_setup.h"
 
 #include <signal.h>
 
@@ -331,6 +332,8 @@ static int carry_out(struct share *sh)
             st_env_posix()->point(NULL, "share.step");
         has_synced |= step->carry_out == share_sync;
     }
+    if (status == 0 && !sh->has_lost_race)
+        git_records_set_up_job(sh->c);
     if (status != 0)
         cli_note(sh->c, "the setup is not complete; `strata share` continues it");
     return status != 0 || sh->has_lost_race || has_synced ? status : share_sync(sh);

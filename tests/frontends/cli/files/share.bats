@@ -893,6 +893,34 @@ pull_from_web() { # pull_from_web FOLDER SCRIPT
     is_complete a
 }
 
+@test "a job pulls commits of the files that it shares" {
+    put a/MEMORY.md one
+    create
+    git -C a commit -qm Memory
+    git -C a push -q origin HEAD:main
+
+    for how in rebase no-rebase; do
+        git clone -q --depth 1 "file://$HUB" $how
+        strata -C $how init --ephemeral
+        strata -C $how share --yes
+        echo "a before $how" >>a/MEMORY.md
+        git -C a commit -qam More
+        git -C a push -q origin HEAD:main
+        syncs a $how
+        echo "committed before $how" >>$how/MEMORY.md
+        git -C $how commit -qam Job
+        echo "saved before $how" >>$how/MEMORY.md
+        syncs $how a
+        cp a/MEMORY.md wanted
+
+        git -C $how pull -q --no-edit --$how
+        strata -C $how sync
+        syncs a
+        cmp wanted $how/MEMORY.md
+        cmp wanted a/MEMORY.md
+    done
+}
+
 @test "a job's sync fails if it has edited a queue that it has not adopted" {
     put a/QUEUE.md '- [ ] water the plants'
     create

@@ -216,3 +216,18 @@ hook() { # hook NAME [MORE JSON]
     hook stop ',"stop_hook_active":true'
     same "$output" ""
 }
+
+@test "a job that tracks files has the merge driver until the next job, and keeps the user's settings" {
+    git config rebase.autoStash false
+    strata track notes/ --all
+    strata init --ephemeral
+    has "$(git check-attr merge notes/old.md)" ": strata"
+    same "$(git config merge.strata.recursive)" binary
+    same "$(git config --bool merge.autoStash) $(git config rebase.autoStash)" "true false"
+
+    next_job
+    has "$(git check-attr merge notes/old.md)" ": unspecified"
+    strata track notes/
+    has "$(git check-attr merge notes/old.md)" ": strata"
+    has "$(git config merge.strata.driver)" merge-driver
+}
