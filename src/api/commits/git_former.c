@@ -76,7 +76,7 @@ static void add_earlier_tips(struct st_git *g, const struct st_git_work_query *q
                              struct st_buf *commits)
 {
     const char *dir = st_git_history_dir(query);
-    if (st_is_directory(st_path_in(dir, "reftable").text)) {
+    if (st_git_has_reftable(dir)) {
         add_from_git(g, dir, query->ref, commits);
         return;
     }

@@ -4,13 +4,11 @@
 #include "api/commits/git_lines.h"
 #include "api/commits/git_span.h"
 #include "api/commits/worktree_state.h"
-#include "base/git/git_layout.h"
 #include "base/os/file_replace.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 
 #define POPPED      "!"
 #define TASK_BRANCH "strata/task-"
@@ -36,15 +34,6 @@ static bool take_stash(struct st_str *list, struct stash *out)
         (void)st_take_text(&line, "On ");
     out->branch = st_take_until(&line, ':');
     return st_object_id_valid(out->id);
-}
-
-static struct st_buf read_text(const char *path)
-{
-    struct st_buf text = st_buf_new();
-    char *bytes = st_file_read(path, ST_FILE_SIZE_MAX, NULL);
-    st_buf_add_str(&text, st_str_of(bytes));
-    free(bytes);
-    return text;
 }
 
 static bool mentions(const struct st_buf *text, const char *wanted)
@@ -78,6 +67,15 @@ static bool read_current(struct st_git *g, struct st_buf *list)
     return st_git_read(g, list, "stash", "list", "--no-show-signature", "--format=%H %gs");
 }
 
+/* Each message has a tab before it. An unborn HEAD has none. */
+static enum st_code read_moves(struct st_git *g, struct st_buf *moves)
+{
+    if (!st_git_read(g, moves, "log", "--walk-reflogs", "--no-show-signature", "--format=%x09%gs",
+                     "HEAD", "--"))
+        st_git_no_answer(g, "HEAD");
+    return st_git_answered(g);
+}
+
 enum st_code st_git_stashes_note(struct st_git *g, const char *tree, bool *has_any)
 {
     ST_AUTO(st_buf_release) struct st_buf current = st_buf_new();
@@ -85,8 +83,10 @@ enum st_code st_git_stashes_note(struct st_git *g, const char *tree, bool *has_a
     if (!read_current(g, &current) || st_tree_state_begin(tree, &state, g->fault) != ST_OK)
         return g->fault->code;
 
-    ST_AUTO(st_buf_release)
-    struct st_buf moves = read_text(st_git_own_file(tree, "logs/HEAD").text);
+    ST_AUTO(st_buf_release) struct st_buf moves = st_buf_new();
+    if (current.n > 0 && read_moves(g, &moves) != ST_OK)
+        return g->fault->code;
+
     struct st_str rest = st_buf_str(&current);
     for (struct stash stash; take_stash(&rest, &stash);) {
         if (is_agents(&stash, tree, &moves))

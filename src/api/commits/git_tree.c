@@ -47,20 +47,42 @@ bool st_git_tree_resolve(struct st_git_tree *t, const char *revision)
     return st_git_resolve(&t->git, commit, t->head);
 }
 
-/* See gitrepository-layout(5). With the reftable format, HEAD names the branch ".invalid". */
+static bool take_branch(struct st_git_tree *t, struct st_str ref)
+{
+    if (!st_take_text(&ref, BRANCHES) || st_name_check(ref) != ST_OK)
+        return false;
+
+    snprintf(t->branch, sizeof t->branch, "%.*s", (int)ref.n, ref.p);
+    return true;
+}
+
+static void ask_for_head(struct st_git_tree *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf answer = st_buf_new();
+    if (st_git_ask(&t->git, &answer, "symbolic-ref", "--quiet", "HEAD")) {
+        struct st_str rest = st_buf_str(&answer);
+        (void)take_branch(t, st_take_until(&rest, '\n'));
+    }
+    (void)st_git_tree_resolve(t, "HEAD");
+}
+
+/* See gitrepository-layout(5). */
 void st_git_tree_read_head(struct st_git_tree *t)
 {
+    if (st_git_has_reftable(t->common)) {
+        ask_for_head(t);
+        return;
+    }
+
     char line[ST_PATH_SIZE];
     if (st_file_head(st_path_in(t->git.dir, "HEAD").text, line, sizeof line) < 0 ||
         take_id(line, t->head))
         return;
     struct st_str name = {line, strcspn(line, "\r\n")};
-    if (!st_take_text(&name, "ref: " BRANCHES) || st_name_check(name) != ST_OK ||
-        name.p[0] == '.') {
+    if (!st_take_text(&name, "ref: ") || !take_branch(t, name)) {
         (void)st_git_tree_resolve(t, "HEAD");
         return;
     }
-    snprintf(t->branch, sizeof t->branch, "%.*s", (int)name.n, name.p);
     struct st_pathname ref = st_path_in("refs/heads", "%s", t->branch);
     if (st_git_ref_read(t->common, ref.text, t->head))
         return;
@@ -76,14 +98,42 @@ void st_git_tree_read_head(struct st_git_tree *t)
 
 /* The end of a reflog that we read: about a hundred moves of the branch. Bytes. */
 #define REFLOG_READ_MAX 16384
+#define REFLOG_ASKED    "--max-count=100"
 /* The search for a squash makes a diff of each commit, so it covers only the newest. */
 #define SQUASH_SEARCHED "--max-count=200"
 /* Without context, a diff is the same even if the lines around it have changed. */
 #define BARE_DIFF "-p", "-U0", "--full-index", "--no-renames"
 
-/* A line of a reflog is "OLD NEW AUTHOR TIME\tCOMMAND: ...". */
-bool st_git_tree_was_reset(const struct st_git_tree *t, const struct st_env *env, const char *id)
+static bool is_reset(struct st_str message)
 {
+    return st_take_text(&message, "reset:") || st_take_text(&message, "branch:");
+}
+
+/* Git lists the newest move first. */
+static bool ask_whether_reset(struct st_git_tree *t, const char *id)
+{
+    ST_AUTO(st_buf_release) struct st_buf moves = st_buf_new();
+    if (!st_git_read(&t->git, &moves, "log", "--walk-reflogs", "--no-show-signature", REFLOG_ASKED,
+                     "--format=%H %gs", st_path_in("refs/heads", "%s", t->branch).text, "--"))
+        return true;
+
+    for (struct st_str rest = st_buf_str(&moves); rest.n > 0;) {
+        struct st_str move = st_take_until(&rest, '\n');
+        struct st_str commit = st_take_until(&move, ' ');
+        if (st_str_equal(commit, st_str_of(id)))
+            return false;
+        if (is_reset(move))
+            return true;
+    }
+    return false;
+}
+
+/* A line of a reflog is "OLD NEW AUTHOR TIME\tCOMMAND: ...". */
+bool st_git_tree_was_reset(struct st_git_tree *t, const struct st_env *env, const char *id)
+{
+    if (st_git_has_reftable(t->common))
+        return ask_whether_reset(t, id);
+
     char text[REFLOG_READ_MAX];
     struct st_file_info file = {0};
     bool reset = false;
@@ -98,8 +148,7 @@ bool st_git_tree_was_reset(const struct st_git_tree *t, const struct st_env *env
     for (struct st_str rest = {text, size > 0 ? (size_t)size : 0}; rest.n > 0;) {
         struct st_str line = st_take_until(&rest, '\n'), ids = st_take_until(&line, '\t');
         (void)st_take_until(&ids, ' ');
-        reset = !st_take_text(&ids, id) &&
-                (reset || st_take_text(&line, "reset:") || st_take_text(&line, "branch:"));
+        reset = !st_take_text(&ids, id) && (reset || is_reset(line));
     }
     return reset;
 }

@@ -23,7 +23,7 @@ void st_git_tree_read_head(struct st_git_tree *t);
 /* Sets t->head to the commit of a revision. Runs git. */
 bool st_git_tree_resolve(struct st_git_tree *t, const char *revision);
 /* Whether t->branch was reset or made anew after it had this commit. */
-bool st_git_tree_was_reset(const struct st_git_tree *t, const struct st_env *env, const char *id);
+bool st_git_tree_was_reset(struct st_git_tree *t, const struct st_env *env, const char *id);
 /* Whether HEAD has the commit, or its changes after a rebase, a cherry-pick or a squash. *fetched: the
  * repository has the commit. Runs git. */
 bool st_git_tree_has(struct st_git_tree *t, const char *id, bool *fetched);

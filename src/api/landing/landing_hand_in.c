@@ -12,6 +12,7 @@
 #include "api/facts/facts.h"
 #include "api/landing/landing_range.h"
 #include "api/landing/undo_work.h"
+#include "base/git/git_layout.h"
 #include "base/os/file_replace.h"
 #include "base/os/process_sandbox.h"
 
@@ -162,6 +163,25 @@ static bool target_has_earlier_work(struct hand_in *h)
     return st_git_tree_has(&h->tree, h->earlier, &is_fetched);
 }
 
+struct move_time {
+    uint64_t earliest_ms, latest_ms;
+};
+
+/* When HEAD last moved. Git tells only the second, so the time of a file narrows that down. */
+static struct move_time time_of_move(const char *git_dir, uint64_t logged_s)
+{
+    bool has_reftable = st_git_has_reftable(git_dir);
+    const char *file = has_reftable ? "reftable/tables.list" : "logs/HEAD";
+    uint64_t written_ms =
+        (uint64_t)st_file_mtime_ns(st_path_in(git_dir, "%s", file).text) / ST_NS_PER_MS;
+    if (!has_reftable)
+        return (struct move_time){written_ms, written_ms};
+
+    /* A reftable also changes with other refs. */
+    uint64_t end_ms = logged_s * 1000 + 999;
+    return (struct move_time){logged_s * 1000, written_ms < end_ms ? written_ms : end_ms};
+}
+
 /* An agent that has done nothing has a HEAD that the target contains. So has one that commits on the
  * target itself; but then that branch has moved since the task was made, and not for another task. */
 static bool has_nothing_new(strata *s, struct hand_in *h)
@@ -170,18 +190,20 @@ static bool has_nothing_new(strata *s, struct hand_in *h)
     if (!is_old || target_has_earlier_work(h))
         return false;
 
-    const char *const args[] = {"reflog", "-1", "--format=%gs", "HEAD", NULL};
+    const char *const args[] = {"reflog", "-1", "--date=unix", "--format=%gd%gs", "HEAD", NULL};
     char last_move[ST_PATH_SIZE];
     if (st_git_line(&h->tree.git, args, last_move, sizeof last_move) != ST_OK) {
         st_git_no_answer(&h->tree.git, "HEAD");
         return true;
     }
 
-    int64_t moved_ns = st_file_mtime_ns(st_path_in(h->tree.git.dir, "logs/HEAD").text);
-    uint64_t moved_ms = (uint64_t)moved_ns / ST_NS_PER_MS;
-    bool committed_here = strncmp(last_move, "commit", strlen("commit")) == 0;
-    return !committed_here || moved_ms < h->created_ms ||
-           log_has(s, h, h->tree.head, moved_ms, gives_to_task);
+    struct st_str move = st_str_of(last_move); /* "HEAD@{SECONDS}MESSAGE" */
+    (void)st_take_until(&move, '{');
+    uint64_t logged_s = st_task_number_in(st_take_until(&move, '}'));
+    struct move_time moved = time_of_move(h->tree.git.dir, logged_s);
+    bool committed_here = st_take_text(&move, "commit");
+    return !committed_here || moved.latest_ms < h->created_ms ||
+           log_has(s, h, h->tree.head, moved.earliest_ms, gives_to_task);
 }
 
 bool st_hand_in_was_for_other(strata *s, const struct hand_in *h, const char *commit,

@@ -164,7 +164,7 @@ bool st_hand_in_is_borrowed(struct hand_in *h)
 {
     ST_AUTO(st_buf_release) struct st_buf made = st_buf_new();
     bool has_reflog = st_exists(st_path_in(h->tree.git.dir, "logs/HEAD").text) ||
-                      st_exists(st_path_in(h->tree.git.dir, "reftable").text);
+                      st_git_ask(&h->tree.git, NULL, "reflog", "exists", "HEAD");
     if (!has_reflog || st_git_commits_made_here(&h->tree.git, &made) != ST_OK ||
         has_id(&made, st_str_of(h->tree.head)))
         return false;

@@ -2,6 +2,7 @@
 #include "base/git/git_layout.h"
 
 #include "base/os/process_sandbox.h"
+#include "base/util/alloc.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -117,6 +118,37 @@ bool st_git_ref_read(const char *common_dir, const char *ref, char id[ST_OBJECT_
     return st_git_read_loose_ref(common_dir, ref, id);
 }
 
+bool st_git_has_reftable(const char *dir)
+{
+    return st_is_directory(st_path_in(dir, "reftable").text);
+}
+
+/* A reftable has these two refs, while MERGE_HEAD is always a file. If Git fails, waiting is safe. */
+static bool may_be_picking(const char *own_dir)
+{
+    struct st_git git;
+    struct st_fault fault;
+    if (st_git_init(&git, st_alloc_libc(), own_dir, &fault) != ST_OK)
+        return true;
+    return st_git_has_commit(&git, "CHERRY_PICK_HEAD") || st_git_has_commit(&git, "REVERT_HEAD") ||
+           st_git_answered(&git) != ST_OK;
+}
+
+bool st_git_is_on_branch(const char *own_dir, const char *branch)
+{
+    char line[ST_PATH_SIZE];
+    if (!st_git_has_reftable(own_dir)) {
+        (void)snprintf(line, sizeof line, "ref: %s", branch);
+        return st_file_has_line(st_path_in(own_dir, "HEAD").text, line);
+    }
+
+    struct st_git git;
+    struct st_fault ignored;
+    const char *const args[] = {"symbolic-ref", "--quiet", "HEAD", NULL};
+    return st_git_init(&git, st_alloc_libc(), own_dir, &ignored) == ST_OK &&
+           st_git_line(&git, args, line, sizeof line) == ST_OK && strcmp(line, branch) == 0;
+}
+
 bool st_git_is_amid_change(const char *own_dir, const char *branch, bool has_branch)
 {
     /* During a rebase, no tree has the branch checked out. But `rebase --abort` would reset it. */
@@ -129,5 +161,5 @@ bool st_git_is_amid_change(const char *own_dir, const char *branch, bool has_bra
     for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
         if (st_exists(st_path_in(own_dir, "%s", signs[i]).text))
             return true;
-    return false;
+    return st_git_has_reftable(own_dir) && may_be_picking(own_dir);
 }

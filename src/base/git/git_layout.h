@@ -25,6 +25,10 @@ bool st_git_ref_read(const char *common_dir, const char *ref, char id[ST_OBJECT_
 /* The same for one that has a file of its own, as it usually does after Git has written it. */
 bool st_git_read_loose_ref(const char *common_dir, const char *ref, char id[ST_OBJECT_ID_SIZE]);
 
+/* Whether this directory of Git keeps its refs and reflogs in a reftable, which only Git can read. */
+bool st_git_has_reftable(const char *dir);
+/* Whether the worktree with this directory of Git has checked out the branch ("refs/heads/main"). */
+bool st_git_is_on_branch(const char *own_dir, const char *branch);
 /* Whether the work tree with this directory of Git is in a merge or a rebase of the branch
  * ("refs/heads/main"). `has_branch`: it has that checked out. */
 bool st_git_is_amid_change(const char *own_dir, const char *branch, bool has_branch);

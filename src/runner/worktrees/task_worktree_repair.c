@@ -157,11 +157,11 @@ bool task_tree_is_of_former_place(struct host *h, const struct task_trees *old, 
 /* After `git worktree repair`, only Git's entry tells. A copy of the project has that entry too. */
 static bool is_on_our_branch(struct own_tree *old, const char *tree, const char *entry)
 {
-    const char *head = host_format(old->h, "ref: refs/heads/strata/task-%s", old->task);
+    const char *branch = host_format(old->h, "refs/heads/strata/task-%s", old->task);
     bool is_of_original =
         st_git_is_connected(tree) && !st_is_same_file(st_git_own_file(tree, ".").text, entry);
     uint64_t made_ns = (uint64_t)task_tree_set_ns(old, ST_TREE_READY);
-    return !is_of_original && st_file_has_line(st_path_in(entry, "HEAD").text, head) &&
+    return !is_of_original && st_git_is_on_branch(entry, branch) &&
            task_may_have_made(old->h, old->task, made_ns / ST_NS_PER_MS);
 }
 
