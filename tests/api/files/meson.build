@@ -18,3 +18,5 @@ test('removal-judge', executable('test_removal_judge', 'test_removal_judge.c',
     include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))
 test('file-content', executable('test_file_content', 'test_file_content.c',
     include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))
+
+subdir('git')

@@ -1,0 +1,35 @@
+# Git in a shared folder. `--help` describes each script.
+command_tests += {'git-or-save': files('git_or_save.bats')}
+command_tests += {'git-imports': files('imports.bats')}
+
+reftable = ' --ref-format reftable'
+
+# The names with `full` are in costly.txt.
+git_matrices = {
+  'quick': '--append after --commands commit-rebase pull-named stash-paths checkout restore clean',
+  'extended': '--append before --commands commit-merge stash --with all --without job services',
+  'job': '--append before --commands commit-rebase reset --with job',
+  'reftable': '--append after --commands commit-merge stash' + reftable,
+  'full': '',
+  'full-new-git': '--new-git',
+  'full-reftable': reftable,
+  'full-extended': '--with all --without job services',
+  'full-job': '--with job web',
+  'full-services': '--with services',
+}
+git_histories = {
+  'quick': '--habits rebase merge web --count 2',
+  'extended': '--habits merge web --with all --without services',
+  'reftable': '--habits rebase web --seed 2 --with all-pull named-pull' + reftable,
+  'full': '--count 100',
+  'full-extended': '--seed 100 --count 20 --with all --without services',
+  'full-reftable': '--seed 200 --count 10 --with all --without services' + reftable,
+  'full-services': '--seed 300 --count 5 --with all',
+}
+
+foreach script, variants : {'git_matrix.py': git_matrices, 'git_histories.py': git_histories}
+  foreach name, options : variants
+    test(fs.stem(script).replace('_', '-') + '-' + name, files(script), args: options.split(),
+      env: cli_env + in_memory, depends: strata, timeout: name.startswith('full') ? 10800 : 900)
+  endforeach
+endforeach
