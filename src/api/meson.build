@@ -13,6 +13,7 @@ subdir('cluster')
 subdir('grants')
 
 library_sources += files(
+  'arrived_work.c',
   'doctor.c',
   'earlier_job.c',
   'epochs.c',

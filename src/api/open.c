@@ -1,6 +1,7 @@
 /* open.c - opening and closing a workspace. */
 #include "api/workspace.h"
 
+#include "api/arrived_work.h"
 #include "api/coordination/agent_heartbeats.h"
 #include "api/coordination/ledger_access.h"
 #include "api/files/commands/uncommitted.h"
@@ -162,6 +163,8 @@ static const struct st_task_hooks task_hooks = {
     .read_recurrence = st_recurrence_read,
     .schedules_stamp = st_recurring_stamp,
     .make_due = st_recurring_settle,
+
+    .drop_arrived = st_arrived_work_drop,
 };
 
 int strata_open(const char *dir, const strata_options *options, strata **out, strata_error *error)

@@ -176,6 +176,10 @@ int strata_task_describe(strata *s, const char *id, unsigned flags, strata_task_
     if (code == STRATA_OK && (flags & STRATA_DETAILS_CODE)) {
         st_task_ask_git(s, &d);
         s->task_hooks->advise_git(s, entity, &rule, &d);
+
+        /* Work that has to land needs the commits themselves. */
+        if (d.missing_count > 0 && rule.target[0] == '\0')
+            s->task_hooks->drop_arrived(s, &d);
     }
     memcpy(out, &d, d.size < sizeof d ? d.size : sizeof d);
     return code;

@@ -1,7 +1,7 @@
 /*
- * task_hooks.h - the only points at which tasks know of landing and of recurring tasks.
+ * task_hooks.h - the only points at which tasks know of landing, recurring tasks and shared files.
  *
- * lib/landing and lib/recurring use tasks, so tasks cannot call them by name. strata_open() puts these
+ * Those parts use tasks, so tasks cannot call them by name. strata_open() puts these
  * functions on the handle instead. None of them is NULL. Landing also refuses some records, of tasks or
  * not; for that, see `guard` in api/handle/handle.h.
  */
@@ -53,6 +53,11 @@ struct st_task_hooks {
     uint64_t (*schedules_stamp)(strata *s);
     /* After that read, if there are schedules: makes the occurrences that are due. */
     int (*make_due)(strata *s, uint64_t stamp);
+
+    /* --- shared files: they carry work without a commit --- */
+
+    /* After the read for a description: takes the commits whose work has arrived out of d->missing. */
+    void (*drop_arrived)(strata *s, strata_task_details *d);
 };
 
 #endif

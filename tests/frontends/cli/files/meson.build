@@ -20,6 +20,7 @@ command_tests += {'removals': files('removals.bats')}
 command_tests += {'saves': files('saves.bats')}
 command_tests += {'share': files('share.bats')}
 command_tests += {'share-advice': files('share_advice.bats')}
+command_tests += {'share-commits': files('share_commits.bats')}
 command_tests += {'share-mishaps': files('share_mishaps.bats')}
 command_tests += {'holds': files('holds.bats')}
 command_tests += {'staying-local': files('staying_local.bats')}
