@@ -9,6 +9,7 @@ fuzz_targets = [
   'etcd_reply',
   'file_names',
   'git_batch',
+  'git_listings',
   'git_tree',
   'guard_entries',
   'headless_result',

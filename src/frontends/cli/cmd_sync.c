@@ -376,6 +376,7 @@ static int before_push(struct cli *c)
                                    .if_written = true,
                                    .total_ms = BEFORE_PUSH_MS};
     strata_sync_result result;
+    c->is_hook_of_git = true;
     if (cli_open(c) != 0 || !git_records_wanted(c, options.remote))
         return 0;
     if (strata_sync(c->s, &options, &result) != STRATA_OK)

@@ -17,13 +17,14 @@
 #define NAMESAKE UNLISTED, .shared = ST_SHARED_DELETED
 #define DELETED_HERE(minutes)                                                                      \
     NAMESAKE, .has_old_mtime = true, .deleted_here_ms = NOW_MS - UINT64_C(60000) * (minutes)
-#define REPEATED(...)                                                                              \
-    EDITED,                                                                                        \
-        .earlier_edits = 4,                                                                        \
-        .git = {.has_written = true, .follows_shown = true, .repeats_undone = true, __VA_ARGS__}
+/* Git has written `lines` over the file's text "a b c". */
+#define BY_GIT(how, lines)                                                                         \
+    SHOWN("a\nb\nc\n"), .git.step = ST_GIT_##how, .git.text = {(lines), sizeof(lines) - 1},        \
+                        .git.own_text = {"a\nb\nc\n", 6}
 #define CONFLICT "<<<<<<< HEAD\nb\n=======\nc\n>>>>>>> theirs\n"
 
 #define FROM_SHOWN "record from the shown text (edit 5): it was edited"
+#define FROM_GIT   "record from Git's text: it was edited after Git had written it"
 #define FROM_NONE  "record from no text: it does not continue the shared text"
 
 struct decision_row {
@@ -165,24 +166,24 @@ static void test_git(void **state)
     static const struct decision_row rows[] = {
         {{EDITED, .git.is_unmerged = true},                    "hold: it has an unresolved merge conflict"},
         {{SHOWN("a\n"), SAVED(CONFLICT), .git.is_unmerged = true}, "hold: it has new conflict markers"},
-        {{EDITED, .git.has_written = true, .earlier_edits = 2}, "hold: Git has put back another text"},
-        {{EDITED, .git = {.has_written = true, .is_older = true}},    "hold: Git has put back another text"},
-        {{EDITED, .git = {.has_written = true, .knows_shown = true}}, "hold: Git has put back another text"},
-        /* A revert, and two edits that were committed before Strata saw them. */
-        {{EDITED, .git = {.has_written = true, .follows_shown = true}, .earlier_edits = 2},      FROM_SHOWN},
-        {{EDITED, .git = {.has_written = true, .was_just_committed = true}, .earlier_edits = 2}, FROM_SHOWN},
-        {{EDITED, .git.has_written = true},                    FROM_SHOWN},
-        {{EDITED, .git.has_pulled = true, .was_saved = true},  "show: its records are here already"},
-        /* The replicas have made the commit's edit, and undone it. */
-        {{REPEATED(.was_pulled = true, .is_older = true)},     "show: the pulled commit lags behind a later edit"},
-        {{REPEATED(.was_pulled = true)},                       "hold: Git has brought an edit that was undone"},
-        {{REPEATED(.is_older = true)},                         "hold: Git has brought an edit that was undone"},
-        {{REPEATED(.was_pulled = true, .is_revert = true)},    FROM_SHOWN},
-        {{REPEATED(.was_pulled = true, .is_revert = true, .is_older = true)}, "hold: Git has brought an edit that was undone"},
-        /* A pull has written that text over the shown one. Only what differs from it is an edit. */
-        {{REPEATED(.pulled_edits = 4)},                        "show: a pull has only brought an edit that was undone"},
-        {{EDITED, .git.pulled_edits = 4},                      "record from the shown text (edit 4): it was edited after a pull that lags"},
-        {{EDITED, .git.pulled_edits = 4, .request = ST_REQUEST_TAKE}, "record from the current text (edit 5): the operator wants it shared"},
+        {{BY_GIT(BACK, "a\n"), SAVED("a\n"), .git.is_unedited = true},    "hold: Git has put back another text"},
+        {{BY_GIT(FORWARD, "a\n"), SAVED("a\n"), .git.is_unedited = true}, "show: the records have all that Git has brought"},
+        {{EDITED, .git.has_acted = true, .was_saved = true},              "show: its records are here already"},
+        /* After a stash, and after its pop. */
+        {{BY_GIT(BACK, "a\n"), SAVED("a\nx\n")},                          FROM_GIT},
+        {{BY_GIT(BACK, "a\n"), SAVED("a\nb\nx\n")},                       FROM_GIT},
+        {{BY_GIT(BACK, "a\n"), SAVED("a\nb\nc\nx\n")},                    FROM_SHOWN},
+        /* After a pull: an edit, a removal, a correction, and a save by a writer who may not have read it. */
+        {{BY_GIT(FORWARD, "a\nb\nc\nd\n"), SAVED("a\nc\nd\n")},           FROM_GIT},
+        {{BY_GIT(FORWARD, "a\nb\nc\nd\n"), SAVED("a\nb\nc\n")},           FROM_GIT},
+        {{BY_GIT(FORWARD, "a\nb\nc\nd: 1\n"), SAVED("a\nb\nc\nd: 2\n")},  FROM_GIT},
+        {{BY_GIT(FORWARD, "a\nb\nc\nd\n"), SAVED("a\nb\nc\nx\n")},        FROM_SHOWN},
+        /* Without a witness, only the saved text tells. */
+        {{BY_GIT(MAYBE_FORWARD, "a\nb\nc\nd\n"), SAVED("a\nb\n")},        FROM_SHOWN},
+        {{BY_GIT(MAYBE_FORWARD, "a\nb\nc\nd\n"), SAVED("a\nb\nd\n")},     FROM_GIT},
+        {{BY_GIT(MAYBE_BACK, "a\n"), SAVED("a\nb\nx\n")},                 FROM_SHOWN},
+        {{BY_GIT(MAYBE_BACK, "a\n"), SAVED("a\nx\n")},                    FROM_GIT},
+        {{BY_GIT(BACK, "a\n"), SAVED("a\n"), .request = ST_REQUEST_TAKE}, "record from the current text (edit 5): the operator wants it shared"},
     };
     CHECK_ROWS(rows);
 }
@@ -215,9 +216,9 @@ static void test_namesakes(void **state)
         {{NAMESAKE, .earlier_edits = 5, .join.is_joining = true}, "show: it is an earlier text of a deleted file"},
         {{NAMESAKE, .join = {true, .is_committed = true}},     "hold: it is a committed text of a deleted file"},
         {{NAMESAKE, .join = {true, .shared_text_wins = true}}, "hold: another replica has deleted a file of that name"},
-        {{NAMESAKE, .earlier_edits = 5, .git.has_written = true}, "hold: Git has put back a deleted file"},
-        {{NAMESAKE, .earlier_edits = 5, .git = {.has_written = true, .is_older = true, .was_pulled = true}},
-                                                               "show: the pulled commit lags behind the deletion"},
+        {{NAMESAKE, .earlier_edits = 5, .git = {ST_GIT_BACK, .is_unedited = true}}, "hold: Git has put back a deleted file"},
+        {{NAMESAKE, .earlier_edits = 5, .git = {ST_GIT_FORWARD, .is_unedited = true}},
+                                                               "show: the records have all that Git has brought"},
         /* This replica has deleted it so many minutes ago. */
         {{DELETED_HERE(59), .earlier_edits = 5},               "create: it only has the name of a deleted file"},
         {{DELETED_HERE(61), .earlier_edits = 5},               "hold: a deleted file is back with its old time"},

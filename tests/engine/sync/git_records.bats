@@ -312,7 +312,7 @@ exchange() {
     same "$(sort b/file | xargs)" "a1 a2 a3 b1 new one"
 }
 
-@test "a revert without records: the merge reports the lines that it leaves out" {
+@test "a revert without records: the merge restores its line" {
     records b
     commit b two
     "$STRATA" -C b track file
@@ -325,7 +325,8 @@ exchange() {
     push a
     commit b three
     run git -C b pull -q --no-rebase --no-edit
-    has "$output" 'leaves out 1 line that an author removed: "two"'
+    hasnt "$output" strata:
+    same "$(sort b/file | xargs)" "one three two"
 }
 
 @test "lines in Git's autostash do not count as removed" {

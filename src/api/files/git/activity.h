@@ -7,7 +7,7 @@
 #ifndef ST_GIT_ACTIVITY_H
 #define ST_GIT_ACTIVITY_H
 
-#include "api/files/git/listings.h"
+#include "api/files/git/git_listings.h"
 #include "api/files/git/position.h"
 
 enum st_change_state {
@@ -24,7 +24,7 @@ struct st_new_change {
     struct st_new_change *next, *previous; /* of the same file; parents come first */
     bool is_on_usual_branch;
     enum st_change_state state;
-    bool needs_receipt; /* see receipts.h */
+    bool needs_receipt; /* see commit_receipts.h */
 };
 
 /* The output of a Git command, with the offset of each path's item plus one. */
@@ -40,7 +40,7 @@ struct st_git_activity {
     struct st_fault fault;
     struct st_git_position last, now;
     bool has_acted;
-    bool has_receipts; /* st_receipts_read() has run */
+    bool has_receipts; /* st_commit_receipts_read() has run */
     /* `now` can be stored once an update has visited all files, unless some of them need another try. */
     bool has_visited_all, has_files_left;
     char upstream

@@ -1,7 +1,7 @@
 /* git_replay.c - see git_replay.h. */
 #include "api/files/saves/git_replay.h"
 
-#include "api/files/git/receipts.h"
+#include "api/files/git/commit_receipts.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/recording/gate.h"
 #include "api/files/recording/presence_write.h"
@@ -12,7 +12,7 @@
 
 #include <sys/param.h>
 
-struct replay {
+struct file_replay {
     struct st_git_activity *a;
     struct st_tracked *t;
     struct st_git_texts texts;
@@ -34,24 +34,24 @@ struct replay {
     bool has_reset, has_checkout;  /* among the moves: a reset, and any other that writes files */
 };
 
-static void replay_release(struct replay *r)
+static void replay_release(struct file_replay *r)
 {
     st_git_texts_release(&r->texts);
 }
 
-static bool check(struct replay *r, int code)
+static bool check(struct file_replay *r, int code)
 {
     if (r->code == STRATA_OK)
         r->code = code != STRATA_OK ? code : st_git_activity_check(r->a);
     return r->code == STRATA_OK;
 }
 
-static struct st_new_change *changes_of(const struct replay *r)
+static struct st_new_change *changes_of(const struct file_replay *r)
 {
     return st_git_changes_of(r->a, r->t->e->path);
 }
 
-static bool has_change(const struct replay *r, enum st_change_state state)
+static bool has_change(const struct file_replay *r, enum st_change_state state)
 {
     for (const struct st_new_change *c = changes_of(r); c != NULL; c = c->next)
         if (c->state == state)
@@ -68,7 +68,7 @@ static void cover_saves(struct st_new_change *c)
 
 /* --- the state at the last update ------------------------------------------------------------- */
 
-static struct st_git_text text_after(struct replay *r, uint64_t edits)
+static struct st_git_text text_after(struct file_replay *r, uint64_t edits)
 {
     ST_AUTO(st_buf_release) struct st_buf lines = st_buf_new();
     check(r, st_tracked_file_at(r->t, edits, 0, &lines));
@@ -79,19 +79,19 @@ static struct st_git_text text_after(struct replay *r, uint64_t edits)
 }
 
 /* What the index had before the file's last update. It may be much older than the file's text. */
-static struct st_git_text staged_earlier(struct replay *r)
+static struct st_git_text staged_earlier(struct file_replay *r)
 {
     struct st_index_file entry = st_git_last_staged(r->a, r->t->e->path);
     bool is_earlier = entry.ctime_ns <= r->t->e->stamp.ctime_ns;
     return st_git_text_of_blob(&r->texts, is_earlier ? entry.blob : ST_STR(""));
 }
 
-static bool was_staged_earlier(struct replay *r, struct st_git_text text)
+static bool was_staged_earlier(struct file_replay *r, struct st_git_text text)
 {
     return text.exists && st_git_texts_equal(text, staged_earlier(r));
 }
 
-static void find_held_text(struct replay *r)
+static void find_held_text(struct file_replay *r)
 {
     const struct st_file_entry *e = r->t->e;
     if (!r->base.exists) {
@@ -99,14 +99,16 @@ static void find_held_text(struct replay *r)
         r->base = staged.exists ? staged : r->head;
     }
 
+    /* Releases before 0.10.0 do not note what the file had before. Then any later version ends the hold. */
     bool knows_own = e->file.edits_before_hold != 0 && e->file.edits_before_hold <= r->t->now.edits;
-    r->own_edits = knows_own ? e->file.edits_before_hold : r->t->now.edits;
-    r->own = r->own_edits > 0 ? text_after(r, r->own_edits) : (struct st_git_text){0};
+    uint64_t edits = knows_own ? e->file.edits_before_hold : r->t->now.edits;
+    r->own = edits > 0 ? text_after(r, edits) : (struct st_git_text){0};
+    r->own_edits = knows_own ? edits : r->own_edits + 1;
     r->step = ST_GIT_BACK;
 }
 
 /* A command may have updated this file alone, after some of the moves. */
-static size_t find_first_move(const struct replay *r)
+static size_t find_first_move(const struct file_replay *r)
 {
     size_t first = r->a->move_count;
     while (first > 0 && r->a->moves[first - 1].name != r->t->e->file.git_move)
@@ -114,13 +116,13 @@ static size_t find_first_move(const struct replay *r)
     return first;
 }
 
-static struct st_git_text head_before(struct replay *r, size_t move)
+static struct st_git_text head_before(struct file_replay *r, size_t move)
 {
     struct st_str commit = move > 0 ? r->a->moves[move - 1].commit : st_str_of(r->a->last.head);
     return st_git_text_in_commit(&r->texts, commit);
 }
 
-static void read_last_state(struct replay *r)
+static void read_last_state(struct file_replay *r)
 {
     struct st_shown shown;
     r->head = r->restorable = head_before(r, find_first_move(r));
@@ -135,7 +137,7 @@ static void read_last_state(struct replay *r)
 /* --- the facts for a save --------------------------------------------------------------------- */
 
 /* Whether the base continues the file's own text, and has nothing that the records lack. */
-static bool base_continues_own(struct replay *r)
+static bool base_continues_own(struct file_replay *r)
 {
     uint64_t edits = 0;
     bool is_present = r->base.exists && !st_tracked_is_deleted(r->t);
@@ -151,7 +153,7 @@ static bool base_continues_own(struct replay *r)
     return false;
 }
 
-static struct st_git_facts facts_of(struct replay *r)
+static struct st_git_facts facts_of(struct file_replay *r)
 {
     struct st_git_facts git = {r->step, .text = r->base.lines, .own_text = r->own.lines,
                                .own_edits = r->own_edits};
@@ -172,13 +174,13 @@ static struct st_git_facts facts_of(struct replay *r)
 
 /* --- the steps -------------------------------------------------------------------------------- */
 
-static void note_save(struct replay *r, struct st_git_text text)
+static void note_save(struct file_replay *r, struct st_git_text text)
 {
     r->has_save = !st_git_texts_equal(text, r->base);
     r->save = text;
 }
 
-static void take_as_own(struct replay *r, struct st_git_text text)
+static void take_as_own(struct file_replay *r, struct st_git_text text)
 {
     r->own = r->base = text;
     r->own_edits = MAX(r->own_edits, st_tracked_find_version(r->t, text.lines, 0).edits);
@@ -186,7 +188,7 @@ static void take_as_own(struct replay *r, struct st_git_text text)
     r->has_save = false;
 }
 
-static int record_deletion(struct replay *r)
+static int record_deletion(struct file_replay *r)
 {
     uint64_t edits;
     int code = st_tracked_find(r->t, r->base.lines, &edits);
@@ -196,7 +198,7 @@ static int record_deletion(struct replay *r)
 }
 
 /* Git is about to overwrite the save, so no later step would find it. */
-static void record_save(struct replay *r)
+static void record_save(struct file_replay *r)
 {
     if (!r->has_save)
         return;
@@ -216,7 +218,7 @@ static void record_save(struct replay *r)
     take_as_own(r, r->save);
 }
 
-static void note_git_text(struct replay *r, struct st_git_text text, bool is_certain)
+static void note_git_text(struct file_replay *r, struct st_git_text text, bool is_certain)
 {
     if (r->is_same_inode)
         return;
@@ -231,7 +233,7 @@ static void note_git_text(struct replay *r, struct st_git_text text, bool is_cer
 }
 
 /* Returns whether the commit's change has a receipt already. */
-static bool note_commit_of_save(struct replay *r, const struct st_head_move *move)
+static bool note_commit_of_save(struct file_replay *r, const struct st_head_move *move)
 {
     for (struct st_new_change *c = changes_of(r); c != NULL; c = c->next) {
         if (c->made_by != move)
@@ -245,7 +247,7 @@ static bool note_commit_of_save(struct replay *r, const struct st_head_move *mov
     return false;
 }
 
-static void replay_commit(struct replay *r, const struct st_head_move *move,
+static void replay_commit(struct file_replay *r, const struct st_head_move *move,
                           struct st_git_text text)
 {
     /* Committing a text that Git has written makes it an edit, which is imported like a revert. */
@@ -263,7 +265,7 @@ static void replay_commit(struct replay *r, const struct st_head_move *move,
 }
 
 /* No writer runs between the steps of a rebase. So all moves between two commits count as one. */
-static void replay_moves(struct replay *r, size_t first, size_t end)
+static void replay_moves(struct file_replay *r, size_t first, size_t end)
 {
     for (size_t i = first; i < end && r->code == STRATA_OK; i++) {
         const struct st_head_move *move = &r->a->moves[i];
@@ -283,7 +285,7 @@ static void replay_moves(struct replay *r, size_t first, size_t end)
 }
 
 /* Whether the entry proves that the file has had its blob since the last update. */
-static bool is_fresh(const struct replay *r, struct st_index_file entry)
+static bool is_fresh(const struct file_replay *r, struct st_index_file entry)
 {
     const struct st_tracked *t = r->t;
     if (t->e->stamp.ctime_ns != 0)
@@ -295,7 +297,7 @@ static bool is_fresh(const struct replay *r, struct st_index_file entry)
 }
 
 /* Git can write only a text that it has had. Any other one in the index is a save. */
-static void replay_index(struct replay *r, struct st_index_file entry)
+static void replay_index(struct file_replay *r, struct st_index_file entry)
 {
     if (entry.blob.n == 0) {
         bool was_staged = st_git_last_staged(r->a, r->t->e->path).blob.n > 0;
@@ -316,17 +318,17 @@ static void replay_index(struct replay *r, struct st_index_file entry)
         note_save(r, text);
 }
 
-static struct replay replay_begin(struct st_git_activity *a, struct st_tracked *t)
+static struct file_replay replay_begin(struct st_git_activity *a, struct st_tracked *t)
 {
-    struct replay r = {a, t, .texts = {a, .t = t}};
+    struct file_replay r = {a, t, .texts = {a, .t = t}};
     if (changes_of(&r) != NULL && !a->has_receipts)
-        check(&r, st_receipts_read(a));
+        check(&r, st_commit_receipts_read(a));
     if (r.code == STRATA_OK && check(&r, st_tracked_read(t)))
         check(&r, st_changes_import(a, t, false));
     return r;
 }
 
-static void note_commits_of_saves(struct replay *r, size_t end)
+static void note_commits_of_saves(struct file_replay *r, size_t end)
 {
     for (size_t i = 0; i < end; i++)
         if (r->a->moves[i].reads_files)
@@ -336,7 +338,8 @@ static void note_commits_of_saves(struct replay *r, size_t end)
 /* --- a file on disk --------------------------------------------------------------------------- */
 
 /* `rm` leaves the index alone, and `git rm` leaves HEAD alone. If both lack the file, Git may have removed it. */
-static int describe_missing(struct replay *r, struct st_index_file entry, struct st_git_facts *git)
+static int describe_missing(struct file_replay *r, struct st_index_file entry,
+                            struct st_git_facts *git)
 {
     bool is_committed_here = r->has_save && !r->save.exists;
     bool was_in_git = r->step != ST_GIT_NONE || r->has_reset || r->a->last.since_s == 0;
@@ -352,7 +355,8 @@ static int describe_missing(struct replay *r, struct st_index_file entry, struct
     return code == STRATA_OK && shown.edits > 0 ? st_tracked_shows(r->t, &shown, NULL) : code;
 }
 
-static void describe_present(struct replay *r, struct st_observation *seen, struct st_file_facts *f)
+static void describe_present(struct file_replay *r, struct st_observation *seen,
+                             struct st_file_facts *f)
 {
     struct st_git_facts *git = &f->git;
     struct st_git_text on_disk = st_git_text_of_bytes(&r->texts, st_buf_str(&seen->file));
@@ -363,7 +367,7 @@ static void describe_present(struct replay *r, struct st_observation *seen, stru
         f->disk = ST_DISK_CHANGED;
 }
 
-static int describe(struct replay *r, struct st_index_file entry, struct st_observation *seen,
+static int describe(struct file_replay *r, struct st_index_file entry, struct st_observation *seen,
                     struct st_file_facts *f)
 {
     /* The records lack a refused commit, so the file's text has to pass as a save. */
@@ -409,7 +413,7 @@ int st_git_replay(struct st_tracked *t, struct st_observation *seen, struct st_f
         return STRATA_OK;
     }
 
-    ST_AUTO(replay_release) struct replay r = replay_begin(a, t);
+    ST_AUTO(replay_release) struct file_replay r = replay_begin(a, t);
     struct st_index_file entry = {0};
     r.is_same_inode = !is_replaced;
     bool has_base = r.code == STRATA_OK && (is_replaced || is_held);
@@ -439,7 +443,7 @@ void st_git_replay_end(struct st_tracked *t)
 
 /* --- a file that Git is merging --------------------------------------------------------------- */
 
-static bool is_pulled_text(struct replay *r, struct st_git_text text)
+static bool is_pulled_text(struct file_replay *r, struct st_git_text text)
 {
     for (const struct st_new_change *c = changes_of(r); c != NULL; c = c->next)
         if (c->made_by == NULL && st_git_blob_is(&r->texts, c->is.to, text))
@@ -448,7 +452,7 @@ static bool is_pulled_text(struct replay *r, struct st_git_text text)
 }
 
 /* A pull ends by applying what it has stashed: the change from the old HEAD to the worktree, on the new HEAD. */
-static bool is_stash_of_pull(struct replay *r, const struct st_git_text sides[3])
+static bool is_stash_of_pull(struct file_replay *r, const struct st_git_text sides[3])
 {
     bool spans_pull = st_str_equal(sides[0].lines, r->head.lines) &&
                       st_str_equal(sides[1].lines, head_before(r, r->a->move_count).lines);
@@ -462,7 +466,7 @@ static bool is_stash_of_pull(struct replay *r, const struct st_git_text sides[3]
 int st_git_replay_for_merge(struct st_git_activity *a, struct st_tracked *t,
                             const struct st_git_text sides[3], bool *is_worktree)
 {
-    ST_AUTO(replay_release) struct replay r = replay_begin(a, t);
+    ST_AUTO(replay_release) struct file_replay r = replay_begin(a, t);
     if (r.code != STRATA_OK)
         return r.code;
 

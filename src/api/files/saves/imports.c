@@ -1,8 +1,8 @@
 /* imports.c - see imports.h. */
 #include "api/files/saves/imports.h"
 
+#include "api/files/git/commit_receipts.h"
 #include "api/files/git/file_questions.h"
-#include "api/files/git/receipts.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/recording/content.h"
 #include "api/files/recording/gate.h"
@@ -15,18 +15,19 @@
 #include "api/files/versions/presence.h"
 #include "api/files/versions/save_texts.h"
 #include "base/os/trace.h"
+#include "engine/merge/code_fences.h"
 
 #include <stdio.h>
 
 /* One change with its texts. */
-struct import {
+struct change_import {
     struct st_git_texts texts;
     struct st_tracked *t;
     struct st_new_change *change;
     struct st_git_text from, to;
 };
 
-static void import_release(struct import *m)
+static void import_release(struct change_import *m)
 {
     st_git_texts_release(&m->texts);
 }
@@ -41,14 +42,14 @@ static struct st_new_change *find_parent(const struct st_new_change *c)
 }
 
 /* A later commit may remove the secret of a refused one. It then brings the other lines of that one along. */
-static struct import import_begin(struct st_git_activity *a, struct st_tracked *t,
-                                  struct st_new_change *c)
+static struct change_import import_begin(struct st_git_activity *a, struct st_tracked *t,
+                                         struct st_new_change *c)
 {
     const struct st_new_change *first = c;
     while (find_parent(first) != NULL && find_parent(first)->state == ST_CHANGE_REFUSED)
         first = find_parent(first);
 
-    struct import m = {{a, .t = t}, t, .change = c};
+    struct change_import m = {{a, .t = t}, t, .change = c};
     m.to = st_git_text_of_blob(&m.texts, c->is.to);
     m.from = first->is.is_merge ? st_git_text_of_parents(&m.texts, first->is.commit)
                                 : st_git_text_of_blob(&m.texts, first->is.from);
@@ -62,7 +63,7 @@ bool st_change_was_saved(struct st_tracked *t, struct st_str from, struct st_str
     return st_tracked_was_saved(t, to, st_tracked_find_version(t, from, 0).edits);
 }
 
-static bool changes_mode(const struct import *m)
+static bool changes_mode(const struct change_import *m)
 {
     const struct st_commit_change *c = &m->change->is;
     return m->to.exists && c->is_executable != c->was_executable &&
@@ -70,7 +71,7 @@ static bool changes_mode(const struct import *m)
 }
 
 /* Such a commit is in the first text that another replica has shared, or else that replica imports it. */
-static bool precedes_sharing(const struct import *m)
+static bool precedes_sharing(const struct change_import *m)
 {
     struct st_found_version first = st_tracked_first_version(m->t);
     uint64_t committed_s = m->change->is.committed_s;
@@ -78,7 +79,7 @@ static bool precedes_sharing(const struct import *m)
            committed_s <= first.time_ms / 1000 && committed_s <= m->texts.activity->now.since_s;
 }
 
-static bool history_has_change(struct import *m)
+static bool history_has_change(struct change_import *m)
 {
     struct st_tracked *t = m->t;
     const struct st_commit_change *c = &m->change->is;
@@ -139,7 +140,7 @@ static bool cover_known(struct st_git_activity *a, struct st_tracked *t)
         if (c->made_by != NULL)
             continue;
         if (c->state == ST_CHANGE_OPEN) {
-            ST_AUTO(import_release) struct import m = import_begin(a, t, c);
+            ST_AUTO(import_release) struct change_import m = import_begin(a, t, c);
             if (history_has_change(&m))
                 cover(c);
         }
@@ -165,7 +166,16 @@ static void name_author(struct st_tracked *t, struct st_str author)
         name[0] = '\0';
 }
 
-static int record_text(struct import *m)
+/* Git's own merge can leave a code block open. */
+static void check_fences(const struct change_import *m)
+{
+    size_t line = st_fence_unpaired(m->to.lines);
+    if (line != 0 && st_fence_unpaired(m->from.lines) == 0)
+        st_lib_notice(m->t->s, "%s:%zu: a code block lacks a fence after commit %.12s; check it",
+                      m->t->e->path, line, m->change->is.commit.p);
+}
+
+static int record_text(struct change_import *m)
 {
     struct st_tracked *t = m->t;
     struct st_file_order order = {
@@ -180,7 +190,7 @@ static int record_text(struct import *m)
     if (code != STRATA_OK)
         return code;
 
-    t->is_from_git = true;
+    check_fences(m);
     t->save.imported = st_text_checksum(m->to.lines);
     name_author(t, m->change->is.author);
     code = st_tracked_record_order(t, st_buf_str(&stored), &order, NULL);
@@ -191,7 +201,7 @@ static int record_text(struct import *m)
     return code == STRATA_OK ? st_tracked_apply(t) : code;
 }
 
-static int record_deletion(struct import *m)
+static int record_deletion(struct change_import *m)
 {
     uint64_t edits;
     int code = st_tracked_find(m->t, m->from.lines, &edits);
@@ -201,7 +211,7 @@ static int record_deletion(struct import *m)
 }
 
 /* The commit may have text that an operator has dropped, so no record may quote it. */
-static int ask_about_dropped(struct import *m)
+static int ask_about_dropped(struct change_import *m)
 {
     char reason[256];
     snprintf(reason, sizeof reason,
@@ -212,7 +222,7 @@ static int ask_about_dropped(struct import *m)
     return st_tracked_list_saved(m->t, ST_STR(""), reason);
 }
 
-static int record_change(struct import *m)
+static int record_change(struct change_import *m)
 {
     struct st_tracked *t = m->t;
     bool may_be_dropped = m->change->is.committed_s <= st_tracked_dropped_until_ms(t) / 1000;
@@ -237,7 +247,7 @@ static int record_change(struct import *m)
 
 static int settle(struct st_git_activity *a, struct st_tracked *t, struct st_new_change *c)
 {
-    ST_AUTO(import_release) struct import m = import_begin(a, t, c);
+    ST_AUTO(import_release) struct change_import m = import_begin(a, t, c);
     bool is_known = is_copy_of_settled(st_git_changes_of(a, t->e->path), c) ||
                     (c->made_by != NULL && history_has_change(&m));
     int code = st_git_activity_check(a);
@@ -272,7 +282,7 @@ static int search_records(struct st_git_activity *a, struct st_tracked *t)
     if (!cover_known(a, t) || !st_git_fetch_records(t->s))
         return STRATA_OK;
 
-    int code = st_receipts_read(a);
+    int code = st_commit_receipts_read(a);
     if (code == STRATA_OK)
         code = st_tracked_read(t);
     if (code == STRATA_OK)

@@ -24,7 +24,7 @@ static bool is_merged(struct st_tracked *t)
     return t->writer.content != 0 || t->merge.has_merged;
 }
 
-/* Edits that are each right can leave a code block open together; so can a merge in Git. */
+/* Edits that are each right can leave a code block open together. */
 static void check_fences(struct st_tracked *t, struct st_str before, struct st_str after)
 {
     size_t line = st_fence_unpaired(after);
@@ -32,7 +32,7 @@ static void check_fences(struct st_tracked *t, struct st_str before, struct st_s
         return;
 
     bool was_paired = before.n > 0 && st_fence_unpaired(before) == 0;
-    if (t->is_from_git || (was_paired && is_merged(t)))
+    if (was_paired && is_merged(t))
         st_lib_notice(t->s, "%s:%zu: a code block lacks a fence after a merge; check it",
                       t->e->path, line);
 }

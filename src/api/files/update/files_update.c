@@ -343,3 +343,9 @@ int st_files_catch_up(strata *s)
     st_files_update_locked(s, STRATA_FILES_EDITS);
     return st_files_end(s, STRATA_OK);
 }
+
+void st_files_omit_routine_notices(strata *s)
+{
+    if (st_files_find(s))
+        s->files->omits_routine_notices = true;
+}

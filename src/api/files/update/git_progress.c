@@ -1,8 +1,8 @@
 /* git_progress.c - see git_progress.h. */
 #include "api/files/update/git_progress.h"
 
+#include "api/files/git/commit_receipts.h"
 #include "api/files/git/directory_questions.h"
-#include "api/files/git/receipts.h"
 #include "api/files/git/staging.h"
 #include "api/files/saves/drafts.h"
 #include "api/files/versions/presence.h"
@@ -40,7 +40,7 @@ void st_git_progress_record(strata *s)
         st_git_repair_index(a);
     }
     (void)st_files_draft_begin(s);
-    a->has_files_left |= st_receipts_write(a) != STRATA_OK;
+    a->has_files_left |= st_commit_receipts_write(a) != STRATA_OK;
     (void)st_files_draft_end(s);
 }
 

@@ -7,6 +7,7 @@
 #include "engine/markdown/text_edit.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 size_t st_line_sums_count(const struct st_line_sums *s, uint64_t sum, size_t *first)
 {
@@ -54,12 +55,29 @@ bool st_tracked_knows(struct st_tracked *t, struct st_str text)
     return known;
 }
 
-enum { IN_FROM, IN_TO, ADDED_SINCE, STILL_SHOWN };
+enum { IN_FROM, IN_TO, ADDED_SINCE, STILL_SHOWN, DATED };
 
 static void count_lines(struct st_map *counts, size_t scope, struct st_str text)
 {
     while (text.n > 0)
         ++*st_map_at(counts, scope, st_line_without_comma(st_take_until(&text, '\n')));
+}
+
+/* For a text that is no version: the first edit by which the file had had all its known lines. */
+static uint64_t date_by_lines(const struct st_document *d, struct st_map *counts)
+{
+    uint64_t edit = 0;
+    for (const struct st_run *r = d->runs; r < d->runs + d->run_count; r++) {
+        for (uint32_t k = 0; k < r->line_count; k++) {
+            struct st_str line = st_line_without_comma(st_run_line(r, k));
+            bool is_wanted = st_map_get(counts, DATED, line) < st_map_get(counts, IN_FROM, line);
+            if (!is_wanted || r->is_unrecorded)
+                continue;
+            ++*st_map_at(counts, DATED, line);
+            edit = MAX(edit, r->edit);
+        }
+    }
+    return edit;
 }
 
 bool st_tracked_has_merged_change(struct st_tracked *t, struct st_str from, struct st_str to,
@@ -74,6 +92,8 @@ bool st_tracked_has_merged_change(struct st_tracked *t, struct st_str from, stru
     count_lines(&counts, IN_FROM, from);
     count_lines(&counts, IN_TO, to);
     count_lines(&counts, STILL_SHOWN, st_buf_str(&shared));
+    if (since == 0)
+        since = date_by_lines(&t->text, &counts);
     for (const struct st_run *r = t->text.runs; r < t->text.runs + t->text.run_count; r++)
         if (r->edit > since)
             count_lines(&counts, ADDED_SINCE, r->text);

@@ -10,7 +10,7 @@ int st_shared_past_read(strata *s, const char *path, struct st_str bytes,
 
 /* Whether the file ever had all of these lines. Reads its history. */
 bool st_tracked_knows(struct st_tracked *t, struct st_str text);
-/* Whether the edits after `since` have made all the differences between the two texts, as if `to` were a merge that
+/* Whether the edits after `since` (0: unknown) have made all the differences between the two texts, as if `to` were a merge that
  * only another replica has shown. Such a merge differs in several lines; a single one can be equal by chance. */
 bool st_tracked_has_merged_change(struct st_tracked *t, struct st_str from, struct st_str to,
                                   uint64_t since);

@@ -58,7 +58,6 @@ struct st_tracked {
     uint64_t last_draft; /* see st_files_draft_end() */
     enum st_file_refusal refusal;
     bool is_screened;  /* the text that is being recorded has passed the gate as a whole */
-    bool is_from_git;  /* a commit was imported */
     bool may_wait;     /* the file only receives edits, so a later update can write it as well */
     bool awaits_git;   /* the update has failed because Git was at work, or did not answer */
     bool reads_recent; /* texts may lack old lines, until st_tracked_read_history() */

@@ -4,6 +4,7 @@
  * Only a call of a listed tool is refused after an error.
  */
 #include "frontends/cli/agents/hook.h"
+#include "frontends/cli/files/git_records_setup.h"
 
 #include "api/internal/file_history.h"
 #include "api/internal/remote_ledger.h"
@@ -177,6 +178,8 @@ static int cmd_hook(struct cli *c)
 {
     if (strcmp(c->args[0], "waiting") == 0)
         return hook_waiting(c);
+    if (strcmp(c->args[0], GIT_FETCH_HOOK) == 0)
+        return git_records_after_fetch(c);
 
     const struct hook_kind *kind = kinds;
     while (kind->name != NULL && strcmp(kind->name, c->args[0]) != 0)
@@ -220,7 +223,8 @@ const struct cli_command cli_hook_commands[] = {
      "post-tool reports its result. pre-tool refuses a repeat, and also refuses the call after "
      "any error.\n\n"
      "pre-edit, post-read and post-edit are pre-tool and post-tool for one kind of tool. waiting "
-     "tells the plugin for OpenClaw which tasks and messages wait for its agents.",
+     "tells the plugin for OpenClaw which tasks and messages wait for its agents. Git calls "
+     "git-fetch, which records the edits of tracked files before a pull can overwrite them.",
      {{"strata hook session-start",
        "in the client's settings; `strata init --agents` writes them"}},
      cmd_hook, CLI_READS},

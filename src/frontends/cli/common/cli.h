@@ -126,6 +126,7 @@ struct cli {
     const char *agent;     /* set by cli_open(); NULL: none */
     enum cli_named_by named_by;
     strata_session session;
+    bool is_hook_of_git;       /* so its notes appear in the output of a Git command */
     uint64_t files_scanned_ms; /* when cli_open() had recorded the edits of files; 0: it has not */
 
     /* set for a request of the page; see cmd_page_request.c */

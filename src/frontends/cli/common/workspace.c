@@ -157,6 +157,9 @@ int cli_open(struct cli *c)
     if (c->s == NULL)
         return 0;
 
+    if (c->is_hook_of_git)
+        st_files_omit_routine_notices(c->s);
+
     /* An agent that writes through `append` has probably not also used an editor. */
     if (c->command != NULL && strcmp(c->command->name, "append") == 0)
         st_files_never_presume_caller(c->s);

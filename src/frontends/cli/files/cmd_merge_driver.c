@@ -410,6 +410,8 @@ static bool merge_by_state(struct driver *d, int *status)
         sizes[i] = d->bytes[i].n;
     }
     int code = STRATA_NOT_FOUND;
+    if (s != NULL)
+        st_files_omit_routine_notices(s);
     if (s != NULL && d->c->arg_count > 4)
         code = strata_file_merge(s, d->path, texts, sizes, &merged, &size);
     d->stays_local |= code == STRATA_DENIED;

@@ -2,6 +2,7 @@
 #include "frontends/cli/files/git_records_setup.h"
 
 #include "api/internal/ephemeral_clone.h"
+#include "api/internal/front_sharing.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/git_driver_setup.h"
 #include "frontends/cli/common/user_file.h"
@@ -9,10 +10,17 @@
 #include <errno.h>
 #include <string.h>
 
-/* Our lines in the hook. How they begin says whether the file was there before. */
-static const char begin_mark[] = "# strata: begin (sends the records before the commits)\n";
-static const char begin_mark_new[] =
-    "# strata: begin (sends the records before the commits; new file)\n";
+/* Our lines in a hook. How they begin says whether the file was there before. */
+struct hook_lines {
+    const char *name, *begin_mark, *begin_mark_new;
+};
+
+static const struct hook_lines push_hook = {
+    "pre-push", "# strata: begin (sends the records before the commits)\n",
+    "# strata: begin (sends the records before the commits; new file)\n"};
+static const struct hook_lines fetch_hook = {
+    "reference-transaction", "# strata: begin (records edits before a pull)\n",
+    "# strata: begin (records edits before a pull; new file)\n"};
 static const char end_mark[] = "# strata: end\n";
 static const char shell_line[] = "#!/bin/sh\n";
 /* What all forms of the call have. */
@@ -143,13 +151,15 @@ static bool is_shell_script(const char *text)
 }
 
 /* Our lines stand first: a hook may end early, and it needs its standard input. */
-static bool hook_write(struct cli *c, const char *path, const char *text, const char *line)
+static bool hook_write(struct cli *c, const struct hook_lines *hook, const char *path,
+                       const char *text, const char *line)
 {
     bool fresh = text[0] == '\0';
     const char *head = fresh ? shell_line : text;
     int first = (int)strcspn(head, "\n") + 1;
-    const char *all = cli_format(c, "%.*s%s%s\n%s%s", first, head,
-                                 fresh ? begin_mark_new : begin_mark, line, end_mark, head + first);
+    const char *all =
+        cli_format(c, "%.*s%s%s\n%s%s", first, head,
+                   fresh ? hook->begin_mark_new : hook->begin_mark, line, end_mark, head + first);
     return user_file_replace(path, all) && (!fresh || st_file_set_mode(path, 0755));
 }
 
@@ -177,21 +187,47 @@ static int hook_add(struct cli *c)
     else if (st_exists(path) && !st_is_executable(path))
         why = "it cannot be executed";
     else
-        return hook_write(c, path, text, line) ? 0 : cli_cannot_write(c, path);
+        return hook_write(c, &push_hook, path, text, line) ? 0 : cli_cannot_write(c, path);
     cli_warn(c, "%s was not changed: %s. To send records before commits, add to that hook: %s",
              path, why, line);
     return 0;
 }
 
-/* Takes our lines out; a file that has nothing else goes, if it came with them. */
-static bool hook_remove(struct cli *c, bool *removed)
+/* The hook reads its standard input, so it cannot share a file with another one. NULL: there is no room for it. */
+static const char *free_fetch_hook_path(struct cli *c)
 {
-    const char *path = hook_path(c, "pre-push");
+    const char *path = hook_path(c, fetch_hook.name);
+    return path != NULL && !st_exists(path) && has_own_hooks(c) ? path : NULL;
+}
+
+/* If an edit has made a file equal to HEAD again, a pull overwrites it without a trace. So Strata has to look
+ * when the pull has fetched, and before it merges. */
+static int fetch_hook_add(struct cli *c)
+{
+    const char *path = free_fetch_hook_path(c);
+    if (path == NULL)
+        return 0;
+
+    const char *lines = cli_format(c,
+                                   "while [ \"$1\" = committed ] && read -r _ _ ref; do\n"
+                                   "    case $ref in refs/remotes/*)\n"
+                                   "        %s hook " GIT_FETCH_HOOK " </dev/null || :\n"
+                                   "        break\n"
+                                   "    esac\n"
+                                   "done",
+                                   git_program(c));
+    return hook_write(c, &fetch_hook, path, "", lines) ? 0 : cli_cannot_write(c, path);
+}
+
+/* Takes our lines out; a file that has nothing else goes, if it came with them. */
+static bool hook_remove(struct cli *c, const struct hook_lines *hook, bool *removed)
+{
+    const char *path = hook_path(c, hook->name);
     char *text = path != NULL ? user_file_read(c, path) : NULL;
     if (text == NULL)
         return true;
-    bool fresh = strstr(text, begin_mark) == NULL;
-    char *begin = strstr(text, fresh ? begin_mark_new : begin_mark);
+    bool fresh = strstr(text, hook->begin_mark) == NULL;
+    char *begin = strstr(text, fresh ? hook->begin_mark_new : hook->begin_mark);
     char *end = begin != NULL ? strstr(begin, end_mark) : NULL;
     if (end == NULL)
         return true;
@@ -228,7 +264,7 @@ bool git_records_ask(const char *remote, bool is_shared)
             "Yes sends Strata's data to %s, now and with each `git push`. Everyone who can "
             "read %s can then read it. No sends nothing.\n",
             name.text, name.text);
-    (void)fputs("Yes adds a pre-push hook, a merge driver and autostash to this clone; `strata "
+    (void)fputs("Yes adds two hooks, a merge driver and autostash to this clone; `strata "
                 "uninit` removes them.\n",
                 stderr);
     if (is_shared)
@@ -250,6 +286,8 @@ int git_records_add(struct cli *c, const char *remote)
     int status = refspec_add(c, remote);
     if (status == 0)
         status = hook_add(c);
+    if (status == 0)
+        status = fetch_hook_add(c);
     if (status == 0)
         stash_set(c, true);
     return status == 0 ? git_driver_tracked(c) : status;
@@ -275,7 +313,8 @@ int git_records_remove(struct cli *c, bool *removed)
     if (has_hook || st_clone_is_ephemeral(c->s))
         stash_set(c, false);
     if (has_hook)
-        good = hook_remove(c, removed) && good;
+        good = hook_remove(c, &push_hook, removed) && good;
+    good = hook_remove(c, &fetch_hook, removed) && good;
     if (good && (st_file_remove(path) || errno == ENOENT))
         return 0;
     return cli_error(c, STRATA_IO, NULL, "cannot undo --git-records: %s", strerror(errno));
@@ -294,9 +333,27 @@ void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what),
                                  "`git fetch` does not bring the records of %s any more: `strata "
                                  "sync %s --git-records`",
                                  remote, remote));
+    if (git_records_wanted(c, NULL) && free_fetch_hook_path(c) != NULL)
+        tell(arg,
+             "`git pull` can overwrite an edit that Strata has not seen, as a hook is missing: "
+             "`strata sync REMOTE --git-records`");
     /* The hook that Git runs may hand on to another: husky keeps that one directory above. */
     if (git_records_wanted(c, NULL) && !hook_there(c, "pre-push") &&
         (has_own_hooks(c) || !hook_there(c, "../pre-push")))
         tell(arg, "`git push` does not send the records first, as its pre-push hook does not call "
                   "strata: `strata sync REMOTE --git-records`");
+}
+
+int git_records_after_fetch(struct cli *c)
+{
+    c->is_hook_of_git = true;
+    if (cli_open(c) != 0 || c->s == NULL)
+        return 0;
+    (void)st_files_catch_up(c->s);
+    cli_notices(c);
+
+    /* Received lines would be local changes to the pull, so the command must not end with an update. */
+    strata_close(c->s);
+    c->s = NULL;
+    return 0;
 }

@@ -25,4 +25,8 @@ bool git_records_wanted(struct cli *c, const char *remote);
 /* Reports each missing part of the set-up. */
 void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what), void *arg);
 
+/* Git runs `strata hook` with this name after a fetch. That records the edits. */
+#define GIT_FETCH_HOOK "git-fetch"
+int git_records_after_fetch(struct cli *c);
+
 #endif

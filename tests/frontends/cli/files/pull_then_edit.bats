@@ -27,48 +27,44 @@ keeps_line_and_asks() {
     has "$(strata -C a pending)" "nothing is pending"
 }
 
-@test "a changed line returns only with a question" {
-    pull_new_line
-    sed -i s/Monday/Tuesday/ a/notes.md
-    keeps_line_and_asks
-    grep -q Tuesday b/notes.md
-}
-
-@test "a deleted line returns only with a question" {
-    pull_new_line
-    sed -i /Monday/d a/notes.md
-    keeps_line_and_asks
-}
-
-@test "an edit that keeps the pulled line raises no question" {
-    pull_new_line
-    sed -i s/Train/Bus/ a/notes.md
-    echo '- Rent.' >>b/notes.md
-    syncs b a b
-    diff b/notes.md <(printf '%s\n' '- Bus.' '- Plants.' '- The dentist is on Monday.' '- Rent.')
+notes_read() { # notes_read LINE...: on both machines, and nothing is pending
+    syncs a b
+    diff a/notes.md <(printf '%s\n' "$@")
+    diff a/notes.md b/notes.md
     has "$(strata -C a pending)" "nothing is pending"
 }
 
-@test "a deleted line of a new file returns only with a question" {
+@test "a corrected line stays corrected" {
+    pull_new_line
+    sed -i s/Monday/Tuesday/ a/notes.md
+    notes_read '- Train.' '- Plants.' '- The dentist is on Tuesday.'
+}
+
+@test "a save from before the pull keeps the pulled line, with a question" {
+    pull_new_line
+    put a/notes.md '- Train.' '- Plants.' '- Rent.'
+    keeps_line_and_asks
+    grep -q Rent b/notes.md
+}
+
+@test "a deleted line of a new file stays deleted" {
     share_with_commits
     put b/notes.md '- Train.' '- Plants.' '- The dentist is on Monday.'
     syncs b
     backup b
     git -C a pull -q
     sed -i /Monday/d a/notes.md
-    keeps_line_and_asks
+    notes_read '- Train.' '- Plants.'
 }
 
-@test "a line that the pull has removed goes again only with a question" {
+@test "a line that the pull has removed can be written again" {
     put a/notes.md '- Train.' '- Plants.'
     share_with_commits
     put b/notes.md '- Train.'
     backup b
     git -C a pull -q
     echo '- Plants.' >>a/notes.md
-    syncs a
-    diff a/notes.md b/notes.md
-    has "$(strata -C a pending)" "an entry was dropped or came back"
+    notes_read '- Train.' '- Plants.'
 }
 
 @test "edits that followed the pulled commit survive an edit of another line" {

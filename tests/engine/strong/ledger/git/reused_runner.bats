@@ -148,8 +148,11 @@ hook() { # hook NAME [MORE JSON]
     same "$(notes_of_a)" "call Ida,committed,buy tea,found"
 
     git rm -qf notes/wednesday.md
-    strata sync
+    try 3 sync
+    has "$(notes_of_a)" found
+    strata track --take notes/wednesday.md
     rm notes/monday.md notes/tuesday.md
+    strata sync
     git commit -qam Tidy --allow-empty
     strata sync
     same "$(notes_of_a)" committed
@@ -169,10 +172,10 @@ hook() { # hook NAME [MORE JSON]
     strata sync
 
     git restore --staged --worktree .
-    try 3 sync
+    try 0 sync
+    has "$stderr" "Strata writes them again"
     same "$(notes_of_a)" "call Ida,by job,committed,buy tea,by a"
-    strata track --take notes/
-    same "$(notes_of_a)" committed
+    diff -r notes "$TOP/a/notes"
 }
 
 @test "an edit after a reset keeps the lines that the reset has removed" {

@@ -1,5 +1,5 @@
-/* listings.c - see listings.h. */
-#include "api/files/git/listings.h"
+/* git_listings.c - see git_listings.h. */
+#include "api/files/git/git_listings.h"
 
 #include "base/git/git_reflog.h"
 #include "base/util/text_scan.h"

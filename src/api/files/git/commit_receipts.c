@@ -1,5 +1,5 @@
-/* receipts.c - see receipts.h. */
-#include "api/files/git/receipts.h"
+/* commit_receipts.c - see commit_receipts.h. */
+#include "api/files/git/commit_receipts.h"
 
 #include "api/files/recording/appending.h"
 #include "engine/core/own_entities.h"
@@ -54,7 +54,7 @@ static enum st_code read_commit(strata *s, struct st_new_change *changes, size_t
     return st_map_release(&keys) ? code : ST_NO_MEMORY;
 }
 
-int st_receipts_read(struct st_git_activity *a)
+int st_commit_receipts_read(struct st_git_activity *a)
 {
     int code = st_lib_begin(a->s);
     if (code != STRATA_OK)
@@ -85,7 +85,7 @@ static bool collect_member(struct st_new_change *changes, size_t count, struct s
     return !keys.failed && (keys.n == 0 || st_file_ops_add(ops, ST_STR(""), &op, NULL, 0));
 }
 
-int st_receipts_write(struct st_git_activity *a)
+int st_commit_receipts_write(struct st_git_activity *a)
 {
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     for (size_t i = 0, count; i < a->change_count; i += count) {

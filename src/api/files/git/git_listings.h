@@ -1,5 +1,5 @@
 /*
- * listings.h - reads three listings of Git: HEAD's reflog, the changes of commits, and the index. Pure.
+ * git_listings.h - reads three listings of Git: HEAD's reflog, the changes of commits, and the index. Pure.
  *
  * Each function takes one item off the front of the listing, and returns false at its end. The item points into
  * the listing.

@@ -1,5 +1,5 @@
 /*
- * receipts.h - which changes of commits the records have.
+ * commit_receipts.h - which changes of commits the records have.
  *
  * Texts alone cannot always tell: a commit may have a merge that only one replica ever showed, or an edit that was
  * undone since. So the replica that makes or imports a commit writes a *receipt* for each of its changes.
@@ -13,8 +13,8 @@
 #include "api/files/git/activity.h"
 
 /* Sets each open change that has a receipt to ST_CHANGE_COVERED. */
-int st_receipts_read(struct st_git_activity *a);
+int st_commit_receipts_read(struct st_git_activity *a);
 /* Writes those of the covered changes that need one. */
-int st_receipts_write(struct st_git_activity *a);
+int st_commit_receipts_write(struct st_git_activity *a);
 
 #endif
