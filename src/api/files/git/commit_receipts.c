@@ -1,7 +1,7 @@
 /* commit_receipts.c - see commit_receipts.h. */
 #include "api/files/git/commit_receipts.h"
 
-#include "api/files/recording/appending.h"
+#include "api/files/recording/gate.h"
 #include "engine/core/own_entities.h"
 
 #include <inttypes.h>
@@ -93,5 +93,13 @@ int st_commit_receipts_write(struct st_git_activity *a)
         if (!collect_member(a->changes + i, count, &ops))
             return st_lib_no_memory(a->s);
     }
-    return ops.count > 0 ? st_files_append(a->s, &ops, &(size_t){0}) : STRATA_OK;
+    if (ops.count == 0)
+        return STRATA_OK;
+
+    /* The gate takes the operations of a file, and any of the changed ones will do. */
+    const struct st_new_change *first = a->changes;
+    while (!first->needs_receipt)
+        first++;
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(a->s, first->is.path.p);
+    return st_tracked_append(&t, &ops);
 }

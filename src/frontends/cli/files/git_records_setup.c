@@ -2,7 +2,7 @@
 #include "frontends/cli/files/git_records_setup.h"
 
 #include "api/internal/ephemeral_clone.h"
-#include "api/internal/front_sharing.h"
+#include "api/internal/front_files.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/git_driver_setup.h"
 #include "frontends/cli/common/user_file.h"
