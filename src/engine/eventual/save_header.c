@@ -47,6 +47,8 @@ struct st_op st_save_header_op(const struct st_save_header *header, struct st_bu
     if (header->imported != 0) {
         st_buf_add_text(text, " " COMMIT);
         st_buf_add_hex64(text, header->imported);
+        st_buf_add_char(text, ':');
+        st_buf_add_hex64(text, header->import_key);
     }
     if (header->presumed_writer[0] != '\0') {
         st_buf_add_text(text, " " BY);
@@ -87,7 +89,8 @@ static bool parse(const struct st_op *op, struct st_save_header *out)
             st_take_text(&word, AS) && st_take_decimal(&word, ST_U53_MAX, &header.merged_ms);
         if (has_time && st_take_text(&word, ":") && word.n == 16)
             (void)st_parse_hex64(word.p, &header.merged_replica);
-        if (st_take_text(&word, COMMIT) && word.n == 16)
+        if (st_take_text(&word, COMMIT) && word.n == 2 * 16 + 1 &&
+            st_parse_hex64(word.p + 16 + 1, &header.import_key))
             (void)st_parse_hex64(word.p, &header.imported);
         if (st_take_text(&word, BY) && st_agent_check(word) == ST_OK) {
             memcpy(header.presumed_writer, word.p, word.n);

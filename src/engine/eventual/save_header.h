@@ -11,7 +11,8 @@
  *   CHECKSUM  of the saved lines, in 16 hex digits; dashes if there is none
  *   WORD      see enum st_save_flag, "undoes:MS" for a save that takes back the one of that time, and "by:AGENT"
  *             for its presumed writer. A save that only records a merge has "as:MS:REPLICA" and "by:" for the
- *             latest of the merged saves. "commit:CHECKSUM" marks an import, and is of the text in its commit.
+ *             latest of the merged saves. "commit:CHECKSUM:KEY" marks an import, with the text in its commit, and
+ *             a hash that names its change.
  *             Unknown words are ignored.
  *
  * The operation changes no row. Releases before 0.9.0 keep it as an unknown one, also in their snapshots.
@@ -41,7 +42,7 @@ struct st_save_header {
     size_t parent_count;
     uint64_t rules, edits_before, merge_edit_count;
     uint64_t checksum;                  /* 0: none */
-    uint64_t imported;                  /* see "commit:"; 0: none */
+    uint64_t imported, import_key;      /* see "commit:"; 0: none */
     uint64_t undone_ms;                 /* 0: none */
     uint64_t merged_ms, merged_replica; /* see "as:"; 0: none */
     unsigned flags;

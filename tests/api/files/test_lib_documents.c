@@ -377,7 +377,7 @@ static void test_git_takes_an_older_text(void **state)
     document_must_be("1x\n2\n3\n");
 }
 
-/* A text from before the file was tracked: what it lacks was never taken out. */
+/* A text from before the file was tracked: only the edit of it counts. */
 static void test_git_takes_an_unknown_text(void **state)
 {
     (void)state;
@@ -390,7 +390,7 @@ static void test_git_takes_an_unknown_text(void **state)
     file_put_text(file_of("a"), "1\n2\nnew\n");
     files_update_by("a");
     assert_int_equal(times("a", "3"), 1);
-    assert_int_equal(times("a", "2"), 1);
+    assert_int_equal(times("a", "2"), 0);
     assert_int_equal(times("a", "new"), 1);
     assert_false(is_held());
     assert_int_equal(pending_of("a"), 0);

@@ -243,7 +243,7 @@ static struct st_file_order decide_removed_by_git(const struct update_survey *su
                                                   const struct st_file_facts *f,
                                                   const char *directory)
 {
-    if (f->git.step == ST_GIT_FORWARD)
+    if (f->git.step == ST_GIT_FORWARD && f->git.text.n == 0)
         return order_to(ST_ACTION_SHOW, "the commit that deletes it lags behind the records");
     if (f->git.was_committed)
         return ask_about(directory, "Git has moved HEAD");
@@ -298,6 +298,8 @@ static struct st_file_order decide_missing(const struct update_survey *survey,
 /* A text that Git writes is no edit. The file waits only if the user has taken it back. */
 static struct st_file_order decide_text_of_git(const struct st_file_facts *f)
 {
+    if (f->shared == ST_SHARED_NONE && f->git.step != ST_GIT_BACK)
+        return order_to(ST_ACTION_RECORD, NULL);
     if (f->git.step != ST_GIT_BACK)
         return order_to(ST_ACTION_SHOW, "the records have all that Git has brought");
     if (st_facts_are_of_namesake(f))

@@ -56,9 +56,10 @@ enum st_git_step {
 /* All zero, unless Git may have written or removed the file. */
 struct st_git_facts {
     enum st_git_step step;
-    struct st_str text;     /* of that step */
-    struct st_str own_text; /* what a writer or Strata had last put there */
-    uint64_t own_edits;     /* the shared text has included that since so many edits */
+    struct st_str text;      /* of that step */
+    struct st_str own_text;  /* what a writer or Strata had last put there */
+    uint64_t own_edits;      /* the shared text has included that since so many edits */
+    bool has_unshared_lines; /* the text of a step back has lines that the records never had */
     bool has_acted;
     bool is_unedited; /* the file has the text of the step */
     bool is_unmerged;

@@ -139,10 +139,12 @@ bool st_decide_by_reads(const struct st_file_facts *f, struct st_file_order *ord
 
 /* --- a text of Git ---------------------------------------------------------------------------- */
 
-/* Whether the save has none of what the newer text has added, although it is more than a removal or a correction. */
-static bool ignores_newer(const struct part_counts *c)
+/* Whether the save has none of the newer text's changes, and does more than undo or correct those. After a pull,
+ * a save that only removes lines counts as written, as it does after an arrival. */
+static bool ignores_newer(const struct part_counts *c, bool is_pull)
 {
-    return c->lacked > c->corrected && c->added > 0 && c->known == 0 && c->replaced == 0;
+    bool edits_older = c->added > 0 || (c->removed > 0 && !is_pull);
+    return c->lacked > c->corrected && edits_older && c->known == 0 && c->replaced == 0;
 }
 
 /* Whether it has most of the newer text's changes, as after `git stash pop`. */
@@ -170,7 +172,8 @@ bool st_decide_by_git(const struct st_file_facts *f, struct st_file_order *order
 
     /* The writer of a binary file replaces it whole, so its content tells nothing. */
     bool has_had_newer = git->step == ST_GIT_FORWARD || git->step == ST_GIT_MAYBE_BACK;
-    bool is_in_doubt = has_had_newer && ignores_newer(&c) && !st_stored_is_binary(f->text);
+    bool is_in_doubt =
+        has_had_newer && ignores_newer(&c, is_forward) && !st_stored_is_binary(f->text);
     bool starts_from_newer = has_had_newer ? !is_in_doubt : continues_newer(&c);
     struct st_str base = starts_from_newer ? newer : older;
     if (is_in_doubt) {

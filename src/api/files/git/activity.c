@@ -133,6 +133,21 @@ void st_git_activity_adopt_branch(struct st_git_activity *a)
     st_lib_notice(a->s, "the shared files now follow the commits of %s", present);
 }
 
+static bool has_ref(struct st_git_activity *a, const char *name)
+{
+    uint64_t size;
+    return st_git_object_size(&a->git, name, &size) == ST_OK || st_git_no_answer(&a->git, NULL);
+}
+
+/* REBASE_HEAD can outlast its rebase. But during one, HEAD is detached. */
+bool st_git_is_merging(struct st_git_activity *a)
+{
+    if (has_ref(a, "MERGE_HEAD") || has_ref(a, "CHERRY_PICK_HEAD") || has_ref(a, "REVERT_HEAD"))
+        return true;
+    return has_ref(a, "REBASE_HEAD") &&
+           !st_git_ask(&a->git, NULL, "symbolic-ref", "--quiet", "HEAD");
+}
+
 /* --- the moves of HEAD ------------------------------------------------------------------------ */
 
 static void insert_move(struct st_git_activity *a, size_t index, struct st_head_move move)

@@ -64,6 +64,8 @@ int st_git_activity_check(struct st_git_activity *a);
 void st_git_activity_close(strata *s);
 /* Whether Git is at work, or has acted since the activity was read. A text that was read meanwhile may be Git's. */
 bool st_git_activity_is_outdated(const strata *s);
+/* Whether a merge, rebase, cherry-pick or revert waits to be continued. */
+bool st_git_is_merging(struct st_git_activity *a);
 /* Makes the present branch the usual one. */
 void st_git_activity_adopt_branch(struct st_git_activity *a);
 

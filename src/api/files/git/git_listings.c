@@ -35,6 +35,7 @@ bool st_head_move_take(struct st_str *listing, struct st_head_move *out)
     enum st_git_move kind = st_git_move_of(entry.n > 0 ? entry.p : "");
     out->reads_files = st_text_starts(entry, "commit") && !st_text_starts(entry, "commit (merge)");
     out->is_reset = kind == ST_GIT_MOVE_RESETS;
+    out->is_rebase = kind == ST_GIT_MOVE_COPIES;
     out->makes_commit = st_git_move_makes_commit(kind);
     return true;
 }

@@ -19,6 +19,7 @@ struct st_head_move {
     bool reads_files; /* it is a plain `git commit`; any other move may have written files */
     bool is_reset;    /* as in a stash; it may have written all files, or none */
     bool makes_commit;
+    bool is_rebase; /* or it copies a commit in another way */
 };
 
 /* The newest comes first. The listing has a NUL behind it. */

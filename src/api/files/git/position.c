@@ -10,6 +10,8 @@
 #define STEP_MS 40
 /* A lock or a rebase that shows no progress for so long waits for the user, or was left by a crash. */
 #define STALL_MS 2000
+/* Even with large files from LFS, a checkout ends within this time. */
+#define CHECKOUT_MS_MAX (10 * 60 * 1000)
 /* The longest wait for a Git that keeps working. */
 #define WAIT_MS_MAX 10000
 #define POLL_MS     10
@@ -31,7 +33,9 @@ struct st_git_stamps st_git_stamps_now(const strata *s)
         return (struct st_git_stamps){0};
 
     uint64_t reflog = stamp_of(dir, "logs/HEAD") + stamp_of(dir, "reftable/tables.list");
-    return (struct st_git_stamps){stamp_of(dir, "HEAD") + reflog, stamp_of(dir, "index")};
+    uint64_t bypasses = stamp_of(dir, "index.lock") + stamp_of(dir, ST_GIT_RESTORE_MARK);
+    return (struct st_git_stamps){stamp_of(dir, "HEAD") + reflog,
+                                  stamp_of(dir, "index") + bypasses};
 }
 
 bool st_git_stamps_equal(struct st_git_stamps a, struct st_git_stamps b)
@@ -70,6 +74,7 @@ void st_git_position_load(const strata *s, struct st_git_position *out)
         return;
     }
 
+    out->saved_ns = st_file_mtime_ns(st_path_in(s->files->home, POSITION_FILE).text);
     struct st_str branch = st_take_until(&rest, '\n');
     snprintf(out->branch, sizeof out->branch, "%.*s", (int)branch.n, branch.p);
 }
@@ -113,8 +118,10 @@ void st_git_index_copy_renew(strata *s)
     struct st_fault ignored;
 
     /* Git replaces its index by renaming, so a second name keeps the present one. */
-    (void)st_file_remove(copy.text);
-    if (st_file_link(index.text, copy.text))
+    struct st_pathname link = st_path_in(s->files->home, "git-index.link");
+    bool is_linked = st_file_link(index.text, link.text) && st_file_rename(link.text, copy.text);
+    (void)st_file_remove(link.text);
+    if (is_linked)
         return;
     if (st_file_get(index.text, ST_GIT_OUTPUT_MAX, &bytes, NULL, &ignored) == ST_OK)
         (void)st_file_put(s->log.env, copy.text, st_buf_str(&bytes), false, &ignored);
@@ -135,6 +142,14 @@ bool st_git_is_at_work(const strata *s)
         return false;
     return is_younger(lock, STALL_MS) ||
            is_younger(st_path_in(s->files->home, MERGE_FILE), STALL_MS);
+}
+
+bool st_git_may_bypass_index(const strata *s, int64_t since_ns)
+{
+    const char *root = s->files->root;
+    int64_t restored_ns = st_file_mtime_ns(st_git_own_file(root, ST_GIT_RESTORE_MARK).text);
+    return (restored_ns != 0 && restored_ns >= since_ns) ||
+           is_younger(st_git_own_file(root, "index.lock"), CHECKOUT_MS_MAX);
 }
 
 static bool is_between_steps(const strata *s)

@@ -21,6 +21,7 @@ struct st_git_position {
     struct st_git_stamps stamps;
     uint64_t move;    /* the name of the latest move of HEAD; see struct st_head_move */
     uint64_t since_s; /* the time of the first position; 0: none is stored */
+    int64_t saved_ns; /* the time of the file; not in its line */
     char head[ST_OBJECT_ID_SIZE];
     char first_head[ST_OBJECT_ID_SIZE]; /* its history is never imported */
     char imported[ST_OBJECT_ID_SIZE];   /* the records have all changes up to this commit */
@@ -42,6 +43,8 @@ void st_git_index_copy_renew(strata *s);
 
 /* Whether a Git command has locked the index a moment ago, and so may be writing files. */
 bool st_git_is_at_work(const strata *s);
+/* Whether Git may have written or removed files since that time, although its index does not show that. */
+bool st_git_may_bypass_index(const strata *s, int64_t since_ns);
 /* Waits for the end of a Git command that has several steps. Its merge driver needs the worktree's lock, so the
  * caller must not have that. */
 void st_git_await_rest(strata *s);

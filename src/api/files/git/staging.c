@@ -45,22 +45,6 @@ static bool is_decided(strata *s, const char *path)
            st_tracked_is_deleted(&t);
 }
 
-/* Whether a merge, rebase, cherry-pick or revert waits to be continued. */
-static bool is_merging(struct st_git_activity *a)
-{
-    static const char *const refs[] = {"MERGE_HEAD", "REBASE_HEAD", "CHERRY_PICK_HEAD",
-                                       "REVERT_HEAD"};
-    char id[ST_OBJECT_ID_SIZE];
-    for (size_t i = 0; i < sizeof refs / sizeof *refs; i++) {
-        /* REBASE_HEAD can outlast its rebase, but during one, HEAD is detached. */
-        bool is_leftover = strcmp(refs[i], "REBASE_HEAD") == 0 &&
-                           st_git_ask(&a->git, NULL, "symbolic-ref", "--quiet", "HEAD");
-        if (!is_leftover && st_git_resolve(&a->git, refs[i], id))
-            return true;
-    }
-    return st_git_answered(&a->git) != ST_OK;
-}
-
 /* To Git, what Strata writes or deletes is a local change. If a pull has the other of the two, Git
  * runs no merge driver, and the unmerged file blocks each later pull. */
 static void settle_autostash(struct st_git_activity *a)
@@ -71,7 +55,7 @@ static void settle_autostash(struct st_git_activity *a)
         if (file.is_unmerged && is_decided(a->s, file.path.p))
             st_buf_add_item(&decided, file.path);
 
-    if (decided.n > 0 && !is_merging(a) && update_index(a->s, &decided) != STRATA_OK)
+    if (decided.n > 0 && !st_git_is_merging(a) && update_index(a->s, &decided) != STRATA_OK)
         st_lib_notice(a->s, "check `git status` for unmerged files: %s", a->s->error.message);
 }
 

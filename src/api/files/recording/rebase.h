@@ -10,7 +10,7 @@
 
 enum st_base_knowledge {
     ST_BASE_UNKNOWN,
-    ST_BASE_ASSUMED, /* a tool has copied the text */
+    ST_BASE_ASSUMED, /* a tool has copied the text, or no save has its base */
     ST_BASE_EDITED,
 };
 

@@ -85,13 +85,14 @@ static int apply_save(struct st_tracked *t)
     return code;
 }
 
-static enum st_base_knowledge knowledge_of(const struct st_save_base *base)
+static enum st_base_knowledge knowledge_of(const struct st_new_save *save)
 {
+    const struct st_save_base *base = &save->order->base;
     if (base->kind == ST_BASE_NONE)
         return ST_BASE_UNKNOWN;
     bool is_by_writer =
         base->kind == ST_BASE_SHOWN || base->kind == ST_BASE_MARKED || base->kind == ST_BASE_GIT;
-    return is_by_writer && !base->is_copy ? ST_BASE_EDITED : ST_BASE_ASSUMED;
+    return is_by_writer && !base->is_copy && !save->lacks_parent ? ST_BASE_EDITED : ST_BASE_ASSUMED;
 }
 
 static void save_release(struct st_new_save *save)
@@ -116,8 +117,7 @@ int st_tracked_record_order(struct st_tracked *t, struct st_str file,
     if (code == STRATA_OK && save.doubt != NULL)
         code = st_tracked_list_saved(t, file, save.doubt);
     if (code == STRATA_OK)
-        code = st_tracked_rebase(t, knowledge_of(&order->base), &save.base, &save.base_text,
-                                 &save.lines);
+        code = st_tracked_rebase(t, knowledge_of(&save), &save.base, &save.base_text, &save.lines);
     if (code == STRATA_OK)
         code = st_tracked_follow_conflicts(t, &save.lines);
     if (code != STRATA_OK)

@@ -8,6 +8,7 @@
 #include "api/files/saves/file_update.h"
 #include "api/files/saves/imports.h"
 #include "api/files/versions/earlier_texts.h"
+#include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
 
 #include <sys/param.h>
@@ -159,6 +160,7 @@ static struct st_git_facts facts_of(struct file_replay *r)
                                .own_edits = r->own_edits};
     if (r->step == ST_GIT_BACK && base_continues_own(r))
         git.step = r->is_base_uncertain ? ST_GIT_MAYBE_FORWARD : ST_GIT_FORWARD;
+    git.has_unshared_lines = git.step == ST_GIT_BACK && !st_tracked_knows(r->t, git.text);
 
     /* Staging a save overwrites the index entry, which would have shown an earlier `git restore` or stash. */
     bool may_hide_step = r->step == ST_GIT_NONE && r->has_save && r->own.exists;
@@ -296,7 +298,13 @@ static bool is_fresh(const struct file_replay *r, struct st_index_file entry)
     return is_known && entry.ctime_ns != 0 && entry.ctime_ns == t->stamp.ctime_ns;
 }
 
-/* Git can write only a text that it has had. Any other one in the index is a save. */
+static bool was_in_git(struct file_replay *r, struct st_git_text text)
+{
+    return st_git_texts_equal(text, r->head) || was_staged_earlier(r, text) ||
+           st_git_text_is_in_history(&r->texts, text, ST_STR(""));
+}
+
+/* Git can write only a text that it has had, or is merging. Any other one in the index is a save. */
 static void replay_index(struct file_replay *r, struct st_index_file entry)
 {
     if (entry.blob.n == 0) {
@@ -311,11 +319,22 @@ static void replay_index(struct file_replay *r, struct st_index_file entry)
     struct st_git_text text = st_git_text_of_blob(&r->texts, entry.blob);
     if (st_git_texts_equal(text, r->has_save ? r->save : r->base))
         r->is_base_uncertain &= r->has_save;
-    else if (st_git_texts_equal(text, r->head) || was_staged_earlier(r, text) ||
-             st_git_text_is_in_history(&r->texts, text, ST_STR("")))
+    else if (was_in_git(r, text) || st_git_is_merging(r->a))
         note_git_text(r, text, true);
     else
         note_save(r, text);
+}
+
+/* `git restore --source` never updates the index, and a slow checkout does so only at its end. */
+static void replay_unindexed_write(struct file_replay *r, const struct st_observation *seen)
+{
+    if (seen->stamp.inode == 0 || !st_git_may_bypass_index(r->t->s, seen->stamp.ctime_ns))
+        return;
+
+    struct st_git_text text = st_git_text_of_bytes(&r->texts, st_buf_str(&seen->file));
+    bool is_explained = st_git_texts_equal(text, r->has_save ? r->save : r->base);
+    if (!is_explained && was_in_git(r, text))
+        note_git_text(r, text, true);
 }
 
 static struct file_replay replay_begin(struct st_git_activity *a, struct st_tracked *t)
@@ -342,9 +361,10 @@ static int describe_missing(struct file_replay *r, struct st_index_file entry,
                             struct st_git_facts *git)
 {
     bool is_committed_here = r->has_save && !r->save.exists;
-    bool was_in_git = r->step != ST_GIT_NONE || r->has_reset || r->a->last.since_s == 0;
+    bool has_trace = r->step != ST_GIT_NONE || r->has_reset || r->a->last.since_s == 0;
+    bool has_left_git = entry.blob.n == 0 && !r->head.exists && has_trace && !is_committed_here;
     git->may_have_removed =
-        entry.blob.n == 0 && !r->head.exists && was_in_git && !is_committed_here;
+        has_left_git || (entry.blob.n > 0 && st_git_may_bypass_index(r->t->s, r->a->last.saved_ns));
     git->was_committed = r->restorable.exists || changes_of(r) != NULL;
     if (git->step != ST_GIT_FORWARD || !r->base.exists)
         return STRATA_OK;
@@ -422,12 +442,24 @@ int st_git_replay(struct st_tracked *t, struct st_observation *seen, struct st_f
         entry = st_git_staged(a, e->path);
         read_last_state(&r);
         replay_moves(&r, find_first_move(&r), a->move_count);
-        if (is_replaced && !entry.is_unmerged)
+        if (is_replaced && !entry.is_unmerged) {
             replay_index(&r, entry);
+            replay_unindexed_write(&r, seen);
+        }
     }
     if (r.code == STRATA_OK && check(&r, st_changes_import(a, t, true)) && has_base)
         check(&r, describe(&r, entry, seen, f));
     return r.code;
+}
+
+void st_git_replay_unreadable(const struct st_tracked *t)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked unread = st_tracked_begin(t->s, t->e);
+    struct st_observation nothing = {0};
+    struct st_file_facts facts = {.disk = ST_DISK_MISSING};
+    strata_error error = t->s->error;
+    t->s->files->git->has_files_left |= st_git_replay(&unread, &nothing, &facts) != STRATA_OK;
+    t->s->error = error;
 }
 
 void st_git_replay_end(struct st_tracked *t)

@@ -70,13 +70,18 @@ static bool changes_mode(const struct change_import *m)
            c->is_executable != m->t->is_executable;
 }
 
-/* Such a commit is in the first text that another replica has shared, or else that replica imports it. */
+/* Such a commit has gone into the first shared text, or else the replica that shared that text imports it. */
 static bool precedes_sharing(const struct change_import *m)
 {
+    const struct st_new_change *c = m->change;
     struct st_found_version first = st_tracked_first_version(m->t);
-    uint64_t committed_s = m->change->is.committed_s;
-    return first.replica != st_log_writer(&m->t->s->log).replica &&
-           committed_s <= first.time_ms / 1000 && committed_s <= m->texts.activity->now.since_s;
+    if (c->is.authored_s > first.time_ms / 1000 || c->is.is_merge)
+        return false;
+
+    bool is_rebased_here = c->made_by != NULL && c->made_by->is_rebase;
+    bool is_shared_elsewhere = first.replica != st_log_writer(&m->t->s->log).replica;
+    return is_rebased_here ||
+           (is_shared_elsewhere && c->is.committed_s <= m->texts.activity->now.since_s);
 }
 
 static bool history_has_change(struct change_import *m)
@@ -102,12 +107,14 @@ static bool history_has_change(struct change_import *m)
     if (to.edits == t->now.edits && !st_tracked_is_deleted(t))
         return from.edits != to.edits || m->from.form == m->to.form;
 
-    /* The commit either lags behind the records, or reverts to an earlier text. */
-    if (from.edits == 0)
-        return !st_git_text_is_in_history(&m->texts, m->to, c->commit);
-    bool was_undone_later =
-        from.time_ms / 1000 > c->authored_s && to.time_ms / 1000 <= c->authored_s;
-    return to.edits > from.edits || was_undone_later;
+    /* An import has a receipt, so one with this text is of another commit. */
+    bool is_of_other_commit = to.is_import && m->change->made_by == NULL;
+    if (from.edits != 0 && to.edits > from.edits)
+        return !is_of_other_commit;
+
+    /* The commit either lags behind an edit that has undone it, or goes back to an earlier text. */
+    bool may_lag = from.edits == 0 || from.time_ms / 1000 > c->authored_s;
+    return may_lag && !from.is_import && !st_git_text_is_in_history(&m->texts, m->to, c->commit);
 }
 
 static void cover(struct st_new_change *c)
@@ -127,31 +134,49 @@ static bool is_copy_of_settled(const struct st_new_change *first, const struct s
     return false;
 }
 
-/* A replica that made a commit has had the text of its parent. So the search begins with the newest change,
- * and need not look for old texts. Returns whether a change is left to import. */
-static bool cover_known(struct st_git_activity *a, struct st_tracked *t)
+/* Commits from before this worktree's first position may be many, and of a release without receipts. Such a release
+ * has recorded each text that it pulled. So the newest known change stands for all that lead to it. */
+static void cover_old_changes(struct st_git_activity *a, struct st_tracked *t,
+                              struct st_new_change *c)
 {
-    struct st_new_change *c = st_git_changes_of(a, t->e->path);
     while (c->next != NULL)
         c = c->next;
 
-    bool is_any_left = false;
     for (; c != NULL; c = c->previous) {
-        if (c->made_by != NULL)
+        if (c->made_by != NULL || c->is.committed_s >= a->now.since_s || !c->is_on_usual_branch)
             continue;
         if (c->state == ST_CHANGE_OPEN) {
             ST_AUTO(import_release) struct change_import m = import_begin(a, t, c);
             if (history_has_change(&m))
                 cover(c);
         }
-        is_any_left |= c->state == ST_CHANGE_OPEN && c->is_on_usual_branch;
 
-        bool vouches = c->state == ST_CHANGE_COVERED && c->is_on_usual_branch;
-        struct st_new_change *parent = vouches ? find_parent(c) : NULL;
-        if (parent != NULL && parent->state == ST_CHANGE_OPEN && parent->made_by == NULL)
+        struct st_new_change *parent = c->state == ST_CHANGE_COVERED ? find_parent(c) : NULL;
+        if (parent != NULL && parent->state == ST_CHANGE_OPEN)
             cover(parent);
     }
-    return is_any_left;
+}
+
+/* A pull that names a branch brings no records, so those of a commit may be a fetch away. */
+static int search_records(struct change_import *m)
+{
+    struct st_git_activity *a = m->texts.activity;
+    struct st_new_change *c = m->change;
+    bool is_copy = c->made_by != NULL && is_copy_of_settled(st_git_changes_of(a, m->t->e->path), c);
+    if (is_copy || history_has_change(m))
+        cover(c);
+
+    bool may_be_elsewhere =
+        c->state == ST_CHANGE_OPEN && c->made_by == NULL && c->is_on_usual_branch;
+    if (!may_be_elsewhere || !st_git_fetch_records(a->s))
+        return STRATA_OK;
+
+    int code = st_commit_receipts_read(a);
+    if (code == STRATA_OK)
+        code = st_tracked_read(m->t);
+    if (code == STRATA_OK && c->state == ST_CHANGE_OPEN && history_has_change(m))
+        cover(c);
+    return code;
 }
 
 /* --- importing -------------------------------------------------------------------------------- */
@@ -192,6 +217,7 @@ static int record_text(struct change_import *m)
 
     check_fences(m);
     t->save.imported = st_text_checksum(m->to.lines);
+    t->save.import_key = m->change->is.commit_key ^ m->change->is.key;
     name_author(t, m->change->is.author);
     code = st_tracked_record_order(t, st_buf_str(&stored), &order, NULL);
     t->save = (struct st_save_header){0};
@@ -225,20 +251,15 @@ static int ask_about_dropped(struct change_import *m)
 static int record_change(struct change_import *m)
 {
     struct st_tracked *t = m->t;
-    bool may_be_dropped = m->change->is.committed_s <= st_tracked_dropped_until_ms(t) / 1000;
+    bool may_be_dropped = m->change->is.authored_s <= st_tracked_dropped_until_ms(t) / 1000;
     if (may_be_dropped && !st_tracked_was_saved(t, m->from.lines, 0))
         return ask_about_dropped(m);
     if (!m->to.exists)
         return record_deletion(m);
 
-    t->refusal = m->to.is_too_large ? ST_REFUSAL_SIZE : ST_REFUSAL_NONE;
-    if (m->to.is_too_large || st_text_has_new_markers(m->to.lines, m->from.lines)) {
-        m->change->state = ST_CHANGE_REFUSED;
-        return STRATA_OK;
-    }
-
-    int code = st_tracked_screen(t, m->to.bytes);
-    if (t->refusal == ST_REFUSAL_NONE)
+    bool is_unfit = m->to.is_too_large || st_text_has_new_markers(m->to.lines, m->from.lines);
+    int code = is_unfit ? STRATA_OK : st_tracked_screen(t, m->to.bytes);
+    if (!is_unfit && t->refusal == ST_REFUSAL_NONE)
         return code == STRATA_OK ? record_text(m) : code;
 
     m->change->state = ST_CHANGE_REFUSED;
@@ -248,12 +269,10 @@ static int record_change(struct change_import *m)
 static int settle(struct st_git_activity *a, struct st_tracked *t, struct st_new_change *c)
 {
     ST_AUTO(import_release) struct change_import m = import_begin(a, t, c);
-    bool is_known = is_copy_of_settled(st_git_changes_of(a, t->e->path), c) ||
-                    (c->made_by != NULL && history_has_change(&m));
-    int code = st_git_activity_check(a);
-    if (code == STRATA_OK && is_known)
-        cover(c);
-    if (code != STRATA_OK || is_known || !c->is_on_usual_branch)
+    int code = search_records(&m);
+    if (code == STRATA_OK)
+        code = st_git_activity_check(a);
+    if (code != STRATA_OK || c->state != ST_CHANGE_OPEN || !c->is_on_usual_branch)
         return code;
 
     /* A shallow or partial clone may lack a blob, and that is no deletion. */
@@ -276,28 +295,15 @@ static int settle(struct st_git_activity *a, struct st_tracked *t, struct st_new
     return STRATA_OK;
 }
 
-/* A pull that names a branch brings no records, so those of a commit may be a fetch away. */
-static int search_records(struct st_git_activity *a, struct st_tracked *t)
-{
-    if (!cover_known(a, t) || !st_git_fetch_records(t->s))
-        return STRATA_OK;
-
-    int code = st_commit_receipts_read(a);
-    if (code == STRATA_OK)
-        code = st_tracked_read(t);
-    if (code == STRATA_OK)
-        (void)cover_known(a, t);
-    return code;
-}
-
 int st_changes_import(struct st_git_activity *a, struct st_tracked *t, bool made_here)
 {
     struct st_new_change *c = st_git_changes_of(a, t->e->path);
-    int code = c != NULL && !made_here ? search_records(a, t) : STRATA_OK;
-    for (; code == STRATA_OK && c != NULL; c = c->next) {
-        bool is_due = made_here ? c->made_by != NULL : c->made_by == NULL && c->is_on_usual_branch;
-        if (is_due && c->state == ST_CHANGE_OPEN)
+    if (c != NULL && !made_here)
+        cover_old_changes(a, t, c);
+
+    int code = STRATA_OK;
+    for (; code == STRATA_OK && c != NULL; c = c->next)
+        if (c->state == ST_CHANGE_OPEN && (c->made_by != NULL) == made_here)
             code = settle(a, t, c);
-    }
     return code == STRATA_OK ? st_git_activity_check(a) : code;
 }

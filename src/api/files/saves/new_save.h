@@ -11,6 +11,7 @@ struct st_new_save {
     unsigned form;
     struct st_document base;
     struct st_buf base_text; /* if not empty: the text from which a merge starts */
+    bool lacks_parent;       /* no save stands for that text */
     const char *doubt;       /* why the saved text is listed as unseen; NULL: it is not */
 };
 

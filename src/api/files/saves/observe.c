@@ -394,9 +394,15 @@ static int read_beside_git(struct st_tracked *t, struct st_observation *seen,
                            struct st_file_facts *f)
 {
     struct st_git_activity *activity;
-    int asked = st_git_activity(t->s, &activity);
-    t->awaits_git = activity == NULL;
-    int code = activity != NULL ? read_disk(t, seen, f) : asked;
+    int code =
+        st_git_activity(t->s, &activity); /* its failure matters only if the file needs an answer */
+    if (activity == NULL)
+        return code;
+
+    t->awaits_git = false;
+    code = read_disk(t, seen, f);
+    if (code != STRATA_OK && t->refusal != ST_REFUSAL_NESTED)
+        st_git_replay_unreadable(t);
     if (code != STRATA_OK)
         return code;
 

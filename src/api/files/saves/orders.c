@@ -70,11 +70,14 @@ int st_step_record(struct st_step step)
         st_entry_note_guess(t->s, t->e);
     if (is_first_text)
         t->e->file.adopted_edits = t->now.edits;
-    if (step.facts->hold == ST_PROBLEM_HELD && !step.facts->has_shown)
-        st_lib_notice(t->s,
-                      "%s was edited from another commit's version: its new lines are now shared, "
-                      "and the lines that it lacked are restored",
-                      t->e->path);
+    if (order->base.kind == ST_BASE_GIT && step.facts->git.has_unshared_lines) {
+        st_entry_note_guess(t->s, t->e);
+        st_lib_notice(
+            t->s,
+            "%s was edited from another commit's version: the edit is shared, and the file "
+            "now lacks the lines that only that commit has; see: git diff",
+            t->e->path);
+    }
     return STRATA_OK;
 }
 
@@ -258,8 +261,11 @@ static enum st_file_problem problem_of_failure(const struct st_tracked *t)
 void st_tracked_note_outcome(struct st_tracked *t, int code)
 {
     /* The next try needs the entry as it is, to tell what Git has done. */
-    if (code != STRATA_OK && t->awaits_git)
+    if (code != STRATA_OK && t->awaits_git) {
+        if (!t->s->files->has_met_git && t->e->problem == ST_PROBLEM_NONE)
+            st_entry_set_problem(t->s, t->e, ST_PROBLEM_UNSHARED, t->s->error.message);
         return;
+    }
 
     struct st_file_entry *e = t->e;
     enum st_file_refusal refusal = code != STRATA_OK ? t->refusal : ST_REFUSAL_NONE;

@@ -15,15 +15,20 @@ static bool is_complete(struct st_git_activity *a)
     return has_dealt_with_all && !a->has_files_left && st_git_answered(&a->git) == ST_OK;
 }
 
-/* A deleted file has no entry, so no update has visited it. */
-static void cover_deleted_files(struct st_git_activity *a)
+/* No update visits a file that is deleted, or not shared. Its commits must not count once that has changed. */
+static void cover_unshared_files(struct st_git_activity *a)
 {
     for (struct st_new_change *c = a->changes; c < a->changes + a->change_count; c++) {
-        if (c->state != ST_CHANGE_OPEN || c->made_by == NULL || !c->is_on_usual_branch)
+        const char *path = c->is.path.p;
+        if (c->state != ST_CHANGE_OPEN || c->made_by == NULL || c->is.path.n > ST_FILE_PATH_MAX ||
+            st_files_entry(a->s, path) != NULL)
             continue;
 
-        ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(a->s, c->is.path.p);
-        c->needs_receipt = st_tracked_read(&t) == STRATA_OK && st_tracked_is_deleted(&t);
+        ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(a->s, path);
+        if (st_tracked_read(&t) != STRATA_OK)
+            continue;
+        bool is_local = !st_tracked_was_created(&t) && st_path_is_in_whole_directory(a->s, path);
+        c->needs_receipt = is_local || st_tracked_is_deleted(&t);
         if (c->needs_receipt)
             c->state = ST_CHANGE_COVERED;
     }
@@ -36,7 +41,7 @@ void st_git_progress_record(strata *s)
         return;
 
     if (a->has_visited_all) {
-        cover_deleted_files(a);
+        cover_unshared_files(a);
         st_git_repair_index(a);
     }
     (void)st_files_draft_begin(s);
@@ -84,10 +89,13 @@ static void follow_index(struct st_git_activity *a)
 
 static void store_position(struct st_git_activity *a)
 {
-    /* A later commit may make a refused one fit to be shared. */
-    for (size_t i = 0; i < a->change_count; i++)
-        if (a->changes[i].state == ST_CHANGE_REFUSED)
+    /* While its file is on hold, a later commit may make a refused one fit to be shared. */
+    for (const struct st_new_change *c = a->changes; c < a->changes + a->change_count; c++) {
+        const struct st_file_entry *e =
+            c->state == ST_CHANGE_REFUSED ? st_files_entry(a->s, c->is.path.p) : NULL;
+        if (e != NULL && e->problem != ST_PROBLEM_NONE)
             strcpy(a->now.imported, a->last.imported);
+    }
 
     if (a->has_acted || !st_git_stamps_equal(a->now.stamps, a->last.stamps))
         st_git_position_save(a->s, &a->now);
@@ -99,7 +107,9 @@ void st_git_progress_store(strata *s, bool is_saved)
     bool is_due = a != NULL && is_saved && a->now.stamps.head != 0 && !s->files->is_merge_driver;
     if (is_due && !s->files->has_met_git)
         follow_index(a);
-    if (is_due && is_complete(a))
+
+    /* A slow checkout goes on writing files without changing any stamp. */
+    if (is_due && is_complete(a) && !st_git_may_bypass_index(s, INT64_MAX))
         store_position(a);
     st_git_activity_close(s);
 }

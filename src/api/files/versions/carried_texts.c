@@ -10,20 +10,22 @@
 
 /* --- imports ---------------------------------------------------------------------------------- */
 
-bool st_import_has_twin(const struct st_save *save, struct st_save_list others)
+const struct st_save *st_import_twin(const struct st_save *save, struct st_save_list others)
 {
-    uint64_t checksum = save->header.imported;
-    for (size_t i = 0; checksum != 0 && i < others.count; i++)
-        if (others.list[i]->header.imported == checksum ||
-            others.list[i]->header.checksum == checksum)
-            return true;
-    return false;
+    for (size_t i = 0; save->header.imported != 0 && i < others.count; i++) {
+        const struct st_save_header *other = &others.list[i]->header;
+        bool is_twin = other->imported != 0 ? other->import_key == save->header.import_key
+                                            : other->checksum == save->header.imported;
+        if (is_twin)
+            return others.list[i];
+    }
+    return NULL;
 }
 
 /* Whether it is of a commit whose text no save of the other side has exactly. */
 static bool may_carry_changes(const struct st_save *save, struct st_save_list others)
 {
-    return st_save_is_of_commit(save) && !save->is_repair && !st_import_has_twin(save, others);
+    return st_save_is_of_commit(save) && !save->is_repair && st_import_twin(save, others) == NULL;
 }
 
 /* --- whole texts ------------------------------------------------------------------------------ */
@@ -79,7 +81,7 @@ static struct st_str find_merged_text(struct st_saves *h, const struct st_save *
     struct st_merge_input input = {.format = st_format_of(h->t->entity), .texts = {base}};
     input.texts[ST_A] = st_saves_lines(h, st_saves_ancestry(h, pulled->age));
     for (size_t i = others.count, tried = 0; i-- > 0 && tried < MERGED_SAVES_TRIED_MAX;) {
-        if (st_save_is_later(others.list[i], pulled))
+        if (st_save_is_later(others.list[i], pulled) || others.list[i]->header.imported != 0)
             continue;
 
         struct st_save_set ancestry = st_saves_ancestry(h, others.list[i]->age);
@@ -152,7 +154,9 @@ static void note_side(struct text_carrier *c, size_t side)
             bool is_whole = r != NULL && memchr(r->states, ST_LINE_GONE, r->line_count) == NULL;
             if (is_whole && save->list[k].cuts.n == 0)
                 *st_map_at(&c->known, ADDED_RUNS + side, key_of(r)) = 1;
-            for (uint32_t line = 0; c->has_standins && r != NULL && line < r->line_count; line++)
+
+            bool is_typed = r != NULL && save->header.imported == 0;
+            for (uint32_t line = 0; c->has_standins && is_typed && line < r->line_count; line++)
                 *st_map_at(&c->known, WRITTEN_LINES + side, st_run_line(r, line)) = 1;
         }
     }

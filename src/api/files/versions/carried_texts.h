@@ -6,8 +6,8 @@
 
 /* What reached a side through Git or a copy, without its records. */
 
-/* Whether the save is an import, and one of the others has imported or saved the same text. */
-bool st_import_has_twin(const struct st_save *save, struct st_save_list others);
+/* For an import: another import of the same change, or the author's own save of its text; NULL. */
+const struct st_save *st_import_twin(const struct st_save *save, struct st_save_list others);
 /* A text that one side has found, and the other has saved; empty: there is none. */
 struct st_str st_carried_text(struct st_saves *h, const struct st_save_set sides[2],
                               struct st_save_set common);

@@ -136,8 +136,13 @@ static uint64_t find_among_saves(struct st_saves *h, struct st_str text, uint64_
 static struct st_found_version version_after(struct st_saves *h, uint64_t edits)
 {
     const struct st_save *save = st_saves_get(h, st_saves_age_of_edit(h, edits));
-    return (struct st_found_version){h->code == ST_OK ? edits : 0, save->time.ms,
-                                     save->dot.writer.replica};
+    bool is_import = save->header.imported != 0;
+    return (struct st_found_version){.edits = h->code == ST_OK ? edits : 0,
+                                     .time_ms = save->time.ms,
+                                     .replica = save->dot.writer.replica,
+                                     .is_import = is_import,
+                                     .is_merged_import = is_import && save->header.imported !=
+                                                                          save->header.checksum};
 }
 
 struct st_found_version st_tracked_find_version(struct st_tracked *t, struct st_str text,

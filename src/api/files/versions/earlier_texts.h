@@ -15,6 +15,8 @@ int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits);
 struct st_found_version {
     uint64_t edits; /* this replica has known it since so many */
     uint64_t time_ms, replica;
+    bool is_import;
+    bool is_merged_import; /* so no save has exactly the text of its commit */
 };
 
 /* The latest version for which st_tracked_was_saved() holds. */

@@ -179,14 +179,6 @@ static struct st_str without_save(struct st_saves *h, struct st_str base,
     return with_change(h, base, after, before);
 }
 
-static bool is_import_of(struct st_save_list saves, uint64_t checksum)
-{
-    for (size_t i = 0; i < saves.count; i++)
-        if (saves.list[i]->header.imported == checksum)
-            return true;
-    return false;
-}
-
 /* A commit counts once, however many replicas import it. So if both sides have its change, the base gets it too. */
 static struct st_str with_common_imports(struct st_saves *h, const struct st_save_set sides[2],
                                          struct st_str base)
@@ -196,9 +188,9 @@ static struct st_str with_common_imports(struct st_saves *h, const struct st_sav
     for (size_t side = 0; side < 2; side++) {
         for (size_t i = 0; i < own[side].count; i++) {
             const struct st_save *save = own[side].list[i];
-            if (!st_import_has_twin(save, own[1 - side]))
-                continue;
-            if (side == 1 && is_import_of(own[0], save->header.imported))
+            const struct st_save *twin = st_import_twin(save, own[1 - side]);
+            bool is_applied = twin != NULL && side == 1 && twin->header.imported != 0;
+            if (twin == NULL || is_applied)
                 continue;
 
             struct st_str from = st_saves_starting_text(h, save->age);

@@ -3,6 +3,7 @@
 
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/front_files.h"
+#include "api/internal/front_sharing.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/git_driver_setup.h"
 #include "frontends/cli/common/user_file.h"
@@ -13,14 +14,31 @@
 /* Our lines in a hook. How they begin says whether the file was there before. */
 struct hook_lines {
     const char *name, *begin_mark, *begin_mark_new;
+    const char *script; /* of a hook that needs a file of its own; $strata is the program */
 };
 
 static const struct hook_lines push_hook = {
     "pre-push", "# strata: begin (sends the records before the commits)\n",
-    "# strata: begin (sends the records before the commits; new file)\n"};
-static const struct hook_lines fetch_hook = {
-    "reference-transaction", "# strata: begin (records edits before a pull)\n",
-    "# strata: begin (records edits before a pull; new file)\n"};
+    "# strata: begin (sends the records before the commits; new file)\n", NULL};
+
+/* These two cover what Git does without a trace in its index or reflog. */
+static const struct hook_lines witness_hooks[] = {
+    /* A pull overwrites a file that an edit has made equal to HEAD again. */
+    {"reference-transaction", "# strata: begin (records edits before a pull)\n",
+     "# strata: begin (records edits before a pull; new file)\n",
+     "while [ \"$1\" = committed ] && read -r _ _ ref; do\n"
+     "    case $ref in refs/remotes/*)\n"
+     "        \"$strata\" hook " GIT_FETCH_HOOK " </dev/null || :\n"
+     "        break\n"
+     "    esac\n"
+     "done"},
+    /* `git restore --source` writes only the worktree. */
+    {"post-checkout", "# strata: begin (notes that Git has restored files)\n",
+     "# strata: begin (notes that Git has restored files; new file)\n",
+     "[ \"$3\" != 0 ] || touch \"$(git rev-parse --git-dir)/" ST_GIT_RESTORE_MARK "\" || :"},
+};
+#define WITNESS_HOOK_COUNT (sizeof witness_hooks / sizeof *witness_hooks)
+
 static const char end_mark[] = "# strata: end\n";
 static const char shell_line[] = "#!/bin/sh\n";
 /* What all forms of the call have. */
@@ -193,30 +211,28 @@ static int hook_add(struct cli *c)
     return 0;
 }
 
-/* The hook reads its standard input, so it cannot share a file with another one. NULL: there is no room for it. */
-static const char *free_fetch_hook_path(struct cli *c)
+/* NULL: the user has a hook of that name, or another program manages the hooks. */
+static const char *free_hook_path(struct cli *c, const struct hook_lines *hook)
 {
-    const char *path = hook_path(c, fetch_hook.name);
+    const char *path = hook_path(c, hook->name);
     return path != NULL && !st_exists(path) && has_own_hooks(c) ? path : NULL;
 }
 
-/* If an edit has made a file equal to HEAD again, a pull overwrites it without a trace. So Strata has to look
- * when the pull has fetched, and before it merges. */
-static int fetch_hook_add(struct cli *c)
+static int witness_hook_add(struct cli *c, const struct hook_lines *hook)
 {
-    const char *path = free_fetch_hook_path(c);
-    if (path == NULL)
-        return 0;
+    const char *path = free_hook_path(c, hook);
+    const char *lines = hook->script;
+    if (strstr(lines, "$strata") != NULL)
+        lines = cli_format(c, "strata=%s\n%s", git_program(c), lines);
+    return path == NULL || hook_write(c, hook, path, "", lines) ? 0 : cli_cannot_write(c, path);
+}
 
-    const char *lines = cli_format(c,
-                                   "while [ \"$1\" = committed ] && read -r _ _ ref; do\n"
-                                   "    case $ref in refs/remotes/*)\n"
-                                   "        %s hook " GIT_FETCH_HOOK " </dev/null || :\n"
-                                   "        break\n"
-                                   "    esac\n"
-                                   "done",
-                                   git_program(c));
-    return hook_write(c, &fetch_hook, path, "", lines) ? 0 : cli_cannot_write(c, path);
+static bool lacks_witness_hook(struct cli *c)
+{
+    for (size_t i = 0; i < WITNESS_HOOK_COUNT; i++)
+        if (free_hook_path(c, &witness_hooks[i]) != NULL)
+            return true;
+    return false;
 }
 
 /* Takes our lines out; a file that has nothing else goes, if it came with them. */
@@ -264,7 +280,7 @@ bool git_records_ask(const char *remote, bool is_shared)
             "Yes sends Strata's data to %s, now and with each `git push`. Everyone who can "
             "read %s can then read it. No sends nothing.\n",
             name.text, name.text);
-    (void)fputs("Yes adds two hooks, a merge driver and autostash to this clone; `strata "
+    (void)fputs("Yes adds hooks, a merge driver and autostash to this clone; `strata "
                 "uninit` removes them.\n",
                 stderr);
     if (is_shared)
@@ -286,8 +302,8 @@ int git_records_add(struct cli *c, const char *remote)
     int status = refspec_add(c, remote);
     if (status == 0)
         status = hook_add(c);
-    if (status == 0)
-        status = fetch_hook_add(c);
+    for (size_t i = 0; status == 0 && i < WITNESS_HOOK_COUNT; i++)
+        status = witness_hook_add(c, &witness_hooks[i]);
     if (status == 0)
         stash_set(c, true);
     return status == 0 ? git_driver_tracked(c) : status;
@@ -314,7 +330,8 @@ int git_records_remove(struct cli *c, bool *removed)
         stash_set(c, false);
     if (has_hook)
         good = hook_remove(c, &push_hook, removed) && good;
-    good = hook_remove(c, &fetch_hook, removed) && good;
+    for (size_t i = 0; i < WITNESS_HOOK_COUNT; i++)
+        good = hook_remove(c, &witness_hooks[i], removed) && good;
     if (good && (st_file_remove(path) || errno == ENOENT))
         return 0;
     return cli_error(c, STRATA_IO, NULL, "cannot undo --git-records: %s", strerror(errno));
@@ -333,10 +350,9 @@ void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what),
                                  "`git fetch` does not bring the records of %s any more: `strata "
                                  "sync %s --git-records`",
                                  remote, remote));
-    if (git_records_wanted(c, NULL) && free_fetch_hook_path(c) != NULL)
-        tell(arg,
-             "`git pull` can overwrite an edit that Strata has not seen, as a hook is missing: "
-             "`strata sync REMOTE --git-records`");
+    if (git_records_wanted(c, NULL) && lacks_witness_hook(c))
+        tell(arg, "a hook is missing by which Strata tells edits from what Git writes: "
+                  "`strata sync REMOTE --git-records`");
     /* The hook that Git runs may hand on to another: husky keeps that one directory above. */
     if (git_records_wanted(c, NULL) && !hook_there(c, "pre-push") &&
         (has_own_hooks(c) || !hook_there(c, "../pre-push")))
