@@ -354,6 +354,8 @@ static int track_directory(strata *s, const char *given, bool is_whole)
         code = set_rule(s, path, ST_SCOPE_DIRECTORY);
     if (code == STRATA_OK && is_whole)
         make_whole(s, find_rule(s, path, false));
+    if (code == STRATA_OK && !is_repeated)
+        st_git_activity_look_back(s);
 
     if (code == STRATA_OK)
         code = adopt_files(s);

@@ -248,7 +248,8 @@ static struct st_file_order decide_removed_by_git(const struct update_survey *su
     if (f->git.was_committed)
         return ask_about(directory, "Git has moved HEAD");
     if (survey->update->is_job_cleaned)
-        return order_to(ST_ACTION_SHOW, "Git has cleaned the job's checkout");
+        return (struct st_file_order){ST_ACTION_SHOW, "Git has cleaned the job's checkout",
+                                      .asks = ST_ASKS_ALWAYS};
     return ask_about(directory, "Git may have removed what was never committed");
 }
 

@@ -10,6 +10,8 @@
 #define MOVES_MAX "--max-count=500"
 /* Of more new commits, only the newest are examined. */
 #define COMMITS_MAX "--max-count=20000"
+/* A clone that joins looks for commits that no replica has pulled yet among so many. */
+#define PAST_COMMITS_MAX "--max-count=30"
 /* With more paths, a listing covers the whole worktree. */
 #define PATHS_MAX     32
 #define ARGUMENTS_MAX (PATHS_MAX + 32)
@@ -79,10 +81,10 @@ static void read_branch(struct st_git_activity *a, char branch[ST_PATH_SIZE])
 }
 
 /* A job often has no branch at all. Then the remote's default branch is the usual one. */
-static void find_upstream(struct st_git_activity *a)
+static void find_upstream(struct st_git_activity *a, const char *branch)
 {
     char configured[ST_PATH_SIZE + 16], of_origin[ST_PATH_SIZE + 16];
-    struct st_str name = st_str_of(a->now.branch);
+    struct st_str name = st_str_of(branch);
     bool has_branch = st_take_text(&name, "refs/heads/");
     snprintf(configured, sizeof configured, "%s@{upstream}", name.p);
     snprintf(of_origin, sizeof of_origin, "origin/%s", name.p);
@@ -133,7 +135,7 @@ void st_git_activity_adopt_branch(struct st_git_activity *a)
     st_lib_notice(a->s, "the shared files now follow the commits of %s", present);
 }
 
-static bool has_ref(struct st_git_activity *a, const char *name)
+bool st_git_has_ref(struct st_git_activity *a, const char *name)
 {
     uint64_t size;
     return st_git_object_size(&a->git, name, &size) == ST_OK || st_git_no_answer(&a->git, NULL);
@@ -142,9 +144,10 @@ static bool has_ref(struct st_git_activity *a, const char *name)
 /* REBASE_HEAD can outlast its rebase. But during one, HEAD is detached. */
 bool st_git_is_merging(struct st_git_activity *a)
 {
-    if (has_ref(a, "MERGE_HEAD") || has_ref(a, "CHERRY_PICK_HEAD") || has_ref(a, "REVERT_HEAD"))
+    if (st_git_has_ref(a, "MERGE_HEAD") || st_git_has_ref(a, "CHERRY_PICK_HEAD") ||
+        st_git_has_ref(a, "REVERT_HEAD"))
         return true;
-    return has_ref(a, "REBASE_HEAD") &&
+    return st_git_has_ref(a, "REBASE_HEAD") &&
            !st_git_ask(&a->git, NULL, "symbolic-ref", "--quiet", "HEAD");
 }
 
@@ -226,6 +229,20 @@ static void add_usual_branch(const struct st_git_activity *a, struct st_buf *rev
     add_revision(revisions, "", a->upstream);
 }
 
+static void read_changes(struct st_git_activity *a, const char *const *args, struct st_str input)
+{
+    if (!st_git_list_tracked(a, (struct st_git_call){args, .input = input, .out = &a->log}))
+        (void)st_git_no_answer(&a->git, NULL);
+
+    struct st_new_change change = {0};
+    for (struct st_str rest = st_buf_str(&a->log); st_commit_change_take(&rest, &change.is);) {
+        if (st_grow(&a->changes, &a->change_cap, a->change_count + 1, sizeof change))
+            a->changes[a->change_count++] = change;
+        else
+            note_no_memory(a);
+    }
+}
+
 /* A rebase replaces the commits that were made here, so only the moves lead to those. */
 static void list_changes(struct st_git_activity *a)
 {
@@ -241,17 +258,7 @@ static void list_changes(struct st_git_activity *a)
                                 "--stdin",       "--",        NULL};
     if (revisions.failed)
         note_no_memory(a);
-    if (!st_git_list_tracked(
-            a, (struct st_git_call){args, .input = st_buf_str(&revisions), .out = &a->log}))
-        (void)st_git_no_answer(&a->git, NULL);
-
-    struct st_new_change change = {0};
-    for (struct st_str rest = st_buf_str(&a->log); st_commit_change_take(&rest, &change.is);) {
-        if (st_grow(&a->changes, &a->change_cap, a->change_count + 1, sizeof change))
-            a->changes[a->change_count++] = change;
-        else
-            note_no_memory(a);
-    }
+    read_changes(a, args, st_buf_str(&revisions));
 }
 
 static void list_usual_commits(struct st_git_activity *a, struct st_buf *out)
@@ -271,7 +278,8 @@ static void link_changes(struct st_git_activity *a)
     enum { USUAL, MADE_BY };
     ST_AUTO(st_buf_release) struct st_buf usual = st_buf_new();
     struct st_map commits = {0};
-    list_usual_commits(a, &usual);
+    if (!a->looks_back)
+        list_usual_commits(a, &usual);
     for (struct st_str rest = st_buf_str(&usual); rest.n > 0;)
         *st_map_at(&commits, USUAL, st_take_until(&rest, '\n')) = 1;
     for (size_t i = a->move_count; i-- > 0;)
@@ -282,7 +290,7 @@ static void link_changes(struct st_git_activity *a)
         struct st_new_change *c = &a->changes[i];
         size_t made_by = st_map_get(&commits, MADE_BY, c->is.commit);
         c->made_by = made_by != 0 ? &a->moves[made_by - 1] : NULL;
-        c->is_on_usual_branch = st_map_get(&commits, USUAL, c->is.commit) != 0;
+        c->is_on_usual_branch = a->looks_back || st_map_get(&commits, USUAL, c->is.commit) != 0;
 
         size_t *first = st_map_at(&a->first_changes, 0, c->is.path);
         if (*first != 0) {
@@ -339,7 +347,7 @@ static void read_activity(struct st_git_activity *a)
         return;
 
     if (is_merging || !is_on_usual_branch)
-        find_upstream(a);
+        find_upstream(a, a->now.branch);
 
     /* A rebase applies the unpushed commits again, so the merge driver has to know those too. */
     if (is_merging && a->upstream[0] != '\0' && a->last.imported[0] != '\0')
@@ -371,6 +379,25 @@ int st_git_activity(strata *s, struct st_git_activity **out)
     if (a->has_acted)
         read_activity(a);
     return st_git_activity_check(a);
+}
+
+void st_git_activity_look_back(strata *s)
+{
+    struct st_git_activity *a;
+    if (st_git_activity(s, &a) != STRATA_OK || a->move_count > 0 || a->now.head[0] == '\0')
+        return;
+
+    /* A job may have checked out a branch that is not merged yet. */
+    char merged[ST_OBJECT_ID_SIZE];
+    find_upstream(a, "");
+    if (a->upstream[0] == '\0' || !st_git_merge_base(&a->git, a->upstream, a->now.head, merged))
+        return;
+
+    /* The first commit of a shallow clone seems to add all files. */
+    a->has_acted = a->looks_back = true;
+    read_changes(a, ST_GIT_ARGS(ST_LIST_CHANGES, PAST_COMMITS_MAX, "--min-parents=1", merged, "--"),
+                 ST_STR(""));
+    link_changes(a);
 }
 
 bool st_git_may_concern(strata *s, const struct st_file_entry *e)

@@ -40,6 +40,7 @@ struct st_git_activity {
     struct st_fault fault;
     struct st_git_position last, now;
     bool has_acted;
+    bool looks_back;   /* see st_git_activity_look_back() */
     bool has_receipts; /* st_commit_receipts_read() has run */
     /* `now` can be stored once an update has visited all files, unless some of them need another try. */
     bool has_visited_all, has_files_left;
@@ -66,6 +67,9 @@ void st_git_activity_close(strata *s);
 bool st_git_activity_is_outdated(const strata *s);
 /* Whether a merge, rebase, cherry-pick or revert waits to be continued. */
 bool st_git_is_merging(struct st_git_activity *a);
+bool st_git_has_ref(struct st_git_activity *a, const char *name);
+/* For a directory that is tracked from now on: the recent commits of the remote's default branch count as new. */
+void st_git_activity_look_back(strata *s);
 /* Makes the present branch the usual one. */
 void st_git_activity_adopt_branch(struct st_git_activity *a);
 

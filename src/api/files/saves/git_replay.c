@@ -148,9 +148,15 @@ static bool base_continues_own(struct file_replay *r)
     if (has_change(r, ST_CHANGE_OPEN) || !st_git_texts_equal(r->base, r->head))
         return false;
 
-    for (const struct st_new_change *c = changes_of(r); c != NULL; c = c->next)
-        if (!r->own.exists || st_git_blob_is(&r->texts, c->is.from, r->own))
+    /* Unless a stash waits to be popped, whoever pulls wants the newest text. */
+    bool wants_newest =
+        !r->has_reset && changes_of(r) != NULL && !st_git_has_ref(r->a, "refs/stash");
+    for (const struct st_new_change *c = changes_of(r); c != NULL; c = c->next) {
+        bool is_pulled = c->made_by == NULL && c->is_on_usual_branch;
+        if ((is_pulled && wants_newest) || !r->own.exists ||
+            st_git_blob_is(&r->texts, c->is.from, r->own))
             return true;
+    }
     return false;
 }
 
@@ -325,15 +331,20 @@ static void replay_index(struct file_replay *r, struct st_index_file entry)
         note_save(r, text);
 }
 
-/* `git restore --source` never updates the index, and a slow checkout does so only at its end. */
+/* `git restore --source` and `git stash pop` leave no index entry, and a slow checkout does so only at its end. */
 static void replay_unindexed_write(struct file_replay *r, const struct st_observation *seen)
 {
-    if (seen->stamp.inode == 0 || !st_git_may_bypass_index(r->t->s, seen->stamp.ctime_ns))
+    bool may_be_checkout = st_git_may_bypass_index(r->t->s, seen->stamp.ctime_ns);
+    if (seen->stamp.inode == 0 || (!may_be_checkout && !r->has_reset))
         return;
 
     struct st_git_text text = st_git_text_of_bytes(&r->texts, st_buf_str(&seen->file));
-    bool is_explained = st_git_texts_equal(text, r->has_save ? r->save : r->base);
-    if (!is_explained && was_in_git(r, text))
+    if (st_git_texts_equal(text, r->has_save ? r->save : r->base))
+        return;
+
+    bool may_be_old_stash =
+        r->has_reset && r->step == ST_GIT_NONE && st_tracked_was_saved(r->t, text.lines, 0);
+    if (may_be_old_stash || (may_be_checkout && was_in_git(r, text)))
         note_git_text(r, text, true);
 }
 
@@ -366,12 +377,16 @@ static int describe_missing(struct file_replay *r, struct st_index_file entry,
     git->may_have_removed =
         has_left_git || (entry.blob.n > 0 && st_git_may_bypass_index(r->t->s, r->a->last.saved_ns));
     git->was_committed = r->restorable.exists || changes_of(r) != NULL;
-    if (git->step != ST_GIT_FORWARD || !r->base.exists)
+
+    /* A writer can only have deleted the text that Git had left there. */
+    struct st_git_text deleted = r->step == ST_GIT_NONE ? r->restorable : r->base;
+    bool is_known = r->step == ST_GIT_NONE ? r->has_reset : !r->is_base_uncertain;
+    if (git->may_have_removed || !is_known || !deleted.exists)
         return STRATA_OK;
 
-    /* The writer has deleted the text that Git had brought. */
     struct st_shown shown = r->t->now;
-    int code = st_tracked_find(r->t, r->base.lines, &shown.edits);
+    int code = st_tracked_find(r->t, deleted.lines, &shown.edits);
+    git->may_have_removed = shown.edits == 0 && git->step != ST_GIT_FORWARD;
     return code == STRATA_OK && shown.edits > 0 ? st_tracked_shows(r->t, &shown, NULL) : code;
 }
 
@@ -418,14 +433,14 @@ int st_git_replay(struct st_tracked *t, struct st_observation *seen, struct st_f
     const struct st_file_entry *e = t->e;
     bool is_held = f->hold == ST_PROBLEM_HELD && a->now.stamps.head != 0;
     bool is_edited_hold = is_held && f->disk == ST_DISK_CHANGED;
-    if ((!a->has_acted && !is_edited_hold) || st_tracked_is_adopted(t))
+    if (!a->has_acted && !is_edited_hold)
         return STRATA_OK;
 
     bool has_changes = st_git_changes_of(a, e->path) != NULL;
     bool may_have_written = a->move_count > 0 || a->now.stamps.index != a->last.stamps.index;
-    bool is_replaced = may_have_written && f->disk != ST_DISK_MISSING &&
-                       !st_file_stamp_equal(&seen->stamp, &e->stamp) &&
-                       !st_file_is_same_inode(t->path, &e->stamp);
+    bool is_replaced =
+        may_have_written && !st_tracked_is_adopted(t) && f->disk != ST_DISK_MISSING &&
+        !st_file_stamp_equal(&seen->stamp, &e->stamp) && !st_file_is_same_inode(t->path, &e->stamp);
     if (!has_changes && !is_replaced && !is_edited_hold)
         return STRATA_OK;
     if (f->disk == ST_DISK_UNFINISHED) {

@@ -80,16 +80,26 @@ static bool precedes_sharing(const struct change_import *m)
 
     bool is_rebased_here = c->made_by != NULL && c->made_by->is_rebase;
     bool is_shared_elsewhere = first.replica != st_log_writer(&m->t->s->log).replica;
-    return is_rebased_here ||
+    return is_rebased_here || m->texts.activity->looks_back ||
            (is_shared_elsewhere && c->is.committed_s <= m->texts.activity->now.since_s);
+}
+
+/* Since when the records have all versions of the file. */
+static uint64_t known_since_s(struct st_tracked *t)
+{
+    uint64_t dropped_ms = st_tracked_dropped_until_ms(t);
+    return dropped_ms != 0 ? dropped_ms / 1000 + 1 : st_tracked_first_version(t).time_ms / 1000;
 }
 
 static bool history_has_change(struct change_import *m)
 {
     struct st_tracked *t = m->t;
     const struct st_commit_change *c = &m->change->is;
+    bool looks_back = m->texts.activity->looks_back;
     if (!st_tracked_was_created(t))
-        return false;
+        return looks_back || st_tracked_is_adopted(t);
+    if (looks_back && c->committed_s < known_since_s(t))
+        return true;
     if (!m->to.exists && (st_tracked_is_deleted(t) || t->e->scope != ST_SCOPE_DIRECTORY))
         return true;
 

@@ -207,6 +207,8 @@ static int update_missing(struct st_step step)
     st_buf_reset(&t->file);
     switch (step.order->action) {
     case ST_ACTION_SHOW:
+        if (step.order->asks == ST_ASKS_ALWAYS)
+            st_entry_note_guess(t->s, t->e);
         t->e->is_new = true; /* Git's index may lack it */
         return st_tracked_show(t, true);
     case ST_ACTION_DELETE:

@@ -3,6 +3,7 @@
 
 #include "api/files/versions/carried_texts.h"
 #include "api/files/versions/common_entries.h"
+#include "api/files/versions/common_removals.h"
 #include "api/files/versions/file_kind.h"
 #include "api/files/versions/older_releases/derived_parents.h"
 #include "api/files/versions/older_releases/repairs.h"
@@ -250,6 +251,20 @@ static bool has_merged_order(struct st_saves *h, const struct st_save_set sides[
     return st_saves_heads(h, common).count > 1 && !st_str_equal(base, st_saves_lines(h, common));
 }
 
+static void set_base(struct st_saves *h, const struct st_save_set sides[2], bool is_prose,
+                     unsigned depth, struct st_merge_side *side)
+{
+    side->lacks_base = !find_base(h, sides, is_prose, depth, &side->base);
+    side->is_order_merged = has_merged_order(h, sides, side->base);
+    h->lacks_base |= side->lacks_base;
+    if (side->lacks_base)
+        return;
+
+    struct st_str base = with_common_imports(h, sides, side->base);
+    side->is_order_merged |= !st_str_equal(base, side->base);
+    side->base = is_prose ? st_base_without_removed_lines(h, sides, base) : base;
+}
+
 static struct st_merge_sides sides_of(struct st_saves *h, struct st_save_set set,
                                       struct st_save_list heads, unsigned depth)
 {
@@ -266,14 +281,7 @@ static struct st_merge_sides sides_of(struct st_saves *h, struct st_save_set set
                                        .text = st_saves_lines(h, own)};
         if (i > 0) {
             const struct st_save_set pair[] = {earlier, own};
-            side->lacks_base = !find_base(h, pair, st_sides_are_prose(&sides), depth, &side->base);
-            h->lacks_base |= side->lacks_base;
-
-            struct st_str common_text = side->base;
-            if (!side->lacks_base)
-                side->base = with_common_imports(h, pair, common_text);
-            side->is_order_merged =
-                !st_str_equal(side->base, common_text) || has_merged_order(h, pair, common_text);
+            set_base(h, pair, st_sides_are_prose(&sides), depth, side);
 
             /* Across a reset, the CRDT's lines depend on the order of arrival. */
             struct st_save_set common = st_saves_common(h, earlier, own);

@@ -6,6 +6,7 @@ library_sources += files(
   'carried_texts.c',
   'collecting.c',
   'common_entries.c',
+  'common_removals.c',
   'conflict_items.c',
   'earlier_parent.c',
   'earlier_texts.c',
