@@ -17,8 +17,10 @@ int st_shared_files_stage(strata *s);
 /* strata_files_update() leaves its work to a process that has the lock, which may have looked before the last save.
  * So a caller that needs every save calls this next. It waits for that process, and records the edits. */
 int st_files_catch_up(strata *s);
-/* From now on, an edit of a view gets a notice only if something is wrong with it. */
-void st_files_omit_routine_notices(strata *s);
+
+/* Within a Git command, an update gives notices only if something is wrong. Within a fetch, it moves no ref. */
+enum st_git_caller { ST_CALLED_BY_USER, ST_CALLED_BY_GIT, ST_CALLED_BY_FETCH };
+void st_files_set_caller(strata *s, enum st_git_caller caller);
 
 /* From now on, each grant of this handle writes the received files, and each release records the edits. See
  * api/grants/grants.c. */

@@ -41,6 +41,8 @@ static const struct cli_option opt_no_unit = {"--no-unit", 0, NULL, "stop and re
 #define INTERVAL_MS_MIN 1000
 /* The longest time that `git push` waits for the records. */
 #define BEFORE_PUSH_MS 20000
+/* A service that syncs so often takes over the fetching of records from Git. */
+#define FREQUENT_MS 60000
 /* Time alone changes views, and a file system may report no events. So files are updated this often. */
 #define UPDATE_MS 30000
 
@@ -348,6 +350,8 @@ static int watch(struct syncing *y, uint64_t interval_ms)
     for (size_t i = 0; i < y->count; i++) {
         y->services[i] = st_sync_service_new(y->remotes[i], interval_ms == 0, y->c->wait_ms);
         out_need_memory(y->services[i] != NULL);
+        if (interval_ms <= FREQUENT_MS)
+            git_records_leave_to_service(y->c, y->remotes[i]);
     }
 
     int status = keep_syncing(y, interval_ms);
@@ -376,7 +380,7 @@ static int before_push(struct cli *c)
                                    .if_written = true,
                                    .total_ms = BEFORE_PUSH_MS};
     strata_sync_result result;
-    c->is_hook_of_git = true;
+    c->git_caller = ST_CALLED_BY_GIT;
     if (cli_open(c) != 0 || !git_records_wanted(c, options.remote))
         return 0;
     if (strata_sync(c->s, &options, &result) != STRATA_OK)
@@ -439,6 +443,7 @@ static int remove_unit(struct cli *c)
     int status = sync_unit_remove(c, &removed);
     if (status != 0)
         return status;
+    git_records_take_from_service(c);
     if (c->json)
         return cli_pack(c, "{s:b}", "unit_removed", removed);
     return cli_done(c, NULL, "%s",

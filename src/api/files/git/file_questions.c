@@ -4,6 +4,7 @@
 #include "api/files/git/head_files.h"
 #include "api/files/versions/stored_bytes.h"
 #include "base/git/git.h"
+#include "engine/strong/ledger/git_ledger.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -206,12 +207,16 @@ bool st_git_fetch_records(strata *s)
     struct question q;
     if (s->files->has_asked_remotes)
         return false;
+
+    s->files->has_asked_remotes = true;
+    if (st_log_is_ephemeral(&s->log))
+        return s->ledger != NULL && !s->is_nested && st_git_ledger_refresh(s->ledger, 0) == ST_OK;
+
     ssize_t size =
         st_file_head(st_path_in(s->log.dir, "git-records").text, remotes, sizeof remotes);
     if (size < 0 || size > ST_PATH_SIZE || !begin(&q, s, ""))
         return false;
 
-    s->files->has_asked_remotes = true;
     st_git_limit(&q.git, ASK_MS);
     for (char *rest = remotes; rest != NULL && *rest != '\0';)
         fetch_records(&q, strsep(&rest, "\n"));

@@ -23,7 +23,7 @@ bool st_git_head_is_dropped(const struct st_tracked *t);
 /* Whether the file's last commit follows its first shared text. Also true if Git fails. Needs t->text. */
 bool st_git_was_committed_since_shared(const struct st_tracked *t);
 
-/* If records travel with commits, fetches them, once for each update. Returns whether any were new. */
+/* In a job, or if records travel with commits, fetches them, once for each update. False: none can be new. */
 bool st_git_fetch_records(strata *s);
 
 #endif

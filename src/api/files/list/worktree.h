@@ -73,7 +73,7 @@ struct st_files {
     bool has_skipped_update;  /* another process had the lock, so edits may be unrecorded */
     bool has_asked_remotes;   /* for records; once is enough for all files of an update */
     bool has_asked_git_user;  /* see authors.c */
-    bool omits_routine_notices;
+    enum st_git_caller caller;
     bool is_bystander;        /* see st_files_never_presume_caller() */
     bool is_sync_of_job;      /* see sync_ephemeral.c */
     bool is_adopting;         /* `track` is adding files that were there before */

@@ -10,6 +10,7 @@
 #include "api/files/recording/unseen.h"
 #include "api/files/rules/screen.h"
 #include "api/files/saves/edits.h"
+#include "api/files/saves/showing.h"
 #include "api/files/versions/earlier_texts.h"
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
@@ -178,6 +179,8 @@ static int search_records(struct change_import *m)
 
     bool may_be_elsewhere =
         c->state == ST_CHANGE_OPEN && c->made_by == NULL && c->is_on_usual_branch;
+    if (may_be_elsewhere && a->s->files->caller == ST_CALLED_BY_FETCH)
+        return st_tracked_yield_to_git(m->t);
     if (!may_be_elsewhere || !st_git_fetch_records(a->s))
         return STRATA_OK;
 

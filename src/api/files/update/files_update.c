@@ -344,8 +344,8 @@ int st_files_catch_up(strata *s)
     return st_files_end(s, STRATA_OK);
 }
 
-void st_files_omit_routine_notices(strata *s)
+void st_files_set_caller(strata *s, enum st_git_caller caller)
 {
     if (st_files_find(s))
-        s->files->omits_routine_notices = true;
+        s->files->caller = caller;
 }

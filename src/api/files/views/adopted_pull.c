@@ -302,7 +302,8 @@ static int take_commits(struct pulling *p)
          code == STRATA_OK && st_queue_commit_next(&p->history, &rest, &commit);)
         code = take_commit(p, &commit);
 
-    if (p->is_waiting && strcmp(p->head, p->out->seen) != 0)
+    if (p->is_waiting && strcmp(p->head, p->out->seen) != 0 &&
+        p->s->files->caller == ST_CALLED_BY_USER)
         st_lib_notice(p->s,
                       "%s: a pulled edit waits for its records; if they do not come, Strata "
                       "records it in %d minutes",

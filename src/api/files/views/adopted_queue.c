@@ -249,7 +249,7 @@ static int report(struct st_queue_update *u, const struct st_edits *edits, size_
 {
     strata *s = u->s;
     s->files->result.taken_in += changes;
-    if (changes > 0 && u->next->adoption == NULL && !s->files->omits_routine_notices)
+    if (changes > 0 && u->next->adoption == NULL && s->files->caller == ST_CALLED_BY_USER)
         st_lib_notice(s, "%s: %zu edited %s recorded", u->e->path, changes,
                       changes == 1 ? "line was" : "lines were");
     if (edits->stay_count > 0)

@@ -144,7 +144,7 @@ static int report(struct job *j, const struct st_edits *e, const struct st_file_
                   size_t refused)
 {
     strata *s = j->s;
-    if (ops->count + ops->wish_count > refused && !s->files->omits_routine_notices)
+    if (ops->count + ops->wish_count > refused && s->files->caller == ST_CALLED_BY_USER)
         st_lib_notice(s, "%s: %zu edited %s recorded", j->e->path, e->changes,
                       e->changes == 1 ? "line was" : "lines were");
     report_lines(j, e);

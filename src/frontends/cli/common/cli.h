@@ -30,6 +30,7 @@
 #include "actions/dispatch/action.h"
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/json.h"
+#include "api/internal/front_files.h"
 #include "base/os/this_process.h"
 #include "base/util/arena.h"
 #include "frontends/cli/common/stdout_lines.h"
@@ -126,7 +127,7 @@ struct cli {
     const char *agent;     /* set by cli_open(); NULL: none */
     enum cli_named_by named_by;
     strata_session session;
-    bool is_hook_of_git;       /* so its notes appear in the output of a Git command */
+    enum st_git_caller git_caller;
     uint64_t files_scanned_ms; /* when cli_open() had recorded the edits of files; 0: it has not */
 
     /* set for a request of the page; see cmd_page_request.c */

@@ -157,8 +157,8 @@ int cli_open(struct cli *c)
     if (c->s == NULL)
         return 0;
 
-    if (c->is_hook_of_git)
-        st_files_omit_routine_notices(c->s);
+    if (c->git_caller != ST_CALLED_BY_USER)
+        st_files_set_caller(c->s, c->git_caller);
 
     /* An agent that writes through `append` has probably not also used an editor. */
     if (c->command != NULL && strcmp(c->command->name, "append") == 0)

@@ -411,7 +411,7 @@ static bool merge_by_state(struct driver *d, int *status)
     }
     int code = STRATA_NOT_FOUND;
     if (s != NULL)
-        st_files_omit_routine_notices(s);
+        st_files_set_caller(s, ST_CALLED_BY_GIT);
     if (s != NULL && d->c->arg_count > 4)
         code = strata_file_merge(s, d->path, texts, sizes, &merged, &size);
     d->stays_local |= code == STRATA_DENIED;

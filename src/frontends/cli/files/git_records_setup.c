@@ -96,10 +96,21 @@ static int refspec_add(struct cli *c, const char *remote)
     return 0;
 }
 
-/* From whatever the remote is called now. */
-static bool refspec_remove(struct cli *c, const char *remote, bool *removed)
+/* A fetch fails if another process moves one of its refs meanwhile. And a service sends each edit just when the
+ * agent that made it commits and pulls. */
+#define LEFT_TO_SERVICE "^refs/strata/*"
+
+void git_records_leave_to_service(struct cli *c, const char *remote)
 {
-    const char *value = refspec_of(c, remote);
+    if (!git_records_wanted(c, remote) || !refspec_there(c, cli_git(c), remote))
+        return;
+    (void)st_git_do(cli_git(c), "config", "--local", "--fixed-value", "--replace-all",
+                    cli_format(c, "remote.%s.fetch", remote), LEFT_TO_SERVICE, LEFT_TO_SERVICE);
+}
+
+/* From whatever the remote is called now. */
+static bool refspec_remove(struct cli *c, const char *value, bool *removed)
+{
     struct st_git *git = cli_git(c);
     ST_AUTO(st_buf_release) struct st_buf keys = {.alloc = git->alloc};
     while (st_git_ask(git, &keys, "config", "-z", "--local", "--fixed-value", "--name-only",
@@ -109,6 +120,12 @@ static bool refspec_remove(struct cli *c, const char *remote, bool *removed)
         *removed = true;
     }
     return st_git_answered(git) == ST_OK;
+}
+
+void git_records_take_from_service(struct cli *c)
+{
+    if (git_records_wanted(c, NULL))
+        (void)refspec_remove(c, LEFT_TO_SERVICE, &(bool){false});
 }
 
 /* --- local changes ---------------------------------------------------------------------------- */
@@ -324,10 +341,11 @@ int git_records_remove(struct cli *c, bool *removed)
     bool good = true;
     *removed = false;
     for (char *rest = user_file_read(c, path); good && (remote = strsep(&rest, "\n")) != NULL;)
-        good = remote[0] == '\0' || refspec_remove(c, remote, removed);
+        good = remote[0] == '\0' || refspec_remove(c, refspec_of(c, remote), removed);
     bool has_hook = git_records_wanted(c, NULL);
     if (has_hook || st_clone_is_ephemeral(c->s))
-        stash_set(c, false);
+        git_records_take_from_service(c);
+    stash_set(c, false);
     if (has_hook)
         good = hook_remove(c, &push_hook, removed) && good;
     for (size_t i = 0; i < WITNESS_HOOK_COUNT; i++)
@@ -362,7 +380,7 @@ void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what),
 
 int git_records_after_fetch(struct cli *c)
 {
-    c->is_hook_of_git = true;
+    c->git_caller = ST_CALLED_BY_FETCH;
     if (cli_open(c) != 0 || c->s == NULL)
         return 0;
     (void)st_files_catch_up(c->s);

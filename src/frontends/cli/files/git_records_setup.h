@@ -29,4 +29,8 @@ void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what),
 #define GIT_FETCH_HOOK "git-fetch"
 int git_records_after_fetch(struct cli *c);
 
+/* Between these two calls, `git fetch` leaves the records to the sync service. */
+void git_records_leave_to_service(struct cli *c, const char *remote);
+void git_records_take_from_service(struct cli *c);
+
 #endif

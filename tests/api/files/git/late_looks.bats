@@ -1,0 +1,153 @@
+#!/usr/bin/env bats
+# late_looks.bats - several commits or Git commands pass before Strata looks.
+
+load ../../../support/beside_git
+
+share_uncommitted_rent() {
+    share_notes
+    echo '- rent' >>b/notes.md
+    exchange
+}
+
+web_edits() { # web_edits SED
+    pull web
+    sed -i "$1" web/notes.md
+    git -C web commit -qam "edit $((++edit_count))"
+    git -C web push -q
+}
+
+@test "web commits that change a line back and forth all count" {
+    share_uncommitted_rent
+    for day in Friday Monday Friday; do
+        web_edits "s/on .*/on $day/"
+        pull a
+    done
+    exchange
+    both_read notes.md '- train' '- dentist on Friday' '- plants' '- rent'
+    nobody_asks
+}
+
+@test "a commit of another branch is imported with the merge, also below a fixup" {
+    share_notes
+    git -C web switch -qc request
+    sed -i s/train/bus/ web/notes.md
+    publish web origin request
+    git -C a fetch -q
+    git -C a switch -q request
+    echo '- rent' >>a/notes.md
+    commit a
+    git -C a switch -q main
+    exchange
+    grep -q train b/notes.md
+
+    git -C a merge -q request
+    exchange
+    both_read notes.md '- bus' '- dentist on Monday' '- plants' '- rent'
+}
+
+@test "a rebase does not import commits from the time when a file was private" {
+    share_notes --except diary.md
+    for line in '- zebra' '- harmless'; do
+        put a/diary.md "$line"
+        commit a
+    done
+    echo '- more' >>a/diary.md
+    person 0 -C a track diary.md
+    web_appends '- rent'
+    git -C a pull -q --rebase
+    exchange
+    both_read diary.md '- harmless' '- more'
+    run ! grep -rq zebra b/.git/strata
+}
+
+@test "git restore --source removes no line or file elsewhere" {
+    share_uncommitted_rent
+    put b/new.md '- milk'
+    exchange
+    git -C a restore --source HEAD .
+    exchange
+    grep -q rent b/notes.md
+    reads b/new.md '- milk'
+    asks_about a notes.md
+    asks_about a new.md
+}
+
+@test "a slow checkout removes no line elsewhere" {
+    share_uncommitted_rent
+    touch -d '-1 minute' a/.git/index.lock
+    git -C a show HEAD:notes.md >committed
+    mv committed a/notes.md
+    exchange
+    grep -q rent b/notes.md
+}
+
+@test "a committed removal after a stash keeps the stashed lines" {
+    share_uncommitted_rent
+    git -C a stash -q
+    sed -i /train/d a/notes.md
+    commit a
+    exchange
+    both_read notes.md '- dentist on Monday' '- plants' '- rent'
+}
+
+@test "a rename after a stash keeps the stashed lines" {
+    share_uncommitted_rent
+    git -C a stash -q
+    git -C a mv notes.md moved.md
+    commit a
+    exchange
+    grep -q rent b/notes.md
+    asks_about b notes.md
+}
+
+@test "popping an older stash removes no later line" {
+    share_uncommitted_rent
+    git -C a stash -q
+    git -C a stash apply -q
+    echo '- milk' >>b/notes.md
+    exchange
+    git -C a stash -q
+    git -C a stash pop -q 'stash@{1}'
+    exchange
+    grep -q milk b/notes.md
+}
+
+@test "a fresh clone imports the web commits that no machine has pulled" {
+    put a/old.md '- milk'
+    share_notes
+    git -C web rm -q old.md
+    web_edits /train/d
+    git clone -q "$HUB" c
+    try 0 -C c share "$HUB" --yes --name c
+    exchange
+    both_read notes.md '- dentist on Monday' '- plants'
+    [ ! -e a/old.md ]
+    nobody_asks
+}
+
+@test "a line that both sides remove is no conflict, also if one adds another there" {
+    share_notes
+    web_edits /plants/d
+    sed -i /plants/d a/notes.md
+    syncs a
+    echo '- rent' >>a/notes.md
+    pull a
+    exchange
+    both_read notes.md '- train' '- dentist on Monday' '- rent'
+    nobody_asks
+}
+
+@test "git fetch leaves the refs of records to the service" {
+    share_notes
+    "$STRATA" -C a sync --watch auto >/dev/null 2>&1 3>&- &
+    service=$!
+    eventually grep -qF '^refs/strata/*' a/.git/config || true
+    kill $service
+    wait $service || true
+
+    echo '- rent' >>b/notes.md
+    syncs b
+    hasnt "$(git -C a fetch -v 2>&1)" refs/strata-remote
+    person 0 -C a uninit
+    hasnt "$(cat a/.git/config)" refs/strata
+}
