@@ -141,3 +141,18 @@ exchange_with_old() {
     same "$(strata -C a pending)" "nothing is pending"
     same "$("$old" -C b pending)" "nothing is pending"
 }
+
+@test "a web deletion that the old release took in does not remove the file a second time" {
+    share_with_old
+    git -C web rm -q notes.md
+    GIT_COMMITTER_DATE="$(($(date +%s) - 1)) +0000" publish web
+    mv a/notes.md kept
+    exchange
+    cp kept a/notes.md
+    exchange
+    upgrade
+    exchange
+    pull b
+    exchange
+    notes_have_gained
+}

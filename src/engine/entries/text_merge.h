@@ -9,8 +9,10 @@
 
 #include "engine/entries/entries.h"
 
-/* Each save records this number. Raise it in a release that can give another text or conflict for the same heads. */
-#define ST_MERGE_RULES 2
+/* Each save records this number. Raise it in a release that can give another text or conflict for the same texts. */
+#define ST_MERGE_RULES 1
+/* Cached merges have this number. It also rises if only the choice of a base changes. */
+#define ST_MERGE_CACHE 2
 
 /* The pointer of a conflict in JSON becomes part of the name of an attribute. Bytes. */
 #define ST_JSON_POINTER_SIZE_MAX 200

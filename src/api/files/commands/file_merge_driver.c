@@ -155,8 +155,13 @@ static bool is_of_covered_commit(struct st_git_texts *texts, const struct st_git
 
 static bool has_our_side(struct st_git_texts *texts, const struct st_git_text sides[SIDES])
 {
-    struct st_git_text imported =
-        st_git_text_in_commit(texts, st_str_of(texts->activity->now.imported));
+    /* If their side renames the file, ours is a text of the old name, and its changes are recorded there. */
+    struct st_git_activity *a = texts->activity;
+    if (a->now.head[0] != '\0' && a->move_count > 0 &&
+        !st_git_commit_has(a, a->now.head, texts->t->e->path))
+        return true;
+
+    struct st_git_text imported = st_git_text_in_commit(texts, st_str_of(a->now.imported));
     return st_git_texts_equal(imported, sides[OURS]) || is_of_covered_commit(texts, sides, OURS) ||
            st_tracked_was_saved(texts->t, sides[OURS].lines, 0);
 }

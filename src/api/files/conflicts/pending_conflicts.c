@@ -122,7 +122,7 @@ static uint64_t add_noted_files(struct tracked_conflict_search *search)
     uint64_t rules, cursor;
     bool is_usable = kv->get(kv->ctx, ST_STR(ST_NOTES_OF_MERGES), &note) == ST_OK &&
                      st_row_take_u64(&note, &rules) && st_row_take_u64(&note, &cursor) &&
-                     rules == ST_MERGE_RULES && cursor <= st_index_cursor(search->s->index);
+                     rules == ST_MERGE_CACHE && cursor <= st_index_cursor(search->s->index);
     while (is_usable && st_row_take_name(&note, &entity))
         add_file(search, entity);
     return is_usable ? cursor : 0;
@@ -160,7 +160,7 @@ static enum st_code search_files(struct tracked_conflict_search *search, struct 
         code = add_files_edited_after(search, noted);
 
     ST_AUTO(st_buf_release) struct st_buf note = st_buf_new();
-    st_row_add_u64(&note, ST_MERGE_RULES);
+    st_row_add_u64(&note, ST_MERGE_CACHE);
     st_row_add_u64(&note, cursor);
     for (size_t i = 0; code == ST_OK && i < search->files.count; i++) {
         struct st_str entity = search->files.list[i].text;

@@ -11,7 +11,7 @@
 /* Of more new commits, only the newest are examined. */
 #define COMMITS_MAX "--max-count=20000"
 /* A clone that joins looks for commits that no replica has pulled yet among so many. */
-#define PAST_COMMITS_MAX "--max-count=30"
+#define PAST_COMMITS_MAX "--max-count=1000"
 /* With more paths, a listing covers the whole worktree. */
 #define PATHS_MAX     32
 #define ARGUMENTS_MAX (PATHS_MAX + 32)

@@ -24,7 +24,8 @@ struct st_new_change {
     struct st_new_change *next, *previous; /* of the same file; parents come first */
     bool is_on_usual_branch;
     enum st_change_state state;
-    bool needs_receipt; /* see commit_receipts.h */
+    bool has_known_commit; /* that commit, or the one that it is a copy of, has receipts */
+    bool needs_receipt;    /* see commit_receipts.h */
 };
 
 /* The output of a Git command, with the offset of each path's item plus one. */

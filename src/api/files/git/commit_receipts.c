@@ -48,9 +48,11 @@ static enum st_code read_commit(strata *s, struct st_new_change *changes, size_t
         for (struct st_str rest = set.items[i].value; rest.n > 0;)
             *st_map_at(&keys, 0, st_take_until(&rest, ' ')) = 1;
 
-    for (struct st_new_change *c = changes; c < changes + count; c++)
+    for (struct st_new_change *c = changes; c < changes + count; c++) {
+        c->has_known_commit = set.count > 0;
         if (c->state == ST_CHANGE_OPEN && st_map_get(&keys, 0, st_str_of(key_of(c).text)) != 0)
             c->state = ST_CHANGE_COVERED;
+    }
     return st_map_release(&keys) ? code : ST_NO_MEMORY;
 }
 

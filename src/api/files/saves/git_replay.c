@@ -149,10 +149,12 @@ static bool base_continues_own(struct file_replay *r)
         return false;
 
     /* Unless a stash waits to be popped, whoever pulls wants the newest text. */
-    bool wants_newest =
-        !r->has_reset && changes_of(r) != NULL && !st_git_has_ref(r->a, "refs/stash");
+    bool has_switched = r->a->move_count > 0 && r->a->moves[r->a->move_count - 1].is_switch;
+    bool wants_newest = !has_switched && !r->has_reset && changes_of(r) != NULL &&
+                        !st_git_has_ref(r->a, "refs/stash") &&
+                        !st_git_has_ref(r->a, "MERGE_AUTOSTASH");
     for (const struct st_new_change *c = changes_of(r); c != NULL; c = c->next) {
-        bool is_pulled = c->made_by == NULL && c->is_on_usual_branch;
+        bool is_pulled = (c->made_by == NULL || c->made_by->is_automatic) && c->is_on_usual_branch;
         if ((is_pulled && wants_newest) || !r->own.exists ||
             st_git_blob_is(&r->texts, c->is.from, r->own))
             return true;
@@ -411,7 +413,6 @@ static int describe(struct file_replay *r, struct st_index_file entry, struct st
             return STRATA_OK;
 
     f->git = facts_of(r);
-    f->git.has_acted = r->a->has_acted;
     f->git.is_unmerged = entry.is_unmerged;
     st_buf_add_str(&seen->git_text, f->git.text);
     st_buf_add_str(&seen->own_text, f->git.own_text);
@@ -464,6 +465,7 @@ int st_git_replay(struct st_tracked *t, struct st_observation *seen, struct st_f
     }
     if (r.code == STRATA_OK && check(&r, st_changes_import(a, t, true)) && has_base)
         check(&r, describe(&r, entry, seen, f));
+    f->git.has_acted = a->has_acted;
     return r.code;
 }
 

@@ -19,6 +19,7 @@
 #include "engine/merge/code_fences.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 /* One change with its texts. */
 struct change_import {
@@ -31,6 +32,13 @@ struct change_import {
 static void import_release(struct change_import *m)
 {
     st_git_texts_release(&m->texts);
+}
+
+static struct st_new_change *last_of(struct st_new_change *c)
+{
+    while (c->next != NULL)
+        c = c->next;
+    return c;
 }
 
 /* The earlier change whose result this one starts from; NULL. */
@@ -85,6 +93,11 @@ static bool precedes_sharing(const struct change_import *m)
            (is_shared_elsewhere && c->is.committed_s <= m->texts.activity->now.since_s);
 }
 
+static bool may_lack_receipt(const struct change_import *m)
+{
+    return m->change->is.committed_s < m->texts.activity->now.since_s;
+}
+
 /* Since when the records have all versions of the file. */
 static uint64_t known_since_s(struct st_tracked *t)
 {
@@ -112,11 +125,19 @@ static bool history_has_change(struct change_import *m)
     if (!m->to.exists || m->to.is_too_large || changes_mode(m))
         return false;
 
+    /* Two merges of the same texts may order their lines differently, and that is nobody's edit. */
+    if (c->is_merge && st_lines_sum(m->from.lines) == st_lines_sum(m->to.lines))
+        return true;
+
     to = st_tracked_find_version(t, m->to.lines, 0);
     if (to.edits == 0)
         return st_tracked_has_merged_change(t, m->from.lines, m->to.lines, from.edits);
     if (to.edits == t->now.edits && !st_tracked_is_deleted(t))
         return from.edits != to.edits || m->from.form == m->to.form;
+
+    /* An older release may have taken the commit in, and a writer has undone that since. */
+    if (may_lack_receipt(m) && !to.is_import && to.time_ms / 1000 >= c->authored_s)
+        return true;
 
     /* An import has a receipt, so one with this text is of another commit. */
     bool is_of_other_commit = to.is_import && m->change->made_by == NULL;
@@ -150,11 +171,14 @@ static bool is_copy_of_settled(const struct st_new_change *first, const struct s
 static void cover_old_changes(struct st_git_activity *a, struct st_tracked *t,
                               struct st_new_change *c)
 {
-    while (c->next != NULL)
-        c = c->next;
+    /* The same holds for the commits of a new file that a shallow clone has shared as it found it. */
+    uint64_t until_s = a->now.since_s;
+    struct st_found_version first = st_tracked_first_version(t);
+    if (c->is.from.n == 0 && !first.is_import && first.replica != st_log_writer(&t->s->log).replica)
+        until_s = MAX(until_s, first.time_ms / 1000 + 1);
 
-    for (; c != NULL; c = c->previous) {
-        if (c->made_by != NULL || c->is.committed_s >= a->now.since_s || !c->is_on_usual_branch)
+    for (c = last_of(c); c != NULL; c = c->previous) {
+        if (c->made_by != NULL || c->is.committed_s >= until_s || !c->is_on_usual_branch)
             continue;
         if (c->state == ST_CHANGE_OPEN) {
             ST_AUTO(import_release) struct change_import m = import_begin(a, t, c);
@@ -174,7 +198,9 @@ static int search_records(struct change_import *m)
     struct st_git_activity *a = m->texts.activity;
     struct st_new_change *c = m->change;
     bool is_copy = c->made_by != NULL && is_copy_of_settled(st_git_changes_of(a, m->t->e->path), c);
-    if (is_copy || history_has_change(m))
+    bool is_made_by_git =
+        c->made_by != NULL && c->made_by->is_automatic && (c->is.is_merge || c->has_known_commit);
+    if (is_copy || is_made_by_git || history_has_change(m))
         cover(c);
 
     bool may_be_elsewhere =
@@ -242,8 +268,10 @@ static int record_text(struct change_import *m)
 
 static int record_deletion(struct change_import *m)
 {
-    uint64_t edits;
-    int code = st_tracked_find(m->t, m->from.lines, &edits);
+    /* The file may have been created again since this very deletion. One that names no lines only asks. */
+    bool may_be_recreated = may_lack_receipt(m) && m->t->presence.is_written;
+    uint64_t edits = 0;
+    int code = may_be_recreated ? STRATA_OK : st_tracked_find(m->t, m->from.lines, &edits);
     if (code == STRATA_OK)
         code = st_tracked_delete_version(m->t, edits);
     return code == STRATA_OK ? st_tracked_read(m->t) : code;
@@ -308,11 +336,29 @@ static int settle(struct st_git_activity *a, struct st_tracked *t, struct st_new
     return STRATA_OK;
 }
 
+/* A merge that was committed with its conflict markers is not finished, so what it brings has to wait too. */
+static void refuse_unfinished_merge(struct st_git_activity *a, struct st_tracked *t,
+                                    struct st_new_change *c)
+{
+    struct st_new_change *last = last_of(c);
+    if (!last->is.is_merge || last->state != ST_CHANGE_OPEN)
+        return;
+
+    ST_AUTO(import_release) struct change_import m = import_begin(a, t, last);
+    if (!st_text_has_new_markers(m.to.lines, m.from.lines))
+        return;
+    for (; c != NULL; c = c->next)
+        if (c->state == ST_CHANGE_OPEN && c->made_by == NULL)
+            c->state = ST_CHANGE_REFUSED;
+}
+
 int st_changes_import(struct st_git_activity *a, struct st_tracked *t, bool made_here)
 {
     struct st_new_change *c = st_git_changes_of(a, t->e->path);
-    if (c != NULL && !made_here)
+    if (c != NULL && !made_here) {
         cover_old_changes(a, t, c);
+        refuse_unfinished_merge(a, t, c);
+    }
 
     int code = STRATA_OK;
     for (; code == STRATA_OK && c != NULL; c = c->next)

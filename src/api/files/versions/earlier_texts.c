@@ -50,15 +50,16 @@ static uint64_t *changes_of(const struct st_document *d, uint64_t edits)
 }
 
 /* The edits of a record arrive together, so no file ever had the text between two of them. */
-static bool is_within_record(const struct st_document *d, uint64_t edits)
+static bool is_within_record(struct st_tracked *t, uint64_t edits)
 {
-    for (size_t i = 1; i < d->run_count; i++) {
-        const struct st_run *before = &d->runs[i - 1], *after = &d->runs[i];
-        bool spans = before->edit <= edits && edits < after->edit;
-        if (spans && st_dot_compare(before->id.dot, after->id.dot) == 0)
-            return true;
-    }
-    return false;
+    if (edits == t->now.edits || st_lib_begin(t->s) != STRATA_OK)
+        return false;
+
+    ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, t->now.edits);
+    size_t age = st_saves_age_of_edit(&h, edits);
+    bool is_within = st_saves_reach(&h, age) && h.list[age]->edits != edits;
+    st_lib_end(t->s);
+    return is_within;
 }
 
 /* A merged text may have lines that the CRDT lacks, so the sums do not find it. Raises *edits if it is later. */
@@ -95,8 +96,7 @@ int st_tracked_find(struct st_tracked *t, struct st_str text, uint64_t *edits)
     for (uint64_t i = 1; i <= last; i++)
         sum += changes[i];
     for (uint64_t i = last; code == STRATA_OK && *edits == 0 && i > 0; i--) {
-        if (sum == wanted && !st_resets_lack_text(&t->resets, i) &&
-            !is_within_record(&t->text, i)) {
+        if (sum == wanted && !st_resets_lack_text(&t->resets, i) && !is_within_record(t, i)) {
             ST_AUTO(st_buf_release) struct st_buf was = st_buf_new();
             code = st_tracked_file_at(t, i, 0, &was);
             *edits = st_str_equal(st_buf_str(&was), text) ? i : 0;

@@ -214,7 +214,7 @@ static enum st_code read_or_compute(const struct st_tracked *t, struct st_file_m
     if (code == ST_OK)
         code = st_kv_get(st_index_kv(t->s->index), &key, &old, &is_found);
 
-    st_row_add_u64(&new, ST_MERGE_RULES);
+    st_row_add_u64(&new, ST_MERGE_CACHE);
     st_row_add_u64(&new, out->edits);
     st_row_add_u64(&new, items_stamp);
     if (code != ST_OK || new.failed)

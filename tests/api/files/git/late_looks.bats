@@ -151,3 +151,19 @@ web_edits() { # web_edits SED
     person 0 -C a uninit
     hasnt "$(cat a/.git/config)" refs/strata
 }
+
+@test "the commits of a file that a shallow clone has shared bring no line back" {
+    share_notes
+    put web/new.md '- milk' '- stamps'
+    publish web
+    sed -i s/milk/tea/ web/new.md
+    publish web
+    git clone -q --depth 1 "file://$HUB" c
+    try 0 -C c share origin --yes --name c
+    exchange
+    sed -i /stamps/d a/new.md
+    exchange
+    pull a
+    exchange
+    both_read new.md '- tea'
+}

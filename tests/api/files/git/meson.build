@@ -30,7 +30,7 @@ git_histories = {
 
 foreach script, variants : {'git_matrix.py': git_matrices, 'git_histories.py': git_histories}
   foreach name, options : variants
-    test(fs.stem(script).replace('_', '-') + '-' + name, files(script), args: options.split(),
+    test('beside-' + fs.stem(script).replace('_', '-') + '-' + name, files(script), args: options.split(),
       env: cli_env + in_memory, depends: strata, timeout: name.startswith('full') ? 10800 : 900)
   endforeach
 endforeach
