@@ -268,10 +268,12 @@ static int record_text(struct change_import *m)
 
 static int record_deletion(struct change_import *m)
 {
-    /* The file may have been created again since this very deletion. One that names no lines only asks. */
-    bool may_be_recreated = may_lack_receipt(m) && m->t->presence.is_written;
+    /* An older release may have asked about this very deletion, or the file was created again since. A deletion
+     * that names no lines only asks. */
+    bool is_fresh_clone = m->texts.activity->looks_back;
+    bool may_be_undone = may_lack_receipt(m) && (!is_fresh_clone || m->t->presence.is_written);
     uint64_t edits = 0;
-    int code = may_be_recreated ? STRATA_OK : st_tracked_find(m->t, m->from.lines, &edits);
+    int code = may_be_undone ? STRATA_OK : st_tracked_find(m->t, m->from.lines, &edits);
     if (code == STRATA_OK)
         code = st_tracked_delete_version(m->t, edits);
     return code == STRATA_OK ? st_tracked_read(m->t) : code;
