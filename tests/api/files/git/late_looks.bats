@@ -139,9 +139,9 @@ web_edits() { # web_edits SED
 
 @test "git fetch leaves the refs of records to the service" {
     share_notes
-    "$STRATA" -C a sync --watch auto >/dev/null 2>&1 3>&- &
+    timeout 60 "$STRATA" -C a sync --watch auto >/dev/null 2>&1 3>&- &
     service=$!
-    eventually grep -qF '^refs/strata/*' a/.git/config || true
+    eventually grep -qF '^refs/strata/*' a/.git/config
     kill $service
     wait $service || true
 
