@@ -5,6 +5,7 @@
 #include "api/files/clients/own_memory.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
+#include "api/files/git/staging.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/recording/presence_write.h"
@@ -354,8 +355,10 @@ static int track_directory(strata *s, const char *given, bool is_whole)
         code = set_rule(s, path, ST_SCOPE_DIRECTORY);
     if (code == STRATA_OK && is_whole)
         make_whole(s, find_rule(s, path, false));
-    if (code == STRATA_OK && !is_repeated)
+    if (code == STRATA_OK && !is_repeated) {
+        st_job_allow_rebase(s);
         st_git_activity_look_back(s);
+    }
 
     if (code == STRATA_OK)
         code = adopt_files(s);

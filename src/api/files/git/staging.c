@@ -205,3 +205,16 @@ void st_git_stage_new_files(strata *s)
     (void)st_map_release(&paths);
     stage_deletions(s);
 }
+
+/* If this fails, Git's error names the remedy. */
+void st_job_allow_rebase(strata *s)
+{
+    if (!st_log_is_ephemeral(&s->log))
+        return;
+
+    struct st_git git;
+    struct st_fault ignored;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, s->files->root, &ignored);
+    if (!st_git_ask(&git, NULL, "config", "rebase.autoStash"))
+        (void)st_git_do(&git, "config", "rebase.autoStash", "true");
+}

@@ -14,4 +14,7 @@ void st_git_repair_index(struct st_git_activity *a);
 /* Gives the index the present text of each uncommitted file, so that it keeps no version that is dropped. */
 void st_git_stage_anew(strata *s);
 
+/* Git refuses to rebase over staged files. So a job turns on autostash, also if only the library tracks its files. */
+void st_job_allow_rebase(strata *s);
+
 #endif
