@@ -355,3 +355,9 @@ exchange() {
     hasnt "$output" "written by Git"
     same "$(wc -l <b/file)" 4
 }
+
+@test "uninit leaves autostash alone in a clone without --git-records" {
+    git -C a config merge.autoStash ON
+    try 0 -C a uninit
+    same "$(git -C a config merge.autoStash)" ON
+}

@@ -344,12 +344,13 @@ int git_records_remove(struct cli *c, bool *removed)
         good = remote[0] == '\0' || refspec_remove(c, refspec_of(c, remote), removed);
     bool has_hook = git_records_wanted(c, NULL);
     if (has_hook || st_clone_is_ephemeral(c->s))
+        stash_set(c, false);
+    if (has_hook) {
         git_records_take_from_service(c);
-    stash_set(c, false);
-    if (has_hook)
         good = hook_remove(c, &push_hook, removed) && good;
-    for (size_t i = 0; i < WITNESS_HOOK_COUNT; i++)
-        good = hook_remove(c, &witness_hooks[i], removed) && good;
+        for (size_t i = 0; i < WITNESS_HOOK_COUNT; i++)
+            good = hook_remove(c, &witness_hooks[i], removed) && good;
+    }
     if (good && (st_file_remove(path) || errno == ENOENT))
         return 0;
     return cli_error(c, STRATA_IO, NULL, "cannot undo --git-records: %s", strerror(errno));
