@@ -224,8 +224,9 @@ static void name_author(struct st_tracked *t, struct st_str author)
 {
     char *name = t->save.presumed_writer;
     snprintf(name, sizeof t->save.presumed_writer, "%.*s", (int)author.n, author.p);
-    for (char *space; (space = strchr(name, ' ')) != NULL;)
-        *space = '-';
+    for (char *p = name; *p != '\0'; p++)
+        if (*p == ' ')
+            *p = '-';
     if (st_agent_check(st_str_of(name)) != ST_OK)
         name[0] = '\0';
 }

@@ -238,10 +238,14 @@ static int read_base_of_git(struct st_new_save *save)
     /* The file may have had that text several times, and only the latest version can be the parent. */
     uint64_t edits;
     int code = st_tracked_find(t, st_buf_str(&save->base_text), &edits);
+    if (code != STRATA_OK)
+        return code;
+
     struct st_found_version later = st_tracked_find_version(t, st_buf_str(&save->base_text), edits);
     save->lacks_parent = later.is_merged_import;
-    return code == STRATA_OK ? st_tracked_read_at(t, later.edits == 0 ? edits : 0, &save->base)
-                             : code;
+    if (later.edits != 0)
+        edits = 0;
+    return st_tracked_read_at(t, edits, &save->base);
 }
 
 int st_new_save_read_base(struct st_new_save *save, struct st_document *shown)
