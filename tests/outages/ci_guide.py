@@ -1,4 +1,4 @@
-"""Runs the workflows of docs/guides/ci-jobs.md and ci-gitlab.md, with the guide's deploy script, against a real Gitea.
+"""Runs the workflows of docs/guides/ci-jobs.md, with the guide's deploy script, against a real Gitea.
 
 Two small classes play the runners: they check out a private repository, keep the cache, and run the page's shell steps.
 GitHub's runner gets a new folder for each job, and GitLab's keeps its folder. `sudo` and `apt-get` are stand-ins.
@@ -29,6 +29,7 @@ from jobs_soak import switch_off
 forge = importlib.import_module("gitea_server")  # it has no type annotations
 
 ROOT = Path(__file__).resolve().parents[2]
+GUIDE = ROOT / "docs/guides/ci-jobs.md"
 BRANCH = "release"  # Gitea protects its default branch
 SKIPPED = 77
 NOTHING_HAPPENED = 75
@@ -39,15 +40,15 @@ UPLOAD = f"""echo {OUTPUT}
 git rev-parse HEAD >>~/deployed"""
 
 
-def block_of(page: str, kind: str) -> str:
-    text = (ROOT / "docs/guides" / page).read_text(encoding="utf-8")
+def block_of(heading: str, kind: str) -> str:
+    text = GUIDE.read_text(encoding="utf-8").partition(f"## {heading}\n")[2]
     return str(re.findall(rf"```{kind}\n(.*?)```", text, re.S)[0])
 
 
-def workflow_of(page: str) -> Any:
+def workflow_of(heading: str) -> Any:
     """Debian's PyYAML belongs to Debian's Python, which need not be the one that runs this test."""
     convert = "import json, sys, yaml; json.dump(yaml.safe_load(sys.stdin), sys.stdout)"
-    return json.loads(subprocess.check_output(["/usr/bin/python3", "-c", convert], input=block_of(page, "yaml"), text=True))
+    return json.loads(subprocess.check_output(["/usr/bin/python3", "-c", convert], input=block_of(heading, "yaml"), text=True))
 
 
 def write_script(path: Path, text: str) -> None:
@@ -80,7 +81,7 @@ class Project(ABC):
         write_script(home / "bin/sudo", 'exec "$@"')
         write_script(home / "bin/apt-get", 'echo "$@" >>~/packages')
         write_script(home / "bin/strata", 'echo "the job has not installed Strata"; exit 127')
-        write_script(home / "desk/deploy.sh", block_of("ci-jobs.md", "sh"))
+        write_script(home / "desk/deploy.sh", block_of("Write the deploy script", "sh"))
         write_script(home / "desk/build", '[ "$MISHAP" != build ]')
         write_script(home / "desk/upload", UPLOAD)
         (home / ".gitconfig").write_text("[user]\nname = Ann\nemail = ann@example.org\n")
@@ -109,7 +110,7 @@ class Project(ABC):
         return Run(commit, self.new_number())
 
     def as_the_guide_says(self, command: str, run: Run) -> None:
-        page = (ROOT / "docs/guides/ci-failures.md").read_text(encoding="utf-8")
+        page = GUIDE.read_text(encoding="utf-8")
         line = re.findall(rf"^\$ (strata {command} .*)", page, re.M)[0]
         self.at_desk(re.sub(r"deploy-\w+", f"deploy-{run.commit}", line))
 
@@ -157,7 +158,7 @@ class GitHub(Project):
             git checkout -q --force -B {BRANCH} {run.commit}""")
 
     def run_steps(self, run: Run) -> None:
-        workflow = workflow_of("ci-jobs.md")
+        workflow = workflow_of("On GitHub")
         checkout, cache, *steps = workflow["jobs"]["deploy"]["steps"]
         assert workflow["env"].keys() == self.source.keys()
         cached = self.home / cache["with"]["path"].removeprefix("~/")
@@ -186,7 +187,7 @@ class GitHub(Project):
 
 class GitLab(Project):
     def run_steps(self, run: Run) -> None:
-        pipeline = workflow_of("ci-gitlab.md")
+        pipeline = workflow_of("On GitLab")
         job = pipeline["deploy"]
         assert pipeline["variables"].keys() >= self.source.keys()
         cached = self.checkout / job["cache"]["paths"][0]
@@ -297,7 +298,7 @@ def main() -> None:
     if not git_remotes.GITEA or not actionlint:
         print("SKIP: it needs Gitea and actionlint, which conda-forge has: see tests/README.md")
         sys.exit(SKIPPED)
-    subprocess.run([actionlint, "-"], input=block_of("ci-jobs.md", "yaml"), text=True, check=True)
+    subprocess.run([actionlint, "-"], input=block_of("On GitHub", "yaml"), text=True, check=True)
 
     check = check_build if args.build else check_deployments
     server = forge.Gitea()
