@@ -87,14 +87,14 @@ struct privacy_rule {
 /* clang-format off */
 static const struct privacy_rule rules[] = {
     /* What is meant to stay. These come first, so that no such name is sent with a later reason. */
-    {PRIVATE("erased by an operator"), .fact = ST_IS_ERASED},
+    {PRIVATE(ST_SKIP_ERASED), .fact = ST_IS_ERASED},
     {PRIVATE("dot file"), .folders = ".*"},
     {PRIVATE("dot file"), .names = ".*"},
-    {PRIVATE("dependency folder"), RULES,
+    {PRIVATE(ST_SKIP_DEPENDENCY), RULES,
      .folders = "node_modules bower_components jspm_packages vendor site-packages dist-packages venv "
                 "__pycache__ __pypackages__ *.egg-info *.dist-info"},
     {PRIVATE(ST_SKIP_CREDENTIALS), RULES, .folders = "credentials secrets"},
-    {PRIVATE("nested repository"), WHOLE, .folders = "*.git"},
+    {PRIVATE(ST_SKIP_REPOSITORY), WHOLE, .folders = "*.git"},
     {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .but_fact = EVER_SHARED,
      .words = CREDENTIAL_WORDS " *token *tokens *secret *secrets *password *passwords *credential "
               "*credentials *apikey *apikeys"},
@@ -108,7 +108,7 @@ static const struct privacy_rule rules[] = {
     {PRIVATE(ST_SKIP_CREDENTIALS), DIRECTORIES, ST_NAME_PROGRAM,
      .starts = "credential *credentials creds secret *secrets password *passwords apikey apikeys "
                "api_key api-key"},
-    {PRIVATE("temporary file"), DIRECTORIES, ST_NAME_UNKNOWN,
+    {PRIVATE(ST_SKIP_TEMPORARY), DIRECTORIES, ST_NAME_UNKNOWN,
      .names = "*.tmp *.tmp.* *.tmp-* *.swp *~ #*# *.pid *.part *.crdownload"},
     {PRIVATE("ignored by Git"), RULES, .fact = ST_IS_IGNORED},
     {PRIVATE(ST_SKIP_EXCLUDED), .fact = ST_IS_EXCEPTED},
@@ -159,9 +159,9 @@ static const struct privacy_rule rules[] = {
 
     /* Folders that belong to something else. */
     {PRIVATE("Strata's state"), RULES, .signs = ST_IS_STATE},
-    {PRIVATE("nested repository"), RULES, .signs = ST_IS_REPOSITORY},
-    {PRIVATE("nested workspace"), RULES, .signs = ST_IS_WORKSPACE},
-    {PRIVATE("dependency folder"), RULES, .signs = ST_IS_PYTHON_ENVIRONMENT},
+    {PRIVATE(ST_SKIP_REPOSITORY), RULES, .signs = ST_IS_REPOSITORY},
+    {PRIVATE(ST_SKIP_WORKSPACE), RULES, .signs = ST_IS_WORKSPACE},
+    {PRIVATE(ST_SKIP_DEPENDENCY), RULES, .signs = ST_IS_PYTHON_ENVIRONMENT},
     {LOCAL(ST_SKIP_CONFIGURATION), WHOLE, OTHER_TYPES, .signs = ST_IS_HOOK},
     {LOCAL(ST_SKIP_CONFIGURATION), WHOLE, ST_NAME_DATA, MANIFESTS " " BUILD_FILES, .signs = ST_IS_HOOK},
 
@@ -190,6 +190,7 @@ struct judged_file {
     unsigned facts;
     unsigned signs; /* of all folders on the path together */
     bool is_original;
+    bool arrives; /* a whole directory receives it, and nothing here has its name */
 };
 
 static unsigned look_up(const struct st_file_question *q, struct st_str path, unsigned wanted)
@@ -295,10 +296,25 @@ static bool rule_fits(const struct privacy_rule *rule, const struct judged_file 
            (rule->but_fact == 0 || !has_fact(file, rule->but_fact));
 }
 
+static bool has_reason(struct st_file_verdict verdict, const char *reason)
+{
+    return st_str_equal(st_str_of(verdict.reason), st_str_of(reason));
+}
+
+/* Whether the rule only keeps a file from leaving. The others also protect this machine from what arrives. */
+static bool is_only_for_sending(const struct privacy_rule *rule)
+{
+    if (has_reason(rule->verdict, ST_SKIP_DEPENDENCY))
+        return rule->signs == 0;
+    return has_reason(rule->verdict, ST_SKIP_CREDENTIALS) ||
+           has_reason(rule->verdict, ST_SKIP_TEMPORARY) ||
+           has_reason(rule->verdict, ST_SKIP_DREAMS);
+}
+
 static struct st_file_verdict first_fitting(const struct judged_file *file)
 {
     for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
-        if (rule_fits(rule, file))
+        if (rule_fits(rule, file) && !(file->arrives && is_only_for_sending(rule)))
             return rule->verdict;
     return (struct st_file_verdict){.sharing = ST_SHARE};
 }
@@ -310,11 +326,6 @@ struct original_search {
     struct st_str before, after; /* the path around the name whose originals are visited */
     struct st_file_verdict verdict;
 };
-
-static bool has_reason(struct st_file_verdict verdict, const char *reason)
-{
-    return st_str_equal(st_str_of(verdict.reason), st_str_of(reason));
-}
 
 /* Whether the verdict on an original passes to its copy. A type or a link says nothing about another file,
  * and a copy with a secret is held for its own content. */
@@ -348,6 +359,7 @@ static void judge_original(void *arg, struct st_original_name name)
 
     struct judged_file original = judged_file_at(copy->question, path);
     original.is_original = true;
+    original.arrives = copy->arrives && !has_fact(&original, ST_EXISTS_HERE);
     struct st_file_verdict verdict = first_fitting(&original);
     if (!passes_on(verdict, search->verdict, is_weak))
         return;
@@ -371,6 +383,8 @@ struct st_file_verdict st_file_verdict(const struct st_file_question *question)
 
     struct judged_file file = judged_file_at(question, path);
     file.facts = question->facts;
+    file.arrives =
+        question->is_received && question->taken_by == WHOLE && !has_fact(&file, ST_EXISTS_HERE);
     struct original_search search = {&file, .verdict = first_fitting(&file)};
     for (struct st_str rest = path; rest.n > 0 && path.n <= PATH_SIZE_MAX;) {
         struct st_str name = st_take_until(&rest, '/');

@@ -5,7 +5,8 @@
  * outside the table: a copy of a local file is local too.
  *
  * Whoever can write to one replica can create files on the others. So the same verdict decides whether a
- * received file is written.
+ * received file is written. But a whole directory asks for every shared file. There, the rules that only keep a
+ * file from leaving do not stop one that arrives under a free name.
  */
 #ifndef ST_FILE_VERDICT_H
 #define ST_FILE_VERDICT_H
@@ -22,6 +23,12 @@
 #define ST_SKIP_ADOPTED       "ignored on another replica"
 #define ST_SKIP_FORMER_RULE   "ignored by a line that .gitignore has lost"
 #define ST_SKIP_EXCLUDED      "excluded by you"
+#define ST_SKIP_ERASED        "erased by an operator"
+#define ST_SKIP_DEPENDENCY    "dependency folder"
+#define ST_SKIP_TEMPORARY     "temporary file"
+#define ST_SKIP_REPOSITORY    "nested repository"
+#define ST_SKIP_WORKSPACE     "nested workspace"
+#define ST_SKIP_DREAMS        "dreams" ST_OF_THIS_MACHINE
 #define ST_OF_THIS_MACHINE    " of this machine" /* ends each reason in a client's folder */
 #define ST_MEMORY_COPIES      "strata-memory/"
 
@@ -99,6 +106,7 @@ struct st_file_question {
      * May be NULL. */
     unsigned (*look_up)(void *arg, struct st_str path, unsigned wanted);
     void *arg;
+    bool is_received; /* another replica shares it */
 };
 
 enum st_sharing { ST_SHARE, ST_KEEP_LOCAL, ST_HOLD };

@@ -46,6 +46,7 @@ static const struct {
     {"USER.md", ST_IS_DISTRUSTED_MEMORY | ST_EXISTS_HERE},
     {"TOOLS.md", ST_HAS_NEW_SECRET | ST_EXISTS_HERE},
     {"link.md", ST_IS_SPECIAL | ST_EXISTS_HERE},
+    {"secrets.json", ST_EXISTS_HERE},
     {"inner/", ST_IS_REPOSITORY},
     {"greet/", ST_IS_HOOK},
     {"", ST_IS_REPOSITORY | ST_IS_AGENT_WORKSPACE},
@@ -241,12 +242,47 @@ static void test_a_guess_is_told(void **state)
     assert_false(verdict_on("diary.md.bak", ST_TAKEN_BY_WHOLE_DIRECTORY).is_guess);
 }
 
+static bool arrives(const char *path, enum st_taken_by taken_by)
+{
+    struct st_file_question question = {taken_by, path, .look_up = look_up, .is_received = true};
+    return st_file_verdict(&question).sharing == ST_SHARE;
+}
+
+static void test_what_arrives_without_consent(void **state)
+{
+    (void)state;
+    static const char *const free_names[] = {
+        "design-tokens.json", "secrets/plan.md",       "ca.pem",
+        "ca.pem.bak",         "memory/vendor/acme.md", "draft.tmp"};
+    for (size_t i = 0; i < COUNT(free_names); i++) {
+        assert_true(arrives(free_names[i], ST_TAKEN_BY_WHOLE_DIRECTORY));
+        assert_false(arrives(free_names[i], ST_TAKEN_BY_DIRECTORY));
+    }
+
+    static const char *const declined[] = {".env",
+                                           "vendor/.npmrc",
+                                           "secrets/mcp.json",
+                                           "greet/secret.js",
+                                           "claude/hooks/a.sh",
+                                           "x.git/hooks/update",
+                                           "inner/a.md",
+                                           "secrets.json",
+                                           "secrets.json.bak",
+                                           "diary.md",
+                                           "diary.md.bak",
+                                           "index.html",
+                                           "vectors-wal"};
+    for (size_t i = 0; i < COUNT(declined); i++)
+        assert_false(arrives(declined[i], ST_TAKEN_BY_WHOLE_DIRECTORY));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_names),
         cmocka_unit_test(test_copies),
         cmocka_unit_test(test_a_guess_is_told),
+        cmocka_unit_test(test_what_arrives_without_consent),
         cmocka_unit_test(test_content_of_a_tracked_file),
         cmocka_unit_test(test_only_harmless_names_may_leave),
     };

@@ -164,9 +164,13 @@ static enum st_taken_by taker_of(const struct st_file_entry *rule,
 static struct st_file_verdict verdict_of(struct st_fact_finder *facts,
                                          const struct st_path_candidate *c)
 {
-    return st_file_verdict(
-        &(struct st_file_question){taker_of(facts->rule, c), c->path + folder_size(facts->rule),
-                                   c->is_special ? ST_IS_SPECIAL : 0, st_facts_look_up, facts});
+    struct st_file_question question = {.taken_by = taker_of(facts->rule, c),
+                                        .path = c->path + folder_size(facts->rule),
+                                        .facts = c->is_special ? ST_IS_SPECIAL : 0,
+                                        .look_up = st_facts_look_up,
+                                        .arg = facts,
+                                        .is_received = c->is_received && !c->awaits_consent};
+    return st_file_verdict(&question);
 }
 
 /* One rule that takes the file is enough. If none does, the innermost gives the reason. */
