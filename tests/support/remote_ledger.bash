@@ -44,7 +44,7 @@ background_has_ended() {
 
 # A background process ends when its lock is gone.
 end_clones() {
-    rm -rf "$TOP"/*/.git/strata/strong/git/background.lock
+    rm -rf "$TOP"/{*/.git,*.git}/strata/strong/git/background.lock
     patiently background_has_ended
 }
 
