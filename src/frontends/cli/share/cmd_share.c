@@ -433,7 +433,7 @@ const struct cli_command cli_share_commands[] = {
      "The first machine needs an operator at a terminal. Others can join in a script, with --yes. "
      "If a file differs there, it gets the shared text, and `strata pending` offers the local one.",
      {{"strata share git@example.com:me/agents.git", "the same command on every machine"},
-      {"strata share --dry-run", "list every step, and change nothing"},
+      {"strata share --dry-run", "list every step and file, and change nothing"},
       {"strata share --yes --name pi --except USER.md", "join in a script, and keep one file local"}},
      cmd_share, 0},
     {0},

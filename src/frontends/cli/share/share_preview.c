@@ -18,7 +18,7 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-/* A line of the preview names this many paths. --json has all. */
+/* A line of the preview names this many paths. --dry-run and --json have all. */
 #define PATHS_NAMED 8
 
 /* Room for a dash and a number behind a name that is taken. */
@@ -479,13 +479,36 @@ int share_preview_make(struct share *sh, bool asks_remote)
 
 const char *share_names_of(struct cli *c, const json_t *files)
 {
-    const char *names = "";
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     size_t count = json_array_size(files);
-    for (size_t i = 0; i < count && i < PATHS_NAMED; i++)
-        names = cli_format(c, "%s%s%s", names, i > 0 ? ", " : "",
-                           out_json_get(json_array_get(files, i), "file"));
-    return count > PATHS_NAMED ? cli_format(c, "%s, and %zu more", names, count - PATHS_NAMED)
-                               : names;
+    size_t named = cli_given(c, &opt_dry_run) || count < PATHS_NAMED ? count : PATHS_NAMED;
+    for (size_t i = 0; i < named; i++)
+        st_buf_printf(&names, "%s%s", i > 0 ? ", " : "",
+                      out_json_get(json_array_get(files, i), "file"));
+    if (named < count)
+        st_buf_printf(&names, ", and %zu more", count - named);
+
+    out_need_memory(!names.failed);
+    return cli_format(c, "%s", count > 0 ? names.p : "");
+}
+
+/* One line for each file, or for each top-level file and folder. The list is sorted, so a folder's files are adjacent. */
+static void put_entries(const json_t *files, bool sums_up_folders)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        const char *path = out_json_get(json_array_get(files, i), "file");
+        const char *next = out_json_get(json_array_get(files, i + 1), "file");
+        size_t top_size = strcspn(path, "/");
+        count++;
+        if (!sums_up_folders || path[top_size] == '\0')
+            cli_line("  %s", path);
+        else if (strncmp(path, next, top_size + 1) == 0)
+            continue;
+        else
+            cli_line("  %.*s/ (%s)", (int)top_size, path, say_count(count, "file", "files").text);
+        count = 0;
+    }
 }
 
 static void put_list(const struct share *sh, const char *list, const char *title)
@@ -495,7 +518,10 @@ static void put_list(const struct share *sh, const char *list, const char *title
         return;
 
     cli_line("%s (%s):", title, say_count(json_array_size(files), "file", "files").text);
-    cli_line("  %s", share_names_of(sh->c, files));
+    if (json_array_size(files) <= PATHS_NAMED)
+        cli_line("  %s", share_names_of(sh->c, files));
+    else
+        put_entries(files, !cli_given(sh->c, &opt_dry_run));
 }
 
 static void put_rules(const struct share *sh, const char *list, const char *title)

@@ -334,3 +334,23 @@ stash_and_pop() { # stash_and_pop WORD: b writes it meanwhile
     try 0 -C a share "$HUB" --dry-run
     has "$output" "a.md, b/x.md, c.md, d.md, e.md"
 }
+
+@test "the preview names each top-level file and folder, and a dry run names each file" {
+    for day in {10..21}; do
+        put "a/memory/$day.md" "day $day"
+        put "a/note-$day.md" "note $day"
+        put "a/.hidden-$day" "hidden $day"
+    done
+    put a/memory.md index
+    put a/memory2/a.md more
+    put a/taxes/2025/return.csv income,1
+    put a/taxes/2026.csv income,2
+
+    try 0 -C a share "$HUB" --dry-run
+    for file in a/memory/* a/note-* a/.hidden-* a/taxes/2025/*; do has "$output" "${file#a/}"; done
+
+    create
+    for entry in memory.md 'memory/ (12 files)' 'memory2/ (1 file)' note-{10..21}.md 'taxes/ (2 files)'; do
+        has "$output" "  $entry"
+    done
+}
