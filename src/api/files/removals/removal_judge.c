@@ -70,17 +70,17 @@ static bool is_lost(const struct st_judged_file *file)
 
 bool st_loss_is_repaired(struct st_line_loss lines)
 {
-    return 10 * lines.removed <= lines.had;
+    return !lines.is_zeroed && 10 * lines.removed <= lines.had;
 }
 
 bool st_loss_is_moved(struct st_line_loss lines)
 {
-    return lines.missing == 0 || 5 * lines.missing < lines.removed;
+    return !lines.is_zeroed && (lines.missing == 0 || 5 * lines.missing < lines.removed);
 }
 
 bool st_loss_is_renamed(struct st_line_loss lines)
 {
-    return lines.had > 0 && lines.in_new_files == lines.had;
+    return !lines.is_zeroed && lines.had > 0 && lines.in_new_files == lines.had;
 }
 
 /* The new name of a file that was deleted earlier is not new any more. So any file will do then. */
@@ -186,6 +186,8 @@ static void judge_file(const struct st_map *counts, size_t lost_in_all, struct s
     file->is_recreated = false;
     judge_by_folder(counts, file);
 
+    if (file->reason == NULL && file->lines.is_zeroed)
+        file->reason = "zeros in place of text";
     if (file->reason == NULL && lost_in_all >= ST_LOST_LINES_MIN && lines_lost(file) > 0)
         file->reason = "many lines in one update";
 }

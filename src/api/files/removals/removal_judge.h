@@ -5,7 +5,7 @@
  * replaced what many saves had built up. It is *lost* if, besides, a good part of its lines is in no
  * other file. So a rename, a rotation or a consolidation loses nothing. A removal is large if it
  * loses a whole folder or nearly all of one, or most of the workspace, or if the files that one update
- * loses have many lines together.
+ * loses have many lines together. No writer means to replace text with zeros, so that is always large.
  *
  * Agents rewrite state files and prune dated notes all day. The exceptions for that were chosen by
  * replaying the histories of public workspaces.
@@ -41,6 +41,7 @@ struct st_line_loss {
     size_t added;
     size_t in_new_files; /* of those that it had: in files that came with this update */
     size_t saves;        /* how many had written the removed lines */
+    bool is_zeroed;      /* zeros have taken the place of text, as after a power cut */
 };
 
 /* A file of the worktree, or one that was deleted a short time ago. */

@@ -3,6 +3,7 @@
 
 #include "api/files/disk/replacing.h"
 #include "api/files/versions/line_words.h"
+#include "api/files/versions/stored_text.h"
 
 /* Where a line was found. A higher value replaces a lower one. */
 enum { MISSING = 1, IN_OLD_FILE, IN_NEW_FILE };
@@ -23,6 +24,9 @@ bool st_removal_count_lines(struct st_removal_texts *texts)
                    st_lines_count_lacking(undone, now, &lines->removed) &&
                    st_lines_count_lacking(now, undone, &lines->added);
     lines->missing = lines->removed;
+
+    bool loses_text = lines->removed > 0 || (lines->had == 0 && undone.n > 0);
+    lines->is_zeroed = loses_text && st_stored_zero_count(now) > st_stored_zero_count(undone);
     return counted;
 }
 

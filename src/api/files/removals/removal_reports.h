@@ -29,6 +29,7 @@ struct st_file_removal {
     uint64_t deleted_ms;          /* 0: it was cut, */
     struct st_run_id first, last; /* by these edits */
     uint64_t first_ms;            /* the time of the first; only before it is reported */
+    bool adds_binary;             /* one of them does; the same */
     const char *agent;
     /* Of a reported one: */
     const char *member;

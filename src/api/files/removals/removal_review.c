@@ -103,6 +103,7 @@ static enum st_code note_operation(struct removal_review *v, const struct st_rec
     if (!deletes) {
         removal->first = id;
         removal->first_ms = record->time.ms;
+        removal->adds_binary |= st_stored_is_binary(op->value);
     }
     removal->line_count += count_cut_lines(op->cuts);
     v->has_deletion |= deletes;
@@ -238,15 +239,8 @@ static int read_removals(struct removal_review *v)
 static bool may_be_gone(const struct removal_review *v, const struct st_file_removal *removal)
 {
     bool is_alone = v->found.count == 1 && !has_fresh_hold(v->s);
-    size_t lines_min = is_alone ? ST_LOST_LINES_MIN / 2 : 1;
+    size_t lines_min = is_alone && !removal->adds_binary ? ST_LOST_LINES_MIN / 2 : 1;
     return removal->deleted_ms != 0 || removal->line_count >= lines_min;
-}
-
-/* A crash can leave a text at its old size, but filled with zeros. */
-static bool is_zeroed(const struct st_removal_texts *texts)
-{
-    return st_stored_is_binary(st_buf_str(&texts->now)) &&
-           !st_stored_is_binary(st_buf_str(&texts->undone));
 }
 
 static int observe_removal(struct removal_review *v, size_t index)
@@ -268,7 +262,7 @@ static int observe_removal(struct removal_review *v, size_t index)
     file->fate = texts->is_deleted ? ST_FATE_DELETED : ST_FATE_CUT;
     file->lines = texts->lines;
     file->size_before = texts->undone.n;
-    file->size_after = is_zeroed(texts) ? 0 : texts->now.n;
+    file->size_after = texts->lines.is_zeroed ? 0 : texts->now.n;
     removal->line_count = texts->lines.removed;
     return code;
 }
@@ -307,7 +301,7 @@ static int judge(struct removal_review *v)
     bool may_be_large = false;
     for (size_t i = 0; code == STRATA_OK && i < count; i++) {
         code = observe_removal(v, i);
-        may_be_large |= v->files[i].lines.removed > 0;
+        may_be_large |= v->files[i].lines.removed > 0 || v->files[i].lines.is_zeroed;
     }
     if (code != STRATA_OK || !may_be_large)
         return code;

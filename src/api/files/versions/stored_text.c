@@ -201,6 +201,25 @@ bool st_stored_is_binary(struct st_str text)
     return st_stored_has_pointer(text) || st_text_find(text, MARK "00") != NULL;
 }
 
+size_t st_stored_zero_count(struct st_str text)
+{
+    const size_t run_min = 4; /* ASCII in UTF-32 has three */
+    size_t count = st_stored_has_pointer(text);
+    struct st_str rest = text;
+    for (const char *at = st_text_find(rest, MARK "00"); at != NULL;
+         at = st_text_find(rest, MARK "00")) {
+        size_t run = 0;
+        rest = st_text_from(rest, (size_t)(at - rest.p));
+        while (st_take_text(&rest, MARK "00"))
+            run++;
+
+        bool is_whole_text = run * ESCAPE_SIZE + strlen("\n") >= text.n;
+        if (run >= run_min || is_whole_text)
+            count += run;
+    }
+    return count;
+}
+
 bool st_stored_is_code(const char *path, bool is_whole, struct st_str text)
 {
     bool is_script = st_text_starts(text, "#!") && !st_name_is_prose(path);

@@ -49,6 +49,8 @@ bool st_stored_has_pointer(struct st_str text);
 struct st_str st_stored_for_reader(struct st_str text);
 /* Whether it has a pointer or a NUL. */
 bool st_stored_is_binary(struct st_str text);
+/* How many NULs stand in runs, unlike those of UTF-16, or are the whole text. A pointer may hide any, and counts as one. */
+size_t st_stored_zero_count(struct st_str text);
 
 /* Whether it is code or a pointer. The first line is enough to tell. For `is_whole`, see st_name_is_code(). */
 bool st_stored_is_code(const char *path, bool is_whole, struct st_str text);

@@ -333,3 +333,27 @@ publish() {
     answer b restore
     same "$(jq length b/hives.json) $(wc -l <b/boat.md)" "10 10"
 }
+
+@test "zeros in place of text can be restored, however little they replace" {
+    share ./ --all
+    printf x >a/byte.md
+    put a/empty.json '[]'
+    put a/run.sh 'echo hello'
+    echo '- Ida likes tea' | tee a/twin.md >a/other-twin.md
+    seq -f '- fact %g' 100 >a/long.md
+    syncs a b
+    for damage in byte.md:1 empty.json:3 run.sh:11 twin.md:16 long.md:16; do
+        file=${damage%:*}
+        cp "a/$file" good
+        head -c "${damage#*:}" /dev/zero 1<>"a/$file"
+        syncs a
+        echo "$file" >>a/M.md # a later update must not take the loss for a move
+        syncs a b
+        answer b restore
+        cmp good "b/$file"
+        syncs b a
+    done
+
+    iconv -t UTF-16 a/twin.md >a/other-twin.md
+    same "$(on a pending --json | jq .data.cases)" "[]"
+}
