@@ -12,7 +12,7 @@
 
 /* As open(2). If the system allows it, reads leave the access time alone. */
 int st_open_unnoticed(const char *path, int flags);
-/* Returns the seal. 0: a trial read has left no trace, so a seal would prove nothing. */
+/* Returns the seal. 0: a read or a copy may leave no trace, so a seal would prove nothing. */
 int64_t st_file_seal(const char *path);
 bool st_fd_is_sealed(int fd, uint64_t inode, int64_t seal_s);
 /* Returns a descriptor, or -1 unless the path leads to that inode with that seal. */
