@@ -161,12 +161,7 @@ static bool guess_unseen(const struct st_update_facts *update, const struct st_f
         .finder_has_read = read != NULL && order->writer == NULL ? read->shown.edits : 0,
         .is_blind = is_blind,
     };
-    if (!st_guess_unseen(&facts, &order->guess))
-        return false;
-
-    if (order->guess.keeps_lines)
-        order->doubt = "the save lacked lines that another writer had just added; they were kept";
-    return st_decide_by_reads(f, order);
+    return st_guess_unseen(&facts, &order->guess) && st_decide_by_reads(f, order);
 }
 
 static void take_unmarked_base(const struct st_file_facts *f, struct st_file_order *order)

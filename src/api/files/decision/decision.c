@@ -551,6 +551,29 @@ bool st_update_decide(const struct st_update_facts *update, struct st_file_order
     return st_map_release(&survey.moves) && has_memory;
 }
 
+bool st_order_is_guess(const struct st_file_facts *f, const struct st_file_order *order)
+{
+    /* A join has pending items of its own, and no writer has saved a text of Git. */
+    bool is_save = !f->join.is_joining && !f->git.is_unedited;
+    if (order->action != ST_ACTION_RECORD)
+        return order->action == ST_ACTION_SHOW && is_save && order->doubt != NULL;
+    if (order->doubt != NULL)
+        return !order->base.is_certain;
+
+    switch (order->base.kind) {
+    case ST_BASE_CURRENT:
+    case ST_BASE_SHOWN:
+    case ST_BASE_MARKED:
+    case ST_BASE_GIT:
+        return false;
+    case ST_BASE_RESTORED:
+        return !order->base.is_known || !f->has_only_rebooted;
+    default:
+        /* Only the writer of a new file has surely seen no shared line. */
+        return f->past != ST_PAST_UNLISTED;
+    }
+}
+
 void st_file_order_release(struct st_file_order *order)
 {
     st_buf_release(&order->moved);

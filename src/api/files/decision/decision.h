@@ -119,6 +119,7 @@ struct st_file_facts {
     uint64_t granted_ms;                   /* the same */
     struct st_str contested;               /* the lines that are versions of open conflicts */
     bool is_of_other_epoch; /* the state was restored since, so the file may show any later text */
+    bool has_only_rebooted; /* that has begun the epoch, and no restore */
     bool may_be_later;      /* an update died, perhaps after it wrote a later text */
 
     /* The text before the last arrival, if that is recent or unread. */
@@ -225,7 +226,7 @@ struct st_save_base {
     struct st_str own_text; /* if not empty: the earlier save that the writer has gone on from */
 };
 
-/* Whether a guess opens a pending item. */
+/* Whether a pending item is due although no saved text is changed. For one that is, see st_order_is_guess(). */
 enum st_guess_question { ST_ASKS_NEVER, ST_ASKS_IF_ENTRY_IS_LOST, ST_ASKS_ALWAYS };
 
 /* Points into the facts. */
@@ -236,14 +237,18 @@ struct st_file_order {
     const char *directory;             /* that is asked about */
     struct st_save_base base;          /* of a held file: what its next save starts from */
     const struct st_file_mark *writer; /* NULL: unknown */
-    const char *doubt;                 /* why the saved text is listed as unseen; may be NULL */
-    struct st_buf moved;               /* lines that went from this file to another */
+    const char *doubt;                 /* what was guessed about the base; may be NULL */
+    const char *finding; /* what evidence has shown instead. Either lists the save as unseen. */
+    struct st_buf moved; /* lines that went from this file to another */
     struct st_guess guess;
     enum st_guess_question asks;
 };
 
 /* Fills one order for each file. Release them in any case. False: out of memory. */
 bool st_update_decide(const struct st_update_facts *update, struct st_file_order *orders);
+/* Whether the writer may have started from another text than the order assumes. If the file then does not keep
+ * the saved text, that is a pending item. */
+bool st_order_is_guess(const struct st_file_facts *file, const struct st_file_order *order);
 void st_file_order_release(struct st_file_order *order);
 /* Appends "ACTION[ from BASE]: REASON". */
 void st_file_order_describe(const struct st_file_order *order, struct st_buf *out);

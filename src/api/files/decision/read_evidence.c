@@ -88,10 +88,28 @@ static bool compare(const struct st_str texts[TEXTS], bool is_json, struct part_
     return st_map_release(&parts);
 }
 
+/* The access time says nothing about lines that had arrived before the last read. */
+static bool keeps_only_unread(const struct st_file_facts *f, const struct st_guess *guess)
+{
+    for (const struct st_unseen_run *r = guess->runs; r < guess->runs + guess->count; r++)
+        if (r->is_kept && st_document_run(f->shown_lines, r->id)->edit <= f->older_edits)
+            return false;
+    return f->is_unread;
+}
+
+static void explain_kept_lines(const struct st_file_facts *f, struct st_file_order *order)
+{
+    const char *words = "the save lacked lines that another writer had just added; they were kept";
+    if (order->writer != NULL || keeps_only_unread(f, &order->guess))
+        order->finding = words;
+    else
+        order->doubt = words;
+}
+
 bool st_decide_by_reads(const struct st_file_facts *f, struct st_file_order *order)
 {
-    if (order->guess.keeps_lines && !f->is_unread && order->writer == NULL)
-        order->asks = ST_ASKS_ALWAYS;
+    if (order->guess.keeps_lines)
+        explain_kept_lines(f, order);
 
     const struct st_save_base *base = &order->base;
     bool is_typed = base->kind == ST_BASE_SHOWN && !base->is_copy;
@@ -120,7 +138,7 @@ bool st_decide_by_reads(const struct st_file_facts *f, struct st_file_order *ord
     /* In text, the guess drops lines with a passage that is rewritten, which is routine. */
     bool is_rewrite = !is_json && (knows_arrival || c.removed + c.replaced > 0);
     bool may_be_accident = (c.added > 0 || f->is_unread) && !is_rewrite;
-    if (lacks_entry && may_be_accident && order->asks == ST_ASKS_NEVER)
+    if (lacks_entry && may_be_accident)
         order->asks = ST_ASKS_IF_ENTRY_IS_LOST;
 
     if (is_stale && c.lacked > 0 && f->is_unread) {
@@ -128,8 +146,8 @@ bool st_decide_by_reads(const struct st_file_facts *f, struct st_file_order *ord
         if (f->is_older_own)
             order->base.own_text = f->older_text;
         order->reason = "nobody has read what arrived since";
-        if (order->doubt == NULL)
-            order->doubt = "the save lacked a change that nobody here had read; it was kept";
+        if (order->finding == NULL)
+            order->finding = "the save lacked a change that nobody here had read; it was kept";
     } else if (is_stale && c.lacked == 0 && c.added > 0) {
         order->asks = ST_ASKS_ALWAYS;
         order->doubt = "the save had lines that another writer had just removed; they are back";
@@ -177,7 +195,6 @@ bool st_decide_by_git(const struct st_file_facts *f, struct st_file_order *order
     bool starts_from_newer = has_had_newer ? !is_in_doubt : continues_newer(&c);
     struct st_str base = starts_from_newer ? newer : older;
     if (is_in_doubt) {
-        order->asks = ST_ASKS_ALWAYS;
         order->doubt = is_forward
                            ? "the save lacked lines that a pull had just brought; they were kept"
                            : "the save lacked all uncommitted lines, which Git may have removed; "

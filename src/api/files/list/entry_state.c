@@ -1,6 +1,8 @@
 /* entry_state.c - what the entries of a worktree say about a path, and the problems that they note. */
 #include "api/files/list/entry_state.h"
 
+#include <stdlib.h>
+
 /* The list holds lines of UTF-8, but a reason may quote any file name. */
 static const char *as_line(struct st_arena *arena, const char *reason)
 {
@@ -31,9 +33,29 @@ void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_probl
 void st_entry_note_guess(strata *s, struct st_file_entry *e)
 {
     e->file.has_new_guess = true;
-    if (e->file.guessed_ms == 0)
-        e->file.guessed_ms = s->log.env->wall_ms(s->log.env->ctx);
     st_files_changed(s, e);
+    if (e->file.guessed_ms != 0)
+        return;
+
+    e->file.guessed_ms = s->log.env->wall_ms(s->log.env->ctx);
+    st_files_busy(s);
+    (void)st_file_print(st_guess_journal(s).text, ST_FILE_APPEND, "%s\n", e->path);
+}
+
+struct st_pathname st_guess_journal(const strata *s)
+{
+    return st_path_in(s->files->home, "guessed");
+}
+
+void st_guess_journal_replay(strata *s)
+{
+    char *paths = st_file_read(st_guess_journal(s).text, ST_FILE_SIZE_MAX, NULL);
+    for (char *rest = paths; rest != NULL;) {
+        struct st_file_entry *e = st_files_entry(s, strsep(&rest, "\n"));
+        if (e != NULL && e->kind == ST_ENTRY_FILE)
+            st_entry_note_guess(s, e);
+    }
+    free(paths);
 }
 
 const char *st_entry_directory(const struct st_file_list *r, const struct st_file_entry *e)

@@ -6,6 +6,9 @@
 
 /* Opens the pending item ST_PROBLEM_GUESSED, unless the file has it. */
 void st_entry_note_guess(strata *s, struct st_file_entry *e);
+/* A process may die before it saves the list. So until then, a journal has the paths of those items. */
+struct st_pathname st_guess_journal(const strata *s);
+void st_guess_journal_replay(strata *s);
 
 /* Why the last update has held the file back; NULL: it has not. A file that is left out is not held back,
  * because no replica misses an edit of it. */

@@ -107,7 +107,7 @@ int st_tracked_record_order(struct st_tracked *t, struct st_str file,
 {
     ST_AUTO(save_release)
     struct st_new_save save = {t, order, st_buf_new(), .base_text = st_buf_new(),
-                               .doubt = order->doubt};
+                               .doubt = order->doubt != NULL ? order->doubt : order->finding};
     int code = st_tracked_check(t, t->e->path, file);
     if (code != STRATA_OK)
         return code;

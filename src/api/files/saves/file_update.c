@@ -366,6 +366,8 @@ int st_document_put_aside(strata *s, struct st_file_entry *e, struct st_str text
         code = st_tracked_read(&t);
     if (code != STRATA_OK)
         return code;
+
+    st_entry_note_guess(s, e);
     return st_tracked_record_saved(&t, st_tracked_screen(&t, text) == STRATA_OK ? text : ST_STR(""),
                                    why);
 }

@@ -322,6 +322,7 @@ static int observe_save(struct st_tracked *t, struct st_observation *seen, struc
     if (code == STRATA_OK && f->has_shown)
         code = read_contested(t, seen, f);
     f->is_of_other_epoch = is_of_other_epoch(t);
+    f->has_only_rebooted = strcmp(t->s->log.identity.reason, "boot") == 0;
 
     /* Only the first save of an update can be the one that a mark is about. */
     return code == STRATA_OK && t->writer.content == 0 ? observe_marks(t, seen, f) : code;

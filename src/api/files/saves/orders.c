@@ -42,6 +42,28 @@ static void note_writer(struct st_step step)
     t->author = t->writer.agent;
 }
 
+/* The one rule for all guesses: if the file will not keep the saved text, that is a pending item. */
+static int list_guess(struct st_step step)
+{
+    struct st_tracked *t = step.t;
+    if (!st_order_is_guess(step.facts, step.order))
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
+    st_document_text(&t->text, &shared);
+    if (shared.failed)
+        return st_lib_no_memory(t->s);
+    if (st_str_equal(st_buf_str(&shared), step.facts->text))
+        return STRATA_OK;
+
+    st_entry_note_guess(t->s, t->e);
+    bool is_text_listed = step.order->doubt != NULL || step.order->finding != NULL;
+    if (is_text_listed)
+        return STRATA_OK;
+    return st_tracked_list_saved(t, step.facts->text,
+                                 "the save was merged with lines that its writer may have removed");
+}
+
 int st_step_record(struct st_step step)
 {
     struct st_tracked *t = step.t;
@@ -62,6 +84,8 @@ int st_step_record(struct st_step step)
                              : st_tracked_store_bytes(t, st_buf_str(&step.seen->file));
     if (code == STRATA_OK)
         code = st_tracked_record_order(t, stored, order, &step.seen->shown_lines);
+    if (code == STRATA_OK)
+        code = list_guess(step);
     if (code != STRATA_OK)
         return code;
 
@@ -144,8 +168,8 @@ static int act_on_text(struct st_step step)
         return hold(step);
 
     int code = order->doubt != NULL ? st_tracked_list_saved(step.t, file, order->doubt) : STRATA_OK;
-    if (order->asks == ST_ASKS_ALWAYS)
-        st_entry_note_guess(step.t->s, step.t->e);
+    if (code == STRATA_OK)
+        code = list_guess(step);
     if (order->action == ST_ACTION_LEAVE && step.facts->request == ST_REQUEST_RESTORE)
         st_lib_notice(step.t->s, "%s stays on hold, because no other text of it is shared",
                       step.t->e->path);
@@ -340,9 +364,12 @@ static int record_present(struct st_step step)
     if (code != STRATA_OK)
         return code;
 
-    /* An offer is two edits, and the second needs the lines of the first. */
+    /* A draft does not change the text yet. But an offer is two edits, of which the second needs the lines of the
+     * first, and a guess is judged by its result. */
     enum st_file_action action = step.order->action;
-    if (action == ST_ACTION_OFFER || action == ST_ACTION_PREVAIL || !st_files_draft_begin(t->s))
+    bool needs_result = action == ST_ACTION_OFFER || action == ST_ACTION_PREVAIL ||
+                        st_order_is_guess(step.facts, step.order);
+    if (needs_result || !st_files_draft_begin(t->s))
         return act_on_text(step);
 
     code = act_on_text(step);

@@ -4,6 +4,7 @@
 #include "api/files/git/head_files.h"
 #include "api/files/git/position.h"
 #include "api/files/git/staging.h"
+#include "api/files/list/entry_state.h"
 #include "api/files/removals/removal_review.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/left_out.h"
@@ -119,6 +120,8 @@ static int load_and_recover(strata *s)
     st_removals_watch(s, s->files->was_interrupted ? busy_since_ms(s) : 0);
     (void)st_erased_paths_untrack(s); /* without the index, no file is recorded or written either */
     forget_moved_bases(s);
+    if (s->files->was_interrupted)
+        st_guess_journal_replay(s);
     return st_files_recover(s);
 }
 
@@ -199,6 +202,8 @@ int st_files_end(strata *s, int code)
     else
         f->loaded = false;
     st_git_progress_store(s, saved == STRATA_OK && pushed == STRATA_OK);
+    if (saved == STRATA_OK && f->is_busy)
+        (void)st_file_remove(st_guess_journal(s).text);
     if (saved == STRATA_OK && f->is_busy && !f->was_interrupted)
         (void)st_file_remove(st_files_busy_mark(s).text);
     f->is_busy = f->has_asked_remotes = f->is_adopting = f->has_recorded_secrets = false;
