@@ -22,9 +22,11 @@ struct st_new_change {
     struct st_commit_change is;
     const struct st_head_move *made_by;    /* NULL: it was made elsewhere, or earlier */
     struct st_new_change *next, *previous; /* of the same file; parents come first */
+    unsigned repeat_count;                 /* see change_copies.h */
     bool is_on_usual_branch;
     enum st_change_state state;
     bool has_known_commit; /* that commit, or the one that it is a copy of, has receipts */
+    bool is_amended;       /* that one has made another change of the same text */
     bool needs_receipt;    /* see commit_receipts.h */
 };
 
@@ -45,10 +47,13 @@ struct st_git_activity {
     bool has_receipts; /* st_commit_receipts_read() has run */
     /* `now` can be stored once an update has visited all files, unless some of them need another try. */
     bool has_visited_all, has_files_left;
-    char upstream
-        [ST_OBJECT_ID_SIZE]; /* of the usual branch; only if HEAD is elsewhere, or in a merge */
-    char fork_point
-        [ST_OBJECT_ID_SIZE]; /* in a merge: the last imported commit that the upstream has */
+    /* The upstream of the usual branch; only if HEAD is elsewhere, or in a merge. */
+    char upstream[ST_OBJECT_ID_SIZE];
+    /* In a merge: the last imported commit that the upstream has. */
+    char fork_point[ST_OBJECT_ID_SIZE];
+    /* In a job: the last commit of HEAD that the remote's default branch has; "": the clone lacks it. */
+    char merged[ST_OBJECT_ID_SIZE];
+    bool knows_merged;
 
     struct st_head_move *moves; /* the oldest comes first */
     size_t move_count, move_cap;

@@ -1,14 +1,15 @@
 /* commit_receipts.c - see commit_receipts.h. */
 #include "api/files/git/commit_receipts.h"
 
+#include "api/files/git/change_copies.h"
 #include "api/files/recording/gate.h"
 #include "engine/core/own_entities.h"
 
 #include <inttypes.h>
 #include <stdio.h>
 
-/* So many keys fit one value with room to spare. */
-#define MEMBER_KEYS_MAX 200
+/* The keys of so many changes fit one value with room to spare. */
+#define MEMBER_CHANGES_MAX 64
 
 struct receipt_word {
     char text[32];
@@ -21,11 +22,21 @@ static struct receipt_word set_of(const struct st_new_change *c)
     return word;
 }
 
-static struct receipt_word key_of(const struct st_new_change *c)
+static struct receipt_word word_of(uint64_t key)
 {
     struct receipt_word word;
-    snprintf(word.text, sizeof word.text, "%016" PRIx64, c->is.key);
+    snprintf(word.text, sizeof word.text, "%016" PRIx64, key);
     return word;
+}
+
+static uint64_t start_key(const struct st_commit_change *c)
+{
+    return st_checksum(c->path.p, c->path.n) ^ st_checksum(c->from.p, c->from.n);
+}
+
+static bool has_key(const struct st_map *keys, uint64_t key)
+{
+    return st_map_get(keys, 0, st_str_of(word_of(key).text)) != 0;
 }
 
 /* The number of changes from `first` on that are of the same commit, but at most `max`. */
@@ -38,8 +49,10 @@ static size_t count_of_commit(const struct st_git_activity *a, size_t first, siz
     return count;
 }
 
-static enum st_code read_commit(strata *s, struct st_new_change *changes, size_t count)
+static enum st_code read_commit(struct st_git_activity *a, struct st_new_change *changes,
+                                size_t count)
 {
+    strata *s = a->s;
     struct st_attribute set = {0};
     enum st_code code = st_attribute_read(st_index_kv(s->index), ST_STR(ST_LAYOUT_ENTITY),
                                           st_str_of(set_of(changes).text), &s->read, &set);
@@ -50,14 +63,21 @@ static enum st_code read_commit(strata *s, struct st_new_change *changes, size_t
 
     for (struct st_new_change *c = changes; c < changes + count; c++) {
         c->has_known_commit = set.count > 0;
-        if (c->state == ST_CHANGE_OPEN && st_map_get(&keys, 0, st_str_of(key_of(c).text)) != 0)
+        if (!c->has_known_commit || c->state != ST_CHANGE_OPEN)
+            continue;
+        if (has_key(&keys, c->is.key) || has_key(&keys, st_change_patch_key(a, &c->is)))
             c->state = ST_CHANGE_COVERED;
+        else
+            c->is_amended = has_key(&keys, start_key(&c->is));
     }
     return st_map_release(&keys) ? code : ST_NO_MEMORY;
 }
 
 int st_commit_receipts_read(struct st_git_activity *a)
 {
+    if (!a->has_receipts)
+        st_changes_rekey_repeats(a);
+
     int code = st_lib_begin(a->s);
     if (code != STRATA_OK)
         return code;
@@ -65,19 +85,22 @@ int st_commit_receipts_read(struct st_git_activity *a)
     enum st_code got = ST_OK;
     for (size_t i = 0, count; got == ST_OK && i < a->change_count; i += count) {
         count = count_of_commit(a, i, SIZE_MAX);
-        got = read_commit(a->s, a->changes + i, count);
+        got = read_commit(a, a->changes + i, count);
     }
     a->has_receipts = got == ST_OK;
     return st_lib_end_with(a->s, got);
 }
 
 /* False: out of memory. */
-static bool collect_member(struct st_new_change *changes, size_t count, struct st_file_ops *ops)
+static bool collect_member(struct st_git_activity *a, struct st_new_change *changes, size_t count,
+                           struct st_file_ops *ops)
 {
     ST_AUTO(st_buf_release) struct st_buf keys = st_buf_new();
     for (struct st_new_change *c = changes; c < changes + count; c++)
         if (c->needs_receipt && c->state == ST_CHANGE_COVERED)
-            st_buf_printf(&keys, "%s ", key_of(c).text);
+            st_buf_printf(&keys, "%s %s %s ", word_of(c->is.key).text,
+                          word_of(st_change_patch_key(a, &c->is)).text,
+                          word_of(start_key(&c->is)).text);
 
     struct receipt_word set = set_of(changes);
     struct st_op op = {.kind = ST_OP_ADD,
@@ -91,8 +114,8 @@ int st_commit_receipts_write(struct st_git_activity *a)
 {
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     for (size_t i = 0, count; i < a->change_count; i += count) {
-        count = count_of_commit(a, i, MEMBER_KEYS_MAX);
-        if (!collect_member(a->changes + i, count, &ops))
+        count = count_of_commit(a, i, MEMBER_CHANGES_MAX);
+        if (!collect_member(a, a->changes + i, count, &ops))
             return st_lib_no_memory(a->s);
     }
     if (ops.count == 0)

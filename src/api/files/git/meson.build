@@ -1,5 +1,6 @@
 library_sources += files(
   'activity.c',
+  'change_copies.c',
   'commit_receipts.c',
   'directory_questions.c',
   'exclude.c',
@@ -11,4 +12,5 @@ library_sources += files(
   'queue_commits.c',
   'staging.c',
   'texts.c',
+  'unmerged_files.c',
 )

@@ -2,6 +2,7 @@
 #include "api/files/saves/git_replay.h"
 
 #include "api/files/git/commit_receipts.h"
+#include "api/files/git/unmerged_files.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/recording/gate.h"
 #include "api/files/recording/presence_write.h"
@@ -432,6 +433,11 @@ int st_git_replay(struct st_tracked *t, struct st_observation *seen, struct st_f
 {
     struct st_git_activity *a = t->s->files->git;
     const struct st_file_entry *e = t->e;
+    if (f->disk == ST_DISK_CHANGED && st_git_is_of_unmerged_branch(a, t, st_buf_str(&seen->file))) {
+        f->git = (struct st_git_facts){ST_GIT_BACK, .is_unedited = true};
+        return STRATA_OK;
+    }
+
     bool is_held = f->hold == ST_PROBLEM_HELD && a->now.stamps.head != 0;
     bool is_edited_hold = is_held && f->disk == ST_DISK_CHANGED;
     if (!a->has_acted && !is_edited_hold)

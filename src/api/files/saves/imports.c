@@ -1,6 +1,7 @@
 /* imports.c - see imports.h. */
 #include "api/files/saves/imports.h"
 
+#include "api/files/git/change_copies.h"
 #include "api/files/git/commit_receipts.h"
 #include "api/files/git/file_questions.h"
 #include "api/files/list/entry_state.h"
@@ -105,19 +106,48 @@ static uint64_t known_since_s(struct st_tracked *t)
     return dropped_ms != 0 ? dropped_ms / 1000 + 1 : st_tracked_first_version(t).time_ms / 1000;
 }
 
+/* Whether the file, or its time, is one whose commits are never imported. */
+static bool is_out_of_scope(struct change_import *m)
+{
+    struct st_tracked *t = m->t;
+    bool looks_back = m->texts.activity->looks_back;
+    if (!st_tracked_was_created(t))
+        return looks_back || st_tracked_is_adopted(t);
+    if (looks_back && m->change->is.committed_s < known_since_s(t))
+        return true;
+    return !m->to.exists && (st_tracked_is_deleted(t) || t->e->scope != ST_SCOPE_DIRECTORY);
+}
+
+/* The file once had the commit's text. So the commit either lags behind the saves, or goes back to that text. */
+static bool lags_behind(struct change_import *m, struct st_found_version from,
+                        struct st_found_version to)
+{
+    /* An older release may have taken the commit in, and a writer has undone that since. */
+    const struct st_commit_change *c = &m->change->is;
+    if (may_lack_receipt(m) && !to.is_import && to.time_ms / 1000 >= c->authored_s)
+        return true;
+
+    /* An import has a receipt, so one with this text is of another commit. */
+    bool is_of_other_commit = to.is_import && m->change->made_by == NULL;
+    if (from.edits != 0 && to.edits > from.edits)
+        return !is_of_other_commit;
+
+    /* A revert goes back to a text that an earlier commit has. */
+    bool may_be_undone = from.edits == 0 || from.time_ms / 1000 > c->authored_s;
+    return may_be_undone && !from.is_import &&
+           !st_git_text_is_in_history(&m->texts, m->to, c->commit);
+}
+
 static bool history_has_change(struct change_import *m)
 {
     struct st_tracked *t = m->t;
     const struct st_commit_change *c = &m->change->is;
-    bool looks_back = m->texts.activity->looks_back;
+    if (is_out_of_scope(m))
+        return true;
     if (!st_tracked_was_created(t))
-        return looks_back || st_tracked_is_adopted(t);
-    if (looks_back && c->committed_s < known_since_s(t))
-        return true;
-    if (!m->to.exists && (st_tracked_is_deleted(t) || t->e->scope != ST_SCOPE_DIRECTORY))
-        return true;
+        return false;
 
-    struct st_found_version from = {0}, to = {0};
+    struct st_found_version from = {0};
     if (m->from.exists && !c->is_merge)
         from = st_tracked_find_version(t, m->from.lines, 0);
     if (from.edits == 0 && precedes_sharing(m))
@@ -129,24 +159,12 @@ static bool history_has_change(struct change_import *m)
     if (c->is_merge && st_lines_sum(m->from.lines) == st_lines_sum(m->to.lines))
         return true;
 
-    to = st_tracked_find_version(t, m->to.lines, 0);
+    struct st_found_version to = st_tracked_find_version(t, m->to.lines, 0);
     if (to.edits == 0)
         return st_tracked_has_merged_change(t, m->from.lines, m->to.lines, from.edits);
     if (to.edits == t->now.edits && !st_tracked_is_deleted(t))
         return from.edits != to.edits || m->from.form == m->to.form;
-
-    /* An older release may have taken the commit in, and a writer has undone that since. */
-    if (may_lack_receipt(m) && !to.is_import && to.time_ms / 1000 >= c->authored_s)
-        return true;
-
-    /* An import has a receipt, so one with this text is of another commit. */
-    bool is_of_other_commit = to.is_import && m->change->made_by == NULL;
-    if (from.edits != 0 && to.edits > from.edits)
-        return !is_of_other_commit;
-
-    /* The commit either lags behind an edit that has undone it, or goes back to an earlier text. */
-    bool may_lag = from.edits == 0 || from.time_ms / 1000 > c->authored_s;
-    return may_lag && !from.is_import && !st_git_text_is_in_history(&m->texts, m->to, c->commit);
+    return lags_behind(m, from, to);
 }
 
 static void cover(struct st_new_change *c)
@@ -155,12 +173,20 @@ static void cover(struct st_new_change *c)
     c->needs_receipt |= c->made_by != NULL;
 }
 
-/* A rebase copies a change, perhaps before the original has its receipt. */
-static bool is_copy_of_settled(const struct st_new_change *first, const struct st_new_change *c)
+static bool descends_from(const struct st_new_change *c, const struct st_new_change *ancestor)
 {
-    for (const struct st_new_change *other = first; other != NULL; other = other->next) {
+    while (c != NULL && c != ancestor)
+        c = find_parent(c);
+    return c != NULL;
+}
+
+/* A rebase or a cherry-pick copies a change, perhaps before the original has its receipt. */
+static bool is_copy_of_settled(struct st_git_activity *a, const struct st_new_change *c)
+{
+    const struct st_new_change *other = st_git_changes_of(a, c->is.path.p);
+    for (; other != NULL; other = other->next) {
         bool is_settled = other->state == ST_CHANGE_COVERED || other->state == ST_CHANGE_ON_DISK;
-        if (is_settled && other->is.key == c->is.key && other->is.commit_key == c->is.commit_key)
+        if (is_settled && st_changes_are_copies(a, &other->is, &c->is) && !descends_from(c, other))
             return true;
     }
     return false;
@@ -197,10 +223,9 @@ static int search_records(struct change_import *m)
 {
     struct st_git_activity *a = m->texts.activity;
     struct st_new_change *c = m->change;
-    bool is_copy = c->made_by != NULL && is_copy_of_settled(st_git_changes_of(a, m->t->e->path), c);
     bool is_made_by_git =
         c->made_by != NULL && c->made_by->is_automatic && (c->is.is_merge || c->has_known_commit);
-    if (is_copy || is_made_by_git || history_has_change(m))
+    if (is_made_by_git || is_copy_of_settled(a, c) || history_has_change(m))
         cover(c);
 
     bool may_be_elsewhere =
@@ -257,7 +282,8 @@ static int record_text(struct change_import *m)
 
     check_fences(m);
     t->save.imported = st_text_checksum(m->to.lines);
-    t->save.import_key = m->change->is.commit_key ^ m->change->is.key;
+    t->save.import_key =
+        m->change->is.commit_key ^ st_change_patch_key(m->texts.activity, &m->change->is);
     name_author(t, m->change->is.author);
     code = st_tracked_record_order(t, st_buf_str(&stored), &order, NULL);
     t->save = (struct st_save_header){0};
@@ -281,13 +307,10 @@ static int record_deletion(struct change_import *m)
 }
 
 /* The commit may have text that an operator has dropped, so no record may quote it. */
-static int ask_about_dropped(struct change_import *m)
+static int ask_about_commit(struct change_import *m, const char *problem)
 {
     char reason[256];
-    snprintf(reason, sizeof reason,
-             "commit %.12s was not imported, because the versions of its time are dropped; if the "
-             "file lacks its change, make that edit again",
-             m->change->is.commit.p);
+    snprintf(reason, sizeof reason, "commit %.12s %s", m->change->is.commit.p, problem);
     st_entry_note_guess(m->t->s, m->t->e);
     return st_tracked_list_saved(m->t, ST_STR(""), reason);
 }
@@ -297,7 +320,8 @@ static int record_change(struct change_import *m)
     struct st_tracked *t = m->t;
     bool may_be_dropped = m->change->is.authored_s <= st_tracked_dropped_until_ms(t) / 1000;
     if (may_be_dropped && !st_tracked_was_saved(t, m->from.lines, 0))
-        return ask_about_dropped(m);
+        return ask_about_commit(m, "was not imported, because the versions of its time are "
+                                   "dropped; if the file lacks its change, make that edit again");
     if (!m->to.exists)
         return record_deletion(m);
 
@@ -328,6 +352,8 @@ static int settle(struct st_git_activity *a, struct st_tracked *t, struct st_new
     code = record_change(&m);
     t->refusal = ST_REFUSAL_NONE;
     t->is_screened = false;
+    if (code == STRATA_OK && c->is_amended && c->state != ST_CHANGE_REFUSED)
+        code = ask_about_commit(&m, "amends one that was imported; the file has the lines of both");
     if (code != STRATA_OK || c->state == ST_CHANGE_REFUSED)
         return code;
 

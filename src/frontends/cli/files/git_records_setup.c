@@ -23,14 +23,20 @@ static const struct hook_lines push_hook = {
 
 /* These two cover what Git does without a trace in its index or reflog. */
 static const struct hook_lines witness_hooks[] = {
-    /* A pull overwrites a file that an edit has made equal to HEAD again. */
+    /* A pull overwrites a file that an edit has made equal to HEAD again. So does a merge, long after its
+     * fetch. It sets ORIG_HEAD before it writes files, whereas a rebase does that afterwards. */
     {"reference-transaction", "# strata: begin (records edits before a pull)\n",
      "# strata: begin (records edits before a pull; new file)\n",
      "while [ \"$1\" = committed ] && read -r _ _ ref; do\n"
-     "    case $ref in refs/remotes/*)\n"
-     "        \"$strata\" hook " GIT_FETCH_HOOK " </dev/null || :\n"
-     "        break\n"
+     "    case $ref:$GIT_REFLOG_ACTION in\n"
+     "    refs/remotes/*) ;;\n"
+     "    ORIG_HEAD:merge* | ORIG_HEAD:pull*)\n"
+     "        dir=$(git rev-parse --git-dir)\n"
+     "        [ ! -d \"$dir/rebase-merge\" ] && [ ! -d \"$dir/rebase-apply\" ] || break ;;\n"
+     "    *) continue ;;\n"
      "    esac\n"
+     "    \"$strata\" hook " GIT_FETCH_HOOK " </dev/null || :\n"
+     "    break\n"
      "done"},
     /* `git restore --source` writes only the worktree. */
     {"post-checkout", "# strata: begin (notes that Git has restored files)\n",

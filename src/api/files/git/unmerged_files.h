@@ -1,0 +1,12 @@
+/* unmerged_files.h - the files that a job has only because it runs on an unmerged branch. */
+#ifndef ST_UNMERGED_FILES_H
+#define ST_UNMERGED_FILES_H
+
+#include "api/files/git/texts.h"
+
+/* Whether a job has found this text in its checkout, as a file that neither the records nor the remote's default
+ * branch have. The first such file may cost a request to the remote. */
+bool st_git_is_of_unmerged_branch(struct st_git_activity *a, struct st_tracked *t,
+                                  struct st_str bytes);
+
+#endif
