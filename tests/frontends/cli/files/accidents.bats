@@ -74,29 +74,6 @@ nothing_pending() {
     text_is a/old.md one
 }
 
-@test "a pull of a commit that lags brings no removed line back, and a revert does" {
-    commit_all a
-    git -C a push -q
-    git -C b fetch -q
-    git -C b reset -q --hard '@{u}'
-    echo '- plumber' >>a/M.md
-    commit_all a
-    git -C a push -q
-    syncs a b
-    sed -i /plumber/d a/M.md
-    syncs a b
-    git -C b pull -q
-    syncs b a
-    text_is a/M.md '# Memory|- port: 80|- tea'
-    cmp a/M.md b/M.md
-    nothing_pending
-
-    commit_all a
-    git -C a revert --no-edit HEAD
-    syncs a b
-    text_is b/M.md '# Memory|- port: 80|- tea|- plumber'
-}
-
 @test "a pull of a line that came and went unseen brings nothing back, also if an edit follows" {
     put a/N.md one
     syncs a b

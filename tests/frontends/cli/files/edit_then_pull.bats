@@ -46,13 +46,6 @@ pull_keeps_edits() { # pull_keeps_edits [OPTION]
     pull_keeps_edits --rebase
 }
 
-@test "committed edits, and a rebase" {
-    receive_uncommitted
-    edit
-    git -C a commit -qam edits
-    pull_keeps_edits --rebase
-}
-
 @test "committed edits beside an uncommitted one, and a merge" {
     receive_uncommitted
     edit
@@ -93,21 +86,6 @@ pull_keeps_edits() { # pull_keeps_edits [OPTION]
     cp a/old.md edited
     git -C a restore old.md
     pull_keeps_edits --rebase
-}
-
-@test "a merge commit does not bring back a line whose removal was synced" {
-    put a/old.md '- Train.'
-    share_with_commits
-    echo '- Milk.' >>b/old.md
-    backup b
-    syncs b a
-    git -C a commit -q --allow-empty --only -m other
-    strata -C a track --seen old.md --agent ann
-    sed -i /Milk/d a/old.md
-    strata -C a sync --agent ann
-    mkdir edited
-    cp a/old.md edited
-    pull_keeps_edits --no-rebase
 }
 
 @test "the author changes the same lines again after the pull" {

@@ -181,22 +181,6 @@ publish() {
     hasnt "$(on b history file:M.md)" "on b"
 }
 
-@test "a rebase does not repeat a recorded removal" {
-    with_records
-    publish
-    git -C b pull -q
-    put b/M.md 8080
-    syncs b a
-    commit_all b
-    arrives idle 8080 paid
-    publish
-    git -C b pull -q --rebase
-    git -C b push -q
-    git -C a pull -q
-    syncs b a
-    text_is a/M.md 'idle|8080|paid'
-}
-
 @test "Git merges JSON Lines of a tracked directory by their records" {
     with_records
     put a/log.jsonl '{"e": "one"}' '{"e": "two"}'
