@@ -66,7 +66,7 @@ static void drop_failed_entries(struct st_file_list *r)
 /* The scan comes first, because a file that a rule takes is not tracked by its name. */
 static int update_locked(strata *s, struct untracked_edits *edits)
 {
-    int code = st_folders_scan(s, false);
+    int code = st_folders_scan(s, 0);
     if (code == STRATA_OK)
         code = st_shared_file_each(s, NULL, note_if_edited, edits);
     if (code == STRATA_OK)

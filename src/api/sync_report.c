@@ -3,6 +3,7 @@
 #include "api/internal/file_history.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
+#include "api/internal/sync_service.h"
 #include "api/remote_ledger_sync.h"
 #include "api/replicas/replicas.h"
 #include "engine/store/log/lanes.h"
@@ -144,6 +145,8 @@ static int sync_whole(strata *s, const strata_sync_options *options, strata_sync
 int strata_sync(strata *s, const strata_sync_options *options, strata_sync_result *out)
 {
     ST_ENTER(s);
+    if (st_new_folders_are_waiting(s))
+        (void)st_files_catch_up(s); /* after a failure, the service sends them */
     return sync_whole(s, options, out, &(struct st_ledger_sync){0});
 }
 

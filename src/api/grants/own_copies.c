@@ -8,6 +8,7 @@
 #include "api/internal/file_history.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/run_sharing.h"
+#include "base/os/path_names.h"
 #include "base/os/utf8_snprintf.h"
 
 #define REASON "not shared in a linked worktree"
@@ -19,12 +20,13 @@ struct own_copy_search {
     void *arg;
 };
 
-static bool is_in_main_directory(const struct st_file_list *main_list, const char *path)
+static bool is_in_main_directory(const struct st_file_list *main_list, const char *root,
+                                 const char *path)
 {
     bool is_covered = false;
     for (const struct st_file_entry *e = main_list->list; e < main_list->list + main_list->count;
          e++) {
-        if (st_entry_is_exception(e) && st_exception_covers(e->path, path))
+        if (st_entry_is_exception(e) && st_path_covers(root, e->path, path))
             return false;
         if (e->kind == ST_ENTRY_RULE && e->scope == ST_SCOPE_DIRECTORY)
             is_covered = is_covered || st_path_is_within(path, e->path);
@@ -39,7 +41,7 @@ static bool is_own_copy(struct own_copy_search *search, const char *path)
         return false;
 
     const struct st_file_entry *e = st_file_list_find(&search->main_list, s->files->root, path);
-    return e != NULL || is_in_main_directory(&search->main_list, path);
+    return e != NULL || is_in_main_directory(&search->main_list, s->files->root, path);
 }
 
 static bool search_begin(struct own_copy_search *search)

@@ -31,4 +31,10 @@ uint64_t st_sync_failing_since_ms(strata *s, const char *remote);
  * has happened within `wait_ms`. */
 bool st_files_await_saves(strata *s, uint64_t wait_ms);
 
+/* While a service runs, a new folder waits until it has been quiet for this long (api/files/rules/new_folders.h). */
+#define ST_NEW_FOLDER_QUIET_MS 3000
+/* The caller counts as that service until it closes the returned descriptor, which may be -1. */
+int st_files_announce_service(strata *s);
+bool st_new_folders_are_waiting(strata *s);
+
 #endif

@@ -5,6 +5,7 @@
 #include "api/internal/file_history.h"
 #include "api/internal/front_sharing.h"
 #include "api/storage/redact_secret.h"
+#include "base/os/path_names.h"
 #include "base/pure/text_encoding.h"
 
 #include <stdio.h>
@@ -123,7 +124,8 @@ static int refuse_views(strata *s, const char *path)
     const char *view = st_path_is_shared_view(s, path) ? path : NULL;
     const struct st_file_list *r = &s->files->registry;
     for (size_t i = 0; view == NULL && i < r->count; i++)
-        if (r->list[i].kind == ST_ENTRY_VIEW && st_exception_covers(path, r->list[i].path))
+        if (r->list[i].kind == ST_ENTRY_VIEW &&
+            st_path_covers(s->files->root, path, r->list[i].path))
             view = r->list[i].path;
     if (view == NULL)
         return STRATA_OK;

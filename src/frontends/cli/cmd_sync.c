@@ -335,7 +335,8 @@ static int keep_syncing(struct syncing *y, uint64_t interval_ms)
             await_round(y, &updated_ms);
             continue;
         }
-        st_sleep_ms(interval_ms);
+        bool is_due_soon = st_new_folders_are_waiting(y->c->s);
+        st_sleep_ms(is_due_soon ? MIN(interval_ms, ST_NEW_FOLDER_QUIET_MS) : interval_ms);
         cli_update_files(y->c); /* no other command may have run since a file was saved */
     }
 }
@@ -343,6 +344,7 @@ static int keep_syncing(struct syncing *y, uint64_t interval_ms)
 static int watch(struct syncing *y, uint64_t interval_ms)
 {
     const char *state_dir = strata_state_dir(y->c->s);
+    int service = st_files_announce_service(y->c->s);
     int lock = st_file_lock_shared(st_path_in(state_dir, SYNC_WATCH_LOCK).text);
     (void)strata_work_tree(y->c->dir, y->tree.text);
     y->sender = notify_program();
@@ -356,6 +358,7 @@ static int watch(struct syncing *y, uint64_t interval_ms)
 
     int status = keep_syncing(y, interval_ms);
     st_fd_close(&lock);
+    st_fd_close(&service);
     notify_finish(y->sender.text, y->tree.text, state_dir);
     for (size_t i = 0; i < y->count; i++)
         st_sync_service_free(y->services[i]);

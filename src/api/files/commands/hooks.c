@@ -2,6 +2,7 @@
 #include "api/files/commands/tracking.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/disk/writer_marks.h"
+#include "api/files/rules/new_folders.h"
 #include "api/files/saves/file_update.h"
 #include "api/files/update/locking.h"
 #include "api/files/views/views.h"
@@ -149,6 +150,16 @@ static int hook(strata *s, const char *given, struct st_tool_write write,
 
 static const struct st_tool_write no_write;
 
+/* A mark records the file, and reading it is no reason to do that before its folder is complete. */
+static int read_hook(strata *s, const char *given, struct marking_steps steps)
+{
+    char path[ST_PATH_SIZE];
+    bool waits = st_new_folders_are_waiting(s) && st_files_list(s) == STRATA_OK &&
+                 st_files_relative_any(s, given, path) == STRATA_OK &&
+                 st_files_entry(s, path) == NULL && st_new_folders_contain(s, path);
+    return waits ? STRATA_NOT_FOUND : hook(s, given, no_write, steps);
+}
+
 int strata_file_seen(strata *s, const char *given)
 {
     ST_ENTER(s);
@@ -157,12 +168,12 @@ int strata_file_seen(strata *s, const char *given)
 
 int st_hook_will_read(strata *s, const char *given)
 {
-    return hook(s, given, no_write, (struct marking_steps){update_file, begin_read});
+    return read_hook(s, given, (struct marking_steps){update_file, begin_read});
 }
 
 int st_hook_has_read(strata *s, const char *given)
 {
-    return hook(s, given, no_write, (struct marking_steps){.mark = end_read});
+    return read_hook(s, given, (struct marking_steps){.mark = end_read});
 }
 
 int st_hook_will_write(strata *s, const char *given, struct st_tool_write write)

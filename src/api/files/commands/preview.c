@@ -13,6 +13,7 @@
 #include "api/files/rules/spare_rules.h"
 #include "api/files/update/locking.h"
 #include "api/files/versions/stored_text.h"
+#include "base/os/path_names.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -76,7 +77,7 @@ static int set_rules(const struct preview *p)
 static bool is_excepted(const struct st_preview_request *request, const char *path)
 {
     for (size_t i = 0; i < request->exception_count; i++)
-        if (st_exception_covers(request->exceptions[i], path))
+        if (st_path_covers(request->root, request->exceptions[i], path))
             return true;
     return false;
 }
@@ -161,7 +162,7 @@ static int visit_all(struct preview *p)
     if (code == STRATA_OK)
         code = st_folders_follow_ignore_rules(p->s);
     if (code == STRATA_OK)
-        code = st_folders_scan(p->s, true);
+        code = st_folders_scan(p->s, STRATA_FILES_ALL);
 
     const struct st_file_list *r = &p->s->files->registry;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {

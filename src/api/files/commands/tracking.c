@@ -23,6 +23,7 @@
 #include "api/files/update/locking.h"
 #include "api/files/versions/presence.h"
 #include "api/files/views/views.h"
+#include "base/os/path_names.h"
 #include "engine/strong/rules/glob.h"
 
 #include <errno.h>
@@ -101,7 +102,8 @@ static struct st_file_entry *find_rule(strata *s, const char *path, bool is_exce
             continue;
 
         /* An exception is the same with and without its slash. */
-        bool has_name = st_exception_covers(e->path, path) && st_exception_covers(path, e->path);
+        bool has_name = st_path_covers(s->files->root, e->path, path) &&
+                        st_path_covers(s->files->root, path, e->path);
         if (is_exception ? has_name : strcmp(e->path, path) == 0)
             return e;
     }
@@ -178,7 +180,7 @@ static int apply_scope(strata *s, struct st_file_entry *e, const struct st_path_
         e->is_dropped = scope == ST_SCOPE_NONE && st_nested_reason(s, e->path) == NULL;
     else if (scope != ST_SCOPE_NONE)
         e->scope = scope;
-    else if (e->scope != ST_SCOPE_LOCAL && st_exception_covers(untracked, e->path))
+    else if (e->scope != ST_SCOPE_LOCAL && st_path_covers(s->files->root, untracked, e->path))
         e->is_dropped = true;
     else if (e->scope == ST_SCOPE_PATTERN)
         e->scope = ST_SCOPE_LOCAL;
@@ -578,7 +580,7 @@ static bool has_files_of_rule(strata *s, const char *directory)
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
         if (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY &&
-            st_exception_covers(directory, e->path))
+            st_path_covers(s->files->root, directory, e->path))
             return true;
     return false;
 }

@@ -4,6 +4,7 @@
 #include "api/files/git/file_questions.h"
 #include "api/files/list/entry_state.h"
 #include "base/git/git_layout.h"
+#include "base/os/path_names.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -44,39 +45,74 @@ static struct st_pathname spelled_for_git(const char *prefix, struct st_str path
     return st_path_in(".", "%s%.*s", prefix, (int)path.n, path.p);
 }
 
+/* Git compares bytes, apart from the case of ASCII letters. So it gets each spelling that the disk accepts. */
+static size_t spelling_count(const char *name)
+{
+    return st_path_is_ascii(name) ? 1 : ST_SPELLINGS;
+}
+
+/* Takes the answers for one name. Each has the fields source, line, pattern and path. */
+static bool take_verdict(struct st_str *answers, size_t count)
+{
+    bool is_ignored = false;
+    for (size_t i = 0; i < count; i++) {
+        struct st_str fields[4];
+        for (size_t k = 0; k < 4; k++)
+            fields[k] = st_take_until(answers, '\0');
+
+        /* A negation matches only its own spelling, so a rule such as `*` must not count for the others. */
+        struct st_str pattern = fields[2];
+        if (pattern.n > 0 && (i == 0 || !st_path_is_ascii(pattern.p)))
+            is_ignored |= pattern.p[0] != '!';
+    }
+    return is_ignored;
+}
+
 /* Asks about `prefix` and each of the paths, in a worktree whose top is `top`. */
 static int check_ignore(strata *s, const char *top, const char *prefix, struct st_str paths,
                         struct st_buf *out)
 {
-    ST_AUTO(st_buf_release) struct st_buf asked = st_buf_new(), ignored = st_buf_new();
-    size_t last = 0; /* where the last path begins in `asked` */
-    for (struct st_str rest = paths; rest.n > 0;) {
-        struct st_pathname name = spelled_for_git(prefix, st_take_until(&rest, '\0'));
-        if (asked.failed || is_behind_link(top, name.text, st_buf_text(&asked) + last))
+    ST_AUTO(st_buf_release)
+    struct st_buf asked = st_buf_new(),
+                  names = st_buf_new(), said = st_buf_new();
+    const char *root = s->files->root;
+    struct st_pathname last = {""};
+    while (paths.n > 0) {
+        struct st_str path = st_take_until(&paths, '\0');
+        struct st_pathname name = spelled_for_git(prefix, path);
+        if (is_behind_link(top, name.text, last.text))
             continue;
-        last = asked.n;
-        st_buf_add(&asked, name.text, strlen(name.text) + 1);
+        last = name;
+        st_buf_add_item(&asked, path);
+        for (enum st_spelling i = 0; i < spelling_count(name.text); i++)
+            st_buf_add_item(&names, st_str_of(st_path_spelled(root, name.text, i).text));
     }
 
+    /* A repository that was made on another disk may lack core.ignoreCase. */
     struct st_git git;
     struct st_fault fault;
-    const char *const args[] = {
-        "--work-tree=.", "check-ignore", "--no-index", "-z", "--stdin", NULL};
-    struct st_git_call call = {args, .input = st_buf_str(&asked), .out = &ignored,
-                               .may_say_no = true};
+    const char *const args[] = {"-c",
+                                "core.ignoreCase=true",
+                                "--work-tree=.",
+                                "check-ignore",
+                                "--no-index",
+                                "-vnz",
+                                "--stdin",
+                                NULL};
+    struct st_git_call call = {st_ignores_case(root) ? args : args + 2, .input = st_buf_str(&names),
+                               .out = &said, .may_say_no = true};
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, top, &fault);
-    if (asked.failed)
+    if (asked.failed || names.failed)
         return st_lib_no_memory(s);
     if (find_git_dir(s, git.dir) && st_git_must(&git, &call) != ST_OK)
         return st_lib_fault(s, &fault);
 
     /* Git answers in the order of the questions. */
-    for (struct st_str answers = st_buf_str(&ignored); answers.n > 0 && paths.n > 0;) {
-        struct st_str path = st_take_until(&paths, '\0');
-        if (strcmp(answers.p, spelled_for_git(prefix, path).text) != 0)
-            continue;
-        (void)st_take_until(&answers, '\0');
-        st_buf_add(out, path.p, path.n + 1);
+    for (struct st_str rest = st_buf_str(&asked), answers = st_buf_str(&said);
+         answers.n > 0 && rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (take_verdict(&answers, spelling_count(spelled_for_git(prefix, path).text)))
+            st_buf_add_item(out, path);
     }
     return out->failed ? st_lib_no_memory(s) : STRATA_OK;
 }

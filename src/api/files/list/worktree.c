@@ -184,7 +184,8 @@ static int below_root(strata *s, const char *given, const char *real, char out[S
                            "an end",
                            path);
     const struct st_file_entry *known = st_files_entry(s, path); /* perhaps in another spelling */
-    snprintf(out, ST_PATH_SIZE, "%s", known != NULL ? known->path : path);
+    snprintf(out, ST_PATH_SIZE, "%.*s", ST_PATH_SIZE - 1,
+             known != NULL ? known->path : st_path_composed(f->root, path).text);
     return STRATA_OK;
 }
 

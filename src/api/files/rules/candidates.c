@@ -6,6 +6,7 @@
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/file_facts.h"
 #include "api/files/rules/new_entries.h"
+#include "base/os/path_names.h"
 #include "engine/strong/rules/glob.h"
 
 #include <stdio.h>
@@ -84,16 +85,20 @@ static bool reaches_into(struct st_str pattern, struct st_str directory)
     return true;
 }
 
-static bool covers(const struct st_file_entry *rule, const char *path)
+static bool covers(const strata *s, const struct st_file_entry *rule, const char *path)
 {
     size_t size = folder_size(rule);
     if (strncmp(path, rule->path, size) != 0 || path[size] == '\0')
         return false;
     if (rule->scope == ST_SCOPE_DIRECTORY)
         return true;
+
+    const char *root = s->files->root;
+    struct st_pathname pattern = st_path_spelled(root, rule->path, ST_SPELLING_COMPOSED);
+    struct st_pathname name = st_path_spelled(root, path, ST_SPELLING_COMPOSED);
     if (st_path_is_directory(path))
-        return reaches_into(st_str_of(rule->path), st_str_of(path));
-    return st_glob_match(st_str_of(rule->path), st_str_of(path));
+        return reaches_into(st_str_of(pattern.text), st_str_of(name.text));
+    return st_glob_match(st_str_of(pattern.text), st_str_of(name.text));
 }
 
 /* --- folders that belong to something else ---------------------------------------------------- */
@@ -122,7 +127,7 @@ const char *st_nested_reason(strata *s, const char *path)
     const char *reason = NULL;
     for (const struct st_file_entry *rule = r->list; rule < r->list + r->count; rule++) {
         bool is_rule = rule->kind == ST_ENTRY_RULE && rule->scope != ST_SCOPE_NONE;
-        if (!is_rule || !(covers(rule, path) || strcmp(rule->path, path) == 0))
+        if (!is_rule || !(covers(s, rule, path) || strcmp(rule->path, path) == 0))
             continue;
 
         reason = foreign_folder_reason(s, path, folder_size(rule));
@@ -196,7 +201,7 @@ static void combine(const struct st_file_entry *rule, struct st_file_verdict ver
 static void judge_without_git(struct st_fact_finder *facts, struct st_path_candidates *all)
 {
     for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
-        if (!covers(facts->rule, c->path))
+        if (!covers(facts->s, facts->rule, c->path))
             continue;
 
         size_t size = facts->for_git.n;
@@ -217,7 +222,7 @@ static int apply_rule(strata *s, const struct st_file_entry *rule, struct st_pat
     int code = st_facts_ask_git(&facts, &is_any_ignored);
 
     for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
-        if (!covers(rule, c->path))
+        if (!covers(s, rule, c->path))
             continue;
 
         bool may_differ = is_any_ignored && !c->draft.is_private;

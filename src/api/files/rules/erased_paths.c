@@ -4,6 +4,7 @@
 #include "api/files/disk/writer_marks.h"
 #include "api/files/rules/left_out.h"
 #include "api/files/rules/new_entries.h"
+#include "base/os/path_names.h"
 #include "engine/core/own_entities.h"
 
 #include <inttypes.h>
@@ -85,10 +86,10 @@ static int except_copy(strata *s, const char *erased)
     struct st_file_list *r = &s->files->registry;
     bool is_excepted = false;
     for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
-        if (e->kind != ST_ENTRY_RULE || !st_exception_covers(erased, e->path))
+        if (e->kind != ST_ENTRY_RULE || !st_path_covers(s->files->root, erased, e->path))
             continue;
         if (e->scope == ST_SCOPE_NONE)
-            is_excepted |= st_exception_covers(e->path, erased);
+            is_excepted |= st_path_covers(s->files->root, e->path, erased);
         else
             e->is_dropped = true;
     }
@@ -113,7 +114,7 @@ int st_erased_paths_untrack(strata *s)
         for (size_t i = 0; i < f->registry.count; i++) {
             struct st_file_entry *e = &f->registry.list[i];
             bool is_shared = e->kind == ST_ENTRY_FILE || e->kind == ST_ENTRY_FOLDER;
-            if (!is_shared || e->is_dropped || !st_exception_covers(erased, e->path))
+            if (!is_shared || e->is_dropped || !st_path_covers(s->files->root, erased, e->path))
                 continue;
             e->is_dropped = f->left_out_may_differ = was_tracked = true;
             st_file_marks_forget(s, e->path);

@@ -12,6 +12,7 @@
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
 #include "api/files/versions/stored_text.h"
+#include "base/os/path_names.h"
 
 #include <stdio.h>
 
@@ -185,7 +186,7 @@ static unsigned sharing_facts(strata *s, const char *path)
 static bool is_excepted(const struct st_fact_finder *f, const char *path)
 {
     for (struct st_str rest = st_buf_str(&f->exceptions); rest.n > 0;)
-        if (st_exception_covers(st_take_until(&rest, '\0').p, path))
+        if (st_path_covers(f->s->files->root, st_take_until(&rest, '\0').p, path))
             return true;
     return false;
 }
@@ -244,7 +245,7 @@ void st_facts_begin(struct st_fact_finder *f, strata *s, const struct st_file_en
     /* A rule for a place within an exception is more specific, so it wins. */
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (st_entry_is_exception(e) && !st_exception_covers(e->path, rule->path))
+        if (st_entry_is_exception(e) && !st_path_covers(s->files->root, e->path, rule->path))
             st_buf_add(&f->exceptions, e->path, strlen(e->path) + 1);
 }
 

@@ -5,6 +5,7 @@ library_sources += files(
   'ignore_rules.c',
   'left_out.c',
   'new_entries.c',
+  'new_folders.c',
   'news.c',
   'reach.c',
   'scan.c',

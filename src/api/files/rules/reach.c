@@ -1,5 +1,6 @@
 /* reach.c - tells whether a file reaches other replicas. See front_sharing.h. */
 #include "api/files/rules/candidates.h"
+#include "base/os/path_names.h"
 
 static struct st_path_reach reach_of_entry(const struct st_file_entry *e)
 {
@@ -57,7 +58,8 @@ bool st_path_is_excepted(strata *s, const char *path)
     for (size_t i = 0; i < r->count; i++) {
         const struct st_file_entry *rule = &r->list[i];
         bool is_exception = st_entry_is_exception(rule);
-        if (is_exception && strcmp(rule->path, "./") != 0 && st_exception_covers(rule->path, path))
+        if (is_exception && strcmp(rule->path, "./") != 0 &&
+            st_path_covers(s->files->root, rule->path, path))
             return true;
     }
     return false;

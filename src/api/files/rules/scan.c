@@ -13,7 +13,9 @@
 #include "api/files/rules/file_facts.h"
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/left_out.h"
+#include "api/files/rules/new_folders.h"
 #include "api/files/versions/presence.h"
+#include "base/os/path_names.h"
 #include "base/util/hash_map.h"
 
 #include <errno.h>
@@ -84,10 +86,16 @@ static int add_name(void *arg, const char *name)
     if (type == ST_TYPE_DIRECTORY)
         memcpy(path + size, "/", sizeof "/");
 
-    struct st_path_candidate found = {path, .source = reading->index};
+    if (st_files_entry(reading->s, path) != NULL)
+        return 0;
+
+    /* A rule takes only paths that begin with its folder, so that part must keep its spelling. */
+    struct st_pathname composed = st_path_composed(reading->s->files->root, path);
+    bool keeps_folder = st_text_starts(st_str_of(composed.text), reading->folder);
+    struct st_path_candidate found = {keeps_folder ? composed.text : path,
+                                      .source = reading->index};
     found.is_special = type != ST_TYPE_FILE && type != ST_TYPE_DIRECTORY;
-    if (st_files_entry(reading->s, path) == NULL)
-        st_path_candidates_add(reading->found, found);
+    st_path_candidates_add(reading->found, found);
     return 0;
 }
 
@@ -243,16 +251,20 @@ static void begin_scan(strata *s, size_t index, struct st_path_candidates *found
 
 /* Scans the entries from `first` on. New folders go to the end of the list, for the next call. So Git
  * is asked once for each level, not for each folder. */
-static int scan_level(strata *s, size_t first, bool all, struct st_path_candidates *guesses)
+static int scan_level(strata *s, size_t first, unsigned flags, struct st_path_candidates *guesses)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
     struct st_file_list *r = &s->files->registry;
     size_t end = r->count;
+    bool all = (flags & STRATA_FILES_ALL) != 0;
     for (size_t i = first; i < end; i++)
         if (is_scanned(&r->list[i]) && (all || st_folder_changed(s, &r->list[i])))
             begin_scan(s, i, &found);
 
+    /* The folders of later levels have waited with the one above them. */
     int code = st_path_candidates_judge(s, &found);
+    if (code == STRATA_OK && first == 0)
+        st_new_folders_defer(s, &found, (flags & ST_FILES_AWAIT_QUIET) != 0);
     for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
         if (track_found(s, &found.list[i]) != STRATA_OK)
             note_failure(s, found.list[i].source);
@@ -315,7 +327,7 @@ static size_t count_ignore_files(const struct st_file_list *r)
     return count;
 }
 
-int st_folders_scan(strata *s, bool all)
+int st_folders_scan(strata *s, unsigned flags)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates guesses = {0};
     const struct st_file_list *r = &s->files->registry;
@@ -323,7 +335,7 @@ int st_folders_scan(strata *s, bool all)
     int code = STRATA_OK;
     for (size_t first = 0; code == STRATA_OK && first < r->count;) {
         size_t end = r->count;
-        code = scan_level(s, first, all, &guesses);
+        code = scan_level(s, first, flags, &guesses);
         first = end;
     }
     if (guesses.count > 0 && s->files->preview == NULL)

@@ -11,8 +11,10 @@ int st_folders_list_new(strata *s, struct st_buf *out);
 bool st_folder_changed(strata *s, const struct st_file_entry *e);
 /* Follows changes of the ignore rules. Call it before new names are judged. */
 int st_folders_follow_ignore_rules(strata *s);
-/* Adds the new files and folders of those that have changed, or of all. */
-int st_folders_scan(strata *s, bool all);
+/* A flag beside those of strata_files_update(): a new folder may wait, see new_folders.h. */
+#define ST_FILES_AWAIT_QUIET (1U << 29)
+/* Adds the new files and folders of those that have changed; with STRATA_FILES_ALL, of all. */
+int st_folders_scan(strata *s, unsigned flags);
 /* Visits the names on disk that the rules skip. */
 int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg);
 /* Visits the names that a rule takes, but that no record can have. They are not escaped. */

@@ -11,6 +11,7 @@
 #include "api/files/git/directory_questions.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/rules/erased_paths.h"
+#include "api/files/rules/new_folders.h"
 #include "api/files/rules/news.h"
 #include "api/files/rules/scan.h"
 #include "api/files/rules/screen.h"
@@ -95,7 +96,8 @@ struct work {
     uint64_t now_ms;
     struct st_git_activity *git; /* NULL, unless the update visits all tracked files */
     bool git_moved;              /* a commit may have brought an edit that no file shows */
-    bool later;                  /* the next command has to try again */
+    bool has_waiting_folder;
+    bool later; /* the next command has to try again */
 };
 
 /* What there is to do. Without the lock this is a guess. */
@@ -123,6 +125,13 @@ static bool is_stale(strata *s, const struct work *w, const struct st_file_entry
 
 static unsigned why_of(strata *s, const struct work *w, const struct st_file_entry *e)
 {
+    /* A missing file may have moved into that folder, and a move is recognised only within one update. */
+    struct st_file_stamp stamp;
+    bool was_on_disk = e->kind == ST_ENTRY_FILE && e->stamp.inode != 0;
+    if (w->has_waiting_folder && was_on_disk && !e->has_news &&
+        st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
+        return 0;
+
     unsigned why = 0;
     bool has_new_commit =
         e->kind == ST_ENTRY_FILE && w->git != NULL && st_git_changes_of(w->git, e->path) != NULL;
@@ -239,7 +248,8 @@ void st_files_update_locked(strata *s, unsigned flags)
     w.git_moved = scans(flags) && r->git_mark != git_mark;
 
     if (scans(flags) && rules_code == STRATA_OK)
-        report(s, &w, "new files", st_folders_scan(s, (flags & STRATA_FILES_ALL) != 0));
+        report(s, &w, "new files", st_folders_scan(s, flags));
+    w.has_waiting_folder = scans(flags) && st_new_folders_are_waiting(s);
     if (scans(flags) && st_files_has_tracked(f))
         w.later |= st_git_activity(s, &w.git) != STRATA_OK;
     if (w.moved && st_files_has_tracked(f))
@@ -254,12 +264,12 @@ void st_files_update_locked(strata *s, unsigned flags)
     st_late_writes_record(s);
 
     if (w.git != NULL)
-        w.git->has_visited_all = !w.later;
+        w.git->has_visited_all = !w.later && !w.has_waiting_folder;
     if (scans(flags)) {
         f->changed_tracked |= r->git_mark != git_mark;
         r->git_mark = git_mark;
         f->was_interrupted &= w.later;
-        f->has_skipped_update = f->has_met_git;
+        f->has_skipped_update = f->has_met_git || w.has_waiting_folder;
     }
     if (w.moved && !w.later) {
         r->epoch = st_log_writer(&s->log).epoch;
@@ -296,7 +306,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
     if (code != STRATA_OK)
         return code == ST_TIMEOUT && !must_wait ? STRATA_OK : code;
     if (s->files->loaded)
-        st_files_update_locked(s, flags);
+        st_files_update_locked(s, must_wait ? flags : flags | ST_FILES_AWAIT_QUIET);
     code = st_files_end(s, code);
     struct st_tail tail;
     *again = code == STRATA_OK && (flags & STRATA_FILES_EDITS) == 0 && state_moved(s, r, &tail);
@@ -340,7 +350,8 @@ int st_files_catch_up(strata *s)
     if (code != STRATA_OK)
         return code;
 
-    st_files_update_locked(s, STRATA_FILES_EDITS);
+    bool is_hook = s->files->caller != ST_CALLED_BY_USER;
+    st_files_update_locked(s, STRATA_FILES_EDITS | (is_hook ? ST_FILES_AWAIT_QUIET : 0));
     return st_files_end(s, STRATA_OK);
 }
 

@@ -161,14 +161,19 @@ static int wait_for_change(strata *s, uint32_t wait_ms, bool fetches, bool *all)
         return STRATA_OK;
 
     int timeout = wait_ms > INT_MAX ? INT_MAX : (int)wait_ms;
-    if (w->blind && timeout > POLL_MS)
+    bool has_waiting_folder = st_new_folders_are_waiting(s); /* which has no watch yet */
+    bool polls = w->blind || has_waiting_folder;
+    if (polls && timeout > POLL_MS)
         timeout = POLL_MS;
     int r = fetches ? wait_for_event(s, timeout) : st_file_watch_wait(&w->events, timeout);
     if (r < 0 && errno == EINTR)
         return st_lib_fail(s, ST_INTERRUPTED, "interrupted");
     if (r == 0)
-        return w->blind ? STRATA_OK : ST_TIMEOUT;
-    s->log.env->sleep_ns(s->log.env->ctx, SETTLE_MS * 1000000ull);
+        return polls ? STRATA_OK : ST_TIMEOUT;
+
+    /* While a folder waits, each update saves the list and so raises the next event. */
+    uint64_t settle_ms = has_waiting_folder ? QUIET_MS : SETTLE_MS;
+    s->log.env->sleep_ns(s->log.env->ctx, settle_ms * ST_NS_PER_MS);
     bool moved;
     st_file_watch_drain(&w->events, all, &moved);
     if (moved || *all)
@@ -197,7 +202,8 @@ bool st_files_await_saves(strata *s, uint64_t wait_ms)
     }
 
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + QUIET_MS_MAX - QUIET_MS;
-    while (code == STRATA_OK && st_clock_ms(ST_CLOCK_AWAKE) < until_ms)
+    while (code == STRATA_OK && st_clock_ms(ST_CLOCK_AWAKE) < until_ms &&
+           !st_new_folders_are_waiting(s))
         code = wait_for_change(s, QUIET_MS, false, &all);
     return true;
 }

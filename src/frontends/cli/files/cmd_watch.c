@@ -1,6 +1,7 @@
 /*
  * cmd_watch.c - strata watch: records edits at once.
  */
+#include "api/internal/sync_service.h"
 #include "frontends/cli/common/cli.h"
 
 /* Heartbeats cause no file events, so the views are checked this often. Milliseconds. */
@@ -23,6 +24,8 @@ static int report(struct cli *c, const strata_files_result *r)
 static int cmd_watch(struct cli *c)
 {
     int status = cli_open(c);
+    if (status == 0)
+        (void)st_files_announce_service(c->s); /* until the process ends */
     while (status == 0) {
         bool all = false;
         strata_files_result r = {0};

@@ -9,6 +9,7 @@
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
 #include "base/git/git_layout.h"
+#include "base/os/path_names.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/user_file.h"
 
@@ -66,14 +67,14 @@ int share_exceptions_find(struct share *sh)
 bool share_exceptions_cover(const struct share *sh, const char *path)
 {
     for (size_t i = 0; i < json_array_size(sh->exceptions); i++)
-        if (st_exception_covers(json_string_value(json_array_get(sh->exceptions, i)), path))
+        if (st_path_covers(sh->root, json_string_value(json_array_get(sh->exceptions, i)), path))
             return true;
 
     for (struct st_str rest = st_str_of(sh->spare_exceptions), line; st_line_next(&rest, &line);) {
         struct st_pathname name;
         snprintf(name.text, sizeof name.text, "%.*s", (int)line.n, line.p);
         bool ends_with_sharing = strcmp(name.text, "./") == 0;
-        if (!ends_with_sharing && st_exception_covers(name.text, path))
+        if (!ends_with_sharing && st_path_covers(sh->root, name.text, path))
             return true;
     }
     return sh->s != NULL && st_path_is_excepted(sh->s, path);

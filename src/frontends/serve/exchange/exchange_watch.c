@@ -1,6 +1,7 @@
 /* exchange_watch.c - the threads that wait for news on this machine: in the state, and in the files. */
 #include "frontends/serve/exchange/links_internal.h"
 
+#include "api/internal/sync_service.h"
 #include "strata.h"
 
 #include <stdio.h>
@@ -68,6 +69,7 @@ void *exchange_watch_state(void *arg)
 /* Does what `strata watch` does. A full disk opens the state read-only, so that counts as an error. */
 static void keep_files(strata *s, char said[ST_FAULT_TEXT_SIZE])
 {
+    int service = st_files_announce_service(s);
     int code = strata_check(s);
     while (code == STRATA_OK) {
         bool all;
@@ -78,6 +80,7 @@ static void keep_files(strata *s, char said[ST_FAULT_TEXT_SIZE])
         for (const char *notice; (notice = strata_next_notice(s)) != NULL;)
             say(said, notice);
     }
+    st_fd_close(&service);
     say(said, strata_last_error(s)->message);
 }
 
