@@ -73,6 +73,7 @@ struct st_problem_file {
     const char *reason;    /* may be "" */
     uint64_t since_ms;
     bool has_view;
+    const char *hold; /* "copy" or "archive", if ST_PROBLEM_SECRET has that cause; else NULL */
 };
 
 /* Visits what the last update of this worktree has found. */

@@ -101,20 +101,20 @@ static enum st_code copy_log(const strata *s, const char *from, const char *to,
 /* Caches, and what belongs to this directory, this machine or a running process. */
 static bool is_left_out(const char *name)
 {
-    static const char *const starts[] = {"log/",        "identity/",
-                                         "page/",       "witness/",
-                                         "unused/",     "volume/",
-                                         "version/",    "mend/",
-                                         "waiting/",    "index-",
-                                         "strong/",     "cluster/",
-                                         "arriving/",   "sync/",
-                                         "agents/",     "sessions/",
-                                         "told-",       "alone/",
-                                         "idle/",       "work/",
-                                         "views/lock/", "views/writing/",
-                                         "views/seen-", "views/marks/",
-                                         "views/busy/", "views/displaced/",
-                                         "requests.db"};
+    static const char *const starts[] = {"log/",          "identity/",
+                                         "page/",         "witness/",
+                                         "unused/",       "volume/",
+                                         "version/",      "mend/",
+                                         "waiting/",      "index-",
+                                         "strong/",       "cluster/",
+                                         "arriving/",     "sync/",
+                                         "agents/",       "sessions/",
+                                         "told-",         "alone/",
+                                         "idle/",         "work/",
+                                         "views/lock/",   "views/writing/",
+                                         "views/seen-",   "views/marks/",
+                                         "views/busy/",   "views/displaced/",
+                                         "views/private", "requests.db"};
     static const char *const exceptions[] = {"sync", "sync/remotes"};
     struct st_pathname closed = st_path_in(name, "%s", "");
     bool out = strchr(name, '/') == NULL && strstr(closed.text, ".lock/") != NULL;

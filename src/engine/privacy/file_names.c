@@ -4,6 +4,9 @@
 #define LANGUAGES                                                                                  \
     "sh bash zsh fish ps1 py js mjs cjs jsx ts tsx rb pl php lua go rs c h cc cpp java kt cs "     \
     "swift"
+#define ARCHIVES                                                                                   \
+    "zip 7z rar tar cpio cab bundle gz gzip tgz bz2 tbz tbz2 xz txz zst zstd tzst lz lz4 lzma "    \
+    "lzo br z"
 #define MARKUP "mdx rst org adoc asciidoc"
 
 static bool is_capital(char c)
@@ -97,7 +100,7 @@ enum st_name_kind st_name_kind_of(struct st_str name)
     return ST_NAME_UNKNOWN;
 }
 
-static struct st_str last_part(const char *path)
+struct st_str st_name_of_path(const char *path)
 {
     struct st_str rest = st_str_of(path), name = rest;
     while (rest.n > 0)
@@ -110,6 +113,16 @@ bool st_name_has_extension(const char *path, const char *extensions)
     return has_extension(st_str_of(path), extensions);
 }
 
+/* A rotated archive, or a part of a split one, has a number behind its suffix. */
+bool st_name_is_archive(const char *path)
+{
+    struct st_str name = st_name_of_path(path);
+    if (has_extension(name, "bak old 0* 1* 2* 3* 4* 5* 6* 7* 8* 9*") &&
+        !has_extension(name, ARCHIVES))
+        name.n = st_name_stem_size(name);
+    return has_extension(name, ARCHIVES);
+}
+
 bool st_name_is_prose(const char *path)
 {
     return st_name_has_extension(path, ST_SHARED_EXTENSIONS " " MARKUP " tsv log text");
@@ -117,7 +130,7 @@ bool st_name_is_prose(const char *path)
 
 bool st_name_is_code(const char *path, bool is_whole)
 {
-    struct st_str name = last_part(path);
+    struct st_str name = st_name_of_path(path);
     if (st_name_stem_size(name) < name.n)
         return is_whole ? !st_name_is_prose(path) : has_extension(name, LANGUAGES " sql");
     return st_name_is_one_of(name, "*file") && !st_name_is_one_of(name, "file");
@@ -125,7 +138,7 @@ bool st_name_is_code(const char *path, bool is_whole)
 
 bool st_name_is_instructions(const char *path)
 {
-    return st_name_is_one_of(last_part(path),
+    return st_name_is_one_of(st_name_of_path(path),
                              "AGENTS*.md CLAUDE*.md GEMINI.md SOUL.md TOOLS.md IDENTITY.md USER.md "
                              "HEARTBEAT.md BOOT.md BOOTSTRAP.md SKILL.md");
 }

@@ -27,8 +27,12 @@ bool st_name_is_one_of(struct st_str name, const char *patterns);
 /* Takes the next run of ASCII letters off *rest. In camelCase, a capital begins a word. Empty: no more. */
 struct st_str st_name_next_word(struct st_str *rest);
 
+/* Its last part, without a slash. */
+struct st_str st_name_of_path(const char *path);
 /* `extensions` has spaces between them, and no dots. */
 bool st_name_has_extension(const char *path, const char *extensions);
+/* Whether it has the suffix of an archive or a compressed file. */
+bool st_name_is_archive(const char *path);
 /* Whether the extension is that of a note, of data or of a log. */
 bool st_name_is_prose(const char *path);
 /* Whether it has the extension of a programming language, or is a name like Makefile. In a whole directory,

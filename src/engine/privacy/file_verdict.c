@@ -417,7 +417,35 @@ const char *st_file_refusal_text(enum st_file_refusal refusal)
     for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
         if (refusal != ST_REFUSAL_NONE && rule->verdict.refusal == refusal)
             return rule->verdict.reason;
+    if (refusal == ST_REFUSAL_COPY)
+        return "on hold as a copy of a private file";
+    if (refusal == ST_REFUSAL_ARCHIVE)
+        return "on hold as an archive";
     return refusal == ST_REFUSAL_NESTED ? "in a nested repository or the like" : "cannot be shared";
+}
+
+bool st_refusal_is_hold(enum st_file_refusal refusal)
+{
+    return refusal == ST_REFUSAL_SECRET || refusal == ST_REFUSAL_COPY ||
+           refusal == ST_REFUSAL_ARCHIVE;
+}
+
+bool st_reason_is_credentials(const char *reason, const char *path)
+{
+    struct st_str name = st_name_of_path(path);
+    if (!st_take_text(&name, "."))
+        return st_str_equal(st_str_of(reason), ST_STR(ST_SKIP_CREDENTIALS));
+
+    struct st_file_question without_dot = {WHOLE, .path = name.p};
+    return has_reason(st_file_verdict(&without_dot), ST_SKIP_CREDENTIALS);
+}
+
+bool st_reason_is_ignore_rule(const char *reason)
+{
+    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
+        if (has_reason(rule->verdict, reason))
+            return (rule->fact & (ST_IS_IGNORED | ST_IS_IGNORED_ELSEWHERE | ST_WAS_IGNORED)) != 0;
+    return false;
 }
 
 bool st_reason_may_surprise(const char *reason)

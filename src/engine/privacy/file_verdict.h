@@ -44,6 +44,8 @@ enum st_file_refusal {
     ST_REFUSAL_DISTRUSTED,
     ST_REFUSAL_LINK,
     ST_REFUSAL_NESTED, /* its folder has become a repository of its own, or the like */
+    ST_REFUSAL_COPY,   /* these two: see api/files/rules/copy_holds.c */
+    ST_REFUSAL_ARCHIVE,
     ST_REFUSAL_KINDS
 };
 
@@ -123,6 +125,11 @@ struct st_file_verdict st_file_verdict(const struct st_file_question *question);
 
 /* The reason that goes with a stored refusal. */
 const char *st_file_refusal_text(enum st_file_refusal refusal);
+/* Whether the file waits for an operator to allow it. */
+bool st_refusal_is_hold(enum st_file_refusal refusal);
+/* Whether a path that is skipped for this reason is named like credentials. A dot file can be. */
+bool st_reason_is_credentials(const char *reason, const char *path);
+bool st_reason_is_ignore_rule(const char *reason);
 /* Whether verdicts with this reason are private. */
 bool st_reason_is_private(const char *reason);
 /* Whether a rule with this reason may be unknown to the operator: it is a guess, or is written in no file here. */

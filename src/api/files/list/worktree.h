@@ -51,6 +51,19 @@ struct st_removal_watch {
     bool is_ordered;
 };
 
+/* What rules/private_files.c and rules/copy_holds.c keep until the lock is released. */
+struct st_privacy {
+    struct st_buf fingerprints;
+    struct st_buf roots;                 /* for the next survey */
+    struct st_map known;                 /* the scopes are checksums, and the texts say of what */
+    const struct st_file_entry *allowed; /* the operator is sharing this file now; NULL */
+    bool is_surveyed;
+};
+
+#define ST_KNOWN_TEXT    "shared text"
+#define ST_KNOWN_FOLDER  "folder of an archive"
+#define ST_KNOWN_ALLOWED "allowed inode"
+
 struct st_files {
     char root[ST_PATH_SIZE];                  /* of the work tree */
     char home[ST_PATH_SIZE];                  /* list, lock, journal */
@@ -97,12 +110,15 @@ struct st_files {
     struct st_git *sync_git;
     const char *git_user; /* its user.name */
     struct st_watch watch;
+    struct st_privacy privacy;
     struct st_removal_watch removals;
 };
 
 /* Finds the work tree: s->files. False: there is none. */
 bool st_files_find(strata *s);
 void st_files_close(strata *s);
+/* Frees `privacy`, and makes it ready for use. */
+void st_files_reset_privacy(struct st_files *f);
 /* Finds the work tree, and reads its list if that has changed. A missing list counts as empty. */
 int st_files_list(strata *s);
 

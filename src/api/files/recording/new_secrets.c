@@ -121,7 +121,7 @@ static void keep_changed_part(struct st_str *a, struct st_str *b)
 }
 
 /* The place counts, and not what has tracked the file. A further worktree has no directories of its own. */
-static bool is_screened(strata *s, const char *path)
+bool st_path_is_screened(strata *s, const char *path)
 {
     const struct st_file_entry *e = st_files_entry(s, path);
     bool is_job =
@@ -136,7 +136,7 @@ bool st_new_secret_find(strata *s, struct st_outgoing_text outgoing, struct st_f
     keep_changed_part(&rest, &outgoing.shared);
     if (!st_secret_next(&rest, secret))
         return false;
-    if (outgoing.path != NULL && !is_screened(s, outgoing.path))
+    if (outgoing.path != NULL && !st_path_is_screened(s, outgoing.path))
         return false;
 
     st_secrets_add_known(s, outgoing.shared);

@@ -22,6 +22,7 @@ struct st_outgoing_text {
     struct st_str unrecorded; /* the part of the text that will not be recorded */
 };
 
+bool st_path_is_screened(strata *s, const char *path);
 /* Finds the first secret that is not known. It points into the text. Must not run within a read. */
 bool st_new_secret_find(strata *s, struct st_outgoing_text outgoing,
                         struct st_found_secret *secret);

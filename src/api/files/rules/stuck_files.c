@@ -36,6 +36,11 @@ static struct st_op member_op(enum st_op_kind kind, struct st_str member)
 bool st_stuck_files_collect(strata *s, const char *path, const char *reason, const char *grant,
                             struct st_file_ops *ops)
 {
+    const struct st_file_entry *e = st_files_entry(s, path);
+    bool has_private_name = e != NULL && e->refusal == ST_REFUSAL_COPY;
+    if (has_private_name)
+        return true;
+
     bool is_lasting = st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
     uint64_t lasts_ms = is_lasting ? ST_COPY_SILENT_MS : PASSING_WORKTREE_MS;
     uint64_t until_ms = s->log.env->wall_ms(s->log.env->ctx) + lasts_ms;

@@ -58,12 +58,6 @@ static void add_file(struct local_lines *local, const char *path)
     st_buf_add_char(&local->reasons, '\0');
 }
 
-static struct st_str last_name(const char *path)
-{
-    const char *slash = strrchr(path, '/');
-    return st_str_of(slash != NULL ? slash + 1 : path);
-}
-
 static struct st_str inode_key(const struct st_file_stamp *stamp)
 {
     return (struct st_str){(const char *)&stamp->inode, sizeof stamp->inode};
@@ -89,7 +83,7 @@ static int add_name(void *arg, const char *name)
                         local);
         local->folder = outer;
     } else if (type == ST_TYPE_FILE) {
-        bool resembles = st_map_get(&local->vanished, BY_NAME, last_name(name)) != 0 ||
+        bool resembles = st_map_get(&local->vanished, BY_NAME, st_name_of_path(name)) != 0 ||
                          st_map_get(&local->vanished, BY_INODE, inode_key(&stamp)) != 0;
         if (resembles || (outer[0] == '\0' && stamp.size <= READ_SIZE_MAX))
             add_file(local, path.text);
@@ -141,7 +135,7 @@ int st_held_moves_observe(strata *s, struct st_file_facts *files, size_t count)
         const struct st_file_entry *e = st_files_entry(s, files[i].path);
         if (files[i].disk != ST_DISK_VANISHED || e == NULL)
             continue;
-        *st_map_at(&local.vanished, BY_NAME, last_name(e->path)) = 1;
+        *st_map_at(&local.vanished, BY_NAME, st_name_of_path(e->path)) = 1;
         *st_map_at(&local.vanished, BY_INODE, inode_key(&e->stamp)) = 1;
     }
 

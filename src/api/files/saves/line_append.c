@@ -182,7 +182,7 @@ static int append(struct st_tracked *t, struct st_str lines, bool *has_secret)
         return st_lib_fail(t->s, ST_INVALID, "%s is binary, so no line was appended", t->e->path);
     if (code == STRATA_OK)
         code = screen(t, lines);
-    *has_secret = t->refusal == ST_REFUSAL_SECRET;
+    *has_secret = st_refusal_is_hold(t->refusal);
     if (code != STRATA_OK)
         return code;
 

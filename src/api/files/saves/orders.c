@@ -274,7 +274,7 @@ static enum st_file_problem problem_of_failure(const struct st_tracked *t)
 {
     if (t->refusal == ST_REFUSAL_NONE || t->refusal == ST_REFUSAL_LINK)
         return ST_PROBLEM_UNSHARED;
-    if (t->refusal == ST_REFUSAL_SECRET)
+    if (st_refusal_is_hold(t->refusal))
         return ST_PROBLEM_SECRET;
     if (st_refusal_is_of_memory(t->refusal) || t->refusal == ST_REFUSAL_NESTED)
         return ST_PROBLEM_LEFT_OUT;

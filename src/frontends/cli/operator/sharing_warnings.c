@@ -53,7 +53,8 @@ struct left_out_files {
 static void note_left_out(void *arg, const struct st_remark *file)
 {
     struct left_out_files *files = arg;
-    bool is_pending = strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_SECRET)) == 0;
+    bool is_pending = strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_SECRET)) == 0 ||
+                      strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_ARCHIVE)) == 0;
     bool text_travels = strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_OWN_MEMORY)) == 0;
     if (file->kind != ST_REMARK_SKIPPED || is_pending || text_travels)
         return;

@@ -333,7 +333,8 @@ static const char *list_of_joining(const struct share_survey *p,
 static bool has_only_shared_secrets(const struct share_survey *p,
                                     const struct st_previewed_file *file)
 {
-    if (!file->has_secret || p->replica == NULL)
+    bool is_for_secret = strcmp(file->reach.reason, st_file_refusal_text(ST_REFUSAL_SECRET)) == 0;
+    if (!is_for_secret || p->replica == NULL)
         return false;
     if (past_of(p, file).has_text) /* which is faster than a search of all records */
         return true;
