@@ -460,7 +460,7 @@ static int track_file(strata *s, const char *given)
             st_files_relative(s, given, path); /* no replica has it, so its directory must exist */
     if (code == STRATA_OK && e->content == 0)
         code = track_empty(s, path, added);
-    if (code != STRATA_OK && added && !e->is_whole && e->refusal != ST_REFUSAL_SECRET)
+    if (code != STRATA_OK && added && !e->is_whole && !st_refusal_is_hold(e->refusal))
         st_file_list_remove(&s->files->registry, e);
 
     /* The exception was for a file or folder that does not exist here yet. */

@@ -31,6 +31,7 @@ bool st_files_find(strata *s)
         strcpy(f->agent, name);
     f->lock_fd = f->root_fd = -1;
     f->skipped_names = st_buf_new();
+    st_files_reset_privacy(f);
     s->files = f;
     return true;
 }
@@ -41,6 +42,14 @@ int st_files_no_tree(strata *s)
     return st_lib_hint(s, "run it in a worktree, or name one with --dir");
 }
 
+void st_files_reset_privacy(struct st_files *f)
+{
+    st_buf_release(&f->privacy.fingerprints);
+    st_buf_release(&f->privacy.roots);
+    (void)st_map_release(&f->privacy.known);
+    f->privacy = (struct st_privacy){.fingerprints = st_buf_new(), .roots = st_buf_new()};
+}
+
 void st_files_close(strata *s)
 {
     if (s->files == NULL)
@@ -48,6 +57,7 @@ void st_files_close(strata *s)
     st_file_list_release(&s->files->registry);
     st_buf_release(&s->files->skipped_names);
     st_buf_release(&s->files->erased);
+    st_files_reset_privacy(s->files);
     (void)st_map_release(&s->files->known_secrets);
     st_file_watch_close(&s->files->watch.events);
     for (size_t i = 0; i < ST_SEALED_FILES_MAX; i++)
