@@ -1,18 +1,21 @@
-/* allowing.c - the operator's answer to a file that is on hold for a secret. */
+/* allowing.c - the operator's answer to a file that is on hold for a secret, as a copy, or as an archive. */
 #include "api/files/clients/own_memory.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/recording/new_secrets.h"
+#include "api/files/rules/copy_holds.h"
 #include "api/files/saves/file_update.h"
 #include "api/files/update/locking.h"
 #include "api/files/views/views.h"
 
-static int allow_file(strata *s, struct st_file_entry *e)
+static int allow_file(strata *s, struct st_file_entry *e, const char *where)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
     int code = st_files_path(s, e->path, t.path);
     if (code == STRATA_OK)
         code = st_files_read(s, t.path, &t.file, NULL);
+    if (code == STRATA_OK)
+        code = st_new_file_allow(s, e, where);
     if (code != STRATA_OK)
         return code;
 
@@ -44,9 +47,16 @@ int st_secret_allow(strata *s, const char *given)
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         if (r->list[i].problem != ST_PROBLEM_SECRET || !st_path_is_within(r->list[i].path, where))
             continue;
-        code = allow_file(s, &r->list[i]);
+        code = allow_file(s, &r->list[i], where);
+        s->files->privacy.allowed = NULL;
         count++;
     }
+
+    /* The answer may have allowed the folder of other archives. One that stays on hold has its item. */
+    for (size_t i = 0; code == STRATA_OK && count > 0 && i < r->count; i++)
+        if (r->list[i].refusal == ST_REFUSAL_ARCHIVE)
+            (void)st_document_update(s, &r->list[i], ST_VIEW_DIRTY);
+
     if (code == STRATA_OK && count == 0) {
         st_lib_fail(s, ST_NOT_FOUND, "%s is not on hold for a secret", path);
         code = st_lib_hint(s, "`strata pending` lists such files");

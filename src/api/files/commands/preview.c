@@ -6,6 +6,7 @@
  */
 #include "api/files/disk/replacing.h"
 #include "api/files/recording/new_secrets.h"
+#include "api/files/rules/copy_holds.h"
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/new_entries.h"
 #include "api/files/rules/news.h"
@@ -95,7 +96,7 @@ static bool has_new_secret(const struct preview *p, const char *path, struct st_
 
 /* False: the file cannot be read. */
 static bool add_content_facts(const struct preview *p, const struct st_file_entry *e,
-                              unsigned *facts)
+                              unsigned *facts, enum st_file_refusal *hold)
 {
     ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
     char path[ST_PATH_SIZE];
@@ -111,7 +112,13 @@ static bool add_content_facts(const struct preview *p, const struct st_file_entr
     bool is_recorded = e->content == st_checksum(file.p, file.n);
     if (!is_recorded && has_new_secret(p, e->path, st_buf_str(&file)))
         *facts |= ST_HAS_NEW_SECRET;
-    return true;
+
+    *hold =
+        st_file_verdict(&(struct st_file_question){ST_TAKEN_BY_WHOLE_DIRECTORY, .facts = *facts})
+            .refusal;
+    if (e->content == 0)
+        code = st_new_file_screen(p->s, e, st_buf_str(&file), hold);
+    return code == STRATA_OK || code == STRATA_DENIED;
 }
 
 static void visit_taken(const struct preview *p, const struct st_file_entry *e)
@@ -123,8 +130,11 @@ static void visit_taken(const struct preview *p, const struct st_file_entry *e)
     struct st_file_question question = {ST_TAKEN_BY_WHOLE_DIRECTORY,
                                         .facts =
                                             is_excepted(p->request, e->path) ? ST_IS_EXCEPTED : 0};
-    bool is_readable = question.facts != 0 || add_content_facts(p, e, &question.facts);
+    enum st_file_refusal hold = ST_REFUSAL_NONE;
+    bool is_readable = question.facts != 0 || add_content_facts(p, e, &question.facts, &hold);
     struct st_file_verdict verdict = st_file_verdict(&question);
+    if (st_refusal_is_hold(hold))
+        verdict = (struct st_file_verdict){ST_HOLD, st_file_refusal_text(hold), .refusal = hold};
     struct st_previewed_file file = {
         e->path, {ST_REACH_SHARED, ""}, stamp.size, verdict.sharing == ST_HOLD};
     if (!is_readable)
@@ -195,6 +205,7 @@ int st_track_preview(const struct st_preview_request *request, strata_error *err
     f->lock_fd = f->root_fd = -1;
     f->skipped_names = st_buf_new();
     f->preview = request;
+    st_files_reset_privacy(f);
     s->files = f;
     s->log.env = st_env_posix();
     s->log.alloc = st_alloc_libc();

@@ -61,8 +61,7 @@ static void tell(strata *s, const char *erased)
     else
         st_lib_notice(s,
                       "%s is no longer shared, because an operator has erased its history; your "
-                      "copy in %s stays, and is local now; if you rename it or a folder above it, "
-                      "it is shared again",
+                      "copy in %s stays, and is local now",
                       erased, s->files->root);
 }
 

@@ -1,5 +1,6 @@
 library_sources += files(
   'candidates.c',
+  'copy_holds.c',
   'erased_paths.c',
   'file_facts.c',
   'ignore_rules.c',
@@ -7,6 +8,7 @@ library_sources += files(
   'new_entries.c',
   'new_folders.c',
   'news.c',
+  'private_files.c',
   'reach.c',
   'scan.c',
   'screen.c',

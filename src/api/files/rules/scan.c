@@ -14,6 +14,7 @@
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/left_out.h"
 #include "api/files/rules/new_folders.h"
+#include "api/files/rules/private_files.h"
 #include "api/files/versions/presence.h"
 #include "base/os/path_names.h"
 #include "base/util/hash_map.h"
@@ -148,6 +149,8 @@ static bool has_unlisted_records(strata *s, const char *folder)
 
 static int track_found(strata *s, const struct st_path_candidate *c)
 {
+    if (c->skipped != NULL)
+        st_private_files_note(s, c->path, c->skipped);
     if (c->is_left_out)
         st_left_out_note(s, c->path);
     if (c->scope == ST_SCOPE_NONE || st_files_entry(s, c->path) != NULL)

@@ -7,6 +7,7 @@
 
 #include "api/files/clients/own_memory.h"
 #include "api/files/recording/new_secrets.h"
+#include "api/files/rules/copy_holds.h"
 #include "api/files/versions/presence.h"
 #include "api/files/versions/stored_bytes.h"
 
@@ -96,7 +97,16 @@ int st_tracked_screen(struct st_tracked *t, struct st_str file)
 
     ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
     (void)st_tracked_file_now(t, &shared); /* after a failure, all of the file is screened */
-    return judge(t, facts, file, st_buf_str(&shared));
+    code = judge(t, facts, file, st_buf_str(&shared));
+
+    /* An update may have recorded the empty file that `cp` creates first. */
+    bool is_new = t->e->content == 0 || shared.n == 0 || st_tracked_is_deleted(t);
+    if (!is_new || st_str_equal(file, st_buf_str(&shared)))
+        return code;
+
+    int hold_code = st_new_file_screen(t->s, t->e, file, &t->refusal);
+    t->is_screened &= hold_code == STRATA_OK;
+    return hold_code != STRATA_OK ? hold_code : code;
 }
 
 int st_tracked_screen_unchanged(struct st_tracked *t)

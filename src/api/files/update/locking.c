@@ -8,6 +8,7 @@
 #include "api/files/removals/removal_review.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/left_out.h"
+#include "api/files/rules/private_files.h"
 #include "api/files/rules/spare_rules.h"
 #include "api/files/saves/drafts.h"
 #include "api/files/update/git_progress.h"
@@ -176,6 +177,7 @@ static bool review_update(strata *s)
     struct st_arena lent = s->arena;
     s->arena = (struct st_arena){0};
     bool is_done = st_removals_review(s);
+    st_private_files_end(s);
     st_left_out_publish(s);
     st_arena_reset(&s->arena);
     s->arena = lent;
