@@ -123,6 +123,24 @@ static const struct file_wording {
          {{"take", "Give up that edit", "track", "--take"}}},
 };
 
+/* ST_PROBLEM_SECRET has two more causes, with the same answers. */
+static const struct file_wording hold_wordings[] = {
+    {"copy",
+     "seems to be a private file under another name, so it is not shared",
+     "The file stays as it is, and neither its text nor its name is sent, even after an "
+     "edit. " TAKES_DIRECTORY,
+     false,
+     {{"untrack", "Keep the file local", "untrack", NULL},
+      {"allow", "Share it as it is", "track", "--allow-secret"}}},
+    {"archive",
+     "a new archive, which may contain private files, so it is not shared",
+     "The file stays on this machine. To keep later archives local too, run `strata untrack DIR/` "
+     "for their folder.",
+     false,
+     {{"untrack", "Keep the file local", "untrack", NULL},
+      {"allow", "Share the archives of this folder, also later ones", "track", "--allow-secret"}}},
+};
+
 /* Collects the evidence of each item, under "<problem> <subject>". */
 static int collect(void *items, const struct st_problem_file *file)
 {
@@ -141,6 +159,8 @@ static int collect(void *items, const struct st_problem_file *file)
                                  out_json_text(path.text, strlen(path.text)), "reason",
                                  out_json_text(file->reason, strlen(file->reason)), "since_ms",
                                  since_ms, "count", 0, "files");
+        if (file->hold != NULL)
+            item = out_json_set(item, "hold", json_string(file->hold));
         if (file->has_view)
             item = out_json_set(item, "view", json_true());
         if (json_object_set_new(items, key, item) != 0)
@@ -158,6 +178,10 @@ static int collect(void *items, const struct st_problem_file *file)
 
 static const struct file_wording *wording_of(const json_t *evidence)
 {
+    for (size_t i = 0; i < sizeof hold_wordings / sizeof *hold_wordings; i++)
+        if (strcmp(hold_wordings[i].name, out_json_get(evidence, "hold")) == 0)
+            return &hold_wordings[i];
+
     const struct file_wording *wording = &wordings[ST_PROBLEM_NONE + 1];
     while (wording->name == NULL || strcmp(wording->name, out_json_get(evidence, "problem")) != 0)
         wording++;
@@ -181,6 +205,7 @@ static int add_item(struct case_search *all, const char *subject, json_t *eviden
 struct secret_holds {
     size_t count;
     struct st_pathname folder;
+    bool has_other_cause; /* then an answer for all would share more than it says */
 };
 
 static int add_hold(void *arg, const struct st_problem_file *file)
@@ -190,6 +215,7 @@ static int add_hold(void *arg, const struct st_problem_file *file)
         return STRATA_OK;
 
     struct st_pathname path = st_path_in(file->root, "%s", file->path);
+    holds->has_other_cause |= file->hold != NULL;
     if (holds->count++ == 0)
         holds->folder = path;
     size_t size = 0;
@@ -204,7 +230,7 @@ static int note_all_holds(strata *s, json_t *items)
 {
     struct secret_holds holds = {0};
     int code = st_problem_file_each(s, add_hold, &holds);
-    if (holds.count < 2)
+    if (holds.count < 2 || holds.has_other_cause)
         return code;
 
     json_auto_t *all = json_pack("{s:I,s:o}", "count", (json_int_t)holds.count, "path",

@@ -6,6 +6,9 @@
 
 #include <stdio.h>
 
+static const char *const hold_names[ST_REFUSAL_KINDS] = {
+    [ST_REFUSAL_COPY] = "copy", [ST_REFUSAL_ARCHIVE] = "archive"};
+
 int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_problem_file *file),
                          void *arg)
 {
@@ -19,7 +22,8 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
         if (e->problem != ST_PROBLEM_NONE && e->problem != ST_PROBLEM_LEFT_OUT)
             code = visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path,
                                                         st_entry_directory(r, e), e->reason,
-                                                        e->problem_ms, e->kind == ST_ENTRY_VIEW});
+                                                        e->problem_ms, e->kind == ST_ENTRY_VIEW,
+                                                        hold_names[e->refusal]});
         else if (e->file.guessed_ms != 0 && !e->file.held)
             code =
                 visit(arg, &(struct st_problem_file){ST_PROBLEM_GUESSED, s->files->root, e->path,

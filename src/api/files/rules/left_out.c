@@ -128,11 +128,13 @@ static void want_escaped(void *wanted, const struct st_remark *remark)
     want(wanted, st_buf_text(&name), remark->detail);
 }
 
+/* A copy usually has the name of its original, which is private too. */
 static void want_refused(strata *s, struct wanted_members *wanted)
 {
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (st_entry_is_refused(e) && !e->is_dropped && e->stamp.inode != 0)
+        if (st_entry_is_refused(e) && e->refusal != ST_REFUSAL_COPY && !e->is_dropped &&
+            e->stamp.inode != 0)
             want(wanted, e->path, st_file_refusal_text(e->refusal));
 }
 
@@ -239,7 +241,7 @@ static int publish_held_back(strata *s)
     const struct st_file_list *r = &s->files->registry;
     for (size_t i = 0; i < r->count; i++) {
         const char *why = st_entry_why_held_back(&r->list[i]);
-        if (why != NULL)
+        if (why != NULL && r->list[i].refusal != ST_REFUSAL_COPY)
             want(&wanted, r->list[i].path, why);
     }
 
