@@ -181,7 +181,9 @@ static int walk(void *survey, const char *name)
     const char *outer = v->folder;
     struct st_pathname inner = st_path_in(outer != NULL ? outer : ".", "%s", name);
     const char *path = outer != NULL ? inner.text : name;
-    if (v->name_count >= v->name_count_max)
+
+    /* Huge folders must not hide a single file whose root comes later. */
+    if (v->name_count >= (outer != NULL ? v->name_count_max : (size_t)2 * NAMES_MAX))
         return -E2BIG;
 
     /* A file that is tracked by name is not private, wherever it lies. */

@@ -29,9 +29,8 @@ static const struct cli_option opt_whole_directory = {
     "--all", 0, NULL, "with DIR/: also share scripts, other text, and binary files up to 4 MiB", 0};
 static const struct cli_option opt_allow_secret = {
     "--allow-secret", 0, NULL,
-    "share FILE, or all files of DIR/ that are on hold, although they seem to have secrets; needs "
-    "an "
-    "operator",
+    "share FILE, or all files of DIR/ that are on hold, although they seem to have secrets, are "
+    "copies of private files, or are archives; needs an operator",
     0};
 static const struct cli_option opt_shared_files = {
     "--shared", 0, NULL, "list the files of all replicas, also deleted and left-out ones", 0};

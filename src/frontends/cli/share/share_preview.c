@@ -564,7 +564,8 @@ void share_preview_put(const struct share *sh)
     put_list(sh, "differs",
              "Differs: the shared text wins, and yours leaves this machine as a pending item");
     put_list(sh, "held",
-             "Seems to have a secret, and is on hold; `git add -A` would still take it");
+             "Is on hold for a secret, as a copy of a private file, or as an archive; `git add -A` "
+             "would still take it");
     put_by_reason(sh, "stays", "Stays on this machine");
     put_by_reason(sh, "elsewhere", "Stays on another machine, and does not arrive");
     put_rules(sh, "ignores", "Rules of .gitignore, which the other machines get and adopt");

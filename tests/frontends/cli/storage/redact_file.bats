@@ -96,7 +96,6 @@ is_erased_on() { # is_erased_on CLONE...
 
     erase notes/ann
     has "$output" "notes/ann is no longer shared"
-    has "$output" "if you rename it or a folder above it, it is shared again"
     has "$output" "copy b"
     echo "away $PRIVATE" >../b/notes/ann/id.md
     scan away >../b/notes/ann/scan.pdf
@@ -106,6 +105,10 @@ is_erased_on() { # is_erased_on CLONE...
     same "$(cat ../b/notes/ann/id.md)" "away $PRIVATE"
     scan third | cmp - notes/ann/scan.pdf
     same "$(xargs <notes/anniversary.md)" "milk eggs"
+
+    cp -r notes/ann notes/saved
+    mv ../b/notes/{ann,anna}
+    has "$(strata -C ../b pending)" "notes/anna/id.md: seems to be a private file"
 
     clone c
     mkdir -p notes/ann

@@ -1,0 +1,229 @@
+#!/usr/bin/env bats
+# private_copies.bats - a private file stays private under another name, and a new archive is put on hold.
+# shellcheck disable=SC2154
+
+load ../../../support/helpers
+load ../../../support/shared_directory
+
+setup_file() {
+    make_hub
+}
+
+setup() {
+    two_clones
+    TOKEN=ghp_$(printf 'A1b2%.0s' {1..9})
+}
+
+private() { # private FILE...: gives each a text of its own
+    local file
+    for file; do put "$file" "confidential: all about $file"; done
+}
+
+stays() { # stays TEXT: no object on the remote has it
+    git -C hub cat-file --batch-all-objects --batch >objects
+    grep -qaF '"here"' objects
+    run ! grep -qaF "$1" objects
+}
+
+held() { # held REPLICA CAUSE
+    on "$1" pending --json | jq -r --arg cause "$2" '[.data.cases[].evidence | select(.hold == $cause) | .files[]] | sort | join(" ")'
+}
+
+pack() { # pack FILE...
+    local file
+    for file; do
+        mkdir -p "${file%/*}"
+        echo "$file" | gzip >"$file"
+    done
+}
+
+needs_birth_times() {
+    [ "$(stat -c %W .)" != 0 ] || skip "this file system has no birth times"
+}
+
+@test "a copy of each kind of private file is held, and neither its text nor its name leaves" {
+    private a/{private/diary.md,memory/health.md,drafts/plan.md,.drafts/plan.md,token.json,.env}
+    put a/.gitignore drafts/ .drafts/
+    put a/memory/people.md Ida
+    share ./ --all --except private --except memory/health.md
+    cp -r a/private a/private-2027-01-01
+    cp -r a/memory a/saved
+    cp a/drafts/plan.md a/1.md
+    cp a/.drafts/plan.md a/2.md
+    ln a/token.json a/3.txt
+    cat a/.env - <<<more >a/4.txt
+    syncs a b
+    same "$(held a copy)" "1.md 2.md 3.txt 4.txt private-2027-01-01/diary.md saved/health.md"
+    text_is b/saved/people.md Ida
+
+    sed -i 's/all/much/' a/1.md
+    on a append 2.md more
+    syncs a
+    mv a/1.md a/5.md
+    syncs a
+    stays confidential
+    stays health.md
+
+    try 4 -C a track --allow-secret 5.md
+    person 0 -C a track --allow-secret 5.md
+    syncs a b
+    cmp a/5.md b/5.md
+
+    rm -r a/[2-4].* a/private-2027-01-01
+    on a untrack saved/
+    same "$(problems a)" ""
+}
+
+@test "a rename is held, also after edits that Strata has not seen" {
+    needs_birth_times
+    share ./ --all
+    on a track --except private --except mem/health.md --except diary.md
+    private a/{private/old.md,mem/health.md,diary.md}
+    syncs a
+    private a/private/new.md
+    sed -i 's/all/much/' a/mem/health.md
+    put a/mem/people.md Ida
+    put a/diary.md 'confidential, and written anew'
+    mv a/private a/open
+    mv a/mem a/memory
+    mv a/diary.md a/notes.md
+    echo more >>a/notes.md
+    syncs a
+    same "$(held a copy)" "memory/health.md notes.md open/new.md open/old.md"
+    stays confidential
+
+    person 0 -C a track --allow-secret open/
+    put a/open/later.md public
+    syncs a b
+    text_is b/open/later.md public
+}
+
+@test "a rename right after the exception is held, and so is an earlier text" {
+    private a/notes/diary.md a/notes/private/old.md
+    on a track notes/ --except notes/diary.md --except notes/private
+    mv a/notes/diary.md a/notes/1.md
+    syncs a
+    private a/notes/private/new.md
+    syncs a
+    cp a/notes/private/new.md earlier
+    put a/notes/private/new.md other
+    syncs a
+    cp earlier a/notes/2.md
+    syncs a
+    same "$(held a copy)" "notes/1.md notes/2.md"
+    stays confidential
+}
+
+@test "empty files, shared texts, sources of ignored files and ended exceptions are not held" {
+    put a/.gitignore dist/
+    put a/template.md 'the heading of each daily note'
+    put a/once.md 'this was shared before its exception'
+    private a/private/diary.md a/private/gone.md
+    cp a/private/diary.md a/private/twin.md
+    : >a/private/empty.md
+    share ./ --all --except private
+    on a untrack once.md
+    cp a/template.md a/private/day.md
+
+    rm a/private/gone.md
+    put a/page.md 'the source of a page' # it may get the same inode number
+    sleep 0.05
+    mkdir a/dist
+    cp a/page.md a/dist/
+    cp a/once.md a/twice.md
+    cp a/private/empty.md a/private/day.md a/
+    echo more >>a/day.md
+    same "$(problems a)" ""
+
+    on a track private/
+    mv a/private a/open
+    put a/open/later.md public
+    syncs a b
+    same "$(problems a)" ""
+    diff -r a/open b/open
+}
+
+@test "a linked worktree knows the private files of the main one" {
+    share ./ --all --except private
+    git -C a worktree add -q ../linked
+    private a/private/diary.md
+    cp a/private/diary.md linked/copy.md
+    try 4 -C linked track copy.md
+    syncs linked a
+    same "$(held linked copy)" copy.md
+    stays confidential
+}
+
+@test "a commit does not bring a copy or an archive past the hold" {
+    private a/private/diary.md
+    share ./ --all --except private
+    cp a/private/diary.md a/copy.md
+    pack a/all.zip
+    git -C a add copy.md all.zip
+    git -C a commit -qm copies
+    syncs a b
+    same "$(held a copy) $(held a archive)" "copy.md all.zip"
+    stays confidential
+    [ ! -e b/all.zip ]
+}
+
+@test "the preview of the first share names the holds" {
+    git init -q --bare empty.git
+    private c/private/diary.md
+    cp c/private/diary.md c/copy.md
+    pack c/all.zip c/letter.docx
+    try 0 -C c share "$PWD/empty.git" --except private --dry-run --json
+    json '[.data.held[].file] | sort == ["all.zip", "copy.md"]'
+    json '[.data.leaves[].file] == ["letter.docx"]'
+}
+
+@test "one answer allows the archives of a folder, also later ones and those of other machines" {
+    share ./ --all
+    pack a/packs/{1.zip,2.tar.gz,deep/3.zip} a/letter.docx
+    on a backup state.saved
+    syncs a b
+    same "$(held a archive)" "packs/1.zip packs/2.tar.gz packs/deep/3.zip state.saved"
+    cmp a/letter.docx b/letter.docx
+    hasnt "$(tar tzf a/state.saved)" views/private
+
+    mv a/packs/2.tar.gz a/packs/4.tar.gz
+    cp a/state.saved a/state.bin
+    person 0 -C a track --allow-secret packs/1.zip
+    syncs a b
+    same "$(echo b/packs/* b/state*)" "b/packs/1.zip b/packs/4.tar.gz b/state*"
+    pack b/packs/5.zip
+    syncs b a
+    cmp a/packs/5.zip b/packs/5.zip
+
+    for name in 1.zip 4.tar.gz 5.zip; do
+        rm "a/packs/$name"
+        on a status
+    done
+    pack a/packs/6.zip
+    syncs a b
+    cmp a/packs/6.zip b/packs/6.zip
+}
+
+@test "the backup of a held or excepted file stays held in an allowed folder" {
+    put a/logs/app.log started
+    pack a/logs/first.gz
+    private a/diary.md
+    share ./ --all --except diary.md
+    person 0 -C a track --allow-secret logs/
+
+    echo "$TOKEN" >>a/logs/app.log
+    syncs a
+    mv a/logs/app.log a/logs/app.log.1
+    : >a/logs/app.log
+    gzip a/logs/app.log.1
+    gzip -c a/diary.md >a/logs/diary.md.gz
+    put a/logs/new.log "$TOKEN"
+    gzip -k a/logs/new.log
+    syncs a b
+    same "$(held a copy)" "logs/app.log.1.gz logs/diary.md.gz logs/new.log.gz"
+
+    mv a/logs/app.log.{1,2}.gz
+    pack a/logs/app.log.1.gz
+    syncs a b
+    same "$(echo b/logs/*.gz)" "b/logs/app.log.1.gz b/logs/first.gz"
+}
