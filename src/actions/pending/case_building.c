@@ -185,6 +185,8 @@ static json_t *call_json(const struct found_case *c, const struct case_call *cal
     json_t *argv = with_words(json_array(), call->command);
     if (subject[0] != '-' && subject[0] != '\0')
         argv = out_json_append(argv, json_string(subject));
+    for (size_t i = 0; i < json_array_size(call->operands); i++)
+        argv = out_json_append(argv, json_incref(json_array_get(call->operands, i)));
     argv = with_words(argv, call->options);
     *last_option = json_array_size(argv) - 1;
     if (guarded && !by_id && !call->unguarded)

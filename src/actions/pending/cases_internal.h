@@ -61,6 +61,9 @@ int cycle_case_describe(strata *s, struct found_case *c);
 
 int file_cases_find(struct case_search *all);
 int file_case_describe(strata *s, struct found_case *c);
+/* These items replace those of `other_items` that are about the same files. */
+int unreceived_cases_find(struct case_search *all, json_t *other_items);
+int unreceived_case_describe(struct found_case *c);
 
 int deletion_cases_find(struct case_search *all);
 int deletion_case_describe(strata *s, struct found_case *c);
@@ -165,8 +168,9 @@ int case_blocks_task(strata *s, struct found_case *c, const char *id);
 /* The subject of the case goes between the command and its options. */
 struct case_call {
     const char *command[3], *options[7];
-    const char *subject; /* in place of that of the case; "": none */
-    bool unguarded;      /* it is safe at any time, so it goes without --case */
+    const char *subject;    /* in place of that of the case; "": none */
+    bool unguarded;         /* it is safe at any time, so it goes without --case */
+    const json_t *operands; /* an array of further subjects; may be NULL */
 };
 struct case_answer {
     const char *name, *label;

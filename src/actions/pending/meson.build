@@ -11,6 +11,7 @@ program_sources += files(
   'kind_deletion.c',
   'kind_dependency.c',
   'kind_file.c',
+  'kind_unreceived.c',
   'kind_guarded.c',
   'kind_key.c',
   'kind_landing.c',

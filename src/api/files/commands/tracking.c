@@ -17,6 +17,7 @@
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/new_entries.h"
 #include "api/files/rules/scan.h"
+#include "api/files/rules/unreceived.h"
 #include "api/files/saves/drafts.h"
 #include "api/files/saves/file_update.h"
 #include "api/files/update/files_update.h"
@@ -348,6 +349,7 @@ static int track_directory(strata *s, const char *given, bool is_whole)
         return code;
 
     bool was_excepted;
+    st_lib_withdraw_notices(s, path, " stays on this machine");
     code = remove_exception(s, path, &was_excepted);
     const struct st_file_entry *rule = find_rule(s, path, false);
     bool is_repeated = rule != NULL && (rule->is_whole || !is_whole);
@@ -434,14 +436,19 @@ static int track_file(strata *s, const char *given)
             s, "a view is a block that Strata keeps up to date; `strata view list` shows them");
     }
 
-    bool added = e == NULL, is_restored;
+    bool added = e == NULL, is_taken_whole = false, is_restored;
     struct st_path_candidate file = {.path = path};
     if (added && judge_one(s, &file) == STRATA_OK) {
         file.scope = shares_names(file.scope) ? file.scope : ST_SCOPE_LOCAL;
+        is_taken_whole = file.is_whole;
+        file.is_whole = st_path_is_in_whole_directory(s, path);
         e = st_path_candidate_track(s, &file);
     }
     if (e == NULL)
         return s->error.code;
+
+    if (e->content == 0 && st_path_is_in_whole_directory(s, path))
+        st_unreceived_look_again(s);
 
     /* An item that this very command has opened is not answered yet. */
     if (!e->file.has_new_guess)
@@ -460,7 +467,7 @@ static int track_file(strata *s, const char *given)
             st_files_relative(s, given, path); /* no replica has it, so its directory must exist */
     if (code == STRATA_OK && e->content == 0)
         code = track_empty(s, path, added);
-    if (code != STRATA_OK && added && !e->is_whole && !st_refusal_is_hold(e->refusal))
+    if (code != STRATA_OK && added && !is_taken_whole && !st_refusal_is_hold(e->refusal))
         st_file_list_remove(&s->files->registry, e);
 
     /* The exception was for a file or folder that does not exist here yet. */
@@ -600,7 +607,15 @@ static int untrack_path(strata *s, const char *given, bool always_except)
     const struct st_file_entry *listed = st_files_entry(s, path);
     bool may_be_directory = listed == NULL || listed->kind == ST_ENTRY_FOLDER;
     bool has_leftovers = !had_rule && may_be_directory && has_files_of_rule(s, path);
-    bool needs_exception = always_except || shares_names(scope) || has_leftovers;
+
+    /* A whole directory would ask for a shared file again, even if it skips that name. */
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    bool is_asked_for =
+        st_path_is_in_whole_directory(s, path) && (had_rule || st_tracked_is_present(&t));
+    if (is_asked_for)
+        st_unreceived_look_again(s);
+
+    bool needs_exception = always_except || shares_names(scope) || has_leftovers || is_asked_for;
     if (code == STRATA_OK && needs_exception)
         code = set_rule(s, path, ST_SCOPE_NONE);
     if (code != STRATA_OK)

@@ -14,12 +14,13 @@
 struct st_pathname st_folder_of(const struct st_file_entry *e);
 
 struct st_path_candidate {
-    const char *path;     /* that of a directory ends with a slash */
-    bool is_received;     /* it comes from a record */
-    bool awaits_consent;  /* it was declined before, perhaps for a private file that is away now */
-    size_t source;        /* for the caller */
-    bool asks_git_always; /* whether it is ignored, also if it is skipped for its type */
-    bool is_special;      /* it is a symbolic link or the like */
+    const char *path;    /* that of a directory ends with a slash */
+    bool is_received;    /* it comes from a record */
+    bool awaits_consent; /* it was declined before, perhaps for a private file that is away now */
+    uint64_t unreceived_ms; /* since when it is lacking (unreceived.h); 0: it was not */
+    size_t source;          /* for the caller */
+    bool asks_git_always;   /* whether it is ignored, also if it is skipped for its type */
+    bool is_special;        /* it is a symbolic link or the like */
     /* The verdict. */
     enum st_scope scope; /* the widest of the rules that take it; ST_SCOPE_NONE: none does */
     const char *rule;    /* that rule, or else the one that skips it */

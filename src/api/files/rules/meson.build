@@ -13,5 +13,7 @@ library_sources += files(
   'scan.c',
   'screen.c',
   'spare_rules.c',
+  'staying.c',
   'stuck_files.c',
+  'unreceived.c',
 )

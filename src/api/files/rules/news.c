@@ -94,15 +94,10 @@ int st_file_news_read(strata *s, struct st_file_news *news)
     return st_lib_end_with(s, got);
 }
 
-/* Whether the file exists on the replicas that track its directory. */
 static bool is_present(strata *s, const char *path)
 {
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
-    if (st_tracked_look(&t) != STRATA_OK || !st_tracked_was_created(&t))
-        return false;
-    if (t.presence.deletion_count == 0)
-        return true;
-    return st_tracked_read(&t) == STRATA_OK && !st_tracked_is_deleted(&t);
+    return st_tracked_is_present(&t);
 }
 
 static int admit(strata *s, const struct st_path_candidate *c)
@@ -114,7 +109,8 @@ static int admit(strata *s, const struct st_path_candidate *c)
     if (listed == NULL && is_present(s, c->path))
         st_lib_notice(s, "another replica has %s; to get such files, run: strata track %s", c->path,
                       st_lib_shell_word(s, c->rule));
-    if (listed != NULL && strcmp(listed->path, c->path) != 0 && is_present(s, c->path))
+    bool has_clash = listed != NULL && strcmp(listed->path, c->path) != 0;
+    if (has_clash && c->unreceived_ms == 0 && is_present(s, c->path))
         st_lib_notice(s,
                       "another replica has %s, which this file system treats as the same name as "
                       "%s; rename one",

@@ -33,7 +33,7 @@ int st_path_reach(strata *s, const char *path, struct st_path_reach *out)
         return code;
 
     const struct st_file_entry *e = st_files_entry(s, path);
-    if (e != NULL) {
+    if (e != NULL && (e->directory.signs & ST_NESTED_SIGNS) == 0) {
         *out = reach_of_entry(e);
         return STRATA_OK;
     }
@@ -51,7 +51,8 @@ int st_path_reach(strata *s, const char *path, struct st_path_reach *out)
 
 bool st_path_is_excepted(strata *s, const char *path)
 {
-    if (!st_files_find(s) || st_files_list(s) != STRATA_OK)
+    /* Under the lock, the list may have entries that are not saved yet. */
+    if (!st_files_find(s) || (!s->files->is_locked && st_files_list(s) != STRATA_OK))
         return false;
 
     const struct st_file_list *r = &s->files->registry;

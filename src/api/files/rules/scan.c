@@ -15,17 +15,15 @@
 #include "api/files/rules/left_out.h"
 #include "api/files/rules/new_folders.h"
 #include "api/files/rules/private_files.h"
+#include "api/files/rules/staying.h"
 #include "api/files/versions/presence.h"
 #include "base/os/path_names.h"
-#include "base/util/hash_map.h"
 
 #include <errno.h>
 #include <stdio.h>
 
 /* As `looked_ns`: the next update has to read the directory again. */
 #define SCAN_AGAIN (-1)
-/* A command has room for few notices, so further guesses are only counted. */
-#define GUESSES_NAMED 4
 
 static bool is_scanned(const struct st_file_entry *e)
 {
@@ -66,6 +64,58 @@ bool st_folder_changed(strata *s, const struct st_file_entry *e)
 {
     return is_scanned(e) &&
            later_of(changed_ns(s, e), ignore_file_stamp(s, e).ctime_ns) != e->looked_ns;
+}
+
+/* --- nested repositories and the like --------------------------------------------------------- */
+
+/* Whether a file or a rule within a skipped folder is tracked all the same. */
+static bool has_tracked_part(const struct st_file_list *r, const char *folder)
+{
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind != ST_ENTRY_FOLDER && e->scope != ST_SCOPE_NONE && !e->is_dropped &&
+            st_text_starts(st_str_of(e->path), folder))
+            return true;
+    return false;
+}
+
+/* Removing its .git does not change the folder above. So a nested repository has an entry, although it is skipped. */
+static void watch_if_nested(strata *s, const struct st_path_candidate *c)
+{
+    struct st_str path = st_str_of(c->path);
+    bool can_be_listed = path.n <= ST_FILE_PATH_MAX && st_name_check(path) == ST_OK;
+    if (!st_path_is_directory(c->path) || !can_be_listed || st_files_entry(s, c->path) != NULL)
+        return;
+
+    unsigned signs = st_foreign_signs(s, path, ST_NESTED_SIGNS);
+    if (signs == 0 || signs == ST_IS_STATE ||
+        strcmp(c->skipped, st_foreign_folder_reason(signs)) != 0)
+        return;
+
+    struct st_file_entry *e = st_path_candidate_track(s, c);
+    if (e != NULL)
+        e->directory.signs = (uint16_t)signs;
+}
+
+static bool is_only_watched(strata *s, const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_FOLDER && (e->directory.signs & ST_NESTED_SIGNS) != 0 &&
+           !has_tracked_part(&s->files->registry, e->path);
+}
+
+/* `rm -r` may remove .git first. So such a folder counts as a new one, which has to become quiet. */
+static void forget_no_longer_nested(strata *s)
+{
+    struct st_file_list *r = &s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool may_differ = (e->directory.signs & ST_NESTED_SIGNS) != 0 && st_folder_changed(s, e);
+        if (!may_differ || !is_only_watched(s, e) || st_nested_reason(s, e->path) != NULL)
+            continue;
+
+        e->is_dropped = true;
+        for (struct st_file_entry *above = r->list; above < r->list + r->count; above++)
+            if (is_scanned(above) && st_text_starts(st_str_of(e->path), st_folder_of(above).text))
+                above->looked_ns = SCAN_AGAIN;
+    }
 }
 
 /* --- reading one directory -------------------------------------------------------------------- */
@@ -116,7 +166,12 @@ static int read_names(strata *s, const char *folder, size_t index, struct st_pat
 
 static int read_folder(strata *s, size_t index, struct st_path_candidates *found)
 {
-    return read_names(s, st_folder_of(&s->files->registry.list[index]).text, index, found);
+    const struct st_file_entry *e = &s->files->registry.list[index];
+    if (!is_only_watched(s, e))
+        return read_names(s, st_folder_of(e).text, index, found);
+
+    st_path_candidates_add(found, (struct st_path_candidate){e->path, .source = index});
+    return STRATA_OK;
 }
 
 /* --- tracking what is new --------------------------------------------------------------------- */
@@ -169,43 +224,15 @@ static int track_found(strata *s, const struct st_path_candidate *c)
     return st_path_candidate_track(s, c) != NULL ? STRATA_OK : s->error.code;
 }
 
-static void tell_of_guess(strata *s, const struct st_path_candidate *c)
+static void note_skipped(strata *s, const struct st_path_candidate *c,
+                         struct st_path_candidates *surprises)
 {
-    bool is_for_rule =
-        strcmp(c->skipped, ST_SKIP_FORMER_RULE) == 0 && st_path_is_directory(c->rule);
-    st_lib_notice(s, "%s stays on this machine (%s); to share it, run: strata track %s", c->path,
-                  c->skipped, st_lib_shell_word(s, is_for_rule ? c->rule : c->path));
-}
+    if (c->skipped == NULL || s->files->preview != NULL)
+        return;
 
-/* The operator hears of each guess once. <home>/named-local has those paths, each with a NUL. `track` and
- * `share` list what they skip by themselves. */
-static void tell_of_guesses(strata *s, const struct st_path_candidates *guesses)
-{
-    ST_AUTO(st_buf_release) struct st_buf told = st_buf_new(), fresh = st_buf_new();
-    struct st_pathname file = st_path_in(s->files->home, "named-local");
-    struct st_map is_told = {0};
-    struct st_fault ignored; /* then the operator hears of a file twice */
-    (void)st_file_get(file.text, ST_FILE_SIZE_MAX, &told, NULL, &ignored);
-    for (struct st_str rest = st_buf_str(&told); rest.n > 0;)
-        *st_map_at(&is_told, 0, st_take_until(&rest, '\0')) = 1;
-
-    size_t count = 0;
-    for (const struct st_path_candidate *c = guesses->list; c < guesses->list + guesses->count;
-         c++) {
-        if (++*st_map_at(&is_told, 0, st_str_of(c->path)) > 1)
-            continue;
-        st_buf_add(&fresh, c->path, strlen(c->path) + 1);
-        if (!s->files->is_adopting && ++count <= GUESSES_NAMED)
-            tell_of_guess(s, c);
-    }
-    if (count > GUESSES_NAMED)
-        st_lib_notice(s, "%zu more %s on this machine; `strata track` lists all with their reasons",
-                      count - GUESSES_NAMED,
-                      count == GUESSES_NAMED + 1 ? "file stays" : "files stay");
-
-    (void)st_map_release(&is_told);
-    if (fresh.n > 0)
-        (void)st_file_write(file.text, ST_FILE_APPEND, st_buf_str(&fresh));
+    watch_if_nested(s, c);
+    if (st_staying_may_surprise(s, c))
+        st_path_candidates_add(surprises, *c);
 }
 
 static void note_failure(strata *s, size_t index)
@@ -254,7 +281,7 @@ static void begin_scan(strata *s, size_t index, struct st_path_candidates *found
 
 /* Scans the entries from `first` on. New folders go to the end of the list, for the next call. So Git
  * is asked once for each level, not for each folder. */
-static int scan_level(strata *s, size_t first, unsigned flags, struct st_path_candidates *guesses)
+static int scan_level(strata *s, size_t first, unsigned flags, struct st_path_candidates *surprises)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
     struct st_file_list *r = &s->files->registry;
@@ -271,8 +298,7 @@ static int scan_level(strata *s, size_t first, unsigned flags, struct st_path_ca
     for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
         if (track_found(s, &found.list[i]) != STRATA_OK)
             note_failure(s, found.list[i].source);
-        if (found.list[i].is_guess)
-            st_path_candidates_add(guesses, found.list[i]);
+        note_skipped(s, &found.list[i], surprises);
     }
 
     for (size_t i = first; i < end; i++) {
@@ -332,17 +358,18 @@ static size_t count_ignore_files(const struct st_file_list *r)
 
 int st_folders_scan(strata *s, unsigned flags)
 {
-    ST_AUTO(st_path_candidates_release) struct st_path_candidates guesses = {0};
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates surprises = {0};
     const struct st_file_list *r = &s->files->registry;
     size_t ignore_file_count = count_ignore_files(r);
     int code = STRATA_OK;
+    forget_no_longer_nested(s);
     for (size_t first = 0; code == STRATA_OK && first < r->count;) {
         size_t end = r->count;
-        code = scan_level(s, first, flags, &guesses);
+        code = scan_level(s, first, flags, &surprises);
         first = end;
     }
-    if (guesses.count > 0 && s->files->preview == NULL)
-        tell_of_guesses(s, &guesses);
+    if (surprises.count > 0)
+        st_staying_tell(s, &surprises);
 
     bool has_changed = false;
     if (code == STRATA_OK && count_ignore_files(r) > ignore_file_count)
@@ -352,16 +379,6 @@ int st_folders_scan(strata *s, unsigned flags)
 
 /* --- naming what is skipped ------------------------------------------------------------------- */
 
-/* Whether a file or a rule within a skipped folder is tracked all the same. */
-static bool has_tracked_part(const struct st_file_list *r, const char *folder)
-{
-    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->scope != ST_SCOPE_NONE && !e->is_dropped &&
-            st_text_starts(st_str_of(e->path), folder))
-            return true;
-    return false;
-}
-
 static bool is_read_by_rule(const struct st_file_list *r, const char *folder)
 {
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
@@ -370,9 +387,8 @@ static bool is_read_by_rule(const struct st_file_list *r, const char *folder)
     return false;
 }
 
-/* A folder with a tracked part is not skipped as a whole. So the names in it are visited instead. */
-static int visit_skipped(strata *s, struct st_path_candidates *found, st_track_remark_visit *visit,
-                         void *arg)
+/* A folder with a tracked part is not skipped as a whole. So the names in it are listed instead. */
+static int list_skipped(strata *s, struct st_path_candidates *found, struct st_path_candidates *out)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates inner = {0};
     const struct st_file_list *r = &s->files->registry;
@@ -383,21 +399,55 @@ static int visit_skipped(strata *s, struct st_path_candidates *found, st_track_r
             continue;
 
         if (!st_path_is_directory(c->path) || !has_tracked_part(r, c->path))
-            visit(arg, &(struct st_remark){ST_REMARK_SKIPPED, c->path, c->skipped, NULL});
+            st_path_candidates_add(out, *c);
         else if (!is_read_by_rule(r, c->path))
             (void)read_names(s, c->path, c->source, &inner);
     }
-    return code == STRATA_OK && inner.count > 0 ? visit_skipped(s, &inner, visit, arg) : code;
+    if (out->failed)
+        return st_lib_no_memory(s);
+    return code == STRATA_OK && inner.count > 0 ? list_skipped(s, &inner, out) : code;
 }
 
-int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg)
+int st_paths_list_skipped(strata *s, struct st_str paths, struct st_path_candidates *out)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
+    while (paths.n > 0) {
+        const char *path = st_take_until(&paths, '\0').p;
+        struct st_file_stamp stamp;
+        bool is_tracked = !st_path_is_directory(path) && st_files_entry(s, path) != NULL;
+        if (!is_tracked && st_files_stamp(s, path, &stamp) != ST_TYPE_MISSING)
+            st_path_candidates_add(&found, (struct st_path_candidate){.path = path});
+    }
+    return list_skipped(s, &found, out);
+}
+
+static int list_all_skipped(strata *s, struct st_path_candidates *out)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
     const struct st_file_list *r = &s->files->registry;
     for (size_t i = 0; i < r->count; i++)
         if (is_scanned(&r->list[i]))
             (void)read_folder(s, i, &found); /* the scan has made a failure a pending item */
-    return visit_skipped(s, &found, visit, arg);
+    return list_skipped(s, &found, out);
+}
+
+int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates all = {0};
+    int code = list_all_skipped(s, &all);
+    for (size_t i = 0; i < all.count; i++)
+        visit(arg,
+              &(struct st_remark){ST_REMARK_SKIPPED, all.list[i].path, all.list[i].skipped, NULL});
+    return code;
+}
+
+void st_folders_note_skipped(strata *s)
+{
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates all = {0}, surprises = {0};
+    (void)list_all_skipped(s, &all); /* what is missed is noted when its folder changes */
+    for (size_t i = 0; i < all.count; i++)
+        note_skipped(s, &all.list[i], &surprises);
+    st_staying_tell(s, &surprises);
 }
 
 int st_folders_list_new(strata *s, struct st_buf *out)

@@ -15,6 +15,7 @@
 #include "api/files/rules/news.h"
 #include "api/files/rules/scan.h"
 #include "api/files/rules/screen.h"
+#include "api/files/rules/unreceived.h"
 #include "api/files/saves/file_update.h"
 #include "api/files/saves/held_moves.h"
 #include "api/files/saves/observe.h"
@@ -236,12 +237,35 @@ static void update_entries(strata *s, struct work *w, size_t first)
     free(jobs);
 }
 
+/* A file that was not written gets another try after any change of the files or the rules. */
+static void receive_new_files(strata *s, struct work *w, struct st_file_news *news)
+{
+    const struct st_files *f = s->files;
+    bool has_changed = f->changed_tracked || f->changed_set || f->registry.cursor == 0;
+    if (news->unlisted.count == 0 && !(has_changed && st_files_has_tracked(f)))
+        return;
+
+    size_t first_received = f->registry.count;
+    st_unreceived_recall(s, &news->unlisted);
+    int code = st_file_news_admit(s, news);
+    report(s, w, "received files", code);
+    update_entries(s, w, first_received);
+    if (code == STRATA_OK && f->preview == NULL)
+        report(s, w, "received files", st_unreceived_store(s, &news->unlisted));
+}
+
 void st_files_update_locked(strata *s, unsigned flags)
 {
     struct st_files *f = s->files;
     struct st_file_list *r = &f->registry;
     ST_AUTO(st_file_news_release) struct st_file_news news = {0};
     int rules_code = st_folders_follow_ignore_rules(s);
+
+    /* 0.9.0 keeps no list of what it has declined or skipped. */
+    if (!f->is_adopting && st_unreceived_are_unknown(s)) {
+        st_folders_note_skipped(s);
+        st_unreceived_look_again(s);
+    }
     struct work w = look(s, flags);
     report(s, &w, "ignore rules", rules_code);
     uint64_t git_mark = st_git_head_mark(s);
@@ -258,9 +282,7 @@ void st_files_update_locked(strata *s, unsigned flags)
     report(s, &w, "moved files", st_held_moves_finish(s));
 
     /* A deleted file may be in the way of a received one, so these come last. */
-    size_t first_received = r->count;
-    report(s, &w, "received files", st_file_news_admit(s, &news));
-    update_entries(s, &w, first_received);
+    receive_new_files(s, &w, &news);
     st_late_writes_record(s);
 
     if (w.git != NULL)

@@ -81,6 +81,18 @@ static void keep_sealed(strata *s, const struct st_file_entry *e)
     *slot = fd;
 }
 
+/* A whole directory also receives files into folders that it skips, and these have no entries. */
+static bool is_in_unlisted_folder(strata *s, const struct st_file_entry *e)
+{
+    const char *slash = strrchr(e->path, '/');
+    if (!e->is_whole || slash == NULL)
+        return false;
+
+    char folder[ST_PATH_SIZE];
+    snprintf(folder, sizeof folder, "%.*s/", (int)(slash - e->path), e->path);
+    return st_files_entry(s, folder) == NULL;
+}
+
 static void arm(strata *s)
 {
     struct st_watch *w = &s->files->watch;
@@ -93,7 +105,7 @@ static void arm(strata *s)
         keep_sealed(s, e);
         if (e->kind == ST_ENTRY_RULE && e->scope != ST_SCOPE_NONE)
             add_entry(s, st_folder_of(e).text);
-        else if (e->scope == ST_SCOPE_LOCAL) /* the folders of the other files have entries */
+        else if (e->scope == ST_SCOPE_LOCAL || is_in_unlisted_folder(s, e))
             add_entry(s, e->path);
     }
     add(s, s->files->home, ST_EVENTS_REPLACED);

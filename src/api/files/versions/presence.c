@@ -45,6 +45,15 @@ bool st_tracked_is_deleted(const struct st_tracked *t)
     return t->merge.is_dropped || (t->is_deleted && t->presence.deletion_count > 0);
 }
 
+bool st_tracked_is_present(struct st_tracked *t)
+{
+    if (st_tracked_look(t) != STRATA_OK || !st_tracked_was_created(t))
+        return false;
+    if (t->presence.deletion_count == 0)
+        return true;
+    return st_tracked_read(t) == STRATA_OK && !st_tracked_is_deleted(t);
+}
+
 enum st_file_problem st_tracked_presence_problem(const struct st_tracked *t)
 {
     if (t->presence.is_view && t->e->scope != ST_SCOPE_LOCAL)

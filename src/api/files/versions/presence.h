@@ -7,6 +7,8 @@
 bool st_tracked_was_created(const struct st_tracked *t);
 /* Needs the text. */
 bool st_tracked_is_deleted(const struct st_tracked *t);
+/* Reads whether the file exists on the replicas that track its directory. */
+bool st_tracked_is_present(struct st_tracked *t);
 /* What an operator has to know of a file that is not deleted. */
 enum st_file_problem st_tracked_presence_problem(const struct st_tracked *t);
 /* The same, or else the pending item of a join. */

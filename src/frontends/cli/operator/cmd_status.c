@@ -83,7 +83,7 @@ static int standstill_read(struct cli *c, struct standstill *still)
     still->stalled = diagnose_stalled(c->s, NAMED_MAX);
     st_unfinished_file_each(c->s, add_unfinished, &still->unfinished);
     still->is_shared = is_shared_folder(c);
-    still->warnings = sharing_warnings(c, still->is_shared);
+    still->warnings = sharing_warnings(c, true);
 
     int code = out_pauses(c->s, &still->pauses);
     if (code == STRATA_OK)

@@ -2,6 +2,7 @@
 #include "frontends/cli/operator/sharing_warnings.h"
 
 #include "actions/machine/service_unit.h"
+#include "api/internal/absent_files.h"
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
@@ -81,6 +82,11 @@ static void add_left_out(struct cli *c, json_t *warnings)
                                   files.count > 1 ? ", most recently" : ":", files.newest.text));
 }
 
+static void add_staying(void *warnings, const char *text)
+{
+    add_warning(warnings, "stays_local", out_json_line("%s", text));
+}
+
 json_t *sharing_warnings(struct cli *c, bool with_left_out)
 {
     json_auto_t *warnings = json_array();
@@ -90,8 +96,10 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
             json_string("nothing syncs in the background: the service is not running. Start it "
                         "with `strata sync --unit`, or keep this running: " SYNC_WATCH_LOOP(
                             "strata sync --watch auto")));
-    if (with_left_out)
+    if (with_left_out && is_shared_folder(c))
         add_left_out(c, warnings);
+    if (with_left_out)
+        st_staying_describe(c->s, add_staying, warnings);
     st_memory_overfull_each(c->s, add_overfull, warnings);
     return json_array_size(warnings) > 0 ? json_incref(warnings) : NULL;
 }

@@ -1,0 +1,206 @@
+/* unreceived.c - see unreceived.h. */
+#include "api/files/rules/unreceived.h"
+
+#include "api/files/disk/replacing.h"
+#include "api/files/list/entry_state.h"
+#include "api/files/versions/presence.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+
+static struct st_pathname list_file(const strata *s)
+{
+    return st_path_in(s->files->home, "unreceived");
+}
+
+bool st_unreceived_are_unknown(strata *s)
+{
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind == ST_ENTRY_RULE && e->is_whole)
+            return s->files->preview == NULL && !st_exists(list_file(s).text);
+    return false;
+}
+
+void st_unreceived_each(strata *s, void (*visit)(void *arg, const struct st_unreceived_file *file),
+                        void *arg)
+{
+    char *text = st_files_find(s) ? st_file_read(list_file(s).text, SIZE_MAX, NULL) : NULL;
+    for (char *rest = text; rest != NULL;) {
+        char *reason = strsep(&rest, "\n");
+        struct st_str head = st_str_of(strsep(&reason, "\t"));
+        uint64_t cause, since_ms;
+        bool is_valid = st_take_digits(&head, ST_NUMBER_MAX, &cause) && st_take_text(&head, " ") &&
+                        st_take_digits(&head, ST_NUMBER_MAX, &since_ms) && st_take_text(&head, " ");
+        if (is_valid && reason != NULL && cause < ST_UNRECEIVED_CAUSES &&
+            st_path_is_in_whole_directory(s, head.p))
+            visit(arg, &(struct st_unreceived_file){(enum st_unreceived_cause)cause, s->files->root,
+                                                    head.p, reason, since_ms});
+    }
+    free(text);
+}
+
+/* --- judging again ---------------------------------------------------------------------------- */
+
+void st_unreceived_look_again(strata *s)
+{
+    s->files->registry.counter = s->files->registry.cursor = 0;
+    s->files->changed = true;
+}
+
+static void recall_file(void *received, const struct st_unreceived_file *file)
+{
+    struct st_path_candidate c = {file->path, .is_received = true, .unreceived_ms = file->since_ms};
+    c.awaits_consent = file->cause != ST_UNRECEIVED_HINDERED;
+    st_path_candidates_add(received, c);
+}
+
+static int compare_listed_first(const void *one, const void *other)
+{
+    const struct st_path_candidate *a = one, *b = other;
+    int order = strcmp(a->path, b->path);
+    return order != 0 ? order : (a->unreceived_ms == 0) - (b->unreceived_ms == 0);
+}
+
+void st_unreceived_recall(strata *s, struct st_path_candidates *received)
+{
+    st_unreceived_each(s, recall_file, received);
+    if (received->count == 0)
+        return;
+
+    /* New records may name a listed file too, and it must get only one verdict. */
+    qsort(received->list, received->count, sizeof *received->list, compare_listed_first);
+    size_t count = 1;
+    for (size_t i = 1; i < received->count; i++)
+        if (strcmp(received->list[i].path, received->list[count - 1].path) != 0)
+            received->list[count++] = received->list[i];
+    received->count = count;
+}
+
+/* --- why a file is not written; without a reason, nothing is lacking --------------------------- */
+
+static struct st_unreceived_file hindered_by(const char *reason)
+{
+    return (struct st_unreceived_file){ST_UNRECEIVED_HINDERED, .reason = reason};
+}
+
+/* The text of OpenClaw's own memory arrives as a copy, so that file is not lacking. */
+static bool may_lack_text(const struct st_file_entry *e)
+{
+    if (e->kind != ST_ENTRY_FILE || e->is_dropped || e->file.unfinished_ms != 0)
+        return false;
+    if (e->problem == ST_PROBLEM_LEFT_OUT)
+        return e->refusal != ST_REFUSAL_OWN_MEMORY;
+    return e->content == 0 && (e->problem == ST_PROBLEM_NONE || e->problem == ST_PROBLEM_UNSHARED);
+}
+
+static struct st_unreceived_file explain_entry(const struct st_tracked *t,
+                                               const struct st_file_entry *e)
+{
+    struct st_shown shown;
+    if (e->problem == ST_PROBLEM_NONE)
+        return (struct st_unreceived_file){
+            ST_UNRECEIVED_UNASKED,
+            .reason = e->scope == ST_SCOPE_LOCAL ? "deleted only here" : NULL};
+
+    bool is_current =
+        e->content != 0 && st_shown_parse(e->file.base, &shown) && shown.edits == t->now.edits;
+    return hindered_by(is_current ? NULL : e->reason);
+}
+
+static struct st_unreceived_file explain_skipped(struct st_tracked *t,
+                                                 const struct st_path_candidate *c)
+{
+    enum st_file_type type = st_files_stamp(t->s, c->path, &t->stamp);
+    bool is_plain = type == ST_TYPE_MISSING || type == ST_TYPE_FILE;
+    if (!is_plain || st_files_path(t->s, c->path, t->path) != STRATA_OK)
+        return hindered_by("a symbolic link or a directory is in the way; move it aside");
+    if (type == ST_TYPE_MISSING)
+        return (struct st_unreceived_file){ST_UNRECEIVED_UNASKED, .reason = c->skipped};
+
+    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new(), shared = st_buf_new();
+    bool are_read = st_files_read(t->s, t->path, &own, NULL) == STRATA_OK &&
+                    st_tracked_read(t) == STRATA_OK && st_tracked_file_now(t, &shared) == STRATA_OK;
+    bool has_text = are_read && st_str_equal(st_buf_str(&own), st_buf_str(&shared));
+    return (struct st_unreceived_file){ST_UNRECEIVED_PRIVATE,
+                                       .reason = has_text ? NULL : c->skipped};
+}
+
+/* The reason may point into `words`. */
+static struct st_unreceived_file explain(strata *s, const struct st_path_candidate *c,
+                                         struct st_buf *words)
+{
+    const struct st_file_entry *e = st_files_entry(s, c->path);
+    bool is_listed = e != NULL && strcmp(e->path, c->path) == 0;
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, c->path);
+    if ((is_listed && !may_lack_text(e)) || !st_tracked_is_present(&t) || t.presence.is_view)
+        return hindered_by(NULL);
+
+    if (is_listed)
+        return explain_entry(&t, e);
+    if (e != NULL) {
+        st_buf_printf(words, "this file system takes %s for the same name; rename one of them",
+                      e->path);
+        return hindered_by(st_buf_text(words));
+    }
+    if (c->skipped != NULL)
+        return explain_skipped(&t, c);
+    if (st_tracked_read(&t) == STRATA_OK && t.merge.lacks_saves)
+        return hindered_by(
+            "its text needs a version that was dropped; sync the replica that saved it");
+    return hindered_by(NULL);
+}
+
+/* --- the list --------------------------------------------------------------------------------- */
+
+/* A damaged replica may record a path that no command can track. No answer must name such a path. */
+static bool is_wanted(strata *s, const struct st_path_candidate *c)
+{
+    for (struct st_str rest = st_str_of(c->path); rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, '/');
+        if (name.n == 0 || st_name_is_one_of(name, ". .. .git .strata"))
+            return false;
+    }
+    bool is_declined = c->skipped != NULL &&
+                       (strcmp(c->skipped, ST_SKIP_ERASED) == 0 || st_path_is_excepted(s, c->path));
+    return !is_declined && st_path_is_in_whole_directory(s, c->path);
+}
+
+static void add_line(strata *s, const struct st_path_candidate *c, struct st_map *seen,
+                     struct st_buf *out)
+{
+    if (++*st_map_at(seen, 0, st_str_of(c->path)) > 1 || !is_wanted(s, c))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf words = st_buf_new();
+    struct st_unreceived_file file = explain(s, c, &words);
+    uint64_t since_ms =
+        c->unreceived_ms != 0 ? c->unreceived_ms : s->log.env->wall_ms(s->log.env->ctx);
+    if (file.reason != NULL)
+        st_buf_printf(out, "%d %" PRIu64 " %s\t%s\n", (int)file.cause, since_ms, c->path,
+                      file.reason);
+}
+
+int st_unreceived_store(strata *s, const struct st_path_candidates *received)
+{
+    ST_AUTO(st_buf_release) struct st_buf had = st_buf_new(), lines = st_buf_new();
+    const struct st_file_list *r = &s->files->registry;
+    struct st_map seen = {0};
+    for (size_t i = 0; i < received->count; i++)
+        add_line(s, &received->list[i], &seen, &lines);
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (may_lack_text(e))
+            add_line(s, &(struct st_path_candidate){.path = e->path}, &seen, &lines);
+    if (!st_map_release(&seen) || lines.failed)
+        return st_lib_no_memory(s);
+
+    struct st_fault fault;
+    (void)st_file_get(list_file(s).text, ST_FILE_SIZE_MAX, &had, NULL, &fault);
+    if (st_str_equal(st_buf_str(&had), st_buf_str(&lines)) && !st_unreceived_are_unknown(s))
+        return STRATA_OK;
+
+    s->files->left_out_may_differ = true;
+    enum st_code code =
+        st_file_put(s->log.env, list_file(s).text, st_buf_str(&lines), lines.n > 0, &fault);
+    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
+}
