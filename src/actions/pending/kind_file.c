@@ -245,6 +245,8 @@ int file_cases_find(struct case_search *all)
 {
     json_auto_t *items = json_object();
     int code = st_problem_file_each(all->s, collect, items);
+    if (code == STRATA_OK)
+        code = unreceived_cases_find(all, items);
     if (code == STRATA_OK && json_object_size(items) > 1)
         code = note_all_holds(all->s, items);
     for (void *at = json_object_iter(items); at != NULL && code == STRATA_OK;
@@ -293,6 +295,9 @@ static void offer_all_holds(struct found_case *c, const json_t *all)
 
 int file_case_describe(strata *s, struct found_case *c)
 {
+    if (strcmp(out_json_get(c->evidence, "problem"), "unreceived") == 0)
+        return unreceived_case_describe(c);
+
     const struct file_wording *wording = wording_of(c->evidence);
     case_show(c, "reason", out_json_get(c->evidence, "reason"));
     case_show_files(c);

@@ -203,10 +203,25 @@ now() {
     drop a
     syncs a
     has "$(strata -C a pending)" "an edit is missing"
+    has "$(strata -C a status)" "holds back plan.md (an edit is missing)"
     change a s/last/meanwhile/
     plan_is "first middle meanwhile" a
     syncs a b a b
     plan_is "first late middle meanwhile" a b
+    nothing_is_pending
+}
+
+@test "a file that is created again from a dropped text is pending, until its replica has sent it again" {
+    mv b/plan.md kept.md
+    syncs b a
+    drop a
+    cp kept.md b/plan.md
+    syncs b a
+    [ ! -e a/plan.md ]
+    has "$(strata -C a pending)" "plan.md (its text needs a version that was dropped"
+    has "$(strata -C a status)" "plan.md (not received)"
+    syncs a b a
+    cmp kept.md a/plan.md
     nothing_is_pending
 }
 

@@ -102,7 +102,10 @@ static void pass_if_missed(void *arg, const struct st_remark *remark)
     struct st_remark missed = {ST_REMARK_NOT_RECEIVED, remark->path, remark->detail, NULL};
     bool is_missing = st_files_stamp(filter->s, remark->path, &stamp) == ST_TYPE_MISSING;
     char advice[ST_PATH_SIZE];
-    if (remark->kind == ST_REMARK_NOT_RECEIVED) {
+    if (remark->kind == ST_REMARK_NOT_RECEIVED &&
+        st_path_is_in_whole_directory(filter->s, remark->path)) {
+        missed.detail = "see `strata pending`";
+    } else if (remark->kind == ST_REMARK_NOT_RECEIVED) {
         snprintf(advice, sizeof advice, "it was skipped when it arrived; run `strata track %s`",
                  st_lib_shell_word(filter->s, remark->detail));
         missed.detail = advice;

@@ -247,8 +247,8 @@ int st_files_relative_any(strata *s, const char *given, char out[ST_PATH_SIZE])
         *slash = '\0';
     }
     const char *rest = full.text + strlen(start.text);
-    bool is_plain =
-        strstr(rest, "/.") == NULL && strstr(rest, "//") == NULL && st_is_directory(real);
+    bool has_detour = st_name_is_one_of(st_str_of(rest), "*/. */./* */.. */../* *//*");
+    bool is_plain = !has_detour && st_is_directory(real);
     if (!is_plain || (!is_directory && missing_count <= 1))
         return st_files_relative(s, given, out);
 

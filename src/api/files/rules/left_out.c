@@ -13,6 +13,7 @@
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/scan.h"
 #include "api/files/rules/stuck_files.h"
+#include "api/internal/absent_files.h"
 #include "api/internal/replica_states.h"
 #include "base/util/hash_map.h"
 #include "engine/eventual/tracked_text_presence.h"
@@ -25,6 +26,8 @@
 #define HELD_BACK ST_FILE_DATA_PREFIX "held-back"
 /* The names of one replica. Each costs a stat(2) whenever a tracked folder has changed. */
 #define LEFT_OUT_MAX 10000
+/* Each member of HELD_BACK may become a notification, so further unreceived files are only counted. */
+#define UNRECEIVED_NAMED 3
 
 struct set_name {
     char text[17];
@@ -235,15 +238,45 @@ static int publish_left_out(strata *s)
     return code;
 }
 
+struct unreceived_members {
+    strata *s;
+    struct wanted_members *wanted;
+    size_t count;
+    struct st_pathname last;
+};
+
+/* The reason stays here, because it may tell of a private file. */
+static void want_unreceived(void *arg, const struct st_unreceived_file *file)
+{
+    struct unreceived_members *all = arg;
+    const struct st_file_entry *e = st_files_entry(all->s, file->path);
+    if (e != NULL && st_entry_why_held_back(e) != NULL && e->refusal != ST_REFUSAL_COPY)
+        return;
+
+    if (++all->count < UNRECEIVED_NAMED)
+        want(all->wanted, file->path, "not received");
+    else if (all->count == UNRECEIVED_NAMED)
+        all->last = path_of_member(st_str_of(file->path));
+}
+
 static int publish_held_back(strata *s)
 {
     struct wanted_members wanted = {st_buf_new(), 0};
     const struct st_file_list *r = &s->files->registry;
     for (size_t i = 0; i < r->count; i++) {
         const char *why = st_entry_why_held_back(&r->list[i]);
+        if (r->list[i].problem == ST_PROBLEM_UNREADABLE && !r->list[i].is_dropped)
+            why = "an edit is missing";
         if (why != NULL && r->list[i].refusal != ST_REFUSAL_COPY)
             want(&wanted, r->list[i].path, why);
     }
+
+    struct unreceived_members unreceived = {s, .wanted = &wanted};
+    st_unreceived_each(s, want_unreceived, &unreceived);
+    char total[64];
+    snprintf(total, sizeof total, "not received; %zu such files in all", unreceived.count);
+    if (unreceived.count >= UNRECEIVED_NAMED)
+        want(&wanted, unreceived.last.text, total);
 
     int code = st_own_set_write(s, HELD_BACK, &wanted.list);
     st_buf_release(&wanted.list);

@@ -1,0 +1,195 @@
+#!/usr/bin/env bats
+# absent_files.bats - no file of a whole directory is absent in silence: neither one that does not arrive,
+# nor one that does not leave.
+
+load ../../../support/helpers
+load ../../../support/shared_directory
+load ../../../support/folding_disk
+
+setup_file() {
+    make_hub
+}
+
+setup() {
+    two_clones
+    put a/MEMORY.md memory
+    share ./ --all
+}
+
+teardown() {
+    unmount_folding_disk
+}
+
+# what the sender knows of the receiver
+state_of() { # state_of REPLICA
+    syncs "$1" a
+    on a status | grep -E "^replica +$1"
+}
+
+b_has_all() {
+    has "$(state_of b)" "up to date"
+    same "$(problems b)" ""
+}
+
+follow_advice() { # follow_advice REPLICA
+    on "$1" status | sed -n 's/.*to share .*, run: strata //p' | (cd "$1" && xargs -L 1 "$STRATA")
+}
+
+clone_skill() {
+    git init -q a/skills/weather
+    put a/skills/weather/SKILL.md sunny
+}
+
+@test "a file that is tracked by name arrives, and stays local again after untrack" {
+    local names=(design-tokens.json memory/vendor/acme.md secrets/plan.md draft.tmp)
+    for name in "${names[@]}"; do put "a/$name" one; done
+    printf 'scan\0' >a/keys.pdf
+    on a track "${names[@]}" keys.pdf
+    syncs a b
+    diff -r -x .git -x .strata a b
+    b_has_all
+    hasnt "$(on b status)" "stays on this machine"
+
+    on a untrack design-tokens.json
+    rm a/design-tokens.json a/draft.tmp
+    echo two | tee -a b/design-tokens.json >>b/memory/vendor/acme.md
+    syncs b a
+    text_is a/memory/vendor/acme.md 'one|two'
+    [ ! -e a/design-tokens.json ]
+    same "$(problems a)" "unreceived draft.tmp"
+}
+
+@test "dot files and a client's configuration need consent, which shares no other file" {
+    put "a/.claude/skills/it's/SKILL.md" skill
+    printf 'logo\0' >a/.claude/skills/logo.png
+    put a/mcp.json '{}'
+    put b/.claude/skills/mine.md salary
+    on a track .claude/skills/ --all
+    on a track mcp.json
+    syncs a b
+    [ ! -e b/mcp.json ]
+    same "$(problems b)" "unreceived .claude/skills/it's/SKILL.md .claude/skills/logo.png mcp.json"
+    has "$(state_of b)" "mcp.json (not received"
+
+    answer b accept
+    b_has_all
+    same "$(diff -r -x .git -x .strata a b)" "Only in b/.claude/skills: mine.md"
+}
+
+@test "a private file keeps its name, also while it is away" {
+    put a/secrets.md shared
+    put b/secrets.md salary
+    on a track secrets.md
+    syncs a b
+    same "$(problems b)" "unreceived secrets.md"
+    mv b/secrets.md away
+    echo more >>a/secrets.md
+    syncs a b
+    [ ! -e b/secrets.md ]
+
+    mv away b/secrets.md
+    answer b untrack
+    b_has_all
+    text_is b/secrets.md salary
+    text_is a/secrets.md 'shared|more'
+}
+
+@test "nothing is pending for an exception, an equal text, a deleted file, or without --all" {
+    join_hub c
+    on c track ./
+    on b track --except .notes/mine.md
+    for name in mine equal gone; do put "a/.notes/$name.md" "$name"; done
+    put b/.notes/equal.md equal
+    on a track .notes/
+    syncs a b c
+    same "$(problems b), $(problems c)" "unreceived .notes/gone.md, "
+    rm a/.notes/gone.md
+    syncs a
+    b_has_all
+}
+
+@test "all obstacles are one item, which ends with them" {
+    put a/paused/old.md one
+    syncs a b
+    mkdir elsewhere
+    ln -s ../elsewhere b/link
+    ln -s MEMORY.md b/alias.md
+    printf 'SQLite format 3\0' >b/index
+    git init -q b/paused
+    for name in link/a.md alias.md index paused/old.md; do put "a/$name" two; done
+    syncs a b
+    same "$(problems b)" "unreceived alias.md index link/a.md paused/old.md"
+    has "$(state_of b)" blocked
+
+    rm -rf b/link b/alias.md b/index b/paused/.git
+    b_has_all
+    diff -r -x .git -x .strata a b
+}
+
+@test "a file waits for a nested repository that is in its way" {
+    git init -q b/skills/weather
+    put a/skills/weather/SKILL.md sunny
+    syncs a b
+    same "$(problems b)" "unreceived skills/weather/SKILL.md"
+    rm -rf b/skills/weather/.git
+    b_has_all
+    text_is b/skills/weather/SKILL.md sunny
+}
+
+@test "a clash of names is pending until one file is renamed" {
+    mount_folding_disk "$PWD/mac"
+    git -C mac remote add origin "$PWD/hub"
+    put mac/memory.md scratch
+    on mac init --name mac
+    on mac track ./ --all
+    on mac sync origin --yes
+    same "$(problems mac)" "unreceived MEMORY.md"
+    has "$(state_of mac)" "MEMORY.md (not received)"
+
+    mv mac/memory.md mac/scratch.md
+    has "$(state_of mac)" "up to date"
+    text_is mac/MEMORY.md memory
+}
+
+@test "files that stay by a rule of Strata or of another replica are named once, with a command that works" {
+    put b/.gitignore '*.txt' '*.pyc' 'arch*/'
+    syncs b a
+    clone_skill
+    for name in memory/vendor/acme.md archive/a.md "notes/it's day "{1..30}.txt; do put "a/$name" "$name"; done
+    on a sync 2>said
+    has "$(<said)" "skills/weather/ stays on this machine (nested repository)"
+    has "$(<said)" "with 29 more in its folder"
+    same "$(grep -c 'stays on' said)" 4
+    put a/memory/day.md 1
+    hasnt "$(on a sync 2>&1)" "stays on"
+
+    follow_advice a
+    hasnt "$(on a status)" "stays on"
+    syncs a
+    join_hub c
+    on c track ./ --all
+    diff -r -x .git -x .strata a c
+}
+
+@test "dependencies, caches, dot files and the user's own rules stay quiet" {
+    put b/.gitignore '*.pyc' cache/
+    put a/.gitignore secrets/ skills/weather/
+    on a track --except memory/vendor
+    syncs b a
+    clone_skill
+    for name in node_modules/a.js go/vendor/modules.txt py/pyvenv.cfg a.pyc cache/a .env secrets/a memory/vendor/a; do
+        put "a/$name" "$name"
+    done
+    hasnt "$(on a sync 2>&1 && on a status)" "on this machine"
+}
+
+@test "a cloned skill is shared once its .git is gone" {
+    clone_skill
+    sleep 0.1 # a folder that has just changed is read again anyway
+    syncs a
+    try 0 -C a track --json
+    json '.data.skipped == [{file: "skills/weather/", reason: "nested repository"}]'
+    rm -rf a/skills/weather/.git
+    syncs a b
+    text_is b/skills/weather/SKILL.md sunny
+}
