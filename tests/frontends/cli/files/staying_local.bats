@@ -66,7 +66,7 @@ adopted() {
 
 @test "guesses beyond the first few are counted" {
     share ./ --all --except diary.md
-    for name in key-{1..9}.csv keys/a.json diary-2.md; do put "a/$name" 1; done
+    for name in {1..9}/key.csv keys/a.json diary-2.md; do put "a/$name" 1; done
     has "$(on a sync 2>&1)" '7 more files stay on this machine; `strata track` lists'
     has "$(on a track 2>&1)" "skipped (named like a copy of a local file): diary-2.md"
 }
