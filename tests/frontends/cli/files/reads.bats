@@ -31,6 +31,7 @@ ids() {
 
 # Skips unless the disk records reads, and this build can read without a trace.
 needs_evidence() {
+    [[ $(stat -fc%T a) =~ ^(ext|tmpfs) ]] || skip "a copy may leave no trace on this disk"
     put a/probe.md new
     touch -a -t 200001010000 a/probe.md
     on a status >/dev/null
@@ -162,4 +163,90 @@ has_grown() { # has_grown FILE SIZE
         syncs a
     done
     text_is a/state.json '{"port": 2, "run": 3}'
+}
+
+@test "guess: an unread arrival is no evidence about the one before it" {
+    echo 'call Ida' >>b/status.md
+    syncs b a
+    grep Ida a/status.md
+    echo 'buy tea' >>b/status.md
+    syncs b a
+    put a/status.md '# Status' idle 'water the roses'
+    same "$(problems a)" "guessed status.md"
+    grep Ida a/status.md
+}
+
+@test "guess: access times do not count where a copy leaves no trace" {
+    mkdir lower work over
+    local mount='mount -t overlay overlay -o lowerdir=lower,upperdir=a,workdir=work over'
+    unshare -rm sh -c "$mount" || skip "cannot mount an overlay"
+    tasks b 1 b7
+    syncs b
+    tasks . 1 a9
+    unshare -rm sh -ec "$mount; cd over; \"\$0\" sync; cp tasks.json .copy; cat ../tasks.json >tasks.json; \"\$0\" sync" "$STRATA"
+    grep b7 a/.copy
+    same "$(ids a)" "1 a9"
+}
+
+# killed_after WORD FILE COMMAND...: runs it on `a`, and kills it when it stages a new file, once FILE has the word
+killed_after() {
+    mkdir -p killer
+    cat >killer/git <<END
+#!/bin/sh
+grep -q $1 "$PWD/$2" && kill -9 "\$(cat "$PWD/pid")" && exit 1
+exec $(command -v git) "\$@"
+END
+    chmod +x killer/git
+    PATH=$PWD/killer:$PATH run -137 sh -c 'echo $$ >pid; exec "$@"' sh "$STRATA" -C a "${@:3}"
+    [ -n "$(find a/.git/strata -name busy)" ]
+}
+
+@test "guess: after a killed sync, each file is pending that does not stay as it was saved" {
+    on a sync --git-records
+    for name in corrected cut extended untouched; do put "b/$name.md" '# Notes'; done
+    syncs b a
+    echo '- the dentist is on Monday' | tee -a b/{corrected,cut,extended,untouched,new}.md
+    syncs b
+    killed_after Monday a/new.md sync
+    sed -i s/Monday/Friday/ a/corrected.md a/new.md
+    sed -i /Monday/d a/cut.md
+    echo '- buy tea' >>a/extended.md
+    syncs a
+    same "$(problems a | sort | paste -sd'|')" "guessed corrected.md|guessed cut.md|guessed new.md"
+}
+
+@test "guess: its item outlasts a kill of the sync that made it" {
+    on a sync --git-records
+    echo j1,resize >>b/jobs.csv
+    syncs b a
+    put a/jobs.csv "$(grep -v j1 a/jobs.csv)" 'k2,mail Ida'
+    put a/new.md new
+    killed_after j1 a/jobs.csv sync
+    same "$(problems a)" "guessed jobs.csv"
+    answer a keep
+    same "$(problems a)" ""
+}
+
+@test "guess: a corrected line that returns after a restore of the state is pending" {
+    cp -a a/.git/strata backup
+    echo 'the dentist is on Monday' >>b/status.md
+    syncs b a
+    mv a/.git/strata lost
+    mv backup a/.git/strata
+    sed -i s/Monday/Friday/ a/status.md
+    syncs a
+    grep Monday a/status.md
+    same "$(problems a)" "guessed status.md"
+    has "$(listed a)" "idle|the dentist is on Friday"
+}
+
+@test "guess: old lines that return to a file that was written anew are pending" {
+    put a/plan.md 'sail' 'row'
+    on a untrack ./
+    on a track plan.md
+    rm a/plan.md
+    on a status
+    put a/plan.md 'walk'
+    same "$(problems a)" "guessed plan.md"
+    grep sail a/plan.md
 }
