@@ -31,7 +31,7 @@ static int note_if_edited(void *arg, const struct st_shared_file *file)
     struct untracked_edits *edits = arg;
     strata *s = edits->s;
     bool is_erased = st_erased_cover(&s->files->erased, st_str_of(file->path)) != NULL;
-    if (file->is_tracked || is_erased ||
+    if (file->is_tracked || is_erased || st_path_is_excepted(s, file->path) ||
         !st_is_file(st_path_in(s->files->root, "%s", file->path).text) ||
         st_git_is_as_in_head(s, file->path))
         return STRATA_OK;

@@ -40,15 +40,15 @@ bool st_entity_is_file_data(const char *entity);
 /* In the state directory, after `strata share`. While it exists, a file that this replica begins to track gets
  * the text of the others, and its own text is only offered. */
 #define ST_SHARE_FILE "shared-folder"
-/* In .git/info: an exception on each line. Each workspace of that worktree takes them (spare_rules.h). */
-#define ST_SPARE_EXCEPTIONS "strata-exceptions"
 
 /* Whether `path` is this file, or is at or below this directory, which ends with a slash. */
 bool st_path_is_within(const char *path, const char *file_or_directory);
-/* The same for the name of an exception, which covers a file and a directory, with or without a slash. */
-bool st_exception_covers(const char *name, const char *path);
 /* Whether `--except` or `untrack` keeps this file or DIR/ below the top out of the whole worktree's tracking. */
 bool st_path_is_excepted(strata *s, const char *path);
+/* The same by the repository at `root`, which needs no workspace. */
+bool st_repository_excepts(const char *root, const char *path);
+/* For the workspace that the repository is about to get. False: see errno. */
+bool st_repository_add_exception(const char *root, const char *name);
 /* Whether a replica that tracks its directory has a view in this file below the top. */
 bool st_path_is_shared_view(strata *s, const char *path);
 /* For the base, our and their plain text in a merge of this file below the top. If it is the queue of a shared
@@ -68,7 +68,7 @@ int st_stored_file_read(strata *s, const char *entity, struct st_stored_file *fi
 /* `track DIR/ --all`. */
 int st_track_whole(strata *s, const char *given);
 /* Both are as the operator has typed them. */
-bool st_given_path_is_outside(strata *s, const char *given, const char *given_directory);
+bool st_given_path_is_inside(strata *s, const char *given, const char *given_directory);
 /* Takes the files, on disk and in the records, that were skipped for a cause that is gone. */
 int st_track_look_again(strata *s);
 /* Records a file that is on hold for a secret. The caller has made sure that an operator asks. */

@@ -8,7 +8,7 @@
  */
 #include "api/storage/backup_internal.h"
 
-#include "api/files/rules/spare_rules.h"
+#include "api/files/rules/exceptions.h"
 #include "api/storage/redact.h"
 #include "base/os/mount_check.h"
 #include "engine/markdown/view_renderings.h"
@@ -80,7 +80,8 @@ static bool keep_untracked(struct restore_run *r, struct st_file_list *list)
     for (size_t i = 0; i < now.count; i++) {
         if (now.list[i].kind == ST_ENTRY_RULE && now.list[i].is_whole)
             keep_whole(list, now.list[i].path);
-        if (now.list[i].scope == ST_SCOPE_NONE && !st_exception_restore(list, now.list[i].path))
+        if (now.list[i].scope == ST_SCOPE_NONE &&
+            !st_exception_apply(list, r->state.text, now.list[i].path))
             return false;
     }
     (void)st_file_list_compact(list);

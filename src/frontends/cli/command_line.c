@@ -217,6 +217,7 @@ static int take_option(struct cli *c, int argc, char **argv, int *i)
         return cli_usage(c, "%s is given more than %d times", o->name, CLI_REPEATS_MAX);
     if (repeats) {
         c->repeated_options[c->repeat_count] = o;
+        c->after_repeated[c->repeat_count] = *i + 1 < argc ? argv[*i + 1] : NULL;
         c->repeated[c->repeat_count++] = given->value;
     }
     return 0;

@@ -7,11 +7,11 @@
 #include "api/files/disk/replacing.h"
 #include "api/files/recording/new_secrets.h"
 #include "api/files/rules/copy_holds.h"
+#include "api/files/rules/exceptions.h"
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/new_entries.h"
 #include "api/files/rules/news.h"
 #include "api/files/rules/scan.h"
-#include "api/files/rules/spare_rules.h"
 #include "api/files/update/locking.h"
 #include "api/files/versions/stored_text.h"
 #include "base/os/path_names.h"
@@ -66,8 +66,8 @@ static int set_rules(const struct preview *p)
 {
     const struct st_preview_request *request = p->request;
     int code = request->workspace != NULL ? copy_choices(p) : STRATA_OK;
-    if (code == STRATA_OK)
-        code = st_spare_exceptions_restore(p->s);
+    if (code == STRATA_OK && !st_exceptions_apply(p->s, &p->s->files->registry))
+        code = st_lib_no_memory(p->s);
     lift_exception(&p->s->files->registry, request->directory);
 
     for (size_t i = 0; code == STRATA_OK && i < request->exception_count; i++)

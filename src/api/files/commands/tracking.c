@@ -13,6 +13,7 @@
 #include "api/files/removals/removal_review.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/erased_paths.h"
+#include "api/files/rules/exceptions.h"
 #include "api/files/rules/file_facts.h"
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/new_entries.h"
@@ -111,9 +112,9 @@ static struct st_file_entry *find_rule(strata *s, const char *path, bool is_exce
     return NULL;
 }
 
-static bool remove_rule(strata *s, const char *path, bool is_exception)
+static bool remove_rule(strata *s, const char *path)
 {
-    struct st_file_entry *rule = find_rule(s, path, is_exception);
+    struct st_file_entry *rule = find_rule(s, path, false);
     if (rule != NULL)
         st_file_list_remove(&s->files->registry, rule);
     s->files->changed_set |= rule != NULL;
@@ -128,9 +129,7 @@ static int remove_exception(strata *s, const char *path, bool *is_removed)
         return code;
 
     code = st_kept_rule_remove(s, path, is_removed);
-    while (remove_rule(s, path, true))
-        *is_removed = true;
-    return code;
+    return code == STRATA_OK ? st_exception_end(s, path, is_removed) : code;
 }
 
 static int set_rule(strata *s, const char *path, enum st_scope scope)
@@ -196,7 +195,7 @@ static int apply_rules(strata *s, const char *untracked)
     struct st_file_list *r = &s->files->registry;
     for (size_t i = 0; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        if (e->kind == ST_ENTRY_RULE || e->kind == ST_ENTRY_FOLDER)
+        if ((e->kind == ST_ENTRY_RULE && !st_entry_is_exception(e)) || e->kind == ST_ENTRY_FOLDER)
             e->looked_ns = 0;
         if (e->kind != ST_ENTRY_RULE)
             st_path_candidates_add(&listed, (struct st_path_candidate){e->path, .source = i});
@@ -602,7 +601,7 @@ static int untrack_path(strata *s, const char *given, bool always_except)
         return code;
 
     enum st_scope scope;
-    bool had_rule = remove_rule(s, path, false);
+    bool had_rule = remove_rule(s, path);
     code = scope_of(s, path, &scope);
     const struct st_file_entry *listed = st_files_entry(s, path);
     bool may_be_directory = listed == NULL || listed->kind == ST_ENTRY_FOLDER;
@@ -615,7 +614,9 @@ static int untrack_path(strata *s, const char *given, bool always_except)
     if (is_asked_for)
         st_unreceived_look_again(s);
 
-    bool needs_exception = always_except || shares_names(scope) || has_leftovers || is_asked_for;
+    bool was_named_in_exception = !may_be_directory && st_path_is_excepted(s, path);
+    bool needs_exception = always_except || shares_names(scope) || has_leftovers || is_asked_for ||
+                           was_named_in_exception;
     if (code == STRATA_OK && needs_exception)
         code = set_rule(s, path, ST_SCOPE_NONE);
     if (code != STRATA_OK)
@@ -627,6 +628,12 @@ static int untrack_path(strata *s, const char *given, bool always_except)
                       "later changes of %s stay local; what is recorded already still reaches the "
                       "other replicas, unless you remove it with `strata redact`",
                       path);
+
+    /* The runner untracks a task's copy once a commit has the file, which makes nothing private. */
+    bool is_for_replica = always_except || (needs_exception && !st_files_is_tree_of_task(s));
+    if (is_for_replica && st_exception_store(s, find_rule(s, path, true)) != STRATA_OK)
+        st_lib_notice(s, "other worktrees may still share %s: %s; run the command again", path,
+                      s->error.message);
     if (e != NULL && e->kind == ST_ENTRY_FILE) {
         e->is_dropped = s->files->left_out_may_differ = true;
         return STRATA_OK;
@@ -659,7 +666,7 @@ int strata_untrack(strata *s, const char *given)
         return code;
 
     if (is_pattern(s, given))
-        code = remove_rule(s, given, false) ? apply_rules(s, "") : not_tracked(s, given);
+        code = remove_rule(s, given) ? apply_rules(s, "") : not_tracked(s, given);
     else
         code = untrack_path(s, given, false);
     return st_files_end(s, code);

@@ -1,5 +1,6 @@
 /* entry_state.c - what the entries of a worktree say about a path, and the problems that they note. */
 #include "api/files/list/entry_state.h"
+#include "base/os/path_names.h"
 
 #include <stdlib.h>
 
@@ -141,9 +142,19 @@ bool st_path_is_within(const char *path, const char *file_or_directory)
            st_text_starts(st_str_of(path), file_or_directory);
 }
 
-bool st_exception_covers(const char *name, const char *path)
+bool st_path_is_excepted(strata *s, const char *path)
 {
-    size_t size = strlen(name) - st_path_is_directory(name);
-    bool begins_so = size > 0 && strncmp(path, name, size) == 0;
-    return strcmp(name, "./") == 0 || (begins_so && (path[size] == '\0' || path[size] == '/'));
+    /* Under the lock, the list may have entries that are not saved yet. */
+    if (!st_files_find(s) || (!s->files->is_locked && st_files_list(s) != STRATA_OK))
+        return false;
+
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++) {
+        const struct st_file_entry *rule = &r->list[i];
+        bool is_exception = st_entry_is_exception(rule);
+        if (is_exception && strcmp(rule->path, "./") != 0 &&
+            st_path_covers(s->files->root, rule->path, path))
+            return true;
+    }
+    return false;
 }

@@ -82,6 +82,23 @@ bool st_files_is_lent_to_task(strata *s, struct st_file_list *main_list, const c
     return e != NULL && e->scope != ST_SCOPE_NONE;
 }
 
+/* A lent file loses its entry with a later exception, but must not leave in the task's commit either. */
+static void list_excepted(strata *s, struct st_buf *paths)
+{
+    ST_AUTO(st_file_list_release) struct st_file_list lent = {0}, main_list = {0};
+    struct st_fault ignored;
+    if (st_file_list_load(&lent, st_files_lent_list(s).text, &ignored) == ST_OK)
+        st_files_load_main_list(s, "tracked", &main_list);
+    for (size_t i = 0; i < lent.count; i++) {
+        const char *path = lent.list[i].path;
+        bool has_lost_entry = lent.list[i].kind == ST_ENTRY_FILE &&
+                              st_files_entry(s, path) == NULL &&
+                              st_file_list_find(&main_list, s->files->root, path) == NULL;
+        if (has_lost_entry && st_path_is_excepted(s, path))
+            st_buf_add_item(paths, st_str_of(path));
+    }
+}
+
 void st_files_list_live(strata *s, struct st_buf *paths)
 {
     ST_AUTO(st_file_list_release) struct st_file_list main_list = {0};
@@ -90,6 +107,8 @@ void st_files_list_live(strata *s, struct st_buf *paths)
         if (e->kind == ST_ENTRY_FILE && st_files_is_lent_to_task(s, &main_list, e->path))
             st_buf_add_item(paths, st_str_of(e->path));
     }
+    if (s->files != NULL)
+        list_excepted(s, paths);
 }
 
 bool st_files_were_cleaned(const strata *s)

@@ -4,7 +4,9 @@
  * A rule is one line for a .gitignore at the top of the worktree (ignore_lines.h), as a stored text
  * (stored_text.h). In the entity IGNORE_RULES, each replica has a set with the members "NUMBER\tRULE".
  *
- * <home>/ignore-rules has the lines "SOURCE\tRULE". The source is a replica's id, OWN, FORMER or DECLINED.
+ * The store (rule_store.h) has the lines "SOURCE\tRULE". The source is a replica's id, OWN, FORMER or DECLINED.
+ * The main worktree writes it, and each worktree can decline a rule there. <home>/ignore-rules has the rules that
+ * a worktree has seen itself, because those of another branch count only there.
  *
  * What has left cannot be called back. So a rule that this replica has known is *kept* until an operator
  * removes it here: an adopted one if its source drops it, and an own one if a stash, a pull or an edit takes
@@ -14,10 +16,11 @@
 
 #include "api/files/clients/folder_signs.h"
 #include "api/files/git/ignored_paths.h"
+#include "api/files/list/linked_worktree.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/left_out.h"
+#include "api/files/rules/rule_store.h"
 #include "api/files/rules/scan.h"
-#include "api/files/rules/spare_rules.h"
 #include "api/files/versions/stored_text.h"
 #include "base/util/hash_map.h"
 #include "engine/eventual/tracked_text_presence.h"
@@ -32,6 +35,8 @@
 #define OWN          "own"
 #define FORMER       "former"
 #define DECLINED     "declined"
+/* For a linked worktree, the main one is like another replica. */
+#define MAIN_WORKTREE "0000000000000000"
 
 struct ignore_rule {
     struct st_str source, text;
@@ -81,48 +86,76 @@ static struct st_pathname rules_file(const strata *s)
     return st_path_in(s->files->home, "ignore-rules");
 }
 
-/* A restored state lacks the newer rules. This appends those of `spare` that it has never known. */
-static void add_lost_rules(const struct st_buf *spare, struct st_buf *rules)
+/* A restored state lacks the newer rules. This appends those of `newer` that it has never known. */
+static void add_lost_rules(const struct st_buf *newer, struct st_buf *rules)
 {
     ST_AUTO(st_buf_release) struct st_buf lost = st_buf_new();
     struct st_map known = {0};
     struct ignore_rule rule;
     for (struct st_str rest = st_buf_str(rules); next_rule(&rest, &rule);)
         *st_map_at(&known, 0, rule.text) = 1;
-    for (struct st_str rest = st_buf_str(spare); next_rule(&rest, &rule);)
+    for (struct st_str rest = st_buf_str(newer); next_rule(&rest, &rule);)
         if (keeps_files_local(rule) && st_map_get(&known, 0, rule.text) == 0)
             add_rule(&lost, rule.source, rule.text);
 
-    rules->failed |= !st_map_release(&known) || lost.failed || spare->failed;
+    rules->failed |= !st_map_release(&known) || lost.failed || newer->failed;
     st_buf_add_str(rules, st_buf_str(&lost));
 }
 
-/* STRATA_NOT_FOUND is not returned: *is_first tells it. `is_first` may be NULL. */
-static int load_rules(strata *s, struct st_buf *out, bool *is_first)
+/* Declines the rules that the store has declined, unless it also keeps them. Returns whether there were any. */
+static bool follow_declined(const struct st_buf *stored, struct st_str rules, struct st_buf *out)
 {
+    struct st_map by_keeping = {0};
+    struct ignore_rule rule;
+    for (struct st_str rest = st_buf_str(stored); next_rule(&rest, &rule);)
+        *st_map_at(&by_keeping, keeps_files_local(rule), rule.text) = 1;
+
+    bool has_any = false;
+    while (next_rule(&rules, &rule)) {
+        bool is_declined = is_kept(rule) && st_map_get(&by_keeping, false, rule.text) != 0 &&
+                           st_map_get(&by_keeping, true, rule.text) == 0;
+        add_rule(out, is_declined ? ST_STR(DECLINED) : rule.source, rule.text);
+        has_any |= is_declined;
+    }
+    out->failed |= !st_map_release(&by_keeping);
+    return has_any;
+}
+
+struct loading {
+    bool is_first, has_declined;
+};
+
+/* `loading` may be NULL. */
+static int load_rules(strata *s, struct st_buf *out, struct loading *loading)
+{
+    ST_AUTO(st_buf_release) struct st_buf seen = st_buf_new(), stored = st_buf_new();
     struct st_fault fault;
-    enum st_code code = st_file_get(rules_file(s).text, ST_FILE_SIZE_MAX, out, NULL, &fault);
-    if (is_first != NULL)
-        *is_first = code == ST_NOT_FOUND;
+    enum st_code code = st_file_get(rules_file(s).text, ST_FILE_SIZE_MAX, &seen, NULL, &fault);
     if (code != ST_OK && code != ST_NOT_FOUND)
         return st_lib_fault(s, &fault);
 
-    ST_AUTO(st_buf_release) struct st_buf spare = st_buf_new();
-    st_spare_rules_read(s, ST_SPARE_IGNORE_RULES, &spare);
-    add_lost_rules(&spare, out);
+    st_rule_store_read(s, ST_STORED_IGNORE_RULES, &stored);
+    bool has_declined = follow_declined(&stored, st_buf_str(&seen), out);
+    if (!st_files_is_linked_worktree(s))
+        add_lost_rules(&stored, out);
+    if (loading != NULL)
+        *loading = (struct loading){code == ST_NOT_FOUND, has_declined};
     return out->failed ? st_lib_no_memory(s) : STRATA_OK;
 }
 
 static int save_rules(strata *s, const struct st_buf *rules)
 {
     struct st_fault fault;
-    if (rules->failed)
-        return st_lib_no_memory(s);
-
-    st_spare_rules_write(s, ST_SPARE_IGNORE_RULES, st_buf_str(rules));
-    enum st_code code =
-        st_file_put(s->log.env, rules_file(s).text, st_buf_str(rules), rules->n > 0, &fault);
-    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
+    int code = rules->failed ? st_lib_no_memory(s) : STRATA_OK;
+    if (code == STRATA_OK && st_files_is_main_worktree(s)) {
+        int lock = st_rule_store_lock(s);
+        code = st_rule_store_write(s, ST_STORED_IGNORE_RULES, rules);
+        st_fd_close(&lock);
+    }
+    if (code == STRATA_OK && st_file_put(s->log.env, rules_file(s).text, st_buf_str(rules),
+                                         rules->n > 0, &fault) != ST_OK)
+        code = st_lib_fault(s, &fault);
+    return code;
 }
 
 /* --- this worktree's rules -------------------------------------------------------------------- */
@@ -323,7 +356,7 @@ int st_ignore_rules_update(strata *s, bool *has_changed)
     ST_AUTO(st_buf_release)
     struct st_buf before = st_buf_new(), own = st_buf_new(), sent = st_buf_new(),
                   published = st_buf_new(), rules = st_buf_new();
-    bool is_first;
+    struct loading loading = {0};
     *has_changed = false;
     if (!has_rule(&s->files->registry) || !st_git_can_ignore(s))
         return STRATA_OK;
@@ -331,7 +364,7 @@ int st_ignore_rules_update(strata *s, bool *has_changed)
     strata *records = st_files_records(s);
     /* Nobody would ever update the set of an ephemeral clone. */
     bool publishes = records == s && st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
-    int code = load_rules(s, &before, &is_first);
+    int code = load_rules(s, &before, &loading);
     size_t stored_size = before.n;
     if (code == STRATA_OK && publishes)
         code = add_rules_sent_before(s, &before);
@@ -340,16 +373,16 @@ int st_ignore_rules_update(strata *s, bool *has_changed)
     if (code != STRATA_OK)
         return code;
 
-    add_own_rules(s, is_first, &own, &sent);
+    add_own_rules(s, loading.is_first, &own, &sent);
     st_buf_add_str(&own, st_buf_str(&sent));
     st_buf_add_str(&rules, st_buf_str(&own));
     struct st_str last_new = {0};
     size_t new_count = add_other_rules(st_buf_str(&own), st_buf_str(&before),
                                        st_buf_str(&published), &rules, &last_new);
     rules.failed |= own.failed || sent.failed || published.failed;
-    *has_changed =
-        before.n != stored_size || !st_str_equal(st_buf_str(&before), st_buf_str(&rules));
-    if (*has_changed || is_first || rules.failed)
+    *has_changed = loading.has_declined || before.n != stored_size ||
+                   !st_str_equal(st_buf_str(&before), st_buf_str(&rules));
+    if (*has_changed || loading.is_first || rules.failed)
         code = save_rules(s, &rules);
     if (code == STRATA_OK && new_count > 0 && !s->files->is_adopting)
         code = tell_of_adoption(s, new_count, last_new);
@@ -374,6 +407,17 @@ static void find_sources(struct st_str rules, struct st_map *sources)
             *st_map_at(sources, 0, rule.source) = 1;
 }
 
+static void add_stored_rules(const strata *s, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
+    st_rule_store_read(s, ST_STORED_IGNORE_RULES, &stored);
+    struct st_str rest = st_buf_str(&stored);
+    for (struct ignore_rule rule; next_rule(&rest, &rule);) {
+        bool is_of_main = st_str_equal(rule.source, ST_STR(OWN));
+        add_rule(out, is_of_main ? ST_STR(MAIN_WORKTREE) : rule.source, rule.text);
+    }
+}
+
 int st_kept_rules_match(strata *s, const char *folder, struct st_str paths, struct st_buf *adopted,
                         struct st_buf *former)
 {
@@ -381,6 +425,8 @@ int st_kept_rules_match(strata *s, const char *folder, struct st_str paths, stru
     struct st_buf rules = st_buf_new(), file = st_buf_new(), last = st_buf_new();
     struct st_map sources = {0};
     int code = load_rules(s, &rules, NULL);
+    if (st_files_is_linked_worktree(s))
+        add_stored_rules(s, &rules);
     find_sources(st_buf_str(&rules), &sources);
     for (size_t i = 0; code == STRATA_OK && i < sources.count; i++) {
         struct st_buf *out = st_str_equal(sources.list[i].text, ST_STR(FORMER)) ? former : adopted;
@@ -436,20 +482,41 @@ static bool has_name(struct ignore_rule rule, struct st_str name)
     return st_str_equal(st_text_trim(rule.text, "/"), st_text_trim(name, "/"));
 }
 
-/* Without a name, it declines all former rules. */
+/* Without a name, it declines all former rules. Returns whether there were any. */
+static bool add_declined(struct st_str rules, const char *name, struct st_buf *out)
+{
+    bool has_any = false;
+    for (struct ignore_rule rule; next_rule(&rules, &rule);) {
+        bool is_meant = name != NULL ? has_name(rule, st_str_of(name)) : is_former(rule);
+        bool is_declined = is_meant && is_kept(rule);
+        add_rule(out, is_declined ? ST_STR(DECLINED) : rule.source, rule.text);
+        has_any |= is_declined;
+    }
+    return has_any;
+}
+
+static int decline_in_store(strata *s, const char *name, bool *is_removed)
+{
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), rules = st_buf_new();
+    int lock = st_rule_store_lock(s);
+    st_rule_store_read(s, ST_STORED_IGNORE_RULES, &before);
+    *is_removed |= add_declined(st_buf_str(&before), name, &rules);
+    int code = st_rule_store_write(s, ST_STORED_IGNORE_RULES, &rules);
+    st_fd_close(&lock);
+    return code;
+}
+
+/* A task must not publish the files of the main worktree, so it declines a rule only for itself. */
 static int decline(strata *s, const char *name, bool *is_removed)
 {
     ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), rules = st_buf_new();
     int code = load_rules(s, &before, NULL);
-    struct st_str rest = st_buf_str(&before);
-    *is_removed = false;
-    for (struct ignore_rule rule; next_rule(&rest, &rule);) {
-        bool is_meant = name != NULL ? has_name(rule, st_str_of(name)) : is_former(rule);
-        bool is_declined = is_meant && is_kept(rule);
-        add_rule(&rules, is_declined ? ST_STR(DECLINED) : rule.source, rule.text);
-        *is_removed |= is_declined;
-    }
-    return code == STRATA_OK && *is_removed ? save_rules(s, &rules) : code;
+    *is_removed = add_declined(st_buf_str(&before), name, &rules);
+    if (code == STRATA_OK && *is_removed)
+        code = save_rules(s, &rules);
+    if (code == STRATA_OK && st_files_is_linked_worktree(s) && !st_files_is_tree_of_task(s))
+        code = decline_in_store(s, name, is_removed);
+    return code;
 }
 
 int st_kept_rule_remove(strata *s, const char *name, bool *is_removed)

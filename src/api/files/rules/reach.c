@@ -1,6 +1,5 @@
 /* reach.c - tells whether a file reaches other replicas. See front_sharing.h. */
 #include "api/files/rules/candidates.h"
-#include "base/os/path_names.h"
 
 static struct st_path_reach reach_of_entry(const struct st_file_entry *e)
 {
@@ -49,27 +48,10 @@ int st_path_reach(strata *s, const char *path, struct st_path_reach *out)
     return code;
 }
 
-bool st_path_is_excepted(strata *s, const char *path)
-{
-    /* Under the lock, the list may have entries that are not saved yet. */
-    if (!st_files_find(s) || (!s->files->is_locked && st_files_list(s) != STRATA_OK))
-        return false;
-
-    const struct st_file_list *r = &s->files->registry;
-    for (size_t i = 0; i < r->count; i++) {
-        const struct st_file_entry *rule = &r->list[i];
-        bool is_exception = st_entry_is_exception(rule);
-        if (is_exception && strcmp(rule->path, "./") != 0 &&
-            st_path_covers(s->files->root, rule->path, path))
-            return true;
-    }
-    return false;
-}
-
-bool st_given_path_is_outside(strata *s, const char *given, const char *given_directory)
+bool st_given_path_is_inside(strata *s, const char *given, const char *given_directory)
 {
     char path[ST_PATH_SIZE], directory[ST_PATH_SIZE];
     return st_files_find(s) && st_files_relative_any(s, given, path) == STRATA_OK &&
            st_files_relative_any(s, given_directory, directory) == STRATA_OK &&
-           !st_path_is_within(path, directory);
+           st_path_is_within(path, directory);
 }

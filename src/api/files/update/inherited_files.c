@@ -21,6 +21,7 @@
 #include "api/files/git/file_questions.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/recording/task_edits.h"
+#include "api/files/rules/exceptions.h"
 #include "api/files/rules/new_entries.h"
 #include "api/files/saves/file_update.h"
 #include "api/files/update/locking.h"
@@ -122,9 +123,13 @@ static int inherit_entry(strata *s, const struct st_file_entry *from)
         return inherit_file(s, from->path, from->is_whole);
     if (from->kind == ST_ENTRY_VIEW)
         return inherit_queue(s, from);
+    if (st_entry_is_exception(from) && st_path_is_excepted(s, from->path))
+        return STRATA_OK;
 
     struct st_file_entry pattern = {
         .kind = ST_ENTRY_RULE, .scope = from->scope, .path = from->path};
+    if (st_entry_is_exception(from))
+        pattern.looked_ns = from->looked_ns; /* so it ends with the original */
     return st_files_add(s, &pattern) != NULL ? STRATA_OK : s->error.code;
 }
 
@@ -167,9 +172,11 @@ void st_files_heritage(strata *s, struct st_file_list *out)
 
     st_files_load_main_list(s, "files", out);
     st_files_load_main_list(s, "tracked", out);
+    if (out->count > 0 && !st_exceptions_apply(s, out))
+        st_file_list_release(out);
     bool is_task = out->count > 0 && st_files_is_tree_of_task(s), needs_git = false;
     for (size_t i = 0; i < out->count; i++) {
-        out->list[i].is_dropped = !is_inherited(s, &out->list[i], is_task);
+        out->list[i].is_dropped |= !is_inherited(s, &out->list[i], is_task);
         needs_git = needs_git || must_be_uncommitted(&out->list[i], is_task);
     }
     if (needs_git)

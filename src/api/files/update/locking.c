@@ -7,9 +7,9 @@
 #include "api/files/list/entry_state.h"
 #include "api/files/removals/removal_review.h"
 #include "api/files/rules/erased_paths.h"
+#include "api/files/rules/exceptions.h"
 #include "api/files/rules/left_out.h"
 #include "api/files/rules/private_files.h"
-#include "api/files/rules/spare_rules.h"
 #include "api/files/saves/drafts.h"
 #include "api/files/update/git_progress.h"
 #include "api/files/update/write_recovery.h"
@@ -26,9 +26,6 @@ static int list_save(strata *s)
     f->changed_set |= st_file_list_compact(&f->registry);
     if (!f->changed && !f->changed_tracked && !f->changed_set)
         return STRATA_OK;
-
-    if (f->changed_set)
-        st_spare_exceptions_save(s);
 
     /* The state says that the tracked files are up to date, so it is saved after them. Format 1 has
      * it in both lists. */
@@ -114,7 +111,7 @@ static int load_and_recover(strata *s)
 {
     int code = st_files_list(s);
     if (code == STRATA_OK)
-        code = st_spare_exceptions_restore(s);
+        code = st_exceptions_follow(s);
     if (code != STRATA_OK)
         return code;
     s->files->is_busy = s->files->was_interrupted = st_exists(st_files_busy_mark(s).text);

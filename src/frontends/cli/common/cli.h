@@ -116,6 +116,7 @@ struct cli {
     struct cli_given_option given[2 * CLI_OPTIONS_MAX]; /* global ones too; then an empty one */
     const char *repeated[CLI_REPEATS_MAX]; /* all values of the options that can be repeated */
     const struct cli_option *repeated_options[CLI_REPEATS_MAX]; /* the option of each */
+    const char *after_repeated[CLI_REPEATS_MAX]; /* the word that follows each; or NULL */
     size_t repeat_count;
     size_t limit; /* --limit or its default; 0: all, also if the command has no such option */
 

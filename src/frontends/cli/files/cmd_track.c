@@ -112,8 +112,7 @@ static int count_file(void *count, const strata_tracked *file)
 static void warn_if_outside(struct cli *c, const char *exception)
 {
     for (size_t i = 0; i < c->arg_count; i++)
-        if (!out_ends_with(c->args[i], "/") ||
-            !st_given_path_is_outside(c->s, exception, c->args[i]))
+        if (!out_ends_with(c->args[i], "/") || st_given_path_is_inside(c->s, exception, c->args[i]))
             return;
     cli_warn(c,
              "--except %s keeps nothing in %s local, because its path starts at the current "
@@ -121,8 +120,37 @@ static void warn_if_outside(struct cli *c, const char *exception)
              exception, c->args[0], c->args[0]);
 }
 
+static bool is_inside(struct cli *c, const char *path, const char *folder)
+{
+    const char *closed = out_ends_with(folder, "/") ? folder : cli_format(c, "%s/", folder);
+    return st_path_on_disk(cli_dir(c), folder) == ST_DISK_DIRECTORY &&
+           st_given_path_is_inside(c->s, path, closed);
+}
+
+/* A shell turns a wildcard into several words, and all but the first would be tracked. But a directory may
+ * follow its exception, and so may the one path that is shared within an exception. */
+static bool may_come_from_wildcard(struct cli *c, const char *exception, const char *next)
+{
+    if (next == NULL || st_path_on_disk(cli_dir(c), next) == ST_DISK_NOTHING)
+        return false;
+
+    for (size_t i = 0; i < c->repeat_count; i++)
+        if (is_inside(c, c->repeated[i], next))
+            return false;
+    add_slashes(c, &next, 1);
+    return c->arg_count > 1 || !is_inside(c, next, exception);
+}
+
 static int track_given(struct cli *c)
 {
+    for (size_t i = 0; i < c->repeat_count; i++)
+        if (may_come_from_wildcard(c, c->repeated[i], c->after_repeated[i]))
+            return cli_usage(
+                c,
+                "--except takes one path, so %s would be shared. Nothing was changed: except the "
+                "whole folder, or repeat --except. Paths to share go before --except",
+                say_shown(c->after_repeated[i]).text);
+
     for (size_t i = 0; i < c->repeat_count; i++) {
         int code = st_track_except(c->s, c->repeated[i]);
         if (code != STRATA_OK)

@@ -44,10 +44,9 @@ struct share {
     const char *person; /* the operator, if the ledger has to be created */
     bool is_first;      /* this run has created it */
 
-    json_t *exceptions;           /* files and DIR/ below the root */
-    const char *spare_exceptions; /* the text of ST_SPARE_EXCEPTIONS; NULL: none */
-    json_t *queues;               /* the files to adopt */
-    json_t *files; /* see share_preview_make(); NULL: this run shares no further file */
+    json_t *exceptions; /* files and DIR/ below the root */
+    json_t *queues;     /* the files to adopt */
+    json_t *files;      /* see share_preview_make(); NULL: this run shares no further file */
     struct sync_unit_report unit;  /* empty unless this run has added one */
     struct sync_progress progress; /* of looking, and then of the steps */
     bool has_lost_race;            /* another machine has created the workspace meanwhile */

@@ -13,11 +13,6 @@
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/user_file.h"
 
-static struct st_pathname spare_file(const struct share *sh)
-{
-    return st_git_own_file(sh->root, "info/" ST_SPARE_EXCEPTIONS);
-}
-
 /* --- finding ---------------------------------------------------------------------------------- */
 
 static int add_exception(struct share *sh, const char *given)
@@ -55,7 +50,6 @@ int share_exceptions_find(struct share *sh)
     struct cli *c = sh->c;
     int status = 0;
     sh->exceptions = cli_array(c);
-    sh->spare_exceptions = share_has_repository(sh) ? user_file_read(c, spare_file(sh).text) : NULL;
     for (size_t i = 0; status == 0 && i < c->repeat_count; i++)
         status = add_exception(sh, c->repeated[i]);
 
@@ -70,13 +64,8 @@ bool share_exceptions_cover(const struct share *sh, const char *path)
         if (st_path_covers(sh->root, json_string_value(json_array_get(sh->exceptions, i)), path))
             return true;
 
-    for (struct st_str rest = st_str_of(sh->spare_exceptions), line; st_line_next(&rest, &line);) {
-        struct st_pathname name;
-        snprintf(name.text, sizeof name.text, "%.*s", (int)line.n, line.p);
-        bool ends_with_sharing = strcmp(name.text, "./") == 0;
-        if (!ends_with_sharing && st_path_covers(sh->root, name.text, path))
-            return true;
-    }
+    if (st_repository_excepts(sh->root, path))
+        return true;
     return sh->s != NULL && st_path_is_excepted(sh->s, path);
 }
 
@@ -88,15 +77,6 @@ static int store_in_workspace(struct share *sh, const char *path)
     return code == STRATA_OK ? 0 : cli_fail(sh->c, code);
 }
 
-static int store_in_repository(struct share *sh, const char *path)
-{
-    struct st_pathname file = spare_file(sh);
-    (void)st_directory_make(st_git_own_file(sh->root, "info").text, 0777);
-    bool is_stored = st_file_has_line(file.text, path) ||
-                     st_file_print(file.text, ST_FILE_APPEND | ST_FILE_FLUSH, "%s\n", path);
-    return is_stored ? 0 : cli_cannot_write(sh->c, file.text);
-}
-
 int share_exceptions_store(struct share *sh)
 {
     int status = 0;
@@ -104,8 +84,8 @@ int share_exceptions_store(struct share *sh)
         const char *path = json_string_value(json_array_get(sh->exceptions, i));
         if (sh->s != NULL)
             status = store_in_workspace(sh, path);
-        else if (share_has_repository(sh))
-            status = store_in_repository(sh, path);
+        else if (share_has_repository(sh) && !st_repository_add_exception(sh->root, path))
+            status = cli_cannot_write(sh->c, st_git_own_file(sh->root, "info").text);
     }
     return status;
 }
