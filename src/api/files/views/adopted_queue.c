@@ -350,8 +350,18 @@ static int update_unedited(struct st_queue_update *u, struct st_str in_file, boo
     return is_in_file && stays ? STRATA_OK : name_next(u, text);
 }
 
+static bool has_zeros(struct st_str text)
+{
+    return text.n > 0 && memchr(text.p, '\0', text.n) != NULL;
+}
+
 static int update_edited(struct st_queue_update *u)
 {
+    if (has_zeros(st_buf_str(&u->saved)) && !has_zeros(u->latest.text))
+        return st_lib_fail(u->s, ST_INVALID,
+                           "it has NUL bytes, as after a power cut; remove them, or delete the "
+                           "file to get its last version back");
+
     int code = memory_code(u->s, st_queue_version_read(&u->latest));
     if (code == STRATA_OK)
         code = memory_code(u->s, st_queue_file_read(st_buf_str(&u->saved), &u->file));

@@ -354,3 +354,18 @@ stash_and_pop() { # stash_and_pop WORD: b writes it meanwhile
         has "$output" "  $entry"
     done
 }
+
+@test "a queue that has turned into zeros is not shared, and deleting it brings it back" {
+    put a/QUEUE.md '# Queue' '' 'Ask Ida first.' '' '## Ready' '- [ ] sweep'
+    create
+    join
+    head -c 100 /dev/zero >a/QUEUE.md
+    has "$(strata -C a pending)" "it has NUL bytes"
+    syncs a b
+    grep 'Ask Ida' b/QUEUE.md
+
+    rm a/QUEUE.md
+    try 0 -C a pending --json
+    json '.data.cases == []'
+    grep 'Ask Ida' a/QUEUE.md
+}
