@@ -217,6 +217,16 @@ landed_code_arrives() {
     same "$(cat seen local.sh | xargs)" "mine mine"
 }
 
+@test "a note that is excepted during a task leaves neither as a record nor in its commit" {
+    on_two_machines main
+    agent 'set -e; "$S" -C "$STRATA_ROOT" track --except notes.md; echo salary >>notes.md
+        if "$S" track notes.md; then exit 1; fi
+        touch new.sh; git add -A; git commit -qm own; "$S" done "$T"'
+    night 0
+    same "$(git log --format= --name-only -1 main)" new.sh
+    same "$(text_on_b notes.md)" first
+}
+
 git_leaves_notes_alone() {
     strata add second --after 1
     put 'odd [1].md' odd

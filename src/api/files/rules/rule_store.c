@@ -43,6 +43,27 @@ int st_rule_store_lock(const strata *s)
     return st_file_lock(st_path_in(s->log.dir, "rules.lock").text);
 }
 
+struct st_pathname st_rule_store_change_mark(const strata *s)
+{
+    return st_path_in(s->log.dir, "views/rules-changed");
+}
+
+static int put(strata *s, const char *name, const struct st_buf *text)
+{
+    struct st_fault fault;
+    struct st_pathname in_git, in_state = st_path_in(s->log.dir, "views/%s", name);
+    if (find_in_git(s, name, &in_git) && st_directory_make_above(in_git.text, 0777)) {
+        if (st_file_put(s->log.env, in_git.text, st_buf_str(text), true, &fault) == ST_OK) {
+            (void)st_file_remove(in_state.text);
+            return STRATA_OK;
+        }
+        if (st_file_stamp_follow(in_git.text).size > 0)
+            st_lib_notice(s, "%s; the rules in that file still keep files local", fault.message);
+    }
+    enum st_code code = st_file_put(s->log.env, in_state.text, st_buf_str(text), true, &fault);
+    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
+}
+
 int st_rule_store_write(strata *s, const char *name, const struct st_buf *text)
 {
     ST_AUTO(st_buf_release) struct st_buf before = st_buf_new();
@@ -56,16 +77,8 @@ int st_rule_store_write(strata *s, const char *name, const struct st_buf *text)
     if ((is_alone && before.n == 0) || st_str_equal(st_buf_str(&before), st_buf_str(text)))
         return STRATA_OK;
 
-    struct st_fault fault;
-    struct st_pathname in_git, in_state = st_path_in(s->log.dir, "views/%s", name);
-    if (find_in_git(s, name, &in_git) && st_directory_make_above(in_git.text, 0777)) {
-        if (st_file_put(s->log.env, in_git.text, st_buf_str(text), true, &fault) == ST_OK) {
-            (void)st_file_remove(in_state.text);
-            return STRATA_OK;
-        }
-        if (st_file_stamp_follow(in_git.text).size > 0)
-            st_lib_notice(s, "%s; the rules in that file still keep files local", fault.message);
-    }
-    enum st_code code = st_file_put(s->log.env, in_state.text, st_buf_str(text), true, &fault);
-    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
+    int code = put(s, name, text);
+    if (st_files_is_linked_worktree(s))
+        st_file_create(st_rule_store_change_mark(s).text);
+    return code;
 }

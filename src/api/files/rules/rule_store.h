@@ -20,4 +20,7 @@ void st_rule_store_read(const strata *s, const char *name, struct st_buf *out);
 int st_rule_store_lock(const strata *s);
 int st_rule_store_write(strata *s, const char *name, const struct st_buf *text);
 
+/* Exists from a write by another worktree until the next update of the main one, which might otherwise be idle. */
+struct st_pathname st_rule_store_change_mark(const strata *s);
+
 #endif

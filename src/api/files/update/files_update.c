@@ -13,6 +13,7 @@
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/new_folders.h"
 #include "api/files/rules/news.h"
+#include "api/files/rules/rule_store.h"
 #include "api/files/rules/scan.h"
 #include "api/files/rules/screen.h"
 #include "api/files/rules/unreceived.h"
@@ -60,6 +61,12 @@ static uint64_t beside_of(strata *s, const struct st_file_list *r)
 static bool scans(unsigned flags)
 {
     return (flags & STRATA_FILES_NO_SCAN) == 0;
+}
+
+static bool rules_have_changed(const strata *s, unsigned flags)
+{
+    return scans(flags) && st_files_has_tracked(s->files) && st_files_is_main_worktree(s) &&
+           st_exists(st_rule_store_change_mark(s).text);
 }
 
 static bool entry_dirty(strata *s, unsigned flags, const struct st_file_entry *e)
@@ -259,6 +266,8 @@ void st_files_update_locked(strata *s, unsigned flags)
     struct st_files *f = s->files;
     struct st_file_list *r = &f->registry;
     ST_AUTO(st_file_news_release) struct st_file_news news = {0};
+    if (rules_have_changed(s, flags))
+        (void)st_file_remove(st_rule_store_change_mark(s).text);
     int rules_code = st_folders_follow_ignore_rules(s);
 
     /* 0.9.0 keeps no list of what it has declined or skipped. */
@@ -314,6 +323,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
     if (code != STRATA_OK || !s->files->loaded)
         return code;
     bool dirty = scans(flags) && (st_git_head_mark(s) != r->git_mark || st_git_has_acted(s));
+    dirty = dirty || rules_have_changed(s, flags);
     for (size_t i = 0; !dirty && i < r->count; i++)
         dirty = entry_dirty(s, flags, &r->list[i]);
     if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))
