@@ -132,3 +132,4 @@ foreach release : ['0.7.0', '0.8.0', '0.9.0']
     env: cli_env + in_memory, depends: strata, suite: 'compat', timeout: 900)
 endforeach
 compat_tests += {'compat-v10-crontab': files('v10-crontab.bats')}
+compat_tests += {'compat-v10-rule-store': files('v10-rule-store.bats')}

@@ -9,6 +9,8 @@ command_tests += {'late-writes': files('late_writes.bats')}
 if host_machine.system() == 'linux' and not get_option('portable')
   command_tests += {'open-files': files('open_files.bats')}
 endif
+command_tests += {'mac-names': files('mac_names.bats')}
+command_tests += {'new-folders': files('new_folders.bats')}
 command_tests += {'reads': files('reads.bats')}
 command_tests += {'merge': files('merge.bats')}
 command_tests += {'merges': files('merges.bats')}
