@@ -536,7 +536,10 @@ static int answer_directory(strata *s, const char *given, enum st_file_problem o
         return not_tracked(s, path);
 
     st_files_update_locked(s, 0);
-    if (take && s->files->git != NULL)
+
+    /* An answer about a subfolder, or about missing files, says nothing about the branch. */
+    bool takes_all = take && only == ST_PROBLEM_NONE && find_rule(s, path, false) != NULL;
+    if (takes_all && s->files->git != NULL)
         st_git_activity_adopt_branch(s->files->git);
     return settle_directory(s, path, only, take);
 }

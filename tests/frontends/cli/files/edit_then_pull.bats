@@ -88,6 +88,21 @@ pull_keeps_edits() { # pull_keeps_edits [OPTION]
     pull_keeps_edits --rebase
 }
 
+@test "a merge commit does not bring back a line whose removal was synced" {
+    put a/old.md '- Train.'
+    share_with_commits
+    echo '- Milk.' >>b/old.md
+    backup b
+    syncs b a
+    git -C a commit -q --allow-empty --only -m other
+    strata -C a track --seen old.md --agent ann
+    sed -i /Milk/d a/old.md
+    strata -C a sync --agent ann
+    mkdir edited
+    cp a/old.md edited
+    pull_keeps_edits --no-rebase
+}
+
 @test "the author changes the same lines again after the pull" {
     put a/old.md '- Train.' '- Plants.'
     share_with_commits
