@@ -247,11 +247,12 @@ static void add_root(strata *s, const char *path, enum st_private_kind kind)
     st_buf_add_item(&s->files->privacy.roots, st_text_trim(st_str_of(path), "/"));
 }
 
+/* A backup that stays for its name is private too, because it has an earlier text of its original. */
 void st_private_files_note(strata *s, const char *path, const char *reason)
 {
     if (st_reason_is_credentials(reason, path))
         add_root(s, path, ST_PRIVATE_NAMED);
-    else if (st_reason_is_ignore_rule(reason))
+    else if (st_reason_is_ignore_rule(reason) || st_reason_may_surprise(reason))
         add_root(s, path, ST_PRIVATE_IGNORED);
 }
 

@@ -6,10 +6,15 @@
 Each file has a marker of its own. In the end, all objects on the remote are searched for the markers.
 A file is made *for* a rule, so the test knows its fate without judging a name. Files that should be
 shared must be found, which also shows that the search works.
+
+The reverse holds too: each file on a disk is on all replicas, is quiet by design, or is named by `status` or `pending`.
 """
 import argparse
+import json
 import os
 import random
+import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -40,6 +45,10 @@ COPIES = ["{name}~", "#{name}#", "{name}.bak", "{name}.bak.1767225600", "{name}.
           "{stem} (1){suffix}", "{stem} copy{suffix}", "{stem}.old{suffix}", "Copy of {name}", "{name}-journal",
           "{name}-wal", "{stem}.sync-conflict-20260101-120000-ABCDEFG{suffix}", "{stem} (conflicted copy 2026-01-01){suffix}"]
 ARCHIVES = ["{}.tar.gz", "{}.tgz", "{}.zip", "{}-2026-01-01.tar.gz", "{}_backup.zip", "20260101-{}.tar"]
+# Files with these causes are private, so their texts stay under any name.
+PRIVATE = {"exception", "ignore rule", "adopted ignore rule", "credentials", "held"}
+# Nobody needs to hear of a file that stays by the user's own rule, or of a backup that is named after a local file.
+QUIET = ("exception", "ignore rule", "copy,", "archive")
 
 
 @dataclass
@@ -51,10 +60,31 @@ class Replica:
 
     folders: list[str] = field(default_factory=list)  # those that its own rules keep here as a whole
     stashed: dict[Path, bytes] = field(default_factory=dict)  # the .gitignore files that are away
+    causes: dict[str, str] = field(default_factory=dict)  # of the files that were made here, and are still there
 
-    def run(self, *words: str) -> None:
+    def run(self, *words: str) -> str:
         done = subprocess.run(words, cwd=self.path, env={**ENV, "HOME": str(self.path.parent)}, capture_output=True, check=False)
         assert done.returncode == 0, (self.path.name, words, done.stderr)
+        return done.stdout.decode()
+
+    def files(self) -> dict[str, bytes]:
+        """Dot files are quiet by design."""
+        paths = [path.relative_to(self.path) for path in self.path.rglob("*") if path.is_file()]
+        return {str(path): (self.path / path).read_bytes() for path in paths if "/." not in f"/{path}"}
+
+    def pending_files(self) -> set[str]:
+        cases = json.loads(self.run(STRATA, "pending", "--json"))["data"]["cases"]
+        return {path for case in cases for path in case["evidence"].get("files", [])}
+
+    def missing_from_status(self, paths: list[str]) -> list[str]:
+        """`status` names a few files or folders, and counts the others, which `track` lists."""
+        status = self.run(STRATA, "status")
+        skipped = [item["file"] for item in json.loads(self.run(STRATA, "track", "--json"))["data"].get("skipped", [])]
+        listed = {path: name for path in paths for name in skipped if path == name or (name.endswith("/") and path.startswith(name))}
+        unnamed = {name for name in listed.values() if name not in status}
+        counted = sum(int(number) for number in re.findall(r"(\d+) more (?:in its folder|files? stay)", status))
+        counted += sum(int(number) - 1 for number in re.findall(r"(\d+) files are left out", status))
+        return [path for path in paths if path not in listed or (listed[path] in unnamed and len(unnamed) > counted)]
 
 
 class Story:
@@ -79,7 +109,8 @@ class Story:
         if path in self.written:
             return
         self.written.add(path)
-        marker = f"marker {len(self.markers)} of this story"
+        replica.causes[path] = cause
+        marker = f"marker {len(self.markers)} of this random story"
         self.markers[marker] = (f"{replica.path.name}/{path}", cause)
         (replica.path / path).parent.mkdir(parents=True, exist_ok=True)
         (replica.path / path).write_bytes(start + marker.encode() + b"\n")
@@ -179,12 +210,74 @@ class Story:
             path = PurePath(self.chance.choice(replica.folders))
             self.write(replica, str(path.with_name(self.chance.choice(ARCHIVES).format(path.name))), "archive")
 
+    def write_other_archive(self, replica: Replica) -> None:
+        folder, [[name]] = self.fresh(["@"])
+        self.write(replica, folder + self.chance.choice(ARCHIVES).format(name), "held")
+
+    def private_file(self, replica: Replica) -> str | None:
+        """After a sync, so the replica has seen it."""
+        paths = [path for path, cause in replica.causes.items() if cause in PRIVATE]
+        if not paths:
+            return None
+        self.sync(replica)
+        return self.chance.choice(paths)
+
+    def copy_or_rename(self, replica: Replica) -> None:
+        old = self.private_file(replica)
+        if old is None:
+            return
+        folder, [[name]] = self.fresh([self.chance.choice(["@.md", "@/notes.txt"])])
+        new = replica.path / folder / name
+        new.parent.mkdir(parents=True, exist_ok=True)
+        command = self.chance.choice(["cp", "ln", "mv"])
+        replica.run(command, old, str(new))
+        replica.causes[folder + name] = "held"
+        if command == "mv":
+            del replica.causes[old]
+        if self.chance.random() < 0.5:
+            new.write_bytes(new.read_bytes() + b"one more line\n")
+
+    def copy_or_rename_folder(self, replica: Replica) -> None:
+        """It has an excepted file and an ordinary one."""
+        if not replica.has_joined:
+            return
+        _, [[old, new]] = self.fresh(["@", "other@"])
+        replica.run(STRATA, "track", "--except", f"{old}/health.md")
+        self.write(replica, f"{old}/health.md", "exception")
+        self.sync(replica)
+        self.write(replica, f"{old}/people.md", "")
+        replica.causes[f"{new}/health.md"] = "held"
+        if self.chance.random() < 0.5:
+            shutil.copytree(replica.path / old, replica.path / new)
+        else:
+            (replica.path / old).rename(replica.path / new)
+            del replica.causes[f"{old}/health.md"]
+
+    def use_linked_worktree(self, replica: Replica) -> None:
+        """It gets a copy of a private file, and a file whose exception is younger than the worktree."""
+        private = self.private_file(replica)
+        if private is None:
+            return
+        _, [[word]] = self.fresh(["@"])
+        linked = Replica(replica.path.with_name(word))
+        replica.run("git", "-c", "user.name=ann", "-c", "user.email=ann@example.invalid", "commit", "--allow-empty", "-m", word)
+        replica.run("git", "worktree", "add", "--detach", str(linked.path))
+        linked.run(STRATA, "track", f"{word}-*.md")
+        replica.run(STRATA, "track", "--except", f"{word}-diary.md")
+        self.write(linked, f"{word}-diary.md", "exception")
+        self.write(linked, f"{word}-note.md", "")
+        shutil.copy(replica.path / private, linked.path / f"{word}-text.md")
+        assert f"{word}-text.md" in linked.pending_files(), private
+        replica.run("git", "worktree", "remove", "--force", str(linked.path))
+
     # --- the story
 
     def play(self, event_count: int) -> None:
         events = {self.sync: 2, self.track_again: 0.2, self.add_exception: 1, self.add_ignore_rule: 2, self.add_credentials: 1,
                   self.add_database: 0.5, self.write_ordinary: 3, self.write_local: 5, self.write_copy: 6,
-                  self.write_archive: 1, self.stash_ignore_files: 0.7, self.restore_ignore_files: 0.2}
+                  self.write_archive: 1, self.stash_ignore_files: 0.7, self.restore_ignore_files: 0.2,
+                  self.write_other_archive: 0.7, self.copy_or_rename: 1.5, self.copy_or_rename_folder: 0.5,
+                  self.use_linked_worktree: 0.3}
         self.sync(self.replicas[0])
         for event in self.chance.choices(list(events), list(events.values()), k=event_count):
             event(self.chance.choice(self.replicas))
@@ -202,6 +295,17 @@ class Story:
         return [f"{file} is on the remote ({cause})" if cause else f"{file} is not shared"
                 for marker, (file, cause) in self.markers.items() if (marker.encode() in objects) == bool(cause)]
 
+    def silent_files(self) -> list[str]:
+        disks = [replica.files() for replica in self.replicas]
+        pending = [replica.pending_files() for replica in self.replicas]
+        faults = []
+        for replica, disk, own_pending in zip(self.replicas, disks, pending):
+            behind = [path for path, text in disk.items()
+                      if any(other.get(path) != text and path not in named for other, named in zip(disks, pending))]
+            untold = [path for path in behind if path not in own_pending and not replica.causes.get(path, "").startswith(QUIET)]
+            faults += [f"{replica.path.name}/{path} stays behind in silence" for path in replica.missing_from_status(untold)]
+        return faults
+
 
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
@@ -215,7 +319,7 @@ def main() -> int:
         with tempfile.TemporaryDirectory() as top:
             story = Story(Path(top), seed)
             story.play(args.events)
-            faults = story.faults()
+            faults = story.faults() + story.silent_files()
         local_count = sum(bool(cause) for _, cause in story.markers.values())
         print(f"seed {seed}: {len(story.markers)} files, {local_count} of them local; {len(faults)} faults", *faults, sep="\n  ")
         fault_count += len(faults)

@@ -78,7 +78,7 @@ needs_birth_times() {
     needs_birth_times
     share ./ --all
     on a track --except private --except mem/health.md --except diary.md
-    private a/{private/old.md,mem/health.md,diary.md}
+    private a/{private/old.md,mem/health.md{,.bak},diary.md}
     syncs a
     private a/private/new.md
     sed -i 's/all/much/' a/mem/health.md
@@ -89,7 +89,7 @@ needs_birth_times() {
     mv a/diary.md a/notes.md
     echo more >>a/notes.md
     syncs a
-    same "$(held a copy)" "memory/health.md notes.md open/new.md open/old.md"
+    same "$(held a copy)" "memory/health.md memory/health.md.bak notes.md open/new.md open/old.md"
     stays confidential
 
     person 0 -C a track --allow-secret open/

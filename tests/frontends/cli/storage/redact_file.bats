@@ -109,6 +109,9 @@ is_erased_on() { # is_erased_on CLONE...
     cp -r notes/ann notes/saved
     mv ../b/notes/{ann,anna}
     has "$(strata -C ../b pending)" "notes/anna/id.md: seems to be a private file"
+    syncs a b
+    rm -r notes/saved
+    mv ../b/notes/{anna,ann}
 
     clone c
     mkdir -p notes/ann
