@@ -235,11 +235,7 @@ static bool is_copy_of(const struct new_file *file, const struct st_fingerprint 
 /* Only `track` ends a rule. So if the file was private under this very name, the operator wants it shared. */
 static bool was_private_itself(const struct new_file *file, const struct st_fingerprint *p)
 {
-    if (p->kind > ST_PRIVATE_IGNORED)
-        return false;
-    bool is_same_file = st_file_identity_matches(file->identity, p->identity);
-    return strcmp(p->path, file->path) == 0 ||
-           (is_same_file && st_path_same(file->s->files->root, p->path, file->path));
+    return p->kind <= ST_PRIVATE_IGNORED && st_path_same(file->s->files->root, p->path, file->path);
 }
 
 static const char *find_renamed_folder(strata *s, const char *path)
