@@ -45,6 +45,7 @@ static void add_overfull(void *warnings, const char *path, uint64_t characters, 
 }
 
 struct left_out_files {
+    strata *s;
     char tree[STRATA_PATH_SIZE];
     uint64_t count;
     int64_t newest_ns;
@@ -57,7 +58,8 @@ static void note_left_out(void *arg, const struct st_remark *file)
     bool is_pending = strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_SECRET)) == 0 ||
                       strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_ARCHIVE)) == 0;
     bool text_travels = strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_OWN_MEMORY)) == 0;
-    if (file->kind != ST_REMARK_SKIPPED || is_pending || text_travels)
+    if (file->kind != ST_REMARK_SKIPPED || is_pending || text_travels ||
+        !st_path_is_in_whole_directory(files->s, file->path))
         return;
 
     files->count++;
@@ -72,7 +74,7 @@ static void note_left_out(void *arg, const struct st_remark *file)
 
 static void add_left_out(struct cli *c, json_t *warnings)
 {
-    struct left_out_files files = {0};
+    struct left_out_files files = {.s = c->s};
     if (strata_work_tree(c->dir, files.tree))
         (void)st_left_out_each(c->s, true, note_left_out, &files);
     if (files.count > 0)
@@ -96,7 +98,7 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
             json_string("nothing syncs in the background: the service is not running. Start it "
                         "with `strata sync --unit`, or keep this running: " SYNC_WATCH_LOOP(
                             "strata sync --watch auto")));
-    if (with_left_out && is_shared_folder(c))
+    if (with_left_out && !st_clone_is_ephemeral(c->s) && !st_replica_has_left(c->s))
         add_left_out(c, warnings);
     if (with_left_out)
         st_staying_describe(c->s, add_staying, warnings);
