@@ -29,6 +29,7 @@
 #include "engine/strong/rules/glob.h"
 
 #include <errno.h>
+#include <stdio.h>
 
 /* --- finding ---------------------------------------------------------------------------------- */
 
@@ -594,12 +595,25 @@ static bool has_files_of_rule(strata *s, const char *directory)
     return false;
 }
 
+/* A pending item gives the absolute path of its file. If a link is in that file's way, its target is not meant. */
+static int find_file_to_untrack(strata *s, const char *given, char path[ST_PATH_SIZE])
+{
+    struct st_str rest = st_str_of(given);
+    bool is_below_root = st_take_text(&rest, s->files->root) && st_take_text(&rest, "/");
+    const struct st_file_entry *e = is_below_root ? st_files_entry(s, rest.p) : NULL;
+    if (e == NULL || e->problem != ST_PROBLEM_UNSHARED)
+        return find_file(s, given, path);
+
+    snprintf(path, ST_PATH_SIZE, "%s", e->path);
+    return STRATA_OK;
+}
+
 /* If a rule would take the path again, it gets an exception. */
 static int untrack_path(strata *s, const char *given, bool always_except)
 {
     char path[ST_PATH_SIZE];
-    int code =
-        st_path_is_directory(given) ? find_directory(s, given, path) : find_file(s, given, path);
+    int code = st_path_is_directory(given) ? find_directory(s, given, path)
+                                           : find_file_to_untrack(s, given, path);
     if (code != STRATA_OK)
         return code;
 

@@ -17,6 +17,7 @@ setup() {
 }
 
 teardown() {
+    [ -z "${watcher:-}" ] || kill "$watcher"
     unmount_folding_disk
 }
 
@@ -124,6 +125,29 @@ clone_skill() {
     rm -rf b/link b/alias.md b/index b/paused/.git
     b_has_all
     diff -r -x .git -x .strata a b
+}
+
+@test "to do without a file whose name is a link here leaves the link's target shared" {
+    ln -s MEMORY.md b/alias.md
+    put a/alias.md two
+    syncs a b
+    answer b untrack
+    echo more >>b/MEMORY.md
+    b_has_all
+    text_is a/MEMORY.md 'memory|more'
+}
+
+@test "the watcher sees edits of a file that has arrived in a skipped folder" {
+    put a/vendor/acme.md one
+    on a track vendor/acme.md
+    syncs a b
+    (cd b && exec "$STRATA" watch) >watched 2>&1 3>&- &
+    watcher=$!
+    put b/first.md 1
+    eventually grep -rq file:first.md b/.git/strata/log
+    sleep 1 # until the events of that update have passed
+    echo Mondays >>b/vendor/acme.md
+    eventually grep -rq Mondays b/.git/strata/log
 }
 
 @test "a file waits for a nested repository that is in its way" {

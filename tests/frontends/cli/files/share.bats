@@ -231,8 +231,8 @@ rule_is() { # rule_is FOLDER [ON, DAYS, DROP]
     join
     strata -C b track day.md
     syncs b a
+    has "$(strata -C a doctor)" "day.md is shared, but not received here: ignored by Git"
     : >a/.gitignore
-    has "$(strata -C a doctor)" "day.md is shared, but not received here: it was skipped when it arrived"
     create
     has "$output" "This folder is shared"
     cmp a/day.md b/day.md

@@ -193,9 +193,10 @@ is_in_no_record() {
     ln -s ../../outside/kept.sh b/in/link.sh
     syncs a b
     on b track in/ --all
-    same "$(find b/in outside -type f | sort | xargs)" "b/in/fine.sh b/in/hook/HOOK.md b/in/mcp.json outside/kept.sh"
+    same "$(find b/in outside -type f | sort | xargs)" "b/in/fine.sh b/in/hook/HOOK.md b/in/id_rsa b/in/mcp.json b/in/node_modules/a.js outside/kept.sh"
     same "$(cat b/in/mcp.json outside/kept.sh | xargs)" "mine kept"
     [ ! -x outside/kept.sh ]
+    has "$(problems b)" "unreceived in/.profile in/hook/handler.js in/x.db"
     same "$(echo b/*)" "b/file b/in"
 }
 
