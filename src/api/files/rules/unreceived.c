@@ -45,7 +45,7 @@ void st_unreceived_each(strata *s, void (*visit)(void *arg, const struct st_unre
 void st_unreceived_look_again(strata *s)
 {
     s->files->registry.counter = s->files->registry.cursor = 0;
-    s->files->changed = true;
+    s->files->changed = s->files->left_out_may_differ = true;
 }
 
 static void recall_file(void *received, const struct st_unreceived_file *file)

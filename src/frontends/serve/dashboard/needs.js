@@ -61,7 +61,17 @@ const KINDS = {
 };
 
 /** With these problems a replica holds a file back, so "Machines" calls it blocked. See st_entry_why_held_back(). */
-const HOLDS_FILE_BACK = ['unshared', 'secret', 'markers', 'vanished', 'missing', 'held', 'old', 'rewritten', 'unreceived'];
+const HOLDS_FILE_BACK = [
+  'unshared',
+  'secret',
+  'markers',
+  'vanished',
+  'missing',
+  'held',
+  'old',
+  'rewritten',
+  'unreceived',
+];
 
 const state = {
   /** An item stays open even if it is settled elsewhere. @type {Need | undefined} */

@@ -69,6 +69,7 @@ clone_skill() {
     on a track mcp.json
     syncs a b
     [ ! -e b/mcp.json ]
+    hasnt "$(on b track 2>&1)" "left on the replica"
     same "$(problems b)" "unreceived .claude/skills/it's/SKILL.md .claude/skills/logo.png mcp.json"
     has "$(state_of b)" "mcp.json (not received"
 
