@@ -70,7 +70,7 @@ teardown() {
     rm -r "a/pl${TYPED}ne"
     syncs a b
     same "$(cat b/TODO.md)" $'buy milk\nbuy tea'
-    same "$(LC_ALL=C ls b | xargs)" "MEMORY.md TODO.md sp${TYPED}ter.md"
+    same "$(cd b && LC_ALL=C && echo *)" "MEMORY.md TODO.md sp${TYPED}ter.md"
 }
 
 @test "a pattern takes each normalisation" {
