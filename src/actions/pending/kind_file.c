@@ -109,8 +109,8 @@ static const struct file_wording {
     [ST_PROBLEM_GUESSED] =
         {"guessed",
          "an entry was dropped or came back, perhaps by mistake; check the file",
-         "The file is shared as usual. Strata could not tell whether a writer had read the latest "
-         "change. `strata pending --unseen` shows the lines.",
+         "The file is shared as usual. Strata could not tell which version a save or a commit "
+         "was made from. `strata pending --unseen` shows the lines.",
          false,
          {{"keep", "It is right now", "track", NULL}}},
     [ST_PROBLEM_UNREADABLE] =

@@ -18,8 +18,9 @@ int st_shared_files_stage(strata *s);
  * So a caller that needs every save calls this next. It waits for that process, and records the edits. */
 int st_files_catch_up(strata *s);
 
-/* Within a Git command, an update gives notices only if something is wrong. Within a fetch, it moves no ref. */
-enum st_git_caller { ST_CALLED_BY_USER, ST_CALLED_BY_GIT, ST_CALLED_BY_FETCH };
+/* Within a Git command, an update gives notices only if something is wrong. Within a fetch, it moves no ref.
+ * A merge has read the index already, so there it stages no deletion. */
+enum st_git_caller { ST_CALLED_BY_USER, ST_CALLED_BY_GIT, ST_CALLED_BY_FETCH, ST_CALLED_BY_MERGE };
 void st_files_set_caller(strata *s, enum st_git_caller caller);
 
 /* From now on, each grant of this handle writes the received files, and each release records the edits. See

@@ -114,8 +114,9 @@ static bool follow_branch(struct st_git_activity *a)
         return present[0] != '\0';
 
     bool is_chosen = a->now.branch[0] != '\0';
-    if (is_chosen ? st_git_resolve(&a->git, a->now.branch, tip)
-                  : has_hold_for_git(&a->s->files->registry))
+    a->is_on_other_branch = is_chosen ? st_git_resolve(&a->git, a->now.branch, tip)
+                                      : has_hold_for_git(&a->s->files->registry);
+    if (a->is_on_other_branch)
         return false;
     strcpy(a->now.branch, present);
     return true;

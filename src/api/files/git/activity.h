@@ -43,8 +43,9 @@ struct st_git_activity {
     struct st_fault fault;
     struct st_git_position last, now;
     bool has_acted;
-    bool looks_back;   /* see st_git_activity_look_back() */
-    bool has_receipts; /* st_commit_receipts_read() has run */
+    bool is_on_other_branch; /* than the usual one; set only if HEAD has moved */
+    bool looks_back;         /* see st_git_activity_look_back() */
+    bool has_receipts;       /* st_commit_receipts_read() has run */
     /* `now` can be stored once an update has visited all files, unless some of them need another try. */
     bool has_visited_all, has_files_left;
     /* The upstream of the usual branch; only if HEAD is elsewhere, or in a merge. */
@@ -53,7 +54,7 @@ struct st_git_activity {
     char fork_point[ST_OBJECT_ID_SIZE];
     /* In a job: the last commit of HEAD that the remote's default branch has; "": the clone lacks it. */
     char merged[ST_OBJECT_ID_SIZE];
-    bool knows_merged;
+    bool knows_merged, is_on_default_branch;
 
     struct st_head_move *moves; /* the oldest comes first */
     size_t move_count, move_cap;

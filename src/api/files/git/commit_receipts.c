@@ -34,6 +34,24 @@ static uint64_t start_key(const struct st_commit_change *c)
     return st_checksum(c->path.p, c->path.n) ^ st_checksum(c->from.p, c->from.n);
 }
 
+static struct receipt_word branch_set_of(const struct st_commit_change *c)
+{
+    struct receipt_word word;
+    snprintf(word.text, sizeof word.text, "branch %016" PRIx64, start_key(c));
+    return word;
+}
+
+bool st_change_starts_like_branch(strata *s, const struct st_commit_change *c)
+{
+    struct st_attribute set = {0};
+    if (st_lib_begin(s) != STRATA_OK)
+        return false;
+    (void)st_attribute_read(st_index_kv(s->index), ST_STR(ST_LAYOUT_ENTITY),
+                            st_str_of(branch_set_of(c).text), &s->read, &set);
+    st_lib_end(s);
+    return set.count > 0;
+}
+
 static bool has_key(const struct st_map *keys, uint64_t key)
 {
     return st_map_get(keys, 0, st_str_of(word_of(key).text)) != 0;
@@ -91,23 +109,39 @@ int st_commit_receipts_read(struct st_git_activity *a)
     return st_lib_end_with(a->s, got);
 }
 
+static bool add_member(struct st_file_ops *ops, struct receipt_word set, struct st_str value)
+{
+    struct st_op op = {.kind = ST_OP_ADD,
+                       .entity = ST_STR(ST_LAYOUT_ENTITY),
+                       .attribute = st_str_of(set.text),
+                       .value = value};
+    return st_file_ops_add(ops, ST_STR(""), &op, NULL, 0);
+}
+
+/* A commit that a rebase or an amendment has replaced is on no branch at all. */
+static bool is_on_other_branch(const struct st_git_activity *a, const struct st_new_change *c)
+{
+    bool has_left_usual_branch = a->is_on_other_branch;
+    for (size_t i = 0; i < a->move_count; i++)
+        has_left_usual_branch |= a->moves[i].is_switch;
+    return has_left_usual_branch && !c->is_on_usual_branch;
+}
+
 /* False: out of memory. */
 static bool collect_member(struct st_git_activity *a, struct st_new_change *changes, size_t count,
                            struct st_file_ops *ops)
 {
     ST_AUTO(st_buf_release) struct st_buf keys = st_buf_new();
-    for (struct st_new_change *c = changes; c < changes + count; c++)
-        if (c->needs_receipt && c->state == ST_CHANGE_COVERED)
-            st_buf_printf(&keys, "%s %s %s ", word_of(c->is.key).text,
-                          word_of(st_change_patch_key(a, &c->is)).text,
-                          word_of(start_key(&c->is)).text);
-
-    struct receipt_word set = set_of(changes);
-    struct st_op op = {.kind = ST_OP_ADD,
-                       .entity = ST_STR(ST_LAYOUT_ENTITY),
-                       .attribute = st_str_of(set.text),
-                       .value = st_buf_str(&keys)};
-    return !keys.failed && (keys.n == 0 || st_file_ops_add(ops, ST_STR(""), &op, NULL, 0));
+    for (struct st_new_change *c = changes; c < changes + count; c++) {
+        if (!c->needs_receipt || c->state != ST_CHANGE_COVERED)
+            continue;
+        st_buf_printf(&keys, "%s %s %s ", word_of(c->is.key).text,
+                      word_of(st_change_patch_key(a, &c->is)).text,
+                      word_of(start_key(&c->is)).text);
+        if (is_on_other_branch(a, c))
+            keys.failed |= !add_member(ops, branch_set_of(&c->is), ST_STR("1"));
+    }
+    return !keys.failed && (keys.n == 0 || add_member(ops, set_of(changes), st_buf_str(&keys)));
 }
 
 int st_commit_receipts_write(struct st_git_activity *a)

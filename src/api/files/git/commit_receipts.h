@@ -7,6 +7,7 @@
  * The set "changes COMMIT_KEY" in ST_LAYOUT_ENTITY has the receipts of one commit. Each member is the keys of some
  * changes, with a space behind each. All keys have 16 hex digits. A change has three: that of
  * struct st_commit_change, that of its patch, and that of its path with the blob that it starts from.
+ * The set "branch KEY", with the third key, has a member if the change was committed off the usual branch.
  */
 #ifndef ST_RECEIPTS_H
 #define ST_RECEIPTS_H
@@ -17,5 +18,8 @@
 int st_commit_receipts_read(struct st_git_activity *a);
 /* Writes those of the covered changes that need one. */
 int st_commit_receipts_write(struct st_git_activity *a);
+
+/* Whether a replica has committed a change of the same text on another branch. This one may be its squash. */
+bool st_change_starts_like_branch(strata *s, const struct st_commit_change *c);
 
 #endif

@@ -73,8 +73,7 @@ static int check_ignore(strata *s, const char *top, const char *prefix, struct s
                         struct st_buf *out)
 {
     ST_AUTO(st_buf_release)
-    struct st_buf asked = st_buf_new(),
-                  names = st_buf_new(), said = st_buf_new();
+    struct st_buf asked = st_buf_new(), names = st_buf_new(), said = st_buf_new();
     const char *root = s->files->root;
     struct st_pathname last = {""};
     while (paths.n > 0) {

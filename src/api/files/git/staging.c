@@ -203,7 +203,10 @@ void st_git_stage_new_files(strata *s)
         st_lib_notice(s, "run `git add` for the new shared files, or they may block `git pull`: %s",
                       s->error.message);
     (void)st_map_release(&paths);
-    stage_deletions(s);
+
+    /* A merge that has seen a local change fails if it then finds nothing to stash. */
+    if (s->files->caller != ST_CALLED_BY_MERGE)
+        stage_deletions(s);
 }
 
 /* If this fails, Git's error names the remedy. */

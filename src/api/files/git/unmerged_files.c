@@ -55,12 +55,21 @@ static void find_merged_commit(struct st_git_activity *a)
         return;
 
     snprintf(ref, sizeof ref, "refs/heads/%s", name);
-    if (strcmp(ref, a->now.branch) == 0 || strcmp(tip, a->now.head) == 0)
+    a->is_on_default_branch = strcmp(ref, a->now.branch) == 0;
+    if (strcmp(tip, a->now.head) == 0)
         return;
 
     snprintf(ref, sizeof ref, "refs/remotes/origin/%s", name);
     if (!st_git_has_ref(a, ref) || !st_git_merge_base(&a->git, ref, a->now.head, a->merged))
         a->merged[0] = '\0';
+}
+
+static bool is_on_remote(struct st_git_activity *a, const char *path)
+{
+    ST_AUTO(st_buf_release) struct st_buf commit = st_buf_new();
+    (void)st_git_read(&a->git, &commit, "--literal-pathspecs", "rev-list", "-1", "--remotes", "--",
+                      path);
+    return commit.n > 0;
 }
 
 bool st_git_is_of_unmerged_branch(struct st_git_activity *a, struct st_tracked *t,
@@ -78,5 +87,9 @@ bool st_git_is_of_unmerged_branch(struct st_git_activity *a, struct st_tracked *
 
     if (!a->knows_merged)
         find_merged_commit(a);
-    return !st_git_commit_has(a, a->merged, t->e->path);
+    if (st_git_commit_has(a, a->merged, t->e->path))
+        return false;
+
+    /* On the default branch, the job has either committed the file itself, or merged a branch for a test. */
+    return !a->is_on_default_branch || is_on_remote(a, t->e->path);
 }

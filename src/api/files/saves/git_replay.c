@@ -304,7 +304,8 @@ static bool is_fresh(const struct file_replay *r, struct st_index_file entry)
 
     /* A file that is new to the records may have been there for long, such as one that a rule has left out. */
     bool is_known = st_tracked_was_created(t) || r->step != ST_GIT_NONE;
-    return is_known && entry.ctime_ns != 0 && entry.ctime_ns == t->stamp.ctime_ns;
+    bool is_as_staged = entry.ctime_ns != 0 && entry.ctime_ns == t->stamp.ctime_ns;
+    return is_as_staged && (is_known || (!r->head.exists && st_git_is_merging(r->a)));
 }
 
 static bool was_in_git(struct file_replay *r, struct st_git_text text)
@@ -370,15 +371,18 @@ static void note_commits_of_saves(struct file_replay *r, size_t end)
 
 /* --- a file on disk --------------------------------------------------------------------------- */
 
-/* `rm` leaves the index alone, and `git rm` leaves HEAD alone. If both lack the file, Git may have removed it. */
+/* `rm` leaves the index alone, and `git rm` leaves HEAD alone. If both lack the file, Git may have removed it.
+ * An unfinished merge looks like `git rm`, but it can be aborted, so only its commit counts. */
 static int describe_missing(struct file_replay *r, struct st_index_file entry,
                             struct st_git_facts *git)
 {
     bool is_committed_here = r->has_save && !r->save.exists;
     bool has_trace = r->step != ST_GIT_NONE || r->has_reset || r->a->last.since_s == 0;
     bool has_left_git = entry.blob.n == 0 && !r->head.exists && has_trace && !is_committed_here;
+    bool is_merged_away = entry.blob.n == 0 && r->head.exists && st_git_is_merging(r->a);
     git->may_have_removed =
-        has_left_git || (entry.blob.n > 0 && st_git_may_bypass_index(r->t->s, r->a->last.saved_ns));
+        has_left_git || is_merged_away ||
+        (entry.blob.n > 0 && st_git_may_bypass_index(r->t->s, r->a->last.saved_ns));
     git->was_committed = r->restorable.exists || changes_of(r) != NULL;
 
     /* A writer can only have deleted the text that Git had left there. */

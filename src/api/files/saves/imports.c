@@ -12,6 +12,7 @@
 #include "api/files/rules/screen.h"
 #include "api/files/saves/edits.h"
 #include "api/files/saves/showing.h"
+#include "api/files/saves/squashes.h"
 #include "api/files/versions/earlier_texts.h"
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
@@ -297,7 +298,7 @@ static int record_deletion(struct change_import *m)
 {
     /* An older release may have asked about this very deletion, or the file was created again since. A deletion
      * that names no lines only asks. */
-    bool is_fresh_clone = m->texts.activity->looks_back;
+    bool is_fresh_clone = m->texts.activity->looks_back || st_log_is_ephemeral(&m->t->s->log);
     bool may_be_undone = may_lack_receipt(m) && (!is_fresh_clone || m->t->presence.is_written);
     uint64_t edits = 0;
     int code = may_be_undone ? STRATA_OK : st_tracked_find(m->t, m->from.lines, &edits);
@@ -315,6 +316,27 @@ static int ask_about_commit(struct change_import *m, const char *problem)
     return st_tracked_list_saved(m->t, ST_STR(""), reason);
 }
 
+static int record_and_check(struct change_import *m)
+{
+    enum st_squash_sign sign =
+        st_squash_sign_of(&m->texts, &m->change->is, m->from.lines, m->to.lines);
+    int code = record_text(m);
+    if (code != STRATA_OK)
+        return code;
+    if (sign == ST_SQUASH_REVIVES)
+        return ask_about_commit(m,
+                                "has brought back a removed line, perhaps from a squashed branch");
+    if (sign == ST_SQUASH_NONE && !m->change->is_amended)
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf result = st_buf_new();
+    st_document_text(&m->t->text, &result);
+    if (st_lines_sum(st_buf_str(&result)) == st_lines_sum(m->to.lines))
+        return STRATA_OK;
+    return ask_about_commit(
+        m, "may amend or squash changes that were shared already; the file has the lines of both");
+}
+
 static int record_change(struct change_import *m)
 {
     struct st_tracked *t = m->t;
@@ -328,7 +350,7 @@ static int record_change(struct change_import *m)
     bool is_unfit = m->to.is_too_large || st_text_has_new_markers(m->to.lines, m->from.lines);
     int code = is_unfit ? STRATA_OK : st_tracked_screen(t, m->to.bytes);
     if (!is_unfit && t->refusal == ST_REFUSAL_NONE)
-        return code == STRATA_OK ? record_text(m) : code;
+        return code == STRATA_OK ? record_and_check(m) : code;
 
     m->change->state = ST_CHANGE_REFUSED;
     return STRATA_OK;
@@ -352,8 +374,6 @@ static int settle(struct st_git_activity *a, struct st_tracked *t, struct st_new
     code = record_change(&m);
     t->refusal = ST_REFUSAL_NONE;
     t->is_screened = false;
-    if (code == STRATA_OK && c->is_amended && c->state != ST_CHANGE_REFUSED)
-        code = ask_about_commit(&m, "amends one that was imported; the file has the lines of both");
     if (code != STRATA_OK || c->state == ST_CHANGE_REFUSED)
         return code;
 

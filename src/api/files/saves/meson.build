@@ -15,4 +15,5 @@ library_sources += files(
   'possible_copies.c',
   'resending.c',
   'showing.c',
+  'squashes.c',
 )

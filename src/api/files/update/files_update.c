@@ -104,7 +104,7 @@ struct work {
     uint64_t now_ms;
     struct st_git_activity *git; /* NULL, unless the update visits all tracked files */
     bool git_moved;              /* a commit may have brought an edit that no file shows */
-    bool has_waiting_folder;
+    bool defers_deletions;
     bool later; /* the next command has to try again */
 };
 
@@ -133,10 +133,9 @@ static bool is_stale(strata *s, const struct work *w, const struct st_file_entry
 
 static unsigned why_of(strata *s, const struct work *w, const struct st_file_entry *e)
 {
-    /* A missing file may have moved into that folder, and a move is recognised only within one update. */
     struct st_file_stamp stamp;
     bool was_on_disk = e->kind == ST_ENTRY_FILE && e->stamp.inode != 0;
-    if (w->has_waiting_folder && was_on_disk && !e->has_news &&
+    if (w->defers_deletions && was_on_disk && !e->has_news &&
         st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
         return 0;
 
@@ -282,7 +281,9 @@ void st_files_update_locked(strata *s, unsigned flags)
 
     if (scans(flags) && rules_code == STRATA_OK)
         report(s, &w, "new files", st_folders_scan(s, flags));
-    w.has_waiting_folder = scans(flags) && st_new_folders_are_waiting(s);
+
+    /* A missing file may have moved into such a folder, and a move is recognised only within one update. */
+    w.defers_deletions = scans(flags) && st_new_folders_are_waiting(s);
     if (scans(flags) && st_files_has_tracked(f))
         w.later |= st_git_activity(s, &w.git) != STRATA_OK;
     if (w.moved && st_files_has_tracked(f))
@@ -295,12 +296,12 @@ void st_files_update_locked(strata *s, unsigned flags)
     st_late_writes_record(s);
 
     if (w.git != NULL)
-        w.git->has_visited_all = !w.later && !w.has_waiting_folder;
+        w.git->has_visited_all = !w.later && !w.defers_deletions;
     if (scans(flags)) {
         f->changed_tracked |= r->git_mark != git_mark;
         r->git_mark = git_mark;
         f->was_interrupted &= w.later;
-        f->has_skipped_update = f->has_met_git || w.has_waiting_folder;
+        f->has_skipped_update = f->has_met_git || w.defers_deletions;
     }
     if (w.moved && !w.later) {
         r->epoch = st_log_writer(&s->log).epoch;
@@ -382,8 +383,9 @@ int st_files_catch_up(strata *s)
     if (code != STRATA_OK)
         return code;
 
-    bool is_hook = s->files->caller != ST_CALLED_BY_USER;
-    st_files_update_locked(s, STRATA_FILES_EDITS | (is_hook ? ST_FILES_AWAIT_QUIET : 0));
+    /* An editor may fetch at any time. But a push must send the records of all that it commits. */
+    bool may_wait = s->files->caller == ST_CALLED_BY_FETCH;
+    st_files_update_locked(s, STRATA_FILES_EDITS | (may_wait ? ST_FILES_AWAIT_QUIET : 0));
     return st_files_end(s, STRATA_OK);
 }
 

@@ -178,8 +178,8 @@ static int cmd_hook(struct cli *c)
 {
     if (strcmp(c->args[0], "waiting") == 0)
         return hook_waiting(c);
-    if (strcmp(c->args[0], GIT_FETCH_HOOK) == 0)
-        return git_records_after_fetch(c);
+    if (strcmp(c->args[0], GIT_FETCH_HOOK) == 0 || strcmp(c->args[0], GIT_MERGE_HOOK) == 0)
+        return git_records_run_hook(c, c->args[0]);
 
     const struct hook_kind *kind = kinds;
     while (kind->name != NULL && strcmp(kind->name, c->args[0]) != 0)
@@ -224,7 +224,7 @@ const struct cli_command cli_hook_commands[] = {
      "any error.\n\n"
      "pre-edit, post-read and post-edit are pre-tool and post-tool for one kind of tool. waiting "
      "tells the plugin for OpenClaw which tasks and messages wait for its agents. Git calls "
-     "git-fetch, which records the edits of tracked files before a pull can overwrite them.",
+     "git-fetch and git-merge, which record the edits of tracked files before a pull can overwrite them.",
      {{"strata hook session-start",
        "in the client's settings; `strata init --agents` writes them"}},
      cmd_hook, CLI_READS},

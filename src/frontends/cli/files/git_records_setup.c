@@ -29,13 +29,14 @@ static const struct hook_lines witness_hooks[] = {
      "# strata: begin (records edits before a pull; new file)\n",
      "while [ \"$1\" = committed ] && read -r _ _ ref; do\n"
      "    case $ref:$GIT_REFLOG_ACTION in\n"
-     "    refs/remotes/*) ;;\n"
+     "    refs/remotes/*) name=" GIT_FETCH_HOOK " ;;\n"
      "    ORIG_HEAD:merge* | ORIG_HEAD:pull*)\n"
      "        dir=$(git rev-parse --git-dir)\n"
-     "        [ ! -d \"$dir/rebase-merge\" ] && [ ! -d \"$dir/rebase-apply\" ] || break ;;\n"
+     "        [ ! -d \"$dir/rebase-merge\" ] && [ ! -d \"$dir/rebase-apply\" ] || break\n"
+     "        name=" GIT_MERGE_HOOK " ;;\n"
      "    *) continue ;;\n"
      "    esac\n"
-     "    \"$strata\" hook " GIT_FETCH_HOOK " </dev/null || :\n"
+     "    \"$strata\" hook $name </dev/null || :\n"
      "    break\n"
      "done"},
     /* `git restore --source` writes only the worktree. */
@@ -385,9 +386,9 @@ void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what),
                   "strata: `strata sync REMOTE --git-records`");
 }
 
-int git_records_after_fetch(struct cli *c)
+int git_records_run_hook(struct cli *c, const char *name)
 {
-    c->git_caller = ST_CALLED_BY_FETCH;
+    c->git_caller = strcmp(name, GIT_FETCH_HOOK) == 0 ? ST_CALLED_BY_FETCH : ST_CALLED_BY_MERGE;
     if (cli_open(c) != 0 || c->s == NULL)
         return 0;
     (void)st_files_catch_up(c->s);

@@ -25,9 +25,10 @@ bool git_records_wanted(struct cli *c, const char *remote);
 /* Reports each missing part of the set-up. */
 void git_records_check(struct cli *c, void (*tell)(void *arg, const char *what), void *arg);
 
-/* Git runs `strata hook` with this name after a fetch. That records the edits. */
+/* Git runs `strata hook` with these names, after a fetch and before a merge. That records the edits. */
 #define GIT_FETCH_HOOK "git-fetch"
-int git_records_after_fetch(struct cli *c);
+#define GIT_MERGE_HOOK "git-merge"
+int git_records_run_hook(struct cli *c, const char *name);
 
 /* Between these two calls, `git fetch` leaves the records to the sync service. */
 void git_records_leave_to_service(struct cli *c, const char *remote);

@@ -2,6 +2,7 @@
 #include "frontends/serve/exchange/links_internal.h"
 
 #include "api/internal/sync_service.h"
+#include "base/os/file_io.h"
 #include "strata.h"
 
 #include <stdio.h>

@@ -42,6 +42,21 @@ job_leaves_the_draft() { # job_leaves_the_draft [CLONE OPTION...]
     job_leaves_the_draft --depth 1
 }
 
+@test "nor does a job that has merged the branch only for a test" {
+    share_notes
+    put web/draft.md '- a draft'
+    publish web origin HEAD:topic
+    git clone -q "$HUB" job
+    git -C job merge -q --no-ff --no-edit origin/topic
+    put job/report.md '- tests passed'
+    commit job
+    try 0 -C job init --ephemeral
+    try 0 -C job share --yes
+    exchange
+    both_read report.md '- tests passed'
+    [ ! -e a/draft.md ]
+}
+
 @test "a job on the default branch shares a file from the web" {
     share_notes
     put web/new.md '- rent'
@@ -131,6 +146,84 @@ web_branches() {
     exchange
     grep -q rent a/notes.md
     asks_about b notes.md
+}
+
+a_proposes() { # a_proposes LINE: on a branch
+    share_notes
+    git -C a switch -qc topic
+    echo "$1" >>a/notes.md
+    publish a origin topic
+    exchange
+}
+
+web_squashes() { # web_squashes [SED]: with a reviewer's edit
+    git -C web fetch -q
+    git -C web merge -q --squash origin/topic
+    sed -i "${1:-}" web/notes.md
+    publish web
+    pull b
+    exchange
+}
+
+@test "the squash of a machine's branch changes nothing" {
+    a_proposes '- rent'
+    web_squashes
+    notes_have_gained '- rent'
+    nobody_asks
+}
+
+@test "a squash with a reviewer's edit is listed" {
+    a_proposes '- rnet'
+    web_squashes s/rnet/rent/
+    grep -q rent a/notes.md
+    asks_about b notes.md
+}
+
+@test "a squash that brings back a removed line is listed" {
+    a_proposes '- rent'
+    sed -i /rent/d b/notes.md
+    exchange
+    sed -i s/train/bus/ web/notes.md
+    publish web
+    web_squashes
+    asks_about b notes.md
+}
+
+@test "an unfinished merge deletes and adds no file elsewhere, until it is committed" {
+    put a/old.md '- milk'
+    share_notes
+    rm web/old.md
+    put web/new.md '- rent'
+    publish web origin HEAD:topic
+    git -C a fetch -q
+    git -C a merge -q --no-ff --no-commit origin/topic
+    exchange
+    git -C a merge --abort
+    exchange
+    both_read old.md '- milk'
+    [ ! -e b/new.md ]
+    nobody_asks
+
+    git -C a merge -q --no-ff --no-commit origin/topic
+    exchange
+    git -C a commit -q --no-edit
+    exchange
+    both_read new.md '- rent'
+    [ ! -e b/old.md ]
+    nobody_asks
+}
+
+@test "a file that is deleted between a fetch and a merge does not stop Git" {
+    share_notes
+    put b/new.md '- milk'
+    exchange
+    web_appends '- rent'
+    git -C a fetch -q
+    rm a/new.md
+    pull a
+    exchange
+    notes_have_gained '- rent'
+    [ ! -e b/new.md ] || asks_about a new.md
 }
 
 undo_after_fetch() { # undo_after_fetch GIT ARGUMENT...
