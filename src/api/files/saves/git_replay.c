@@ -84,7 +84,8 @@ static struct st_git_text text_after(struct file_replay *r, uint64_t edits)
 static struct st_git_text staged_earlier(struct file_replay *r)
 {
     struct st_index_file entry = st_git_last_staged(r->a, r->t->e->path);
-    bool is_earlier = entry.ctime_ns <= r->t->e->stamp.ctime_ns;
+    bool was_deleted = r->t->e->stamp.ctime_ns == 0 && st_tracked_is_deleted(r->t);
+    bool is_earlier = was_deleted || entry.ctime_ns <= r->t->e->stamp.ctime_ns;
     return st_git_text_of_blob(&r->texts, is_earlier ? entry.blob : ST_STR(""));
 }
 

@@ -223,7 +223,8 @@ web_squashes() { # web_squashes [SED]: with a reviewer's edit
     pull a
     exchange
     notes_have_gained '- rent'
-    [ ! -e b/new.md ] || asks_about a new.md
+    [ ! -e b/new.md ]
+    [ ! -e a/new.md ] || asks_about a new.md
 }
 
 undo_after_fetch() { # undo_after_fetch GIT ARGUMENT...
