@@ -39,7 +39,8 @@ static void collect_unreceived(void *arg, const struct st_unreceived_file *file)
     struct unreceived_items *items = arg;
     struct unreceived_item *item = &items->by_cause[file->cause];
     json_auto_t *key = json_sprintf("unshared %s", file->path);
-    (void)json_object_del(items->other_items, json_string_value(key));
+    if (json_object_get(items->other_items, json_string_value(key)) != NULL)
+        return;
 
     if (item->count == 0)
         *item = (struct unreceived_item){json_array(), json_array(), json_array(),
@@ -83,6 +84,21 @@ int unreceived_cases_find(struct case_search *all, json_t *other_items)
     return code;
 }
 
+/* Each later file of a dot folder would need consent again. */
+static void offer_to_decline_folder(struct found_case *c)
+{
+    const char *path = out_json_get(c->evidence, "path");
+    const char *dot = strstr(path + strlen(path) - strlen(c->subject) - 1, "/.");
+    const char *end = dot != NULL ? strchr(dot + 1, '/') : NULL;
+    if (end == NULL)
+        return;
+
+    json_auto_t *folder = json_pack("[s%]", path, (size_t)(end + 1 - path));
+    struct case_call call = {{"untrack"}, .subject = "", .unguarded = true, .operands = folder};
+    const char *label = "Decline the folder, also its later files";
+    case_offer(c, (struct case_answer[]){{"untrack-folder", label, call, .terminal = true}, {0}});
+}
+
 int unreceived_case_describe(struct found_case *c)
 {
     const struct unreceived_wording *wording = unreceived_wordings;
@@ -106,6 +122,8 @@ int unreceived_case_describe(struct found_case *c)
                       {"untrack", "Do without, on this machine", decline, .terminal = true},
                       {"accept", wording->accept, accept, .terminal = true},
                       {0}});
+    if (wording == &unreceived_wordings[ST_UNRECEIVED_UNASKED])
+        offer_to_decline_folder(c);
     case_say_meanwhile(c, wording->meanwhile);
     return STRATA_OK;
 }

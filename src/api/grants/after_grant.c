@@ -11,6 +11,7 @@
 #include "api/files/update/files_update.h"
 #include "api/grants/file_warning.h"
 #include "api/grants/own_copies.h"
+#include "api/internal/absent_files.h"
 #include "api/replicas/replicas.h"
 #include "base/os/trace.h"
 #include "base/os/utf8_snprintf.h"
@@ -142,6 +143,14 @@ static void add_here(void *arg, const char *path, const char *reason)
     st_file_warning_add(&lacking->warning, st_str_of(path), detail);
 }
 
+static void add_unreceived(void *arg, const struct st_unreceived_file *file)
+{
+    struct lacking_files *lacking = arg;
+    const struct st_file_entry *e = st_files_entry(lacking->s, file->path);
+    if (e == NULL || st_entry_why_stuck(e) == NULL)
+        add_here(lacking, file->path, "not received");
+}
+
 static void add_stuck_here(struct lacking_files *lacking)
 {
     strata *s = lacking->s;
@@ -173,6 +182,7 @@ static void write_files(struct st_grant_step *step)
     struct lacking_files lacking = {.s = s};
     (void)st_stuck_files_each_of_others(s, step->grant, add_stuck_elsewhere, &lacking);
     add_stuck_here(&lacking);
+    st_unreceived_each(s, add_unreceived, &lacking);
     if (step->is_turn)
         st_own_copies_each_differing(s, add_here, &lacking);
     st_file_warning_give(&lacking.warning, step->caller, "changed files did not follow",

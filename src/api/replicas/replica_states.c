@@ -63,16 +63,17 @@ static enum st_code judge_files(strata *s, struct st_replica_state *r)
         return code;
 
     size_t count = 0;
+    const char *last_verb = "";
     for (struct st_str rest = st_buf_str(&held); rest.n > 0; count++) {
         struct st_str reason = st_take_until(&rest, '\0');
         struct st_str path = st_take_until(&reason, '\t');
         if (count >= HELD_NAMED_MAX)
             continue;
-        st_buf_add_text(&why, count == 0 ? "it holds back " : ", ");
-        st_buf_add_str(&why, path);
-        st_buf_add_text(&why, " (");
-        st_buf_add_str(&why, reason);
-        st_buf_add_char(&why, ')');
+        const char *verb = st_text_starts(reason, "not received") ? "it lacks " : "it holds back ";
+        st_buf_printf(&why, "%s%s%.*s (%.*s)", count > 0 ? ", " : "",
+                      strcmp(verb, last_verb) != 0 ? verb : "", (int)path.n, path.p, (int)reason.n,
+                      reason.p);
+        last_verb = verb;
     }
     if (count > HELD_NAMED_MAX)
         st_buf_printf(&why, " and %zu more", count - HELD_NAMED_MAX);

@@ -190,7 +190,7 @@ struct judged_file {
     unsigned facts;
     unsigned signs; /* of all folders on the path together */
     bool is_original;
-    bool arrives; /* a whole directory receives it, and nothing here has its name */
+    bool arrives; /* a whole directory receives it, and no private file has its name */
 };
 
 static unsigned look_up(const struct st_file_question *q, struct st_str path, unsigned wanted)
@@ -313,10 +313,15 @@ static bool is_only_for_sending(const struct privacy_rule *rule)
 
 static struct st_file_verdict first_fitting(const struct judged_file *file)
 {
-    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
-        if (rule_fits(rule, file) && !(file->arrives && is_only_for_sending(rule)))
+    struct st_file_verdict shared = {.sharing = ST_SHARE};
+    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++) {
+        if (!rule_fits(rule, file))
+            continue;
+        if (!file->arrives || !is_only_for_sending(rule))
             return rule->verdict;
-    return (struct st_file_verdict){.sharing = ST_SHARE};
+        shared.holds_edits |= has_reason(rule->verdict, ST_SKIP_CREDENTIALS);
+    }
+    return shared;
 }
 
 /* --- copies ----------------------------------------------------------------------------------- */
@@ -383,8 +388,8 @@ struct st_file_verdict st_file_verdict(const struct st_file_question *question)
 
     struct judged_file file = judged_file_at(question, path);
     file.facts = question->facts;
-    file.arrives =
-        question->is_received && question->taken_by == WHOLE && !has_fact(&file, ST_EXISTS_HERE);
+    file.arrives = question->is_received && question->taken_by == WHOLE &&
+                   (!has_fact(&file, ST_EXISTS_HERE) || has_fact(&file, ST_IS_SHARED_ALREADY));
     struct original_search search = {&file, .verdict = first_fitting(&file)};
     for (struct st_str rest = path; rest.n > 0 && path.n <= PATH_SIZE_MAX;) {
         struct st_str name = st_take_until(&rest, '/');

@@ -6,7 +6,7 @@
  *
  * Whoever can write to one replica can create files on the others. So the same verdict decides whether a
  * received file is written. But a whole directory asks for every shared file. There, the rules that only keep a
- * file from leaving do not stop one that arrives under a free name.
+ * file from leaving do not stop one that arrives under a free name, or in place of a text that was shared.
  */
 #ifndef ST_FILE_VERDICT_H
 #define ST_FILE_VERDICT_H
@@ -117,8 +117,9 @@ struct st_file_verdict {
     enum st_sharing sharing;
     const char *reason; /* static; NULL with ST_SHARE */
     enum st_file_refusal refusal;
-    bool is_private; /* not even its name may leave */
-    bool is_guess;   /* the operator may want it shared, and so is told */
+    bool is_private;  /* not even its name may leave */
+    bool is_guess;    /* the operator may want it shared, and so is told */
+    bool holds_edits; /* it may arrive, but a text that is written here may be a login */
 };
 
 struct st_file_verdict st_file_verdict(const struct st_file_question *question);

@@ -72,7 +72,8 @@ static json_t *title_of_hold(const struct st_held_file *file)
     if (file->has_secret)
         return out_json_line("%s: may have a secret on %s, so it is not shared. " ANSWER_THERE,
                              file->path, file->replica);
-    return out_json_line("%s holds back changes, such as %s (%s). " ANSWER_THERE, file->replica,
+    const char *verb = strstr(file->reason, "not received") != NULL ? "lacks" : "holds back";
+    return out_json_line("%s %s changes, such as %s (%s). " ANSWER_THERE, file->replica, verb,
                          file->path, file->reason);
 }
 

@@ -19,6 +19,7 @@ static int allow_file(strata *s, struct st_file_entry *e, const char *where)
     if (code != STRATA_OK)
         return code;
 
+    e->file.holds_edits = false;
     st_secrets_add_known(s, st_buf_str(&t.file));
     if (e->kind == ST_ENTRY_VIEW)
         return st_view_update(s, e, ST_VIEW_DIRTY);

@@ -47,7 +47,8 @@ static int each_still_shared(strata *s, st_track_remark_visit *visit, void *arg)
     ST_AUTO(st_path_candidates_release) struct st_path_candidates listed = {0};
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY && e->content != 0)
+        if (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY && e->content != 0 &&
+            !e->file.is_named)
             st_path_candidates_add(&listed, (struct st_path_candidate){.path = e->path});
 
     int code = st_path_candidates_judge(s, &listed);

@@ -157,8 +157,8 @@ static bool is_pattern(strata *s, const char *given)
 
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
     bool has_records = st_tracked_look(&t) == STRATA_OK && st_tracked_was_created(&t);
-    bool is_file =
-        has_records || st_files_entry(s, path) != NULL || find_rule(s, path, true) != NULL;
+    bool is_file = has_records || st_is_file(st_path_in(s->files->root, "%s", path).text) ||
+                   st_files_entry(s, path) != NULL || find_rule(s, path, true) != NULL;
     return !is_file || find_rule(s, given, false) != NULL;
 }
 
@@ -177,11 +177,15 @@ static int apply_scope(strata *s, struct st_file_entry *e, const struct st_path_
     if (e->kind == ST_ENTRY_VIEW)
         return shares_names(scope) ? st_document_announce_view(s, e->path, true) : STRATA_OK;
 
+    e->file.is_named &= scope == ST_SCOPE_NONE;
+    if (e->file.is_named && !st_path_is_in_whole_directory(s, e->path))
+        e->scope = ST_SCOPE_LOCAL;
     if (e->kind == ST_ENTRY_FOLDER)
         e->is_dropped = scope == ST_SCOPE_NONE && st_nested_reason(s, e->path) == NULL;
     else if (scope != ST_SCOPE_NONE)
         e->scope = scope;
-    else if (e->scope != ST_SCOPE_LOCAL && st_path_covers(s->files->root, untracked, e->path))
+    else if (e->scope != ST_SCOPE_LOCAL && !e->file.is_named &&
+             st_path_covers(s->files->root, untracked, e->path))
         e->is_dropped = true;
     else if (e->scope == ST_SCOPE_PATTERN)
         e->scope = ST_SCOPE_LOCAL;
@@ -453,6 +457,7 @@ static int track_file(strata *s, const char *given)
     /* An item that this very command has opened is not answered yet. */
     if (!e->file.has_new_guess)
         e->file.guessed_ms = 0;
+    e->file.holds_edits = false;
 
     /* The scan at the start of this command may just have found the file. */
     st_lib_withdraw_notices(s, path, " stays on this machine");
@@ -700,7 +705,7 @@ int strata_file_each(strata *s, int (*visit)(void *arg, const strata_tracked *fi
         bool is_rule = e->kind == ST_ENTRY_RULE && e->scope != ST_SCOPE_NONE;
         bool is_file =
             e->kind == ST_ENTRY_FILE && !e->is_dropped && e->problem != ST_PROBLEM_LEFT_OUT;
-        bool has_directory = e->scope == ST_SCOPE_DIRECTORY;
+        bool has_directory = e->scope == ST_SCOPE_DIRECTORY && !e->file.is_named;
         strata_tracked file = {e->path, is_rule, e->file.held, is_rule && has_directory,
                                is_file && has_directory};
         if (is_rule || is_file)

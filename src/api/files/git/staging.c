@@ -174,7 +174,7 @@ static void stage_again(strata *s)
         struct st_str committed;
         bool is_shared = e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY &&
                          e->problem == ST_PROBLEM_NONE && !e->is_dropped;
-        bool is_due = is_shared && e->file.may_be_unstaged && !e->is_new;
+        bool is_due = is_shared && e->file.may_be_unstaged && !e->is_new && !e->file.is_named;
         if (is_due && st_git_head_file(s, e->path, &committed) == STRATA_NOT_FOUND)
             st_buf_add_item(&paths, st_str_of(e->path));
     }
@@ -193,7 +193,8 @@ void st_git_stage_new_files(strata *s)
     struct st_map paths = {0};
     for (size_t i = 0; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        if (e->is_new && e->scope != ST_SCOPE_LOCAL && e->content != 0 && !e->is_dropped)
+        bool is_of_rule = e->scope != ST_SCOPE_LOCAL && !e->file.is_named;
+        if (e->is_new && is_of_rule && e->content != 0 && !e->is_dropped)
             *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
         e->is_new = e->file.may_be_unstaged = e->file.cuts_unshown = false;
     }

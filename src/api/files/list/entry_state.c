@@ -59,6 +59,34 @@ void st_guess_journal_replay(strata *s)
     free(paths);
 }
 
+static void pass_guess_on(struct st_file_list *r, const struct st_file_entry *gone)
+{
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->is_new && e->kind == ST_ENTRY_FILE && e->content == gone->content)
+            e->file.guessed_ms = gone->file.guessed_ms;
+}
+
+void st_entries_settle(strata *s)
+{
+    struct st_file_list *r = &s->files->registry;
+    bool has_whole = st_files_have_whole_directory(r);
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        if (e->is_dropped && e->file.guessed_ms != 0)
+            pass_guess_on(r, e);
+
+        /* A file that is missing already was deleted only for this machine, so it keeps its scope. */
+        bool is_shown = e->kind == ST_ENTRY_FILE && e->content != 0 &&
+                        e->problem == ST_PROBLEM_NONE && !e->file.held;
+        if (has_whole && is_shown && e->scope == ST_SCOPE_LOCAL &&
+            st_path_is_in_whole_directory(s, e->path)) {
+            e->scope = ST_SCOPE_DIRECTORY;
+            e->is_whole = e->file.is_named = true;
+            e->looked_ns = 0; /* the records may have deleted it */
+            st_files_changed(s, e);
+        }
+    }
+}
+
 const char *st_entry_directory(const struct st_file_list *r, const struct st_file_entry *e)
 {
     for (size_t i = 0; e->scope == ST_SCOPE_DIRECTORY && i < r->count; i++) {
@@ -86,6 +114,14 @@ void st_entry_set_unfinished(strata *s, struct st_file_entry *e, uint64_t since_
     if (e->file.unfinished_ms != since_ms)
         st_files_changed(s, e);
     e->file.unfinished_ms = since_ms;
+}
+
+bool st_files_have_whole_directory(const struct st_file_list *r)
+{
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+        if (e->kind == ST_ENTRY_RULE && e->is_whole)
+            return true;
+    return false;
 }
 
 bool st_path_is_in_whole_directory(strata *s, const char *path)

@@ -9,6 +9,9 @@ void st_entry_note_guess(strata *s, struct st_file_entry *e);
 /* A process may die before it saves the list. So until then, a journal has the paths of those items. */
 struct st_pathname st_guess_journal(const strata *s);
 void st_guess_journal_replay(strata *s);
+/* Before the list is saved: guesses follow their renamed files, and named files join a whole directory. */
+void st_entries_settle(strata *s);
+bool st_files_have_whole_directory(const struct st_file_list *r);
 
 /* Why the last update has held the file back; NULL: it has not. A file that is left out is not held back,
  * because no replica misses an edit of it. */

@@ -221,7 +221,11 @@ static void take_marks(struct st_str marks, struct st_file_entry *e)
     if (st_take_text(&marks, "o"))
         (void)st_take_digits(&marks, UINT64_MAX / 16, &e->file.edits_before_hold);
     if (st_take_text(&marks, "m") && marks.n >= 16)
-        (void)st_parse_hex64(marks.p, &e->file.git_move);
+        (void)st_parse_hex64(st_take_front(&marks, 16).p, &e->file.git_move);
+    e->file.is_named = st_take_text(&marks, "k");
+    e->file.holds_edits = st_take_text(&marks, "c");
+    if (st_take_text(&marks, "e") && marks.n >= 16)
+        (void)st_parse_hex64(marks.p, &e->directory.exclude_ns);
 }
 
 /* The time of the last look, and what may follow it. */
@@ -373,6 +377,10 @@ static void add_marks(struct st_buf *out, const struct st_file_entry *e)
         st_buf_printf(out, "o%" PRIu64, e->file.edits_before_hold);
     if (e->file.git_move != 0)
         st_buf_printf(out, "m%016" PRIx64, e->file.git_move);
+    st_buf_add_text(out, e->file.is_named ? "k" : "");
+    st_buf_add_text(out, e->file.holds_edits ? "c" : "");
+    if (e->directory.exclude_ns != 0)
+        st_buf_printf(out, "e%016" PRIx64, e->directory.exclude_ns);
 }
 
 /* Ends the line. */

@@ -29,9 +29,10 @@
  *
  * After a stamp or a <directory ns>, these may follow with spaces. Versions before 0.7.0 skip them:
  *   <scope> <problem> <since ms> <arrivals>[j<adopted edits>[w][x][r<refusal>][h<home>][s<signs>][u<ms>[a]]
- *   [n<edits>@<ms>@<seal>@<saved>][g<ms>][o<edits>][m<move>]] <reason>
+ *   [n<edits>@<ms>@<seal>@<saved>][g<ms>][o<edits>][m<move>][k][c][e<ns>]] <reason>
  * "w": it is tracked with `--all`; "x": it was executable; "u": it is unfinished; "a": it has yet to be adopted.
  * "n": its last arrival; "g": a guess about it is pending; "o": `edits_before_hold`; "m": `git_move`.
+ * "k": `is_named`; "c": `holds_edits`; "e": `exclude_ns`.
  * A list with a "w", or with a problem that 0.7.0 does not know, begins with "strata-files 3".
  *
  * <home>/files has the views, <home>/tracked the rest: version 0.1.0 keeps all in the first, and
@@ -120,6 +121,8 @@ struct st_listed_file {
     bool is_executable;   /* as the last update left it */
     bool awaits_adoption; /* it was unfinished when `track` found it */
     bool held;            /* left as it is until it is edited */
+    bool is_named;    /* it has the scope of a whole directory, but only `track FILE` takes it */
+    bool holds_edits; /* it has a name for credentials, and nobody here has chosen to share it */
     /* Steps of the current update. Not saved. */
     bool has_vanished, has_new_guess, may_be_unstaged;
     bool is_job_edit;  /* a job's sync begins to track it, because it differs from HEAD */
@@ -130,6 +133,7 @@ struct st_listed_file {
 struct st_listed_directory {
     enum st_client_home home; /* rule: as decided when it got `--all` */
     uint16_t signs;           /* enum st_file_fact, at the last scan */
+    uint64_t exclude_ns;      /* rule with `--all`: when info/exclude changed; 0: unknown */
 };
 
 /* Code that walks the whole list reads any part, and finds those of other kinds empty. So they are no union. */

@@ -1,6 +1,7 @@
 /* appending.c - makes records of the operations on files, and appends or drafts them. */
 #include "api/files/recording/appending.h"
 
+#include "api/files/versions/stored_text.h"
 #include "api/tasks/task_duplicates.h"
 #include "engine/eventual/save_header.h"
 #include "engine/eventual/tracked_text_presence.h"
@@ -147,7 +148,8 @@ void st_removals_note_record(strata *s, const struct st_record *record)
     struct st_dot *first = &s->files->removals.first_record;
     for (size_t i = 0; first->counter == 0 && i < record->op_count; i++) {
         const struct st_op *op = &record->ops[i];
-        if (op->cuts.n > 0 || st_op_is_file_deletion(op->attribute, op->value))
+        bool adds_binary = op->kind == ST_OP_EDIT && st_stored_is_binary(op->value);
+        if (op->cuts.n > 0 || adds_binary || st_op_is_file_deletion(op->attribute, op->value))
             *first = record->dot;
     }
 }

@@ -25,8 +25,9 @@ bool st_removal_count_lines(struct st_removal_texts *texts)
                    st_lines_count_lacking(now, undone, &lines->added);
     lines->missing = lines->removed;
 
-    bool loses_text = lines->removed > 0 || (lines->had == 0 && undone.n > 0);
-    lines->is_zeroed = loses_text && st_stored_zero_count(now) > st_stored_zero_count(undone);
+    size_t zero_count = st_stored_zero_count(undone);
+    bool damages_text = lines->removed > 0 || (undone.n > 0 && zero_count == 0);
+    lines->is_zeroed = damages_text && st_stored_zero_count(now) > zero_count;
     return counted;
 }
 

@@ -239,7 +239,7 @@ static int read_removals(struct removal_review *v)
 static bool may_be_gone(const struct removal_review *v, const struct st_file_removal *removal)
 {
     bool is_alone = v->found.count == 1 && !has_fresh_hold(v->s);
-    size_t lines_min = is_alone && !removal->adds_binary ? ST_LOST_LINES_MIN / 2 : 1;
+    size_t lines_min = is_alone ? ST_LOST_LINES_MIN / 2 : 1;
     return removal->deleted_ms != 0 || removal->line_count >= lines_min;
 }
 
@@ -252,7 +252,9 @@ static int observe_removal(struct removal_review *v, size_t index)
     const struct st_file_entry *e = st_files_entry(v->s, removal->path);
     if (e != NULL && e->is_new)
         file->fate = ST_FATE_NEW;
-    if (!may_be_gone(v, removal))
+    bool may_be_zeroed =
+        removal->adds_binary && (file->fate != ST_FATE_NEW || removal->line_count > 0);
+    if (!may_be_zeroed && !may_be_gone(v, removal))
         return STRATA_OK;
 
     int code = st_removal_texts_read(v->s, removal, texts);

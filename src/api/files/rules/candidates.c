@@ -57,6 +57,7 @@ struct st_file_entry *st_path_candidate_track(strata *s, const struct st_path_ca
         entry.scope = candidate->scope;
         entry.is_whole = candidate->is_whole;
         entry.is_new = true;
+        entry.file.holds_edits = candidate->holds_edits;
         entry.has_news = candidate->is_received;
     }
     return st_files_add(s, &entry);
@@ -139,7 +140,8 @@ const char *st_nested_reason(strata *s, const char *path)
 
 bool st_entry_is_paused(strata *s, const struct st_file_entry *e)
 {
-    return e->is_whole && e->scope == ST_SCOPE_DIRECTORY && st_nested_reason(s, e->path) != NULL;
+    return e->is_whole && e->scope == ST_SCOPE_DIRECTORY && !e->file.is_named &&
+           st_nested_reason(s, e->path) != NULL;
 }
 
 bool st_entry_is_refused(const struct st_file_entry *e)
@@ -185,6 +187,7 @@ static void combine(const struct st_file_entry *rule, struct st_file_verdict ver
     bool is_taken = c->scope != ST_SCOPE_NONE;
     if (verdict.sharing == ST_SHARE) {
         c->is_whole |= rule->is_whole;
+        c->holds_edits = verdict.holds_edits && (c->holds_edits || !is_taken);
         if (is_taken && c->scope > rule->scope)
             return;
         c->scope = rule->scope;

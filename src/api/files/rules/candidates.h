@@ -27,7 +27,7 @@ struct st_path_candidate {
     const char *skipped; /* why that rule does not take it; NULL */
     bool is_whole;       /* a rule with `--all` takes it */
     bool is_left_out; /* it stays, but its name may leave; needs `asks_git_always` to be certain */
-    bool is_guess;    /* see st_file_verdict */
+    bool is_guess, holds_edits;   /* see st_file_verdict */
     struct st_file_verdict draft; /* of one rule, before Git is asked */
 };
 

@@ -36,7 +36,8 @@ static bool ends_with_exception(const struct st_file_entry *e, const char *root,
         !st_path_covers(root, name, e->path))
         return false;
 
-    bool is_file_of_rule = e->kind == ST_ENTRY_FILE && e->scope != ST_SCOPE_LOCAL;
+    bool is_file_of_rule =
+        e->kind == ST_ENTRY_FILE && e->scope != ST_SCOPE_LOCAL && !e->file.is_named;
     return is_file_of_rule || e->kind == ST_ENTRY_FOLDER || is_same_name(root, name, e->path);
 }
 

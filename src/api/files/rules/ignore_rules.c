@@ -458,7 +458,8 @@ int st_adopted_rules_each_shared(strata *s, st_track_remark_visit *visit, void *
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new(), matched = st_buf_new();
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY && e->content != 0)
+        if (e->kind == ST_ENTRY_FILE && e->scope == ST_SCOPE_DIRECTORY && e->content != 0 &&
+            !e->file.is_named)
             st_buf_add(&paths, e->path, strlen(e->path) + 1);
 
     int code = paths.failed ? st_lib_no_memory(s) : STRATA_OK;

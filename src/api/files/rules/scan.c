@@ -60,8 +60,19 @@ static int64_t later_of(int64_t a, int64_t b)
     return a > b ? a : b;
 }
 
+/* An editor may take info/exclude away for a moment, so a missing one counts as unchanged. */
+static uint64_t exclude_ns(strata *s, const struct st_file_entry *e)
+{
+    struct st_file_stamp stamp;
+    bool is_known = e->kind == ST_ENTRY_RULE && e->is_whole &&
+                    st_files_stamp(s, ".git/info/exclude", &stamp) == ST_TYPE_FILE;
+    return is_known ? (uint64_t)stamp.ctime_ns : e->directory.exclude_ns;
+}
+
 bool st_folder_changed(strata *s, const struct st_file_entry *e)
 {
+    if (exclude_ns(s, e) != e->directory.exclude_ns)
+        return true;
     return is_scanned(e) &&
            later_of(changed_ns(s, e), ignore_file_stamp(s, e).ctime_ns) != e->looked_ns;
 }
@@ -332,13 +343,21 @@ static int drop_ignored_refusals(strata *s)
 
 int st_folders_follow_ignore_rules(strata *s)
 {
+    struct st_file_list *r = &s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        uint64_t before_ns = e->directory.exclude_ns;
+        e->directory.exclude_ns = exclude_ns(s, e);
+        s->files->changed_tracked |= before_ns != e->directory.exclude_ns;
+        if (before_ns != 0 && before_ns != e->directory.exclude_ns)
+            st_folders_look_again(s, e->path);
+    }
+
     bool has_changed;
     int code = st_ignore_rules_update(s, &has_changed);
     if (code != STRATA_OK || !has_changed)
         return code;
 
     /* A lost line may keep files in any folder, and the operator is to hear of them now. */
-    struct st_file_list *r = &s->files->registry;
     for (struct st_file_entry *e = r->list; e < r->list + r->count; e++)
         if (is_scanned(e)) {
             e->looked_ns = SCAN_AGAIN;
@@ -418,47 +437,56 @@ int st_paths_list_skipped(strata *s, struct st_str paths, struct st_path_candida
         if (!is_tracked && st_files_stamp(s, path, &stamp) != ST_TYPE_MISSING)
             st_path_candidates_add(&found, (struct st_path_candidate){.path = path});
     }
-    return list_skipped(s, &found, out);
-}
-
-static int list_all_skipped(strata *s, struct st_path_candidates *out)
-{
-    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
-    const struct st_file_list *r = &s->files->registry;
-    for (size_t i = 0; i < r->count; i++)
-        if (is_scanned(&r->list[i]))
-            (void)read_folder(s, i, &found); /* the scan has made a failure a pending item */
-    return list_skipped(s, &found, out);
+    int code = list_skipped(s, &found, out);
+    for (struct st_path_candidate *c = found.list; c < found.list + found.count; c++) {
+        c->skipped = ST_SKIP_EARLIER;
+        if (c->scope != ST_SCOPE_NONE && st_files_entry(s, c->path) == NULL)
+            st_path_candidates_add(out, *c);
+    }
+    return code;
 }
 
 int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg)
 {
-    ST_AUTO(st_path_candidates_release) struct st_path_candidates all = {0};
-    int code = list_all_skipped(s, &all);
+    ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0}, all = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (is_scanned(&r->list[i]))
+            (void)read_folder(s, i, &found); /* the scan has made a failure a pending item */
+
+    int code = list_skipped(s, &found, &all);
     for (size_t i = 0; i < all.count; i++)
         visit(arg,
               &(struct st_remark){ST_REMARK_SKIPPED, all.list[i].path, all.list[i].skipped, NULL});
     return code;
 }
 
+/* Judges the names without an entry, in the folders that have changed, or else in the others. */
+static int judge_names(strata *s, bool of_changed, struct st_path_candidates *found)
+{
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; i < r->count; i++)
+        if (is_scanned(&r->list[i]) && st_folder_changed(s, &r->list[i]) == of_changed)
+            (void)read_folder(s, i, found);
+    return st_path_candidates_judge(s, found);
+}
+
 void st_folders_note_skipped(strata *s)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates all = {0}, surprises = {0};
-    (void)list_all_skipped(s, &all); /* what is missed is noted when its folder changes */
-    for (size_t i = 0; i < all.count; i++)
+    (void)judge_names(s, false, &all); /* what is missed is noted when its folder changes */
+    for (size_t i = 0; i < all.count; i++) {
+        if (all.list[i].scope != ST_SCOPE_NONE)
+            st_path_candidates_add(&surprises, all.list[i]);
         note_skipped(s, &all.list[i], &surprises);
+    }
     st_staying_tell(s, &surprises);
 }
 
 int st_folders_list_new(strata *s, struct st_buf *out)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
-    const struct st_file_list *r = &s->files->registry;
-    for (size_t i = 0; i < r->count; i++)
-        if (st_folder_changed(s, &r->list[i]))
-            (void)read_folder(s, i, &found);
-
-    int code = st_path_candidates_judge(s, &found);
+    int code = judge_names(s, true, &found);
     for (size_t i = 0; code == STRATA_OK && i < found.count; i++) {
         const struct st_path_candidate *c = &found.list[i];
         struct st_str path = st_str_of(c->path);

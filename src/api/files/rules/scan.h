@@ -17,9 +17,10 @@ int st_folders_follow_ignore_rules(strata *s);
 int st_folders_scan(strata *s, unsigned flags);
 /* Visits the names on disk that the rules skip. */
 int st_folders_each_skipped(strata *s, st_track_remark_visit *visit, void *arg);
+#define ST_SKIP_EARLIER "skipped earlier, for a reason that is gone"
 /* Adds those of the paths that are on disk and skipped, with their verdicts. Each path ends with a NUL. */
 int st_paths_list_skipped(strata *s, struct st_str paths, struct st_path_candidates *out);
-/* Treats the skipped names of all folders as a scan does, but tracks no file. */
+/* Treats the skipped names of unchanged folders as a scan does, but tracks no file. */
 void st_folders_note_skipped(strata *s);
 /* Visits the names that a rule takes, but that no record can have. They are not escaped. */
 int st_folders_each_misnamed(strata *s, st_track_remark_visit *visit, void *arg);

@@ -8,6 +8,7 @@
 #include "api/files/clients/own_memory.h"
 #include "api/files/recording/new_secrets.h"
 #include "api/files/rules/copy_holds.h"
+#include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
 #include "api/files/versions/stored_bytes.h"
 
@@ -84,6 +85,20 @@ int st_tracked_screen_secrets(struct st_tracked *t, struct st_str text, struct s
     return judge(t, 0, text, shared);
 }
 
+static int hold_own_text(struct st_tracked *t, struct st_str file)
+{
+    struct st_shared_past past;
+    int code = st_shared_past_read(t->s, t->e->path, file, &past);
+    if (code != STRATA_OK || past.has_text || past.had_text)
+        return code;
+
+    t->refusal = ST_REFUSAL_SECRET;
+    t->is_screened = false;
+    return st_lib_fail(
+        t->s, ST_DENIED,
+        "its name suggests credentials, so your edit is on hold; see `strata pending`");
+}
+
 int st_tracked_screen(struct st_tracked *t, struct st_str file)
 {
     bool allows_pointer = t->e->is_whole;
@@ -98,6 +113,8 @@ int st_tracked_screen(struct st_tracked *t, struct st_str file)
     ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
     (void)st_tracked_file_now(t, &shared); /* after a failure, all of the file is screened */
     code = judge(t, facts, file, st_buf_str(&shared));
+    if (code == STRATA_OK && t->e->file.holds_edits)
+        return hold_own_text(t, file);
 
     /* An update may have recorded the empty file that `cp` creates first. */
     bool is_new = t->e->content == 0 || shared.n == 0 || st_tracked_is_deleted(t);

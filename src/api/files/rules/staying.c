@@ -53,8 +53,9 @@ bool st_staying_may_surprise(strata *s, const struct st_path_candidate *c)
     if (strcmp(c->skipped, ST_SKIP_DEPENDENCY) == 0)
         return may_be_own_work(s, c->path);
 
-    static const char *const reasons[] = {ST_SKIP_CREDENTIALS, ST_SKIP_ADOPTED, ST_SKIP_REPOSITORY,
-                                          ST_SKIP_WORKSPACE, ST_OF_THIS_MACHINE};
+    static const char *const reasons[] = {ST_SKIP_CREDENTIALS, ST_SKIP_ADOPTED,
+                                          ST_SKIP_REPOSITORY,  ST_SKIP_WORKSPACE,
+                                          ST_OF_THIS_MACHINE,  ST_SKIP_EARLIER};
     for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
         if (strstr(c->skipped, reasons[i]) != NULL)
             return true;
@@ -153,14 +154,14 @@ static void describe_group(strata *s, struct st_path_candidates *all, size_t ind
     st_buf_release(&group.operands);
 }
 
-/* Each path ends with a NUL. The last ones are the newest, so they are named first. */
-static void describe(strata *s, struct st_str paths, void (*say)(void *arg, const char *text),
+/* Each path ends with a NUL. The last ones are the newest, so they are named first. Returns whether any is. */
+static bool describe(strata *s, struct st_str paths, void (*say)(void *arg, const char *text),
                      void *arg)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates all = {0};
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     if (paths.n == 0 || st_paths_list_skipped(s, paths, &all) != STRATA_OK)
-        return;
+        return false;
 
     drop_quiet(s, &all);
     size_t count = 0;
@@ -172,11 +173,12 @@ static void describe(strata *s, struct st_str paths, void (*say)(void *arg, cons
         st_buf_reset(&text);
     }
     if (count <= GROUPS_NAMED)
-        return;
+        return count > 0;
 
     st_buf_printf(&text, "%zu more %s on this machine; `strata track` lists all with their reasons",
                   count - GROUPS_NAMED, count == GROUPS_NAMED + 1 ? "file stays" : "files stay");
     say(arg, st_buf_text(&text));
+    return true;
 }
 
 /* --- telling ---------------------------------------------------------------------------------- */
@@ -206,7 +208,7 @@ void st_staying_tell(strata *s, const struct st_path_candidates *skipped)
 
     /* `track` and `share` list what they skip by themselves. */
     if (!s->files->is_adopting)
-        describe(s, st_buf_str(&fresh), give_notice, s);
+        (void)describe(s, st_buf_str(&fresh), give_notice, s);
     if (fresh.n > 0)
         (void)st_file_write(told_file(s).text, ST_FILE_APPEND, st_buf_str(&fresh));
 }
@@ -228,5 +230,6 @@ void st_staying_describe(strata *s, void (*say)(void *arg, const char *text), vo
             st_buf_add(&paths, path.p, path.n + 1);
     }
     (void)st_map_release(&homes);
-    describe(s, st_buf_str(&paths), say, arg);
+    if (describe(s, st_buf_str(&paths), say, arg))
+        say(arg, "to keep such a file local and end its warning, use `strata track --except PATH`");
 }

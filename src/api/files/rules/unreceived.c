@@ -3,6 +3,7 @@
 
 #include "api/files/disk/replacing.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
 
 #include <inttypes.h>
@@ -15,11 +16,8 @@ static struct st_pathname list_file(const strata *s)
 
 bool st_unreceived_are_unknown(strata *s)
 {
-    const struct st_file_list *r = &s->files->registry;
-    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
-        if (e->kind == ST_ENTRY_RULE && e->is_whole)
-            return s->files->preview == NULL && !st_exists(list_file(s).text);
-    return false;
+    return st_files_have_whole_directory(&s->files->registry) && s->files->preview == NULL &&
+           !st_exists(list_file(s).text);
 }
 
 void st_unreceived_each(strata *s, void (*visit)(void *arg, const struct st_unreceived_file *file),
@@ -64,6 +62,11 @@ static int compare_listed_first(const void *one, const void *other)
 
 void st_unreceived_recall(strata *s, struct st_path_candidates *received)
 {
+    /* 0.9.0 keeps no list of what it has declined, and an upgrade is no consent. */
+    bool is_upgrade = !s->files->is_adopting && st_unreceived_are_unknown(s);
+    for (size_t i = 0; is_upgrade && i < received->count; i++)
+        received->list[i].awaits_consent = true;
+
     st_unreceived_each(s, recall_file, received);
     if (received->count == 0)
         return;
@@ -98,10 +101,10 @@ static struct st_unreceived_file explain_entry(const struct st_tracked *t,
                                                const struct st_file_entry *e)
 {
     struct st_shown shown;
+    bool was_shown = e->scope == ST_SCOPE_LOCAL || e->file.base[0] != '\0';
     if (e->problem == ST_PROBLEM_NONE)
-        return (struct st_unreceived_file){
-            ST_UNRECEIVED_UNASKED,
-            .reason = e->scope == ST_SCOPE_LOCAL ? "deleted only here" : NULL};
+        return (struct st_unreceived_file){ST_UNRECEIVED_UNASKED,
+                                           .reason = was_shown ? "deleted only here" : NULL};
 
     bool is_current =
         e->content != 0 && st_shown_parse(e->file.base, &shown) && shown.edits == t->now.edits;
@@ -115,15 +118,13 @@ static struct st_unreceived_file explain_skipped(struct st_tracked *t,
     bool is_plain = type == ST_TYPE_MISSING || type == ST_TYPE_FILE;
     if (!is_plain || st_files_path(t->s, c->path, t->path) != STRATA_OK)
         return hindered_by("a symbolic link or a directory is in the way; move it aside");
-    if (type == ST_TYPE_MISSING)
-        return (struct st_unreceived_file){ST_UNRECEIVED_UNASKED, .reason = c->skipped};
 
-    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new(), shared = st_buf_new();
-    bool are_read = st_files_read(t->s, t->path, &own, NULL) == STRATA_OK &&
-                    st_tracked_read(t) == STRATA_OK && st_tracked_file_now(t, &shared) == STRATA_OK;
-    bool has_text = are_read && st_str_equal(st_buf_str(&own), st_buf_str(&shared));
-    return (struct st_unreceived_file){ST_UNRECEIVED_PRIVATE,
-                                       .reason = has_text ? NULL : c->skipped};
+    struct st_shared_past past = {0};
+    if (type == ST_TYPE_FILE && st_files_read(t->s, t->path, &t->file, NULL) == STRATA_OK)
+        (void)st_shared_past_read(t->s, c->path, st_buf_str(&t->file), &past);
+    bool is_private = type == ST_TYPE_FILE && !past.has_text && !past.had_text;
+    return (struct st_unreceived_file){is_private ? ST_UNRECEIVED_PRIVATE : ST_UNRECEIVED_UNASKED,
+                                       .reason = c->skipped};
 }
 
 /* The reason may point into `words`. */

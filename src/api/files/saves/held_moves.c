@@ -23,7 +23,7 @@
 #define READ_SIZE_MAX ((uint64_t)1024 * 1024)
 
 /* The scopes of `vanished`. */
-enum { BY_NAME, BY_INODE };
+enum { BY_NAME, BY_INODE, BY_REASON };
 
 /* The lines of the files that stay here. The value of a line is the offset of its reason, plus one. */
 struct local_lines {
@@ -91,12 +91,14 @@ static int add_name(void *arg, const char *name)
     return 0;
 }
 
-static void add_if_surprising(void *local, const struct st_remark *skipped)
+static void add_if_surprising(void *arg, const struct st_remark *skipped)
 {
+    struct local_lines *local = arg;
     struct st_pathname path;
     int size = (int)strlen(skipped->path) - st_path_is_directory(skipped->path);
     snprintf(path.text, sizeof path.text, "%.*s", size, skipped->path);
-    if (st_reason_may_surprise(skipped->detail))
+    if (st_reason_may_surprise(skipped->detail) ||
+        st_map_get(&local->vanished, BY_REASON, st_str_of(skipped->detail)) != 0)
         (void)add_name(local, path.text);
 }
 
@@ -137,6 +139,11 @@ int st_held_moves_observe(strata *s, struct st_file_facts *files, size_t count)
             continue;
         *st_map_at(&local.vanished, BY_NAME, st_name_of_path(e->path)) = 1;
         *st_map_at(&local.vanished, BY_INODE, inode_key(&e->stamp)) = 1;
+
+        /* If the old name was shared in spite of a rule, nobody expects that rule to keep the new one. */
+        struct st_file_question name = {ST_TAKEN_BY_WHOLE_DIRECTORY, .path = e->path};
+        if (e->is_whole)
+            *st_map_at(&local.vanished, BY_REASON, st_str_of(st_file_verdict(&name).reason)) = 1;
     }
 
     int code = st_folders_each_skipped(s, add_if_surprising, &local);

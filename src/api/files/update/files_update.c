@@ -256,7 +256,8 @@ static void receive_new_files(strata *s, struct work *w, struct st_file_news *ne
     int code = st_file_news_admit(s, news);
     report(s, w, "received files", code);
     update_entries(s, w, first_received);
-    if (code == STRATA_OK && f->preview == NULL)
+    bool is_complete = news->cursor != 0 || !st_unreceived_are_unknown(s);
+    if (code == STRATA_OK && f->preview == NULL && is_complete)
         report(s, w, "received files", st_unreceived_store(s, &news->unlisted));
 }
 

@@ -45,10 +45,14 @@ static bool is_shared_text(struct st_tracked *t)
            (edits > 0 || t->now.edits == 0);
 }
 
-static int inherit_file(strata *s, const char *path, bool is_whole)
+static int inherit_file(strata *s, const struct st_file_entry *from)
 {
-    struct st_file_entry *e = st_files_add(
-        s, &(struct st_file_entry){.kind = ST_ENTRY_FILE, .path = path, .is_whole = is_whole});
+    const char *path = from->path;
+    struct st_file_entry *e =
+        st_files_add(s, &(struct st_file_entry){.kind = ST_ENTRY_FILE,
+                                                .path = path,
+                                                .is_whole = from->is_whole,
+                                                .file.holds_edits = from->file.holds_edits});
     if (e == NULL)
         return s->error.code;
 
@@ -120,7 +124,7 @@ static int inherit_queue(strata *s, const struct st_file_entry *from)
 static int inherit_entry(strata *s, const struct st_file_entry *from)
 {
     if (from->kind == ST_ENTRY_FILE)
-        return inherit_file(s, from->path, from->is_whole);
+        return inherit_file(s, from);
     if (from->kind == ST_ENTRY_VIEW)
         return inherit_queue(s, from);
     if (st_entry_is_exception(from) && st_path_is_excepted(s, from->path))
@@ -147,7 +151,8 @@ static bool is_inherited(strata *s, const struct st_file_entry *e, bool is_task)
 
 static bool must_be_uncommitted(const struct st_file_entry *e, bool is_task)
 {
-    return e->kind == ST_ENTRY_FILE && (is_task || e->scope == ST_SCOPE_DIRECTORY);
+    return e->kind == ST_ENTRY_FILE &&
+           (is_task || (e->scope == ST_SCOPE_DIRECTORY && !e->file.is_named));
 }
 
 static void drop_committed(strata *s, struct st_file_list *list, bool is_task)

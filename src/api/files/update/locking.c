@@ -174,6 +174,7 @@ static bool review_update(strata *s)
     struct st_arena lent = s->arena;
     s->arena = (struct st_arena){0};
     bool is_done = st_removals_review(s);
+    st_entries_settle(s);
     st_private_files_end(s);
     st_left_out_publish(s);
     st_arena_reset(&s->arena);

@@ -126,7 +126,7 @@ static int look(struct share *sh)
     share_branch_look(sh);
     bool is_connected = share_is_connected(sh);
     status = share_preview_make(sh, !is_connected);
-    if (is_connected)
+    if (is_connected && !cli_given(c, &opt_dry_run))
         sh->files = NULL;
 
     const char *user = st_user_name();

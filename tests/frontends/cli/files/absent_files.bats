@@ -54,10 +54,11 @@ clone_skill() {
     on a untrack design-tokens.json
     rm a/design-tokens.json a/draft.tmp
     echo two | tee -a b/design-tokens.json >>b/memory/vendor/acme.md
-    syncs b a
+    syncs b a b
     text_is a/memory/vendor/acme.md 'one|two'
     [ ! -e a/design-tokens.json ]
-    same "$(problems a)" "unreceived draft.tmp"
+    [ ! -e b/draft.tmp ]
+    same "$(problems a)" ""
 }
 
 @test "dot files and a client's configuration need consent, which shares no other file" {
@@ -71,6 +72,7 @@ clone_skill() {
     [ ! -e b/mcp.json ]
     hasnt "$(on b track 2>&1)" "left on the replica"
     same "$(problems b)" "unreceived .claude/skills/it's/SKILL.md .claude/skills/logo.png mcp.json"
+    has "$(state_of b)" "it lacks .claude/"
     has "$(state_of b)" "mcp.json (not received"
 
     answer b accept
@@ -96,12 +98,11 @@ clone_skill() {
     text_is a/secrets.md 'shared|more'
 }
 
-@test "nothing is pending for an exception, an equal text, a deleted file, or without --all" {
+@test "nothing is pending for an exception, a deleted file, or without --all" {
     join_hub c
     on c track ./
     on b track --except .notes/mine.md
-    for name in mine equal gone; do put "a/.notes/$name.md" "$name"; done
-    put b/.notes/equal.md equal
+    for name in mine gone; do put "a/.notes/$name.md" "$name"; done
     on a track .notes/
     syncs a b c
     same "$(problems b), $(problems c)" "unreceived .notes/gone.md, "
@@ -110,7 +111,7 @@ clone_skill() {
     b_has_all
 }
 
-@test "all obstacles are one item, which ends with them" {
+@test "each obstacle is pending until it is gone" {
     put a/paused/old.md one
     syncs a b
     mkdir elsewhere
@@ -120,7 +121,7 @@ clone_skill() {
     git init -q b/paused
     for name in link/a.md alias.md index paused/old.md; do put "a/$name" two; done
     syncs a b
-    same "$(problems b)" "unreceived alias.md index link/a.md paused/old.md"
+    same "$(problems b | sort | xargs)" "unreceived index paused/old.md unshared alias.md unshared link/a.md"
     has "$(state_of b)" blocked
 
     rm -rf b/link b/alias.md b/index b/paused/.git
@@ -217,4 +218,117 @@ clone_skill() {
     rm -rf a/skills/weather/.git
     syncs a b
     text_is b/skills/weather/SKILL.md sunny
+}
+
+@test "a local file with a shared text is tracked, or waits for consent" {
+    for name in {a,b}/{.notes,vendor}/{equal,older}.md; do put "$name" "${name#?/}"; done
+    on a track .notes/ vendor/ --all
+    echo more | tee -a a/{.notes,vendor}/older.md
+    syncs a b
+    echo mine >>b/vendor/equal.md
+    syncs b a
+    diff -r a/vendor b/vendor
+    text_is a/vendor/older.md 'vendor/older.md|more'
+    same "$(problems b)" "unreceived .notes/equal.md .notes/older.md"
+    has "$(on b pending)" "without your consent"
+    answer b accept
+    b_has_all
+    text_is b/.notes/older.md '.notes/older.md|more'
+}
+
+@test "a file that was accepted or tracked by name follows deletions and renames" {
+    git init -q a/clone
+    for name in .notes/{gone,moved}.md token-usage.json clone/a.md; do put "a/$name" "$name"; done
+    on a track .notes/{gone,moved}.md token-usage.json clone/a.md
+    syncs a b
+    answer b accept
+    hasnt "$(on a track 2>&1)" "still shared"
+    rm a/.notes/gone.md b/token-usage.json
+    syncs a b a
+    rm b/clone/a.md
+    mv b/.notes/moved.md b/
+    syncs b a
+    same "$(find a b -name .git -prune -o -name .strata -prune -o -type f -name '*.*' -print | LC_ALL=C sort | xargs)" \
+        "a/MEMORY.md a/moved.md b/MEMORY.md b/moved.md"
+    b_has_all
+}
+
+@test "a dot file that moves to a name which is not shared is not deleted elsewhere" {
+    put a/.notes/old.md 'a long note'
+    on a track .notes/old.md
+    syncs a b
+    answer b accept
+    mv b/.notes/{old,new}.md
+    syncs b a
+    [ -e a/.notes/old.md ]
+    same "$(problems b)" "vanished .notes/old.md"
+    on b track .notes/new.md
+    syncs b a
+    [ ! -e a/.notes/old.md ]
+}
+
+@test "a file that is tracked by name outlasts its whole directory" {
+    put a/draft.tmp one
+    on a track draft.tmp
+    on a untrack ./
+    echo two >>a/draft.tmp
+    syncs a
+    rm a/draft.tmp
+    syncs a b
+    text_is b/draft.tmp 'one|two'
+}
+
+@test "a name for credentials that has only arrived sends no login until that is allowed" {
+    put a/cookies.json '{}'
+    on a track cookies.json
+    syncs a b
+    put a/cookies.json '[]'
+    syncs a b
+    text_is b/cookies.json '[]'
+    git -C b worktree add -q ../tree
+    syncs tree
+    put tree/cookies.json '["tree"]'
+    put b/cookies.json '["login"]'
+    syncs tree b a
+    text_is a/cookies.json '[]'
+    same "$(problems b)" "secret cookies.json"
+
+    person 0 -C b track --allow-secret cookies.json
+    put b/cookies.json '["later"]'
+    syncs b a
+    text_is a/cookies.json '["later"]'
+}
+
+@test "a lock warns of a file that is not received, until its folder is declined" {
+    put b/.state/one/n.txt 41
+    on b track .state/ --all
+    syncs b a
+    has "$(on a lock count -- true 2>&1)" ".state/one/n.txt (here: not received)"
+    answer a untrack-folder
+    put b/.state/two/n.txt 1
+    syncs b a
+    same "$(problems a)" ""
+    hasnt "$(on a lock count -- true 2>&1)" "did not follow"
+}
+
+@test "the advice of status keeps a token, and shares a name with brackets" {
+    put a/token.json '{}'
+    put 'a/key[1].json' '[]'
+    has "$(on a status)" "strata track --except PATH"
+    on a track --except token.json
+    follow_advice a
+    hasnt "$(on a status)" "--except"
+    syncs a b
+    same "$(echo b/*.json)" 'b/key[1].json'
+}
+
+@test "a folder is shared once its line has left info/exclude" {
+    put a/.git/info/exclude drafts/
+    put a/notes/drafts/plan.md plan
+    sleep 0.1 # a folder that has just changed is read again anyway
+    syncs a b a
+    [ ! -e b/notes/drafts ]
+    put a/.git/info/exclude '# nothing'
+    syncs a b
+    text_is b/notes/drafts/plan.md plan
 }

@@ -215,7 +215,7 @@ END
     same "$(problems a | sort | paste -sd'|')" "guessed corrected.md|guessed cut.md|guessed new.md"
 }
 
-@test "guess: its item outlasts a kill of the sync that made it" {
+@test "guess: its item outlasts a kill of the sync that made it, and a rename" {
     on a sync --git-records
     echo j1,resize >>b/jobs.csv
     syncs b a
@@ -223,6 +223,10 @@ END
     put a/new.md new
     killed_after j1 a/jobs.csv sync
     same "$(problems a)" "guessed jobs.csv"
+    syncs a b
+    mv b/jobs.csv b/work.csv
+    syncs b a
+    same "$(problems a)" "guessed work.csv"
     answer a keep
     same "$(problems a)" ""
 }

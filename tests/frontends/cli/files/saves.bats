@@ -318,6 +318,17 @@ publish() {
     same "$(jq length b/hives.json) $(wc -l <b/boat.md)" "10 10"
 }
 
+@test "zeros at the end of a note are pending, and can be taken off" {
+    share ./ --all
+    put a/day.md one two
+    syncs a
+    head -c 20 /dev/zero | tee -a a/day.md >a/new.bin
+    syncs a b
+    hasnt "$(on b pending)" new.bin
+    answer b restore
+    printf '%s\n' one two | cmp - b/day.md
+}
+
 @test "zeros in place of text can be restored, however little they replace" {
     share ./ --all
     printf x >a/byte.md

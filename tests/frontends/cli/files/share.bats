@@ -47,6 +47,15 @@ rule_is() { # rule_is FOLDER [ON, DAYS, DROP]
     json ".data.rule | [.on, .older_than_ms / 86400000, .drop] == $2"
 }
 
+@test "a dry run lists the files of a connected folder too" {
+    put a/note.md one
+    create
+    put a/token.json '{}'
+    try 0 -C a share --dry-run --json
+    has "$(files_of leaves)" note.md
+    has "$(files_of stays)" token.json
+}
+
 @test "share turns on automatic archiving, and uninit ends it, also after a run" {
     put a/note.md one
     strata -C a init --name a
