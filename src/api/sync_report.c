@@ -1,5 +1,6 @@
 /* sync_report.c - a whole sync, with the ledger's part, and what it has sent and received. */
 #include "api/files/list/worktree.h"
+#include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/private_files.h"
 #include "api/internal/file_history.h"
 #include "api/internal/ledger_home.h"
@@ -127,8 +128,10 @@ static int sync_whole(strata *s, const strata_sync_options *options, strata_sync
     if (sends && st_log_is_ephemeral(&s->log) && !s->is_nested)
         return st_sync_ephemeral(s, options, out, ledger);
 
-    if (sends && !s->is_nested)
-        st_private_files_refresh(s);
+    if (sends && !s->is_nested) {
+        st_private_files_refresh(s, ST_SURVEY_KNOWN);
+        st_ignore_rules_store_linked(s);
+    }
 
     int code = st_lib_sync(s, options, out, ledger);
     bool has_sent = code == STRATA_OK && sends;

@@ -127,15 +127,16 @@ static const struct file_wording {
 static const struct file_wording hold_wordings[] = {
     {"copy",
      "seems to be a private file under another name, so it is not shared",
-     "The file stays as it is, and neither its text nor its name is sent, even after an "
-     "edit. " TAKES_DIRECTORY,
+     "The file stays as it is, and its text is not sent. A new file stays on hold even after an "
+     "edit. If the file was shared before, take the private text out again. `--allow-secret DIR/` "
+     "shares every file on hold below DIR/, also those with secrets.",
      false,
      {{"untrack", "Keep the file local", "untrack", NULL},
       {"allow", "Share it as it is", "track", "--allow-secret"}}},
     {"archive",
      "a new archive, which may contain private files, so it is not shared",
-     "The file stays on this machine. To keep later archives local too, run `strata untrack DIR/` "
-     "for their folder.",
+     "The file stays on this machine. To keep later archives local too, add a pattern such as "
+     "`*.zip` to .gitignore.",
      false,
      {{"untrack", "Keep the file local", "untrack", NULL},
       {"allow", "Share the archives of this folder, also later ones", "track", "--allow-secret"}}},

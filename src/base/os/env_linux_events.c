@@ -23,7 +23,7 @@
 /* --- what other programs do to files ---------------------------------------------------------- */
 
 #define NAMES  (IN_MOVED_TO | IN_MOVED_FROM | IN_CREATE | IN_DELETE | IN_MASK_ADD)
-#define ALWAYS (IN_ONLYDIR | IN_DONT_FOLLOW | IN_DELETE_SELF | IN_MOVE_SELF)
+#define ALWAYS (IN_MASK_ADD | IN_ONLYDIR | IN_DONT_FOLLOW | IN_DELETE_SELF | IN_MOVE_SELF)
 
 bool st_file_watch_open(struct st_file_watch *w)
 {

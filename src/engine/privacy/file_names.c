@@ -6,7 +6,7 @@
     "swift"
 #define ARCHIVES                                                                                   \
     "zip 7z rar tar cpio cab bundle gz gzip tgz bz2 tbz tbz2 xz txz zst zstd tzst lz lz4 lzma "    \
-    "lzo br z"
+    "lzo br z skill z0* z1* r0* r1*"
 #define MARKUP "mdx rst org adoc asciidoc"
 
 static bool is_capital(char c)
@@ -113,12 +113,14 @@ bool st_name_has_extension(const char *path, const char *extensions)
     return has_extension(st_str_of(path), extensions);
 }
 
-/* A rotated archive, or a part of a split one, has a number behind its suffix. */
+/* A rotated archive, or a part of a split one, has a number or letters behind its suffix. */
 bool st_name_is_archive(const char *path)
 {
     struct st_str name = st_name_of_path(path);
-    if (has_extension(name, "bak old 0* 1* 2* 3* 4* 5* 6* 7* 8* 9*") &&
-        !has_extension(name, ARCHIVES))
+    bool has_two_letters = name.n - st_name_stem_size(name) == sizeof "aa";
+    bool is_part = has_extension(name, "bak old part* 0* 1* 2* 3* 4* 5* 6* 7* 8* 9*") ||
+                   (has_two_letters && has_extension(name, "a* b*"));
+    if (is_part && !has_extension(name, ARCHIVES))
         name.n = st_name_stem_size(name);
     return has_extension(name, ARCHIVES);
 }

@@ -15,7 +15,7 @@ static int allow_file(strata *s, struct st_file_entry *e, const char *where)
     if (code == STRATA_OK)
         code = st_files_read(s, t.path, &t.file, NULL);
     if (code == STRATA_OK)
-        code = st_new_file_allow(s, e, where);
+        code = st_copy_allow(s, e, where);
     if (code != STRATA_OK)
         return code;
 
@@ -48,6 +48,8 @@ int st_secret_allow(strata *s, const char *given)
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         if (r->list[i].problem != ST_PROBLEM_SECRET || !st_path_is_within(r->list[i].path, where))
             continue;
+        if (r->list[i].refusal == ST_REFUSAL_SECRET && st_path_is_directory(where))
+            st_lib_notice(s, "the answer covers %s, which seems to have a secret", r->list[i].path);
         code = allow_file(s, &r->list[i], where);
         s->files->privacy.allowed = NULL;
         count++;

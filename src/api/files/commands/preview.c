@@ -117,7 +117,7 @@ static bool add_content_facts(const struct preview *p, const struct st_file_entr
         st_file_verdict(&(struct st_file_question){ST_TAKEN_BY_WHOLE_DIRECTORY, .facts = *facts})
             .refusal;
     if (e->content == 0)
-        code = st_new_file_screen(p->s, e, st_buf_str(&file), hold);
+        code = st_copy_screen(p->s, e, st_buf_str(&file), ST_STR(""), hold);
     return code == STRATA_OK || code == STRATA_DENIED;
 }
 

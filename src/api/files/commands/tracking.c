@@ -630,9 +630,7 @@ static int untrack_path(strata *s, const char *given, bool always_except)
     bool has_leftovers = !had_rule && may_be_directory && has_files_of_rule(s, path);
 
     /* A whole directory would ask for a shared file again, even if it skips that name. */
-    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
-    bool is_asked_for =
-        st_path_is_in_whole_directory(s, path) && (had_rule || st_tracked_is_present(&t));
+    bool is_asked_for = st_path_is_in_whole_directory(s, path);
     if (is_asked_for)
         st_unreceived_look_again(s);
 
@@ -670,8 +668,7 @@ int st_track_except(strata *s, const char *given)
         return code;
 
     s->files->has_added_exception = true;
-    bool exists = st_exists(given[0] == '/' ? given : st_path_in(s->dir, "%s", given).text);
-    if (!exists && is_pattern(s, given))
+    if (is_pattern(s, given) && st_path_on_disk(s->dir, given) == ST_DISK_NOTHING)
         code = st_lib_fail(s, ST_INVALID,
                            "'%.80s': --except takes a file or DIR/; put patterns in .gitignore",
                            given);
@@ -687,8 +684,11 @@ int strata_untrack(strata *s, const char *given)
     if (code != STRATA_OK)
         return code;
 
-    if (is_pattern(s, given))
-        code = remove_rule(s, given) ? apply_rules(s, "") : not_tracked(s, given);
+    bool may_be_pattern = is_pattern(s, given);
+    if (may_be_pattern && remove_rule(s, given))
+        code = apply_rules(s, "");
+    else if (may_be_pattern && st_path_on_disk(s->dir, given) == ST_DISK_NOTHING)
+        code = not_tracked(s, given);
     else
         code = untrack_path(s, given, false);
     return st_files_end(s, code);

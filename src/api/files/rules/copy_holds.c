@@ -1,5 +1,5 @@
 /*
- * copy_holds.c - puts a new file on hold if it is a private file under another name, a copy of one, or an archive.
+ * copy_holds.c - puts a save on hold if it is a private file under another name, a copy of one, or a new archive.
  *
  * The screen cannot read an archive, so the operator allows the archives of each folder. Even there, an archive is
  * held if it is named after a private file. A text that is shared already is never held.
@@ -16,16 +16,23 @@
 
 #include <errno.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 /* Unrelated files are often equal if they are shorter than this, as "{}\n" is. Bytes. */
 #define COPY_SIZE_MIN 4
-/* And they often begin alike, with a heading. Bytes. */
-#define COMMON_START_SIZE 24
+/* Lines are compared in this much of a text, from its first change on. Bytes. */
+#define COMPARED_SIZE (256 * 1024)
+/* A prime, so that all bits of a key count. */
+#define FILTER_SIZE 32749
 
-struct new_file {
+struct screened_file {
     strata *s;
     const char *path;
     struct st_str text;
+    struct st_str shared; /* empty: the file is new, or is the empty one that `cp` creates first */
+    struct st_map added_lines;
+    bool may_have_key[FILTER_SIZE]; /* rules out most private files faster than the map does */
+    struct st_sketch sketch;        /* empty, unless most of the text is new */
     struct st_file_identity identity;
     struct st_file_stamp stamp;
     bool is_archive;
@@ -34,28 +41,63 @@ struct new_file {
 
 /* --- what is shared already ------------------------------------------------------------------- */
 
+/* Whether this is the first such call since the lock was taken. */
+static bool is_first(strata *s, const char *step, uint64_t subject)
+{
+    return ++*st_map_at(&s->files->privacy.known, (size_t)subject, st_str_of(step)) == 1;
+}
+
+static bool may_have_records(strata *s, const char *path)
+{
+    return st_files_records(s) != NULL && strlen(path) <= ST_FILE_PATH_MAX &&
+           st_erased_cover(&s->files->erased, st_str_of(path)) == NULL;
+}
+
 static bool was_shared_as(strata *s, const char *path, struct st_str text)
 {
     struct st_shared_past past;
-    strata *records = st_files_records(s);
-    return records != NULL && strlen(path) <= ST_FILE_PATH_MAX &&
-           st_erased_cover(&s->files->erased, st_str_of(path)) == NULL &&
-           st_shared_past_read(records, path, text, &past) == STRATA_OK &&
+    return may_have_records(s, path) &&
+           st_shared_past_read(st_files_records(s), path, text, &past) == STRATA_OK &&
            (past.has_text || past.had_text);
 }
 
-/* Whether a shared file has the text now, or this path once had it. */
+static void add_shared_lines(strata *s, const char *path)
+{
+    if (!is_first(s, "lines", st_checksum(path, strlen(path))) || !may_have_records(s, path))
+        return;
+
+    ST_AUTO(st_tracked_end)
+    struct st_tracked t = st_tracked_begin_unlisted(st_files_records(s), path);
+    bool is_read = st_tracked_read(&t) == STRATA_OK && st_tracked_read_history(&t) == STRATA_OK;
+    for (size_t i = 0; is_read && i < t.text.run_count; i++)
+        st_line_set_mark(&s->files->privacy.known, t.text.runs[i].text, true);
+}
+
+/* The lines that this path and all small shared files have or had. That is slow, so only a suspect asks. */
+static const struct st_map *shared_lines(strata *s, const char *path)
+{
+    const struct st_file_list *r = &s->files->registry;
+    if (is_first(s, "all lines", 0))
+        for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
+            if (e->kind == ST_ENTRY_FILE && e->stamp.size <= COMPARED_SIZE)
+                add_shared_lines(s, e->path);
+    add_shared_lines(s, path);
+    return &s->files->privacy.known;
+}
+
 static bool is_shared(strata *s, const char *path, struct st_str text)
 {
     size_t checksum = (size_t)st_checksum(text.p, text.n);
+    bool has_lines = memchr(text.p, '\0', text.n) == NULL;
     return st_map_get(&s->files->privacy.known, checksum, ST_STR(ST_KNOWN_TEXT)) != 0 ||
-           was_shared_as(s, path, text);
+           was_shared_as(s, path, text) ||
+           (has_lines && st_line_set_covers(shared_lines(s, path), text));
 }
 
-static int survey_once(strata *s)
+static int survey_once(strata *s, enum st_survey_depth depth)
 {
     struct st_privacy *privacy = &s->files->privacy;
-    if (privacy->is_surveyed)
+    if (privacy->is_surveyed || st_map_get(&privacy->known, depth, ST_STR("survey")) != 0)
         return STRATA_OK;
 
     const struct st_file_list *r = &s->files->registry;
@@ -63,8 +105,9 @@ static int survey_once(strata *s)
         if (e->kind == ST_ENTRY_FILE && !e->file.held)
             *st_map_at(&privacy->known, (size_t)e->content, ST_STR(ST_KNOWN_TEXT)) = 1;
 
-    int code = st_private_files_survey(s, ST_SURVEY_ALL);
-    privacy->is_surveyed = code == STRATA_OK;
+    int code = st_private_files_survey(s, depth);
+    *st_map_at(&privacy->known, depth, ST_STR("survey")) = code == STRATA_OK;
+    privacy->is_surveyed = code == STRATA_OK && depth == ST_SURVEY_ALL;
     return code;
 }
 
@@ -76,7 +119,7 @@ static struct st_pathname folder_of(const char *path)
     return st_path_in(".", "%.*s", (int)(strlen(path) - st_name_of_path(path).n), path);
 }
 
-/* It has a folder on each line. So an answer lasts even if all archives of the folder are deleted. */
+/* It has a folder on each line, with "**" if its subfolders count. So an answer outlasts the archives. */
 static struct st_pathname allowed_folders_file(const strata *s)
 {
     return st_path_in(s->log.dir, "views/archive-folders");
@@ -104,8 +147,13 @@ static bool is_in_allowed_folder(strata *s, const char *path)
 {
     enum { UNKNOWN, SHARES_NONE, SHARES_ONE };
     struct st_pathname folder = folder_of(path);
-    if (s->log.dir[0] != '\0' && st_file_has_line(allowed_folders_file(s).text, folder.text))
+    struct st_pathname list = allowed_folders_file(s);
+    bool has_state = s->log.dir[0] != '\0';
+    if (has_state && st_file_has_line(list.text, folder.text))
         return true;
+    for (int i = 0; has_state && path[i] != '\0'; i++)
+        if (path[i] == '/' && st_file_has_line(list.text, st_path_in(".", "%.*s/**", i, path).text))
+            return true;
 
     size_t key = (size_t)st_checksum(folder.text, strlen(folder.text));
     size_t *answer = st_map_at(&s->files->privacy.known, key, ST_STR(ST_KNOWN_FOLDER));
@@ -137,7 +185,7 @@ static void add_original_name(void *names, struct st_original_name original)
 }
 
 /* Whether the archive is named after any part of the path. */
-static bool is_named_after(const struct new_file *file, struct st_str path)
+static bool is_named_after(const struct screened_file *file, struct st_str path)
 {
     while (path.n > 0) {
         struct st_str name = st_take_until(&path, '/');
@@ -147,7 +195,7 @@ static bool is_named_after(const struct new_file *file, struct st_str path)
     return false;
 }
 
-static bool is_backup_of(const struct new_file *file, const struct st_fingerprint *p)
+static bool is_backup_of(const struct screened_file *file, const struct st_fingerprint *p)
 {
     if (p->kind != ST_PRIVATE_HELD_SECRET) {
         bool is_private_itself = p->is_root || (p->kind != ST_PRIVATE_IGNORED && !p->is_folder);
@@ -164,7 +212,7 @@ static bool is_backup_of(const struct new_file *file, const struct st_fingerprin
 }
 
 /* A file that this very update puts on hold has no fingerprint yet. */
-static const char *find_newly_held(const struct new_file *file)
+static const char *find_newly_held(const struct screened_file *file)
 {
     strata *s = file->s;
     const struct st_file_list *r = &s->files->registry;
@@ -188,11 +236,11 @@ static const char *find_newly_held(const struct new_file *file)
     return NULL;
 }
 
-static const char *find_packed(struct new_file *file)
+static const char *find_packed(struct screened_file *file)
 {
     st_name_each_original(st_name_of_path(file->path), add_original_name, &file->original_names);
     const struct st_fingerprint *p = st_fingerprint_next(file->s, NULL);
-    while (p != NULL && (p->kind == ST_PRIVATE_MAIN_TREE || !is_backup_of(file, p)))
+    while (p != NULL && (p->kind >= ST_PRIVATE_MAIN_TREE || !is_backup_of(file, p)))
         p = st_fingerprint_next(file->s, p);
 
     const char *original = p != NULL ? p->path : find_newly_held(file);
@@ -201,25 +249,74 @@ static const char *find_packed(struct new_file *file)
 
 /* --- copies and new names --------------------------------------------------------------------- */
 
-static bool has_text_of(const struct new_file *file, const struct st_fingerprint *p)
+static bool is_editor_backup(const char *backup, const char *path)
 {
-    size_t size_min = p->size == file->text.n ? COPY_SIZE_MIN : COMMON_START_SIZE;
-    if (p->size < size_min || !st_fingerprint_starts(p, file->text))
-        return false;
-
-    /* Builds and editors copy ordinary files to ignored names. Then the older file is the original. */
-    bool is_older =
-        file->stamp.ctime_ns != 0 && (uint64_t)file->stamp.ctime_ns < p->identity.birth_ns;
-    if (is_older && p->kind == ST_PRIVATE_IGNORED)
-        return false;
-    return !is_shared(file->s, p->path, (struct st_str){file->text.p, p->size});
+    struct st_str suffix = st_str_of(backup);
+    return st_take_text(&suffix, path) &&
+           st_name_is_one_of(suffix, "~ .~*~ .bak* .orig .old .tmp*");
 }
 
-static bool is_copy_of(const struct new_file *file, const struct st_fingerprint *p)
+/* Whether the private file was made from this one, as by a build or from a template. */
+static bool is_source_of(const struct screened_file *file, const struct st_fingerprint *p)
 {
+    const struct st_file_stamp *stamp = &file->stamp;
+    struct st_str name = st_name_of_path(file->path);
+    bool has_same_name = st_str_equal(name, st_name_of_path(p->path));
+    bool is_older = stamp->ctime_ns != 0 && (uint64_t)stamp->ctime_ns < p->identity.birth_ns;
+
+    /* A save by rename, or a move to another disk, makes a private file younger than its backup. */
+    if (p->kind != ST_PRIVATE_IGNORED) {
+        bool is_twin =
+            !has_same_name && p->size == file->text.n && st_fingerprint_starts(p, file->text);
+        return is_older && (is_twin || st_name_is_one_of(name, "*example* *sample* *template*"));
+    }
+
+    /* `cp` keeps the birth time of a file that it overwrites, and so does a rename. */
+    if (file->shared.n > 0) {
+        bool is_edit = file->sketch.keys[0] == 0 && p->sketch.keys[0] != 0;
+        return (is_edit && has_same_name) ||
+               (stamp->ctime_ns != 0 && stamp->ctime_ns < p->ctime_ns);
+    }
+    bool is_born_before =
+        file->identity.birth_ns != 0 && file->identity.birth_ns < p->identity.birth_ns;
+    bool may_be_renamed = stamp->ctime_ns != stamp->mtime_ns;
+    return is_older || (is_born_before && !may_be_renamed);
+}
+
+static bool is_like(const struct screened_file *file, const struct st_fingerprint *p,
+                    const struct st_map *ignored)
+{
+    bool may_be_like = false;
+    for (size_t i = 0; i < ST_SKETCH_LINES; i++)
+        may_be_like |= file->may_have_key[(size_t)p->sketch.keys[i] % FILTER_SIZE];
+    if (!may_be_like)
+        return false;
+    return st_sketch_is_within(&p->sketch, &file->added_lines, ignored) ||
+           st_sketch_is_part_of(&file->sketch, &p->sketch, ignored);
+}
+
+/* A sketch misses short and binary texts, and one private line in a long template. So an equal start counts too. */
+static bool has_text_of(const struct screened_file *file, const struct st_fingerprint *p)
+{
+    size_t size_min = p->size == file->text.n ? COPY_SIZE_MIN : ST_COMMON_SIZE;
+    bool has_start = p->size >= size_min && st_fingerprint_starts(p, file->text) &&
+                     !st_fingerprint_starts(p, file->shared);
+    bool is_suspect = has_start || is_like(file, p, &(struct st_map){0});
+    if (!is_suspect || is_source_of(file, p))
+        return false;
+    if (has_start)
+        return !is_shared(file->s, p->path, (struct st_str){file->text.p, p->size});
+    return is_like(file, p, shared_lines(file->s, p->path));
+}
+
+static bool is_copy_of(const struct screened_file *file, const struct st_fingerprint *p)
+{
+    if (p->kind == ST_PRIVATE_IGNORED && is_editor_backup(p->path, file->path))
+        return false;
+
     /* Another file may take the place of a held one, so there only the inode counts. */
     struct st_file_identity identity = file->identity;
-    if (p->kind > ST_PRIVATE_IGNORED)
+    if (p->kind > ST_PRIVATE_IGNORED || file->shared.n > 0)
         identity.place_key = 0;
     bool is_renamed = st_file_identity_matches(identity, p->identity) &&
                       !was_shared_as(file->s, p->path, file->text);
@@ -230,12 +327,6 @@ static bool is_copy_of(const struct new_file *file, const struct st_fingerprint 
     if (p->kind == ST_PRIVATE_HELD_ARCHIVE && file->is_archive)
         return is_in_allowed_folder(file->s, file->path) && !is_in_allowed_folder(file->s, p->path);
     return true;
-}
-
-/* Only `track` ends a rule. So if the file was private under this very name, the operator wants it shared. */
-static bool was_private_itself(const struct new_file *file, const struct st_fingerprint *p)
-{
-    return p->kind <= ST_PRIVATE_IGNORED && st_path_same(file->s->files->root, p->path, file->path);
 }
 
 static const char *find_renamed_folder(strata *s, const char *path)
@@ -254,44 +345,83 @@ static const char *find_renamed_folder(strata *s, const char *path)
     return NULL;
 }
 
-static const char *find_original(struct new_file *file)
+static const char *find_original(struct screened_file *file)
 {
     strata *s = file->s;
     const char *original = NULL;
+    bool is_new = file->shared.n == 0;
     for (const struct st_fingerprint *p = st_fingerprint_next(s, NULL); p != NULL;
          p = st_fingerprint_next(s, p)) {
-        if (was_private_itself(file, p))
+        /* Only `track` ends a rule. So if the file was private under this very name, the operator wants it shared. */
+        bool is_own = st_path_same(s->files->root, p->path, file->path);
+        if (is_own && is_new && p->kind <= ST_PRIVATE_IGNORED)
             return NULL;
-        if (original == NULL && is_copy_of(file, p))
+        if (original == NULL && (is_new || !is_own) && is_copy_of(file, p))
             original = p->path;
     }
-    if (original == NULL)
+    if (original == NULL && is_new)
         original = find_renamed_folder(s, file->path);
     return original == NULL && file->is_archive ? find_packed(file) : original;
 }
 
 /* --- the verdict and the answer --------------------------------------------------------------- */
 
-int st_new_file_screen(strata *s, const struct st_file_entry *e, struct st_str text,
-                       enum st_file_refusal *refusal)
+static struct st_str compared_part(struct st_str text, size_t start)
+{
+    return (struct st_str){text.p + start, MIN(text.n - start, COMPARED_SIZE)};
+}
+
+/* Finds what the save adds, and returns the survey that it is worth. An ordinary edit keeps most lines. */
+static enum st_survey_depth read_change(struct screened_file *file)
+{
+    size_t start = 0;
+    for (size_t i = 0;
+         i < MIN(file->text.n, file->shared.n) && file->text.p[i] == file->shared.p[i]; i++)
+        if (file->text.p[i] == '\n')
+            start = i + 1;
+    st_line_set_mark(&file->added_lines, compared_part(file->text, start), true);
+    for (size_t i = 0; i < file->added_lines.count; i++)
+        file->may_have_key[file->added_lines.list[i].scope % FILTER_SIZE] = true;
+    st_line_set_mark(&file->added_lines, compared_part(file->shared, start), false);
+
+    struct st_sketch sketch = st_sketch_of(compared_part(file->text, 0));
+    bool is_extended = file->shared.n > 0 && start == file->shared.n;
+    bool is_rewritten =
+        !is_extended && st_sketch_is_within(&sketch, &file->added_lines, &(struct st_map){0});
+    if (is_rewritten)
+        file->sketch = sketch;
+    if (file->shared.n == 0 || file->is_archive)
+        return ST_SURVEY_ALL;
+    return is_rewritten ? ST_SURVEY_KNOWN : ST_SURVEY_NONE;
+}
+
+int st_copy_screen(strata *s, const struct st_file_entry *e, struct st_str text,
+                   struct st_str shared, enum st_file_refusal *refusal)
 {
     bool could_leave = *refusal == ST_REFUSAL_NONE || *refusal == ST_REFUSAL_SECRET;
     if (!could_leave || text.n == 0 || e == s->files->privacy.allowed)
         return STRATA_OK;
     if (e->scope == ST_SCOPE_LOCAL && !st_path_is_screened(s, e->path))
         return STRATA_OK;
-    int code = survey_once(s);
+
+    struct screened_file file = {s, e->path, text, .shared = shared};
+    file.is_archive = st_name_is_archive(e->path) || is_own_backup(s, e->path, text);
+    (void)st_files_stamp(s, e->path, &file.stamp);
+
+    /* A shared file does not become private by a hard link from a private place. */
+    if (shared.n == 0 || file.stamp.inode != e->stamp.inode || e->refusal != ST_REFUSAL_NONE)
+        file.identity = st_file_identity_of(s, s->files->root, st_str_of(e->path));
+
+    int code = survey_once(s, read_change(&file));
+    const char *original = code == STRATA_OK ? find_original(&file) : NULL;
+    if (!st_map_release(&file.added_lines))
+        return st_lib_no_memory(s);
     if (code != STRATA_OK)
         return code;
 
-    struct new_file file = {s, e->path, text,
-                            .identity = st_file_identity_of(s, s->files->root, st_str_of(e->path))};
-    file.is_archive = st_name_is_archive(e->path) || is_own_backup(s, e->path, text);
-    (void)st_files_stamp(s, e->path, &file.stamp);
-    const char *original = find_original(&file);
-
-    /* An edit leaves most of a private text in its copy, so it does not end the hold. */
-    bool stays_held = e->refusal == ST_REFUSAL_COPY && (original != NULL || !file.is_archive);
+    /* An edit leaves most of a private text in a new copy, so it does not end the hold. */
+    bool is_new_text = shared.n == 0 && !file.is_archive;
+    bool stays_held = e->refusal == ST_REFUSAL_COPY && (original != NULL || is_new_text);
     bool is_copy = original != NULL || stays_held;
     bool is_unreadable =
         file.is_archive && *refusal == ST_REFUSAL_NONE && !is_in_allowed_folder(s, e->path);
@@ -309,7 +439,7 @@ int st_new_file_screen(strata *s, const struct st_file_entry *e, struct st_str t
                        "an archive cannot be screened for secrets, so nothing was recorded");
 }
 
-int st_new_file_allow(strata *s, const struct st_file_entry *e, const char *where)
+int st_copy_allow(strata *s, const struct st_file_entry *e, const char *where)
 {
     struct st_privacy *privacy = &s->files->privacy;
     privacy->allowed = e;
@@ -325,6 +455,8 @@ int st_new_file_allow(strata *s, const struct st_file_entry *e, const char *wher
     }
 
     struct st_pathname list = allowed_folders_file(s), folder = folder_of(e->path);
+    if (first > 0 && where[first] == '/')
+        folder = st_path_in(".", "%s**", where);
     bool allows_folder =
         e->refusal == ST_REFUSAL_ARCHIVE && !st_file_has_line(list.text, folder.text);
     if (allows_folder && !st_file_print(list.text, ST_FILE_APPEND, "%s\n", folder.text))

@@ -4,12 +4,12 @@
 
 #include "api/files/list/worktree.h"
 
-/* Outside a read: judges a file that has no shared text yet. *refusal has the verdict of the screen so far. If this
- * puts the file on hold, it changes *refusal, and fails with STRATA_DENIED and the reason. */
-int st_new_file_screen(strata *s, const struct st_file_entry *e, struct st_str text,
-                       enum st_file_refusal *refusal);
+/* Outside a read: judges a text that would replace `shared`, which is empty for a new file. *refusal has the verdict
+ * of the screen so far. For a hold, this changes *refusal, and fails with STRATA_DENIED and the reason. */
+int st_copy_screen(strata *s, const struct st_file_entry *e, struct st_str text,
+                   struct st_str shared, enum st_file_refusal *refusal);
 
 /* The operator shares this held file, by an answer about `where`, which is the file or a DIR/ above it. */
-int st_new_file_allow(strata *s, const struct st_file_entry *e, const char *where);
+int st_copy_allow(strata *s, const struct st_file_entry *e, const char *where);
 
 #endif

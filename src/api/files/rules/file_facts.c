@@ -9,10 +9,13 @@
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/ignore_rules.h"
+#include "api/files/rules/rule_store.h"
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
 #include "api/files/versions/stored_text.h"
+#include "base/git/git_layout.h"
 #include "base/os/path_names.h"
+#include "engine/privacy/ignore_lines.h"
 
 #include <stdio.h>
 
@@ -86,6 +89,17 @@ static void note_ignored(struct st_fact_finder *f, struct st_str paths, enum st_
         *known_facts(f, IGNORED, st_take_until(&paths, '\0')) |= fact;
 }
 
+/* The tracked directory may be a clone. Git does not read its info/exclude for the outer repository. */
+static int match_clone_excludes(struct st_fact_finder *f, struct st_str paths, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new(), rules = st_buf_new();
+    struct st_pathname clone = st_path_in(f->s->files->root, "%s", f->folder.text);
+    st_rule_file_read(st_git_own_file(clone.text, "info/exclude").text, &file);
+    st_ignore_lines_add(st_str_of(f->folder.text), st_buf_str(&file), &rules);
+    return rules.n > 0 ? st_git_ignored_by(f->s, st_buf_str(&rules), f->folder.text, paths, out)
+                       : STRATA_OK;
+}
+
 int st_facts_ask_git(struct st_fact_finder *f, bool *any)
 {
     ST_AUTO(st_buf_release)
@@ -94,6 +108,8 @@ int st_facts_ask_git(struct st_fact_finder *f, bool *any)
     int code = paths.n > 0 ? st_git_ignored_below(f->s, f->folder.text, paths, &here) : STRATA_OK;
     if (code == STRATA_OK && here.n < paths.n)
         code = st_kept_rules_match(f->s, f->folder.text, paths, &elsewhere, &formerly);
+    if (code == STRATA_OK && f->folder.text[0] != '\0')
+        code = match_clone_excludes(f, paths, &here);
 
     note_ignored(f, st_buf_str(&here), ST_IS_IGNORED);
     note_ignored(f, st_buf_str(&elsewhere), ST_IS_IGNORED_ELSEWHERE);

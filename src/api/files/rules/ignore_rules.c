@@ -5,8 +5,8 @@
  * (stored_text.h). In the entity IGNORE_RULES, each replica has a set with the members "NUMBER\tRULE".
  *
  * The store (rule_store.h) has the lines "SOURCE\tRULE". The source is a replica's id, OWN, FORMER or DECLINED.
- * The main worktree writes it, and each worktree can decline a rule there. <home>/ignore-rules has the rules that
- * a worktree has seen itself, because those of another branch count only there.
+ * The main worktree writes it, and each worktree can add or decline a rule. <home>/ignore-rules has the rules that
+ * a worktree has seen itself.
  *
  * What has left cannot be called back. So a rule that this replica has known is *kept* until an operator
  * removes it here: an adopted one if its source drops it, and an own one if a stash, a pull or an edit takes
@@ -388,6 +388,28 @@ int st_ignore_rules_update(strata *s, bool *has_changed)
         code = tell_of_adoption(s, new_count, last_new);
 
     return code == STRATA_OK && publishes ? publish(s, st_buf_str(&sent)) : code;
+}
+
+void st_ignore_rules_store_linked(strata *s)
+{
+    if (!st_files_find(s) || !st_files_is_linked_worktree(s) || st_files_is_tree_of_task(s))
+        return;
+
+    /* Negations are not stored, and without them the rules before them would match too much. */
+    ST_AUTO(st_buf_release)
+    struct st_buf own = st_buf_new(), last = st_buf_new(), stored = st_buf_new();
+    add_rules_of(s, ST_STR(""), &own);
+    struct st_str rest = st_buf_str(&own);
+    for (struct ignore_rule rule; next_rule(&rest, &rule);) {
+        add_rule(&last, ST_STR(FORMER), rule.text);
+        if (is_negation(rule.text))
+            st_buf_reset(&last);
+    }
+
+    ST_AUTO(st_fd_close) int lock = st_rule_store_lock(s);
+    st_rule_store_read(s, ST_STORED_IGNORE_RULES, &stored);
+    add_lost_rules(&last, &stored);
+    (void)st_rule_store_write(s, ST_STORED_IGNORE_RULES, &stored); /* the next sync tries again */
 }
 
 int st_ignore_rules_copy(strata *from, strata *to)

@@ -6,6 +6,8 @@
 
 /* Sends this worktree's ignore rules, and adopts those of other replicas. */
 int st_ignore_rules_update(strata *s, bool *has_changed);
+/* Makes the top .gitignore of a linked worktree count for the whole replica. Needs no lock. */
+void st_ignore_rules_store_linked(strata *s);
 /* Gives a preview the rules of its workspace. */
 int st_ignore_rules_copy(strata *from, strata *to);
 /* As st_git_ignored_below(), by the adopted rules, and by the lines that a .gitignore here has lost.

@@ -6,6 +6,7 @@ library_sources += files(
   'file_facts.c',
   'ignore_rules.c',
   'left_out.c',
+  'line_sketch.c',
   'new_entries.c',
   'new_folders.c',
   'news.c',

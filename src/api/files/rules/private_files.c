@@ -86,7 +86,6 @@ struct private_survey {
     enum st_survey_depth depth;
     struct st_map offsets; /* of the fingerprints, plus one, by stamp key and by text key */
     struct st_map visited; /* by the key of a path */
-    struct st_pathname main_tree;
     /* The walk. */
     const char *tree, *folder;
     int tree_fd;
@@ -132,6 +131,7 @@ static void read_start(const char *path, struct st_fingerprint *print)
     print->size = size > 0 ? (size_t)size : 0;
     print->checksum = st_checksum(start, print->size);
     print->end_key = end_key_of(start, print->size);
+    print->sketch = st_sketch_of((struct st_str){start, print->size});
 }
 
 /* Returns whether the file or folder has changed since the last survey. */
@@ -152,6 +152,7 @@ static bool take_print(struct private_survey *v, const char *path, enum st_file_
     struct st_fingerprint print = {.identity = st_file_identity_of(v->s, v->tree, st_str_of(path)),
                                    .stamp_key =
                                        is_settled && type != ST_TYPE_MISSING ? stamp_key : 0,
+                                   .ctime_ns = stamp->ctime_ns,
                                    .kind = (uint8_t)v->kind,
                                    .is_root = is_root,
                                    .is_folder = type == ST_TYPE_DIRECTORY};
@@ -172,7 +173,7 @@ static bool is_worth_reading(const struct private_survey *v, const char *folder)
 
 static bool visit_once(struct private_survey *v, struct st_str path)
 {
-    return ++*slot_of(&v->visited, key_of(v->tree == v->s->files->root, 0, path)) == 1;
+    return ++*slot_of(&v->visited, key_of(st_checksum(v->tree, strlen(v->tree)), 0, path)) == 1;
 }
 
 static int walk(void *survey, const char *name)
@@ -194,12 +195,22 @@ static int walk(void *survey, const char *name)
 
     struct st_file_stamp stamp = {0};
     enum st_file_type type = st_file_stamp_at(v->tree_fd, path, &stamp);
-    if (type == ST_TYPE_LINK || (type == ST_TYPE_DIRECTORY && !is_worth_reading(v, path)))
+    bool is_missing_elsewhere = type == ST_TYPE_MISSING && v->tree != v->s->files->root;
+    if (is_missing_elsewhere || type == ST_TYPE_LINK ||
+        (type == ST_TYPE_DIRECTORY && !is_worth_reading(v, path)))
         return 0;
 
     v->name_count++;
     bool has_changed = take_print(v, path, type, &stamp);
-    if (type == ST_TYPE_DIRECTORY && (has_changed || v->depth != ST_SURVEY_CHANGED)) {
+    if (type != ST_TYPE_DIRECTORY)
+        return 0;
+
+    /* The service must see a new file before it moves out. But a build would wake it all the time. */
+    struct st_file_watch *events = &v->s->files->watch.events;
+    bool is_watched = events->open && (v->kind == ST_PRIVATE_NAMED || outer == NULL);
+    if (is_watched)
+        (void)st_file_watch_add(events, st_path_in(v->tree, "%s", path).text, ST_EVENTS_NAMES);
+    if (has_changed || is_watched || v->depth != ST_SURVEY_CHANGED) {
         const struct st_env *env = v->s->log.env;
         v->folder = path;
         (void)env->list(env->ctx, st_path_in(v->tree, "%s", path).text, walk, v);
@@ -222,6 +233,24 @@ static void walk_roots(struct private_survey *v, const char *tree, enum st_priva
             (void)walk(v, root + 1);
     }
     st_fd_close(&v->tree_fd);
+}
+
+/* A walk moves the fingerprints, so this goes by offsets. */
+static void walk_other_trees(struct private_survey *v)
+{
+    for (size_t offset = 0; print_at(v->s, offset) != NULL;) {
+        const struct st_fingerprint *p = print_at(v->s, offset);
+        offset += p->record_size;
+        if (p->kind < ST_PRIVATE_MAIN_TREE || p->is_current)
+            continue;
+
+        bool is_main = p->kind == ST_PRIVATE_MAIN_TREE;
+        struct st_pathname tree = st_path_in(p->path, ".");
+        walk_roots(v, tree.text, ST_PRIVATE_NAMED);
+        if (is_main)
+            walk_roots(v, tree.text, ST_PRIVATE_IGNORED);
+        v->tree = NULL;
+    }
 }
 
 static void add_held(struct private_survey *v, const struct st_file_entry *e)
@@ -261,7 +290,7 @@ struct root_search {
     struct st_buf for_git;
 };
 
-/* The scan does not ask Git about a name that stays for its dot or its type. */
+/* The scan does not ask Git about a name that stays for its dot, its type or its own .git. */
 static void note_skipped(void *arg, const struct st_remark *skipped)
 {
     struct root_search *search = arg;
@@ -269,7 +298,8 @@ static void note_skipped(void *arg, const struct st_remark *skipped)
     st_private_files_note(search->s, skipped->path, skipped->detail);
 
     struct st_str name = st_name_of_path(skipped->path);
-    bool may_be_ignored = name.p[0] == '.' || !st_reason_is_private(skipped->detail);
+    bool may_be_ignored = name.p[0] == '.' || !st_reason_is_private(skipped->detail) ||
+                          strcmp(skipped->detail, ST_SKIP_REPOSITORY) == 0;
     bool is_noted = search->s->files->privacy.roots.n > size;
     if (may_be_ignored && !is_noted && !st_name_is_one_of(name, ".git* .strata* *.tmp *.tmp.*"))
         st_buf_add_item(&search->for_git, st_str_of(skipped->path));
@@ -312,7 +342,7 @@ static struct st_pathname store_path(const strata *s)
     return st_path_in(s->log.dir, "views/private");
 }
 
-/* Returns the store's checksum; 0: it is missing or damaged, and so begins anew. */
+/* Returns the store's checksum; 0: it is missing, damaged or of another layout, and so begins anew. */
 static uint64_t load(strata *s)
 {
     struct st_buf *all = &s->files->privacy.fingerprints;
@@ -325,7 +355,7 @@ static uint64_t load(strata *s)
         memcpy(&checksum, all->p + all->n - sizeof checksum, sizeof checksum);
         st_buf_truncate(all, all->n - sizeof checksum);
     }
-    if (checksum == st_checksum(all->p, all->n))
+    if (checksum == key_of(sizeof(struct st_fingerprint), 0, st_buf_str(all)))
         return checksum;
     st_buf_reset(all);
     return 0;
@@ -339,8 +369,6 @@ static void index_prints(struct private_survey *v, bool is_main)
     for (struct st_fingerprint *p = print_at(s, 0); p != NULL; p = st_fingerprint_next(s, p)) {
         *slot_of(&v->offsets, p->stamp_key) = offset_of(s, p) + 1;
         *slot_of(&v->offsets, text_key_of(p, p->path)) = offset_of(s, p) + 1;
-        if (p->kind == ST_PRIVATE_MAIN_TREE)
-            v->main_tree = st_path_in(p->path, ".");
         if (p->is_root && !finds_all_roots)
             add_root(s, p->path, p->kind);
         p->is_root &= !is_main;
@@ -352,6 +380,8 @@ static bool is_obsolete(strata *s, const struct st_fingerprint *p)
 {
     if (p->is_current || p->kind == ST_PRIVATE_HELD_SECRET)
         return false;
+    if (p->kind == ST_PRIVATE_LINKED_TREE)
+        return !st_exists(p->path);
 
     const struct st_map *allowed = &s->files->privacy.known;
     if (st_map_get(allowed, (size_t)p->identity.inode_key, ST_STR(ST_KNOWN_ALLOWED)) != 0)
@@ -375,9 +405,11 @@ static void save(strata *s, uint64_t loaded_checksum)
     }
 
     ST_AUTO(st_buf_release) struct st_buf kept = st_buf_new();
+    bool has_obsolete = false;
     for (struct st_fingerprint *p = print_at(s, 0); p != NULL; p = st_fingerprint_next(s, p)) {
         bool is_old = --*slot_of(&later, p->kind) >= (size_t)2 * NAMES_MAX;
         is_old |= --*st_map_at(&later, 0, st_str_of(p->path)) >= TEXTS_OF_FILE_MAX;
+        has_obsolete |= is_obsolete(s, p);
         if ((is_old && !p->is_current) || is_obsolete(s, p))
             continue;
 
@@ -389,8 +421,16 @@ static void save(strata *s, uint64_t loaded_checksum)
         st_buf_add(&kept, p, p->record_size);
     }
 
+    /* The original of a held copy may be shared now, so the next update judges the copy again. */
+    struct st_file_list *r = &s->files->registry;
+    has_obsolete &= s->files->is_locked;
+    for (struct st_file_entry *e = r->list; has_obsolete && e < r->list + r->count; e++)
+        if (e->refusal == ST_REFUSAL_COPY)
+            e->looked_ns = 0;
+    s->files->changed_tracked |= has_obsolete;
+
     struct st_fault ignored; /* the next survey tries again */
-    uint64_t checksum = st_checksum(kept.p, kept.n);
+    uint64_t checksum = key_of(sizeof(struct st_fingerprint), 0, st_buf_str(&kept));
     st_buf_add(&kept, &checksum, sizeof checksum);
     if (st_map_release(&later) && !kept.failed && checksum != loaded_checksum)
         (void)st_file_put(s->log.env, store_path(s).text, st_buf_str(&kept), false, &ignored);
@@ -399,6 +439,11 @@ static void save(strata *s, uint64_t loaded_checksum)
 int st_private_files_survey(strata *s, enum st_survey_depth depth)
 {
     struct st_files *f = s->files;
+    if (depth == ST_SURVEY_NONE) {
+        (void)load(s);
+        return STRATA_OK;
+    }
+
     bool is_main = f->preview != NULL || st_files_is_main_worktree(s);
     bool finds_roots = depth == ST_SURVEY_ALL || !st_exists(store_path(s).text);
     int code = finds_roots ? find_roots(s) : STRATA_OK;
@@ -412,17 +457,14 @@ int st_private_files_survey(strata *s, enum st_survey_depth depth)
     struct private_survey v = {s, depth, .tree = f->root};
     index_prints(&v, is_main);
     read_entries(&v);
-    if (is_main)
-        put(&v, &(struct st_fingerprint){.kind = ST_PRIVATE_MAIN_TREE}, f->root);
+    uint8_t tree_kind = is_main ? ST_PRIVATE_MAIN_TREE : ST_PRIVATE_LINKED_TREE;
+    put(&v, &(struct st_fingerprint){.kind = tree_kind}, f->root);
 
     /* The build output of a task may equal files that the task is about to land. */
     walk_roots(&v, f->root, ST_PRIVATE_NAMED);
     if (is_main || !st_files_is_tree_of_task(s))
         walk_roots(&v, f->root, ST_PRIVATE_IGNORED);
-    if (!is_main && v.main_tree.text[0] != '\0') {
-        walk_roots(&v, v.main_tree.text, ST_PRIVATE_NAMED);
-        walk_roots(&v, v.main_tree.text, ST_PRIVATE_IGNORED);
-    }
+    walk_other_trees(&v);
 
     bool has_memory = !f->privacy.fingerprints.failed && !f->privacy.roots.failed;
     has_memory &= st_map_release(&v.offsets);
@@ -450,10 +492,10 @@ void st_private_files_end(strata *s)
     st_files_reset_privacy(f);
 }
 
-void st_private_files_refresh(strata *s)
+void st_private_files_refresh(strata *s, enum st_survey_depth depth)
 {
     if (!st_files_find(s) || s->files->is_locked || st_files_list(s) != STRATA_OK)
         return;
-    survey_quietly(s, ST_SURVEY_KNOWN);
+    survey_quietly(s, depth);
     st_files_reset_privacy(s->files);
 }

@@ -9,6 +9,7 @@
 #define ST_PRIVATE_FILES_H
 
 #include "api/files/list/worktree.h"
+#include "api/files/rules/line_sketch.h"
 
 /* The store has these numbers. */
 enum st_private_kind {
@@ -17,7 +18,8 @@ enum st_private_kind {
     ST_PRIVATE_HELD_COPY,
     ST_PRIVATE_HELD_ARCHIVE,
     ST_PRIVATE_HELD_SECRET, /* only its name counts, because the screen finds the secret in any copy */
-    ST_PRIVATE_MAIN_TREE, /* no file: it tells linked worktrees the path of the main one */
+    ST_PRIVATE_MAIN_TREE, /* these two are no files: they tell the worktrees of each other */
+    ST_PRIVATE_LINKED_TREE,
 };
 
 /* What a rename keeps. Inode numbers are reused, so all is 0 on a file system without birth times. */
@@ -31,8 +33,10 @@ struct st_fingerprint {
     struct st_file_identity identity;
     uint64_t stamp_key;               /* 0: read the file again */
     uint64_t size, checksum, end_key; /* of the start of its text */
-    uint64_t hold_ended_ns;           /* 0: it has not */
-    uint32_t record_size;             /* with the padded path */
+    struct st_sketch sketch;          /* of the same */
+    int64_t ctime_ns;
+    uint64_t hold_ended_ns; /* 0: it has not */
+    uint32_t record_size;   /* with the padded path */
     uint8_t kind;
     bool is_root; /* a rule covers this very path, so a survey starts here */
     bool is_folder;
@@ -41,6 +45,7 @@ struct st_fingerprint {
 };
 
 enum st_survey_depth {
+    ST_SURVEY_NONE,    /* only loads the store */
     ST_SURVEY_CHANGED, /* the known roots, without the content of unchanged folders */
     ST_SURVEY_KNOWN,   /* all below the known roots */
     ST_SURVEY_ALL,     /* finds the roots anew, and may run Git */
@@ -52,8 +57,8 @@ int st_private_files_survey(strata *s, enum st_survey_depth depth);
 void st_private_files_note(strata *s, const char *path, const char *reason);
 /* Before the lock is released: surveys what may have changed. */
 void st_private_files_end(strata *s);
-/* An idle update does not look at private files, so each sync calls this. Needs no lock. */
-void st_private_files_refresh(strata *s);
+/* An idle update does not look at private files, so each sync and the service call this. Needs no lock. */
+void st_private_files_refresh(strata *s, enum st_survey_depth depth);
 
 /* The one after `last`, or the first for NULL. NULL: there is no more. */
 struct st_fingerprint *st_fingerprint_next(const strata *s, const struct st_fingerprint *last);

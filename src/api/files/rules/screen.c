@@ -116,12 +116,12 @@ int st_tracked_screen(struct st_tracked *t, struct st_str file)
     if (code == STRATA_OK && t->e->file.holds_edits)
         return hold_own_text(t, file);
 
-    /* An update may have recorded the empty file that `cp` creates first. */
-    bool is_new = t->e->content == 0 || shared.n == 0 || st_tracked_is_deleted(t);
-    if (!is_new || st_str_equal(file, st_buf_str(&shared)))
+    if (st_str_equal(file, st_buf_str(&shared)))
         return code;
 
-    int hold_code = st_new_file_screen(t->s, t->e, file, &t->refusal);
+    bool is_new = t->e->content == 0 || st_tracked_is_deleted(t);
+    struct st_str before = is_new ? ST_STR("") : st_buf_str(&shared);
+    int hold_code = st_copy_screen(t->s, t->e, file, before, &t->refusal);
     t->is_screened &= hold_code == STRATA_OK;
     return hold_code != STRATA_OK ? hold_code : code;
 }

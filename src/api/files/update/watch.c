@@ -10,6 +10,7 @@
  */
 #include "api/files/disk/replacing.h"
 #include "api/files/rules/candidates.h"
+#include "api/files/rules/private_files.h"
 #include "api/files/update/files_update.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/sync_service.h"
@@ -217,5 +218,6 @@ bool st_files_await_saves(strata *s, uint64_t wait_ms)
     while (code == STRATA_OK && st_clock_ms(ST_CLOCK_AWAKE) < until_ms &&
            !st_new_folders_are_waiting(s))
         code = wait_for_change(s, QUIET_MS, false, &all);
+    st_private_files_refresh(s, ST_SURVEY_CHANGED);
     return true;
 }

@@ -171,7 +171,13 @@ int cli_open(struct cli *c)
     st_remote_ledger_replace_background(c->s);
     if (cli_has(c->command, CLI_SYNCS))
         st_background_leave_to_sync(c->s);
-    if (!is_sync_of_job) {
+
+    /* A scan would record the very file that the command is about to keep local. */
+    bool keeps_local = c->command != NULL &&
+                       (strcmp(c->command->name, "untrack") == 0 || cli_given(c, &opt_except));
+    if (keeps_local) {
+        update_files(c, STRATA_FILES_EDITS | STRATA_FILES_NO_SCAN);
+    } else if (!is_sync_of_job) {
         update_files(c, STRATA_FILES_EDITS);
         c->files_scanned_ms = st_clock_ms(ST_CLOCK_AWAKE);
     }

@@ -19,6 +19,15 @@ private() { # private FILE...: gives each a text of its own
     for file; do put "$file" "confidential: all about $file"; done
 }
 
+teardown() {
+    [ -z "${service:-}" ] || kill "$service"
+}
+
+diary() { # diary FILE...: the same with several lines
+    local file
+    for file; do put "$file" "confidential: the "{first,second,third,fourth}" line of $file"; done
+}
+
 stays() { # stays TEXT: no object on the remote has it
     git -C hub cat-file --batch-all-objects --batch >objects
     grep -qaF '"here"' objects
@@ -226,4 +235,179 @@ needs_birth_times() {
     pack a/logs/app.log.1.gz
     syncs a b
     same "$(echo b/logs/*.gz)" "b/logs/app.log.1.gz b/logs/first.gz"
+}
+
+@test "an exception comes before the update that would record its new file" {
+    share ./ --all
+    private a/1.md a/2.md
+    on a track --except 1.md --except 2.md
+    private a/new/3.md 'a/[4].md'
+    on a untrack new '[4].md'
+    syncs a
+    stays confidential
+}
+
+@test "untrack declines a folder that a whole directory has only skipped" {
+    share ./ --all
+    put a/.tools/1.md one
+    on a track .tools/ --all
+    syncs a b
+    on b untrack .tools/
+    put a/.tools/2.md two
+    syncs a b
+    hasnt "$(on b pending)" .tools
+}
+
+@test "a save of a shared file is held while it has a private text" {
+    diary a/private/{2,3}.md
+    for name in 1 2 3; do put "a/$name.md" "note $name"; done
+    share ./ --all --except private
+    diary a/private/1.md
+    cp a/private/1.md a/1.md
+    mv a/private/2.md a/2.md
+    cat a/private/3.md >>a/3.md
+    syncs a
+    same "$(held a copy)" "1.md 2.md 3.md"
+    stays confidential
+
+    put a/3.md 'note 3' more
+    person 0 -C a track --allow-secret 1.md
+    echo more >>a/1.md
+    syncs a b
+    text_is b/3.md 'note 3|more'
+    cmp a/1.md b/1.md
+}
+
+@test "a second rotation does not send a held log under a shared name" {
+    put a/logs/app.log started
+    pack a/logs/app.log.1.gz
+    share ./ --all
+    person 0 -C a track --allow-secret logs/
+    echo "$TOKEN" >>a/logs/app.log
+    syncs a
+    mv a/logs/app.log.{1,2}.gz
+    mv a/logs/app.log{,.1}
+    : >a/logs/app.log
+    gzip a/logs/app.log.1
+    syncs a b
+    same "$(held a copy)" logs/app.log.1.gz
+    hasnt "$(gzip -dc b/logs/*.gz)" "$TOKEN"
+}
+
+@test "a copy is held after an edit on either side, until its lines are shared" {
+    diary a/private/1.md
+    share ./ --all --except private
+    sed -i s/second/2nd/ a/private/1.md
+    mv a/private/1.md a/1.md
+    diary a/private/{2,3}.md
+    cp a/private/{2,3}.md a/
+    seq -f 'a later entry, which has the number %g' 9 >>a/private/2.md
+    sed -i s/first/1st/ a/private/3.md
+    syncs a
+    same "$(held a copy)" "1.md 2.md 3.md"
+    stays confidential
+
+    sleep 0.05
+    syncs a
+    on a track private/2.md
+    syncs a b
+    cmp a/2.md b/2.md
+    same "$(held a copy)" "1.md 3.md"
+}
+
+@test "notes from a template, and originals of private files, are not held" {
+    needs_birth_times
+    put a/.gitignore dist/ '*.bak'
+    diary a/template.md
+    mkdir a/private a/dist
+    share ./ --all --except private
+    cp a/template.md a/private/day.md
+    syncs a
+    echo mine >>a/private/day.md
+    echo '## Tasks' >>a/template.md
+    syncs a
+    cat a/template.md - <<<Monday >a/monday.md
+
+    diary a/{page.js,note.md,config.example.json}
+    echo '## Later' >>a/template.md
+    sleep 0.05
+    cp a/page.js a/template.md a/dist/
+    echo more | tee -a a/page.js a/template.md
+    sed -i.bak s/first/1st/ a/note.md
+    sed s/first/1st/ a/config.example.json >a/credentials.json
+    same "$(held a copy)" ""
+}
+
+@test "the service sees a private file before it moves out" {
+    put a/private/deep/open.md public
+    share ./ --all --except private
+    on a track private/deep/open.md
+    timeout 60 "$STRATA" -C a sync --watch auto >/dev/null 2>&1 3>&- &
+    service=$!
+    sleep 4 # its first round would find the file anyway
+    private a/private/deep/new.md
+    eventually grep -qa deep/new.md a/.git/strata/views/private
+    echo 'still watched' >>a/private/deep/open.md
+    eventually grep -rqa 'still watched' a/.git/strata/log
+    mv a/private/deep/new.md a/
+    same "$(held a copy)" new.md
+}
+
+@test "a job holds a copy, a save with a private text, and an archive" {
+    put a/note.md public
+    share ./ --all
+    person 0 -C a coordinator move --to-remote origin --yes
+    git clone -q hub job
+    on job init --ephemeral
+    on job track ./ --all
+    syncs job
+    private job/.env
+    cp job/.env job/copy.txt
+    cp job/.env job/note.md
+    pack job/all.zip
+    run ! on job sync
+    same "$(held job copy) $(held job archive)" "copy.txt note.md all.zip"
+    stays confidential
+}
+
+@test "an ignored clone is private, and so is what a tracked clone excludes" {
+    put a/.gitignore vault/
+    private a/vault/1.md a/skill/data/2.md
+    put a/skill/README.md public
+    git init -q a/vault
+    git init -q a/skill
+    put a/skill/.git/info/exclude /data/
+    share ./ skill/ --all
+    cp a/vault/1.md a/
+    syncs a b
+    text_is b/skill/README.md public
+    stays confidential
+}
+
+@test "the main worktree knows the rules and the private files of a linked one" {
+    put a/note.md public
+    share ./ --all --except private
+    git -C a worktree add -q ../linked
+    put linked/.gitignore '*.md' '!open.md' later/
+    syncs linked
+    private a/later/1.md linked/private/2.md
+    cp linked/private/2.md a/
+    put a/open.md public
+    syncs a b
+    same "$(held a copy)" 2.md
+    text_is b/open.md public
+    stays confidential
+}
+
+@test "an answer for DIR/ covers later subfolders, except at the top, and names the secrets" {
+    share ./ --all
+    pack a/chat/01/1.gz a/top.zip
+    put a/chat/key.md "$TOKEN"
+    has "$(on a pending)" .gitignore
+    person 0 -C a track --allow-secret chat/ ./
+    has "$output" 'covers chat/key.md'
+    pack a/chat/02/2.gz a/other/{3.skill,4.tar.gz.aa,5.z01}
+    syncs a b
+    cmp a/chat/02/2.gz b/chat/02/2.gz
+    same "$(held a archive)" "other/3.skill other/4.tar.gz.aa other/5.z01"
 }
