@@ -61,7 +61,7 @@ int cycle_case_describe(strata *s, struct found_case *c);
 
 int file_cases_find(struct case_search *all);
 int file_case_describe(strata *s, struct found_case *c);
-/* These items replace those of `other_items` that are about the same files. */
+/* Leaves out the files that have an `unshared` item among `other_items`. */
 int unreceived_cases_find(struct case_search *all, json_t *other_items);
 int unreceived_case_describe(struct found_case *c);
 

@@ -177,7 +177,8 @@ static int apply_scope(strata *s, struct st_file_entry *e, const struct st_path_
     if (e->kind == ST_ENTRY_VIEW)
         return shares_names(scope) ? st_document_announce_view(s, e->path, true) : STRATA_OK;
 
-    e->file.is_named &= scope == ST_SCOPE_NONE;
+    if (scope != ST_SCOPE_NONE)
+        e->file.is_named = e->file.holds_edits = false;
     if (e->file.is_named && !st_path_is_in_whole_directory(s, e->path))
         e->scope = ST_SCOPE_LOCAL;
     if (e->kind == ST_ENTRY_FOLDER)

@@ -299,6 +299,16 @@ clone_skill() {
     text_is a/cookies.json '["later"]'
 }
 
+@test "tracking a folder for credentials allows the edits of its files" {
+    put a/secrets/plan.md one
+    on a track secrets/plan.md
+    syncs a b
+    on b track secrets/ --all
+    echo two >>b/secrets/plan.md
+    syncs b a
+    text_is a/secrets/plan.md 'one|two'
+}
+
 @test "a lock warns of a file that is not received, until its folder is declined" {
     put b/.state/one/n.txt 41
     on b track .state/ --all
