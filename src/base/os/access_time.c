@@ -7,19 +7,9 @@
 #include <unistd.h>
 
 #if defined(O_NOATIME) && !defined(ST_PORTABLE)
-#include <linux/magic.h>
-#include <sys/vfs.h>
 #define UNNOTICED O_NOATIME
-
-/* On overlayfs, btrfs and XFS, `cp` gets a file's content without a read. So only known file systems count. */
-static bool records_copies(int fd)
-{
-    struct statfs fs;
-    return fstatfs(fd, &fs) == 0 && (fs.f_type == EXT4_SUPER_MAGIC || fs.f_type == TMPFS_MAGIC);
-}
 #else
-#define UNNOTICED          0
-#define records_copies(fd) false
+#define UNNOTICED 0
 #endif
 #define READING (O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY)
 
@@ -33,14 +23,15 @@ int st_open_unnoticed(const char *path, int flags)
 bool st_fd_is_sealed(int fd, uint64_t inode, int64_t seal_s)
 {
     struct stat st;
-    return fstat(fd, &st) == 0 && st.st_ino == inode && st.st_atime == seal_s && records_copies(fd);
+    return fstat(fd, &st) == 0 && st.st_ino == inode && st.st_atime == seal_s &&
+           st_os_records_copies(fd);
 }
 
 int64_t st_file_seal(const char *path)
 {
     struct stat st;
     ST_AUTO(st_fd_close) int fd = open(path, READING);
-    if (fd < 0 || !records_copies(fd) || fstat(fd, &st) < 0)
+    if (UNNOTICED == 0 || fd < 0 || !st_os_records_copies(fd) || fstat(fd, &st) < 0)
         return 0;
 
     char byte;

@@ -268,6 +268,10 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
         return ask_about(directory, "other files are back from a backup");
     if (emptied != NULL)
         return ask_about(emptied, ST_REASON_MASS_DELETION);
+
+    /* Such a file is not staged, so `git clean` looks like `rm`. And to older releases, either is only local. */
+    if (directory != NULL && f->is_named)
+        return ask_about(directory, "tracking by name does not share deletions");
     return order_to(ST_ACTION_DELETE, "it has left a tracked directory");
 }
 

@@ -100,7 +100,8 @@ struct st_mark_facts {
 struct st_file_facts {
     const char *path;
     enum st_scope scope;
-    bool is_code; /* two versions of it must not be mixed */
+    bool is_named; /* see struct st_listed_file */
+    bool is_code;  /* two versions of it must not be mixed */
     enum st_file_request request;
     enum st_disk_state disk;
     enum st_file_past past;

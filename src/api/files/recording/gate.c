@@ -13,6 +13,7 @@
 void st_tracked_forget(struct st_tracked *t)
 {
     t->e->is_dropped = true;
+    t->s->files->left_out_may_differ |= t->e->problem != ST_PROBLEM_NONE;
     if (t->presence.deletion_count > 0)
         st_file_marks_forget(t->s, t->e->path);
 }

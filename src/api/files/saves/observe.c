@@ -53,6 +53,7 @@ static void begin_facts(const struct st_file_entry *e, enum st_file_request requ
     seen->git_text = seen->own_text = st_buf_new();
     *f = (struct st_file_facts){.path = e->path,
                                 .scope = e->scope,
+                                .is_named = e->file.is_named,
                                 .request = request,
                                 .hold = st_entry_hold(e),
                                 .shown_content = e->content,

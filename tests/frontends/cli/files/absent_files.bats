@@ -57,8 +57,8 @@ clone_skill() {
     syncs b a b
     text_is a/memory/vendor/acme.md 'one|two'
     [ ! -e a/design-tokens.json ]
-    [ ! -e b/draft.tmp ]
-    same "$(problems a)" ""
+    [ -e b/draft.tmp ]
+    same "$(problems a)" "vanished draft.tmp"
 }
 
 @test "dot files and a client's configuration need consent, which shares no other file" {
@@ -244,9 +244,11 @@ clone_skill() {
     answer b accept
     hasnt "$(on a track 2>&1)" "still shared"
     rm a/.notes/gone.md b/token-usage.json
+    answer a delete
     syncs a b a
     rm b/clone/a.md
     mv b/.notes/moved.md b/
+    answer b delete
     syncs b a
     same "$(find a b -name .git -prune -o -name .strata -prune -o -type f -name '*.*' -print | LC_ALL=C sort | xargs)" \
         "a/MEMORY.md a/moved.md b/MEMORY.md b/moved.md"
