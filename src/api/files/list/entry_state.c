@@ -139,6 +139,11 @@ bool st_path_is_in_whole_directory(strata *s, const char *path)
     return false;
 }
 
+bool st_entry_has_private_name(const struct st_file_entry *e)
+{
+    return e->refusal == ST_REFUSAL_COPY && e->content == 0;
+}
+
 bool st_entry_has_text(const struct st_file_entry *e)
 {
     return e->kind == ST_ENTRY_FILE || e->kind == ST_ENTRY_VIEW;

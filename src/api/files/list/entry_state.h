@@ -37,4 +37,7 @@ bool st_path_is_directory(const char *path);
 /* Whether it is a file or a view. */
 bool st_entry_has_text(const struct st_file_entry *e);
 
+/* Whether it is a held copy of a private file, whose name no other replica knows. */
+bool st_entry_has_private_name(const struct st_file_entry *e);
+
 #endif

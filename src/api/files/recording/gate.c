@@ -10,10 +10,23 @@
 #include "api/files/versions/save_write.h"
 #include "api/files/versions/stored_text.h"
 
+/* No rule would find the file if it came back. */
+static void keep_only_name(strata *s, struct st_file_entry *e)
+{
+    *e = (struct st_file_entry){
+        e->kind,      e->scope,
+        e->path,      e->is_whole,
+        .reason = "", .file = {.base = "", .last = "", .arrivals = "", .is_named = true}};
+    st_files_changed(s, e);
+}
+
 void st_tracked_forget(struct st_tracked *t)
 {
-    t->e->is_dropped = true;
     t->s->files->left_out_may_differ |= t->e->problem != ST_PROBLEM_NONE;
+    if (t->e->file.is_named)
+        keep_only_name(t->s, t->e);
+    else
+        t->e->is_dropped = true;
     if (t->presence.deletion_count > 0)
         st_file_marks_forget(t->s, t->e->path);
 }

@@ -20,6 +20,8 @@
 
 /* Unrelated files are often equal if they are shorter than this, as "{}\n" is. Bytes. */
 #define COPY_SIZE_MIN 4
+/* A shorter text may be a line of a log, or the headings of an empty note. Bytes. */
+#define QUOTE_SIZE 128
 /* Lines are compared in this much of a text, from its first change on. Bytes. */
 #define COMPARED_SIZE (256 * 1024)
 /* A prime, so that all bits of a key count. */
@@ -262,21 +264,21 @@ static bool is_source_of(const struct screened_file *file, const struct st_finge
     const struct st_file_stamp *stamp = &file->stamp;
     struct st_str name = st_name_of_path(file->path);
     bool has_same_name = st_str_equal(name, st_name_of_path(p->path));
+    bool has_same_text = p->size == MIN(file->text.n, ST_FINGERPRINT_START_SIZE) &&
+                         st_fingerprint_starts(p, file->text);
     bool is_older = stamp->ctime_ns != 0 && (uint64_t)stamp->ctime_ns < p->identity.birth_ns;
 
     /* A save by rename, or a move to another disk, makes a private file younger than its backup. */
     if (p->kind != ST_PRIVATE_IGNORED) {
-        bool is_twin =
-            !has_same_name && p->size == file->text.n && st_fingerprint_starts(p, file->text);
+        bool is_twin = has_same_text && !has_same_name;
         return is_older && (is_twin || st_name_is_one_of(name, "*example* *sample* *template*"));
     }
 
     /* `cp` keeps the birth time of a file that it overwrites, and so does a rename. */
-    if (file->shared.n > 0) {
-        bool is_edit = file->sketch.keys[0] == 0 && p->sketch.keys[0] != 0;
-        return (is_edit && has_same_name) ||
+    if (file->shared.n > 0)
+        return (has_same_name && !has_same_text) ||
                (stamp->ctime_ns != 0 && stamp->ctime_ns < p->ctime_ns);
-    }
+
     bool is_born_before =
         file->identity.birth_ns != 0 && file->identity.birth_ns < p->identity.birth_ns;
     bool may_be_renamed = stamp->ctime_ns != stamp->mtime_ns;
@@ -295,6 +297,16 @@ static bool is_like(const struct screened_file *file, const struct st_fingerprin
            st_sketch_is_part_of(&file->sketch, &p->sketch, ignored);
 }
 
+/* Notes quote logs and share headings, and neither makes them copies. */
+static bool may_only_quote(const struct screened_file *file, const struct st_fingerprint *p)
+{
+    bool is_ordinary_edit =
+        file->shared.n > 0 && file->sketch.keys[0] == 0 && p->sketch.keys[0] != 0;
+    bool is_small_part = p->size < QUOTE_SIZE && p->size < file->text.n / 4;
+    return is_small_part ||
+           (is_ordinary_edit && p->kind == ST_PRIVATE_IGNORED && p->size != file->text.n);
+}
+
 /* A sketch misses short and binary texts, and one private line in a long template. So an equal start counts too. */
 static bool has_text_of(const struct screened_file *file, const struct st_fingerprint *p)
 {
@@ -302,7 +314,7 @@ static bool has_text_of(const struct screened_file *file, const struct st_finger
     bool has_start = p->size >= size_min && st_fingerprint_starts(p, file->text) &&
                      !st_fingerprint_starts(p, file->shared);
     bool is_suspect = has_start || is_like(file, p, &(struct st_map){0});
-    if (!is_suspect || is_source_of(file, p))
+    if (!is_suspect || may_only_quote(file, p) || is_source_of(file, p))
         return false;
     if (has_start)
         return !is_shared(file->s, p->path, (struct st_str){file->text.p, p->size});

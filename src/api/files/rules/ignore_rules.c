@@ -149,6 +149,7 @@ static int save_rules(strata *s, const struct st_buf *rules)
     int code = rules->failed ? st_lib_no_memory(s) : STRATA_OK;
     if (code == STRATA_OK && st_files_is_main_worktree(s)) {
         int lock = st_rule_store_lock(s);
+        (void)lock; /* it is held until the return */
         code = st_rule_store_write(s, ST_STORED_IGNORE_RULES, rules);
         st_fd_close(&lock);
     }

@@ -250,7 +250,7 @@ static void want_unreceived(void *arg, const struct st_unreceived_file *file)
 {
     struct unreceived_members *all = arg;
     const struct st_file_entry *e = st_files_entry(all->s, file->path);
-    if (e != NULL && st_entry_why_held_back(e) != NULL && e->refusal != ST_REFUSAL_COPY)
+    if (e != NULL && st_entry_why_held_back(e) != NULL && !st_entry_has_private_name(e))
         return;
 
     if (++all->count < UNRECEIVED_NAMED)
@@ -267,7 +267,7 @@ static int publish_held_back(strata *s)
         const char *why = st_entry_why_held_back(&r->list[i]);
         if (r->list[i].problem == ST_PROBLEM_UNREADABLE && !r->list[i].is_dropped)
             why = "an edit is missing";
-        if (why != NULL && r->list[i].refusal != ST_REFUSAL_COPY)
+        if (why != NULL && !st_entry_has_private_name(&r->list[i]))
             want(&wanted, r->list[i].path, why);
     }
 

@@ -10,7 +10,6 @@
 
 /* Private files and folders can be huge. So a survey reads only the start of a file, and only so many names of
  * each kind. One folder must not use them all up, least of all an ignored one, which is mostly build output. */
-#define START_SIZE               (64 * 1024)
 #define NAMES_MAX                10000
 #define FOLDER_NAMES_MAX         5000
 #define IGNORED_FOLDER_NAMES_MAX 1000
@@ -126,7 +125,7 @@ static void put(struct private_survey *v, struct st_fingerprint *print, const ch
 
 static void read_start(const char *path, struct st_fingerprint *print)
 {
-    char start[START_SIZE + 1];
+    char start[ST_FINGERPRINT_START_SIZE + 1];
     ssize_t size = st_file_head(path, start, sizeof start);
     print->size = size > 0 ? (size_t)size : 0;
     print->checksum = st_checksum(start, print->size);

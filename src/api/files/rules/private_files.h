@@ -29,6 +29,9 @@ struct st_file_identity {
     uint64_t birth_ns;
 };
 
+/* A fingerprint covers so many bytes of a file. */
+#define ST_FINGERPRINT_START_SIZE (64 * 1024)
+
 struct st_fingerprint {
     struct st_file_identity identity;
     uint64_t stamp_key;               /* 0: read the file again */

@@ -37,8 +37,7 @@ bool st_stuck_files_collect(strata *s, const char *path, const char *reason, con
                             struct st_file_ops *ops)
 {
     const struct st_file_entry *e = st_files_entry(s, path);
-    bool has_private_name = e != NULL && e->refusal == ST_REFUSAL_COPY;
-    if (has_private_name)
+    if (e != NULL && st_entry_has_private_name(e))
         return true;
 
     bool is_lasting = st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);

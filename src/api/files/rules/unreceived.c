@@ -92,7 +92,7 @@ static bool may_lack_text(const struct st_file_entry *e)
 {
     if (e->kind != ST_ENTRY_FILE || e->is_dropped || e->file.unfinished_ms != 0)
         return false;
-    if (e->problem == ST_PROBLEM_LEFT_OUT || e->refusal == ST_REFUSAL_COPY)
+    if (e->problem == ST_PROBLEM_LEFT_OUT || st_entry_has_private_name(e))
         return e->refusal != ST_REFUSAL_OWN_MEMORY;
     return e->content == 0 && (e->problem == ST_PROBLEM_NONE || e->problem == ST_PROBLEM_UNSHARED);
 }

@@ -256,7 +256,8 @@ static enum st_file_problem problem_of(struct st_tracked *t)
 {
     const struct st_file_entry *e = t->e;
     struct st_shown shown;
-    if (e->content == 0 && e->scope == ST_SCOPE_DIRECTORY)
+    bool is_only_name = e->file.is_named && e->file.base[0] == '\0';
+    if (e->content == 0 && e->scope == ST_SCOPE_DIRECTORY && !is_only_name)
         return ST_PROBLEM_VANISHED;
     if (e->content == 0) {
         bool has_unshown_edits =

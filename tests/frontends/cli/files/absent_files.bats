@@ -344,3 +344,22 @@ clone_skill() {
     syncs a b
     text_is b/notes/drafts/plan.md plan
 }
+
+@test "git clean deletes no accepted file elsewhere, and a deleted name stays tracked" {
+    put a/.editorconfig one
+    on a track .editorconfig
+    syncs a b
+    answer b accept
+    git -C b clean -fq .editorconfig
+    syncs b a
+    text_is a/.editorconfig one
+
+    answer b delete
+    syncs b a
+    [ ! -e a/.editorconfig ]
+    b_has_all
+    put a/.editorconfig one
+    syncs a b
+    text_is b/.editorconfig one
+    b_has_all
+}

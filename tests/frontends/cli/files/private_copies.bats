@@ -411,3 +411,28 @@ needs_birth_times() {
     cmp a/chat/02/2.gz b/chat/02/2.gz
     same "$(held a archive)" "other/3.skill other/4.tar.gz.aa other/5.z01"
 }
+
+@test "a note may quote an ignored log, or have the headings of a private note" {
+    put a/.gitignore logs/ dist/
+    put a/note.md public
+    put a/page.md public
+    put a/private/day.md '## What happened today' '## Open questions'
+    diary a/logs/run.log
+    share ./ --all --except private
+    cat a/logs/run.log >>a/note.md
+    seq -f 'an entry, which has the number %g' 9 | cat a/private/day.md - >a/monday.md
+    diary a/page.md
+    mkdir a/dist
+    cp a/page.md a/dist/
+    sed -i s/first/1st/ a/page.md
+    same "$(held a copy)" ""
+}
+
+@test "the others learn that a shared file is held for a private text" {
+    put a/note.md public
+    diary a/private/1.md
+    share ./ --all --except private
+    cp a/private/1.md a/note.md
+    syncs a b
+    has "$(on b status)" "holds back note.md"
+}
