@@ -175,14 +175,14 @@ static void follow_one(strata *s, struct st_file_entry *e, const struct st_map *
     bool is_stored = st_map_get(names, IS_STORED, st_str_of(e->path)) != 0;
     bool is_ended = st_map_get(names, IS_ENDED, st_str_of(e->path)) != 0;
     bool was_stored = e->looked_ns == WAS_STORED;
-    if (is_stored && is_ended && !was_stored)
-        (void)st_exception_store(
-            s, e); /* an older release has added it again, so the note has to go */
-    else if (is_stored)
+
+    /* If an older release has added an ended exception again, storing it removes the note of its end. */
+    bool is_added_again = is_stored && is_ended && !was_stored;
+    if (is_stored && !is_added_again)
         e->looked_ns = WAS_STORED;
     else if (is_ended && was_stored)
         e->is_dropped = true;
-    else if (st_files_is_main_worktree(s))
+    else if (is_added_again || st_files_is_main_worktree(s))
         (void)st_exception_store(s, e); /* the next update tries again */
 
     if (e->is_new && st_files_is_linked_worktree(s))

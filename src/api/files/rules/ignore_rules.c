@@ -149,7 +149,6 @@ static int save_rules(strata *s, const struct st_buf *rules)
     int code = rules->failed ? st_lib_no_memory(s) : STRATA_OK;
     if (code == STRATA_OK && st_files_is_main_worktree(s)) {
         int lock = st_rule_store_lock(s);
-        (void)lock; /* it is held until the return */
         code = st_rule_store_write(s, ST_STORED_IGNORE_RULES, rules);
         st_fd_close(&lock);
     }
@@ -407,10 +406,11 @@ void st_ignore_rules_store_linked(strata *s)
             st_buf_reset(&last);
     }
 
-    ST_AUTO(st_fd_close) int lock = st_rule_store_lock(s);
+    int lock = st_rule_store_lock(s);
     st_rule_store_read(s, ST_STORED_IGNORE_RULES, &stored);
     add_lost_rules(&last, &stored);
     (void)st_rule_store_write(s, ST_STORED_IGNORE_RULES, &stored); /* the next sync tries again */
+    st_fd_close(&lock);
 }
 
 int st_ignore_rules_copy(strata *from, strata *to)

@@ -107,12 +107,29 @@ static int refspec_add(struct cli *c, const char *remote)
  * agent that made it commits and pulls. */
 #define LEFT_TO_SERVICE "^refs/strata/*"
 
-void git_records_leave_to_service(struct cli *c, const char *remote)
+/* Even without a service, a background process pushes these, a second after an edit. */
+static const char *const left_to_ledger[] = {"^refs/strata/ledger", "^refs/strata/signal"};
+#define LEFT_TO_LEDGER_COUNT (sizeof left_to_ledger / sizeof *left_to_ledger)
+
+static void leave_out_of_fetch(struct cli *c, const char *remote, const char *refspec)
 {
     if (!git_records_wanted(c, remote) || !refspec_there(c, cli_git(c), remote))
         return;
     (void)st_git_do(cli_git(c), "config", "--local", "--fixed-value", "--replace-all",
-                    cli_format(c, "remote.%s.fetch", remote), LEFT_TO_SERVICE, LEFT_TO_SERVICE);
+                    cli_format(c, "remote.%s.fetch", remote), refspec, refspec);
+}
+
+void git_records_leave_to_service(struct cli *c, const char *remote)
+{
+    leave_out_of_fetch(c, remote, LEFT_TO_SERVICE);
+}
+
+static void leave_to_ledger(struct cli *c, const char *remote)
+{
+    const char *ledger = cli_format(c, "refs/strata-remote/%s/ledger", remote);
+    bool has_ledger = st_git_ask(cli_git(c), NULL, "show-ref", "--verify", "--quiet", ledger);
+    for (size_t i = 0; has_ledger && i < LEFT_TO_LEDGER_COUNT; i++)
+        leave_out_of_fetch(c, remote, left_to_ledger[i]);
 }
 
 /* From whatever the remote is called now. */
@@ -324,8 +341,11 @@ int git_records_add(struct cli *c, const char *remote)
     if (!git_records_wanted(c, remote) && !st_file_print(path, ST_FILE_APPEND, "%s\n", remote))
         return cli_cannot_write(c, path);
     int status = refspec_add(c, remote);
-    if (status == 0)
-        status = hook_add(c);
+    if (status != 0)
+        return status;
+
+    leave_to_ledger(c, remote);
+    status = hook_add(c);
     for (size_t i = 0; status == 0 && i < WITNESS_HOOK_COUNT; i++)
         status = witness_hook_add(c, &witness_hooks[i]);
     if (status == 0)
@@ -354,6 +374,8 @@ int git_records_remove(struct cli *c, bool *removed)
         stash_set(c, false);
     if (has_hook) {
         git_records_take_from_service(c);
+        for (size_t i = 0; i < LEFT_TO_LEDGER_COUNT; i++)
+            good = refspec_remove(c, left_to_ledger[i], removed) && good;
         good = hook_remove(c, &push_hook, removed) && good;
         for (size_t i = 0; i < WITNESS_HOOK_COUNT; i++)
             good = hook_remove(c, &witness_hooks[i], removed) && good;

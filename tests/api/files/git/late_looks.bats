@@ -137,6 +137,15 @@ web_edits() { # web_edits SED
     nobody_asks
 }
 
+@test "git fetch leaves the ledger's ref alone, which a background process may be moving" {
+    share_notes
+    for folder in a b; do
+        fetched=$(git -C $folder fetch -v 2>&1)
+        has "$fetched" refs/strata-remote
+        hasnt "$fetched" /ledger
+    done
+}
+
 @test "git fetch leaves the refs of records to the service" {
     share_notes
     timeout 60 "$STRATA" -C a sync --watch auto >/dev/null 2>&1 3>&- &
