@@ -316,22 +316,32 @@ static int ask_about_commit(struct change_import *m, const char *problem)
     return st_tracked_list_saved(m->t, ST_STR(""), reason);
 }
 
+static uint64_t sum_shared_lines(const struct st_tracked *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_document_text(&t->text, &text);
+    return st_lines_sum(st_buf_str(&text));
+}
+
 static int record_and_check(struct change_import *m)
 {
     enum st_squash_sign sign =
         st_squash_sign_of(&m->texts, &m->change->is, m->from.lines, m->to.lines);
+    uint64_t before = sum_shared_lines(m->t);
     int code = record_text(m);
     if (code != STRATA_OK)
         return code;
-    if (sign == ST_SQUASH_REVIVES)
+
+    /* Another replica's import may arrive before its receipt. Then the lines are known too, but nothing changes. */
+    uint64_t after = sum_shared_lines(m->t);
+    bool has_changed = after != before;
+    if (sign == ST_SQUASH_REVIVES && has_changed)
         return ask_about_commit(m,
                                 "has brought back a removed line, perhaps from a squashed branch");
-    if (sign == ST_SQUASH_NONE && !m->change->is_amended)
-        return STRATA_OK;
 
-    ST_AUTO(st_buf_release) struct st_buf result = st_buf_new();
-    st_document_text(&m->t->text, &result);
-    if (st_lines_sum(st_buf_str(&result)) == st_lines_sum(m->to.lines))
+    bool is_in_doubt = m->change->is_amended || sign == ST_SQUASH_OF_BRANCH ||
+                       (sign == ST_SQUASH_OVERLAPS && has_changed);
+    if (!is_in_doubt || after == st_lines_sum(m->to.lines))
         return STRATA_OK;
     return ask_about_commit(
         m, "may amend or squash changes that were shared already; the file has the lines of both");

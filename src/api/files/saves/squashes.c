@@ -74,7 +74,7 @@ enum st_squash_sign st_squash_sign_of(struct st_git_texts *texts, const struct s
         known = find_known_lines(texts->t, from, to);
     if (is_new_to_git(texts, c, known.removed))
         return ST_SQUASH_REVIVES;
-    if (st_change_starts_like_branch(texts->t->s, c) || is_new_to_git(texts, c, known.shared))
-        return ST_SQUASH_POSSIBLE;
-    return ST_SQUASH_NONE;
+    if (st_change_starts_like_branch(texts->t->s, c))
+        return ST_SQUASH_OF_BRANCH;
+    return is_new_to_git(texts, c, known.shared) ? ST_SQUASH_OVERLAPS : ST_SQUASH_NONE;
 }

@@ -11,8 +11,9 @@
 
 enum st_squash_sign {
     ST_SQUASH_NONE,
-    ST_SQUASH_POSSIBLE, /* the import is right at least if its result has the commit's lines */
-    ST_SQUASH_REVIVES,  /* it brings back a removed line */
+    ST_SQUASH_OF_BRANCH, /* a replica's branch has started from the same text */
+    ST_SQUASH_OVERLAPS,  /* it adds a line that is shared already */
+    ST_SQUASH_REVIVES,   /* it brings back a removed line */
 };
 
 /* Call it before the import of the change from `from` to `to`. */
