@@ -135,9 +135,12 @@ static bool collect_member(struct st_git_activity *a, struct st_new_change *chan
     for (struct st_new_change *c = changes; c < changes + count; c++) {
         if (!c->needs_receipt || c->state != ST_CHANGE_COVERED)
             continue;
-        st_buf_printf(&keys, "%s %s %s ", word_of(c->is.key).text,
-                      word_of(st_change_patch_key(a, &c->is)).text,
-                      word_of(start_key(&c->is)).text);
+        st_buf_printf(&keys, "%s %s ", word_of(c->is.key).text,
+                      word_of(st_change_patch_key(a, &c->is)).text);
+
+        /* A script can give commits of two clones one author, second and subject. That is no amendment. */
+        if (c->made_by == NULL)
+            st_buf_printf(&keys, "%s ", word_of(start_key(&c->is)).text);
         if (is_on_other_branch(a, c))
             keys.failed |= !add_member(ops, branch_set_of(&c->is), ST_STR("1"));
     }

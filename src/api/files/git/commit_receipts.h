@@ -5,7 +5,7 @@
  * undone since. So the replica that makes or imports a commit writes a *receipt* for each of its changes.
  *
  * The set "changes COMMIT_KEY" in ST_LAYOUT_ENTITY has the receipts of one commit. Each member is the keys of some
- * changes, with a space behind each. All keys have 16 hex digits. A change has three: that of
+ * changes, with a space behind each. All keys have 16 hex digits. An import has three: that of
  * struct st_commit_change, that of its patch, and that of its path with the blob that it starts from.
  * The set "branch KEY", with the third key, has a member if the change was committed off the usual branch.
  */
