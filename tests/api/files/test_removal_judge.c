@@ -34,7 +34,7 @@ struct group {
     .file = {.path = (name),                                                                       \
              .fate = ST_FATE_CUT,                                                                  \
              .is_fresh = true,                                                                     \
-             .lines = {had, removed, missing, added, 0, saves},                                    \
+             .lines = {had, removed, missing, added, 0, saves, false},                             \
              .size_before = (had),                                                                 \
              .size_after = (had) - (removed) + (added)}
 #define SAVED(name, had, removed, missing, added) GROWN(name, 1, had, removed, missing, added)
