@@ -1,0 +1,61 @@
+# shellcheck shell=bash
+# client_homes.bash - machines with their own home, for the tests of `strata share --clients`.
+# Load helpers, remote_ledger and share_command first. The home of MACHINE is $TOP/MACHINE.
+
+teardown() {
+    rm -rf "$TOP"/*/.claude/.git/strata/strong/git/background.lock
+    end_clones
+}
+
+at() { # at MACHINE COMMAND...: the command may be a function, such as `try`
+    mkdir -p "$TOP/$1"
+    HOME=$TOP/$1 "${@:2}"
+}
+
+in_claude() { # in_claude MACHINE ARGUMENT...: runs Strata in the shared folder
+    at "$1" "$STRATA" -C "$TOP/$1/.claude" "${@:2}"
+}
+
+share_clients() { # share_clients MACHINE [OPTION...]
+    at "$1" person 0 share --clients "$HUB" --yes --name "$1" "${@:2}"
+}
+
+sync_homes() { # sync_homes MACHINE...
+    local machine
+    for machine; do
+        in_claude "$machine" sync -q
+    done
+}
+
+memory_of() { # memory_of MACHINE PROJECT: Claude Code's folder for a path below the home, in ASCII
+    local path=$TOP/$1/$2
+    echo "$TOP/$1/.claude/projects/${path//[^A-Za-z0-9]/-}/memory"
+}
+
+clone_project() { # clone_project MACHINE PROJECT [URL]: Claude Code has not seen it yet
+    git init -q --template= "$TOP/$1/$2"
+    if [ -n "${3-}" ]; then
+        git -C "$TOP/$1/$2" remote add origin "$3"
+    fi
+}
+
+known_project() { # known_project MACHINE PROJECT [URL]: ~/.claude.json lists it
+    local list=$TOP/$1/.claude.json
+    clone_project "$@"
+    [ -e "$list" ] || echo '{}' >"$list"
+    jq --arg path "$TOP/$1/$2" '.projects[$path] = {}' "$list" >"$list.new"
+    mv "$list.new" "$list"
+}
+
+remember() { # remember MACHINE PROJECT FILE LINE...: appends to a file of the project's memory
+    mkdir -p "$(memory_of "$1" "$2")"
+    printf '%s\n' "${@:4}" >>"$(memory_of "$1" "$2")/$3"
+}
+
+start_session() { # start_session MACHINE PROJECT: runs Strata's hook from settings.json, as Claude Code does
+    local hook
+    hook=$(jq -er '.hooks.SessionStart[].hooks[].command | select(contains("strata hook"))' "$TOP/$1/.claude/settings.json")
+    ln -sf "$STRATA" "$TOP/fakes/strata"
+    jq -n --arg cwd "$TOP/$1/$2" '{hook_event_name: "SessionStart", source: "startup", session_id: "one", cwd: $cwd}' |
+        (cd "$TOP/$1/$2" && at "$1" sh -c "$hook")
+}
