@@ -1,0 +1,34 @@
+/* projects.h - Claude Code's projects on this machine, and the names under which their memory is shared. */
+#ifndef ST_CLI_PROJECTS_H
+#define ST_CLI_PROJECTS_H
+
+#include "frontends/cli/common/cli.h"
+
+/* The name of the hook that Claude Code calls at the start of each session. */
+#define PROJECTS_HOOK "link-memory"
+
+/* The texts live until the program ends. */
+struct project {
+    const char *path;      /* of its main worktree; NULL: only its memory was found */
+    const char *memory;    /* ROOT/projects/SLUG/memory, which need not exist */
+    const char *name;      /* below linked/memory/; NULL: its memory stays on this machine */
+    const char *why_local; /* if it has no name: the reason, and what to do */
+    bool has_memory;       /* that folder has files */
+    bool is_linked;        /* under this name already */
+};
+
+/* The real path of Claude Code's home, or the plain one if it is missing. NULL: HOME is not set. */
+const char *projects_root(struct cli *c);
+
+/* Visits each project once, and then each folder of memory without a project. Several clones may have one
+ * name. Needs no workspace, and changes nothing. */
+void projects_survey(struct cli *c, const char *root,
+                     void (*visit)(void *arg, const struct project *project), void *arg);
+
+/* Shares the memory of each project that has a name. c->s is the workspace of `root`. Returns an exit code. */
+int projects_link_all(struct cli *c, const char *root);
+
+/* The same for the project around `dir`, for the hook. It opens the workspace only if there is work. */
+void projects_link_session(struct cli *c, const char *dir);
+
+#endif
