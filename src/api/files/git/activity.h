@@ -54,7 +54,7 @@ struct st_git_activity {
     char fork_point[ST_OBJECT_ID_SIZE];
     /* In a job: the last commit of HEAD that the remote's default branch has; "": the clone lacks it. */
     char merged[ST_OBJECT_ID_SIZE];
-    bool knows_merged, is_on_default_branch;
+    bool knows_merged, may_be_on_default_branch;
 
     struct st_head_move *moves; /* the oldest comes first */
     size_t move_count, move_cap;

@@ -23,18 +23,10 @@ static bool has_files_of_others(strata *s)
     return false;
 }
 
-/* A job's checkout often has only one commit, so only the remote knows its default branch. */
-static bool read_default_branch(struct st_git_activity *a, char name[ST_PATH_SIZE],
-                                char tip[ST_OBJECT_ID_SIZE])
+static bool parse_default_branch(struct st_str rest, char name[ST_PATH_SIZE],
+                                 char tip[ST_OBJECT_ID_SIZE])
 {
-    ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
-    struct st_git_call call = {ST_GIT_ARGS("ls-remote", "--symref", "origin", "HEAD"),
-                               .out = &listing, .network = true};
-    if (st_git_must(&a->git, &call) != ST_OK)
-        return false;
-
     /* The listing is "ref: refs/heads/NAME\tHEAD\nCOMMIT\tHEAD\n". */
-    struct st_str rest = st_buf_str(&listing);
     if (!st_take_text(&rest, "ref: refs/heads/"))
         return false;
     struct st_str branch = st_take_until(&rest, '\t');
@@ -51,11 +43,24 @@ static void find_merged_commit(struct st_git_activity *a)
     char name[ST_PATH_SIZE], tip[ST_OBJECT_ID_SIZE], ref[ST_PATH_SIZE + 32];
     a->knows_merged = true;
     strcpy(a->merged, a->now.head);
-    if (!has_files_of_others(a->s) || !read_default_branch(a, name, tip))
+    if (!has_files_of_others(a->s))
+        return;
+
+    /* A job's checkout often has only one commit, so only the remote knows its default branch.
+     * Without its answer, no commit is known to be merged. */
+    ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
+    struct st_git_call call = {ST_GIT_ARGS("ls-remote", "--symref", "origin", "HEAD"),
+                               .out = &listing, .network = true};
+    if (st_git_must(&a->git, &call) != ST_OK) {
+        a->merged[0] = '\0';
+        a->may_be_on_default_branch = true;
+        return;
+    }
+    if (!parse_default_branch(st_buf_str(&listing), name, tip))
         return;
 
     snprintf(ref, sizeof ref, "refs/heads/%s", name);
-    a->is_on_default_branch = strcmp(ref, a->now.branch) == 0;
+    a->may_be_on_default_branch = strcmp(ref, a->now.branch) == 0;
     if (strcmp(tip, a->now.head) == 0)
         return;
 
@@ -91,5 +96,5 @@ bool st_git_is_of_unmerged_branch(struct st_git_activity *a, struct st_tracked *
         return false;
 
     /* On the default branch, the job has either committed the file itself, or merged a branch for a test. */
-    return !a->is_on_default_branch || is_on_remote(a, t->e->path);
+    return !a->may_be_on_default_branch || is_on_remote(a, t->e->path);
 }

@@ -42,6 +42,24 @@ job_leaves_the_draft() { # job_leaves_the_draft [CLONE OPTION...]
     job_leaves_the_draft --depth 1
 }
 
+@test "nor does a job that cannot learn the default branch" {
+    share_notes
+    git -C web switch -qc topic
+    put web/draft.md '- a draft'
+    publish web origin topic
+    mkdir "$TOP/failing"
+    cat >"$TOP/failing/git" <<END
+#!/bin/sh
+case "\$*" in *'ls-remote --symref origin HEAD') exit 128 ;; esac
+exec $(command -v git) "\$@"
+END
+    chmod +x "$TOP/failing/git"
+    PATH=$TOP/failing:$PATH start_job --branch topic
+    exchange
+    [ ! -e a/draft.md ]
+    asks_about job draft.md
+}
+
 @test "nor does a job that has merged the branch only for a test" {
     share_notes
     put web/draft.md '- a draft'
