@@ -228,6 +228,9 @@ void st_listed_read_title(struct st_md *md, struct st_listed *task, bool numbers
             read_remark(md, task, up_to(st_text_cut(rest, REMARK_SIZE_MAX), ")]|"), opening);
         else
             st_take_front(&rest, 1);
+
+        if (isalpha((unsigned char)opening))
+            st_word_take_commit_scope(&rest);
     }
     if (st_word_in(label, "p0,p1,p2,p3,p4"))
         st_listed_set(md, task, ST_FIELD_PRIORITY, label);

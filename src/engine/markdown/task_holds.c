@@ -60,6 +60,9 @@ static const char waits[] = "awaiting,awaits,waiting for,waiting on,wait for,pen
 static const char consents[] = "approval,approves,approved,sign off,signoff,signs off,go ahead,"
                                "green light,decision,clarification";
 
+static const char commit_types[] =
+    "feat,fix,chore,docs,style,refactor,perf,test,build,ci,revert,deps";
+
 static bool is_word_character(char c)
 {
     return isalnum((unsigned char)c);
@@ -130,7 +133,8 @@ static bool take_field_name(struct st_str *text)
         return false;
 
     struct st_str name = st_take_until(&start, ':');
-    if (st_word_field(name, false) != ST_FIELD_DEPENDS)
+    bool ends_remark = st_text_find(name, ")") != NULL;
+    if (ends_remark || st_word_field(name, false) != ST_FIELD_DEPENDS)
         return false;
 
     st_take_front(text, name.n + 1);
@@ -323,8 +327,28 @@ static void doubt(struct hold_scan *s, struct st_str words)
         s->task->doubt = words;
 }
 
+/* What follows the type in "fix: waiting for a lock never ends" is a title of its own.
+ * But a single word, as in "docs: blocked", is more likely a state. */
+static bool skip_commit_type(struct hold_scan *s)
+{
+    struct st_str rest = s->rest;
+    bool begins_title = s->place == ST_IN_TITLE && s->edge == EDGE_START;
+    if (!begins_title || !take_phrase(&rest, commit_types))
+        return false;
+
+    st_take_text(&rest, "!");
+    if (!st_take_text(&rest, ": ") || st_text_find(rest, " ") == NULL)
+        return false;
+
+    s->rest = rest;
+    return true;
+}
+
 static void read_word(struct hold_scan *s)
 {
+    if (skip_commit_type(s))
+        return;
+
     if (s->place != ST_IN_NOTE && read_dependency(s)) {
         s->edge = EDGE_NONE;
         return;
@@ -339,7 +363,10 @@ static void read_word(struct hold_scan *s)
            (is_word_character(s->rest.p[size]) || strchr("-_/'", s->rest.p[size]) != NULL))
         size++;
     s->word_before = st_take_front(&s->rest, size);
-    s->edge = EDGE_NONE;
+
+    bool may_be_commit_type = isalpha((unsigned char)s->word_before.p[size - 1]);
+    bool has_scope = may_be_commit_type && st_word_take_commit_scope(&s->rest);
+    s->edge = has_scope ? EDGE_START : EDGE_NONE;
 }
 
 static struct st_str with_plain_spaces(struct st_md *md, struct st_str text)

@@ -13,6 +13,9 @@
 /* More than the longest state in a box. Bytes. */
 #define BOX_SIZE_MAX 24
 
+/* Each parenthesis may begin the scope of a commit's title, so only this much is searched. Bytes. */
+#define SCOPE_SIZE_MAX 80
+
 #define EMOJI_STYLE "\xef\xb8\x8f"
 
 static char folded(char c)
@@ -258,6 +261,23 @@ struct st_str st_word_label(struct st_str title)
     if (st_word_in(word, fillers))
         word = bare(st_take_until(&title, ' '));
     return st_text_has_digit(word) ? word : ST_STR("");
+}
+
+bool st_word_take_commit_scope(struct st_str *text)
+{
+    struct st_str rest = st_text_cut(*text, SCOPE_SIZE_MAX);
+    if (!st_take_text(&rest, "("))
+        return false;
+
+    struct st_str scope = st_take_until(&rest, ')');
+    bool is_field = st_text_find(scope, ": ") != NULL;
+    while (rest.n > 0 && strchr("!*_`", rest.p[0]) != NULL)
+        st_take_front(&rest, 1);
+    if (is_field || !st_take_text(&rest, ":"))
+        return false;
+
+    st_take_front(text, (size_t)(rest.p - text->p));
+    return true;
 }
 
 bool st_word_names_tasks(struct st_str text)

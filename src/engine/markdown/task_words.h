@@ -47,6 +47,8 @@ enum st_box_found st_word_take_box(struct st_str *text, const char **state);
 
 /* The name at the start of a title: "T012", "2.1", "PR-7", or the 3 of "Task 3:". Or "". */
 struct st_str st_word_label(struct st_str title);
+/* Takes "(deps): " off a text that follows a word, as in Conventional Commits' "chore(deps): bump it". */
+bool st_word_take_commit_scope(struct st_str *text);
 /* "T1", "task 2" and "2.1 and 3" do, "5 minutes" does not. */
 bool st_word_names_tasks(struct st_str text);
 /* The tasks that a text names, with commas: "A-1 and A-3", "tasks 2-4", "the map (#3 ✓)". */

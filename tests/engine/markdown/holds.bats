@@ -48,6 +48,38 @@ END
     json '.data.unread == []'
 }
 
+@test "the type and scope of a commit's title are no field" {
+    plan <<'END'
+- [ ] chore(deps): bump the linter
+- [ ] build(deps)!: drop version 16
+- [ ] **chore(deps):** bump the parser
+- [ ] T1 chore(deps): bump the compiler
+- [ ] chore (deps): bump the linker
+- [ ] deps: v2 of the client
+- [ ] fix(blocked): show the reason
+- [ ] feat(wip): limit each column
+- [ ] fix(p1): read the meter
+- [ ] feat(after-sale): send a survey
+- [ ] fix: waiting for a lock never ends
+- [ ] test(e2e): log in
+- [ ] test(e2e): log out
+END
+    column state "$(jq -nc '[range(13) | "ready"]')"
+    column priority "$(jq -nc '[range(13) | 2]')"
+    json '.data.unread == []'
+}
+
+@test "a remark behind a commit's title still counts" {
+    plan <<'END'
+- [ ] T1 feat(cart): add a total [P1]
+- [ ] T2 chore(deps): bump the linter (deps: T1)
+- [ ] fix(cart): round it (needs a human)
+- [ ] docs: blocked
+END
+    column state '["ready","waiting","held","held"]'
+    column priority '[1,2,2,2]'
+}
+
 @test "dependencies anywhere in a line, in a heading, and below a heading" {
     plan <<'END'
 - [ ] JOB-1 — a
