@@ -492,18 +492,23 @@ static bool is_in_repository(const char *dir)
     return st_real_path(dir, real) && st_git_tree_open(real, &tree);
 }
 
-/* A caller may name the workspace from anywhere, so the place of its state counts too. */
+/* Work lands in the repository of the workspace's folder, also if the caller is in one below it.
+ * A caller may name the workspace from anywhere, so the place of its state counts too. */
 static int check_repository(struct action_call *call, const char *target)
 {
     const char *here = call->caller.dir != NULL ? call->caller.dir : ".";
-    if (!names_something(target) || is_in_repository(here) ||
-        is_in_repository(strata_state_dir(call->s)))
+    char top[STRATA_PATH_SIZE];
+    if (!names_something(target) || !strata_work_tree(here, top))
+        return STRATA_OK;
+    if (is_in_repository(top) || is_in_repository(strata_state_dir(call->s)))
         return STRATA_OK;
 
-    return action_refuse(call, STRATA_INVALID,
-                         "nothing was changed; set the rule inside your repository, or run `git "
-                         "init`. --check alone works without Git",
-                         "--land needs a Git repository, and this directory is not in one");
+    return action_refuse(
+        call, STRATA_INVALID,
+        "nothing was changed; give your repository a workspace of its own with "
+        "`strata init --new`, and set the rule there. --check alone works without Git",
+        "--land needs a Git repository, and the workspace's folder %s is not in one",
+        say_shown(top).text);
 }
 
 /* The branch may come later, so this only warns. A remote's branch may not be fetched yet. */

@@ -13,6 +13,10 @@ bool run_target_exists(struct own_tree *t)
 const char *run_why_no_target(struct host *h, struct own_tree *t)
 {
     struct st_git *git = task_root_git(t);
+    if (!st_exists(st_path_in(t->trees->root, ".git").text))
+        return host_format(
+            h, "nothing can land on %s, because the workspace's folder %s is no Git repository",
+            t->target, t->trees->root);
     if (st_git_answered(git) != ST_OK)
         return host_format(h, "%s cannot be read: %s", t->target, git->fault->message);
     return host_format(h, "the target branch %s does not exist", t->target);

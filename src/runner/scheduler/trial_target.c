@@ -399,7 +399,7 @@ bool trial_of_target(struct trial *t, struct own_tree *tree)
 {
     if (!run_target_exists(tree)) {
         trial_tell(t, (struct trial_point){.name = "target",
-                                           .result = TRIAL_FAILED,
+                                           .result = TRIAL_HOPELESS,
                                            .text = run_why_no_target(t->h, tree),
                                            .remedy = RUN_NO_TARGET_HINT});
         return false;

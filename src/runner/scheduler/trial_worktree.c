@@ -125,7 +125,7 @@ static void tell_of_trouble(struct trial_tree *t)
 {
     struct trial_point point = {
         .name = "tree",
-        .result = TRIAL_FAILED,
+        .result = TRIAL_HOPELESS,
         .text = host_format(t->h, "a worktree of %s cannot be created", t->tree->target),
         .output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error)),
         .remedy = "remove the cause; each task needs a worktree"};

@@ -9,6 +9,7 @@
 #include "base/util/text_scan.h"
 #include "runner/clients/client.h"
 #include "runner/host/retrying.h"
+#include "runner/scheduler/preflight.h"
 #include "runner/scheduler/worker.h"
 #include "runner/worktrees/task_worktree_live.h"
 
@@ -626,11 +627,31 @@ int work_conclude(struct worker *w)
                                               .command = command_of(&w->attempt)});
 }
 
+/* A task or its rule may have come after the preflight. No attempt could mend that, so none is used. */
+static const char *missing_target(struct worker *w)
+{
+    struct work_attempt *a = &w->attempt;
+    if (a->stop != WORK_NOT_STOPPED || a->term.lost)
+        return NULL;
+
+    struct own_tree t = {.s = w->h->s, .trees = &w->trees, .target = a->target, .rules = &a->rules};
+    bool exists = task_tree_find_target(&t, false) && st_git_has_commit(task_root_git(&t), t.start);
+    const char *why = exists ? NULL : run_why_no_target(w->h, &t);
+    tree_caller_release(&t.caller);
+    return why;
+}
+
 int work_conclude_unprepared(struct worker *w)
 {
     w->attempt.begins_again = work_should_repeat_step(w);
     if (w->attempt.begins_again)
         return 0;
+
+    const char *lack = missing_target(w);
+    if (lack != NULL) {
+        work_give_back(w, lack);
+        return host_error(w->h, STRATA_INVALID, RUN_NO_TARGET_HINT, "%s", lack);
+    }
 
     work_record_begin(w, NULL);
     return conclude(w, (struct verdict_event){.kind = VERDICT_TREE_FAILED});

@@ -23,6 +23,49 @@ teardown() {
     states_are ready
 }
 
+@test "so is the target of a channel" {
+    person 0 rules --land master -c api
+    strata add route -c api
+    agent 'touch work'
+    night 2
+    has "$stderr" "the target branch master does not exist"
+    states_are ready
+}
+
+@test "a task that comes later loses no attempt to a missing target" {
+    person 0 rules --land master -c api
+    add_tasks 1
+    agent 'touch work; "$STRATA" add route -c api'
+    night 2
+    has "$stderr" "the target branch master does not exist"
+    try 0 show 2 --json
+    json '.data | .state == "ready" and .retries == 0'
+}
+
+@test "a target that Git cannot check out is refused before any attempt" {
+    echo '.gitattributes filter=broken' >.gitattributes
+    git add .gitattributes
+    git commit -qm filter
+    git config filter.broken.clean cat
+    git config filter.broken.smudge false
+    git config filter.broken.required true
+    add_tasks 1
+    agent 'touch work'
+    night 2
+    has "$stderr" "a worktree of main cannot be created"
+    states_are ready
+}
+
+@test "a landing rule is refused in a repository below a workspace that has none" {
+    git init -q -b main "$TOP/shop/api"
+    strata -C "$TOP/shop" init --new
+    cd "$TOP/shop/api"
+    person 2 rules --land main -c api
+    has "$output" "strata init --new"
+    strata init --new
+    person 0 rules --land main -c api
+}
+
 @test "a run names the person's work that its agents will not see" {
     git checkout -qb feature
     git commit -q --allow-empty -m mine
