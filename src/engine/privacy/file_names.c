@@ -144,3 +144,18 @@ bool st_name_is_instructions(const char *path)
                              "AGENTS*.md CLAUDE*.md GEMINI.md SOUL.md TOOLS.md IDENTITY.md USER.md "
                              "HEARTBEAT.md BOOT.md BOOTSTRAP.md SKILL.md");
 }
+
+bool st_patterns_cover(const char *patterns, struct st_str path, bool or_leads_to)
+{
+    bool is_folder = path.n > 0 && path.p[path.n - 1] == '/';
+    for (struct st_str list = st_str_of(patterns); list.n > 0;) {
+        struct st_str pattern = st_take_until(&list, ' '), rest = path;
+        bool matches = true;
+        while (matches && pattern.n > 0 && rest.n > 0)
+            matches =
+                st_name_matches(st_take_until(&pattern, '/'), st_take_until(&rest, '/'), true);
+        if (matches && (pattern.n == 0 || (or_leads_to && is_folder)))
+            return true;
+    }
+    return false;
+}

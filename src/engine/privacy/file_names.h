@@ -24,6 +24,9 @@ size_t st_name_stem_size(struct st_str name);
 bool st_name_matches(struct st_str pattern, struct st_str name, bool case_counts);
 /* `patterns` has spaces between them. */
 bool st_name_is_one_of(struct st_str name, const char *patterns);
+/* Whether one of the patterns matches the path or a folder above it, name by name. Letter case counts.
+ * With `or_leads_to`, a folder on the way to a pattern is covered too. */
+bool st_patterns_cover(const char *patterns, struct st_str path, bool or_leads_to);
 /* Takes the next run of ASCII letters off *rest. In camelCase, a capital begins a word. Empty: no more. */
 struct st_str st_name_next_word(struct st_str *rest);
 

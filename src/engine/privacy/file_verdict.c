@@ -17,7 +17,8 @@ struct privacy_rule {
     unsigned
         signs; /* a folder on its path has all of these; the top one counts only with `paths` */
     /* From any such folder. A pattern covers all below it, and letter case counts. */
-    const char *paths, *but_paths;
+    const char *paths;
+    enum st_home_part part; /* of a client's folder on its path */
     unsigned fact, but_fact;
 };
 
@@ -37,7 +38,7 @@ struct privacy_rule {
     {                                                                                              \
         ST_KEEP_LOCAL, words, .refusal = ST_REFUSAL_##kind                                         \
     }
-#define OF_CLIENT(words) PRIVATE(words ST_OF_THIS_MACHINE), .by = WHOLE
+#define OF_CLIENT(words) PRIVATE(words ST_OF_THIS_MACHINE), .by = DIRECTORIES
 
 #define WHOLE       ST_TAKEN_BY_WHOLE_DIRECTORY
 #define DIRECTORIES (ST_TAKEN_BY_DIRECTORY | WHOLE)
@@ -82,7 +83,6 @@ struct privacy_rule {
     "compose*.yml compose*.yaml docker-compose* nodemon.json Taskfile.yml Taskfile.yaml "          \
     "mkdocs.yml "                                                                                  \
     "*-pipelines.yml action.yml action.yaml Makefile GNUmakefile justfile Rakefile Dockerfile"
-#define CLAUDE_CODE_NOTES "CLAUDE.md agents commands rules skills output-styles projects/*/memory"
 
 /* clang-format off */
 static const struct privacy_rule rules[] = {
@@ -117,6 +117,13 @@ static const struct privacy_rule rules[] = {
     {GUESSED(ST_SKIP_CREDENTIALS), RULES, ST_NAME_DATA | ST_NAME_UNKNOWN, .folders = CREDENTIAL_WORDS,
      .but_fact = EVER_SHARED},
 
+    /* The parts of a client's folder, which client_homes.c lists. */
+    {OF_CLIENT("sessions"), .part = ST_HOME_PART_SESSIONS},
+    {OF_CLIENT("schedules"), .part = ST_HOME_PART_SCHEDULES},
+    {OF_CLIENT("configuration"), .part = ST_HOME_PART_CONFIGURATION},
+    {OF_CLIENT("state"), .part = ST_HOME_PART_LOCKS},
+    {OF_CLIENT("state"), .part = ST_HOME_PART_UNLISTED, .signs = ST_IS_CLIENT_HOME},
+
     /* What a tool would run by itself, and what cannot be merged. */
     {REFUSED(LINK, ST_SKIP_LINK), NOTES_ONLY, .fact = ST_IS_SPECIAL},
     {LOCAL(ST_SKIP_MANIFEST), NOTES_ONLY, .names = MANIFESTS},
@@ -132,26 +139,7 @@ static const struct privacy_rule rules[] = {
     /* Clients load hooks/NAME/handler.* by themselves, and its HOOK.md may be written later. */
     {LOCAL(ST_SKIP_CONFIGURATION), WHOLE, OTHER_TYPES, .names = "handler.*", .paths = "hooks/*/*"},
 
-    /* A client's home gains files with each release, and most are state. So there, all is local that is not
-     * listed. If a folder has only the client's signs, only what is listed is local. */
-    {OF_CLIENT("sessions"), .signs = ST_IS_OF_OPENCLAW, .paths = "agents sessions"},
-    {OF_CLIENT("schedules"), .signs = ST_IS_OF_OPENCLAW, .paths = "cron"},
-    {OF_CLIENT("configuration"), .signs = ST_IS_OF_OPENCLAW, .paths = "openclaw.json*"},
-    {OF_CLIENT("state"), .signs = ST_IS_OF_OPENCLAW | ST_IS_CLIENT_HOME, .paths = "*",
-     .but_paths = "workspace workspace-* skills"},
-    {OF_CLIENT("sessions"), .signs = ST_IS_OF_HERMES, .paths = "sessions state.db*"},
-    {OF_CLIENT("schedules"), .signs = ST_IS_OF_HERMES, .paths = "cron"},
-    {OF_CLIENT("configuration"), .signs = ST_IS_OF_HERMES, .paths = "config.yaml hooks plugins"},
-    {OF_CLIENT("state"), .signs = ST_IS_OF_HERMES,
-     .paths = "memories/MEMORY.md.lock memories/USER.md.lock"},
-    {OF_CLIENT("state"), .signs = ST_IS_OF_HERMES | ST_IS_CLIENT_HOME, .paths = "*",
-     .but_paths = "memories skills SOUL.md profiles/*/memories profiles/*/skills profiles/*/SOUL.md"},
-    {OF_CLIENT("sessions"), .signs = ST_IS_OF_CLAUDE_CODE, .paths = "projects sessions history.jsonl",
-     .but_paths = CLAUDE_CODE_NOTES},
-    {OF_CLIENT("schedules"), .signs = ST_IS_OF_CLAUDE_CODE, .paths = "scheduled* tasks"},
-    {OF_CLIENT("configuration"), .signs = ST_IS_OF_CLAUDE_CODE, .paths = "settings* hooks plugins"},
-    {OF_CLIENT("state"), .signs = ST_IS_OF_CLAUDE_CODE | ST_IS_CLIENT_HOME, .paths = "*",
-     .but_paths = CLAUDE_CODE_NOTES},
+    /* What OpenClaw writes into an agent's workspace. */
     {OF_CLIENT("dreams"), .signs = ST_IS_AGENT_WORKSPACE,
      .paths = "DREAMS.md dreams.md memory/dreaming memory/.dreams"},
     {OF_CLIENT("state"), .signs = ST_IS_AGENT_WORKSPACE,
@@ -246,25 +234,21 @@ static bool name_fits(const struct privacy_rule *rule, struct st_str name)
     return rule->words == NULL || has_word(name, rule->words);
 }
 
-/* A folder on the way to a shared path must be entered, so with `or_leads_to` it is covered too. */
-static bool covers(const char *patterns, struct st_str path, bool or_leads_to)
+enum st_home_part st_home_part_by_signs(unsigned signs, struct st_str path)
 {
-    bool is_folder = path.n > 0 && path.p[path.n - 1] == '/';
-    for (struct st_str list = st_str_of(patterns); list.n > 0;) {
-        struct st_str pattern = st_take_until(&list, ' '), rest = path;
-        bool matches = true;
-        while (matches && pattern.n > 0 && rest.n > 0)
-            matches =
-                st_name_matches(st_take_until(&pattern, '/'), st_take_until(&rest, '/'), true);
-        if (matches && (pattern.n == 0 || (or_leads_to && is_folder)))
-            return true;
-    }
-    return false;
+    enum st_client_home client = (signs & ST_CLIENT_BITS) >> ST_CLIENT_SHIFT;
+    if (client < ST_HOME_FIRST || client >= ST_HOME_KINDS)
+        return ST_HOME_PART_SHARED;
+    return (signs & ST_HAS_LINKED_HOMES) != 0 ? st_linked_home_part_of(path)
+                                              : st_home_part_of(client, path);
 }
 
 static bool place_fits(const struct privacy_rule *rule, const struct judged_file *file)
 {
-    if (rule->folders == NULL && rule->signs == 0 && rule->paths == NULL)
+    bool needs_client = rule->part != ST_HOME_PART_SHARED;
+    if (needs_client && (file->signs & ST_CLIENT_BITS) == 0)
+        return false;
+    if (rule->folders == NULL && rule->signs == 0 && rule->paths == NULL && !needs_client)
         return true;
 
     size_t folders_size = file->path.n - file->name.n;
@@ -272,8 +256,11 @@ static bool place_fits(const struct privacy_rule *rule, const struct judged_file
     for (; file->path.n - rest.n <= folders_size; folder_name = st_take_until(&rest, '/')) {
         struct st_str folder = {file->path.p, file->path.n - rest.n};
         bool fits = folder.n > 0;
-        if (rule->paths != NULL)
-            fits = covers(rule->paths, rest, false) && !covers(rule->but_paths, rest, true);
+        if (needs_client)
+            fits = st_home_part_by_signs(look_up(file->question, folder, ST_FOLDER_SIGNS), rest) ==
+                   rule->part;
+        else if (rule->paths != NULL)
+            fits = st_patterns_cover(rule->paths, rest, false);
         else if (fits && rule->folders != NULL)
             fits = st_name_is_one_of(folder_name, rule->folders);
 
@@ -403,9 +390,12 @@ struct st_file_verdict st_file_verdict(const struct st_file_question *question)
 const char *st_client_folder_reason(const struct st_file_question *question)
 {
     struct judged_file file = judged_file_at(question, st_str_of(question->path));
-    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++)
-        if (rule->signs != 0 && rule->paths != NULL && rule_fits(rule, &file))
+    for (const struct privacy_rule *rule = rules; rule < RULES_END; rule++) {
+        bool is_of_client =
+            rule->part != ST_HOME_PART_SHARED || rule->signs == ST_IS_AGENT_WORKSPACE;
+        if (is_of_client && rule_fits(rule, &file))
             return rule->verdict.reason;
+    }
     return NULL;
 }
 

@@ -11,7 +11,7 @@
 #ifndef ST_FILE_VERDICT_H
 #define ST_FILE_VERDICT_H
 
-#include "engine/privacy/file_names.h"
+#include "engine/privacy/client_homes.h"
 
 /* The reasons that other code compares. Records and JSON have the words of all reasons, so none may change. */
 #define ST_SKIP_TYPE          "other file type"
@@ -57,6 +57,8 @@ enum st_taken_by {
     ST_TAKEN_BY_WHOLE_DIRECTORY = 8, /* `track DIR/ --all`, and `share` */
 };
 
+#define ST_CLIENT_SHIFT 5
+
 /* What a name does not tell. */
 enum st_file_fact {
     /* The *signs* of a folder. The list of files stores the lowest 15 bits. */
@@ -65,16 +67,14 @@ enum st_file_fact {
     ST_IS_PYTHON_ENVIRONMENT = 1 << 2,
     ST_IS_HOOK = 1 << 3, /* a client loads the programs of this folder by itself */
     ST_IS_STATE = 1 << 4,
-    ST_IS_OF_OPENCLAW = 1 << 6,
-    ST_IS_OF_HERMES = 1 << 7,
-    ST_IS_OF_CLAUDE_CODE = 1 << 8,
+    ST_CLIENT_BITS = 15 << ST_CLIENT_SHIFT, /* enum st_client_home: whose files it has; or 0 */
     ST_IS_AGENT_WORKSPACE = 1 << 9,
     ST_HAS_IGNORE_FILE = 1 << 10,
-    ST_IS_CLIENT_HOME = 1 << 11, /* of the one client whose sign it has */
+    ST_IS_CLIENT_HOME = 1 << 11,   /* of that client */
+    ST_HAS_LINKED_HOMES = 1 << 12, /* it is shared with `--clients` */
     ST_NESTED_SIGNS = ST_IS_REPOSITORY | ST_IS_WORKSPACE | ST_IS_PYTHON_ENVIRONMENT | ST_IS_STATE,
     ST_FOREIGN_SIGNS = ST_NESTED_SIGNS | ST_IS_HOOK,
-    ST_CLIENT_SIGNS =
-        ST_IS_OF_OPENCLAW | ST_IS_OF_HERMES | ST_IS_OF_CLAUDE_CODE | ST_IS_AGENT_WORKSPACE,
+    ST_CLIENT_SIGNS = ST_CLIENT_BITS | ST_IS_AGENT_WORKSPACE,
     ST_FOLDER_SIGNS = 0x7fff,
 
     ST_IS_ERASED = 1 << 15, /* by `redact --file` */
@@ -135,6 +135,8 @@ bool st_reason_is_ignore_rule(const char *reason);
 bool st_reason_is_private(const char *reason);
 /* Whether a rule with this reason may be unknown to the operator: it is a guess, or is written in no file here. */
 bool st_reason_may_surprise(const char *reason);
+/* For a path below a folder that has these signs. */
+enum st_home_part st_home_part_by_signs(unsigned signs, struct st_str path);
 /* The reason that the rules for clients' folders alone give; NULL: none. */
 const char *st_client_folder_reason(const struct st_file_question *question);
 /* Why all stays local that is in a folder with one of ST_NESTED_SIGNS; NULL: it has none. */

@@ -1,4 +1,5 @@
 core_sources += files(
+  'client_homes.c',
   'file_names.c',
   'file_verdict.c',
   'ignore_lines.c',

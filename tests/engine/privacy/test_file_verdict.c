@@ -50,7 +50,7 @@ static const struct {
     {"inner/", ST_IS_REPOSITORY},
     {"greet/", ST_IS_HOOK},
     {"", ST_IS_REPOSITORY | ST_IS_AGENT_WORKSPACE},
-    {"claude/", ST_IS_OF_CLAUDE_CODE | ST_IS_CLIENT_HOME},
+    {"claude/", ST_HOME_CLAUDE_CODE << ST_CLIENT_SHIFT | ST_IS_CLIENT_HOME},
 };
 
 static unsigned look_up(void *arg, struct st_str path, unsigned wanted)

@@ -18,7 +18,8 @@ static const struct hermes_memory {
 /* 0: the folder is no home of Hermes. */
 static uint64_t read_limit(const char *home, const struct hermes_memory *memory)
 {
-    if ((st_client_signs_at(home, ST_HOME_UNDECIDED) & ST_IS_OF_HERMES) == 0)
+    unsigned signs = st_client_signs_at(home, ST_HOME_UNDECIDED);
+    if ((signs & ST_CLIENT_BITS) != ST_HOME_HERMES << ST_CLIENT_SHIFT)
         return 0;
 
     uint64_t limit = memory->default_limit;

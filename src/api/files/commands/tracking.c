@@ -334,9 +334,7 @@ static void make_whole(strata *s, struct st_file_entry *rule)
 {
     rule->is_whole = true;
     struct st_pathname folder = st_path_in(s->files->root, "%s", st_folder_of(rule).text);
-    if (rule->directory.home == ST_HOME_UNDECIDED)
-        rule->directory.home =
-            st_client_home_at(folder.text, st_signs_at(folder.text, ST_CLIENT_SIGNS));
+    rule->directory.home = st_client_home_at(folder.text, rule->directory.home);
 }
 
 /* Pending items are answered with `track DIR/`, so that never takes `--all` back. */

@@ -78,16 +78,6 @@ enum st_scope {
     ST_SCOPE_NONE,      /* the rule is an exception */
 };
 
-/* Whose home a directory is (clients/folder_signs.c). The list stores these numbers. */
-enum st_client_home {
-    ST_HOME_UNDECIDED,
-    ST_HOME_NONE,
-    ST_HOME_OPENCLAW,
-    ST_HOME_HERMES,
-    ST_HOME_CLAUDE_CODE,
-    ST_HOME_KINDS
-};
-
 /* What Strata has last written into a file. Arrivals with no read in between count as one. */
 struct st_last_arrival {
     uint64_t edits; /* that the file showed before; 0: none */

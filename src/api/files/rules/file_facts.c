@@ -135,10 +135,7 @@ static unsigned signs_of(const struct st_fact_finder *f, const char *folder)
 {
     bool is_top = strcmp(folder, f->folder.text) == 0;
     unsigned signs = is_top ? 0 : st_foreign_signs(f->s, st_str_of(folder), ST_FOREIGN_SIGNS);
-    if (f->rule->is_whole)
-        signs |= st_client_signs_at(st_path_in(f->s->files->root, "%s", folder).text,
-                                    is_top ? f->rule->directory.home : ST_HOME_UNDECIDED);
-    return signs;
+    return signs | st_client_signs_under(f->s, f->rule, folder);
 }
 
 static unsigned disk_facts(const struct st_fact_finder *f, const char *path)
