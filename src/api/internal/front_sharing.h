@@ -100,6 +100,9 @@ struct st_preview_request {
     /* Gets each ignore rule that would be sent, with `replica` NULL, and each that would be adopted. Or NULL. */
     void (*visit_ignore_rule)(void *arg, const char *rule, const char *replica);
     void *arg;
+    /* For `share --clients`: the links that it would make; see front_links.h. */
+    const struct st_followed_link *links;
+    size_t link_count;
 };
 
 /* Visits what `track DIR/ --all` would send, and what would stay. Reads each file, and changes nothing.

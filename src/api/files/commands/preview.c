@@ -5,6 +5,7 @@
  * handle of its own, which has no log, and a list of files that is never saved.
  */
 #include "api/files/disk/replacing.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/recording/new_secrets.h"
 #include "api/files/rules/copy_holds.h"
 #include "api/files/rules/exceptions.h"
@@ -149,6 +150,9 @@ static void visit_taken(const struct preview *p, const struct st_file_entry *e)
 static void visit_skipped(void *arg, const struct st_remark *remark)
 {
     const struct preview *p = arg;
+    if (strcmp(remark->path, ST_LINKED_IGNORE_FILE) == 0 && st_files_have_links(p->s))
+        return;
+
     struct st_file_stamp stamp;
     bool is_left_out = !st_reason_is_private(remark->detail);
     bool is_file = st_files_stamp(p->s, remark->path, &stamp) == ST_TYPE_FILE;
@@ -160,8 +164,10 @@ static void visit_skipped(void *arg, const struct st_remark *remark)
 
 static void visit_ignore_rule(void *arg, const struct st_remark *rule)
 {
-    const struct st_preview_request *request = ((const struct preview *)arg)->request;
-    request->visit_ignore_rule(request->arg, rule->path, rule->replica);
+    const struct preview *p = arg;
+    bool is_repeated = rule->replica != NULL && strcmp(p->s->files->root, p->request->root) != 0;
+    if (!is_repeated)
+        p->request->visit_ignore_rule(p->request->arg, rule->path, rule->replica);
 }
 
 static int visit_all(struct preview *p)
@@ -189,7 +195,23 @@ static int visit_all(struct preview *p)
     return code == STRATA_OK ? st_folders_each_skipped(p->s, visit_skipped, p) : code;
 }
 
-int st_track_preview(const struct st_preview_request *request, strata_error *error)
+/* Only an existing folder has files to show, and the first scan has shown those that are linked already. */
+static int make_planned_links(strata *s, const struct st_preview_request *request)
+{
+    int code = STRATA_OK;
+    (void)st_directory_make_above(st_path_in(s->files->root, ".git/.").text, 0700);
+    for (size_t i = 0; code == STRATA_OK && i < request->link_count; i++) {
+        const struct st_followed_link *link = &request->links[i];
+        bool is_linked =
+            st_is_same_file(st_path_in(request->root, "%s", link->name).text, link->target);
+        if (st_is_directory(link->target) && !is_linked)
+            code = st_followed_link_make(s, link->name, link->target);
+    }
+    return code;
+}
+
+static int preview_at(const char *root, const struct st_preview_request *request,
+                      strata_error *error)
 {
     strata *s = calloc(1, sizeof *s);
     struct st_files *f = calloc(1, sizeof *f);
@@ -200,7 +222,7 @@ int st_track_preview(const struct st_preview_request *request, strata_error *err
         return STRATA_NO_MEMORY;
     }
 
-    snprintf(f->root, sizeof f->root, "%s", request->root);
+    snprintf(f->root, sizeof f->root, "%s", root);
     snprintf(f->home, sizeof f->home, "%s", request->temp);
     f->lock_fd = f->root_fd = -1;
     f->skipped_names = st_buf_new();
@@ -212,10 +234,27 @@ int st_track_preview(const struct st_preview_request *request, strata_error *err
     if (request->workspace != NULL)
         memcpy(s->log.dir, request->workspace->log.dir, sizeof s->log.dir);
 
-    int code = visit_all(&(struct preview){request, s});
+    int code = root != request->root ? make_planned_links(s, request) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = visit_all(&(struct preview){request, s});
     *error = s->error;
     st_files_close(s);
     free(s);
+    return code;
+}
+
+/* A preview must not change the worktree. So the planned links get a second scan, in a temporary one. */
+int st_track_preview(const struct st_preview_request *request, strata_error *error)
+{
+    char temp[ST_PATH_SIZE];
+    int code = preview_at(request->root, request, error);
+    if (code != STRATA_OK || request->link_count == 0)
+        return code;
+
+    struct st_pathname root =
+        st_path_in(st_real_path(request->temp, temp) ? temp : request->temp, ".claude");
+    code = preview_at(root.text, request, error);
+    st_tree_remove(root.text);
     return code;
 }
 

@@ -3,6 +3,7 @@
 
 #include "api/files/git/file_questions.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
 
@@ -10,12 +11,18 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+/* A preview may scan a temporary worktree. */
+static const char *real_root(const strata *s)
+{
+    return s->files->preview != NULL ? s->files->preview->root : s->files->root;
+}
+
 static bool find_git_dir(const strata *s, char out[ST_PATH_SIZE])
 {
     const struct st_preview_request *preview = s->files->preview;
     if (preview != NULL && preview->git_dir != NULL)
         return snprintf(out, ST_PATH_SIZE, "%s", preview->git_dir) < ST_PATH_SIZE;
-    return st_git_own_dir(s->files->root, out) && st_exists(st_path_in(out, "HEAD").text);
+    return st_git_own_dir(real_root(s), out) && st_exists(st_path_in(out, "HEAD").text);
 }
 
 bool st_git_can_ignore(const strata *s)
@@ -68,9 +75,15 @@ static bool take_verdict(struct st_str *answers, size_t count)
     return is_ignored;
 }
 
-/* Asks about `prefix` and each of the paths, in a worktree whose top is `top`. */
-static int check_ignore(strata *s, const char *top, const char *prefix, struct st_str paths,
-                        struct st_buf *out)
+/* Where paths are for Git. */
+struct ignore_place {
+    const char *top; /* of the worktree */
+    const char *prefix;
+    size_t cut_size; /* the prefix replaces so many bytes of each path */
+    bool has_own_repository;
+};
+
+static int check_ignore(strata *s, struct ignore_place at, struct st_str paths, struct st_buf *out)
 {
     ST_AUTO(st_buf_release)
     struct st_buf asked = st_buf_new(), names = st_buf_new(), said = st_buf_new();
@@ -78,8 +91,8 @@ static int check_ignore(strata *s, const char *top, const char *prefix, struct s
     struct st_pathname last = {""};
     while (paths.n > 0) {
         struct st_str path = st_take_until(&paths, '\0');
-        struct st_pathname name = spelled_for_git(prefix, path);
-        if (is_behind_link(top, name.text, last.text))
+        struct st_pathname name = spelled_for_git(at.prefix, st_text_from(path, at.cut_size));
+        if (is_behind_link(at.top, name.text, last.text))
             continue;
         last = name;
         st_buf_add_item(&asked, path);
@@ -100,26 +113,30 @@ static int check_ignore(strata *s, const char *top, const char *prefix, struct s
                                 NULL};
     struct st_git_call call = {st_ignores_case(root) ? args : args + 2, .input = st_buf_str(&names),
                                .out = &said, .may_say_no = true};
-    st_git_init_at(&git, ST_GIT_FOR_RECORDS, top, &fault);
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, at.top, &fault);
     if (asked.failed || names.failed)
         return st_lib_no_memory(s);
-    if (find_git_dir(s, git.dir) && st_git_must(&git, &call) != ST_OK)
+    bool has_git =
+        at.has_own_repository ? st_git_own_dir(at.top, git.dir) : find_git_dir(s, git.dir);
+    if (has_git && st_git_must(&git, &call) != ST_OK)
         return st_lib_fault(s, &fault);
 
     /* Git answers in the order of the questions. */
     for (struct st_str rest = st_buf_str(&asked), answers = st_buf_str(&said);
          answers.n > 0 && rest.n > 0;) {
         struct st_str path = st_take_until(&rest, '\0');
-        if (take_verdict(&answers, spelling_count(spelled_for_git(prefix, path).text)))
+        if (take_verdict(
+                &answers,
+                spelling_count(spelled_for_git(at.prefix, st_text_from(path, at.cut_size)).text)))
             st_buf_add_item(out, path);
     }
     return out->failed ? st_lib_no_memory(s) : STRATA_OK;
 }
 
-int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
+static int check_in_worktree(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
 {
     const char *root = s->files->root;
-    int code = check_ignore(s, root, folder, paths, out);
+    int code = check_ignore(s, (struct ignore_place){root, .prefix = folder}, paths, out);
     if (code != STRATA_OK || out->n == 0 || folder[0] == '\0' || !st_git_ignores(s, folder))
         return code;
 
@@ -127,7 +144,70 @@ int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, str
      * within it count. */
     struct st_pathname top = st_path_in(root, "%s", folder);
     st_buf_reset(out);
-    return st_is_directory(top.text) ? check_ignore(s, top.text, "", paths, out) : STRATA_OK;
+    struct ignore_place within = {top.text, .prefix = ""};
+    return st_is_directory(top.text) ? check_ignore(s, within, paths, out) : STRATA_OK;
+}
+
+/* The paths are in the real folder `place`, so the rules of the repository around that count. If those ignore the
+ * whole folder, or the memory of all projects, they are meant only for commits. */
+static int check_behind_link(strata *s, const char *place, size_t cut_size, struct st_str paths,
+                             struct st_buf *out)
+{
+    const char *root = real_root(s);
+    struct st_pathname top = st_path_in(place, ".");
+    struct ignore_place around = {top.text, .prefix = ""};
+    while (!around.has_own_repository && strcmp(top.text, root) != 0 && st_path_cut_name(top.text))
+        around.has_own_repository = st_exists(st_git_own_file(top.text, "HEAD").text);
+
+    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
+    struct st_pathname folder = st_path_in(place + strlen(top.text), "%s", "");
+    const char *prefix = folder.text + 1;
+    bool is_memory = st_name_is_one_of(st_str_of(prefix), "projects/*/memory/");
+    bool is_enclosed = top.text[0] != '\0';
+    int code = STRATA_OK;
+    if (is_enclosed && prefix[0] != '\0')
+        code = check_ignore(
+            s, around, st_str_of(is_memory ? "projects/-/memory/MEMORY.md" : prefix), &ignored);
+
+    around.prefix = prefix;
+    if (!is_enclosed || ignored.n > 0)
+        around = (struct ignore_place){place, .prefix = ""};
+    around.cut_size = cut_size;
+    return code == STRATA_OK && st_is_directory(around.top) ? check_ignore(s, around, paths, out)
+                                                            : code;
+}
+
+int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
+{
+    if (st_link_name_of(s, folder).n > 0) {
+        struct st_pathname place = st_place_of(s, folder);
+        (void)st_path_cut_name(place.text);
+        return check_behind_link(s, place.text, 0, paths, out);
+    }
+    if (folder[0] != '\0' || !st_files_have_links(s))
+        return check_in_worktree(s, folder, paths, out);
+
+    ST_AUTO(st_buf_release) struct st_buf others = st_buf_new();
+    int code = STRATA_OK;
+    while (code == STRATA_OK && paths.n > 0) {
+        struct st_str group = st_take_until(&paths, '\0'), name = st_link_name_of(s, group.p);
+        if (!st_path_is_linked(s, group.p))
+            st_buf_add_item(&others, group);
+        if (name.n == 0 || st_path_is_link_name(s, group))
+            continue;
+
+        struct st_str start = {name.p, name.n + 1};
+        while (st_text_has_prefix(paths, start) && paths.p[start.n] != '\0')
+            group = st_text_through(group, st_take_until(&paths, '\0'));
+
+        char link[ST_PATH_SIZE];
+        snprintf(link, sizeof link, "%.*s", (int)name.n, name.p);
+        code = check_behind_link(s, st_place_of(s, link).text, start.n, group, out);
+    }
+    if (others.failed)
+        return st_lib_no_memory(s);
+    return code == STRATA_OK && others.n > 0 ? check_in_worktree(s, "", st_buf_str(&others), out)
+                                             : code;
 }
 
 /* A pattern that ends with a slash matches only a directory that exists. */
@@ -151,7 +231,7 @@ int st_git_ignored_by(strata *s, struct st_str rules, const char *folder, struct
     (void)st_env_posix()->random(NULL, &unique, sizeof unique);
     struct st_pathname top = st_path_in(s->files->home, "ignoring-%016" PRIx64, unique);
     int code = make_worktree(top.text, rules, folder, paths)
-                   ? check_ignore(s, top.text, folder, paths, out)
+                   ? check_ignore(s, (struct ignore_place){top.text, .prefix = folder}, paths, out)
                    : st_lib_fail_system(s, -errno, "create", top.text);
     st_tree_remove(top.text);
     return code;

@@ -5,6 +5,7 @@
 #include "api/files/git/directory_questions.h"
 #include "api/files/git/head_files.h"
 #include "api/files/git/texts.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/versions/presence.h"
 
 /* Git unpacks a pack with fewer objects than this (transfer.unpackLimit). */
@@ -135,7 +136,8 @@ static void stage_deletions(strata *s)
         const struct st_file_entry *e = &r->list[i];
         struct st_file_stamp stamp;
         bool has_gone = e->is_dropped && e->scope == ST_SCOPE_DIRECTORY && e->file.base[0] != '\0';
-        if (has_gone && st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
+        if (has_gone && !st_path_is_linked(s, e->path) &&
+            st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
             st_buf_add(&paths, e->path, strlen(e->path) + 1);
     }
     if (paths.n > 0 && stages_shared_files(s) && update_index(s, &paths) != STRATA_OK)
@@ -194,7 +196,8 @@ void st_git_stage_new_files(strata *s)
     for (size_t i = 0; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
         bool is_of_rule = e->scope != ST_SCOPE_LOCAL && !e->file.is_named;
-        if (e->is_new && is_of_rule && e->content != 0 && !e->is_dropped)
+        if (e->is_new && is_of_rule && e->content != 0 && !e->is_dropped &&
+            !st_path_is_linked(s, e->path))
             *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
         e->is_new = e->file.may_be_unstaged = e->file.cuts_unshown = false;
     }

@@ -3,6 +3,7 @@
  */
 #include "api/files/list/worktree.h"
 
+#include "api/files/list/followed_links.h"
 #include "base/os/path_names.h"
 
 #include <errno.h>
@@ -57,6 +58,7 @@ void st_files_close(strata *s)
     st_file_list_release(&s->files->registry);
     st_buf_release(&s->files->skipped_names);
     st_buf_release(&s->files->erased);
+    st_link_list_release(&s->files->links);
     st_files_reset_privacy(s->files);
     (void)st_map_release(&s->files->known_secrets);
     st_file_watch_close(&s->files->watch.events);
@@ -90,6 +92,7 @@ int st_files_list(strata *s)
     struct st_files *f = s->files;
     struct st_file_stamp stamps[2];
     struct st_fault fault;
+    f->links.is_checked = false;
     enum st_code code = st_files_stamp_lists(f, stamps, &fault);
     if (code == ST_OK && f->loaded && st_file_stamp_equal(&stamps[0], &f->stamps[0]) &&
         st_file_stamp_equal(&stamps[1], &f->stamps[1]))
@@ -132,7 +135,7 @@ int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE])
 {
     struct st_files *f = s->files;
     char parent[ST_PATH_SIZE], real[PATH_MAX];
-    if (snprintf(out, ST_PATH_SIZE, "%s/%s", f->root, relative) >= ST_PATH_SIZE)
+    if (snprintf(out, ST_PATH_SIZE, "%s", st_place_of(s, relative).text) >= ST_PATH_SIZE)
         return st_lib_fail(s, ST_LIMIT, "the path of %s is too long", relative);
     snprintf(parent, sizeof parent, "%s", out);
     *strrchr(parent, '/') = '\0';
@@ -147,17 +150,30 @@ enum st_file_type st_files_stamp(strata *s, const char *relative, struct st_file
 {
     if (s->files->root_fd < 0)
         s->files->root_fd = st_directory_open(s->files->root);
-    return st_file_stamp_at(s->files->root_fd, relative, out);
+    enum st_file_type type = st_file_stamp_at(s->files->root_fd, relative, out);
+    if (type != ST_TYPE_LINK)
+        return type;
+
+    struct st_str path = st_str_of(relative);
+    (void)st_take_text(&path, "./");
+    return st_path_is_link_name(s, path) ? st_file_stamp_at(-1, st_place_of(s, path.p).text, out)
+                                         : type;
 }
 
 int st_files_make_parents(strata *s, const char *relative)
 {
     for (const char *end = strchr(relative, '/'); end != NULL; end = strchr(end + 1, '/')) {
         int size = (int)(end - relative);
-        struct st_pathname parent = st_path_in(s->files->root, "%.*s", size, relative);
+        char folder[ST_PATH_SIZE];
+        snprintf(folder, sizeof folder, "%.*s", size, relative);
+        struct st_pathname parent = st_place_of(s, folder);
         struct st_file_stamp stamp;
         enum st_file_type type = st_files_stamp(s, parent.text, &stamp);
-        if (type == ST_TYPE_MISSING && !st_directory_make(parent.text, 0777))
+
+        /* A target is a client's own folder, and those above it may be missing too. */
+        mode_t mode = st_path_is_link_name(s, st_str_of(folder)) ? 0700 : 0777;
+        if (type == ST_TYPE_MISSING &&
+            !st_directory_make_above(st_path_in(parent.text, ".").text, mode))
             return st_lib_fail_system(s, -errno, "create", parent.text);
         if (type != ST_TYPE_MISSING && type != ST_TYPE_DIRECTORY)
             return st_lib_fail(s, ST_INVALID, "%.*s is %s here, so the file was not written", size,
@@ -178,9 +194,11 @@ static int below_root(strata *s, const char *given, const char *real, char out[S
 {
     struct st_files *f = s->files;
     size_t root = strlen(f->root);
-    if (strncmp(real, f->root, root) != 0 || real[root] != '/')
+    struct st_pathname linked;
+    bool is_linked = st_linked_path_of(s, real, &linked);
+    if (!is_linked && (strncmp(real, f->root, root) != 0 || real[root] != '/'))
         return st_lib_fail(s, ST_DENIED, "'%.200s' is outside the worktree %s", given, f->root);
-    const char *path = real + root + 1;
+    const char *path = is_linked ? linked.text : real + root + 1;
     if (is_private(f->root, path))
         return st_lib_fail(
             s, ST_DENIED,

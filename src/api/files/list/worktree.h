@@ -64,6 +64,14 @@ struct st_privacy {
 #define ST_KNOWN_FOLDER  "folder of an archive"
 #define ST_KNOWN_ALLOWED "allowed inode"
 
+/* What followed_links.c has read. */
+struct st_link_list {
+    char *text;
+    struct st_map offsets;
+    struct st_file_stamp stamp;
+    bool is_checked; /* against its file, since the last st_files_list() */
+};
+
 struct st_files {
     char root[ST_PATH_SIZE];                  /* of the work tree */
     char home[ST_PATH_SIZE];                  /* list, lock, journal */
@@ -109,6 +117,7 @@ struct st_files {
     /* During a job's sync, in the main worktree; else NULL. They save a Git command each. */
     struct st_git *sync_git;
     const char *git_user; /* its user.name */
+    struct st_link_list links;
     struct st_watch watch;
     struct st_privacy privacy;
     struct st_removal_watch removals;
@@ -149,6 +158,7 @@ int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms);
 int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE]);
 /* Creates the directories above a file. ST_INVALID: one of them is a symbolic link or a file. */
 int st_files_make_parents(strata *s, const char *relative);
+/* Of all symbolic links at the end, it follows only those of followed_links.h. */
 enum st_file_type st_files_stamp(strata *s, const char *relative, struct st_file_stamp *out);
 
 /* Waits until the records of st_files_append() are durable. */

@@ -3,6 +3,7 @@
 
 #include "api/files/clients/folder_signs.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/file_facts.h"
 #include "api/files/rules/new_entries.h"
@@ -106,6 +107,10 @@ static bool covers(const strata *s, const struct st_file_entry *rule, const char
 
 unsigned st_foreign_signs(strata *s, struct st_str folder, unsigned wanted)
 {
+    /* The operator has chosen the target of a link, also if it is a repository. */
+    if (st_path_is_link_name(s, folder))
+        return 0;
+
     struct st_pathname path = st_path_in(s->files->root, "%.*s", (int)folder.n - 1, folder.p);
     return strcmp(path.text, s->log.dir) == 0 ? ST_IS_STATE : st_signs_at(path.text, wanted);
 }

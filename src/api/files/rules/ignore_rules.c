@@ -16,6 +16,7 @@
 
 #include "api/files/clients/folder_signs.h"
 #include "api/files/git/ignored_paths.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/left_out.h"
@@ -167,7 +168,8 @@ static void list_folders(strata *s, bool looks_everywhere, struct st_buf *out)
     struct st_file_list *r = &s->files->registry;
     for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
         bool is_directory = e->kind == ST_ENTRY_RULE && e->scope == ST_SCOPE_DIRECTORY;
-        if (!is_directory && (e->kind != ST_ENTRY_FOLDER || e->is_dropped))
+        bool has_file_of_strata = strcmp(e->path, ST_LINKED) == 0 && st_files_have_links(s);
+        if (has_file_of_strata || (!is_directory && (e->kind != ST_ENTRY_FOLDER || e->is_dropped)))
             continue;
 
         const char *path = strcmp(e->path, "./") == 0 ? "" : e->path;
@@ -441,6 +443,24 @@ static void add_stored_rules(const strata *s, struct st_buf *out)
     }
 }
 
+/* Many homes ignore all but a few names. Of such rules, only those from behind a link count for linked files. */
+static void spare_linked(strata *s, struct st_buf *rules)
+{
+    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new(), inner = st_buf_new();
+    (void)st_git_ignored_by(s, st_buf_str(rules), "", ST_STR(ST_LINKED_MEMORY "-/MEMORY.md\0"),
+                            &ignored);
+    if (ignored.n == 0)
+        return;
+
+    for (struct st_str rest = st_buf_str(rules), line; st_line_next(&rest, &line);) {
+        struct st_str pattern = st_text_trim(line, "!/");
+        if (st_take_text(&pattern, ST_LINKED) && !st_text_starts(pattern, "*"))
+            st_buf_add_line(&inner, line);
+    }
+    st_buf_printf(rules, "!/" ST_LINKED "\n!/" ST_LINKED "**\n%s", st_buf_text(&inner));
+    rules->failed |= inner.failed;
+}
+
 int st_kept_rules_match(strata *s, const char *folder, struct st_str paths, struct st_buf *adopted,
                         struct st_buf *former)
 {
@@ -464,6 +484,8 @@ int st_kept_rules_match(strata *s, const char *folder, struct st_str paths, stru
                 st_buf_add_char(&file, '\n');
             }
         st_ignore_lines_spare(st_str_of(folder), &file);
+        if (st_files_have_links(s))
+            spare_linked(s, &file);
 
         /* Clones usually have the same rules. */
         if (file.failed)

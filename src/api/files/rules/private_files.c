@@ -2,6 +2,7 @@
 #include "api/files/rules/private_files.h"
 
 #include "api/files/git/ignored_paths.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/rules/scan.h"
 
@@ -170,6 +171,17 @@ static bool is_worth_reading(const struct private_survey *v, const char *folder)
            strcmp(st_path_in(v->tree, "%s", folder).text, v->s->log.dir) != 0;
 }
 
+/* A file in the target of a link is judged under its shared name. And with links, projects/ is excepted only so
+ * that memory has one name. The rest of it is transcripts, of which no home's survey reads any. */
+static bool is_covered_by_links(strata *s, const char *path)
+{
+    struct st_pathname linked;
+    if (!st_text_starts(st_str_of(path), "projects") || !st_files_have_links(s))
+        return false;
+    return strcmp(path, "projects") == 0 ||
+           st_linked_path_of(s, st_path_in(s->files->root, "%s", path).text, &linked);
+}
+
 static bool visit_once(struct private_survey *v, struct st_str path)
 {
     return ++*slot_of(&v->visited, key_of(st_checksum(v->tree, strlen(v->tree)), 0, path)) == 1;
@@ -189,7 +201,8 @@ static int walk(void *survey, const char *name)
     /* A file that is tracked by name is not private, wherever it lies. */
     const struct st_file_entry *e = st_files_entry(v->s, path);
     bool is_tracked = e != NULL && !e->is_dropped;
-    if (path[0] == '\0' || is_tracked || !visit_once(v, st_str_of(path)))
+    if (path[0] == '\0' || is_tracked || is_covered_by_links(v->s, path) ||
+        !visit_once(v, st_str_of(path)))
         return 0;
 
     struct st_file_stamp stamp = {0};
@@ -354,10 +367,16 @@ static uint64_t load(strata *s)
         memcpy(&checksum, all->p + all->n - sizeof checksum, sizeof checksum);
         st_buf_truncate(all, all->n - sizeof checksum);
     }
-    if (checksum == key_of(sizeof(struct st_fingerprint), 0, st_buf_str(all)))
-        return checksum;
-    st_buf_reset(all);
-    return 0;
+    if (checksum != key_of(sizeof(struct st_fingerprint), 0, st_buf_str(all))) {
+        st_buf_reset(all);
+        return 0;
+    }
+
+    /* A note may have got a fingerprint before its folder was linked, and would be a copy of itself. */
+    for (struct st_fingerprint *p = print_at(s, 0); p != NULL; p = st_fingerprint_next(s, p))
+        if (is_covered_by_links(s, p->path))
+            *p = (struct st_fingerprint){.record_size = p->record_size, .kind = p->kind};
+    return checksum;
 }
 
 /* Only the main worktree has all rules, so only there does a root end. */

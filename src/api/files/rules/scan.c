@@ -8,6 +8,7 @@
 
 #include "api/files/clients/folder_signs.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/recording/emptied_folders.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/file_facts.h"
@@ -138,6 +139,12 @@ struct folder_reading {
     struct st_path_candidates *found;
 };
 
+/* It has an entry even without its target, because the target's return changes no other folder. */
+static bool is_followed_link(strata *s, const char *path)
+{
+    return st_path_is_link_name(s, st_str_of(path)) && st_followed_target(s, path) != NULL;
+}
+
 static int add_name(void *arg, const char *name)
 {
     struct folder_reading *reading = arg;
@@ -145,6 +152,8 @@ static int add_name(void *arg, const char *name)
     int size = snprintf(path, sizeof path, "%s%s", reading->folder, name);
     struct st_file_stamp stamp;
     enum st_file_type type = st_files_stamp(reading->s, path, &stamp);
+    if (type == ST_TYPE_MISSING && is_followed_link(reading->s, path))
+        type = ST_TYPE_DIRECTORY;
     if (type == ST_TYPE_DIRECTORY)
         memcpy(path + size, "/", sizeof "/");
 
@@ -256,7 +265,8 @@ static void note_failure(strata *s, size_t index)
 
 static uint16_t signs_of(strata *s, const struct st_file_entry *e)
 {
-    unsigned wanted = ST_HAS_IGNORE_FILE | (e->kind == ST_ENTRY_FOLDER ? ST_FOREIGN_SIGNS : 0);
+    bool may_be_foreign = e->kind == ST_ENTRY_FOLDER && !is_followed_link(s, e->path);
+    unsigned wanted = ST_HAS_IGNORE_FILE | (may_be_foreign ? ST_FOREIGN_SIGNS : 0);
     if (st_path_is_in_whole_directory(s, e->path))
         wanted |= ST_CLIENT_SIGNS;
     return (uint16_t)st_signs_at(st_path_in(s->files->root, "%s", st_folder_of(e).text).text,
@@ -280,7 +290,7 @@ static void begin_scan(strata *s, size_t index, struct st_path_candidates *found
     bool is_settled = latest_ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL);
     e->looked_ns = is_settled ? latest_ns : SCAN_AGAIN;
     e->has_news = true;
-    e->is_dropped = ns == 0 && e->kind == ST_ENTRY_FOLDER;
+    e->is_dropped = ns == 0 && e->kind == ST_ENTRY_FOLDER && !is_followed_link(s, e->path);
     st_files_changed(s, e);
     s->files->left_out_may_differ = true;
 

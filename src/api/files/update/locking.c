@@ -5,6 +5,7 @@
 #include "api/files/git/position.h"
 #include "api/files/git/staging.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/removals/removal_review.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/exceptions.h"
@@ -114,6 +115,7 @@ static int load_and_recover(strata *s)
         code = st_exceptions_follow(s);
     if (code != STRATA_OK)
         return code;
+    st_followed_links_restore(s);
     s->files->is_busy = s->files->was_interrupted = st_exists(st_files_busy_mark(s).text);
     st_removals_watch(s, s->files->was_interrupted ? busy_since_ms(s) : 0);
     (void)st_erased_paths_untrack(s); /* without the index, no file is recorded or written either */

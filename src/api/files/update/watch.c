@@ -9,6 +9,7 @@
  * the watches need renewing, and whether events were lost.
  */
 #include "api/files/disk/replacing.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/private_files.h"
 #include "api/files/update/files_update.h"
@@ -52,10 +53,17 @@ static bool add(strata *s, const char *dir, enum st_file_events events)
 static void add_entry(strata *s, const char *relative)
 {
     char path[ST_PATH_SIZE];
-    const char *root = s->files->root;
-    if (snprintf(path, sizeof path, "%s/%s", root, relative) >= (int)sizeof path)
+    if (snprintf(path, sizeof path, "%s", st_place_of(s, relative).text) >= (int)sizeof path)
         return;
-    for (char *slash = path + strlen(root); slash != NULL;) {
+
+    /* The target of a link may be missing. Then its return is an event in a folder above it. */
+    char top[ST_PATH_SIZE];
+    const char *target = st_followed_target(s, relative);
+    snprintf(top, sizeof top, "%s", target != NULL ? target : s->files->root);
+    for (bool can_go_up = target != NULL; can_go_up && !st_is_directory(top);)
+        can_go_up = st_path_cut_name(top);
+
+    for (char *slash = path + strlen(top); slash != NULL;) {
         char *next = strchr(slash + 1, '/');
         *slash = '\0';
         bool there = add(s, path, next == NULL ? ST_EVENTS_EDITS : ST_EVENTS_NAMES);

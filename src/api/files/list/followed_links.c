@@ -1,0 +1,264 @@
+/* followed_links.c - see followed_links.h. */
+#include "api/files/list/followed_links.h"
+
+#include "base/git/git_layout.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+/* --- the list --------------------------------------------------------------------------------- */
+
+/* The scopes of its map. Each value is the offset of the line's other field, plus one. */
+enum { BY_NAME, BY_TARGET };
+
+static struct st_pathname list_file(const char *root)
+{
+    return st_git_own_file(root, "strata-links");
+}
+
+bool st_root_has_links(const char *root)
+{
+    return st_exists(list_file(root).text);
+}
+
+/* Cuts the text in place. */
+static bool take_link(char **text, struct st_followed_link *out)
+{
+    out->name = strsep(text, "\t");
+    out->target = strsep(text, "\n");
+    return *text != NULL;
+}
+
+void st_followed_links_each(const char *root,
+                            void (*visit)(void *arg, const struct st_followed_link *link),
+                            void *arg)
+{
+    char *text = st_file_read(list_file(root).text, ST_FILE_SIZE_MAX, NULL), *rest = text;
+    for (struct st_followed_link link; take_link(&rest, &link);)
+        visit(arg, &link);
+    free(text);
+}
+
+void st_link_list_release(struct st_link_list *list)
+{
+    free(list->text);
+    (void)st_map_release(&list->offsets);
+    *list = (struct st_link_list){0};
+}
+
+static const struct st_link_list *current_list(strata *s)
+{
+    struct st_link_list *list = &s->files->links;
+    if (list->is_checked)
+        return list;
+
+    struct st_pathname file = list_file(s->files->root);
+    struct st_file_stamp stamp = st_file_stamp_follow(file.text);
+    if (!st_file_stamp_equal(&stamp, &list->stamp))
+        st_link_list_release(list);
+    list->stamp = stamp;
+    list->is_checked = true;
+    if (stamp.inode == 0 || list->text != NULL)
+        return list;
+
+    list->text = st_file_read(file.text, ST_FILE_SIZE_MAX, NULL);
+    char *rest = list->text;
+    for (struct st_followed_link link; take_link(&rest, &link);) {
+        *st_map_at(&list->offsets, BY_NAME, st_str_of(link.name)) =
+            (size_t)(link.target - list->text) + 1;
+        *st_map_at(&list->offsets, BY_TARGET, st_str_of(link.target)) =
+            (size_t)(link.name - list->text) + 1;
+    }
+    return list;
+}
+
+static const char *look_up(strata *s, size_t scope, struct st_str key)
+{
+    const struct st_link_list *list = current_list(s);
+    size_t offset = st_map_get(&list->offsets, scope, key);
+    return offset != 0 ? list->text + offset - 1 : NULL;
+}
+
+/* --- paths ------------------------------------------------------------------------------------ */
+
+bool st_files_have_links(strata *s)
+{
+    if (!st_files_find(s))
+        return false;
+
+    const struct st_preview_request *preview = s->files->preview;
+    return (preview != NULL && preview->link_count > 0) || current_list(s)->stamp.inode != 0;
+}
+
+bool st_path_is_linked(strata *s, const char *path)
+{
+    return strncmp(path, ST_LINKED, strlen(ST_LINKED)) == 0 && st_files_have_links(s);
+}
+
+static struct st_str name_within(const char *path)
+{
+    struct st_str rest = st_str_of(path);
+    bool has_start = st_take_text(&rest, ST_LINKED_MEMORY) || st_take_text(&rest, ST_LINKED);
+    struct st_str last = st_take_until(&rest, '/');
+    return has_start && last.n > 0 ? st_text_through(st_str_of(path), last) : ST_STR("");
+}
+
+struct st_str st_link_name_of(strata *s, const char *path)
+{
+    return st_path_is_linked(s, path) ? name_within(path) : ST_STR("");
+}
+
+bool st_path_is_link_name(strata *s, struct st_str path)
+{
+    struct st_str name = st_link_name_of(s, path.p);
+    return name.n > 0 && name.n == st_text_trim(path, "/").n;
+}
+
+static bool leads_to(const char *root, struct st_str name, const char *target)
+{
+    char found[ST_PATH_SIZE];
+    return st_link_read(st_path_in(root, "%.*s", (int)name.n, name.p).text, found) &&
+           strcmp(found, target) == 0;
+}
+
+const char *st_followed_target(strata *s, const char *path)
+{
+    struct st_str name = st_link_name_of(s, path);
+    const char *target = name.n > 0 ? look_up(s, BY_NAME, name) : NULL;
+    return target != NULL && leads_to(s->files->root, name, target) ? target : NULL;
+}
+
+struct st_pathname st_path_as_seen(strata *s, const char *path)
+{
+    struct st_pathname seen;
+    const char *target = st_followed_target(s, path);
+    if (target != NULL)
+        snprintf(seen.text, sizeof seen.text, "%s%s", target, path + name_within(path).n);
+    else
+        snprintf(seen.text, sizeof seen.text, "%s", path);
+    return seen;
+}
+
+struct st_pathname st_place_of(strata *s, const char *path)
+{
+    return st_followed_target(s, path) != NULL ? st_path_as_seen(s, path)
+                                               : st_path_in(s->files->root, "%s", path);
+}
+
+bool st_linked_path_of(strata *s, const char *real, struct st_pathname *out)
+{
+    for (size_t size = st_files_have_links(s) ? strlen(real) : 0; size > 0; size--) {
+        bool ends_name = real[size] == '/' || real[size] == '\0';
+        const char *name = ends_name ? look_up(s, BY_TARGET, (struct st_str){real, size}) : NULL;
+        if (name != NULL)
+            return snprintf(out->text, sizeof out->text, "%s%s", name, real + size) < ST_PATH_SIZE;
+    }
+    return false;
+}
+
+/* --- making and removing ---------------------------------------------------------------------- */
+
+static void restore_link(void *root, const struct st_followed_link *link)
+{
+    struct st_pathname path = st_path_in(root, "%s", link->name);
+    if (!st_is_link(path.text) && st_directory_make_above(path.text, 0777))
+        (void)st_link_make(path.text, link->target);
+}
+
+void st_followed_links_restore(strata *s)
+{
+    if (!st_files_have_links(s))
+        return;
+
+    struct st_pathname file = st_path_in(s->files->root, ST_LINKED_IGNORE_FILE);
+    if (st_file_stamp_follow(file.text).size == 0 && st_directory_make_above(file.text, 0777))
+        (void)st_file_write(file.text, ST_FILE_OVERWRITE, ST_STR("*\n"));
+    st_followed_links_each(s->files->root, restore_link, s->files->root);
+}
+
+/* Without a target, it removes the name. */
+static int set_in_list(strata *s, const char *name, const char *target)
+{
+    ST_AUTO(st_fd_close) int lock = -1;
+    if (s->files->preview == NULL)
+        lock = st_file_lock(st_path_in(s->log.dir, "rules.lock").text);
+
+    s->files->links.is_checked = false;
+    const char *other = look_up(s, BY_TARGET, st_str_of(target));
+    if (other != NULL && strcmp(other, name) != 0)
+        return st_lib_fail(s, ST_CONFLICT, "%s is already shared as %s", target, other);
+
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), text = st_buf_new();
+    struct st_pathname file = list_file(s->files->root);
+    struct st_fault fault;
+    enum st_code code = st_file_get(file.text, ST_FILE_SIZE_MAX, &before, NULL, &fault);
+    for (struct st_str rest = st_buf_str(&before), line; st_line_next(&rest, &line);)
+        if (!st_text_lists(line, '\t', st_str_of(name)))
+            st_buf_add_line(&text, line);
+    if (target != NULL)
+        st_buf_printf(&text, "%s\t%s\n", name, target);
+    if (text.failed)
+        return st_lib_no_memory(s);
+
+    if (code == ST_OK || code == ST_NOT_FOUND)
+        code = st_file_put(s->log.env, file.text, st_buf_str(&text), lock >= 0, &fault);
+    st_link_list_release(&s->files->links);
+    return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
+}
+
+int st_followed_link_make(strata *s, const char *name, const char *target)
+{
+    char real[ST_PATH_SIZE];
+    if (!st_files_find(s))
+        return st_files_no_tree(s);
+    if (!st_directory_make_above(st_path_in(target, ".").text, 0700) || !st_real_path(target, real))
+        return st_lib_fail_system(s, -errno, "create", target);
+
+    bool is_name = st_name_check(st_str_of(name)) == ST_OK && name_within(name).n == strlen(name) &&
+                   strstr(name, "/.") == NULL;
+    if (!is_name || strpbrk(real, "\t\n") != NULL || !st_is_directory(real))
+        return st_lib_fail(s, ST_INVALID, "cannot share the folder %s as %s", real, name);
+
+    int code = set_in_list(s, name, real);
+    if (code != STRATA_OK)
+        return code;
+
+    /* A half-removed folder would look like deleted files, so it leaves in one step. */
+    const char *root = s->files->root;
+    struct st_pathname path = st_path_in(root, "%s", name);
+    struct st_pathname replaced = st_path_in(root, ST_LINKED ".replaced");
+    st_tree_remove(replaced.text);
+    if (!leads_to(root, st_str_of(name), real))
+        (void)st_file_rename(path.text, replaced.text);
+    st_followed_links_restore(s);
+    if (!leads_to(root, st_str_of(name), real))
+        return st_lib_fail(s, ST_IO, "cannot make the symbolic link %s", path.text);
+    st_tree_remove(replaced.text);
+    return STRATA_OK;
+}
+
+int st_followed_link_remove(strata *s, const char *name)
+{
+    if (st_followed_target(s, name) != NULL)
+        (void)st_file_remove(st_path_in(s->files->root, "%s", name).text);
+    return set_in_list(s, name, NULL);
+}
+
+static void remove_link(void *root, const struct st_followed_link *link)
+{
+    if (leads_to(root, st_str_of(link->name), link->target))
+        (void)st_file_remove(st_path_in(root, "%s", link->name).text);
+}
+
+void st_followed_links_remove(const char *root)
+{
+    if (!st_root_has_links(root))
+        return;
+
+    st_followed_links_each(root, remove_link, (void *)root);
+    (void)st_file_remove(st_path_in(root, ST_LINKED_IGNORE_FILE).text);
+    st_directory_remove(st_path_in(root, ST_LINKED_MEMORY).text);
+    st_directory_remove(st_path_in(root, ST_LINKED).text);
+    (void)st_file_remove(list_file(root).text);
+}

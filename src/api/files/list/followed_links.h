@@ -1,0 +1,36 @@
+/*
+ * followed_links.h - the symbolic links that the files layer follows. See also front_links.h.
+ *
+ * A link is followed only if <git directory>/strata-links lists it with the target that it has. That file has the
+ * lines "NAME\tTARGET". It is in no record, so no other replica can make this one read or write elsewhere.
+ */
+#ifndef ST_FOLLOWED_LINKS_H
+#define ST_FOLLOWED_LINKS_H
+
+#include "api/files/list/worktree.h"
+#include "api/internal/front_links.h"
+
+#define ST_LINKED_IGNORE_FILE ST_LINKED ".gitignore"
+
+/* Whether the worktree, or the preview, is one of `share --clients`. */
+bool st_files_have_links(strata *s);
+/* Whether the path is linked/ of such a worktree, or below it. */
+bool st_path_is_linked(strata *s, const char *path);
+/* The start of the path that is the name of a link, or of a real folder in its place. Empty: there is none. */
+struct st_str st_link_name_of(strata *s, const char *path);
+/* Whether the path is such a name, with or without a final slash. */
+bool st_path_is_link_name(strata *s, struct st_str path);
+/* The target of the followed link that the path names or passes; NULL. Lent until the list changes. */
+const char *st_followed_target(strata *s, const char *path);
+/* The absolute path, with a followed link replaced by its target. */
+struct st_pathname st_place_of(strata *s, const char *path);
+/* The reverse, for a real path. False: it is in no target. */
+bool st_linked_path_of(strata *s, const char *real, struct st_pathname *out);
+
+/* Under the lock. The target stays. Drop the entries below the name too, or they will be missing. */
+int st_followed_link_remove(strata *s, const char *name);
+/* Makes the missing links again, and the file that hides them from Git. `git clean -x` removes both. */
+void st_followed_links_restore(strata *s);
+void st_link_list_release(struct st_link_list *list);
+
+#endif

@@ -1,0 +1,38 @@
+/*
+ * front_links.h - the symbolic links that Strata follows, for its own programs. It is not installed.
+ *
+ * With `share --clients`, a worktree shares folders that lie elsewhere. Each has a link in linked/. The *name* of
+ * a link is its path below the top, without a final slash: linked/CLIENT or linked/memory/PROJECT.
+ * `root` is the top of a Git worktree. An `int` is a code of strata.h.
+ */
+#ifndef ST_FRONT_LINKS_H
+#define ST_FRONT_LINKS_H
+
+#include "base/os/file_io.h"
+#include "strata.h"
+
+#define ST_LINKED        "linked/"
+#define ST_LINKED_MEMORY ST_LINKED "memory/"
+
+struct st_followed_link {
+    const char *name;
+    const char *target; /* an absolute path */
+};
+
+/* Whether the worktree is set up with `--clients`. That begins with its first link. */
+bool st_root_has_links(const char *root);
+
+/* Makes a link, or gives it another target. Creates a missing target. It can be run again after a crash.
+ * If a real folder has the name, that is DELETED. So first copy its files, under the lock of the worktree. */
+int st_followed_link_make(strata *s, const char *name, const char *target);
+/* Visits the listed links. Each target is a real path, and may be missing. */
+void st_followed_links_each(const char *root,
+                            void (*visit)(void *arg, const struct st_followed_link *link),
+                            void *arg);
+/* Removes the links and their list, but no target. Untrack first, or the files will count as deleted. */
+void st_followed_links_remove(const char *root);
+
+/* For a path behind a link: the absolute one that the user knows. Otherwise `path` itself. */
+struct st_pathname st_path_as_seen(strata *s, const char *path);
+
+#endif
