@@ -8,6 +8,7 @@
  */
 #include "frontends/cli/commands.h"
 
+#include "actions/pending/cases.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/git_call.h"
 #include "runner/clients/client.h"
@@ -21,28 +22,40 @@ static const struct {
     {"bash",
      "_strata()\n"
      "{\n"
-     "    local IFS=$'\\n'\n"
-     "    COMPREPLY=($(strata __complete -- \"${COMP_WORDS[@]:1:COMP_CWORD}\" | cut -f 1))\n"
-     "    case ${COMPREPLY[0]-} in\n"
-     "    :files) COMPREPLY=() ;;\n"
-     "    :dirs) COMPREPLY=($(compgen -d -- \"${COMP_WORDS[COMP_CWORD]}\")) ;;\n"
-     "    esac\n"
+     "    # bash splits a word at : = and @, and replaces only its last part, which is $2.\n"
+     "    local word words=() last=-1 rest=${COMP_LINE:0:COMP_POINT}\n"
+     "    for word in \"${COMP_WORDS[@]:0:COMP_CWORD+1}\"; do\n"
+     "        [[ $last -gt 0 && $rest == [!\\ ]* && ${words[last]} != [-=]* ]] || ((++last))\n"
+     "        words[last]+=$word\n"
+     "        rest=${rest#*\"$word\"}\n"
+     "    done\n"
+     "    local kept=${words[last]%\"${2-$word}\"}\n"
+     "    COMPREPLY=()\n"
+     "    while IFS=$'\\t' read -r word rest; do\n"
+     "        case $word in\n"
+     "        :files) ;;\n"
+     "        :dirs) local IFS=$'\\n'; COMPREPLY=($(compgen -d -- \"${COMP_WORDS[COMP_CWORD]}\")) "
+     ";;\n"
+     "        *) printf -v word %q \"$word\"; COMPREPLY+=(\"${word#\"$kept\"}\") ;;\n"
+     "        esac\n"
+     "    done < <(words=(\"${words[@]:1}\"); strata __complete -- \"${words[@]//\\\\/}\")\n"
      "}\n"
      "complete -o default -F _strata strata\n"},
     {"zsh", "#compdef strata\n"
             "_strata()\n"
             "{\n"
-            "    local -a found=(${(f)\"$(strata __complete -- \"${(@)words[2,CURRENT]}\")\"})\n"
+            "    local -a found=(${(f)\"$(strata __complete -- \"${(@Q)words[2,CURRENT]}\")\"})\n"
             "    case $found[1] in\n"
             "    :files) _files ;;\n"
             "    :dirs) _files -/ ;;\n"
-            "    *) found=(${found/$'\\t'/:}); _describe strata found ;;\n"
+            "    *) found=(${${found//:/\\:}/$'\\t'/:}); _describe strata found ;;\n"
             "    esac\n"
             "}\n"
             "if [[ $funcstack[1] == _strata ]]; then _strata; else compdef _strata strata; fi\n"},
     {"fish", "function __strata_complete\n"
              "    set -l word (commandline -ct)\n"
-             "    set -l found (strata __complete -- (commandline -opc)[2..] \"$word\")\n"
+             "    set -l plain (string unescape -- $word)\n"
+             "    set -l found (strata __complete -- (commandline -opc)[2..] \"$plain\")\n"
              "    switch \"$found[1]\"\n"
              "    case :files; __fish_complete_path \"$word\"\n"
              "    case :dirs; __fish_complete_directories \"$word\"\n"
@@ -130,6 +143,14 @@ static void offer_clients(const char *typed, bool must_plan)
     }
 }
 
+/* Other machines choose such names, and a stub that an older Strata wrote for bash inserts them unquoted. */
+static void offer_if_harmless(const char *typed, struct st_str name, const char *about)
+{
+    bool is_printable = strlen(say_cut(name.p, name.n, SAY_CUT_MAX).text) == name.n;
+    if (is_printable && strcspn(name.p, "\n\\$`'\";&|<>(){}!#") == name.n)
+        offer(typed, name.p, name.n, about);
+}
+
 static void offer_branches(struct cli *c, const char *typed)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
@@ -137,12 +158,17 @@ static void offer_branches(struct cli *c, const char *typed)
                      "refs/heads", "refs/remotes"))
         return;
 
-    /* bash inserts a candidate unquoted, and a remote chooses its branches' names. */
-    for (struct st_str rest = st_buf_str(&names); rest.n > 0;) {
-        struct st_str name = st_take_until(&rest, '\n');
-        if (strcspn(name.p, "\n$`'\";&|<>(){}!#") == name.n)
-            offer(typed, name.p, name.n, "");
-    }
+    for (struct st_str rest = st_buf_str(&names); rest.n > 0;)
+        offer_if_harmless(typed, st_take_until(&rest, '\n'), "");
+}
+
+/* NULL: there is no workspace here. */
+static strata *open_to_read(const struct cli *c)
+{
+    strata_options options = {.size = sizeof options, .state_dir = c->state_dir, .read_only = true};
+    strata_error ignored;
+    strata *s = NULL;
+    return strata_open(c->dir, &options, &s, &ignored) == STRATA_OK ? s : NULL;
 }
 
 static int offer_task(void *typed, const strata_task *t)
@@ -153,15 +179,32 @@ static int offer_task(void *typed, const strata_task *t)
 
 static void offer_tasks(struct cli *c, const char *typed)
 {
-    strata_options options = {.size = sizeof options, .state_dir = c->state_dir, .read_only = true};
-    strata_error ignored;
-    strata *s = NULL;
-    if (strata_open(c->dir, &options, &s, &ignored) != STRATA_OK)
+    strata *s = open_to_read(c);
+    if (s == NULL)
         return;
 
     strata_task_query query = {.size = sizeof query, .view = STRATA_TASKS_ALL};
     (void)strata_task_each(s, &query, offer_task, &typed);
     strata_close(s);
+}
+
+#define RESOLVED_KINDS                                                                             \
+    (1U << CASE_CONFLICT | 1U << CASE_OVERLAP | 1U << CASE_REMOVAL | 1U << CASE_DELETION)
+
+static void offer_pending(struct cli *c, const char *typed, unsigned kinds)
+{
+    json_auto_t *list = NULL;
+    strata *s = open_to_read(c);
+    if (s != NULL)
+        (void)cases_list(s, &(struct case_query){.kinds = kinds, .brief = true}, &list);
+    strata_close(s);
+
+    const json_t *items = json_object_get(list, "cases");
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        const json_t *item = json_array_get(items, i);
+        offer_if_harmless(typed, st_str_of(out_json_get(item, "id")),
+                          say_shown(out_json_get(item, "title")).text);
+    }
 }
 
 static void offer_help(const char *typed)
@@ -176,6 +219,8 @@ static void offer_option_value(struct cli *c, const char *typed, const struct cl
     const char *name = cli_format(c, "%s ", option->name);
     if (strstr("--task --parent --after --before ", name) != NULL)
         offer_tasks(c, typed);
+    else if (strcmp(option->name, "--case") == 0)
+        offer_pending(c, typed, 0);
     else if (strcmp(option->arg, "BRANCH") == 0)
         offer_branches(c, typed);
     else
@@ -197,6 +242,8 @@ static void offer_positional(struct cli *c, const char *typed, const struct cli_
                    st_str_equal(form, ST_STR("TASK"));
     if (is_task)
         offer_tasks(c, typed);
+    else if (st_str_equal(form, ST_STR("ID")))
+        offer_pending(c, typed, strcmp(command->name, "resolve") == 0 ? RESOLVED_KINDS : 0);
     else if (st_str_equal(form, ST_STR("CLIENT")))
         offer_clients(typed, strcmp(command->name, "plan") == 0);
     else if (st_str_equal(form, ST_STR("BRANCH")))
@@ -218,6 +265,8 @@ static int cmd_complete(struct cli *c)
 
     for (size_t i = 0; i + 1 < c->arg_count; i++) {
         const char *word = c->args[i];
+        if (open == &opt_dir)
+            c->dir = word;
         if (open != NULL) {
             open = strcmp(word, "=") == 0 ? open : NULL; /* bash splits --name=value */
         } else if (word[0] == '-') {
