@@ -101,7 +101,7 @@ static void put_families(struct cli *c, const struct cli_help_group *group)
     for (const char *const *name = group->commands; *name != NULL; name++) {
         const char *word = cli_format(c, "%.*s", (int)strcspn(*name, " "), *name);
         bool is_first = strcmp(*name, cli_help_first_in_family(word)) == 0;
-        if (!is_first || cli_help_leaves_out(*name))
+        if (!is_first)
             continue;
 
         const char *label = cli_group_known(word) ? cli_format(c, "%s ...", word) : word;
@@ -123,9 +123,7 @@ static void help_all(struct cli *c)
     put_wrapped(cli_description, 0);
     for (const struct cli_help_group *group = cli_all_groups; group->title != NULL; group++)
         put_families(c, group);
-    (void)puts(
-        "\nThe dots stand for subcommands, which `strata help WORD` lists. `strata pending`\n"
-        "prints the commands that answer its items.");
+    (void)puts("\nThe dots stand for subcommands, which `strata help WORD` lists.");
     put_options("\nOptions of all commands:\n", cli_global_options);
     (void)fputs("\nEnvironment:\n", stdout);
     for (const struct action_example *e = cli_environment; e->command != NULL; e++)

@@ -72,8 +72,6 @@ bool cli_help_is_in_family(const char *name, const char *word);
 const char *cli_help_first_in_family(const char *word);
 /* The line of a family, or of a single command, in `help --all`. */
 const char *cli_help_summary(const char *word);
-/* Whether `help --all` has no line for this command. */
-bool cli_help_leaves_out(const char *name);
 
 /* --- help_topics.c ---------------------------------------------------------------------------- */
 

@@ -83,17 +83,6 @@ static const struct {
 };
 /* clang-format on */
 
-/* `pending` prints the first two as answers, and the help of `list` names the others. */
-static const char *const named_elsewhere[] = {"resolve", "keep", "ready", "blocked", "board"};
-
-bool cli_help_leaves_out(const char *name)
-{
-    for (size_t i = 0; i < sizeof named_elsewhere / sizeof named_elsewhere[0]; i++)
-        if (strcmp(name, named_elsewhere[i]) == 0)
-            return true;
-    return false;
-}
-
 const char *cli_help_summary(const char *word)
 {
     for (size_t i = 0; i < sizeof families / sizeof families[0]; i++)

@@ -167,6 +167,8 @@ static int finish(struct log *l, int code, uint64_t next, bool since)
         cli_note(c, "there is more before; --limit N prints more, --limit 0 all");
     else if (l->count == 0)
         cli_note(c, since ? "nothing since then" : "nothing was written yet");
+    if (l->count > 0 && !since && cli_stdout_is_terminal())
+        cli_note(c, "these are the stored records; for a timeline: strata log --hide-internal");
     return 0;
 }
 

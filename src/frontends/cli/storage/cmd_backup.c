@@ -1,4 +1,5 @@
 /* cmd_backup.c - strata backup, strata restore. */
+#include "api/internal/file_history.h"
 #include "api/internal/front_files.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/coordination/cli_ledger.h"
@@ -253,6 +254,21 @@ static int report_whole(struct cli *c, const strata_backup_info *b,
     return cli_done(c, NULL, "its workspace is %s", b->workspace);
 }
 
+/* In Git, `restore` brings back a file. So a tracked file or directory was hardly meant as a backup. */
+static bool is_meant_for_revert(struct cli *c, const char *path)
+{
+    if (out_ends_with(path, "gz"))
+        return false;
+
+    strata_options options = {.size = sizeof options, .state_dir = c->state_dir, .read_only = true};
+    strata_error ignored;
+    strata *s = NULL;
+    bool is_tracked =
+        strata_open(c->dir, &options, &s, &ignored) == STRATA_OK && st_path_has_history(s, path);
+    strata_close(s);
+    return is_tracked;
+}
+
 static int cmd_restore(struct cli *c)
 {
     strata_restore_origin origin;
@@ -270,6 +286,15 @@ static int cmd_restore(struct cli *c)
     if (c->status != 0)
         return c->status;
     int code = strata_restore(c->args[0], c->dir, &o, &r, &error);
+    if (code != STRATA_OK && is_meant_for_revert(c, c->args[0])) {
+        const char *const revert[] = {"strata", "revert",    c->args[0], "--to",
+                                      "1h",     "--dry-run", NULL};
+        return cli_error(c, code,
+                         cli_format(c, "to see what would come back from an hour ago: %s",
+                                    cli_shell_line(c, revert)),
+                         "%s is no backup; `revert` brings back an older text of a tracked file",
+                         say_shown(c->args[0]).text);
+    }
     if (code != STRATA_OK)
         return cli_fail_with(c, code, &error);
     if (o.dry_run)
@@ -294,7 +319,7 @@ const struct cli_command cli_backup_commands[] = {
      {&opt_dry_run, &opt_replace_state, &opt_other_project, &opt_decide, &opt_by, &opt_offline},
      "make a backup the state of this directory",
      "Verifies the file first. Then receives what the agreed remotes have, and says what may be "
-     "newer elsewhere.\n\n"
+     "newer elsewhere. For an older text of one file, use `strata revert`.\n\n"
      "A backup does not know which once-only operations ran after it. So it becomes the "
      "coordinator only with --decide, and unknown keys are then in doubt. If --replace finds an "
      "intact ledger, that one stays in use. Stop the agents before you use --replace.\n\n"
