@@ -11,6 +11,7 @@
  * touch files that Strata does not keep, and they do so through Git.
  */
 #include "actions/machine/dashboard_link.h"
+#include "api/internal/people.h"
 #include "frontends/cli/commands.h"
 #include "frontends/cli/operator/cli_operator.h"
 
@@ -89,9 +90,14 @@ static void run_for_page(const struct cli *request, const char *person, const js
     int turn = -1;
     c.list = cli_array(&c);
     c.s = person == NULL ? request->s : NULL;
-    if (parse_words(&c, words, argv) == 0 && check_offered(&c) == 0 &&
-        cli_take_turn(&c, &turn) == 0 && (!cli_has(c.command, CLI_OPENS) || cli_open(&c) == 0))
-        (void)c.command->run(&c);
+    bool is_ready = parse_words(&c, words, argv) == 0 && check_offered(&c) == 0 &&
+                    cli_take_turn(&c, &turn) == 0 &&
+                    (!cli_has(c.command, CLI_OPENS) || cli_open(&c) == 0);
+    bool has_run = is_ready && c.command->run(&c) == 0;
+
+    const char *login = person != NULL ? st_user_name() : NULL;
+    if (has_run && c.s != NULL && login != NULL && strcmp(person, login) == 0)
+        (void)st_people_add_caller(c.s);
     st_fd_close(&turn);
     if (c.s != request->s)
         strata_close(c.s);

@@ -1,4 +1,5 @@
 /* event_stream.c - /events: server-sent events. docs/reference/page.md describes them. */
+#include "base/os/this_process.h"
 #include "frontends/serve/serve.h"
 
 #include <stdlib.h>
@@ -100,8 +101,9 @@ static const char *stream_begin(struct event_stream *e, const struct serve_reque
     if (++e->server->streams > SERVE_STREAMS_MAX)
         return "too many streams are open";
     json_auto_t *hello =
-        json_pack("{s:s,s:s,s:s,s:o?}", "version", strata_version(), "page", serve_files_checksum,
-                  "person", e->server->person, "tree", json_string(e->server->tree));
+        json_pack("{s:s,s:s,s:s,s:o?,s:o*}", "version", strata_version(), "page",
+                  serve_files_checksum, "person", e->server->person, "tree",
+                  json_string(e->server->tree), "login", json_string(st_user_name()));
     add_event(e, "hello", hello);
     if ((entries == NULL || strcmp(entries, "no") != 0) &&
         !add_entries(e, serve_header(r, "Last-Event-ID")))

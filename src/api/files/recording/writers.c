@@ -4,6 +4,7 @@
 #include "api/coordination/claims.h"
 #include "api/files/recording/appending.h"
 #include "api/files/versions/authors.h"
+#include "api/internal/people.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -48,7 +49,7 @@ static bool ask_git(strata *s, char name[ST_GIT_USER_SIZE_MAX + 1])
 }
 
 /* Collects an operation if the user is a new one. False: out of memory. */
-static bool collect_user(strata *s, struct st_file_ops *ops)
+static bool collect_user(strata *s, const char *agent, struct st_file_ops *ops)
 {
     s->files->has_asked_git_user = true;
 
@@ -57,9 +58,8 @@ static bool collect_user(strata *s, struct st_file_ops *ops)
     if (!ask_git(s, name) || st_git_users_read(s, &users) != STRATA_OK)
         return true;
 
-    struct st_str worktree = st_str_of(s->files->agent);
     uint64_t replica = st_log_writer(&s->log).replica;
-    struct st_change_origin now = st_change_origin_at(s, worktree, replica, UINT64_MAX);
+    struct st_change_origin now = st_change_origin_at(s, st_str_of(agent), replica, UINT64_MAX);
     const struct st_git_user *known = st_git_users_find(&users, &now, true);
     if (strcmp(known != NULL ? known->name : "", name) == 0)
         return true;
@@ -71,28 +71,38 @@ static bool collect_user(strata *s, struct st_file_ops *ops)
                        .entity = ST_STR(ST_AUTHORS_ENTITY),
                        .attribute = st_str_of(set),
                        .value = st_str_of(member)};
-    return st_file_ops_add(ops, worktree, &op, NULL, 0);
+    return st_file_ops_add(ops, st_str_of(agent), &op, NULL, 0);
 }
 
 void st_tracked_name_git_user(struct st_tracked *t)
 {
-    if (needs_asking(t) && !collect_user(t->s, &t->ops))
+    if (needs_asking(t) && !collect_user(t->s, t->s->files->agent, &t->ops))
         t->failed = true;
 }
 
-int st_files_name_git_user(strata *s)
+static int record_user(strata *s, const char *agent)
 {
-    const struct st_files *f = s->files;
-    if (f->has_asked_git_user || f->agent[0] == '\0' || !st_files_is_main_worktree(s))
+    if (agent[0] == '\0' || !st_files_is_main_worktree(s))
         return STRATA_OK;
     if (!st_workspace_has_peers(
             s)) /* a replica can join a workspace only while it has no records */
         return STRATA_OK;
 
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
-    if (!collect_user(s, &ops))
+    if (!collect_user(s, agent, &ops))
         return st_lib_no_memory(s);
     return ops.count > 0 ? st_files_write(s, &ops) : STRATA_OK;
+}
+
+int st_files_name_git_user(strata *s)
+{
+    return s->files->has_asked_git_user ? STRATA_OK : record_user(s, s->files->agent);
+}
+
+int st_people_add_caller(strata *s)
+{
+    ST_ENTER(s);
+    return st_files_find(s) ? record_user(s, s->agent) : STRATA_OK;
 }
 
 void st_files_never_presume_caller(strata *s)

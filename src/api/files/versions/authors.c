@@ -5,6 +5,7 @@
  * So the entity AUTHORS has a set for each replica, named after its id. A member is "NUMBER WORKTREE USER":
  * from its time on, that Git user worked there. The number keeps a returning user's members apart.
  * A linked worktree is named after its agent or task, so only the main one writes members.
+ * The dashboard acts under the login name. So its first action adds a member with that name as WORKTREE.
  *
  * A claim or a command can also show which agent has saved a file. That is no proof, so the header of
  * the save names this *presumed writer* only for display. Merges and guesses use the record's agent.
@@ -12,6 +13,7 @@
 #include "api/files/versions/authors.h"
 
 #include "api/files/versions/saves.h"
+#include "api/internal/people.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -120,6 +122,23 @@ const char *st_git_user_of(const struct st_git_users *users, const struct st_cha
     if (user == NULL)
         user = st_git_users_find(users, origin, false);
     return user != NULL && user->name[0] != '\0' ? user->name : NULL;
+}
+
+int st_people_each(strata *s,
+                   void (*visit)(void *arg, const char *agent, const char *replica,
+                                 const char *user),
+                   void *arg)
+{
+    ST_AUTO(st_git_users_release) struct st_git_users users = {0};
+    int code = st_git_users_read(s, &users);
+    for (size_t i = 0; i < users.count; i++) {
+        const struct st_git_user *user = &users.list[i];
+        struct st_change_origin now = user->since;
+        now.time_ms = UINT64_MAX;
+        if (user->name[0] != '\0' && st_git_users_find(&users, &now, false) == user)
+            visit(arg, now.agent, now.replica, user->name);
+    }
+    return code;
 }
 
 /* --- presumed writers ------------------------------------------------------------------------- */

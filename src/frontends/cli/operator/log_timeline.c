@@ -135,6 +135,21 @@ static struct out_timeline_query read_query(struct cli *c)
     return q;
 }
 
+/* An entry has only the number of its task, so this adds the present title. */
+static int read_page(struct cli *c, const struct out_timeline_query *q, json_t **page)
+{
+    int code = out_timeline(c->s, q, page);
+    const json_t *entries = json_object_get(*page, "entries");
+    for (size_t i = 0; c->json && i < json_array_size(entries); i++) {
+        json_t *entry = json_array_get(entries, i);
+        const char *id = out_json_get(entry, "task");
+        strata_task task;
+        if (id[0] != '\0' && strata_task_get(c->s, id, &task) == STRATA_OK)
+            out_need_memory(json_object_set_new(entry, "title", cli_string(task.title)) == 0);
+    }
+    return code;
+}
+
 static void put_entries(struct cli *c, const json_t *page)
 {
     const json_t *entries = json_object_get(page, "entries");
@@ -156,7 +171,7 @@ static int follow_timeline(struct cli *c, struct out_timeline_query q, json_t **
         q.after = out_json_get(earlier, "next");
         q.limit = 0;
         (void)strata_events_wait(c->s, UINT64_MAX, FOLLOW_MS);
-        code = out_timeline(c->s, &q, page);
+        code = read_page(c, &q, page);
         put_entries(c, *page);
     }
     return code == STRATA_OK ? 0 : cli_fail(c, code);
@@ -168,7 +183,7 @@ int cli_timeline(struct cli *c)
     json_auto_t *page = NULL;
     if (open_for_file(c) != 0)
         return c->status;
-    int code = out_timeline(c->s, &q, &page);
+    int code = read_page(c, &q, &page);
     if (code != STRATA_OK)
         return cli_fail(c, code);
     if (c->json && !cli_given(c, &opt_follow))

@@ -2,7 +2,7 @@
 
 import { h } from './dom.js';
 import { icon } from './icons.js';
-import { age, failure, href, more, section, taskLink, text } from './parts.js';
+import { age, failure, href, more, section, taskLink, text, who } from './parts.js';
 import { read, update } from './store.js';
 import { agents, board, cases, coordinatorIsElsewhere, reservedBy, running, status } from './workspace.js';
 
@@ -56,7 +56,7 @@ function row(one) {
     h(
       'p.name',
       {},
-      h('a.cut', { href: href({ agent: one.agent }) }, text(one.agent)),
+      h('a.cut', { href: href({ agent: one.agent }) }, who(one.agent, one.replica)),
       isElsewhere(one) && h('span.soft.cut', {}, 'on ', text(one.replica)),
       h('span.end', { class: isStuck(one) ? 'you' : 'soft' }, isStuck(one) && icon('silent'), presenceOf(one)),
     ),

@@ -3,7 +3,8 @@
 import { button } from './actions.js';
 import { h } from './dom.js';
 import { bound, discard, draft, field } from './fields.js';
-import { authorName, text } from './parts.js';
+import { text } from './parts.js';
+import { authorName } from './people.js';
 import { terminalStep } from './steps.js';
 
 /** Where a button needs other words than a terminal. @type {Record<string, string>} */
@@ -28,11 +29,11 @@ function sharedLabel(one) {
   return labels.find((label, index) => ['review', 'question'].includes(one.kind) || labels.indexOf(label) < index);
 }
 
-/** The shortest name that tells a version from its rivals. Two replicas often have the same author.
+/** The machine of a version. If a rival is from there too, the author tells them apart.
  * @param {Item} item @param {Item[]} items */
 export function ownerOf(item, items) {
   /** @type {((one: Item) => string)[]} */
-  const namings = [authorName, one => one.replica, one => `${authorName(one)} on ${one.replica}`];
+  const namings = [one => one.replica, authorName, one => `${authorName(one)} on ${one.replica}`];
   const distinct = namings.find(
     name => name(item) && items.every(other => other === item || name(other) !== name(item)),
   );

@@ -9,7 +9,7 @@ const HIDDEN_MS = 30000;
 const REQUEST_MS = 65000;
 
 /** What the server says about itself. `page` is the checksum of the page's files. */
-export const server = { person: '', tree: '', page: '', isNewer: false };
+export const server = { person: '', login: '', tree: '', page: '', isNewer: false };
 
 /** Keeps the second half of the key, which the link brings. See http_access.c. */
 export function keepProof() {

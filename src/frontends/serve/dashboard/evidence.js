@@ -2,7 +2,21 @@
 
 import { server } from './connection.js';
 import { h } from './dom.js';
-import { author, block, capital, details, failure, group, href, prose, sheet, terminal, text, time } from './parts.js';
+import {
+  author,
+  block,
+  capital,
+  details,
+  failure,
+  group,
+  href,
+  prose,
+  sheet,
+  terminal,
+  text,
+  time,
+  who,
+} from './parts.js';
 import { hasLibrary, read } from './store.js';
 import { historyOf } from './timeline.js';
 
@@ -57,8 +71,8 @@ function operation(one, output) {
       ['Process', one.alive && h('b', {}, one.job ? 'It may still run.' : 'One of its processes still runs.')],
       ['CI job', one.job && [text(one.job), '. Its log has the output.']],
       ['Last push', one.job_pushed_at && time(one.job_pushed_at)],
-      ['Asked', [one.asked_by && [text(one.asked_by), ', '], time(one.proposed_at)]],
-      ['Started', one.started_at && [one.holder && [text(one.holder), ', '], time(one.started_at)]],
+      ['Asked', [one.asked_by && [who(one.asked_by), ', '], time(one.proposed_at)]],
+      ['Started', one.started_at && [one.holder && [who(one.holder), ', '], time(one.started_at)]],
       [
         'Directory',
         one.directory && (one.directory === server.tree ? 'the top of this worktree' : text(one.directory)),

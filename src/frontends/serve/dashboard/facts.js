@@ -3,7 +3,7 @@
 import { button, outcome, withArguments } from './actions.js';
 import { h } from './dom.js';
 import { bound, search } from './fields.js';
-import { block, failure, href, more, section, sheet, text, time } from './parts.js';
+import { block, failure, href, more, section, sheet, text, time, who } from './parts.js';
 import { read, update } from './store.js';
 
 const filter = { words: '' };
@@ -29,7 +29,7 @@ function row(fact) {
       { href: href(subjectOf(fact)) },
       h('span.clamp', {}, h('b', {}, text(fact.entity)), ' ', text(fact.attribute)),
       h('span.clamp', {}, h('code', {}, text(values)), fact.pending && h('span.you', {}, ' in conflict')),
-      shown && h('span.soft.cut', {}, text(shown.agent), ' ', time(shown.time)),
+      shown && h('span.soft.cut', {}, who(shown.agent, shown.replica), ' ', time(shown.time)),
     ),
   );
 }
@@ -80,7 +80,7 @@ export function factSheet(entity, attribute) {
         'p.soft',
         {},
         `${change.kind} by `,
-        text(change.agent),
+        who(change.agent, change.replica),
         ', ',
         time(change.time),
         change.current && h('b', {}, ' · current'),

@@ -2,7 +2,7 @@
 
 import { find, h } from './dom.js';
 import { icon } from './icons.js';
-import { count, failure, href, taskLink, text } from './parts.js';
+import { count, failure, href, taskLink, text, who } from './parts.js';
 import { hasLibrary, read, update } from './store.js';
 import { board, caseAt, cases, openCount, stalled, taskOf } from './workspace.js';
 
@@ -87,7 +87,7 @@ function node(task, at, isCentre) {
       {},
       icon(pending?.kind ?? task.state, task.state),
       h('span.soft', {}, `#${task.seq}`),
-      h('span.cut.end', { class: waits ? 'you' : 'soft' }, waits ? 'needs you' : text(task.holder)),
+      h('span.cut.end', { class: waits ? 'you' : 'soft' }, waits ? 'needs you' : who(task.holder)),
     ),
     h('span.clamp', {}, text(task.title)),
   );

@@ -7,10 +7,11 @@ import { h } from './dom.js';
 import { icon } from './icons.js';
 import { onKey } from './keys.js';
 import { clusterTrouble } from './machines.js';
-import { clock, phone, sentence, text } from './parts.js';
+import { needsCount } from './needs.js';
+import { clock, phone, sentence, text, who } from './parts.js';
 import { currentView, dialog, followAddress } from './routes.js';
 import { draw, health, refresh, start } from './store.js';
-import { needsCount, openCount, status } from './workspace.js';
+import { openCount, status } from './workspace.js';
 
 const SCHEMES = ['system', 'light', 'dark'];
 const scheme = () => localStorage.getItem('scheme') ?? 'system';
@@ -69,7 +70,11 @@ function top(name, waiting) {
       tab('facts', 'Facts'),
       !phone.matches && tab('report', 'Report'),
     ),
-    h('p.soft.cut', { id: 'live' }, health.error ? 'not connected' : server.person && `live · ${server.person}`),
+    h(
+      'p.soft.cut',
+      { id: 'live' },
+      health.error ? 'not connected' : server.person && ['live · ', who(server.person, status().data?.name)],
+    ),
     phone.matches && h('a.quiet', { href: '#report' }, 'Report'),
     h('button.quiet', { onclick: nextScheme, title: `Colours: ${scheme()}` }, icon('scheme', `Colours: ${scheme()}`)),
     h('a.quiet.wide', { href: '#keys' }, 'Keys ', h('kbd', {}, '?')),

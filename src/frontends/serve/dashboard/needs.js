@@ -1,12 +1,14 @@
-// "Needs you": the list of pending items and stalled tasks, and which one is open.
+// "Needs you": the list of blocked machines, pending items and stalled tasks, and which one is open.
 
 import { command, forget, outcome, refusalAt } from './actions.js';
 import { answers } from './answers.js';
+import { blockedMachines, blocksMachine, machineArticle, machineRow } from './blocked_machines.js';
 import { conflictView } from './conflict.js';
 import { find, h } from './dom.js';
 import { evidence } from './evidence.js';
 import { icon } from './icons.js';
 import { age, count, failure, group, href, more, phone, section, taskLink, text, time, withCode } from './parts.js';
+import { entryText } from './people.js';
 import { blocksWork, isSameItem, stalledDetails, stalledItems, stalledRow } from './stalled.js';
 import { stepList } from './steps.js';
 import { draw, read, readOnce, update } from './store.js';
@@ -15,7 +17,6 @@ import {
   cases,
   coordinatorIsElsewhere,
   limits,
-  needsCount,
   pending,
   stalled,
   status,
@@ -60,19 +61,6 @@ const KINDS = {
   quarantine: 'Ledger in quarantine',
 };
 
-/** With these problems a replica holds a file back, so "Machines" calls it blocked. See st_entry_why_held_back(). */
-const HOLDS_FILE_BACK = [
-  'unshared',
-  'secret',
-  'markers',
-  'vanished',
-  'missing',
-  'held',
-  'old',
-  'rewritten',
-  'unreceived',
-];
-
 const state = {
   /** An item stays open even if it is settled elsewhere. @type {Need | undefined} */
   open: undefined,
@@ -94,6 +82,12 @@ const state = {
 /** @param {Need} one @returns {one is StalledItem} */
 const isStalled = one => 'tasks' in one;
 
+/** @param {Need} one @returns {one is MachineItem} */
+const isMachine = one => 'machine' in one;
+
+/** @param {Need} one */
+const endsByItself = one => 'can_wait' in one;
+
 /** The id of a conflict comes back with the next conflict of that value.
  * @param {Case} one */
 const identity = one => `${one.id} ${one.since} ${one.evidence.exact_id}`;
@@ -101,6 +95,7 @@ const identity = one => `${one.id} ${one.since} ${one.evidence.exact_id}`;
 /** @param {Need} one @param {Need | undefined} other */
 function same(one, other) {
   if (other === undefined) return false;
+  if (isMachine(one) || isMachine(other)) return one.id === other.id;
   if (isStalled(one)) return isStalled(other) && isSameItem(one, other);
   return !isStalled(other) && identity(one) === identity(other);
 }
@@ -118,18 +113,30 @@ const oncePerFile = list => list.filter(one => !hasSiblings(one) || one === list
 /** @param {Need} one */
 const isOpenRow = one => same(one, state.open) || inSameFile(one, state.open);
 
+/** The order of the list. */
+const RANKS = { blocksMachine: 0, blocksWork: 1, canWait: 2, endsByItself: 3 };
+
 /** @param {Need} one */
-function isBlocking(one) {
-  if (isStalled(one)) return blocksWork(one);
-  return one.blocking || HOLDS_FILE_BACK.includes(one.evidence.problem ?? '');
+function rankOf(one) {
+  if (isStalled(one)) return blocksWork(one) ? RANKS.blocksWork : RANKS.canWait;
+  if (endsByItself(one)) return RANKS.endsByItself;
+  if (isMachine(one) || blocksMachine(one)) return RANKS.blocksMachine;
+  return one.blocking ? RANKS.blocksWork : RANKS.canWait;
 }
 
-/** In the order of the list.
- * @returns {Need[]} */
-function needs() {
-  const all = [...cases(), ...stalledItems()];
-  return [...all.filter(isBlocking), ...all.filter(one => !isBlocking(one))];
+/** @param {Need} one */
+const isBlocking = one => rankOf(one) <= RANKS.blocksWork;
+
+/** @returns {Need[]} */
+const needs = () => [...blockedMachines(), ...cases(), ...stalledItems()].sort((a, b) => rankOf(a) - rankOf(b));
+
+/** The pending items and stalled tasks beyond the limit of the list. */
+function unlistedCount() {
+  const { data } = pending();
+  return (data?.total ?? 0) + (data?.stalled?.count ?? 0) - cases().length - stalled().length;
 }
+
+export const needsCount = () => sizeOf(needs().filter(one => !endsByItself(one))) + unlistedCount();
 
 /** @param {Need} one */
 const isAnswered = one => same(one, state.answered) || (state.answeredFile && inSameFile(one, state.answered));
@@ -159,7 +166,7 @@ export function stepCase(by) {
   if (next) choose(next);
 }
 
-/** @param {Need} one */
+/** @param {Case | StalledItem} one */
 async function stillNeedsYou(one) {
   if (!isStalled(one)) return same(one, (await readOnce('pending', ['--', one.id])).data?.case ?? undefined);
 
@@ -168,7 +175,7 @@ async function stillNeedsYou(one) {
 }
 
 /** An answer may succeed and leave the cause, as a limit that is still too low does. Then its item comes back.
- * @param {Need} one */
+ * @param {Case | StalledItem} one */
 async function moveOn(one, answeredFile = false) {
   const index = needs().findIndex(other => same(other, one));
   Object.assign(state, { answered: one, answeredFile, frozen: undefined });
@@ -191,7 +198,7 @@ function follow() {
   if (current && !same(current, state.open)) state.persists = false;
   state.open = current ?? state.open;
   state.linked = '';
-  if (state.open || phone.matches || list.length === 0) return;
+  if (state.open || phone.matches || list.every(endsByItself)) return;
   state.open = list[0];
   guard();
 }
@@ -282,11 +289,12 @@ function conflictArticle(one, ending) {
 /** @param {Need} one */
 function article(one) {
   if (isStalled(one)) return stalledArticle(one);
+  if (isMachine(one)) return machineArticle(one, !needs().some(other => same(other, one)) && settled(one, null));
 
   // A case can also leave the list because others have moved in front of it.
   const fate = cases().some(other => same(other, one)) ? undefined : read('pending', ['--', one.id]).data;
   const gone = fate && !same(one, fate.case ?? undefined);
-  const news = fate?.settled && [text(fate.settled.text), ', ', time(fate.settled.time)];
+  const news = fate?.settled && [text(entryText(fate.settled)), ', ', time(fate.settled.time)];
   const ending = gone && settled(one, news, fate.case);
   if (one.kind === 'overlap') return conflictArticle(one, ending);
 
@@ -324,14 +332,19 @@ const pendingRow = one => [
 ];
 
 /** @param {Need} one */
+function rowContent(one) {
+  if (isMachine(one)) return machineRow(one);
+  return isStalled(one) ? stalledRow(one) : pendingRow(one);
+}
+
+/** @param {Need} one */
 function row(one) {
   const open = isOpenRow(one);
   const onclick = () => choose(open && phone.matches ? undefined : one);
-  const content = isStalled(one) ? stalledRow(one) : pendingRow(one);
   return h(
     'li',
     { key: one.id },
-    h('button.case-row', { 'aria-expanded': String(open), onclick }, content),
+    h('button.case-row', { 'aria-expanded': String(open), onclick }, rowContent(one)),
     open && phone.matches && article(state.open ?? one),
   );
 }
@@ -391,7 +404,7 @@ function list() {
 export function needsSection() {
   follow();
   const { data, error } = pending();
-  const rest = needsCount() - cases().length - stalled().length;
+  const rest = unlistedCount();
   const receipt = !(state.open && refusalAt('case')) && outcome('case', state.guarded !== 0);
   const beside = !phone.matches && state.open;
   return [

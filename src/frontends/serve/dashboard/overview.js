@@ -4,10 +4,10 @@ import { agentsSection } from './agents.js';
 import { budgetsSection } from './budgets.js';
 import { h } from './dom.js';
 import { machinesSummary } from './machines.js';
-import { needsSection } from './needs.js';
+import { needsCount, needsSection } from './needs.js';
 import { runSection } from './run.js';
 import { recentChanges } from './timeline.js';
-import { needsCount, status } from './workspace.js';
+import { status } from './workspace.js';
 
 /** Once something has needed the operator, it stays on top. So the last answer moves nothing away. */
 const state = { needsComeFirst: false };

@@ -3,6 +3,7 @@
 import { h } from './dom.js';
 import { icon } from './icons.js';
 import { markdown } from './markdown.js';
+import { authorName, nameOf } from './people.js';
 
 export const phone = matchMedia('(max-width: 759px)');
 
@@ -10,15 +11,14 @@ export const phone = matchMedia('(max-width: 759px)');
  * @param {string} value */
 export const text = (value, max = 300) => h('bdi', {}, value.length > max ? `${value.slice(0, max)}…` : value);
 
-/** The agent, or else the Git user who stands for the name of a directory.
- * @param {Origin} origin */
-export const authorName = origin => origin.author ?? origin.agent;
+/** @param {string} agent @param {string} [replica] */
+export const who = (agent, replica) => text(nameOf(agent, replica));
 
 /** @param {Origin} origin */
-export const author = origin => [
-  text(authorName(origin) || 'someone'),
-  origin.replica && [' on ', text(origin.replica)],
-];
+export function author(origin) {
+  const name = authorName(origin) || 'someone';
+  return [text(name), origin.replica && origin.replica !== name && [' on ', text(origin.replica)]];
+}
 
 /** @param {View} value */
 const mayScroll = value => typeof value === 'string' && value.length > 300;

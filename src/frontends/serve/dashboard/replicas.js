@@ -2,7 +2,7 @@
 
 import { h } from './dom.js';
 import { icon } from './icons.js';
-import { capital, count, details, href, text, withCode } from './parts.js';
+import { capital, count, details, href, text, who, withCode } from './parts.js';
 
 const NAMES_SHOWN = 8;
 
@@ -69,7 +69,7 @@ export function replicaCard(one) {
   const list = changes && changeList(changes);
   const agents = one.agents.map((agent, index) => [
     index > 0 && ', ',
-    h('a.link', { href: href({ agent }) }, text(agent)),
+    h('a.link', { href: href({ agent }) }, who(agent, one.name)),
   ]);
   return h(
     'li.replica',

@@ -7,7 +7,7 @@ import { find, h } from './dom.js';
 import { shownDetails } from './evidence.js';
 import { bound, discard, draft } from './fields.js';
 import { icon } from './icons.js';
-import { details, failure, group, href, more, prose, sheet, taskLink, terminal, text, time } from './parts.js';
+import { details, failure, group, href, more, prose, sheet, taskLink, terminal, text, time, who } from './parts.js';
 import { reviewBar } from './review.js';
 import { needsTerminal, stepList, terminalStep } from './steps.js';
 import { read, update } from './store.js';
@@ -78,7 +78,7 @@ function comments(task) {
   });
   return [
     group('Comments', task.comments.length),
-    task.comments.map(one => h('div', {}, h('p.soft', {}, text(one.author), ', ', time(one.time)), prose(one.text))),
+    task.comments.map(one => h('div', {}, h('p.soft', {}, who(one.author), ', ', time(one.time)), prose(one.text))),
     input,
     button('Comment', { place: 'sheet', words, done: () => discard(subject) }, { id: 'comment' }),
   ];
@@ -178,7 +178,7 @@ export function taskSheet(id, attempt, part) {
   if (!task) return sheet('Task', text(`#${id}`), reviewBar(id, part), failure(error));
 
   return sheet(
-    [icon(task.state), text(`#${task.seq} · ${task.state}${task.holder && ` by ${task.holder}`}`)],
+    [icon(task.state), h('span', {}, text(`#${task.seq} · ${task.state}`), task.holder && [' by ', who(task.holder)])],
     text(task.title),
     reviewBar(id, part),
     task.in_queue?.request?.address && h('p.soft', {}, text(task.in_queue.progress)),

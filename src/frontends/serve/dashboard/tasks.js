@@ -6,7 +6,7 @@ import { bound, search } from './fields.js';
 import { graph } from './graph.js';
 import { icon } from './icons.js';
 import { landingQueue } from './landing.js';
-import { capital, clock, count, failure, group, href, more, phone, section, taskLink, text } from './parts.js';
+import { capital, clock, count, failure, group, href, more, phone, section, taskLink, text, who } from './parts.js';
 import { pauseButton, pauseNotices } from './pauses.js';
 import { read, update } from './store.js';
 import { board, caseBefore, coordinatorIsElsewhere, limits, openCount } from './workspace.js';
@@ -93,7 +93,7 @@ function card(task, column) {
       icon(task.state, task.state),
       h('span.soft', {}, `#${task.seq}`),
       task.priority !== 2 && h('b', { title: 'Priority' }, `P${task.priority}`),
-      h('span.soft.cut.end', {}, text(task.holder || (task.agent && `for ${task.agent}`))),
+      h('span.soft.cut.end', {}, task.holder ? who(task.holder) : task.agent && ['for ', who(task.agent)]),
     ),
     h('span.clamp', {}, text(task.title)),
     obstacle(task, column),
@@ -104,8 +104,8 @@ function card(task, column) {
  * @param {Reads['board']} columns @param {Column} name */
 function titleOf(columns, name) {
   const states = [...new Set(columns[name].tasks.map(task => task.state))].sort();
-  const named = states.length > STATES_NAMED ? [...states.slice(0, STATES_NAMED), '…'] : states;
-  return capital(named.join(', ')) || TITLES[name];
+  const named = states.length > STATES_NAMED ? [...states.slice(0, STATES_NAMED), 'other'] : states;
+  return capital(new Intl.ListFormat('en', { type: 'disjunction' }).format(named)) || TITLES[name];
 }
 
 /** @param {Reads['board']} columns @param {Column} name */

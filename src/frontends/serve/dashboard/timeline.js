@@ -4,6 +4,7 @@ import { command } from './actions.js';
 import { h } from './dom.js';
 import { bound, search, select } from './fields.js';
 import { capital, failure, group, href, more, phone, section, text, time } from './parts.js';
+import { entryText } from './people.js';
 import { read, update } from './store.js';
 
 const KINDS = [
@@ -53,7 +54,8 @@ function subjectOf({ kind, task, message, file, entity, attribute, key, agent })
 
 /** @param {Entry} entry */
 function line(entry) {
-  const [what, ...detail] = entry.text.split(': ');
+  const [what, ...detail] = entryText(entry).split(': ');
+  const title = !detail.join(': ').startsWith(entry.title ?? '') && entry.title;
   return h(
     'li',
     { key: entry.id, class: entry.action === 'failed' && 'bad' },
@@ -62,6 +64,7 @@ function line(entry) {
       'a.clamp',
       { href: href(subjectOf(entry)) },
       text(capital(what)),
+      title && h('span.detail', {}, ' · ', text(title, 80)),
       detail.length > 0 && h('span.detail', {}, ' · ', text(detail.join(': '))),
     ),
   );

@@ -137,12 +137,11 @@ interface Fact {
   pending: boolean;
   items: Item[];
 }
-interface Change {
+interface Change extends Origin {
   id: string;
   kind: string;
   value?: string;
   link?: boolean;
-  agent: string;
   time: string;
   current: boolean;
 }
@@ -171,14 +170,14 @@ interface FileChange {
   cut?: boolean;
   concurrent?: boolean;
 }
-interface Entry {
+interface Entry extends Origin {
   id: string;
   time: string;
   kind: string;
   action: string;
-  agent: string;
   text: string;
   task?: string;
+  title?: string;
   message?: string;
   file?: string;
   entity?: string;
@@ -246,6 +245,7 @@ interface Case {
   title: string;
   since: string;
   blocking: boolean;
+  can_wait?: boolean;
   meanwhile: string;
   holds_up: { count: number; tasks: { id: TaskId; title: string }[] };
   evidence: {
@@ -270,7 +270,16 @@ interface StalledItem {
   id: string;
   tasks: Diagnosis[];
 }
-type Need = Case | StalledItem;
+interface MachineItem {
+  id: string;
+  machine: string;
+  title: string;
+  why: string;
+  /** Where to run which command. */
+  where: string;
+  words: string[];
+}
+type Need = Case | StalledItem | MachineItem;
 
 interface Replica {
   id: string;
@@ -293,6 +302,7 @@ interface ReplicaState extends Replica {
   agents: string[];
   service: boolean;
   may_be_off: boolean;
+  why?: string;
   remote?: string;
   left?: boolean;
   lacks?: Changes;
@@ -415,6 +425,8 @@ interface Reads {
     run?: Run;
     replicas: Replica[];
     replica_states?: ReplicaState[];
+    people?: Required<Origin>[];
+    warnings?: { kind: string }[];
   };
   'coordinator show': { here: boolean; remote?: string };
   budget: { budgets: Budget[] };

@@ -33,12 +33,6 @@ export function coordinatorIsElsewhere() {
   return coordinator !== undefined && !coordinator.here && !coordinator.remote;
 }
 
-/** How many pending items and stalled tasks there are. */
-export function needsCount() {
-  const { total = 0, stalled } = pending().data ?? {};
-  return total + (stalled?.count ?? 0);
-}
-
 /** The attempts that run on this machine now. */
 export const running = () => read('output --attempts').data?.attempts ?? [];
 
