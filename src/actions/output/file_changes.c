@@ -4,6 +4,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/line_diff.h"
 #include "actions/output/print_lines.h"
+#include "actions/output/tones.h"
 #include "base/os/terminal.h"
 #include "base/util/alloc.h"
 #include "base/util/arena.h"
@@ -275,6 +276,7 @@ int out_file_changes_since(strata *s, const struct out_changes_query *query, jso
 
 static void put_heading(FILE *f, const json_t *change)
 {
+    tone_set(f, TONE_HEADING);
     say_put(f, "%s  %s %s by ", st_local_time(out_json_get_ms(change, "time")).text,
             say_name(out_json_get(change, "file")).text, out_json_get(change, "change"));
 
@@ -287,12 +289,15 @@ static void put_heading(FILE *f, const json_t *change)
     say_put(f, "%s", json_object_get(change, "concurrent") != NULL ? " (concurrent)" : "");
     if (json_object_get(change, "earlier_dropped") != NULL)
         say_put(f, " (earlier versions were dropped)");
+    tone_set(f, TONE_PLAIN);
     (void)fputc('\n', f);
 }
 
 static void put_diff_line(FILE *f, struct st_str line)
 {
+    tone_set(f, tone_of_diff_line(line));
     out_put_with_tabs(f, line);
+    tone_set(f, TONE_PLAIN);
     (void)fputc('\n', f);
 }
 

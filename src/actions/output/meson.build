@@ -42,4 +42,5 @@ program_sources += files(
   'timeline.c',
   'timeline_bookkeeping.c',
   'timeline_entry.c',
+  'tones.c',
 )

@@ -2,6 +2,7 @@
 #include "actions/output/replica_output.h"
 
 #include "actions/output/escapes_and_times.h"
+#include "actions/output/tones.h"
 #include "api/internal/remote_ledger.h"
 #include "base/util/text_scan.h"
 
@@ -272,11 +273,22 @@ struct say_words out_replica_line(const json_t *replica)
     return line;
 }
 
+static enum tone tone_of(const json_t *replica)
+{
+    if (out_replica_is_up_to_date(replica))
+        return TONE_GOOD;
+    bool is_silent = out_json_has(replica, "state", condition_names[ST_REPLICA_SILENT]);
+    bool may_be_off = json_is_true(json_object_get(replica, "may_be_off"));
+    return out_replica_is_blocked(replica) || (is_silent && !may_be_off) ? TONE_BAD : TONE_PLAIN;
+}
+
 void out_replicas_put(FILE *f, const char *before, const json_t *states)
 {
     size_t count = json_array_size(states);
-    for (size_t i = 0; i < MIN(count, OUT_REPLICAS_SHOWN); i++)
-        say_line(f, "%s%s", before, out_replica_line(json_array_get(states, i)).text);
+    for (size_t i = 0; i < MIN(count, OUT_REPLICAS_SHOWN); i++) {
+        const json_t *replica = json_array_get(states, i);
+        tone_line(f, tone_of(replica), "%s%s", before, out_replica_line(replica).text);
+    }
     if (count > OUT_REPLICAS_SHOWN)
         say_line(f, "%sand %zu more (strata status --json)", before, count - OUT_REPLICAS_SHOWN);
 }

@@ -3,6 +3,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/file_changes.h"
 #include "actions/output/print_lines.h"
+#include "actions/output/tones.h"
 #include "actions/pending/cases_internal.h"
 #include "actions/pending/overlaps.h"
 #include "base/util/text_scan.h"
@@ -60,7 +61,8 @@ static void put_shown(FILE *f, const json_t *shown, size_t lines_max)
 
     /* A person approves all of these. */
     const char *label = out_json_get(shown, "label");
-    if (strcmp(label, "command") == 0 || strcmp(label, CASE_LABEL_GUARDED) == 0)
+    bool is_diff = strcmp(label, CASE_LABEL_GUARDED) == 0;
+    if (strcmp(label, "command") == 0 || is_diff)
         lines_max = 0;
 
     size_t skip = lines_max != 0 && count > lines_max ? count - lines_max : 0;
@@ -76,7 +78,10 @@ static void put_shown(FILE *f, const json_t *shown, size_t lines_max)
         if (!is_shown)
             continue;
         (void)fputs(count > 1 ? "\n    | " : " ", f);
-        out_put_text(f, text, strcspn(text, "\n"), lines_max != 0 ? CASE_LINE_SHOWN : 0);
+        struct st_str line = {text, strcspn(text, "\n")};
+        tone_set(f, is_diff ? tone_of_diff_line(line) : TONE_PLAIN);
+        out_put_text(f, line.p, line.n, lines_max != 0 ? CASE_LINE_SHOWN : 0);
+        tone_set(f, TONE_PLAIN);
     }
     (void)fputc('\n', f);
 }
@@ -119,25 +124,21 @@ void case_put_evidence(FILE *f, const json_t *one, size_t lines_max)
         for (size_t i = 0; i < json_array_size(shown); i++)
             put_shown(f, json_array_get(shown, i), lines_max);
     }
-    (void)fprintf(f, "  without an answer: %s\n", out_json_get(one, "meanwhile"));
+    tone_line(f, TONE_QUIET, "  without an answer: %s", out_json_get(one, "meanwhile"));
 }
 
 void case_put_answers(FILE *f, const json_t *answers)
 {
     for (size_t i = 0; i < json_array_size(answers); i++) {
-        (void)fputs("  > ", f);
-        put_member(f, json_array_get(answers, i), "label", 0);
-        (void)fputs(": ", f);
-        put_member(f, json_array_get(answers, i), "command", 0);
-        (void)fputc('\n', f);
+        say_put(f, "  > %s: ", out_json_get(json_array_get(answers, i), "label"));
+        tone_line(f, TONE_ACCENT, "%s", out_json_get(json_array_get(answers, i), "command"));
     }
 }
 
 void case_put(FILE *f, const json_t *one, size_t lines_max)
 {
-    char age[OUT_AGE_SIZE];
-    out_age(out_now_ms(), out_json_get_ms(one, "since"), age);
-    (void)fprintf(f, "%s (%s)\n", out_json_get(one, "title"), age);
+    tone_put(f, TONE_HEADING, "%s", out_json_get(one, "title"));
+    tone_line(f, TONE_QUIET, " (%s)", say_age(out_json_get_ms(one, "since")).text);
     case_put_evidence(f, one, lines_max);
     case_put_answers(f, json_object_get(one, "answers"));
 }

@@ -5,6 +5,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/line_diff.h"
 #include "actions/output/print_lines.h"
+#include "actions/output/tones.h"
 #include "actions/pending/cases_internal.h"
 #include "base/util/text_scan.h"
 #include "engine/privacy/file_names.h"
@@ -26,7 +27,7 @@ static struct st_str text_of(const json_t *object, const char *key)
 
 /* Lines that all versions begin with do not help to choose. So a long text loses those first, and then its end. */
 static void put_text(FILE *f, int indent, const char *label, struct st_str text,
-                     struct st_str common, size_t lines_max)
+                     struct st_str common, size_t lines_max, bool is_diff)
 {
     size_t count = st_line_count(text);
     if (count == 0)
@@ -52,7 +53,9 @@ static void put_text(FILE *f, int indent, const char *label, struct st_str text,
         if (count > 1)
             (void)fprintf(f, "\n%*s  |", indent, "");
         (void)fputc(' ', f);
+        tone_set(f, is_diff ? tone_of_diff_line(line) : TONE_PLAIN);
         out_put_text(f, line.p, line.n, lines_max != 0 ? CASE_LINE_SHOWN : 0);
+        tone_set(f, TONE_PLAIN);
     }
     (void)fputc('\n', f);
 }
@@ -81,7 +84,7 @@ static void put_diff(FILE *f, int indent, const json_t *evidence, size_t index, 
 
     /* A diff also stands for the original, so it gets the lines of two texts. */
     struct st_str diff = hunks.n > 0 ? st_buf_str(&hunks) : ST_STR("(unchanged)");
-    put_text(f, indent, out_json_get(version, "label"), diff, ST_STR(""), 2 * lines_max);
+    put_text(f, indent, out_json_get(version, "label"), diff, ST_STR(""), 2 * lines_max, true);
 }
 
 void overlap_put_evidence(FILE *f, const json_t *one, int indent, size_t lines_max)
@@ -99,12 +102,12 @@ void overlap_put_evidence(FILE *f, const json_t *one, int indent, size_t lines_m
     for (size_t i = 1; i < json_array_size(versions); i++)
         common = common_start(common, text_of(json_array_get(versions, i), "text"));
 
-    put_text(f, indent, "context", text_of(evidence, "context"), common, lines_max);
-    put_text(f, indent, "original", text_of(evidence, "original"), common, lines_max);
+    put_text(f, indent, "context", text_of(evidence, "context"), common, lines_max, false);
+    put_text(f, indent, "original", text_of(evidence, "original"), common, lines_max, false);
     for (size_t i = 0; i < json_array_size(versions); i++) {
         const json_t *version = json_array_get(versions, i);
         put_text(f, indent, out_json_get(version, "label"), text_of(version, "text"), common,
-                 lines_max);
+                 lines_max, false);
     }
 }
 
@@ -126,15 +129,15 @@ void overlap_put_file(FILE *f, const json_t *items, size_t lines_max)
     size_t count = (size_t)json_integer_value(json_object_get(whole, "count"));
     size_t listed = json_array_size(items);
 
-    say_line(f, "%s has %zu conflicts (%s)", out_json_get(first, "subject"), count,
-             say_age(out_json_get_ms(first, "since")).text);
+    tone_put(f, TONE_HEADING, "%s has %zu conflicts", out_json_get(first, "subject"), count);
+    tone_line(f, TONE_QUIET, " (%s)", say_age(out_json_get_ms(first, "since")).text);
     for (size_t i = 0; i < listed; i++)
         put_item(f, json_array_get(items, i), lines_max);
     if (listed < count)
         (void)fprintf(f, "  ... and %zu more\n", count - listed);
 
-    (void)fprintf(f, "  without an answer: %s\n", out_json_get(first, "meanwhile"));
+    tone_line(f, TONE_QUIET, "  without an answer: %s", out_json_get(first, "meanwhile"));
     case_put_answers(f, json_object_get(whole, "answers"));
-    (void)fprintf(f, "  > Answer one at a time, such as the first: strata pending %s\n",
-                  out_json_get(first, "id"));
+    say_put(f, "  > Answer one at a time, such as the first: ");
+    tone_line(f, TONE_ACCENT, "strata pending %s", out_json_get(first, "id"));
 }

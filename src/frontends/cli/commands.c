@@ -29,7 +29,7 @@ const struct action_example cli_environment[] = {
     {"STRATA_CERT", "with https://: trust the certificates in this file"},
     {"STRATA_RETRY_FOR", "how long a request to the server is retried; default: 60s"},
     {"STRATA_TRACE", "1: print each decision on standard error; a path: append them to that file"},
-    {"NO_COLOR", "`strata top` uses no colours; other commands never do"},
+    {"NO_COLOR", "no colours at a terminal; a pipe never gets any"},
     {NULL, NULL},
 };
 

@@ -6,6 +6,7 @@
  * expects it (130 for SIGINT): what was acknowledged is on disk, what was not was never promised.
  */
 #include "actions/machine/notify_stop.h"
+#include "actions/output/tones.h"
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/sandbox_relay.h"
@@ -39,6 +40,9 @@ static int run(struct cli *c)
     }
     if (cli_check_remote(c) != 0)
         return c->status;
+
+    if (cli_stdout_is_terminal() && !c->json && tones_are_wanted())
+        tones_enable(stdout, cli_draw);
 
     c->arrays = json_array();
     c->list = cli_array(c);

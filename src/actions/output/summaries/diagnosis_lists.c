@@ -1,6 +1,7 @@
 /* diagnosis_lists.c - the tasks that need an operator, and diagnoses as text; see diagnosis.h. */
 #include "actions/output/summaries/diagnosis.h"
 
+#include "actions/output/tones.h"
 #include "base/os/utf8_snprintf.h"
 
 #include <sys/param.h>
@@ -114,7 +115,8 @@ void diagnosis_put_steps(FILE *f, const char *before, const json_t *diagnosis)
     const json_t *steps = json_object_get(diagnosis, "steps");
     for (size_t i = 0; i < json_array_size(steps); i++) {
         const json_t *step = json_array_get(steps, i);
-        say_line(f, "%s%s: %s", before, out_json_get(step, "label"), out_json_get(step, "command"));
+        say_put(f, "%s%s: ", before, out_json_get(step, "label"));
+        tone_line(f, TONE_ACCENT, "%s", out_json_get(step, "command"));
     }
 }
 
@@ -126,7 +128,7 @@ void diagnosis_put_stalled(FILE *f, const json_t *stalled)
         if (i > 0)
             (void)fputc('\n', f);
 
-        say_line(f, "%s", diagnosis_line(diagnosis).text);
+        tone_line(f, TONE_HEADING, "%s", diagnosis_line(diagnosis).text);
         diagnosis_put_steps(f, "  > ", diagnosis);
     }
 }

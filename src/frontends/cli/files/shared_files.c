@@ -2,6 +2,7 @@
 #include "frontends/cli/files/shared_files.h"
 
 #include "actions/output/file_changes.h"
+#include "actions/output/tones.h"
 #include "actions/pending/overlaps.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
@@ -257,9 +258,9 @@ static void put_sizes(const json_t *changes)
 {
     for (size_t i = 0; i < json_array_size(changes); i++) {
         const json_t *one = json_array_get(changes, i);
-        cli_line("%-8s  %s  +%lld -%lld", out_json_get(one, "change"), out_json_get(one, "file"),
-                 (long long)json_integer_value(json_object_get(one, "added")),
-                 (long long)json_integer_value(json_object_get(one, "removed")));
+        cli_put("%-8s  %s  ", out_json_get(one, "change"), out_json_get(one, "file"));
+        tone_put(stdout, TONE_GOOD, "+%lld", json_integer_value(json_object_get(one, "added")));
+        tone_line(stdout, TONE_BAD, " -%lld", json_integer_value(json_object_get(one, "removed")));
     }
 }
 

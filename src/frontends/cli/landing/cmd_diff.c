@@ -7,6 +7,7 @@
  */
 #include "actions/output/range_output.h"
 #include "actions/output/summaries/report.h"
+#include "actions/output/tones.h"
 #include "api/commits/git_span.h"
 #include "api/commits/git_tree.h"
 #include "api/commits/git_work.h"
@@ -394,6 +395,9 @@ static int show_spans(struct shown_spans *spans, const char **words)
     if (is_for_program) {
         words[count++] = "-c";
         words[count++] = "diff.context=3";
+    } else if (!tones_are_wanted()) { /* Git does not know NO_COLOR */
+        words[count++] = "-c";
+        words[count++] = "color.diff=never";
     }
 
     int status = add_revisions(spans, words, &count);

@@ -6,10 +6,12 @@
 #include "actions/output/run_records.h"
 #include "actions/output/run_waits.h"
 #include "actions/output/summaries/diagnosis.h"
+#include "actions/output/tones.h"
 #include "actions/pending/cases.h"
 #include "api/internal/front_stats.h"
 #include "api/internal/front_storage.h"
 #include "api/internal/git_remotes.h"
+#include "api/internal/people.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/unfinished_files.h"
 #include "frontends/cli/cluster/cli_cluster.h"
@@ -42,6 +44,7 @@ struct standstill {
     json_t *replicas;      /* NULL: the workspace is not shared */
     json_t *unfinished;    /* NULL: no file has waited long for its writer */
     json_t *warnings;      /* NULL: there is none */
+    json_t *people;        /* NULL: no Git user is known */
     bool is_shared;
     struct say_words disk;
     const char *doubts_elsewhere;
@@ -57,6 +60,7 @@ static void standstill_release(struct standstill *still)
     json_decref(still->replicas);
     json_decref(still->unfinished);
     json_decref(still->warnings);
+    json_decref(still->people);
 }
 
 static void add_unfinished(void *arg, const char *path, uint64_t since_ms)
@@ -68,6 +72,15 @@ static void add_unfinished(void *arg, const char *path, uint64_t since_ms)
         *files = json_array();
     (void)cli_append(*files,
                      json_pack("{s:s,s:o}", "file", path, "since", out_json_time(since_ms)));
+}
+
+static void add_person(void *arg, const char *agent, const char *replica, const char *user)
+{
+    json_t **people = arg;
+    if (*people == NULL)
+        *people = json_array();
+    (void)cli_append(*people, json_pack("{s:s,s:s,s:o}", "agent", agent, "replica", replica,
+                                        "author", cli_string(user)));
 }
 
 static int standstill_read(struct cli *c, struct standstill *still)
@@ -92,6 +105,8 @@ static int standstill_read(struct cli *c, struct standstill *still)
         code = out_replica_states(c->s, &still->replicas);
     if (code == STRATA_OK && !c->json)
         code = out_landing_glance(c->s, NULL, &still->landing);
+    if (code == STRATA_OK && c->json)
+        code = st_people_each(c->s, add_person, &still->people);
     return code;
 }
 
@@ -104,11 +119,12 @@ static void put_standstill(struct cli *c, const struct standstill *still)
     if (still->run != NULL)
         cli_line("run        %s%s", run_record_state(still->run).text, more);
     for (size_t i = 0; i < json_array_size(still->pauses); i++)
-        cli_line("paused     %s", out_pause_text(json_array_get(still->pauses, i)).text);
+        tone_line(stdout, TONE_ATTENTION, "paused     %s",
+                  out_pause_text(json_array_get(still->pauses, i)).text);
     for (size_t i = 0; i < json_array_size(still->waits); i++)
         cli_line("run        %s", run_wait_text(json_array_get(still->waits, i)).text);
     if (still->disk.text[0] != '\0')
-        cli_line("disk       %s", still->disk.text);
+        tone_line(stdout, TONE_BAD, "disk       %s", still->disk.text);
     if (out_landing_current(still->landing) != NULL)
         cli_line("landing    %s", out_landing_summary(still->landing).text);
 }
@@ -241,7 +257,7 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
     return cli_pack(
         c,
         "{s:s,s:s,s:s,s:o,s:i,s:s,s:I,s:I,s:I,s:I,s:I,s:I,s:I,s:o,s:b,s:b,s:O,s:O,s:s?,s:o,s:O,s:"
-        "O,s:o?,s:O,s:o,s:O*,s:o*,s:O*,s:O*,s:O*,s:O*,s:O*}",
+        "O,s:o?,s:O,s:o,s:O*,s:o*,s:O*,s:O*,s:O*,s:O*,s:O*,s:O*}",
         "workspace", st->workspace, "replica", st->replica, "name", st->name, "state_dir",
         cli_string(st->state_dir), "epoch", (int)st->epoch, "digest", st->digest, "records",
         (json_int_t)st->records, "attributes", (json_int_t)st->attributes, "pending",
@@ -254,7 +270,8 @@ static int status_json(struct cli *c, const strata_status *st, const strata_task
         "cluster", cli_cluster_overview(c), "pauses", still->pauses, "unsent",
         unsent_json(c, still->replicas), "run_waits", waits, "stats", asked_stats, "run",
         still->run, "stalled", still->stalled, "replica_states", still->replicas,
-        "unfinished_files", still->unfinished, "warnings", still->warnings);
+        "unfinished_files", still->unfinished, "warnings", still->warnings, "people",
+        still->people);
 }
 
 static const char *size_text(struct cli *c, uint64_t bytes)
@@ -307,6 +324,7 @@ static void put_waiting(const json_t *waiting, const json_t *stalled, const char
     const char *before = " (strata pending): ";
     json_int_t total = json_integer_value(json_object_get(waiting, "total")) +
                        json_integer_value(json_object_get(stalled, "count"));
+    tone_set(stdout, total > 0 ? TONE_ATTENTION : TONE_PLAIN);
     cli_put("pending    %lld", total);
     for (int kind = 0; kind < CASE_KINDS; kind++) {
         json_int_t count = json_integer_value(json_object_get(counts, case_kind_names[kind]));
@@ -321,6 +339,7 @@ static void put_waiting(const json_t *waiting, const json_t *stalled, const char
                 say_count((uint64_t)json_integer_value(json_object_get(stalled, "count")), "task",
                           "tasks")
                     .text);
+    tone_set(stdout, TONE_PLAIN);
     cli_line("%s", total == 0 ? elsewhere : "");
 
     const json_t *cases = json_object_get(waiting, "cases");
@@ -342,8 +361,8 @@ static void put_problems(const json_t *waiting, const struct standstill *still)
     for (size_t i = 0; i < json_array_size(still->replicas); i++) {
         const json_t *replica = json_array_get(still->replicas, i);
         if (out_replica_is_blocked(replica))
-            cli_line("warning    %s: %s", out_json_get(replica, "name"),
-                     out_json_get(replica, "why"));
+            tone_line(stdout, TONE_BAD, "warning    %s: %s", out_json_get(replica, "name"),
+                      out_json_get(replica, "why"));
     }
     put_waiting(waiting, still->stalled, still->doubts_elsewhere);
 }
@@ -391,7 +410,7 @@ static int put_running(struct cli *c, uint64_t claimed)
     if (shown - tasks_shown == NAMED_MAX)
         cli_line("           all operations: strata op list");
     if (shown == 0)
-        cli_line("running    no task is claimed");
+        tone_line(stdout, TONE_QUIET, "running    no task is claimed");
     return STRATA_OK;
 }
 
@@ -407,11 +426,12 @@ static void put_layers(const struct st_stats *stats)
     if (total == 0)
         return;
 
-    cli_put("layers     %" PRIu64 "%% eventual, %" PRIu64 "%% causal, %" PRIu64 "%% strong, of %s",
-            percent(stats->eventual, total), percent(stats->causal, total),
-            percent(stats->strong, total), say_count(total, "operation", "operations").text);
+    tone_put(stdout, TONE_QUIET,
+             "layers     %" PRIu64 "%% eventual, %" PRIu64 "%% causal, %" PRIu64 "%% strong, of %s",
+             percent(stats->eventual, total), percent(stats->causal, total),
+             percent(stats->strong, total), say_count(total, "operation", "operations").text);
     if (stats->since_ms != 0)
-        cli_put("; the count began %s", say_age(stats->since_ms).text);
+        tone_put(stdout, TONE_QUIET, "; the count began %s", say_age(stats->since_ms).text);
     (void)putchar('\n');
 }
 
@@ -422,7 +442,8 @@ static void put_unsent(const json_t *self)
         return;
 
     bool has_remote = json_object_get(self, "remote") != NULL;
-    cli_line("unsent     %s%s", out_changes_count(unsent).text, has_remote ? " (strata sync)" : "");
+    tone_line(stdout, TONE_HEADING, "unsent     %s%s", out_changes_count(unsent).text,
+              has_remote ? " (strata sync)" : "");
     out_changes_put(stdout, "           ", unsent);
 }
 
@@ -443,7 +464,8 @@ static void put_attention(struct cli *c, const strata_status *st, const json_t *
                  out_json_get(file, "file"), say_age(out_json_get_ms(file, "since")).text);
     }
     if (st->quarantined > 0)
-        cli_line("moved away %s of damaged log (strata doctor)", size_text(c, st->quarantined));
+        tone_line(stdout, TONE_BAD, "moved away %s of damaged log (strata doctor)",
+                  size_text(c, st->quarantined));
 }
 
 static void put_excessive_histories(struct cli *c)
@@ -461,7 +483,7 @@ static void put_remote_ledger(strata *s, const char *before)
 {
     struct say_words age = out_ledger_age(s);
     if (age.text[0] != '\0')
-        cli_line("%s%s", before, age.text);
+        tone_line(stdout, TONE_QUIET, "%s%s", before, age.text);
 }
 
 static void put_stats(struct cli *c, const strata_status *st)
@@ -479,14 +501,16 @@ static void put_clocks(const strata_status *st)
 {
     for (const strata_replica_info *r = st->replicas; r < st->replicas + st->replica_count; r++)
         if (r->ahead_ms > 0)
-            cli_line("clock      %s: its clock is %s ahead of this one", r->name,
-                     say_span((uint64_t)r->ahead_ms).text);
+            tone_line(stdout, TONE_ATTENTION, "clock      %s: its clock is %s ahead of this one",
+                      r->name, say_span((uint64_t)r->ahead_ms).text);
 }
 
 static void put_workspace(struct cli *c, const strata_status *st, const json_t *replicas)
 {
-    cli_line("state      %s%s", st->state_dir, st->read_only ? " (read-only here)" : "");
-    cli_line("agent      %s", c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
+    tone_line(stdout, TONE_QUIET, "state      %s%s", st->state_dir,
+              st->read_only ? " (read-only here)" : "");
+    tone_line(stdout, TONE_QUIET, "agent      %s",
+              c->agent != NULL ? c->agent : "none (--agent, STRATA_AGENT)");
     out_replicas_put(stdout, "replica    ", replicas);
     put_clocks(st);
     put_remote_ledger(c->s, "ledger     ");
@@ -530,7 +554,8 @@ static int cmd_status(struct cli *c)
     put_standstill(c, &still);
     put_attention(c, &st, waiting, &still);
     put_totals(&tasks, held_states);
-    put_layers(&stats);
+    if (!still.is_shared || cli_given(c, &opt_stats))
+        put_layers(&stats);
     (void)putchar('\n');
     put_workspace(c, &st, still.replicas);
     put_excessive_histories(c); /* last, because it ends the loan of `st` */
@@ -617,7 +642,7 @@ const struct cli_command cli_status_commands[] = {
      "It begins with what is running, what needs attention, and the changes that are not sent yet. "
      "In a shared folder, warnings and pending items come first. "
      "A replica is up to date once it has confirmed every change that is here. `layers` gives the share of eventual "
-     "(facts, files), causal (tasks, messages) and strong (claims, locks, `once`) operations.",
+     "(facts, files), causal (tasks, messages) and strong (claims, locks, `once`) operations; a shared folder has that line only with --stats.",
      {{"strata status", "for people"},
       {"strata status --json", "for programs: .data.pending, .data.replica, ..."}},
      cmd_status, CLI_READS | CLI_OPENS | CLI_PAGE_READS},

@@ -2,6 +2,7 @@
 #include "frontends/cli/operator/sharing_warnings.h"
 
 #include "actions/machine/service_unit.h"
+#include "actions/output/tones.h"
 #include "api/internal/absent_files.h"
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/front_files.h"
@@ -109,5 +110,6 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
 void sharing_warnings_put(const char *before, const json_t *warnings)
 {
     for (size_t i = 0; i < json_array_size(warnings); i++)
-        cli_line("%s%s", before, out_json_get(json_array_get(warnings, i), "text"));
+        tone_line(stdout, TONE_BAD, "%s%s", before,
+                  out_json_get(json_array_get(warnings, i), "text"));
 }

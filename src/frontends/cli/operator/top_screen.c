@@ -12,6 +12,7 @@
 #include "actions/output/pause_output.h"
 #include "actions/output/run_waits.h"
 #include "actions/output/summaries/diagnosis.h"
+#include "actions/output/tones.h"
 #include "engine/causal/task.h"
 
 #include <inttypes.h>
@@ -357,10 +358,9 @@ static void add_section(json_t *lines, struct top *t, size_t rows, size_t width)
 
 static const char *style_code(char style)
 {
-    const char *no_color = getenv("NO_COLOR");
     if (style == BOLD || style == CHOSEN)
         return style == BOLD ? "1" : "7";
-    if (style == PLAIN || (no_color != NULL && no_color[0] != '\0'))
+    if (style == PLAIN || !tones_are_wanted())
         return "0";
     return style == RED ? "31" : "33";
 }
