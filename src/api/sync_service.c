@@ -8,6 +8,7 @@
 #include "api/replicas/replicas.h"
 #include "api/workspace.h"
 #include "base/git/git_refusal.h"
+#include "base/os/disk_space.h"
 #include "engine/store/log/lanes.h"
 #include "engine/sync/sync_pace.h"
 #include "engine/sync/unsent.h"
@@ -219,7 +220,8 @@ void st_sync_service_end(strata *s, struct st_sync_service *service, enum st_syn
     pace->failures = has_failed ? pace->failures + 1 : 0;
     if (has_failed) {
         service->exchanged_ms = 0;
-        st_outage_extend(&s->log, service->probe.remote);
+        if (!st_disk_has_at_most(s->log.dir, ST_DISK_NEARLY_FULL)) /* that has its own item */
+            st_outage_extend(&s->log, service->probe.remote);
     } else if (step == ST_SYNC_EXCHANGES) {
         service->exchanged_ms = now_ms(s);
         pace->changed_ms = pace->owed_ms = 0;

@@ -6,6 +6,10 @@
 #include "base/os/file_replace.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
+
+/* Spaces at the end of a file: room for the ids of a few dozen events. Bytes. */
+#define RESERVE_SIZE 2048
 
 struct st_pathname notify_path(const struct page_link *link, const char *name)
 {
@@ -25,12 +29,26 @@ json_t *notify_read(const char *path)
     return json_is_object(value) ? json_incref(value) : NULL;
 }
 
+/* Needs no new block if the text fits the file. The part that may not fit goes first, as spaces, so
+ * that a failure leaves the old text whole. */
+static bool overwrite(const char *path, const char *text)
+{
+    int old_size = (int)st_file_stamp_follow(path).size;
+    int growth = MAX((int)strlen(text) - old_size, 0);
+    return old_size > 0 && st_file_print(path, ST_FILE_APPEND, "%*s", growth, "") &&
+           st_file_print(path, ST_FILE_FLUSH, "%-*s", old_size, text);
+}
+
 enum st_code notify_write(const char *path, const json_t *object, struct st_fault *fault)
 {
     char *text = json_dumps(object, JSON_COMPACT);
-    enum st_code code = text != NULL
-                            ? st_file_put(st_env_posix(), path, st_str_of(text), true, fault)
-                            : st_fail(fault, ST_NO_MEMORY, "out of memory");
+    json_auto_t *padded = text != NULL ? json_sprintf("%s%*s", text, RESERVE_SIZE, "") : NULL;
+    enum st_code code =
+        padded != NULL
+            ? st_file_put(st_env_posix(), path, st_str_of(json_string_value(padded)), true, fault)
+            : st_fail(fault, ST_NO_MEMORY, "out of memory");
+    if (code == ST_NO_SPACE && text != NULL && overwrite(path, text))
+        code = ST_OK;
     free(text);
     return code;
 }
@@ -68,7 +86,7 @@ unsigned notify_kinds(const char *word)
     for (int kind = 0; kind < CASE_KINDS; kind++)
         if (st_str_equal(st_str_of(word), st_str_of(case_kind_names[kind])))
             return 1U << kind;
-    return st_str_equal(st_str_of(word), ST_STR("needs-you")) ? (1U << CASE_KINDS) - 1 : 0;
+    return st_str_equal(st_str_of(word), ST_STR(NOTIFY_NEEDS_YOU)) ? (1U << CASE_KINDS) - 1 : 0;
 }
 
 const char *notify_task(const char *word)

@@ -21,6 +21,8 @@
 
 /* The first argument of the sender for `notify test`. TREE, STATE_DIR and a number follow. */
 #define NOTIFY_TEST "--notify-test"
+/* The default events: all pending items, except those that can wait. */
+#define NOTIFY_NEEDS_YOU "needs-you"
 /* The event that a `strata run` has ended. */
 #define NOTIFY_RUN "run"
 
@@ -28,6 +30,7 @@ struct st_pathname notify_path(const struct page_link *link, const char *name);
 struct st_pathname notify_file(const struct page_link *link, json_int_t id, const char *ending);
 /* A new object; NULL: the file is missing or damaged. */
 json_t *notify_read(const char *path);
+/* Leaves room in the file, so that it can be written again on a full disk. */
 enum st_code notify_write(const char *path, const json_t *object, struct st_fault *fault);
 /* A new array, in the order of the numbers. */
 json_t *notify_targets(const struct page_link *link);

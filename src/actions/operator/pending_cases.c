@@ -8,6 +8,7 @@
 #include "actions/output/task_output.h"
 #include "actions/pending/cases.h"
 #include "actions/tasks/landing_advice.h"
+#include "api/internal/attention.h"
 #include "base/util/text_scan.h"
 #include "engine/eventual/tracked_text_presence.h"
 
@@ -206,19 +207,6 @@ static int answer_with_lists(struct action_call *call, json_t *waiting)
     return STRATA_OK;
 }
 
-/* A busy folder has thousands of such entries, and each costs a search of the history. This is only for a hint. */
-#define UNSEEN_SEARCHED_MAX 8
-
-/* Most lines that a save has replaced were only edited. If one was lost, the save has said so. */
-static int find_overwritten(void *found, const strata_pending *entry)
-{
-    if (st_document_is_text(st_str_of(entry->entity), st_str_of(entry->attribute)))
-        return 0;
-
-    *(bool *)found = true;
-    return 1;
-}
-
 /* `pending` does not fetch, and only the ledger knows of operations in doubt. */
 static void note_ledger(struct action_call *call)
 {
@@ -250,10 +238,9 @@ static void cases_text(struct action_call *call, FILE *f)
     if (json_is_true(json_object_get(call->result, "more")) || has_more_stalled)
         note_more(call);
 
-    bool has_unseen = false;
-    (void)strata_pending_each(call->s, STRATA_PENDING_UNSEEN, UNSEEN_SEARCHED_MAX, find_overwritten,
-                              &has_unseen);
-    if (has_unseen)
+    uint64_t losses = 0;
+    (void)st_unseen_count_losses(call->s, &losses);
+    if (losses > 0)
         action_note(call, "some values were overwritten unseen: strata pending --unseen");
     note_ledger(call);
 }
@@ -273,7 +260,7 @@ static int pending(struct action_call *call)
     struct case_query query = {
         .id = case_id(call),
         .limit = action_limit(call),
-        .by_file = call->out != NULL,
+        .for_people = call->out != NULL,
     };
     int code = cases_list(call->s, &query, &waiting);
     if (code != STRATA_OK)

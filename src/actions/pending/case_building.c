@@ -21,36 +21,54 @@ bool case_is_wanted(const struct case_search *all, enum case_kind kind)
     return all->query->kinds == 0 || (all->query->kinds & 1u << kind) != 0;
 }
 
+json_t *case_id_json(enum case_kind kind, const char *subject, uint64_t number)
+{
+    return json_sprintf("%s:%s:%" PRIx64, case_kind_names[kind], subject, number);
+}
+
 int case_add(struct case_search *all, enum case_kind kind, const char *id, const char *subject,
              uint64_t since_ms, json_t *title, json_t *evidence)
 {
     json_auto_t *own_evidence = evidence;
-    json_auto_t *json = json_pack(
-        "{s:o,s:s,s:s,s:o,s:o}", "id",
-        id != NULL ? json_string(id)
-                   : json_sprintf("%s:%s:%" PRIx64, case_kind_names[kind], subject, since_ms),
-        "kind", case_kind_names[kind], "subject", subject, "title", title, "since",
-        out_json_time(since_ms));
+    json_auto_t *json =
+        json_pack("{s:o,s:s,s:s,s:o,s:o}", "id",
+                  id != NULL ? json_string(id) : case_id_json(kind, subject, since_ms), "kind",
+                  case_kind_names[kind], "subject", subject, "title", title, "since",
+                  out_json_time(since_ms));
     if (json == NULL || evidence == NULL ||
         !st_grow(&all->list, &all->cap, all->count + 1, sizeof *all->list))
         return STRATA_NO_MEMORY;
-    if (case_is_wanted(all, kind) &&
-        (all->query->id == NULL || strcmp(all->query->id, out_json_get(json, "id")) == 0))
-        all->list[all->count++] =
-            (struct found_case){kind, json_incref(json), out_json_get(json, "subject"), since_ms,
-                                .evidence = json_incref(own_evidence)};
+    all->list[all->count++] = (struct found_case){kind,
+                                                  json_incref(json),
+                                                  out_json_get(json, "subject"),
+                                                  since_ms,
+                                                  .evidence = json_incref(own_evidence),
+                                                  .aliases = json_array()};
     return STRATA_OK;
 }
 
-void case_search_release(struct case_search *all)
+struct found_case *case_last(struct case_search *all)
 {
-    for (size_t i = 0; i < all->count; i++) {
-        json_decref(all->list[i].json);
-        json_decref(all->list[i].evidence);
-        json_decref(all->list[i].answers);
-        json_decref(all->list[i].blocked);
-    }
-    free(all->list);
+    return &all->list[all->count - 1];
+}
+
+void case_alias(struct found_case *c, const char *subject, uint64_t number)
+{
+    c->aliases = out_json_append(c->aliases, case_id_json(c->kind, subject, number));
+}
+
+void case_can_wait(struct found_case *c)
+{
+    case_set(c, c->json, "can_wait", json_true());
+}
+
+void case_release(struct found_case *c)
+{
+    json_decref(c->json);
+    json_decref(c->evidence);
+    json_decref(c->answers);
+    json_decref(c->aliases);
+    json_decref(c->blocked);
 }
 
 bool case_id_split(const char *id, enum case_kind *kind, char subject[STRATA_NAME_SIZE_MAX + 1],

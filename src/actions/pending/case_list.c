@@ -19,6 +19,8 @@ static bool is_blocking(const struct found_case *c)
 static int compare_cases(const void *a, const void *b)
 {
     const struct found_case *x = a, *y = b;
+    if (x->comes_last != y->comes_last)
+        return x->comes_last ? 1 : -1;
     if (case_is_stop(x) != case_is_stop(y))
         return case_is_stop(x) ? -1 : 1;
 
@@ -64,7 +66,7 @@ static int apply_limit(struct case_search *all)
     json_auto_t *listed_by_path = json_object();
     for (size_t i = 0; i < all->count; i++) {
         struct found_case *c = &all->list[i];
-        bool is_grouped = all->query->by_file && c->kind == CASE_OVERLAP;
+        bool is_grouped = all->query->for_people && c->kind == CASE_OVERLAP;
         json_int_t of_file = 0;
         if (is_grouped)
             of_file = json_integer_value(json_object_get(listed_by_path, c->subject));
@@ -104,6 +106,32 @@ static json_t *page_of(const struct case_search *all)
                      (json_int_t)all->count, "counts", counts);
 }
 
+static bool answers_to(const struct found_case *c, const char *id)
+{
+    for (size_t i = 0; i < json_array_size(c->aliases); i++)
+        if (strcmp(json_string_value(json_array_get(c->aliases, i)), id) == 0)
+            return true;
+    return out_json_has(c->json, "id", id);
+}
+
+static void apply_query(struct case_search *all)
+{
+    const struct case_query *query = all->query;
+    size_t kept = 0;
+    for (size_t i = 0; i < all->count; i++) {
+        struct found_case *c = &all->list[i];
+        c->comes_last = query->for_people && json_object_get(c->json, "can_wait") != NULL;
+        if (query->with_aliases)
+            case_set(c, c->json, "aliases", json_incref(c->aliases));
+
+        if (case_is_wanted(all, c->kind) && (query->id == NULL || answers_to(c, query->id)))
+            all->list[kept++] = *c;
+        else
+            case_release(c);
+    }
+    all->count = kept;
+}
+
 int cases_list(strata *s, const struct case_query *query, json_t **out)
 {
     struct case_search all = {.s = s, .query = query};
@@ -111,6 +139,7 @@ int cases_list(strata *s, const struct case_query *query, json_t **out)
     if (code == STRATA_DAMAGED && all.ledger_damaged)
         code = STRATA_OK;
 
+    apply_query(&all);
     for (size_t i = 0; i < all.count && code == STRATA_OK && !query->brief; i++)
         code = weigh(s, &all.list[i]);
     if (all.count > 1)
@@ -121,7 +150,9 @@ int cases_list(strata *s, const struct case_query *query, json_t **out)
         if (all.list[i].is_listed)
             code = describe(s, &all.list[i]);
     *out = code == STRATA_OK ? page_of(&all) : NULL;
-    case_search_release(&all);
+    for (size_t i = 0; i < all.count; i++)
+        case_release(&all.list[i]);
+    free(all.list);
     return code == STRATA_OK && *out == NULL ? STRATA_NO_MEMORY : code;
 }
 
@@ -167,7 +198,7 @@ static int first_ending(strata *s, enum case_kind kind, const char *subject, uin
 {
     bool of_task = kind == CASE_FAILED || kind == CASE_REVIEW || kind == CASE_QUESTION;
     struct out_timeline_query q = {
-        .since_ms = since_ms,
+        .since_ms = of_task ? case_task_time_ms(s, subject, since_ms) : since_ms,
         .task = of_task ? subject : NULL,
         .key = kind == CASE_DOUBT || kind == CASE_APPROVAL ? subject : NULL,
         .kind = of_task ? "task" : NULL,

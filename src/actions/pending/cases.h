@@ -7,7 +7,8 @@
  *
  * Cases are derived from the log and the ledger, and never stored. So a case ends when its cause ends,
  * on every copy, and a crash cannot leave one behind. A conflict has the id of strata_pending. Other
- * ids are KIND:SUBJECT:TIME, so a task that fails again is a new case.
+ * ids are KIND:SUBJECT:TIME, so a task that fails again is a new case. An *alias* is an id that the same
+ * case had earlier, or has for an older version.
  *
  * The list is made in three steps, each more costly. A brief query takes only the first.
  *
@@ -23,6 +24,7 @@
  *   case_kinds.c      the table that leads from a kind to its steps
  *   kind_*.c          the steps of one kind, or of a few related ones
  *   case_building.c   what those share
+ *   case_identity.c   one id for an event that has several records
  *   case_text.c       a case as lines, into the caller's stream
  *   overlaps.h        the conflicts of one file, which are shown and answered together
  *
@@ -83,8 +85,9 @@ struct case_query {
     const char *id; /* only this case; NULL: all */
     size_t limit;   /* 0: all */
     bool brief;     /* skips the costly parts: blocked tasks, evidence and answers */
-    bool
-        by_file; /* the overlaps of a file count once towards the limit, as cases_put() shows them */
+    /* Cases that can wait come last, and the overlaps of a file count once towards the limit. */
+    bool for_people;
+    bool with_aliases; /* adds the member "aliases"; those of a conflict are ID@SINCE */
 };
 
 /* Sets *out to a new {"cases", "more", "total", "counts"}, the most blocking and oldest case first.

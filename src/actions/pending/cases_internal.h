@@ -12,15 +12,18 @@
 #define CASE_BLOCKED_NAMED 20
 /* Enough of a line to decide about it. Bytes. */
 #define CASE_LINE_SHOWN 500
+/* An operator need not hear of a case that ends by itself within this time. */
+#define CASE_PATIENCE_MS (3600 * 1000ULL)
 
 struct found_case {
     enum case_kind kind;
     json_t *json;        /* the brief members, until the case is described */
     const char *subject; /* lent by `json` */
     uint64_t since_ms;
-    json_t *evidence, *answers;
+    json_t *evidence, *answers, *aliases;
     json_t *blocked; /* the tasks by their ids; the first ones have their titles */
     size_t blocked_count;
+    bool comes_last;
     bool is_listed; /* within the limit of the query */
     bool failed;    /* memory ran out; as with st_buf, the caller checks it once */
 };
@@ -138,10 +141,17 @@ static inline bool case_is_stop(const struct found_case *c)
 /* --- case_building.c -------------------------------------------------------------------------- */
 
 bool case_is_wanted(const struct case_search *all, enum case_kind kind);
-/* Adds a case if the query wants it. Takes title and evidence. id NULL: KIND:SUBJECT:TIME. */
+/* Takes title and evidence. id NULL: KIND:SUBJECT:TIME. */
 int case_add(struct case_search *all, enum case_kind kind, const char *id, const char *subject,
              uint64_t since_ms, json_t *title, json_t *evidence);
-void case_search_release(struct case_search *all);
+/* The case that was just added. */
+struct found_case *case_last(struct case_search *all);
+json_t *case_id_json(enum case_kind kind, const char *subject, uint64_t number);
+/* Adds the alias KIND:SUBJECT:NUMBER. */
+void case_alias(struct found_case *c, const char *subject, uint64_t number);
+/* Marks a case that needs no operator yet. */
+void case_can_wait(struct found_case *c);
+void case_release(struct found_case *c);
 
 /* Takes the value. */
 void case_set(struct found_case *c, json_t *object, const char *key, json_t *value);
@@ -182,6 +192,13 @@ struct case_answer {
 };
 /* The list ends with a NULL name. */
 void case_offer(struct found_case *c, const struct case_answer *answers);
+
+/* --- case_identity.c -------------------------------------------------------------------------- */
+
+/* Sets the id and the time of a case that lasts while the attribute's first word stays the same. */
+int case_trace_origin(strata *s, struct found_case *c, const char *entity, const char *attribute);
+/* The time for which the number in the id of a task's case stands. */
+uint64_t case_task_time_ms(strata *s, const char *task, uint64_t number);
 
 /* --- case_text.c ------------------------------------------------------------------------------ */
 

@@ -86,8 +86,19 @@ int command_cases_find(struct case_search *all)
     json_t *title =
         count == 1 ? out_json_line("the command of operation %s failed", key)
                    : out_json_line("the commands of %zu operations failed, last %s", count, key);
-    return case_add(all, CASE_COMMAND, NULL, key, ended_ms_of(last), title,
+    code = case_add(all, CASE_COMMAND, NULL, key, ended_ms_of(last), title,
                     json_pack("{s:I,s:O}", "count", (json_int_t)count, "operations", latest));
+
+    /* The id of an earlier failure shows this case, but an answer must have seen the latest. */
+    bool guards_answer = all->query->id != NULL && all->query->brief;
+    if (code != STRATA_OK || guards_answer)
+        return code;
+    for (void *at = json_object_iter(failures); at != NULL;
+         at = json_object_iter_next(failures, at)) {
+        const json_t *one = json_object_iter_value(at);
+        case_alias(case_last(all), out_json_get(one, "key"), ended_ms_of(one));
+    }
+    return STRATA_OK;
 }
 
 /* --- describing ------------------------------------------------------------------------------- */

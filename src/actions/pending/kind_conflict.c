@@ -106,6 +106,13 @@ static int visit_conflict(void *arg, const strata_pending *p)
     struct conflict_search *search = arg;
     struct case_search *all = search->all;
     int code = add_conflict(all, p, search->users);
+
+    /* A further version changes the time of the case. */
+    for (size_t i = 0; code == STRATA_OK && all->query->with_aliases && i < p->count; i++) {
+        json_auto_t *time = out_json_time(p->items[i].time_ms);
+        (void)json_array_append_new(case_last(all)->aliases,
+                                    json_pack("s++", p->id, "@", json_string_value(time)));
+    }
     if (code != STRATA_OK || overlap_path(p) == NULL || all->query->brief)
         return code;
     return overlap_tally(search->tallies, p);

@@ -150,16 +150,17 @@ static int collect(void *items, const struct st_problem_file *file)
         wording->by_directory && file->directory != NULL ? file->directory : file->path;
     char key[2 * STRATA_NAME_SIZE_MAX];
     (void)snprintf(key, sizeof key, "%s %s", wording->name, subject);
+
+    /* The time is a part of the id, and one update can find several problems of a directory. */
+    json_int_t since_ms = (json_int_t)file->since_ms - (file->problem == ST_PROBLEM_HELD) -
+                          2 * (json_int_t)(file->problem == ST_PROBLEM_OLD_TEXT);
     if (json_object_get(items, key) == NULL) {
-        /* The time is a part of the id, and one update can find several problems of a directory. */
-        json_int_t since_ms = (json_int_t)file->since_ms - (file->problem == ST_PROBLEM_HELD) -
-                              2 * (json_int_t)(file->problem == ST_PROBLEM_OLD_TEXT);
         struct st_pathname path =
             st_path_in(file->root, "%s", strcmp(subject, "./") != 0 ? subject : "");
-        json_t *item = json_pack("{s:s,s:o,s:o,s:I,s:i,s:[]}", "problem", wording->name, "path",
+        json_t *item = json_pack("{s:s,s:o,s:o,s:[],s:i,s:[]}", "problem", wording->name, "path",
                                  out_json_text(path.text, strlen(path.text)), "reason",
-                                 out_json_text(file->reason, strlen(file->reason)), "since_ms",
-                                 since_ms, "count", 0, "files");
+                                 out_json_text(file->reason, strlen(file->reason)), "times_ms",
+                                 "count", 0, "files");
         if (file->hold != NULL)
             item = out_json_set(item, "hold", json_string(file->hold));
         if (file->has_view)
@@ -173,6 +174,7 @@ static int collect(void *items, const struct st_problem_file *file)
     (void)json_integer_set(count, json_integer_value(count) + 1);
     if (json_array_size(files) == FILES_NAMED)
         return STRATA_OK;
+    (void)json_array_append_new(json_object_get(item, "times_ms"), json_integer(since_ms));
     return json_array_append_new(files, json_string(file->path)) == 0 ? STRATA_OK
                                                                       : STRATA_NO_MEMORY;
 }
@@ -192,14 +194,21 @@ static const struct file_wording *wording_of(const json_t *evidence)
 static int add_item(struct case_search *all, const char *subject, json_t *evidence)
 {
     json_int_t count = json_integer_value(json_object_get(evidence, "count"));
-    uint64_t since_ms = (uint64_t)json_integer_value(json_object_get(evidence, "since_ms"));
-    (void)json_object_del(evidence, "since_ms");
+    json_auto_t *times_ms = json_incref(json_object_get(evidence, "times_ms"));
+    uint64_t since_ms = (uint64_t)json_integer_value(json_array_get(times_ms, 0));
+    (void)json_object_del(evidence, "times_ms");
 
     const char *first = json_string_value(json_array_get(json_object_get(evidence, "files"), 0));
     const char *what = wording_of(evidence)->title;
     json_t *title = count == 1 ? out_json_line("%s: %s", first, what)
                                : out_json_line("%lld files of %s: %s", count, subject, what);
-    return case_add(all, CASE_FILE, NULL, subject, since_ms, title, json_incref(evidence));
+    int code = case_add(all, CASE_FILE, NULL, subject, since_ms, title, json_incref(evidence));
+
+    /* The first file dates the item, and each may have been the first. */
+    for (size_t i = 1; code == STRATA_OK && i < json_array_size(times_ms); i++)
+        case_alias(case_last(all), subject,
+                   (uint64_t)json_integer_value(json_array_get(times_ms, i)));
+    return code;
 }
 
 /* The files that are on hold for a secret, and the deepest folder that has them all. */

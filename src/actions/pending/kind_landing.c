@@ -122,7 +122,19 @@ static int find_halts(struct case_search *all)
     int code = bypass_cases_failures(all->s, &explained);
     if (code != STRATA_OK)
         return code;
-    return strata_landing_hold_each(all->s, add_halt, &(struct halt_search){all, explained});
+
+    size_t first = all->count;
+    code = strata_landing_hold_each(all->s, add_halt, &(struct halt_search){all, explained});
+
+    /* Each new try writes the halt again, with its own commit and output. */
+    for (size_t i = first; i < all->count && code == STRATA_OK; i++) {
+        const char *target = out_json_get(all->list[i].evidence, "target");
+        char attribute[STRATA_NAME_SIZE_MAX + 1];
+        (void)snprintf(attribute, sizeof attribute, "hold%s%s", target[0] != '\0' ? " " : "",
+                       target);
+        code = case_trace_origin(all->s, &all->list[i], ST_LANDING_ENTITY, attribute);
+    }
+    return code;
 }
 
 static int add_skipped(void *all, const strata_task *t, uint64_t done_ms)

@@ -1,6 +1,7 @@
 /* kind_silent.c - the case of an agent that has claims, locks or reservations, and has gone silent. */
 #include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
+#include "api/internal/attention.h"
 #include "api/internal/remote_ledger.h"
 
 static const struct case_answer silent_answers[] = {
@@ -68,9 +69,13 @@ static int add_if_silent(struct case_search *all, const char *agent, json_t *own
     uint64_t until_ms = out_json_get_ms(awaited, "value");
     if (code != STRATA_OK || until_ms > out_now_ms())
         return code;
-    return case_add(all, CASE_SILENT, NULL, agent, until_ms > p.since_ms ? until_ms : p.since_ms,
-                    out_json_line("agent %s still has claims: %s", agent, p.text),
-                    json_incref(owned));
+
+    code =
+        case_add(all, CASE_SILENT, NULL, agent, until_ms > p.since_ms ? until_ms : p.since_ms,
+                 out_json_line("agent %s still has claims: %s", agent, p.text), json_incref(owned));
+    if (code == STRATA_OK && st_agent_leases_end_within(all->s, agent, CASE_PATIENCE_MS))
+        case_can_wait(case_last(all));
+    return code;
 }
 
 int silent_cases_find(struct case_search *all)

@@ -3,6 +3,7 @@
 #include "actions/pending/cases_internal.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
+#include "base/os/disk_space.h"
 #include "base/os/file_replace.h"
 #include "engine/strong/rules/cluster_state.h"
 
@@ -373,6 +374,12 @@ int stop_cases_find(struct case_search *all)
         code = add_remote_stop(all, &stops);
     if (code == STRATA_OK)
         code = refusal_cases_find(all);
+    if (wants_warnings(all) && st_disk_has_at_most(strata_state_dir(all->s), ST_DISK_NEARLY_FULL)) {
+        struct st_pathname page = st_path_in(strata_state_dir(all->s), "page");
+        stops.present[STRATA_STOP_DISK_FULL] = true;
+        stops.since_ms[STRATA_STOP_DISK_FULL] =
+            (uint64_t)st_file_mtime_ns(page.text) / ST_NS_PER_MS;
+    }
     for (int stop = 0; stop < STRATA_STOPS && code == STRATA_OK; stop++)
         if (stops.present[stop] && stop != STRATA_STOP_EPOCHS)
             code = add_stop(all, stop, stops.since_ms[stop], texts[stop].advice);

@@ -63,10 +63,11 @@ static int add_task(struct case_search *all, enum case_kind kind, const char *id
     int code = case_last_write(all->s, entity, "state", &event);
     if (code != STRATA_OK)
         return code;
-    return case_add(all, kind, NULL, id, out_json_get_ms(event, "time"),
+    code = case_add(all, kind, NULL, id, out_json_get_ms(event, "time"),
                     out_json_line("task %s %s: %s", id,
                                   kind == CASE_FAILED ? "failed" : "waits for a review", title),
                     json_pack("{s:s}", "agent", out_json_get(event, "agent")));
+    return code == STRATA_OK ? case_trace_origin(all->s, case_last(all), entity, "state") : code;
 }
 
 static int find_tasks(struct case_search *all, enum case_kind kind, int view)

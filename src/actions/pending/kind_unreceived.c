@@ -28,7 +28,7 @@ static const struct unreceived_wording {
 struct unreceived_items {
     json_t *other_items;
     struct unreceived_item {
-        json_t *files, *paths, *reasons;
+        json_t *files, *paths, *reasons, *aliases;
         json_int_t count;
         uint64_t since_ms;
     } by_cause[ST_UNRECEIVED_CAUSES];
@@ -43,10 +43,14 @@ static void collect_unreceived(void *arg, const struct st_unreceived_file *file)
         return;
 
     if (item->count == 0)
-        *item = (struct unreceived_item){json_array(), json_array(), json_array(),
+        *item = (struct unreceived_item){json_array(), json_array(), json_array(), json_array(),
                                          .since_ms = file->since_ms};
     if (++item->count > ANSWERED_FILES_MAX)
         return;
+
+    /* The first file names the item, and each may have been the first. */
+    item->aliases =
+        out_json_append(item->aliases, case_id_json(CASE_FILE, file->path, file->since_ms));
 
     struct st_pathname path = st_path_in(file->root, "%s", file->path);
     item->files = out_json_append(item->files, out_json_text(file->path, strlen(file->path)));
@@ -65,6 +69,7 @@ int unreceived_cases_find(struct case_search *all, json_t *other_items)
         if (item->count == 0)
             continue;
 
+        json_auto_t *aliases = item->aliases;
         json_t *evidence =
             json_pack("{s:s,s:s,s:O,s:O,s:I,s:o,s:o,s:o}", "problem", "unreceived", "cause",
                       unreceived_wordings[i].cause, "path", json_array_get(item->paths, 0),
@@ -80,6 +85,8 @@ int unreceived_cases_find(struct case_search *all, json_t *other_items)
                             : out_json_line("%s and %lld more: %s", first, item->count - 1, what);
         if (case_add(all, CASE_FILE, NULL, first, item->since_ms, title, evidence) != STRATA_OK)
             code = STRATA_NO_MEMORY;
+        else
+            (void)json_array_extend(case_last(all)->aliases, aliases);
     }
     return code;
 }

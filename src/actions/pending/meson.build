@@ -1,5 +1,6 @@
 program_sources += files(
   'case_building.c',
+  'case_identity.c',
   'case_kinds.c',
   'case_list.c',
   'case_text.c',

@@ -1,5 +1,6 @@
 /* agent_locks_held.c - the reservations and locks of one agent: listing them, and releasing them all. */
 #include "api/coordination/ledger_access.h"
+#include "api/internal/attention.h"
 
 /* --- listing ---------------------------------------------------------------------------------- */
 
@@ -41,6 +42,26 @@ int strata_holding_each(strata *s, const char *agent, unsigned kinds,
     if (code == STRATA_OK && (kinds & STRATA_HOLDS_LOCKS))
         code = each_of_kind(s, ST_LEASE_LOCK, agent, only_here, visit, arg);
     return code < 0 ? code : STRATA_OK;
+}
+
+bool st_agent_leases_end_within(strata *s, const char *agent, uint64_t span_ms)
+{
+    ST_ENTER_OR(s, false);
+    static const enum st_lease_kind kinds[] = {ST_LEASE_CLAIM, ST_LEASE_LOCK, ST_LEASE_PATH};
+    for (size_t i = 0; i < sizeof kinds / sizeof *kinds; i++) {
+        struct st_leases *l;
+        int code = kinds[i] == ST_LEASE_CLAIM ? st_lib_known_claims(s, &l)
+                                              : st_lib_leases(s, kinds[i], NULL, &l);
+        for (; code == STRATA_OK && l != NULL; l = l->next) {
+            struct st_term_now term = st_ledger_term(s->ledger, &l->lease.term);
+            bool is_own =
+                strcmp(l->lease.holder.p, agent) == 0 && st_ledger_may_hold(s->ledger, &l->lease);
+            bool lasts = term.state == ST_TERM_NONE || term.left_ms > span_ms;
+            if (is_own && lasts && l->lease.run == 0)
+                return false;
+        }
+    }
+    return true;
 }
 
 /* --- releasing -------------------------------------------------------------------------------- */

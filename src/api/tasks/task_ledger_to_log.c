@@ -7,7 +7,8 @@
  * No step writes both the ledger and the log, and a process may die in between. So the ledger
  * remembers what is not yet mirrored, and every process that reads or ends tasks completes that work.
  * A task's attribute `copied` is the ledger's position of the last mirrored change. It keeps an old
- * outcome from overwriting a newer change.
+ * outcome from overwriting a newer change. A record for another machine's change first sets `copied` to
+ * "POSITION MACHINE", for the timeline. Its last value is the same on all machines, so it is no conflict.
  *
  * In a cluster, the machine that made a change mirrors it, and its record reaches the others. If they
  * did not wait for that record, each machine would write one. So they mirror only an overdue change.
@@ -195,8 +196,9 @@ static int look_at_all(strata *s, struct claim_changes *c, bool *any)
 /* A record that is being built. */
 struct outcome_record {
     const char *entity;
-    struct st_op ops[6];
+    struct st_op ops[7];
     size_t count;
+    char origin[24 + ST_AGENT_SIZE_MAX];
     char position[24], retries[24], not_before[ST_TIME_SIZE];
 };
 
@@ -250,11 +252,16 @@ static void add_outcome(struct outcome_record *t, const struct claim_change *c)
     add_end(t, done ? "result" : "reason", k->result, c->finished);
 }
 
-static void add_change(struct outcome_record *t, const struct claim_change *c)
+static void add_change(strata *s, struct outcome_record *t, const struct claim_change *c)
 {
     const struct st_claim_kept *k = &c->kept;
     *t = (struct outcome_record){.entity = c->entity};
     snprintf(t->position, sizeof t->position, "%" PRIu64, k->position);
+    if (k->machine != 0 && !st_ledger_is_own(s->ledger, k->machine)) {
+        snprintf(t->origin, sizeof t->origin, "%" PRIu64 " %s", k->position,
+                 st_lib_replica_name(s, k->machine));
+        add_op(t, "copied", st_str_of(t->origin));
+    }
     add_op(t, "copied", st_str_of(t->position));
     if (st_claim_is_over(k->outcome)) {
         add_outcome(t, c);
@@ -273,7 +280,7 @@ static void add_change(struct outcome_record *t, const struct claim_change *c)
 static int append_change(strata *s, const struct claim_change *c, struct st_dot *seen)
 {
     struct outcome_record t;
-    add_change(&t, c);
+    add_change(s, &t, c);
     struct st_record r = {.agent = c->kept.by, .ops = t.ops, .op_count = t.count};
     enum st_code code = st_log_is_ephemeral(&s->log)
                             ? st_ephemeral_append(s, &r, NULL)

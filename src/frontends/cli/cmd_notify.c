@@ -52,7 +52,8 @@ static int open_store(struct cli *c, struct page_link *link)
 static json_t *read_events(struct cli *c)
 {
     json_t *on = json_array();
-    char *rest = cli_format(c, "%s", cli_given(c, &opt_on) ? cli_value(c, &opt_on) : "needs-you");
+    char *rest =
+        cli_format(c, "%s", cli_given(c, &opt_on) ? cli_value(c, &opt_on) : NOTIFY_NEEDS_YOU);
     while (rest != NULL) {
         const char *word = strsep(&rest, ",");
         strata_task t;
@@ -142,6 +143,11 @@ static int save_target(struct cli *c, const struct page_link *link, json_t *targ
     json_auto_t *next = json_pack("{s:I}", "id", id);
     out_need_memory(json_object_update(target, next) == 0);
     enum st_code code = notify_write(counter.text, next, &fault);
+
+    /* The sender could not create its files on a full disk. */
+    st_file_create(notify_path(link, "sender").text);
+    if (code == ST_OK)
+        code = notify_write(notify_file(link, id, "progress").text, next, &fault);
     if (code == ST_OK)
         code = notify_write(notify_file(link, id, "target").text, target, &fault);
     if (code == ST_OK)
@@ -316,7 +322,8 @@ const struct cli_command cli_notify_commands[] = {
     {"notify add", "[-- COMMAND [ARGUMENT ...]]", 0, 4096,
      {&opt_on, &opt_url, &opt_post_format, &opt_per_hour},
      "send events to a command or an address (operators only)",
-     "The events are " EVENTS ". needs-you stands for all that `strata pending` lists. "
+     "The events are " EVENTS ". needs-you stands for all that `strata pending` lists, "
+     "except what ends by itself within an hour. "
      "run is the end of a `strata run`, with its report.\n\n"
      "The sync service (`strata sync --watch`) and `strata serve` send the events. Each arrives "
      "once, even if both run. If a delivery fails, Strata tries again with "

@@ -27,6 +27,9 @@ struct notifier {
     struct page_link link;
     char machine[STRATA_AGENT_SIZE_MAX + 1]; /* this replica's name */
     uint64_t rest_ms;                        /* after a look that finds nothing to send */
+    bool may_miss_events; /* the last look may have missed some, so none counts as ended */
+    json_t *unsaved;      /* the progress that could not be stored, by its path */
+    int lock;             /* held during a round, and while progress is unsaved; else -1 */
 };
 
 struct notify_error {
@@ -38,7 +41,7 @@ struct notify_error {
 /* Gives each target the member "events", and sets n->machine. False: the workspace cannot be read. */
 bool notify_find_events(struct notifier *n, const json_t *targets);
 /* Sends the target's next event or summary, if one is due. `events`: all that are true now and that
- * it wants, by id. Returns whether it has sent something. */
+ * it wants, by id; null for one that can wait. Returns whether it has sent something. */
 bool notify_advance(const struct notifier *n, const json_t *target, json_t *events);
 /* A new event that begins now. Takes the title. */
 json_t *notify_event(const char *kind, const char *subject, json_t *title);

@@ -3,10 +3,13 @@
 #include "actions/output/summaries/report.h"
 #include "actions/pending/cases.h"
 #include "api/internal/replica_states.h"
+#include "base/os/disk_space.h"
 #include "frontends/notify/notify.h"
 
 /* Entries of each list in the report of a run. */
 #define REPORT_LISTED_MAX 20
+/* A disk that hovers around its limit is one event, until it has this much room. */
+#define RECOVERED_BYTES (4 * ST_DISK_NEARLY_FULL)
 
 static int add_event(json_t *events, const char *id, json_t *event)
 {
@@ -93,30 +96,48 @@ static int select_events(const struct notifier *n, strata *s, json_t *target, co
 {
     const json_t *on = json_object_get(target, "on");
     json_t *events = json_object();
-    unsigned kinds = 0;
+    unsigned kinds = 0, named_kinds = 0;
     int code = json_object_set_new(target, "events", events) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
     for (size_t i = 0; code == STRATA_OK && i < json_array_size(on); i++) {
         const char *word = json_string_value(json_array_get(on, i));
         kinds |= notify_kinds(word);
+        if (!st_str_equal(st_str_of(word), ST_STR(NOTIFY_NEEDS_YOU)))
+            named_kinds |= notify_kinds(word);
         if (notify_task(word) != NULL)
             code = add_if_done(s, word, events);
         else if (st_str_equal(st_str_of(word), ST_STR(NOTIFY_RUN)))
             code = add_if_run_ended(s, events);
+        if (n->may_miss_events)
+            code = STRATA_OK;
     }
     for (size_t i = 0; code == STRATA_OK && i < json_array_size(cases); i++) {
         json_t *one = json_array_get(cases, i);
-        if ((kinds & notify_kinds(out_json_get(one, "kind"))) == 0)
+        unsigned kind = notify_kinds(out_json_get(one, "kind"));
+        if ((kinds & kind) == 0)
             continue;
+
+        bool can_wait = json_object_get(one, "can_wait") != NULL && (named_kinds & kind) == 0;
         /* A new conflict may have the id of an earlier one. */
         json_auto_t *id =
             json_sprintf("%s@%s", out_json_get(one, "id"), out_json_get(one, "since"));
         (void)json_object_set_new(one, "command", notify_command(n, out_json_get(one, "id")));
-        code = add_event(events, json_string_value(id), one);
+        code = add_event(events, json_string_value(id), can_wait ? json_null() : one);
     }
     /* A damaged log is a pending item, so it must not fail the search here. */
     if (code == STRATA_OK && (kinds & 1U << CASE_FILE) != 0)
         (void)st_held_elsewhere_each(s, add_if_held, events);
     return code;
+}
+
+/* Listing tasks may need a write. If the disk refuses that, the stops still tell of the cause. */
+static int list_cases(struct notifier *n, strata *s, json_t **out)
+{
+    struct case_query query = {.brief = true, .with_aliases = true};
+    int code = cases_list(s, &query, out);
+    n->may_miss_events =
+        code == STRATA_NO_SPACE || st_disk_has_at_most(n->state_dir, RECOVERED_BYTES);
+    query.kinds = 1U << CASE_STORAGE;
+    return code != STRATA_OK && n->may_miss_events ? cases_list(s, &query, out) : code;
 }
 
 /* Opens the workspace each time, and so follows a restore. */
@@ -131,7 +152,7 @@ bool notify_find_events(struct notifier *n, const json_t *targets)
     int code = strata_open(n->tree, &options, &s, &error);
     if (code == STRATA_OK) {
         (void)snprintf(n->machine, sizeof n->machine, "%s", st_replica_own_name(s));
-        code = cases_list(s, &(struct case_query){.brief = true}, &waiting);
+        code = list_cases(n, s, &waiting);
         for (size_t i = 0; code == STRATA_OK && i < json_array_size(targets); i++)
             code =
                 select_events(n, s, json_array_get(targets, i), json_object_get(waiting, "cases"));

@@ -44,10 +44,10 @@ static bool send_round(struct notifier *n)
         return false;
 
     const struct st_env *env = st_env_posix();
-    ST_AUTO(st_fd_close)
-    int lock =
-        env->open(env->ctx, notify_path(&n->link, "sender").text, ST_OPEN_WRITE | ST_OPEN_CREATE);
-    if (lock < 0 || env->lock_try(env->ctx, lock) != 0)
+    if (n->lock < 0)
+        n->lock = env->open(env->ctx, notify_path(&n->link, "sender").text,
+                            ST_OPEN_WRITE | ST_OPEN_CREATE);
+    if (n->lock < 0 || env->lock_try(env->ctx, n->lock) != 0)
         return false;
 
     uint64_t start_ms = st_clock_ms(ST_CLOCK_AWAKE);
@@ -68,7 +68,10 @@ static void send_all(struct notifier *n, bool is_last)
 {
     st_on_end_signals(end_soon);
     while (!ending) {
-        if (send_round(n))
+        bool has_sent = send_round(n);
+        if (json_object_size(n->unsaved) == 0)
+            st_fd_close(&n->lock);
+        if (has_sent)
             continue;
         if (is_last)
             return;
@@ -101,7 +104,8 @@ bool notify_main(int argc, char **argv, int *status)
     bool is_last = argc == 4 && strcmp(argv[1], LAST_SENDER) == 0;
     if (!test && !is_sender && !is_last)
         return false;
-    struct notifier n = {.tree = argv[2], .state_dir = argv[3]};
+    json_auto_t *unsaved = json_object();
+    struct notifier n = {.tree = argv[2], .state_dir = argv[3], .unsaved = unsaved, .lock = -1};
     (void)page_link_read(n.state_dir, &n.link);
     st_end_on_closed_pipe(false);
     *status = 0;

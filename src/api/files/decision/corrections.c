@@ -1,6 +1,7 @@
 /* corrections.c - whether a new line is another version of an old one. See guess.h. */
 #include "api/files/decision/corrections.h"
 
+#include "base/util/alloc.h"
 #include "base/util/text_scan.h"
 
 #include <ctype.h>
@@ -168,11 +169,33 @@ static bool is_same_entry(enum st_format format, struct st_str old, struct st_st
     return !has_fields && !may_be_rivals && st_corrects_line(old, new);
 }
 
+/* The name of a file with one line is the key of that value. But a line of JSON can have its own keys. */
+static bool is_new_value(struct st_str old, struct st_str new)
+{
+    bool has_entries =
+        st_text_starts(old, "{") || st_text_starts(old, "[\"") || st_text_starts(old, "[{");
+    if (has_entries)
+        return st_text_find(old, ",") == NULL && st_text_find(old, "[") == NULL &&
+               share_first_cell(old, new, ':');
+    return st_line_trim(new).n > 0;
+}
+
+bool st_added_lines_extend(struct st_added_lines *added, struct st_str text)
+{
+    while (text.n > 0) {
+        if (!st_grow(&added->list, &added->cap, added->count + 1, sizeof *added->list))
+            return false;
+        added->list[added->count++] = (struct st_added_line){.text = st_take_until(&text, '\n')};
+    }
+    return true;
+}
+
 /* One new line can merge several old ones, but it is another version of only one. */
 bool st_line_is_lost(enum st_format format, struct st_str old, struct st_added_lines *added)
 {
     bool has_no_words = has_words_of(old, ST_STR(""));
-    if (has_no_words)
+    bool replaces_file = added->is_only_line && added->count == 1;
+    if (has_no_words || (replaces_file && is_new_value(old, added->list[0].text)))
         return false;
 
     size_t first = added->near > ST_CORRECTION_REACH ? added->near - ST_CORRECTION_REACH : 0;

@@ -27,7 +27,11 @@ struct st_added_lines {
     size_t near; /* the index of the last match */
     /* The save lacks entries that have just arrived. Two writers' new entries often resemble each other. */
     bool may_be_rivals;
+    bool is_only_line; /* the file has one line, before and after the save */
 };
+
+/* Adds the lines of the text, and borrows them. Free `list`. False: out of memory. */
+bool st_added_lines_extend(struct st_added_lines *added, struct st_str text);
 
 /* Whether a removed line is a lost entry. It is not if an added line has its words, or another value
  * under its key. This decides only about notes, so it accepts more than the guess does. */

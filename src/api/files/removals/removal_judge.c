@@ -14,6 +14,10 @@ static bool is_more_than_rewritten(const struct st_judged_file *file)
         return 10 * file->size_after < file->size_before;
 
     struct st_line_loss lines = file->lines;
+    bool is_new_value = lines.had == 1 && lines.added > 0;
+    if (is_new_value)
+        return false;
+
     size_t lines_after = lines.had - lines.removed + lines.added;
     bool is_halved = 2 * file->size_after < file->size_before || 2 * lines_after < lines.had;
     bool is_replaced = 10 * lines.removed >= 9 * lines.had;

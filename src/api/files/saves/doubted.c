@@ -15,20 +15,6 @@ struct lost_lines {
     const struct st_run *run; /* of the first */
 };
 
-/* False: out of memory. */
-static bool collect_added(const struct st_file_ops *ops, struct st_added_lines *out)
-{
-    for (size_t i = 0; i < ops->count; i++) {
-        const struct st_op *op = &ops->list[i].op;
-        for (struct st_str rest = op->value; op->kind == ST_OP_EDIT && rest.n > 0;) {
-            if (!st_grow(&out->list, &out->cap, out->count + 1, sizeof *out->list))
-                return false;
-            out->list[out->count++] = (struct st_added_line){.text = st_take_until(&rest, '\n')};
-        }
-    }
-    return true;
-}
-
 static void list_cuts(const struct st_new_save *save, struct st_op *op,
                       struct st_added_lines *added, struct lost_lines *lost)
 {
@@ -73,7 +59,10 @@ void st_new_save_list_doubted(struct st_new_save *save)
 
     struct st_added_lines added = {.may_be_rivals = save->order->asks == ST_ASKS_IF_ENTRY_IS_LOST};
     struct lost_lines lost = {0};
-    t->failed |= !collect_added(&t->ops, &added);
+    added.is_only_line = save->base.span_count == 1 && save->base.spans[0].count == 1;
+    for (size_t i = 0; i < t->ops.count; i++)
+        if (t->ops.list[i].op.kind == ST_OP_EDIT)
+            t->failed |= !st_added_lines_extend(&added, t->ops.list[i].op.value);
     for (size_t i = 0; i < t->ops.count; i++)
         list_cuts(save, &t->ops.list[i].op, &added, &lost);
     free(added.list);

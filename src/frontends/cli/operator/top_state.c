@@ -102,7 +102,7 @@ int top_read(struct top *t)
     strata *s = t->c->s;
     json_auto_t *waiting = NULL, *holders = NULL, *timeline = NULL;
     json_auto_t *agents = json_array(), *tasks = json_pack("[[],[],[],[],[]]");
-    int code = cases_list(s, &(struct case_query){.limit = ROWS_MAX}, &waiting);
+    int code = cases_list(s, &(struct case_query){.limit = ROWS_MAX, .for_people = true}, &waiting);
     json_auto_t *pauses = NULL;
     if (code == STRATA_OK)
         code = out_pauses(s, &pauses);

@@ -1,0 +1,99 @@
+/*
+ * case_identity.c - gives a pending item one ID on all replicas, although several records may tell of it.
+ *
+ * The ID has the time of the first of these records. But each replica may copy an outcome from a shared
+ * ledger before it has seen the others' copies. So the ID of an outcome has its position in the ledger.
+ * Versions up to 0.9.0 take the time of the last record, so the times of all records are aliases.
+ */
+#include "actions/output/escapes_and_times.h"
+#include "actions/pending/cases_internal.h"
+#include "api/internal/attention.h"
+
+#include <stdlib.h>
+
+/* The most copies and rewrites that count for one item. It bounds the cost of `status`. */
+#define WRITES_MAX 256
+
+/* The latest writes of one attribute that tell of the same event. */
+struct event_writes {
+    char word[32];     /* with which their values begin */
+    uint64_t position; /* for copies of an outcome */
+    uint64_t times_ms[WRITES_MAX];
+    size_t count;
+};
+
+static int note_rewrite(void *arg, const strata_event *e)
+{
+    struct event_writes *w = arg;
+    char word[sizeof w->word];
+    (void)snprintf(word, sizeof word, "%.*s", (int)strcspn(e->value, " "), e->value);
+    if (w->count > 0 && strcmp(word, w->word) != 0)
+        return 1;
+
+    memcpy(w->word, word, sizeof word);
+    w->times_ms[w->count++] = e->time_ms;
+    return w->count == WRITES_MAX;
+}
+
+/* The copy of an earlier outcome may arrive late, so the highest position counts. */
+static int note_copy(void *arg, const strata_event *e)
+{
+    struct event_writes *w = arg;
+    uint64_t position = strtoull(e->value, NULL, 10);
+    if (position > w->position) {
+        w->position = position;
+        w->count = 0;
+    }
+    if (position == w->position)
+        w->times_ms[w->count++] = e->time_ms;
+    return w->count == WRITES_MAX;
+}
+
+static bool share_a_record(const struct event_writes *a, const struct event_writes *b)
+{
+    for (size_t i = 0; i < a->count; i++)
+        for (size_t k = 0; k < b->count; k++)
+            if (a->times_ms[i] == b->times_ms[k])
+                return true;
+    return false;
+}
+
+int case_trace_origin(strata *s, struct found_case *c, const char *entity, const char *attribute)
+{
+    struct event_writes rewrites = {0}, copies = {0};
+    int code = st_recent_history(s, entity, attribute, note_rewrite, &rewrites);
+    if (code == STRATA_OK)
+        code = st_recent_history(s, entity, "copied", note_copy, &copies);
+
+    bool is_outcome = share_a_record(&rewrites, &copies);
+    const struct event_writes *writes = is_outcome ? &copies : &rewrites;
+    for (size_t i = 0; i < writes->count; i++) {
+        case_alias(c, c->subject, writes->times_ms[i]);
+        if (i == 0 || writes->times_ms[i] < c->since_ms)
+            c->since_ms = writes->times_ms[i];
+    }
+    if (is_outcome)
+        case_alias(c, c->subject, copies.position);
+
+    uint64_t number = is_outcome && strata_ledger_is_shared(s) ? copies.position : c->since_ms;
+    case_set(c, c->json, "id", case_id_json(c->kind, c->subject, number));
+    case_set(c, c->json, "since", out_json_time(c->since_ms));
+    return code;
+}
+
+static int note_time_of_copy(void *arg, const strata_event *e)
+{
+    struct event_writes *w = arg;
+    if (strtoull(e->value, NULL, 10) == w->position)
+        w->times_ms[0] = e->time_ms;
+    return 0;
+}
+
+uint64_t case_task_time_ms(strata *s, const char *task, uint64_t number)
+{
+    char entity[STRATA_NAME_SIZE_MAX + 2];
+    struct event_writes w = {.position = number, .times_ms = {number}};
+    (void)snprintf(entity, sizeof entity, "#%s", task);
+    (void)strata_history(s, entity, "copied", 0, note_time_of_copy, &w);
+    return w.times_ms[0];
+}

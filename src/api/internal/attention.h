@@ -1,0 +1,15 @@
+/* attention.h - what Strata's own programs read to tell news from routine. An `int` is a code of strata.h. */
+#ifndef ST_ATTENTION_H
+#define ST_ATTENTION_H
+
+#include "strata.h"
+
+/* As strata_history() for one attribute, but it opens no archive, and does not set `current`. */
+int st_recent_history(strata *s, const char *entity, const char *attribute,
+                      int (*visit)(void *arg, const strata_event *e), void *arg);
+/* Whether all claims, locks and reservations of the agent expire within that time. */
+bool st_agent_leases_end_within(strata *s, const char *agent, uint64_t span_ms);
+/* Counts the entries of `pending --unseen` that are more than ordinary edits of a file. */
+int st_unseen_count_losses(strata *s, uint64_t *count);
+
+#endif
