@@ -34,5 +34,7 @@ void st_followed_links_remove(const char *root);
 
 /* For a path behind a link: the absolute one that the user knows. Otherwise `path` itself. */
 struct st_pathname st_path_as_seen(strata *s, const char *path);
+/* Whether an absolute path is in that worktree or one of its targets, and not in the worktree of `dir`'s workspace. */
+bool st_path_is_only_of(const char *root, const char *dir, const char *path);
 
 #endif

@@ -11,6 +11,7 @@
 #include "api/internal/remote_ledger.h"
 #include "base/os/sandbox_relay.h"
 #include "frontends/cli/commands.h"
+#include "frontends/cli/common/client_paths.h"
 #include "frontends/cli/common/shared_tasks.h"
 #include "frontends/cli/operator/cli_operator.h"
 #include "frontends/cli/version.h"
@@ -44,6 +45,7 @@ static int run(struct cli *c)
     if (cli_stdout_is_terminal() && !c->json && tones_are_wanted())
         tones_enable(stdout, cli_draw);
 
+    cli_follow_client_paths(c);
     c->arrays = json_array();
     c->list = cli_array(c);
     ST_AUTO(st_fd_close) int turn = -1;

@@ -268,6 +268,8 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
         return ask_about(directory, "other files are back from a backup");
     if (emptied != NULL)
         return ask_about(emptied, ST_REASON_MASS_DELETION);
+    if (directory != NULL && f->has_lost_folder)
+        return ask_about(directory, "the whole folder was removed, perhaps by its client");
 
     /* Such a file is not staged, so `git clean` looks like `rm`. And to older releases, either is only local. */
     if (directory != NULL && f->is_named)
@@ -328,12 +330,14 @@ static bool is_written_anew(const struct update_survey *survey, const struct st_
     if (f->scope != ST_SCOPE_DIRECTORY || f->shared != ST_SHARED_PRESENT)
         return false;
 
-    bool awaits_answer = find_directory(survey, f, AWAITS_ANSWER) != NULL;
+    bool awaits_answer = f->has_lost_folder || find_directory(survey, f, AWAITS_ANSWER) != NULL;
     if (awaits_answer && f->hold == ST_PROBLEM_REWRITTEN)
         return f->earlier_edits != f->now.edits;
     if (awaits_answer && f->past == ST_PAST_MISSING)
         return count_beyond(f->shown_text, f->text) > 0;
-    return find_directory(survey, f, LOSES_MOST) != NULL && !keeps_most_lines(f);
+
+    bool has_lost_others = f->has_lost_folder || find_directory(survey, f, LOSES_MOST) != NULL;
+    return has_lost_others && !keeps_most_lines(f);
 }
 
 /* Git may bring a text whose records came first, and a process may have died after writing one. */

@@ -145,6 +145,7 @@ struct st_file_facts {
     size_t mark_count;
     size_t shown_distance; /* as that of a mark */
     const char *held_move; /* of a vanished file: the reason, which names its new place; or NULL */
+    bool has_lost_folder; /* a client's folder around it was removed, and may have been made anew */
     struct st_git_facts git;
     struct st_join_facts join;
 };

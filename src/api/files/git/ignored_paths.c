@@ -11,18 +11,12 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-/* A preview may scan a temporary worktree. */
-static const char *real_root(const strata *s)
-{
-    return s->files->preview != NULL ? s->files->preview->root : s->files->root;
-}
-
 static bool find_git_dir(const strata *s, char out[ST_PATH_SIZE])
 {
     const struct st_preview_request *preview = s->files->preview;
     if (preview != NULL && preview->git_dir != NULL)
         return snprintf(out, ST_PATH_SIZE, "%s", preview->git_dir) < ST_PATH_SIZE;
-    return st_git_own_dir(real_root(s), out) && st_exists(st_path_in(out, "HEAD").text);
+    return st_git_own_dir(st_files_real_root(s), out) && st_exists(st_path_in(out, "HEAD").text);
 }
 
 bool st_git_can_ignore(const strata *s)
@@ -153,7 +147,7 @@ static int check_in_worktree(strata *s, const char *folder, struct st_str paths,
 static int check_behind_link(strata *s, const char *place, size_t cut_size, struct st_str paths,
                              struct st_buf *out)
 {
-    const char *root = real_root(s);
+    const char *root = st_files_real_root(s);
     struct st_pathname top = st_path_in(place, ".");
     struct ignore_place around = {top.text, .prefix = ""};
     while (!around.has_own_repository && strcmp(top.text, root) != 0 && st_path_cut_name(top.text))

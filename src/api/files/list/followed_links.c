@@ -1,7 +1,9 @@
 /* followed_links.c - see followed_links.h. */
 #include "api/files/list/followed_links.h"
 
+#include "api/files/list/entry_state.h"
 #include "base/git/git_layout.h"
+#include "base/os/path_names.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -146,15 +148,70 @@ struct st_pathname st_place_of(strata *s, const char *path)
                                                : st_path_in(s->files->root, "%s", path);
 }
 
-bool st_linked_path_of(strata *s, const char *real, struct st_pathname *out)
+const char *st_files_real_root(const strata *s)
 {
-    for (size_t size = st_files_have_links(s) ? strlen(real) : 0; size > 0; size--) {
+    return s->files->preview != NULL ? s->files->preview->root : s->files->root;
+}
+
+bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out)
+{
+    if (!st_files_have_links(s))
+        return false;
+
+    struct st_pathname below_top = st_path_in(st_files_real_root(s), "%s", path);
+    const char *real = path[0] == '/' ? path : below_top.text;
+    for (size_t size = strlen(real); size > 0; size--) {
         bool ends_name = real[size] == '/' || real[size] == '\0';
         const char *name = ends_name ? look_up(s, BY_TARGET, (struct st_str){real, size}) : NULL;
         if (name != NULL)
             return snprintf(out->text, sizeof out->text, "%s%s", name, real + size) < ST_PATH_SIZE;
     }
     return false;
+}
+
+struct st_pathname st_entry_item_folder(strata *s, const struct st_file_entry *e)
+{
+    struct st_pathname folder = {""};
+    const char *directory = st_entry_directory(&s->files->registry, e);
+    struct st_str name = st_link_name_of(s, e->path);
+    if (directory != NULL && name.n > 0)
+        snprintf(folder.text, sizeof folder.text, "%.*s", (int)name.n + 1, name.p);
+    else if (directory != NULL)
+        snprintf(folder.text, sizeof folder.text, "%s", directory);
+    return folder;
+}
+
+struct target_search {
+    struct st_pathname path;
+    bool is_found;
+};
+
+static void note_if_in_target(void *arg, const struct st_followed_link *link)
+{
+    struct target_search *search = arg;
+    search->is_found |= st_path_covers("/", link->target, search->path.text);
+}
+
+bool st_path_is_only_of(const char *root, const char *dir, const char *path)
+{
+    char start[ST_PATH_SIZE], real[ST_PATH_SIZE];
+    snprintf(start, sizeof start, "%s", path);
+    while (!st_real_path(start, real))
+        if (!st_path_cut_name(start))
+            return false;
+
+    const char *missing = path + strlen(start);
+    struct target_search search = {st_path_in(real, "%s", missing + (missing[0] == '/')),
+                                   st_path_covers(root, root, real)};
+    st_followed_links_each(root, note_if_in_target, &search);
+    if (!search.is_found)
+        return false;
+
+    char state[ST_PATH_SIZE], tree[ST_PATH_SIZE], home[ST_PATH_SIZE];
+    struct st_fault ignored;
+    bool has_workspace =
+        st_find_state(dir, false, state, &ignored) == ST_OK && st_find_tree(dir, state, tree, home);
+    return !has_workspace || !st_path_covers(tree, tree, real);
 }
 
 /* --- making and removing ---------------------------------------------------------------------- */

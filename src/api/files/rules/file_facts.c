@@ -6,6 +6,7 @@
 #include "api/files/disk/replacing.h"
 #include "api/files/git/ignored_paths.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/ignore_rules.h"
@@ -245,6 +246,14 @@ unsigned st_facts_look_up(void *finder, struct st_str path, unsigned wanted)
     return 0;
 }
 
+/* An exception from before a folder was linked has the file's earlier name. */
+static void add_exception(struct st_fact_finder *f, const char *path)
+{
+    struct st_pathname linked;
+    st_buf_add_item(&f->exceptions,
+                    st_str_of(st_linked_path_of(f->s, path, &linked) ? linked.text : path));
+}
+
 void st_facts_begin(struct st_fact_finder *f, strata *s, const struct st_file_entry *rule)
 {
     *f = (struct st_fact_finder){s,
@@ -259,7 +268,7 @@ void st_facts_begin(struct st_fact_finder *f, strata *s, const struct st_file_en
     const struct st_file_list *r = &s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++)
         if (st_entry_is_exception(e) && !st_path_covers(s->files->root, e->path, rule->path))
-            st_buf_add(&f->exceptions, e->path, strlen(e->path) + 1);
+            add_exception(f, e->path);
 }
 
 int st_facts_end(struct st_fact_finder *f, int code)

@@ -178,8 +178,7 @@ static bool is_covered_by_links(strata *s, const char *path)
     struct st_pathname linked;
     if (!st_text_starts(st_str_of(path), "projects") || !st_files_have_links(s))
         return false;
-    return strcmp(path, "projects") == 0 ||
-           st_linked_path_of(s, st_path_in(s->files->root, "%s", path).text, &linked);
+    return strcmp(path, "projects") == 0 || st_linked_path_of(s, path, &linked);
 }
 
 static bool visit_once(struct private_survey *v, struct st_str path)

@@ -5,6 +5,7 @@
 #include "api/files/disk/replacing.h"
 #include "api/files/git/directory_questions.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/list/grant_marks.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/screen.h"
@@ -19,6 +20,7 @@
 #include "api/files/versions/presence.h"
 #include "api/files/versions/stored_bytes.h"
 #include "engine/merge/line_merge.h"
+#include "engine/privacy/client_homes.h"
 
 #include <stdlib.h>
 
@@ -454,6 +456,38 @@ static int screen_disk(struct st_tracked *t, enum st_disk_state disk, struct st_
     return st_own_memory_forget(t);
 }
 
+/* The folder above the file that a client may remove as a whole, without its slash. Empty: there is none. */
+static struct st_str client_folder_of(strata *s, const struct st_file_entry *e)
+{
+    struct st_str folder = st_link_name_of(s, e->path);
+    for (size_t i = 0; e->is_whole && folder.n == 0 && e->path[i] != '\0'; i++)
+        if (e->path[i] == '/' && st_is_in_cleanup_folder((struct st_str){e->path, i + 1}))
+            folder = (struct st_str){e->path, i};
+    return folder;
+}
+
+/* The client may have made its folder anew before this update. Then the folder is younger than the file that was
+ * last seen in it, and than its link. Without birth times, any later change of a linked folder has to count. */
+static bool has_lost_folder(strata *s, const struct st_file_entry *e)
+{
+    struct st_str name = client_folder_of(s, e);
+    if (name.n == 0)
+        return false;
+
+    const struct st_env *env = s->log.env;
+    struct st_pathname path = st_path_in(s->files->root, "%.*s", (int)name.n, name.p);
+    struct st_file_info folder;
+    if (e->problem == ST_PROBLEM_REWRITTEN ||
+        env->look(env->ctx, st_path_in(path.text, ".").text, &folder) != 0)
+        return true;
+
+    struct st_file_stamp link;
+    bool is_link = st_file_stamp_at(-1, path.text, &link) == ST_TYPE_LINK;
+    int64_t made_ns =
+        (int64_t)(is_link && folder.birth_ns == 0 ? folder.changed_ns : folder.birth_ns);
+    return made_ns > e->stamp.ctime_ns && (!is_link || made_ns > link.ctime_ns);
+}
+
 int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
                        struct st_observation *seen, struct st_file_facts *f)
 {
@@ -481,6 +515,8 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
         return code;
 
     note_records(t, f);
+    f->has_lost_folder =
+        f->has_shown && f->disk != ST_DISK_UNCHANGED && has_lost_folder(t->s, t->e);
     return needs_text ? observe_present(t, seen, f) : STRATA_OK;
 }
 

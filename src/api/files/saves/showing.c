@@ -3,6 +3,7 @@
 
 #include "api/files/disk/replacing.h"
 #include "api/files/git/position.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/recording/emptied_folders.h"
 #include "api/files/recording/gate.h"
 #include "api/files/saves/file_update.h"
@@ -64,11 +65,25 @@ int st_tracked_yield_to_git(struct st_tracked *t)
     return st_lib_fail(t->s, ST_TIMEOUT, "Git is changing the worktree; try again");
 }
 
+/* displaced.c keeps a replaced file by a hard link in the state, and that cannot reach another file system. */
+static bool would_lose_writes(const struct st_tracked *t)
+{
+    const struct st_env *env = t->s->log.env;
+    struct st_file_info file, state;
+    return st_path_is_linked(t->s, t->e->path) && env->stat(env->ctx, t->path, &file) == 0 &&
+           env->stat(env->ctx, t->s->files->home, &state) == 0 && file.fs_id != state.fs_id &&
+           st_file_await_writers(env, t->path) == ST_WRITERS_SOME;
+}
+
 static int replace_file(struct st_tracked *t, struct st_str text, struct st_buf *displaced)
 {
     /* Git stops a merge or rebase if a file changes meanwhile. */
     if (t->may_wait && st_git_is_at_work(t->s))
         return st_tracked_yield_to_git(t);
+    if (would_lose_writes(t))
+        return st_lib_fail(
+            t->s, ST_TIMEOUT,
+            "a program has it open for writing, so new lines wait until it is closed");
 
     st_files_busy(t->s);
     int code = st_files_replace(t->s, t->e, t->path, text, st_buf_str(&t->file), displaced);

@@ -1,5 +1,6 @@
 program_sources += files(
   'cli_host.c',
+  'client_paths.c',
   'git_call.c',
   'git_driver_setup.c',
   'option_values.c',

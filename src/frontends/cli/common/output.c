@@ -4,6 +4,7 @@
  *
  * Data goes to standard output, the rest to standard error.
  */
+#include "api/internal/front_links.h"
 #include "frontends/cli/common/cli.h"
 
 #include "actions/remote/local_or_remote.h"
@@ -211,6 +212,8 @@ void cli_notices(struct cli *c)
         struct st_str warning = st_str_of(notice);
         if (st_take_text(&warning, ST_WARNING_LEAD))
             cli_warn(c, "%s", warning.p);
+        else if (st_text_starts(warning, ST_LINKED))
+            cli_note(c, "%s", st_path_as_seen(c->s, notice).text);
         else
             cli_note(c, "%s", notice);
         c->quiet = quiet;

@@ -1,0 +1,84 @@
+/* client_paths.c - see client_paths.h. */
+#include "frontends/cli/common/client_paths.h"
+
+#include "api/internal/front_links.h"
+#include "base/util/text_scan.h"
+#include "engine/privacy/file_names.h"
+
+#include <stdlib.h>
+
+#define WITH_PATHS         "track untrack"
+#define WITH_FIRST_PATH    "blame revert append"
+#define WITH_POSSIBLE_PATH "log history"
+#define ALL_COMMANDS                                                                               \
+    WITH_PATHS " " WITH_FIRST_PATH " " WITH_POSSIBLE_PATH " status pending resolve redact sync"
+
+const char *cli_clients_root(struct cli *c)
+{
+    char real[ST_PATH_SIZE];
+    const char *root = getenv("CLAUDE_CONFIG_DIR"), *home = getenv("HOME");
+    if (st_str_of(root).n == 0)
+        root = st_str_of(home).n > 0 ? cli_format(c, "%s/.claude", home) : NULL;
+    return root != NULL && st_real_path(root, real) ? cli_format(c, "%s", real) : root;
+}
+
+static bool is_one_of(const struct cli *c, const char *commands)
+{
+    return st_name_is_one_of(st_str_of(c->command->name), commands);
+}
+
+struct path_words {
+    struct cli *c;
+    char dir[ST_PATH_SIZE];
+    const char *first; /* as an absolute path; NULL: there is none */
+    bool makes_absolute;
+};
+
+/* Some commands also take a task, an entity or a shared name in the place of a path. */
+static void visit_word(struct path_words *words, const char **word)
+{
+    const char *path = **word == '/' ? *word : cli_format(words->c, "%s/%s", words->dir, *word);
+    bool may_be_name = is_one_of(words->c, WITH_POSSIBLE_PATH " resolve") ||
+                       st_text_starts(st_str_of(*word), ST_LINKED);
+    if (may_be_name && path != *word && !st_exists(path))
+        return;
+
+    if (words->first == NULL)
+        words->first = path;
+    if (words->makes_absolute)
+        *word = path;
+}
+
+static void visit_words(struct path_words *words)
+{
+    struct cli *c = words->c;
+    for (size_t i = 0; i < c->arg_count; i++)
+        if (is_one_of(c, WITH_PATHS) ||
+            (i == 0 && is_one_of(c, WITH_FIRST_PATH " " WITH_POSSIBLE_PATH)))
+            visit_word(words, &c->args[i]);
+    for (struct cli_given_option *given = c->given; given->option != NULL; given++)
+        if (strcmp(given->option->name, "--file") == 0)
+            visit_word(words, &given->value);
+    for (size_t i = 0; i < c->repeat_count; i++)
+        if (c->repeated_options[i] == &opt_except)
+            visit_word(words, &c->repeated[i]);
+}
+
+void cli_follow_client_paths(struct cli *c)
+{
+    if (c->state_dir != NULL || !is_one_of(c, ALL_COMMANDS))
+        return;
+
+    struct path_words words = {.c = c};
+    const char *root = cli_clients_root(c);
+    if (root == NULL || !st_root_has_links(root) || !st_real_path(cli_dir(c), words.dir))
+        return;
+
+    visit_words(&words);
+    if (!st_path_is_only_of(root, words.dir, words.first != NULL ? words.first : words.dir))
+        return;
+
+    words.makes_absolute = true;
+    visit_words(&words);
+    c->dir = root;
+}
