@@ -82,14 +82,8 @@ static int add_warning(struct case_search *all, const json_t *one)
     json_t *title = is_short ? out_json_line("budget %s; a worker has stopped, because it needs %s",
                                              text, strata_amount_text(wanted).text)
                              : out_json_line("budget %s", text);
-    int code = case_add(all, CASE_BUDGET, id, out_json_get(b, "name"),
-                        out_json_get_ms(one, "since"), title, json_pack("{s:O}", "budget", b));
-
-    uint64_t renewed_ms = out_json_get_ms(b, "renewed_at");
-    bool renews_soon = renewed_ms != 0 && renewed_ms <= out_now_ms() + CASE_PATIENCE_MS;
-    if (code == STRATA_OK && renews_soon && may_be_kept && !is_short)
-        case_can_wait(case_last(all));
-    return code;
+    return case_add(all, CASE_BUDGET, id, out_json_get(b, "name"), out_json_get_ms(one, "since"),
+                    title, json_pack("{s:O}", "budget", b));
 }
 
 static int add_cost(void *all, const strata_spend *x)

@@ -47,11 +47,10 @@ static bool is_loss(struct unseen_walk *w, const struct st_unseen_row *row)
     if (entity == NULL || !st_document_is_text(row->entity, row->attribute))
         return true;
 
-    /* A save that is archived is no news any more. */
     struct st_added_lines added = {.is_only_line = row->lost_count == 1 && has_one_line(w, entity)};
     struct st_past_op save;
     if (!find_save(w->s, row, &save))
-        return false;
+        return true;
 
     bool is_lost = false;
     for (const struct st_op *op = save.record.ops; op < save.record.ops + save.record.op_count;

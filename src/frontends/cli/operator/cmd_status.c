@@ -8,6 +8,7 @@
 #include "actions/output/summaries/diagnosis.h"
 #include "actions/output/tones.h"
 #include "actions/pending/cases.h"
+#include "api/internal/attention.h"
 #include "api/internal/front_stats.h"
 #include "api/internal/front_storage.h"
 #include "api/internal/git_remotes.h"
@@ -452,8 +453,11 @@ static void put_attention(struct cli *c, const strata_status *st, const json_t *
 {
     if (!still->is_shared)
         put_waiting(waiting, still->stalled, still->doubts_elsewhere);
+    uint64_t losses = 0;
     if (st->unseen > 0)
-        cli_line("unseen     %" PRIu64 " (strata pending --unseen)", st->unseen);
+        (void)st_unseen_count_losses(c->s, &losses);
+    if (losses > 0)
+        cli_line("unseen     %" PRIu64 " (strata pending --unseen)", losses);
     if (st->waiting > 0)
         (void)printf("waiting    %s from other replicas, until the earlier ones arrive\n",
                      say_count(st->waiting, "record", "records").text);
@@ -529,7 +533,8 @@ static int cmd_status(struct cli *c)
     strata_task_totals tasks = {0};
     struct st_stats stats = {0};
     json_auto_t *waiting = NULL;
-    int code = cases_list(c->s, &(struct case_query){.limit = NAMED_MAX, .brief = true}, &waiting);
+    struct case_query query = {.limit = NAMED_MAX, .brief = true, .for_people = !c->json};
+    int code = cases_list(c->s, &query, &waiting);
     ST_AUTO(standstill_release) struct standstill still = {0};
     if (code == STRATA_OK)
         code = standstill_read(c, &still);
