@@ -489,6 +489,23 @@ static int send_news(struct round *r, bool *again)
     return STRATA_OK;
 }
 
+static int send_with_heartbeats(struct round *r, bool *again)
+{
+    if (r->s->is_nested)
+        return send_news(r, again);
+
+    ST_AUTO(st_buf_release) struct st_buf note = st_buf_new();
+    uint64_t review_ms = st_silences_review(r->s, &r->y, &note);
+    int code = send_news(r, again);
+    if (code != STRATA_OK)
+        return code;
+
+    st_silences_store(r->s, &note);
+    if (r->for_ledger->service != NULL)
+        st_sync_service_beat(r->s, r->for_ledger->service, &r->y, review_ms);
+    return STRATA_OK;
+}
+
 /* A write to the ledger there can use this fetch. It may need a sync of its own, so the lock goes meanwhile. */
 static bool run_before_receiving(struct round *r)
 {
@@ -534,7 +551,7 @@ static int exchange(struct round *r, bool *again)
     /* An ephemeral clone publishes only when the ledger asks for that, before its snapshot. */
     bool publishes = !st_log_is_ephemeral(&r->s->log) || r->s->is_nested;
     if (code == STRATA_OK && publishes && !r->y.own_refused && !r->o->take_only)
-        code = send_news(r, again);
+        code = send_with_heartbeats(r, again);
     if (code != STRATA_OK)
         return code;
     return r->y.refusal_count > 0 ? refused(r) : STRATA_OK;

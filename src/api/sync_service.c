@@ -15,6 +15,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* A listing does not show all upkeep, such as the new ref after an archive. So a sync comes this often. */
 #define UPKEEP_MS (UINT64_C(60) * 60 * 1000)
@@ -22,7 +23,13 @@
 /* Most shorter outages end without an operator. */
 #define OUTAGE_MS_MIN (UINT64_C(60) * 60 * 1000)
 
+/* A machine can be off for the other three quarters of a day without an alarm. */
+#define HEARTBEAT_MS (ST_REPLICA_PATIENCE_MS / 4)
+/* An operator waits for the sign-off, and may be offline. */
+#define SIGN_OFF_MS 20000
+
 struct st_sync_service {
+    uint64_t interval_ms;
     bool is_paced;
     uint32_t network_ms;
     struct st_probe probe;
@@ -31,6 +38,10 @@ struct st_sync_service {
     struct st_sync_pace pace;
     uint64_t exchanged_ms; /* 0: never, or the last try has failed */
     uint64_t ledger_moves; /* before that */
+
+    /* By the wall clock. */
+    uint64_t beat_ms;   /* when the next heartbeat is due */
+    uint64_t review_ms; /* the same, of any service */
 };
 
 /* The time also passes while the machine sleeps, so a round is due when it wakes up. */
@@ -39,13 +50,17 @@ static uint64_t now_ms(const strata *s)
     return s->log.env->boot_ns(s->log.env->ctx) / ST_NS_PER_MS + 1;
 }
 
-struct st_sync_service *st_sync_service_new(const char *remote, bool is_paced, uint32_t network_ms)
+struct st_sync_service *st_sync_service_new(const char *remote, uint64_t interval_ms,
+                                            uint32_t network_ms)
 {
     struct st_sync_service *service = calloc(1, sizeof *service);
     if (service == NULL)
         return NULL;
 
-    *service = (struct st_sync_service){.is_paced = is_paced, .network_ms = network_ms};
+    *service = (struct st_sync_service){.interval_ms = interval_ms,
+                                        .is_paced = interval_ms == 0,
+                                        .network_ms = network_ms,
+                                        .review_ms = UINT64_MAX};
     snprintf(service->probe.remote, sizeof service->probe.remote, "%s", remote);
     return service;
 }
@@ -64,6 +79,83 @@ const struct st_sync_listing *st_sync_service_follow(struct st_sync_service *ser
     bool saves_fetch = service->is_listed && !service->has_news;
     service->is_listed = false;
     return saves_fetch ? &service->probe.listing : NULL;
+}
+
+/* --- heartbeats ------------------------------------------------------------------------------- */
+
+static uint64_t wall_ms(const strata *s)
+{
+    return s->log.env->wall_ms(s->log.env->ctx);
+}
+
+/* Fills in the next heartbeat. False: this replica has announced no service, so nobody expects one. */
+static bool prepare_heartbeat(strata *s, struct st_service_heartbeat *beat, uint64_t *missed_ms)
+{
+    if (st_log_is_ephemeral(&s->log) || st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    bool has_service = st_replica_fact_is_set(s, s->replica_id, ST_REPLICA_SERVICE);
+    *missed_ms = st_replica_fact_time(s, s->replica_id, ST_REPLICA_MISSED);
+    st_lib_end(s);
+
+    beat->replica = s->log.identity.replica;
+    beat->time_ms = MAX(wall_ms(s), *missed_ms + 1);
+    return has_service;
+}
+
+void st_sync_service_beat(strata *s, struct st_sync_service *service, struct st_sync *y,
+                          uint64_t review_ms)
+{
+    struct st_service_heartbeat beat = {.interval_ms = service->interval_ms}, last;
+    uint64_t missed_ms = 0;
+    service->review_ms = review_ms;
+    if (!prepare_heartbeat(s, &beat, &missed_ms))
+        return;
+
+    bool has_last = st_service_heartbeat_find(y, beat.replica, &last) > 0;
+    bool is_asked = has_last && missed_ms >= last.time_ms;
+    bool is_clock_set_back = service->beat_ms > wall_ms(s) + HEARTBEAT_MS;
+    if (is_asked || is_clock_set_back || wall_ms(s) >= service->beat_ms) {
+        bool is_sent = st_service_heartbeat_push(y, beat) == ST_OK;
+        service->beat_ms = wall_ms(s) + (is_sent ? HEARTBEAT_MS : UPKEEP_MS);
+        if (!is_sent)
+            st_lib_notice(s, "cannot renew this service's heartbeat: %s", y->fault.message);
+    }
+    service->review_ms = MIN(review_ms, service->beat_ms);
+}
+
+static int sign_off_at(void *handle, const char *remote)
+{
+    strata *s = handle;
+    char git_dir[ST_PATH_SIZE], url[ST_REMOTE_SIZE];
+    struct st_service_heartbeat beat = {.is_off = true};
+    uint64_t missed_ms;
+    if (!prepare_heartbeat(s, &beat, &missed_ms) || !st_lib_repository(s, s->dir, git_dir))
+        return STRATA_OK;
+
+    struct st_sync y;
+    struct st_fault ignored;
+    bool is_sent = false;
+    if (st_sync_begin(&y, &s->log, git_dir, false, &ignored) == ST_OK) {
+        enum st_sync_consent consent = ST_SYNC_NOTHING;
+        st_git_limit(&y.git, SIGN_OFF_MS);
+        if (st_sync_remote(&y, remote, url) == ST_OK)
+            (void)st_sync_agreed(&y, url, &consent);
+        if (consent != ST_SYNC_NOTHING && st_sync_look_without_fetch(&y) == ST_OK)
+            is_sent = st_service_heartbeat_push(&y, beat) == ST_OK;
+        st_sync_end(&y);
+    }
+    if (!is_sent)
+        st_lib_notice(s,
+                      "cannot tell %s that the service is removed; run `strata sync` within a day, "
+                      "or the other machines report it as silent",
+                      remote);
+    return STRATA_OK;
+}
+
+void st_sync_service_sign_off(strata *s)
+{
+    (void)strata_sync_remotes(s, sign_off_at, s);
 }
 
 /* --- what waits here -------------------------------------------------------------------------- */
@@ -172,7 +264,8 @@ static enum st_sync_step choose_step(strata *s, struct st_sync_service *service)
     bool has_work = look_here(s, service);
     bool has_news = service->probe.has_news || has_ledger_news(s, &service->probe);
     service->has_news = has_news;
-    if (service->probe.has_news || now_ms(s) >= service->exchanged_ms + UPKEEP_MS)
+    bool needs_upkeep = now_ms(s) >= service->exchanged_ms + UPKEEP_MS;
+    if (service->probe.has_news || service->probe.has_new_heartbeat || needs_upkeep)
         owe_exchange(s, pace);
 
     /* With a fixed interval, only a confirmation waits. A long interval is pause enough for that too. */
@@ -180,7 +273,7 @@ static enum st_sync_step choose_step(strata *s, struct st_sync_service *service)
     bool has_paused = now_ms(s) >= pace->looked_ms + ST_CONFIRM_PAUSE_MS;
     bool has_anything = has_news || send_ms != UINT64_MAX;
     bool sends_now = !service->is_paced && (has_work || (has_paused && has_anything));
-    if (sends_now || send_ms <= now_ms(s))
+    if (sends_now || send_ms <= now_ms(s) || wall_ms(s) >= service->review_ms)
         return ST_SYNC_EXCHANGES;
     return has_news ? ST_SYNC_RECEIVES : ST_SYNC_SKIPS;
 }

@@ -56,6 +56,10 @@ void out_age(uint64_t now_ms, uint64_t ms, char out[OUT_AGE_SIZE])
 {
     char span[OUT_AGE_SIZE];
 
+    if (ms == 0) {
+        (void)snprintf(out, OUT_AGE_SIZE, "at an unknown time");
+        return;
+    }
     if (ms > now_ms + 2000) {
         out_span(ms - now_ms, span);
         (void)snprintf(out, OUT_AGE_SIZE, "%.20s ahead", span);

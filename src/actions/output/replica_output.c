@@ -185,6 +185,8 @@ static json_t *state_text(const struct st_replica_state *r)
     case ST_REPLICA_BEHIND:
         return out_json_line("behind by %s; last heard from %s", changes.text, age.text);
     case ST_REPLICA_SILENT:
+        if (r->silence == ST_SILENCE_CONFIRMED)
+            return out_json_line("its sync service is silent; last heard from %s", age.text);
         return out_json_line("not heard from since %s; behind by %s", age.text, changes.text);
     case ST_REPLICA_UNSENT:
         return unsent_text(r, changes.text);
@@ -211,6 +213,8 @@ json_t *out_replica_json(const struct st_replica_state *r)
         r->may_be_off, r->is_self ? "unsent" : "lacks", out_changes_json(&r->changes));
     if (r->remote[0] != '\0')
         o = out_json_set(o, "remote", text_json(r->remote));
+    if (r->heartbeat_ms != 0)
+        o = out_json_set(o, "heartbeat_at", out_json_time(r->heartbeat_ms));
     return r->has_left ? out_json_set(o, "left", json_true()) : o;
 }
 
@@ -260,15 +264,16 @@ struct say_words out_replica_line(const json_t *replica)
     bool is_self = json_is_true(json_object_get(replica, "self"));
     bool says_left = strcmp(out_json_get(replica, "state"), condition_names[ST_REPLICA_LEFT]) == 0;
     bool has_left = json_is_true(json_object_get(replica, "left")) && !says_left;
+    bool may_be_off = json_is_true(json_object_get(replica, "may_be_off"));
     const char *version = out_json_get(replica, "version");
     bool is_same = version[0] == '\0' || strcmp(version, strata_version()) == 0;
     const char *version_lead = is_same ? "" : "; it runs Strata ";
     const char *other_version = is_same ? "" : version;
 
     struct say_words line;
-    (void)snprintf(line.text, sizeof line.text, "%s%s: %s%s%s%s", out_json_get(replica, "name"),
+    (void)snprintf(line.text, sizeof line.text, "%s%s: %s%s%s%s%s", out_json_get(replica, "name"),
                    is_self ? " (this one)" : "", out_json_get(replica, "text"), version_lead,
-                   other_version,
+                   other_version, may_be_off ? "; marked as often off" : "",
                    has_left ? "; after `strata uninit`, it pushes nothing by itself" : "");
     return line;
 }

@@ -11,12 +11,20 @@
 
 static int add_overdue(void *all, const struct st_replica_state *r)
 {
-    json_t *replica = out_replica_json(r);
+    json_auto_t *replica = out_replica_json(r);
+    json_t *evidence = json_pack("{s:O}", "replica", replica);
+    if (r->silence == ST_SILENCE_CONFIRMED)
+        return case_add(
+            all, CASE_REPLICA, NULL, r->id, r->heartbeat_ms,
+            out_json_line(
+                "%s has been silent for over a day: it is off, or its sync service has stopped",
+                r->name),
+            evidence);
+
     json_t *title =
         out_json_line("replica %s has a sync service, but has not confirmed %s for a day", r->name,
                       out_changes_count(json_object_get(replica, "lacks")).text);
-    return case_add(all, CASE_REPLICA, NULL, r->id, r->changes.oldest_ms, title,
-                    json_pack("{s:o}", "replica", replica));
+    return case_add(all, CASE_REPLICA, NULL, r->id, r->changes.oldest_ms, title, evidence);
 }
 
 static int add_if_failing(void *arg, const char *remote)
@@ -101,7 +109,10 @@ int replica_case_describe(strata *s, struct found_case *c)
         return describe_clock(s, c);
 
     case_show(c, "state", out_replica_line(json_object_get(c->evidence, "replica")).text);
-    case_show(c, "advice", "run `strata doctor` on that machine");
+    json_auto_t *advice = out_json_line("run `strata doctor` on that machine; if it is gone for "
+                                        "good, run `strata sync --retire %s` here",
+                                        c->subject);
+    case_show(c, "advice", advice != NULL ? json_string_value(advice) : "");
 
     char attribute[32];
     (void)snprintf(attribute, sizeof attribute, "%s" ST_REPLICA_MAY_BE_OFF, c->subject);
@@ -110,7 +121,7 @@ int replica_case_describe(strata *s, struct found_case *c)
     case_offer(
         c,
         (struct case_answer[]){
-            {"dismiss", "It may be off, like a laptop; do not ask again", .call = dismiss}, {0}});
-    case_say_meanwhile(c, "Its agents work with old data. This item ends when it syncs.");
+            {"dismiss", "It is often off, like a laptop; do not ask again", .call = dismiss}, {0}});
+    case_say_meanwhile(c, "Its agents work with old data. This item ends when its service syncs.");
     return STRATA_OK;
 }

@@ -43,7 +43,7 @@ enum st_replica_condition {
      * Its remotes have all its changes, and it had all of theirs at `as_of_ms`. */
     ST_REPLICA_UP_TO_DATE,
     ST_REPLICA_BEHIND,  /* another one has not confirmed `changes` */
-    ST_REPLICA_SILENT,  /* the same, and it was last heard from long ago */
+    ST_REPLICA_SILENT,  /* the same, and it was last heard from long ago; or see `silence` */
     ST_REPLICA_UNSENT,  /* this one has not sent `changes` */
     ST_REPLICA_BLOCKED, /* see `why` */
     ST_REPLICA_UNKNOWN, /* see `why` */
@@ -51,9 +51,12 @@ enum st_replica_condition {
     ST_REPLICA_CONDITIONS
 };
 
+/* Of a sync service whose heartbeats are expected. A suspected one still has time to answer. */
+enum st_silence { ST_SILENCE_NONE, ST_SILENCE_SUSPECTED, ST_SILENCE_CONFIRMED };
+
 struct st_replica_state {
     const char *id, *name;
-    const char *version; /* of Strata */
+    const char *version; /* of Strata; "": unknown */
     bool is_self;
     enum st_replica_condition condition;
     uint64_t as_of_ms; /* its latest record or contact; of this one, its last sync; 0: none */
@@ -66,6 +69,8 @@ struct st_replica_state {
     bool has_left;       /* after `uninit`, it pushes nothing by itself */
     const char **agents; /* those with a heartbeat there on its last day */
     size_t agent_count;
+    uint64_t heartbeat_ms; /* the latest of its service, by its own clock; 0: none */
+    enum st_silence silence;
 };
 
 const char *st_replica_own_name(const strata *s); /* lent until the handle is closed */
@@ -74,8 +79,8 @@ const char *st_replica_own_name(const strata *s); /* lent until the handle is cl
  * first. Without another replica or a remote, there are none. */
 int st_replica_states(strata *s, const struct st_replica_state **out, size_t *count);
 
-/* Visits the replicas that have a sync service, and that this one's syncs have found to lack the same change
- * for ST_REPLICA_PATIENCE_MS. It is cheap while there are none. The visitor may not call the handle. */
+/* Visits the replicas that have a sync service, and that this one's syncs have found silent, or to lack the same
+ * change for ST_REPLICA_PATIENCE_MS. It is cheap while there are none. The visitor may not call the handle. */
 int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_replica_state *r),
                              void *arg);
 
@@ -84,6 +89,7 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
 #define ST_REPLICA_MAY_BE_OFF ".may_be_off"
 #define ST_REPLICA_HAS_LEFT   ".left"
 #define ST_REPLICA_RETIRED    ".retired"
+#define ST_REPLICA_MISSED     ".missed"
 #define ST_REPLICA_ZONE       ".zone"
 /* Tells the other replicas whether this one has a sync service, unless they know. */
 int st_replica_announce_service(strata *s, bool has_service);

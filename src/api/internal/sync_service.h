@@ -13,9 +13,10 @@ struct st_sync_service;
 
 enum st_sync_step { ST_SYNC_SKIPS, ST_SYNC_RECEIVES, ST_SYNC_EXCHANGES };
 
-/* With `is_paced`, the service chooses the times of its rounds and pushes (engine/sync/sync_pace.h).
+/* Without an interval, the service chooses the times of its rounds and pushes (engine/sync/sync_pace.h).
  * Otherwise each round sends the changes that wait. `network_ms` limits a listing; 0: the default. NULL: out of memory. */
-struct st_sync_service *st_sync_service_new(const char *remote, bool is_paced, uint32_t network_ms);
+struct st_sync_service *st_sync_service_new(const char *remote, uint64_t interval_ms,
+                                            uint32_t network_ms);
 void st_sync_service_free(struct st_sync_service *service);
 
 /* For a paced service: the milliseconds until the next round. It looks at what this replica has written. */
@@ -24,6 +25,9 @@ uint64_t st_sync_service_pause_ms(strata *s, struct st_sync_service *service);
 enum st_sync_step st_sync_service_begin(strata *s, struct st_sync_service *service);
 void st_sync_service_end(strata *s, struct st_sync_service *service, enum st_sync_step step,
                          bool has_failed);
+/* Before a service's removal is announced: tells the other replicas at once to expect no more heartbeats. It
+ * sends no record. A failure is a notice. */
+void st_sync_service_sign_off(strata *s);
 /* If a service has failed with this remote for an hour, the time of its first failure. Otherwise 0. */
 uint64_t st_sync_failing_since_ms(strata *s, const char *remote);
 

@@ -4,5 +4,6 @@ library_sources += files(
   'departures.c',
   'own_state.c',
   'replica_states.c',
+  'silences.c',
   'sync_services.c',
 )

@@ -88,13 +88,19 @@ static void mark_left(struct st_replica_state *r)
     r->condition = ST_REPLICA_LEFT;
     r->why = r->has_left ? "it ran `strata uninit`" : "an operator has retired it";
     r->changes = (struct st_change_summary){0};
+    r->silence = ST_SILENCE_NONE;
 }
 
 static void judge(const struct state_reading *k, const struct st_confirmation *c,
                   struct st_replica_state *r)
 {
     bool is_long_ago = r->as_of_ms + ST_REPLICA_PATIENCE_MS <= k->now_ms;
-    if (c->has_unapplied_changes && st_records_wait(k->s)) {
+    if (r->silence == ST_SILENCE_CONFIRMED) {
+        r->condition = ST_REPLICA_SILENT;
+    } else if (r->silence == ST_SILENCE_SUSPECTED) {
+        r->condition = ST_REPLICA_UNKNOWN;
+        r->why = "its heartbeat is late; a later sync shows whether its service still answers";
+    } else if (c->has_unapplied_changes && st_records_wait(k->s)) {
         r->condition = ST_REPLICA_BLOCKED;
         r->why = "its changes wait here for those of another replica";
     } else if (r->changes.count > 0) {
@@ -122,6 +128,7 @@ static enum st_code compare(struct state_reading *k, const struct st_other_repli
     r->as_of_ms = MIN(c.time_ms, k->now_ms); /* its clock may be ahead */
     if (c.version != NULL)
         r->version = c.version;
+    st_replica_read_heartbeat(k->s, other->replica, c.time_ms, r);
     judge(k, &c, r);
 
     bool is_retired = retired_ms != 0 && c.time_ms <= retired_ms;
@@ -163,6 +170,10 @@ static enum st_code add_others(struct state_reading *k, struct st_other_replica 
         struct st_replica_state *r = add_replica(k, others[i].replica);
         if (k->failed)
             return ST_NO_MEMORY;
+
+        /* Only a change that announces no version proves the first release. */
+        if (others[i].applied_epoch == 0)
+            r->version = "";
 
         uint64_t retired_ms;
         st_replica_read_departure(k->s, r, &retired_ms);

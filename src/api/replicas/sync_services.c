@@ -15,6 +15,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
 #define LAGGING_FILE "sync/lagging"
 
@@ -33,6 +34,21 @@ bool st_replica_fact_is_set(strata *s, const char *id, const char *suffix)
     return st_fact_read(s, ST_REPLICAS_ENTITY, st_replica_attribute(id, suffix).text, &a) ==
                ST_OK &&
            a.present;
+}
+
+uint64_t st_replica_fact_time(strata *s, const char *id, const char *suffix)
+{
+    struct st_attribute a;
+    if (st_fact_read(s, ST_REPLICAS_ENTITY, st_replica_attribute(id, suffix).text, &a) != ST_OK)
+        return 0;
+
+    uint64_t latest_ms = 0, time_ms;
+    for (size_t i = 0; a.present && i < a.count; i++) {
+        struct st_str value = a.items[i].value;
+        if (st_take_digits(&value, INT64_MAX, &time_ms))
+            latest_ms = MAX(latest_ms, time_ms);
+    }
+    return latest_ms;
 }
 
 void st_replica_read_service(strata *s, struct st_replica_state *r)
@@ -105,9 +121,11 @@ static bool find_lag(const char *note, const struct st_replica_state *r, struct 
     return false;
 }
 
+/* One outage is one pending item. So a missing heartbeat takes the place of a missing confirmation. */
 static bool is_expected_to_confirm(const struct st_replica_state *r)
 {
-    return !r->is_self && r->has_service && !r->may_be_off && r->changes.count > 0;
+    return !r->is_self && r->has_service && !r->may_be_off && r->changes.count > 0 &&
+           r->silence == ST_SILENCE_NONE;
 }
 
 static bool is_overdue(const struct lag *lag)
@@ -136,13 +154,18 @@ void st_replicas_note_lagging(strata *s)
                       r->changes.oldest_ms, first_ms, now_ms);
     }
     free(before);
+    st_replicas_store_note(s, LAGGING_FILE, &text);
+}
 
-    /* Without the note, the day only begins again. */
+/* Without a note, the wait only begins again. So a failure is ignored. */
+void st_replicas_store_note(strata *s, const char *name, const struct st_buf *text)
+{
+    struct st_pathname path = st_path_in(s->log.dir, "%s", name);
     struct st_fault ignored;
-    if (text.n == 0)
+    if (text->n == 0)
         (void)st_file_remove(path.text);
-    else if (!text.failed)
-        (void)st_file_put_shared(s->log.env, path.text, st_buf_str(&text), false, &ignored);
+    else if (!text->failed)
+        (void)st_file_put_shared(s->log.env, path.text, st_buf_str(text), false, &ignored);
 }
 
 static bool has_overdue(const char *note)
@@ -160,11 +183,14 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
     const struct st_replica_state *list = NULL;
     size_t count = 0;
     char *note = st_file_read(st_path_in(s->log.dir, LAGGING_FILE).text, SIZE_MAX, NULL);
-    int code = has_overdue(note) ? st_replica_states(s, &list, &count) : STRATA_OK;
+    bool may_have_any = has_overdue(note) || st_silences_may_exist(s);
+    int code = may_have_any ? st_replica_states(s, &list, &count) : STRATA_OK;
 
     for (size_t i = 0; code == STRATA_OK && i < count; i++) {
         struct lag lag;
-        if (is_expected_to_confirm(&list[i]) && find_lag(note, &list[i], &lag) && is_overdue(&lag))
+        bool lags =
+            is_expected_to_confirm(&list[i]) && find_lag(note, &list[i], &lag) && is_overdue(&lag);
+        if (lags || list[i].silence == ST_SILENCE_CONFIRMED)
             code = visit(arg, &list[i]);
     }
     free(note);

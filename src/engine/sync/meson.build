@@ -19,6 +19,7 @@ library_sources += files(
   'retire.c',
   'push_splitting.c',
   'old_release_refs.c',
+  'service_heartbeats.c',
   'stale_locks.c',
   'stored_logins.c',
   'sync.c',

@@ -8,14 +8,21 @@
 
 #include <stdio.h>
 
-static enum st_code commit_make(struct st_sync *y, const char *manifest, char id[ST_OBJECT_ID_SIZE])
+#define FIXED_DATE "2020-01-01T00:00:00Z"
+
+enum st_code st_sync_constant_commit(struct st_sync *y, const char *manifest, const char *message,
+                                     char id[ST_OBJECT_ID_SIZE])
 {
     struct st_git_email address = st_git_fallback_email(y->log->identity.replica);
-    const char *const author[] = {"GIT_AUTHOR_NAME=strata", "GIT_COMMITTER_NAME=strata",
-                                  address.variable, NULL};
+    const char *const author[] = {"GIT_AUTHOR_NAME=strata",
+                                  "GIT_COMMITTER_NAME=strata",
+                                  "GIT_AUTHOR_DATE=" FIXED_DATE,
+                                  "GIT_COMMITTER_DATE=" FIXED_DATE,
+                                  address.variable,
+                                  NULL};
     char entry[ST_OBJECT_ID_SIZE + 32], tree[ST_OBJECT_ID_SIZE];
     const char *const make_tree[] = {"mktree", NULL};
-    const char *const commit[] = {"commit-tree", tree, "-m", "strata: needs 0.4.0 or later", NULL};
+    const char *const commit[] = {"commit-tree", tree, "-m", message, NULL};
     struct st_git_call blob = {.args = ST_GIT_ARGS("hash-object", "-w", "--no-filters", "--stdin"),
                                .input = st_str_of(manifest)};
     enum st_code code = st_git_make(&y->git, blob, id);
@@ -35,7 +42,7 @@ static enum st_code signpost_push(struct st_sync *y, uint64_t replica)
         .workspace = y->log->identity.workspace, .replica = replica, .name = "signpost"};
     if (replica != ST_SIGNPOST_FIRST)
         st_manifest_format(&empty, text);
-    enum st_code code = commit_make(y, text, id);
+    enum st_code code = st_sync_constant_commit(y, text, "strata: needs 0.4.0 or later", id);
     if (code != ST_OK)
         return code;
     snprintf(spec, sizeof spec, "%s:" ST_REF_PREFIX "%s", id, st_ref_name(replica, 0).text);

@@ -32,7 +32,8 @@ struct probe_comparison {
 static void compare_line(struct probe_comparison *c, struct st_str line)
 {
     struct st_probe *probe = c->probe;
-    bool has_moved = probe->listing.asked_ns != 0 && st_map_get(&c->earlier_lines, 0, line) == 0;
+    bool is_new = st_map_get(&c->earlier_lines, 0, line) == 0;
+    bool has_moved = probe->listing.asked_ns != 0 && is_new;
     char id[ST_OBJECT_ID_SIZE], ref[sizeof ST_REF_PREFIX + sizeof(struct st_ref_name)];
     struct st_str id_text = st_take_until(&line, '\t');
     (void)snprintf(id, sizeof id, "%.*s", (int)id_text.n, id_text.p);
@@ -42,6 +43,11 @@ static void compare_line(struct probe_comparison *c, struct st_str line)
         probe->has_ledger_moved = has_moved;
         return;
     }
+
+    struct st_service_heartbeat beat;
+    struct st_str name = line;
+    if (is_new && st_take_text(&name, ST_REF_PREFIX) && st_service_heartbeat_take(&name, &beat))
+        probe->has_new_heartbeat |= beat.replica != c->log->identity.replica;
 
     uint64_t replica, generation;
     bool is_replica = st_text_starts(line, ST_REF_PREFIX) &&
@@ -64,7 +70,7 @@ static void compare(struct st_probe *probe, const struct st_log *log, struct st_
         *st_map_at(&c.earlier_lines, 0, st_take_until(&rest, '\n')) = 1;
 
     probe->ledger_tip[0] = '\0';
-    probe->has_news = probe->has_ledger_moved = false;
+    probe->has_news = probe->has_ledger_moved = probe->has_new_heartbeat = false;
     probe->own_pushes = probe->other_pushes = 0;
     while (listed.n > 0)
         compare_line(&c, st_take_until(&listed, '\n'));

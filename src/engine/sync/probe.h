@@ -19,6 +19,7 @@ struct st_probe {
     /* The refs that have moved since the probe before. Each took one push at least. */
     unsigned own_pushes, other_pushes;
     bool has_ledger_moved;
+    bool has_new_heartbeat; /* of another replica; for the first probe, any is new */
 };
 
 /* Takes the remote that st_sync_remote() has selected. */

@@ -47,6 +47,17 @@ static bool is_copy_of(const char *ref, const char *prefix, const char *name)
     return st_take_text(&rest, prefix) && strcmp(rest.p, name + strlen(ST_REF_PREFIX)) == 0;
 }
 
+static enum st_code add_if_heartbeat(struct st_sync *y, struct st_str ref, const char *prefix)
+{
+    struct st_service_heartbeat beat;
+    if (!st_take_text(&ref, prefix) || !st_service_heartbeat_take(&ref, &beat) || ref.n > 0)
+        return ST_OK;
+    if (!st_grow(&y->heartbeats, &y->heartbeat_cap, y->heartbeat_count + 1, sizeof beat))
+        return st_sync_no_memory(y);
+    y->heartbeats[y->heartbeat_count++] = beat;
+    return ST_OK;
+}
+
 static enum st_code add_ref(struct st_sync *y, const char *id, const char *ref, void *prefix)
 {
     struct st_remote_ref r = {0};
@@ -55,7 +66,7 @@ static enum st_code add_ref(struct st_sync *y, const char *id, const char *ref, 
     if (is_copy_of(ref, prefix, ST_GIT_SIGNAL_REF))
         snprintf(y->git_ledger.signal, sizeof y->git_ledger.signal, "%s", id);
     if (!ref_parse(ref, prefix, &r))
-        return ST_OK;
+        return add_if_heartbeat(y, st_str_of(ref), prefix);
     if (r.replica >= ST_SIGNPOST_FIRST) {
         y->signposts |= 1u << (r.replica - ST_SIGNPOST_FIRST);
         return ST_OK;

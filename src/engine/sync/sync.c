@@ -134,6 +134,9 @@ void st_sync_forget(struct st_sync *y)
         st_catalog_release(&y->refs[i].catalog);
     free(y->refs);
     free(y->refusals);
+    free(y->heartbeats);
+    y->heartbeats = NULL;
+    y->heartbeat_count = y->heartbeat_cap = 0;
     y->refs = NULL;
     y->refusals = NULL;
     y->ref_count = y->ref_cap = y->refusal_count = y->kept_from = y->signposts = 0;

@@ -44,6 +44,7 @@
 
 #include "engine/strong/ledger/git_with_sync.h"
 #include "engine/sync/catalog.h"
+#include "engine/sync/service_heartbeats.h"
 
 /* References that a remote may have. Each has a writer, or is an earlier generation. */
 #define ST_SYNC_REFS_MAX ST_WRITERS_MAX
@@ -107,6 +108,8 @@ struct st_sync {
     bool has_fetched;
     struct st_remote_ref *refs; /* by replica, then by generation */
     size_t ref_count, ref_cap;
+    struct st_service_heartbeat *heartbeats;
+    size_t heartbeat_count, heartbeat_cap;
     unsigned signposts;  /* a bit for each that the remote has, see old_release_refs.c */
     bool leftovers;      /* the clone has references that later generations have replaced */
     uint64_t generation; /* of our own reference */

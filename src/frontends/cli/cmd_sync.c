@@ -350,7 +350,7 @@ static int watch(struct syncing *y, uint64_t interval_ms)
     y->sender = notify_program();
     y->watching = true;
     for (size_t i = 0; i < y->count; i++) {
-        y->services[i] = st_sync_service_new(y->remotes[i], interval_ms == 0, y->c->wait_ms);
+        y->services[i] = st_sync_service_new(y->remotes[i], interval_ms, y->c->wait_ms);
         out_need_memory(y->services[i] != NULL);
         if (interval_ms <= FREQUENT_MS)
             git_records_leave_to_service(y->c, y->remotes[i]);

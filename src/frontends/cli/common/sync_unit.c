@@ -8,6 +8,7 @@
 
 #include "actions/machine/service_unit.h"
 #include "api/internal/replica_states.h"
+#include "api/internal/sync_service.h"
 #include "base/git/git.h"
 #include "base/os/process.h"
 #include "base/util/alloc.h"
@@ -236,6 +237,7 @@ int sync_unit_remove(struct cli *c, bool *removed)
     if (st_exists(path.text))
         return cli_error(c, STRATA_IO, NULL, "cannot remove %s", path.text);
 
+    st_sync_service_sign_off(c->s);
     announce(c, false);
     return 0;
 }

@@ -90,6 +90,17 @@ static void add_staying(void *warnings, const char *text)
     add_warning(warnings, "stays_local", out_json_line("%s", text));
 }
 
+static int add_silent(void *warnings, const struct st_replica_state *r)
+{
+    if (r->silence == ST_SILENCE_CONFIRMED)
+        add_warning(
+            warnings, "silent_replica",
+            out_json_line(
+                "%s has stopped syncing: run `strata doctor` there, or see `strata pending`",
+                r->name));
+    return STRATA_OK;
+}
+
 json_t *sharing_warnings(struct cli *c, bool with_left_out)
 {
     json_auto_t *warnings = json_array();
@@ -99,6 +110,7 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
             json_string("nothing syncs in the background: the service is not running. Start it "
                         "with `strata sync --unit`, or keep this running: " SYNC_WATCH_LOOP(
                             "strata sync --watch auto")));
+    (void)st_replicas_overdue_each(c->s, add_silent, warnings);
     if (with_left_out && !st_clone_is_ephemeral(c->s) && !st_replica_has_left(c->s))
         add_left_out(c, warnings);
     if (with_left_out)
