@@ -97,6 +97,27 @@ bool st_git_address_alike(const char *a, const char *b)
            st_str_equal(repository_name(one.path), repository_name(other.path));
 }
 
+struct st_pathname st_git_address_place(const char *address)
+{
+    char url[ST_PATH_SIZE];
+    const char *separator = address + strcspn(address, ":/[");
+    bool names_helper = strncmp(separator, "::", 2) == 0;
+    (void)st_git_url_without_login(names_helper ? separator + 2 : address, url, sizeof url);
+
+    struct url_parts parts = parts_of(url);
+    if (parts.transport == BY_HELPER)
+        parts.path = st_str_of(url);
+    if (parts.transport == BY_HTTP) /* a query may have an access token */
+        parts.path = st_take_until(&parts.path, '?');
+
+    /* The user may be an e-mail address. */
+    struct st_str host = parts.host.n > 0 ? st_take_last(&parts.host, '@') : ST_STR("");
+    struct st_str path = st_text_trim(repository_name(parts.path), "/");
+    struct st_pathname place;
+    snprintf(place.text, sizeof place.text, "%.*s/%.*s", (int)host.n, host.p, (int)path.n, path.p);
+    return place;
+}
+
 bool st_git_address_equal(const char *a, const char *b)
 {
     return strcmp(a, b) == 0 || (a[0] == '/' && b[0] == '/' && st_is_same_file(a, b));

@@ -24,4 +24,7 @@ bool st_git_address_is_native(const char *address);
 /* Whether both name one host and one path there, perhaps over different transports. Pure. */
 bool st_git_address_alike(const char *a, const char *b);
 
+/* HOST/PATH, without the transport, the user, the port and ".git". A local repository has no host. Pure. */
+struct st_pathname st_git_address_place(const char *address);
+
 #endif

@@ -225,12 +225,17 @@ int st_exceptions_follow(strata *s)
 
 bool st_repository_excepts(const char *root, const char *path)
 {
+    return st_repository_excepts_below(root, "./", path);
+}
+
+bool st_repository_excepts_below(const char *root, const char *folder, const char *path)
+{
     ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
     st_rule_file_read(st_git_own_file(root, "info/" ST_STORED_EXCEPTIONS).text, &stored);
 
     struct st_pathname name;
     for (struct st_str rest = st_buf_str(&stored); next_name(&rest, &name);)
-        if (strcmp(name.text, "./") != 0 && st_path_covers(root, name.text, path))
+        if (!st_path_covers(root, name.text, folder) && st_path_covers(root, name.text, path))
             return true;
     return false;
 }

@@ -24,4 +24,7 @@ bool st_exception_apply(struct st_file_list *list, const char *root, const char 
 /* The same for all stored ones. */
 bool st_exceptions_apply(strata *s, struct st_file_list *list);
 
+/* st_repository_excepts(), but an exception for all of `folder` does not count. */
+bool st_repository_excepts_below(const char *root, const char *folder, const char *path);
+
 #endif

@@ -23,6 +23,7 @@
 #include "api/files/update/inherited_files.h"
 #include "api/files/update/late_writes.h"
 #include "api/files/update/locking.h"
+#include "api/files/update/memory_folders.h"
 #include "api/files/views/view_staleness.h"
 #include "api/files/views/views.h"
 
@@ -268,6 +269,8 @@ void st_files_update_locked(strata *s, unsigned flags)
     ST_AUTO(st_file_news_release) struct st_file_news news = {0};
     if (rules_have_changed(s, flags))
         (void)st_file_remove(st_rule_store_change_mark(s).text);
+    if (st_memory_folders_follow(s) != STRATA_OK)
+        st_lib_notice(s, "the memory of a project: %s", s->error.message);
     int rules_code = st_folders_follow_ignore_rules(s);
 
     /* 0.9.0 keeps no list of what it has declined or skipped. */
@@ -325,7 +328,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
     if (code != STRATA_OK || !s->files->loaded)
         return code;
     bool dirty = scans(flags) && (st_git_head_mark(s) != r->git_mark || st_git_has_acted(s));
-    dirty = dirty || rules_have_changed(s, flags);
+    dirty = dirty || rules_have_changed(s, flags) || st_memory_folders_are_due(s);
     for (size_t i = 0; !dirty && i < r->count; i++)
         dirty = entry_dirty(s, flags, &r->list[i]);
     if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))

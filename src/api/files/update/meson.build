@@ -4,6 +4,9 @@ library_sources += files(
   'inherited_files.c',
   'late_writes.c',
   'locking.c',
+  'memory_combining.c',
+  'memory_folders.c',
+  'project_names.c',
   'watch.c',
   'write_recovery.c',
 )

@@ -9,6 +9,7 @@
 #include "api/internal/file_history.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
+#include "frontends/cli/agents/projects.h"
 
 #include <stdlib.h>
 
@@ -174,8 +175,21 @@ static int run_hook(struct hook *h, const struct hook_kind *kind)
     return is_second_process && status == 0 ? HOOK_HAS_ANSWERED : status;
 }
 
+static int link_memory(struct cli *c)
+{
+    struct hook h = {.c = c, .client = CLIENT_USUAL_CALLER};
+    hook_read(&h);
+    const char *dir = hook_text(h.input, "cwd");
+    projects_link_session(c, dir != NULL ? dir : cli_dir(c));
+    json_decref(h.arguments);
+    json_decref(h.input);
+    return 0;
+}
+
 static int cmd_hook(struct cli *c)
 {
+    if (strcmp(c->args[0], PROJECTS_HOOK) == 0)
+        return link_memory(c);
     if (strcmp(c->args[0], "waiting") == 0)
         return hook_waiting(c);
     if (strcmp(c->args[0], GIT_FETCH_HOOK) == 0 || strcmp(c->args[0], GIT_MERGE_HOOK) == 0)
@@ -224,7 +238,8 @@ const struct cli_command cli_hook_commands[] = {
      "any error.\n\n"
      "pre-edit, post-read and post-edit are pre-tool and post-tool for one kind of tool. waiting "
      "tells the plugin for OpenClaw which tasks and messages wait for its agents. Git calls "
-     "git-fetch and git-merge, which record the edits of tracked files before a pull can overwrite them.",
+     "git-fetch and git-merge, which record the edits of tracked files before a pull can overwrite them. "
+     "After `strata share --clients`, link-memory gives a new session the shared memory of its project.",
      {{"strata hook session-start",
        "in the client's settings; `strata init --agents` writes them"}},
      cmd_hook, CLI_READS},

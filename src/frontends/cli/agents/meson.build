@@ -17,5 +17,6 @@ program_sources += files(
   'hook_session.c',
   'hook_tools.c',
   'hook_waiting.c',
+  'projects.c',
   'shell_naming.c',
 )

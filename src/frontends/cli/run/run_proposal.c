@@ -18,7 +18,7 @@
 #include "runner/merge_queue/guard_patterns.h"
 #include "runner/scheduler/preflight.h"
 
-struct project {
+struct codebase {
     struct cli *c;
     struct tree_caller caller;
     const char *root;
@@ -27,7 +27,7 @@ struct project {
 };
 
 /* Whether a committed file that fits the glob has a line that fits the regular expression. */
-static bool has_line(struct project *p, const char *glob, const char *expression)
+static bool has_line(struct codebase *p, const char *glob, const char *expression)
 {
     const char *dir = cli_format(p->c, "%s/%s", p->root, p->folder);
     const char *files = cli_format(p->c, ":(glob)%s", glob);
@@ -36,14 +36,14 @@ static bool has_line(struct project *p, const char *glob, const char *expression
 }
 
 /* Leaves its text in p->caller.out. */
-static bool has_file_in(struct project *p, const char *folder, const char *name)
+static bool has_file_in(struct codebase *p, const char *folder, const char *name)
 {
     const char *slash = folder[0] != '\0' ? "/" : "";
     const char *object = cli_format(p->c, "HEAD:%s%s%s", folder, slash, name);
     return st_git_do(tree_git_in(&p->caller, p->root), "cat-file", "blob", object);
 }
 
-static bool has_file(struct project *p, const char *name)
+static bool has_file(struct codebase *p, const char *name)
 {
     return has_file_in(p, p->folder, name);
 }
@@ -55,7 +55,7 @@ static const char *const shared_files[] = {"pnpm-lock.yaml", "pnpm-workspace.yam
                                            "yarn.lock",      "package-lock.json",   "uv.lock",
                                            "bun.lock",       "bun.lockb",           NULL};
 
-static bool is_workspace(struct project *p, const char *folder)
+static bool is_workspace(struct codebase *p, const char *folder)
 {
     if (has_file_in(p, folder, "pnpm-workspace.yaml"))
         return true;
@@ -65,7 +65,7 @@ static bool is_workspace(struct project *p, const char *folder)
            strstr(p->caller.out.p, "[tool.uv.workspace]") != NULL;
 }
 
-static const char *find_workspace(struct project *p)
+static const char *find_workspace(struct codebase *p)
 {
     for (const char *const *name = shared_files; *name != NULL; name++)
         if (has_file(p, *name))
@@ -80,7 +80,7 @@ static const char *find_workspace(struct project *p)
     return NULL;
 }
 
-static const char *folder_of(const struct project *p, const char *file)
+static const char *folder_of(const struct codebase *p, const char *file)
 {
     for (const char *const *name = shared_files; p->workspace != NULL && *name != NULL; name++)
         if (strcmp(*name, file) == 0)
@@ -89,7 +89,7 @@ static const char *folder_of(const struct project *p, const char *file)
 }
 
 /* In one package, npm would leave out the tools that the top names for all. */
-static const char *npm_arguments(struct project *p)
+static const char *npm_arguments(struct codebase *p)
 {
     return p->workspace != NULL ? " --include-workspace-root" : "";
 }
@@ -97,7 +97,7 @@ static const char *npm_arguments(struct project *p)
 /* --- the kinds of project --------------------------------------------------------------------- */
 
 /* `npm init` writes a script that only fails. */
-static bool has_script(struct project *p, const char *folder, const char *name)
+static bool has_script(struct codebase *p, const char *folder, const char *name)
 {
     if (!has_file_in(p, folder, "package.json"))
         return false;
@@ -109,7 +109,7 @@ static bool has_script(struct project *p, const char *folder, const char *name)
     return is_real;
 }
 
-static bool packages_have_tests(struct project *p)
+static bool packages_have_tests(struct codebase *p)
 {
     const char *dir = cli_format(p->c, "%s/%s", p->root, p->folder);
     return is_workspace(p, p->folder) &&
@@ -117,41 +117,41 @@ static bool packages_have_tests(struct project *p)
                      "--not", "-e", "no test specified", "HEAD", "--", ":(glob)*/**/package.json");
 }
 
-static bool has_test_script(struct project *p)
+static bool has_test_script(struct codebase *p)
 {
     return has_script(p, p->folder, "test") || packages_have_tests(p);
 }
 
-static bool has_pytest(struct project *p)
+static bool has_pytest(struct codebase *p)
 {
     return has_file(p, "pytest.ini") || has_line(p, "pyproject.toml", "pytest") ||
            has_line(p, "setup.cfg", "pytest") || has_line(p, "requirements*.txt", "pytest") ||
            has_line(p, "test*/**/test_*.py", "def test") || has_line(p, "test_*.py", "def test");
 }
 
-static bool has_make_test(struct project *p)
+static bool has_make_test(struct codebase *p)
 {
     return has_line(p, "[Mm]akefile", "^test *:([^=]|$)");
 }
 
-static bool has_make_check(struct project *p)
+static bool has_make_check(struct codebase *p)
 {
     return has_line(p, "[Mm]akefile", "^check *:([^=]|$)");
 }
 
-static bool has_ctest(struct project *p)
+static bool has_ctest(struct codebase *p)
 {
     return has_line(p, "**/CMakeLists.txt", "enable_testing|ENABLE_TESTING|CTest");
 }
 
 /* ctest passes if the project defines no test. Then a Makefile's tests are the better check. */
-static bool suits_ctest(struct project *p)
+static bool suits_ctest(struct codebase *p)
 {
     return has_ctest(p) || !(has_make_test(p) || has_make_check(p));
 }
 
 /* The project itself, its extras for tests, and its lists of requirements. */
-static const char *pip_arguments(struct project *p)
+static const char *pip_arguments(struct codebase *p)
 {
     static const char *const extras[] = {"test", "tests", "testing", "dev"};
     static const char *const lists[] = {"requirements.txt",      "requirements-dev.txt",
@@ -177,17 +177,17 @@ static const char *pip_arguments(struct project *p)
     return arguments;
 }
 
-static bool has_bun_tests(struct project *p)
+static bool has_bun_tests(struct codebase *p)
 {
     return has_line(p, "**/*[._]test.*", ".") || has_line(p, "**/*[._]spec.*", ".");
 }
 
-static bool has_rake_test(struct project *p)
+static bool has_rake_test(struct codebase *p)
 {
     return has_line(p, "Rakefile", "TestTask|task[ (]+[:\"']?test|Rails.application");
 }
 
-static bool has_rake_spec(struct project *p)
+static bool has_rake_spec(struct codebase *p)
 {
     return has_line(p, "Rakefile", "RSpec::|task[ (]+[:\"']?spec");
 }
@@ -209,9 +209,9 @@ static bool has_rake_spec(struct project *p)
 /* clang-format off */
 static const struct project_kind {
     const char *file;                     /* NULL: any */
-    bool (*has_tests)(struct project *p); /* NULL: always */
+    bool (*has_tests)(struct codebase *p); /* NULL: always */
     const char *setup, *check;
-    const char *(*setup_arguments)(struct project *p); /* may be NULL */
+    const char *(*setup_arguments)(struct codebase *p); /* may be NULL */
     const char *inputs;
 } kinds[] = {
     {"pnpm-lock.yaml", has_test_script, "pnpm install --frozen-lockfile", "pnpm test", NULL, NODE_INPUTS},
@@ -250,7 +250,7 @@ static const struct project_kind {
 };
 /* clang-format on */
 
-static const struct project_kind *kind_of(struct project *p)
+static const struct project_kind *kind_of(struct codebase *p)
 {
     p->workspace = find_workspace(p);
     for (const struct project_kind *k = kinds; k < kinds + sizeof kinds / sizeof *kinds; k++) {
@@ -261,20 +261,20 @@ static const struct project_kind *kind_of(struct project *p)
     return NULL;
 }
 
-static bool has_commitlint(struct project *p)
+static bool has_commitlint(struct codebase *p)
 {
     return has_line(p, "*commitlint*", ".") || has_line(p, "package.json", "\"@?commitlint");
 }
 
 /* --- the build -------------------------------------------------------------------------------- */
 
-static const char *tool_of(struct project *p, const struct project_kind *kind)
+static const char *tool_of(struct codebase *p, const struct project_kind *kind)
 {
     return cli_format(p->c, "%.*s", (int)strcspn(kind->check, " "), kind->check);
 }
 
 /* Yarn 1 fails at a package without the script, but npm can run the scripts of its workspaces. */
-static const char *in_all_packages(struct project *p, const struct project_kind *kind,
+static const char *in_all_packages(struct codebase *p, const struct project_kind *kind,
                                    const char *script)
 {
     const char *tool = tool_of(p, kind);
@@ -288,10 +288,10 @@ static const char *in_all_packages(struct project *p, const struct project_kind 
 }
 
 /* The tests of one package may load the build of another, so a workspace is built from its top. */
-static const char *node_build(struct project *p, const struct project_kind *kind)
+static const char *node_build(struct codebase *p, const struct project_kind *kind)
 {
     const char *tool = tool_of(p, kind);
-    struct project top = {.c = p->c, .root = p->root, .folder = p->folder};
+    struct codebase top = {.c = p->c, .root = p->root, .folder = p->folder};
     if (p->workspace != NULL)
         top.folder = p->workspace;
 
@@ -315,7 +315,7 @@ static const char *node_build(struct project *p, const struct project_kind *kind
 }
 
 /* The first target of a Makefile may do anything, such as deploy. So only these two names count. */
-static const char *make_build(struct project *p)
+static const char *make_build(struct codebase *p)
 {
     if (has_line(p, "[Mm]akefile", "^build *:([^=]|$)"))
         return "make build";
@@ -323,7 +323,7 @@ static const char *make_build(struct project *p)
 }
 
 /* The build belongs to the check, because --setup-when may skip the setup. */
-static const char *check_of(struct project *p, const struct project_kind *kind)
+static const char *check_of(struct codebase *p, const struct project_kind *kind)
 {
     /* An option that is off by default may hide all tests. */
     if (kind->has_tests == suits_ctest && has_ctest(p))
@@ -344,7 +344,7 @@ static const char *check_of(struct project *p, const struct project_kind *kind)
 /* --- the rule --------------------------------------------------------------------------------- */
 
 /* If such a setup were skipped, the check would test an old build. */
-static bool setup_reads_sources(struct project *p, const struct project_kind *kind)
+static bool setup_reads_sources(struct codebase *p, const struct project_kind *kind)
 {
     if (strcmp(kind->inputs, PYTHON_INPUTS) == 0)
         return has_line(p, "setup.py", "ext_modules|cffi|rust") ||
@@ -360,7 +360,7 @@ static bool setup_reads_sources(struct project *p, const struct project_kind *ki
 }
 
 /* If a pattern matches nothing, the setup always runs. So this lists only those that match. NULL: none. */
-static const char *find_inputs(struct project *p, const char *names)
+static const char *find_inputs(struct codebase *p, const char *names)
 {
     const char *from_top = p->folder[0] != '\0' ? ":/" : "";
     const char *lines = "";
@@ -374,7 +374,7 @@ static const char *find_inputs(struct project *p, const char *names)
     return lines[0] != '\0' ? lines + 1 : NULL;
 }
 
-static void propose_setup(struct project *p, const struct project_kind *kind,
+static void propose_setup(struct codebase *p, const struct project_kind *kind,
                           strata_landing_change *rule)
 {
     if (kind != NULL && kind->setup != NULL) {
@@ -400,7 +400,7 @@ static void propose_setup(struct project *p, const struct project_kind *kind,
     "\"test\"[[:space:]]*:[[:space:]]*\"(([^\"\\]|\\\\.)*([^\"\\[:alnum:]]|\\\\.))?test[:*]"
 
 /* A check proves little if the work may change what it runs. */
-static void propose_guards(struct project *p, strata_landing_change *rule)
+static void propose_guards(struct codebase *p, strata_landing_change *rule)
 {
     ST_AUTO(st_buf_release) struct st_buf patterns = {.alloc = st_alloc_libc()};
     guard_add_definition(&patterns, rule->check);
@@ -418,7 +418,7 @@ static void propose_guards(struct project *p, strata_landing_change *rule)
 }
 
 /* Looks in the person's folder first, and then at the top. */
-static void read_project(struct project *p, strata_landing_change *rule)
+static void read_project(struct codebase *p, strata_landing_change *rule)
 {
     const struct project_kind *kind = kind_of(p);
     if (kind == NULL && p->folder[0] != '\0') {
@@ -562,7 +562,7 @@ int run_propose_rule(struct cli *c, const struct work_settings *settings)
     if (head == NULL || strncmp(head, "refs/heads/", strlen("refs/heads/")) != 0)
         return 0;
 
-    struct project project = {
+    struct codebase project = {
         .c = c, .root = root, .folder = run_current_folder(cli_host(c), root)};
     strata_landing_change rule = {.size = sizeof rule,
                                   .reuse_trees = "yes",

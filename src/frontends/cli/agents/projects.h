@@ -17,9 +17,6 @@ struct project {
     bool is_linked;        /* under this name already */
 };
 
-/* The real path of Claude Code's home, or the plain one if it is missing. NULL: HOME is not set. */
-const char *projects_root(struct cli *c);
-
 /* Visits each project once, and then each folder of memory without a project. Several clones may have one
  * name. Needs no workspace, and changes nothing. */
 void projects_survey(struct cli *c, const char *root,

@@ -1,0 +1,330 @@
+/*
+ * memory_combining.c - makes two folders of a project's memory equal: the shared one, and a local one.
+ *
+ * A text is replaced or removed only if both folders had it before, or if the shared history has it. Otherwise
+ * the index gets the lines of both, and a local note gets another name. Each step changes one file atomically,
+ * so after a crash it is enough to start again.
+ */
+#include "api/files/update/memory_combining.h"
+
+#include "api/files/disk/replacing.h"
+#include "api/files/git/ignored_paths.h"
+#include "api/files/rules/exceptions.h"
+#include "api/files/versions/known_lines.h"
+#include "base/os/file_mode.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+
+#define INDEX           "MEMORY.md"
+#define IGNORE_FILE     ".gitignore"
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+
+struct note_side {
+    struct st_pathname path;
+    enum st_file_type type;
+    struct st_buf text;
+};
+
+/* What the two folders have under one name. */
+struct note_pair {
+    struct st_combining *m;
+    const char *path; /* the shared one, below the top */
+    struct note_side shared, local;
+};
+
+static int combine_path(struct st_combining *m, const char *path);
+
+/* --- one file --------------------------------------------------------------------------------- */
+
+static const char *within_folder(const struct st_combining *m, const char *path)
+{
+    return path + strlen(m->name) + 1;
+}
+
+static int read_side(strata *s, struct st_pathname path, struct note_side *out)
+{
+    struct st_file_stamp stamp;
+    *out = (struct note_side){path, st_file_stamp_at(AT_FDCWD, path.text, &stamp), st_buf_new()};
+    return out->type == ST_TYPE_FILE ? st_files_read(s, path.text, &out->text, NULL) : STRATA_OK;
+}
+
+static int read_pair(struct note_pair *p)
+{
+    struct st_combining *m = p->m;
+    int code = read_side(m->s, st_path_in(m->s->files->root, "%s", p->path), &p->shared);
+    if (code != STRATA_OK)
+        return code;
+    return read_side(m->s, st_path_in(m->local, "%s", within_folder(m, p->path)), &p->local);
+}
+
+static void release_pair(struct note_pair *p)
+{
+    st_buf_release(&p->shared.text);
+    st_buf_release(&p->local.text);
+}
+
+static bool is_named(const struct note_pair *p, const char *name)
+{
+    return strcmp(strrchr(p->path, '/') + 1, name) == 0;
+}
+
+static bool has_text(const struct note_side *side, const struct st_buf *text)
+{
+    return side->type == ST_TYPE_FILE && st_str_equal(st_buf_str(&side->text), st_buf_str(text));
+}
+
+/* A session may have written since the side was read. Then its text stays, and the next update starts again. */
+static int write_side(strata *s, const struct note_side *side, const struct st_buf *text)
+{
+    const char *path = side->path.text;
+    struct st_replace replace;
+    struct st_fault fault;
+    if (text->failed)
+        return st_lib_no_memory(s);
+    if (has_text(side, text))
+        return STRATA_OK;
+    if (st_replace_prepare(s->log.env, path, st_buf_str(text), &replace, &fault) != ST_OK)
+        return st_lib_fault(s, &fault);
+
+    st_point(&s->log, "memory.write");
+    ST_AUTO(st_buf_release) struct st_buf now = st_buf_new();
+    if (st_files_read(s, path, &now, NULL) == STRATA_OK && !has_text(side, &now))
+        return st_lib_fail(s, ST_TIMEOUT, "another program is writing %s", path);
+    if (!st_file_rename(replace.beside, path))
+        return st_lib_fail_system(s, -errno, "replace", path);
+    return STRATA_OK;
+}
+
+static struct st_pathname sum_of(const struct note_pair *p, const struct st_buf *text)
+{
+    return st_path_in(p->path, "%016" PRIx64, st_checksum(st_buf_text(text), text->n));
+}
+
+static bool is_unchanged(const struct note_pair *p, const struct note_side *side)
+{
+    return side->type == ST_TYPE_FILE &&
+           st_text_lists(p->m->earlier, '\n', st_str_of(sum_of(p, &side->text).text));
+}
+
+static int give_both(struct note_pair *p, const struct st_buf *text)
+{
+    st_buf_add_line(p->m->sums, st_str_of(sum_of(p, text).text));
+    int code = write_side(p->m->s, &p->local, text);
+    return code == STRATA_OK && !p->m->is_one_way ? write_side(p->m->s, &p->shared, text) : code;
+}
+
+static int copy_side(struct note_pair *p, const struct note_side *from, const struct note_side *to)
+{
+    if (from->type == ST_TYPE_MISSING) {
+        bool is_removed = st_file_remove(to->path.text);
+        return is_removed ? STRATA_OK
+                          : st_lib_fail_system(p->m->s, -errno, "remove", to->path.text);
+    }
+
+    /* A hard link needs no flush, for which a starting session would have to wait. */
+    if (p->m->is_one_way && to == &p->local && st_file_link(from->path.text, to->path.text))
+        return STRATA_OK;
+
+    int code = give_both(p, &from->text);
+    st_file_set_executable_bit(to->path.text, st_file_has_executable_bit(from->path.text));
+    return code;
+}
+
+/* Whether an exception or an ignore rule names the local file. It might not match a copy. If Git fails, yes. */
+static bool is_private_here(const struct note_pair *p)
+{
+    strata *s = p->m->s;
+    const char *root = s->files->root, *note = within_folder(p->m, p->path);
+    struct st_pathname folder = st_path_in(p->m->local + strlen(root) + 1, "%s", "");
+    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
+    int code = st_git_ignored_below(s, folder.text, st_str_of(note), &ignored);
+    return code != STRATA_OK || ignored.n > 0 || st_repository_excepts(root, p->path) ||
+           st_repository_excepts_below(root, "projects/", p->local.path.text + strlen(root) + 1);
+}
+
+static bool stays_in_its_clone(const struct note_pair *p)
+{
+    if (p->m->is_one_way || is_named(p, IGNORE_FILE) || st_files_entry(p->m->s, p->path) != NULL)
+        return false;
+    if (p->shared.type == ST_TYPE_MISSING)
+        return is_private_here(p);
+
+    struct st_path_reach found;
+    return st_path_reach(p->m->s, p->path, &found) != STRATA_OK || found.reach == ST_REACH_PRIVATE;
+}
+
+/* --- two texts that differ -------------------------------------------------------------------- */
+
+static int unite_lines(struct note_pair *p)
+{
+    ST_AUTO(st_buf_release) struct st_buf both = st_buf_new();
+    struct st_str shared = st_buf_str(&p->shared.text), local = st_buf_str(&p->local.text), line;
+    const char *line_end = st_text_is_crlf(shared) ? "\r\n" : "\n";
+    st_buf_add_str(&both, shared);
+    (void)st_take_text(&shared, BYTE_ORDER_MARK);
+    (void)st_take_text(&local, BYTE_ORDER_MARK);
+
+    struct st_map known = {0};
+    while (st_line_next(&shared, &line))
+        *st_map_at(&known, 0, st_line_trim(line)) = 1;
+    while (st_line_next(&local, &line)) {
+        if (st_line_trim(line).n == 0 || st_map_get(&known, 0, st_line_trim(line)) != 0)
+            continue;
+        if (both.n > 0 && both.p[both.n - 1] != '\n')
+            st_buf_add_text(&both, line_end);
+        st_buf_add_str(&both, line);
+        st_buf_add_text(&both, line_end);
+    }
+    both.failed |= !st_map_release(&known);
+    return give_both(p, &both);
+}
+
+/* NOTE-MACHINE.md, with a number if either folder has that name. */
+static struct st_pathname unused_path(const struct note_pair *p)
+{
+    const struct st_combining *m = p->m;
+    const char *extension = strrchr(strrchr(p->path, '/') + 2, '.');
+    int stem_size = (int)(strlen(p->path) - st_str_of(extension).n);
+    char number[16] = "";
+    for (unsigned next = 2;; next++) {
+        struct st_pathname path;
+        snprintf(path.text, sizeof path.text, "%.*s-%s%s%s", stem_size, p->path,
+                 m->s->log.identity.name, number, p->path + stem_size);
+        if (!st_exists(st_path_in(m->s->files->root, "%s", path.text).text) &&
+            !st_exists(st_path_in(m->local, "%s", within_folder(m, path.text)).text))
+            return path;
+        snprintf(number, sizeof number, "-%u", next);
+    }
+}
+
+static int rename_in_index(struct st_combining *m, const char *note, const char *new_name)
+{
+    struct st_pathname path = st_path_in(m->name, INDEX);
+    ST_AUTO(release_pair) struct note_pair index = {.m = m, .path = path.text};
+    int code = read_pair(&index);
+    if (code != STRATA_OK || index.local.type != ST_TYPE_FILE)
+        return code;
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    for (struct st_str rest = st_buf_str(&index.local.text); rest.n > 0;) {
+        bool begins_word = text.n == 0 || strchr("([<`\n ", text.p[text.n - 1]) != NULL;
+        if (begins_word && st_take_text(&rest, "./"))
+            st_buf_add_text(&text, "./");
+        if (begins_word && st_take_text(&rest, note))
+            st_buf_add_text(&text, new_name);
+        else if (rest.n > 0)
+            st_buf_add_str(&text, st_take_front(&rest, 1));
+    }
+    return write_side(m->s, &index.local, &text);
+}
+
+/* The rule that keeps a private note here may not match its new name, so that gets an exception. */
+static int rename_local(struct note_pair *p, bool is_private)
+{
+    struct st_combining *m = p->m;
+    struct st_pathname path = unused_path(p);
+    const char *new_name = within_folder(m, path.text);
+    if (is_private && !st_repository_add_exception(m->s->files->root, path.text))
+        return st_lib_fail_system(m->s, -errno, "add an exception for", path.text);
+
+    int code = rename_in_index(m, within_folder(m, p->path), new_name);
+    if (code != STRATA_OK)
+        return code;
+    st_point(&m->s->log, "memory.rename");
+    if (!st_file_rename(p->local.path.text, st_path_in(m->local, "%s", new_name).text))
+        return st_lib_fail_system(m->s, -errno, "rename", p->local.path.text);
+
+    m->has_renamed = true;
+    code = combine_path(m, path.text);
+    return code == STRATA_OK ? combine_path(m, p->path) : code;
+}
+
+static int keep_both(struct note_pair *p)
+{
+    /* A text in UTF-16 has NULs, and its lines do not fit into another one. */
+    bool are_texts = p->shared.type == p->local.type &&
+                     strlen(st_buf_text(&p->shared.text)) == p->shared.text.n &&
+                     strlen(st_buf_text(&p->local.text)) == p->local.text.n;
+    bool is_private = is_private_here(p);
+    bool is_list = is_named(p, IGNORE_FILE) || (is_named(p, INDEX) && !is_private);
+    return are_texts && is_list ? unite_lines(p) : rename_local(p, is_private);
+}
+
+static int combine_files(struct note_pair *p)
+{
+    const struct note_side *shared = &p->shared, *local = &p->local;
+    if (shared->type == ST_TYPE_FILE && has_text(local, &shared->text))
+        return give_both(p, &shared->text);
+
+    if (stays_in_its_clone(p))
+        return STRATA_OK;
+
+    bool needs_both = p->m->has_renamed && is_named(p, INDEX);
+    if (is_unchanged(p, shared) && !needs_both)
+        return copy_side(p, local, shared);
+    if (local->type == ST_TYPE_MISSING || is_unchanged(p, local))
+        return copy_side(p, shared, local);
+
+    struct st_shared_past past;
+    int code = st_shared_past_read(p->m->s, p->path, st_buf_str(&local->text), &past);
+    if (code == STRATA_OK && past.had_text && !is_named(p, IGNORE_FILE))
+        return copy_side(p, shared, local);
+    return shared->type == ST_TYPE_MISSING ? copy_side(p, local, shared) : keep_both(p);
+}
+
+/* --- folders ---------------------------------------------------------------------------------- */
+
+static int add_name(void *names, const char *name)
+{
+    bool is_skipped = strcmp(name, INDEX) == 0 || strstr(name, ".strata-") != NULL;
+    if (!is_skipped && !st_text_lists(st_buf_str(names), '\0', st_str_of(name)))
+        st_buf_add_item(names, st_str_of(name));
+    return 0;
+}
+
+/* The ignore rules must arrive before the files that they name. A renamed note changes the index, so that is last. */
+static int combine_folders(struct st_combining *m, const char *path, const char *local)
+{
+    const struct st_env *env = m->s->log.env;
+    struct st_pathname shared = st_path_in(m->s->files->root, "%s", path);
+    const char *const folders[] = {shared.text, local};
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    st_buf_add_item(&names, ST_STR(IGNORE_FILE));
+    for (size_t i = 0; i < 2; i++) {
+        (void)st_directory_make_above(st_path_in(folders[i], ".").text, 0700);
+        int error = env->list(env->ctx, folders[i], add_name, &names);
+        if (error < 0)
+            return st_lib_fail_system(m->s, error, "read", folders[i]);
+    }
+    st_buf_add_item(&names, ST_STR(INDEX));
+
+    int code = names.failed ? st_lib_no_memory(m->s) : STRATA_OK;
+    for (struct st_str rest = st_buf_str(&names); code == STRATA_OK && rest.n > 0;)
+        code = combine_path(m, st_path_in(path, "%s", st_take_until(&rest, '\0').p).text);
+    for (size_t i = 0; i < 2; i++)
+        (void)env->sync_directory(env->ctx, folders[i]);
+    return code;
+}
+
+static int combine_path(struct st_combining *m, const char *path)
+{
+    ST_AUTO(release_pair) struct note_pair p = {.m = m, .path = path};
+    st_point(&m->s->log, "memory.combine");
+    int code = read_pair(&p);
+
+    /* Links and devices are not shared, so each stays where it is. */
+    enum st_file_type type = p.shared.type != ST_TYPE_MISSING ? p.shared.type : p.local.type;
+    if (code != STRATA_OK || (type != ST_TYPE_FILE && type != ST_TYPE_DIRECTORY))
+        return code;
+    if (p.local.type != ST_TYPE_MISSING && p.local.type != type)
+        return keep_both(&p);
+    return type == ST_TYPE_FILE ? combine_files(&p) : combine_folders(m, path, p.local.path.text);
+}
+
+int st_memory_combine(struct st_combining *m)
+{
+    return combine_folders(m, m->name, m->local);
+}

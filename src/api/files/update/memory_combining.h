@@ -1,0 +1,20 @@
+/* memory_combining.h - see memory_combining.c. */
+#ifndef ST_MEMORY_COMBINING_H
+#define ST_MEMORY_COMBINING_H
+
+#include "api/files/list/worktree.h"
+
+struct st_combining {
+    strata *s;
+    const char *name;      /* of the shared folder, below the top */
+    const char *local;     /* the absolute path of the other folder, in projects/ */
+    bool is_one_way;       /* the shared folder is about to be removed, so it gets no notes */
+    struct st_str earlier; /* the `sums` of the last call for these folders */
+    struct st_buf *sums;   /* gets a line for each file that both have now */
+    bool has_renamed;      /* private */
+};
+
+/* Needs the lock. */
+int st_memory_combine(struct st_combining *m);
+
+#endif

@@ -1,0 +1,332 @@
+/*
+ * memory_folders.c - decides to which of Claude Code's folders the link of a project leads.
+ *
+ * Claude Code asks for permission to use memory behind a link, so each clone needs a real folder. The clone in
+ * which a session has started last gets the link. The others are *mirrors*, which each update combines with it.
+ *
+ *   <state>/memory-requests/SLUG   the name, and the clone's earlier name
+ *   <state>/memory-mirrors/SLUG    the name, a sum of all stamps, one of the two folders, and those of the texts
+ *
+ * Each value is a line. A request is removed last, and an update follows it first. So if a process dies, the next
+ * one finishes its work before it records anything.
+ */
+#include "api/files/update/memory_folders.h"
+
+#include "api/files/list/followed_links.h"
+#include "api/files/rules/exceptions.h"
+#include "api/files/rules/rule_store.h"
+#include "api/files/rules/scan.h"
+#include "api/files/update/locking.h"
+#include "api/files/update/memory_combining.h"
+#include "api/internal/project_memory.h"
+#include "base/git/git_layout.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#define REQUESTS "strata/memory-requests"
+#define MIRRORS  "strata/memory-mirrors"
+
+static struct st_pathname folder_of(const char *root, const char *slug)
+{
+    return st_path_in(root, "projects/%s/memory", slug);
+}
+
+static struct st_pathname link_of(const char *name)
+{
+    return st_path_in(ST_LINKED "memory", "%s", name);
+}
+
+static struct st_pathname shared_folder(const char *root, const char *name)
+{
+    return st_path_in(root, "%s/.", link_of(name).text);
+}
+
+static struct st_pathname state_file(const char *root, const char *kind, const char *slug)
+{
+    return st_path_in(st_git_own_file(root, kind).text, "%s", slug);
+}
+
+/* The first lines of such a file; empty if it lacks them. */
+struct stored {
+    struct st_buf text;
+    const char *name, *second, *third, *rest;
+};
+
+static struct stored read_stored(const char *root, const char *kind, const char *slug)
+{
+    struct stored out = {st_buf_new(), "", "", "", ""};
+    st_rule_file_read(state_file(root, kind, slug).text, &out.text);
+    st_buf_add_text(&out.text, "\n\n\n");
+    if (out.text.failed)
+        return out;
+
+    char *rest = out.text.p;
+    out.name = strsep(&rest, "\n");
+    out.second = rest != NULL ? strsep(&rest, "\n") : "";
+    out.third = rest != NULL ? strsep(&rest, "\n") : "";
+    out.rest = rest;
+    return out;
+}
+
+static void release_stored(struct stored *stored)
+{
+    st_buf_release(&stored->text);
+}
+
+static bool store(const char *path, const struct st_buf *text)
+{
+    struct st_fault fault;
+    return !text->failed && st_directory_make_above(path, 0777) &&
+           st_file_put_shared(st_env_posix(), path, st_buf_str(text), true, &fault) == ST_OK;
+}
+
+bool st_memory_folder_is_excepted(const char *root, const char *slug, const char *name)
+{
+    return st_repository_excepts_below(root, "projects/",
+                                       st_path_in("projects", "%s/memory/", slug).text) ||
+           st_repository_excepts(root, link_of(name).text);
+}
+
+bool st_memory_folder_is_linked(const char *root, const char *slug, const char *name)
+{
+    return st_is_same_file(shared_folder(root, name).text, folder_of(root, slug).text);
+}
+
+bool st_memory_folder_is_mirror(const char *root, const char *slug, const char *name)
+{
+    ST_AUTO(release_stored) struct stored mirror = read_stored(root, MIRRORS, slug);
+    return name[0] != '\0' && strcmp(mirror.name, name) == 0;
+}
+
+bool st_memory_folder_request(const char *root, const char *slug, const char *name,
+                              const char *earlier_name)
+{
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_buf_printf(&text, "%s\n%s\n", name, earlier_name);
+    return store(state_file(root, REQUESTS, slug).text, &text);
+}
+
+/* --- combining -------------------------------------------------------------------------------- */
+
+struct stamp_walk {
+    const char *folder;
+    uint64_t *sum;
+};
+
+static int add_stamps(void *arg, const char *name)
+{
+    const struct stamp_walk *walk = arg;
+    struct st_pathname path = st_path_in(walk->folder, "%s", name);
+    struct st_file_stamp stamp = {0};
+    if (st_file_stamp_at(AT_FDCWD, path.text, &stamp) == ST_TYPE_DIRECTORY)
+        (void)st_env_posix()->list(NULL, path.text, add_stamps,
+                                   &(struct stamp_walk){path.text, walk->sum});
+    *walk->sum += st_checksum(&stamp, sizeof stamp);
+    return 0;
+}
+
+static uint64_t sum_stamps(const char *root, const char *slug, const char *name)
+{
+    uint64_t sum = 0;
+    (void)add_stamps(&(struct stamp_walk){folder_of(root, slug).text, &sum}, ".");
+    (void)add_stamps(&(struct stamp_walk){shared_folder(root, name).text, &sum}, ".");
+    return sum;
+}
+
+static uint64_t sum_folders(const char *root, const char *slug, const char *name)
+{
+    struct st_file_info local = {0}, shared = {0};
+    (void)st_env_posix()->stat(NULL, folder_of(root, slug).text, &local);
+    (void)st_env_posix()->stat(NULL, shared_folder(root, name).text, &shared);
+    return local.inode + local.birth_ns + shared.inode + shared.birth_ns;
+}
+
+/* `mirror` is the slug of the one of the two folders that is a mirror from now on; NULL: neither is. */
+static int combine(strata *s, const char *slug, const char *name, const char *mirror)
+{
+    const char *root = s->files->root;
+    ST_AUTO(release_stored) struct stored before = read_stored(root, MIRRORS, slug);
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    uint64_t folders = sum_folders(root, slug, name);
+    st_buf_printf(&text, "%s\n%" PRIu64 "\n%" PRIu64 "\n", name, sum_stamps(root, slug, name),
+                  folders);
+
+    /* If a folder was made anew, as after `claude purge`, nobody has deleted the single notes that it lacks. */
+    struct st_pathname link = link_of(name), local = folder_of(root, slug);
+    struct st_combining m = {.s = s,
+                             .name = link.text,
+                             .local = local.text,
+                             .is_one_way = mirror == NULL,
+                             .sums = &text};
+    if (strtoull(before.third, NULL, 10) == folders)
+        m.earlier = st_str_of(before.rest);
+
+    int code = st_memory_combine(&m);
+    if (code == STRATA_OK && mirror != NULL &&
+        !store(state_file(root, MIRRORS, mirror).text, &text))
+        return st_lib_fail_system(s, -errno, "write to", s->log.dir);
+    return code;
+}
+
+/* --- moving the link -------------------------------------------------------------------------- */
+
+static int take_link(strata *s, const char *slug, const char *name)
+{
+    const char *root = s->files->root;
+    struct st_pathname link = link_of(name), folder = folder_of(root, slug);
+    (void)st_directory_make_above(st_path_in(folder.text, ".").text, 0700);
+
+    char target[ST_PATH_SIZE];
+    const char *holder = NULL;
+    if (st_link_read(st_path_in(root, "%s", link.text).text, target) && st_path_cut_name(target))
+        holder = st_take_last(&(struct st_str){target, strlen(target)}, '/').p;
+
+    int code = STRATA_OK;
+    bool has_shared_folder = holder != NULL ? st_memory_folder_is_linked(root, holder, name)
+                                            : st_exists(shared_folder(root, name).text);
+    if (has_shared_folder && !st_memory_folder_is_linked(root, slug, name))
+        code = combine(s, slug, name, holder);
+    st_point(&s->log, "memory.link");
+    if (code == STRATA_OK)
+        code = st_followed_link_make(s, link.text, folder.text);
+    if (code != STRATA_OK)
+        return code;
+
+    st_point(&s->log, "memory.linked");
+    (void)st_file_remove(state_file(root, MIRRORS, slug).text);
+    st_folders_look_again(s, st_path_in(link.text, "%s", "").text);
+    return STRATA_OK;
+}
+
+/* If the folder has the link of another project, that moves to a spare folder. */
+static int leave_other_project(strata *s, const char *slug, const struct stored *request)
+{
+    const char *root = s->files->root;
+    struct st_pathname folder = folder_of(root, slug), real = folder, link;
+    if (!st_real_path(folder.text, real.text))
+        real = folder;
+
+    int code = STRATA_OK;
+    bool has_link = st_linked_path_of(s, real.text, &link) &&
+                    st_text_starts(st_str_of(link.text), ST_LINKED_MEMORY);
+    const char *other = link.text + strlen(ST_LINKED_MEMORY);
+    if (has_link && strcmp(other, request->name) != 0) {
+        char spare[32];
+        snprintf(spare, sizeof spare, ST_SPARE_SLUG "%016" PRIx64,
+                 st_checksum(other, strlen(other)));
+        code = take_link(s, spare, other);
+    }
+
+    ST_AUTO(release_stored) struct stored mirror = read_stored(root, MIRRORS, slug);
+    if (code != STRATA_OK || mirror.name[0] == '\0' || strcmp(mirror.name, request->name) == 0)
+        return code;
+
+    bool is_other_clone = strcmp(mirror.name, request->second) != 0;
+    struct st_pathname aside =
+        st_path_in(root, "projects/%s/memory-until-%" PRIu64, slug, st_clock_ms(ST_CLOCK_WALL));
+    if (is_other_clone && !st_file_rename(folder.text, aside.text) && errno != ENOENT)
+        return st_lib_fail_system(s, -errno, "rename", folder.text);
+    st_point(&s->log, "memory.aside");
+    (void)st_file_remove(state_file(root, MIRRORS, slug).text);
+    return STRATA_OK;
+}
+
+/* --- all folders ------------------------------------------------------------------------------ */
+
+struct folder_pass {
+    strata *s;
+    int code;
+};
+
+/* The name of a half-written file has a dot. */
+static int is_request(void *arg, const char *slug)
+{
+    (void)arg;
+    return strchr(slug, '.') == NULL;
+}
+
+static int follow_request(void *arg, const char *slug)
+{
+    struct folder_pass *f = arg;
+    const char *root = f->s->files->root;
+    if (!is_request(f, slug))
+        return 0;
+
+    ST_AUTO(release_stored) struct stored request = read_stored(root, REQUESTS, slug);
+    int code =
+        request.text.failed ? st_lib_no_memory(f->s) : leave_other_project(f->s, slug, &request);
+    if (code == STRATA_OK && request.name[0] != '\0')
+        code = take_link(f->s, slug, request.name);
+    if (code == STRATA_OK)
+        (void)st_file_remove(state_file(root, REQUESTS, slug).text);
+    else
+        f->code = code;
+    return 0;
+}
+
+static int is_due_mirror(void *arg, const char *slug)
+{
+    const char *root = ((struct folder_pass *)arg)->s->files->root;
+    ST_AUTO(release_stored) struct stored mirror = read_stored(root, MIRRORS, slug);
+    return mirror.name[0] != '\0' && st_is_directory(folder_of(root, slug).text) &&
+           strtoull(mirror.second, NULL, 10) != sum_stamps(root, slug, mirror.name) &&
+           !st_memory_folder_is_linked(root, slug, mirror.name) &&
+           !st_memory_folder_is_excepted(root, slug, mirror.name);
+}
+
+static int follow_mirror(void *arg, const char *slug)
+{
+    struct folder_pass *f = arg;
+    const char *root = f->s->files->root;
+    if (!is_due_mirror(f, slug) || st_exists(state_file(root, REQUESTS, slug).text))
+        return 0;
+
+    ST_AUTO(release_stored) struct stored mirror = read_stored(root, MIRRORS, slug);
+    bool has_holder = st_followed_target(f->s, link_of(mirror.name).text) != NULL &&
+                      st_exists(shared_folder(root, mirror.name).text);
+    int code =
+        has_holder ? combine(f->s, slug, mirror.name, slug) : take_link(f->s, slug, mirror.name);
+    if (code != STRATA_OK)
+        f->code = code;
+    return 0;
+}
+
+static bool visit_all(struct folder_pass *f, const char *kind,
+                      int (*visit)(void *arg, const char *slug))
+{
+    strata *s = f->s;
+    return s->files->preview == NULL && st_files_have_links(s) &&
+           st_path_is_in_whole_directory(s, ST_LINKED) &&
+           st_env_posix()->list(NULL, st_git_own_file(s->files->root, kind).text, visit, f) > 0;
+}
+
+bool st_memory_folders_are_due(strata *s)
+{
+    struct folder_pass f = {.s = s};
+    return visit_all(&f, REQUESTS, is_request) || visit_all(&f, MIRRORS, is_due_mirror);
+}
+
+int st_memory_folders_follow(strata *s)
+{
+    if (!st_memory_folders_are_due(s))
+        return STRATA_OK;
+
+    struct folder_pass f = {.s = s};
+    (void)visit_all(&f, MIRRORS, follow_mirror);
+    (void)visit_all(&f, REQUESTS, follow_request);
+
+    /* A renamed note may have got an exception. */
+    int code = st_exceptions_follow(s);
+    return code != STRATA_OK ? code : f.code;
+}
+
+int st_memory_folders_link(strata *s)
+{
+    ST_ENTER(s);
+    int code = st_files_begin(s);
+    return code == STRATA_OK ? st_files_end(s, st_memory_folders_follow(s)) : code;
+}

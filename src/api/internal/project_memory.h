@@ -1,0 +1,46 @@
+/*
+ * project_memory.h - sharing the memory of Claude Code's projects, for Strata's own programs. It is not installed.
+ *
+ * Claude Code keeps a project's memory in ROOT/projects/SLUG/memory, where the *slug* stems from the project's
+ * path. Strata shares that folder as linked/memory/NAME, where the *name* is the same on all machines.
+ */
+#ifndef ST_PROJECT_MEMORY_H
+#define ST_PROJECT_MEMORY_H
+
+#include "base/os/file_io.h"
+#include "strata.h"
+
+/* --- project_names.c, which is pure ----------------------------------------------------------- */
+
+/* A shared path has 250 bytes, and the notes need room for their names. */
+#define ST_PROJECT_NAME_MAX 100
+/* Claude Code cuts a longer slug, and adds a hash that it does not document. */
+#define ST_PROJECT_SLUG_MAX 200
+
+/* One part of a path, in lower case, such as example.com+ann+shop. An address is as in git_address.h. */
+struct st_pathname st_project_name_of_address(const char *address);
+/* The same for a user's text. A name stays as it is, so the user can choose that of another clone. */
+struct st_pathname st_project_name_of_text(const char *text);
+struct st_pathname st_project_slug(const char *path);
+
+/* --- memory_folders.c ------------------------------------------------------------------------- */
+
+/* How the slug of a folder begins that has a project's memory, because another project has taken its path. */
+#define ST_SPARE_SLUG "strata-"
+
+/* Whether an exception keeps the whole folder on this machine. */
+bool st_memory_folder_is_excepted(const char *root, const char *slug, const char *name);
+/* Whether the link of that name leads to the folder. */
+bool st_memory_folder_is_linked(const char *root, const char *slug, const char *name);
+/* Whether the folder is kept equal to that of another clone, which has the link. */
+bool st_memory_folder_is_mirror(const char *root, const char *slug, const char *name);
+
+/* Asks the next update to share the folder under `name`, or under none if that is empty. `earlier_name` is the one
+ * that the same clone had before. Memory that is shared under a third name belongs to another project, and is
+ * moved aside. Needs no lock. False: see errno. */
+bool st_memory_folder_request(const char *root, const char *slug, const char *name,
+                              const char *earlier_name);
+/* Carries out the requests now, but leaves the recording to the next update. */
+int st_memory_folders_link(strata *s);
+
+#endif
