@@ -351,6 +351,15 @@ provoke_landing() {
     rm "$TOP/before"
 }
 
+@test "a halted queue keeps its ID when the next try fails with other output" {
+    provoke_landing
+    id=$(strata pending --json | jq -er '.data.cases[0].id')
+    echo 'another-missing-tool; exit' >"$TOP/before"
+    try 6 land
+    try 0 pending "$id" --json
+    json ".data.case | .id == \"$id\" and (.evidence.text | contains(\"another-missing-tool\"))"
+}
+
 # The other copy does not know the rule, as an older Strata would not.
 provoke_unlanded() {
     load ../../support/lander

@@ -3,6 +3,7 @@ test('notify-answer', executable('test_notify_answer', 'test_notify_answer.c', '
     include_directories: inc, dependencies: jansson))
 
 command_tests += {'notify-service': files('service.bats')}
+command_tests += {'notify-once': files('once.bats')}
 if is_variable('strata_serve')
   command_tests += {'notify': files('notify.bats')}
 endif

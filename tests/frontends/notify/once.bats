@@ -50,6 +50,8 @@ failures() { # failures FOLDER: as its timeline has them
     has "$output" reopened
 
     id=$(pending_id a)
+    person 0 -C b archive --older-than 0s
+    same "$(pending_id b)" "$id"
     person 0 -C a cancel 1 --case "$id"
     has "$(strata -C a pending "$id")" cancelled
 }
@@ -96,11 +98,13 @@ alone() {
 
 copy_of_a() { # copy_of_a FOLDER
     git init -q "$1"
-    strata -C "$1" init --join "$TOP/a"
+    strata -C "$1" init --new --name "$1"
+    strata -C "$1" merge-state "$TOP/a"
 }
 
 @test "a third value in a conflict is no news, but the next conflict is" {
     alone
+    strata -C a set plan day open
     copy_of_a b
     copy_of_a c
     for folder in a b c; do strata -C $folder set plan day "of $folder"; done
@@ -142,7 +146,7 @@ copy_of_a() { # copy_of_a FOLDER
 
 @test "further spending is no news about a low budget" {
     alone
-    person 0 -C a budget set models 10
+    person 0 -C a budget set models 10 EUR
     strata -C a spend models 9 --key first -- true
     announced a 1
     strata -C a spend models 0.5 --key second -- true
@@ -169,6 +173,8 @@ copy_of_a() { # copy_of_a FOLDER
     cat a/runs.json
     echo '{"runs": 3}' >a/runs.json
     syncs a b
+    has "$(strata -C b status)" "unseen     1 "
+    person 0 -C b archive --older-than 0s
     has "$(strata -C b status)" "unseen     1 "
 }
 

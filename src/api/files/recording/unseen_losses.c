@@ -8,8 +8,12 @@
 
 #include <stdlib.h>
 
+/* A busy folder collects entries without end, and judging one reads its save. So only recent saves count. */
+#define JUDGED_MS (7 * 24 * 3600 * 1000ULL)
+
 struct unseen_walk {
     strata *s;
+    uint64_t now_ms;
     struct st_buf key, value; /* of the present row */
     struct st_map shapes;     /* of the files, by entity */
 };
@@ -66,6 +70,13 @@ static bool is_loss(struct unseen_walk *w, const struct st_unseen_row *row)
 static enum st_code copy_row(void *arg, struct st_str key, struct st_str value)
 {
     struct unseen_walk *w = arg;
+    struct st_unseen_row row;
+    enum st_code code = st_unseen_decode(key, value, &row);
+    if (code != ST_OK)
+        return code;
+    if (st_document_is_text(row.entity, row.attribute) && row.time.ms + JUDGED_MS < w->now_ms)
+        return ST_OK;
+
     st_buf_add_str(&w->key, key);
     st_buf_add_str(&w->value, value);
     return w->key.failed || w->value.failed ? ST_NO_MEMORY : ST_SCAN_STOP;
@@ -93,7 +104,10 @@ int st_unseen_count_losses(strata *s, uint64_t *count)
     if (code != STRATA_OK)
         return code;
 
-    struct unseen_walk w = {.s = s, .key = st_buf_new(), .value = st_buf_new()};
+    struct unseen_walk w = {.s = s,
+                            .now_ms = s->log.env->wall_ms(s->log.env->ctx),
+                            .key = st_buf_new(),
+                            .value = st_buf_new()};
     struct st_unseen_row row;
     enum st_code got = next_unseen(&w, &row);
     for (; got == ST_OK; got = next_unseen(&w, &row))
