@@ -25,4 +25,8 @@ void st_unreceived_each(strata *s, void (*visit)(void *arg, const struct st_unre
 /* Passes a few messages about the files that stay local by rules that the user has not written. May run Git. */
 void st_staying_describe(strata *s, void (*say)(void *arg, const char *text), void *arg);
 
+/* Visits the files and folders of clients' homes that should not have left, but have. One may come twice. */
+typedef void st_home_leak_visit(void *arg, const char *path);
+void st_home_leaks_each(strata *s, st_home_leak_visit *visit, void *arg);
+
 #endif

@@ -140,9 +140,9 @@ static const struct privacy_rule rules[] = {
     {LOCAL(ST_SKIP_CONFIGURATION), WHOLE, OTHER_TYPES, .names = "handler.*", .paths = "hooks/*/*"},
 
     /* What OpenClaw writes into an agent's workspace. */
-    {OF_CLIENT("dreams"), .signs = ST_IS_AGENT_WORKSPACE,
+    {PRIVATE(ST_SKIP_DREAMS), WHOLE, .signs = ST_IS_AGENT_WORKSPACE,
      .paths = "DREAMS.md dreams.md memory/dreaming memory/.dreams"},
-    {OF_CLIENT("state"), .signs = ST_IS_AGENT_WORKSPACE,
+    {PRIVATE("state" ST_OF_THIS_MACHINE), WHOLE, .signs = ST_IS_AGENT_WORKSPACE,
      .paths = "BOOTSTRAP.md openclaw-workspace-state.json .openclaw"},
 
     /* Folders that belong to something else. */

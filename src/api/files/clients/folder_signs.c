@@ -6,6 +6,7 @@
  */
 #include "api/files/clients/folder_signs.h"
 
+#include "api/files/list/followed_links.h"
 #include "api/files/rules/candidates.h"
 #include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
@@ -157,8 +158,6 @@ enum st_client_home st_client_home_at(const char *directory, enum st_client_home
 unsigned st_client_signs_at(const char *directory, enum st_client_home decided)
 {
     unsigned signs = find_client(directory, decided);
-    if (signs == signs_of_client(ST_HOME_CLAUDE_CODE, true))
-        signs |= ST_HAS_LINKED_HOMES;
     return (signs & ST_IS_CLIENT_HOME) != 0 ? signs
                                             : signs | st_signs_at(directory, ST_IS_AGENT_WORKSPACE);
 }
@@ -167,6 +166,9 @@ unsigned st_client_signs_under(strata *s, const struct st_file_entry *rule, cons
 {
     if (rule->scope != ST_SCOPE_DIRECTORY)
         return 0;
+
+    if (folder[0] == '\0' && st_files_have_links(s))
+        return signs_of_client(ST_HOME_CLAUDE_CODE, true) | ST_HAS_LINKED_HOMES;
 
     struct st_pathname directory = st_path_in(s->files->root, "%s", folder);
     bool is_top = strcmp(folder, st_folder_of(rule).text) == 0;

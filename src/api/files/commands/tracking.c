@@ -2,6 +2,7 @@
 #include "api/files/commands/tracking.h"
 
 #include "api/files/clients/folder_signs.h"
+#include "api/files/clients/home_leaks.h"
 #include "api/files/clients/own_memory.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
@@ -422,6 +423,16 @@ static int find_file(strata *s, const char *given, char path[ST_PATH_SIZE])
     return st_files_relative_any(s, given, path);
 }
 
+/* A directory may have taken a client's own file earlier (home_leaks.c). Naming it is the choice to share it. */
+static void choose_if_of_client(strata *s, struct st_file_entry *e)
+{
+    struct st_path_candidate file = {.path = e->path};
+    if (e->file.is_named || judge_one(s, &file) != STRATA_OK || file.skipped == NULL)
+        return;
+    if (strstr(file.skipped, ST_OF_THIS_MACHINE) != NULL || st_entry_is_of_client(s, e))
+        e->scope = ST_SCOPE_LOCAL;
+}
+
 static int track_file(strata *s, const char *given)
 {
     char path[ST_PATH_SIZE];
@@ -450,6 +461,8 @@ static int track_file(strata *s, const char *given)
     if (e == NULL)
         return s->error.code;
 
+    if (!added)
+        choose_if_of_client(s, e);
     if (e->content == 0 && st_path_is_in_whole_directory(s, path))
         st_unreceived_look_again(s);
 

@@ -390,7 +390,7 @@ static void add_look(struct st_buf *out, const struct st_file_entry *e)
                      e->refusal != ST_REFUSAL_NONE || e->directory.signs != 0 ||
                      e->file.unfinished_ms != 0 || e->file.arrival.edits != 0 ||
                      e->file.guessed_ms != 0 || e->file.edits_before_hold != 0 ||
-                     e->file.git_move != 0;
+                     e->file.git_move != 0 || e->directory.home != ST_HOME_UNDECIDED;
     st_buf_printf(out, "%" PRId64, e->looked_ns);
     if (e->scope != ST_SCOPE_LOCAL || e->problem != ST_PROBLEM_NONE ||
         e->file.arrivals[0] != '\0' || has_marks) {

@@ -2,6 +2,7 @@
 #include "api/files/rules/candidates.h"
 
 #include "api/files/clients/folder_signs.h"
+#include "api/files/clients/home_leaks.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/rules/erased_paths.h"
@@ -145,6 +146,8 @@ const char *st_nested_reason(strata *s, const char *path)
 
 bool st_entry_is_paused(strata *s, const struct st_file_entry *e)
 {
+    if (st_entry_is_of_client(s, e))
+        return true;
     return e->is_whole && e->scope == ST_SCOPE_DIRECTORY && !e->file.is_named &&
            st_nested_reason(s, e->path) != NULL;
 }

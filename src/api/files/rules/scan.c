@@ -266,11 +266,19 @@ static void note_failure(strata *s, size_t index)
 static uint16_t signs_of(strata *s, const struct st_file_entry *e)
 {
     bool may_be_foreign = e->kind == ST_ENTRY_FOLDER && !is_followed_link(s, e->path);
-    unsigned wanted = ST_HAS_IGNORE_FILE | (may_be_foreign ? ST_FOREIGN_SIGNS : 0);
+    unsigned wanted = ST_HAS_IGNORE_FILE | ST_CLIENT_BITS | (may_be_foreign ? ST_FOREIGN_SIGNS : 0);
     if (st_path_is_in_whole_directory(s, e->path))
         wanted |= ST_CLIENT_SIGNS;
     return (uint16_t)st_signs_at(st_path_in(s->files->root, "%s", st_folder_of(e).text).text,
                                  wanted);
+}
+
+/* The service may lack the environment variable that names a home, so the rule keeps the answer. */
+static void note_home(strata *s, struct st_file_entry *e)
+{
+    if (e->kind == ST_ENTRY_RULE && (e->directory.signs & ST_CLIENT_BITS) != 0)
+        e->directory.home = st_client_home_by_place(
+            st_path_in(s->files->root, "%s", st_folder_of(e).text).text, e->directory.home);
 }
 
 /* Sets `has_news` of the entry, which stays unless a step of its scan fails. */
@@ -282,9 +290,13 @@ static void begin_scan(strata *s, size_t index, struct st_path_candidates *found
     /* What a sign has kept out is taken once the sign is gone. But a .gitignore may only be gone for a
      * moment, during a save or a checkout. */
     uint16_t signs = signs_of(s, e);
-    if ((e->directory.signs & ~signs & ~ST_HAS_IGNORE_FILE) != 0)
+    unsigned lost = e->directory.signs & ~signs & ~ST_HAS_IGNORE_FILE;
+    if ((signs & ST_CLIENT_BITS) != 0)
+        lost &= ~(unsigned)ST_CLIENT_BITS; /* 0.9.0 gives the clients other numbers */
+    if (lost != 0)
         st_folders_look_again(s, e->path);
     e->directory.signs = signs;
+    note_home(s, e);
 
     int64_t latest_ns = later_of(ns, ignore_file_stamp(s, e).ctime_ns);
     bool is_settled = latest_ns + ST_STAMP_GRAIN_NS < st_clock_ns(ST_CLOCK_WALL);
@@ -484,6 +496,13 @@ static int judge_names(strata *s, bool of_changed, struct st_path_candidates *fo
 void st_folders_note_skipped(strata *s)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates all = {0}, surprises = {0};
+    const struct st_file_list *r = &s->files->registry;
+    for (struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        if (is_scanned(e))
+            e->directory.signs |= signs_of(s, e) & ST_CLIENT_BITS;
+        note_home(s, e);
+    }
+
     (void)judge_names(s, false, &all); /* what is missed is noted when its folder changes */
     for (size_t i = 0; i < all.count; i++) {
         if (all.list[i].scope != ST_SCOPE_NONE)

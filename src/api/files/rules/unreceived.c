@@ -1,8 +1,10 @@
 /* unreceived.c - see unreceived.h. */
 #include "api/files/rules/unreceived.h"
 
+#include "api/files/clients/home_leaks.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
 
@@ -164,6 +166,14 @@ static bool is_wanted(strata *s, const struct st_path_candidate *c)
     }
     bool is_declined = c->skipped != NULL &&
                        (strcmp(c->skipped, ST_SKIP_ERASED) == 0 || st_path_is_excepted(s, c->path));
+
+    /* Sessions are to be erased, not received, and `status` says so. */
+    is_declined |= st_named_home_part(s, c->path) == ST_HOME_PART_SESSIONS;
+
+    /* A home that is shared without `--clients` has not asked for the linked folders. */
+    bool stays_in_home = c->skipped != NULL && strstr(c->skipped, ST_OF_THIS_MACHINE) != NULL;
+    is_declined |=
+        stays_in_home && st_path_is_within(c->path, ST_LINKED) && !st_files_have_links(s);
     return !is_declined && st_path_is_in_whole_directory(s, c->path);
 }
 

@@ -4,6 +4,9 @@
  *
  * The other replicas would lose the old name, and not get the new one. So the deletion becomes a
  * pending item, whose reason names the new file. Once that file is shared, the deletion follows.
+ *
+ * A client cleans up by what its own machine uses. So a file is held too if it has moved into one of the client's
+ * cleanup folders (client_homes.h).
  */
 #include "api/files/saves/held_moves.h"
 
@@ -15,7 +18,8 @@
 #include <errno.h>
 #include <stdio.h>
 
-#define REASON "its text is now in a file that is not shared: "
+#define REASON         "its text is now in a file that is not shared: "
+#define REASON_CLEANUP "a client's archive now has the text"
 
 /* An ignored folder may be huge, and an ignored log too. So only this many names are looked at, and a
  * larger file is read only if it has the name or the inode of a vanished one. */
@@ -31,7 +35,9 @@ struct local_lines {
     struct st_arena texts;
     struct st_buf reasons;
     struct st_map lines, vanished;
-    const char *folder; /* the one that is being read */
+    struct st_map archived; /* the names of the files in cleanup folders; the scope is the inode */
+    const char *folder;     /* the one that is being read */
+    bool is_in_archive;
     size_t name_count;
 };
 
@@ -41,6 +47,7 @@ static void local_lines_release(struct local_lines *local)
     st_buf_release(&local->reasons);
     (void)st_map_release(&local->lines);
     (void)st_map_release(&local->vanished);
+    (void)st_map_release(&local->archived);
 }
 
 static void add_file(struct local_lines *local, const char *path)
@@ -87,6 +94,10 @@ static int add_name(void *arg, const char *name)
                          st_map_get(&local->vanished, BY_INODE, inode_key(&stamp)) != 0;
         if (resembles || (outer[0] == '\0' && stamp.size <= READ_SIZE_MAX))
             add_file(local, path.text);
+        if (resembles && local->is_in_archive) {
+            const char *copy = st_arena_text(&local->texts, st_str_of(name));
+            *st_map_at(&local->archived, (size_t)stamp.inode, st_str_of(copy)) = 1;
+        }
     }
     return 0;
 }
@@ -97,7 +108,9 @@ static void add_if_surprising(void *arg, const struct st_remark *skipped)
     struct st_pathname path;
     int size = (int)strlen(skipped->path) - st_path_is_directory(skipped->path);
     snprintf(path.text, sizeof path.text, "%.*s", size, skipped->path);
-    if (st_reason_may_surprise(skipped->detail) ||
+    local->is_in_archive =
+        st_is_in_cleanup_folder(st_str_of(st_path_in(local->s->files->root, "%s", path.text).text));
+    if (st_reason_may_surprise(skipped->detail) || local->is_in_archive ||
         st_map_get(&local->vanished, BY_REASON, st_str_of(skipped->detail)) != 0)
         (void)add_name(local, path.text);
 }
@@ -124,6 +137,14 @@ static const char *find_move(const struct local_lines *local, const char *path)
     return st_arena_text(&local->s->files->registry.arena, st_str_of(local->reasons.p + reason));
 }
 
+/* An empty or rewritten file has no known lines, so its inode tells whether it was archived. */
+static bool was_archived(const struct local_lines *local, const char *path)
+{
+    const struct st_file_entry *e = st_files_entry(local->s, path);
+    return e != NULL &&
+           st_map_get(&local->archived, (size_t)e->stamp.inode, st_name_of_path(path)) != 0;
+}
+
 int st_held_moves_observe(strata *s, struct st_file_facts *files, size_t count)
 {
     ST_AUTO(local_lines_release)
@@ -147,12 +168,16 @@ int st_held_moves_observe(strata *s, struct st_file_facts *files, size_t count)
     }
 
     int code = st_folders_each_skipped(s, add_if_surprising, &local);
-    if (local.lines.failed || local.vanished.failed || local.reasons.failed)
+    if (local.lines.failed || local.vanished.failed || local.archived.failed ||
+        local.reasons.failed)
         return st_lib_no_memory(s);
 
-    for (size_t i = 0; local.lines.count > 0 && i < count; i++)
-        if (files[i].disk == ST_DISK_VANISHED)
-            files[i].held_move = find_move(&local, files[i].path);
+    for (struct st_file_facts *f = files; f < files + count; f++) {
+        if (f->disk == ST_DISK_VANISHED && was_archived(&local, f->path))
+            f->held_move = REASON_CLEANUP;
+        else if (f->disk == ST_DISK_VANISHED && local.lines.count > 0)
+            f->held_move = find_move(&local, f->path);
+    }
     return code;
 }
 

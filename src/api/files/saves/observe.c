@@ -357,8 +357,9 @@ static int read_disk(struct st_tracked *t, struct st_observation *seen, struct s
     if (st_entry_is_paused(t->s, t->e)) {
         t->stamp = t->e->stamp;
         t->refusal = ST_REFUSAL_NESTED;
+        const char *nested = st_nested_reason(t->s, t->e->path);
         return st_lib_fail(t->s, ST_INVALID, "%s is now in a %s, so it is not shared", t->e->path,
-                           st_nested_reason(t->s, t->e->path));
+                           nested != NULL ? nested : "local part of a client's home");
     }
 
     if (t->e->file.unfinished_ms == 0)

@@ -14,6 +14,9 @@
 
 #include <inttypes.h>
 
+/* A warning has 2048 bytes, and must not end within its command. */
+#define COMMAND_SIZE_MAX 1800
+
 bool is_shared_folder(struct cli *c)
 {
     return st_exists(st_path_in(strata_state_dir(c->s), ST_SHARE_FILE).text) &&
@@ -101,6 +104,41 @@ static int add_silent(void *warnings, const struct st_replica_state *r)
     return STRATA_OK;
 }
 
+static void note_leak(void *paths, const char *path)
+{
+    (void)json_object_set_new(paths, path, json_true());
+}
+
+static void add_leaks(struct cli *c, json_t *warnings)
+{
+    json_auto_t *paths = json_object();
+    char tree[STRATA_PATH_SIZE];
+    st_home_leaks_each(c->s, note_leak, paths);
+    if (json_object_size(paths) == 0 || !strata_work_tree(c->dir, tree))
+        return;
+
+    const char *enter = cli_shell_line(c, (const char *[]){"cd", tree, NULL});
+    const char *stop = cli_format(c, "%s && strata untrack", enter), *erase = enter;
+    void *at = json_object_iter(paths);
+    for (; at != NULL; at = json_object_iter_next(paths, at)) {
+        const char *path = cli_format(c, "./%s", json_object_iter_key(at));
+        const char *word = cli_shell_line(c, (const char *[]){path, NULL});
+        if (strlen(erase) + strlen(word) > COMMAND_SIZE_MAX)
+            break;
+        stop = cli_format(c, "%s %s", stop, word);
+        erase = cli_format(c, "%s && strata redact --file %s", erase, word);
+    }
+    add_warning(warnings, "client_files",
+                out_json_line("a client's own files, such as its sessions or settings, have been "
+                              "shared%s; to stop that here, run: %s",
+                              at != NULL ? " (these are only the first)" : "", stop));
+    add_warning(
+        warnings, "client_files",
+        out_json_line(
+            "to erase them from the shared history, while each machine keeps its files, run: %s",
+            erase));
+}
+
 json_t *sharing_warnings(struct cli *c, bool with_left_out)
 {
     json_auto_t *warnings = json_array();
@@ -111,6 +149,8 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
                         "with `strata sync --unit`, or keep this running: " SYNC_WATCH_LOOP(
                             "strata sync --watch auto")));
     (void)st_replicas_overdue_each(c->s, add_silent, warnings);
+    if (with_left_out)
+        add_leaks(c, warnings);
     if (with_left_out && !st_clone_is_ephemeral(c->s) && !st_replica_has_left(c->s))
         add_left_out(c, warnings);
     if (with_left_out)
