@@ -33,6 +33,8 @@ setup_file() {
     cmp a/AGENTS.md b/AGENTS.md
     grep -q never a/config.toml
     [ ! -e a/sessions/2026/12/30/rollout-b.jsonl ]
+    try 0 -C a share --dry-run --json
+    has "$(files_of stays)" history.jsonl
 
     local before
     before=$(everything a/* b/*)

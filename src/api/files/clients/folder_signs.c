@@ -189,7 +189,7 @@ struct signs_below {
 static unsigned look_below(void *arg, struct st_str path, unsigned wanted)
 {
     const struct signs_below *below = arg;
-    if ((wanted & ST_CLIENT_SIGNS) == 0)
+    if ((wanted & ST_FOLDER_SIGNS) == 0)
         return 0;
 
     size_t *known = st_map_at(below->known, 0, path);

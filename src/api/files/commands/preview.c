@@ -4,6 +4,7 @@
  * The answer must be that of `track` itself, also before there is a workspace. So the same scan runs on a
  * handle of its own, which has no log, and a list of files that is never saved.
  */
+#include "api/files/clients/home_leaks.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/recording/new_secrets.h"
@@ -48,6 +49,7 @@ static int copy_choices(const struct preview *p)
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         const struct st_file_entry *e = &r->list[i];
         bool is_file = e->kind == ST_ENTRY_FILE && e->content != 0 &&
+                       !st_entry_is_of_client(workspace, e) &&
                        st_path_is_within(e->path, p->request->directory);
         if ((st_entry_is_exception(e) || is_file) && st_files_add(p->s, e) == NULL)
             code = p->s->error.code;

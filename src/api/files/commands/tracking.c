@@ -50,6 +50,7 @@ static int judge_one(strata *s, struct st_path_candidate *candidate)
     int code = st_path_candidates_judge(s, &one);
     candidate->scope = code == STRATA_OK ? one.list[0].scope : ST_SCOPE_NONE;
     candidate->is_whole = code == STRATA_OK && one.list[0].is_whole;
+    candidate->skipped = code == STRATA_OK ? one.list[0].skipped : NULL;
     return code;
 }
 

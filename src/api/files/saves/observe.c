@@ -461,7 +461,7 @@ static int screen_disk(struct st_tracked *t, enum st_disk_state disk, struct st_
 static struct st_str client_folder_of(strata *s, const struct st_file_entry *e)
 {
     struct st_str folder = st_link_name_of(s, e->path);
-    for (size_t i = 0; e->is_whole && folder.n == 0 && e->path[i] != '\0'; i++)
+    for (size_t i = 0; e->scope == ST_SCOPE_DIRECTORY && folder.n == 0 && e->path[i] != '\0'; i++)
         if (e->path[i] == '/' && st_is_in_cleanup_folder((struct st_str){e->path, i + 1}))
             folder = (struct st_str){e->path, i};
     return folder;

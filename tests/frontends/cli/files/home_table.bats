@@ -47,7 +47,9 @@ load ../../../support/codex_home
     put a/sessions/monday.md 'a note'
     strata -C a init --name a
     strata -C a track ./
-    same "$(git -C a ls-files work sessions | xargs)" "sessions/monday.md work/AGENTS.md"
+    grep -rqF 'Be brief.' a/.git/strata/log
+    grep -rqF 'a note' a/.git/strata/log
+    run ! grep -rE 'private-|history.jsonl|config.toml' a/.git/strata/log
 }
 
 @test "a skill that the curator archives stays on the other machine until you answer" {
@@ -100,7 +102,6 @@ link_home() { # link_home FOLDER NAME: makes it ~/NAME for the user whose home i
 answer() { # answer FOLDER CHOICE: to the only pending item
     try 0 -C "$1" pending --json
     json '[.data.cases[].evidence.problem] == ["vanished"]'
-    eval "cd $1; $(jq -er --arg id "$2" '.data.cases[0].answers[] | select(.name == $id).argv | @sh' <<<"$output")"
-    cd "$TOP"
+    eval "strata -C $1 $(jq -er --arg id "$2" '.data.cases[0].answers[] | select(.name == $id).argv | @sh' <<<"$output")"
     has "$(strata -C "$1" pending)" 'nothing is pending'
 }
