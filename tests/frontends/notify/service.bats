@@ -80,7 +80,7 @@ write_rivals() { # write_rivals FOLDER WORD
     hasnt "$(strata -C a pending)" "for over an hour"
     fail_after 20 a b
     arrived 12
-    fail_after 20 a b
+    fail_after 10 a b # an hour after its first jump, the fake clock would be an incident too
     mv away hub
 
     # The oldest event goes first. So one that is sent again would come before this one.

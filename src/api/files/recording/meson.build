@@ -11,6 +11,5 @@ library_sources += files(
   'rebase.c',
   'task_edits.c',
   'unseen.c',
-  'unseen_losses.c',
   'writers.c',
 )

@@ -16,4 +16,5 @@ library_sources += files(
   'resending.c',
   'showing.c',
   'squashes.c',
+  'unseen_losses.c',
 )
