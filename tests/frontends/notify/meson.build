@@ -4,6 +4,7 @@ test('notify-answer', executable('test_notify_answer', 'test_notify_answer.c', '
 
 command_tests += {'notify-service': files('service.bats')}
 command_tests += {'notify-once': files('once.bats')}
+command_tests += {'notify-week': files('week.bats')}
 if is_variable('strata_serve')
   command_tests += {'notify': files('notify.bats')}
 endif

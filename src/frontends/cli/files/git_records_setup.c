@@ -107,8 +107,10 @@ static int refspec_add(struct cli *c, const char *remote)
  * agent that made it commits and pulls. */
 #define LEFT_TO_SERVICE "^refs/strata/*"
 
-/* Even without a service, a background process pushes these, a second after an edit. */
-static const char *const left_to_ledger[] = {"^refs/strata/ledger", "^refs/strata/signal"};
+/* Even without a service, a background process pushes the first two, a second after an edit. A heartbeat has a
+ * new name each time, so those would pile up in a fetch that does not prune. */
+static const char *const left_to_ledger[] = {"^refs/strata/ledger", "^refs/strata/signal",
+                                             "^refs/strata/heartbeat-*"};
 #define LEFT_TO_LEDGER_COUNT (sizeof left_to_ledger / sizeof *left_to_ledger)
 
 static void leave_out_of_fetch(struct cli *c, const char *remote, const char *refspec)

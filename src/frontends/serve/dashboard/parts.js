@@ -81,8 +81,8 @@ export function duration(ms) {
     : count(Math.floor(minutes / (24 * 60)), 'day');
 }
 
-/** @param {string} since */
-export const age = since => duration(Date.now() - Date.parse(since));
+/** @param {string | null} since */
+export const age = since => (since ? duration(Date.now() - Date.parse(since)) : 'unknown');
 
 /** The local time, with the day unless it is today.
  * @param {string} stamp */

@@ -1,0 +1,197 @@
+#!/usr/bin/env bats
+# silences.bats - when the laptop (`a`) reports the sync service of the pi (`b`) as silent.
+# shellcheck disable=SC2154
+
+load ../../support/helpers
+load ../../support/remote_ledger
+load ../../support/shared_folders
+load ../../support/clock
+load ../../support/heartbeats
+
+setup_file() {
+    make_hub
+}
+
+setup() {
+    begin_folders
+    use_calendar
+    echo "- first" >a/notes.md
+    share_folders a b
+    syncs a
+    serve_once b
+    syncs a
+}
+
+teardown() {
+    end_folders
+}
+
+# Also the older alarm, for a change without confirmation, would come in this time.
+stays_quiet() {
+    echo "- more" >>a/notes.md
+    syncs a
+    pass_hours 25
+    look_twice a
+    same "$(alarms a)" ""
+}
+
+@test "a dead service is one item with one ID on all machines, and a second death is another" {
+    mkdir c
+    try 0 -C c share "$TOP/hub" --yes --name desk
+    try 0 -C c sync --no-unit
+    pass_hours 23
+    look_twice a
+    same "$(alarms a)" ""
+    pass_hours 2
+    look_twice a c
+    first=$(alarms a)
+    has "$first" "replica:$(id_of b):"
+    same "$(alarms c)" "$first"
+    for command in status health doctor; do
+        try 0 -C a $command
+        has "$output" "pi has stopped syncing"
+        hasnt "$output" healthy
+    done
+    try 0 -C a status --json
+    json '.data.replica_states[] | select(.name == "pi") | .state == "silent" and .heartbeat_at'
+
+    pass_hours 48
+    syncs a
+    same "$(alarms a)" "$first"
+    syncs b a
+    same "$(alarms a)" "$first"
+    serve_once b
+    syncs a
+    same "$(alarms a)" ""
+    pass_hours 25
+    look_twice a
+    has "$(alarms a)" "replica:$(id_of b):"
+    hasnt "$(alarms a)" "$first"
+}
+
+@test "a machine that has just woken, or cannot reach the remote, accuses nobody" {
+    pass_hours 72
+    same "$(alarms a)" ""
+    mv hub away
+    run ! syncs a
+    pass_hours 1
+    run ! syncs a
+    mv away hub
+    syncs a a
+    same "$(alarms a)" ""
+    has "$(strata -C a status)" "pi: unknown: its heartbeat is late"
+}
+
+@test "a service whose clock is days behind answers when it is asked" {
+    before=$(heartbeats b)
+    STRATA_CLOCK_AHEAD=/dev/null start_watcher b
+    patiently has_replaced b "$before"
+    syncs a
+    before=$(heartbeats b)
+    pass_hours 72
+    syncs a
+    patiently eval 'pass_time 5 "$STRATA_SUSPENDED"; has_replaced b "$before"'
+    stop_all
+    look_twice a
+    hasnt "$(alarms a)" "$(id_of b)"
+}
+
+@test "a clock that is a year ahead hides no death" {
+    echo $((365 * 86400)) >ahead
+    STRATA_CLOCK_AHEAD=$PWD/ahead serve_once b
+    syncs a
+    pass_hours 25
+    look_twice a
+    has "$(alarms a)" "replica:$(id_of b):"
+}
+
+@test "often off is one answer for good, which all can see and take back" {
+    pass_hours 25
+    look_twice a
+    eval "$(strata -C a pending "$(alarms a)" | grep -o 'strata fact set .* yes') -C a"
+    same "$(alarms a)" ""
+    syncs a
+    serve_once b
+    has "$(strata -C b status)" "marked as often off"
+    stays_quiet
+
+    strata -C a fact unset strata:replicas "$(id_of b).may_be_off"
+    look_twice a
+    has "$(alarms a)" "replica:$(id_of b):"
+}
+
+@test "a removed service is not missed, until it is set up again" {
+    try 0 -C b sync --no-unit
+    stays_quiet
+    try 0 -C b sync --unit
+    serve_once b
+    pass_hours 25
+    look_twice a
+    has "$(alarms a)" "replica:$(id_of b):"
+}
+
+@test "uninit signs off, and sends no edit" {
+    echo "- private" >>b/notes.md
+    try 0 -C b uninit --yes
+    stays_quiet
+    hasnt "$(cat a/notes.md)" private
+}
+
+@test "a removal without the remote says what to do; a watcher without a unit is not missed" {
+    mv hub away
+    try 0 -C b sync --no-unit
+    has "$stderr" "run \`strata sync\` within a day"
+    mv away hub
+    before=$(heartbeats b)
+    start_watcher b
+    for line in one two; do
+        echo "- $line" >>b/notes.md
+        patiently eval "syncs a; grep -q $line a/notes.md"
+    done
+    stop_all
+    same "$(heartbeats b)$(heartbeats a)" "$before"
+    stays_quiet
+}
+
+@test "a retired replica is not missed" {
+    try 0 -C a sync --retire "$(id_of b)"
+    stays_quiet
+}
+
+@test "a service with a long interval gets that much more time" {
+    serve_once b 48h
+    pass_hours 70
+    syncs a
+    has "$(strata -C a status)" "pi: up to date"
+}
+
+@test "heartbeats add no object, ref or record" {
+    sizes() { find hub/objects hub/refs {a,b}/.git/{objects,strata/log} -type f -printf '%s\n' | sort; }
+    syncs b a b
+    before=$(sizes)
+    for _ in 1 2 3; do
+        pass_hours 12
+        serve_once b
+        syncs a
+    done
+    same "$(sizes)" "$before"
+    git -C a for-each-ref --format="delete %(refname)" "refs/strata-remote/*/heartbeat-*" | git -C a update-ref --stdin
+    git -C a fetch -q
+    hasnt "$(git -C a for-each-ref)" heartbeat
+    hasnt "$(strata -C a status | grep "pi: ")" "h ago"
+}
+
+@test "a host that refuses deletions gets three refs, and raises no alarm" {
+    mkdir hub/hooks
+    printf '#!/bin/sh\necho "$3" | grep -q "[^0]"\n' >hub/hooks/update
+    chmod +x hub/hooks/update
+    for _ in 1 2 3; do
+        start_watcher b 2>errors
+        patiently grep -q "cannot renew this service's heartbeat" errors
+        stop_all
+    done
+    same "$(heartbeats b | wc -l)" 3
+    pass_hours 25
+    look_twice a
+    same "$(alarms a)" ""
+}
