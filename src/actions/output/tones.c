@@ -5,10 +5,10 @@
 
 #include <stdlib.h>
 
-/* The terminal's theme fits these basic colours to its background. Yellow is weak on white, so it is bold. */
+/* The terminal's theme fits these basic colours to its background. Yellow is left out: it is weak on white. */
 static const char *const codes[] = {
     [TONE_PLAIN] = "0",        [TONE_HEADING] = "1", [TONE_QUIET] = "2",   [TONE_GOOD] = "32",
-    [TONE_ATTENTION] = "1;33", [TONE_BAD] = "31",    [TONE_ACCENT] = "36",
+    [TONE_ATTENTION] = "1;35", [TONE_BAD] = "31",    [TONE_ACCENT] = "36",
 };
 
 static struct {

@@ -48,7 +48,7 @@ static const struct {
             "    case $found[1] in\n"
             "    :files) _files ;;\n"
             "    :dirs) _files -/ ;;\n"
-            "    *) found=(${${found//:/\\:}/$'\\t'/:}); _describe strata found ;;\n"
+            "    *) found=(${${found//:/\\\\:}/$'\\t'/:}); _describe strata found ;;\n"
             "    esac\n"
             "}\n"
             "if [[ $funcstack[1] == _strata ]]; then _strata; else compdef _strata strata; fi\n"},

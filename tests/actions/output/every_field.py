@@ -214,7 +214,7 @@ NOT_RUN = {
 
 def run(words, directory, at_terminal, as_person=False):
     """The exit status, and all that the command printed."""
-    env = {"PATH": os.environ["PATH"], "HOME": str(directory), "STRATA_AGENT": "ann", "TERM": "xterm"}
+    env = {"PATH": os.environ["PATH"], "HOME": str(directory), "STRATA_AGENT": "ann", "TERM": "xterm", "NO_COLOR": "1"}
     if as_person:
         del env["STRATA_AGENT"]
     if not at_terminal:

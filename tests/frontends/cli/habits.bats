@@ -93,3 +93,24 @@ add_tasks() {
     has "$output" reference/secret-screen.md
     has "$output" "strata help redact"
 }
+
+@test "restore of a tracked file leads to revert, also if the file is gone" {
+    mkdir notes
+    echo note >'notes/my day.md'
+    try 0 track notes/
+    run ! strata restore 'notes/my day.md'
+    has "$output" "strata revert 'notes/my day.md' --to 1h"
+    hasnt "$output" --replace
+
+    rm 'notes/my day.md'
+    for path in 'notes/my day.md' notes/; do
+        try 1 restore "$path"
+        has "$stderr" "strata revert"
+    done
+}
+
+@test "whoever wants to stop syncing is not sent to a task" {
+    has "$(strata help stop syncing)" "strata help sync"
+    try 2 stop syncing
+    has "$stderr" "strata sync --no-unit"
+}

@@ -39,9 +39,9 @@ grouped_commands() {
     grouped_commands | tr ' ' - | sort | diff known -
 }
 
-@test "help --all has one line for a family, and none for the answers and lists that are named elsewhere" {
+@test "help --all has every command, and one line for a family" {
     strata help --all | sed -n '/^Set up:/,/^Options of all/p' | awk '/^  / { print $1 }' | sort >listed
-    grouped_commands | cut -d' ' -f1 | sort -u | grep -vxE 'resolve|keep|ready|blocked|board' | diff - listed
+    grouped_commands | cut -d' ' -f1 | sort -u | diff - listed
 
     for command in ready blocked board; do
         has "$(strata help list | tr '\n' ' ')" "\`strata $command\`"

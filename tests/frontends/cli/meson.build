@@ -14,3 +14,4 @@ command_tests += {'commands': files('commands.bats')}
 
 test('text-amounts', bats, args: files('amounts.bats'), env: cli_env + in_memory, depends: strata, timeout: 120)
 test('options', files('options.py'))
+test('terminal', files('terminal.py'), env: cli_env + in_memory, depends: strata, timeout: 120)

@@ -24,7 +24,7 @@ async function settleConflict(w, width) {
   await assertIntact('conflict');
   await assertAccessible();
 
-  await press('Take Bob’s');
+  await press('Take pi’s');
   assert.deepEqual(w.text('plan.md').match(/Launch on \w+/g), ['Launch on Sunday']);
   await sides.first().waitFor({ state: 'detached' });
   await backToTree(width);
@@ -162,7 +162,7 @@ export function wholeFolder() {
       await click('.tree-row', /map.png1 conflict/);
       await sees('.sides p', /^A binary file, 9 bytes/);
       assert.equal(await page.locator('article textarea').count(), 0);
-      await press('Take Bob’s');
+      await press('Take pi’s');
       assert.equal(w.text('map.png'), 'first\0pi\n');
     },
     sharedFolder,

@@ -21,7 +21,7 @@ async function answer(title, evidence, label, typed) {
 export function values() {
   scene('a conflict: take one value, or type a third', async w => {
     for (const name of ['port', 'owner']) conflict(w, 'api', name, '8080', '9090');
-    await answer('api port', /theo on build-box · .*\d:\d\d9090/, 'theo’s');
+    await answer('api port', /theo on build-box · .*\d:\d\d9090/, 'build-box’s');
     await answer('api owner', '8080', 'Write', "@it's");
     await sees('.outcome', String.raw`--value '@@it'\''s'`);
     const [{ value, agent }] = w.read('fact', 'get', 'api', 'port').items;
@@ -48,10 +48,10 @@ export function values() {
       return route.continue();
     }
     await page.route('**/api/run', changeFirst, { times: 1 });
-    await click('.answer', 'theo’s');
+    await click('.answer', 'build-box’s');
     await sees('.settled', 'Your answer did not count');
     await click('.more', 'Show them');
-    await answer('api port', 'newer', 'theo’s');
+    await answer('api port', 'newer', 'build-box’s');
   });
 
   scene('lines that went missing from a view: remove them', async w => {
@@ -69,7 +69,7 @@ export function values() {
       overlap(w, file, 'Monday', 'Friday', 'Sunday');
     }
     await sees('article mark', /^Friday$/);
-    await answer('a.md', 'Sunday', 'finn’s');
+    await answer('a.md', 'Sunday', 'laptop’s');
     await answer('b.md', 'Friday', 'Save this text', '- one\n- two');
     assert.deepEqual(
       [w.text('a.md'), w.text('b.md')],
@@ -93,7 +93,7 @@ export function values() {
     }
     assert.deepEqual(originals.sort(), ['one is <b>old</b>', 'three is <b>old</b>', 'two is <b>old</b>']);
 
-    await press('finn’s');
+    await press('laptop’s');
     await sees('.case-row', 'a.md has 2 conflicts');
     await press('Keep the versions from build-box');
     await page.locator('.case-row').waitFor({ state: 'detached' });
@@ -207,7 +207,7 @@ export function races() {
     const winner = await race(
       w,
       pages,
-      ['finn’s', 'theo’s'],
+      ['laptop’s', 'build-box’s'],
       ['resolve', w.read('pending').cases[0].id, '--value', '2'],
     );
     assert.equal(w.read('fact', 'get', 'api', 'port').value, String(winner));

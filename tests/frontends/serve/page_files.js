@@ -1,6 +1,7 @@
 // The page's views of shared files and replicas, in Chromium.
 
 import { after, describe } from 'node:test';
+import * as blockedMachines from './blocked_machines.js';
 import { browser } from './browser.js';
 import * as conflicts from './conflicts.js';
 import * as files from './files.js';
@@ -8,5 +9,5 @@ import * as replicas from './replicas.js';
 
 describe('shared files on the page', () => {
   after(() => browser.close());
-  for (const addTests of Object.values({ ...replicas, ...files, ...conflicts })) addTests();
+  for (const addTests of Object.values({ ...replicas, ...blockedMachines, ...files, ...conflicts })) addTests();
 });

@@ -63,6 +63,7 @@ export class World {
   minutesAgo = 0;
   /** It shifts the clock, and fills the disk. */
   preload = preloads.join(' ');
+  person = 'pat';
   link = '';
   origin = '';
   key = '';
@@ -145,7 +146,7 @@ export class World {
    * @param {string[]} words */
   async serve(...words) {
     const port = this.link ? [] : ['--port', '0'];
-    const server = spawn(STRATA, ['serve', '-q', '--by', 'pat', ...port, ...words], {
+    const server = spawn(STRATA, ['serve', '-q', '--by', this.person, ...port, ...words], {
       ...this.options,
       stdio: ['ignore', 'pipe', 'inherit'],
     });

@@ -101,6 +101,8 @@ TWO_COMMITS='seq 3 >$name-a && git add . && git commit -qm a && touch $name-b'
     hand_in plain 'printf "caf\303\251\r\n" >plain'
     person 0 diff 1
     has "$output" "paged:"
+    TERM=xterm NO_COLOR=1 person 0 diff 1
+    hasnt "$output" $'\033'
 
     hand_in steers 'seq 50000 >long && printf "\033]0;title\007" | tee -a long >"$(printf "a\033[2Jb")"'
     person 0 diff 2

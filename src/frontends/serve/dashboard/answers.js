@@ -44,7 +44,7 @@ export function ownerOf(item, items) {
 function labelOf(one, answer, index) {
   const { items = [] } = one.evidence;
   const owner = one.kind === 'conflict' && items[index] && ownerOf(items[index], items);
-  if (owner) return h('span', {}, 'Take ', text(owner), '’s');
+  if (owner) return h('span', {}, 'Take ', text(owner), '’s value');
   return LABELS[`${one.kind} ${answer.name}`] ?? text(answer.label);
 }
 

@@ -44,11 +44,11 @@ export function blockedMachines() {
   ];
 }
 
-/** @param {MachineItem} item */
-export const machineRow = ({ machine, title, why }) => [
+/** @param {MachineItem} item @param {boolean} isUnfolded Then the article below the row has the reason. */
+export const machineRow = ({ machine, title, why }, isUnfolded) => [
   icon('failed'),
   h('span.clamp', {}, text(machine), ' ', title),
-  h('span.soft.below.clamp', {}, sentence(why)),
+  !isUnfolded && h('span.soft.below.clamp', {}, sentence(why)),
 ];
 
 /** @param {MachineItem} item @param {View} ending If the machine works again, this replaces the advice. */

@@ -136,6 +136,8 @@ function unlistedCount() {
   return (data?.total ?? 0) + (data?.stalled?.count ?? 0) - cases().length - stalled().length;
 }
 
+export const hasBlockedMachine = () => needs().some(one => rankOf(one) === RANKS.blocksMachine);
+
 export const needsCount = () => sizeOf(needs().filter(one => !endsByItself(one))) + unlistedCount();
 
 /** @param {Need} one */
@@ -333,7 +335,7 @@ const pendingRow = one => [
 
 /** @param {Need} one */
 function rowContent(one) {
-  if (isMachine(one)) return machineRow(one);
+  if (isMachine(one)) return machineRow(one, phone.matches && isOpenRow(one));
   return isStalled(one) ? stalledRow(one) : pendingRow(one);
 }
 

@@ -4,7 +4,8 @@ import { agentsSection } from './agents.js';
 import { budgetsSection } from './budgets.js';
 import { h } from './dom.js';
 import { machinesSummary } from './machines.js';
-import { needsCount, needsSection } from './needs.js';
+import { hasBlockedMachine, needsCount, needsSection } from './needs.js';
+import { phone } from './parts.js';
 import { runSection } from './run.js';
 import { recentChanges } from './timeline.js';
 import { status } from './workspace.js';
@@ -17,7 +18,10 @@ export const enterOverview = () => void (state.needsComeFirst = false);
 export function overview() {
   state.needsComeFirst ||= needsCount() > 0;
   const now = h('div.now', { key: 'now' }, needsSection(), agentsSection());
-  if (status().data?.run) return [runSection(), now, budgetsSection()];
+  if (status().data?.run) {
+    const runMustYield = phone.matches && hasBlockedMachine();
+    return [runMustYield ? [now, runSection()] : [runSection(), now], budgetsSection()];
+  }
 
   // A long list of items must not push the machines off the first screen.
   const hasPeers = (status().data?.replica_states?.length ?? 0) > 1;
