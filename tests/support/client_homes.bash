@@ -59,3 +59,26 @@ start_session() { # start_session MACHINE PROJECT: runs Strata's hook from setti
     jq -n --arg cwd "$TOP/$1/$2" '{hook_event_name: "SessionStart", source: "startup", session_id: "one", cwd: $cwd}' |
         (cd "$TOP/$1/$2" && at "$1" sh -c "$hook")
 }
+
+# The machines a and b have one project at different paths, and each has a line of memory.
+two_shops() {
+    known_project a code/shop git@example.invalid:ann/shop.git
+    known_project b work/shop https://example.invalid/ann/shop
+    remember a code/shop MEMORY.md '- from a'
+    remember b work/shop MEMORY.md '- from b'
+}
+
+shops_have() { # shops_have 'LINE|LINE': of all files of that memory
+    same "$(cat "$(memory_of a code/shop)"/* | paste -sd'|')" "$1"
+    diff -r "$(memory_of a code/shop)" "$(memory_of b work/shop)"
+}
+
+hub_has() { # hub_has TEXT: in any object, even if that is compressed or in base64
+    local id type found objects=$TOP/hub-objects
+    mkdir -p "$objects"
+    while read -r id type _; do
+        [ -e "$objects/$id" ] || git -C "$HUB" cat-file "$type" "$id" >"$objects/$id"
+    done < <(git -C "$HUB" cat-file --batch-all-objects --batch-check)
+    found=$("${BASH_SOURCE[0]%/*}/find_secret.py" "$1" "$objects") || [ -n "$found" ] || exit
+    [ -n "$found" ]
+}

@@ -22,6 +22,10 @@ struct st_followed_link {
 /* Whether the worktree is set up with `--clients`. That begins with its first link. */
 bool st_root_has_links(const char *root);
 
+/* Lists the first links in one step, and creates their targets, which are real paths. So no file arrives where one
+ * of them belongs. The next update makes them. Needs no workspace, and does nothing if there is a list. */
+enum st_code st_followed_links_begin(const char *root, const struct st_followed_link *links,
+                                     size_t count, struct st_fault *fault);
 /* Makes a link, or gives it another target. Creates a missing target. It can be run again after a crash.
  * If a real folder has the name, that is DELETED. So first copy its files, under the lock of the worktree. */
 int st_followed_link_make(strata *s, const char *name, const char *target);

@@ -12,6 +12,7 @@
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/files/git_records_setup.h"
 #include "frontends/cli/operator/sharing_warnings.h"
+#include "frontends/cli/share/share.h"
 #include "frontends/cli/storage/lost_guards.h"
 
 static const struct cli_option opt_replaced = {
@@ -219,12 +220,18 @@ static void tell_replicas(struct examination *x)
     }
 }
 
+static void visit_warning(void *arg, const char *what)
+{
+    struct examination *x = arg;
+    x->has_warnings = true;
+    visit_missing(x, what);
+}
+
 static void tell_warnings(struct examination *x)
 {
     json_auto_t *warnings = sharing_warnings(x->c, false);
-    x->has_warnings = warnings != NULL;
     for (size_t i = 0; i < json_array_size(warnings); i++)
-        visit_missing(x, out_json_get(json_array_get(warnings, i), "text"));
+        visit_warning(x, out_json_get(json_array_get(warnings, i), "text"));
 }
 
 /* A large history is no fault, so JSON has it apart from the findings. An excessive one is also a note. */
@@ -343,6 +350,7 @@ static int cmd_doctor(struct cli *c)
     if (code == STRATA_OK)
         tell_largest_histories(&x);
     tell_warnings(&x);
+    share_clients_check(c, visit_warning, &x);
     st_memory_dropped_each(c->s, tell_dropped_memory, &x);
     client_home_each_warning(c, visit_missing, &x);
     client_setup_check(c, strata_state_dir(c->s), visit_client, &x);

@@ -402,6 +402,8 @@ static int cmd_uninit(struct cli *c)
         status = share_undo(c, &shared);
     if (status == 0)
         status = client_setup_remove(c, state_dir, &report);
+    if (status == 0)
+        status = share_clients_undo(c, report.calls.changes);
     if (status != 0)
         return status;
     if (st_replica_announce_leaving(c->s) != STRATA_OK)
@@ -475,7 +477,8 @@ const struct cli_command cli_init_commands[] = {
      "remove Strata from the clients' and Git's settings; keep the data",
      "Undoes what init changed outside the state directory, and removes the unit of `strata sync "
      "--unit`. Facts, history and all other data stay, and `strata init` continues with them. "
-     "It ends the tracking and the queue of `strata share`, and leaves your files as they are. Other "
+     "It ends the tracking and the queue of `strata share`, removes the hook and the links of "
+     "`share --clients`, and leaves your files as they are. Other "
      "views and tracked files stay; to end them, use `strata view remove` and `strata untrack`.\n\n"
      "Afterwards, only `strata sync`, claims, locks, `once` and the ledger's other commands use a "
      "remote. Nothing there is deleted; uninit names what remains.\n\n"

@@ -264,6 +264,24 @@ static int set_in_list(strata *s, const char *name, const char *target)
     return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
 }
 
+enum st_code st_followed_links_begin(const char *root, const struct st_followed_link *links,
+                                     size_t count, struct st_fault *fault)
+{
+    if (st_root_has_links(root))
+        return ST_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    for (const struct st_followed_link *link = links; link < links + count; link++) {
+        (void)st_directory_make_above(st_path_in(link->target, ".").text, 0700);
+        if (!st_is_directory(link->target) || strpbrk(link->target, "\t\n") != NULL)
+            return st_fail(fault, ST_INVALID, "cannot use %s as a shared folder", link->target);
+        st_buf_printf(&text, "%s\t%s\n", link->name, link->target);
+    }
+    if (text.failed)
+        return st_fail(fault, ST_NO_MEMORY, "out of memory");
+    return st_file_put(st_env_posix(), list_file(root).text, st_buf_str(&text), true, fault);
+}
+
 int st_followed_link_make(strata *s, const char *name, const char *target)
 {
     char real[ST_PATH_SIZE];

@@ -64,14 +64,22 @@ static bool save(struct cli *c, const char *path, const char *text)
     return good;
 }
 
+/* A missing or empty file has no settings. NULL: it is no readable JSON. */
+static json_t *load(struct cli *c, const char *path)
+{
+    char real[ST_PATH_SIZE];
+    const char *text = user_file_read(c, st_real_path(path, real) ? real : path);
+    return json_loads(text != NULL && text[0] == '\0' ? "{}" : text, 0, NULL);
+}
+
 /* Also guards the hooks that an earlier release wrote, so that they equal the entries. */
-static bool merge(struct cli *c, const char *path, const char *entries, bool add)
+bool client_entries_merge(struct cli *c, const char *path, const char *entries, bool add)
 {
     char real[ST_PATH_SIZE];
     bool linked = st_is_link(path) && st_real_path(path, real); /* into a person's dotfiles */
-    const char *file = linked ? real : path, *old = user_file_read(c, file);
+    const char *file = linked ? real : path;
     json_t *ours = json_loads(entries, 0, NULL);
-    json_t *settings = json_loads(old != NULL && old[0] == '\0' ? "{}" : old, 0, NULL);
+    json_t *settings = load(c, path);
     (void)hook_guard_add(settings);
 
     bool good = ours != NULL && json_is_object(settings) && (!add || add_entries(settings, ours));
@@ -107,23 +115,20 @@ bool client_files_change(struct cli *c, const struct client_place *at,
         const char *path = client_expand(at, f->path);
         const char *text = hook_guard_text(at, f->text);
         if (f->merged)
-            good = merge(c, path, text, add);
+            good = client_entries_merge(c, path, text, add);
         else
             good = save(c, path, add ? text : NULL);
     }
     return good;
 }
 
-/* False also for a file that merge() would not change. */
-static bool lacks_entries(const char *path, const char *entries)
+enum client_entries client_entries_check(struct cli *c, const char *path, const char *entries)
 {
-    json_auto_t *ours = json_loads(entries, 0, NULL);
-    char *text = st_file_read(path, USER_FILE_SIZE_MAX, NULL);
-    json_auto_t *settings = text != NULL ? json_loads(text, 0, NULL) : NULL;
-    free(text);
-
+    json_auto_t *ours = json_loads(entries, 0, NULL), *settings = load(c, path);
     json_auto_t *completed = json_deep_copy(settings);
-    return settings != NULL && add_entries(completed, ours) && !json_equal(settings, completed);
+    if (settings == NULL || !add_entries(completed, ours))
+        return CLIENT_ENTRIES_UNFIT;
+    return json_equal(settings, completed) ? CLIENT_ENTRIES_PRESENT : CLIENT_ENTRIES_MISSING;
 }
 
 void client_files_renew(struct cli *c, const struct client_place *at,
@@ -131,11 +136,13 @@ void client_files_renew(struct cli *c, const struct client_place *at,
 {
     for (const struct client_file *f = part->files; f->path != NULL; f++) {
         const char *path = client_expand(at, f->path);
+        bool is_incomplete = f->renewed && f->merged && st_exists(path) &&
+                             client_entries_check(c, path, f->text) == CLIENT_ENTRIES_MISSING;
         if (f->renewed && !f->merged && st_exists(path))
             (void)save(c, path, f->text);
-        else if (f->renewed && lacks_entries(path, f->text) && merge(c, path, f->text, true))
+        else if (is_incomplete && client_entries_merge(c, path, f->text, true))
             cli_note(c, "completed Strata's entries in %s", path);
-        else if (client_hooks_are_bare(path) && merge(c, path, "{}", true))
+        else if (client_hooks_are_bare(path) && client_entries_merge(c, path, "{}", true))
             cli_note(c, "updated Strata's hooks in %s", path);
     }
 }

@@ -51,6 +51,11 @@ const char *client_check(struct cli *c, const struct client_place *at,
 /* client_files.c. False: a warning says why. */
 bool client_files_change(struct cli *c, const struct client_place *at,
                          const struct client_part *part, bool add);
+/* Adds the entries, which are JSON, to the settings in a file, or removes them. */
+bool client_entries_merge(struct cli *c, const char *path, const char *entries, bool add);
+/* Unfit settings are no JSON, or have another shape. */
+enum client_entries { CLIENT_ENTRIES_PRESENT, CLIENT_ENTRIES_MISSING, CLIENT_ENTRIES_UNFIT };
+enum client_entries client_entries_check(struct cli *c, const char *path, const char *entries);
 /* Brings the files that an earlier release wrote up to date. Adds none. */
 void client_files_renew(struct cli *c, const struct client_place *at,
                         const struct client_part *part);

@@ -9,9 +9,9 @@ struct st_git *cli_git(struct cli *c)
     struct st_fault *fault = st_arena_take(&c->texts, sizeof *fault);
     out_need_memory(git != NULL && fault != NULL);
 
-    /* From a nested repository, that of the workspace around it. init makes a workspace right here. */
+    /* From a nested repository, that of the workspace around it. init and share make a workspace right here. */
     char tree[STRATA_PATH_SIZE];
-    bool outer = !cli_is(c, "init") && strata_work_tree(cli_dir(c), tree);
+    bool outer = !cli_is(c, "init") && !cli_is(c, "share") && strata_work_tree(cli_dir(c), tree);
     st_git_init_at(git, ST_GIT_AS_PERSON, outer ? tree : cli_dir(c), fault);
     return git;
 }

@@ -3,19 +3,42 @@
 
 #include "actions/pending/cases.h"
 #include "api/internal/ephemeral_clone.h"
+#include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/remote_ledger.h"
 #include "base/git/git_layout.h"
 #include "base/os/trace.h"
+#include "frontends/cli/common/client_paths.h"
 #include "frontends/cli/files/git_records_setup.h"
 
 #include <signal.h>
+#include <stdlib.h>
 
 /* A machine that has just put its ledger on the remote publishes its replica with its next push. */
 #define WINNER_WAIT_MS  20000
 #define WINNER_PAUSE_MS 500
 
+static const struct cli_option opt_clients = {
+    "--clients", 0, NULL, "share the instructions, skills and memory of Claude Code and Codex", 0};
+
 /* --- looking ---------------------------------------------------------------------------------- */
+
+/* The hook gets no options, so the workspace must be in its usual place, whatever the environment says. */
+static int go_to_clients(struct share *sh)
+{
+    struct cli *c = sh->c;
+    if (cli_given(c, &opt_state_dir))
+        return cli_usage(c, "--clients does not go with --state-dir");
+
+    sh->start = cli_given(c, &opt_dir) ? c->dir : ".";
+    c->state_dir = NULL;
+    c->dir = cli_clients_root(c);
+    if (c->dir == NULL || getenv("HOME") == NULL)
+        return cli_usage(c, "--clients needs the environment variable HOME");
+
+    sh->is_new = !st_exists(c->dir);
+    return !sh->is_new || st_directory_make(c->dir, 0700) ? 0 : cli_cannot_write(c, c->dir);
+}
 
 /* Strata's state and Git's remotes belong to a whole repository, so a part of one cannot be shared. */
 static int find_folder(struct share *sh)
@@ -25,17 +48,23 @@ static int find_folder(struct share *sh)
     if (!st_real_path(cli_dir(c), here) || !strata_work_tree(here, top) || !st_is_directory(here))
         return cli_error(c, STRATA_INVALID, NULL, "cannot open the directory %s", cli_dir(c));
 
-    if (strcmp(here, top) != 0)
+    sh->is_nested = strcmp(here, top) != 0;
+    sh->has_clients = cli_given(c, &opt_clients) || st_root_has_links(here);
+    if (sh->is_nested && !sh->has_clients)
         return cli_error(
             c, STRATA_INVALID,
             "nothing was changed; to share all of that, run this there; to share only "
             "this folder, first run `git init` here, and `strata init` if that has a workspace",
             "this folder is a part of %s", top);
-    if (st_exists(st_git_own_file(top, "commondir").text))
+    if (st_exists(st_git_own_file(here, "commondir").text))
         return cli_error(c, STRATA_INVALID, "nothing was changed; run this in the main worktree",
-                         "%s is a linked worktree", top);
+                         "%s is a linked worktree", here);
 
-    sh->root = c->dir = cli_format(c, "%s", top);
+    if (sh->is_nested) {
+        cli_note(c, "%s is a part of %s, and will be a repository of its own", here, top);
+        c->state_dir = cli_format(c, "%s/.git/strata", here);
+    }
+    sh->root = c->dir = cli_format(c, "%s", here);
     share_warn_of_owner(sh); /* first, because Git may refuse such a folder */
     return 0;
 }
@@ -88,7 +117,7 @@ static int check_init(struct share *sh)
                                    .network_ms = sh->c->wait_ms};
     strata_init_result would;
     strata_error error = {0};
-    int code = strata_init(sh->root, &options, &would, &error);
+    int code = strata_init(sh->is_nested ? sh->temp.text : sh->root, &options, &would, &error);
     if (code != STRATA_OK)
         return cli_fail_with(sh->c, code, &error);
     if (sh->name != NULL && !would.created && strcmp(sh->name, would.name) != 0)
@@ -109,7 +138,11 @@ static int check_init(struct share *sh)
 static int look(struct share *sh)
 {
     struct cli *c = sh->c;
+    (void)json_object_clear(sh->links);
+    sh->projects = cli_array(c);
     int status = open_to_read(sh);
+    if (status == 0 && sh->has_clients)
+        status = share_clients_look(sh);
     if (status == 0)
         status = share_exceptions_find(sh);
     if (status == 0)
@@ -124,6 +157,7 @@ static int look(struct share *sh)
         return status;
 
     share_branch_look(sh);
+    share_projects_plan(sh);
     bool is_connected = share_is_connected(sh);
     status = share_preview_make(sh, !is_connected);
     if (is_connected && !cli_given(c, &opt_dry_run))
@@ -145,6 +179,17 @@ static const char *const summaries[SHARE_TOPIC_COUNT] = {
     [SHARE_SERVICE] = "start a service that keeps syncing in the background",
 };
 
+static const char *summary_of(struct share *sh, enum share_topic topic)
+{
+    if (sh->has_clients && topic == SHARE_FILES)
+        return "share the instructions, skills and memory of Claude Code and Codex, now and "
+               "whenever they change";
+    if (sh->has_clients && topic == SHARE_GIT)
+        return cli_format(sh->c, "set up Git in %s, and commit none of your files",
+                          share_with_tilde(sh->c, sh->root));
+    return topic == SHARE_HOOK ? share_describe_hook(sh) : summaries[topic];
+}
+
 static json_t *list_open_steps(struct share *sh, bool has_topic[SHARE_TOPIC_COUNT])
 {
     json_t *steps = cli_array(sh->c);
@@ -163,19 +208,21 @@ static void put_plan(struct share *sh, const json_t *steps, const bool has_topic
 {
     if (json_array_size(steps) > 0)
         cli_line("This will:");
-    if (cli_given(sh->c, &opt_dry_run) || json_array_size(steps) <= SHARE_TOPIC_COUNT) {
+    if (cli_given(sh->c, &opt_dry_run) || json_array_size(steps) < SHARE_TOPIC_COUNT) {
         for (size_t i = 0; i < json_array_size(steps); i++)
             cli_line("  %s", out_json_get(json_array_get(steps, i), "what"));
     } else {
-        for (size_t i = 0; i < SHARE_TOPIC_COUNT; i++)
-            if (has_topic[i])
-                cli_line("  %s", summaries[i]);
+        for (enum share_topic topic = 0; topic < SHARE_TOPIC_COUNT; topic++)
+            if (has_topic[topic])
+                cli_line("  %s", summary_of(sh, topic));
     }
     if (sh->files == NULL && sh->person == NULL)
         return;
 
     if (sh->files != NULL)
         share_preview_put(sh);
+    if (sh->has_clients)
+        cli_line("Sessions, settings and credentials stay on this machine.");
     cli_line("Everyone who can read %s", sh->remote.address);
     cli_line("  can read these and later files, all tasks, facts, messages and results, and their "
              "history.");
@@ -206,12 +253,14 @@ static int ask(struct share *sh)
     if (c->json || c->quiet || !st_is_terminal(stdin) || !cli_can_ask())
         return cli_error(c, STRATA_DENIED,
                          "nothing was changed; an operator can agree at a terminal, or with --yes",
-                         "sharing this folder through %s needs consent", sh->remote.address);
+                         "sharing %s through %s needs consent",
+                         sh->has_clients ? "the clients' files" : "this folder",
+                         sh->remote.address);
 
     /* The preview's repository has the shared records, so Ctrl-C must not leave it behind. */
     (void)fflush(stdout);
     st_on_end_signals(note_interruption);
-    bool agrees = cli_confirm_text("Share this folder?");
+    bool agrees = cli_confirm_text(sh->has_clients ? "Share these files?" : "Share this folder?");
     st_on_end_signals(NULL);
     if (interrupted_by != 0)
         return 128 + interrupted_by;
@@ -254,7 +303,9 @@ static bool shares_a_file(strata *s)
 
 static void put_state(struct share *sh)
 {
-    if (shares_a_file(sh->s))
+    if (sh->has_clients)
+        cli_line("This machine shares the clients' files through %s.", sh->remote.address);
+    else if (shares_a_file(sh->s))
         cli_line("This folder is shared through %s.", sh->remote.address);
     else
         cli_line("Connected to %s, but no file is shared yet. `strata track` lists what stays "
@@ -267,6 +318,29 @@ static void put_state(struct share *sh)
         cli_line("But %s", sh->unit.remedy);
     else
         cli_line("It now syncs in the background.");
+}
+
+/* How a command begins that reaches this workspace. With --clients, the user may be anywhere. */
+static const char *program_for(struct share *sh)
+{
+    if (!sh->has_clients)
+        return "strata";
+    if (st_is_same_file(sh->root, share_real_path(sh->c, "~/.claude")))
+        return "strata -C ~/.claude";
+    return cli_shell_line(sh->c, (const char *const[]){"strata", "-C", sh->root, NULL});
+}
+
+static void put_client_commands(struct share *sh)
+{
+    const char *const join[] = {"strata", "share", "--clients", sh->remote.address, NULL};
+    const char *program = program_for(sh);
+    cli_line("Next, from any directory:");
+    if (sh->is_first)
+        cli_line("  on each further machine:  %s", cli_shell_line(sh->c, join));
+    cli_line("  see if all is in sync:    %s status", program);
+    cli_line("  decide on conflicts:      %s pending", program);
+    cli_line("  see who wrote a line:     strata blame FILE");
+    cli_line("  undo the last hour:       strata revert FILE --to 1h");
 }
 
 static void put_next_steps(struct share *sh)
@@ -304,8 +378,11 @@ static int put_result(struct share *sh, json_t *steps)
 
     put_state(sh);
     if (pending > 0)
-        cli_line("%s pending: strata pending", say_count(pending, "item is", "items are").text);
-    if (json_array_size(steps) > 0 && !st_clone_is_ephemeral(sh->s))
+        cli_line("%s pending: %s pending", say_count(pending, "item is", "items are").text,
+                 program_for(sh));
+    if (sh->has_clients)
+        put_client_commands(sh);
+    else if (json_array_size(steps) > 0 && !st_clone_is_ephemeral(sh->s))
         put_next_steps(sh);
     return 0;
 }
@@ -316,9 +393,8 @@ static int carry_out(struct share *sh)
 {
     int status = share_begin(sh);
     bool has_synced = false;
-    if (status == 0 && sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./") &&
-        st_track_look_again(sh->s) != STRATA_OK)
-        cli_warn(sh->c, "cannot look for skipped files: %s", strata_last_error(sh->s)->message);
+    if (status == 0)
+        share_look_again(sh);
 
     for (const struct share_step *step = share_steps; step->name != NULL; step++) {
         if (status != 0 || sh->has_lost_race)
@@ -335,7 +411,8 @@ static int carry_out(struct share *sh)
     if (status == 0 && !sh->has_lost_race)
         git_records_set_up_job(sh->c);
     if (status != 0)
-        cli_note(sh->c, "the setup is not complete; `strata share` continues it");
+        cli_note(sh->c, "the setup is not complete; `strata share%s` continues it",
+                 sh->has_clients ? " --clients" : "");
     return status != 0 || sh->has_lost_race || has_synced ? status : share_sync(sh);
 }
 
@@ -391,8 +468,12 @@ static int share_once(struct share *sh)
 
 static int cmd_share(struct cli *c)
 {
-    struct share sh = {.c = c, .name = cli_value(c, &opt_replica_name)};
-    int status = cli_find_agent(c);
+    json_auto_t *links = json_object();
+    struct share sh = {
+        .c = c, .start = cli_dir(c), .name = cli_value(c, &opt_replica_name), .links = links};
+    int status = cli_given(c, &opt_clients) ? go_to_clients(&sh) : 0;
+    if (status == 0)
+        status = cli_find_agent(c);
     if (status == 0)
         status = find_folder(&sh);
     if (status == 0)
@@ -413,13 +494,15 @@ static int cmd_share(struct cli *c)
         cli_notices(c);
         close_workspace(&sh);
     }
+    if (sh.is_new)
+        st_directory_remove(c->dir); /* it is still empty if nothing was done */
     json_decref(sh.unit.json);
     return status;
 }
 
 /* clang-format off */
 const struct cli_command cli_share_commands[] = {
-    {"share", "[REMOTE|URL]", 0, 1, {&opt_dry_run, &opt_yes, &opt_replica_name, &opt_except},
+    {"share", "[REMOTE|URL]", 0, 1, {&opt_dry_run, &opt_yes, &opt_replica_name, &opt_except, &opt_clients},
      "share this folder and its tasks between machines",
      "Run it in the folder on each machine, with the same private Git repository, which may be "
      "empty. The default is origin. It shows what will leave the machine, what will arrive and who "
@@ -431,8 +514,13 @@ const struct cli_command cli_share_commands[] = {
      "turned it off. It commits none of your files. Credentials, dot files, dependencies, and a "
      "client's sessions, schedules and configuration stay local.\n\n"
      "The first machine needs an operator at a terminal. Others can join in a script, with --yes. "
-     "If a file differs there, it gets the shared text, and `strata pending` offers the local one.",
+     "If a file differs there, it gets the shared text, and `strata pending` offers the local one.\n\n"
+     "With --clients, run it in any directory. It shares Claude Code's home (~/.claude), Codex's "
+     "AGENTS.md and skills, and the skills in ~/.agents. A project's memory is matched by its Git "
+     "remote, and combined if both machines have some. A hook in settings.json finds later projects. "
+     "--except also takes a project's folder. Run other commands as `strata -C ~/.claude COMMAND`.",
      {{"strata share git@example.com:me/agents.git", "the same command on every machine"},
+      {"strata share --clients git@example.com:me/memory.git", "for Claude Code and Codex"},
       {"strata share --dry-run", "list every step and file, and change nothing"},
       {"strata share --yes --name pi --except USER.md", "join in a script, and keep one file local"}},
      cmd_share, 0},

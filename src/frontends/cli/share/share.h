@@ -34,6 +34,7 @@ enum share_history {
 struct share {
     struct cli *c;
     const char *root;        /* the real path of the folder */
+    const char *start;       /* where a relative path of the command line begins */
     const char *name;        /* for a new replica; NULL: the host's */
     const char *new_name;    /* that `init` would give it */
     struct st_pathname temp; /* an empty repository for the preview; "": none */
@@ -50,7 +51,60 @@ struct share {
     struct sync_unit_report unit;  /* empty unless this run has added one */
     struct sync_progress progress; /* of looking, and then of the steps */
     bool has_lost_race;            /* another machine has created the workspace meanwhile */
+
+    bool has_clients; /* --clients is given, or an earlier run had it */
+    bool is_nested;   /* the folder is still a part of another repository or workspace */
+    bool is_new;      /* this run has created the folder */
+    json_t *links;    /* the target of each link that exists or will be made, by its name */
+    json_t *projects; /* as in --json */
+    size_t projects_to_link;
 };
+
+/* Claude Code's folder with the sessions and the memory of each project. */
+#define SHARE_PROJECTS "projects/"
+
+/* --- share_clients.c -------------------------------------------------------------------------- */
+
+/* Fills `links` and `projects`. */
+int share_clients_look(struct share *sh);
+/* Two steps. */
+bool share_has_links(struct share *sh);
+const char *share_describe_links(struct share *sh);
+int share_add_links(struct share *sh);
+bool share_has_hook(struct share *sh);
+const char *share_describe_hook(struct share *sh);
+int share_add_hook(struct share *sh);
+/* For `doctor`: visits what is wrong with the hook and the links. */
+void share_clients_check(struct cli *c, void (*visit)(void *arg, const char *what), void *arg);
+/* For `uninit`, after share_undo(). Appends what it has removed. */
+int share_clients_undo(struct cli *c, json_t *removed);
+
+/* --- share_projects.c ------------------------------------------------------------------------- */
+
+void share_projects_find(struct share *sh);
+/* Adds the projects to `links`. Needs `exceptions`. */
+void share_projects_plan(struct share *sh);
+/* For both, the keys of `shared` are the paths of the shared files. The second applies without --clients too. */
+void share_projects_compare(struct share *sh, json_t *shared);
+void share_warn_of_memory(struct share *sh, json_t *shared);
+void share_projects_put(const struct share *sh);
+/* A step. */
+bool share_has_projects(struct share *sh);
+const char *share_describe_projects(struct share *sh);
+int share_add_projects(struct share *sh);
+
+/* --- share_paths.c: a `name` is a path below the root, which may lead through a link ---------- */
+
+/* The path need not exist, and may begin with ~/. */
+const char *share_real_path(struct cli *c, const char *path);
+const char *share_with_tilde(struct cli *c, const char *path);
+/* The size of the start that would be a link, or 0. */
+size_t share_link_name_size(const char *name);
+/* The first is absolute, and the second is for people. */
+const char *share_path_of(const struct share *sh, const char *name);
+const char *share_path_shown(const struct share *sh, const char *name);
+/* The reverse, for a path as the user has typed it. Outside the links, the result may be absolute. */
+const char *share_name_of(const struct share *sh, const char *given);
 
 /* --- share_exceptions.c ----------------------------------------------------------------------- */
 
@@ -107,7 +161,14 @@ void share_warn_of_service(struct share *sh);
 /* --- share_steps.c ---------------------------------------------------------------------------- */
 
 /* The question has one line for all steps of a topic. */
-enum share_topic { SHARE_FILES, SHARE_WORKSPACE, SHARE_GIT, SHARE_SERVICE, SHARE_TOPIC_COUNT };
+enum share_topic {
+    SHARE_FILES,
+    SHARE_WORKSPACE,
+    SHARE_GIT,
+    SHARE_SERVICE,
+    SHARE_HOOK,
+    SHARE_TOPIC_COUNT
+};
 
 struct share_step {
     const char *name; /* for --json */
@@ -127,6 +188,8 @@ bool share_creates_ledger(struct share *sh);
 bool share_is_connected(struct share *sh);
 /* Before the steps: opens the workspace to write, if there is one, and brings its records up to date. */
 int share_begin(struct share *sh);
+/* If the folder is tracked, takes the files that were skipped for a cause that is gone. */
+void share_look_again(struct share *sh);
 /* Sends and receives. */
 int share_sync(struct share *sh);
 /* For `uninit`: ends the tracking, the queues and the archiving that `share` has begun in c->s. */

@@ -7,6 +7,7 @@
 #include "frontends/cli/share/share.h"
 
 #include "api/internal/front_files.h"
+#include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
@@ -18,22 +19,24 @@
 static int add_exception(struct share *sh, const char *given)
 {
     struct cli *c = sh->c;
-    struct st_str path = st_str_of(given);
+    struct st_str path = st_str_of(sh->has_clients ? share_name_of(sh, given) : given);
     (void)st_take_text(&path, cli_format(c, "%s/", sh->root));
     while (st_take_text(&path, "./"))
         continue;
 
     const char *framed = cli_format(c, "/%s%s", path.p, out_ends_with(path.p, "/") ? "" : "/");
-    bool exists = st_exists(st_path_in(sh->root, "%s", path.p).text);
+    bool exists = st_exists(share_path_of(sh, path.p));
     bool is_plain = strstr(framed, "//") == NULL && strstr(framed, "/./") == NULL &&
                     strstr(framed, "/../") == NULL && (exists || strpbrk(framed, "*?[") == NULL);
     if (!is_plain)
         return cli_usage(c,
-                         "--except takes a file or DIR/ within this folder, not %s; put "
+                         "--except takes a file or DIR/ within %s, not %s; put "
                          "patterns in .gitignore",
+                         sh->has_clients ? "the clients' folders, or a project that --dry-run lists"
+                                         : "this folder",
                          say_shown(given).text);
 
-    bool is_directory = st_is_directory(st_path_in(sh->root, "%s", path.p).text);
+    bool is_directory = st_is_directory(share_path_of(sh, path.p));
     return cli_append(sh->exceptions, cli_string(is_directory ? framed + 1 : path.p));
 }
 
@@ -53,8 +56,14 @@ int share_exceptions_find(struct share *sh)
     for (size_t i = 0; status == 0 && i < c->repeat_count; i++)
         status = add_exception(sh, c->repeated[i]);
 
-    if (sh->s != NULL && !st_path_is_in_whole_directory(sh->s, "./"))
+    bool is_tracked = sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./");
+    if (sh->s != NULL && !is_tracked)
         (void)strata_file_each(sh->s, except_if_local, sh);
+
+    /* If the operator has kept all memory local, it must not leave under its new names either. */
+    bool gains_links = sh->has_clients && is_tracked && !st_root_has_links(sh->root);
+    if (gains_links && st_path_is_excepted(sh->s, SHARE_PROJECTS))
+        (void)cli_append(sh->exceptions, json_string(ST_LINKED_MEMORY));
     return status;
 }
 
@@ -82,7 +91,10 @@ int share_exceptions_store(struct share *sh)
     int status = 0;
     for (size_t i = 0; status == 0 && i < json_array_size(sh->exceptions); i++) {
         const char *path = json_string_value(json_array_get(sh->exceptions, i));
-        if (sh->s != NULL)
+
+        /* The exception of all projects does not keep one from being linked, so that one needs its own. */
+        bool is_of_project = st_root_has_links(sh->root) && st_path_is_within(path, SHARE_PROJECTS);
+        if (sh->s != NULL && !is_of_project)
             status = store_in_workspace(sh, path);
         else if (share_has_repository(sh) && !st_repository_add_exception(sh->root, path))
             status = cli_cannot_write(sh->c, st_git_own_file(sh->root, "info").text);

@@ -8,10 +8,12 @@
 
 #include "api/internal/front_agents.h"
 #include "api/internal/front_files.h"
+#include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/ledger_home.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
+#include "engine/privacy/client_homes.h"
 #include "frontends/cli/common/git_call.h"
 
 #include <errno.h>
@@ -274,8 +276,13 @@ static size_t place_of(const json_t *files, const char *path)
 static void add_file(struct share_survey *p, const char *list, const char *path, json_t *details)
 {
     json_t *entry = out_json_set(details, "file", cli_string(path));
-    json_t *files = json_object_get(p->sh->files, list);
     bool is_rule = out_ends_with(list, "ignores"); /* their order has a meaning */
+    if (p->sh->has_clients && !is_rule)
+        (void)out_json_set(entry, "path", cli_string(share_path_of(p->sh, path)));
+
+    if (json_object_get(p->sh->files, list) == NULL)
+        (void)json_object_set_new(p->sh->files, list, json_array());
+    json_t *files = json_object_get(p->sh->files, list);
     size_t place = is_rule ? json_array_size(files) : place_of(files, path);
     out_need_memory(json_array_insert_new(files, place, entry) == 0);
 }
@@ -296,8 +303,7 @@ static struct st_shared_past past_of(const struct share_survey *p,
     if (p->replica == NULL)
         return past;
 
-    char *text =
-        st_file_read(st_path_in(p->sh->root, "%s", file->path).text, file->size + 1, &size);
+    char *text = st_file_read(share_path_of(p->sh, file->path), file->size + 1, &size);
     if (text != NULL)
         (void)st_shared_past_get(p->replica, file->path, text, size, &past);
     free(text);
@@ -320,13 +326,15 @@ static const char *list_of_joining(const struct share_survey *p,
                                    const struct st_previewed_file *file, struct st_shared_past past,
                                    bool is_there)
 {
+    bool is_memory = p->sh->has_clients && st_path_is_within(file->path, ST_LINKED_MEMORY);
+    const char *differs = is_memory ? "combined" : "differs";
     if (!is_there && past.is_deleted)
-        return past.had_text ? "deleted" : "differs";
+        return past.had_text ? "deleted" : differs;
     if (!is_there)
         return "leaves";
 
     bool is_stale = past.had_text || (past.had_all_lines && is_as_committed(p->sh, file->path));
-    return is_stale ? "arrives" : "differs";
+    return is_stale ? "arrives" : differs;
 }
 
 /* The folder may be a clone whose secrets another machine has shared. */
@@ -340,8 +348,7 @@ static bool has_only_shared_secrets(const struct share_survey *p,
         return true;
 
     size_t size = 0;
-    char *text =
-        st_file_read(st_path_in(p->sh->root, "%s", file->path).text, file->size + 1, &size);
+    char *text = st_file_read(share_path_of(p->sh, file->path), file->size + 1, &size);
     bool are_shared =
         text != NULL && st_secrets_are_shared(p->replica, (struct st_str){text, size});
     free(text);
@@ -352,6 +359,8 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
 {
     struct share_survey *p = arg;
     bool is_there = json_object_del(p->theirs, file->path) == 0;
+    if (p->sh->has_clients && st_path_is_within(file->path, SHARE_PROJECTS))
+        return; /* the list of projects says what stays of it */
     if (file->reach.reach != ST_REACH_SHARED && !has_only_shared_secrets(p, file)) {
         (void)json_object_del(p->queues, file->path);
         add_file(p, file->has_secret ? "held" : "stays", file->path,
@@ -376,6 +385,9 @@ static void compare_file(void *arg, const struct st_previewed_file *file)
 static bool would_stay(struct share_survey *p, const char *path)
 {
     bool is_excepted = share_exceptions_cover(p->sh, path);
+    if (p->sh->has_clients)
+        return is_excepted || st_path_is_within(path, SHARE_PROJECTS) ||
+               st_linked_home_part_of(st_str_of(path)) != ST_HOME_PART_SHARED;
     return is_excepted || st_machine_local_reason_cached(p->sh->root, path, &p->homes) != NULL;
 }
 
@@ -407,8 +419,6 @@ static void note_left_elsewhere(void *arg, const struct st_remark *remark)
     if (may_be_own)
         return;
 
-    if (json_object_get(p->sh->files, "elsewhere") == NULL)
-        (void)json_object_set_new(p->sh->files, "elsewhere", json_array());
     add_file(
         p, "elsewhere", remark->path,
         json_pack("{s:s,s:o}", "replica", remark->replica, "reason", cli_string(remark->detail)));
@@ -418,9 +428,21 @@ static void note_ignore_rule(void *arg, const char *rule, const char *replica)
 {
     struct share_survey *p = arg;
     const char *list = replica != NULL ? "adopted_ignores" : "ignores";
-    if (json_object_get(p->sh->files, list) == NULL)
-        (void)json_object_set_new(p->sh->files, list, json_array());
     add_file(p, list, rule, json_pack("{s:s*}", "replica", replica));
+}
+
+static const struct st_followed_link *list_links(struct share *sh)
+{
+    struct st_followed_link *links =
+        st_arena_take(&sh->c->texts, (json_object_size(sh->links) + 1) * sizeof *links);
+    out_need_memory(links != NULL);
+
+    size_t count = 0;
+    for (void *at = json_object_iter(sh->links); at != NULL;
+         at = json_object_iter_next(sh->links, at))
+        links[count++] = (struct st_followed_link){json_object_iter_key(at),
+                                                   json_string_value(json_object_iter_value(at))};
+    return links;
 }
 
 static int read_folder(struct share_survey *p)
@@ -433,6 +455,8 @@ static int read_folder(struct share_survey *p)
 
     for (size_t i = 0; i < count; i++)
         exceptions[i] = json_string_value(json_array_get(sh->exceptions, i));
+    if (sh->has_clients)
+        exceptions[count++] = SHARE_PROJECTS;
 
     struct st_pathname git_dir = st_path_in(sh->temp.text, ".git");
     struct st_preview_request request = {.root = sh->root,
@@ -445,10 +469,20 @@ static int read_folder(struct share_survey *p)
                                          .git_dir = share_has_repository(sh) ? NULL : git_dir.text,
                                          .visit = compare_file,
                                          .visit_ignore_rule = note_ignore_rule,
-                                         .arg = p};
+                                         .arg = p,
+                                         .links = list_links(sh),
+                                         .link_count = json_object_size(sh->links)};
     strata_error error;
     int code = st_track_preview(&request, &error);
     return code == STRATA_OK ? 0 : cli_fail_with(sh->c, code, &error);
+}
+
+static void compare_projects(struct share_survey *p)
+{
+    json_t *shared = p->replica != NULL ? p->theirs : p->tracked;
+    share_warn_of_memory(p->sh, shared);
+    if (p->sh->has_clients)
+        share_projects_compare(p->sh, shared);
 }
 
 int share_preview_make(struct share *sh, bool asks_remote)
@@ -468,6 +502,8 @@ int share_preview_make(struct share *sh, bool asks_remote)
 
     int status = asks_remote && sh->remote.has_workspace ? read_remote(&p) : 0;
     if (status == 0)
+        compare_projects(&p);
+    if (status == 0)
         status = read_folder(&p);
     if (status == 0)
         add_arrivals(&p);
@@ -478,14 +514,19 @@ int share_preview_make(struct share *sh, bool asks_remote)
 
 /* --- printing --------------------------------------------------------------------------------- */
 
+static const char *shown_name(struct cli *c, const json_t *file)
+{
+    const char *path = out_json_get(file, "path");
+    return path[0] != '\0' ? share_with_tilde(c, path) : out_json_get(file, "file");
+}
+
 const char *share_names_of(struct cli *c, const json_t *files)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     size_t count = json_array_size(files);
     size_t named = cli_given(c, &opt_dry_run) || count < PATHS_NAMED ? count : PATHS_NAMED;
     for (size_t i = 0; i < named; i++)
-        st_buf_printf(&names, "%s%s", i > 0 ? ", " : "",
-                      out_json_get(json_array_get(files, i), "file"));
+        st_buf_printf(&names, "%s%s", i > 0 ? ", " : "", shown_name(c, json_array_get(files, i)));
     if (named < count)
         st_buf_printf(&names, ", and %zu more", count - named);
 
@@ -493,21 +534,32 @@ const char *share_names_of(struct cli *c, const json_t *files)
     return cli_format(c, "%s", count > 0 ? names.p : "");
 }
 
+/* A project's memory counts as one top-level folder, and another client's home as a top of its own. */
+static size_t top_size_of(const struct share *sh, const char *path)
+{
+    size_t size = sh->has_clients ? share_link_name_size(path) : 0;
+    if (path[size] == '/' && !st_path_is_within(path, ST_LINKED_MEMORY))
+        size++;
+    return size + strcspn(path + size, "/");
+}
+
 /* One line for each file, or for each top-level file and folder. The list is sorted, so a folder's files are adjacent. */
-static void put_entries(const json_t *files, bool sums_up_folders)
+static void put_entries(const struct share *sh, const json_t *files, bool sums_up_folders)
 {
     size_t count = 0;
     for (size_t i = 0; i < json_array_size(files); i++) {
         const char *path = out_json_get(json_array_get(files, i), "file");
         const char *next = out_json_get(json_array_get(files, i + 1), "file");
-        size_t top_size = strcspn(path, "/");
+        size_t top_size = top_size_of(sh, path);
         count++;
         if (!sums_up_folders || path[top_size] == '\0')
-            cli_line("  %s", path);
+            cli_line("  %s", share_path_shown(sh, path));
         else if (strncmp(path, next, top_size + 1) == 0)
             continue;
         else
-            cli_line("  %.*s/ (%s)", (int)top_size, path, say_count(count, "file", "files").text);
+            cli_line("  %s/ (%s)",
+                     share_path_shown(sh, cli_format(sh->c, "%.*s", (int)top_size, path)),
+                     say_count(count, "file", "files").text);
         count = 0;
     }
 }
@@ -519,10 +571,11 @@ static void put_list(const struct share *sh, const char *list, const char *title
         return;
 
     cli_line("%s (%s):", title, say_count(json_array_size(files), "file", "files").text);
-    if (json_array_size(files) <= PATHS_NAMED)
+    bool is_short = json_array_size(files) <= PATHS_NAMED;
+    if (is_short && !sh->has_clients)
         cli_line("  %s", share_names_of(sh->c, files));
     else
-        put_entries(files, !cli_given(sh->c, &opt_dry_run));
+        put_entries(sh, files, !is_short && !cli_given(sh->c, &opt_dry_run));
 }
 
 static void put_rules(const struct share *sh, const char *list, const char *title)
@@ -558,8 +611,11 @@ static void put_by_reason(const struct share *sh, const char *list, const char *
 
 void share_preview_put(const struct share *sh)
 {
+    if (sh->has_clients)
+        share_projects_put(sh);
     put_list(sh, "leaves", "Leaves this machine");
     put_list(sh, "arrives", "Arrives");
+    put_list(sh, "combined", "Is combined: both texts are kept, and yours leaves this machine");
     put_list(sh, "deleted", "Was deleted elsewhere, and is deleted here too");
     put_list(sh, "differs",
              "Differs: the shared text wins, and yours leaves this machine as a pending item");

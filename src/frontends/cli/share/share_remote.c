@@ -24,10 +24,10 @@ bool share_has_repository(struct share *sh)
 /* --- choosing --------------------------------------------------------------------------------- */
 
 /* Git is also called from the preview's repository, so a path has to be absolute. */
-static const char *from_anywhere(struct share *sh, const char *url)
+static const char *from_anywhere(struct share *sh, const char *start, const char *url)
 {
     char real[ST_PATH_SIZE];
-    struct st_pathname path = st_path_in(url[0] == '/' ? "" : sh->root, "%s", url);
+    struct st_pathname path = st_path_in(url[0] == '/' ? "" : start, "%s", url);
     bool is_path = url[0] != '\0' && st_is_directory(path.text) && st_real_path(path.text, real);
     return is_path ? cli_format(sh->c, "%s", real) : url;
 }
@@ -39,7 +39,7 @@ static const char *url_of(struct share *sh, const char *name)
         return NULL;
 
     const char *url = cli_git_line(sh->c, ST_GIT_ARGS("remote", "get-url", "--", name));
-    return url != NULL ? from_anywhere(sh, url) : NULL;
+    return url != NULL ? from_anywhere(sh, sh->root, url) : NULL;
 }
 
 static const char *without_login(struct cli *c, const char *url)
@@ -83,10 +83,14 @@ static int use_named(struct share *sh, const char *name)
     struct st_git *git = cli_git(sh->c);
     const char *url = url_of(sh, name);
     if (url == NULL)
-        return cli_error(sh->c, STRATA_USAGE,
-                         "nothing was changed; give the URL of a private Git repository, which may "
-                         "be empty: `strata share URL`",
-                         "this folder has no Git remote %s", say_shown(name).text);
+        return cli_error(
+            sh->c, STRATA_USAGE,
+            cli_format(sh->c,
+                       "nothing was changed; give the URL of a private Git repository, which may "
+                       "be empty: `strata share %sURL`",
+                       sh->has_clients ? "--clients " : ""),
+            "%s has no Git remote %s", sh->has_clients ? sh->root : "this folder",
+            say_shown(name).text);
     if (st_git_remote_address(git, name, ST_GIT_FOR_PUSH, address) != ST_OK)
         return cli_error(sh->c, git->fault->code, git->fault->hint, "%s", git->fault->message);
 
@@ -143,7 +147,7 @@ static int check_ledger_stays(struct share *sh)
 int share_remote_choose(struct share *sh, const char *given)
 {
     const char *name = given != NULL ? given : usual_remote(sh);
-    const char *url = from_anywhere(sh, name);
+    const char *url = from_anywhere(sh, sh->start, name);
     bool is_url = given != NULL && url_of(sh, name) == NULL && strpbrk(url, ":/") != NULL;
     int status = is_url ? use_url(sh, url) : use_named(sh, name);
     return status == 0 ? check_ledger_stays(sh) : status;

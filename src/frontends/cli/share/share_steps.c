@@ -317,7 +317,7 @@ static bool has_exceptions(struct share *sh)
 static const char *describe_exceptions(struct share *sh)
 {
     size_t count = json_array_size(sh->exceptions);
-    const char *first = json_string_value(json_array_get(sh->exceptions, 0));
+    const char *first = share_path_shown(sh, json_string_value(json_array_get(sh->exceptions, 0)));
     if (count == 1)
         return cli_format(sh->c, "keep %s on this machine", first);
     return cli_format(sh->c, "keep %s and %zu more on this machine", first, count - 1);
@@ -384,6 +384,13 @@ static int adopt_queues(struct share *sh)
     return status;
 }
 
+void share_look_again(struct share *sh)
+{
+    bool is_tracked = sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./");
+    if (is_tracked && st_track_look_again(sh->s) != STRATA_OK)
+        cli_warn(sh->c, "cannot look for skipped files: %s", strata_last_error(sh->s)->message);
+}
+
 static bool has_folder(struct share *sh)
 {
     return sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./") &&
@@ -392,7 +399,8 @@ static bool has_folder(struct share *sh)
 
 static const char *describe_folder(struct share *sh)
 {
-    (void)sh;
+    if (sh->has_clients)
+        return "track the clients' instructions, skills and memory";
     return "track the whole folder, with its scripts and small binary files";
 }
 
@@ -433,7 +441,7 @@ static const char *describe_sync(struct share *sh)
 
 bool share_is_connected(struct share *sh)
 {
-    return has_folder(sh) && is_syncing(sh);
+    return has_folder(sh) && is_syncing(sh) && share_has_links(sh) && share_has_projects(sh);
 }
 
 static bool has_branch(struct share *sh)
@@ -532,6 +540,7 @@ static int add_service(struct share *sh)
 
 const struct share_step share_steps[] = {
     {"repository", share_has_repository, describe_repository, make_repository, SHARE_GIT},
+    {"links", share_has_links, share_describe_links, share_add_links, SHARE_FILES},
     {"remote", has_remote, describe_remote, add_remote, SHARE_GIT},
     {"workspace", has_workspace, describe_workspace, make_workspace, SHARE_WORKSPACE},
     {"ledger", has_ledger, describe_ledger, create_ledger, SHARE_WORKSPACE},
@@ -540,10 +549,12 @@ const struct share_step share_steps[] = {
     {"queue", has_queues, describe_queues, adopt_queues, SHARE_FILES},
     {"folder", has_folder, describe_folder, track_folder, SHARE_FILES},
     {"sync", is_syncing, describe_sync, share_sync, SHARE_WORKSPACE},
+    {"projects", share_has_projects, share_describe_projects, share_add_projects, SHARE_FILES},
     {"branch", has_branch, describe_branch, share_branch_begin, SHARE_GIT},
     {"ledger-file", has_ledger_file, describe_ledger_file, add_ledger_file, SHARE_GIT},
     {"git-records", has_git_records, describe_git_records, add_git_records, SHARE_GIT},
     {"service", has_service, describe_service, add_service, SHARE_SERVICE},
+    {"hook", share_has_hook, share_describe_hook, share_add_hook, SHARE_HOOK},
     {0},
 };
 

@@ -1,0 +1,196 @@
+/*
+ * share_clients.c - the steps that `--clients` adds to `strata share`, their check, and their undoing.
+ *
+ * The shared folder is Claude Code's home. The other clients' folders are linked before it is tracked, so a file
+ * that differs there joins as CLAUDE.md does. The projects are linked afterwards, so that their memory is combined.
+ */
+#include "frontends/cli/share/share.h"
+
+#include "api/internal/front_links.h"
+#include "api/internal/front_sharing.h"
+#include "frontends/cli/agents/client_setup.h"
+#include "frontends/cli/agents/projects.h"
+#include "runner/clients/hook_guard.h"
+#include "runner/host/child.h"
+
+/* --- the hook --------------------------------------------------------------------------------- */
+
+static struct client_file hook_in(struct cli *c, const char *root)
+{
+    const char *entries =
+        "{\"hooks\":{" CLIENT_ON("SessionStart", CLIENT_HOOK(PROJECTS_HOOK, 10, "")) "}}";
+    return (struct client_file){
+        .path = cli_format(c, "%s/settings.json", root),
+        .text = hook_guard_text(&(struct client_place){.texts = &c->texts}, entries)};
+}
+
+static enum client_entries hook_state(struct cli *c, const char *root)
+{
+    struct client_file hook = hook_in(c, root);
+    return client_entries_check(c, hook.path, hook.text);
+}
+
+static int change_hook(struct cli *c, const char *root, bool add)
+{
+    struct client_file hook = hook_in(c, root);
+    if (client_entries_merge(c, hook.path, hook.text, add))
+        return 0;
+    return cli_error(c, STRATA_IO,
+                     "make that file writable or edit it yourself, and run this again",
+                     "cannot %s this hook in %s: %.*s", add ? "add" : "remove", hook.path,
+                     (int)strcspn(hook.text, "\n"), hook.text);
+}
+
+bool share_has_hook(struct share *sh)
+{
+    return !sh->has_clients || hook_state(sh->c, sh->root) == CLIENT_ENTRIES_PRESENT;
+}
+
+const char *share_describe_hook(struct share *sh)
+{
+    return cli_format(sh->c, "add a hook to %s, so that the memory of later projects is shared too",
+                      share_path_shown(sh, "settings.json"));
+}
+
+int share_add_hook(struct share *sh)
+{
+    if (child_check(cli_host(sh->c), "strata") != 0)
+        cli_warn(sh->c, "add `strata` to PATH, or the hook will find no later project");
+    return change_hook(sh->c, sh->root, true);
+}
+
+/* --- the links -------------------------------------------------------------------------------- */
+
+#define HOME_COUNT 2
+
+static void list_homes(struct cli *c, struct st_followed_link out[HOME_COUNT])
+{
+    const struct client_place at = {.texts = &c->texts};
+    out[0] = (struct st_followed_link){ST_LINKED "codex",
+                                       share_real_path(c, client_expand(&at, "<codex>"))};
+    out[1] = (struct st_followed_link){ST_LINKED "agents", share_real_path(c, "~/.agents")};
+}
+
+static void note_link(void *links, const struct st_followed_link *link)
+{
+    (void)json_object_set_new(links, link->name, json_string_nocheck(link->target));
+}
+
+/* Returns the path of a link that something else has replaced, or NULL. Each update restores a missing link. */
+static const char *find_blocked_link(struct cli *c, const char *root, json_t *links)
+{
+    const char *name;
+    json_t *target;
+    json_object_foreach(links, name, target)
+    {
+        const char *path = cli_format(c, "%s/%s", root, name);
+        if (st_exists(path) && !st_is_same_file(path, json_string_value(target)))
+            return path;
+    }
+    return NULL;
+}
+
+int share_clients_look(struct share *sh)
+{
+    struct cli *c = sh->c;
+    if (hook_state(c, sh->root) == CLIENT_ENTRIES_UNFIT)
+        return cli_error(
+            c, STRATA_INVALID, "nothing was changed; fix that file, and run this again",
+            "cannot add a hook to %s, which must be valid settings in JSON without comments",
+            hook_in(c, sh->root).path);
+
+    struct st_followed_link homes[HOME_COUNT];
+    list_homes(c, homes);
+    for (size_t i = 0; i < HOME_COUNT; i++)
+        note_link(sh->links, &homes[i]);
+
+    const char *blocked =
+        st_root_has_links(sh->root) ? NULL : find_blocked_link(c, sh->root, sh->links);
+    if (blocked != NULL)
+        return cli_error(c, STRATA_CONFLICT, "nothing was changed; rename it, and run this again",
+                         "%s is in the way of a link", blocked);
+
+    /* With another target, the files would count as replaced. So a listed link keeps its own. */
+    st_followed_links_each(sh->root, note_link, sh->links);
+    share_projects_find(sh);
+    return 0;
+}
+
+bool share_has_links(struct share *sh)
+{
+    return !sh->has_clients ||
+           (st_root_has_links(sh->root) && st_repository_excepts(sh->root, SHARE_PROJECTS));
+}
+
+const char *share_describe_links(struct share *sh)
+{
+    return cli_format(sh->c, "share the instructions and skills in %s and %s too",
+                      share_path_shown(sh, ST_LINKED "codex"),
+                      share_path_shown(sh, ST_LINKED "agents"));
+}
+
+int share_add_links(struct share *sh)
+{
+    struct st_followed_link homes[HOME_COUNT];
+    struct st_fault fault;
+    list_homes(sh->c, homes);
+    if (st_followed_links_begin(sh->root, homes, HOME_COUNT, &fault) != ST_OK)
+        return cli_error(sh->c, fault.code, NULL, "%s", fault.message);
+
+    /* No file may have two shared names, so memory no longer travels under its local path. */
+    if (!st_repository_add_exception(sh->root, SHARE_PROJECTS))
+        return cli_cannot_write(sh->c, sh->root);
+    share_look_again(sh);
+    return 0;
+}
+
+/* --- for doctor and uninit -------------------------------------------------------------------- */
+
+static void count_unlinked(void *count, const struct project *project)
+{
+    *(size_t *)count += project->name != NULL && project->has_memory && !project->is_linked;
+}
+
+void share_clients_check(struct cli *c, void (*visit)(void *arg, const char *what), void *arg)
+{
+    char root[STRATA_PATH_SIZE];
+    if (!strata_work_tree(c->dir, root) || !st_root_has_links(root))
+        return;
+
+    if (hook_state(c, root) != CLIENT_ENTRIES_PRESENT)
+        visit(
+            arg,
+            "settings.json lacks the hook that finds later projects; run `strata share --clients`");
+    else if (child_check(cli_host(c), "strata") != 0)
+        visit(arg, "add `strata` to PATH, or the hook will find no later project");
+
+    json_auto_t *links = json_object();
+    st_followed_links_each(root, note_link, links);
+    const char *blocked = find_blocked_link(c, root, links);
+    if (blocked != NULL)
+        visit(arg, cli_format(c,
+                              "%s has replaced a link of Strata; move it elsewhere, and run "
+                              "`strata share --clients`",
+                              blocked));
+
+    size_t unlinked = 0;
+    projects_survey(c, root, count_unlinked, &unlinked);
+    if (unlinked > 0)
+        visit(arg, cli_format(c, "the memory of %s is not shared yet; run `strata share --clients`",
+                              say_count(unlinked, "project", "projects").text));
+}
+
+/* The links go last, because they tell a repeated `uninit` that there is work. */
+int share_clients_undo(struct cli *c, json_t *removed)
+{
+    char root[STRATA_PATH_SIZE];
+    if (!strata_work_tree(c->dir, root) || !st_root_has_links(root))
+        return 0;
+
+    int status = hook_state(c, root) == CLIENT_ENTRIES_MISSING ? 0 : change_hook(c, root, false);
+    if (status != 0)
+        return status;
+
+    st_followed_links_remove(root);
+    return cli_append(removed, json_string("clients-hook-and-links"));
+}

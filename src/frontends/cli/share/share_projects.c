@@ -1,0 +1,180 @@
+/* share_projects.c - what `strata share` says about the memory of Claude Code's projects, and its step for them. */
+#include "frontends/cli/share/share.h"
+
+#include "api/internal/front_links.h"
+#include "api/internal/front_sharing.h"
+#include "api/internal/project_memory.h"
+#include "frontends/cli/agents/projects.h"
+#include "frontends/cli/common/client_paths.h"
+
+static void note_project(void *arg, const struct project *p)
+{
+    struct share *sh = arg;
+    (void)cli_append(sh->projects, json_pack("{s:s*,s:o*,s:o,s:o*,s:b,s:b}", "name", p->name,
+                                             "path", p->path != NULL ? cli_string(p->path) : NULL,
+                                             "memory", cli_string(p->memory), "reason",
+                                             p->name == NULL ? cli_string(p->why_local) : NULL,
+                                             "has_memory", p->has_memory, "linked", p->is_linked));
+}
+
+void share_projects_find(struct share *sh)
+{
+    projects_survey(sh->c, sh->root, note_project, sh);
+}
+
+static bool is_set(const json_t *project, const char *key)
+{
+    return json_is_true(json_object_get(project, key));
+}
+
+void share_projects_plan(struct share *sh)
+{
+    sh->projects_to_link = 0;
+    for (size_t i = 0; i < json_array_size(sh->projects); i++) {
+        json_t *project = json_array_get(sh->projects, i);
+        const char *link = cli_format(sh->c, ST_LINKED_MEMORY "%s", out_json_get(project, "name"));
+        if (share_exceptions_cover(sh, link))
+            (void)out_json_set(project, "reason", json_string("an exception keeps it here"));
+        if (json_object_get(project, "reason") != NULL || is_set(project, "linked"))
+            continue;
+
+        /* The notes of a second clone leave too, so the preview reads them under a name of their own. */
+        if (json_object_get(sh->links, link) != NULL)
+            link = cli_format(sh->c, "%s+clone-%zu", link, i);
+        (void)json_object_set(sh->links, link, json_object_get(project, "memory"));
+        sh->projects_to_link++;
+    }
+}
+
+/* --- comparing with the shared files ---------------------------------------------------------- */
+
+/* Returns a new object. Its keys are the folders directly below `parent` that have one of the paths. */
+static json_t *folders_below(const char *parent, json_t *paths)
+{
+    json_t *folders = json_object();
+    for (void *at = json_object_iter(paths); at != NULL; at = json_object_iter_next(paths, at)) {
+        struct st_str rest = st_str_of(json_object_iter_key(at));
+        if (st_take_text(&rest, parent))
+            (void)json_object_setn_new(folders, rest.p, strcspn(rest.p, "/"), json_true());
+    }
+    return folders;
+}
+
+static void forget_local_slug(void *slugs, const struct project *p)
+{
+    if (p->path != NULL)
+        (void)json_object_del(slugs, st_project_slug(p->path).text);
+}
+
+/* Claude Code does not list the project of a headless session, so a folder with sessions counts too. */
+static void forget_local_slugs(struct share *sh, json_t *slugs)
+{
+    const char *slug;
+    json_t *ignored;
+    void *next;
+    json_object_foreach_safe(slugs, next, slug, ignored)
+    {
+        struct st_pathname folder = st_path_in(sh->root, SHARE_PROJECTS "%s", slug);
+        size_t memory_count = st_exists(st_path_in(folder.text, "memory").text) ? 1 : 0;
+        if (st_tree_measure(folder.text, 0).count > memory_count)
+            (void)json_object_del(slugs, slug);
+    }
+    projects_survey(sh->c, sh->root, forget_local_slug, slugs);
+}
+
+void share_warn_of_memory(struct share *sh, json_t *shared)
+{
+    struct cli *c = sh->c;
+    json_auto_t *slugs = folders_below(SHARE_PROJECTS, shared),
+                *links = folders_below(ST_LINKED, shared);
+    if (!share_has_links(sh) && json_object_size(slugs) > 0)
+        cli_warn(c, "machines with Strata 0.9.0, or without --clients, stop exchanging memory with "
+                    "this one. "
+                    "Upgrade each, and run `strata share --clients` there; its memory is then "
+                    "combined with yours");
+
+    const char *home = cli_clients_root(c);
+    if (sh->has_clients || home == NULL || strcmp(home, sh->root) != 0)
+        return;
+
+    if (json_object_size(links) > 0)
+        cli_warn(c, "another machine uses --clients, so its projects' memory and Codex's files do "
+                    "not arrive here; run `strata share --clients` instead");
+
+    forget_local_slugs(sh, slugs);
+    if (json_object_size(slugs) > 0)
+        cli_warn(
+            c,
+            "memory arrives for %s where this machine has no project, such as %s, so Claude Code "
+            "will not read it; "
+            "to match projects by their Git remote, run `strata share --clients` on each machine",
+            say_count(json_object_size(slugs), "path", "paths").text,
+            json_object_iter_key(json_object_iter(slugs)));
+}
+
+void share_projects_compare(struct share *sh, json_t *shared)
+{
+    json_auto_t *names = folders_below(ST_LINKED_MEMORY, shared), *absent = json_copy(names);
+    for (size_t i = 0; i < json_array_size(sh->projects); i++) {
+        json_t *project = json_array_get(sh->projects, i);
+        const char *name = out_json_get(project, "name");
+        (void)out_json_set(project, "has_shared_memory",
+                           json_boolean(json_object_get(names, name) != NULL));
+        (void)json_object_del(absent, name);
+    }
+
+    for (void *at = json_object_iter(absent); at != NULL; at = json_object_iter_next(absent, at)) {
+        const char *name = json_object_iter_key(at);
+        if (!share_exceptions_cover(sh, cli_format(sh->c, ST_LINKED_MEMORY "%s", name)))
+            (void)cli_append(sh->projects,
+                             json_pack("{s:s,s:b}", "name", name, "has_shared_memory", true));
+    }
+    (void)json_object_set(sh->files, "projects", sh->projects);
+}
+
+static const char *state_of(const json_t *project)
+{
+    if (is_set(project, "linked"))
+        return "is shared already";
+    if (is_set(project, "has_memory"))
+        return is_set(project, "has_shared_memory") ? "is combined with the shared memory"
+                                                    : "will be shared";
+    return is_set(project, "has_shared_memory") ? "arrives" : "is empty, and will be shared";
+}
+
+void share_projects_put(const struct share *sh)
+{
+    cli_line("Memory of projects:");
+    for (size_t i = 0; i < json_array_size(sh->projects); i++) {
+        const json_t *project = json_array_get(sh->projects, i);
+        const char *key = json_object_get(project, "path") != NULL ? "path" : "memory";
+        const char *path = share_with_tilde(sh->c, out_json_get(project, key));
+        const char *name = out_json_get(project, "name"), *reason = out_json_get(project, "reason");
+        if (reason[0] != '\0')
+            cli_line("  %s: stays on this machine: %s", path, reason);
+        else if (path[0] == '\0')
+            cli_line("  %s: is used once you work in a clone here", name);
+        else
+            cli_line("  %s (%s): %s", path, name, state_of(project));
+    }
+    cli_line("  Later projects with a Git remote will be shared too, without a question.");
+}
+
+/* --- the step --------------------------------------------------------------------------------- */
+
+bool share_has_projects(struct share *sh)
+{
+    return sh->projects_to_link == 0;
+}
+
+const char *share_describe_projects(struct share *sh)
+{
+    return cli_format(sh->c, "share the memory of %s",
+                      say_count(sh->projects_to_link, "project", "projects").text);
+}
+
+int share_add_projects(struct share *sh)
+{
+    int status = projects_link_all(sh->c, sh->root);
+    return status == 0 ? share_sync(sh) : status;
+}
