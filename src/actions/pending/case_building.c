@@ -4,6 +4,7 @@
 
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/evidence.h"
+#include "api/internal/front_links.h"
 #include "base/util/alloc.h"
 
 #include <inttypes.h>
@@ -26,9 +27,24 @@ json_t *case_id_json(enum case_kind kind, const char *subject, uint64_t number)
     return json_sprintf("%s:%s:%" PRIx64, case_kind_names[kind], subject, number);
 }
 
+/* Takes the title. A subject behind a link appears in it with the path that the user knows. */
+static json_t *with_seen_path(strata *s, const char *subject, json_t *title)
+{
+    const char *text = json_string_value(title);
+    bool is_linked = text != NULL && strncmp(subject, ST_LINKED, strlen(ST_LINKED)) == 0;
+    const char *at = is_linked ? strstr(text, subject) : NULL;
+    if (at == NULL)
+        return title;
+
+    json_t *seen = out_json_line("%.*s%s", (int)(at - text), text, st_path_as_seen(s, at).text);
+    json_decref(title);
+    return seen;
+}
+
 int case_add(struct case_search *all, enum case_kind kind, const char *id, const char *subject,
              uint64_t since_ms, json_t *title, json_t *evidence)
 {
+    title = with_seen_path(all->s, subject, title);
     json_auto_t *own_evidence = evidence;
     json_auto_t *json =
         json_pack("{s:o,s:s,s:s,s:o,s:o}", "id",

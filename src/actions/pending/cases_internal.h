@@ -158,7 +158,7 @@ void case_set(struct found_case *c, json_t *object, const char *key, json_t *val
 /* Adds a text to what people see of the evidence, unless it is empty. */
 void case_show(struct found_case *c, const char *label, const char *text);
 /* Shows the "files" of the evidence, if there are several. */
-void case_show_files(struct found_case *c);
+void case_show_files(strata *s, struct found_case *c);
 /* Shows the kept output of the subject. `kind` is STRATA_OUTPUT_TASK or STRATA_OUTPUT_OPERATION. */
 int case_show_output(strata *s, struct found_case *c, int kind);
 /* Adds the task that is the subject to the evidence. Lends its details. */

@@ -133,8 +133,7 @@ int deletion_cases_find(struct case_search *all)
 
 int deletion_case_describe(strata *s, struct found_case *c)
 {
-    (void)s;
-    case_show_files(c);
+    case_show_files(s, c);
 
     const char *id = out_json_get(c->json, "id");
     const struct case_answer answers[] = {

@@ -2,6 +2,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/front_files.h"
+#include "api/internal/front_links.h"
 #include "base/os/file_io.h"
 #include "base/util/text_scan.h"
 
@@ -265,12 +266,13 @@ int file_cases_find(struct case_search *all)
     return code;
 }
 
-void case_show_files(struct found_case *c)
+void case_show_files(strata *s, struct found_case *c)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     const json_t *files = json_object_get(c->evidence, "files");
     for (size_t i = 0; i < json_array_size(files); i++)
-        st_buf_printf(&names, "%s\n", json_string_value(json_array_get(files, i)));
+        st_buf_printf(&names, "%s\n",
+                      st_path_as_seen(s, json_string_value(json_array_get(files, i))).text);
 
     c->failed |= names.failed;
     if (!names.failed && json_array_size(files) > 1)
@@ -310,7 +312,7 @@ int file_case_describe(strata *s, struct found_case *c)
 
     const struct file_wording *wording = wording_of(c->evidence);
     case_show(c, "reason", out_json_get(c->evidence, "reason"));
-    case_show_files(c);
+    case_show_files(s, c);
 
     bool is_join =
         wording == &wordings[ST_PROBLEM_COMBINED] || wording == &wordings[ST_PROBLEM_OFFERED];
@@ -320,6 +322,10 @@ int file_case_describe(strata *s, struct found_case *c)
 
     /* With the whole path, an answer works from any directory of the worktree. */
     const char *path = out_json_get(c->evidence, "path");
+    struct st_pathname seen = st_path_as_seen(s, c->subject);
+    bool may_have_link_in_way = wording == &wordings[ST_PROBLEM_UNSHARED];
+    if (seen.text[0] == '/' && !may_have_link_in_way)
+        path = seen.text;
     for (size_t i = 0; i < 2 && wording->answers[i].name != NULL; i++) {
         const struct file_answer *a = &wording->answers[i];
         if (json_object_get(c->evidence, "view") != NULL && strcmp(a->command, "untrack") == 0)

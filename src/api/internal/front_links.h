@@ -38,6 +38,8 @@ void st_followed_links_remove(const char *root);
 
 /* For a path behind a link: the absolute one that the user knows. Otherwise `path` itself. */
 struct st_pathname st_path_as_seen(strata *s, const char *path);
+/* The reverse, for a real path, which may be relative to the top. False: it is in no target. */
+bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out);
 /* Whether an absolute path is in that worktree or one of its targets, and not in the worktree of `dir`'s workspace. */
 bool st_path_is_only_of(const char *root, const char *dir, const char *path);
 

@@ -1,5 +1,6 @@
 /* problems.c - tells the operator about files. */
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/news.h"
 #include "api/files/rules/scan.h"
@@ -8,6 +9,16 @@
 
 static const char *const hold_names[ST_REFUSAL_KINDS] = {
     [ST_REFUSAL_COPY] = "copy", [ST_REFUSAL_ARCHIVE] = "archive"};
+
+static int visit_problem(strata *s, const struct st_file_entry *e,
+                         int (*visit)(void *arg, const struct st_problem_file *file), void *arg)
+{
+    struct st_pathname folder = st_entry_item_folder(s, e);
+    const char *directory = folder.text[0] != '\0' ? folder.text : NULL;
+    return visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path, directory,
+                                                e->reason, e->problem_ms, e->kind == ST_ENTRY_VIEW,
+                                                hold_names[e->refusal]});
+}
 
 int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_problem_file *file),
                          void *arg)
@@ -20,10 +31,7 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         const struct st_file_entry *e = &r->list[i];
         if (e->problem != ST_PROBLEM_NONE && e->problem != ST_PROBLEM_LEFT_OUT)
-            code = visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path,
-                                                        st_entry_directory(r, e), e->reason,
-                                                        e->problem_ms, e->kind == ST_ENTRY_VIEW,
-                                                        hold_names[e->refusal]});
+            code = visit_problem(s, e, visit, arg);
         else if (e->file.guessed_ms != 0 && !e->file.held)
             code =
                 visit(arg, &(struct st_problem_file){ST_PROBLEM_GUESSED, s->files->root, e->path,

@@ -8,6 +8,7 @@
 #include "api/files/git/directory_questions.h"
 #include "api/files/git/staging.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/recording/presence_write.h"
 #include "api/files/recording/writers.h"
@@ -261,12 +262,11 @@ static int track_pattern(strata *s, const char *pattern)
     return code == STRATA_OK ? adopt_files(s) : code;
 }
 
-/* A tracked directory further down may have an item of its own. */
-static bool is_in_item(const struct st_file_list *r, const struct st_file_entry *e,
-                       const char *directory, enum st_file_problem problem)
+/* A tracked directory or a link further down may have an item of its own. */
+static bool is_in_item(strata *s, const struct st_file_entry *e, const char *directory,
+                       enum st_file_problem problem)
 {
-    const char *subject = e->problem == problem ? st_entry_directory(r, e) : NULL;
-    return subject != NULL && st_path_is_within(directory, subject);
+    return e->problem == problem && st_path_is_within(directory, st_entry_item_folder(s, e).text);
 }
 
 static bool is_missing(const struct st_file_entry *e)
@@ -274,14 +274,14 @@ static bool is_missing(const struct st_file_entry *e)
     return e->content == 0 && e->file.unfinished_ms == 0 && !st_entry_is_unshared(e);
 }
 
-static bool awaits_answer(const struct st_file_list *r, const struct st_file_entry *e,
-                          const char *directory, enum st_file_problem only)
+static bool awaits_answer(strata *s, const struct st_file_entry *e, const char *directory,
+                          enum st_file_problem only)
 {
     if (e->kind != ST_ENTRY_FILE || e->scope != ST_SCOPE_DIRECTORY || e->is_dropped ||
         e->refusal != ST_REFUSAL_NONE || !(is_missing(e) || e->file.held) ||
         !st_path_is_within(e->path, directory))
         return false;
-    return only == ST_PROBLEM_NONE || is_in_item(r, e, directory, only);
+    return only == ST_PROBLEM_NONE || is_in_item(s, e, directory, only);
 }
 
 /* In an ephemeral clone, this records the deletions with one push. Each file then finds its own recorded. */
@@ -293,7 +293,7 @@ static int push_deletions(strata *s, const char *directory, enum st_file_problem
     struct st_file_list *r = &s->files->registry;
     int code = STRATA_OK;
     for (struct st_file_entry *e = r->list; code == STRATA_OK && e < r->list + r->count; e++) {
-        if (!is_missing(e) || !awaits_answer(r, e, directory, only))
+        if (!is_missing(e) || !awaits_answer(s, e, directory, only))
             continue;
         ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
         code = st_tracked_read(&t);
@@ -312,7 +312,7 @@ static int settle_directory(strata *s, const char *directory, enum st_file_probl
     int code = take ? push_deletions(s, directory, only) : STRATA_OK;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        if (!awaits_answer(r, e, directory, only))
+        if (!awaits_answer(s, e, directory, only))
             continue;
 
         /* Nobody has been asked yet about a file that this very call has put on hold. */

@@ -24,8 +24,6 @@ bool st_path_is_link_name(strata *s, struct st_str path);
 const char *st_followed_target(strata *s, const char *path);
 /* The absolute path, with a followed link replaced by its target. */
 struct st_pathname st_place_of(strata *s, const char *path);
-/* The reverse, for a real path, which may be relative to the top. False: it is in no target. */
-bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out);
 /* The top of the worktree, also while a preview scans a temporary one. */
 const char *st_files_real_root(const strata *s);
 /* The folder whose pending items list the file: that of its link, or else its tracked directory. "": none. */

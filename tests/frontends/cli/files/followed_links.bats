@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# The files behind the links of `strata share --clients`.
+# followed_links.bats - the files behind the links of `strata share --clients`.
 
 load ../../../support/helpers
 load ../../../support/remote_ledger
@@ -200,6 +200,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
 
 @test "commands take the paths that the user sees, from any directory" {
     two_homes
+    before=$(date -u +%FT%T.%3NZ)
     put a/.codex/AGENTS.md 'Be terse.'
     put b/.codex/AGENTS.md 'Be thorough.'
     remember b work/shop tests.md 'A wrong lesson.'
@@ -214,7 +215,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     has "$output" 'Be thorough.'
     at a try 0 -C "$A" log tests.md
     has "$output" 'A wrong lesson.'
-    at a person 0 revert "$A/tests.md" --replica b --yes
+    at a person 0 revert "$A/tests.md" --to "$before"
     same "$(cat "$A/tests.md")" 'Run the tests twice.'
     at a try 1 -C a status
 }
