@@ -123,6 +123,7 @@ compat_tests += {'compat-v10-copies': files('v10-copies.bats')}
 compat_tests += {'compat-v10-absent-files': files('v10-absent-files.bats')}
 compat_tests += {'compat-v10-git': files('v10-git.bats')}
 compat_tests += {'compat-v10-grants': files('v10-grants.bats')}
+compat_tests += {'compat-v10-homes': files('v10-homes.bats')}
 compat_tests += {'compat-v10-merge-bases': files('v10-merge-bases.bats')}
 compat_tests += {'compat-v10-people': files('v10-people.bats')}
 compat_tests += {'compat-v10-zeros': files('v10-zeros.bats')}

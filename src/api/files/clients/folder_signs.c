@@ -7,7 +7,6 @@
 #include "api/files/clients/folder_signs.h"
 
 #include "api/files/list/followed_links.h"
-#include "api/files/rules/candidates.h"
 #include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
 
@@ -171,7 +170,7 @@ unsigned st_client_signs_under(strata *s, const struct st_file_entry *rule, cons
         return signs_of_client(ST_HOME_CLAUDE_CODE, true) | ST_HAS_LINKED_HOMES;
 
     struct st_pathname directory = st_path_in(s->files->root, "%s", folder);
-    bool is_top = strcmp(folder, st_folder_of(rule).text) == 0;
+    bool is_top = folder[0] == '\0' || strcmp(folder, rule->path) == 0;
     enum st_client_home decided = is_top ? rule->directory.home : ST_HOME_UNDECIDED;
     if (rule->is_whole)
         return st_client_signs_at(directory.text, decided);

@@ -1,7 +1,6 @@
 library_sources += files(
   'folder_signs.c',
   'hermes_limits.c',
-  'home_leaks.c',
   'openclaw_marks.c',
   'own_memory.c',
   'own_memory_prompt.c',

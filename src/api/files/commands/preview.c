@@ -4,12 +4,12 @@
  * The answer must be that of `track` itself, also before there is a workspace. So the same scan runs on a
  * handle of its own, which has no log, and a list of files that is never saved.
  */
-#include "api/files/clients/home_leaks.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/recording/new_secrets.h"
 #include "api/files/rules/copy_holds.h"
 #include "api/files/rules/exceptions.h"
+#include "api/files/rules/home_leaks.h"
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/new_entries.h"
 #include "api/files/rules/news.h"

@@ -2,7 +2,6 @@
 #include "api/files/commands/tracking.h"
 
 #include "api/files/clients/folder_signs.h"
-#include "api/files/clients/home_leaks.h"
 #include "api/files/clients/own_memory.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
@@ -17,6 +16,7 @@
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/exceptions.h"
 #include "api/files/rules/file_facts.h"
+#include "api/files/rules/home_leaks.h"
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/new_entries.h"
 #include "api/files/rules/scan.h"

@@ -2,11 +2,11 @@
 #include "api/files/rules/candidates.h"
 
 #include "api/files/clients/folder_signs.h"
-#include "api/files/clients/home_leaks.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/file_facts.h"
+#include "api/files/rules/home_leaks.h"
 #include "api/files/rules/new_entries.h"
 #include "base/os/path_names.h"
 #include "engine/strong/rules/glob.h"

@@ -4,6 +4,7 @@ library_sources += files(
   'erased_paths.c',
   'exceptions.c',
   'file_facts.c',
+  'home_leaks.c',
   'ignore_rules.c',
   'left_out.c',
   'line_sketch.c',

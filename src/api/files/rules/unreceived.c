@@ -1,10 +1,10 @@
 /* unreceived.c - see unreceived.h. */
 #include "api/files/rules/unreceived.h"
 
-#include "api/files/clients/home_leaks.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
+#include "api/files/rules/home_leaks.h"
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
 

@@ -4,7 +4,7 @@
  * 0.9.0 knew fewer homes. A client appends new conversations to old files, so the parts that the table names stop
  * syncing. An unlisted file may be the user's own, so it stays shared. `status` reports both kinds.
  */
-#include "api/files/clients/home_leaks.h"
+#include "api/files/rules/home_leaks.h"
 
 #include "api/files/clients/folder_signs.h"
 #include "api/files/list/entry_state.h"
