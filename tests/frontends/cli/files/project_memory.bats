@@ -1,0 +1,276 @@
+#!/usr/bin/env bats
+# project_memory.bats - how the memory of Claude Code's projects is found, linked and combined.
+# The hook is killed at a few points, or at all if KILL_EVERYWHERE is set.
+# shellcheck disable=SC2154
+
+load ../../../support/helpers
+load ../../../support/remote_ledger
+load ../../../support/share_command
+load ../../../support/client_homes
+
+URL=git@example.invalid:ann
+SHOP='MEMORY.md:- [A](db.md)|db.md:port 1'
+
+session() { # session MACHINE PROJECT
+    run -0 start_session "$@"
+    same "$output" ''
+}
+
+open_clone() { # open_clone MACHINE PROJECT [REPOSITORY]
+    clone_project "$1" "$2" "$URL/${3:-$2}.git"
+    session "$1" "$2"
+}
+
+knows() { # knows MACHINE PROJECT 'FILE:LINE|...': all of that memory
+    same "$(cd "$(memory_of "$1" "$2")" && grep -r --exclude=.gitignore '' | LC_ALL=C sort -st: -k1,1 | paste -sd'|')" "$3"
+}
+
+# The machine a has shared the memory of `shop`, and b has no project.
+share_shop() {
+    known_project a shop "$URL/shop.git"
+    remember a shop MEMORY.md '- [A](db.md)'
+    remember a shop db.md 'port 1'
+    share_clients a
+    share_clients b
+}
+
+nothing_is_pending() {
+    same "$(for machine in a b; do in_claude "$machine" pending --json; done | jq -c .data.cases | paste -s -d' ')" '[] []'
+}
+
+@test "a later clone has its memory at once, offline, from a subfolder of a linked worktree" {
+    share_shop
+    clone_project b work/shop
+    git -C b/work/shop remote add only https://Example.invalid/Ann/Shop/
+    git -C b/work/shop commit -qm begin --allow-empty
+    git -C b/work/shop worktree add -q ../fix
+    mkdir b/work/fix/src
+    mv hub away
+    session b work/fix/src
+    knows b work/shop "$SHOP"
+
+    # A known project needs no Git.
+    GIT_TRACE=$TOP/trace session b work/shop
+    [ ! -e trace ]
+
+    mv away hub
+    remember b work/shop db.md 'port 2'
+    sync_homes b a
+    knows a shop "$SHOP|db.md:port 2"
+    nothing_is_pending
+}
+
+@test "two memories are combined, and an old text or a private note adds nothing" {
+    share_shop
+    remember a shop old.md 'first'
+    remember a shop gone.md 'gone'
+    remember a shop db-b.md 'taken'
+    remember a shop own.md 'public'
+    sync_homes a
+    remember a shop old.md 'second'
+    remember a shop MEMORY.md '- both'
+    rm "$(memory_of a shop)/gone.md"
+    sync_homes a b
+
+    remember b shop db.md 'port 2'
+    remember b shop old.md 'first'
+    remember b shop gone.md 'gone'
+    remember b shop own.md 'okapi'
+    remember b shop .gitignore own.md
+    printf '\xef\xbb\xbf- both\r\n- [B](./db.md) mydb.md' >"$(memory_of b shop)/MEMORY.md"
+    open_clone b shop
+    sync_homes b a
+    same "$(cat "$(memory_of b shop)/own-b.md")" okapi
+    local index='MEMORY.md:- [A](db.md)|MEMORY.md:- both|MEMORY.md:- [B](./db-b-2.md) mydb.md'
+    knows a shop "$index|db-b-2.md:port 2|db-b.md:taken|db.md:port 1|old.md:first|old.md:second|own.md:public"
+    run ! hub_has okapi
+}
+
+@test "both machines link a project before either has synced" {
+    share_shop
+    for machine in a b; do
+        remember "$machine" blog MEMORY.md '- both' "- from $machine"
+        remember "$machine" blog db.md "It runs on $machine."
+        open_clone "$machine" blog
+        in_claude "$machine" status >/dev/null
+    done
+    sync_homes a b a
+    diff -r "$(memory_of a blog)" "$(memory_of b blog)"
+    same "$(cat "$(memory_of a blog)"/* | LC_ALL=C sort | paste -sd'|')" '- both|- from a|- from b|It runs on a.|It runs on b.'
+}
+
+@test "a project keeps its name, until the user sets one or another project takes its path" {
+    share_shop
+    clone_project b shop
+    remember b shop new.md 'early'
+    session b shop
+    knows b shop 'new.md:early'
+    git -C b/shop config "url.$URL/.insteadOf" ann:
+    git -C b/shop remote add upstream "$URL/other"
+    git -C b/shop remote add origin ann:shop
+    session b shop
+    git -C b/shop remote set-url origin "$URL/renamed"
+    session b shop
+    sync_homes b a
+    knows a shop "$SHOP|new.md:early"
+
+    rm -rf b/shop
+    open_clone b shop blog
+    knows b shop ''
+    remember b shop MEMORY.md '- blog'
+    git -C b/shop config strata.project Diary
+    session b shop
+    remember b shop MEMORY.md '- diary'
+    sync_homes b a
+    knows a shop "$SHOP|new.md:early"
+    same "$(paste -s a/.claude/linked/memory/diary/MEMORY.md)" $'- blog\t- diary'
+
+    open_clone b again shop
+    knows b again "$SHOP|new.md:early"
+    nothing_is_pending
+}
+
+@test "two clones on one machine have the same memory, and keep it after a purge of one" {
+    share_shop
+    open_clone b shop
+    open_clone a second shop
+    knows a second "$SHOP"
+    same "$(ls -A a/second)" .git
+
+    # Both sessions go on.
+    put "$(memory_of a shop)/db.md" 'port 2'
+    remember a shop MEMORY.md '- one'
+    remember a second MEMORY.md '- two'
+    remember b shop new.md 'of b'
+    sync_homes b a b
+    local index='MEMORY.md:- [A](db.md)|MEMORY.md:- two|MEMORY.md:- one'
+    knows a shop "$index|db.md:port 2|new.md:of b"
+    knows b shop "$index|db.md:port 2|new.md:of b"
+
+    rm "$(memory_of a shop)/new.md"
+    session a shop
+    sync_homes a
+    rm -r "$(memory_of a shop)"
+    sync_homes a b
+    knows a second "$index|db.md:port 2"
+    knows b shop "$index|db.md:port 2"
+    nothing_is_pending
+}
+
+@test "a rule for the path of one clone keeps a note out of the other" {
+    share_shop
+    local folder
+    folder=$(memory_of a shop)
+    put a/.claude/.gitignore "${folder#*/.claude}/own.md"
+    remember a shop own.md okapi
+    open_clone a second shop
+    sync_homes a a
+    knows a second "$SHOP"
+    run ! hub_has okapi
+}
+
+@test "the preview gives the reason for each memory that stays" {
+    local long project
+    long=$(printf "%0$((200 - ${#TOP}))d" 0)
+    for project in my-app my_app "$long" moved nested; do
+        known_project a "$project" "$URL/$project"
+    done
+    known_project a scratch
+    clone_project a headless "$URL/headless"
+    for project in scratch lost moved nested; do
+        remember a "$project" MEMORY.md '- okapi'
+    done
+    remember a my-app MEMORY.md '- app'
+    remember a headless MEMORY.md '- zebra'
+    put "$(memory_of a headless)/../1.jsonl" '{}' "{\"cwd\": \"$TOP/a/headless\"}"
+    put a/moved/.claude/settings.local.json '{"autoMemoryDirectory": "~/notes"}'
+    git init -q --template= "$(memory_of a nested)"
+    sed -i '1s/^/\xef\xbb\xbf/; s/$/\r/' a/.claude.json
+
+    share_clients a
+    for reason in 'mixes its memory' 'more than 200' autoMemoryDirectory 'of its own' 'strata.project NAME' 'not found'; do
+        has "$output" "$reason"
+    done
+    hub_has zebra
+    run ! hub_has okapi
+}
+
+@test "the hook is silent about any input, and leaves its work to the holder of the lock" {
+    share_shop
+    for input in '' '{' '[]' '{"cwd": 1}' '{"cwd": "/"}' '{"cwd": "missing"}'; do
+        for machine in b unshared; do
+            run -0 at "$machine" "$STRATA" hook link-memory <<<"$input"
+            same "$output" ''
+        done
+    done
+
+    clone_project b shop "$URL/shop"
+    run -0 at b flock b/.claude/.git/strata/views/lock timeout 8 "$STRATA" hook link-memory <<<'{"cwd": "b/shop"}'
+    same "$output" ''
+    sync_homes b
+    knows b shop "$SHOP"
+}
+
+# Each of these prepares the clone $1 on b, which gets the memory that a has for it.
+first_clone() {
+    clone_project b "$1" "$URL/$1"
+    remember b "$1" MEMORY.md '- [B](db.md)'
+    remember b "$1" db.md 'port 2'
+    expected='MEMORY.md:- [A](db.md)|MEMORY.md:- [B](db-b.md)|db-b.md:port 2|db.md:port 1|db.md:later'
+}
+
+second_clone() {
+    open_clone b "$1-first" "$1"
+    first_clone "$1"
+}
+
+reused_path() {
+    open_clone b "$1" shop
+    rm -rf "b/$1"
+    clone_project b "$1" "$URL/$1"
+    expected="$SHOP|db.md:later"
+}
+
+hook_round() { # hook_round PREPARATION POINT
+    local project=p$((++round)) expected
+    echo "$1: killed at $2"
+    remember a "$project" MEMORY.md '- [A](db.md)'
+    remember a "$project" db.md 'port 1'
+    open_clone a "$project"
+    sync_homes a b
+    "$1" "$project"
+    rm -f labels
+    STRATA_POINTS=$TOP/labels STRATA_DIE_AT=$2 run at b "${STRATA_MORTAL:?}" hook link-memory <<<"{\"cwd\": \"b/$project\"}"
+    kills=$((kills + (status == 137)))
+
+    # The service runs before the next session.
+    remember a "$project" db.md later
+    sync_homes a b
+    session b "$project"
+    sync_homes b a
+    knows a "$project" "$expected"
+    knows b "$project" "$expected"
+    knows a shop "$SHOP"
+}
+
+# The first round may pass a few points more than the others.
+survives() { # survives PREPARATION POINT...
+    local point points=("${@:2}") kills=0
+    if [ -n "${KILL_EVERYWHERE-}" ]; then
+        hook_round "$1" nowhere
+        mapfile -t points < <(awk '{ print $0 ":" ++seen[$0] }' labels)
+    fi
+    for point in "${points[@]}"; do
+        hook_round "$1" "$point"
+    done
+    echo "# $1: killed at $kills of ${#points[@]} points" >&3
+    ((4 * kills > 3 * ${#points[@]}))
+}
+
+@test "the hook is killed, and nothing is lost" {
+    share_shop
+    survives first_clone memory.rename memory.link
+    survives second_clone memory.linked
+    survives reused_path memory.aside
+    nothing_is_pending
+}
