@@ -66,7 +66,7 @@ static void test_slugs(void **state)
     static const char *const rows[][2] = {
         {"/home/Ann/my_shop.v2", "-home-Ann-my-shop-v2"},
         {"/caf\u00e9s", "-caf-s"},
-        {"/cafe\u0301s", "-caf-s"},
+        {"/cafe\u0301s", "-cafe-s"},
         {"/\u9879\u76ee", "---"},
         {"/a\U0001f680b", "-a--b"},
         {"/caf\xe9s", "-caf-s"},

@@ -6,8 +6,6 @@
 
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
-#include <utf8proc.h>
 
 #define LOWER_CASE "abcdefghijklmnopqrstuvwxyz0123456789"
 #define UPPER_CASE "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -61,12 +59,11 @@ struct st_pathname st_project_name_of_text(const char *text)
     return as_name(lowered, PLAIN "/+=");
 }
 
-/* Claude Code composes the path, and replaces each UTF-16 unit that is no ASCII letter or digit. */
+/* Claude Code replaces each UTF-16 unit that is no ASCII letter or digit. */
 struct st_pathname st_project_slug(const char *path)
 {
     struct st_pathname slug = {""};
-    uint8_t *composed = utf8proc_NFC((const uint8_t *)path);
-    const uint8_t *p = composed != NULL ? composed : (const uint8_t *)path;
+    const uint8_t *p = (const uint8_t *)path;
     for (size_t size = 0; *p != '\0' && size + 2 < sizeof slug.text; p++) {
         bool continues_character = (*p & 0xc0) == 0x80;
         bool begins_two_units = *p >= 0xf0;
@@ -75,6 +72,5 @@ struct st_pathname st_project_slug(const char *path)
         if (begins_two_units)
             slug.text[size++] = '-';
     }
-    free(composed);
     return slug;
 }

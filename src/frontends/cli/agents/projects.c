@@ -12,6 +12,7 @@
 #include "base/git/git_address.h"
 #include "base/git/git_layout.h"
 #include "base/os/file_replace.h"
+#include "base/os/path_names.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/client_paths.h"
 
@@ -65,7 +66,10 @@ static bool locate(struct cli *c, const char *root, const char *dir, struct clon
     if (is_linked_worktree && strcmp(strrchr(common, '/'), "/.git") == 0)
         (void)st_path_cut_name(common);
     out->project.path = is_linked_worktree ? cli_format(c, "%s", common) : out->top;
-    out->slug = cli_format(c, "%s", st_project_slug(out->project.path).text);
+
+    /* Claude Code on Linux keeps a decomposed accent. Where the disk takes both forms, the composed one counts. */
+    struct st_pathname composed = st_path_composed("/", out->project.path);
+    out->slug = cli_format(c, "%s", st_project_slug(composed.text).text);
     out->project.memory = cli_format(c, "%s/projects/%s/memory", root, out->slug);
 
     /* Inodes are reused. If the disk has no time of birth, a file that only `git init` writes stands in. */
