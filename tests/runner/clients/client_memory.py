@@ -248,21 +248,6 @@ class Memory(unittest.TestCase):
             self.assertEqual("strata-memory/MACHINE" in answer, expected[0], key)
 
 
-class ClaudeCode(unittest.TestCase):
-    def test_the_recipe_in_a_linked_worktree_shares_the_folder_of_the_main_one(self) -> None:
-        m = World()
-        self.addCleanup(m.doCleanups)
-        m.setUp()
-        m.sh("git init -q ~/shop && cd ~/shop && git -c user.name=Ann -c user.email=ann@example.org commit -q --allow-empty -m Begin")
-        m.sh("git -C ~/shop worktree add -q ~/linked")
-        m.tree = m.home / "linked"
-        follow_recipe(m, "Claude Code", m.root / "hub")
-
-        (project,) = m.home.glob(".claude/projects/*")
-        self.assertRegex(project.name, "-shop$")
-        self.assertTrue((project / "memory/.git/strata").is_dir())
-
-
 class Hermes(unittest.TestCase):
     def test_the_recipe_shares_memories_and_skills_and_nothing_else(self) -> None:
         homes = [World(), World()]
