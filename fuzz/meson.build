@@ -3,6 +3,7 @@
 fuzz_targets = [
   'agents_request',
   'audit',
+  'claude_imports',
   'cluster_addresses',
   'costs',
   'edit',

@@ -99,6 +99,7 @@ struct st_preview_request {
     void (*visit)(void *arg, const struct st_previewed_file *file); /* borrows the file */
     /* Gets each ignore rule that would be sent, with `replica` NULL, and each that would be adopted. Or NULL. */
     void (*visit_ignore_rule)(void *arg, const char *rule, const char *replica);
+    void (*warn)(void *arg, const char *text); /* may be NULL */
     void *arg;
     /* For `share --clients`: the links that it would make; see front_links.h. */
     const struct st_followed_link *links;

@@ -1,4 +1,5 @@
 library_sources += files(
+  'import_paths.c',
   'markdown_blocks.c',
   'markdown_inline.c',
   'outline.c',

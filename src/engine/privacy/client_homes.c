@@ -87,6 +87,14 @@ enum st_home_part st_linked_home_part_of(struct st_str path)
     return st_home_part_of(ST_HOME_CLAUDE_CODE, path);
 }
 
+/* A file system may ignore case, so `Projects/` is no other folder. */
+bool st_path_may_be_import(const char *path)
+{
+    return st_name_has_extension(path, "md") &&
+           !st_name_is_one_of(st_str_of(path), "linked/* projects/*") &&
+           st_home_part_of(ST_HOME_CLAUDE_CODE, st_str_of(path)) == ST_HOME_PART_UNLISTED;
+}
+
 bool st_is_in_cleanup_folder(struct st_str path)
 {
     for (; path.n > 0; (void)st_take_until(&path, '/'))

@@ -54,6 +54,8 @@ extern const struct st_home_row st_home_rows[ST_HOME_KINDS];
 enum st_home_part st_home_part_of(enum st_client_home home, struct st_str path);
 /* The same for Claude Code's home under `share --clients`. */
 enum st_home_part st_linked_home_part_of(struct st_str path);
+/* Whether this file of that home travels only if CLAUDE.md imports it. */
+bool st_path_may_be_import(const char *path);
 /* Whether a path is one of the `cleanups`, or is below one. */
 bool st_is_in_cleanup_folder(struct st_str path);
 

@@ -122,7 +122,8 @@ static const struct privacy_rule rules[] = {
     {OF_CLIENT("schedules"), .part = ST_HOME_PART_SCHEDULES},
     {OF_CLIENT("configuration"), .part = ST_HOME_PART_CONFIGURATION},
     {OF_CLIENT("state"), .part = ST_HOME_PART_LOCKS},
-    {OF_CLIENT("state"), .part = ST_HOME_PART_UNLISTED, .signs = ST_IS_CLIENT_HOME},
+    {OF_CLIENT("state"), .part = ST_HOME_PART_UNLISTED, .signs = ST_IS_CLIENT_HOME,
+     .but_fact = ST_IS_IMPORTED},
 
     /* What a tool would run by itself, and what cannot be merged. */
     {REFUSED(LINK, ST_SKIP_LINK), NOTES_ONLY, .fact = ST_IS_SPECIAL},

@@ -61,7 +61,7 @@ enum st_taken_by {
 
 /* What a name does not tell. */
 enum st_file_fact {
-    /* The *signs* of a folder. The list of files stores the lowest 15 bits. */
+    /* The *signs* of a folder. The list of files stores the lowest 14 bits. */
     ST_IS_REPOSITORY = 1 << 0,
     ST_IS_WORKSPACE = 1 << 1,
     ST_IS_PYTHON_ENVIRONMENT = 1 << 2,
@@ -75,9 +75,10 @@ enum st_file_fact {
     ST_NESTED_SIGNS = ST_IS_REPOSITORY | ST_IS_WORKSPACE | ST_IS_PYTHON_ENVIRONMENT | ST_IS_STATE,
     ST_FOREIGN_SIGNS = ST_NESTED_SIGNS | ST_IS_HOOK,
     ST_CLIENT_SIGNS = ST_CLIENT_BITS | ST_IS_AGENT_WORKSPACE,
-    ST_FOLDER_SIGNS = 0x7fff,
+    ST_FOLDER_SIGNS = 0x3fff,
 
-    ST_IS_ERASED = 1 << 15, /* by `redact --file` */
+    ST_IS_IMPORTED = 1 << 14, /* by CLAUDE.md; a folder: a file in it is */
+    ST_IS_ERASED = 1 << 15,   /* by `redact --file` */
     ST_EXISTS_HERE = 1 << 16,
     ST_IS_SPECIAL = 1 << 17, /* a symbolic link, a pipe or the like */
     ST_IS_EXCEPTED = 1 << 18,

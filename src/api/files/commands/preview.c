@@ -4,6 +4,7 @@
  * The answer must be that of `track` itself, also before there is a workspace. So the same scan runs on a
  * handle of its own, which has no log, and a list of files that is never saved.
  */
+#include "api/files/clients/claude_imports.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/recording/new_secrets.h"
@@ -192,6 +193,8 @@ static int visit_all(struct preview *p)
         else if (e->problem == ST_PROBLEM_FOLDER)
             p->request->visit(p->request->arg, &folder);
     }
+    if (p->request->warn != NULL && strcmp(p->s->files->root, p->request->root) == 0)
+        st_claude_imports_describe(p->s, p->request->warn, p->request->arg);
     if (code == STRATA_OK && p->request->visit_ignore_rule != NULL)
         code = st_ignore_rules_each(p->s, true, visit_ignore_rule, p);
     return code == STRATA_OK ? st_folders_each_skipped(p->s, visit_skipped, p) : code;

@@ -153,6 +153,17 @@ const char *st_files_real_root(const strata *s)
     return s->files->preview != NULL ? s->files->preview->root : s->files->root;
 }
 
+/* A preview also knows the links that are only planned. */
+static const char *name_of_target(strata *s, struct st_str target)
+{
+    const struct st_preview_request *preview = s->files->preview;
+    for (size_t i = 0; preview != NULL && i < preview->link_count; i++)
+        if (st_is_same_file(preview->links[i].target,
+                            st_path_in("", "%.*s", (int)target.n, target.p).text))
+            return preview->links[i].name;
+    return look_up(s, BY_TARGET, target);
+}
+
 bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out)
 {
     if (!st_files_have_links(s))
@@ -162,7 +173,7 @@ bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out)
     const char *real = path[0] == '/' ? path : below_top.text;
     for (size_t size = strlen(real); size > 0; size--) {
         bool ends_name = real[size] == '/' || real[size] == '\0';
-        const char *name = ends_name ? look_up(s, BY_TARGET, (struct st_str){real, size}) : NULL;
+        const char *name = ends_name ? name_of_target(s, (struct st_str){real, size}) : NULL;
         if (name != NULL)
             return snprintf(out->text, sizeof out->text, "%s%s", name, real + size) < ST_PATH_SIZE;
     }
@@ -212,6 +223,28 @@ bool st_path_is_only_of(const char *root, const char *dir, const char *path)
     bool has_workspace =
         st_find_state(dir, false, state, &ignored) == ST_OK && st_find_tree(dir, state, tree, home);
     return !has_workspace || !st_path_covers(tree, tree, real);
+}
+
+/* A real folder has an entry, so the files of an ordinary skill cost no system call. */
+bool st_path_is_behind_skill_link(strata *s, const char *path)
+{
+    struct st_str rest = st_str_of(path);
+    (void)st_take_text(&rest, ST_LINKED "codex/");
+    if (!st_take_text(&rest, "skills/") || !st_files_have_links(s))
+        return false;
+
+    struct st_str name = st_take_until(&rest, '/');
+    char folder[ST_PATH_SIZE];
+    snprintf(folder, sizeof folder, "%.*s/", (int)(name.p + name.n - path), path);
+    const struct st_file_entry *e = st_files_entry(s, folder);
+    if (rest.n == 0 || (e != NULL && !e->is_dropped))
+        return false;
+
+    (void)st_path_cut_name(folder);
+    struct st_pathname link = st_place_of(s, folder);
+    struct st_pathname skill =
+        st_path_in(s->files->root, ST_LINKED "agents/skills/%.*s", (int)name.n, name.p);
+    return st_is_link(link.text) && st_is_same_file(link.text, skill.text);
 }
 
 /* --- making and removing ---------------------------------------------------------------------- */

@@ -131,10 +131,15 @@ void st_files_changed(strata *s, const struct st_file_entry *e)
         s->files->changed_tracked = true;
 }
 
+/* Its folder never exists, so it reads as missing and cannot be written. */
+#define NOWHERE ".git/strata-nowhere/file"
+
 int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE])
 {
     struct st_files *f = s->files;
     char parent[ST_PATH_SIZE], real[PATH_MAX];
+    if (st_path_is_behind_skill_link(s, relative))
+        relative = NOWHERE;
     if (snprintf(out, ST_PATH_SIZE, "%s", st_place_of(s, relative).text) >= ST_PATH_SIZE)
         return st_lib_fail(s, ST_LIMIT, "the path of %s is too long", relative);
     snprintf(parent, sizeof parent, "%s", out);
@@ -148,6 +153,8 @@ int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE])
 
 enum st_file_type st_files_stamp(strata *s, const char *relative, struct st_file_stamp *out)
 {
+    if (st_path_is_behind_skill_link(s, relative))
+        relative = NOWHERE;
     if (s->files->root_fd < 0)
         s->files->root_fd = st_directory_open(s->files->root);
     enum st_file_type type = st_file_stamp_at(s->files->root_fd, relative, out);

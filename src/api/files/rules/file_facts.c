@@ -205,6 +205,16 @@ static bool is_excepted(const struct st_fact_finder *f, const char *path)
     return false;
 }
 
+/* A file stays shared when its import is removed, so it must still reach the machines that lack it. */
+static bool is_imported(struct st_fact_finder *f, const char *path)
+{
+    bool is_folder = st_path_is_directory(path);
+    if (!st_files_have_links(f->s) || (!is_folder && !st_path_may_be_import(path)))
+        return false;
+    return st_claude_imports_have(f->s, &f->imports, path) ||
+           sharing_facts(f->s, path) == ST_IS_SHARED_ALREADY;
+}
+
 /* --- the finder ------------------------------------------------------------------------------- */
 
 static struct st_pathname below_top(const struct st_fact_finder *f, struct st_str path)
@@ -241,6 +251,8 @@ unsigned st_facts_look_up(void *finder, struct st_str path, unsigned wanted)
                    : 0;
     if (wanted == ST_IS_EXCEPTED && f->exceptions.n > 0)
         return is_excepted(f, below_top(f, path).text) ? wanted : 0;
+    if (wanted == ST_IS_IMPORTED)
+        return is_imported(f, below_top(f, path).text) ? wanted : 0;
     if ((wanted & ST_IS_SHARED_ALREADY) != 0)
         return sharing_facts(f->s, below_top(f, path).text);
     return 0;
@@ -280,6 +292,7 @@ int st_facts_end(struct st_fact_finder *f, int code)
     st_buf_release(&f->exceptions);
     st_buf_release(&f->for_git);
     st_buf_release(&f->remembered);
+    st_claude_imports_release(&f->imports);
     st_arena_reset(&f->paths);
     return has_failed && code == STRATA_OK ? st_lib_no_memory(f->s) : code;
 }

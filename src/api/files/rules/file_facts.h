@@ -7,6 +7,7 @@
 #ifndef ST_FILE_FACTS_H
 #define ST_FILE_FACTS_H
 
+#include "api/files/clients/claude_imports.h"
 #include "api/files/list/worktree.h"
 #include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
@@ -20,6 +21,7 @@ struct st_fact_finder {
     struct st_buf remembered;  /* see st_facts_remember() */
     struct st_map known;       /* by path; the scope is the group of facts */
     struct st_arena paths;
+    struct st_claude_imports imports;
     bool has_asked_git;
 };
 

@@ -8,6 +8,7 @@
  */
 #include "api/files/rules/left_out.h"
 
+#include "api/files/clients/skill_links.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/recording/appending.h"
 #include "api/files/rules/candidates.h"
@@ -146,7 +147,8 @@ static void add_candidate(strata *s, const char *path, bool asks_git,
 {
     struct st_file_stamp stamp;
     enum st_file_type type = st_files_stamp(s, path, &stamp);
-    if ((type == ST_TYPE_FILE || type == ST_TYPE_LINK) && st_files_entry(s, path) == NULL)
+    bool is_local_link = type == ST_TYPE_LINK && !st_path_is_skill_link(s, path);
+    if ((type == ST_TYPE_FILE || is_local_link) && st_files_entry(s, path) == NULL)
         st_path_candidates_add(out, (struct st_path_candidate){path, .asks_git_always = asks_git,
                                                                .is_special = type == ST_TYPE_LINK});
 }
@@ -194,12 +196,12 @@ static bool collect_difference(struct st_op op, struct st_str members, struct st
     return st_map_release(&has) && has_memory;
 }
 
-static int write_difference(strata *s, const char *entity, struct st_str had, struct st_str wanted)
+int st_set_change(strata *s, const char *entity, const char *name, struct st_str had,
+                  struct st_str wanted)
 {
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
-    struct set_name name = own_set(s);
     struct st_op addition = {
-        .kind = ST_OP_ADD, .entity = st_str_of(entity), .attribute = st_str_of(name.text)};
+        .kind = ST_OP_ADD, .entity = st_str_of(entity), .attribute = st_str_of(name)};
     struct st_op removal = addition;
     removal.kind = ST_OP_REMOVE;
     if (!collect_difference(removal, had, wanted, &ops) ||
@@ -215,8 +217,9 @@ int st_own_set_write(strata *s, const char *entity, const struct st_buf *members
     ST_AUTO(st_buf_release) struct st_buf had = st_buf_new();
     int code =
         members->failed ? st_lib_no_memory(s) : st_set_load(s, entity, own_set(s).text, &had);
-    return code == STRATA_OK ? write_difference(s, entity, st_buf_str(&had), st_buf_str(members))
-                             : code;
+    return code == STRATA_OK
+               ? st_set_change(s, entity, own_set(s).text, st_buf_str(&had), st_buf_str(members))
+               : code;
 }
 
 static int publish_left_out(strata *s)
@@ -233,7 +236,8 @@ static int publish_left_out(strata *s)
     if (code == STRATA_OK && wanted.list.failed)
         code = st_lib_no_memory(s);
     if (code == STRATA_OK)
-        code = write_difference(s, LEFT_OUT, st_buf_str(&had), st_buf_str(&wanted.list));
+        code =
+            st_set_change(s, LEFT_OUT, own_set(s).text, st_buf_str(&had), st_buf_str(&wanted.list));
     st_buf_release(&wanted.list);
     return code;
 }

@@ -6,7 +6,9 @@
  */
 #include "api/files/rules/scan.h"
 
+#include "api/files/clients/claude_imports.h"
 #include "api/files/clients/folder_signs.h"
+#include "api/files/clients/skill_links.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/recording/emptied_folders.h"
@@ -157,7 +159,8 @@ static int add_name(void *arg, const char *name)
     if (type == ST_TYPE_DIRECTORY)
         memcpy(path + size, "/", sizeof "/");
 
-    if (st_files_entry(reading->s, path) != NULL)
+    bool is_skill_link = type == ST_TYPE_LINK && st_path_is_skill_link(reading->s, path);
+    if (is_skill_link || st_files_entry(reading->s, path) != NULL)
         return 0;
 
     /* A rule takes only paths that begin with its folder, so that part must keep its spelling. */
@@ -402,7 +405,7 @@ int st_folders_scan(strata *s, unsigned flags)
     ST_AUTO(st_path_candidates_release) struct st_path_candidates surprises = {0};
     const struct st_file_list *r = &s->files->registry;
     size_t ignore_file_count = count_ignore_files(r);
-    int code = STRATA_OK;
+    int code = st_claude_imports_track(s);
     forget_no_longer_nested(s);
     for (size_t first = 0; code == STRATA_OK && first < r->count;) {
         size_t end = r->count;

@@ -1,6 +1,8 @@
 /* staying.c - see staying.h. */
 #include "api/files/rules/staying.h"
 
+#include "api/files/clients/claude_imports.h"
+#include "api/files/clients/skill_links.h"
 #include "api/files/git/ignored_paths.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/rules/ignore_rules.h"
@@ -219,6 +221,9 @@ void st_staying_describe(strata *s, void (*say)(void *arg, const char *text), vo
     struct st_fault ignored;
     if (!st_files_find(s) || st_files_list(s) != STRATA_OK)
         return;
+
+    st_claude_imports_describe(s, say, arg);
+    st_skill_links_describe(s, say, arg);
 
     /* Every client's folder has sessions or the like, so these would be in every status. */
     struct st_map homes = {0};

@@ -6,6 +6,8 @@
 #include "api/files/update/files_update.h"
 
 #include "api/coordination/claims.h"
+#include "api/files/clients/claude_imports.h"
+#include "api/files/clients/skill_links.h"
 #include "api/files/disk/displaced.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
@@ -105,6 +107,7 @@ struct work {
     uint64_t now_ms;
     struct st_git_activity *git; /* NULL, unless the update visits all tracked files */
     bool git_moved;              /* a commit may have brought an edit that no file shows */
+    bool knows_ignore_rules;
     bool defers_deletions;
     bool later; /* the next command has to try again */
 };
@@ -257,6 +260,13 @@ static void receive_new_files(strata *s, struct work *w, struct st_file_news *ne
     int code = st_file_news_admit(s, news);
     report(s, w, "received files", code);
     update_entries(s, w, first_received);
+
+    /* A text that has arrived may import files that were here before. */
+    size_t first_imported = f->registry.count;
+    if (w->knows_ignore_rules)
+        report(s, w, "imports of CLAUDE.md", st_claude_imports_track(s));
+    update_entries(s, w, first_imported);
+
     bool is_complete = news->cursor != 0 || !st_unreceived_are_unknown(s);
     if (code == STRATA_OK && f->preview == NULL && is_complete)
         report(s, w, "received files", st_unreceived_store(s, &news->unlisted));
@@ -280,10 +290,11 @@ void st_files_update_locked(strata *s, unsigned flags)
     }
     struct work w = look(s, flags);
     report(s, &w, "ignore rules", rules_code);
+    w.knows_ignore_rules = rules_code == STRATA_OK;
     uint64_t git_mark = st_git_head_mark(s);
     w.git_moved = scans(flags) && r->git_mark != git_mark;
 
-    if (scans(flags) && rules_code == STRATA_OK)
+    if (scans(flags) && w.knows_ignore_rules)
         report(s, &w, "new files", st_folders_scan(s, flags));
 
     /* A missing file may have moved into such a folder, and a move is recognised only within one update. */
@@ -297,6 +308,7 @@ void st_files_update_locked(strata *s, unsigned flags)
 
     /* A deleted file may be in the way of a received one, so these come last. */
     receive_new_files(s, &w, &news);
+    report(s, &w, "links to skills", st_skill_links_update(s));
     st_late_writes_record(s);
 
     if (w.git != NULL)

@@ -387,7 +387,8 @@ static bool would_stay(struct share_survey *p, const char *path)
     bool is_excepted = share_exceptions_cover(p->sh, path);
     if (p->sh->has_clients)
         return is_excepted || st_path_is_within(path, SHARE_PROJECTS) ||
-               st_linked_home_part_of(st_str_of(path)) != ST_HOME_PART_SHARED;
+               (st_linked_home_part_of(st_str_of(path)) != ST_HOME_PART_SHARED &&
+                !st_path_may_be_import(path));
     return is_excepted || st_machine_local_reason_cached(p->sh->root, path, &p->homes) != NULL;
 }
 
@@ -422,6 +423,12 @@ static void note_left_elsewhere(void *arg, const struct st_remark *remark)
     add_file(
         p, "elsewhere", remark->path,
         json_pack("{s:s,s:o}", "replica", remark->replica, "reason", cli_string(remark->detail)));
+}
+
+static void warn_of_imports(void *arg, const char *text)
+{
+    const struct share_survey *p = arg;
+    cli_warn(p->sh->c, "%s", text);
 }
 
 static void note_ignore_rule(void *arg, const char *rule, const char *replica)
@@ -469,6 +476,7 @@ static int read_folder(struct share_survey *p)
                                          .git_dir = share_has_repository(sh) ? NULL : git_dir.text,
                                          .visit = compare_file,
                                          .visit_ignore_rule = note_ignore_rule,
+                                         .warn = warn_of_imports,
                                          .arg = p,
                                          .links = list_links(sh),
                                          .link_count = json_object_size(sh->links)};
