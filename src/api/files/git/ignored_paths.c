@@ -6,6 +6,7 @@
 #include "api/files/list/followed_links.h"
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
+#include "engine/privacy/ignore_lines.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -69,15 +70,9 @@ static bool take_verdict(struct st_str *answers, size_t count)
     return is_ignored;
 }
 
-/* Where paths are for Git. */
-struct ignore_place {
-    const char *top; /* of the worktree */
-    const char *prefix;
-    size_t cut_size; /* the prefix replaces so many bytes of each path */
-    bool has_own_repository;
-};
-
-static int check_ignore(strata *s, struct ignore_place at, struct st_str paths, struct st_buf *out)
+/* Asks about `prefix` and each of the paths, in a worktree whose top is `top`. */
+static int check_ignore(strata *s, const char *top, const char *prefix, struct st_str paths,
+                        struct st_buf *out)
 {
     ST_AUTO(st_buf_release)
     struct st_buf asked = st_buf_new(), names = st_buf_new(), said = st_buf_new();
@@ -85,8 +80,8 @@ static int check_ignore(strata *s, struct ignore_place at, struct st_str paths, 
     struct st_pathname last = {""};
     while (paths.n > 0) {
         struct st_str path = st_take_until(&paths, '\0');
-        struct st_pathname name = spelled_for_git(at.prefix, st_text_from(path, at.cut_size));
-        if (is_behind_link(at.top, name.text, last.text))
+        struct st_pathname name = spelled_for_git(prefix, path);
+        if (is_behind_link(top, name.text, last.text))
             continue;
         last = name;
         st_buf_add_item(&asked, path);
@@ -107,21 +102,17 @@ static int check_ignore(strata *s, struct ignore_place at, struct st_str paths, 
                                 NULL};
     struct st_git_call call = {st_ignores_case(root) ? args : args + 2, .input = st_buf_str(&names),
                                .out = &said, .may_say_no = true};
-    st_git_init_at(&git, ST_GIT_FOR_RECORDS, at.top, &fault);
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, top, &fault);
     if (asked.failed || names.failed)
         return st_lib_no_memory(s);
-    bool has_git =
-        at.has_own_repository ? st_git_own_dir(at.top, git.dir) : find_git_dir(s, git.dir);
-    if (has_git && st_git_must(&git, &call) != ST_OK)
+    if (find_git_dir(s, git.dir) && st_git_must(&git, &call) != ST_OK)
         return st_lib_fault(s, &fault);
 
     /* Git answers in the order of the questions. */
     for (struct st_str rest = st_buf_str(&asked), answers = st_buf_str(&said);
          answers.n > 0 && rest.n > 0;) {
         struct st_str path = st_take_until(&rest, '\0');
-        if (take_verdict(
-                &answers,
-                spelling_count(spelled_for_git(at.prefix, st_text_from(path, at.cut_size)).text)))
+        if (take_verdict(&answers, spelling_count(spelled_for_git(prefix, path).text)))
             st_buf_add_item(out, path);
     }
     return out->failed ? st_lib_no_memory(s) : STRATA_OK;
@@ -130,7 +121,7 @@ static int check_ignore(strata *s, struct ignore_place at, struct st_str paths, 
 static int check_in_worktree(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
 {
     const char *root = s->files->root;
-    int code = check_ignore(s, (struct ignore_place){root, .prefix = folder}, paths, out);
+    int code = check_ignore(s, root, folder, paths, out);
     if (code != STRATA_OK || out->n == 0 || folder[0] == '\0' || !st_git_ignores(s, folder))
         return code;
 
@@ -138,70 +129,7 @@ static int check_in_worktree(strata *s, const char *folder, struct st_str paths,
      * within it count. */
     struct st_pathname top = st_path_in(root, "%s", folder);
     st_buf_reset(out);
-    struct ignore_place within = {top.text, .prefix = ""};
-    return st_is_directory(top.text) ? check_ignore(s, within, paths, out) : STRATA_OK;
-}
-
-/* The paths are in the real folder `place`, so the rules of the repository around that count. If those ignore the
- * whole folder, or the memory of all projects, they are meant only for commits. */
-static int check_behind_link(strata *s, const char *place, size_t cut_size, struct st_str paths,
-                             struct st_buf *out)
-{
-    const char *root = st_files_real_root(s);
-    struct st_pathname top = st_path_in(place, ".");
-    struct ignore_place around = {top.text, .prefix = ""};
-    while (!around.has_own_repository && strcmp(top.text, root) != 0 && st_path_cut_name(top.text))
-        around.has_own_repository = st_exists(st_git_own_file(top.text, "HEAD").text);
-
-    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
-    struct st_pathname folder = st_path_in(place + strlen(top.text), "%s", "");
-    const char *prefix = folder.text + 1;
-    bool is_memory = st_name_is_one_of(st_str_of(prefix), "projects/*/memory/");
-    bool is_enclosed = top.text[0] != '\0';
-    int code = STRATA_OK;
-    if (is_enclosed && prefix[0] != '\0')
-        code = check_ignore(
-            s, around, st_str_of(is_memory ? "projects/-/memory/MEMORY.md" : prefix), &ignored);
-
-    around.prefix = prefix;
-    if (!is_enclosed || ignored.n > 0)
-        around = (struct ignore_place){place, .prefix = ""};
-    around.cut_size = cut_size;
-    return code == STRATA_OK && st_is_directory(around.top) ? check_ignore(s, around, paths, out)
-                                                            : code;
-}
-
-int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
-{
-    if (st_link_name_of(s, folder).n > 0) {
-        struct st_pathname place = st_place_of(s, folder);
-        (void)st_path_cut_name(place.text);
-        return check_behind_link(s, place.text, 0, paths, out);
-    }
-    if (folder[0] != '\0' || !st_files_have_links(s))
-        return check_in_worktree(s, folder, paths, out);
-
-    ST_AUTO(st_buf_release) struct st_buf others = st_buf_new();
-    int code = STRATA_OK;
-    while (code == STRATA_OK && paths.n > 0) {
-        struct st_str group = st_take_until(&paths, '\0'), name = st_link_name_of(s, group.p);
-        if (!st_path_is_linked(s, group.p))
-            st_buf_add_item(&others, group);
-        if (name.n == 0 || st_path_is_link_name(s, group))
-            continue;
-
-        struct st_str start = {name.p, name.n + 1};
-        while (st_text_has_prefix(paths, start) && paths.p[start.n] != '\0')
-            group = st_text_through(group, st_take_until(&paths, '\0'));
-
-        char link[ST_PATH_SIZE];
-        snprintf(link, sizeof link, "%.*s", (int)name.n, name.p);
-        code = check_behind_link(s, st_place_of(s, link).text, start.n, group, out);
-    }
-    if (others.failed)
-        return st_lib_no_memory(s);
-    return code == STRATA_OK && others.n > 0 ? check_in_worktree(s, "", st_buf_str(&others), out)
-                                             : code;
+    return st_is_directory(top.text) ? check_ignore(s, top.text, "", paths, out) : STRATA_OK;
 }
 
 /* A pattern that ends with a slash matches only a directory that exists. */
@@ -225,8 +153,104 @@ int st_git_ignored_by(strata *s, struct st_str rules, const char *folder, struct
     (void)st_env_posix()->random(NULL, &unique, sizeof unique);
     struct st_pathname top = st_path_in(s->files->home, "ignoring-%016" PRIx64, unique);
     int code = make_worktree(top.text, rules, folder, paths)
-                   ? check_ignore(s, (struct ignore_place){top.text, .prefix = folder}, paths, out)
+                   ? check_ignore(s, top.text, folder, paths, out)
                    : st_lib_fail_system(s, -errno, "create", top.text);
     st_tree_remove(top.text);
     return code;
+}
+
+/* --- behind a followed link ------------------------------------------------------------------- */
+
+static void add_rules_in(const char *path, struct st_str folder, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf file = st_buf_new();
+    struct st_fault ignored; /* most folders have none */
+    (void)st_file_get(path, ST_FILE_SIZE_MAX, &file, NULL, &ignored);
+    for (struct st_str rest = st_buf_str(&file), line; st_line_next(&rest, &line);)
+        if (!st_str_equal(line, ST_STR(ST_PROJECTS_PATTERN)))
+            st_ignore_lines_add(folder, line, out);
+}
+
+/* Appends the rules that the repository around a real DIR/ has above it. Returns its path in that repository. */
+static const char *read_rules_around(strata *s, const char *place, struct st_buf *out)
+{
+    char top[ST_PATH_SIZE], git_dir[ST_PATH_SIZE];
+    snprintf(top, sizeof top, "%s", place);
+    do {
+        if (!st_path_cut_name(top) || top[0] == '\0')
+            return "";
+    } while (strcmp(top, st_files_real_root(s)) != 0 && !st_git_own_dir(top, git_dir));
+
+    const char *path = place + strlen(top) + 1;
+    add_rules_in(st_git_own_file(top, "info/exclude").text, ST_STR(""), out);
+    for (size_t size = 0; path[size] != '\0'; size += strcspn(path + size, "/") + 1)
+        add_rules_in(st_path_in(top, "%.*s.gitignore", (int)size, path).text,
+                     (struct st_str){path, size}, out);
+    return path;
+}
+
+static int check_behind_link(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new(), ignored = st_buf_new();
+    struct st_pathname place = st_place_of(s, folder);
+    int code =
+        st_is_directory(place.text) ? check_ignore(s, place.text, "", paths, out) : STRATA_OK;
+
+    st_buf_add_text(&rules, "!" ST_PROJECTS_PATTERN "\n");
+    size_t own_size = rules.n;
+    const char *path = read_rules_around(s, place.text, &rules);
+    if (rules.failed)
+        return st_lib_no_memory(s);
+    if (code != STRATA_OK || rules.n == own_size)
+        return code;
+
+    /* Rules that ignore the whole folder, or the memory of all projects, are meant only for commits. */
+    bool is_memory = st_name_is_one_of(st_str_of(path), "projects/*/memory/");
+    struct st_str whole = st_str_of(is_memory ? "projects/-/memory/MEMORY.md" : path);
+    code = st_git_ignored_by(s, st_buf_str(&rules), "", whole, &ignored);
+    if (code != STRATA_OK || ignored.n > 0)
+        return code;
+    return st_git_ignored_by(s, st_buf_str(&rules), path, paths, out);
+}
+
+/* Takes the first of the paths that pass the link with this name. */
+static int check_paths_of_link(strata *s, struct st_str name, struct st_str *paths,
+                               struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf within = st_buf_new(), ignored = st_buf_new();
+    char folder[ST_PATH_SIZE];
+    snprintf(folder, sizeof folder, "%.*s/", (int)name.n, name.p);
+    while (paths->n > 0 && strcmp(paths->p, folder) != 0 && st_take_text(paths, folder))
+        st_buf_add_item(&within, st_take_until(paths, '\0'));
+
+    int code = check_behind_link(s, folder, st_buf_str(&within), &ignored);
+    for (struct st_str rest = st_buf_str(&ignored); rest.n > 0;) {
+        st_buf_add_text(out, folder);
+        st_buf_add_item(out, st_take_until(&rest, '\0'));
+    }
+    return within.failed || out->failed ? st_lib_no_memory(s) : code;
+}
+
+int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
+{
+    if (st_link_name_of(s, folder).n > 0)
+        return check_behind_link(s, folder, paths, out);
+    if (folder[0] != '\0' || !st_files_have_links(s))
+        return check_in_worktree(s, folder, paths, out);
+
+    ST_AUTO(st_buf_release) struct st_buf others = st_buf_new();
+    int code = STRATA_OK;
+    while (code == STRATA_OK && paths.n > 0) {
+        struct st_str name = st_link_name_of(s, paths.p);
+        if (name.n > 0 && strlen(paths.p) > name.n + 1)
+            code = check_paths_of_link(s, name, &paths, out);
+        else if (st_path_is_linked(s, paths.p))
+            (void)st_take_until(&paths, '\0');
+        else
+            st_buf_add_item(&others, st_take_until(&paths, '\0'));
+    }
+    if (others.failed)
+        return st_lib_no_memory(s);
+    return code == STRATA_OK && others.n > 0 ? check_in_worktree(s, "", st_buf_str(&others), out)
+                                             : code;
 }

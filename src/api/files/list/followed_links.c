@@ -249,6 +249,33 @@ bool st_path_is_behind_skill_link(strata *s, const char *path)
 
 /* --- making and removing ---------------------------------------------------------------------- */
 
+/* Removes the lines that have the field `key`, and appends `added`. */
+static enum st_code replace_lines(const char *file, const char *key, const char *added, bool flush,
+                                  struct st_fault *fault)
+{
+    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), text = st_buf_new();
+    enum st_code code = st_file_get(file, ST_FILE_SIZE_MAX, &before, NULL, fault);
+    if (code != ST_OK && code != ST_NOT_FOUND)
+        return code;
+
+    for (struct st_str rest = st_buf_str(&before), line; st_line_next(&rest, &line);)
+        if (!st_text_lists(line, '\t', st_str_of(key)))
+            st_buf_add_line(&text, line);
+    st_buf_add_text(&text, added);
+    if (text.failed)
+        return st_fail(fault, ST_NO_MEMORY, "out of memory");
+    return st_file_put(st_env_posix(), file, st_buf_str(&text), flush, fault);
+}
+
+static void hide_projects(const char *root, bool hides)
+{
+    char file[ST_PATH_SIZE];
+    struct st_fault ignored;
+    if (st_find_exclude(root, file) && st_file_has_line(file, ST_PROJECTS_PATTERN) != hides)
+        (void)replace_lines(file, ST_PROJECTS_PATTERN, hides ? ST_PROJECTS_PATTERN "\n" : "", true,
+                            &ignored);
+}
+
 static void restore_link(void *root, const struct st_followed_link *link)
 {
     struct st_pathname path = st_path_in(root, "%s", link->name);
@@ -264,6 +291,7 @@ void st_followed_links_restore(strata *s)
     struct st_pathname file = st_path_in(s->files->root, ST_LINKED_IGNORE_FILE);
     if (st_file_stamp_follow(file.text).size == 0 && st_directory_make_above(file.text, 0777))
         (void)st_file_write(file.text, ST_FILE_OVERWRITE, ST_STR("*\n"));
+    hide_projects(s->files->root, true);
     st_followed_links_each(s->files->root, restore_link, s->files->root);
 }
 
@@ -279,20 +307,12 @@ static int set_in_list(strata *s, const char *name, const char *target)
     if (other != NULL && strcmp(other, name) != 0)
         return st_lib_fail(s, ST_CONFLICT, "%s is already shared as %s", target, other);
 
-    ST_AUTO(st_buf_release) struct st_buf before = st_buf_new(), text = st_buf_new();
-    struct st_pathname file = list_file(s->files->root);
+    char line[2 * ST_PATH_SIZE] = "";
     struct st_fault fault;
-    enum st_code code = st_file_get(file.text, ST_FILE_SIZE_MAX, &before, NULL, &fault);
-    for (struct st_str rest = st_buf_str(&before), line; st_line_next(&rest, &line);)
-        if (!st_text_lists(line, '\t', st_str_of(name)))
-            st_buf_add_line(&text, line);
     if (target != NULL)
-        st_buf_printf(&text, "%s\t%s\n", name, target);
-    if (text.failed)
-        return st_lib_no_memory(s);
-
-    if (code == ST_OK || code == ST_NOT_FOUND)
-        code = st_file_put(s->log.env, file.text, st_buf_str(&text), lock >= 0, &fault);
+        snprintf(line, sizeof line, "%s\t%s\n", name, target);
+    enum st_code code =
+        replace_lines(list_file(s->files->root).text, name, line, lock >= 0, &fault);
     st_link_list_release(&s->files->links);
     return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
 }
@@ -368,5 +388,6 @@ void st_followed_links_remove(const char *root)
     (void)st_file_remove(st_path_in(root, ST_LINKED_IGNORE_FILE).text);
     st_directory_remove(st_path_in(root, ST_LINKED_MEMORY).text);
     st_directory_remove(st_path_in(root, ST_LINKED).text);
+    hide_projects(root, false);
     (void)st_file_remove(list_file(root).text);
 }

@@ -10,6 +10,8 @@
 #include "api/files/list/worktree.h"
 #include "api/internal/front_links.h"
 
+/* This line of info/exclude hides the real folders of memory from Git, and this file hides their links. */
+#define ST_PROJECTS_PATTERN   "/projects/-*/"
 #define ST_LINKED_IGNORE_FILE ST_LINKED ".gitignore"
 
 /* Whether the worktree, or the preview, is one of `share --clients`. */
@@ -36,7 +38,7 @@ int st_followed_link_remove(
         name); /* The installer may replace a skill's folder with a link to ~/.agents. Then its old files count as deleted. */
 bool st_path_is_behind_skill_link(strata *s, const char *path);
 
-/* Makes the missing links again, and the file that hides them from Git. `git clean -x` removes both. */
+/* Makes the missing links again, and hides them from Git. `git clean -x` removes them. */
 void st_followed_links_restore(strata *s);
 void st_link_list_release(struct st_link_list *list);
 

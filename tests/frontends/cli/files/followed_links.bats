@@ -46,8 +46,6 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
 
 @test "a purged project and a removed home are asked about one by one" {
     two_homes
-    put a/.claude/rules/one.md one
-    sync_homes a
     rm -r "${A%/memory}" a/.codex
     sync_homes a b
     [ -e "$B/ports.md" ]
@@ -55,7 +53,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     has "$(in_claude a pending)" "3 files of $A/: missing here"
 
     at a person 0 track --take --only vanished a/.claude/
-    answer a "track --only vanished $A/"
+    answer a "$A/"
     diff -r "$A" "$B"
     sync_homes a b
     [ -e b/.codex/AGENTS.md ]
@@ -153,6 +151,8 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
 
 @test "Git in the shared folder neither commits nor loses linked files" {
     put a/.claude/CLAUDE.md one
+    remember a shop staged.md 'from a plain share'
+    at a person 0 -C a/.claude share "$HUB" --yes --name a
     two_homes
     put b/.claude/linked/memory/blog/MEMORY.md 'not cloned'
     sync_homes b a
@@ -169,9 +169,12 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     sync_homes a b
     diff -r "$A" "$B"
     [ -e b/.claude/linked/memory/blog/MEMORY.md ]
-    answer a 'track --only vanished'
+    answer a blog/
     [ -e a/.claude/linked/memory/blog/MEMORY.md ]
     same "$(problems a)$(git -C a/.claude status --short linked)" ""
+
+    at a person 0 -C a/.claude uninit --yes
+    has "$(git -C a/.claude status --short)" projects/
 }
 
 @test "an excepted note and its copy stay, and transcripts are not read" {
@@ -210,8 +213,9 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     at a person 0 -C a/.codex resolve --file AGENTS.md --from b
     same "$(cat a/.codex/AGENTS.md)" 'Be thorough.'
 
-    at a try 0 -C a/shop init
-    at a try 0 -C a/shop blame ../.codex/AGENTS.md
+    mkdir a/other
+    at a try 0 -C a/other init
+    at a try 0 -C a/other blame ../.codex/AGENTS.md
     has "$output" 'Be thorough.'
     at a try 0 -C "$A" log tests.md
     has "$output" 'A wrong lesson.'

@@ -28,6 +28,7 @@ command_tests += {'holds': files('holds.bats')}
 command_tests += {'private-copies': files('private_copies.bats')}
 command_tests += {'absent-files': files('absent_files.bats')}
 command_tests += {'staying-local': files('staying_local.bats')}
+command_tests += {'followed-links': files('followed_links.bats')}
 command_tests += {'home-table': files('home_table.bats')}
 command_tests += {'edit-then-pull': files('edit_then_pull.bats')}
 command_tests += {'pull-then-edit': files('pull_then_edit.bats')}
