@@ -174,7 +174,7 @@ static void add_rules_in(const char *path, struct st_str folder, struct st_buf *
 /* Appends the rules that the repository around a real DIR/ has above it. Returns its path in that repository. */
 static const char *read_rules_around(strata *s, const char *place, struct st_buf *out)
 {
-    char top[ST_PATH_SIZE], git_dir[ST_PATH_SIZE];
+    char top[sizeof(struct st_pathname)], git_dir[ST_PATH_SIZE];
     snprintf(top, sizeof top, "%s", place);
     do {
         if (!st_path_cut_name(top) || top[0] == '\0')

@@ -107,7 +107,7 @@ int st_facts_ask_git(struct st_fact_finder *f, bool *any)
     struct st_buf here = st_buf_new(), elsewhere = st_buf_new(), formerly = st_buf_new();
     struct st_str paths = st_buf_str(&f->for_git);
     int code = paths.n > 0 ? st_git_ignored_below(f->s, f->folder.text, paths, &here) : STRATA_OK;
-    if (code == STRATA_OK && here.n < paths.n)
+    if (code == STRATA_OK && !st_str_equal(st_buf_str(&here), paths))
         code = st_kept_rules_match(f->s, f->folder.text, paths, &elsewhere, &formerly);
     if (code == STRATA_OK && f->folder.text[0] != '\0')
         code = match_clone_excludes(f, paths, &here);

@@ -140,6 +140,13 @@ int share_add_links(struct share *sh)
     /* No file may have two shared names, so memory no longer travels under its local path. */
     if (!st_repository_add_exception(sh->root, SHARE_PROJECTS))
         return cli_cannot_write(sh->c, sh->root);
+
+    /* A plain share has staged the memory, and `git stash` would remove what is staged. */
+    struct st_git git;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, sh->root, &fault);
+    if (!st_git_do(&git, "reset", "--quiet", "--", SHARE_PROJECTS))
+        cli_warn(sh->c, "Git's index may still have memory; run `git reset projects` in %s",
+                 sh->root);
     share_look_again(sh);
     return 0;
 }
