@@ -56,7 +56,8 @@ def measure(strata: str, top: Path, project_count: int, round_count: int) -> lis
     subprocess.run(["git", "init", "-q", "--bare", top / "hub"], check=True)
     set_up(strata, top / "laptop", project_count + round_count, NOTES)
     set_up(strata, top / "server", project_count, [])
-    workspace, known = top / "server/project-0", top / "server/project-1"
+    workspace, known = top / "server/workspace", top / "server/project-0"
+    subprocess.run(["git", "init", "-q", workspace], check=True)
     subprocess.run([strata, "-C", workspace, "init", "--quiet"], stdout=subprocess.DEVNULL, check=True)
 
     rounds = []
