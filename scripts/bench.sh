@@ -27,7 +27,7 @@ if [ "$*" = --small ]; then
     for script in bench/*.py; do
         load "$script"
     done
-    set -- --small speeds landing worktrees growth pushes git_ledger contention job_start
+    set -- --small speeds landing worktrees growth pushes git_ledger contention job_start session_start
 else
     install_tools
 fi

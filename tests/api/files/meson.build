@@ -3,6 +3,7 @@ library_tests += {'lib-documents': files('test_lib_documents.c')}
 library_tests += {'lib-files': files('test_lib_files.c')}
 library_tests += {'lib-queue': files('test_lib_queue.c')}
 library_tests += {'lost-lines': files('test_lost_lines.c')}
+library_tests += {'project-names': files('test_project_names.c')}
 library_tests += {'machine-local': files('test_machine_local.c')}
 library_tests += {'lib-saves': files('test_lib_saves.c')}
 library_tests += {'lib-save_headers': files('test_lib_save_headers.c')}

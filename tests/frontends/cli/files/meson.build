@@ -52,3 +52,7 @@ test('version-properties-drops', files('version_properties.py'), args: ['--drops
   depends: [strata, strata_mortal], timeout: 600)
 test('version-properties', files('version_properties.py'), env: cli_env + in_memory, depends: [strata, strata_mortal],
   timeout: 600)
+command_tests += {'project-memory': files('project_memory.bats')}
+tests_in_memory += ['project-memory']
+test('project-memory-kills', bats, args: ['-f', 'killed', files('project_memory.bats')],
+  env: cli_env + in_memory + {'KILL_EVERYWHERE': '1'}, depends: [strata, strata_mortal], timeout: 900)
