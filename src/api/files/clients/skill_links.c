@@ -81,10 +81,12 @@ static size_t merge_link(strata *s, const char *folder, const char *name, size_t
                          bool is_wiped)
 {
     struct st_pathname path = st_path_in(folder, "%s", name);
-    if (st_path_is_excepted(s, path.text))
-        return places & IN_RECORDS;
     if (!st_path_is_skill_link(s, path.text))
         places &= ~(size_t)ON_DISK;
+    if (places == 0 || places == (ON_DISK | IN_RECORDS | IN_BASE))
+        return places;
+    if (st_path_is_excepted(s, path.text))
+        return places & IN_RECORDS;
 
     switch (places) {
     case ON_DISK:
@@ -100,7 +102,7 @@ static size_t merge_link(strata *s, const char *folder, const char *name, size_t
         (void)make_link(s, folder, name);
         return places;
     default:
-        return places == IN_BASE ? 0 : places;
+        return 0;
     }
 }
 
@@ -213,9 +215,9 @@ void st_skill_links_describe(strata *s, void (*say)(void *arg, const char *text)
             const char *name = st_take_until(&rest, '\0').p;
             struct st_pathname path = st_path_in(folder->path, "%s", name);
             struct st_pathname skill = st_place_of(s, st_path_in(SKILLS, "%s", name).text);
-            bool is_wanted = is_shared_skill(s, name) && st_exists(skill.text) &&
-                             !st_path_is_excepted(s, path.text);
-            if (is_wanted && !st_is_same_file(st_place_of(s, path.text).text, skill.text))
+            bool is_lacking = st_exists(skill.text) &&
+                              !st_is_same_file(st_place_of(s, path.text).text, skill.text);
+            if (is_lacking && is_shared_skill(s, name) && !st_path_is_excepted(s, path.text))
                 st_buf_printf(&lacking, "%s%s",
                               lacking.n > 0 ? ", " : "no link was made for the skill ", name);
         }

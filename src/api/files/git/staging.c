@@ -19,8 +19,7 @@ static bool stages_shared_files(const strata *s)
     return st_log_is_ephemeral(&s->log) || st_exists(st_path_in(s->log.dir, "git-records").text);
 }
 
-/* Gives the index these files as they are on disk, also if they are missing. */
-static int update_index(strata *s, const struct st_buf *paths)
+static int run_update_index(strata *s, const char *option, const struct st_buf *paths)
 {
     if (paths->failed)
         return st_lib_no_memory(s);
@@ -28,9 +27,15 @@ static int update_index(strata *s, const struct st_buf *paths)
         return STRATA_OK;
 
     st_git_await_index(s);
-    const char *const args[] = {"update-index", "--add",   "--remove", "--replace",
+    const char *const args[] = {"update-index", "--add",   option, "--replace",
                                 "-z",           "--stdin", NULL};
     return st_files_run_git(s, &(struct st_git_call){args, .input = st_buf_str(paths)});
+}
+
+/* Gives the index these files as they are on disk, also if they are missing. */
+static int update_index(strata *s, const struct st_buf *paths)
+{
+    return run_update_index(s, "--remove", paths);
 }
 
 /* Whether the records have deleted the file, or have the text that is on disk. */
@@ -127,7 +132,7 @@ static int stage(strata *s, const struct st_map *paths)
     return code == STRATA_OK ? update_index(s, &wanted) : code;
 }
 
-/* An autostash would bring back a file that is staged and missing. */
+/* An autostash would bring back a file that is staged and missing. Behind a link, Git removes it only by force. */
 static void stage_deletions(strata *s)
 {
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
@@ -140,7 +145,8 @@ static void stage_deletions(strata *s)
             st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
             st_buf_add(&paths, e->path, strlen(e->path) + 1);
     }
-    if (paths.n > 0 && stages_shared_files(s) && update_index(s, &paths) != STRATA_OK)
+    if (paths.n > 0 && stages_shared_files(s) &&
+        run_update_index(s, "--force-remove", &paths) != STRATA_OK)
         st_lib_notice(s,
                       "run `git add` for the deleted files, or `git pull` may bring them back: %s",
                       s->error.message);

@@ -185,8 +185,11 @@ bool st_path_is_within(const char *path, const char *file_or_directory)
 
 bool st_path_is_excepted(strata *s, const char *path)
 {
-    /* Under the lock, the list may have entries that are not saved yet. */
-    if (!st_files_find(s) || (!s->files->is_locked && st_files_list(s) != STRATA_OK))
+    if (!st_files_find(s))
+        return false;
+
+    bool has_unsaved_entries = s->files->is_locked || s->files->preview != NULL;
+    if (!has_unsaved_entries && st_files_list(s) != STRATA_OK)
         return false;
 
     const struct st_file_list *r = &s->files->registry;

@@ -229,6 +229,8 @@ bool st_path_is_only_of(const char *root, const char *dir, const char *path)
 bool st_path_is_behind_skill_link(strata *s, const char *path)
 {
     struct st_str rest = st_str_of(path);
+    (void)st_take_text(&rest, "./");
+    path = rest.p;
     (void)st_take_text(&rest, ST_LINKED "codex/");
     if (!st_take_text(&rest, "skills/") || !st_files_have_links(s))
         return false;

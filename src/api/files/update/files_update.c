@@ -306,7 +306,9 @@ void st_files_update_locked(strata *s, unsigned flags)
     update_entries(s, &w, 0);
     report(s, &w, "moved files", st_held_moves_finish(s));
 
-    /* A deleted file may be in the way of a received one, so these come last. */
+    /* A deleted file or link may be in the way of a received file, so these come last. */
+    if (news.unlisted.count > 0)
+        report(s, &w, "links to skills", st_skill_links_update(s));
     receive_new_files(s, &w, &news);
     report(s, &w, "links to skills", st_skill_links_update(s));
     st_late_writes_record(s);
