@@ -5,6 +5,7 @@
 #include "api/files/clients/skill_links.h"
 #include "api/files/git/ignored_paths.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/scan.h"
 #include "api/internal/absent_files.h"
@@ -54,6 +55,10 @@ bool st_staying_may_surprise(strata *s, const struct st_path_candidate *c)
         return false;
     if (strcmp(c->skipped, ST_SKIP_DEPENDENCY) == 0)
         return may_be_own_work(s, c->path);
+
+    /* `share --clients` has promised that the clients' state stays. */
+    if (strstr(c->skipped, ST_OF_THIS_MACHINE) != NULL && st_files_have_links(s))
+        return false;
 
     static const char *const reasons[] = {ST_SKIP_CREDENTIALS, ST_SKIP_ADOPTED,
                                           ST_SKIP_REPOSITORY,  ST_SKIP_WORKSPACE,

@@ -22,6 +22,10 @@ command_tests += {'removals': files('removals.bats')}
 command_tests += {'saves': files('saves.bats')}
 command_tests += {'share': files('share.bats')}
 command_tests += {'share-advice': files('share_advice.bats')}
+command_tests += {'share-clients': files('share_clients.bats')}
+command_tests += {'share-clients-kills': files('share_clients_kills.bats')}
+test('share-clients-all-kills', bats, args: files('share_clients_kills.bats'),
+  env: cli_env + in_memory + {'KILL_EVERYWHERE': '1'}, depends: [programs, strata_mortal], timeout: 7200)
 command_tests += {'share-commits': files('share_commits.bats')}
 command_tests += {'share-mishaps': files('share_mishaps.bats')}
 command_tests += {'holds': files('holds.bats')}

@@ -21,6 +21,7 @@ SHOP=linked/memory/example.invalid+ann+shop
     done
     share_clients a
     has "$output" "strata share --clients $HUB"
+    run ! grep "strata track" <<<"$output"
 
     before=$(everything b hub)
     at b try 0 share --clients hub --dry-run
