@@ -2,6 +2,7 @@
 #include "actions/dispatch/action.h"
 
 #include "api/internal/front_files.h"
+#include "api/internal/front_links.h"
 
 static const struct param param_file = {
     .name = "file",
@@ -118,7 +119,7 @@ static const char *replaced_words(struct action_call *call, const json_t *file)
 static void put_file(struct action_call *call, FILE *f, const json_t *file)
 {
     const char *change = out_json_get(file, "change");
-    struct say_words name = say_name(out_json_get(file, "file"));
+    struct say_words name = say_name(st_path_as_seen(call->s, out_json_get(file, "file")).text);
     json_int_t restored = json_integer_value(json_object_get(file, "lines_restored"));
     if (strcmp(change, change_names[ST_REVERT_KEPT]) == 0)
         say_line(f, "%-8s  %s: created later", change, name.text);

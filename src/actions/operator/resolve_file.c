@@ -112,13 +112,10 @@ static const char *path_from_top(struct action_call *call, const struct whole_fi
     char nearby[STRATA_PATH_SIZE];
     const char *dir = call->caller.dir != NULL ? call->caller.dir : ".";
     struct st_str given = st_str_of(answer->path);
-    bool is_absolute = st_text_starts(given, "/");
     bool is_from_caller =
-        is_absolute || st_text_starts(given, "./") || st_text_starts(given, "../");
-    struct st_pathname linked, place = st_path_in(is_absolute ? "" : dir, "%s", answer->path);
-    if (is_from_caller && st_real_path(place.text, nearby) &&
-        st_linked_path_of(call->s, nearby, &linked))
-        return action_format(call, "%s", linked.text);
+        st_text_starts(given, "/") || st_text_starts(given, "./") || st_text_starts(given, "../");
+    if (is_from_caller && st_given_path_is_linked(call->s, answer->path, nearby))
+        return action_format(call, "%s", nearby);
     if (strata_reserve_resolve(call->s, dir, answer->path, false, nearby) != STRATA_OK)
         return answer->path;
     if (is_from_caller)

@@ -1,4 +1,5 @@
 /* replica_states.c - compares what each replica has confirmed with what is here. */
+#include "api/internal/front_links.h"
 #include "api/replicas/replicas.h"
 
 #include "api/files/commands/differences.h"
@@ -65,10 +66,13 @@ static enum st_code judge_files(strata *s, struct st_replica_state *r)
     size_t count = 0;
     const char *last_verb = "";
     for (struct st_str rest = st_buf_str(&held); rest.n > 0; count++) {
-        struct st_str reason = st_take_until(&rest, '\0');
-        struct st_str path = st_take_until(&reason, '\t');
+        const char *item = st_take_until(&rest, '\0').p;
         if (count >= HELD_NAMED_MAX)
             continue;
+
+        struct st_pathname seen = st_path_as_seen(s, item);
+        struct st_str reason = st_str_of(r->is_self ? seen.text : item);
+        struct st_str path = st_take_until(&reason, '\t');
         const char *verb = st_text_starts(reason, "not received") ? "it lacks " : "it holds back ";
         st_buf_printf(&why, "%s%s%.*s (%.*s)", count > 0 ? ", " : "",
                       strcmp(verb, last_verb) != 0 ? verb : "", (int)path.n, path.p, (int)reason.n,

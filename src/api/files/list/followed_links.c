@@ -180,6 +180,12 @@ bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out)
     return false;
 }
 
+bool st_given_path_is_linked(strata *s, const char *given, char out[ST_PATH_SIZE])
+{
+    return st_files_have_links(s) && st_files_relative_any(s, given, out) == STRATA_OK &&
+           st_path_is_linked(s, out);
+}
+
 struct st_pathname st_entry_item_folder(strata *s, const struct st_file_entry *e)
 {
     struct st_pathname folder = {""};
@@ -192,14 +198,14 @@ struct st_pathname st_entry_item_folder(strata *s, const struct st_file_entry *e
     return folder;
 }
 
-struct target_search {
+struct path_in_targets {
     struct st_pathname path;
     bool is_found;
 };
 
 static void note_if_in_target(void *arg, const struct st_followed_link *link)
 {
-    struct target_search *search = arg;
+    struct path_in_targets *search = arg;
     search->is_found |= st_path_covers("/", link->target, search->path.text);
 }
 
@@ -212,8 +218,8 @@ bool st_path_is_only_of(const char *root, const char *dir, const char *path)
             return false;
 
     const char *missing = path + strlen(start);
-    struct target_search search = {st_path_in(real, "%s", missing + (missing[0] == '/')),
-                                   st_path_covers(root, root, real)};
+    struct path_in_targets search = {st_path_in(real, "%s", missing + (missing[0] == '/')),
+                                     st_path_covers(root, root, real)};
     st_followed_links_each(root, note_if_in_target, &search);
     if (!search.is_found)
         return false;

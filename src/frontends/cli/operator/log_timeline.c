@@ -1,7 +1,9 @@
 /* log_timeline.c - `log --all` and its filters. */
 #include "actions/output/timeline.h"
 #include "api/internal/file_history.h"
+#include "api/internal/front_links.h"
 #include "base/os/terminal.h"
+#include "base/util/text_scan.h"
 #include "frontends/cli/files/shared_files.h"
 #include "frontends/cli/operator/cli_operator.h"
 
@@ -100,6 +102,9 @@ static const char *file_filter(struct cli *c)
     if (file == NULL)
         return NULL;
     const char *whole = file[0] == '/' ? file : cli_format(c, "%s/%s", cli_dir(c), file);
+    if (st_given_path_is_linked(c->s, st_is_directory(whole) ? cli_format(c, "%s/", file) : file,
+                                path))
+        return cli_format(c, "%.*s", (int)st_text_trim(st_str_of(path), "/").n, path);
     if (st_is_directory(whole) && st_real_path(whole, real) && strata_work_tree(real, tree))
         return cli_format(c, "%s", real + strlen(tree) + (real[strlen(tree)] == '/'));
     return strata_work_tree_of(whole, tree, path) ? cli_format(c, "%s", path) : file;
@@ -113,7 +118,6 @@ static struct out_timeline_query read_query(struct cli *c)
         .task = cli_value(c, &opt_log_task),
         .key = cli_value(c, &opt_log_key),
         .kind = cli_value(c, &opt_log_kind),
-        .file = file_filter(c),
         .until_ms = cli_time(c, &opt_log_until, true),
         .before = cli_value(c, &opt_log_before),
         .hides_internal = cli_given(c, &opt_log_hide_internal),
@@ -183,6 +187,8 @@ int cli_timeline(struct cli *c)
     json_auto_t *page = NULL;
     if (open_for_file(c) != 0)
         return c->status;
+
+    q.file = file_filter(c);
     int code = read_page(c, &q, &page);
     if (code != STRATA_OK)
         return cli_fail(c, code);

@@ -74,6 +74,16 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     same "$(cd "$B" && echo *)" "MEMORY.md fresh.md ports.md tests.md"
     grep -q Ports "$B/MEMORY.md"
     same "$(problems a)" "rewritten vanished"
+    hasnt "$(in_claude a status)" linked/
+}
+
+@test "it removes nothing after a plain share either" {
+    remember a shop MEMORY.md one two
+    remember a shop note.md note
+    at a person 0 -C a/.claude share "$HUB" --yes --name a
+    rm -r a/.claude/projects/*
+    remember a shop MEMORY.md fresh
+    same "$(problems a)" "rewritten vanished"
 }
 
 @test "a removed folder without files asks nothing, and works again from either side" {
@@ -161,6 +171,9 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     same "$(git -C a/.claude ls-files linked projects)" ""
     git -C a/.claude stash -qu
     git -C a/.claude clean -qfd
+    git -C a/.claude push -q
+    backup b/.claude
+    backup a/.claude
     [ -L a/.claude/linked/codex ]
     same "$(problems a)" ""
 
@@ -219,6 +232,9 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     has "$output" 'Be thorough.'
     at a try 0 -C "$A" log tests.md
     has "$output" 'A wrong lesson.'
+    at a try 0 log a/.codex
+    has "$output" 'Read PDFs.'
+    hasnt "$output" 'A wrong lesson.'
     at a person 0 revert "$A/tests.md" --to "$before"
     same "$(cat "$A/tests.md")" 'Run the tests twice.'
     at a try 1 -C a status
