@@ -60,3 +60,5 @@ command_tests += {'project-memory': files('project_memory.bats')}
 tests_in_memory += ['project-memory']
 test('project-memory-kills', bats, args: ['-f', 'killed', files('project_memory.bats')],
   env: cli_env + in_memory + {'KILL_EVERYWHERE': '1'}, depends: [strata, strata_mortal], timeout: 900)
+command_tests += {'claude-imports': files('claude_imports.bats')}
+command_tests += {'skill-links': files('skill_links.bats')}
