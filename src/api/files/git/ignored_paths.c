@@ -233,7 +233,9 @@ static int check_paths_of_link(strata *s, struct st_str name, struct st_str *pat
 
 int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
 {
-    if (st_link_name_of(s, folder).n > 0)
+    bool may_get_link =
+        st_name_is_one_of(st_str_of(folder), "projects/*/memory/") && st_files_have_links(s);
+    if (may_get_link || st_link_name_of(s, folder).n > 0)
         return check_behind_link(s, folder, paths, out);
     if (folder[0] != '\0' || !st_files_have_links(s))
         return check_in_worktree(s, folder, paths, out);

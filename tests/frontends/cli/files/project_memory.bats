@@ -1,7 +1,7 @@
 #!/usr/bin/env bats
 # project_memory.bats - how the memory of Claude Code's projects is found, linked and combined.
 # The hook is killed at a few points, or at all if KILL_EVERYWHERE is set.
-# shellcheck disable=SC2154
+# shellcheck disable=SC2030,SC2031,SC2154
 
 load ../../../support/helpers
 load ../../../support/remote_ledger
