@@ -619,6 +619,9 @@ static int find_file_to_untrack(strata *s, const char *given, char path[ST_PATH_
     struct st_str rest = st_str_of(given);
     bool is_below_root = st_take_text(&rest, s->files->root) && st_take_text(&rest, "/");
     const struct st_file_entry *e = is_below_root ? st_files_entry(s, rest.p) : NULL;
+    struct st_pathname linked;
+    if (st_linked_path_of(s, given, &linked))
+        e = st_files_entry(s, linked.text);
     if (e == NULL || e->problem != ST_PROBLEM_UNSHARED)
         return find_file(s, given, path);
 

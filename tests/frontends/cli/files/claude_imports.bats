@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # The files that CLAUDE.md imports, under `strata share --clients`.
+# shellcheck disable=SC2154
 
 load ../../../support/helpers
 load ../../../support/remote_ledger

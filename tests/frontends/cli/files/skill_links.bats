@@ -1,5 +1,6 @@
 #!/usr/bin/env bats
 # The links to ~/.agents/skills, under `strata share --clients`.
+# shellcheck disable=SC2154
 
 load ../../../support/helpers
 load ../../../support/remote_ledger
@@ -170,4 +171,8 @@ is_quiet() { # is_quiet MACHINE
     at b try 0 -C b/.claude status
     has "$output" "pdf in $TOP/b/.codex/skills"
     hasnt "$output" "pdf in $TOP/b/.claude/skills"
+
+    in_claude b untrack "$TOP/b/.codex/AGENTS.md"
+    in_claude b untrack "$TOP/b/.claude/CLAUDE.md"
+    has "$(in_claude b pending)" 'nothing is pending'
 }
