@@ -4,10 +4,10 @@
  * The answer must be that of `track` itself, also before there is a workspace. So the same scan runs on a
  * handle of its own, which has no log, and a list of files that is never saved.
  */
-#include "api/files/clients/claude_imports.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/recording/new_secrets.h"
+#include "api/files/rules/claude_imports.h"
 #include "api/files/rules/copy_holds.h"
 #include "api/files/rules/exceptions.h"
 #include "api/files/rules/home_leaks.h"

@@ -7,8 +7,8 @@
 #ifndef ST_FILE_FACTS_H
 #define ST_FILE_FACTS_H
 
-#include "api/files/clients/claude_imports.h"
 #include "api/files/list/worktree.h"
+#include "api/files/rules/claude_imports.h"
 #include "api/internal/front_sharing.h"
 #include "base/util/hash_map.h"
 

@@ -8,11 +8,11 @@
  */
 #include "api/files/rules/left_out.h"
 
-#include "api/files/clients/skill_links.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/recording/appending.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/scan.h"
+#include "api/files/rules/skill_links.h"
 #include "api/files/rules/stuck_files.h"
 #include "api/internal/absent_files.h"
 #include "api/internal/replica_states.h"

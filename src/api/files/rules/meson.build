@@ -1,5 +1,6 @@
 library_sources += files(
   'candidates.c',
+  'claude_imports.c',
   'copy_holds.c',
   'erased_paths.c',
   'exceptions.c',
@@ -16,6 +17,7 @@ library_sources += files(
   'rule_store.c',
   'scan.c',
   'screen.c',
+  'skill_links.c',
   'staying.c',
   'stuck_files.c',
   'unreceived.c',

@@ -1,13 +1,13 @@
 /* staying.c - see staying.h. */
 #include "api/files/rules/staying.h"
 
-#include "api/files/clients/claude_imports.h"
-#include "api/files/clients/skill_links.h"
 #include "api/files/git/ignored_paths.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
+#include "api/files/rules/claude_imports.h"
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/scan.h"
+#include "api/files/rules/skill_links.h"
 #include "api/internal/absent_files.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/pure/shell_quoting.h"

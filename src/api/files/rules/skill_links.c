@@ -1,5 +1,5 @@
 /* skill_links.c - see skill_links.h. */
-#include "api/files/clients/skill_links.h"
+#include "api/files/rules/skill_links.h"
 
 #include "api/files/list/followed_links.h"
 #include "api/files/rules/left_out.h"

@@ -1,5 +1,5 @@
 /* claude_imports.c - see claude_imports.h. */
-#include "api/files/clients/claude_imports.h"
+#include "api/files/rules/claude_imports.h"
 
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
