@@ -111,6 +111,15 @@ export function runFigures() {
 }
 
 export function holds() {
+  scene('a silent agent whose lease ends soon comes last, and is not counted [preload]', async w => {
+    w.minutesAgo = 5;
+    w.as('bob', 'claim', w.add('Paint the boat'));
+    w.add('Launch it', '--after', '1');
+    w.read('update', w.add('Drop the table'), '--state', 'held');
+    await sees('.cases', /^Can wait2#3 Drop the table.*bob is silent/);
+    assert.match(await page.title(), /^\(1\)/);
+  });
+
   scene('a hold that ends elsewhere keeps its card, and only one that blocks a task is blocking work', async w => {
     for (const title of ['Drop the table', 'Rename it']) w.read('update', w.add(title), '--state', 'held');
     w.add('Switch off', '--after', '2');

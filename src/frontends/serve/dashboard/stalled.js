@@ -49,11 +49,7 @@ const iconOf = task => icon(task.state === 'landing' ? 'unlanded' : 'held');
 /** @param {StalledItem} item */
 export function stalledRow(item) {
   const [first] = item.tasks;
-  return [
-    iconOf(first),
-    h('span.clamp', {}, text(titleOf(item))),
-    h('span.soft.below.clamp', {}, text(`${first.state} · ${first.why}`)),
-  ];
+  return [iconOf(first), h('span.clamp', {}, text(titleOf(item))), h('span.soft.below.clamp', {}, sentence(first.why))];
 }
 
 /** @param {StalledItem} item */

@@ -369,3 +369,10 @@ stash_and_pop() { # stash_and_pop WORD: b writes it meanwhile
     json '.data.cases == []'
     grep 'Ask Ida' a/QUEUE.md
 }
+
+@test "the status of a shared folder counts the layers only on request" {
+    put a/MEMORY.md '- Ida likes tea'
+    create
+    hasnt "$(strata -C a status)" '% eventual'
+    has "$(strata -C a status --stats)" '% eventual'
+}
