@@ -131,6 +131,11 @@ static int show_case(struct action_call *call, json_t *open_case)
     /* JSON tells of an unknown case with two nulls. A text has nothing to show, so it fails. */
     bool is_unknown = open_case == NULL && settled == NULL;
     if (is_unknown && call->out != NULL) {
+        json_t *successor = case_successor(call->s, case_id(call));
+        if (successor != NULL) {
+            action_note(call, "that item has changed; this is what is pending now");
+            return action_pack(call, "{s:o,s:n}", "case", successor, "settled");
+        }
         action_refuse(call, STRATA_NOT_FOUND, "see: strata pending", "%s is not pending",
                       say_shown(action_text(call, &param_case)).text);
         return action_recommend(call, "pending");

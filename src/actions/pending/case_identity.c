@@ -13,6 +13,8 @@
 
 /* The most copies and rewrites that count for one item. It bounds the cost of `status`. */
 #define WRITES_MAX 256
+/* Files that are found within this time have arrived together. */
+#define TOGETHER_MS 60000
 
 /* The latest writes of one attribute that tell of the same event. */
 struct event_writes {
@@ -58,6 +60,16 @@ static bool share_a_record(const struct event_writes *a, const struct event_writ
     return false;
 }
 
+void case_add_write(struct found_case *c, uint64_t time_ms)
+{
+    if (json_array_size(c->aliases) == 0 || time_ms < c->since_ms) {
+        c->since_ms = time_ms;
+        case_set(c, c->json, "id", case_id_json(c->kind, c->subject, time_ms));
+        case_set(c, c->json, "since", out_json_time(time_ms));
+    }
+    case_alias(c, c->subject, time_ms);
+}
+
 int case_trace_origin(strata *s, struct found_case *c, const char *entity, const char *attribute)
 {
     struct event_writes rewrites = {0}, copies = {0};
@@ -67,17 +79,12 @@ int case_trace_origin(strata *s, struct found_case *c, const char *entity, const
 
     bool is_outcome = share_a_record(&rewrites, &copies);
     const struct event_writes *writes = is_outcome ? &copies : &rewrites;
-    for (size_t i = 0; i < writes->count; i++) {
-        case_alias(c, c->subject, writes->times_ms[i]);
-        if (i == 0 || writes->times_ms[i] < c->since_ms)
-            c->since_ms = writes->times_ms[i];
-    }
+    for (size_t i = 0; i < writes->count; i++)
+        case_add_write(c, writes->times_ms[i]);
     if (is_outcome)
         case_alias(c, c->subject, copies.position);
-
-    uint64_t number = is_outcome && strata_ledger_is_shared(s) ? copies.position : c->since_ms;
-    case_set(c, c->json, "id", case_id_json(c->kind, c->subject, number));
-    case_set(c, c->json, "since", out_json_time(c->since_ms));
+    if (is_outcome && strata_ledger_is_shared(s))
+        case_set(c, c->json, "id", case_id_json(c->kind, c->subject, copies.position));
     return code;
 }
 
@@ -96,4 +103,30 @@ uint64_t case_task_time_ms(strata *s, const char *task, uint64_t number)
     (void)snprintf(entity, sizeof entity, "#%s", task);
     (void)strata_history(s, entity, "copied", 0, note_time_of_copy, &w);
     return w.times_ms[0];
+}
+
+json_t *case_successor(strata *s, const char *id)
+{
+    const unsigned growing_kinds = 1U << CASE_FILE | 1U << CASE_COMMAND | 1U << CASE_BYPASS |
+                                   1U << CASE_REQUEST | 1U << CASE_RECURRING;
+    enum case_kind kind;
+    char subject[STRATA_NAME_SIZE_MAX + 1];
+    uint64_t since_ms;
+    if (!case_id_split(id, &kind, subject, &since_ms) || (growing_kinds & 1U << kind) == 0)
+        return NULL;
+
+    json_auto_t *page = NULL;
+    (void)cases_list(s, &(struct case_query){.kinds = 1U << kind}, &page);
+    const json_t *cases = json_object_get(page, "cases");
+    for (size_t i = 0; i < json_array_size(cases); i++) {
+        json_t *one = json_array_get(cases, i);
+        bool is_unreceived =
+            out_json_has(json_object_get(one, "evidence"), "problem", "unreceived");
+        uint64_t ms = out_json_get_ms(one, "since");
+        bool came_with_it =
+            is_unreceived && ms < since_ms + TOGETHER_MS && since_ms < ms + TOGETHER_MS;
+        if (kind == CASE_COMMAND || came_with_it || out_json_has(one, "subject", subject))
+            return json_incref(one);
+    }
+    return NULL;
 }

@@ -100,6 +100,8 @@ bool case_id_split(const char *id, enum case_kind *kind, char subject[STRATA_NAM
 
 /* For a case that is no longer open: sets *out to the timeline entry that settled it, or NULL. */
 int case_settled(strata *s, const char *id, json_t **out);
+/* For such a case: the open one that continues it, such as the rest of its files. A new object, or NULL. */
+json_t *case_successor(strata *s, const char *id);
 
 /* A case for people, with its answers. Shows at most `lines_max` lines of each text (0: all). */
 void case_put(FILE *f, const json_t *one, size_t lines_max);

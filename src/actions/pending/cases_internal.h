@@ -195,6 +195,8 @@ void case_offer(struct found_case *c, const struct case_answer *answers);
 
 /* --- case_identity.c -------------------------------------------------------------------------- */
 
+/* Notes a record that tells of the case. The earliest gives it its id and its time. */
+void case_add_write(struct found_case *c, uint64_t time_ms);
 /* Sets the id and the time of a case that lasts while the attribute's first word stays the same. */
 int case_trace_origin(strata *s, struct found_case *c, const char *entity, const char *attribute);
 /* The time for which the number in the id of a task's case stands. */

@@ -1,6 +1,7 @@
 /* kind_dependency.c - the pending items of dependencies that fit no task or several
  * (engine/markdown/queue_names.h). */
 #include "actions/pending/cases_internal.h"
+#include "api/internal/attention.h"
 #include "engine/markdown/queue_names.h"
 #include "engine/markdown/queue_rows.h"
 
@@ -38,6 +39,38 @@ static json_t *linked_fits(const strata_task *t, struct st_str fits)
         if (st_queue_lists(fits, st_str_of(t->depends[i])))
             linked = out_json_append(linked, json_string(t->depends[i]));
     return linked;
+}
+
+/* The times at which the entries for this task and name were written, as an array in `writes`. */
+static json_t *times_of(json_t *writes, struct st_unclear u)
+{
+    json_auto_t *key = json_sprintf("%.*s %.*s", (int)u.task.n, u.task.p, (int)u.name.n, u.name.p);
+    if (json_object_get(writes, json_string_value(key)) == NULL)
+        (void)json_object_set_new(writes, json_string_value(key), json_array());
+    return json_object_get(writes, json_string_value(key));
+}
+
+static int note_write(void *writes, const strata_event *e)
+{
+    if (e->kind == STRATA_ADD)
+        (void)json_array_append_new(times_of(writes, st_unclear_parse(st_str_of(e->value))),
+                                    json_integer((json_int_t)e->time_ms));
+    return STRATA_OK;
+}
+
+/* Each replica writes an entry again when a further task fits. So the first write dates the item. */
+static int date_items(struct case_search *all, size_t first)
+{
+    json_auto_t *writes = json_object();
+    int code = st_recent_history(all->s, ST_LINES_ENTITY, ST_UNCLEAR_ATTRIBUTE, note_write, writes);
+    for (struct found_case *c = all->list + first; c < all->list + all->count; c++) {
+        struct st_unclear u = {.task = st_str_of(c->subject),
+                               .name = st_str_of(out_json_get(c->evidence, "name"))};
+        const json_t *times = times_of(writes, u);
+        for (size_t i = 0; i < json_array_size(times); i++)
+            case_add_write(c, (uint64_t)json_integer_value(json_array_get(times, i)));
+    }
+    return code;
 }
 
 /* A task gets one item at a time, even if it has twins or several such dependencies. */
@@ -79,6 +112,7 @@ int dependency_cases_find(struct case_search *all)
 
     json_auto_t *entries = json_object();
     json_auto_t *listed = json_object();
+    size_t first = all->count;
     if (code == STRATA_OK)
         code = read_entries(all->s, entries);
     for (void *at = json_object_iter(entries); at != NULL && code == STRATA_OK;
@@ -86,7 +120,7 @@ int dependency_cases_find(struct case_search *all)
         uint64_t since_ms = (uint64_t)json_integer_value(json_object_iter_value(at));
         code = add_entry(all, json_object_iter_key(at), since_ms, listed);
     }
-    return code;
+    return code == STRATA_OK && all->count > first ? date_items(all, first) : code;
 }
 
 /* --- describing ------------------------------------------------------------------------------- */

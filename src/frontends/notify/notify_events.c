@@ -4,6 +4,7 @@
 #include "actions/pending/cases.h"
 #include "api/internal/replica_states.h"
 #include "base/os/disk_space.h"
+#include "base/util/text_scan.h"
 #include "frontends/notify/notify.h"
 
 /* Entries of each list in the report of a run. */
@@ -91,6 +92,29 @@ static void add_if_held(void *events, const struct st_held_file *file)
     (void)add_event(events, out_json_get(event, "id"), event);
 }
 
+/* A cycle is listed only while all work stands still, but its ID finds it at any time. So one that was
+ * announced stays known until it is broken. */
+static void keep_cycles(const struct notifier *n, strata *s, const json_t *target, json_t *events)
+{
+    json_auto_t *progress =
+        notify_read(notify_file(&n->link, notify_number(target, "id"), "progress").text);
+    json_t *known = json_object_get(progress, "known");
+    for (void *at = json_object_iter(known); at != NULL; at = json_object_iter_next(known, at)) {
+        const char *key = json_object_iter_key(at), *since = strrchr(key, '@');
+        if (!st_text_starts(st_str_of(key), "cycle:") || since == NULL ||
+            json_object_get(events, key) != NULL)
+            continue;
+
+        char id[STRATA_NAME_SIZE_MAX];
+        (void)snprintf(id, sizeof id, "%.*s", (int)(since - key), key);
+        json_auto_t *open = NULL;
+        (void)cases_list(
+            s, &(struct case_query){.kinds = 1U << CASE_CYCLE, .id = id, .brief = true}, &open);
+        if (notify_number(open, "total") > 0)
+            (void)add_event(events, key, json_null());
+    }
+}
+
 /* Sets the target's member "events". */
 static int select_events(const struct notifier *n, strata *s, json_t *target, const json_t *cases)
 {
@@ -123,6 +147,8 @@ static int select_events(const struct notifier *n, strata *s, json_t *target, co
         (void)json_object_set_new(one, "command", notify_command(n, out_json_get(one, "id")));
         code = add_event(events, json_string_value(id), can_wait ? json_null() : one);
     }
+    keep_cycles(n, s, target, events);
+
     /* A damaged log is a pending item, so it must not fail the search here. */
     if (code == STRATA_OK && (kinds & 1U << CASE_FILE) != 0)
         (void)st_held_elsewhere_each(s, add_if_held, events);

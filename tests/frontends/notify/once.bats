@@ -91,7 +91,9 @@ alone() {
     try 1 -C a once --key second -- false
     announced a 2
     has "$(strata -C a pending "$id")" first
+    second=$(pending_id a)
     person 0 -C a op accept second
+    has "$(strata -C a pending "$second")" first
     same "$(pending_id a)" "$id"
     announced a 2
 }
@@ -119,7 +121,7 @@ copy_of_a() { # copy_of_a FOLDER
     announced a 2
 }
 
-@test "a comment makes no new cycle" {
+@test "neither a comment nor other work makes a new cycle" {
     alone
     for title in one two; do strata -C a add $title; done
     copy_of_a b
@@ -128,6 +130,29 @@ copy_of_a() { # copy_of_a FOLDER
     strata -C a merge-state "$TOP/b"
     id=$(pending_id a)
     for task in 1 2; do strata -C a comment $task "who is first?"; done
+    same "$(pending_id a)" "$id"
+
+    announced a 1
+    strata -C a add other
+    announced a 1
+    strata -C a cancel 3
+    announced a 1
+
+    strata -C a dep remove 2 1
+    announced a 1
+    strata -C b dep remove 2 1
+    strata -C b dep add 2 1
+    strata -C a merge-state "$TOP/b"
+    announced a 2
+}
+
+@test "an unclear dependency keeps its ID when a further task fits" {
+    alone
+    printf '%s\n' '[seq:1] api' '[seq:2] [depends:7] deploy' >a/QUEUE.md
+    strata -C a view add queue --adopt
+    id=$(pending_id a)
+    printf '%s\n' '[seq:7] ui' '[seq:7] docs' >>a/QUEUE.md
+    has "$(strata -C a pending)" ambiguous
     same "$(pending_id a)" "$id"
 }
 
@@ -139,9 +164,13 @@ copy_of_a() { # copy_of_a FOLDER
     person 0 -C a track .tools/
     syncs a b
     announced b 1
+    id=$(pending_id b)
     person 0 -C b track .tools/one.md
+    has "$(strata -C b pending "$id")" two.md
     has "$(pending_id b)" two.md
     announced b 1
+    person 0 -C b track .tools/two.md
+    try 1 -C b pending "$id"
 }
 
 @test "further spending is no news about a low budget" {
