@@ -1,17 +1,13 @@
 #!/usr/bin/env python3
-"""What one machine's agent learns is in the other's prompt: two real Gateways of OpenClaw, and two real Claude Codes.
+"""What one machine's agent learns is in the other's prompt: two real Gateways of OpenClaw.
 
 tests/runner/clients/clients.sh runs this.
 """
 import json
-import os
-import re
 import subprocess
 import unittest
-from pathlib import Path
 
-import real_clients
-from client_memory import follow_recipe
+from real_homes import words_in
 from real_openclaw import Channel, Machine, two_machines
 from session_world import Process
 
@@ -40,10 +36,6 @@ class Agent:
     def ends(self) -> None:
         self.m.model.moves.put(None)
         self.turn.communicate()
-
-
-def words_in(prompt: str) -> set[str]:
-    return set(re.findall(r"zebra-(\w+)", prompt))
 
 
 class OpenClaw(unittest.TestCase):
@@ -91,33 +83,6 @@ class OpenClaw(unittest.TestCase):
         self.assertEqual(words_in(pi.begins()), {"reviewed", "pi1", "pi2"})
         pi.ends()
         self.assertNotIn("untrusted", box.m.sh("strata doctor"))
-
-
-class ClaudeCode(unittest.TestCase):
-    def machine(self, hub: Path | None) -> tuple[real_clients.Clients, Path]:
-        m = real_clients.Clients()
-        self.addCleanup(m.doCleanups)
-        m.setUp()
-        (m.bin / "claude").symlink_to(Path(os.environ["CLIENTS"], "claude"))
-        follow_recipe(m, "Claude Code", hub or m.root / "hub")  # of docs/guides/client-memory.md
-        (memory,) = m.home.glob(".claude/projects/*/memory")
-        return m, memory
-
-    def test_both_edit_their_auto_memory(self) -> None:
-        laptop = self.machine(None)
-        machines = {"laptop": laptop, "pi": self.machine(laptop[0].root / "hub")}
-
-        for expected, new in (set(), "1"), ({"laptop1", "pi1"}, "2"), ({"laptop1", "pi1", "laptop2", "pi2"}, "3"):
-            for name, (m, memory) in machines.items():
-                session = m.claude()
-                self.assertEqual(words_in(session.hears()), expected)
-                index = memory / "MEMORY.md"
-                session.does(("Read", {"file_path": str(index)}))
-                known = index.read_text() if index.exists() else ""
-                session.does(("Write", {"file_path": str(index), "content": f"{known}- zebra-{name}{new}\n"}))
-                m.kill(session.process)
-            for m, memory in 2 * list(machines.values()):
-                m.sh(f"strata -C {memory} sync")
 
 
 if __name__ == "__main__":
