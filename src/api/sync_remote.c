@@ -491,16 +491,11 @@ static int send_news(struct round *r, bool *again)
 
 static int send_with_heartbeats(struct round *r, bool *again)
 {
-    if (r->s->is_nested)
-        return send_news(r, again);
-
-    ST_AUTO(st_buf_release) struct st_buf note = st_buf_new();
-    uint64_t review_ms = st_silences_review(r->s, &r->y, &note);
     int code = send_news(r, again);
-    if (code != STRATA_OK)
+    if (code != STRATA_OK || r->s->is_nested)
         return code;
 
-    st_silences_store(r->s, &note);
+    uint64_t review_ms = st_silences_review(r->s, &r->y);
     if (r->for_ledger->service != NULL)
         st_sync_service_beat(r->s, r->for_ledger->service, &r->y, review_ms);
     return STRATA_OK;

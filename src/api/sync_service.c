@@ -89,33 +89,29 @@ static uint64_t wall_ms(const strata *s)
 }
 
 /* Fills in the next heartbeat. False: this replica has announced no service, so nobody expects one. */
-static bool prepare_heartbeat(strata *s, struct st_service_heartbeat *beat, uint64_t *missed_ms)
+static bool prepare_heartbeat(strata *s, struct st_service_heartbeat *beat)
 {
     if (st_log_is_ephemeral(&s->log) || st_lib_begin(s) != STRATA_OK)
         return false;
 
     bool has_service = st_replica_fact_is_set(s, s->replica_id, ST_REPLICA_SERVICE);
-    *missed_ms = st_replica_fact_time(s, s->replica_id, ST_REPLICA_MISSED);
     st_lib_end(s);
 
     beat->replica = s->log.identity.replica;
-    beat->time_ms = MAX(wall_ms(s), *missed_ms + 1);
+    beat->time_ms = wall_ms(s);
     return has_service;
 }
 
 void st_sync_service_beat(strata *s, struct st_sync_service *service, struct st_sync *y,
                           uint64_t review_ms)
 {
-    struct st_service_heartbeat beat = {.interval_ms = service->interval_ms}, last;
-    uint64_t missed_ms = 0;
+    struct st_service_heartbeat beat = {.interval_ms = service->interval_ms};
     service->review_ms = review_ms;
-    if (!prepare_heartbeat(s, &beat, &missed_ms))
+    if (!prepare_heartbeat(s, &beat))
         return;
 
-    bool has_last = st_service_heartbeat_find(y, beat.replica, &last) > 0;
-    bool is_asked = has_last && missed_ms >= last.time_ms;
     bool is_clock_set_back = service->beat_ms > wall_ms(s) + HEARTBEAT_MS;
-    if (is_asked || is_clock_set_back || wall_ms(s) >= service->beat_ms) {
+    if (is_clock_set_back || wall_ms(s) >= service->beat_ms) {
         bool is_sent = st_service_heartbeat_push(y, beat) == ST_OK;
         service->beat_ms = wall_ms(s) + (is_sent ? HEARTBEAT_MS : UPKEEP_MS);
         if (!is_sent)
@@ -129,8 +125,7 @@ static int sign_off_at(void *handle, const char *remote)
     strata *s = handle;
     char git_dir[ST_PATH_SIZE], url[ST_REMOTE_SIZE];
     struct st_service_heartbeat beat = {.is_off = true};
-    uint64_t missed_ms;
-    if (!prepare_heartbeat(s, &beat, &missed_ms) || !st_lib_repository(s, s->dir, git_dir))
+    if (!prepare_heartbeat(s, &beat) || !st_lib_repository(s, s->dir, git_dir))
         return STRATA_OK;
 
     struct st_sync y;

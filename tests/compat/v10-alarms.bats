@@ -53,24 +53,25 @@ teardown() {
     STRATA=$old share_folders b
     STRATA=$old syncs b
     pass_hours 72
-    look_twice a
+    syncs a
     same "$(alarms a)" ""
 
     serve_once b
     pass_hours 25
-    look_twice a
+    syncs a
     try 0 -C a health --json
     json '.data | any(.warnings[]; .kind == "silent_replica") and .replica_states[1].heartbeat_at'
 }
 
-@test "an idle machine that goes back to 0.9.0 is judged by its confirmations again" {
+@test "a machine that goes back to 0.9.0 is judged by its confirmations again" {
     syncs a
     share_folders b
     serve_once b
+    echo "- from 0.9.0" >>b/notes.md
+    STRATA=$old syncs b
+    syncs a
     pass_hours 25
     syncs a
-    STRATA=$old syncs b
-    look_twice a
     same "$(alarms a)" ""
 
     echo "- second" >>a/notes.md

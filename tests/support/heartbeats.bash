@@ -43,10 +43,3 @@ serve_once() { # serve_once FOLDER [INTERVAL]
 alarms() { # alarms FOLDER: the IDs of its pending items
     "$STRATA" -C "$1" pending --json | jq -r '.data.cases[].id'
 }
-
-# The first sync asks a service whose heartbeat is late, and the second finds no answer.
-look_twice() { # look_twice FOLDER...
-    syncs "$@"
-    pass_minutes 20
-    syncs "$@"
-}

@@ -13,9 +13,9 @@ static int add_overdue(void *all, const struct st_replica_state *r)
 {
     json_auto_t *replica = out_replica_json(r);
     json_t *evidence = json_pack("{s:O}", "replica", replica);
-    if (r->silence == ST_SILENCE_CONFIRMED)
+    if (r->silent_since_ms != 0)
         return case_add(
-            all, CASE_REPLICA, NULL, r->id, r->heartbeat_ms,
+            all, CASE_REPLICA, NULL, r->id, r->silent_since_ms,
             out_json_line(
                 "%s has been silent for over a day: it is off, or its sync service has stopped",
                 r->name),

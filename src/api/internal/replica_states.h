@@ -42,17 +42,14 @@ enum st_replica_condition {
     /* At `as_of_ms`, it had every change that is here now.
      * Its remotes have all its changes, and it had all of theirs at `as_of_ms`. */
     ST_REPLICA_UP_TO_DATE,
-    ST_REPLICA_BEHIND,  /* another one has not confirmed `changes` */
-    ST_REPLICA_SILENT,  /* the same, and it was last heard from long ago; or see `silence` */
-    ST_REPLICA_UNSENT,  /* this one has not sent `changes` */
+    ST_REPLICA_BEHIND, /* another one has not confirmed `changes` */
+    ST_REPLICA_SILENT, /* the same, and it was last heard from long ago; or see `silent_since_ms` */
+    ST_REPLICA_UNSENT, /* this one has not sent `changes` */
     ST_REPLICA_BLOCKED, /* see `why` */
     ST_REPLICA_UNKNOWN, /* see `why` */
     ST_REPLICA_LEFT,    /* see `why`; the others agree without it */
     ST_REPLICA_CONDITIONS
 };
-
-/* Of a sync service whose heartbeats are expected. A suspected one still has time to answer. */
-enum st_silence { ST_SILENCE_NONE, ST_SILENCE_SUSPECTED, ST_SILENCE_CONFIRMED };
 
 struct st_replica_state {
     const char *id, *name;
@@ -70,7 +67,8 @@ struct st_replica_state {
     const char **agents; /* those with a heartbeat there on its last day */
     size_t agent_count;
     uint64_t heartbeat_ms; /* the latest of its service, by its own clock; 0: none */
-    enum st_silence silence;
+    bool misses_heartbeat;
+    uint64_t silent_since_ms; /* by its own clock, if that needs an operator; else 0 */
 };
 
 const char *st_replica_own_name(const strata *s); /* lent until the handle is closed */
@@ -89,7 +87,6 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
 #define ST_REPLICA_MAY_BE_OFF ".may_be_off"
 #define ST_REPLICA_HAS_LEFT   ".left"
 #define ST_REPLICA_RETIRED    ".retired"
-#define ST_REPLICA_MISSED     ".missed"
 #define ST_REPLICA_ZONE       ".zone"
 /* Tells the other replicas whether this one has a sync service, unless they know. */
 int st_replica_announce_service(strata *s, bool has_service);

@@ -7,11 +7,12 @@
  */
 #include "api/replicas/replicas.h"
 
-#include "engine/core/own_entities.h"
+#include "api/facts/facts.h"
 #include "engine/store/log/lanes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
+#include <sys/param.h>
 
 bool st_replica_has_left(strata *s)
 {
@@ -42,7 +43,18 @@ int st_replica_announce_return(strata *s)
 void st_replica_read_departure(strata *s, struct st_replica_state *r, uint64_t *retired_ms)
 {
     r->has_left = st_replica_fact_is_set(s, r->id, ST_REPLICA_HAS_LEFT);
-    *retired_ms = st_replica_fact_time(s, r->id, ST_REPLICA_RETIRED);
+    *retired_ms = 0;
+
+    struct st_attribute a;
+    if (st_fact_read(s, ST_REPLICAS_ENTITY, st_replica_attribute(r->id, ST_REPLICA_RETIRED).text,
+                     &a) != ST_OK)
+        return;
+    for (size_t i = 0; a.present && i < a.count; i++) {
+        struct st_str value = a.items[i].value;
+        uint64_t time_ms;
+        if (st_take_digits(&value, INT64_MAX, &time_ms))
+            *retired_ms = MAX(*retired_ms, time_ms);
+    }
 }
 
 static enum st_code read_last_heard(strata *s, uint64_t replica, uint64_t *time_ms)
@@ -71,9 +83,9 @@ int st_replica_note_retired(strata *s, uint64_t replica)
         return code;
 
     char id[17], value[24];
-    uint64_t heard_ms = 0;
+    uint64_t heard_ms = 0, retired_ms;
     (void)snprintf(id, sizeof id, "%016" PRIx64, replica);
-    uint64_t retired_ms = st_replica_fact_time(s, id, ST_REPLICA_RETIRED);
+    st_replica_read_departure(s, &(struct st_replica_state){.id = id}, &retired_ms);
     code = st_lib_end_with(s, read_last_heard(s, replica, &heard_ms));
     if (code != STRATA_OK || heard_ms <= retired_ms)
         return code;

@@ -111,8 +111,6 @@ struct st_replica_attribute {
 struct st_replica_attribute st_replica_attribute(const char *id, const char *suffix);
 /* Within a read. */
 bool st_replica_fact_is_set(strata *s, const char *id, const char *suffix);
-/* Within a read: the latest of the times that such a fact has; 0: none. */
-uint64_t st_replica_fact_time(strata *s, const char *id, const char *suffix);
 /* Sets or unsets such a fact about this replica, unless it is so already. */
 int st_replica_announce(strata *s, const char *suffix, bool is_so);
 
@@ -125,10 +123,8 @@ void st_replicas_store_note(strata *s, const char *name, const struct st_buf *te
 /* --- silences.c ------------------------------------------------------------------------------- */
 
 struct st_sync;
-/* Between receiving and sending: asks the services whose heartbeat is missing. Returns when the next look is
- * due, by the wall clock. Store the note only once the questions are sent. */
-uint64_t st_silences_review(strata *s, const struct st_sync *y, struct st_buf *note);
-void st_silences_store(strata *s, const struct st_buf *note);
+/* Notes the heartbeats that a sync has found. Returns when the next look is due, by the wall clock. */
+uint64_t st_silences_review(strata *s, const struct st_sync *y);
 bool st_silences_may_exist(strata *s);
 /* Adds what the heartbeats say to a state from the records, of which the latest has the time `written_ms`. */
 void st_replica_read_heartbeat(strata *s, uint64_t replica, uint64_t written_ms,

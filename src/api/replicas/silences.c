@@ -1,35 +1,32 @@
 /*
  * silences.c - which sync services have stopped sending heartbeats (engine/sync/service_heartbeats.h).
  *
- * An old heartbeat proves little: a clock may be wrong, the remote may have been down, or the machine may now
- * run a release that sends none. So a sync that finds one first *asks*: it adds that heartbeat's time to the
- * fact ID.missed. A service answers with a heartbeat. An older release confirms the fact, and so tells its
- * version. Only a later sync that finds no answer calls the service silent.
+ * Silence is measured up to this replica's latest look at the remote, and not up to now. So a machine that has
+ * slept, or cannot reach the remote, accuses nobody. The sender's clock tells only the time between its own signs.
  *
  * Each sync that has sent everything leaves <state>/sync/heartbeats, with a line for each other service. Its
  * three times are by this machine's clock:
  *
- *   <newest heartbeat> <when that was sent> <when this replica asked, or 0> <latest look>
+ *   <newest heartbeat> <when that was sent> <until when an outage excuses it> <latest look>
  */
 #include "api/replicas/replicas.h"
 
 #include "base/os/file_replace.h"
 #include "engine/core/version_rows.h"
-#include "engine/sync/sync.h"
+#include "engine/sync/unsent.h"
 
 #include <inttypes.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
 #define NOTE_FILE                     "sync/heartbeats"
 #define FIRST_RELEASE_WITH_HEARTBEATS "0.10.0"
 /* After an outage, a service may first have to wait out a request that hangs. */
-#define ANSWER_MS (ST_GIT_NETWORK_WAIT_MS + UINT64_C(5) * 60 * 1000)
+#define RECOVERY_MS (ST_GIT_NETWORK_WAIT_MS + UINT64_C(5) * 60 * 1000)
 
 struct sighting {
     struct st_service_heartbeat beat;
-    uint64_t sent_ms, asked_ms, looked_ms;
+    uint64_t sent_ms, excused_ms, looked_ms;
 };
 
 static char *read_note(strata *s)
@@ -42,14 +39,14 @@ static bool take_sighting(struct st_str *note, struct sighting *out)
     struct st_str line = st_take_until(note, '\n');
     return st_service_heartbeat_take(&line, &out->beat) && st_take_text(&line, " ") &&
            st_take_digits(&line, INT64_MAX, &out->sent_ms) && st_take_text(&line, " ") &&
-           st_take_digits(&line, INT64_MAX, &out->asked_ms) && st_take_text(&line, " ") &&
+           st_take_digits(&line, INT64_MAX, &out->excused_ms) && st_take_text(&line, " ") &&
            st_take_digits(&line, INT64_MAX, &out->looked_ms);
 }
 
 static void add_sighting(struct st_buf *note, const struct sighting *seen)
 {
     st_service_heartbeat_add(note, &seen->beat);
-    st_buf_printf(note, " %" PRIu64 " %" PRIu64 " %" PRIu64 "\n", seen->sent_ms, seen->asked_ms,
+    st_buf_printf(note, " %" PRIu64 " %" PRIu64 " %" PRIu64 "\n", seen->sent_ms, seen->excused_ms,
                   seen->looked_ms);
 }
 
@@ -63,60 +60,62 @@ static struct sighting find_sighting(const char *note, uint64_t replica)
     return (struct sighting){0};
 }
 
-/* Of the next heartbeat, or of the answer. */
 static uint64_t deadline_ms(const struct sighting *seen)
 {
-    if (seen->asked_ms != 0)
-        return seen->asked_ms + ANSWER_MS + seen->beat.interval_ms;
     return seen->sent_ms + ST_REPLICA_PATIENCE_MS + seen->beat.interval_ms;
 }
 
-static bool is_unanswered(const struct sighting *seen)
+static bool is_silent(const struct sighting *seen)
 {
-    return seen->asked_ms != 0 && seen->looked_ms >= deadline_ms(seen);
+    return !seen->beat.is_off && seen->looked_ms >= MAX(deadline_ms(seen), seen->excused_ms);
 }
 
 /* --- in a sync -------------------------------------------------------------------------------- */
 
-static bool ask(strata *s, const struct st_service_heartbeat *beat)
+/* Of failed manual syncs, only the last one is noted. */
+static bool ends_long_outage(const struct st_sync *y, uint64_t now_ms)
 {
-    char id[17], time[24];
-    (void)snprintf(id, sizeof id, "%016" PRIx64, beat->replica);
-    (void)snprintf(time, sizeof time, "%" PRIu64, beat->time_ms);
-    if (st_lib_begin(s) != STRATA_OK)
-        return false;
-
-    bool is_expected = st_replica_fact_is_set(s, id, ST_REPLICA_SERVICE) &&
-                       !st_replica_fact_is_set(s, id, ST_REPLICA_MAY_BE_OFF);
-    bool is_asked = st_replica_fact_time(s, id, ST_REPLICA_MISSED) >= beat->time_ms;
-    st_lib_end(s);
-    if (!is_expected)
-        return false;
-
-    struct st_replica_attribute name = st_replica_attribute(id, ST_REPLICA_MISSED);
-    const strata_op op = {STRATA_ADD, ST_REPLICAS_ENTITY, name.text, time,
-                          .value_size = STRATA_NUL};
-    return is_asked || strata_write(s, &op, 1, 0, NULL, NULL) == STRATA_OK;
+    struct st_unsent last = {0};
+    st_unsent_read_failure(y->log, y->remote, &last);
+    uint64_t since_ms = st_outage_read(y->log, y->remote).since_ms;
+    if (since_ms == 0)
+        since_ms = last.failed_ms;
+    return since_ms != 0 && now_ms >= since_ms + RECOVERY_MS;
 }
 
-static void look_again(strata *s, const struct st_service_heartbeat *beat, struct sighting *seen)
+/* Whatever its sender's clock says, a new heartbeat came after the last look. A new replica has had none. */
+static uint64_t estimate_sent_ms(const struct st_log *log, const struct sighting *last,
+                                 uint64_t time_ms)
 {
-    /* Whatever its sender's clock says, a new heartbeat came between the last look and this one. */
+    if (last->looked_ms != 0)
+        return MAX(last->looked_ms, last->sent_ms + (time_ms - last->beat.time_ms));
+
+    uint64_t synced_ms = st_sync_succeeded_ms(log);
+    return synced_ms != 0 ? MAX(synced_ms, time_ms) : UINT64_MAX;
+}
+
+static void look_again(const struct st_sync *y, const struct st_service_heartbeat *beat,
+                       struct sighting *seen)
+{
+    /* The machine may have slept since it asked the remote. */
+    const struct st_env *env = y->log->env;
+    uint64_t now_ms = env->wall_ms(env->ctx);
+    uint64_t looked_ms = now_ms - (env->boot_ns(env->ctx) - y->git_ledger.asked_ns) / ST_NS_PER_MS;
+
     if (beat->time_ms > seen->beat.time_ms)
-        *seen = (struct sighting){.beat = *beat, .sent_ms = MAX(beat->time_ms, seen->looked_ms)};
-
-    uint64_t now_ms = s->log.env->wall_ms(s->log.env->ctx);
-    seen->looked_ms = now_ms;
+        *seen = (struct sighting){.beat = *beat,
+                                  .sent_ms = estimate_sent_ms(y->log, seen, beat->time_ms)};
     seen->sent_ms = MIN(seen->sent_ms, now_ms);
-    seen->asked_ms = MIN(seen->asked_ms, now_ms);
 
-    bool is_missed = !seen->beat.is_off && seen->asked_ms == 0 && now_ms >= deadline_ms(seen);
-    if (is_missed && ask(s, &seen->beat))
-        seen->asked_ms = now_ms;
+    /* The remote may have been down for that service too. A silence that began earlier stays one. */
+    if (!is_silent(seen) && ends_long_outage(y, now_ms))
+        seen->excused_ms = now_ms + RECOVERY_MS + beat->interval_ms;
+    seen->looked_ms = looked_ms;
 }
 
-uint64_t st_silences_review(strata *s, const struct st_sync *y, struct st_buf *note)
+uint64_t st_silences_review(strata *s, const struct st_sync *y)
 {
+    ST_AUTO(st_buf_release) struct st_buf note = st_buf_new();
     char *before = read_note(s);
     struct st_service_heartbeat beat;
     struct sighting seen;
@@ -124,7 +123,7 @@ uint64_t st_silences_review(strata *s, const struct st_sync *y, struct st_buf *n
     /* This remote says nothing about the services that use another one. */
     for (struct st_str rest = st_str_of(before); take_sighting(&rest, &seen);)
         if (st_service_heartbeat_find(y, seen.beat.replica, &beat) == 0)
-            add_sighting(note, &seen);
+            add_sighting(&note, &seen);
 
     uint64_t next_ms = UINT64_MAX;
     for (size_t i = 0; i < y->ref_count; i++) {
@@ -133,18 +132,15 @@ uint64_t st_silences_review(strata *s, const struct st_sync *y, struct st_buf *n
             continue;
 
         seen = find_sighting(before, beat.replica);
-        look_again(s, &beat, &seen);
-        add_sighting(note, &seen);
-        if (deadline_ms(&seen) > seen.looked_ms)
-            next_ms = MIN(next_ms, deadline_ms(&seen));
+        look_again(y, &beat, &seen);
+        add_sighting(&note, &seen);
+        uint64_t due_ms = MAX(deadline_ms(&seen), seen.excused_ms);
+        if (due_ms > seen.looked_ms)
+            next_ms = MIN(next_ms, due_ms);
     }
     free(before);
+    st_replicas_store_note(s, NOTE_FILE, &note);
     return next_ms;
-}
-
-void st_silences_store(strata *s, const struct st_buf *note)
-{
-    st_replicas_store_note(s, NOTE_FILE, note);
 }
 
 /* --- afterwards ------------------------------------------------------------------------------- */
@@ -155,7 +151,7 @@ bool st_silences_may_exist(strata *s)
     bool found = false;
     struct sighting seen;
     for (struct st_str rest = st_str_of(note); !found && take_sighting(&rest, &seen);)
-        found = is_unanswered(&seen);
+        found = is_silent(&seen);
     free(note);
     return found;
 }
@@ -182,6 +178,11 @@ void st_replica_read_heartbeat(strata *s, uint64_t replica, uint64_t written_ms,
 
     r->heartbeat_ms = seen.beat.time_ms;
     r->as_of_ms = MAX(r->as_of_ms, MIN(seen.sent_ms, seen.beat.time_ms));
-    if (seen.asked_ms != 0 && !r->may_be_off)
-        r->silence = is_unanswered(&seen) ? ST_SILENCE_CONFIRMED : ST_SILENCE_SUSPECTED;
+    r->misses_heartbeat = seen.looked_ms >= deadline_ms(&seen);
+
+    /* A later record is a sign of life too. */
+    uint64_t last_sign_ms = MAX(written_ms, seen.beat.time_ms);
+    seen.sent_ms += last_sign_ms - seen.beat.time_ms;
+    if (is_silent(&seen) && !r->may_be_off)
+        r->silent_since_ms = last_sign_ms;
 }

@@ -15,7 +15,6 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/param.h>
 
 #define LAGGING_FILE "sync/lagging"
 
@@ -34,21 +33,6 @@ bool st_replica_fact_is_set(strata *s, const char *id, const char *suffix)
     return st_fact_read(s, ST_REPLICAS_ENTITY, st_replica_attribute(id, suffix).text, &a) ==
                ST_OK &&
            a.present;
-}
-
-uint64_t st_replica_fact_time(strata *s, const char *id, const char *suffix)
-{
-    struct st_attribute a;
-    if (st_fact_read(s, ST_REPLICAS_ENTITY, st_replica_attribute(id, suffix).text, &a) != ST_OK)
-        return 0;
-
-    uint64_t latest_ms = 0, time_ms;
-    for (size_t i = 0; a.present && i < a.count; i++) {
-        struct st_str value = a.items[i].value;
-        if (st_take_digits(&value, INT64_MAX, &time_ms))
-            latest_ms = MAX(latest_ms, time_ms);
-    }
-    return latest_ms;
 }
 
 void st_replica_read_service(strata *s, struct st_replica_state *r)
@@ -125,7 +109,7 @@ static bool find_lag(const char *note, const struct st_replica_state *r, struct 
 static bool is_expected_to_confirm(const struct st_replica_state *r)
 {
     return !r->is_self && r->has_service && !r->may_be_off && r->changes.count > 0 &&
-           r->silence == ST_SILENCE_NONE;
+           !r->misses_heartbeat;
 }
 
 static bool is_overdue(const struct lag *lag)
@@ -190,7 +174,7 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
         struct lag lag;
         bool lags =
             is_expected_to_confirm(&list[i]) && find_lag(note, &list[i], &lag) && is_overdue(&lag);
-        if (lags || list[i].silence == ST_SILENCE_CONFIRMED)
+        if (lags || list[i].silent_since_ms != 0)
             code = visit(arg, &list[i]);
     }
     free(note);

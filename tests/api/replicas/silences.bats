@@ -31,7 +31,7 @@ stays_quiet() {
     echo "- more" >>a/notes.md
     syncs a
     pass_hours 25
-    look_twice a
+    syncs a
     same "$(alarms a)" ""
 }
 
@@ -40,10 +40,10 @@ stays_quiet() {
     try 0 -C c share "$TOP/hub" --yes --name desk
     try 0 -C c sync --no-unit
     pass_hours 23
-    look_twice a
+    syncs a
     same "$(alarms a)" ""
     pass_hours 2
-    look_twice a c
+    syncs a c
     first=$(alarms a)
     has "$first" "replica:$(id_of b):"
     same "$(alarms c)" "$first"
@@ -55,45 +55,70 @@ stays_quiet() {
     try 0 -C a status --json
     json '.data.replica_states[] | select(.name == "pi") | .state == "silent" and .heartbeat_at'
 
+    echo "- unconfirmed" >>a/notes.md
+    syncs a
     pass_hours 48
     syncs a
-    same "$(alarms a)" "$first"
-    syncs b a
     same "$(alarms a)" "$first"
     serve_once b
     syncs a
     same "$(alarms a)" ""
     pass_hours 25
-    look_twice a
+    syncs a
     has "$(alarms a)" "replica:$(id_of b):"
     hasnt "$(alarms a)" "$first"
 }
 
-@test "a machine that has just woken, or cannot reach the remote, accuses nobody" {
+@test "a machine that wakes accuses nobody before its first sync, even if its network comes late" {
     pass_hours 72
-    same "$(alarms a)" ""
     mv hub away
     run ! syncs a
-    pass_hours 1
-    run ! syncs a
-    mv away hub
-    syncs a a
     same "$(alarms a)" ""
-    has "$(strata -C a status)" "pi: unknown: its heartbeat is late"
+    mv away hub
+    syncs a
+    has "$(alarms a)" "replica:$(id_of b):"
 }
 
-@test "a service whose clock is days behind answers when it is asked" {
-    before=$(heartbeats b)
-    STRATA_CLOCK_AHEAD=/dev/null start_watcher b
-    patiently has_replaced b "$before"
+outage() { # outage HOURS
+    mv hub away
+    run ! syncs a
+    pass_hours "$1"
+    mv away hub
     syncs a
-    before=$(heartbeats b)
+}
+
+@test "after a long outage, a service has 15 minutes; a known silence stays" {
+    echo "- unconfirmed" >>a/notes.md
+    syncs a
+    outage 72
+    syncs a
+    same "$(alarms a)" ""
+    pass_minutes 16
+    syncs a
+    has "$(alarms a)" "replica:$(id_of b):"
+    outage 2
+    has "$(alarms a)" "replica:$(id_of b):"
+}
+
+@test "a clock that is days behind is no silence, even for a machine that has slept" {
     pass_hours 72
     syncs a
-    patiently eval 'pass_time 5 "$STRATA_SUSPENDED"; has_replaced b "$before"'
-    stop_all
-    look_twice a
-    hasnt "$(alarms a)" "$(id_of b)"
+    for hours in 0 48; do
+        pass_hours $hours
+        pass_time $((hours * 3600)) behind
+        STRATA_CLOCK_AHEAD=$PWD/behind serve_once b
+        syncs a
+        hasnt "$(alarms a)" "$(id_of b)"
+    done
+}
+
+@test "a later record is a sign of life" {
+    pass_hours 20
+    echo "- by hand" >>b/notes.md
+    syncs b
+    pass_hours 20
+    syncs a
+    same "$(alarms a)" ""
 }
 
 @test "a clock that is a year ahead hides no death" {
@@ -101,13 +126,13 @@ stays_quiet() {
     STRATA_CLOCK_AHEAD=$PWD/ahead serve_once b
     syncs a
     pass_hours 25
-    look_twice a
+    syncs a
     has "$(alarms a)" "replica:$(id_of b):"
 }
 
 @test "often off is one answer for good, which all can see and take back" {
     pass_hours 25
-    look_twice a
+    syncs a
     eval "$(strata -C a pending "$(alarms a)" | grep -o 'strata fact set .* yes') -C a"
     same "$(alarms a)" ""
     syncs a
@@ -116,7 +141,7 @@ stays_quiet() {
     stays_quiet
 
     strata -C a fact unset strata:replicas "$(id_of b).may_be_off"
-    look_twice a
+    syncs a
     has "$(alarms a)" "replica:$(id_of b):"
 }
 
@@ -126,7 +151,7 @@ stays_quiet() {
     try 0 -C b sync --unit
     serve_once b
     pass_hours 25
-    look_twice a
+    syncs a
     has "$(alarms a)" "replica:$(id_of b):"
 }
 
@@ -192,6 +217,6 @@ stays_quiet() {
     done
     same "$(heartbeats b | wc -l)" 3
     pass_hours 25
-    look_twice a
+    syncs a
     same "$(alarms a)" ""
 }

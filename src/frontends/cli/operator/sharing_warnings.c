@@ -95,7 +95,7 @@ static void add_staying(void *warnings, const char *text)
 
 static int add_silent(void *warnings, const struct st_replica_state *r)
 {
-    if (r->silence == ST_SILENCE_CONFIRMED)
+    if (r->silent_since_ms != 0)
         add_warning(
             warnings, "silent_replica",
             out_json_line(
