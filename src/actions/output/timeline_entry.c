@@ -16,6 +16,7 @@ struct sentence {
     const char *member; /* the member of the entry that gets the name; NULL: none */
     const char *id, *agent, *replica;
     const char *holder; /* the agent whose work it concerns; NULL: none */
+    const char *writer; /* the presumed one of a save; NULL: it is no save */
     uint64_t time_ms;
     const struct out_entry_names *names; /* NULL: the entry is no record, and has no replica */
     bool passive;                        /* it happened by itself; the agent only noticed it */
@@ -29,14 +30,18 @@ static const char *noun_of(const char *kind)
     return strcmp(kind, "secret") == 0 ? "access token" : kind;
 }
 
-/* Sets *user to the Git user who stands for the agent, or to NULL. Returns " by ann on laptop". */
+/* Sets *user to the Git user or presumed writer who stands for the agent, or to NULL. Returns " by ann on laptop". */
 static json_t *words_of_author(const struct sentence *x, const char **user)
 {
     *user = NULL;
     bool names_replica = false;
     if (x->names != NULL) {
         struct st_change_origin origin = st_change_origin(x->agent, x->replica, x->id, x->time_ms);
+        (void)snprintf(origin.writer, sizeof origin.writer, "%s",
+                       x->writer != NULL ? x->writer : "");
         *user = st_git_user_of(&x->names->users, &origin);
+        if (*user == origin.writer) /* it must outlive `origin` */
+            *user = x->writer;
         bool is_subject = strcmp(x->kind, "copy") == 0;
         names_replica = strcmp(x->kind, "file") == 0 || (x->names->has_peers && !is_subject);
     }
@@ -120,6 +125,7 @@ static json_t *entry_of_file(struct sentence x, const strata_event *e)
         return json_null();
 
     x.kind = x.member = "file";
+    x.writer = st_event_presumed_writer(e);
     x.name = strchr(e->entity, ':') + 1;
     if (words.verb[0] != '\0') {
         x.verb = words.verb;

@@ -99,6 +99,16 @@ static enum st_code event_of(strata *s, const struct st_past_op *past, bool merg
     return code == ST_OK && past->number > 0 ? note_repeat(s, &past->entry, e) : code;
 }
 
+struct visited_event {
+    strata_event event; /* comes first, so that a pointer to it leads here */
+    struct st_save_header save;
+};
+
+const char *st_event_presumed_writer(const strata_event *e)
+{
+    return ((const struct visited_event *)e)->save.presumed_writer;
+}
+
 /* The details of a save have cursors, but are no events. So they count for `last`, but not for `limit`. */
 static int visit_events(strata *s, uint64_t *next, uint64_t last, size_t limit, bool merges_copies,
                         int (*visit)(void *arg, const strata_event *e), void *arg)
@@ -112,7 +122,7 @@ static int visit_events(strata *s, uint64_t *next, uint64_t last, size_t limit, 
     while (got == ST_OK && result == 0 && *next < end &&
            (limit == 0 || *next - uncounted < limit)) {
         struct st_past_op past;
-        strata_event e;
+        struct visited_event e = {0};
         got = read_next(s, next, &past);
         if (got != ST_OK) {
             got = got == ST_NOT_FOUND ? ST_OK : got;
@@ -123,15 +133,17 @@ static int visit_events(strata *s, uint64_t *next, uint64_t last, size_t limit, 
         size_t following = past.entry.op + 1;
         bool precedes_header =
             following < past.record.op_count && past.record.ops[following].kind == ST_OP_SAVE;
+        if (is_event && past.record.ops[past.entry.op].kind == ST_OP_EDIT)
+            (void)st_save_header_read(&past.record, &e.save);
         if (is_event)
-            got = event_of(s, &past, merges_copies, &e);
+            got = event_of(s, &past, merges_copies, &e.event);
         if (got != ST_OK)
             break;
 
         *next += 1U + precedes_header;
         uncounted += (unsigned)!is_event + precedes_header;
         if (is_event)
-            result = visit(arg, &e);
+            result = visit(arg, &e.event);
     }
     return st_lib_end_visit(s, got, result);
 }

@@ -17,11 +17,15 @@ struct st_change_origin {
     char replica[STRATA_AGENT_SIZE_MAX + 1]; /* its name */
     uint64_t replica_id;                     /* 0: not known */
     uint64_t time_ms;
+    char writer[STRATA_AGENT_SIZE_MAX + 1]; /* the presumed writer of a save; "": none */
 };
 
 /* `id` is that of an event or an item. */
 struct st_change_origin st_change_origin(const char *agent, const char *replica, const char *id,
                                          uint64_t time_ms);
+
+/* Only for an event that st_events_between() is visiting, which lends the name. "": there is none. */
+const char *st_event_presumed_writer(const strata_event *e);
 
 /* The Git users that the replicas have named. All zero: none. */
 struct st_git_users {
@@ -32,8 +36,8 @@ struct st_git_users {
 /* Release *out also after an error. */
 int st_git_users_read(strata *s, struct st_git_users *out);
 void st_git_users_release(struct st_git_users *users);
-/* Who worked in the worktree, if a change has only that directory's name. Lent by `users`. NULL: the
- * change has its agent's name, or Git had no user. */
+/* Who worked in the worktree, if a change has only that directory's name: its presumed writer, or
+ * else the Git user. Lent by the arguments. NULL: the change has its agent's name, or Git had no user. */
 const char *st_git_user_of(const struct st_git_users *users, const struct st_change_origin *origin);
 
 /* The agent that a claim or command showed for the file's save of that time. False: there was none, or

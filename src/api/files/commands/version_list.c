@@ -227,6 +227,9 @@ static enum st_code walk_step(struct version_walk *w, struct st_file_version *ou
     const struct st_record *r = &past.record;
     *number = past.entry.previous;
     out->origin = st_change_origin_at(w->s, r->agent, r->dot.writer.replica, r->time.ms);
+    struct st_save_header header;
+    if (st_save_header_read(r, &header))
+        strcpy(out->origin.writer, header.presumed_writer);
     out->edits_after = w->edits;
     if (is_edit && w->edits > 0)
         w->edits = st_resets_step_back(&w->resets, w->edits);

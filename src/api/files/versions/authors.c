@@ -115,13 +115,34 @@ const struct st_git_user *st_git_users_find(const struct st_git_users *users,
     return last != NULL ? last : first;
 }
 
+/* The author of an imported commit is stored with dashes for spaces. */
+static const struct st_git_user *find_commit_author(const struct st_git_users *users,
+                                                    const char *stored)
+{
+    for (size_t i = 0; i < users->count && strchr(stored, '-') != NULL; i++) {
+        struct st_git_user dashed = users->list[i];
+        for (char *space = strchr(dashed.name, ' '); space != NULL; space = strchr(space, ' '))
+            *space = '-';
+        if (strcmp(dashed.name, stored) == 0)
+            return &users->list[i];
+    }
+    return NULL;
+}
+
 const char *st_git_user_of(const struct st_git_users *users, const struct st_change_origin *origin)
 {
+    struct st_change_origin shown = *origin;
+    const char *writer = origin->writer[0] != '\0' ? origin->writer : NULL;
+    if (writer != NULL)
+        strcpy(shown.agent, writer);
+
     /* Two replicas may have one name. But the version of a conflict has only the name. */
-    const struct st_git_user *user = st_git_users_find(users, origin, true);
+    const struct st_git_user *user = st_git_users_find(users, &shown, true);
     if (user == NULL)
-        user = st_git_users_find(users, origin, false);
-    return user != NULL && user->name[0] != '\0' ? user->name : NULL;
+        user = st_git_users_find(users, &shown, false);
+    if (user == NULL)
+        user = find_commit_author(users, shown.agent);
+    return user != NULL && user->name[0] != '\0' ? user->name : writer;
 }
 
 int st_people_each(strata *s,

@@ -17,8 +17,12 @@ export function nameOf(agent, replica) {
   return replica && replica !== here ? replica : server.login || agent;
 }
 
-/** @param {Origin} origin */
-export const authorName = origin => origin.author ?? nameOf(origin.agent, origin.replica);
+/** In a conflict, the author of an imported commit has dashes for spaces.
+ * @param {Origin} origin */
+export function authorName({ agent, author, replica }) {
+  const known = status().data?.people?.find(one => one.author.replaceAll(' ', '-') === author);
+  return known?.author ?? author ?? nameOf(agent, replica);
+}
 
 /** The text of an entry of the timeline, with that name.
  * @param {Entry} entry */
