@@ -90,6 +90,16 @@ static enum st_code note_join(const strata_init_result *result, struct st_fault 
     return ST_OK;
 }
 
+/* A killed `init` may have left an empty ledger with another id. The new workspace would lose its coordinator to it. */
+static void remove_unused_ledger(const char *state, uint64_t workspace)
+{
+    uint64_t other = 0;
+    bool is_empty = false;
+    enum st_code code = st_ledger_glance(st_env_posix(), st_alloc_libc(), state, &other, &is_empty);
+    if (code == ST_OK && is_empty && other != workspace)
+        st_tree_remove(st_path_in(state, "strong").text);
+}
+
 static enum st_code init_locked(uint64_t replica, uint64_t workspace, strata_init_result *result,
                                 struct st_fault *fault)
 {
@@ -100,6 +110,8 @@ static enum st_code init_locked(uint64_t replica, uint64_t workspace, strata_ini
         snprintf(id.reason, sizeof id.reason, "join");
     if (workspace == 0 && st_env_posix()->random(NULL, &id.workspace, sizeof id.workspace) < 0)
         return st_fail(fault, ST_IO, "cannot get random numbers");
+    remove_unused_ledger(state, id.workspace);
+
     /* The ledger comes first, before the workspace can be copied: see st_ledger_found(). A copy
      * that joins does not decide. */
     enum st_code code = st_ledger_found(st_env_posix(), st_alloc_libc(), state, id.workspace, name,

@@ -29,6 +29,20 @@ load ../../../support/share_command
     same "$(cat b/QUEUE.md)" '- [ ] [seq:2] Only here.'
 }
 
+@test "a workspace whose creation was killed gets its coordinator in the next run" {
+    local point
+    for point in epoch.{begin,recorded,stored,page}:{1,2} segment.created:{1,2}; do
+        echo "killed at $point"
+        mkdir "$point"
+        STRATA_DIE_AT=$point run -137 "${STRATA_MORTAL:?}" -C "$point" init
+        try 0 -C "$point" init
+        try 0 -C "$point" --agent ann once --key mail -- true
+    done
+
+    STRATA_DIE_AT=epoch.recorded:2 STRATA=$STRATA_MORTAL run ! create
+    create
+}
+
 @test "a further exception counts before the folder is read" {
     put a/note.md one
     create
