@@ -36,8 +36,20 @@ static int go_to_clients(struct share *sh)
     if (c->dir == NULL || getenv("HOME") == NULL)
         return cli_usage(c, "--clients needs the environment variable HOME");
 
-    sh->is_new = !st_exists(c->dir);
-    return !sh->is_new || st_directory_make(c->dir, 0700) ? 0 : cli_cannot_write(c, c->dir);
+    for (char *dir = cli_format(c, "%s", c->dir); !st_exists(dir) && st_path_cut_name(dir);)
+        sh->new_depth++;
+    bool exists = st_directory_make_above(st_path_in(c->dir, ".").text, 0700);
+    return exists ? 0 : cli_cannot_write(c, c->dir);
+}
+
+/* The preview needs the folder. If nothing was done, it is still empty, and goes again. */
+static void remove_unused_folders(struct share *sh)
+{
+    char *dir = cli_format(sh->c, "%s", cli_dir(sh->c));
+    for (size_t i = 0; i < sh->new_depth; i++) {
+        st_directory_remove(dir);
+        (void)st_path_cut_name(dir);
+    }
 }
 
 /* Strata's state and Git's remotes belong to a whole repository, so a part of one cannot be shared. */
@@ -494,8 +506,7 @@ static int cmd_share(struct cli *c)
         cli_notices(c);
         close_workspace(&sh);
     }
-    if (sh.is_new)
-        st_directory_remove(c->dir); /* it is still empty if nothing was done */
+    remove_unused_folders(&sh);
     json_decref(sh.unit.json);
     return status;
 }

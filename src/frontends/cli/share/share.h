@@ -54,7 +54,7 @@ struct share {
 
     bool has_clients; /* --clients is given, or an earlier run had it */
     bool is_nested;   /* the folder is still a part of another repository or workspace */
-    bool is_new;      /* this run has created the folder */
+    size_t new_depth; /* how many folders of its path this run has created */
     json_t *links;    /* the target of each link that exists or will be made, by its name */
     json_t *projects; /* as in --json */
     size_t projects_to_link;

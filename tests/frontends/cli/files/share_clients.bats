@@ -58,6 +58,7 @@ SHOP=linked/memory/example.invalid+ann+shop
     cd a/project
     before=$(everything ..)
     at a try 0 share --clients ../../hub --dry-run
+    CLAUDE_CONFIG_DIR=$TOP/a/config/claude at a try 0 share --clients ../../hub --dry-run
     run ! at a "$STRATA" share --clients ../../hub
     same "$(everything ..)" "$before"
 
