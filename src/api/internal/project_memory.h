@@ -7,8 +7,7 @@
 #ifndef ST_PROJECT_MEMORY_H
 #define ST_PROJECT_MEMORY_H
 
-#include "base/os/file_io.h"
-#include "strata.h"
+#include "api/internal/front_links.h"
 
 /* --- project_names.c, which is pure ----------------------------------------------------------- */
 
@@ -27,6 +26,16 @@ struct st_pathname st_project_slug(const char *path);
 
 /* How the slug of a folder begins that has a project's memory, because another project has taken its path. */
 #define ST_SPARE_SLUG "strata-"
+
+/* In Git's directory. Like the exceptions, what is known of the projects must outlast the state. */
+#define ST_PROJECT_NOTES "info/strata-projects"
+
+/* Gives the folder `to` each exception that `from` has, or has within it. Both are below the top. False: see errno. */
+bool st_memory_exceptions_copy(const char *root, const char *from, const char *to);
+/* Call it before the links are removed, so that later edits are recognized if the folders are shared again. */
+void st_memory_folders_leave(const char *root);
+/* Whether a clone here has left this link's name, and memory has recently arrived for it all the same. */
+bool st_memory_link_is_left_behind(const char *root, const struct st_followed_link *link);
 
 /* Whether an exception keeps the whole folder on this machine. */
 bool st_memory_folder_is_excepted(const char *root, const char *slug, const char *name);

@@ -244,6 +244,13 @@ enum st_home_part st_home_part_by_signs(unsigned signs, struct st_str path)
                                               : st_home_part_of(client, path);
 }
 
+/* Such a folder is named after a Git remote, which says nothing about its files. */
+static bool is_of_project(const struct judged_file *file, struct st_str parent)
+{
+    return (file->signs & ST_HAS_LINKED_HOMES) != 0 &&
+           st_str_equal(parent, ST_STR("linked/memory/"));
+}
+
 static bool place_fits(const struct privacy_rule *rule, const struct judged_file *file)
 {
     bool needs_client = rule->part != ST_HOME_PART_SHARED;
@@ -263,7 +270,8 @@ static bool place_fits(const struct privacy_rule *rule, const struct judged_file
         else if (rule->paths != NULL)
             fits = st_patterns_cover(rule->paths, rest, false);
         else if (fits && rule->folders != NULL)
-            fits = st_name_is_one_of(folder_name, rule->folders);
+            fits = st_name_is_one_of(folder_name, rule->folders) &&
+                   !is_of_project(file, (struct st_str){folder.p, folder.n - folder_name.n - 1});
 
         if (fits &&
             (rule->signs == 0 || look_up(file->question, folder, rule->signs) == rule->signs))
@@ -383,7 +391,8 @@ struct st_file_verdict st_file_verdict(const struct st_file_question *question)
         struct st_str name = st_take_until(&rest, '/');
         search.before = (struct st_str){path.p, (size_t)(name.p - path.p)};
         search.after = (struct st_str){name.p + name.n, path.n - search.before.n - name.n};
-        st_name_each_original(name, judge_original, &search);
+        if (!is_of_project(&file, search.before))
+            st_name_each_original(name, judge_original, &search);
     }
     return search.verdict;
 }

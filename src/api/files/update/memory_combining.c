@@ -98,20 +98,35 @@ static int write_side(strata *s, const struct note_side *side, const struct st_b
     return STRATA_OK;
 }
 
-static struct st_pathname sum_of(const struct note_pair *p, const struct st_buf *text)
+static struct st_pathname sum_of(const char *path, struct st_str text)
 {
-    return st_path_in(p->path, "%016" PRIx64, st_checksum(st_buf_text(text), text->n));
+    return st_path_in(path, "%016" PRIx64, st_checksum(text.p, text.n));
+}
+
+void st_memory_add_sums(const char *path, struct st_str text, struct st_buf *out)
+{
+    st_buf_add_line(out, st_str_of(sum_of(path, text).text));
+    bool is_index = strcmp(strrchr(path, '/') + 1, INDEX) == 0;
+    for (struct st_str line; is_index && st_line_next(&text, &line);)
+        st_buf_add_line(out, st_str_of(sum_of(st_path_in(path, "line").text, line).text));
+}
+
+/* Whether the other side once had this text of `side`. */
+static bool other_had(const struct note_pair *p, const struct note_side *side, const char *path,
+                      struct st_str text)
+{
+    bool is_known = side == &p->shared || !p->m->was_apart;
+    return is_known && st_text_lists(p->m->earlier, '\n', st_str_of(sum_of(path, text).text));
 }
 
 static bool is_unchanged(const struct note_pair *p, const struct note_side *side)
 {
-    return side->type == ST_TYPE_FILE &&
-           st_text_lists(p->m->earlier, '\n', st_str_of(sum_of(p, &side->text).text));
+    return side->type == ST_TYPE_FILE && other_had(p, side, p->path, st_buf_str(&side->text));
 }
 
 static int give_both(struct note_pair *p, const struct st_buf *text)
 {
-    st_buf_add_line(p->m->sums, st_str_of(sum_of(p, text).text));
+    st_memory_add_sums(p->path, st_buf_str(text), p->m->sums);
     int code = write_side(p->m->s, &p->local, text);
     return code == STRATA_OK && !p->m->is_one_way ? write_side(p->m->s, &p->shared, text) : code;
 }
@@ -158,27 +173,47 @@ static bool stays_in_its_clone(const struct note_pair *p)
 
 /* --- two texts that differ -------------------------------------------------------------------- */
 
+/* For a line that only `side` has: whether the other side has removed it from the index. */
+static bool is_removed(const struct note_pair *p, const struct note_side *side, struct st_str line)
+{
+    if (!is_named(p, INDEX) || line.n == 0)
+        return false;
+
+    /* The local line of a renamed note has changed, but the shared note still needs its own. */
+    bool was_common = other_had(p, side, st_path_in(p->path, "line").text, line);
+    if (side == &p->shared)
+        return was_common && !p->m->has_renamed;
+
+    struct st_shared_past past;
+    return was_common ||
+           (st_shared_past_read(p->m->s, p->path, line, &past) == STRATA_OK && past.had_all_lines);
+}
+
 static int unite_lines(struct note_pair *p)
 {
+    enum { SHARED, LOCAL };
     ST_AUTO(st_buf_release) struct st_buf both = st_buf_new();
     struct st_str shared = st_buf_str(&p->shared.text), local = st_buf_str(&p->local.text), line;
     const char *line_end = st_text_is_crlf(shared) ? "\r\n" : "\n";
-    st_buf_add_str(&both, shared);
-    (void)st_take_text(&shared, BYTE_ORDER_MARK);
+    if (st_take_text(&shared, BYTE_ORDER_MARK))
+        st_buf_add_text(&both, BYTE_ORDER_MARK);
     (void)st_take_text(&local, BYTE_ORDER_MARK);
 
-    struct st_map known = {0};
-    while (st_line_next(&shared, &line))
-        *st_map_at(&known, 0, st_line_trim(line)) = 1;
-    while (st_line_next(&local, &line)) {
-        if (st_line_trim(line).n == 0 || st_map_get(&known, 0, st_line_trim(line)) != 0)
-            continue;
-        if (both.n > 0 && both.p[both.n - 1] != '\n')
-            st_buf_add_text(&both, line_end);
-        st_buf_add_str(&both, line);
-        st_buf_add_text(&both, line_end);
+    struct st_map lines = {0};
+    for (struct st_str rest = local; st_line_next(&rest, &line);)
+        *st_map_at(&lines, LOCAL, st_line_trim(line)) = 1;
+    while (st_line_next(&shared, &line)) {
+        *st_map_at(&lines, SHARED, st_line_trim(line)) = 1;
+        if (st_map_get(&lines, LOCAL, st_line_trim(line)) != 0 || !is_removed(p, &p->shared, line))
+            st_buf_printf(&both, "%.*s%s", (int)line.n, line.p, line_end);
     }
-    both.failed |= !st_map_release(&known);
+    while (st_line_next(&local, &line)) {
+        bool is_new =
+            st_line_trim(line).n > 0 && st_map_get(&lines, SHARED, st_line_trim(line)) == 0;
+        if (is_new && !is_removed(p, &p->local, line))
+            st_buf_printf(&both, "%.*s%s", (int)line.n, line.p, line_end);
+    }
+    both.failed |= !st_map_release(&lines);
     return give_both(p, &both);
 }
 
@@ -270,7 +305,9 @@ static int combine_files(struct note_pair *p)
 
     struct st_shared_past past;
     int code = st_shared_past_read(p->m->s, p->path, st_buf_str(&local->text), &past);
-    if (code == STRATA_OK && past.had_text && !is_named(p, IGNORE_FILE))
+    bool goes_by_lines =
+        is_named(p, IGNORE_FILE) || (is_named(p, INDEX) && shared->type == ST_TYPE_FILE);
+    if (code == STRATA_OK && past.had_text && !goes_by_lines)
         return copy_side(p, shared, local);
     return shared->type == ST_TYPE_MISSING ? copy_side(p, local, shared) : keep_both(p);
 }

@@ -10,10 +10,14 @@ struct st_combining {
     const char *local;     /* the absolute path of the other folder, in projects/ */
     bool is_one_way;       /* the shared folder is about to be removed, so it gets no notes */
     struct st_str earlier; /* the `sums` of the last call for these folders */
-    struct st_buf *sums;   /* gets a line for each file that both have now */
-    bool has_renamed;      /* private */
+    struct st_buf
+        *sums; /* gets a line for each file that both have now, and for each line of the index */
+    bool was_apart;   /* the shared folder may never have had the earlier texts */
+    bool has_renamed; /* private */
 };
 
+/* Appends the `sums` of one file. `path` is its shared one. */
+void st_memory_add_sums(const char *path, struct st_str text, struct st_buf *out);
 /* Needs the lock. */
 int st_memory_combine(struct st_combining *m);
 

@@ -6,6 +6,7 @@
  *
  *   <state>/memory-requests/SLUG   the name, and the clone's earlier name
  *   <state>/memory-mirrors/SLUG    the name, a sum of all stamps, one of the two folders, and those of the texts
+ *   <project notes>/former/NAME    the same for the one folder that has left this name
  *
  * Each value is a line. A request is removed last, and an update follows it first. So if a process dies, the next
  * one finishes its work before it records anything.
@@ -28,7 +29,11 @@
 #include <stdlib.h>
 
 #define REQUESTS "strata/memory-requests"
-#define MIRRORS  "strata/memory-mirrors"
+#define MIRRORS  ST_MEMORY_MIRRORS
+#define FORMER   ST_PROJECT_NOTES "/former"
+
+/* A name that has got no memory for so long is no longer in use. */
+#define UNUSED_NS (7 * 24 * 3600 * INT64_C(1000000000))
 
 static struct st_pathname folder_of(const char *root, const char *slug)
 {
@@ -91,6 +96,18 @@ bool st_memory_folder_is_excepted(const char *root, const char *slug, const char
            st_repository_excepts(root, link_of(name).text);
 }
 
+bool st_memory_exceptions_copy(const char *root, const char *from, const char *to)
+{
+    ST_AUTO(st_buf_release) struct st_buf stored = st_buf_new();
+    st_rule_file_read(st_git_own_file(root, "info/" ST_STORED_EXCEPTIONS).text, &stored);
+    bool is_stored = !stored.failed;
+    for (struct st_str rest = st_buf_str(&stored), line; is_stored && st_line_next(&rest, &line);)
+        if (st_take_text(&line, from) && (line.n == 0 || st_take_text(&line, "/")))
+            is_stored =
+                st_repository_add_exception(root, st_path_in(to, "%.*s", (int)line.n, line.p).text);
+    return is_stored;
+}
+
 bool st_memory_folder_is_linked(const char *root, const char *slug, const char *name)
 {
     return st_is_same_file(shared_folder(root, name).text, folder_of(root, slug).text);
@@ -137,12 +154,11 @@ static uint64_t sum_stamps(const char *root, const char *slug, const char *name)
     return sum;
 }
 
-static uint64_t sum_folders(const char *root, const char *slug, const char *name)
+static uint64_t folder_id(const char *path)
 {
-    struct st_file_info local = {0}, shared = {0};
-    (void)st_env_posix()->stat(NULL, folder_of(root, slug).text, &local);
-    (void)st_env_posix()->stat(NULL, shared_folder(root, name).text, &shared);
-    return local.inode + local.birth_ns + shared.inode + shared.birth_ns;
+    struct st_file_info info = {0};
+    (void)st_env_posix()->stat(NULL, path, &info);
+    return info.inode + info.birth_ns;
 }
 
 /* `mirror` is the slug of the one of the two folders that is a mirror from now on; NULL: neither is. */
@@ -150,8 +166,10 @@ static int combine(strata *s, const char *slug, const char *name, const char *mi
 {
     const char *root = s->files->root;
     ST_AUTO(release_stored) struct stored before = read_stored(root, MIRRORS, slug);
+    ST_AUTO(release_stored) struct stored former = read_stored(root, FORMER, name);
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    uint64_t folders = sum_folders(root, slug, name);
+    uint64_t local_id = folder_id(folder_of(root, slug).text);
+    uint64_t folders = local_id + folder_id(shared_folder(root, name).text);
     st_buf_printf(&text, "%s\n%" PRIu64 "\n%" PRIu64 "\n", name, sum_stamps(root, slug, name),
                   folders);
 
@@ -162,7 +180,10 @@ static int combine(strata *s, const char *slug, const char *name, const char *mi
                              .local = local.text,
                              .is_one_way = mirror == NULL,
                              .sums = &text};
-    if (strtoull(before.third, NULL, 10) == folders)
+    m.was_apart = strtoull(former.third, NULL, 10) == local_id;
+    if (m.was_apart)
+        m.earlier = st_str_of(former.rest);
+    else if (strtoull(before.third, NULL, 10) == folders)
         m.earlier = st_str_of(before.rest);
 
     int code = st_memory_combine(&m);
@@ -170,6 +191,58 @@ static int combine(strata *s, const char *slug, const char *name, const char *mi
         !store(state_file(root, MIRRORS, mirror).text, &text))
         return st_lib_fail_system(s, -errno, "write to", s->log.dir);
     return code;
+}
+
+/* --- leaving a name --------------------------------------------------------------------------- */
+
+struct text_walk {
+    const char *root, *folder; /* the second is below the first */
+    struct st_buf *sums;
+};
+
+static int add_texts(void *arg, const char *name)
+{
+    const struct text_walk *walk = arg;
+    struct st_pathname path = st_path_in(walk->folder, "%s", name);
+    struct st_pathname place = st_path_in(walk->root, "%s", path.text);
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    struct st_fault fault;
+    if (st_file_get(place.text, ST_FILE_SIZE_MAX, &text, NULL, &fault) == ST_OK)
+        st_memory_add_sums(path.text, st_buf_str(&text), walk->sums);
+    else if (!st_is_link(place.text))
+        (void)st_env_posix()->list(NULL, place.text, add_texts,
+                                   &(struct text_walk){walk->root, path.text, walk->sums});
+    return 0;
+}
+
+/* Without this file, a note that is edited meanwhile is only kept twice. So a failure does little harm. */
+static void note_leaving(void *root, const struct st_followed_link *link)
+{
+    struct st_str name = st_str_of(link->name);
+    if (!st_take_text(&name, ST_LINKED_MEMORY))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_buf_printf(&text, "%s\n0\n%" PRIu64 "\n", name.p, folder_id(link->target));
+    struct text_walk walk = {root, link->name, &text};
+    if (st_env_posix()->list(NULL, shared_folder(root, name.p).text, add_texts, &walk) == 0)
+        (void)store(state_file(root, FORMER, name.p).text, &text);
+}
+
+void st_memory_folders_leave(const char *root)
+{
+    st_followed_links_each(root, note_leaving, (void *)root);
+}
+
+bool st_memory_link_is_left_behind(const char *root, const struct st_followed_link *link)
+{
+    if (strstr(link->target, "/projects/" ST_SPARE_SLUG) == NULL)
+        return false;
+
+    int64_t left_ns = st_file_mtime_ns(state_file(root, FORMER, strrchr(link->name, '/') + 1).text);
+    int64_t changed_ns = st_file_mtime_ns(link->target);
+    return left_ns != 0 && changed_ns > left_ns &&
+           st_clock_ns(ST_CLOCK_WALL) < changed_ns + UNUSED_NS;
 }
 
 /* --- moving the link -------------------------------------------------------------------------- */
@@ -197,6 +270,9 @@ static int take_link(strata *s, const char *slug, const char *name)
         return code;
 
     st_point(&s->log, "memory.linked");
+    ST_AUTO(release_stored) struct stored former = read_stored(root, FORMER, name);
+    if (strtoull(former.third, NULL, 10) == folder_id(folder.text))
+        (void)st_file_remove(state_file(root, FORMER, name).text);
     (void)st_file_remove(state_file(root, MIRRORS, slug).text);
     st_folders_look_again(s, st_path_in(link.text, "%s", "").text);
     return STRATA_OK;
@@ -230,6 +306,8 @@ static int leave_other_project(strata *s, const char *slug, const struct stored 
         st_path_in(root, "projects/%s/memory-until-%" PRIu64, slug, st_clock_ms(ST_CLOCK_WALL));
     if (is_other_clone && !st_file_rename(folder.text, aside.text) && errno != ENOENT)
         return st_lib_fail_system(s, -errno, "rename", folder.text);
+    if (!is_other_clone && has_link)
+        note_leaving((void *)root, &(struct st_followed_link){link.text, folder.text});
     st_point(&s->log, "memory.aside");
     (void)st_file_remove(state_file(root, MIRRORS, slug).text);
     return STRATA_OK;

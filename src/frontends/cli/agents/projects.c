@@ -1,8 +1,9 @@
 /*
  * projects.c - see projects.h.
  *
- * <state>/projects/SLUG notes which clone has that folder of memory, and under which name. So a clone keeps its
- * name when its remote changes, while a new clone at the same path does not inherit it.
+ * A *note* in ST_PROJECT_NOTES says which clone has a folder of memory, and under which name. So a clone takes its
+ * memory to a new name, while a new clone at the same path does not inherit it. Each note is stored under the slug
+ * and under the clone's ID, so that exceptions follow both the folder and a clone that has moved.
  */
 #include "frontends/cli/agents/projects.h"
 
@@ -24,12 +25,20 @@
 /* A transcript names its directory in the line of the first prompt. Bytes. */
 #define TRANSCRIPT_START_SIZE (1024 * 1024)
 
+/* Its file has a line for each member. They are empty if there is none. */
+struct note {
+    const char *id, *config_time, *name, *slug, *path;
+};
+
+enum { OF_FOLDER, OF_CLONE, NOTE_COUNT };
+
 struct clone {
     struct project project;
     const char *root, *slug;
     const char *top, *git_dir; /* outside a repository, the second is NULL */
     const char *id;            /* differs for a new clone at the same path */
     const char *config_time;
+    struct note notes[NOTE_COUNT];
     const char *name; /* also if an exception keeps it local; "": none; NULL: change nothing */
     const char *earlier_name; /* of this clone; "": none */
     bool is_noted;            /* and its configuration has not changed since */
@@ -84,25 +93,21 @@ static bool locate(struct cli *c, const char *root, const char *dir, struct clon
     return true;
 }
 
-/* Its file has a line for each member. They are empty if there is none. */
-struct note {
-    const char *id, *config_time, *name, *path;
-};
-
 static const char *note_file(struct cli *c, const char *root, const char *slug)
 {
-    return cli_format(c, "%s/%s", st_git_own_file(root, "strata/projects").text, slug);
+    return cli_format(c, "%s/%s", st_git_own_file(root, ST_PROJECT_NOTES).text, slug);
 }
 
 static struct note read_note(struct cli *c, const char *root, const char *slug)
 {
     char text[2 * ST_PATH_SIZE];
     (void)st_file_head(note_file(c, root, slug), text, sizeof text);
-    char *rest = cli_format(c, "%s\n\n\n", text);
+    char *rest = cli_format(c, "%s\n\n\n\n", text);
     struct note note;
     note.id = strsep(&rest, "\n");
     note.config_time = strsep(&rest, "\n");
     note.name = strsep(&rest, "\n");
+    note.slug = strsep(&rest, "\n");
     note.path = strsep(&rest, "\n");
     return note;
 }
@@ -134,8 +139,8 @@ static const char *ask_git_for_name(struct cli *c, const struct clone *clone)
     const char *remote =
         json_object_size(urls) == 1 ? json_object_iter_key(json_object_iter(urls)) : "origin";
     const char *url = json_string_value(json_object_get(urls, remote));
-    if (clone->earlier_name[0] != '\0' || url == NULL)
-        return clone->earlier_name;
+    if (url == NULL)
+        return "";
 
     /* Git expands an abbreviation such as gh:ann/shop. But other machines would not know a local mirror. */
     char address[ST_PATH_SIZE];
@@ -173,11 +178,22 @@ static const char *find_obstacle(struct cli *c, const struct clone *clone, const
     return NULL;
 }
 
+static bool is_excepted(const struct clone *clone)
+{
+    for (const struct note *note = clone->notes; note < clone->notes + NOTE_COUNT; note++)
+        if (note->slug[0] != '\0' &&
+            st_memory_folder_is_excepted(clone->root, note->slug, note->name))
+            return true;
+    return st_memory_folder_is_excepted(clone->root, clone->slug, clone->name);
+}
+
 /* Sets either the name or the reason. `rival` is an earlier project of the survey with this slug, or "". */
 static void identify(struct cli *c, struct clone *clone, const char *rival)
 {
     struct project *p = &clone->project;
     struct note note = read_note(c, clone->root, clone->slug);
+    clone->notes[OF_FOLDER] = note;
+    clone->notes[OF_CLONE] = read_note(c, clone->root, clone->id);
     p->why_local = find_obstacle(c, clone, st_exists(note.path) ? note.path : rival);
     if (p->why_local != NULL)
         return;
@@ -197,7 +213,7 @@ static void identify(struct cli *c, struct clone *clone, const char *rival)
         p->why_local = "no repository; run `git init` and `git config strata.project NAME` there";
     else if (name[0] == '\0')
         p->why_local = "no remote `origin`; name it with `git config strata.project NAME`";
-    else if (st_memory_folder_is_excepted(clone->root, clone->slug, name))
+    else if (is_excepted(clone))
         p->why_local = "an exception keeps it here; `strata track` lists them";
     else
         p->name = name;
@@ -207,20 +223,58 @@ static void identify(struct cli *c, struct clone *clone, const char *rival)
         clone->name = NULL;
 }
 
-/* The note says that the request is made, so it comes second. False: see errno. */
+/* The next three return false with errno. */
+static bool inherit_exceptions(struct cli *c, const struct clone *clone)
+{
+    const char *folder = cli_format(c, "projects/%s", clone->slug);
+    const char *memory = clone->name[0] != '\0' ? cli_format(c, ST_LINKED_MEMORY "%s", clone->name)
+                                                : cli_format(c, "%s/memory", folder);
+    bool is_stored = true;
+    for (const struct note *note = clone->notes; note < clone->notes + NOTE_COUNT; note++) {
+        if (note->slug[0] != '\0')
+            is_stored &= st_memory_exceptions_copy(
+                clone->root, cli_format(c, "projects/%s", note->slug), folder);
+        if (note->name[0] != '\0')
+            is_stored &= st_memory_exceptions_copy(
+                clone->root, cli_format(c, ST_LINKED_MEMORY "%s", note->name), memory);
+    }
+    return is_stored;
+}
+
+static bool write_notes(struct cli *c, const struct clone *clone)
+{
+    /* A linked worktree may soon be gone, but a bare repository has no other. */
+    const char *path = clone->project.path;
+    const char *dir = st_exists(st_path_in(path, ".git").text) ? path : clone->top;
+    struct st_str note = st_str_of(cli_format(c, "%s\n%s\n%s\n%s\n%s\n", clone->id,
+                                              clone->config_time, clone->name, clone->slug, dir));
+
+    struct st_fault fault;
+    const char *by_id = note_file(c, clone->root, clone->id),
+               *by_slug = note_file(c, clone->root, clone->slug);
+    return st_directory_make_above(by_id, 0777) &&
+           st_file_put_shared(st_env_posix(), by_id, note, false, &fault) == ST_OK &&
+           st_file_put_shared(st_env_posix(), by_slug, note, true, &fault) == ST_OK;
+}
+
+/* The notes say that the rest is done, so they come last. */
 static bool request_link(struct cli *c, const struct clone *clone)
 {
-    const struct project *p = &clone->project;
-    const char *name = p->name != NULL ? p->name : "";
-    const char *file = note_file(c, clone->root, clone->slug);
-    /* A linked worktree may soon be gone, but a bare repository has no other. */
-    const char *dir = st_exists(st_path_in(p->path, ".git").text) ? p->path : clone->top;
-    const char *note =
-        cli_format(c, "%s\n%s\n%s\n%s\n", clone->id, clone->config_time, clone->name, dir);
-    struct st_fault fault;
-    return st_memory_folder_request(clone->root, clone->slug, name, clone->earlier_name) &&
-           st_directory_make_above(file, 0777) &&
-           st_file_put_shared(st_env_posix(), file, st_str_of(note), false, &fault) == ST_OK;
+    const char *name = clone->project.name != NULL ? clone->project.name : "";
+    return inherit_exceptions(c, clone) &&
+           st_memory_folder_request(clone->root, clone->slug, name, clone->earlier_name) &&
+           write_notes(c, clone);
+}
+
+int projects_note(struct cli *c, const char *root, const char *dir)
+{
+    struct clone clone;
+    if (!locate(c, root, dir, &clone) || st_exists(note_file(c, root, clone.slug)))
+        return 0;
+
+    identify(c, &clone, "");
+    bool is_done = clone.name == NULL || (inherit_exceptions(c, &clone) && write_notes(c, &clone));
+    return is_done ? 0 : cli_cannot_write(c, note_file(c, root, clone.slug));
 }
 
 void projects_link_session(struct cli *c, const char *dir)

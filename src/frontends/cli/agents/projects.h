@@ -22,6 +22,9 @@ struct project {
 void projects_survey(struct cli *c, const char *root,
                      void (*visit)(void *arg, const struct project *project), void *arg);
 
+/* Notes the name of the project in `dir`, so that its exceptions follow it to another. Returns an exit code. */
+int projects_note(struct cli *c, const char *root, const char *dir);
+
 /* Shares the memory of each project that has a name. c->s is the workspace of `root`. Returns an exit code. */
 int projects_link_all(struct cli *c, const char *root);
 

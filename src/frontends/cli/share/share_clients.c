@@ -8,6 +8,7 @@
 
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
+#include "api/internal/project_memory.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/agents/projects.h"
 #include "runner/clients/hook_guard.h"
@@ -180,6 +181,20 @@ void share_clients_check(struct cli *c, void (*visit)(void *arg, const char *wha
                               "`strata share --clients`",
                               blocked));
 
+    const char *name;
+    json_t *target;
+    json_object_foreach(links, name, target)
+    {
+        if (st_memory_link_is_left_behind(
+                root, &(struct st_followed_link){name, json_string_value(target)}))
+            visit(arg,
+                  cli_format(
+                      c,
+                      "another machine still writes to %s, but that project has another name here; "
+                      "give its clones the same remote, or the same strata.project",
+                      name));
+    }
+
     size_t unlinked = 0;
     projects_survey(c, root, count_unlinked, &unlinked);
     if (unlinked > 0)
@@ -198,6 +213,7 @@ int share_clients_undo(struct cli *c, json_t *removed)
     if (status != 0)
         return status;
 
+    st_memory_folders_leave(root);
     st_followed_links_remove(root);
     return cli_append(removed, json_string("clients-hook-and-links"));
 }

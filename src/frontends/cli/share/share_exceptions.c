@@ -12,6 +12,7 @@
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
 #include "base/util/text_scan.h"
+#include "frontends/cli/agents/projects.h"
 #include "frontends/cli/common/user_file.h"
 
 /* --- finding ---------------------------------------------------------------------------------- */
@@ -89,6 +90,11 @@ static int store_in_workspace(struct share *sh, const char *path)
 int share_exceptions_store(struct share *sh)
 {
     int status = 0;
+    bool needs_notes = json_array_size(sh->exceptions) > 0 && share_has_repository(sh);
+    for (size_t i = 0; needs_notes && status == 0 && i < json_array_size(sh->projects); i++)
+        status =
+            projects_note(sh->c, sh->root, out_json_get(json_array_get(sh->projects, i), "path"));
+
     for (size_t i = 0; status == 0 && i < json_array_size(sh->exceptions); i++) {
         const char *path = json_string_value(json_array_get(sh->exceptions, i));
 

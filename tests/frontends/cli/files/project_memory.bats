@@ -66,7 +66,9 @@ nothing_is_pending() {
     remember a shop gone.md 'gone'
     remember a shop db-b.md 'taken'
     remember a shop own.md 'public'
+    remember a shop MEMORY.md '- wrong'
     sync_homes a
+    sed -i /wrong/d "$(memory_of a shop)/MEMORY.md"
     remember a shop old.md 'second'
     remember a shop MEMORY.md '- both'
     rm "$(memory_of a shop)/gone.md"
@@ -77,7 +79,7 @@ nothing_is_pending() {
     remember b shop gone.md 'gone'
     remember b shop own.md 'okapi'
     remember b shop .gitignore own.md
-    printf '\xef\xbb\xbf- both\r\n- [B](./db.md) mydb.md' >"$(memory_of b shop)/MEMORY.md"
+    printf '\xef\xbb\xbf- both\r\n- wrong\r\n- [B](./db.md) mydb.md' >"$(memory_of b shop)/MEMORY.md"
     open_clone b shop
     sync_homes b a
     same "$(cat "$(memory_of b shop)/own-b.md")" okapi
@@ -99,7 +101,7 @@ nothing_is_pending() {
     same "$(cat "$(memory_of a blog)"/* | LC_ALL=C sort | paste -sd'|')" '- both|- from a|- from b|It runs on a.|It runs on b.'
 }
 
-@test "a project keeps its name, until the user sets one or another project takes its path" {
+@test "a clone takes its memory to a new name, but another project at its path does not" {
     share_shop
     clone_project b shop
     remember b shop new.md 'early'
@@ -108,8 +110,6 @@ nothing_is_pending() {
     git -C b/shop config "url.$URL/.insteadOf" ann:
     git -C b/shop remote add upstream "$URL/other"
     git -C b/shop remote add origin ann:shop
-    session b shop
-    git -C b/shop remote set-url origin "$URL/renamed"
     session b shop
     sync_homes b a
     knows a shop "$SHOP|new.md:early"
@@ -130,6 +130,72 @@ nothing_is_pending() {
     nothing_is_pending
 }
 
+@test "the name follows the configuration, and edits count after a return to it" {
+    share_shop
+    open_clone b shop
+    git -C a/shop remote set-url origin "$URL/store"
+    session a shop
+    sync_homes a b
+    open_clone b store
+    knows b store "$SHOP"
+    hasnt "$(in_claude a doctor 2>&1)" 'still writes'
+    remember b shop new.md 'of b'
+    sync_homes b a
+    has "$(in_claude a doctor 2>&1)" 'still writes to linked/memory/example.invalid+ann+shop'
+
+    git -C a/shop config strata.project secrets
+    session a shop
+    remember a shop db.md 'port 2'
+    sync_homes a b
+    [ -e b/.claude/linked/memory/secrets/db.md ]
+    git -C a/shop config --unset strata.project
+    session a shop
+    sync_homes a b
+    knows b store "$SHOP|db.md:port 2"
+}
+
+@test "edits and deletions after uninit count when the machine shares again" {
+    remember a shop gone.md gone
+    share_shop
+    open_clone b shop
+    in_claude a uninit
+    rm "$(memory_of a shop)/gone.md"
+    remember a shop db.md 'port 2'
+    share_clients a
+    sync_homes b
+    knows b shop "$SHOP|db.md:port 2"
+}
+
+@test "exceptions follow a project that is renamed, moved or cloned again" {
+    local project
+    for project in named moved cloned paused; do
+        known_project a "$project" "$URL/$project"
+        remember a "$project" MEMORY.md okapi
+    done
+    known_project a nameless
+    share_clients a --except a/named --except a/moved --except a/cloned --except a/paused --except a/nameless
+    open_clone a partly
+    remember a partly MEMORY.md zebra
+    in_claude a track ./ --all --except "$(memory_of a partly)/own.md"
+
+    mv a/moved a/moved2
+    mv a/nameless a/nameless2
+    rm -rf a/cloned
+    clone_project a cloned
+    git -C a/paused remote remove origin
+    session a paused
+    for project in named moved2 cloned paused nameless2 partly; do
+        remember a "$project" own.md okapi
+        git -C "a/$project" config strata.project "new-$project"
+        session a "$project"
+        session a "$project"
+    done
+    share_clients a
+    sync_homes a
+    hub_has zebra
+    run ! hub_has okapi
+}
+
 @test "two clones on one machine have the same memory, and keep it after a purge of one" {
     share_shop
     open_clone b shop
@@ -147,6 +213,13 @@ nothing_is_pending() {
     knows a shop "$index|db.md:port 2|new.md:of b"
     knows b shop "$index|db.md:port 2|new.md:of b"
 
+    has "$(at a "$STRATA" blame "$(memory_of a shop)/db.md")" 'port 2'
+
+    # Each clone removes a line that the other still has.
+    remember a shop MEMORY.md '- three' '- four'
+    sync_homes a
+    sed -i /four/d "$(memory_of a shop)/MEMORY.md"
+    sed -i /three/d "$(memory_of a second)/MEMORY.md"
     rm "$(memory_of a shop)/new.md"
     session a shop
     sync_homes a
