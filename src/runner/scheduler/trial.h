@@ -17,8 +17,9 @@
 enum trial_result {
     TRIAL_OK,
     TRIAL_WARNING,
-    TRIAL_FAILED,   /* but a task may be the fix */
-    TRIAL_HOPELESS, /* no task can mend it, so no agent starts */
+    TRIAL_FAILED,     /* but a task may be the fix */
+    TRIAL_UNPREPARED, /* no worktree becomes ready, so tasks would only use up their attempts */
+    TRIAL_HOPELESS,   /* no task can mend it, so no agent starts */
 };
 
 /* All strings are borrowed. */

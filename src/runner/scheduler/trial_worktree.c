@@ -125,7 +125,7 @@ static void tell_of_trouble(struct trial_tree *t)
 {
     struct trial_point point = {
         .name = "tree",
-        .result = TRIAL_HOPELESS,
+        .result = TRIAL_UNPREPARED,
         .text = host_format(t->h, "a worktree of %s cannot be created", t->tree->target),
         .output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error)),
         .remedy = "remove the cause; each task needs a worktree"};
@@ -210,8 +210,10 @@ static bool try_setup(void *arg, const char *dir)
     struct trial_point point = trial_command_run(t->trial, &setup);
 
     point.name = "setup";
-    if (point.result != TRIAL_OK)
+    if (point.result != TRIAL_OK) {
+        point.result = TRIAL_UNPREPARED;
         point.remedy = remedy_of_setup(t, &point);
+    }
     trial_tell(t->trial, point);
     return point.result == TRIAL_OK;
 }

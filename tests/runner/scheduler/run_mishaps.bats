@@ -51,7 +51,7 @@ teardown() {
     git config filter.broken.required true
     add_tasks 1
     agent 'touch work'
-    night 2
+    night 1
     has "$stderr" "a worktree of main cannot be created"
     states_are ready
 }

@@ -64,6 +64,15 @@ teardown() {
     add_tasks 1
     agent true
     night 1 --setup 'echo no network >&2; false'
+    has "$stderr" "no network"
+    ran 0
+    states_are ready
+}
+
+@test "a set-up that fails after the preflight fails its task" {
+    add_tasks 1
+    agent true
+    night 1 --setup 'echo no network >&2; mkdir "$TOP/once"'
     has "$(fields reason)" "no network"
     ran 0
 }

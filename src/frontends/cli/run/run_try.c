@@ -91,7 +91,14 @@ static int show_if_wrong(struct trial *t, const struct trial_point *point)
 
     if (point->result != TRIAL_OK)
         warn(t, point);
-    return 0;
+
+    bool would_cost_attempts = point->result == TRIAL_UNPREPARED && t->rule->task != NULL;
+    if (!would_cost_attempts)
+        return 0;
+    (void)cli_error(c, STRATA_INVALID, "no attempt was used; remove the cause, and run this again",
+                    "no agent can start on task %s, because its worktree cannot be prepared",
+                    t->rule->task);
+    return 1;
 }
 
 static void print_conclusion(const struct trial *t)
