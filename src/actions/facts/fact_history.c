@@ -45,7 +45,7 @@ static int list_file(struct action_call *call, const char *given)
     json_auto_t *changes = json_array();
     struct out_changes_query query = {.given = given, .limit = action_limit(call)};
     int code = out_file_versions(call->s, &query, changes, &call->more);
-    out_put_file_changes(call->out, changes);
+    out_put_file_changes(call->s, call->out, changes);
     call->listed = json_array_size(changes);
     return code;
 }

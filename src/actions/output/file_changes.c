@@ -5,6 +5,7 @@
 #include "actions/output/line_diff.h"
 #include "actions/output/print_lines.h"
 #include "actions/output/tones.h"
+#include "api/internal/front_links.h"
 #include "base/os/terminal.h"
 #include "base/util/alloc.h"
 #include "base/util/arena.h"
@@ -274,11 +275,12 @@ int out_file_changes_since(strata *s, const struct out_changes_query *query, jso
 
 /* --- for people ------------------------------------------------------------------------------- */
 
-static void put_heading(FILE *f, const json_t *change)
+static void put_heading(strata *s, FILE *f, const json_t *change)
 {
     tone_set(f, TONE_HEADING);
     say_put(f, "%s  %s %s by ", st_local_time(out_json_get_ms(change, "time")).text,
-            say_name(out_json_get(change, "file")).text, out_json_get(change, "change"));
+            say_name(st_path_as_seen(s, out_json_get(change, "file")).text).text,
+            out_json_get(change, "change"));
 
     const json_t *authors = json_object_get(change, "authors");
     for (size_t i = 0; i < json_array_size(authors); i++) {
@@ -301,13 +303,13 @@ static void put_diff_line(FILE *f, struct st_str line)
     (void)fputc('\n', f);
 }
 
-void out_put_file_changes(FILE *f, const json_t *changes)
+void out_put_file_changes(strata *s, FILE *f, const json_t *changes)
 {
     for (size_t i = 0; i < json_array_size(changes); i++) {
         const json_t *change = json_array_get(changes, i);
         if (i > 0)
             (void)fputc('\n', f);
-        put_heading(f, change);
+        put_heading(s, f, change);
         for (struct st_str rest = st_str_of(out_json_get(change, "diff")); rest.n > 0;)
             put_diff_line(f, st_take_until(&rest, '\n'));
     }

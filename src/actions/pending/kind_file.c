@@ -5,6 +5,7 @@
 #include "api/internal/front_links.h"
 #include "base/os/file_io.h"
 #include "base/util/text_scan.h"
+#include "engine/privacy/file_names.h"
 
 /* An item about a directory names this many of its files, and counts all. */
 #define FILES_NAMED 100
@@ -339,7 +340,11 @@ int file_case_describe(strata *s, struct found_case *c)
             option[0] = "--only";
             option[1] = wording->name;
         }
-        case_offer(c, (struct case_answer[]){{a->name, a->label, call, .terminal = true}, {0}});
+
+        bool combines = i == 0 && wording == &wordings[ST_PROBLEM_REWRITTEN] &&
+                        st_name_is_one_of(st_str_of(c->subject), ST_LINKED_MEMORY "*/MEMORY.md");
+        const char *label = combines ? "Keep the lines of both" : a->label;
+        case_offer(c, (struct case_answer[]){{a->name, label, call, .terminal = true}, {0}});
     }
     if (json_object_get(c->evidence, "all") != NULL)
         offer_all_holds(c, json_object_get(c->evidence, "all"));

@@ -111,11 +111,16 @@ void overlap_put_evidence(FILE *f, const json_t *one, int indent, size_t lines_m
     }
 }
 
+static const char *shown_path(const json_t *one)
+{
+    return out_json_get(one, json_object_get(one, "local_path") != NULL ? "local_path" : "subject");
+}
+
 static void put_item(FILE *f, const json_t *one, size_t lines_max)
 {
     /* The heading names the file already. */
     struct st_str title = text_of(one, "title"), rest = title;
-    if (st_take_text(&rest, out_json_get(one, "subject")) && st_take_text(&rest, ": "))
+    if (st_take_text(&rest, shown_path(one)) && st_take_text(&rest, ": "))
         title = rest;
 
     (void)fprintf(f, "  %s: %s\n", out_json_get(one, "id"), title.p);
@@ -129,7 +134,7 @@ void overlap_put_file(FILE *f, const json_t *items, size_t lines_max)
     size_t count = (size_t)json_integer_value(json_object_get(whole, "count"));
     size_t listed = json_array_size(items);
 
-    tone_put(f, TONE_HEADING, "%s has %zu conflicts", out_json_get(first, "subject"), count);
+    tone_put(f, TONE_HEADING, "%s has %zu conflicts", shown_path(first), count);
     tone_line(f, TONE_QUIET, " (%s)", say_age(out_json_get_ms(first, "since")).text);
     for (size_t i = 0; i < listed; i++)
         put_item(f, json_array_get(items, i), lines_max);

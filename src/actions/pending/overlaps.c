@@ -3,6 +3,7 @@
 
 #include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
+#include "api/internal/front_links.h"
 #include "base/os/file_io.h"
 #include "engine/eventual/merge_items.h"
 #include "engine/eventual/missing_lines.h"
@@ -100,10 +101,10 @@ static void offer_replica(struct found_case *file, const json_t *tally, const ch
 }
 
 /* NULL: memory ran out. */
-static json_t *whole_file_json(const struct found_case *one, const json_t *tally)
+static json_t *whole_file_json(const char *path, const json_t *tally)
 {
     json_auto_t *answers = json_array();
-    struct found_case file = {.subject = one->subject, .answers = answers};
+    struct found_case file = {.subject = path, .answers = answers};
 
     json_t *replicas = json_object_get(tally, "replicas");
     for (void *at = json_object_iter(replicas); at != NULL;
@@ -124,9 +125,12 @@ int overlaps_add_whole_files(struct case_search *all, const json_t *tallies)
         if (c->kind != CASE_OVERLAP || number_at(tally, "count") < 2)
             continue;
 
+        struct st_pathname seen = st_path_as_seen(all->s, c->subject);
         if (json_object_get(tally, "whole_file") == NULL)
-            case_set(c, tally, "whole_file", whole_file_json(c, tally));
+            case_set(c, tally, "whole_file", whole_file_json(seen.text, tally));
         case_set(c, c->json, "whole_file", json_incref(json_object_get(tally, "whole_file")));
+        if (strcmp(seen.text, c->subject) != 0)
+            case_set(c, c->json, "local_path", out_json_line("%s", seen.text));
         if (c->failed)
             return STRATA_NO_MEMORY;
     }

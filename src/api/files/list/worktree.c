@@ -3,6 +3,7 @@
  */
 #include "api/files/list/worktree.h"
 
+#include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
 #include "base/os/path_names.h"
 
@@ -249,7 +250,10 @@ int st_files_relative(strata *s, const char *given, char out[ST_PATH_SIZE])
             return st_lib_fail(s, ST_INVALID, "'%.200s' is not a file name", given);
         snprintf(real + used, sizeof real - used, "/%s", name);
     } else if (st_is_irregular(real)) {
-        return st_lib_fail(s, ST_INVALID, "'%.200s' is not a regular file", given);
+        st_lib_fail(s, ST_INVALID, "'%.200s' is not a regular file", given);
+        if (st_is_directory(real) && !st_path_is_directory(given))
+            st_lib_hint(s, "if the command takes a directory, end its name with a slash");
+        return ST_INVALID;
     }
     return below_root(s, given, real, out);
 }

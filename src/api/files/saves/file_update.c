@@ -9,6 +9,7 @@
 #include "api/files/disk/replacing.h"
 #include "api/files/git/activity.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/recording/content.h"
 #include "api/files/recording/presence_write.h"
 #include "api/files/recording/unseen.h"
@@ -292,19 +293,27 @@ static void report_questions(strata *s, const struct file_batch *batch)
     struct st_file_order *orders = batch->orders;
     for (size_t i = 0; i < batch->count; i++) {
         const char *directory = orders[i].directory;
+        if (directory == NULL)
+            continue;
+
         size_t count = 0;
-        for (size_t k = i; directory != NULL && k < batch->count; k++) {
-            bool is_alike =
-                orders[k].directory == directory && orders[k].reason == orders[i].reason;
+        struct st_str link = st_link_name_of(s, batch->entries[i]->path);
+        for (size_t k = i; k < batch->count; k++) {
+            bool is_alike = orders[k].directory == directory &&
+                            orders[k].reason == orders[i].reason &&
+                            st_str_equal(st_link_name_of(s, batch->entries[k]->path), link);
             count += is_alike;
             if (is_alike)
                 orders[k].directory = NULL;
         }
-        if (count > 0)
-            st_lib_notice(s,
-                          "%zu %s missing from %s, and %s; nothing is deleted on other replicas "
-                          "until you decide: strata pending",
-                          count, count == 1 ? "file is" : "files are", directory, orders[i].reason);
+
+        struct st_pathname seen =
+            st_path_as_seen(s, st_entry_item_folder(s, batch->entries[i]).text);
+        st_lib_notice(s,
+                      "%zu %s missing from %s, and %s; nothing is deleted on other replicas "
+                      "until you decide: strata pending",
+                      count, count == 1 ? "file is" : "files are",
+                      link.n > 0 ? seen.text : directory, orders[i].reason);
     }
 }
 

@@ -469,7 +469,7 @@ static struct st_str client_folder_of(strata *s, const struct st_file_entry *e)
 
 /* The client may have made its folder anew before this update. Then the folder is younger than the file that was
  * last seen in it, and than its link. Without birth times, any later change of a linked folder has to count. */
-static bool has_lost_folder(strata *s, const struct st_file_entry *e)
+bool st_entry_has_lost_folder(strata *s, const struct st_file_entry *e)
 {
     struct st_str name = client_folder_of(s, e);
     if (name.n == 0)
@@ -517,7 +517,7 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
 
     note_records(t, f);
     f->has_lost_folder =
-        f->has_shown && f->disk != ST_DISK_UNCHANGED && has_lost_folder(t->s, t->e);
+        f->has_shown && f->disk != ST_DISK_UNCHANGED && st_entry_has_lost_folder(t->s, t->e);
     return needs_text ? observe_present(t, seen, f) : STRATA_OK;
 }
 

@@ -25,5 +25,7 @@ int st_update_observe(strata *s, struct st_file_facts *files, size_t count,
 bool st_entry_has_vanished(strata *s, const struct st_file_entry *e);
 /* Waits until files stop vanishing, and sets `has_vanished` of all entries. */
 void st_vanished_await(strata *s);
+/* Whether a client's folder around the file was removed since the file was last seen, and perhaps made anew. */
+bool st_entry_has_lost_folder(strata *s, const struct st_file_entry *e);
 
 #endif

@@ -4,6 +4,7 @@
 #include "api/files/clients/own_memory.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/recording/content.h"
 #include "api/files/recording/emptied_folders.h"
 #include "api/files/recording/gate.h"
@@ -24,6 +25,7 @@
 #include "api/files/versions/presence.h"
 #include "api/files/versions/save_texts.h"
 
+#include <errno.h>
 #include <stdio.h>
 
 static void note_writer(struct st_step step)
@@ -182,6 +184,26 @@ static int act_on_text(struct st_step step)
     return code == STRATA_OK ? st_join_record(step.t, step.seen, step.facts, order) : code;
 }
 
+/* An index that a session has begun after a purge names that session's notes. So its lines follow the shared
+ * ones, as an edit for the next update. */
+static int show_with_own_lines(struct st_tracked *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf own = st_buf_new(), added = st_buf_new();
+    st_buf_add_str(&own, st_buf_str(&t->file));
+    int code = st_tracked_show(t, false);
+    struct st_str shared = st_buf_str(&t->file);
+    for (struct st_str rest = st_buf_str(&own), line; st_line_next(&rest, &line);)
+        if (line.n > 0 && !st_text_lists(shared, '\n', line))
+            st_buf_add_line(&added, line);
+    if (code != STRATA_OK || added.n == 0)
+        return code;
+
+    bool lacks_newline = shared.n > 0 && shared.p[shared.n - 1] != '\n';
+    if (!st_file_print(t->path, ST_FILE_APPEND, "%s%s", lacks_newline ? "\n" : "", added.p))
+        return st_lib_fail_system(t->s, -errno, "write", t->path);
+    return STRATA_OK;
+}
+
 static int update_present(struct st_step step)
 {
     struct st_tracked *t = step.t;
@@ -206,6 +228,11 @@ static int update_present(struct st_step step)
     step.seen->file = st_buf_new();
     st_files_looked(t->s, t->e, &t->stamp, st_buf_str(&t->file));
     t->e->looked_ns = step.seen->read_ns;
+    bool replaces_new_text =
+        action == ST_ACTION_SHOW && step.order->problem == ST_PROBLEM_REWRITTEN;
+    if (replaces_new_text &&
+        st_name_is_one_of(st_str_of(t->e->path), ST_LINKED_MEMORY "*/MEMORY.md"))
+        return show_with_own_lines(t);
     return action == ST_ACTION_HOLD || action == ST_ACTION_LEAVE ? STRATA_OK
                                                                  : st_tracked_show(t, false);
 }

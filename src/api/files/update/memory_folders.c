@@ -17,6 +17,8 @@
 #include "api/files/rules/exceptions.h"
 #include "api/files/rules/rule_store.h"
 #include "api/files/rules/scan.h"
+#include "api/files/saves/file_update.h"
+#include "api/files/saves/observe.h"
 #include "api/files/update/locking.h"
 #include "api/files/update/memory_combining.h"
 #include "api/internal/project_memory.h"
@@ -313,6 +315,31 @@ static int leave_other_project(strata *s, const char *slug, const struct stored 
     return STRATA_OK;
 }
 
+/* A purge concerns only its own clone, so a new one gets the memory. The notes come back before the link moves,
+ * because afterwards they would look deleted. Without its link, they do not return to a folder that is gone. */
+static int restore_for_new_clone(strata *s, const char *slug, const char *name)
+{
+    const char *root = s->files->root;
+    struct st_pathname link = link_of(name), prefix = st_path_in(link.text, "%s", "");
+    const char *target = st_followed_target(s, link.text);
+    bool is_holder =
+        target != NULL && strstr(target, st_path_in("", "%s/memory", slug).text) != NULL;
+    if (is_holder || st_memory_folder_is_mirror(root, slug, name))
+        return STRATA_OK;
+
+    int code =
+        target != NULL && !st_exists(target) ? st_followed_link_remove(s, link.text) : STRATA_OK;
+    struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
+        struct st_file_entry *e = &r->list[i];
+        bool is_note = e->kind == ST_ENTRY_FILE && !e->is_dropped && !st_entry_is_unshared(e) &&
+                       st_text_starts(st_str_of(e->path), prefix.text);
+        if (is_note && st_entry_has_lost_folder(s, e))
+            code = st_document_update(s, e, ST_VIEW_DIRTY | ST_VIEW_FORCE);
+    }
+    return code;
+}
+
 /* --- all folders ------------------------------------------------------------------------------ */
 
 struct folder_pass {
@@ -337,6 +364,8 @@ static int follow_request(void *arg, const char *slug)
     ST_AUTO(release_stored) struct stored request = read_stored(root, REQUESTS, slug);
     int code =
         request.text.failed ? st_lib_no_memory(f->s) : leave_other_project(f->s, slug, &request);
+    if (code == STRATA_OK && request.name[0] != '\0')
+        code = restore_for_new_clone(f->s, slug, request.name);
     if (code == STRATA_OK && request.name[0] != '\0')
         code = take_link(f->s, slug, request.name);
     if (code == STRATA_OK)

@@ -3,6 +3,7 @@
  */
 #include "api/internal/file_history.h"
 #include "api/internal/front_files.h"
+#include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/git_driver_setup.h"
@@ -52,7 +53,8 @@ static int visit_file(void *arg, const strata_tracked *file)
         return 0;
     }
     const char *held = file->held ? " (on hold: its text is not shared)" : "";
-    cli_line("%s%s", file->path, file->pattern ? " (and what matches later)" : held);
+    cli_line("%s%s", st_path_as_seen(c->s, file->path).text,
+             file->pattern ? " (and what matches later)" : held);
     return 0;
 }
 

@@ -246,7 +246,7 @@ int shared_files_versions(struct cli *c, const char *given, uint64_t since_ms)
     if (c->json)
         return cli_pack(c, "{s:O,s:b}", "changes", c->list, "more", c->more);
 
-    out_put_file_changes(stdout, c->list);
+    out_put_file_changes(c->s, stdout, c->list);
     if (c->more)
         cli_note(c, "there is more before; --limit N prints more, --limit 0 all");
     else if (json_array_size(c->list) == 0)
@@ -283,7 +283,7 @@ int shared_files_diff(struct cli *c, uint64_t since_ms, bool only_sizes)
     if (only_sizes)
         put_sizes(c->list);
     else
-        out_put_file_changes(stdout, c->list);
+        out_put_file_changes(c->s, stdout, c->list);
     if (json_array_size(c->list) == 0)
         cli_note(c, "nothing has changed since %s", st_local_time(since_ms).text);
     return 0;

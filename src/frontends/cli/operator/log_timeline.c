@@ -159,11 +159,13 @@ static void put_entries(struct cli *c, const json_t *page)
     const json_t *entries = json_object_get(page, "entries");
     for (size_t i = 0; i < json_array_size(entries); i++) {
         json_t *e = json_array_get(entries, i);
+        const char *text = out_json_get(e, "text");
+        if (st_text_starts(st_str_of(text), "file " ST_LINKED))
+            text = cli_format(c, "file %s", st_path_as_seen(c->s, text + strlen("file ")).text);
         if (c->json)
             (void)cli_json_line(c, json_incref(e));
         else
-            cli_line("%s  %s", st_local_time(out_json_get_ms(e, "time")).text,
-                     out_json_get(e, "text"));
+            cli_line("%s  %s", st_local_time(out_json_get_ms(e, "time")).text, text);
     }
 }
 

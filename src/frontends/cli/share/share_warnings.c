@@ -1,4 +1,5 @@
 /* share_warnings.c - places where `strata share` works, but probably not as its user expects. */
+#include "api/internal/front_links.h"
 #include "frontends/cli/share/share.h"
 
 #include "actions/machine/service_unit.h"
@@ -38,8 +39,30 @@ static bool is_code(struct st_str paths)
     return has_build_file ? source_count > 0 : 2 * source_count > count;
 }
 
+/* Behind a link, Strata cannot tell Git's changes from edits. */
+static void warn_if_committed(struct share *sh, const char *folder)
+{
+    ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
+    struct st_git git;
+    struct st_fault ignored;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, folder, &ignored);
+    if (st_is_directory(folder) && st_git_read(&git, &names, "ls-tree", "HEAD") && names.n > 0)
+        cli_warn(
+            sh->c,
+            "Git has committed files in %s. If `git stash`, `checkout` or `pull` changes them, "
+            "that is "
+            "shared like your own edit; to prevent it, take them out of Git with `git rm --cached`",
+            folder);
+}
+
 void share_warn_of_code(struct share *sh)
 {
+    if (sh->has_clients) {
+        warn_if_committed(sh, out_json_get(sh->links, ST_LINKED "codex"));
+        warn_if_committed(sh, out_json_get(sh->links, ST_LINKED "agents"));
+        warn_if_committed(sh, st_path_in(sh->root, SHARE_PROJECTS).text);
+    }
+
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
     bool is_listed =
         share_has_repository(sh) && st_git_read(cli_git(sh->c), &paths, "ls-files", "-z");

@@ -75,6 +75,39 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     grep -q Ports "$B/MEMORY.md"
     same "$(problems a)" "rewritten vanished"
     hasnt "$(in_claude a status)" linked/
+
+    answer a 'only vanished'
+    has "$(in_claude a pending)" 'Keep the lines of both'
+    answer a MEMORY.md
+    sync_homes a b
+    same "$(paste -sd '|' "$B/MEMORY.md")" '# Memory|- [Ports](ports.md)|- [Tests](tests.md)|- [Fresh](fresh.md)|- more'
+    same "$(problems a)" ""
+}
+
+@test "a new clone gets purged memory, whether or not an update has seen the purge" {
+    two_homes
+    rm -r "${A%/memory}"
+    has "$(sync_homes a 2>&1)" "missing from $A/,"
+    for clone in second third; do
+        clone_project a $clone git@example.com:ann/shop.git
+        start_session a $clone
+        diff -r "$B" "$(memory_of a $clone)"
+        sync_homes a b
+        [ -e "$B/ports.md" ]
+        same "$(problems a)" ""
+        rm -r "$(memory_of a $clone)"
+    done
+    [ ! -e "$A" ]
+}
+
+@test "the preview warns of committed files in a target" {
+    put a/.codex/AGENTS.md one
+    git init -q a/.codex
+    at a try 0 share --clients "$HUB" --dry-run
+    hasnt "$stderr" 'Git has committed'
+    git -C a/.codex add . && git -C a/.codex commit -qm one
+    at a try 0 share --clients "$HUB" --dry-run
+    has "$stderr" "Git has committed files in $TOP/a/.codex."
 }
 
 @test "it removes nothing after a plain share either" {
@@ -210,7 +243,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     known_project a shop git@example.com:ann/shop.git
     share_clients a
     same "$(problems a)" ""
-    has "$(in_claude a track)" example.com+ann+shop/deploy.md
+    has "$(in_claude a track)" "$(memory_of a shop)/deploy.md"
     is_not_on_hub 'Ann earns'
 }
 
@@ -238,6 +271,15 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     at a person 0 revert "$A/tests.md" --to "$before"
     same "$(cat "$A/tests.md")" 'Run the tests twice.'
     at a try 1 -C a status
+    hasnt "$(in_claude a log "$A/tests.md" && in_claude a history "$A/tests.md" && in_claude a track)" linked/
+    has "$(in_claude a revert "$A" --to 1h 2>&1)" 'with a slash'
+
+    put "$A/MEMORY.md" '# Memory of a' '- [Ports](ports.md)' '- [Tests of a](tests.md)'
+    put "$B/MEMORY.md" '# Memory of b' '- [Ports](ports.md)' '- [Tests of b](tests.md)'
+    sync_homes a b a
+    has "$(in_claude a pending)" "$A/MEMORY.md has 2 conflicts"
+    answer a '--from b'
+    diff -r "$A" "$B"
 }
 
 @test "redaction and locks reach the files behind a link" {
