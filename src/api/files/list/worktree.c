@@ -203,7 +203,7 @@ static int below_root(strata *s, const char *given, const char *real, char out[S
     struct st_files *f = s->files;
     size_t root = strlen(f->root);
     struct st_pathname linked;
-    bool is_linked = st_linked_path_of(s, real, &linked);
+    bool is_linked = st_linked_path_of(s, real, &linked) || st_mirrored_path_of(s, real, &linked);
     if (!is_linked && (strncmp(real, f->root, root) != 0 || real[root] != '/'))
         return st_lib_fail(s, ST_DENIED, "'%.200s' is outside the worktree %s", given, f->root);
     const char *path = is_linked ? linked.text : real + root + 1;
