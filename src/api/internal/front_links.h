@@ -44,5 +44,6 @@ bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out);
 bool st_given_path_is_linked(strata *s, const char *given, char out[ST_PATH_SIZE]);
 /* Whether an absolute path is in that worktree or one of its targets, and not in the worktree of `dir`'s workspace. */
 bool st_path_is_only_of(const char *root, const char *dir, const char *path);
+bool st_has_workspace(const char *dir);
 
 #endif

@@ -171,46 +171,58 @@ static void add_rules_in(const char *path, struct st_str folder, struct st_buf *
             st_ignore_lines_add(folder, line, out);
 }
 
-/* Appends the rules that the repository around a real DIR/ has above it. Returns its path in that repository. */
-static const char *read_rules_around(strata *s, const char *place, struct st_buf *out)
+/* Applies the rules that the repository at `top` has above its folder DIR/. */
+static int check_from_above(strata *s, const char *top, const char *folder, struct st_str paths,
+                            struct st_buf *out)
 {
-    char top[sizeof(struct st_pathname)], git_dir[ST_PATH_SIZE];
-    snprintf(top, sizeof top, "%s", place);
-    do {
-        if (!st_path_cut_name(top) || top[0] == '\0')
-            return "";
-    } while (strcmp(top, st_files_real_root(s)) != 0 && !st_git_own_dir(top, git_dir));
-
-    const char *path = place + strlen(top) + 1;
-    add_rules_in(st_git_own_file(top, "info/exclude").text, ST_STR(""), out);
-    for (size_t size = 0; path[size] != '\0'; size += strcspn(path + size, "/") + 1)
-        add_rules_in(st_path_in(top, "%.*s.gitignore", (int)size, path).text,
-                     (struct st_str){path, size}, out);
-    return path;
-}
-
-static int check_behind_link(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
-{
-    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new(), ignored = st_buf_new();
-    struct st_pathname place = st_place_of(s, folder);
-    int code =
-        st_is_directory(place.text) ? check_ignore(s, place.text, "", paths, out) : STRATA_OK;
-
+    ST_AUTO(st_buf_release)
+    struct st_buf rules = st_buf_new(),
+                  whole = st_buf_new(), ignored = st_buf_new();
     st_buf_add_text(&rules, "!" ST_PROJECTS_PATTERN "\n");
     size_t own_size = rules.n;
-    const char *path = read_rules_around(s, place.text, &rules);
-    if (rules.failed)
-        return st_lib_no_memory(s);
-    if (code != STRATA_OK || rules.n == own_size)
-        return code;
+    add_rules_in(st_git_own_file(top, "info/exclude").text, ST_STR(""), &rules);
+    for (size_t size = 0; folder[size] != '\0'; size += strcspn(folder + size, "/") + 1)
+        add_rules_in(st_path_in(top, "%.*s.gitignore", (int)size, folder).text,
+                     (struct st_str){folder, size}, &rules);
 
     /* Rules that ignore the whole folder, or the memory of all projects, are meant only for commits. */
-    bool is_memory = st_name_is_one_of(st_str_of(path), "projects/*/memory/");
-    struct st_str whole = st_str_of(is_memory ? "projects/-/memory/MEMORY.md" : path);
-    code = st_git_ignored_by(s, st_buf_str(&rules), "", whole, &ignored);
+    const char *projects = strstr(folder, "projects/-");
+    if (projects != NULL)
+        st_buf_printf(&whole, "%.*sprojects/-/memory/MEMORY.md", (int)(projects - folder), folder);
+    else
+        st_buf_add_text(&whole, folder);
+    if (rules.failed || whole.failed)
+        return st_lib_no_memory(s);
+    if (rules.n == own_size)
+        return STRATA_OK;
+
+    int code = st_git_ignored_by(s, st_buf_str(&rules), "", st_buf_str(&whole), &ignored);
     if (code != STRATA_OK || ignored.n > 0)
         return code;
-    return st_git_ignored_by(s, st_buf_str(&rules), path, paths, out);
+    return st_git_ignored_by(s, st_buf_str(&rules), folder, paths, out);
+}
+
+/* The clients' folders may lie in other repositories, such as one for dotfiles. The rules of each count. */
+static int check_in_client_folder(strata *s, const char *folder, struct st_str paths,
+                                  struct st_buf *out)
+{
+    struct st_pathname place = st_place_of(s, folder), top = place;
+    bool may_get_link = st_name_is_one_of(st_str_of(folder), "projects/*/memory/");
+    bool is_linked = may_get_link || st_link_name_of(s, folder).n > 0;
+    int code = STRATA_OK;
+    if (!is_linked)
+        code = check_in_worktree(s, folder, paths, out);
+    else if (st_is_directory(place.text))
+        code = check_ignore(s, place.text, "", paths, out);
+
+    if (!is_linked)
+        top.text[strlen(s->files->root)] = '\0';
+    while (code == STRATA_OK && st_path_cut_name(top.text) && top.text[0] != '\0') {
+        char git_dir[ST_PATH_SIZE];
+        if (strcmp(top.text, st_files_real_root(s)) == 0 || st_git_own_dir(top.text, git_dir))
+            code = check_from_above(s, top.text, place.text + strlen(top.text) + 1, paths, out);
+    }
+    return code;
 }
 
 /* Takes the first of the paths that pass the link with this name. */
@@ -223,7 +235,7 @@ static int check_paths_of_link(strata *s, struct st_str name, struct st_str *pat
     while (paths->n > 0 && strcmp(paths->p, folder) != 0 && st_take_text(paths, folder))
         st_buf_add_item(&within, st_take_until(paths, '\0'));
 
-    int code = check_behind_link(s, folder, st_buf_str(&within), &ignored);
+    int code = check_in_client_folder(s, folder, st_buf_str(&within), &ignored);
     for (struct st_str rest = st_buf_str(&ignored); rest.n > 0;) {
         st_buf_add_text(out, folder);
         st_buf_add_item(out, st_take_until(&rest, '\0'));
@@ -233,12 +245,10 @@ static int check_paths_of_link(strata *s, struct st_str name, struct st_str *pat
 
 int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
 {
-    bool may_get_link =
-        st_name_is_one_of(st_str_of(folder), "projects/*/memory/") && st_files_have_links(s);
-    if (may_get_link || st_link_name_of(s, folder).n > 0)
-        return check_behind_link(s, folder, paths, out);
-    if (folder[0] != '\0' || !st_files_have_links(s))
+    if (!st_files_have_links(s))
         return check_in_worktree(s, folder, paths, out);
+    if (folder[0] != '\0')
+        return check_in_client_folder(s, folder, paths, out);
 
     ST_AUTO(st_buf_release) struct st_buf others = st_buf_new();
     int code = STRATA_OK;
@@ -253,6 +263,7 @@ int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, str
     }
     if (others.failed)
         return st_lib_no_memory(s);
-    return code == STRATA_OK && others.n > 0 ? check_in_worktree(s, "", st_buf_str(&others), out)
-                                             : code;
+    return code == STRATA_OK && others.n > 0
+               ? check_in_client_folder(s, "", st_buf_str(&others), out)
+               : code;
 }

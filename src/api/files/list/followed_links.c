@@ -274,6 +274,13 @@ bool st_path_is_behind_skill_link(strata *s, const char *path)
     return st_is_link(link.text) && st_is_same_file(link.text, skill.text);
 }
 
+bool st_has_workspace(const char *dir)
+{
+    char state[ST_PATH_SIZE];
+    struct st_fault ignored;
+    return st_find_state(dir, false, state, &ignored) != ST_NO_WORKSPACE;
+}
+
 /* --- making and removing ---------------------------------------------------------------------- */
 
 /* Removes the lines that have the field `key`, and appends `added`. */

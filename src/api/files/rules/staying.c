@@ -121,6 +121,7 @@ static void use_rule_if_matching(void *arg, const struct st_remark *rule)
 static void gather(strata *s, struct st_path_candidates *all, struct staying_group *group)
 {
     const struct st_path_candidate *first = &group->first;
+    bool is_used_from_outside = st_files_have_links(s);
     for (struct st_path_candidate *c = all->list; c < all->list + all->count; c++) {
         bool is_alike = c->skipped != NULL && strcmp(c->skipped, first->skipped) == 0 &&
                         st_path_is_directory(c->path) == st_path_is_directory(first->path);
@@ -129,17 +130,19 @@ static void gather(strata *s, struct st_path_candidates *all, struct staying_gro
 
         c->skipped = NULL;
         group->count++;
-        if (group->count > 1 && group->operands.n + strlen(c->path) > OPERANDS_SIZE_MAX)
+        struct st_pathname place = st_place_of(s, c->path);
+        const char *operand = is_used_from_outside ? place.text : c->path;
+        if (group->count > 1 && group->operands.n + strlen(operand) > OPERANDS_SIZE_MAX)
             continue;
         group->covered_count++;
-        st_buf_add_text(&group->operands, strchr("-!", c->path[0]) != NULL ? " ./" : " ");
-        st_buf_add_shell_word(&group->operands, c->path);
+        st_buf_add_text(&group->operands, strchr("-!", operand[0]) != NULL ? " ./" : " ");
+        st_buf_add_shell_word(&group->operands, operand);
     }
 
     if (st_path_is_directory(first->path) && st_path_is_in_whole_directory(s, first->path))
         st_buf_add_text(&group->operands, " --all");
     if (strcmp(first->skipped, ST_SKIP_FORMER_RULE) == 0 && st_path_is_directory(first->rule))
-        set_operand(group, first->rule);
+        set_operand(group, is_used_from_outside ? st_place_of(s, first->rule).text : first->rule);
     if (strcmp(first->skipped, ST_SKIP_ADOPTED) == 0 && group->covered_count < group->count)
         (void)st_ignore_rules_each(s, false, use_rule_if_matching, group);
 }
@@ -161,6 +164,11 @@ static void describe_group(strata *s, struct st_path_candidates *all, size_t ind
     st_buf_release(&group.operands);
 }
 
+static void give_notice(void *s, const char *text)
+{
+    st_lib_notice(s, "%s", text);
+}
+
 /* Each path ends with a NUL. The last ones are the newest, so they are named first. Returns whether any is. */
 static bool describe(strata *s, struct st_str paths, void (*say)(void *arg, const char *text),
                      void *arg)
@@ -176,7 +184,10 @@ static bool describe(strata *s, struct st_str paths, void (*say)(void *arg, cons
         if (all.list[i].skipped == NULL || ++count > GROUPS_NAMED)
             continue;
         describe_group(s, &all, i, &text);
-        say(arg, st_buf_text(&text));
+
+        /* `track` withdraws a notice by its shared name, so that is replaced only when it is printed. */
+        say(arg,
+            say == give_notice ? st_buf_text(&text) : st_path_as_seen(s, st_buf_text(&text)).text);
         st_buf_reset(&text);
     }
     if (count <= GROUPS_NAMED)
@@ -193,11 +204,6 @@ static bool describe(strata *s, struct st_str paths, void (*say)(void *arg, cons
 static struct st_pathname told_file(const strata *s)
 {
     return st_path_in(s->files->home, "named-local");
-}
-
-static void give_notice(void *s, const char *text)
-{
-    st_lib_notice(s, "%s", text);
 }
 
 void st_staying_tell(strata *s, const struct st_path_candidates *skipped)
@@ -236,7 +242,8 @@ void st_staying_describe(strata *s, void (*say)(void *arg, const char *text), vo
     for (struct st_str rest = st_buf_str(&told); rest.n > 0;) {
         struct st_str path = st_take_until(&rest, '\0');
         if (path.n > 0 && st_path_is_in_whole_directory(s, path.p) &&
-            st_machine_local_reason_cached(s->files->root, path.p, &homes) == NULL)
+            (st_files_have_links(s) ||
+             st_machine_local_reason_cached(s->files->root, path.p, &homes) == NULL))
             st_buf_add(&paths, path.p, path.n + 1);
     }
     (void)st_map_release(&homes);

@@ -4,6 +4,7 @@
 #include "api/internal/front_links.h"
 #include "base/util/text_scan.h"
 #include "engine/privacy/file_names.h"
+#include "frontends/cli/common/streams.h"
 
 #include <stdlib.h>
 
@@ -11,7 +12,8 @@
 #define WITH_FIRST_PATH    "blame revert append"
 #define WITH_POSSIBLE_PATH "log history"
 #define ALL_COMMANDS                                                                               \
-    WITH_PATHS " " WITH_FIRST_PATH " " WITH_POSSIBLE_PATH " status pending resolve redact sync"
+    WITH_PATHS " " WITH_FIRST_PATH " " WITH_POSSIBLE_PATH                                          \
+               " status pending resolve redact sync doctor"
 
 const char *cli_clients_root(struct cli *c)
 {
@@ -40,6 +42,7 @@ static void visit_word(struct path_words *words, const char **word)
     const char *path = **word == '/' ? *word : cli_format(words->c, "%s/%s", words->dir, *word);
     bool may_be_name = is_one_of(words->c, WITH_POSSIBLE_PATH " resolve") ||
                        st_text_starts(st_str_of(*word), ST_LINKED);
+    may_be_name |= **word == '!'; /* an ignore rule */
     if (may_be_name && path != *word && !st_exists(path))
         return;
 
@@ -64,6 +67,15 @@ static void visit_words(struct path_words *words)
             visit_word(words, &c->repeated[i]);
 }
 
+/* Hints name commands such as `strata pending`, which must work where the user stands. But a program that names a
+ * directory, reads JSON, or probes with `status` has to learn that there is no workspace. */
+static bool falls_back(struct cli *c, const struct path_words *words)
+{
+    bool may_be_probe =
+        c->dir != NULL || c->json || (cli_is(c, "status") && !cli_stdout_is_terminal());
+    return !may_be_probe && words->first == NULL && !st_has_workspace(words->dir);
+}
+
 void cli_follow_client_paths(struct cli *c)
 {
     if (c->state_dir != NULL || !is_one_of(c, ALL_COMMANDS))
@@ -75,8 +87,11 @@ void cli_follow_client_paths(struct cli *c)
         return;
 
     visit_words(&words);
-    if (!st_path_is_only_of(root, words.dir, words.first != NULL ? words.first : words.dir))
-        return;
+    if (!st_path_is_only_of(root, words.dir, words.first != NULL ? words.first : words.dir)) {
+        if (!falls_back(c, &words))
+            return;
+        cli_note(c, "there is no workspace here, so this uses %s", root);
+    }
 
     words.makes_absolute = true;
     visit_words(&words);

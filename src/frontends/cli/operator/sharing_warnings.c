@@ -6,6 +6,7 @@
 #include "api/internal/absent_files.h"
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/front_files.h"
+#include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/replica_states.h"
 #include "base/os/file_replace.h"
@@ -72,8 +73,8 @@ static void note_left_out(void *arg, const struct st_remark *file)
     if (changed_ns < files->newest_ns)
         return;
     files->newest_ns = changed_ns;
-    (void)snprintf(files->newest.text, sizeof files->newest.text, "%s (%s)", file->path,
-                   file->detail);
+    (void)snprintf(files->newest.text, sizeof files->newest.text, "%.400s (%s)",
+                   st_path_as_seen(files->s, file->path).text, file->detail);
 }
 
 static void add_left_out(struct cli *c, json_t *warnings)

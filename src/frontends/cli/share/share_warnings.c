@@ -39,14 +39,17 @@ static bool is_code(struct st_str paths)
     return has_build_file ? source_count > 0 : 2 * source_count > count;
 }
 
-/* Behind a link, Strata cannot tell Git's changes from edits. */
-static void warn_if_committed(struct share *sh, const char *folder)
+/* Behind a link, and for a repository around the worktree, Strata cannot tell Git's changes from edits. */
+static void warn_if_committed(struct share *sh, const char *dir, const char *name)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     struct st_git git;
     struct st_fault ignored;
-    st_git_init_at(&git, ST_GIT_FOR_RECORDS, folder, &ignored);
-    if (st_is_directory(folder) && st_git_read(&git, &names, "ls-tree", "HEAD") && names.n > 0)
+    const char *folder = cli_format(sh->c, "%s/%s", dir, name);
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, dir, &ignored);
+    if (st_is_directory(folder) &&
+        st_git_read(&git, &names, "ls-tree", "HEAD", cli_format(sh->c, "./%s", name)) &&
+        names.n > 0)
         cli_warn(
             sh->c,
             "Git has committed files in %s. If `git stash`, `checkout` or `pull` changes them, "
@@ -58,9 +61,12 @@ static void warn_if_committed(struct share *sh, const char *folder)
 void share_warn_of_code(struct share *sh)
 {
     if (sh->has_clients) {
-        warn_if_committed(sh, out_json_get(sh->links, ST_LINKED "codex"));
-        warn_if_committed(sh, out_json_get(sh->links, ST_LINKED "agents"));
-        warn_if_committed(sh, st_path_in(sh->root, SHARE_PROJECTS).text);
+        warn_if_committed(sh, out_json_get(sh->links, ST_LINKED "codex"), "");
+        warn_if_committed(sh, out_json_get(sh->links, ST_LINKED "agents"), "");
+        warn_if_committed(sh, sh->root, SHARE_PROJECTS);
+        const char *slash = strrchr(sh->root, '/');
+        warn_if_committed(sh, cli_format(sh->c, "%.*s", (int)(slash - sh->root), sh->root),
+                          slash + 1);
     }
 
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();

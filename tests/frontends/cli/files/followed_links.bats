@@ -107,7 +107,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     hasnt "$stderr" 'Git has committed'
     git -C a/.codex add . && git -C a/.codex commit -qm one
     at a try 0 share --clients "$HUB" --dry-run
-    has "$stderr" "Git has committed files in $TOP/a/.codex."
+    has "$stderr" "Git has committed files in $TOP/a/.codex/."
 }
 
 @test "it removes nothing after a plain share either" {
@@ -274,8 +274,10 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     hasnt "$(in_claude a log "$A/tests.md" && in_claude a history "$A/tests.md" && in_claude a track)" linked/
     has "$(in_claude a revert "$A" --to 1h 2>&1)" 'with a slash'
 
-    put "$A/MEMORY.md" '# Memory of a' '- [Ports](ports.md)' '- [Tests of a](tests.md)'
-    put "$B/MEMORY.md" '# Memory of b' '- [Ports](ports.md)' '- [Tests of b](tests.md)'
+    put "$A/MEMORY.md" '# One' 'port: 1' '' '# Two' text '' '# Three' 'size: 1'
+    sync_homes a b
+    sed -i s/1/2/ "$A/MEMORY.md"
+    sed -i s/1/3/ "$B/MEMORY.md"
     sync_homes a b a
     has "$(in_claude a pending)" "$A/MEMORY.md has 2 conflicts"
     answer a '--from b'
@@ -327,4 +329,37 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     put a/.agents/skills/new/SKILL.md 'new skill'
     patiently grep -rqa 'new skill' a/.claude/.git/strata/log
     kill "$service"
+}
+
+@test "the rules of a repository around all homes count for each" {
+    git init -q a
+    put a/.gitignore .claude/skills/work/ salary.md
+    put a/.claude/skills/work/SKILL.md 'ignored text'
+    put a/.claude/skills/open/SKILL.md open
+    remember a shop salary.md 'ignored text'
+    remember a shop ports.md 'port 8443'
+    known_project a shop git@example.com:ann/shop.git
+    git -C a add .claude/skills && git -C a commit -qm one
+    share_clients a
+    has "$output" "Git has committed files in $TOP/a/.claude."
+    is_not_on_hub 'ignored text'
+    has "$(in_claude a track)" open/SKILL.md
+    has "$(in_claude a track)" ports.md
+}
+
+@test "status names cloned skills, and its commands work outside the workspace" {
+    for home in .claude .codex; do
+        put a/$home/skills/cloned/SKILL.md one
+        git init -q a/$home/skills/cloned
+    done
+    share_clients a
+    in_claude a status >said
+    hasnt "$(cat said)" linked/
+    sed -n 's/.*to share it, run: strata //p' said | at a xargs -L1 "$STRATA"
+    same "$(at a "$STRATA" track | grep -c cloned/SKILL.md)" 2
+    at a try 0 pending
+    has "$stderr" "uses $TOP/a/.claude"
+    at a person 0 status
+    at a try 1 status
+    at a try 1 pending --json
 }
