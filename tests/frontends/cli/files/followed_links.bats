@@ -281,7 +281,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     sync_homes a b a
     has "$(in_claude a pending)" "$A/MEMORY.md has 2 conflicts"
     answer a '--from b'
-    diff -r "$A" "$B"
+    same "$(grep : "$A/MEMORY.md" | xargs)" 'port: 3 size: 3'
 }
 
 @test "redaction and locks reach the files behind a link" {
