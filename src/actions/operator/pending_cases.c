@@ -136,8 +136,11 @@ static int show_case(struct action_call *call, json_t *open_case)
             action_note(call, "that item has changed; this is what is pending now");
             return action_pack(call, "{s:o,s:n}", "case", successor, "settled");
         }
-        action_refuse(call, STRATA_NOT_FOUND, "see: strata pending", "%s is not pending",
-                      say_shown(action_text(call, &param_case)).text);
+
+        json_auto_t *ending = case_ending(call->s, case_id(call));
+        action_refuse(call, STRATA_NOT_FOUND, "see: strata pending", "%s is not pending%s%s",
+                      say_shown(action_text(call, &param_case)).text, ending != NULL ? ": " : "",
+                      ending != NULL ? json_string_value(ending) : "");
         return action_recommend(call, "pending");
     }
     return action_pack(call, "{s:O?,s:O?}", "case", open_case, "settled", settled);

@@ -4,6 +4,7 @@
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/file_changes.h"
 #include "actions/output/file_event_words.h"
+#include "api/internal/attention.h"
 #include "api/internal/front_sharing.h"
 #include "engine/causal/occurrence.h"
 #include "engine/core/own_entities.h"
@@ -15,8 +16,9 @@ struct sentence {
     const char *verb;   /* for the text; NULL: the action */
     const char *member; /* the member of the entry that gets the name; NULL: none */
     const char *id, *agent, *replica;
-    const char *holder; /* the agent whose work it concerns; NULL: none */
-    const char *writer; /* the presumed one of a save; NULL: it is no save */
+    const char *holder;  /* the agent whose work it concerns; NULL: none */
+    const char *writer;  /* the presumed one of a save; NULL: it is no save */
+    const char *machine; /* of an entry of the ledger; NULL or "": unknown */
     uint64_t time_ms;
     const struct out_entry_names *names; /* NULL: the entry is no record, and has no replica */
     bool passive;                        /* it happened by itself; the agent only noticed it */
@@ -48,6 +50,8 @@ static json_t *words_of_author(const struct sentence *x, const char **user)
 
     const char *author = *user != NULL ? *user : x->agent;
     const char *before_author = author[0] != '\0' ? " by " : "";
+    if (x->machine != NULL && x->machine[0] != '\0' && !x->passive)
+        return out_json_line("%s%s on %s", before_author, author, x->machine);
     if (!names_replica || strcmp(author, x->replica) == 0)
         return out_json_line("%s%s", before_author, author);
     return out_json_line("%s%s on %s", before_author, author, x->replica);
@@ -287,10 +291,15 @@ json_t *out_entry_of_command(const strata_command *k)
     (void)snprintf(id, sizeof id, "%" PRIu64 ":%s:%s", k->position, k->command, k->key);
     (void)snprintf(detail, sizeof detail, "%s%s", outcome_words(k->outcome),
                    out_excerpt(k->evidence).text);
+
+    const struct st_command_details *more = (const struct st_command_details *)k;
+    if (more->exit_code != 0)
+        (void)snprintf(detail, sizeof detail, "its command failed with exit code %d",
+                       more->exit_code);
     return entry_of((struct sentence){
         w->kind, w->member != NULL ? k->key + numbered : k->successor, w->action, detail,
         .member = w->member, .id = id, .agent = k->person[0] != '\0' ? k->person : k->agent,
-        .replica = "", .time_ms = k->time_ms,
+        .replica = "", .machine = more->machine, .time_ms = k->time_ms,
         .passive = out_ends_with(k->command, "lapse") || strcmp(k->command, "expire") == 0});
 }
 

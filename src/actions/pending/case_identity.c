@@ -6,8 +6,10 @@
  * Versions up to 0.9.0 take the time of the last record, so the times of all records are aliases.
  */
 #include "actions/output/escapes_and_times.h"
+#include "actions/output/print_lines.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/attention.h"
+#include "base/util/text_scan.h"
 
 #include <stdlib.h>
 
@@ -103,6 +105,43 @@ uint64_t case_task_time_ms(strata *s, const char *task, uint64_t number)
     (void)snprintf(entity, sizeof entity, "#%s", task);
     (void)strata_history(s, entity, "copied", 0, note_time_of_copy, &w);
     return w.times_ms[0];
+}
+
+struct closing_search {
+    const char *key;
+    json_t *words;
+};
+
+static int note_closing(void *arg, const strata_event *e)
+{
+    struct closing_search *search = arg;
+    struct st_str member = st_str_of(e->value);
+    if (e->kind != STRATA_REMOVE ||
+        !st_str_equal(st_take_until(&member, ' '), st_str_of(search->key)))
+        return 0;
+    search->words = out_json_line("it was settled on %s %s", e->replica, say_age(e->time_ms).text);
+    return 1;
+}
+
+json_t *case_ending(strata *s, const char *id)
+{
+    enum case_kind kind;
+    char subject[STRATA_NAME_SIZE_MAX + 1];
+    uint64_t since_ms;
+    if (!case_id_split(id, &kind, subject, &since_ms))
+        return NULL;
+
+    struct closing_search search = {.key = strchr(id, ':') + 1};
+    if (kind == CASE_DELETION)
+        (void)st_recent_history(s, ST_DELETIONS_ENTITY, "open", note_closing, &search);
+    if (search.words != NULL)
+        return search.words;
+    if (kind == CASE_STORAGE && strcmp(subject, "disk-full") == 0)
+        return json_string("this machine's disk has room now");
+    if (kind == CASE_COMMAND)
+        return json_string("each failed command was accepted, or allowed to run again");
+    return json_string(
+        "if it was announced on this machine, it has been answered, or its cause has ended");
 }
 
 json_t *case_successor(strata *s, const char *id)

@@ -100,6 +100,8 @@ bool case_id_split(const char *id, enum case_kind *kind, char subject[STRATA_NAM
 
 /* For a case that is no longer open: sets *out to the timeline entry that settled it, or NULL. */
 int case_settled(strata *s, const char *id, json_t **out);
+/* For such a case without that entry: how it has ended, as a new string. NULL: the id is malformed. */
+json_t *case_ending(strata *s, const char *id);
 /* For such a case: the open one that continues it, such as the rest of its files. A new object, or NULL. */
 json_t *case_successor(strata *s, const char *id);
 

@@ -1,10 +1,12 @@
 /* kind_file.c - the pending items of tracked files that differ from the other replicas, or came back. */
 #include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
+#include "api/internal/attention.h"
 #include "api/internal/front_files.h"
 #include "api/internal/front_links.h"
 #include "base/os/file_io.h"
 #include "base/util/text_scan.h"
+#include "engine/eventual/tracked_text_presence.h"
 #include "engine/privacy/file_names.h"
 
 /* An item about a directory names this many of its files, and counts all. */
@@ -193,6 +195,44 @@ static const struct file_wording *wording_of(const json_t *evidence)
     return wording;
 }
 
+struct cause_search {
+    const char *member; /* of the file's presence */
+    struct found_case *item;
+    bool is_found;
+};
+
+static int note_cause(void *arg, const strata_event *e)
+{
+    struct cause_search *search = arg;
+    if (e->kind != STRATA_ADD)
+        return search->is_found; /* what is older belongs to an earlier item */
+    if (st_text_starts(st_str_of(e->value), search->member)) {
+        case_add_write(search->item, e->time_ms);
+        search->is_found = true;
+    }
+    return 0;
+}
+
+/* Each replica notices some problems at its own time. So the record that has caused one dates it. */
+static int date_if_shared(strata *s, struct found_case *c)
+{
+    static const char *const members[ST_PROBLEM_KINDS] = {
+        [ST_PROBLEM_RETURNED] = ST_PRESENCE_DELETED,
+        [ST_PROBLEM_COMBINED] = ST_PRESENCE_COMBINED,
+        [ST_PROBLEM_OFFERED] = ST_PRESENCE_OFFERED,
+    };
+    struct cause_search search = {.item = c};
+    for (size_t i = 0; i < ST_PROBLEM_KINDS; i++)
+        if (wording_of(c->evidence) == &wordings[i])
+            search.member = members[i];
+    if (search.member == NULL)
+        return STRATA_OK;
+
+    char entity[STRATA_NAME_SIZE_MAX + 1];
+    (void)snprintf(entity, sizeof entity, ST_DOCUMENT_PREFIX "%s", c->subject);
+    return st_recent_history(s, entity, ST_DOCUMENT_PRESENCE, note_cause, &search);
+}
+
 static int add_item(struct case_search *all, const char *subject, json_t *evidence)
 {
     json_int_t count = json_integer_value(json_object_get(evidence, "count"));
@@ -205,9 +245,11 @@ static int add_item(struct case_search *all, const char *subject, json_t *eviden
     json_t *title = count == 1 ? out_json_line("%s: %s", first, what)
                                : out_json_line("%lld files of %s: %s", count, subject, what);
     int code = case_add(all, CASE_FILE, NULL, subject, since_ms, title, json_incref(evidence));
+    if (code == STRATA_OK)
+        code = date_if_shared(all->s, case_last(all));
 
     /* The first file dates the item, and each may have been the first. */
-    for (size_t i = 1; code == STRATA_OK && i < json_array_size(times_ms); i++)
+    for (size_t i = 0; code == STRATA_OK && i < json_array_size(times_ms); i++)
         case_alias(case_last(all), subject,
                    (uint64_t)json_integer_value(json_array_get(times_ms, i)));
     return code;

@@ -332,6 +332,29 @@ static int add_epochs(struct case_search *all, const struct stops *stops)
     return add_stop(all, stop, (uint64_t)st_file_mtime_ns(logs.text) / 1000000, epochs.text);
 }
 
+/* An empty file needs no block, so it can date a full disk. It stays until the disk has recovered. */
+static int add_full_disk(struct case_search *all, const struct stops *stops)
+{
+    const char *state = strata_state_dir(all->s);
+    struct st_pathname mark = st_path_in(state, "disk-full");
+    bool is_nearly_full = wants_warnings(all) && st_disk_has_at_most(state, ST_DISK_NEARLY_FULL);
+    if (!stops->present[STRATA_STOP_DISK_FULL] && !is_nearly_full) {
+        if (st_exists(mark.text) && !st_disk_has_at_most(state, ST_DISK_RECOVERED))
+            (void)st_file_remove(mark.text);
+        return STRATA_OK;
+    }
+
+    int code = add_stop(all, STRATA_STOP_DISK_FULL, st_clock_ms(ST_CLOCK_WALL),
+                        texts[STRATA_STOP_DISK_FULL].advice);
+    st_file_create(mark.text);
+    uint64_t since_ms = (uint64_t)st_file_mtime_ns(mark.text) / ST_NS_PER_MS;
+    if (code == STRATA_OK && since_ms != 0) {
+        case_add_write(case_last(all), since_ms);
+        case_alias(case_last(all), case_last(all)->subject, 0); /* the id without that file */
+    }
+    return code;
+}
+
 /* A ledger that is sealed for the remote needs no `--accept`. */
 static int add_remote_stop(struct case_search *all, struct stops *stops)
 {
@@ -374,17 +397,13 @@ int stop_cases_find(struct case_search *all)
         code = add_remote_stop(all, &stops);
     if (code == STRATA_OK)
         code = refusal_cases_find(all);
-    if (wants_warnings(all) && st_disk_has_at_most(strata_state_dir(all->s), ST_DISK_NEARLY_FULL)) {
-        struct st_pathname page = st_path_in(strata_state_dir(all->s), "page");
-        stops.present[STRATA_STOP_DISK_FULL] = true;
-        stops.since_ms[STRATA_STOP_DISK_FULL] =
-            (uint64_t)st_file_mtime_ns(page.text) / ST_NS_PER_MS;
-    }
     for (int stop = 0; stop < STRATA_STOPS && code == STRATA_OK; stop++)
-        if (stops.present[stop] && stop != STRATA_STOP_EPOCHS)
+        if (stops.present[stop] && stop != STRATA_STOP_EPOCHS && stop != STRATA_STOP_DISK_FULL)
             code = add_stop(all, stop, stops.since_ms[stop], texts[stop].advice);
     if (code == STRATA_OK)
         code = add_epochs(all, &stops);
+    if (code == STRATA_OK)
+        code = add_full_disk(all, &stops);
 
     /* A service that is down has left an old status, and so may one whose cluster has ended. */
     struct st_pathname machine = st_path_in(strata_state_dir(all->s), ST_CLUSTER_DIR "/machine");

@@ -5,11 +5,13 @@
 #include "api/coordination/ledger_access.h"
 
 #include "api/handle/ephemeral_writing.h"
+#include "api/internal/attention.h"
 #include "api/internal/ledger_home.h"
 #include "base/os/file_replace.h"
 #include "engine/strong/ledger/etcd_cluster.h"
 #include "engine/strong/rules/cluster_state.h"
 #include "engine/strong/rules/command.h"
+#include "engine/strong/rules/once_result.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -108,7 +110,14 @@ static enum st_code visit_command(void *arg, const struct st_ledger_event *e)
     if (out.agent == NULL || out.key == NULL || out.person == NULL || out.evidence == NULL ||
         out.successor == NULL || out.tree == NULL)
         return ST_NO_MEMORY;
-    v->result = v->visit(v->arg, &out);
+
+    struct st_command_details details = {.command = out, .machine = ""};
+    if (e->machine != 0)
+        details.machine = st_lib_replica_name(v->s, e->machine);
+    struct st_once_result once;
+    if (c->kind == ST_CMD_REPORT && st_once_result_parse(c->result, &once))
+        details.exit_code = once.exit;
+    v->result = v->visit(v->arg, &details.command);
     return v->result != 0 ? ST_SCAN_STOP : ST_OK;
 }
 

@@ -4,6 +4,13 @@
 
 #include "strata.h"
 
+/* Each command that strata_commands() visits is the first member of this. */
+struct st_command_details {
+    strata_command command;
+    const char *machine; /* "": the ledger was not shared */
+    int exit_code;       /* in the result of `once`; else 0 */
+};
+
 /* As strata_history() for one attribute, but it opens no archive, and does not set `current`. */
 int st_recent_history(strata *s, const char *entity, const char *attribute,
                       int (*visit)(void *arg, const strata_event *e), void *arg);

@@ -7,6 +7,8 @@
 
 /* A failed write gives its blocks back. So a disk on which syncs fail may have this much room. Bytes. */
 #define ST_DISK_NEARLY_FULL (256 * 1024ULL)
+/* A disk that hovers around its limit is one event, until it has this much room. */
+#define ST_DISK_RECOVERED (4 * ST_DISK_NEARLY_FULL)
 
 /* Whether the file system of this path has no block or no inode left for this user. False if it
  * cannot tell. */

@@ -9,8 +9,6 @@
 
 /* Entries of each list in the report of a run. */
 #define REPORT_LISTED_MAX 20
-/* A disk that hovers around its limit is one event, until it has this much room. */
-#define RECOVERED_BYTES (4 * ST_DISK_NEARLY_FULL)
 
 static int add_event(json_t *events, const char *id, json_t *event)
 {
@@ -161,7 +159,7 @@ static int list_cases(struct notifier *n, strata *s, json_t **out)
     struct case_query query = {.brief = true, .with_aliases = true};
     int code = cases_list(s, &query, out);
     n->may_miss_events =
-        code == STRATA_NO_SPACE || st_disk_has_at_most(n->state_dir, RECOVERED_BYTES);
+        code == STRATA_NO_SPACE || st_disk_has_at_most(n->state_dir, ST_DISK_RECOVERED);
     query.kinds = 1U << CASE_STORAGE;
     return code != STRATA_OK && n->may_miss_events ? cases_list(s, &query, out) : code;
 }

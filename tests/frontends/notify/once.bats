@@ -56,6 +56,39 @@ failures() { # failures FOLDER: as its timeline has them
     has "$(strata -C a pending "$id")" cancelled
 }
 
+@test "the timeline names the machine of a claim, and the exit code of a command" {
+    echo '- [ ] renew the domain' >a/QUEUE.md
+    share_folders a b
+    strata -C b claim 1 --agent claw
+    try 1 -C b once --key mail --agent claw -- false
+    syncs b a
+    try 0 -C a log --all
+    has "$output" "claimed by claw on pi"
+    has "$output" "committed by claw on pi: its command failed with exit code 1"
+}
+
+@test "a file that is back has one ID, and the ID of a settled deletion says so" {
+    seq 5 >a/plan.md
+    seq 100 130 >a/long.md
+    share_folders a b
+    rm a/plan.md
+    echo 6 >>b/plan.md
+    syncs a b a
+    id=$(pending_id a)
+    echo 7 >>b/plan.md
+    syncs b a
+    same "$(pending_id a) $(pending_id b)" "$id $id"
+    person 0 -C b track plan.md --case "$id"
+
+    rm b/long.md
+    syncs b a
+    id=$(pending_id a)
+    person 0 -C a resolve "$id" --accept
+    syncs a b
+    try 1 -C b pending "$id"
+    has "$stderr" "it was settled on laptop"
+}
+
 alone() {
     git init -q a
     strata -C a init --new
@@ -275,4 +308,7 @@ each_has_heard() { # each_has_heard COUNT: the command and the four webhooks
     run ! in_b cp /dev/zero ../filler
     patiently each_has_heard 3
     same "$(jq -r .subject events | xargs)" "disk-full 1 disk-full"
+    output=$(jq -s . events)
+    json '.[0].id != .[2].id and .[1].since < .[2].since'
+    has "$(in_b strata pending storage:disk-full:0)" "is full"
 }

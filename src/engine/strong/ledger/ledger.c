@@ -463,11 +463,14 @@ static enum st_code visit_entry(void *arg, uint64_t position, const struct st_en
 {
     struct events *v = arg;
     enum st_code code = position > v->last ? ST_SCAN_STOP : ST_OK;
+    uint64_t machine = 0;
     for (size_t i = 0; i < e->count && code == ST_OK; i++) {
         struct st_command c;
         code = st_command_decode(st_entry_command(e, i), &v->s->event_scratch, &c);
         if (code != ST_OK && code != ST_NOT_FOUND)
             return code;
+        if (code == ST_OK && c.kind == ST_CMD_ORIGIN)
+            machine = c.machine;
         if (code == ST_OK && (c.kind == ST_CMD_DESCRIBE || c.kind == ST_CMD_ORIGIN))
             continue;
         struct st_ledger_event event = {
@@ -475,6 +478,7 @@ static enum st_code visit_entry(void *arg, uint64_t position, const struct st_en
             .agent = e->agent,
             .command = code == ST_OK ? &c : NULL,
             .result = e->results != NULL ? &e->results[i] : NULL,
+            .machine = machine,
         };
         code = v->visit(v->arg, &event);
     }

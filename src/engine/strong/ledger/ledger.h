@@ -135,6 +135,7 @@ struct st_ledger_event {
     struct st_str agent;
     const struct st_command *command;      /* NULL: of a newer version */
     const struct st_ledger_result *result; /* NULL: the result is no longer known */
+    uint64_t machine;                      /* that made the entry; 0: the ledger was not shared */
 };
 /* Visits the commands of the entries after a position, in order, at most `limit` entries (0: all).
  * `visit` returns ST_SCAN_STOP to end it early. Descriptions and origins are left out. */
