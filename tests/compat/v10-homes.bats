@@ -52,6 +52,21 @@ setup_file() {
     has "$(strata -C a pending)" 'nothing is pending'
 }
 
+@test "after untrack, status still erases all, and first saves the settings that a join has replaced" {
+    codex_files a never
+    codex_files b on-request
+    STRATA=$OLD create
+    STRATA=$OLD join
+    syncs a b
+    ln -s "$STRATA" fakes/strata
+    leak_commands b >advice
+    head -2 advice | sh -e
+    same "$(leak_commands b)" "$(tail -1 advice)"
+    printf 'y\n%.0s' {1..9} | env -u STRATA_AGENT -u CLAUDECODE -u CLAUDE_CODE_ENTRYPOINT script -qec "$(tail -1 advice)" /dev/null
+    same "$(leak_commands b)" ""
+    same "$(cat b/.git/strata-replaced-files/*-config.toml)" 'approval_policy = "on-request"'
+}
+
 @test "in a home below the shared folder, you can go on sharing what you choose" {
     codex_files a/codex never
     put a/codex/prompts/review.md one

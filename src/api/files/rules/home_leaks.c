@@ -72,7 +72,8 @@ bool st_entry_is_of_client(strata *s, const struct st_file_entry *e)
 
 /* --- the report ------------------------------------------------------------------------------- */
 
-/* Another replica may have chosen a file that is not tracked here. But hardly a session. */
+/* Another replica may have chosen a file that is not tracked here. But hardly a session. And after `untrack`, the
+ * history is still to be erased. */
 static bool is_leak(strata *s, const char *path, size_t home_size, unsigned signs)
 {
     enum st_home_part part = st_home_part_by_signs(signs, st_str_of(path + home_size));
@@ -81,7 +82,9 @@ static bool is_leak(strata *s, const char *path, size_t home_size, unsigned sign
         return false;
 
     const struct st_file_entry *e = st_files_entry(s, path);
-    bool is_unchosen = e != NULL ? is_taken_by_directory(e) : part == ST_HOME_PART_SESSIONS;
+    bool is_unwanted = part == ST_HOME_PART_SESSIONS || st_path_is_excepted(s, path);
+    bool is_unchosen =
+        e != NULL && !st_entry_is_exception(e) ? is_taken_by_directory(e) : is_unwanted;
     return is_unchosen && signs_of_home(s, path, home_size) != 0;
 }
 

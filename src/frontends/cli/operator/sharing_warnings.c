@@ -110,6 +110,19 @@ static void note_leak(void *paths, const char *path)
     (void)json_object_set_new(paths, path, json_true());
 }
 
+/* A join has put this machine's own settings aside, and erasing on any machine removes them there. */
+static void add_replaced(struct cli *c, json_t *warnings)
+{
+    const char *aside = cli_format(c, "%s/views/aside", strata_state_dir(c->s));
+    const char *copy = cli_format(c, "%s-replaced-files", strata_state_dir(c->s));
+    if (st_tree_measure(aside, 0).count > 0 && !st_exists(copy))
+        add_warning(warnings, "client_files",
+                    out_json_line(
+                        "sharing has replaced files here, perhaps this machine's settings; to save "
+                        "the originals before any machine erases them, run: %s",
+                        cli_shell_line(c, (const char *[]){"cp", "-Rv", aside, copy, NULL})));
+}
+
 static void add_leaks(struct cli *c, json_t *warnings)
 {
     json_auto_t *paths = json_object();
@@ -119,25 +132,32 @@ static void add_leaks(struct cli *c, json_t *warnings)
         return;
 
     const char *enter = cli_shell_line(c, (const char *[]){"cd", tree, NULL});
-    const char *stop = cli_format(c, "%s && strata untrack", enter), *erase = enter;
+    const char *stop = "", *erase = enter;
     void *at = json_object_iter(paths);
     for (; at != NULL; at = json_object_iter_next(paths, at)) {
         const char *path = cli_format(c, "./%s", json_object_iter_key(at));
         const char *word = cli_shell_line(c, (const char *[]){path, NULL});
         if (strlen(erase) + strlen(word) > COMMAND_SIZE_MAX)
             break;
-        stop = cli_format(c, "%s %s", stop, word);
+        if (!st_path_is_excepted(c->s, json_object_iter_key(at)))
+            stop = cli_format(c, "%s %s", stop, word);
         erase = cli_format(c, "%s && strata redact --file %s", erase, word);
     }
+
+    const char *leaked =
+        cli_format(c, "a client's own files, such as its sessions or settings, have been shared%s",
+                   at != NULL ? " (these are only the first)" : "");
+    if (stop[0] != '\0')
+        add_warning(warnings, "client_files",
+                    out_json_line("%s; to stop that here, run: %s && strata untrack%s", leaked,
+                                  enter, stop));
+    add_replaced(c, warnings);
     add_warning(warnings, "client_files",
-                out_json_line("a client's own files, such as its sessions or settings, have been "
-                              "shared%s; to stop that here, run: %s",
-                              at != NULL ? " (these are only the first)" : "", stop));
-    add_warning(
-        warnings, "client_files",
-        out_json_line(
-            "to erase them from the shared history, while each machine keeps its files, run: %s",
-            erase));
+                out_json_line("%s. Erasing also destroys the settings that a join has replaced, so "
+                              "first upgrade each "
+                              "machine, and follow `strata status` there. Then, to erase the "
+                              "shared history while each machine keeps its files, run: %s",
+                              stop[0] != '\0' ? "their history remains" : leaked, erase));
 }
 
 json_t *sharing_warnings(struct cli *c, bool with_left_out)
