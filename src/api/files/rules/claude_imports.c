@@ -69,13 +69,18 @@ static void read_file(strata *s, const char *path, struct st_buf *written)
 }
 
 /* The map keeps the order of its additions, so it is also the queue of a breadth-first search. */
-static void read_once(strata *s, struct st_claude_imports *all)
+static void read_once(strata *s, struct st_claude_imports *all, bool with_rules)
 {
     if (all->depths.count > 0 || !st_files_have_links(s))
         return;
 
     strata_error error = s->error;
     add_path(all, ST_STR("CLAUDE.md"), 1);
+    const struct st_file_list *r = &s->files->registry;
+    for (size_t i = 0; with_rules && i < r->count; i++)
+        if (r->list[i].kind == ST_ENTRY_FILE && st_path_is_within(r->list[i].path, "rules/"))
+            add_path(all, st_str_of(r->list[i].path), 1);
+
     for (size_t i = 0; i < all->depths.count; i++) {
         ST_AUTO(st_buf_release) struct st_buf written = st_buf_new();
         struct st_map_entry importer = all->depths.list[i];
@@ -95,15 +100,15 @@ void st_claude_imports_release(struct st_claude_imports *all)
 
 bool st_claude_imports_have(strata *s, struct st_claude_imports *all, const char *path)
 {
-    read_once(s, all);
+    read_once(s, all, false);
     return st_map_get(&all->depths, 0, st_str_of(path)) != 0;
 }
 
 /* A file without a shared name has its absolute path here, which the verdict keeps local. */
-static int judge_untracked(strata *s, struct st_path_candidates *out)
+static int judge_untracked(strata *s, bool with_rules, struct st_path_candidates *out)
 {
     ST_AUTO(st_claude_imports_release) struct st_claude_imports all = {0};
-    read_once(s, &all);
+    read_once(s, &all, with_rules);
     for (size_t i = 0; i < all.depths.count; i++) {
         const char *path = all.depths.list[i].text.p;
         struct st_file_stamp stamp;
@@ -120,7 +125,7 @@ int st_claude_imports_track(strata *s)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
     size_t count = s->files->registry.count;
-    int code = judge_untracked(s, &found);
+    int code = judge_untracked(s, false, &found);
     for (size_t i = 0; code == STRATA_OK && i < found.count; i++)
         if (found.list[i].scope != ST_SCOPE_NONE &&
             st_path_candidate_track(s, &found.list[i]) == NULL)
@@ -134,7 +139,7 @@ void st_claude_imports_describe(strata *s, void (*say)(void *arg, const char *te
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates found = {0};
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    (void)judge_untracked(s, &found);
+    (void)judge_untracked(s, true, &found); /* a rule's import shares nothing, but will be missed */
     for (size_t i = 0; i < found.count; i++) {
         const struct st_path_candidate *c = &found.list[i];
         if (c->skipped == NULL || st_path_is_directory(c->path) ||
@@ -144,14 +149,15 @@ void st_claude_imports_describe(strata *s, void (*say)(void *arg, const char *te
         bool is_excepted =
             st_path_is_excepted(s, c->path) && !st_path_is_within(c->path, "projects/");
         if (!is_excepted && !st_reason_is_ignore_rule(c->skipped))
-            st_buf_printf(&text, "%s%s",
-                          text.n > 0 ? ", " : "these imports of CLAUDE.md stay on this machine: ",
+            st_buf_printf(&text, "%s%s", text.n > 0 ? ", " : "these imports stay on this machine: ",
                           st_path_as_seen(s, c->path).text);
     }
     if (text.n == 0)
         return;
 
-    st_buf_printf(&text, "; to share such a text, move it to a new .md file in %s, and import that",
-                  s->files->root);
+    st_buf_printf(
+        &text,
+        "; to share such a text, move it to a new .md file in %s, and import that in CLAUDE.md",
+        s->files->root);
     say(arg, st_buf_text(&text));
 }

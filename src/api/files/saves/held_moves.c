@@ -12,6 +12,7 @@
 
 #include "api/files/disk/replacing.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/rules/scan.h"
 #include "api/files/saves/file_update.h"
 
@@ -110,7 +111,10 @@ static void add_if_surprising(void *arg, const struct st_remark *skipped)
     snprintf(path.text, sizeof path.text, "%.*s", size, skipped->path);
     local->is_in_archive =
         st_is_in_cleanup_folder(st_str_of(st_path_in(local->s->files->root, "%s", path.text).text));
-    if (st_reason_may_surprise(skipped->detail) || local->is_in_archive ||
+    bool is_unlisted = st_files_have_links(local->s) &&
+                       strstr(skipped->detail, ST_OF_THIS_MACHINE) != NULL &&
+                       st_linked_home_part_of(st_str_of(skipped->path)) == ST_HOME_PART_UNLISTED;
+    if (st_reason_may_surprise(skipped->detail) || is_unlisted || local->is_in_archive ||
         st_map_get(&local->vanished, BY_REASON, st_str_of(skipped->detail)) != 0)
         (void)add_name(local, path.text);
 }

@@ -84,7 +84,7 @@ load ../../../support/client_homes
     put a/team.md 'Of the team.'
     put a/.claude/list.txt 'A list.'
     put a/.codex/AGENTS.md 'Be brief.'
-    local warning="these imports of CLAUDE.md stay on this machine: $TOP/a/team.md, list.txt;"
+    local warning="these imports stay on this machine: $TOP/a/team.md, list.txt;"
     share_clients a --dry-run
     has "$output" "$warning"
     share_clients a
@@ -97,4 +97,23 @@ load ../../../support/client_homes
     put a/.claude/one.md PRIVATE
     at a person 0 -C a/.claude share "$HUB" --yes
     is_not_on_hub PRIVATE
+}
+
+@test "a rule's import is reported, and a renamed import is no deletion until it is imported again" {
+    put a/.claude/CLAUDE.md '@x.md'
+    put a/.claude/x.md 'Be brief.'
+    put a/.claude/rules/r.md '@../docs/r.md'
+    put a/.claude/docs/r.md 'Be kind.'
+    share_clients a
+    has "$(in_claude a status)" 'imports stay on this machine: docs/r.md'
+    share_clients b
+
+    mv a/.claude/{x,y}.md
+    sync_homes a b
+    [ -e b/.claude/x.md ]
+    has "$(in_claude a pending)" y.md
+    put a/.claude/CLAUDE.md '@y.md'
+    sync_homes a b
+    cmp {a,b}/.claude/y.md
+    [ ! -e b/.claude/x.md ]
 }
