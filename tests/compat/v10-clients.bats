@@ -73,3 +73,26 @@ share_with_old() { # share_with_old MACHINE [OPTION...]
     run ! hub_has 'Only here.'
     run ! hub_has 'from b'
 }
+
+@test "a shared ~/.codex switches after uninit, to another repository, and with its exceptions" {
+    find_old 0.9.0
+    put a/.codex/AGENTS.md 'Be brief.'
+    put a/.codex/skills/own/SKILL.md 'Only here.'
+    git init -q --bare first
+    STRATA=$old at a person 0 -C a/.codex share "$TOP/first" --yes --except skills/own
+    at a try 3 share --clients hub --yes
+    has "$stderr" "strata -C $TOP/a/.codex uninit"
+    at a try 0 -C a/.codex uninit
+    at a try 3 share --clients first --yes
+    has "$stderr" "another folder than Claude Code's home"
+    [ ! -e a/.claude ]
+
+    share_clients a
+    hub_has 'Be brief.'
+    run ! hub_has 'Only here.'
+    at a try 3 -C a/.codex share --yes
+    has "$stderr" "already shares"
+    echo 'Be kind.' >>a/.codex/AGENTS.md
+    at a try 0 blame "$TOP/a/.codex/AGENTS.md"
+    has "$output" 'Be kind.'
+}

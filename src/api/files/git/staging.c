@@ -202,13 +202,13 @@ void st_git_stage_new_files(strata *s)
     for (size_t i = 0; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
         bool is_of_rule = e->scope != ST_SCOPE_LOCAL && !e->file.is_named;
-        if (e->is_new && is_of_rule && e->content != 0 && !e->is_dropped &&
-            !st_path_is_linked(s, e->path))
+        if (e->is_new && is_of_rule && e->content != 0 && !e->is_dropped)
             *st_map_at(&paths, 0, st_str_of(e->path)) = 1;
         e->is_new = e->file.may_be_unstaged = e->file.cuts_unshown = false;
     }
 
-    bool is_wanted = paths.count > 0 && stages_shared_files(s);
+    /* Claude Code's home may have a public origin, so the next commit must not take other machines' files. */
+    bool is_wanted = paths.count > 0 && stages_shared_files(s) && !st_files_have_links(s);
     if (is_wanted && stage(s, &paths) != STRATA_OK)
         st_lib_notice(s, "run `git add` for the new shared files, or they may block `git pull`: %s",
                       s->error.message);

@@ -78,7 +78,7 @@ static int find_folder(struct share *sh)
     }
     sh->root = c->dir = cli_format(c, "%s", here);
     share_warn_of_owner(sh); /* first, because Git may refuse such a folder */
-    return 0;
+    return share_overlap_check_folder(sh);
 }
 
 /* The helpers that look at the setup use c->s. */

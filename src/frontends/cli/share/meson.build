@@ -3,6 +3,7 @@ program_sources += files(
   'share_branch.c',
   'share_clients.c',
   'share_exceptions.c',
+  'share_overlap.c',
   'share_paths.c',
   'share_preview.c',
   'share_projects.c',

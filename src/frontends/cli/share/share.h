@@ -79,6 +79,15 @@ void share_clients_check(struct cli *c, void (*visit)(void *arg, const char *wha
 /* For `uninit`, after share_undo(). Appends what it has removed. */
 int share_clients_undo(struct cli *c, json_t *removed);
 
+/* --- share_overlap.c -------------------------------------------------------------------------- */
+
+/* Fails while another workspace shares the link's target. Otherwise adds the exceptions that one has left. */
+int share_overlap_take_over(struct share *sh, const char *link);
+/* Fails if --clients reaches the folder through a link. */
+int share_overlap_check_folder(struct share *sh);
+/* Fails if --clients would join another kind of folder. The keys of `shared` are the remote's paths. */
+int share_overlap_check_remote(struct share *sh, const json_t *shared);
+
 /* --- share_projects.c ------------------------------------------------------------------------- */
 
 void share_projects_find(struct share *sh);

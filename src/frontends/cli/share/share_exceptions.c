@@ -57,13 +57,18 @@ int share_exceptions_find(struct share *sh)
     for (size_t i = 0; status == 0 && i < c->repeat_count; i++)
         status = add_exception(sh, c->repeated[i]);
 
+    bool gains_links = sh->has_clients && !st_root_has_links(sh->root);
+    if (status == 0 && gains_links)
+        status = share_overlap_take_over(sh, ST_LINKED "codex");
+    if (status == 0 && gains_links)
+        status = share_overlap_take_over(sh, ST_LINKED "agents");
+
     bool is_tracked = sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./");
     if (sh->s != NULL && !is_tracked)
         (void)strata_file_each(sh->s, except_if_local, sh);
 
     /* If the operator has kept all memory local, it must not leave under its new names either. */
-    bool gains_links = sh->has_clients && is_tracked && !st_root_has_links(sh->root);
-    if (gains_links && st_path_is_excepted(sh->s, SHARE_PROJECTS))
+    if (gains_links && is_tracked && st_path_is_excepted(sh->s, SHARE_PROJECTS))
         (void)cli_append(sh->exceptions, json_string(ST_LINKED_MEMORY));
     return status;
 }

@@ -510,6 +510,8 @@ int share_preview_make(struct share *sh, bool asks_remote)
 
     int status = asks_remote && sh->remote.has_workspace ? read_remote(&p) : 0;
     if (status == 0)
+        status = share_overlap_check_remote(sh, p.theirs);
+    if (status == 0)
         compare_projects(&p);
     if (status == 0)
         status = read_folder(&p);

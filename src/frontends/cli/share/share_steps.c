@@ -462,7 +462,7 @@ static bool has_ledger_file(struct share *sh)
     bool is_on_remote = sh->remote.has_ledger || sh->person != NULL;
     if (sh->s != NULL && sh->person == NULL)
         is_on_remote = st_lib_carries_records(sh->s) || (is_on_remote && !has_consent(sh));
-    if (!is_on_remote)
+    if (!is_on_remote || sh->has_clients) /* with --clients, nothing is staged */
         return true;
     return share_has_repository(sh) && st_is_file(st_path_in(sh->root, ST_LEDGER_FILE).text) &&
            !is_untracked(sh, ST_LEDGER_FILE);
@@ -503,6 +503,9 @@ static bool has_git_records(struct share *sh)
 
 static const char *describe_git_records(struct share *sh)
 {
+    if (sh->has_clients)
+        return "add a merge driver, autostash and a pre-push hook to that repository";
+
     const char *what = "stage the shared files; add a merge driver, autostash and a pre-push hook";
     if (sh->history == SHARE_HISTORY_UNRELATED)
         return what;

@@ -47,6 +47,7 @@ SHOP=linked/memory/example.invalid+ann+shop
     has "$output" "Claude on b"
     has "$output" "Codex on b"
     same "$(ls -A b/work/shop) $(ls -A b/.codex) $(ls -A b/.agents)" ".git AGENTS.md skills"
+    same "$(git -C a/.claude ls-files)$(git -C b/.claude ls-files)" ""
     at b is_complete b/.claude
 }
 
