@@ -153,12 +153,18 @@ static const char *reason_of_folder(const struct st_map *counts, struct st_str f
     return absent > 4 * kept ? "nearly a whole folder" : NULL;
 }
 
+/* A file that keeps most of its lines and replaces the others was edited, and not written anew. */
+static bool is_edited(struct st_line_loss lines)
+{
+    return !lines.is_zeroed && 2 * lines.removed < lines.had && lines.added >= lines.removed;
+}
+
 /* A guess may take a file for moved. So the report of a folder has every file that lacks lines,
- * unless it was renamed. */
+ * unless it was renamed or only edited. */
 static void judge_by_folder(const struct st_map *counts, struct st_judged_file *file)
 {
     bool lacks_lines = file->fate == ST_FATE_DELETED || !st_loss_is_repaired(file->lines);
-    if (!lacks_lines || is_renamed(file))
+    if (!lacks_lines || is_renamed(file) || is_edited(file->lines))
         return;
 
     struct st_str folder = {file->path, 0};
