@@ -1,19 +1,31 @@
 /*
  * kind_stranded.c - the pending item of a ready task that nobody can take. It is for an agent that works
  * only on replicas without the ledger, and there an agent takes only tasks for AGENT@REPLICA. Or it is
- * for a replica that nobody knows.
+ * for a replica that nobody knows. Or the lease of its last attempt has expired.
  */
 #include "actions/pending/cases_internal.h"
+#include "api/internal/attention.h"
 #include "api/internal/front_agents.h"
+#include "base/util/text_scan.h"
 
-static int note_assigned(void *tasks, const strata_task *t)
+struct ready_tasks {
+    struct st_buf *entities;
+    json_t *assigned;
+};
+
+static int note_ready(void *arg, const strata_task *t)
 {
+    const struct ready_tasks *ready = arg;
+    st_buf_printf(ready->entities, "#%s", t->id);
+    st_buf_add_char(ready->entities, '\0');
+    if (ready->entities->failed)
+        return STRATA_NO_MEMORY;
     if (t->agent[0] == '\0')
         return STRATA_OK;
 
     json_t *task = json_pack("{s:s,s:s,s:s,s:I}", "id", t->id, "title", t->title, "agent", t->agent,
                              "since_ms", (json_int_t)t->created_ms);
-    return json_array_append_new(tasks, task) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
+    return json_array_append_new(ready->assigned, task) == 0 ? STRATA_OK : STRATA_NO_MEMORY;
 }
 
 /* Gives `replicas_of` the replicas on which the assignee's agent works, or null if it can take a task. */
@@ -62,16 +74,33 @@ static int add_if_stranded(struct case_search *all, json_t *replicas_of, const j
                     json_pack("{s:s,s:O}", "agent", agent, "replicas", replicas));
 }
 
+static int add_lapsed(void *all, const struct st_lapsed_attempt *a)
+{
+    const strata_task *t = a->task;
+    return case_add(
+        all, CASE_STRANDED, NULL, t->id, a->claimed_ms,
+        out_json_line("task %s has no attempt left, and the lease of %s has expired: %s", t->id,
+                      a->holder, t->title),
+        json_pack("{s:s,s:[],s:I}", "agent", a->holder, "replicas", "attempts",
+                  (json_int_t)t->retries + 1));
+}
+
 int stranded_cases_find(struct case_search *all)
 {
-    if (!st_replica_is_known(all->s, NULL))
+    /* The search reads every ready task, which `status` need not do in a workspace that is not shared. */
+    bool has_peers = st_replica_is_known(all->s, NULL);
+    if (!has_peers && !strata_ledger_is_shared(all->s))
         return STRATA_OK;
 
+    ST_AUTO(st_buf_release) struct st_buf entities = st_buf_new();
     json_auto_t *tasks = json_array();
     json_auto_t *replicas_of = json_object();
     strata_task_query ready = {.size = sizeof ready, .view = STRATA_TASKS_READY};
-    int code = strata_task_each(all->s, &ready, note_assigned, tasks);
-    for (size_t i = 0; code == STRATA_OK && i < json_array_size(tasks); i++)
+    int code =
+        strata_task_each(all->s, &ready, note_ready, &(struct ready_tasks){&entities, tasks});
+    if (code == STRATA_OK)
+        code = st_lapsed_attempt_each(all->s, st_buf_str(&entities), add_lapsed, all);
+    for (size_t i = 0; has_peers && code == STRATA_OK && i < json_array_size(tasks); i++)
         code = add_if_stranded(all, replicas_of, json_array_get(tasks, i));
     return code;
 }
@@ -88,6 +117,18 @@ static void offer_replica(struct found_case *c, const char *replica)
     case_offer(c, (struct case_answer[]){{name, label, .call = call}, {0}});
 }
 
+static int describe_lapsed(struct found_case *c, json_int_t attempts)
+{
+    char more[24];
+    (void)snprintf(more, sizeof more, "%lld", (long long)attempts + 1);
+    struct case_call retry = {{"update"}, {"--attempts", more}, .unguarded = true};
+    case_offer(c, (struct case_answer[]){{"retry", "Allow another attempt", .call = retry},
+                                         {"cancel", "Cancel", .call.command = {"cancel"}},
+                                         {0}});
+    case_say_meanwhile(c, "That agent can still finish it. It fails when it is claimed again.");
+    return STRATA_OK;
+}
+
 int stranded_case_describe(strata *s, struct found_case *c)
 {
     static const struct case_answer others[] = {
@@ -95,6 +136,10 @@ int stranded_case_describe(strata *s, struct found_case *c)
         {0},
     };
     (void)s;
+    json_int_t attempts = json_integer_value(json_object_get(c->evidence, "attempts"));
+    if (attempts > 0)
+        return describe_lapsed(c, attempts);
+
     const json_t *replicas = json_object_get(c->evidence, "replicas");
     for (size_t i = 0; i < json_array_size(replicas); i++)
         offer_replica(c, json_string_value(json_array_get(replicas, i)));

@@ -2,6 +2,7 @@
 #ifndef ST_ATTENTION_H
 #define ST_ATTENTION_H
 
+#include "base/pure/buffer.h"
 #include "strata.h"
 
 /* Each command that strata_commands() visits is the first member of this. */
@@ -16,6 +17,18 @@ int st_recent_history(strata *s, const char *entity, const char *attribute,
                       int (*visit)(void *arg, const strata_event *e), void *arg);
 /* Whether all claims, locks and reservations of the agent expire within that time. */
 bool st_agent_leases_end_within(strata *s, const char *agent, uint64_t span_ms);
+
+/* A ready task whose last attempt has lost its lease. Its holder can still finish it, but a new claim fails it. */
+struct st_lapsed_attempt {
+    const strata_task *task;
+    const char *holder;
+    uint64_t claimed_ms;
+};
+/* `ready` has the tasks' entities, each with a NUL. A run follows up its own jobs, so those are left out. The
+ * visitor may not call the handle. */
+int st_lapsed_attempt_each(strata *s, struct st_str ready,
+                           int (*visit)(void *arg, const struct st_lapsed_attempt *a), void *arg);
+
 /* Counts the entries of `pending --unseen` that are more than ordinary edits of a file. */
 int st_unseen_count_losses(strata *s, uint64_t *count);
 

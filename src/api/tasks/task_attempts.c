@@ -6,6 +6,7 @@
  */
 #include "api/tasks/task_attempts.h"
 
+#include "api/internal/attention.h"
 #include "base/os/trace.h"
 
 #include <inttypes.h>
@@ -82,6 +83,66 @@ int st_release_as_attempt(strata *s, const char *entity, uint64_t token, const c
         st_lib_notice(s, "%s has no new checkpoint, so that was attempt %" PRIu64 " of %" PRIu64,
                       entity + 1, now.t.retries, now.rules.attempts);
     return STRATA_OK;
+}
+
+/* --- lapses ----------------------------------------------------------------------------------- */
+
+struct lapsed_claim {
+    const char *entity;
+    char holder[ST_AGENT_SIZE_MAX + 1];
+    uint64_t claimed_ms;
+};
+
+/* Within a read of the ledger. */
+static bool has_lapsed(strata *s, const struct st_lease *lease)
+{
+    if (lease->token == 0 || lease->outcome != ST_CLAIM_NONE || lease->run != 0)
+        return false;
+
+    /* A renewal from another machine may not have arrived, so there only a recorded lapse counts. */
+    if (lease->held)
+        return st_ledger_may_hold(s->ledger, lease) && !st_claims_holds(s, lease);
+
+    struct st_claim_kept kept = {0};
+    (void)st_claim_kept_read(st_ledger_rules(s->ledger), lease->name, &kept);
+    return kept.token != lease->token; /* else a reopening took that token */
+}
+
+/* Takes tasks off the list, up to the first with a lapsed claim. A ledger in trouble has its own pending item. */
+static bool take_lapsed(strata *s, struct st_str *ready, struct lapsed_claim *out)
+{
+    if (ready->n == 0 || st_lib_ledger_open(s) != STRATA_OK || st_ledger_peek(s->ledger) != ST_OK)
+        return false;
+
+    bool found = false;
+    struct st_lease lease;
+    while (!found && ready->n > 0) {
+        out->entity = st_take_until(ready, '\0').p;
+        found = st_lib_lease_get(s, ST_LEASE_CLAIM, out->entity, &lease) == ST_OK &&
+                has_lapsed(s, &lease);
+    }
+    if (found) {
+        snprintf(out->holder, sizeof out->holder, "%s", lease.holder.p);
+        out->claimed_ms = lease.since_ms;
+    }
+    st_ledger_end(s->ledger);
+    return found;
+}
+
+int st_lapsed_attempt_each(strata *s, struct st_str ready,
+                           int (*visit)(void *arg, const struct st_lapsed_attempt *a), void *arg)
+{
+    ST_ENTER(s);
+    int code = STRATA_OK;
+    struct lapsed_claim claim;
+    while (code == STRATA_OK && take_lapsed(s, &ready, &claim)) {
+        struct st_task_now now;
+        code = st_task_as_logged(s, claim.entity, &now);
+        if (code == STRATA_OK && now.rules.attempts != 0 &&
+            st_task_last_attempt(&now.rules, now.t.retries))
+            code = visit(arg, &(struct st_lapsed_attempt){&now.t, claim.holder, claim.claimed_ms});
+    }
+    return code;
 }
 
 /* --- for workers ------------------------------------------------------------------------------ */

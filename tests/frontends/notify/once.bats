@@ -95,6 +95,30 @@ alone() {
     listen a
 }
 
+@test "an expired lease needs an operator only in a task's last attempt" {
+    use_fake_clock
+    share_folders a
+    listen a
+    for attempts in 1 1 1 2; do
+        task=$(strata -C a add "chore" --attempts $attempts)
+        strata -C a claim "$task" --agent "claw$task"
+    done
+    announced a 0
+    pass_time 700
+    announced a 3
+    json 'all(.kind == "stranded") and (map(.subject) | sort) == ["1", "2", "3"]'
+    cancelled=$(jq -r '.[] | select(.subject == "3") | .id' <<<"$output")
+    pass_time 700
+    announced a 3
+
+    has "$(strata -C a pending)" "strata update 1 --attempts 2"
+    person 0 -C a update 1 --attempts 2
+    strata -C a "done" 2 --agent claw2
+    person 0 -C a cancel 3 --case "$cancelled"
+    has "$(strata -C a pending)" "nothing is pending"
+    strata -C a claim 1 --agent other
+}
+
 @test "a silent agent needs an operator only if a lease lasts over an hour" {
     use_fake_clock
     alone
