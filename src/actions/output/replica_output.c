@@ -185,8 +185,9 @@ static json_t *state_text(const struct st_replica_state *r)
     case ST_REPLICA_BEHIND:
         return out_json_line("behind by %s; last heard from %s", changes.text, age.text);
     case ST_REPLICA_SILENT:
-        if (r->silent_since_ms != 0)
-            return out_json_line("its sync service is silent; last heard from %s", age.text);
+        if (r->is_silent)
+            return out_json_line("its sync service is silent; the machine was last heard from %s",
+                                 age.text);
         return out_json_line("not heard from since %s; behind by %s", age.text, changes.text);
     case ST_REPLICA_UNSENT:
         return unsent_text(r, changes.text);

@@ -13,13 +13,12 @@ static int add_overdue(void *all, const struct st_replica_state *r)
 {
     json_auto_t *replica = out_replica_json(r);
     json_t *evidence = json_pack("{s:O}", "replica", replica);
-    if (r->silent_since_ms != 0)
-        return case_add(
-            all, CASE_REPLICA, NULL, r->id, r->silent_since_ms,
-            out_json_line(
-                "%s has been silent for over a day: it is off, or its sync service has stopped",
-                r->name),
-            evidence);
+    if (r->is_silent)
+        return case_add(all, CASE_REPLICA, NULL, r->id, r->heartbeat_ms,
+                        out_json_line("the sync service of %s has been silent for over a day: it "
+                                      "has stopped, or the machine is off",
+                                      r->name),
+                        evidence);
 
     json_t *title =
         out_json_line("replica %s has a sync service, but has not confirmed %s for a day", r->name,

@@ -42,9 +42,9 @@ enum st_replica_condition {
     /* At `as_of_ms`, it had every change that is here now.
      * Its remotes have all its changes, and it had all of theirs at `as_of_ms`. */
     ST_REPLICA_UP_TO_DATE,
-    ST_REPLICA_BEHIND, /* another one has not confirmed `changes` */
-    ST_REPLICA_SILENT, /* the same, and it was last heard from long ago; or see `silent_since_ms` */
-    ST_REPLICA_UNSENT, /* this one has not sent `changes` */
+    ST_REPLICA_BEHIND,  /* another one has not confirmed `changes` */
+    ST_REPLICA_SILENT,  /* the same, and it was last heard from long ago; or see `is_silent` */
+    ST_REPLICA_UNSENT,  /* this one has not sent `changes` */
     ST_REPLICA_BLOCKED, /* see `why` */
     ST_REPLICA_UNKNOWN, /* see `why` */
     ST_REPLICA_LEFT,    /* see `why`; the others agree without it */
@@ -68,7 +68,7 @@ struct st_replica_state {
     size_t agent_count;
     uint64_t heartbeat_ms; /* the latest of its service, by its own clock; 0: none */
     bool misses_heartbeat;
-    uint64_t silent_since_ms; /* by its own clock, if that needs an operator; else 0 */
+    bool is_silent; /* its service; that needs an operator */
 };
 
 const char *st_replica_own_name(const strata *s); /* lent until the handle is closed */

@@ -92,14 +92,14 @@ static void mark_left(struct st_replica_state *r)
     r->condition = ST_REPLICA_LEFT;
     r->why = r->has_left ? "it ran `strata uninit`" : "an operator has retired it";
     r->changes = (struct st_change_summary){0};
-    r->silent_since_ms = 0;
+    r->is_silent = false;
 }
 
 static void judge(const struct state_reading *k, const struct st_confirmation *c,
                   struct st_replica_state *r)
 {
     bool is_long_ago = r->as_of_ms + ST_REPLICA_PATIENCE_MS <= k->now_ms;
-    if (r->silent_since_ms != 0) {
+    if (r->is_silent) {
         r->condition = ST_REPLICA_SILENT;
     } else if (c->has_unapplied_changes && st_records_wait(k->s)) {
         r->condition = ST_REPLICA_BLOCKED;

@@ -179,10 +179,5 @@ void st_replica_read_heartbeat(strata *s, uint64_t replica, uint64_t written_ms,
     r->heartbeat_ms = seen.beat.time_ms;
     r->as_of_ms = MAX(r->as_of_ms, MIN(seen.sent_ms, seen.beat.time_ms));
     r->misses_heartbeat = seen.looked_ms >= deadline_ms(&seen);
-
-    /* A later record is a sign of life too. */
-    uint64_t last_sign_ms = MAX(written_ms, seen.beat.time_ms);
-    seen.sent_ms += last_sign_ms - seen.beat.time_ms;
-    if (is_silent(&seen) && !r->may_be_off)
-        r->silent_since_ms = last_sign_ms;
+    r->is_silent = is_silent(&seen) && !r->may_be_off;
 }

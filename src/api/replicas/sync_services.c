@@ -174,7 +174,7 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
         struct lag lag;
         bool lags =
             is_expected_to_confirm(&list[i]) && find_lag(note, &list[i], &lag) && is_overdue(&lag);
-        if (lags || list[i].silent_since_ms != 0)
+        if (lags || list[i].is_silent)
             code = visit(arg, &list[i]);
     }
     free(note);

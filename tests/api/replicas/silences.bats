@@ -112,13 +112,13 @@ outage() { # outage HOURS
     done
 }
 
-@test "a later record is a sign of life" {
+@test "records from other commands do not hide a dead service" {
     pass_hours 20
     echo "- by hand" >>b/notes.md
     syncs b
     pass_hours 20
     syncs a
-    same "$(alarms a)" ""
+    has "$(alarms a)" "replica:$(id_of b):"
 }
 
 @test "a clock that is a year ahead hides no death" {

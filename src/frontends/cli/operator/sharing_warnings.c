@@ -96,12 +96,11 @@ static void add_staying(void *warnings, const char *text)
 
 static int add_silent(void *warnings, const struct st_replica_state *r)
 {
-    if (r->silent_since_ms != 0)
-        add_warning(
-            warnings, "silent_replica",
-            out_json_line(
-                "%s has stopped syncing: run `strata doctor` there, or see `strata pending`",
-                r->name));
+    if (r->is_silent)
+        add_warning(warnings, "silent_replica",
+                    out_json_line("the service of %s has stopped syncing: run `strata doctor` "
+                                  "there, or see `strata pending`",
+                                  r->name));
     return STRATA_OK;
 }
 
