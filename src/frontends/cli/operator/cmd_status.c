@@ -448,14 +448,11 @@ static void put_unsent(const json_t *self)
     out_changes_put(stdout, "           ", unsent);
 }
 
-static void put_attention(struct cli *c, const strata_status *st, const json_t *waiting,
-                          const struct standstill *still)
+static void put_attention(struct cli *c, const strata_status *st, uint64_t losses,
+                          const json_t *waiting, const struct standstill *still)
 {
     if (!still->is_shared)
         put_waiting(waiting, still->stalled, still->doubts_elsewhere);
-    uint64_t losses = 0;
-    if (st->unseen > 0)
-        (void)st_unseen_count_losses(c->s, &losses);
     if (losses > 0)
         cli_line("unseen     %" PRIu64 " (strata pending --unseen)", losses);
     if (st->waiting > 0)
@@ -549,6 +546,11 @@ static int cmd_status(struct cli *c)
         put_problems(waiting, &still);
         code = put_running(c, tasks.claimed);
     }
+    uint64_t losses = 0;
+    if (code == STRATA_OK && !c->json)
+        (void)st_unseen_count_losses(c->s, &losses);
+
+    /* The status is lent until the next read, so it comes last. */
     if (code == STRATA_OK)
         code = strata_status_get(c->s, &st);
     if (code != STRATA_OK)
@@ -557,7 +559,7 @@ static int cmd_status(struct cli *c)
         return status_json(c, &st, &tasks, waiting, &still, &stats);
 
     put_standstill(c, &still);
-    put_attention(c, &st, waiting, &still);
+    put_attention(c, &st, losses, waiting, &still);
     put_totals(&tasks, held_states);
     if (!still.is_shared || cli_given(c, &opt_stats))
         put_layers(&stats);
