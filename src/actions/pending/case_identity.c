@@ -4,6 +4,8 @@
  * The ID has the time of the first of these records. But each replica may copy an outcome from a shared
  * ledger before it has seen the others' copies. So the ID of an outcome has its position in the ledger.
  * Versions up to 0.9.0 take the time of the last record, so the times of all records are aliases.
+ *
+ * A lapse of the last attempt has the position of the change before it. The failure that follows is the same event.
  */
 #include "actions/output/escapes_and_times.h"
 #include "actions/output/print_lines.h"
@@ -20,8 +22,9 @@
 
 /* The latest writes of one attribute that tell of the same event. */
 struct event_writes {
-    char word[32];     /* with which their values begin */
-    uint64_t position; /* for copies of an outcome */
+    char word[32];             /* with which their values begin */
+    uint64_t position;         /* for copies of an outcome */
+    uint64_t earlier_position; /* of the change before that one */
     uint64_t times_ms[WRITES_MAX];
     size_t count;
 };
@@ -45,8 +48,11 @@ static int note_copy(void *arg, const strata_event *e)
     struct event_writes *w = arg;
     uint64_t position = strtoull(e->value, NULL, 10);
     if (position > w->position) {
+        w->earlier_position = w->position;
         w->position = position;
         w->count = 0;
+    } else if (position < w->position && position > w->earlier_position) {
+        w->earlier_position = position;
     }
     if (position == w->position)
         w->times_ms[w->count++] = e->time_ms;
@@ -85,6 +91,10 @@ int case_trace_origin(strata *s, struct found_case *c, const char *entity, const
         case_add_write(c, writes->times_ms[i]);
     if (is_outcome)
         case_alias(c, c->subject, copies.position);
+    if (is_outcome && c->kind == CASE_FAILED) {
+        json_t *lapse = case_id_json(CASE_STRANDED, c->subject, copies.earlier_position);
+        c->failed |= json_array_append_new(c->aliases, lapse) != 0;
+    }
     if (is_outcome && strata_ledger_is_shared(s))
         case_set(c, c->json, "id", case_id_json(c->kind, c->subject, copies.position));
     return code;

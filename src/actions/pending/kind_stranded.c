@@ -77,8 +77,9 @@ static int add_if_stranded(struct case_search *all, json_t *replicas_of, const j
 static int add_lapsed(void *all, const struct st_lapsed_attempt *a)
 {
     const strata_task *t = a->task;
+    json_auto_t *id = case_id_json(CASE_STRANDED, t->id, a->position);
     return case_add(
-        all, CASE_STRANDED, NULL, t->id, a->claimed_ms,
+        all, CASE_STRANDED, json_string_value(id), t->id, a->claimed_ms,
         out_json_line("task %s has no attempt left, and the lease of %s has expired: %s", t->id,
                       a->holder, t->title),
         json_pack("{s:s,s:[],s:I}", "agent", a->holder, "replicas", "attempts",

@@ -23,6 +23,8 @@ struct st_lapsed_attempt {
     const strata_task *task;
     const char *holder;
     uint64_t claimed_ms;
+    uint64_t
+        position; /* in the ledger, of the task's last outcome, reopening or checkpoint; 0: none */
 };
 /* `ready` has the tasks' entities, each with a NUL. A run follows up its own jobs, so those are left out. The
  * visitor may not call the handle. */

@@ -90,21 +90,23 @@ int st_release_as_attempt(strata *s, const char *entity, uint64_t token, const c
 struct lapsed_claim {
     const char *entity;
     char holder[ST_AGENT_SIZE_MAX + 1];
-    uint64_t claimed_ms;
+    uint64_t claimed_ms, position;
 };
 
 /* Within a read of the ledger. */
-static bool has_lapsed(strata *s, const struct st_lease *lease)
+static bool has_lapsed(strata *s, const struct st_lease *lease, uint64_t *position)
 {
     if (lease->token == 0 || lease->outcome != ST_CLAIM_NONE || lease->run != 0)
         return false;
+
+    struct st_claim_kept kept = {0};
+    (void)st_claim_kept_read(st_ledger_rules(s->ledger), lease->name, &kept);
+    *position = kept.position;
 
     /* A renewal from another machine may not have arrived, so there only a recorded lapse counts. */
     if (lease->held)
         return st_ledger_may_hold(s->ledger, lease) && !st_claims_holds(s, lease);
 
-    struct st_claim_kept kept = {0};
-    (void)st_claim_kept_read(st_ledger_rules(s->ledger), lease->name, &kept);
     return kept.token != lease->token; /* else a reopening took that token */
 }
 
@@ -119,7 +121,7 @@ static bool take_lapsed(strata *s, struct st_str *ready, struct lapsed_claim *ou
     while (!found && ready->n > 0) {
         out->entity = st_take_until(ready, '\0').p;
         found = st_lib_lease_get(s, ST_LEASE_CLAIM, out->entity, &lease) == ST_OK &&
-                has_lapsed(s, &lease);
+                has_lapsed(s, &lease, &out->position);
     }
     if (found) {
         snprintf(out->holder, sizeof out->holder, "%s", lease.holder.p);
@@ -140,7 +142,8 @@ int st_lapsed_attempt_each(strata *s, struct st_str ready,
         code = st_task_as_logged(s, claim.entity, &now);
         if (code == STRATA_OK && now.rules.attempts != 0 &&
             st_task_last_attempt(&now.rules, now.t.retries))
-            code = visit(arg, &(struct st_lapsed_attempt){&now.t, claim.holder, claim.claimed_ms});
+            code = visit(arg, &(struct st_lapsed_attempt){&now.t, claim.holder, claim.claimed_ms,
+                                                          claim.position});
     }
     return code;
 }

@@ -95,6 +95,23 @@ alone() {
     listen a
 }
 
+@test "a lapse of the last attempt and the failure that follows are one event" {
+    use_fake_clock
+    share_folders a
+    listen a
+    strata -C a add chore --attempts 1
+    for round in 1 2; do
+        strata -C a claim 1 --agent claw
+        pass_time 700
+        announced a $round
+        id=$(pending_id a)
+        run ! strata -C a claim 1 --agent other
+        announced a $round
+        has "$(strata -C a pending "$id")" "task 1 failed"
+        person 0 -C a reopen 1
+    done
+}
+
 @test "an expired lease needs an operator only in a task's last attempt" {
     use_fake_clock
     share_folders a
