@@ -8,6 +8,7 @@
 #define ST_PROJECT_MEMORY_H
 
 #include "api/internal/front_links.h"
+#include "base/util/arena.h"
 
 /* --- project_names.c, which is pure ----------------------------------------------------------- */
 
@@ -22,13 +23,30 @@ struct st_pathname st_project_name_of_address(const char *address);
 struct st_pathname st_project_name_of_text(const char *text);
 struct st_pathname st_project_slug(const char *path);
 
+/* --- memory_state.c --------------------------------------------------------------------------- */
+
+/* Which clone has a folder of memory, and under which name. It is stored under the slug and under the ID, so that
+ * exceptions follow both the folder and a clone that has moved. If there is none, the members are empty. */
+struct st_clone_note {
+    const char *id, *config_time, *name, *slug, *path;
+};
+
+/* `key` is a slug or an ID. False: memory has run out. */
+bool st_clone_note_read(struct st_arena *texts, const char *root, const char *key,
+                        struct st_clone_note *out);
+/* False: see errno. */
+bool st_clone_note_write(const char *root, const struct st_clone_note *note);
+
+/* Asks the next update to share the folder under `name`, or under none if that is empty. `earlier_name` is the one
+ * that the same clone had before. Memory that is shared under a third name belongs to another project, and is
+ * moved aside. Needs no lock. False: see errno. */
+bool st_memory_folder_request(const char *root, const char *slug, const char *name,
+                              const char *earlier_name);
+
 /* --- memory_folders.c ------------------------------------------------------------------------- */
 
 /* How the slug of a folder begins that has a project's memory, because another project has taken its path. */
 #define ST_SPARE_SLUG "strata-"
-
-/* In Git's directory. Like the exceptions, what is known of the projects must outlast the state. */
-#define ST_PROJECT_NOTES "info/strata-projects"
 
 /* Gives the folder `to` each exception that `from` has, or has within it. Both are below the top. False: see errno. */
 bool st_memory_exceptions_copy(const char *root, const char *from, const char *to);
@@ -44,11 +62,6 @@ bool st_memory_folder_is_linked(const char *root, const char *slug, const char *
 /* Whether the folder is kept equal to that of another clone, which has the link. */
 bool st_memory_folder_is_mirror(const char *root, const char *slug, const char *name);
 
-/* Asks the next update to share the folder under `name`, or under none if that is empty. `earlier_name` is the one
- * that the same clone had before. Memory that is shared under a third name belongs to another project, and is
- * moved aside. Needs no lock. False: see errno. */
-bool st_memory_folder_request(const char *root, const char *slug, const char *name,
-                              const char *earlier_name);
 /* Carries out the requests now, but leaves the recording to the next update. */
 int st_memory_folders_link(strata *s);
 

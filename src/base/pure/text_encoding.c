@@ -1,7 +1,6 @@
 /* text_encoding.c - detects, removes and restores the form in which a text was saved. */
 #include "base/pure/text_encoding.h"
 
-#define UTF8_MARK "\xef\xbb\xbf"
 /* Western words have at most this many accented letters in a row. Other scripts have more. */
 #define ACCENTS_IN_A_ROW_MAX 3
 
@@ -192,7 +191,7 @@ struct st_str st_text_to_utf8(struct st_str bytes, struct st_text_form *form, st
     *form = (struct st_text_form){.encoding = ST_UTF8};
     st_buf_reset(store);
     struct st_str text = transcode(bytes, form, store);
-    form->mark = st_take_text(&text, UTF8_MARK);
+    form->mark = st_take_text(&text, ST_UTF8_MARK);
     form->ending = usual_ending(text);
     char last = form->ending == ST_ENDING_CR ? '\r' : '\n';
     form->open_end = text.n > 0 && text.p[text.n - 1] != last;
@@ -272,7 +271,7 @@ static void add_lines(struct st_buf *out, struct st_str text, const struct st_te
 {
     static const char endings[][3] = {"\n", "\r\n", "\r"};
     if (form->mark)
-        add_encoded(out, ST_STR(UTF8_MARK), form->encoding);
+        add_encoded(out, ST_STR(ST_UTF8_MARK), form->encoding);
     while (text.n > 0) {
         struct st_str line = st_take_until(&text, '\n');
         add_encoded(out, line, form->encoding);
@@ -307,7 +306,7 @@ void st_text_encode(struct st_str text, const struct st_text_form *form, struct 
 
 struct st_str st_line_trimmed(struct st_str line)
 {
-    st_take_text(&line, "\xef\xbb\xbf");
+    st_take_text(&line, ST_UTF8_MARK);
     while (line.n > 0 && (uint8_t)line.p[line.n - 1] <= ' ')
         line.n--;
     while (line.n > 0 && (uint8_t)line.p[0] <= ' ')

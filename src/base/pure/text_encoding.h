@@ -11,6 +11,8 @@
 
 #include "base/pure/buffer.h"
 
+#define ST_UTF8_MARK "\xef\xbb\xbf"
+
 enum st_encoding { ST_UTF8, ST_UTF16_LE, ST_UTF16_BE, ST_WINDOWS_1252 };
 enum st_line_ending { ST_ENDING_LF, ST_ENDING_CRLF, ST_ENDING_CR };
 

@@ -4,4 +4,5 @@ library_sources += files(
   'openclaw_marks.c',
   'own_memory.c',
   'own_memory_prompt.c',
+  'project_names.c',
 )

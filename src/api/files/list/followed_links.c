@@ -180,25 +180,6 @@ bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out)
     return false;
 }
 
-bool st_mirrored_path_of(strata *s, const char *real, struct st_pathname *out)
-{
-    struct st_str rest = st_str_of(real);
-    if (!st_take_text(&rest, s->files->root) || !st_take_text(&rest, "/projects/") ||
-        !st_files_have_links(s))
-        return false;
-
-    char name[ST_NAME_SIZE_MAX];
-    struct st_str slug = st_take_until(&rest, '/');
-    struct st_pathname mirrors = st_git_own_file(s->files->root, ST_MEMORY_MIRRORS);
-    bool is_memory = st_take_text(&rest, "memory") && (rest.n == 0 || rest.p[0] == '/');
-    if (!is_memory || st_file_head(st_path_in(mirrors.text, "%.*s", (int)slug.n, slug.p).text, name,
-                                   sizeof name) <= 0)
-        return false;
-
-    *out = st_path_in(ST_LINKED "memory", "%.*s%s", (int)strcspn(name, "\n"), name, rest.p);
-    return true;
-}
-
 bool st_given_path_is_linked(strata *s, const char *given, char out[ST_PATH_SIZE])
 {
     return st_files_have_links(s) && st_files_relative_any(s, given, out) == STRATA_OK &&

@@ -42,9 +42,4 @@ bool st_path_is_behind_skill_link(strata *s, const char *path);
 void st_followed_links_restore(strata *s);
 void st_link_list_release(struct st_link_list *list);
 
-/* In Git's directory; see update/memory_folders.c. */
-#define ST_MEMORY_MIRRORS "strata/memory-mirrors"
-/* As st_linked_path_of(), for an absolute path in the memory of a clone that does not have the link. */
-bool st_mirrored_path_of(strata *s, const char *real, struct st_pathname *out);
-
 #endif

@@ -5,5 +5,6 @@ hot_sources += files(
   'followed_links.c',
   'grant_marks.c',
   'linked_worktree.c',
+  'memory_state.c',
   'worktree.c',
 )

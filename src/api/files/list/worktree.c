@@ -5,6 +5,7 @@
 
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
+#include "api/files/list/memory_state.h"
 #include "base/os/path_names.h"
 
 #include <errno.h>

@@ -12,15 +12,15 @@
 #include "api/files/rules/exceptions.h"
 #include "api/files/versions/known_lines.h"
 #include "base/os/file_mode.h"
+#include "base/pure/text_encoding.h"
 
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
 
-#define INDEX           "MEMORY.md"
-#define IGNORE_FILE     ".gitignore"
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
+#define INDEX       "MEMORY.md"
+#define IGNORE_FILE ".gitignore"
 
 struct note_side {
     struct st_pathname path;
@@ -195,9 +195,9 @@ static int unite_lines(struct note_pair *p)
     ST_AUTO(st_buf_release) struct st_buf both = st_buf_new();
     struct st_str shared = st_buf_str(&p->shared.text), local = st_buf_str(&p->local.text), line;
     const char *line_end = st_text_is_crlf(shared) ? "\r\n" : "\n";
-    if (st_take_text(&shared, BYTE_ORDER_MARK))
-        st_buf_add_text(&both, BYTE_ORDER_MARK);
-    (void)st_take_text(&local, BYTE_ORDER_MARK);
+    if (st_take_text(&shared, ST_UTF8_MARK))
+        st_buf_add_text(&both, ST_UTF8_MARK);
+    (void)st_take_text(&local, ST_UTF8_MARK);
 
     struct st_map lines = {0};
     for (struct st_str rest = local; st_line_next(&rest, &line);)

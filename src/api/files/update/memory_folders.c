@@ -4,16 +4,13 @@
  * Claude Code asks for permission to use memory behind a link, so each clone needs a real folder. The clone in
  * which a session has started last gets the link. The others are *mirrors*, which each update combines with it.
  *
- *   <state>/memory-requests/SLUG   the name, and the clone's earlier name
- *   <state>/memory-mirrors/SLUG    the name, a sum of all stamps, one of the two folders, and those of the texts
- *   <project notes>/former/NAME    the same for the one folder that has left this name
- *
- * Each value is a line. A request is removed last, and an update follows it first. So if a process dies, the next
+ * A request is removed last, and an update follows it first. So if a process dies, the next
  * one finishes its work before it records anything.
  */
 #include "api/files/update/memory_folders.h"
 
 #include "api/files/list/followed_links.h"
+#include "api/files/list/memory_state.h"
 #include "api/files/rules/exceptions.h"
 #include "api/files/rules/rule_store.h"
 #include "api/files/rules/scan.h"
@@ -28,11 +25,6 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
-#include <stdlib.h>
-
-#define REQUESTS "strata/memory-requests"
-#define MIRRORS  ST_MEMORY_MIRRORS
-#define FORMER   ST_PROJECT_NOTES "/former"
 
 /* A name that has got no memory for so long is no longer in use. */
 #define UNUSED_NS (7 * 24 * 3600 * INT64_C(1000000000))
@@ -50,45 +42,6 @@ static struct st_pathname link_of(const char *name)
 static struct st_pathname shared_folder(const char *root, const char *name)
 {
     return st_path_in(root, "%s/.", link_of(name).text);
-}
-
-static struct st_pathname state_file(const char *root, const char *kind, const char *slug)
-{
-    return st_path_in(st_git_own_file(root, kind).text, "%s", slug);
-}
-
-/* The first lines of such a file; empty if it lacks them. */
-struct stored {
-    struct st_buf text;
-    const char *name, *second, *third, *rest;
-};
-
-static struct stored read_stored(const char *root, const char *kind, const char *slug)
-{
-    struct stored out = {st_buf_new(), "", "", "", ""};
-    st_rule_file_read(state_file(root, kind, slug).text, &out.text);
-    st_buf_add_text(&out.text, "\n\n\n");
-    if (out.text.failed)
-        return out;
-
-    char *rest = out.text.p;
-    out.name = strsep(&rest, "\n");
-    out.second = rest != NULL ? strsep(&rest, "\n") : "";
-    out.third = rest != NULL ? strsep(&rest, "\n") : "";
-    out.rest = rest;
-    return out;
-}
-
-static void release_stored(struct stored *stored)
-{
-    st_buf_release(&stored->text);
-}
-
-static bool store(const char *path, const struct st_buf *text)
-{
-    struct st_fault fault;
-    return !text->failed && st_directory_make_above(path, 0777) &&
-           st_file_put_shared(st_env_posix(), path, st_buf_str(text), true, &fault) == ST_OK;
 }
 
 bool st_memory_folder_is_excepted(const char *root, const char *slug, const char *name)
@@ -117,16 +70,9 @@ bool st_memory_folder_is_linked(const char *root, const char *slug, const char *
 
 bool st_memory_folder_is_mirror(const char *root, const char *slug, const char *name)
 {
-    ST_AUTO(release_stored) struct stored mirror = read_stored(root, MIRRORS, slug);
+    ST_AUTO(st_arena_reset) struct st_arena texts = {0};
+    struct st_memory_base mirror = st_memory_base_read(&texts, root, ST_MEMORY_MIRRORS, slug);
     return name[0] != '\0' && strcmp(mirror.name, name) == 0;
-}
-
-bool st_memory_folder_request(const char *root, const char *slug, const char *name,
-                              const char *earlier_name)
-{
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    st_buf_printf(&text, "%s\n%s\n", name, earlier_name);
-    return store(state_file(root, REQUESTS, slug).text, &text);
 }
 
 /* --- combining -------------------------------------------------------------------------------- */
@@ -167,32 +113,37 @@ static uint64_t folder_id(const char *path)
 static int combine(strata *s, const char *slug, const char *name, const char *mirror)
 {
     const char *root = s->files->root;
-    ST_AUTO(release_stored) struct stored before = read_stored(root, MIRRORS, slug);
-    ST_AUTO(release_stored) struct stored former = read_stored(root, FORMER, name);
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    uint64_t local_id = folder_id(folder_of(root, slug).text);
-    uint64_t folders = local_id + folder_id(shared_folder(root, name).text);
-    st_buf_printf(&text, "%s\n%" PRIu64 "\n%" PRIu64 "\n", name, sum_stamps(root, slug, name),
-                  folders);
-
-    /* If a folder was made anew, as after `claude purge`, nobody has deleted the single notes that it lacks. */
     struct st_pathname link = link_of(name), local = folder_of(root, slug);
+    uint64_t local_id = folder_id(local.text);
+    struct st_memory_base next = {.name = name,
+                                  .stamps = sum_stamps(root, slug, name),
+                                  .folder_ids =
+                                      local_id + folder_id(shared_folder(root, name).text)};
+    ST_AUTO(st_buf_release) struct st_buf sums = st_buf_new();
     struct st_combining m = {.s = s,
                              .name = link.text,
                              .local = local.text,
                              .is_one_way = mirror == NULL,
-                             .sums = &text};
-    m.was_apart = strtoull(former.third, NULL, 10) == local_id;
+                             .sums = &sums};
+
+    /* If a folder was made anew, as after `claude purge`, nobody has deleted the single notes that it lacks. */
+    ST_AUTO(st_arena_reset) struct st_arena texts = {0};
+    struct st_memory_base last = st_memory_base_read(&texts, root, ST_MEMORY_MIRRORS, slug);
+    struct st_memory_base former = st_memory_base_read(&texts, root, ST_MEMORY_FORMER, name);
+    m.was_apart = former.folder_ids == local_id;
     if (m.was_apart)
-        m.earlier = st_str_of(former.rest);
-    else if (strtoull(before.third, NULL, 10) == folders)
-        m.earlier = st_str_of(before.rest);
+        m.earlier = former.sums;
+    else if (last.folder_ids == next.folder_ids)
+        m.earlier = last.sums;
 
     int code = st_memory_combine(&m);
-    if (code == STRATA_OK && mirror != NULL &&
-        !store(state_file(root, MIRRORS, mirror).text, &text))
+    if (code != STRATA_OK || mirror == NULL)
+        return code;
+
+    next.sums = st_buf_str(&sums);
+    if (sums.failed || !st_memory_base_write(root, ST_MEMORY_MIRRORS, mirror, &next))
         return st_lib_fail_system(s, -errno, "write to", s->log.dir);
-    return code;
+    return STRATA_OK;
 }
 
 /* --- leaving a name --------------------------------------------------------------------------- */
@@ -224,11 +175,15 @@ static void note_leaving(void *root, const struct st_followed_link *link)
     if (!st_take_text(&name, ST_LINKED_MEMORY))
         return;
 
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    st_buf_printf(&text, "%s\n0\n%" PRIu64 "\n", name.p, folder_id(link->target));
-    struct text_walk walk = {root, link->name, &text};
-    if (st_env_posix()->list(NULL, shared_folder(root, name.p).text, add_texts, &walk) == 0)
-        (void)store(state_file(root, FORMER, name.p).text, &text);
+    ST_AUTO(st_buf_release) struct st_buf sums = st_buf_new();
+    struct text_walk walk = {root, link->name, &sums};
+    if (st_env_posix()->list(NULL, shared_folder(root, name.p).text, add_texts, &walk) != 0 ||
+        sums.failed)
+        return;
+
+    struct st_memory_base base = {
+        .name = name.p, .folder_ids = folder_id(link->target), .sums = st_buf_str(&sums)};
+    (void)st_memory_base_write(root, ST_MEMORY_FORMER, name.p, &base);
 }
 
 void st_memory_folders_leave(const char *root)
@@ -241,7 +196,8 @@ bool st_memory_link_is_left_behind(const char *root, const struct st_followed_li
     if (strstr(link->target, "/projects/" ST_SPARE_SLUG) == NULL)
         return false;
 
-    int64_t left_ns = st_file_mtime_ns(state_file(root, FORMER, strrchr(link->name, '/') + 1).text);
+    int64_t left_ns = st_file_mtime_ns(
+        st_memory_state_file(root, ST_MEMORY_FORMER, strrchr(link->name, '/') + 1).text);
     int64_t changed_ns = st_file_mtime_ns(link->target);
     return left_ns != 0 && changed_ns > left_ns &&
            st_clock_ns(ST_CLOCK_WALL) < changed_ns + UNUSED_NS;
@@ -272,16 +228,17 @@ static int take_link(strata *s, const char *slug, const char *name)
         return code;
 
     st_point(&s->log, "memory.linked");
-    ST_AUTO(release_stored) struct stored former = read_stored(root, FORMER, name);
-    if (strtoull(former.third, NULL, 10) == folder_id(folder.text))
-        (void)st_file_remove(state_file(root, FORMER, name).text);
-    (void)st_file_remove(state_file(root, MIRRORS, slug).text);
+    ST_AUTO(st_arena_reset) struct st_arena texts = {0};
+    struct st_memory_base former = st_memory_base_read(&texts, root, ST_MEMORY_FORMER, name);
+    if (former.folder_ids == folder_id(folder.text))
+        (void)st_file_remove(st_memory_state_file(root, ST_MEMORY_FORMER, name).text);
+    (void)st_file_remove(st_memory_state_file(root, ST_MEMORY_MIRRORS, slug).text);
     st_folders_look_again(s, st_path_in(link.text, "%s", "").text);
     return STRATA_OK;
 }
 
 /* If the folder has the link of another project, that moves to a spare folder. */
-static int leave_other_project(strata *s, const char *slug, const struct stored *request)
+static int leave_other_project(strata *s, const char *slug, const struct st_memory_request *request)
 {
     const char *root = s->files->root;
     struct st_pathname folder = folder_of(root, slug), real = folder, link;
@@ -299,11 +256,12 @@ static int leave_other_project(strata *s, const char *slug, const struct stored 
         code = take_link(s, spare, other);
     }
 
-    ST_AUTO(release_stored) struct stored mirror = read_stored(root, MIRRORS, slug);
+    ST_AUTO(st_arena_reset) struct st_arena texts = {0};
+    struct st_memory_base mirror = st_memory_base_read(&texts, root, ST_MEMORY_MIRRORS, slug);
     if (code != STRATA_OK || mirror.name[0] == '\0' || strcmp(mirror.name, request->name) == 0)
         return code;
 
-    bool is_other_clone = strcmp(mirror.name, request->second) != 0;
+    bool is_other_clone = strcmp(mirror.name, request->earlier_name) != 0;
     struct st_pathname aside =
         st_path_in(root, "projects/%s/memory-until-%" PRIu64, slug, st_clock_ms(ST_CLOCK_WALL));
     if (is_other_clone && !st_file_rename(folder.text, aside.text) && errno != ENOENT)
@@ -311,7 +269,7 @@ static int leave_other_project(strata *s, const char *slug, const struct stored 
     if (!is_other_clone && has_link)
         note_leaving((void *)root, &(struct st_followed_link){link.text, folder.text});
     st_point(&s->log, "memory.aside");
-    (void)st_file_remove(state_file(root, MIRRORS, slug).text);
+    (void)st_file_remove(st_memory_state_file(root, ST_MEMORY_MIRRORS, slug).text);
     return STRATA_OK;
 }
 
@@ -361,15 +319,16 @@ static int follow_request(void *arg, const char *slug)
     if (!is_request(f, slug))
         return 0;
 
-    ST_AUTO(release_stored) struct stored request = read_stored(root, REQUESTS, slug);
-    int code =
-        request.text.failed ? st_lib_no_memory(f->s) : leave_other_project(f->s, slug, &request);
+    ST_AUTO(st_arena_reset) struct st_arena texts = {0};
+    struct st_memory_request request;
+    bool is_read = st_memory_request_read(&texts, root, slug, &request);
+    int code = is_read ? leave_other_project(f->s, slug, &request) : st_lib_no_memory(f->s);
     if (code == STRATA_OK && request.name[0] != '\0')
         code = restore_for_new_clone(f->s, slug, request.name);
     if (code == STRATA_OK && request.name[0] != '\0')
         code = take_link(f->s, slug, request.name);
     if (code == STRATA_OK)
-        (void)st_file_remove(state_file(root, REQUESTS, slug).text);
+        (void)st_file_remove(st_memory_state_file(root, ST_MEMORY_REQUESTS, slug).text);
     else
         f->code = code;
     return 0;
@@ -378,9 +337,10 @@ static int follow_request(void *arg, const char *slug)
 static int is_due_mirror(void *arg, const char *slug)
 {
     const char *root = ((struct folder_pass *)arg)->s->files->root;
-    ST_AUTO(release_stored) struct stored mirror = read_stored(root, MIRRORS, slug);
+    ST_AUTO(st_arena_reset) struct st_arena texts = {0};
+    struct st_memory_base mirror = st_memory_base_read(&texts, root, ST_MEMORY_MIRRORS, slug);
     return mirror.name[0] != '\0' && st_is_directory(folder_of(root, slug).text) &&
-           strtoull(mirror.second, NULL, 10) != sum_stamps(root, slug, mirror.name) &&
+           mirror.stamps != sum_stamps(root, slug, mirror.name) &&
            !st_memory_folder_is_linked(root, slug, mirror.name) &&
            !st_memory_folder_is_excepted(root, slug, mirror.name);
 }
@@ -389,10 +349,12 @@ static int follow_mirror(void *arg, const char *slug)
 {
     struct folder_pass *f = arg;
     const char *root = f->s->files->root;
-    if (!is_due_mirror(f, slug) || st_exists(state_file(root, REQUESTS, slug).text))
+    if (!is_due_mirror(f, slug) ||
+        st_exists(st_memory_state_file(root, ST_MEMORY_REQUESTS, slug).text))
         return 0;
 
-    ST_AUTO(release_stored) struct stored mirror = read_stored(root, MIRRORS, slug);
+    ST_AUTO(st_arena_reset) struct st_arena texts = {0};
+    struct st_memory_base mirror = st_memory_base_read(&texts, root, ST_MEMORY_MIRRORS, slug);
     bool has_holder = st_followed_target(f->s, link_of(mirror.name).text) != NULL &&
                       st_exists(shared_folder(root, mirror.name).text);
     int code =
@@ -414,7 +376,8 @@ static bool visit_all(struct folder_pass *f, const char *kind,
 bool st_memory_folders_are_due(strata *s)
 {
     struct folder_pass f = {.s = s};
-    return visit_all(&f, REQUESTS, is_request) || visit_all(&f, MIRRORS, is_due_mirror);
+    return visit_all(&f, ST_MEMORY_REQUESTS, is_request) ||
+           visit_all(&f, ST_MEMORY_MIRRORS, is_due_mirror);
 }
 
 int st_memory_folders_follow(strata *s)
@@ -423,8 +386,8 @@ int st_memory_folders_follow(strata *s)
         return STRATA_OK;
 
     struct folder_pass f = {.s = s};
-    (void)visit_all(&f, MIRRORS, follow_mirror);
-    (void)visit_all(&f, REQUESTS, follow_request);
+    (void)visit_all(&f, ST_MEMORY_MIRRORS, follow_mirror);
+    (void)visit_all(&f, ST_MEMORY_REQUESTS, follow_request);
 
     /* A renamed note may have got an exception. */
     int code = st_exceptions_follow(s);

@@ -6,7 +6,6 @@ library_sources += files(
   'locking.c',
   'memory_combining.c',
   'memory_folders.c',
-  'project_names.c',
   'watch.c',
   'write_recovery.c',
 )

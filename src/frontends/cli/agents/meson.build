@@ -17,6 +17,7 @@ program_sources += files(
   'hook_session.c',
   'hook_tools.c',
   'hook_waiting.c',
+  'project_clone.c',
   'projects.c',
   'shell_naming.c',
 )
