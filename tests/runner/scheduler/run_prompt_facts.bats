@@ -28,6 +28,9 @@ has_both_ends() {
     person 0 rules --setup "echo a warning >&2; $NOISE"
     night 1 --attempts 1
     has_both_ends "$stderr"
+
+    person 0 rules --setup "mkdir $TOP/once || { $NOISE; }"
+    night 1 --attempts 1
     has_both_ends "$(fields reason)"
 }
 
