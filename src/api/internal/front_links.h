@@ -40,7 +40,7 @@ void st_followed_links_remove(const char *root);
 struct st_pathname st_path_as_seen(strata *s, const char *path);
 /* The reverse, for a real path, which may be relative to the top. False: it is in no target. */
 bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out);
-/* The same for a user's FILE or DIR/, which may be missing. */
+/* The same for a user's FILE or DIR/, which may be missing. projects/ and its folders stand for their memory. */
 bool st_given_path_is_linked(strata *s, const char *given, char out[ST_PATH_SIZE]);
 /* Whether an absolute path is in that worktree or one of its targets, and not in the worktree of `dir`'s workspace. */
 bool st_path_is_only_of(const char *root, const char *dir, const char *path);

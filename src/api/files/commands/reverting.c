@@ -5,6 +5,7 @@
  */
 #include "api/facts/facts.h"
 #include "api/files/commands/tracking.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/recording/gate.h"
 #include "api/files/recording/going_back.h"
 #include "api/files/recording/presence_write.h"
@@ -232,12 +233,17 @@ static int revert_files(strata *s, const struct st_revert_request *request)
 {
     ST_AUTO(st_path_candidates_release) struct st_path_candidates files = {0};
     struct reverting r = {.s = s, .request = request};
-    char where[ST_PATH_SIZE];
+    char where[ST_PATH_SIZE], linked[ST_PATH_SIZE];
     int code = st_files_relative_any(s, request->path, where);
+    bool is_above_targets = code == STRATA_OK && !st_path_is_linked(s, where) &&
+                            st_given_path_is_linked(s, request->path, linked);
     if (code == STRATA_OK)
-        code = find_files(s, where, &files);
+        code = find_files(s, is_above_targets ? linked : where, &files);
 
     for (size_t i = 0; code == STRATA_OK && i < files.count; i++) {
+        if (is_above_targets && st_followed_target(s, files.list[i].path) == NULL)
+            continue; /* its project is not on this machine */
+
         const struct st_file_entry *e = st_files_entry(s, files.list[i].path);
         enum st_scope scope = files.list[i].scope;
         bool is_received = scope == ST_SCOPE_DIRECTORY || scope == ST_SCOPE_PATTERN;

@@ -3,6 +3,7 @@
 #include "api/facts/facts.h"
 #include "api/files/commands/tracking.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/versions/authors.h"
 #include "api/files/versions/blame.h"
 #include "api/files/versions/presence.h"
@@ -93,7 +94,10 @@ static int find_place(strata *s, const char *given, char where[ST_PATH_SIZE])
 {
     bool lacks_slash =
         st_path_on_disk(s->dir, given) == ST_DISK_DIRECTORY && !st_path_is_directory(given);
-    return st_files_relative_any(s, lacks_slash ? st_path_in(given, "%s", "").text : given, where);
+    struct st_pathname with_slash = st_path_in(given, "%s", "");
+    const char *path = lacks_slash ? with_slash.text : given;
+    return st_given_path_is_linked(s, path, where) ? STRATA_OK
+                                                   : st_files_relative_any(s, path, where);
 }
 
 static int list_files(strata *s, const char *given, struct listed_files *files)

@@ -182,8 +182,14 @@ bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out)
 
 bool st_given_path_is_linked(strata *s, const char *given, char out[ST_PATH_SIZE])
 {
-    return st_files_have_links(s) && st_files_relative_any(s, given, out) == STRATA_OK &&
-           st_path_is_linked(s, out);
+    if (!st_files_have_links(s) || st_files_relative_any(s, given, out) != STRATA_OK)
+        return false;
+
+    if (strcmp(out, "projects/") == 0)
+        strcpy(out, ST_LINKED_MEMORY);
+    else if (st_name_is_one_of(st_str_of(out), "projects/*/"))
+        (void)st_files_relative_any(s, st_path_in(s->files->root, "%smemory/", out).text, out);
+    return st_path_is_linked(s, out);
 }
 
 struct st_pathname st_entry_item_folder(strata *s, const struct st_file_entry *e)

@@ -363,3 +363,19 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     at a try 1 status
     at a try 1 pending --json
 }
+
+@test "projects/ and a project's folder stand for the memory in them" {
+    two_homes
+    put a/.claude/linked/memory/blog/MEMORY.md one
+    sync_homes a
+    before=$(date -u +%FT%T.%3NZ)
+    put a/.claude/linked/memory/blog/MEMORY.md two
+    for folder in "$TOP/a/.claude/projects/" "${A%memory}"; do
+        remember a shop tests.md 'A wrong lesson.'
+        has "$(in_claude a log "$folder")" 'A wrong lesson.'
+        has "$(in_claude a history "$folder")" 'A wrong lesson.'
+        at a person 0 revert "$folder" --to "$before"
+        diff -r "$A" "$B"
+    done
+    same "$(cat a/.claude/linked/memory/blog/MEMORY.md)" two
+}
