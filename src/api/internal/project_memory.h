@@ -52,6 +52,9 @@ bool st_memory_folder_request(const char *root, const char *slug, const char *na
 bool st_memory_exceptions_copy(const char *root, const char *from, const char *to);
 /* Call it before the links are removed, so that later edits are recognized if the folders are shared again. */
 void st_memory_folders_leave(const char *root);
+/* When this folder of memory left the link's name for another; 0: it has not. */
+uint64_t st_memory_folder_left_ms(const char *root, const char *folder,
+                                  const struct st_followed_link *link);
 /* Whether a clone here has left this link's name, and memory has recently arrived for it all the same. */
 bool st_memory_link_is_left_behind(const char *root, const struct st_followed_link *link);
 

@@ -279,8 +279,6 @@ void st_files_update_locked(strata *s, unsigned flags)
     ST_AUTO(st_file_news_release) struct st_file_news news = {0};
     if (rules_have_changed(s, flags))
         (void)st_file_remove(st_rule_store_change_mark(s).text);
-    if (st_memory_folders_follow(s) != STRATA_OK)
-        st_lib_notice(s, "the memory of a project: %s", s->error.message);
     int rules_code = st_folders_follow_ignore_rules(s);
 
     /* 0.9.0 keeps no list of what it has declined or skipped. */

@@ -13,6 +13,7 @@
 #include "api/files/rules/private_files.h"
 #include "api/files/saves/drafts.h"
 #include "api/files/update/git_progress.h"
+#include "api/files/update/memory_folders.h"
 #include "api/files/update/write_recovery.h"
 #include "api/files/versions/tracked.h"
 #include "api/internal/run_sharing.h"
@@ -122,7 +123,11 @@ static int load_and_recover(strata *s)
     forget_moved_bases(s);
     if (s->files->was_interrupted)
         st_guess_journal_replay(s);
-    return st_files_recover(s);
+
+    code = st_files_recover(s);
+    if (code == STRATA_OK && st_memory_folders_follow(s) != STRATA_OK)
+        st_lib_notice(s, "the memory of a project: %s", s->error.message);
+    return code;
 }
 
 static int begin(strata *s, bool in_turn)
@@ -177,6 +182,7 @@ static bool review_update(strata *s)
     s->arena = (struct st_arena){0};
     bool is_done = st_removals_review(s);
     st_entries_settle(s);
+    st_memory_mirrors_refresh(s);
     st_private_files_end(s);
     st_left_out_publish(s);
     st_arena_reset(&s->arena);

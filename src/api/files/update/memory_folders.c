@@ -2,7 +2,8 @@
  * memory_folders.c - decides to which of Claude Code's folders the link of a project leads.
  *
  * Claude Code asks for permission to use memory behind a link, so each clone needs a real folder. The clone in
- * which a session has started last gets the link. The others are *mirrors*, which each update combines with it.
+ * which a session has started last gets the link. The others are *mirrors*, which are combined with it whenever
+ * the lock of the files is taken or released.
  *
  * A request is removed last, and an update follows it first. So if a process dies, the next
  * one finishes its work before it records anything.
@@ -25,6 +26,7 @@
 #include <fcntl.h>
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 /* A name that has got no memory for so long is no longer in use. */
 #define UNUSED_NS (7 * 24 * 3600 * INT64_C(1000000000))
@@ -91,6 +93,11 @@ static int add_stamps(void *arg, const char *name)
         (void)st_env_posix()->list(NULL, path.text, add_stamps,
                                    &(struct stamp_walk){path.text, walk->sum});
     *walk->sum += st_checksum(&stamp, sizeof stamp);
+
+    /* A second write within one tick of the disk's clock leaves the same stamp. So a fresh one must match no later sum. */
+    int64_t now_ns = st_clock_ns(ST_CLOCK_WALL);
+    if (llabs(now_ns - stamp.ctime_ns) < ST_STAMP_GRAIN_NS)
+        *walk->sum += (uint64_t)now_ns;
     return 0;
 }
 
@@ -189,6 +196,18 @@ static void note_leaving(void *root, const struct st_followed_link *link)
 void st_memory_folders_leave(const char *root)
 {
     st_followed_links_each(root, note_leaving, (void *)root);
+}
+
+uint64_t st_memory_folder_left_ms(const char *root, const char *folder,
+                                  const struct st_followed_link *link)
+{
+    ST_AUTO(st_arena_reset) struct st_arena texts = {0};
+    struct st_str name = st_str_of(link->name);
+    if (!st_take_text(&name, ST_LINKED_MEMORY) ||
+        st_memory_base_read(&texts, root, ST_MEMORY_FORMER, name.p).folder_ids != folder_id(folder))
+        return 0;
+    return (uint64_t)st_file_mtime_ns(st_memory_state_file(root, ST_MEMORY_FORMER, name.p).text) /
+           ST_NS_PER_MS;
 }
 
 bool st_memory_link_is_left_behind(const char *root, const struct st_followed_link *link)
@@ -392,6 +411,16 @@ int st_memory_folders_follow(strata *s)
     /* A renamed note may have got an exception. */
     int code = st_exceptions_follow(s);
     return code != STRATA_OK ? code : f.code;
+}
+
+void st_memory_mirrors_refresh(strata *s)
+{
+    struct folder_pass f = {.s = s};
+    strata_error earlier = s->error;
+    (void)visit_all(&f, ST_MEMORY_MIRRORS, follow_mirror);
+    if (f.code != STRATA_OK)
+        st_lib_notice(s, "the memory of a second clone may be out of date: %s", s->error.message);
+    s->error = earlier;
 }
 
 int st_memory_folders_link(strata *s)

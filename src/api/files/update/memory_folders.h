@@ -8,5 +8,7 @@
 bool st_memory_folders_are_due(strata *s);
 /* Does that work, under the lock. If one folder fails, it continues with the others. */
 int st_memory_folders_follow(strata *s);
+/* Gives the mirrors what was written under the lock, before it is released. A failure is a notice. */
+void st_memory_mirrors_refresh(strata *s);
 
 #endif

@@ -1,7 +1,7 @@
 /* client_paths.c - see client_paths.h. */
 #include "frontends/cli/common/client_paths.h"
 
-#include "api/internal/front_links.h"
+#include "api/internal/project_memory.h"
 #include "base/util/text_scan.h"
 #include "engine/privacy/file_names.h"
 #include "frontends/cli/common/streams.h"
@@ -76,6 +76,46 @@ static bool falls_back(struct cli *c, const struct path_words *words)
     return !may_be_probe && words->first == NULL && !st_has_workspace(words->dir);
 }
 
+struct memory_path {
+    struct cli *c;
+    const char *root, *folder;
+    const char *rest; /* within the folder, with its first slash */
+};
+
+static void warn_if_left(void *arg, const struct st_followed_link *link)
+{
+    const struct memory_path *path = arg;
+    struct cli *c = path->c;
+    uint64_t left_ms = st_memory_folder_left_ms(path->root, path->folder, link);
+    if (left_ms == 0)
+        return;
+
+    char time[OUT_STAMP_SIZE];
+    out_stamp(left_ms, time);
+    const char *earlier = cli_format(c, "%s%s", link->target, path->rest);
+    const char *command =
+        cli_shell_line(c, (const char *[]){"strata", c->command->name, earlier, NULL});
+    for (const struct cli_given_option *given = c->given; given->option != NULL; given++) {
+        if (strcmp(given->option->name, "--file") == 0)
+            continue;
+        const char *value = given->option->arg != NULL ? given->value : NULL;
+        command = cli_format(c, "%s %s", command,
+                             cli_shell_line(c, (const char *[]){given->option->name, value, NULL}));
+    }
+    cli_warn(c, "the history before %s is under this project's earlier name; run `%s`%s", time,
+             command, cli_is(c, "revert") ? ", and copy the result here" : "");
+}
+
+static void warn_of_earlier_names(struct cli *c, const char *root, const char *given)
+{
+    for (const char *at = strstr(given, "/memory"); at != NULL; at = strstr(at + 1, "/memory")) {
+        const char *rest = at + strlen("/memory");
+        struct memory_path path = {c, root, cli_format(c, "%.*s", (int)(rest - given), given),
+                                   rest};
+        st_followed_links_each(root, warn_if_left, &path);
+    }
+}
+
 void cli_follow_client_paths(struct cli *c)
 {
     if (c->state_dir != NULL || !is_one_of(c, ALL_COMMANDS))
@@ -87,6 +127,8 @@ void cli_follow_client_paths(struct cli *c)
         return;
 
     visit_words(&words);
+    if (words.first != NULL && is_one_of(c, "blame revert log history"))
+        warn_of_earlier_names(c, root, words.first);
     if (!st_path_is_only_of(root, words.dir, words.first != NULL ? words.first : words.dir)) {
         if (!falls_back(c, &words))
             return;

@@ -230,6 +230,37 @@ nothing_is_pending() {
     nothing_is_pending
 }
 
+@test "a lock covers the memory of a clone that does not have the link" {
+    remember a shop count.md 0
+    share_shop
+    open_clone b shop
+    open_clone a second shop
+    for machine in a b a b; do
+        # shellcheck disable=SC2016
+        in_claude "$machine" lock count -- sh -c 'n=$(cat "$1"); echo $((n + 1)) >"$1"' sh "$(memory_of "$machine" shop)/count.md"
+    done
+    same "$(cat "$(memory_of b shop)"/count*)" 4
+}
+
+@test "after a rename, blame, log and revert give the command for the earlier history" {
+    local before command
+    share_shop
+    open_clone b shop
+    before=$(date -u +%FT%T.%3NZ)
+    remember b shop MEMORY.md '- of b'
+    rm "$(memory_of b shop)/db.md"
+    sync_homes b a
+    git -C a/shop remote set-url origin "$URL/store"
+    session a shop
+    for command in blame log; do
+        at a try 0 "$command" "$(memory_of a shop)/MEMORY.md"
+        has "$(at a sh -c "$(cut -sd'`' -f2 <<<"$stderr" | head -1)")" 'on b'
+    done
+    at a try 0 revert "$(memory_of a shop)/" --to "$before" --deleted
+    at a sh -c "$(cut -sd'`' -f2 <<<"$stderr" | head -1)"
+    same "$(cat a/.claude/projects/strata-*/memory/db.md)" 'port 1'
+}
+
 @test "a rule for the path of one clone keeps a note out of the other" {
     share_shop
     local folder
