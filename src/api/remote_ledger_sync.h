@@ -47,9 +47,9 @@ int st_sync_ephemeral(strata *s, const strata_sync_options *options, strata_sync
  * if that shows nothing new, else NULL. */
 const struct st_sync_listing *st_sync_service_follow(struct st_sync_service *service,
                                                      const struct st_sync *y);
-/* Once the records are sent: sends a heartbeat if one is due. `review_ms` is from st_silences_review(). */
-void st_sync_service_beat(strata *s, struct st_sync_service *service, struct st_sync *y,
-                          uint64_t review_ms);
+/* Once the records are sent: sends the service's heartbeat if one is due, and then looks at the others'.
+ * `service` may be NULL. */
+int st_sync_exchange_heartbeats(strata *s, struct st_sync_service *service, struct st_sync *y);
 
 /* sync_report.c: fills ends->report. It begins a read. */
 int st_sync_ends_report(strata *s, const char *remote, struct st_sync_ends *ends);

@@ -495,10 +495,7 @@ static int send_with_heartbeats(struct round *r, bool *again)
     if (code != STRATA_OK || r->s->is_nested)
         return code;
 
-    uint64_t review_ms = st_silences_review(r->s, &r->y);
-    if (r->for_ledger->service != NULL)
-        st_sync_service_beat(r->s, r->for_ledger->service, &r->y, review_ms);
-    return STRATA_OK;
+    return st_sync_exchange_heartbeats(r->s, r->for_ledger->service, &r->y);
 }
 
 /* A write to the ledger there can use this fetch. It may need a sync of its own, so the lock goes meanwhile. */

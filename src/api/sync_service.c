@@ -102,22 +102,37 @@ static bool prepare_heartbeat(strata *s, struct st_service_heartbeat *beat)
     return has_service;
 }
 
-void st_sync_service_beat(strata *s, struct st_sync_service *service, struct st_sync *y,
-                          uint64_t review_ms)
+static int beat_if_due(strata *s, struct st_sync_service *service, struct st_sync *y)
 {
     struct st_service_heartbeat beat = {.interval_ms = service->interval_ms};
-    service->review_ms = review_ms;
-    if (!prepare_heartbeat(s, &beat))
-        return;
-
     bool is_clock_set_back = service->beat_ms > wall_ms(s) + HEARTBEAT_MS;
-    if (is_clock_set_back || wall_ms(s) >= service->beat_ms) {
-        bool is_sent = st_service_heartbeat_push(y, beat) == ST_OK;
-        service->beat_ms = wall_ms(s) + (is_sent ? HEARTBEAT_MS : UPKEEP_MS);
-        if (!is_sent)
-            st_lib_notice(s, "cannot renew this service's heartbeat: %s", y->fault.message);
-    }
-    service->review_ms = MIN(review_ms, service->beat_ms);
+    bool is_due = is_clock_set_back || wall_ms(s) >= service->beat_ms;
+    if (!is_due || !prepare_heartbeat(s, &beat))
+        return STRATA_OK;
+
+    /* The records may still travel. So this is never the error that ends the service. */
+    enum st_code code = st_service_heartbeat_push(y, beat);
+    if (code != ST_OK && code != ST_LIMIT)
+        return st_lib_fail(s, ST_UNAVAILABLE, "%s", y->fault.message);
+
+    if (code != ST_OK)
+        st_lib_notice(s, "cannot renew this service's heartbeat: %s", y->fault.message);
+    service->beat_ms = wall_ms(s) + (code == ST_OK ? HEARTBEAT_MS : UPKEEP_MS);
+    return STRATA_OK;
+}
+
+int st_sync_exchange_heartbeats(strata *s, struct st_sync_service *service, struct st_sync *y)
+{
+    /* A remote that does not take our heartbeat may not take theirs either. */
+    int code = service != NULL ? beat_if_due(s, service, y) : STRATA_OK;
+    if (code != STRATA_OK)
+        return code;
+
+    uint64_t review_ms = st_silences_review(s, y);
+    if (service != NULL)
+        service->review_ms =
+            service->beat_ms > wall_ms(s) ? MIN(review_ms, service->beat_ms) : review_ms;
+    return STRATA_OK;
 }
 
 static int sign_off_at(void *handle, const char *remote)

@@ -3,10 +3,13 @@
  * only on replicas without the ledger, and there an agent takes only tasks for AGENT@REPLICA. Or it is
  * for a replica that nobody knows. Or the lease of its last attempt has expired.
  */
+#include "actions/output/escapes_and_times.h"
 #include "actions/pending/cases_internal.h"
 #include "api/internal/attention.h"
 #include "api/internal/front_agents.h"
 #include "base/util/text_scan.h"
+
+#include <sys/param.h>
 
 struct ready_tasks {
     struct st_buf *entities;
@@ -74,16 +77,23 @@ static int add_if_stranded(struct case_search *all, json_t *replicas_of, const j
                     json_pack("{s:s,s:O}", "agent", agent, "replicas", replicas));
 }
 
-static int add_lapsed(void *all, const struct st_lapsed_attempt *a)
+static int add_lapsed(void *arg, const struct st_lapsed_attempt *a)
 {
+    struct case_search *all = arg;
     const strata_task *t = a->task;
     json_auto_t *id = case_id_json(CASE_STRANDED, t->id, a->position);
-    return case_add(
-        all, CASE_STRANDED, json_string_value(id), t->id, a->claimed_ms,
-        out_json_line("task %s has no attempt left, and the lease of %s has expired: %s", t->id,
-                      a->holder, t->title),
-        json_pack("{s:s,s:[],s:I}", "agent", a->holder, "replicas", "attempts",
-                  (json_int_t)t->retries + 1));
+    int code =
+        case_add(all, CASE_STRANDED, json_string_value(id), t->id, a->claimed_ms,
+                 out_json_line("task %s has no attempt left, and the lease of %s has expired: %s",
+                               t->id, a->holder, t->title),
+                 json_pack("{s:s,s:[],s:I}", "agent", a->holder, "replicas", "attempts",
+                           (json_int_t)t->retries + 1));
+
+    /* An agent without hooks may just be slow. The ledger keeps no time of a lapse, so its last sign counts. */
+    uint64_t heard_ms = strata_agent_presence(all->s, a->holder).since_ms;
+    if (code == STRATA_OK && out_now_ms() < MAX(heard_ms, a->claimed_ms) + CASE_PATIENCE_MS)
+        case_can_wait(case_last(all));
+    return code;
 }
 
 int stranded_cases_find(struct case_search *all)

@@ -27,7 +27,7 @@ struct st_lapsed_attempt {
         position; /* in the ledger, of the task's last outcome, reopening or checkpoint; 0: none */
 };
 /* `ready` has the tasks' entities, each with a NUL. A run follows up its own jobs, so those are left out. The
- * visitor may not call the handle. */
+ * task is lent until the visitor calls the handle. */
 int st_lapsed_attempt_each(strata *s, struct st_str ready,
                            int (*visit)(void *arg, const struct st_lapsed_attempt *a), void *arg);
 

@@ -11,6 +11,7 @@
  */
 #include "api/replicas/replicas.h"
 
+#include "base/git/git_refusal.h"
 #include "base/os/file_replace.h"
 #include "engine/core/version_rows.h"
 #include "engine/sync/unsent.h"
@@ -107,8 +108,9 @@ static void look_again(const struct st_sync *y, const struct st_service_heartbea
                                   .sent_ms = estimate_sent_ms(y->log, seen, beat->time_ms)};
     seen->sent_ms = MIN(seen->sent_ms, now_ms);
 
-    /* The remote may have been down for that service too. A silence that began earlier stays one. */
-    if (!is_silent(seen) && ends_long_outage(y, now_ms))
+    /* The remote may have been down or full for that service too. An earlier silence stays one. */
+    bool is_refused = st_git_refusal_read(y->log->dir, y->remote).since_ms != 0;
+    if (!is_silent(seen) && (is_refused || ends_long_outage(y, now_ms)))
         seen->excused_ms = now_ms + RECOVERY_MS + beat->interval_ms;
     seen->looked_ms = looked_ms;
 }

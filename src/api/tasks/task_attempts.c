@@ -103,9 +103,8 @@ static bool has_lapsed(strata *s, const struct st_lease *lease, uint64_t *positi
     (void)st_claim_kept_read(st_ledger_rules(s->ledger), lease->name, &kept);
     *position = kept.position;
 
-    /* A renewal from another machine may not have arrived, so there only a recorded lapse counts. */
     if (lease->held)
-        return st_ledger_may_hold(s->ledger, lease) && !st_claims_holds(s, lease);
+        return !st_claims_holds(s, lease);
 
     return kept.token != lease->token; /* else a reopening took that token */
 }

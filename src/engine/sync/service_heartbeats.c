@@ -66,7 +66,7 @@ static enum st_code delete_listed(struct st_sync *y, uint64_t replica)
     for (size_t i = 0; code == ST_OK && i < y->heartbeat_count; i++)
         if (y->heartbeats[i].replica == replica)
             code = push_ref(y, "", &y->heartbeats[i]);
-    return code;
+    return code == ST_OK ? ST_OK : ST_LIMIT;
 }
 
 enum st_code st_service_heartbeat_push(struct st_sync *y, struct st_service_heartbeat beat)

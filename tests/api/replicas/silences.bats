@@ -206,6 +206,24 @@ outage() { # outage HOURS
     hasnt "$(strata -C a status | grep "pi: ")" "h ago"
 }
 
+@test "a refused heartbeat is reported as a refusal, and nobody is accused" {
+    syncs b a
+    mkdir hub/hooks
+    printf '#!/bin/sh\necho quota exceeded >&2; exit 1\n' >hub/hooks/pre-receive
+    chmod +x hub/hooks/pre-receive
+    pass_hours 26
+    start_watcher a
+    patiently eval 'alarms a | grep -q remote-refuses'
+    syncs a
+    fail_after 1 a
+    fail_after 20 a
+    hasnt "$(alarms a)" replica:
+    rm hub/hooks/pre-receive
+    patiently eval '! alarms a | grep -q remote-refuses'
+    patiently has_replaced a ""
+    same "$(alarms a)" ""
+}
+
 @test "a host that refuses deletions gets three refs, and raises no alarm" {
     mkdir hub/hooks
     printf '#!/bin/sh\necho "$3" | grep -q "[^0]"\n' >hub/hooks/update

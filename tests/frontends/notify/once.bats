@@ -102,7 +102,7 @@ alone() {
     strata -C a add chore --attempts 1
     for round in 1 2; do
         strata -C a claim 1 --agent claw
-        pass_time 700
+        pass_time 4000
         announced a $round
         id=$(pending_id a)
         run ! strata -C a claim 1 --agent other
@@ -110,6 +110,19 @@ alone() {
         has "$(strata -C a pending "$id")" "task 1 failed"
         person 0 -C a reopen 1
     done
+}
+
+@test "another machine announces a lapsed last attempt too" {
+    use_fake_clock
+    share_folders a b
+    listen b
+    strata -C a add chore --attempts 1
+    strata -C a claim 1 --agent claw
+    syncs a b
+    pass_time 4000
+    syncs b
+    announced b 1
+    same "$(pending_id b)" "$(pending_id a)"
 }
 
 @test "an expired lease needs an operator only in a task's last attempt" {
@@ -120,8 +133,9 @@ alone() {
         task=$(strata -C a add "chore" --attempts $attempts)
         strata -C a claim "$task" --agent "claw$task"
     done
-    announced a 0
     pass_time 700
+    announced a 0
+    pass_time 3600
     announced a 3
     json 'all(.kind == "stranded") and (map(.subject) | sort) == ["1", "2", "3"]'
     cancelled=$(jq -r '.[] | select(.subject == "3") | .id' <<<"$output")
