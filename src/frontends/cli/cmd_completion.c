@@ -14,6 +14,7 @@
 #include "runner/clients/client.h"
 
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 
 static const struct {
@@ -254,6 +255,23 @@ static void offer_positional(struct cli *c, const char *typed, const struct cli_
         offer_argument(typed, command->arguments);
 }
 
+/* The shell passes words as they were typed. This removes quotes, and expands a leading ~ or $HOME. */
+static const char *expand_path(struct cli *c, const char *path)
+{
+    bool is_quoted = path[0] == '"' || path[0] == '\'';
+    const char *end = is_quoted ? strchr(path + 1, path[0]) : NULL;
+    if (end != NULL)
+        path = cli_format(c, "%.*s%s", (int)(end - path - 1), path + 1, end + 1);
+
+    struct st_str rest = st_str_of(path);
+    bool names_home =
+        st_take_text(&rest, "~") || st_take_text(&rest, "$HOME") || st_take_text(&rest, "${HOME}");
+    const char *home = getenv("HOME");
+    if (!names_home || home == NULL || (rest.n > 0 && rest.p[0] != '/'))
+        return path;
+    return cli_format(c, "%s%s", home, rest.p);
+}
+
 static int cmd_complete(struct cli *c)
 {
     const char *typed = c->args[c->arg_count - 1];
@@ -266,7 +284,7 @@ static int cmd_complete(struct cli *c)
     for (size_t i = 0; i + 1 < c->arg_count; i++) {
         const char *word = c->args[i];
         if (open == &opt_dir)
-            c->dir = word;
+            c->dir = expand_path(c, word);
         if (open != NULL) {
             open = strcmp(word, "=") == 0 ? open : NULL; /* bash splits --name=value */
         } else if (word[0] == '-') {

@@ -1030,3 +1030,13 @@ conflict() {
     try 0 status --stats
     has "$output" " 1 record by"
 }
+
+@test "completion finds a workspace that -C names by way of the home directory" {
+    export HOME=$BATS_TEST_TMPDIR/own-home
+    git init -q ~/n
+    strata -C ~/n init --new
+    strata -C ~/n fail "$(strata -C ~/n add one)" --reason broken
+    for typed in \~/n '$HOME/n' '"${HOME}/n"' '"$HOME"/n' "'$HOME/n'"; do
+        has "$(strata __complete -- -C "$typed" pending fa)" failed:1:
+    done
+}

@@ -295,6 +295,18 @@ copy_of_a() { # copy_of_a FOLDER
     has "$(strata -C b status)" "unseen     1 "
 }
 
+@test "a conflict in a file of one line is not also counted as unseen" {
+    echo 1 >a/value.md
+    share_folders a b
+    echo 2 >a/value.md
+    echo 3 >b/value.md
+    syncs a b a
+    try 0 -C a status --json
+    json '.data | .pending == 1 and .unseen == 1'
+    try 0 -C a status
+    hasnt "$output" unseen
+}
+
 @test "progress that cannot be stored stays in memory, and is stored later" {
     alone
     progress=$(echo ~/.local/state/strata/serve/*/notify/1.progress)

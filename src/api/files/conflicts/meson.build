@@ -1,4 +1,5 @@
 library_sources += files(
   'choice.c',
   'pending_conflicts.c',
+  'unseen_losses.c',
 )

@@ -16,5 +16,4 @@ library_sources += files(
   'resending.c',
   'showing.c',
   'squashes.c',
-  'unseen_losses.c',
 )

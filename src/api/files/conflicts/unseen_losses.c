@@ -1,6 +1,7 @@
 /* unseen_losses.c - tells lost updates from ordinary edits in `pending --unseen`, by the rule that the
  * save has used for its note (saves/doubted.c). */
 #include "api/facts/facts.h"
+#include "api/files/conflicts/pending_conflicts.h"
 #include "api/files/decision/corrections.h"
 #include "api/internal/attention.h"
 #include "base/util/hash_map.h"
@@ -10,6 +11,8 @@
 
 /* A busy folder collects entries without end, and judging one reads its save. So only recent saves count. */
 #define JUDGED_MS (7 * 24 * 3600 * 1000ULL)
+/* More machines rarely write one line concurrently. */
+#define VERSIONS_MAX 4
 
 struct unseen_walk {
     strata *s;
@@ -20,6 +23,22 @@ struct unseen_walk {
 
 enum { UNKNOWN_SHAPE, ONE_LINE, OTHER_SHAPE };
 
+/* While its only line is in conflict, a file shows each version. Its pending item tells of that. */
+static bool shows_only_versions(strata *s, const char *entity, const struct st_document *d)
+{
+    for (size_t i = 0; i < d->span_count; i++)
+        if (d->spans[i].count > 1 || i == VERSIONS_MAX)
+            return false;
+
+    ST_AUTO(st_conflict_keys_release) struct st_conflict_keys keys = {0};
+    (void)st_conflict_keys_read(s, &keys);
+    struct st_str of, attribute;
+    for (size_t i = 0; i < keys.count; i++)
+        if (st_key_split(keys.list[i], &of, &attribute) && st_str_equal(of, st_str_of(entity)))
+            return true;
+    return false;
+}
+
 static bool has_one_line(struct unseen_walk *w, const char *entity)
 {
     size_t *shape = st_map_at(&w->shapes, 0, st_str_of(entity));
@@ -27,7 +46,8 @@ static bool has_one_line(struct unseen_walk *w, const char *entity)
         ST_AUTO(st_document_release) struct st_document d = {0};
         (void)st_document_read_recent(st_index_kv(w->s->index), st_str_of(entity), UINT64_MAX,
                                       UINT64_MAX, st_alloc_libc(), &d);
-        *shape = d.span_count == 1 && d.spans[0].count == 1 ? ONE_LINE : OTHER_SHAPE;
+        bool is_single = d.span_count == 1 && d.spans[0].count == 1;
+        *shape = is_single || shows_only_versions(w->s, entity, &d) ? ONE_LINE : OTHER_SHAPE;
     }
     return *shape == ONE_LINE;
 }
