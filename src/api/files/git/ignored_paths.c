@@ -175,9 +175,9 @@ static void add_rules_in(const char *path, struct st_str folder, struct st_buf *
 static int check_from_above(strata *s, const char *top, const char *folder, struct st_str paths,
                             struct st_buf *out)
 {
-    ST_AUTO(st_buf_release)
-    struct st_buf rules = st_buf_new(),
-                  whole = st_buf_new(), ignored = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf whole = st_buf_new();
+    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
     st_buf_add_text(&rules, "!" ST_PROJECTS_PATTERN "\n");
     size_t own_size = rules.n;
     add_rules_in(st_git_own_file(top, "info/exclude").text, ST_STR(""), &rules);
