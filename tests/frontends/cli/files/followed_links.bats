@@ -296,6 +296,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
 }
 
 @test "a target on another file system loses no write to an open file" {
+    [ "$(uname)" = Linux ] && ! strata --version --json | grep -q portable || skip "this build cannot see open files"
     for place in /dev/shm /var/tmp; do
         [ "$(stat -c %d "$place")" = "$(stat -c %d .)" ] || other=$place
     done
