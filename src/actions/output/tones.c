@@ -38,13 +38,18 @@ void tone_set(FILE *f, enum tone tone)
     coloured.draw(f, "\033[%sm", codes[tone]);
 }
 
+static void put_in_tone(FILE *f, enum tone tone, const char *format, va_list args)
+{
+    tone_set(f, tone);
+    say_vput(f, format, args);
+    tone_set(f, TONE_PLAIN);
+}
+
 void tone_put(FILE *f, enum tone tone, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    tone_set(f, tone);
-    say_vput(f, format, args);
-    tone_set(f, TONE_PLAIN);
+    put_in_tone(f, tone, format, args);
     va_end(args);
 }
 
@@ -52,9 +57,7 @@ void tone_line(FILE *f, enum tone tone, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    tone_set(f, tone);
-    say_vput(f, format, args);
-    tone_set(f, TONE_PLAIN);
+    put_in_tone(f, tone, format, args);
     va_end(args);
     (void)fputc('\n', f);
 }

@@ -384,7 +384,7 @@ int file_case_describe(strata *s, struct found_case *c)
         }
 
         bool combines = i == 0 && wording == &wordings[ST_PROBLEM_REWRITTEN] &&
-                        st_name_is_one_of(st_str_of(c->subject), ST_LINKED_MEMORY "*/MEMORY.md");
+                        st_name_is_one_of(st_str_of(c->subject), ST_LINKED_INDEX_PATTERN);
         const char *label = combines ? "Keep the lines of both" : a->label;
         case_offer(c, (struct case_answer[]){{a->name, label, call, .terminal = true}, {0}});
     }

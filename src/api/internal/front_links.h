@@ -13,6 +13,8 @@
 
 #define ST_LINKED        "linked/"
 #define ST_LINKED_MEMORY ST_LINKED "memory/"
+/* Matches the index of any project's memory. */
+#define ST_LINKED_INDEX_PATTERN ST_LINKED_MEMORY "*/MEMORY.md"
 
 struct st_followed_link {
     const char *name;

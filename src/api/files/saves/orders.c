@@ -230,8 +230,7 @@ static int update_present(struct st_step step)
     t->e->looked_ns = step.seen->read_ns;
     bool replaces_new_text =
         action == ST_ACTION_SHOW && step.order->problem == ST_PROBLEM_REWRITTEN;
-    if (replaces_new_text &&
-        st_name_is_one_of(st_str_of(t->e->path), ST_LINKED_MEMORY "*/MEMORY.md"))
+    if (replaces_new_text && st_name_is_one_of(st_str_of(t->e->path), ST_LINKED_INDEX_PATTERN))
         return show_with_own_lines(t);
     return action == ST_ACTION_HOLD || action == ST_ACTION_LEAVE ? STRATA_OK
                                                                  : st_tracked_show(t, false);
