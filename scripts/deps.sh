@@ -17,7 +17,7 @@ check="libcmocka-dev bats jq python3 git curl procps openssl strace libfuse3-dev
 [ "$(id -u)" -eq 0 ] || check="$check fuse3" # only root can mount without fusermount3
 check_long="mandoc valgrind clang libclang-rt-dev lld spin bubblewrap socat ripgrep zsh fish mount
        rsync xfsprogs btrfs-progs bindfs exfat-fuse exfatprogs chromium nodejs npm xxd
-       iproute2 nftables gh mkdocs python3-yaml
+       iproute2 nftables gh mkdocs python3-yaml openssh-client libnss-wrapper
        git-lfs git-crypt cmake golang-go python3-venv python3-pip python3-pytest python3-setuptools python3-wheel"
 style="clang-format clang-tidy shellcheck mypy pyflakes3 jq nodejs npm"
 dist="make git tcl jq nodejs npm dpkg-dev xz-utils"
@@ -30,7 +30,7 @@ check-long) wanted="$build $check $check_long" ;;
 proof) wanted="$build libcmocka-dev coq ocaml-nox" ;;
 coverage) wanted="$build $check $check_long llvm" ;;
 experiment) wanted="$build python3 git gnuplot-nox nodejs npm" ;;
-bench) wanted="$build libcmocka-dev bats python3 git taskwarrior unison strace nodejs npm valgrind bubblewrap openssl iproute2 nftables" ;;
+bench) wanted="$build libcmocka-dev bats python3 git taskwarrior unison strace nodejs npm valgrind bubblewrap openssl iproute2 nftables openssh-client libnss-wrapper" ;;
 docs) wanted=mkdocs ;;
 style) wanted=$style ;;
 dist) wanted="$build $dist" ;;

@@ -33,8 +33,11 @@ git=$(conda git 'git>=2.54')
 gitea=$(conda gitea gitea=1.25 actionlint)
 # The tests use Debian's gh, which is old. One part of `make check-all` uses this one.
 gh=$(conda gh gh)
+# Installing Debian's server would open port 22 of this machine.
+openssh=$(conda openssh openssh)
 
 export STRATA_NEW_GIT="$git/env/bin" STRATA_GITEA="$gitea/env/bin/gitea" STRATA_NEW_GH="$gh/env/bin"
+export STRATA_SSHD="$openssh/env/bin/sshd"
 # A test that cannot install its own tools now fails, and is not skipped.
 export STRATA_MUST_INSTALL=1
 exec "$@"
