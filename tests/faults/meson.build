@@ -5,4 +5,4 @@ if linking != 'static' and get_option('b_sanitize') == 'none'
   test('faults-all', files('every_call.py'), args: [strata, failing_malloc], timeout: 3600, priority: 110)
 endif
 
-test('valgrind', files('valgrind.sh'), env: cli_env, depends: strata, timeout: 300)
+test('valgrind', files('valgrind.sh'), env: cli_env, depends: strata, timeout: 600)

@@ -143,4 +143,21 @@ mkdir "$dir/graph"
 printf '{"type":"entity","name":"old","entityType":"t","observations":["o"]}\n' >"$dir/graph/memory.jsonl"
 MEMORY_FILE_PATH=$dir/graph/memory.jsonl run 0 mcp --memory <"$dir/memory.in"
 grep -q '"entities"' "$dir/out"
+
+# Two replicas of a shared folder, whose ledger is on a Git remote. The first share needs an operator at a terminal.
+mkdir "$dir/bin"
+ln -s /bin/false "$dir/bin/systemctl" # so that no service starts
+export HOME="$dir" PATH="$dir/bin:$PATH"
+unset XDG_CONFIG_HOME XDG_STATE_HOME STRATA_AGENT
+git init -q --bare "$dir/hub.git"
+mkdir "$dir/laptop" "$dir/server"
+cd "$dir/laptop"
+echo "- one" >MEMORY.md
+script -qec "valgrind --quiet --error-exitcode=99 '$STRATA' share ../hub.git --yes" /dev/null </dev/null
+run 0 -C "$dir/server" share "$dir/hub.git" --yes
+echo "- two" >>MEMORY.md
+echo "- three" >>"$dir/server/MEMORY.md"
+run 0 once --key shared -- true
+run 0 -C "$dir/server" sync
+grep -q two "$dir/server/MEMORY.md"
 echo "$runs commands under valgrind: no errors"

@@ -101,7 +101,7 @@ bool st_git_read_loose_ref(const char *common_dir, const char *ref, char id[ST_O
     if (!read_first_line(st_path_in(common_dir, "%s", ref).text, line))
         return false;
 
-    char found[ST_OBJECT_ID_SIZE];
+    char found[ST_OBJECT_ID_SIZE] = ""; /* callers store the whole array */
     if (!take_id(st_str_of(line), found))
         return false;
     memcpy(id, found, sizeof found);
