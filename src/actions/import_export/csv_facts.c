@@ -10,6 +10,7 @@
 
 #include "actions/import_export/csv_fields.h"
 #include "actions/import_export/csv_formula.h"
+#include "base/pure/text_encoding.h"
 
 #include <strings.h>
 
@@ -127,7 +128,7 @@ static void read_row(struct csv *c)
     size_t count = 0, filled = 0; /* the last field that has text */
     c->f.im->line = c->f.line;
     st_buf_reset(&c->f.text);
-    st_take_text(&c->f.rest, "\xef\xbb\xbf"); /* where `cat` has joined two files */
+    st_take_text(&c->f.rest, ST_UTF8_MARK); /* where `cat` has joined two files */
     for (bool more = true; more;) {
         more = csv_read_field(&c->f, &cell);
         count++;

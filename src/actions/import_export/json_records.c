@@ -5,6 +5,7 @@
  * the lists of one enclosing object. Only one record is in memory as a tree at a time.
  */
 #include "actions/import_export/import.h"
+#include "base/pure/text_encoding.h"
 #include "engine/markdown/task_words.h"
 #include "engine/merge/json_scan.h"
 
@@ -132,7 +133,7 @@ static void read_records(struct record_stream *r, struct st_str rest)
             read_record(r);
         } else if (in_array ? st_take_text(&rest, "]") : take_array_start(&rest)) {
             in_array = !in_array;
-        } else if (!st_take_text(&rest, ",") && !st_take_text(&rest, "\xef\xbb\xbf")) {
+        } else if (!st_take_text(&rest, ",") && !st_take_text(&rest, ST_UTF8_MARK)) {
             struct st_str line = st_take_until(&rest, '\n');
             if (st_text_starts(line, "<<<<<<<"))
                 import_fail(im, STRATA_INVALID, "a conflict marker of Git; finish the merge first");

@@ -8,6 +8,7 @@
 
 #include "actions/import_export/csv_fields.h"
 #include "actions/import_export/csv_formula.h"
+#include "base/pure/text_encoding.h"
 #include "engine/markdown/task_words.h"
 
 #include <stdlib.h>
@@ -104,7 +105,7 @@ static void read_row(struct task_table *t)
     size_t count = 0;
 
     im->line = t->c.line;
-    st_take_text(&t->c.rest, "\xef\xbb\xbf"); /* where `cat` has joined two files */
+    st_take_text(&t->c.rest, ST_UTF8_MARK); /* where `cat` has joined two files */
     task_record_begin(&t->reader);
 
     for (bool more = true; more; count++) {

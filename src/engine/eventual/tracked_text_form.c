@@ -1,7 +1,8 @@
 /* tracked_text_form.c - the form of a text file: line endings and the byte-order mark. */
 #include "engine/eventual/tracked_text.h"
 
-static const char bom[] = "\xef\xbb\xbf";
+#include "base/pure/text_encoding.h"
+
 static const struct {
     unsigned bit;
     const char *name;
@@ -47,7 +48,7 @@ static bool is_crlf(struct st_str text)
 
 unsigned st_form_take_off(struct st_str file, struct st_buf *lines)
 {
-    unsigned form = st_take_text(&file, bom) ? ST_FORM_BOM : 0;
+    unsigned form = st_take_text(&file, ST_UTF8_MARK) ? ST_FORM_BOM : 0;
     if (file.n > 0 && file.p[file.n - 1] != '\n')
         form |= ST_FORM_OPEN;
     if (!is_crlf(file)) {
@@ -66,7 +67,7 @@ unsigned st_form_take_off(struct st_str file, struct st_buf *lines)
 void st_form_put_on(struct st_str lines, unsigned form, struct st_buf *file)
 {
     if ((form & ST_FORM_BOM) != 0)
-        st_buf_add(file, bom, 3);
+        st_buf_add_text(file, ST_UTF8_MARK);
     if ((form & ST_FORM_OPEN) != 0 && lines.n > 0)
         lines.n--;
     if ((form & ST_FORM_CRLF) == 0) {

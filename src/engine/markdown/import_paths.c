@@ -1,6 +1,7 @@
 /* import_paths.c - see import_paths.h. */
 #include "engine/markdown/import_paths.h"
 
+#include "base/pure/text_encoding.h"
 #include "engine/markdown/markdown.h"
 
 #include <md4c.h>
@@ -60,7 +61,7 @@ void st_md_import_paths(struct st_str text, struct st_buf *out)
                               .enter_span = at_span,
                               .leave_span = at_span,
                               .text = at_text};
-    (void)st_take_text(&text, "\ufeff");
+    (void)st_take_text(&text, ST_UTF8_MARK);
     if (text.n == 0 || memchr(text.p, '@', text.n) == NULL)
         return;
 

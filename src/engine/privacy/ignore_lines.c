@@ -1,6 +1,8 @@
 /* ignore_lines.c - see ignore_lines.h. */
 #include "engine/privacy/ignore_lines.h"
 
+#include "base/pure/text_encoding.h"
+
 /* A longer line is no pattern that anyone wrote, and may not fit a record. Bytes. */
 #define LINE_SIZE_MAX 4096
 
@@ -33,7 +35,7 @@ static struct st_str without_end(struct st_str line)
 
 void st_ignore_lines_add(struct st_str folder, struct st_str file, struct st_buf *out)
 {
-    (void)st_take_text(&file, "\xef\xbb\xbf");
+    (void)st_take_text(&file, ST_UTF8_MARK);
     while (file.n > 0) {
         struct st_str line = without_end(st_take_until(&file, '\n')), pattern = line;
         bool is_negation = st_take_text(&pattern, "!");

@@ -1,13 +1,12 @@
 /* guard_entries.c - see guard_entries.h. */
 #include "runner/merge_queue/guard_entries.h"
 
+#include "base/pure/text_encoding.h"
 #include "base/util/text_scan.h"
 #include "runner/merge_queue/guard_patterns.h"
 
 #include <jansson.h>
 #include <stdlib.h>
-
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 /* --- JSON ------------------------------------------------------------------------------------- */
 
@@ -227,7 +226,7 @@ static bool read_entry(struct st_str name, const char *path, struct st_str text,
     if (text.n > 0 && memchr(text.p, '\0', text.n) != NULL)
         return false;
 
-    (void)st_take_text(&text, BYTE_ORDER_MARK);
+    (void)st_take_text(&text, ST_UTF8_MARK);
     for (size_t i = 0; i < sizeof readers / sizeof *readers; i++)
         if (guard_matches(st_str_of(readers[i].files), file, false))
             return readers[i].read(name, text, out) && !out->failed;

@@ -5,9 +5,9 @@
 #include "api/internal/remote_ledger.h"
 #include "api/internal/run_sharing.h"
 
-bool run_target_exists(struct own_tree *t)
+bool run_target_exists(struct own_tree *t, bool fetches)
 {
-    return task_tree_find_target(t, true) && st_git_has_commit(task_root_git(t), t->start);
+    return task_tree_find_target(t, fetches) && st_git_has_commit(task_root_git(t), t->start);
 }
 
 const char *run_why_no_target(struct host *h, struct own_tree *t)
@@ -200,7 +200,7 @@ int run_preflight(struct host *h, const struct work_settings *settings, bool is_
 
     /* Without the target, each task would use up its attempts before any agent has started. */
     int status = 0;
-    if (run_target_exists(&t)) {
+    if (run_target_exists(&t, true)) {
         warn_of_local_target(h, &t);
         name_unseen_work(h, &t);
         if (is_dry_run)

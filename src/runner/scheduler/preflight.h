@@ -9,8 +9,8 @@
     "`git branch --all` lists the branches; a new repository needs a first "                       \
     "commit. To name another: strata rules --land BRANCH"
 
-/* Sets t->start, and fetches it if it is a remote's. */
-bool run_target_exists(struct own_tree *t);
+/* Sets t->start. With `fetches`, it first fetches a target that is a remote's. */
+bool run_target_exists(struct own_tree *t, bool fetches);
 /* After that has said no. See host_format(). */
 const char *run_why_no_target(struct host *h, struct own_tree *t);
 

@@ -397,7 +397,7 @@ static bool is_finished_branch(struct trial *t, const struct own_tree *tree)
 
 bool trial_of_target(struct trial *t, struct own_tree *tree)
 {
-    if (!run_target_exists(tree)) {
+    if (!run_target_exists(tree, true)) {
         trial_tell(t, (struct trial_point){.name = "target",
                                            .result = TRIAL_HOPELESS,
                                            .text = run_why_no_target(t->h, tree),

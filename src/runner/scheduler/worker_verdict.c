@@ -635,8 +635,7 @@ static const char *missing_target(struct worker *w)
         return NULL;
 
     struct own_tree t = {.s = w->h->s, .trees = &w->trees, .target = a->target, .rules = &a->rules};
-    bool exists = task_tree_find_target(&t, false) && st_git_has_commit(task_root_git(&t), t.start);
-    const char *why = exists ? NULL : run_why_no_target(w->h, &t);
+    const char *why = run_target_exists(&t, false) ? NULL : run_why_no_target(w->h, &t);
     tree_caller_release(&t.caller);
     return why;
 }

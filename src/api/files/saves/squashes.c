@@ -11,12 +11,6 @@
 
 enum { IN_PARENT, IN_SHARED };
 
-static void index_lines(struct st_map *lines, size_t scope, struct st_str text)
-{
-    while (text.n > 0)
-        *st_map_at(lines, scope, st_line_without_comma(st_take_until(&text, '\n'))) = 1;
-}
-
 /* Whether the commit's ancestors lack the line. Its author then has it from a branch, and is not reverting. */
 static bool is_new_to_git(struct st_git_texts *texts, const struct st_commit_change *c,
                           struct st_str line)
@@ -50,8 +44,8 @@ static struct longest_lines find_known_lines(struct st_tracked *t, struct st_str
     ST_AUTO(st_buf_release) struct st_buf shared = st_buf_new();
     struct st_map lines = {0};
     st_document_text(&t->text, &shared);
-    index_lines(&lines, IN_PARENT, from);
-    index_lines(&lines, IN_SHARED, st_buf_str(&shared));
+    st_lines_tally(&lines, IN_PARENT, from);
+    st_lines_tally(&lines, IN_SHARED, st_buf_str(&shared));
     while (to.n > 0) {
         struct st_str line = st_take_until(&to, '\n');
         struct st_str bare = st_line_without_comma(line);

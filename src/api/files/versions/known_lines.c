@@ -57,7 +57,7 @@ bool st_tracked_knows(struct st_tracked *t, struct st_str text)
 
 enum { IN_FROM, IN_TO, ADDED_SINCE, STILL_SHOWN, DATED };
 
-static void count_lines(struct st_map *counts, size_t scope, struct st_str text)
+void st_lines_tally(struct st_map *counts, size_t scope, struct st_str text)
 {
     while (text.n > 0)
         ++*st_map_at(counts, scope, st_line_without_comma(st_take_until(&text, '\n')));
@@ -89,14 +89,14 @@ bool st_tracked_has_merged_change(struct st_tracked *t, struct st_str from, stru
 
     struct st_map counts = {0};
     st_document_text(&t->text, &shared);
-    count_lines(&counts, IN_FROM, from);
-    count_lines(&counts, IN_TO, to);
-    count_lines(&counts, STILL_SHOWN, st_buf_str(&shared));
+    st_lines_tally(&counts, IN_FROM, from);
+    st_lines_tally(&counts, IN_TO, to);
+    st_lines_tally(&counts, STILL_SHOWN, st_buf_str(&shared));
     if (since == 0)
         since = date_by_lines(&t->text, &counts);
     for (const struct st_run *r = t->text.runs; r < t->text.runs + t->text.run_count; r++)
         if (r->edit > since)
-            count_lines(&counts, ADDED_SINCE, r->text);
+            st_lines_tally(&counts, ADDED_SINCE, r->text);
 
     size_t known = 0, unknown = 0;
     for (const struct st_map_entry *line = counts.list; line < counts.list + counts.count; line++) {

@@ -15,6 +15,9 @@ bool st_tracked_knows(struct st_tracked *t, struct st_str text);
 bool st_tracked_has_merged_change(struct st_tracked *t, struct st_str from, struct st_str to,
                                   uint64_t since);
 
+/* Counts each line of `text` in the scope, as st_line_without_comma() gives it. The map borrows the text. */
+void st_lines_tally(struct st_map *counts, size_t scope, struct st_str text);
+
 /* The sums of lines, sorted. */
 struct st_line_sums {
     uint64_t *list;
