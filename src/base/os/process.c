@@ -154,6 +154,8 @@ static void become(const struct st_process *p, const struct st_wrapped *wrapped,
     environ = (char **)(uintptr_t)env;
     if (ready && wrapped->relay_fd > 0)
         st_relay_run(wrapped->relay_fd, p->argv);
+    if (p->closes_other_files)
+        st_close_other_files();
     if (ready)
         st_process_replace(wrapped->argv != NULL ? wrapped->argv : p->argv);
     if (p->kind != ST_PROCESS_DETACHED)

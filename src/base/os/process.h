@@ -25,9 +25,10 @@ struct st_process {
     const char *const *environment[2]; /* NAME=VALUE sets; NAME and PREFIX* remove */
     const char *dir;                   /* NULL: here */
     struct st_str input;
-    bool keep_input;  /* its input stays open after `input`, until st_process_finish() */
-    bool kill_orphan; /* if we die, a detached process gets SIGKILL */
-    int inherit_fd;   /* if above 0, it stays open in the program */
+    bool keep_input;         /* its input stays open after `input`, until st_process_finish() */
+    bool kill_orphan;        /* if we die, a detached process gets SIGKILL */
+    int inherit_fd;          /* if above 0, it stays open in the program */
+    bool closes_other_files; /* it inherits only the standard streams; for a detached process */
     /* With one from st_mark_new(), all its descendants count as its process group. 0: it inherits ours. */
     uint64_t mark;
     /* Gets standard output (stream 1) and error (2) as they come. NULL: the program writes to
