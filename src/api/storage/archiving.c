@@ -4,6 +4,7 @@
  * <state>/archive-rule has three numbers: the age, 1 if it drops, and when it last became due. The default
  * rule has the line "default" after them, and one that drops versions the line "versions".
  * If an operator has turned archiving off, the file says "off".
+ * <state>/archive-rule.waited has the time, to a day, at which a command last found the rule in its pause.
  */
 #include "engine/store/archive/archive.h"
 
@@ -24,13 +25,14 @@
 #include <sys/param.h>
 
 #define RULE_FILE     "archive-rule"
+#define WAITED_FILE   "archive-rule.waited"
 #define RULE_SIZE     80
 #define DEFAULT_MARK  "default\n"
 #define VERSIONS_MARK "versions\n"
 #define DAY_MS        (24ull * 3600 * 1000)
-/* A run writes the whole snapshot again, and the next sync pushes it. So the rule waits a day for each
- * so many bytes of it. Then the work of a year stays a small multiple of the snapshot's size. */
-#define SNAPSHOT_SIZE_PER_DAY 1000000
+/* A run writes the whole snapshot again, and the next sync pushes it with the rest of the log. So the rule
+ * waits a day for each so many bytes of both. Then the work of a year stays a small multiple of their size. */
+#define SIZE_PER_DAY 1000000
 
 static uint64_t now_ms(const strata *s)
 {
@@ -285,13 +287,21 @@ int st_archive_default_remove(strata *s)
 
 uint64_t st_archive_rule_pause_ms(strata *s, const strata_archive_rule *rule)
 {
-    /* The operator counts on history being gone in time. */
-    if (rule->drop || st_archive_rule_drops_versions(s))
-        return DAY_MS;
-
-    uint64_t size = st_tree_measure(st_path_in(s->log.dir, ST_SNAPSHOT_DIR).text, 0).size;
-    uint64_t days = MIN(size / SNAPSHOT_SIZE_PER_DAY, rule->older_than_ms / DAY_MS);
+    uint64_t size = st_tree_measure(st_path_in(s->log.dir, ST_SNAPSHOT_DIR).text, 0).size +
+                    st_tree_measure(st_path_in(s->log.dir, "log").text, 1).size;
+    uint64_t days = MIN(size / SIZE_PER_DAY, rule->older_than_ms / DAY_MS);
     return MAX(days, 1) * DAY_MS;
+}
+
+/* The last time at which the rule has run or waited. */
+static uint64_t last_seen_ms(const strata *s, const strata_archive_rule *rule)
+{
+    char text[RULE_SIZE] = "";
+    uint64_t waited_ms;
+    (void)st_file_head(st_path_in(s->log.dir, WAITED_FILE).text, text, sizeof text);
+    struct st_str rest = st_str_of(text);
+    bool has_waited = take_field(&rest, now_ms(s), &waited_ms, "\n");
+    return has_waited ? MAX(waited_ms, rule->last_ms) : rule->last_ms;
 }
 
 static bool is_due(strata *s, strata_archive_rule *rule)
@@ -307,7 +317,12 @@ static bool is_due(strata *s, strata_archive_rule *rule)
     bool clock_went_back = now + DAY_MS < rule->last_ms;
     if (now < rule->last_ms + DAY_MS)
         return clock_went_back;
-    return now >= rule->last_ms + st_archive_rule_pause_ms(s, rule);
+
+    bool waits = now < rule->last_ms + st_archive_rule_pause_ms(s, rule);
+    if (waits && now >= last_seen_ms(s, rule) + DAY_MS)
+        (void)st_file_print(st_path_in(s->log.dir, WAITED_FILE).text, ST_FILE_OVERWRITE,
+                            "%" PRIu64 "\n", now);
+    return !waits;
 }
 
 bool strata_archive_due(strata *s, strata_archive_options *out)
@@ -318,8 +333,12 @@ bool strata_archive_due(strata *s, strata_archive_options *out)
         return false;
     bool due = is_due(s, &rule) && rule_store(s, &rule, mark_of_rule(s)) == ST_OK;
     st_log_unlock(&s->log);
-    /* The age counts from the last run. So one command with a wrong clock drops nothing early. */
-    uint64_t latest_ms = rule.last_ms + st_archive_rule_pause_ms(s, &rule) + DAY_MS;
+
+    /* The age counts from a time that an earlier command has seen. So one command with a wrong clock cannot
+     * drop a whole pause early. */
+    bool drops = rule.drop || st_archive_rule_drops_versions(s);
+    uint64_t trusted_ms = drops ? DAY_MS : st_archive_rule_pause_ms(s, &rule);
+    uint64_t latest_ms = last_seen_ms(s, &rule) + trusted_ms + DAY_MS;
     uint64_t now = now_ms(s);
     *out = (strata_archive_options){.size = sizeof *out, .drop = rule.drop, .force = true};
     out->older_than_ms = rule.older_than_ms + (now > latest_ms ? now - latest_ms : 0);

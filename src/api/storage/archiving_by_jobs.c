@@ -3,6 +3,7 @@
 
 #include "api/coordination/ledger_access.h"
 #include "api/facts/facts.h"
+#include "api/internal/front_storage.h"
 #include "engine/core/ephemeral.h"
 #include "engine/strong/ledger/etcd_cluster.h"
 
@@ -18,8 +19,6 @@
 
 /* A join reads so many batches in less time than its calls of Git take. */
 #define BATCHES_MIN 100
-/* Each run publishes all that stays. So it waits for the rule's age, but at most for this long. */
-#define PAUSE_MS_MAX (24ull * 3600 * 1000)
 
 struct shared_number {
     size_t count; /* of its values; 0: it is not set */
@@ -122,9 +121,10 @@ int st_jobs_archive_if_due(strata *s)
     if (code != STRATA_OK || age.count == 0)
         return code;
 
+    const strata_archive_rule rule = {.older_than_ms = age.value};
+    uint64_t pause_ms = MIN(age.value, st_archive_rule_pause_ms(s, &rule));
     bool is_elected = false;
-    bool must_pause =
-        now_ms >= history.began_ms && now_ms - history.began_ms < MIN(age.value, PAUSE_MS_MAX);
+    bool must_pause = now_ms >= history.began_ms && now_ms - history.began_ms < pause_ms;
     if (!must_pause)
         code = elect(s, history, now_ms, &is_elected);
     if (!is_elected)

@@ -189,9 +189,19 @@ static int put_rule(struct cli *c, const strata_archive_rule *rule)
     const char *when = days == 1 ? "once a day" : cli_format(c, "every %" PRIu64 " days", days);
     const char *versions =
         st_archive_rule_drops_versions(c->s) ? "; it drops the versions of files of that age" : "";
-    return cli_done(c, NULL,
-                    "%s, this replica archives what is older than %s, and %s that history%s", when,
-                    say_span(rule->older_than_ms).text, rule->drop ? "drops" : "keeps", versions);
+    int status = cli_done(
+        c, NULL, "%s, this replica archives what is older than %s, and %s that history%s", when,
+        say_span(rule->older_than_ms).text, rule->drop ? "drops" : "keeps", versions);
+
+    uint64_t days_max = rule->older_than_ms / DAY_MS;
+    bool drops = rule->drop || versions[0] != '\0';
+    if (!drops || days_max <= 1)
+        return status;
+    return cli_done(
+        c, NULL,
+        "runs are a day apart for each megabyte of data, so a drop can be up to %" PRIu64
+        " days late",
+        days_max);
 }
 
 static int cmd_archive_auto(struct cli *c)
@@ -284,11 +294,11 @@ const struct cli_command cli_archive_commands[] = {
      cmd_archive, CLI_OPENS},
     {"archive auto", "", 0, 0, {&opt_older_than, &opt_drop, &opt_drop_versions, &opt_yes,
       &opt_despite_old, &opt_off},
-     "archive now, and from then on once a day",
+     "archive now, and from then on at most once a day",
      "Only an operator can set this, and it applies to this replica; `strata share` sets the default. "
      "When a run is due, the next command, MCP tool or round of the sync service starts it in the "
-     "background. If it drops nothing, it waits a day for each megabyte of the snapshot, up to the rule's "
-     "age. With --drop and the ledger on a remote, `strata init --ephemeral` follows it too.",
+     "background. Runs are a day apart for each megabyte of the snapshot and the logs, up to the rule's "
+     "age. A drop can be that much late. With --drop and the ledger on a remote, `strata init --ephemeral` follows it too.",
      {{"strata archive auto --older-than 14d", "keep two weeks in the logs"},
       {"strata archive auto --off", "end it"}},
      cmd_archive_auto, CLI_OPENS},

@@ -410,13 +410,17 @@ restored_before_an_archive() { # COMMAND
     has "$(strata archive list)" "archiving is off"
 }
 
-@test "a rule that keeps history waits a day for each megabyte of the snapshot" {
+@test "a rule waits a day for each megabyte of the snapshot" {
     last_ran() { echo "$1 $2 $((($(date +%s) - $3 * 86400 - 60) * 1000))" >.strata/archive-rule; } # AGE DROP DAYS_AGO
     seq 100 | sed "s/.*/{\"entity\":\"big\",\"attribute\":\"n&\",\"value\":\"$(printf %035000d 0)\"}/" >many.jsonl
+    archive
     strata import many.jsonl
+    person 0 archive auto --drop-versions --yes
+    has "$(strata archive list)" "every 3 days" # the logs count too
     archive
     last_ran 2592000000 1 0
-    has "$(strata archive list)" "once a day"
+    has "$(strata archive list)" "every 3 days"
+    has "$(strata archive list)" "up to 30 days late"
     last_ran 172800000 0 0
     has "$(strata archive list)" "every 2 days"
 
