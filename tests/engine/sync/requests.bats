@@ -164,6 +164,7 @@ write_much() {
 
 @test "Git's maintenance runs once an hour, unless it is switched off" {
     git config maintenance.auto true
+    git config gc.autoDetach false
     export GIT_TRACE=$TOP/trace
     counted_sync 0
     hasnt "$(cat "$TOP/trace")" maintenance
