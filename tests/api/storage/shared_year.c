@@ -15,6 +15,8 @@
  * Each save also goes to the plain folder `model`, which shows what the replicas must have in the end. And it
  * becomes a commit of `plain.git`, whose packs are the yardstick for sizes.
  *
+ * The bytes of all pushes are counted. Strata collects the garbage of the clone a, where Git follows the simulated clock.
+ *
  * With `keep`, the agents work on DAYS days in a row. They also redraw a picture each hour, and replace a JSON file
  * each day. The replicas drop the versions that are older than KEPT_DAYS, so the sizes must stop growing.
  * `keep 30 365` is the whole year. A run that keeps less has smaller files, and rewrites the state file only once an hour.
@@ -57,6 +59,7 @@ static unsigned kept_days; /* 0: all versions stay */
 static unsigned picture_size = 50000, json_size = 1000000, rewrite_ticks = 1;
 static const char *keep;
 static uint64_t seed = 76, serial, save_count, rewrite_count, archive_count, row_count;
+static uint64_t uploaded_size, objects_size_max;
 static FILE *plain; /* the input of `git fast-import` */
 
 int __real_sqlite3_step(sqlite3_stmt *s);
@@ -326,6 +329,32 @@ static void sync_now(struct replica *r)
         continue;
 }
 
+static uint64_t bytes_in(const char *folder, const char *path)
+{
+    return st_tree_measure(path_in(folder, path), 8).size;
+}
+
+/* The simulated clock is ahead, so the files with a real time are those that Git has just written. */
+static void date_new_objects(void)
+{
+    world_run("find a/.git/objects -type f ! -newermt '1 minute' -exec touch -d @%" PRIu64 " {} +",
+              world_fixed_ms / 1000);
+}
+
+static void sync_with_maintenance(void)
+{
+    date_new_objects();
+    world_run("touch -d '2 hours ago' a/.git/strata/sync/maintained");
+    setenv("GIT_TEST_DATE_NOW", text_of("%" PRIu64, world_fixed_ms / 1000), 1);
+    sync_now(&a);
+    world_run("while [ -e a/.git/gc.pid ]; do sleep 1; done");
+    date_new_objects();
+
+    uploaded_size += bytes_in("pushes", "");
+    world_run(": >pushes/bytes");
+    objects_size_max = MAX(objects_size_max, bytes_in("a", ".git/objects"));
+}
+
 static void sync_all(void)
 {
     for (int round = 0; round < 3; round++) {
@@ -344,34 +373,36 @@ static void join(struct replica *r)
 {
     world_run("git init -q --template= %s && git -C %s remote add origin \"$PWD/hub.git\"", r->name,
               r->name);
+    world_run("git -C %s config remote.origin.receivepack \"tee -a '$PWD/pushes/bytes' | git "
+              "receive-pack\"",
+              r->name);
     make_folders(r->name);
     world_init(r->name);
     r->s = world_open(r->name, r->name);
     sync_now(r);
     ok(r->s, st_archive_default_add(r->s));
+    if (kept_days > 0) {
+        const strata_archive_rule rule = {.on = true, .older_than_ms = kept_days * DAY_MS};
+        ok(r->s, st_archive_rule_set(r->s, &rule, true));
+    }
     ok(r->s, st_track_whole(r->s, path_in(r->name, "")));
 }
 
-static void drop_versions(struct replica *r, unsigned older_than_days)
+static void drop_versions(struct replica *r)
 {
     strata_archive_options options = {.size = sizeof options};
-    options.older_than_ms = older_than_days * DAY_MS;
     ok(r->s,
        st_archive_run(r->s, &options, &(struct st_dropped_versions){0}, &(strata_archived){0}));
 }
 
 static void archive_if_due(struct replica *r)
 {
-    if (kept_days > 0) {
-        drop_versions(r, kept_days);
-        return;
-    }
-
     strata_archive_options due;
     if (!strata_archive_due(r->s, &due))
         return;
 
-    ok(r->s, strata_archive(r->s, &due, &(strata_archived){0}));
+    struct st_dropped_versions versions = {0};
+    ok(r->s, st_archive_run(r->s, &due, kept_days > 0 ? &versions : NULL, &(strata_archived){0}));
     archive_count += r == &a;
 }
 
@@ -416,8 +447,10 @@ static uint64_t pass_workday(unsigned workday, uint64_t start_ms)
             sync_now(&b);
         }
     }
+    world_fixed_ms = start_ms + DAY_MS - 1000;
     archive_if_due(&a);
     archive_if_due(&b);
+    sync_with_maintenance();
     return rows / TICKS;
 }
 
@@ -454,7 +487,11 @@ static void begin_year(void)
     assert_non_null(plain);
 
     make_folders("model");
+    world_run("mkdir pushes");
     join(&a);
+    world_run("git -C a config gc.auto 6700 && git -C a config gc.autoDetach false");
+    if (kept_days > 0 && kept_days < 14) /* a short run would end within Git's grace period */
+        world_run("git -C a config gc.pruneExpire %u.days.ago", kept_days);
     append_lines(&a, "MEMORY.md", "- a", MEMORY_LINES);
     for (unsigned i = 0; i < MEMORY_LINES; i++)
         append(&a, "MEMORY.md", text_of("- b %u: nothing yet", i));
@@ -537,6 +574,18 @@ static double print_remote(const char *when, double pack)
     return remote / pack;
 }
 
+/* The yardstick is the packed remote, which has what a new clone needs. */
+static bool are_git_costs_within(double uploads_max, double objects_max)
+{
+    double remote = megabytes("hub.git", "");
+    double uploaded = (double)uploaded_size / 1e6, objects = (double)objects_size_max / 1e6;
+    printf("uploaded %.2f MB (%.2f remotes); the objects of a took at most %.2f MB (%.2f remotes), "
+           "and now %.2f MB\n",
+           uploaded, uploaded / remote, objects, objects / remote, megabytes("a", ".git/objects"));
+    return uploaded >= remote && uploaded <= uploads_max * remote &&
+           objects <= objects_max * remote;
+}
+
 static void archive_all(struct replica *r)
 {
     strata_archive_options all = {.size = sizeof all};
@@ -555,6 +604,7 @@ static void check_sizes(void)
 
     double state = print_state("with the rule", &a, pack);
     double remote = print_remote("with the rule", pack);
+    bool is_cheap = are_git_costs_within(20, 5);
     archive_all(&a);
     archive_all(&b);
     archive_all(&c);
@@ -568,6 +618,7 @@ static void check_sizes(void)
     /* With the rule, recent records are both in the logs and in the index, and a run may be overdue. */
     assert_true(state <= 2.5 && archived_state <= 2 && state_of_c <= 2);
     assert_true(remote <= 2 && archived_remote <= 2);
+    assert_true(is_cheap);
 }
 
 static void test_a_year_costs_what_its_versions_do(void **state)
@@ -610,11 +661,6 @@ static void test_a_year_costs_what_its_versions_do(void **state)
 
 /* --- with old versions dropped ---------------------------------------------------------------- */
 
-static uint64_t bytes_in(const char *folder, const char *path)
-{
-    return st_tree_measure(path_in(folder, path), 8).size;
-}
-
 struct period_sizes {
     uint64_t state, remote, texts;
 };
@@ -644,9 +690,9 @@ static bool has_grown(struct period_sizes from, struct period_sizes to)
 static bool join_without_versions(void)
 {
     sync_all();
-    drop_versions(&a, 0);
-    drop_versions(&b, 0);
-    drop_versions(&c, 0);
+    drop_versions(&a);
+    drop_versions(&b);
+    drop_versions(&c);
     sync_all();
 
     struct replica d = {"d", NULL};
@@ -683,11 +729,15 @@ static void test_dropping_versions_ends_the_growth(void **state)
             settled = now;
         keeps_growing |= has_grown(settled, now);
     }
+
+    /* Each period uploads its edits, and one snapshot of each replica. */
+    bool is_cheap = are_git_costs_within(1.5 * workdays / kept_days, 4);
     bool is_new_state_small = join_without_versions();
     check_files();
 
     assert_false(keeps_growing);
     assert_true(is_new_state_small);
+    assert_true(is_cheap);
 
     strata_close(a.s);
     strata_close(b.s);
