@@ -76,6 +76,11 @@ static enum st_code sync_records(void *handle, const char *remote, bool sends, u
                                        .remote = remote,
                                        .take_only = !sends,
                                        .total_ms = (uint32_t)wait_ms};
+        if (s->moving_with != NULL) {
+            options.progress = s->moving_with->progress;
+            options.arg = s->moving_with->arg;
+        }
+
         int code = strata_sync(nested, &options, &result);
         error = nested->error;
         pass_redaction_on(nested);
@@ -424,7 +429,9 @@ int st_remote_ledger_move_in(strata *s, strata_sync_options sync, const char *pe
                                       .person = person,
                                       .reason = reason,
                                       .former_address = ledger.former_address};
+    s->moving_with = &sync;
     code = st_lib_ledger_code(s, st_git_ledger_move_to(s->ledger, &move));
+    s->moving_with = NULL;
     if (move.left_open[0] != '\0')
         st_lib_notice(s,
                       "the ledger at %s could not be sealed; if that repository comes back, delete "

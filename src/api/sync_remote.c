@@ -671,12 +671,12 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
             s, "`strata share URL` sets up Git and shares this folder; without Git, use "
                "`strata merge-state DIR`");
     }
-    if (st_sync_begin(&r.y, &s->log, repository, false, &fault) != ST_OK)
+    struct st_progress watcher = {.show = options->progress, .arg = options->arg};
+    if (st_sync_begin_watched(&r.y, &s->log, repository, watcher, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     r.y.git.network_ms = options->network_ms;
     if (ST_HAS(options, total_ms) && options->total_ms != 0)
         st_git_limit(&r.y.git, options->total_ms);
-    r.y.git.progress = (struct st_progress){.show = options->progress, .arg = options->arg};
     r.y.is_retired = st_lib_copy_is_retired;
     r.y.retired_arg = s;
     s->is_syncing = true;

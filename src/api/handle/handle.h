@@ -99,8 +99,9 @@ struct strata {
     bool will_sync, owes_wake; /* see st_background_leave_to_sync() */
     uint64_t deadline_ms;      /* see st_remote_ledger_set_deadline() */
     bool has_set_wait, is_background;
-    bool stays_local;     /* a ledger on a Git remote counts as unavailable */
-    bool has_left_upkeep; /* see st_lib_leave_upkeep() */
+    const strata_sync_options *moving_with; /* while the ledger moves to a remote; else NULL */
+    bool stays_local;                       /* a ledger on a Git remote counts as unavailable */
+    bool has_left_upkeep;                   /* see st_lib_leave_upkeep() */
 
     uint64_t fork_depth;      /* of the process that opened it */
     struct st_caller *caller; /* the thread that is in a call; NULL: none is */

@@ -2,7 +2,8 @@
 #include "base/git/git_internal.h"
 
 #include "base/git/git_url.h"
-#include "base/util/alloc.h"
+#include "base/os/work_ticks.h"
+#include "base/util/text_scan.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -110,6 +111,8 @@ static void take(void *arg, int stream, struct st_str bytes)
         p->code = take_output(p, bytes.p, bytes.n);
     else if (p->code == ST_OK)
         st_buf_add_str(p->err, bytes);
+    if (stream == 2 && st_git_amount_moved(bytes).n > 0)
+        p->moved_ms = st_clock_ms(ST_CLOCK_AWAKE);
 }
 
 enum st_code st_git_start(struct st_process *process, struct st_git_running *running)
@@ -138,6 +141,18 @@ enum st_code st_git_start(struct st_process *process, struct st_git_running *run
     return started ? ST_OK : cannot_start(running->git, errno);
 }
 
+static void show_progress(struct st_progress progress, struct st_str amount)
+{
+    char text[ST_PROGRESS_SIZE];
+    if (progress.step != NULL && amount.n > 0) {
+        (void)snprintf(text, sizeof text, "%s: %.*s so far", progress.step, (int)amount.n,
+                       amount.p);
+        progress.step = text;
+    }
+    st_progress_show(&progress);
+    st_work_tick();
+}
+
 static bool goes_on(void *arg)
 {
     struct st_git_running *running = arg;
@@ -145,7 +160,7 @@ static bool goes_on(void *arg)
     uint64_t now_ms = st_clock_ms(ST_CLOCK_AWAKE);
     if (now_ms - running->shown_ms >= PROGRESS_MS) {
         running->shown_ms = now_ms;
-        st_progress_show(&g->progress);
+        show_progress(g->progress, st_git_amount_moved(st_buf_str(running->err)));
     }
 
     if (running->code == ST_OK && g->goes_on != NULL && !g->goes_on(g->arg))
@@ -166,9 +181,15 @@ void st_git_serve(struct st_process *process, struct st_git_running *running, si
                                            .arg = running,
                                            .step_ms = g->goes_on != NULL ? 0 : PROGRESS_MS};
     running->enough = enough;
-    running->shown_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    if (st_process_await(process, &deadline) != ST_PROCESS_LATE)
-        return;
+    running->shown_ms = running->moved_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    bool has_fixed_limit = g->network_ms != 0 || g->until_ms != 0;
+    while (deadline.limit_ms > 0) {
+        if (st_process_await(process, &deadline) != ST_PROCESS_LATE)
+            return;
+
+        uint64_t idle_ms = st_clock_ms(ST_CLOCK_AWAKE) - running->moved_ms;
+        deadline.limit_ms = has_fixed_limit || idle_ms >= wait_ms ? 0 : wait_ms - idle_ms;
+    }
 
     st_fail(g->fault, ST_TIMEOUT, "git %s did not finish within %llu s", name_of(running->call),
             (unsigned long long)(wait_ms / 1000));
@@ -179,22 +200,23 @@ void st_git_serve(struct st_process *process, struct st_git_running *running, si
 
 void st_git_keep_message(struct st_git_running *p)
 {
-    size_t start = p->err->n > ST_GIT_MESSAGE_SIZE - 1 ? p->err->n - ST_GIT_MESSAGE_SIZE + 1 : 0;
-    size_t n = 0;
-    for (size_t i = start; i < p->err->n; i++) {
-        char c = p->err->p[i];
-        bool end = c == '\n' || c == '\r';
-        if (n + 2 >= ST_GIT_MESSAGE_SIZE)
-            break;
-        if (end && (n == 0 || p->call->message[n - 1] == ' '))
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    for (const char *rest = st_buf_text(p->err); *rest != '\0'; rest += strspn(rest, "\r\n")) {
+        struct st_str line = {rest, strcspn(rest, "\r\n")};
+        rest += line.n;
+        if (p->call->network && st_git_is_progress(line))
             continue;
-        if (end)
-            p->call->message[n++] = ';';
-        p->call->message[n++] = (unsigned char)c < 0x20 ? ' ' : c;
+
+        if (text.n > 0 && text.p[text.n - 1] != ' ')
+            st_buf_add_text(&text, "; ");
+        for (size_t i = 0; i < line.n; i++)
+            st_buf_add_char(&text, (unsigned char)line.p[i] < ' ' ? ' ' : line.p[i]);
     }
-    while (n > 0 && (p->call->message[n - 1] == ';' || p->call->message[n - 1] == ' '))
-        n--;
-    p->call->message[n] = '\0';
+
+    struct st_str end = st_text_trim(st_str_of(st_buf_text(&text)), "; ");
+    if (end.n >= ST_GIT_MESSAGE_SIZE)
+        end = st_text_from(end, end.n - ST_GIT_MESSAGE_SIZE + 1);
+    (void)snprintf(p->call->message, ST_GIT_MESSAGE_SIZE, "%.*s", (int)end.n, end.p);
 }
 
 /* Git leaves the password out of most messages, but not a token that stands in the user's place. */

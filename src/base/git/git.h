@@ -45,13 +45,16 @@
     "push", "--porcelain", "--no-verify", "--no-follow-tags", "--no-signed",                       \
         "--recurse-submodules=no"
 
+/* Add these to either if the transfer may be large. Git then reports how far it is. */
+#define ST_GIT_METERED "--no-quiet", "--progress"
+
 /* A hash in hex: 40 digits with SHA-1, 64 with SHA-256. */
 #define ST_OBJECT_ID_SIZE 65
 
 /* A local call reads and writes some megabytes; far above that on a busy disk. Milliseconds. */
 #define ST_GIT_WAIT_MS 60000
-/* The default limit of a network call: enough for gigabytes over a slow line, yet it ends the wait
- * for a dead one. Milliseconds. */
+/* The default limit of a network call. It is there to end the wait for a dead line, so it
+ * starts again whenever Git reports progress. Milliseconds. */
 #define ST_GIT_NETWORK_WAIT_MS 600000
 
 /* What a call may print: far more than any list of references or any tracked file. Bytes. */
@@ -59,6 +62,9 @@
 
 /* What is kept of standard error: the end, where git says what went wrong. Bytes. */
 #define ST_GIT_MESSAGE_SIZE 400
+
+/* While data moves, `show` gets "STEP: AMOUNT so far", in at most so many bytes. */
+#define ST_PROGRESS_SIZE 96
 
 struct st_progress {
     void (*show)(void *arg, const char *step); /* may be NULL */

@@ -205,6 +205,28 @@ bool st_git_has_accepted(const char *report, const char *ref)
     return false;
 }
 
+/* --- progress --------------------------------------------------------------------------------- */
+
+bool st_git_is_progress(struct st_str line)
+{
+    bool is_fetched_ref = st_text_starts(line, " ") && says(line, PHRASES(" -> refs/"));
+    return is_fetched_ref || st_text_starts(line, "From ") ||
+           says(line, PHRASES(" objects: ", "Delta compression", "(delta ", "Resolving deltas"));
+}
+
+/* The meter is "Writing objects:  45% (5/11), 3.20 MiB | 100.00 KiB/s\r". */
+struct st_str st_git_amount_moved(struct st_str errors)
+{
+    errors = st_text_trim(errors, "\r");
+    struct st_str line = st_take_last(&errors, '\r');
+    bool is_meter =
+        st_take_text(&line, "Writing objects:") || st_take_text(&line, "Receiving objects:");
+
+    (void)st_take_until(&line, ',');
+    struct st_str amount = st_take_until(&line, '|');
+    return is_meter && line.n > 0 ? st_line_trim(amount) : ST_STR("");
+}
+
 /* --- the quotation ---------------------------------------------------------------------------- */
 
 static bool is_worth_quoting(struct st_str line)
@@ -213,9 +235,8 @@ static bool is_worth_quoting(struct st_str line)
     for (size_t i = 0; i < line.n; i++)
         has_words |= isalnum((unsigned char)line.p[i]) != 0;
 
-    return has_words &&
-           !says(line, PHRASES(" objects: ", "Delta compression", "(delta ", "Resolving deltas",
-                               "failed to push some refs", "Everything up-to-date",
+    return has_words && !st_git_is_progress(line) &&
+           !says(line, PHRASES("failed to push some refs", "Everything up-to-date",
                                "hung up unexpectedly", "unexpected disconnect",
                                "Could not read from remote", "Please make sure you have",
                                "and the repository exists"));

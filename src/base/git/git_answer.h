@@ -7,8 +7,7 @@
 #ifndef ST_GIT_ANSWER_H
 #define ST_GIT_ANSWER_H
 
-#include <stdbool.h>
-#include <stddef.h>
+#include "base/pure/buffer.h"
 
 enum st_git_answer {
     ST_GIT_ACCEPTED,
@@ -42,6 +41,10 @@ enum st_git_answer st_git_answer_of(const char *report, const char *error_text);
 bool st_git_names_timeout(const char *words);
 /* Whether the report of a push says that the host has taken this ref. It may have refused others. */
 bool st_git_has_accepted(const char *report, const char *ref);
+/* Whether a line of standard error only says how a transfer goes. */
+bool st_git_is_progress(struct st_str line);
+/* The amount in the last line, such as "3.20 MiB", if that line is the meter of a transfer. Else empty. */
+struct st_str st_git_amount_moved(struct st_str errors);
 /* The reason on one line, without Git's progress and its general advice. */
 void st_git_quote_host(const char *report, const char *errors, char *out, size_t size);
 

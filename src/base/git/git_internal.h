@@ -13,6 +13,7 @@ struct st_git_running {
     struct st_buf *err;
     size_t enough;     /* see st_git_serve() */
     uint64_t shown_ms; /* when the progress was shown last, on ST_CLOCK_AWAKE */
+    uint64_t moved_ms; /* when the wait began, or Git last reported that data moves */
 };
 
 enum st_code st_git_start(struct st_process *process, struct st_git_running *running);

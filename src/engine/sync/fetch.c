@@ -28,8 +28,9 @@ enum st_code st_sync_fetch(struct st_sync *y)
 {
     char all[ST_REMOTE_SIZE + 32];
     (void)snprintf(all, sizeof all, "+" ST_REF_PREFIX "*:%s*", y->space);
-    struct st_git_call call = {.args = ST_GIT_ARGS(ST_GIT_FETCH, "--prune", "--", y->address, all),
-                               .network = true};
+    struct st_git_call call = {
+        .args = ST_GIT_ARGS(ST_GIT_FETCH, ST_GIT_METERED, "--prune", "--", y->address, all),
+        .network = true};
     st_sync_say(y, "fetching");
     enum st_code code = st_git_must(&y->git, &call);
     bool may_work_now = code != ST_OK && (has_met_other_fetch(&call) ||

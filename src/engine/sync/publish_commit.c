@@ -13,7 +13,7 @@
 #include <stdlib.h>
 
 /* Bounds the memory of a large publication. Bytes. */
-#define SCRIPT_SIZE_MAX ST_JOINT_SIZE_MAX
+#define SCRIPT_SIZE_MAX ((size_t)8 * 1024 * 1024)
 
 /* Git keeps a received pack only if it has so many objects (transfer.unpackLimit). Otherwise the server
  * compresses the blobs again, and searches them for deltas for each copy that fetches them. */

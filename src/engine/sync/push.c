@@ -42,9 +42,10 @@ static enum st_code run_push(struct st_sync *y, const char *spec,
     char mirror[ST_REMOTE_SIZE + 32], ledger_spec[ST_OBJECT_ID_SIZE + sizeof ST_GIT_LEDGER_REF];
     (void)snprintf(mirror, sizeof mirror, "remote.%s.mirror=false",
                    y->named ? y->remote : "strata");
+    st_sync_say(y, y->push_step[0] != '\0' ? y->push_step : "sending");
     if (joint == NULL) {
-        call->args =
-            ST_GIT_ARGS("-c", NO_DELTAS, "-c", mirror, ST_GIT_PUSH, "--", y->address, spec);
+        call->args = ST_GIT_ARGS("-c", NO_DELTAS, "-c", mirror, ST_GIT_PUSH, ST_GIT_METERED, "--",
+                                 y->address, spec);
         return st_git_run(&y->git, call);
     }
 
@@ -54,8 +55,8 @@ static enum st_code run_push(struct st_sync *y, const char *spec,
     (void)snprintf(ledger_spec, sizeof ledger_spec, "%s:" ST_GIT_LEDGER_REF, joint->commit);
     const char *first = spec != NULL ? spec : ledger_spec;
     const char *second = spec != NULL ? ledger_spec : NULL;
-    call->args = ST_GIT_ARGS("-c", NO_DELTAS, "-c", mirror, "-c", pin, ST_GIT_PUSH, atomic,
-                             joint->lease, "--", y->address, first, second);
+    call->args = ST_GIT_ARGS("-c", NO_DELTAS, "-c", mirror, "-c", pin, ST_GIT_PUSH, ST_GIT_METERED,
+                             atomic, joint->lease, "--", y->address, first, second);
     return st_git_run(&y->git, call);
 }
 
@@ -63,7 +64,6 @@ enum st_code st_sync_push_spec(struct st_sync *y, const char *spec)
 {
     ST_AUTO(st_buf_release) struct st_buf report = {.alloc = y->log->alloc};
     struct st_git_call call = {.out = &report, .network = true};
-    st_sync_say(y, "sending");
     enum st_code code = run_push(y, spec, NULL, &call);
     y->push_answer = y->git.answer;
     st_point(y->log, "sync.pushed");
@@ -85,7 +85,6 @@ static enum st_code push_with_ledger(struct st_sync *y, const char *spec)
 {
     ST_AUTO(st_buf_release) struct st_buf report = {.alloc = y->log->alloc};
     struct st_git_call call = {.out = &report, .network = true};
-    st_sync_say(y, "sending");
     enum st_code code = run_push(y, spec, &y->joint, &call);
     st_point(y->log, "sync.pushed");
 

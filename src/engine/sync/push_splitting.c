@@ -15,8 +15,9 @@
 #include <inttypes.h>
 #include <stdio.h>
 
+#define MIB ((uint64_t)1024 * 1024)
 /* Far below the 2 GB that GitHub takes, and a few minutes on a slow line. Bytes before compression. */
-#define PUSH_SIZE_MAX ((uint64_t)256 * 1024 * 1024)
+#define PUSH_SIZE_MAX (256 * MIB)
 /* If a host refuses even this much, the size is not the cause. Bytes. */
 #define PUSH_SIZE_MIN ((uint64_t)16 * 1024)
 /* The same for a time-out, where each further attempt may cost minutes. Bytes. */
@@ -145,7 +146,12 @@ static enum st_code send_step(struct sending *g, bool *again)
     if (y->partial || more.size > ST_JOINT_SIZE_MAX)
         st_git_joint_push_end(&y->joint, ST_GIT_UNREACHED);
 
+    if (more.size >= MIB)
+        (void)snprintf(y->push_step, sizeof y->push_step, "sending up to %" PRIu64 " MiB",
+                       more.size / MIB + 1);
     code = st_sync_push(y);
+    y->push_step[0] = '\0';
+    y->git.progress.step = NULL;
     ST_TRACE("sync: %s %s: records %" PRIu64 ", entries of the ledger %" PRIu64 ", bytes %" PRIu64,
              code == ST_OK ? "sent" : "could not send", y->own_ref, more.records, more.entries,
              more.size);

@@ -11,6 +11,8 @@
 #include <stdlib.h>
 
 #define LOCK_FILE "sync.lock"
+/* The last step that has moved data, for the processes that wait for the lock. */
+#define PROGRESS_FILE "sync/progress"
 
 /* --- directories ------------------------------------------------------------------------------ */
 
@@ -55,6 +57,32 @@ void st_sync_say(struct st_sync *y, const char *step)
     st_progress_show(&y->git.progress);
 }
 
+static void pass_step_on(void *sync, const char *step)
+{
+    struct st_sync *y = sync;
+    bool has_amount = strchr(step, ':') != NULL;
+    if (has_amount)
+        (void)st_file_write(st_path_in(y->log->dir, PROGRESS_FILE).text, ST_FILE_OVERWRITE,
+                            st_str_of(step));
+    if (y->watcher.show != NULL)
+        y->watcher.show(y->watcher.arg, step);
+}
+
+/* Shows what the holder of the lock does. Returns whether that has changed since `known`, and updates it. */
+static bool watch_holder(struct st_sync *y, char known[ST_PROGRESS_SIZE])
+{
+    char step[ST_PROGRESS_SIZE], text[2 * ST_PROGRESS_SIZE];
+    bool has_moved =
+        st_file_head(st_path_in(y->log->dir, PROGRESS_FILE).text, step, sizeof step) > 0 &&
+        strcmp(step, known) != 0;
+    if (has_moved)
+        memcpy(known, step, sizeof step);
+
+    (void)snprintf(text, sizeof text, "another sync is %s", known);
+    y->watcher.show(y->watcher.arg, text);
+    return has_moved;
+}
+
 /* --- beginning and ending --------------------------------------------------------------------- */
 
 enum st_code st_sync_lock(struct st_sync *y)
@@ -69,8 +97,13 @@ enum st_code st_sync_lock(struct st_sync *y)
     if (y->lock_fd < 0)
         return st_fail_system(&y->fault, y->lock_fd, "cannot open %s", path);
     uint64_t start = env->boot_ns(env->ctx);
+    char holder_step[ST_PROGRESS_SIZE] = "running";
     int r;
     while ((r = env->lock_try(env->ctx, y->lock_fd)) == -EWOULDBLOCK) {
+        /* Like a call of Git with its default limit, a wait that is as long goes on while data moves. */
+        bool has_moved = y->watcher.show != NULL && watch_holder(y, holder_step);
+        if (has_moved && y->log->wait_ms >= ST_GIT_NETWORK_WAIT_MS)
+            start = env->boot_ns(env->ctx);
         if (env->boot_ns(env->ctx) - start >= y->log->wait_ms * ST_NS_PER_MS) {
             st_fail(&y->fault, ST_UNAVAILABLE,
                     "another %s has been running in this clone for more than %" PRIu64 " s",
@@ -84,11 +117,10 @@ enum st_code st_sync_lock(struct st_sync *y)
     return r < 0 ? st_fail_system(&y->fault, r, "cannot lock %s", path) : ST_OK;
 }
 
-enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *git_dir, bool here,
-                           struct st_fault *fault)
+static enum st_code begin(struct st_sync *y, const char *git_dir, struct st_fault *fault)
 {
     char dir[ST_PATH_SIZE];
-    *y = (struct st_sync){.log = log, .lock_fd = -1, .here = here};
+    struct st_log *log = y->log;
     enum st_code code = ST_OK;
     if (log->damaged) {
         st_fail(&y->fault, ST_DAMAGED, "the log in %s is damaged", log->dir);
@@ -109,14 +141,31 @@ enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *gi
         y->dir[0] = '\0';
         code = st_fail_system(&y->fault, -errno, "cannot create %s", dir);
     }
-    if (code == ST_OK && !here)
+    if (code == ST_OK && !y->here) {
         st_sync_remove_logins(log->env, log->dir, ST_SYNC_SPARE_LOGINS);
+        (void)st_file_remove(st_path_in(log->dir, PROGRESS_FILE).text);
+        y->git.progress = (struct st_progress){.show = pass_step_on, .arg = y};
+    }
     st_point(log, "sync.locked");
     if (code != ST_OK) {
         *fault = y->fault;
         st_sync_end(y);
     }
     return code;
+}
+
+enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *git_dir, bool here,
+                           struct st_fault *fault)
+{
+    *y = (struct st_sync){.log = log, .lock_fd = -1, .here = here};
+    return begin(y, git_dir, fault);
+}
+
+enum st_code st_sync_begin_watched(struct st_sync *y, struct st_log *log, const char *git_dir,
+                                   struct st_progress watcher, struct st_fault *fault)
+{
+    *y = (struct st_sync){.log = log, .lock_fd = -1, .watcher = watcher};
+    return begin(y, git_dir, fault);
 }
 
 bool st_sync_is_running(const struct st_log *log)

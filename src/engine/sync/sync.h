@@ -96,6 +96,8 @@ struct st_sync {
     struct st_fault fault;
     char dir[ST_PATH_SIZE]; /* <state>/sync */
     int lock_fd;
+    struct st_progress watcher;   /* the caller's; git.progress passes each step on to it */
+    char push_step[48];           /* names the size of a large push; else "" */
     bool here;                    /* only what was fetched before; no remote is asked */
     char address[ST_REMOTE_SIZE]; /* as passed to Git, so it may have a login */
     char remote[ST_REMOTE_SIZE];  /* the same without it, to show and to store */
@@ -147,6 +149,9 @@ struct st_sync {
  * failure nothing has to be ended. */
 enum st_code st_sync_begin(struct st_sync *y, struct st_log *log, const char *git_dir, bool here,
                            struct st_fault *fault);
+/* The same for a sync with a remote that shows its steps. */
+enum st_code st_sync_begin_watched(struct st_sync *y, struct st_log *log, const char *git_dir,
+                                   struct st_progress watcher, struct st_fault *fault);
 /* Whether any process is in a sync with a remote. */
 bool st_sync_is_running(const struct st_log *log);
 /* The first part of st_sync_end(). What the round has found stays readable. */

@@ -13,8 +13,8 @@
 #define ST_REMOTE_PREFIX "refs/strata-remote/"
 
 /* The ledger's ref goes only with a push up to this size. The machine cannot renew a lease meanwhile, and
- * after a lost race for that ref the records may have to go again. Bytes. */
-#define ST_JOINT_SIZE_MAX ((size_t)8 * 1024 * 1024)
+ * after a lost race or a missed deadline the records have to go again. Bytes. */
+#define ST_JOINT_SIZE_MAX ((size_t)2 * 1024 * 1024)
 
 /* The end of a reference's name: <replica>, or <replica>-<generation, 8 digits>. */
 struct st_ref_name {

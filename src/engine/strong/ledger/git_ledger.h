@@ -51,7 +51,7 @@ struct st_git_host {
     /* The home in the project's committed file; "": it names none for this workspace. */
     void (*project_home)(void *arg, char out[ST_NAME_SIZE_MAX + 1]);
     void (*met)(void *arg, uint64_t replica, struct st_str name);
-    /* A normal sync of the records. Without `sends`, it only receives. */
+    /* A normal sync of the records. Without `sends`, it only receives. `wait_ms` 0: no overall limit. */
     enum st_code (*sync)(void *arg, const char *remote, bool sends, uint64_t wait_ms,
                          struct st_fault *fault);
     /* The operation that announces this replica's version, if the next record needs it; else NULL. */

@@ -171,8 +171,10 @@ void st_git_note_sync(struct st_git_engine *g)
     st_buf_add_str(&g->synced_ends, st_buf_str(&g->ends));
 }
 
-static enum st_code sync_records(struct st_git_engine *g)
+/* The sync of a large goal may carry all records, so its time does not count. */
+static enum st_code sync_records(struct pursuit *p)
 {
+    struct st_git_engine *g = p->g;
     if (g->sync_count >= SYNCS_MAX) {
         st_fail(g->fault, ST_UNAVAILABLE, "the records could not be synced with %s",
                 g->settings.remote);
@@ -180,8 +182,13 @@ static enum st_code sync_records(struct st_git_engine *g)
     }
 
     st_git_note_sync(g);
-    return g->file->host->sync(g->file->host_arg, g->settings.remote,
-                               g->needs == ST_GIT_NEEDS_TO_SEND, MAX(left_ms(g), 1), g->fault);
+    uint64_t wait_ms = MAX(left_ms(g), 1);
+    enum st_code code =
+        g->file->host->sync(g->file->host_arg, g->settings.remote, g->needs == ST_GIT_NEEDS_TO_SEND,
+                            p->goal.is_large ? 0 : wait_ms, g->fault);
+    if (p->goal.is_large)
+        st_git_limit(&g->git, wait_ms);
+    return code;
 }
 
 /* An entry that may have arrived is worth asking about until the deadline. In the sandbox of a run,
@@ -209,7 +216,7 @@ static enum st_code take_turn(struct pursuit *p)
     if (is_reached(p))
         return ST_OK;
     if (g->needs != ST_GIT_NEEDS_NO_SYNC)
-        return sync_records(g) == ST_OK ? ST_CONFLICT : g->fault->code;
+        return sync_records(p) == ST_OK ? ST_CONFLICT : g->fault->code;
     if (p->is_stuck)
         st_sleep_ms(MIN(STUCK_PAUSE_MS, left_ms(g)));
     if (g->request_failed && may_ask_again(p)) {

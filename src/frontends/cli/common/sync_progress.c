@@ -7,7 +7,7 @@
 
 /* A shorter run shows nothing. */
 #define PATIENCE_MS 1000
-/* A step that lasts is shown again after this time. */
+/* A step that lasts is shown again after this time. A log gets no shorter steps. */
 #define REPEAT_MS 5000
 
 const struct cli_option opt_allow_helper = {
@@ -16,7 +16,9 @@ const struct cli_option opt_allow_helper = {
 
 struct sync_progress sync_progress_begin(const struct cli *c)
 {
-    return (struct sync_progress){.wanted = !c->quiet && !c->json && st_is_terminal(stderr),
+    bool is_terminal = st_is_terminal(stderr);
+    return (struct sync_progress){.wanted = !c->quiet && !c->json && is_terminal,
+                                  .is_terminal = is_terminal,
                                   .start_ms = st_clock_ms(ST_CLOCK_AWAKE)};
 }
 
@@ -24,22 +26,22 @@ static void show_if_due(void *progress)
 {
     struct sync_progress *p = progress;
     uint64_t now = st_clock_ms(ST_CLOCK_AWAKE), spent = now - p->start_ms;
-    bool is_on_screen = p->is_shown && now < p->shown_ms + REPEAT_MS;
-    if (!p->wanted || p->step[0] == '\0' || spent < PATIENCE_MS || is_on_screen)
+    if (!p->wanted || p->step[0] == '\0' || spent < PATIENCE_MS || now < p->due_ms)
         return;
 
-    p->is_shown = true;
-    p->shown_ms = now;
+    p->due_ms = now + REPEAT_MS;
     (void)fprintf(stderr, "strata: %s (%llu s)\n", p->step, (unsigned long long)(spent / 1000));
 }
 
 void sync_progress_show(void *progress, const char *step)
 {
     struct sync_progress *p = progress;
-    if (strcmp(step, p->step) != 0) {
-        (void)snprintf(p->step, sizeof p->step, "%s", step);
-        p->is_shown = false;
-    }
+    size_t name_size = strcspn(step, ":"); /* an amount may follow */
+    bool is_new = name_size != strcspn(p->step, ":") || strncmp(step, p->step, name_size) != 0;
+    if (is_new)
+        p->due_ms = p->is_terminal ? 0 : st_clock_ms(ST_CLOCK_AWAKE) + REPEAT_MS;
+
+    (void)out_clean(step, p->step, sizeof p->step);
     show_if_due(p);
 }
 

@@ -1,4 +1,4 @@
-/* sync_progress.h - shows at a terminal what a long sync or join is doing, and asks before it. */
+/* sync_progress.h - shows what a long sync or join is doing, and asks before it. */
 #ifndef CLI_SYNC_PROGRESS_H
 #define CLI_SYNC_PROGRESS_H
 
@@ -8,9 +8,9 @@ extern const struct cli_option opt_allow_helper;
 
 struct sync_progress {
     bool wanted;
-    uint64_t start_ms, shown_ms;
-    char step[64]; /* the current one; "": none yet */
-    bool is_shown; /* that step, at least once */
+    uint64_t start_ms, due_ms;
+    char step[128]; /* the current one; "": none yet */
+    bool is_terminal;
 };
 
 struct sync_progress sync_progress_begin(const struct cli *c);

@@ -431,6 +431,7 @@ static int carry_out(struct share *sh)
 static void begin_progress(struct share *sh)
 {
     sh->progress = sync_progress_begin(sh->c);
+    sh->progress.wanted = !sh->c->quiet && !sh->c->json; /* in a log too */
     sync_progress_follow(&sh->progress);
 }
 
@@ -467,6 +468,7 @@ static int look_and_share(struct share *sh)
     begin_progress(sh);
     if (status == 0)
         status = carry_out(sh);
+    st_background_resume(sh->s);
     sync_progress_end(&sh->progress);
     return status != 0 || sh->has_lost_race ? status : put_result(sh, steps);
 }

@@ -38,8 +38,9 @@ static bool fetch_branch(struct share *sh, struct st_git *git, const char *from)
 {
     const char *spec = cli_format(sh->c, "+refs/heads/%s:%s", sh->remote.branch, tracking_ref(sh));
     git->network_ms = sh->c->wait_ms;
-    struct st_git_call call = {.args = ST_GIT_ARGS(ST_GIT_FETCH, "--", from, spec),
+    struct st_git_call call = {.args = ST_GIT_ARGS(ST_GIT_FETCH, ST_GIT_METERED, "--", from, spec),
                                .network = true};
+    sync_progress_show(&sh->progress, "fetching the branch");
     return st_git_must(git, &call) == ST_OK;
 }
 

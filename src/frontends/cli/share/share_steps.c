@@ -176,9 +176,15 @@ static int open_workspace(struct share *sh)
     strata_close(c->s);
     c->s = NULL;
 
+    /* Another process may be recording or uploading the folder, which takes as long as it would here. */
     strata_options options = cli_open_options(c);
+    if (options.wait_ms == 0)
+        options.wait_ms = ST_GIT_NETWORK_WAIT_MS;
+
     int code = cli_open_as_agent(c, &options, &c->s, &error);
     sh->s = c->s;
+    if (code == STRATA_OK)
+        st_background_leave_to_sync(sh->s);
     return code == STRATA_OK || code == STRATA_NO_WORKSPACE ? 0 : cli_fail_with(c, code, &error);
 }
 
