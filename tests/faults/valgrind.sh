@@ -148,7 +148,7 @@ grep -q '"entities"' "$dir/out"
 mkdir "$dir/bin"
 ln -s /bin/false "$dir/bin/systemctl" # so that no service starts
 export HOME="$dir" PATH="$dir/bin:$PATH"
-unset XDG_CONFIG_HOME XDG_STATE_HOME STRATA_AGENT
+unset XDG_CONFIG_HOME XDG_STATE_HOME STRATA_AGENT CLAUDECODE CLAUDE_CODE_ENTRYPOINT CODEX_SANDBOX OPENCLAW_AGENT OPENCLAW_SESSION
 git init -q --bare "$dir/hub.git"
 mkdir "$dir/laptop" "$dir/server"
 cd "$dir/laptop"
