@@ -691,7 +691,7 @@ int st_lib_sync(strata *s, const strata_sync_options *options, strata_sync_resul
     bool follows_ledger = r.has_collected && r.y.named && !s->is_nested;
     if (follows_ledger && ledger->error.code == STRATA_OK)
         ledger->has_brought_records = run_ledger_step(&r, follow_ledger);
-    if (r.has_collected)
+    if (r.has_collected && !st_log_is_ephemeral(&s->log))
         st_git_maintain_if_due(repository, s->log.dir);
 
     bool is_whole = r.has_collected && !options->take_only && !s->is_nested;

@@ -15,6 +15,7 @@
 static const char script[] =
     "refs=$1/gc-refs began=$1/gc-began waiting=$1/gc-waiting\n"
     "ago() { git rev-parse --since=\"$1.ago\" | cut -d= -f2; }\n"
+    "names() { git for-each-ref --format='%(refname)' \"$@\"; }\n"
     "setting() { git config --type=\"$1\" --default=\"$3\" \"$2\"; }\n"
     /* Signals and lost races replace tiny commits all the time, so their refs do not count. */
     "list_refs() {\n"
@@ -36,12 +37,16 @@ static const char script[] =
     "  read -r last <\"$began\" || return\n"
     "  [ \"$last\" -gt \"$(ago \"$days.days\")\" ] && [ \"$last\" -le \"$now\" ]\n"
     "}\n"
-    /* Reflogs, and the last commit that this clone made for the ledger, would keep replaced history. */
-    "release_history() {\n"
-    "  git merge-base refs/strata-ledger/made refs/strata-ledger/fetched\n"
-    "  [ $? != 1 ] || git update-ref -d refs/strata-ledger/made\n"
-    "  git for-each-ref --format='%(refname)' refs/strata refs/strata-remote refs/strata-ledger |\n"
-    "    while read -r ref; do git reflog expire --expire=all \"$ref\"; done\n"
+    /* A sync fetches the ledger to a ref of its own, so the ledger's two refs can stay on a replaced history. */
+    "release_old_ledger() {\n"
+    "  made=refs/strata-ledger/made fetched=refs/strata-ledger/fetched\n"
+    "  synced=$(names 'refs/strata-remote/**/ledger')\n"
+    "  id=$(git rev-parse --verify $fetched)\n"
+    "  for ref in $synced; do git cat-file blob \"$ref:replaces\"; done |\n"
+    "    awk -v id=\"$id\" 'index(id, $0) == 1' | grep -q . && git update-ref -d $fetched \"$id\"\n"
+    "  id=$(git rev-parse --verify $made) || return\n"
+    "  git merge-base \"$id\" $synced $(names $fetched)\n"
+    "  [ $? != 1 ] || git update-ref -d $made \"$id\"\n"
     "}\n"
     "collect() {\n"
     "  now=$(ago 0.seconds) listed=$(list_refs)\n"
@@ -52,7 +57,9 @@ static const char script[] =
     "  [ -n \"$lost_at\" ] || awk \"NF && \\$1 <= $expiry\" \"$waiting\" | grep -q . || return\n"
     "  must_pause && return\n"
     "  echo \"$now\" >\"$began\" || return\n"
-    "  release_history\n"
+    "  for ref in $(names refs/strata refs/strata-remote refs/strata-ledger); do\n"
+    "    git reflog expire --expire=all \"$ref\"\n"
+    "  done\n"
     /* The user works meanwhile, so this locks none of their refs. */
     "  git -c gc.packRefs=false -c gc.reflogExpire=never -c gc.reflogExpireUnreachable=never \\\n"
     "    -c gc.worktreePruneExpire=never gc --quiet --prune=\"@$expiry +0000\" || return\n"
@@ -63,7 +70,7 @@ static const char script[] =
     "exec </dev/null >/dev/null 2>&1\n"
     "[ \"$(setting bool maintenance.auto true)\" = true ] || exit\n"
     "[ \"$(setting int gc.auto 1)\" -gt 0 ] || exit\n"
-    "{ collect; git gc --auto --quiet; } &\n"
+    "{ release_old_ledger; collect; git gc --auto --quiet; } &\n"
     /* The user may ask to wait. But the caller may have leases to renew, so the wait ends after 20 seconds. */
     "[ \"$(setting bool gc.autoDetach true)\" = false ] || exit\n"
     "for _ in $(seq 200); do kill -0 $! && sleep 0.1; done\n";

@@ -6,7 +6,7 @@ test('year', executable('year', 'year.c', dependencies: [library_test, jansson],
 # `shared_year 365` works on every day of its year.
 shared_year = executable('shared_year', 'shared_year.c', dependencies: library_test, link_args: '-Wl,--wrap=sqlite3_step')
 test('shared-year', shared_year, env: in_memory, timeout: 600)
-test('shared-year-dropping', shared_year, args: ['keep', '2', '6'], env: in_memory, timeout: 600)
+test('shared-year-dropping', shared_year, args: ['keep', '2', '8'], env: in_memory, timeout: 600)
 
 command_tests += {'state-files': files('state_files.py'), 'guards-that-hold': files('guards_that_hold.bats'),
   'sync-and-archive-files': files('sync_and_archive_files.py')}
@@ -17,3 +17,4 @@ tests_in_memory += ['state-files', 'sync-and-archive-files', 'guards-that-hold',
 test('lib-backup', executable('test_backup', 'test_backup.c', dependencies: library_test), env: in_memory, timeout: 300)
 test('redact-mishaps', executable('test_redact_mishaps', 'test_redact_mishaps.c', dependencies: library_test),
   env: secret_env, timeout: 1200)
+command_tests += {'drop-uploads': files('drop_uploads.bats')}

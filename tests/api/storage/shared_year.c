@@ -730,8 +730,8 @@ static void test_dropping_versions_ends_the_growth(void **state)
         keeps_growing |= has_grown(settled, now);
     }
 
-    /* Each period uploads its edits, and one snapshot of each replica. */
-    bool is_cheap = are_git_costs_within(1.5 * workdays / kept_days, 4);
+    /* Each period uploads its edits, and each replica renews its ref once. */
+    bool is_cheap = are_git_costs_within(2.0 * workdays / kept_days, 4);
     bool is_new_state_small = join_without_versions();
     check_files();
 

@@ -435,6 +435,24 @@ restored_before_an_archive() { # COMMAND
     eventually grep -qs "nothing new" .strata/archive-rule.out
 }
 
+@test "after a pause, a rule drops only as far as an earlier command has seen the clock" {
+    days_ago() { echo $((($(date +%s) - $1 * 86400) * 1000)); }
+    last_ran() { printf '2592000000 0 %s\nversions\n' "$(days_ago "$1")" >.strata/archive-rule; }
+    age_of_run() { # in days
+        last_ran 20
+        strace -f -s 100 -e trace=execve -o calls "$STRATA" fact get big n1 >/dev/null
+        echo $(($(grep -oE '"[0-9]+ms"' calls | head -n 1 | tr -dc 0-9) / 86400000))
+    }
+    seq 100 | sed "s/.*/{\"entity\":\"big\",\"attribute\":\"n&\",\"value\":\"$(printf %035000d 0)\"}/" >many.jsonl
+    strata import many.jsonl
+    archive
+    same "$(age_of_run)" 48
+
+    last_ran 2
+    strata fact set api port 2
+    same "$(age_of_run)" 30
+}
+
 @test "doctor names the files whose history is largest, if it is large" {
     seq 300000 >large.txt
     seq 10 >small.txt
