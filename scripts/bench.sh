@@ -19,6 +19,8 @@ load() { # SCRIPT
 # If a tool cannot be installed, only the benchmark that needs it fails.
 install_tools() {
     scripts/deps.sh bench || true
+    [ -n "${STRATA_SSHD:-}" ] || STRATA_SSHD=$(scripts/with-tools.sh --sshd) || STRATA_SSHD=/usr/sbin/sshd
+    export STRATA_SSHD
     [ -d "$build/peers/node_modules/backlog.md" ] ||
         npm install --silent --ignore-scripts --prefix "$build/peers" backlog.md@1.52.0 || true
 }

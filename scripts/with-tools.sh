@@ -1,5 +1,6 @@
 #!/bin/sh
 # with-tools.sh COMMAND... - installs the programs without which some long tests skip themselves, and runs the command.
+# with-tools.sh --sshd     - installs only the SSH server, and prints its path.
 #
 # Those that Debian lacks come from conda-forge, so it needs micromamba. They stay in the user's cache.
 set -eu
@@ -20,6 +21,14 @@ create() { # DIRECTORY PACKAGE...
     micromamba create -qy -p "$prefix" --override-channels -c conda-forge "$@"
 }
 
+# Installing Debian's server would open port 22 of this machine.
+openssh=$(conda openssh openssh)
+export STRATA_SSHD="$openssh/env/bin/sshd"
+if [ "$*" = --sshd ]; then
+    echo "$STRATA_SSHD"
+    exit
+fi
+
 for purpose in check-long proof; do
     "$scripts/deps.sh" $purpose
 done
@@ -33,11 +42,8 @@ git=$(conda git 'git>=2.54')
 gitea=$(conda gitea gitea=1.25 actionlint)
 # The tests use Debian's gh, which is old. One part of `make check-all` uses this one.
 gh=$(conda gh gh)
-# Installing Debian's server would open port 22 of this machine.
-openssh=$(conda openssh openssh)
 
 export STRATA_NEW_GIT="$git/env/bin" STRATA_GITEA="$gitea/env/bin/gitea" STRATA_NEW_GH="$gh/env/bin"
-export STRATA_SSHD="$openssh/env/bin/sshd"
 # A test that cannot install its own tools now fails, and is not skipped.
 export STRATA_MUST_INSTALL=1
 exec "$@"

@@ -140,11 +140,31 @@ static void test_quotations(void **state)
     assert_string_equal(out, "ab");
 }
 
+static void test_amounts(void **state)
+{
+    static const struct {
+        const char *errors, *amount;
+    } rows[] = {
+        {"Writing objects:  9% (1/11)\rWriting objects:  45% (5/11), 3.20 MiB | 1.00 KiB/s\r",
+         "3.20 MiB"},
+        {"Receiving objects: 100% (9/9), 512 bytes | 2.00 KiB/s, done.\n", "512 bytes"},
+        {"Writing objects: 100% (11/11), done.\n", ""},
+        {"remote: Writing objects:  45% (5/11), 3.20 MiB | 1.00 KiB/s\r", ""},
+        {"", ""},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct st_str amount = st_git_amount_moved(st_str_of(rows[i].errors));
+        assert_true(st_str_equal(amount, st_str_of(rows[i].amount)));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_answers),
         cmocka_unit_test(test_quotations),
+        cmocka_unit_test(test_amounts),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,0 +1,81 @@
+#!/usr/bin/env bats
+# `strata share` with a large folder, on a line so slow that a transfer outlasts all default time limits.
+
+load ../../../support/helpers
+load ../../../support/remote_ledger
+load ../../../support/share_command
+load ../../../support/clock
+
+# Each transfer of the pictures takes about a quarter of an hour on the fake clock.
+use_slow_line() {
+    use_fake_clock
+    export GIT_SSH=$BATS_TEST_DIRNAME/slow_line.py GIT_SSH_VARIANT=simple GIT_ALLOW_PROTOCOL=file:ssh
+    HUB=localhost:$HUB
+}
+
+add_pictures() {
+    for number in 1 2; do head -c 2300000 /dev/urandom >"a/picture$number.png"; done
+}
+
+large_transfers() {
+    xargs <"$TOP/transfers"
+}
+
+@test "the first share and a join each move the folder once, and show how far they are" {
+    use_slow_line
+    add_pictures
+    # The sixth step records the folder. A pause after it gives the background process time to begin the upload.
+    STRATA_DIE_AT=share.step:6 STRATA_THERE="sleep 4; du -sm ~/a/.git/strata/log >~/recorded; echo pause >>~/transfers" create
+    [ "$(cut -f1 recorded)" -gt 4 ]
+    grep -E "sending up to [0-9]+ MiB: [0-9.]+ MiB so far \([0-9]+ s\)" <<<"$output$stderr"
+    same "$(large_transfers)" "pause upload"
+    is_complete a
+
+    join
+    grep -E "^strata: fetching: [0-9.]+ MiB so far \([0-9]+ s\)$" <<<"$stderr"
+    same "$(large_transfers)" "pause upload download"
+    cmp {a,b}/picture2.png
+}
+
+@test "a workspace that has its records already moves them once, before its ledger" {
+    use_slow_line
+    add_pictures
+    git init -q a
+    strata -C a init --name a
+    strata -C a track ./ --all
+    create
+    has "$output$stderr" "MiB so far"
+    same "$(large_transfers)" upload
+}
+
+@test "share waits for an upload that another process has begun, and shows how far that is" {
+    use_slow_line
+    create
+    add_pictures
+    "$STRATA" -C a sync -q 3>&- &
+    eventually test -e transfers
+    try 0 -C a share
+    wait $!
+    grep -E "another sync is sending up to [0-9]+ MiB: [0-9.]+ MiB so far" <<<"$stderr"
+    same "$(large_transfers)" upload
+}
+
+@test "--json shows no progress" {
+    add_pictures
+    create
+    use_slow_line
+    join --json
+    json '.data.dry_run == false'
+    hasnt "$stderr" " s)"
+}
+
+@test "a download that stalls is stopped, and so is one that outlasts --wait" {
+    add_pictures
+    create
+    use_slow_line
+    STALLS_AFTER=1500000 run ! "$STRATA" -C b share "$HUB" --yes
+    has "$output" "so far"
+    has "$output" "git fetch did not finish within 600 s"
+    run ! "$STRATA" -C b share "$HUB" --yes --wait 5m
+    has "$output" "git fetch did not finish within 300 s"
+}
