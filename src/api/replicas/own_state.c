@@ -4,6 +4,7 @@
 #include "api/internal/remote_ledger.h"
 #include "base/git/git_refusal.h"
 #include "engine/strong/ledger/git_ledger.h"
+#include "engine/strong/rules/cluster_state.h"
 #include "engine/sync/unsent.h"
 
 #include <stdio.h>
@@ -100,6 +101,38 @@ int st_own_links_read(strata *s, struct st_own_links *out)
     if (fetched_ms != 0)
         out->synced_ms = MIN(out->synced_ms, fetched_ms);
     return STRATA_OK;
+}
+
+static enum st_code add_confirmed(strata *s, const struct st_state *state,
+                                  struct st_own_links *links)
+{
+    struct st_other_replica *others = NULL;
+    links->sent.count = 0;
+    enum st_code code = st_other_replicas(s, state, &others, &links->count);
+    for (size_t i = 0; code == ST_OK && i < links->count; i++) {
+        ST_AUTO(st_confirmation_release) struct st_confirmation c = {0};
+        code = st_confirmation_read(s, state, &others[i], &c);
+        if (code == ST_OK && !st_vector_join(&links->sent, &c.has))
+            code = ST_NO_MEMORY;
+    }
+    (void)snprintf(links->remote, sizeof links->remote, "the cluster");
+    return code;
+}
+
+int st_own_sent_read(strata *s, struct st_own_links *out)
+{
+    int code = st_own_links_read(s, out);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    const struct st_state *state;
+    enum st_code got = st_index_state(s->index, &state);
+    bool is_in_cluster = st_exists(st_path_in(s->log.dir, ST_CLUSTER_DIR "/machine").text);
+    if (got == ST_OK && is_in_cluster)
+        got = add_confirmed(s, state, out);
+    return st_lib_end_with(s, got == ST_OK ? st_vector_unfold(s, state, &out->sent) : got);
 }
 
 bool st_records_wait(const strata *s)

@@ -87,6 +87,8 @@ struct st_own_links {
 void st_own_links_release(struct st_own_links *links);
 /* Not within a read. */
 int st_own_links_read(strata *s, struct st_own_links *out);
+/* The same with `sent` unfolded. In a cluster, the other machines stand for the remotes, and one of them is enough. */
+int st_own_sent_read(strata *s, struct st_own_links *out);
 /* Raises *out to what the ledger has carried, if it is on that remote. Not within a read. */
 bool st_ledger_add_carried(strata *s, const char *remote, struct st_vector *out);
 

@@ -227,7 +227,7 @@ static bool is_ahead(const struct st_run *r, const struct st_run *parent)
     return st_dot_compare(r->id.dot, parent->id.dot) == 0 && parent->id.op >= r->id.op;
 }
 
-/* Finds the parent of each run. An unknown place, which no correct writer gives, counts as the
+/* Finds the parent of each run. An unknown place, such as a line that was dropped, counts as the
  * beginning of the text. */
 static void find_parents(struct st_document *d)
 {

@@ -25,6 +25,12 @@ drop() { # drop FOLDER [ARGUMENT...]
     strata -C "$1" archive --older-than 0 --drop-versions --yes "${@:2}"
 }
 
+# A drop keeps the base of a change that is not sent.
+sync_and_drop() { # sync_and_drop FOLDER
+    syncs "$1"
+    drop "$1"
+}
+
 change() { # change FOLDER SED-SCRIPT [FILE]
     strata -C "$1" track --seen "${3:-plan.md}" -q
     sed -i "$2" "$1/${3:-plan.md}"
@@ -184,7 +190,7 @@ now() {
     echo '- more' >>a/untouched.md
     strata -C a status
     rm a/untouched.md a/edited.md
-    drop a
+    sync_and_drop a
     syncs a b a
     plan_is "first final middle away" a b
     same "$(grep -c 'seventh\|late' a/long.md) $(wc -l <a/long.md)" "2 7000"
@@ -198,10 +204,9 @@ now() {
 
 @test "a save that arrives after its parent was dropped is pending, until its replica has sent it again" {
     change b 's/firstdraft.*/&\n- late/'
-    syncs b
     change a /firstdraft/d
-    drop a
-    syncs a
+    sync_and_drop a
+    syncs b a
     has "$(strata -C a pending)" "an edit is missing"
     has "$(strata -C a status)" "holds back plan.md (an edit is missing)"
     change a s/last/meanwhile/
@@ -211,26 +216,11 @@ now() {
     nothing_is_pending
 }
 
-@test "a file that is created again from a dropped text is pending, until its replica has sent it again" {
-    mv b/plan.md kept.md
-    syncs b a
-    drop a
-    cp kept.md b/plan.md
-    syncs b a
-    [ ! -e a/plan.md ]
-    has "$(strata -C a pending)" "plan.md (its text needs a version that was dropped"
-    has "$(strata -C a status)" "plan.md (not received)"
-    syncs a b a
-    cmp kept.md a/plan.md
-    nothing_is_pending
-}
-
 @test "an operator can give up a save that nobody sends again" {
     change b s/last/late/
-    syncs b
     change a /firstdraft/d
-    drop a
-    syncs a
+    sync_and_drop a
+    syncs b a
     has "$(strata -C a log --all --file plan.md)" late
     answer a take
     syncs a b
@@ -238,11 +228,14 @@ now() {
     nothing_is_pending
 }
 
-@test "if both replicas have dropped the base, both texts are pending" {
+@test "if two replicas without a remote have dropped the base, both texts are pending" {
     change a s/middle/laptops/
     change b s/last/servers/
-    drop a
-    drop b
+    for folder in a b; do
+        mv $folder/.git/strata/sync/remotes .
+        drop $folder
+        mv remotes $folder/.git/strata/sync
+    done
     syncs a b a b a
     cmp a/plan.md b/plan.md
     run -0 strata -C a pending --json
@@ -314,7 +307,7 @@ now() {
     echo two >a/skill/2.md
     syncs a b
     rm a/plan.md
-    drop a
+    sync_and_drop a
     rm -r a/skill
     has "$(strata -C a pending)" skill/
     same "$(strata -C a revert ./ --deleted --to 1h --json | jq -c '[.data.files[].change]')" '["dropped","restored","restored"]'
@@ -327,13 +320,13 @@ now() {
     syncs a b
     sed -i '/jobs/d; s/first/other/' b/state.json
     has "$(strata -C b pending --unseen)" firstdraft
-    has "$(drop b)" "dropped 2 versions"
+    has "$(sync_and_drop b)" "dropped 2 versions"
     has "$(strata -C b pending --unseen)" firstdraft
 }
 
 @test "a secret in a checkpoint can be redacted, and the file can be erased" {
     change a s/middle/hunter2secret/
-    drop a
+    sync_and_drop a
     strata -C a redact hunter2secret --yes
     syncs a b a
     cmp a/plan.md b/plan.md
@@ -349,6 +342,7 @@ now() {
     for point in prepared packed erased drafted renamed installed removed; do
         change a s/final/firstdraftoftheplan/
         change a s/firstdraft.*/final/
+        syncs a
         STRATA_DIE_AT=archive.$point run -137 "$STRATA_MORTAL" -C a archive --older-than 0 --drop-versions --yes
         same "$(strata -C a fact get file:plan.md text)" "$(cat a/plan.md)"
         drop a
@@ -362,6 +356,7 @@ now() {
     person 0 -C a archive auto --older-than 0 --drop-versions --yes
     same "$(strata -C a archive list --json | jq .data.rule.drop_versions)" true
     change a s/firstdraft.*/final/
+    syncs a
     sed -i "1s/[0-9]*$/$(date -d '25 hours ago' +%s)000/" a/.git/strata/archive-rule
     strata -C a status
     patiently grep -rqs --include='archive-*' "dropped 1 version" a/.git/strata
@@ -418,7 +413,7 @@ conflict() { # conflict [FILE]
     change a /heart/d
     change b /centre/d
     change a /firstdraft/d
-    drop a
+    sync_and_drop a
     sync_with_resending
     for folder in a b; do
         has "$(strata -C $folder pending)" centre
@@ -437,7 +432,7 @@ conflict() { # conflict [FILE]
     change a /firstdraft/d
     strata -C b merge-state "$PWD/a"
     change b s/last/end/
-    drop a
+    sync_and_drop a
     sync_with_resending
     plan_is "first heart end" a b
     nothing_is_pending
@@ -448,7 +443,7 @@ conflict() { # conflict [FILE]
     change a /centre/d
     change b /centre/d
     change a s/heart/core/
-    drop a
+    sync_and_drop a
     sync_with_resending
     plan_is "first firstdraftoftheplan core last" a b
     same "$(strata -C a pending --json | jq -c '[.data.cases[].evidence.items[].value]')" '["- heart","- core"]'

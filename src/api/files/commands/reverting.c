@@ -6,7 +6,7 @@
 #include "api/facts/facts.h"
 #include "api/files/commands/tracking.h"
 #include "api/files/list/followed_links.h"
-#include "api/files/recording/gate.h"
+#include "api/files/recording/content.h"
 #include "api/files/recording/going_back.h"
 #include "api/files/recording/presence_write.h"
 #include "api/files/removals/removal_review.h"
@@ -30,7 +30,7 @@ static int record_revert(strata *s, struct st_file_entry *e, uint64_t as_of_ms, 
 
     st_tracked_collect_past(&t, st_buf_str(&then.text), as_of_ms);
     *changed = t.ops.count > 0;
-    return st_tracked_apply(&t);
+    return st_tracked_apply_past(&t);
 }
 
 int strata_file_revert(strata *s, const char *path, uint64_t as_of_ms, bool *changed)
@@ -157,7 +157,7 @@ static bool is_missing_here(const struct st_file_entry *e)
 static int put_back(struct st_tracked *t, struct st_file_entry *e)
 {
     (void)st_files_draft_begin(t->s);
-    int code = st_tracked_apply(t);
+    int code = st_tracked_apply_past(t);
     uint64_t last_draft = st_files_draft_end(t->s);
     if (code != STRATA_OK || !is_missing_here(e))
         return code;

@@ -6,11 +6,13 @@
 #include "api/internal/front_storage.h"
 #include "engine/core/snapshot_drops.h"
 
-/* One run. The caller sets the first three fields. */
+/* One run. The caller sets the first five fields. */
 struct st_dropping {
     strata *s;
     uint64_t until_ms; /* the version of that time stays */
     struct st_dropped_versions *report;
+    const struct st_vector *sent; /* of this replica's records; NULL: it has nowhere to send them */
+    const char *unsent_reason;    /* for the report */
     struct st_drops drops;
 
     const struct st_vector *cut; /* the records that the snapshot will cover */

@@ -1,5 +1,7 @@
-/* needed_versions.c - the old versions that a pending item or a worktree still needs. See dropping.h. */
+/* needed_versions.c - the old versions that a pending item, a worktree or an unsent change still needs. See dropping.h. */
 #include "api/files/dropping/needed_versions.h"
+
+#include "api/facts/facts.h"
 
 #include <errno.h>
 #include <sys/param.h>
@@ -113,6 +115,27 @@ static void need(struct st_needed_version *needed, size_t age, const char *reaso
         *needed = (struct st_needed_version){age, reason};
 }
 
+static bool is_unsent(const struct st_dropping *d, struct st_dot dot)
+{
+    return dot.writer.replica == d->s->log.identity.replica && !st_vector_has(d->sent, dot);
+}
+
+/* The other replicas do not know of an unsent change, and may drop its base. Then only this one can merge it. */
+static void need_unsent_bases(const struct st_dropping *d, struct st_saves *h,
+                              struct st_needed_version *needed)
+{
+    for (size_t age = 0; st_saves_reach(h, age); age++)
+        if (is_unsent(d, st_saves_get(h, age)->dot))
+            need(needed, age + 1, d->unsent_reason);
+
+    /* A deletion is no save, so its base is the last text. */
+    struct st_attribute presence = {0};
+    st_saves_check(h, st_fact_read(d->s, h->t->entity, ST_DOCUMENT_PRESENCE, &presence));
+    for (size_t i = 0; i < presence.count; i++)
+        if (is_unsent(d, presence.items[i].dot))
+            need(needed, 0, d->unsent_reason);
+}
+
 struct st_needed_version st_needed_version_of(const struct st_dropping *d, struct st_saves *h)
 {
     const struct st_tracked *t = h->t;
@@ -128,5 +151,7 @@ struct st_needed_version st_needed_version_of(const struct st_dropping *d, struc
         need(&needed, SIZE_MAX, "a pending join");
     if (shown != 0)
         need(&needed, st_saves_age_of_edit(h, shown - 1), "a worktree that still has that version");
+    if (d->sent != NULL)
+        need_unsent_bases(d, h, &needed);
     return needed;
 }

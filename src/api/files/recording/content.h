@@ -9,6 +9,8 @@
 int st_tracked_store_bytes(struct st_tracked *t, struct st_str file);
 /* Records the bytes a second time, if the records have them. */
 int st_tracked_store_bytes_again(struct st_tracked *t, struct st_pointer pointer, bool *is_stored);
+/* As st_tracked_apply(), for a save of an earlier version. Another replica may have dropped its bytes, so they go along. */
+int st_tracked_apply_past(struct st_tracked *t);
 
 /* Whether the bit on disk, the one in the list and the shared one agree. Needs t->now. Without
  * `reads_disk`, the list stands for the disk. */

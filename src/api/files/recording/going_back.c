@@ -228,6 +228,7 @@ static struct file_traits traits_as_of(struct st_tracked *t, uint64_t as_of_ms)
 static void collect_file(struct st_tracked *t, struct st_str lines, struct file_traits traits)
 {
     t->author = t->s->agent;
+    st_tracked_repeat_deleted_lines(t, &t->text);
     st_tracked_collect_text(t, lines);
     if (traits.form != t->now.form)
         st_tracked_reform(t, traits.form);
@@ -279,5 +280,5 @@ int st_tracked_undo(struct st_tracked *t, struct st_undone undone)
     struct file_traits traits = traits_as_of(t, undone.before_ms);
     traits.is_executable |= t->is_executable;
     collect_file(t, st_buf_str(&lines), traits);
-    return st_tracked_apply(t);
+    return st_tracked_apply_past(t);
 }

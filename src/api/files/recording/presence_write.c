@@ -1,6 +1,7 @@
 /* presence_write.c - records that a tracked file is created or deleted (engine/eventual/tracked_text_presence.h). */
 #include "api/files/recording/presence_write.h"
 
+#include "api/files/recording/content.h"
 #include "api/files/recording/emptied_folders.h"
 #include "api/files/recording/gate.h"
 #include "api/files/recording/presence_notes.h"
@@ -8,6 +9,7 @@
 #include "api/files/versions/collecting.h"
 #include "api/files/versions/past_texts.h"
 #include "api/files/versions/presence.h"
+#include "api/files/versions/save_write.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -65,8 +67,9 @@ int st_document_keep(strata *s, struct st_file_entry *e, bool *changed)
         return is_missing ? st_tracked_refuse_dropped(&t) : STRATA_OK;
     }
 
+    st_tracked_repeat_deleted_lines(&t, &t.text);
     st_tracked_create(&t);
-    return st_tracked_write(&t);
+    return st_tracked_apply_past(&t);
 }
 
 int st_document_announce_view(strata *s, const char *path, bool is_view)

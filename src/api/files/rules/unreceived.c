@@ -129,6 +129,14 @@ static struct st_unreceived_file explain_skipped(struct st_tracked *t,
                                        .reason = c->skipped};
 }
 
+/* An edit after a deletion brings the file back, even if this replica cannot read that edit yet. */
+static bool exists_elsewhere(struct st_tracked *t)
+{
+    if (st_tracked_is_present(t))
+        return true;
+    return t->merge.lacks_saves && t->now.latest.time_ms > t->presence.deleted_ms;
+}
+
 /* The reason may point into `words`. */
 static struct st_unreceived_file explain(strata *s, const struct st_path_candidate *c,
                                          struct st_buf *words)
@@ -136,7 +144,7 @@ static struct st_unreceived_file explain(strata *s, const struct st_path_candida
     const struct st_file_entry *e = st_files_entry(s, c->path);
     bool is_listed = e != NULL && strcmp(e->path, c->path) == 0;
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, c->path);
-    if ((is_listed && !may_lack_text(e)) || !st_tracked_is_present(&t) || t.presence.is_view)
+    if ((is_listed && !may_lack_text(e)) || !exists_elsewhere(&t) || t.presence.is_view)
         return hindered_by(NULL);
 
     if (is_listed)

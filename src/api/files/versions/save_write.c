@@ -5,6 +5,7 @@
 #include "api/files/versions/conflict_items.h"
 #include "api/files/versions/file_kind.h"
 #include "api/files/versions/older_releases/crdt_conflicts.h"
+#include "api/files/versions/older_releases/repairs.h"
 #include "api/files/versions/save_texts.h"
 #include "engine/markdown/text_edit.h"
 #include "engine/privacy/file_names.h"
@@ -16,6 +17,36 @@ void st_tracked_collect_text(struct st_tracked *t, struct st_str text)
 {
     t->failed |= st_edit_find(&t->text, st_str_of(t->entity), text, false, &t->ops) != ST_OK;
     t->save.checksum = st_text_checksum(text);
+}
+
+bool st_others_may_drop(strata *s)
+{
+    if (st_lib_begin(s) != STRATA_OK)
+        return false;
+
+    const strata_replica_info *replicas;
+    size_t count;
+    bool has_others = st_lib_replicas(s, &replicas, &count) == ST_OK && count > 1;
+    bool may_drop = has_others && !st_older_replica_exists(s);
+    st_lib_end(s);
+    return may_drop;
+}
+
+void st_tracked_repeat_deleted_lines(struct st_tracked *t, struct st_document *base)
+{
+    /* A file with several heads keeps its lines until their merge is recorded. */
+    struct st_file_merge *merge = &t->merge;
+    if (!t->is_deleted || merge->has_merged || merge->is_full || !st_others_may_drop(t->s))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    st_document_text(base, &text);
+    uint64_t salt = st_text_checksum(st_buf_str(&merge->parents));
+    enum st_code code =
+        st_edit_replace_all(base, st_str_of(t->entity), st_buf_str(&text), salt, &merge->lines);
+    if (code == ST_OK)
+        code = st_edit_apply_merge(base, &merge->lines);
+    t->failed |= text.failed || code != ST_OK;
 }
 
 static bool changes_conflicts(const struct st_tracked *t)

@@ -6,6 +6,7 @@
 Each new line or value is a unique token. The test knows which saves a replica has received, and so what it must show.
 A fourth replica joins late. With an odd seed, one replica is away for two months; the clock moves only with STRATA_MORTAL.
 With --drops, each archive also drops versions, of a random age. A replica may then lack a save until the next exchanges.
+With --remote, the replicas sync through Git. Each then knows what it has not sent, so no drop may cause a conflict.
 
 A fault prints its seed and steps. `--first SEED --seeds 1` repeats the choices, but the replicas get new ids.
 """
@@ -45,7 +46,8 @@ FIRST_TEXTS = {
 # With --drops. Their contents recur, so saves name lines and bytes that another replica has dropped.
 JOBS, PICTURE = "jobs.txt", "picture.png"
 RECURRING_TEXTS = {JOBS: "jobs\n", PICTURE: "\0a"}
-RULES = ("lost", "doubled", "revived", "parent", "invalid", "saved", "blame", "archive", "receiving", "files", "conflicts", "writing", "doctor")
+RULES = ("lost", "doubled", "revived", "parent", "invalid", "saved", "blame", "archive", "receiving", "files", "conflicts", "writing", "doctor",
+         "merged")
 RULES_BESIDE = ("lost", "doubled", "files", "writing")
 
 
@@ -87,10 +89,13 @@ def parents_in(text):
 
 
 class Replica:
-    def __init__(self, path, program, drops):
+    def __init__(self, path, program, drops, remote):
         self.path, self.name, self.program = path, path.name, program
         self.saves = set()  # made or received
         path.mkdir()
+        if remote:
+            subprocess.run(["git", "init", "-q", "--template=", path], env=ENV, check=True)
+            subprocess.run(["git", "-C", path, "remote", "add", "origin", remote], env=ENV, check=True)
         self.run("init", "--name", self.name)
         self.run("track", "./", *(["--all"] if drops else []))
 
@@ -231,7 +236,7 @@ EDITS = {
 
 
 class Play:
-    def __init__(self, seed, top, old_program, rules, drops):
+    def __init__(self, seed, top, old_program, rules, drops, has_remote):
         self.seed, self.top, self.old_program, self.rules = seed, top, old_program, rules
         self.dice = random.Random(seed)
         self.files = self.dice.sample(list(EDITS), 2)  # few, so that their saves often cross
@@ -243,6 +248,8 @@ class Play:
         self.parents = {}  # of each remark, as its author saw it
         self.disputed = set()  # the tokens that some conflict has offered
         self.passed_s = 0
+        self.remote = str(top / "hub") if has_remote else None
+        self.pushed = set()  # the saves on the remote
 
     # --- rules
 
@@ -260,6 +267,11 @@ class Play:
 
         lost = added - removed - tokens(text) - offered
         self.require("lost", not lost, f"{lost} {where}")
+
+        # Only owners and moves can contradict each other.
+        independent = {token for save in saves if not save.sets_owner for token in save.added} - tokens(FIRST_TEXTS[file])
+        if self.remote and file != BOARD:
+            self.require("merged", not independent & offered, f"a conflict has {independent & offered} {where}")
 
         # To 0.7.0, each move is a new line.
         moves = Counter(token for save in saves for token in save.moved if self.old_program)
@@ -342,10 +354,20 @@ class Play:
         replica.run("status")
         self.require("saved", replica.text(file) == text, f"{file} on {replica.name} became {replica.text(file)!r}")
 
+    def sync(self, replica):
+        replica.run("sync", "origin", "--yes")
+        self.pushed |= replica.saves
+        replica.saves |= self.pushed
+
     def receive(self, replica, source):
         self.steps.append(f"{replica.name}: receives from {source.name}")
-        replica.run("merge-state", str(source.path))
-        replica.saves |= source.saves
+        if self.remote:
+            self.sync(source)
+            self.check_files(source)
+            self.sync(replica)
+        else:
+            replica.run("merge-state", str(source.path))
+            replica.saves |= source.saves
         self.check_files(replica)
 
     def archive(self, replica, age):
@@ -378,7 +400,7 @@ class Play:
             self.require("archive", after in (text, "dropped"), f"{question} on {replica.name} was {text}, and is {after}")
 
     def join(self, name, program):
-        replica = Replica(self.top / name, program, self.drops)
+        replica = Replica(self.top / name, program, self.drops, self.remote)
         self.receive(replica, self.dice.choice(self.replicas))
         self.replicas.append(replica)
 
@@ -397,7 +419,9 @@ class Play:
     # --- one seed
 
     def begin(self):
-        first = Replica(self.top / "ra", STRATA, self.drops)
+        if self.remote:
+            subprocess.run(["git", "init", "-q", "--bare", "--template=", self.remote], env=ENV, check=True)
+        first = Replica(self.top / "ra", STRATA, self.drops, self.remote)
         self.replicas.append(first)
         for file, text in (FIRST_TEXTS | (RECURRING_TEXTS if self.drops else {})).items():
             (first.path / file).write_text(text)
@@ -469,6 +493,7 @@ def main():
     parser.add_argument("--without", nargs="+", default=[], choices=RULES, metavar="RULE",
                         help="look past the faults of these rules; without `archive`, nobody archives")
     parser.add_argument("--drops", action="store_true", help="archives drop versions")
+    parser.add_argument("--remote", action="store_true", help="sync through a Git remote, instead of `merge-state`")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="copy the replicas of each failed seed there")
     args = parser.parse_args()
     rules = set(RULES_BESIDE if args.beside else RULES) - set(args.without)
@@ -476,7 +501,7 @@ def main():
     failed = []
     for seed in range(args.first, args.first + args.seeds):
         with tempfile.TemporaryDirectory() as top:
-            play = Play(seed, Path(top), args.beside, rules, args.drops)
+            play = Play(seed, Path(top), args.beside, rules, args.drops, args.remote)
             try:
                 play.run()
             except Fault as fault:

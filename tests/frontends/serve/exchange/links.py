@@ -81,6 +81,24 @@ class Links(unittest.TestCase):
         a.strata("add", "paint the shed")
         b.file_shows("paint the shed", "QUEUE.md")
 
+    def test_a_drop_keeps_the_base_until_another_machine_has_the_save(self) -> None:
+        a, b = self.nodes.add("ab")
+        connect(a, b)
+        (a.root / "NOTES.md").write_text("first\n")
+        a.strata("track", "NOTES.md")
+        reaches(a, b)
+        reaches(b, a)
+        (a.state / "cluster").mkdir(exist_ok=True)
+        (a.state / "cluster/machine").touch()
+        b.kill()
+
+        drop = ("archive", "--older-than", "0", "--drop-versions", "--yes")
+        (a.root / "NOTES.md").write_text("second\n")
+        self.assertIn("not synced with the cluster", a.strata(*drop))
+        b.start()
+        connect(a, b)
+        a.shows("dropped 1 version", *drop)
+
     def test_three_machines_append_to_one_file(self) -> None:
         nodes = self.nodes.add("abc")
         for node in nodes:
