@@ -11,7 +11,9 @@ load ../support/share_command
     put a/MEMORY.md '- Ida likes tea'
     STRATA=$old create
     commit=$(git -C a for-each-ref --count=1 --format='%(objectname)' refs/strata)
-    STRATA=$old try 0 -C a archive --older-than 0
+    put a/MEMORY.md '- Ida likes coffee'
+    STRATA=$old syncs a
+    STRATA=$old try 0 -C a archive --older-than 0 --drop-versions --yes
     STRATA=$old syncs a a
     git -C a cat-file -e "$commit"
 

@@ -341,6 +341,13 @@ static void date_new_objects(void)
               world_fixed_ms / 1000);
 }
 
+static void count_git_costs(void)
+{
+    uploaded_size += bytes_in("pushes", "");
+    world_run(": >pushes/bytes");
+    objects_size_max = MAX(objects_size_max, bytes_in("a", ".git/objects"));
+}
+
 static void sync_with_maintenance(void)
 {
     date_new_objects();
@@ -349,10 +356,7 @@ static void sync_with_maintenance(void)
     sync_now(&a);
     world_run("while [ -e a/.git/gc.pid ]; do sleep 1; done");
     date_new_objects();
-
-    uploaded_size += bytes_in("pushes", "");
-    world_run(": >pushes/bytes");
-    objects_size_max = MAX(objects_size_max, bytes_in("a", ".git/objects"));
+    count_git_costs();
 }
 
 static void sync_all(void)
@@ -578,6 +582,7 @@ static double print_remote(const char *when, double pack)
 static bool are_git_costs_within(double uploads_max, double objects_max)
 {
     double remote = megabytes("hub.git", "");
+    count_git_costs();
     double uploaded = (double)uploaded_size / 1e6, objects = (double)objects_size_max / 1e6;
     printf("uploaded %.2f MB (%.2f remotes); the objects of a took at most %.2f MB (%.2f remotes), "
            "and now %.2f MB\n",
@@ -604,7 +609,7 @@ static void check_sizes(void)
 
     double state = print_state("with the rule", &a, pack);
     double remote = print_remote("with the rule", pack);
-    bool is_cheap = are_git_costs_within(20, 5);
+    bool is_cheap = are_git_costs_within(12, 5);
     archive_all(&a);
     archive_all(&b);
     archive_all(&c);
