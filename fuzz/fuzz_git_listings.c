@@ -1,5 +1,7 @@
 /* fuzz_git_listings.c - any bytes as a listing of Git. Each item must consume bytes, and lie within the listing. */
 #include "api/files/git/git_listings.h"
+#include "base/git/git_address.h"
+#include "base/git/git_ssh_settings.h"
 
 #include <stdlib.h>
 
@@ -34,6 +36,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t n)
     struct st_index_file file;
     for (struct st_str before = all, rest = all; st_index_file_take(&rest, &file); before = rest)
         check_item(before, rest, file.path);
+
+    /* Git's and OpenSSH's settings have no items, so only the sanitizers judge these. */
+    struct st_git_ssh_host host;
+    (void)st_git_address_ssh_host(text, &host);
+    (void)st_ssh_is_openssh(all, ST_STR(""));
+    (void)st_ssh_config_forbids_multiplexing(all);
 
     free(text);
     return 0;

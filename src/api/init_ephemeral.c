@@ -9,6 +9,7 @@
 #include "api/storage/archiving_by_jobs.h"
 #include "api/storage/redact.h"
 #include "api/workspace.h"
+#include "base/git/git_ssh.h"
 
 #include <stdio.h>
 
@@ -99,6 +100,7 @@ static void do_upkeep(strata *s, const char *remote, strata_error *warning)
 int st_init_ephemeral(const char *dir, const strata_init_options *options,
                       strata_init_result *result, strata_error *error)
 {
+    st_ssh_close_at_exit();
     int code = st_init_state(dir, options, ST_EPHEMERAL_REPLICA, 0, result, error);
     if (code != STRATA_OK || (options->dry_run && result->created))
         return code;

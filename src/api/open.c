@@ -10,6 +10,7 @@
 #include "api/landing/task_git_advice.h"
 #include "api/recurring/recurring.h"
 #include "api/tasks/operator_guard.h"
+#include "base/git/git_ssh.h"
 #include "base/os/caller.h"
 #include "engine/store/archive/archive.h"
 #include "engine/store/archive/past_events.h"
@@ -142,6 +143,8 @@ static enum st_code open_state(strata *s, const char *dir, const strata_options 
                        ST_HAS(o, read_only) && o->read_only, what);
     if (code != ST_OK)
         *fault = s->log.fault;
+    else if (st_log_is_ephemeral(&s->log))
+        st_ssh_close_at_exit();
     s->log.receive_snapshot = st_archive_receive;
     s->has_set_wait = ST_HAS(o, wait_ms) && o->wait_ms != 0;
     if (s->has_set_wait)

@@ -162,6 +162,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("strata", type=Path, help="the program")
     parser.add_argument("--gitea", action="store_true", help="instead of a bare repository")
+    parser.add_argument("--ssh", action="store_true", help="reach the bare repository through a real sshd")
     parser.add_argument("--seconds", type=int, default=1200, help="0: one round")
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     parser.add_argument("--slowness", type=float, help="stretches pauses and leases; default: 2, with Gitea 15")
@@ -175,7 +176,8 @@ def main() -> None:
     for line in (f"a Git ledger for {args.seconds} s, seed {args.seed}", *checkers.describe()):
         say(line)
     slowness = args.slowness or (15 if args.gitea else 2)
-    with Site(args.strata) as site, git_remotes.gitea() if args.gitea else git_remotes.bare(site.home) as remote:
+    bare = git_remotes.over_ssh if args.ssh else git_remotes.bare
+    with Site(args.strata) as site, git_remotes.gitea() if args.gitea else bare(site.home) as remote:
         world = GitWorld(site, remote, args.beside)
         try:
             world.guarded(partial(soak, world, args.seconds, args.seed, slowness, args.only))

@@ -64,10 +64,11 @@ class GitWorld(World):
             file.write(struct.pack("qq", wall_s, 200_000 * [*self.copies, copy].index(copy)))
 
     def kill_strata(self, copy: Copy) -> None:
-        """Also the background process, which is no child of the soak."""
+        """Also the background process, which is no child of the soak, and the shared SSH connection."""
         for entry in processes_of(copy):
             with suppress(OSError):
-                if os.readlink(entry / "exe") == self.program_in(copy.root):
+                is_connection = b"[mux]" in (entry / "cmdline").read_bytes()
+                if is_connection or os.readlink(entry / "exe") == self.program_in(copy.root):
                     os.kill(int(entry.name), signal.SIGKILL)
 
     def end_processes(self, copy: Copy) -> None:
@@ -126,6 +127,10 @@ class GitWorld(World):
 
     def make(self) -> None:
         (self.home / ".gitconfig").write_text(GIT_CONFIG)
+        if self.remote.ssh_command:
+            # As on three machines, each clone has its own SSH settings, and so its own connection.
+            command = self.remote.ssh_command + ' -o SetEnv=MACHINE="$SOAK_MACHINE"'
+            self.must(self.home, "git", "config", "--global", "core.sshCommand", command)
         self.effects_file.touch()
         for copy in self.copies:
             self.set_clock(copy, 0)

@@ -4,8 +4,8 @@ if linking == 'static'
   subdir_done()
 endif
 
-# The ledger on a Git remote: docs/internals/ledger-checks.md. Gitea takes minutes, so only `make check-all` uses it.
-foreach name, args : {'git-soak': [], 'git-soak-gitea': ['--gitea']}
+# The ledger on a Git remote: docs/internals/ledger-checks.md. Gitea and SSH take minutes, so only `make check-all` uses them.
+foreach name, args : {'git-soak': [], 'git-soak-gitea': ['--gitea'], 'git-soak-ssh': ['--ssh']}
   test(name, python, args: ['-B', files('git_soak.py'), strata, '--seconds', '0', '--seed', '1', args],
     suite: args.length() > 0 ? 'simulations' : '', timeout: 900, priority: 70)
 endforeach

@@ -13,6 +13,8 @@
 #define GRACE_MS 2000
 /* A host's timeout that comes more often in a row is an outage. */
 #define TIMEOUT_RETRIES 2
+/* A call tries the present SSH connection, and then its replacement. */
+#define SHARED_TRIES 2
 /* How often a long call shows its progress. */
 #define PROGRESS_MS 1000
 
@@ -67,7 +69,7 @@ static enum st_code cannot_start(struct st_git *g, int error)
 }
 
 /* Git's command stands behind the options of this call. */
-static const char *name_of(const struct st_git_call *call)
+const char *st_git_call_name(const struct st_git_call *call)
 {
     if (call->name != NULL)
         return call->name;
@@ -96,8 +98,8 @@ static enum st_code take_output(struct st_git_running *p, const char *bytes, siz
 
     size_t size_max = p->git->output_max != 0 ? p->git->output_max : ST_GIT_OUTPUT_MAX;
     if (call->out->n + n > size_max)
-        return st_fail(p->git->fault, ST_LIMIT, "git %s printed more than %zu MB", name_of(call),
-                       size_max >> 20);
+        return st_fail(p->git->fault, ST_LIMIT, "git %s printed more than %zu MB",
+                       st_git_call_name(call), size_max >> 20);
     st_buf_add(call->out, bytes, n);
     return ST_OK;
 }
@@ -121,11 +123,13 @@ enum st_code st_git_start(struct st_process *process, struct st_git_running *run
     const struct st_git_call *call = running->call;
     ST_AUTO(st_arena_reset) struct st_arena memory = {0};
     const char **argv = st_git_arguments(g, call, &memory);
-    const char **variables = st_git_variables(g, call, &memory);
+    const char *const *for_ssh = running->ssh != NULL ? running->ssh->variables : NULL;
+    const char **variables = st_git_variables(g, call, for_ssh, &memory);
     if (argv == NULL || variables == NULL)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 
-    /* A call over the network may leave a helper behind, such as a shared connection of ssh. */
+    /* A call over the network may leave a helper behind, such as a shared connection of ssh. That
+     * serves all agents, so it must not end with the attempt whose command has opened it. */
     *process = (struct st_process){
         .kind = ST_PROCESS_DETACHED,
         .argv = argv,
@@ -133,6 +137,7 @@ enum st_code st_git_start(struct st_process *process, struct st_git_running *run
         .dir = call->dir != NULL ? call->dir : g->cwd,
         .input = call->input,
         .inherit_fd = call->network ? 0 : g->inherit_fd,
+        .mark = running->ssh != NULL ? ST_MARK_NONE : 0,
         .take = take,
         .arg = running,
     };
@@ -165,7 +170,11 @@ static bool goes_on(void *arg)
 
     if (running->code == ST_OK && g->goes_on != NULL && !g->goes_on(g->arg))
         running->code = st_fail(g->fault, ST_INTERRUPTED, "git %s was stopped before its end",
-                                name_of(running->call));
+                                st_git_call_name(running->call));
+
+    if (running->code == ST_OK && running->ssh != NULL && st_ssh_session_stalls(running->ssh))
+        running->code = st_fail(g->fault, ST_TIMEOUT, "git %s got no answer over SSH",
+                                st_git_call_name(running->call));
 
     bool has_enough = running->enough != 0 && running->call->out->n >= running->enough;
     return running->code == ST_OK && !has_enough;
@@ -175,11 +184,12 @@ void st_git_serve(struct st_process *process, struct st_git_running *running, si
 {
     struct st_git *g = running->git;
     uint64_t wait_ms = wait_of(g, running->call);
+    bool is_watched = g->goes_on != NULL || running->ssh != NULL;
     struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE,
                                            .limit_ms = wait_ms > 0 ? wait_ms : 1,
                                            .goes_on = goes_on,
                                            .arg = running,
-                                           .step_ms = g->goes_on != NULL ? 0 : PROGRESS_MS};
+                                           .step_ms = is_watched ? 0 : PROGRESS_MS};
     running->enough = enough;
     running->shown_ms = running->moved_ms = st_clock_ms(ST_CLOCK_AWAKE);
     bool has_fixed_limit = g->network_ms != 0 || g->until_ms != 0;
@@ -191,8 +201,8 @@ void st_git_serve(struct st_process *process, struct st_git_running *running, si
         deadline.limit_ms = has_fixed_limit || idle_ms >= wait_ms ? 0 : wait_ms - idle_ms;
     }
 
-    st_fail(g->fault, ST_TIMEOUT, "git %s did not finish within %llu s", name_of(running->call),
-            (unsigned long long)(wait_ms / 1000));
+    st_fail(g->fault, ST_TIMEOUT, "git %s did not finish within %llu s",
+            st_git_call_name(running->call), (unsigned long long)(wait_ms / 1000));
     running->code = st_hint(
         g->fault,
         "it was stopped; check whether the remote can be reached, or allow more time with --wait");
@@ -241,16 +251,23 @@ static void read_answer(struct st_git_running *p, bool has_failed)
         st_git_quote_host(report, errors, call->message, sizeof call->message);
 }
 
-static enum st_code run(struct st_git *g, struct st_git_call *call)
+static enum st_code run_once(struct st_git *g, struct st_git_call *call, struct st_ssh_session *ssh)
 {
     struct st_process git;
     struct st_buf err = {.alloc = g->alloc};
-    struct st_git_running p = {.git = g, .call = call, .err = call->err != NULL ? call->err : &err};
+    struct st_git_running p = {
+        .git = g, .call = call, .err = call->err != NULL ? call->err : &err, .ssh = ssh};
     enum st_code code = st_git_start(&git, &p);
     if (code != ST_OK)
         return code;
     st_git_serve(&git, &p, 0);
-    st_process_end(&git, GRACE_MS);
+
+    /* The ProxyCommand of a shared connection stays in the process group of the Git that has opened it. */
+    if (ssh != NULL && st_process_ended(&git))
+        st_process_finish(&git);
+    else
+        st_process_end(&git, GRACE_MS);
+
     remove_logins(p.err);
     st_git_keep_message(&p);
     if (call->network)
@@ -266,6 +283,21 @@ static enum st_code run(struct st_git *g, struct st_git_call *call)
     return p.code;
 }
 
+static enum st_code run(struct st_git *g, struct st_git_call *call)
+{
+    int shared_tries = call->network && !g->uses_no_ssh ? SHARED_TRIES : 0;
+    struct st_ssh_session ssh;
+    for (int i = 0; i < shared_tries && st_ssh_session_begin(&ssh, g, call); i++) {
+        enum st_code code = run_once(g, call, &ssh);
+        enum st_ssh_retry retry = st_ssh_session_end(&ssh, code, call);
+        if (retry == ST_SSH_NO_RETRY)
+            return code;
+        if (retry == ST_SSH_RETRY_UNSHARED)
+            break;
+    }
+    return run_once(g, call, NULL);
+}
+
 /* A push that was cut off may have arrived, so its caller has to look first. */
 static bool has_passing_timeout(const struct st_git *g, const struct st_git_call *call)
 {
@@ -273,7 +305,7 @@ static bool has_passing_timeout(const struct st_git *g, const struct st_git_call
         return false;
 
     if (g->answer == ST_GIT_CUT_OFF)
-        return strcmp(name_of(call), "fetch") == 0;
+        return strcmp(st_git_call_name(call), "fetch") == 0;
     return g->answer == ST_GIT_BUSY && st_git_names_timeout(call->message);
 }
 
@@ -304,7 +336,8 @@ enum st_code st_git_must(struct st_git *g, struct st_git_call *call)
         return code;
     code = strstr(call->message, strerror(ENOSPC)) != NULL ? ST_NO_SPACE : ST_IO;
     return st_fail(g->fault, call->network ? ST_UNAVAILABLE : code, "git %s failed: %s",
-                   name_of(call), call->message[0] != '\0' ? call->message : "it does not say why");
+                   st_git_call_name(call),
+                   call->message[0] != '\0' ? call->message : "it does not say why");
 }
 
 enum st_code st_git_make(struct st_git *g, struct st_git_call call, char id[ST_OBJECT_ID_SIZE])
@@ -327,7 +360,7 @@ enum st_code st_git_line(struct st_git *g, const char *const *args, char *out, s
     while (n > 0 && text.p[n - 1] == '\n')
         n--;
     if (code == ST_OK && (call.status != 0 || n == 0 || n >= size))
-        code = st_fail(g->fault, ST_NOT_FOUND, "git %s found nothing", name_of(&call));
+        code = st_fail(g->fault, ST_NOT_FOUND, "git %s found nothing", st_git_call_name(&call));
     if (code == ST_OK)
         snprintf(out, size, "%.*s", (int)n, text.p);
     st_buf_release(&text);

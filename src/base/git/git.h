@@ -5,6 +5,7 @@
  *   git_answer.h      what a host has answered; git_refusal.h keeps a refusal
  *   git_url.h         a URL without its login
  *   git_remote.h      what the configuration says about a remote, and about a commit's people
+ *   git_ssh.h         one SSH connection for many calls
  *   git_maintenance.h when Git may pack the clone
  *   git_repair.h      refs whose objects are gone
  *   git_layout.h      where a work tree's and a repository's own files are
@@ -100,6 +101,7 @@ struct st_git {
     const char *const *settings;    /* further "KEY=VALUE" for each call; may be NULL */
     const char *const *environment; /* to add for each call; may be NULL */
     int inherit_fd;                 /* if above 0, a local call keeps it open until it has ended */
+    bool uses_no_ssh; /* the owner knows that of its remote, which saves a process for each call */
 
     uint64_t local_ms;   /* for one call; 0: ST_GIT_WAIT_MS */
     uint64_t network_ms; /* for one call; 0: ST_GIT_NETWORK_WAIT_MS */
@@ -134,8 +136,8 @@ struct st_git_call {
     struct st_str input; /* standard input */
     struct st_buf *out;  /* standard output is appended to it; NULL: thrown away */
     struct st_buf *err;  /* the same of standard error, of which `message` has the end */
-    bool network;
-    bool may_say_no; /* exit code 1 is no failure */
+    bool network;        /* the remote follows "--" in `args` */
+    bool may_say_no;     /* exit code 1 is no failure */
     /* out */
     int status;                        /* of the exit; 128 + signal */
     char message[ST_GIT_MESSAGE_SIZE]; /* of standard error, on one line */

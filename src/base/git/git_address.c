@@ -74,6 +74,25 @@ bool st_git_address_is_native(const char *address)
     return parts_of(address).transport != BY_HELPER;
 }
 
+bool st_git_address_is_ssh(const char *address)
+{
+    return parts_of(address).transport == BY_SSH;
+}
+
+bool st_git_address_ssh_host(const char *address, struct st_git_ssh_host *out)
+{
+    struct url_parts parts = parts_of(address);
+    if (parts.transport != BY_SSH)
+        return false;
+
+    struct st_str user = parts.user.n > 0 ? parts.user : ST_STR("");
+    struct st_str port = parts.port.n > 0 ? parts.port : ST_STR("");
+    (void)snprintf(out->destination, sizeof out->destination, "%.*s%s%.*s", (int)user.n, user.p,
+                   user.n > 0 ? "@" : "", (int)parts.host.n, parts.host.p);
+    (void)snprintf(out->port, sizeof out->port, "%.*s", (int)port.n, port.p);
+    return true;
+}
+
 static struct st_str repository_name(struct st_str path)
 {
     const size_t suffix_size = strlen(".git");

@@ -21,6 +21,16 @@ bool st_git_address_equal(const char *a, const char *b);
 
 /* Whether Git reaches it by itself, without a remote helper. Pure. */
 bool st_git_address_is_native(const char *address);
+
+/* What Git passes to SSH for an address. */
+struct st_git_ssh_host {
+    char destination[320]; /* [USER@]HOST */
+    char port[8];          /* "": the default */
+};
+/* False: the address has another transport. Both are pure. */
+bool st_git_address_is_ssh(const char *address);
+bool st_git_address_ssh_host(const char *address, struct st_git_ssh_host *out);
+
 /* Whether both name one host and one path there, perhaps over different transports. Pure. */
 bool st_git_address_alike(const char *a, const char *b);
 

@@ -69,7 +69,7 @@ static const char *const unattended[] = {"GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_
                                          "GCM_INTERACTIVE=never", "LC_ALL=C", NULL};
 static const char *const landing_variables[] = {"GIT_LITERAL_PATHSPECS=1", "GIT_EDITOR=:", NULL};
 
-#define LISTS_MAX 5
+#define LISTS_MAX 6
 
 static const struct {
     const char *const *settings[3];
@@ -163,10 +163,13 @@ static const char *const *without_windows(enum st_git_manner manner)
 }
 
 const char **st_git_variables(const struct st_git *g, const struct st_git_call *call,
-                              struct st_arena *memory)
+                              const char *const *for_ssh, struct st_arena *memory)
 {
     const char *const *const *of_manner = manners[g->manner].variables;
-    const char *const *const lists[] = {of_manner[0], of_manner[1], without_windows(g->manner),
+
+    /* Of two values for one name, Git reads the first. Our SSH command extends that of the other lists. */
+    const char *const *const lists[] = {for_ssh,        of_manner[0],
+                                        of_manner[1],   without_windows(g->manner),
                                         g->environment, call->environment};
     return joined(lists, NULL, memory);
 }

@@ -3,6 +3,7 @@
 #define ST_GIT_INTERNAL_H
 
 #include "base/git/git.h"
+#include "base/git/git_ssh.h"
 #include "base/os/process.h"
 #include "base/util/arena.h"
 
@@ -11,11 +12,13 @@ struct st_git_running {
     struct st_git_call *call;
     enum st_code code; /* after a failure, further output is dropped */
     struct st_buf *err;
-    size_t enough;     /* see st_git_serve() */
-    uint64_t shown_ms; /* when the progress was shown last, on ST_CLOCK_AWAKE */
-    uint64_t moved_ms; /* when the wait began, or Git last reported that data moves */
+    struct st_ssh_session *ssh; /* NULL: the call shares no connection */
+    size_t enough;              /* see st_git_serve() */
+    uint64_t shown_ms;          /* when the progress was shown last, on ST_CLOCK_AWAKE */
+    uint64_t moved_ms;          /* when the wait began, or Git last reported that data moves */
 };
 
+const char *st_git_call_name(const struct st_git_call *call);
 enum st_code st_git_start(struct st_process *process, struct st_git_running *running);
 /* Runs until Git ends, its output is refused or has `enough` bytes (0: never), or the time is over. */
 void st_git_serve(struct st_process *process, struct st_git_running *running, size_t enough);
@@ -24,10 +27,10 @@ void st_git_keep_message(struct st_git_running *running);
 
 /* --- git_command.c ---------------------------------------------------------------------------- */
 
-/* The lists live in the arena. NULL: out of memory. */
+/* The lists live in the arena. NULL: out of memory. `for_ssh` may be NULL. */
 const char **st_git_arguments(const struct st_git *g, const struct st_git_call *call,
                               struct st_arena *memory);
 const char **st_git_variables(const struct st_git *g, const struct st_git_call *call,
-                              struct st_arena *memory);
+                              const char *const *for_ssh, struct st_arena *memory);
 
 #endif

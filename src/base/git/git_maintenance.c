@@ -83,7 +83,7 @@ static void start_script(const struct st_git *git, const char *state_dir)
     struct st_process shell = {
         .kind = ST_PROCESS_DETACHED,
         .argv = st_git_arguments(git, &call, &memory),
-        .environment = {st_git_foreign_variables, st_git_variables(git, &call, &memory)},
+        .environment = {st_git_foreign_variables, st_git_variables(git, &call, NULL, &memory)},
         .dir = git->cwd,
         .closes_other_files = true,
         .mark = ST_MARK_NONE,

@@ -12,5 +12,7 @@ library_sources += files(
   'git_refusal.c',
   'git_remote.c',
   'git_repair.c',
+  'git_ssh.c',
+  'git_ssh_settings.c',
   'git_url.c',
 )

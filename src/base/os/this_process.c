@@ -68,6 +68,20 @@ bool st_user_state_dir(struct st_pathname *out)
     return true;
 }
 
+struct st_pathname st_user_temp_dir(const char *name)
+{
+    return st_path_in("/tmp", "%s-%lu", name, (unsigned long)geteuid());
+}
+
+bool st_private_directory_make(const char *path)
+{
+    (void)mkdir(path, S_IRWXU);
+
+    struct stat info;
+    bool is_ours = lstat(path, &info) == 0 && S_ISDIR(info.st_mode) && info.st_uid == geteuid();
+    return is_ours && (info.st_mode & (S_IRWXG | S_IRWXO)) == 0;
+}
+
 void st_host_name(char *out, size_t size)
 {
     memset(out, 0, size);

@@ -13,6 +13,10 @@ const char *st_user_name(void); /* lent; NULL: unknown */
 bool st_is_of_other_user(const char *path);
 /* $XDG_STATE_HOME/strata, or else ~/.local/state/strata. False: neither variable is an absolute path. */
 bool st_user_state_dir(struct st_pathname *out);
+/* /tmp/NAME-UID, whatever TMPDIR says. */
+struct st_pathname st_user_temp_dir(const char *name);
+/* Makes it if it is missing. False: it is no directory of ours that only we can enter. */
+bool st_private_directory_make(const char *path);
 void st_host_name(char *out, size_t size);
 /* Also for the processes that this one starts. False with errno. */
 bool st_environment_set(const char *name, const char *value);

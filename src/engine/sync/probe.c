@@ -13,6 +13,7 @@ void st_probe_aim(struct st_probe *probe, const struct st_sync *y)
     memcpy(probe->address, y->address, sizeof probe->address);
     memcpy(probe->remote, y->remote, sizeof probe->remote);
     memcpy(probe->space, y->space, sizeof probe->space);
+    probe->uses_no_ssh = y->git.uses_no_ssh;
 }
 
 void st_probe_release(struct st_probe *probe)
@@ -91,6 +92,7 @@ bool st_probe_run(struct st_probe *probe, struct st_log *log, const char *git_di
         return false;
 
     git.network_ms = network_ms;
+    git.uses_no_ssh = probe->uses_no_ssh;
     if (st_sync_listing_ask(&listing, &git, log, probe->address) != ST_OK) {
         st_buf_release(&listing.text);
         return false;

@@ -10,6 +10,7 @@
 struct st_probe {
     /* From st_probe_aim(). */
     char address[ST_REMOTE_SIZE], remote[ST_REMOTE_SIZE], space[ST_REMOTE_SIZE];
+    bool uses_no_ssh;
 
     /* From st_probe_run(). */
     struct st_sync_listing listing;

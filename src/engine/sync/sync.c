@@ -1,6 +1,7 @@
 /* sync.c - one round of exchange: the lock, the remote, its references and ours. */
 #include "engine/sync/sync_internal.h"
 
+#include "base/git/git_address.h"
 #include "base/git/git_url.h"
 #include "base/os/file_replace.h"
 #include "base/util/text_scan.h"
@@ -262,6 +263,7 @@ enum st_code st_sync_remote(struct st_sync *y, const char *remote, char url[ST_R
         return code;
     code = st_git_remote_read(&y->git, remote, y->log->identity.replica, &y->config);
     y->named = code == ST_OK;
+    y->git.uses_no_ssh = y->named && !st_git_address_is_ssh(y->config.push_url);
     if (code == ST_NOT_FOUND)
         return remote_address(y, remote, url);
     if (code != ST_OK)

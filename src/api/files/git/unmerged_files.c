@@ -49,7 +49,7 @@ static void find_merged_commit(struct st_git_activity *a)
     /* A job's checkout often has only one commit, so only the remote knows its default branch.
      * Without its answer, no commit is known to be merged. */
     ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
-    struct st_git_call call = {ST_GIT_ARGS("ls-remote", "--symref", "origin", "HEAD"),
+    struct st_git_call call = {ST_GIT_ARGS("ls-remote", "--symref", "--", "origin", "HEAD"),
                                .out = &listing, .network = true};
     if (st_git_must(&a->git, &call) != ST_OK) {
         a->merged[0] = '\0';

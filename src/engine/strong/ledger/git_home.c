@@ -47,6 +47,16 @@ bool st_git_home_recall(const struct st_git_engine *g, const char *home, char ou
     return true;
 }
 
+bool st_git_home_uses_no_ssh(const struct st_git_engine *g)
+{
+    const char *home = st_git_place_home(g->head.successor);
+    if (home == NULL || home[0] == '\0')
+        return false;
+
+    char address[ST_PATH_SIZE];
+    return !st_git_address_is_ssh(st_git_home_recall(g, home, address) ? address : home);
+}
+
 static bool is_remembered(const struct st_git_engine *g, const char *home, const char *address)
 {
     char known[ST_PATH_SIZE];

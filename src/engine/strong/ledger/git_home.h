@@ -59,4 +59,7 @@ void st_git_visit_remote(struct st_git_engine *g, const char *remote, struct st_
 bool st_git_visit_home(struct st_git_engine *g, const char *home, struct st_git_visit *out);
 void st_git_visit_end(struct st_git_visit *visit);
 
+/* Judges by the last known address, without asking Git. False if there is none. */
+bool st_git_home_uses_no_ssh(const struct st_git_engine *g);
+
 #endif

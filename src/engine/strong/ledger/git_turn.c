@@ -6,6 +6,7 @@
 #include "base/os/this_process.h"
 #include "base/os/trace.h"
 #include "engine/strong/ledger/etcd_cluster.h"
+#include "engine/strong/ledger/git_home.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -106,6 +107,7 @@ static void open_turn(struct st_git_engine *g)
 {
     st_git_cursor_load(g);
     g->has_turn = true;
+    g->git.uses_no_ssh = st_git_home_uses_no_ssh(g);
     g->remote_name[0] = g->remote.author[0] = '\0';
 }
 
@@ -375,7 +377,8 @@ enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal)
     st_fd_close(&p.lock_fd);
     if (code == ST_OK) {
         g->reached_ns = st_git_now_ns(g);
-        st_git_maintain_if_due(g->git.dir, g->file->state_dir);
+        if (!st_git_is_ephemeral(g))
+            st_git_maintain_if_due(g->git.dir, g->file->state_dir);
     } else if (g->request_failed) {
         g->gave_up_ns = st_git_now_ns(g);
         g->outage = *g->fault;

@@ -1,0 +1,238 @@
+#!/usr/bin/env bats
+# ssh.bats - one SSH connection for Git's calls, against a real server.
+
+load ../../support/helpers
+load ../../support/remote_ledger
+load ../../support/clock
+load ../../support/confined
+
+SOCKETS=/tmp/strata-ssh-$(id -u)
+
+setup_file() {
+    make_hub
+}
+
+setup() {
+    [ -x "${STRATA_SSHD:-/usr/sbin/sshd}" ] || skip "it needs sshd; see scripts/with-tools.sh"
+    unset GIT_SSH GIT_SSH_COMMAND GIT_SSH_VARIANT SSH_AUTH_SOCK
+    begin_clones
+    SERVER=$TOP/server
+    "$BATS_TEST_DIRNAME/../../support/sshd.py" "$SERVER" 3>&- &
+    server_id=$!
+    patiently test -e "$SERVER/config"
+
+    URL=hub:$TOP/hub
+    SSH="ssh -F $SERVER/config"
+    git config --global core.sshCommand "$SSH"
+    git remote set-url origin "$URL"
+}
+
+teardown() {
+    [ -n "${server_id-}" ] || return 0
+    end_clones
+    kill "$server_id"
+    wait "$server_id"
+}
+
+logins() {
+    awk '/^Accepted publickey/ { n++ } END { print n + 0 }' "$SERVER/log"
+}
+
+forget_logins() {
+    : >"$SERVER/log"
+}
+
+has_no_connection() {
+    ! pgrep -P "$server_id" --runstates D,R,S,T >/dev/null
+}
+
+# Prints the path of each socket whose master was started for this test.
+our_sockets() {
+    local id
+    for id in $(pgrep -f "^ssh: $SOCKETS/.*mux"); do
+        [[ $(readlink "/proc/$id/cwd") != "$(realpath "$TOP")"/* ]] || ps -ww -o args= "$id" | cut -d' ' -f2
+    done
+}
+
+lock() {
+    try 0 lock "$@" door -- true
+}
+
+# Takes a lock, and checks that each of Git's calls has logged in by itself.
+is_unshared() {
+    forget_logins
+    lock
+    [ "$(logins)" -ge 2 ]
+    same "$(logins)" "$(grep -c '^Starting session' "$SERVER/log")"
+}
+
+fake_service_manager() {
+    mkdir "$TOP/bin"
+    ln -s /bin/true "$TOP/bin/systemctl"
+    ln -s /bin/true "$TOP/bin/loginctl"
+    PATH=$TOP/bin:$PATH
+}
+
+@test "a first share and a join stay below a firewall's limit of five connections" {
+    fake_service_manager
+    cd "$TOP"
+    git init -q --bare empty
+    mkdir one two
+    echo Notes >one/MEMORY.md
+
+    STRATA_AGENT='' SSH_AUTH_SOCK=$TOP/agent person 0 -C one share "hub:$TOP/empty" --yes --name one
+    [ "$(logins)" -le 3 ]
+    try 0 -C two share "hub:$TOP/empty" --yes --name two
+    [ "$(logins)" -le 3 ]
+    same "$(cat two/MEMORY.md)" Notes
+}
+
+@test "ten locks and a sync need one login, and only the owner can reach its socket" {
+    move_ledger 0
+    for _ in $(seq 10); do lock; done
+    try 0 sync
+    same "$(logins)" 1
+
+    same "$(stat -c %a "$SOCKETS")" 700
+    same "$(stat -c %a "$(our_sockets)")" 600
+}
+
+@test "the connection keeps no pipe of its caller open, and ends by itself" {
+    move_ledger 0
+    git config core.sshCommand "$SSH -v"
+    strata lock door -- true 2>&1 7>&1 | cat
+    same "$(our_sockets | wc -l)" 2
+    patiently has_no_connection
+}
+
+@test "a connection that stops in the middle of a lease is replaced, for its renewal and for its release" {
+    move_ledger 0
+    try 0 lock --ttl 30s door -- sh -c "
+        tip() { git -C '$TOP/hub' rev-parse $LEDGER_REF; }
+        before=\$(tip)
+        kill -USR1 $server_id
+        while [ \$(tip) = \$before ]; do sleep 0.2; done
+        sleep 2
+        kill -USR1 $server_id
+        sleep 1"
+    same "$(logins)" 3
+
+    STRATA_AGENT=bob lock
+    same "$(logins)" 3
+}
+
+@test "a server that is always slow keeps its connection" {
+    move_ledger 0
+    sed -i '1s/^/command="sleep 3; eval $SSH_ORIGINAL_COMMAND" /' "$SERVER/authorized_keys"
+    git config core.sshCommand "$SSH -4"
+    forget_logins
+    lock --wait 1m
+    same "$(logins)" 1
+}
+
+@test "a revoked key stops working within an hour, and a replaced key at once" {
+    use_fake_clock
+    move_ledger 0
+    mv "$SERVER/authorized_keys" "$SERVER/revoked"
+    try 0 sync
+    pass_time 2900
+    run ! strata sync
+    [[ $output == *"Permission denied"* ]]
+
+    mv "$SERVER/revoked" "$SERVER/authorized_keys"
+    try 0 sync
+    rm "$SERVER/key"
+    ssh-keygen -q -t ed25519 -N '' -f "$SERVER/key"
+    run ! strata sync
+    [[ $output == *"Permission denied"* ]]
+}
+
+@test "a call does not borrow the login of another key, or of an SSH agent that it lacks" {
+    sed -i 's/^IdentityFile.*/IdentityFile none/' "$SERVER/config"
+    git config core.sshCommand "$SSH -i $SERVER/key"
+    move_ledger 0
+    git config core.sshCommand "$SSH -i $SERVER/host_key"
+    run ! strata sync
+
+    ssh-agent sh -ec 'ssh-add -q "$0"; "$STRATA" sync' "$SERVER/key" 3>&-
+    run ! strata sync
+    [[ $output == *"Permission denied"* ]]
+}
+
+@test "the user's own ControlPath is used" {
+    local own
+    own=$(mktemp -u /tmp/own-socket-XXXXXX)
+    printf 'Host hub\n ControlMaster auto\n ControlPath %s\n ControlPersist 60\n' "$own" >>"$SERVER/config"
+    move_ledger 0
+    [ -S "$own" ]
+    same "$(our_sockets)" ""
+    same "$(logins)" 1
+}
+
+@test "our setting or OpenSSH's turns multiplexing off" {
+    move_ledger 0
+    git config strata.sshMultiplexing off
+    is_unshared
+
+    git config --unset strata.sshMultiplexing
+    GIT_SSH_COMMAND="$SSH -S none" is_unshared
+    echo 'ControlPath none' >>"$SERVER/config"
+    is_unshared
+}
+
+@test "another program than OpenSSH gets only Git's arguments" {
+    move_ledger 0
+    printf '#!/bin/sh\n[ $# = 2 ] && exec %s "$@"\necho "$@" >%s/unexpected\n' "$SSH" "$TOP" >"$TOP/plink"
+    chmod +x "$TOP/plink"
+    git config --global --unset core.sshCommand
+    GIT_SSH=$TOP/plink is_unshared
+    [ ! -e "$TOP/unexpected" ]
+}
+
+@test "a call works even if OpenSSH cannot make its socket" {
+    move_ledger 0
+    cat >"$TOP/ssh" <<END
+#!$BASH
+exec $SSH "\${@/ControlPath=/ControlPath=/no}"
+END
+    chmod +x "$TOP/ssh"
+    GIT_SSH_COMMAND=$TOP/ssh lock
+}
+
+@test "a connection through a jump host, under a rewritten URL, is shared too" {
+    printf 'Host hub\n ProxyJump gate\n' >>"$SERVER/config"
+    git config "url.hub:$TOP/.insteadOf" short:
+    git remote set-url origin short:hub
+    move_ledger 0
+    lock
+    same "$(logins)" 2
+}
+
+@test "each command of a job logs in once, and leaves no connection behind" {
+    GIT_SSH_COMMAND="$SSH -S none" move_ledger 0
+    git clone -q "$URL" "$TOP/job"
+    on job
+    forget_logins
+
+    try 0 init --ephemeral
+    same "$(our_sockets)" ""
+    try 0 add 'a task'
+    same "$(our_sockets)" ""
+    same "$(logins)" 2
+    eventually has_no_connection
+}
+
+@test "an agent in the sandbox cannot use the socket, even if it may read /tmp" {
+    needs_bubblewrap
+    move_ledger 0
+    local socket
+    socket=$(our_sockets)
+    ssh -F /dev/null -S "$socket" -O check hub
+
+    git switch -qc work
+    person 0 rules --land work --check true --confine --confine-read /tmp
+    try 0 add 'look around'
+    try 0 run -- sh -c "ssh -F /dev/null -S '$socket' -O check hub >seen 2>&1; true"
+    [[ $(git show work:seen) == *"No such file"* ]]
+    [ -S "$socket" ]
+}
