@@ -38,6 +38,11 @@ struct st_git_stamps st_git_stamps_now(const strata *s)
                                   stamp_of(dir, "index") + bypasses};
 }
 
+bool st_git_is_pulling(const strata *s)
+{
+    return s->files->caller == ST_CALLED_BY_FETCH || s->files->caller == ST_CALLED_BY_MERGE;
+}
+
 bool st_git_stamps_equal(struct st_git_stamps a, struct st_git_stamps b)
 {
     return a.head == b.head && a.index == b.index;

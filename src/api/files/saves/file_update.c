@@ -293,7 +293,8 @@ static void report_questions(strata *s, const struct file_batch *batch)
     struct st_file_order *orders = batch->orders;
     for (size_t i = 0; i < batch->count; i++) {
         const char *directory = orders[i].directory;
-        if (directory == NULL)
+        bool may_be_stashed = st_git_is_pulling(s) && batch->facts[i].git.may_have_removed;
+        if (directory == NULL || may_be_stashed)
             continue;
 
         size_t count = 0;

@@ -120,7 +120,7 @@ static void report_hold(struct st_step step)
     else if (step.order->problem != ST_PROBLEM_HELD)
         st_lib_notice(step.t->s, "%s is not shared, because %s; see: strata pending", path,
                       step.order->reason);
-    else
+    else if (!st_git_is_pulling(step.t->s))
         st_lib_notice(step.t->s,
                       "%s has %s, written by Git: the file stays unchanged, and no shared line is "
                       "removed; `strata track %s` writes the shared text, `strata track --take %s` "
