@@ -123,6 +123,7 @@ compat_tests += {'compat-v10-clients': files('v10-clients.bats')}
 compat_tests += {'compat-v10-copies': files('v10-copies.bats')}
 compat_tests += {'compat-v10-absent-files': files('v10-absent-files.bats')}
 compat_tests += {'compat-v10-garbage': files('v10-garbage.bats')}
+compat_tests += {'compat-v10-drops': files('v10-drops.bats')}
 compat_tests += {'compat-v10-git': files('v10-git.bats')}
 compat_tests += {'compat-v10-grants': files('v10-grants.bats')}
 compat_tests += {'compat-v10-homes': files('v10-homes.bats')}

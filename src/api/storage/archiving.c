@@ -12,6 +12,7 @@
 #include "api/handle/ephemeral_writing.h"
 #include "api/handle/handle.h"
 #include "api/internal/front_storage.h"
+#include "api/internal/remote_ledger.h"
 #include "api/recurring/recurring.h"
 #include "api/replicas/replicas.h"
 #include "api/storage/archiving_by_jobs.h"
@@ -95,16 +96,20 @@ static int archive_records(strata *s, struct st_archive_plan plan,
     plan.choose = st_dropping_choose;
     plan.arg = &dropping;
     plan.drops = &dropping.drops;
+    int code = plan.dry_run ? STRATA_OK : st_dropping_record_merges(&dropping);
+
+    /* A merge that cannot be sent now keeps its base, and the report says so. */
+    if (code == STRATA_OK && dropping.has_recorded_merge)
+        (void)st_remote_ledger_send(s);
 
     /* An ephemeral clone has only records that the remote has accepted. */
     ST_AUTO(st_own_links_release) struct st_own_links links = {0};
-    int code = st_log_is_ephemeral(&s->log) ? STRATA_OK : st_own_sent_read(s, &links);
+    if (code == STRATA_OK && !st_log_is_ephemeral(&s->log))
+        code = st_own_sent_read(s, &links);
     char reason[sizeof links.remote + 64];
     snprintf(reason, sizeof reason, "a change that is not synced with %s yet", links.remote);
     dropping.sent = links.count > 0 ? &links.sent : NULL;
     dropping.unsent_reason = reason;
-    if (code == STRATA_OK && !plan.dry_run)
-        code = st_dropping_record_merges(&dropping);
 
     /* The ledger's ref carries records too, so the next sync has to replace it. */
     if (code == STRATA_OK && !plan.dry_run && st_lib_carries_records(s))

@@ -31,6 +31,12 @@ sync_and_drop() { # sync_and_drop FOLDER
     drop "$1"
 }
 
+drop_without_remote() { # drop_without_remote FOLDER
+    mv "$1/.git/strata/sync/remotes" .
+    drop "$1"
+    mv remotes "$1/.git/strata/sync"
+}
+
 change() { # change FOLDER SED-SCRIPT [FILE]
     strata -C "$1" track --seen "${3:-plan.md}" -q
     sed -i "$2" "$1/${3:-plan.md}"
@@ -231,11 +237,8 @@ now() {
 @test "if two replicas without a remote have dropped the base, both texts are pending" {
     change a s/middle/laptops/
     change b s/last/servers/
-    for folder in a b; do
-        mv $folder/.git/strata/sync/remotes .
-        drop $folder
-        mv remotes $folder/.git/strata/sync
-    done
+    drop_without_remote a
+    drop_without_remote b
     syncs a b a b a
     cmp a/plan.md b/plan.md
     run -0 strata -C a pending --json
@@ -398,8 +401,8 @@ conflict() { # conflict [FILE]
     syncs a b a
 
     drop a
-    drop b
-    syncs a b a
+    sync_and_drop b
+    syncs b a b a
     outwait_slow_writers a
     lacks_draft a
     git -C hub gc -q --prune=now
@@ -413,7 +416,7 @@ conflict() { # conflict [FILE]
     change a /heart/d
     change b /centre/d
     change a /firstdraft/d
-    sync_and_drop a
+    drop_without_remote a
     sync_with_resending
     for folder in a b; do
         has "$(strata -C $folder pending)" centre
@@ -432,7 +435,7 @@ conflict() { # conflict [FILE]
     change a /firstdraft/d
     strata -C b merge-state "$PWD/a"
     change b s/last/end/
-    sync_and_drop a
+    drop_without_remote a
     sync_with_resending
     plan_is "first heart end" a b
     nothing_is_pending
@@ -443,7 +446,7 @@ conflict() { # conflict [FILE]
     change a /centre/d
     change b /centre/d
     change a s/heart/core/
-    sync_and_drop a
+    drop_without_remote a
     sync_with_resending
     plan_is "first firstdraftoftheplan core last" a b
     same "$(strata -C a pending --json | jq -c '[.data.cases[].evidence.items[].value]')" '["- heart","- core"]'

@@ -10,7 +10,7 @@ test('shared-year-dropping', shared_year, args: ['keep', '2', '8'], env: in_memo
 
 command_tests += {'state-files': files('state_files.py'), 'guards-that-hold': files('guards_that_hold.bats'),
   'sync-and-archive-files': files('sync_and_archive_files.py')}
-command_tests += {'drop-versions': files('drop_versions.bats')}
+command_tests += {'drop-versions': files('drop_versions.bats'), 'offline-drops': files('offline_drops.bats')}
 command_tests += {'restored-guards': files('restored_guards.bats'), 'file-space': files('file_space.bats')}
 tests_in_memory += ['state-files', 'sync-and-archive-files', 'guards-that-hold', 'file-space']
 

@@ -91,7 +91,7 @@ all_have() { # all_have 'WORD WORD' FOLDER...
 
 @test "the daily rule drops only what is older than the base of an unsent save" {
     export STRATA_PASSED=$PWD/passed
-    STRATA=$STRATA_MORTAL
+    export STRATA=$STRATA_MORTAL
     echo 0 >passed
     change b /firstdraft/d
     syncs b a

@@ -83,6 +83,7 @@ static int record_merge(struct st_dropping *d, struct st_tracked *t)
     if (!has_several_tips || !is_at_rest || awaits_answer || t->merge.is_dropped)
         return STRATA_OK;
 
+    d->has_recorded_merge = true;
     t->author = d->s->files->agent;
     t->is_screened = true; /* all its lines are shared already */
     return st_tracked_record_merge(t);

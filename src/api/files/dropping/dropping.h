@@ -14,6 +14,7 @@ struct st_dropping {
     const struct st_vector *sent; /* of this replica's records; NULL: it has nowhere to send them */
     const char *unsent_reason;    /* for the report */
     struct st_drops drops;
+    bool has_recorded_merge;
 
     const struct st_vector *cut; /* the records that the snapshot will cover */
     struct st_removals removals; /* that await an answer */

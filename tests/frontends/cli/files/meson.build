@@ -55,6 +55,8 @@ command_tests += {'file-versions': files('versions.bats')}
 tests_in_memory += ['file-versions']
 test('version-properties-drops', files('version_properties.py'), args: ['--drops'], env: cli_env + in_memory,
   depends: [strata, strata_mortal], timeout: 600)
+test('version-properties-remote', files('version_properties.py'), args: ['--drops', '--remote', '--seeds', '4'],
+  env: cli_env + in_memory, depends: [strata, strata_mortal], timeout: 600)
 test('version-properties', files('version_properties.py'), env: cli_env + in_memory, depends: [strata, strata_mortal],
   timeout: 600)
 command_tests += {'project-memory': files('project_memory.bats')}
