@@ -3,6 +3,7 @@ core_sources = [] # pure: no system calls
 log_sources = [] # tests build these again with other limits
 library_sources = []
 program_sources = []
+embed_scripts = find_program('base/util/embed_scripts.py')
 
 subdir('base')
 subdir('engine')

@@ -16,3 +16,5 @@ library_sources += files(
   'git_ssh_settings.c',
   'git_url.c',
 )
+
+configure_file(input: 'git_maintenance.sh', output: 'script_texts.h', capture: true, command: [embed_scripts, '@INPUT@'])

@@ -1,3 +1,3 @@
 # The program is one file, so it has the text of the scripts. scripts/install-docs.sh installs copies for people.
 configure_file(input: ['github.sh', 'gitea.sh'], output: 'script_texts.h', capture: true,
-  command: [find_program('embed_scripts.py'), '@INPUT@'])
+  command: [embed_scripts, '@INPUT@'])
