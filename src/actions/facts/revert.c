@@ -153,12 +153,20 @@ static int revert(struct action_call *call)
     if (!action_given(call, &param_back_to))
         return action_usage(call, "--to TIME is missing: which version of the file should come "
                                   "back? To revert a task, use `strata undo`");
+
+    uint64_t to_ms = action_number(call, &param_back_to, 0), now_ms = out_now_ms();
+    if (to_ms / 1000 > now_ms / 1000) /* a time without a fraction covers its whole second */
+        action_warn(
+            call,
+            "%s is in the future; it is now %s. Z means UTC, but `strata log` prints local time. "
+            "Give an age such as `--to 2h`, or replace Z with your offset, such as +02:00",
+            say_stamp(to_ms).text, say_stamp(now_ms).text);
     if (lists_files(call))
         return revert_files(call);
 
     const char *file = action_text(call, &param_file);
     bool changed;
-    int code = strata_file_revert(call->s, file, action_number(call, &param_back_to, 0), &changed);
+    int code = strata_file_revert(call->s, file, to_ms, &changed);
     if (code != STRATA_OK)
         return code;
     return action_pack(call, "{s:o,s:b}", "file", out_json_text(file, strlen(file)), "changed",

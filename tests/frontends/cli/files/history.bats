@@ -250,3 +250,19 @@ revert_to_save() { # revert_to_save FILE REPLICA
     on late track ./
     try 0 -C late merge-state $A
 }
+
+@test "revert warns of a time in the future, and takes a local time with its offset" {
+    mkdir alone && cd alone
+    git init -q
+    strata init
+    echo good >note.md
+    strata track note.md
+    local_time=$(TZ=JST-9 date +%FT%T.%3N)
+    echo bad >note.md
+
+    run -0 strata revert note.md --to "${local_time}Z"
+    has "$output" "is in the future"
+    run -0 strata revert note.md --to "$local_time+09:00"
+    hasnt "$output" future
+    same "$(cat note.md)" good
+}
