@@ -34,3 +34,33 @@ load ../support/share_command
     same "$(cat a/*.md | cut -c3- | paste -sd' ')" "again middle last laptop plan middle last server restored middle last"
     has "$("$old" -C a pending)" "nothing is pending"
 }
+
+@test "a directory without --all lists a file that 0.9.0 has created again from a dropped text" {
+    find_old 0.9.0
+    put a/notes/list.md '- milk' '- tea'
+    mkdir -p b/notes
+    strata -C a init
+    strata -C a track notes/
+    "$old" -C b init
+    "$old" -C b merge-state "$PWD/a"
+    "$old" -C b track notes/
+    strata -C a status
+    put a/notes/other.md '- stays'
+    rm a/notes/list.md
+    has "$(strata -C a archive --older-than 0 --drop-versions --yes --dry-run)" "would drop 1"
+    "$old" -C b merge-state "$PWD/a"
+    strata -C a archive --older-than 0 --drop-versions --yes
+    put b/notes/list.md '- milk' '- tea'
+    "$old" -C b status
+
+    strata -C a merge-state "$PWD/b"
+    has "$(strata -C a pending)" "list.md (its text needs a version that was dropped"
+    run strata -C a doctor
+    has "$output" "sync the replica that saved it"
+    hasnt "$output" skipped
+
+    "$old" -C b merge-state "$PWD/a"
+    strata -C a merge-state "$PWD/b"
+    cmp a/notes/list.md b/notes/list.md
+    has "$(strata -C a pending)" "nothing is pending"
+}

@@ -4,6 +4,8 @@
 #include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/news.h"
 #include "api/files/rules/scan.h"
+#include "api/files/rules/unreceived.h"
+#include "api/files/versions/tracked.h"
 
 #include <stdio.h>
 
@@ -103,6 +105,12 @@ struct remark_filter {
     void *arg;
 };
 
+static bool needs_dropped_version(strata *s, const char *path)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    return st_tracked_read(&t) == STRATA_OK && t.merge.lacks_saves;
+}
+
 /* A file of a skipped type that is on disk here is among this replica's own names. */
 static void pass_if_missed(void *arg, const struct st_remark *remark)
 {
@@ -114,6 +122,9 @@ static void pass_if_missed(void *arg, const struct st_remark *remark)
     if (remark->kind == ST_REMARK_NOT_RECEIVED &&
         st_path_is_in_whole_directory(filter->s, remark->path)) {
         missed.detail = "see `strata pending`";
+    } else if (remark->kind == ST_REMARK_NOT_RECEIVED &&
+               needs_dropped_version(filter->s, remark->path)) {
+        missed.detail = ST_NEEDS_DROPPED;
     } else if (remark->kind == ST_REMARK_NOT_RECEIVED) {
         snprintf(advice, sizeof advice, "it was skipped when it arrived; run `strata track %s`",
                  st_lib_shell_word(filter->s, remark->detail));

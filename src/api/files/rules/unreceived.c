@@ -11,6 +11,15 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
+/* A directory without `--all` asks only for some types of files. So it lists no file that it has skipped. */
+static bool is_reported(strata *s, const char *path, const char *reason)
+{
+    if (st_path_is_in_whole_directory(s, path))
+        return true;
+    return strcmp(reason, ST_NEEDS_DROPPED) == 0 && st_path_is_in_directory(s, path) &&
+           !st_path_is_excepted(s, path);
+}
+
 static struct st_pathname list_file(const strata *s)
 {
     return st_path_in(s->files->home, "unreceived");
@@ -33,7 +42,7 @@ void st_unreceived_each(strata *s, void (*visit)(void *arg, const struct st_unre
         bool is_valid = st_take_digits(&head, ST_NUMBER_MAX, &cause) && st_take_text(&head, " ") &&
                         st_take_digits(&head, ST_NUMBER_MAX, &since_ms) && st_take_text(&head, " ");
         if (is_valid && reason != NULL && cause < ST_UNRECEIVED_CAUSES &&
-            st_path_is_in_whole_directory(s, head.p))
+            is_reported(s, head.p, reason))
             visit(arg, &(struct st_unreceived_file){(enum st_unreceived_cause)cause, s->files->root,
                                                     head.p, reason, since_ms});
     }
@@ -157,8 +166,7 @@ static struct st_unreceived_file explain(strata *s, const struct st_path_candida
     if (c->skipped != NULL)
         return explain_skipped(&t, c);
     if (st_tracked_read(&t) == STRATA_OK && t.merge.lacks_saves)
-        return hindered_by(
-            "its text needs a version that was dropped; sync the replica that saved it");
+        return hindered_by(ST_NEEDS_DROPPED);
     return hindered_by(NULL);
 }
 
@@ -182,7 +190,8 @@ static bool is_wanted(strata *s, const struct st_path_candidate *c)
     bool stays_in_home = c->skipped != NULL && strstr(c->skipped, ST_OF_THIS_MACHINE) != NULL;
     is_declined |=
         stays_in_home && st_path_is_within(c->path, ST_LINKED) && !st_files_have_links(s);
-    return !is_declined && st_path_is_in_whole_directory(s, c->path);
+    return !is_declined &&
+           (c->scope == ST_SCOPE_DIRECTORY || st_path_is_in_whole_directory(s, c->path));
 }
 
 static void add_line(strata *s, const struct st_path_candidate *c, struct st_map *seen,
@@ -195,7 +204,7 @@ static void add_line(strata *s, const struct st_path_candidate *c, struct st_map
     struct st_unreceived_file file = explain(s, c, &words);
     uint64_t since_ms =
         c->unreceived_ms != 0 ? c->unreceived_ms : s->log.env->wall_ms(s->log.env->ctx);
-    if (file.reason != NULL)
+    if (file.reason != NULL && is_reported(s, c->path, file.reason))
         st_buf_printf(out, "%d %" PRIu64 " %s\t%s\n", (int)file.cause, since_ms, c->path,
                       file.reason);
 }

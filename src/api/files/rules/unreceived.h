@@ -11,6 +11,9 @@
 #include "api/files/rules/candidates.h"
 #include "api/internal/absent_files.h"
 
+/* A file with this reason is listed in any tracked directory. */
+#define ST_NEEDS_DROPPED "its text needs a version that was dropped; sync the replica that saved it"
+
 /* Whether a whole directory has no such list yet, as after an upgrade. */
 bool st_unreceived_are_unknown(strata *s);
 /* The next update looks for such files in all records. */
