@@ -15,8 +15,9 @@
 #include <inttypes.h>
 #include <stdlib.h>
 
-#define DAY_MS (24 * 3600 * 1000)
-#define AGENTS 10
+#define DAY_MS   (24 * 3600 * 1000)
+#define AGE_DAYS 2
+#define AGENTS   10
 /* Of the whole fleet. Each entity has ten attributes. */
 #define FACTS 5000
 /* What each agent does in a day. */
@@ -27,7 +28,7 @@
 
 #define SENTENCE "the checks pass on the main branch, and the change waits for a review"
 
-static unsigned days = 365;
+static unsigned days = 365, waited_days;
 static const char *keep;
 static uint64_t seed = 24, serial, unexported_size;
 
@@ -95,8 +96,14 @@ static void pass_day(void)
         world_fixed_ms += DAY_MS / HEARTBEATS + 1;
         world_term_ms += DAY_MS / HEARTBEATS + 1;
     }
-    assert_true(strata_archive_due(agents[0], &due));
-    ok(agents[0], strata_archive(agents[0], &due, &(strata_archived){0}));
+
+    /* The rule pauses for its age at most. */
+    waited_days++;
+    if (strata_archive_due(agents[0], &due)) {
+        ok(agents[0], strata_archive(agents[0], &due, &(strata_archived){0}));
+        waited_days = 0;
+    }
+    assert_true(waited_days < AGE_DAYS);
     assert_false(strata_archive_due(agents[1], &due));
     for (int i = 0; i < AGENTS; i++)
         strata_close(agents[i]);
@@ -145,8 +152,8 @@ static void test_the_state_stays_small(void **state)
     strata *s = world_open("fleet", "ann");
     for (uint64_t fact = 0; fact < FACTS; fact++)
         write_fact(s, fact);
-    ok(s,
-       strata_archive_rule_set(s, &(strata_archive_rule){true, true, .older_than_ms = 2 * DAY_MS}));
+    ok(s, strata_archive_rule_set(
+              s, &(strata_archive_rule){true, true, .older_than_ms = AGE_DAYS * DAY_MS}));
     strata_close(s);
     for (unsigned day = 1; day <= days; day++) {
         world_boot = (uint8_t)(day / 30);
