@@ -217,13 +217,29 @@ class Json(Replicas):
 
     def test_commit_before_its_records(self) -> None:
         a, b = self.start(pretty(k=0))
+        a.commit()
+        b.run("git", "fetch", str(a.path))
+        b.run("git", "reset", "FETCH_HEAD")
+        b.strata("status")
+        a.save(pretty(k=1))
+        a.commit()
+        a.save(pretty(k=2))
+        b.run("git", "pull", "--ff-only", str(a.path))
+        b.strata("status")
+        self.assertEqual(b.text(), pretty(k=1))
+        self.assertIn('k\\": 1', b.history())
+        self.assert_clean(pretty(k=2))
+
+    def test_own_commit_is_a_save(self) -> None:
+        a, b = self.start(pretty(k=0))
         b.commit()
         a.save(pretty(k=1))
         a.save(pretty(k=2))
         b.write(pretty(k=1))
         b.commit()
         b.strata("status")
-        self.assert_clean(pretty(k=2))
+        self.converge()
+        self.assertEqual([sorted(values) for values in a.candidates()], [["1", "2"]])
 
     def test_archived_sides(self) -> None:
         a, b = self.start(pretty(k=0))
