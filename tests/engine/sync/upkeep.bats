@@ -255,3 +255,18 @@ replaced_ledger_goes() { # replaced_ledger_goes CLONE: that one replaces it
     GIT_TRACE=$PWD/trace write a news
     run ! grep "git gc" trace
 }
+
+@test "an agent of a run starts no maintenance while its job lasts" {
+    maintained_clones a
+    export STRATA_AGENT=ann-job-1
+    mkdir -p a/.git/strata/work
+    exec 8>a/.git/strata/work/note-$STRATA_AGENT
+    echo "t parser" >&8
+    flock 8
+    check_on_day 0
+    run ! grep "git gc" trace
+
+    flock -u 8
+    check_on_day 0
+    same "$(collections)" 1
+}
