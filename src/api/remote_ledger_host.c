@@ -93,7 +93,8 @@ static enum st_code sync_records(void *handle, const char *remote, bool sends, u
 
     st_fail(fault, ST_UNAVAILABLE, "the records could not be synced with %.100s: %.350s", remote,
             error.message);
-    if (st_git_refusal_read(s->log.dir, remote).since_ms != 0)
+    bool has_met_other_sync = !s->is_syncing && st_sync_is_running(&s->log);
+    if (has_met_other_sync || st_git_refusal_read(s->log.dir, remote).since_ms != 0)
         return st_hint(fault, "%s", error.hint);
     return st_hint(fault, "run `strata sync %s`, and try again", remote);
 }

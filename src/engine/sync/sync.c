@@ -12,7 +12,7 @@
 #include <stdlib.h>
 
 #define LOCK_FILE "sync.lock"
-/* The last step that has moved data, for the processes that wait for the lock. */
+/* For the processes that wait for the lock. Its holder writes its step here each second of a transfer. */
 #define PROGRESS_FILE "sync/progress"
 
 /* --- directories ------------------------------------------------------------------------------ */
@@ -69,19 +69,23 @@ static void pass_step_on(void *sync, const char *step)
         y->watcher.show(y->watcher.arg, step);
 }
 
-/* Shows what the holder of the lock does. Returns whether that has changed since `known`, and updates it. */
-static bool watch_holder(struct st_sync *y, char known[ST_PROGRESS_SIZE])
+/* Shows what the holder of the lock does. Returns whether it has reported since the last call. */
+static bool watch_holder(struct st_sync *y, int64_t *reported_ns, char step[ST_PROGRESS_SIZE])
 {
-    char step[ST_PROGRESS_SIZE], text[2 * ST_PROGRESS_SIZE];
-    bool has_moved =
-        st_file_head(st_path_in(y->log->dir, PROGRESS_FILE).text, step, sizeof step) > 0 &&
-        strcmp(step, known) != 0;
-    if (has_moved)
-        memcpy(known, step, sizeof step);
+    char text[2 * ST_PROGRESS_SIZE];
+    struct st_pathname path = st_path_in(y->log->dir, PROGRESS_FILE);
+    int64_t changed_ns = st_file_mtime_ns(path.text);
+    bool has_reported = !y->here && changed_ns != *reported_ns &&
+                        st_file_head(path.text, text, ST_PROGRESS_SIZE) > 0;
+    if (has_reported) {
+        *reported_ns = changed_ns;
+        memcpy(step, text, ST_PROGRESS_SIZE);
+    }
 
-    (void)snprintf(text, sizeof text, "another sync is %s", known);
-    y->watcher.show(y->watcher.arg, text);
-    return has_moved;
+    (void)snprintf(text, sizeof text, "another sync is %s", step);
+    if (y->watcher.show != NULL)
+        y->watcher.show(y->watcher.arg, text);
+    return has_reported;
 }
 
 /* --- beginning and ending --------------------------------------------------------------------- */
@@ -99,19 +103,21 @@ enum st_code st_sync_lock(struct st_sync *y)
         return st_fail_system(&y->fault, y->lock_fd, "cannot open %s", path);
     uint64_t start = env->boot_ns(env->ctx);
     char holder_step[ST_PROGRESS_SIZE] = "running";
+    int64_t reported_ns = 0;
     int r;
     while ((r = env->lock_try(env->ctx, y->lock_fd)) == -EWOULDBLOCK) {
-        /* Like a call of Git with its default limit, a wait that is as long goes on while data moves. */
-        bool has_moved = y->watcher.show != NULL && watch_holder(y, holder_step);
-        if (has_moved && y->log->wait_ms >= ST_GIT_NETWORK_WAIT_MS)
+        /* The holder ends a transfer that stalls. So a caller with as much patience leaves that to it. */
+        bool has_reported = watch_holder(y, &reported_ns, holder_step);
+        if (has_reported && y->log->wait_ms >= ST_GIT_NETWORK_WAIT_MS)
             start = env->boot_ns(env->ctx);
         if (env->boot_ns(env->ctx) - start >= y->log->wait_ms * ST_NS_PER_MS) {
             st_fail(&y->fault, ST_UNAVAILABLE,
                     "another %s has been running in this clone for more than %" PRIu64 " s",
                     y->here ? "process that receives records" : "`strata sync`",
                     y->log->wait_ms / 1000);
-            return st_hint(&y->fault, "nothing was done; it does the same work, so there may be "
-                                      "nothing left to do");
+            if (reported_ns != 0)
+                return st_hint(&y->fault, "it is %s; try again when that has ended", holder_step);
+            return st_hint(&y->fault, "nothing was done; try again when that has ended");
         }
         env->sleep_ns(env->ctx, 5 * ST_NS_PER_MS);
     }

@@ -415,7 +415,11 @@ static int carry_out(struct share *sh)
             continue;
 
         ST_TRACE("share: %s", step->name);
-        status = step->carry_out(sh);
+        /* The trial of the service shows no progress, so it must not find an unfinished upload. */
+        if (step->topic == SHARE_SERVICE && !has_synced)
+            status = share_sync(sh);
+        if (status == 0)
+            status = step->carry_out(sh);
         if (st_env_posix()->point != NULL)
             st_env_posix()->point(NULL, "share.step");
         has_synced |= step->carry_out == share_sync;

@@ -43,7 +43,7 @@ struct share {
     struct share_remote remote;
     enum share_history history;
     const char *person; /* the operator, if the ledger has to be created */
-    bool is_first;      /* this run has created it */
+    bool is_first;      /* this run has created it, or completes the setup of the only replica */
 
     json_t *exceptions; /* files and DIR/ below the root */
     json_t *queues;     /* the files to adopt */

@@ -520,6 +520,10 @@ static const char *describe_git_records(struct share *sh)
 
 static int add_git_records(struct share *sh)
 {
+    strata_status status;
+    if (!sh->is_first && strata_status_get(sh->s, &status) == STRATA_OK)
+        sh->is_first = status.replica_count == 1;
+
     sync_progress_show(&sh->progress, "setting up Git");
     for (size_t i = 0; i < json_array_size(sh->queues); i++)
         stage(sh, json_string_value(json_array_get(sh->queues, i)));

@@ -17,6 +17,10 @@ add_pictures() {
     for number in 1 2; do head -c 2300000 /dev/urandom >"a/picture$number.png"; done
 }
 
+patiently() {
+    eventually "$@" || eventually "$@"
+}
+
 large_transfers() {
     xargs <"$TOP/transfers"
 }
@@ -34,6 +38,7 @@ large_transfers() {
     join
     grep -E "^strata: fetching: [0-9.]+ MiB so far \([0-9]+ s\)$" <<<"$stderr"
     same "$(large_transfers)" "pause upload download"
+    hasnt "$output" "commit this"
     cmp {a,b}/picture2.png
 }
 
@@ -58,6 +63,39 @@ large_transfers() {
     wait $!
     grep -E "another sync is sending up to [0-9]+ MiB: [0-9.]+ MiB so far" <<<"$stderr"
     same "$(large_transfers)" upload
+}
+
+@test "after an interruption, share shows the upload, and gives the first machine's advice" {
+    use_slow_line
+    add_pictures
+    STRATA_DIE_AT=share.step:6 person 137 -C a share "$HUB" --yes --name a
+    create
+    has "$output" "MiB so far"
+    has "$output" "commit this, here only"
+    same "$(large_transfers)" upload
+}
+
+@test "while the meter of another upload stands still, share waits, and other commands name the upload" {
+    use_fake_clock
+    create
+    add_pictures
+    printf '#!/bin/sh\nfor _ in $(seq 600); do [ -e ~/stalls ] || break; sleep 0.1; done\n' | install -D /dev/stdin hub/hooks/pre-receive
+    touch stalls
+    "$STRATA" -C a sync -q --wait 2h 3>&- &
+    patiently test -s a/.git/strata/sync/progress
+    run ! "$STRATA" -C a sync --wait 100ms
+    has "$output" "it is sending up to"
+    run ! "$STRATA" -C a --agent ann lock deploy --wait 1s -- true
+    has "$output" "it is sending up to"
+
+    "$STRATA" -C a share 2>shown 3>&- &
+    patiently grep -q "another sync" shown
+    for _ in 1 2 3 4; do
+        pass_time 200
+        sleep 1.5
+    done
+    rm stalls
+    wait $!
 }
 
 @test "--json shows no progress" {
