@@ -23,7 +23,7 @@
 /* This only clears away dead connections. On a slow line, a keepalive waits behind a whole upload
  * window, so a short limit would break large pushes. */
 #define KEEPALIVE " -o ServerAliveInterval=30 -o ServerAliveCountMax=4"
-#define CLOSE_MS  2000
+#define CLOSE_MS  1000
 
 static atomic_bool is_job;
 static _Atomic uint64_t connection_of_job; /* 0: none */
@@ -44,7 +44,8 @@ static bool make_id(uint64_t *id)
 static int remove_if_old(void *folder, const char *name)
 {
     struct st_pathname path = st_path_in(folder, "%s", name);
-    if (st_clock_ns(ST_CLOCK_WALL) - st_file_mtime_ns(path.text) > LITTER_AGE_NS)
+    bool is_old = st_clock_ns(ST_CLOCK_WALL) - st_file_mtime_ns(path.text) > LITTER_AGE_NS;
+    if (is_old && !st_file_is_locked(path.text))
         st_tree_remove(path.text);
     return 0;
 }
@@ -63,9 +64,39 @@ static bool store_connection(const struct st_ssh_session *session)
     return st_file_write(path_of(session->identity, ".login").text, ST_FILE_IN_PLACE, bytes);
 }
 
-static void retire(const struct st_ssh_connection *connection)
+static int close_master(void *folder, const char *name)
 {
-    st_tree_remove(path_of(connection->id, "").text);
+    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
+    struct st_pathname path = st_path_in(folder, "%s", name);
+    struct st_process ssh = {
+        .kind = ST_PROCESS_DETACHED,
+        .argv = ST_GIT_ARGS("ssh", "-F", "/dev/null", "-S", path.text, "-O", "exit", "unused"),
+        .take = st_process_take_output,
+        .arg = &ignored};
+    struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE, .limit_ms = CLOSE_MS};
+    if (st_process_start(&ssh))
+        (void)st_process_finish_by(&ssh, &deadline);
+    return 0;
+}
+
+/* Left open, it would go on carrying up to 2 MB of a transfer that we have stopped. */
+static void close_if_retired_and_unused(uint64_t id)
+{
+    struct st_pathname folder = path_of(id, ".old");
+    struct st_pathname lock = path_of(id, ".lock");
+    if (!st_is_directory(folder.text) || st_file_is_locked(lock.text))
+        return;
+
+    const struct st_env *env = st_env_posix();
+    (void)env->list(env->ctx, folder.text, close_master, folder.text);
+    st_tree_remove(folder.text);
+    (void)st_file_remove(lock.text);
+}
+
+static void retire(uint64_t id)
+{
+    (void)st_file_rename(path_of(id, "").text, path_of(id, ".old").text);
+    close_if_retired_and_unused(id);
 }
 
 static bool load_connection(struct st_ssh_session *session)
@@ -78,7 +109,7 @@ static bool load_connection(struct st_ssh_session *session)
 
     uint64_t now_ms = st_clock_ms(ST_CLOCK_WALL);
     if (now_ms < connection->opened_ms || now_ms - connection->opened_ms > AGE_MS_MAX)
-        retire(connection);
+        retire(connection->id);
     return st_is_directory(path_of(connection->id, "").text);
 }
 
@@ -95,28 +126,10 @@ static bool create_connection(struct st_ssh_session *session)
 
 /* --- jobs ------------------------------------------------------------------------------------- */
 
-/* Unlike `exit`, the request `stop` lets the calls of other processes finish. */
-static int stop_master(void *folder, const char *name)
-{
-    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
-    struct st_pathname path = st_path_in(folder, "%s", name);
-    struct st_process ssh = {
-        .kind = ST_PROCESS_DETACHED,
-        .argv = ST_GIT_ARGS("ssh", "-F", "/dev/null", "-S", path.text, "-O", "stop", "unused"),
-        .take = st_process_take_output,
-        .arg = &ignored};
-    struct st_process_deadline deadline = {.clock = ST_CLOCK_AWAKE, .limit_ms = CLOSE_MS};
-    if (st_process_start(&ssh))
-        (void)st_process_finish_by(&ssh, &deadline);
-    return 0;
-}
-
 static void close_connection_of_job(void)
 {
-    const struct st_env *env = st_env_posix();
-    struct st_pathname folder = path_of(connection_of_job, "");
     if (connection_of_job != 0)
-        (void)env->list(env->ctx, folder.text, stop_master, folder.text);
+        retire(connection_of_job);
 }
 
 void st_ssh_close_at_exit(void)
@@ -132,6 +145,8 @@ static void release(struct st_ssh_session *session)
     (void)st_file_remove(path_of(session->trace_id, ".trace").text);
     st_buf_release(&session->command_variable);
     st_buf_release(&session->trace_variable);
+    st_fd_close(&session->lock_fd);
+    close_if_retired_and_unused(session->connection.id);
 }
 
 /* OpenSSH takes the first value of an option, so those in the user's command win. %C stands for the host,
@@ -168,8 +183,12 @@ bool st_ssh_session_begin(struct st_ssh_session *session, const struct st_git *g
                                 .began_ms = st_clock_ms(ST_CLOCK_AWAKE),
                                 .command_variable = st_buf_new(),
                                 .trace_variable = st_buf_new()};
-    bool has_connection = load_connection(session) || create_connection(session);
-    if (!has_connection || !make_id(&session->trace_id) || !set_variables(session, &settings)) {
+    if (!load_connection(session) && !create_connection(session))
+        return false;
+
+    session->lock_fd = st_file_lock_shared(path_of(session->connection.id, ".lock").text);
+    if (session->lock_fd < 0 || !make_id(&session->trace_id) ||
+        !set_variables(session, &settings)) {
         release(session);
         return false;
     }
@@ -219,8 +238,8 @@ enum st_ssh_retry st_ssh_session_end(struct st_ssh_session *session, enum st_cod
 {
     look_for_greeting(session);
     release(session);
-    if (code == ST_TIMEOUT)
-        retire(&session->connection);
+    if (code == ST_TIMEOUT || code == ST_INTERRUPTED)
+        retire(session->connection.id);
 
     if (session->is_greeted)
         return ST_SSH_NO_RETRY;

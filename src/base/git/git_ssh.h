@@ -1,15 +1,16 @@
 /*
  * git_ssh.h - lets Git's calls share one SSH connection, through OpenSSH's ControlMaster.
  *
- * OpenSSH opens the connection, and ends it when it is idle. We only choose the socket, by one rule: a
- * connection that is too old, or on which the server does not greet a call in time, is *retired*. It
- * loses its socket, so it finishes its running calls and gets no new ones.
+ * OpenSSH opens the connection, and ends it when it is idle. We add one rule: a connection is *retired*
+ * if it is too old, or if we had to stop a call on it. It then gets no new calls, and its last call closes it.
+ * A busy connection looks like a dead one, which is why it cannot be closed at once.
  *
  * The sockets are in /tmp/strata-ssh-UID. That path is short enough for a socket, is the same for shells,
  * cron and services, and is hidden by the sandbox. The folder has:
  *
  *   HASH.login   for each identity (git_ssh_settings.h), its present struct st_ssh_connection
- *   ID/          the socket of that connection
+ *   ID/          the socket of that connection; ID.old/ once it is retired
+ *   ID.lock      each running call on it holds a shared lock
  *   ID.trace     Git's packet trace of a running call; it is empty until the server has greeted
  */
 #ifndef ST_GIT_SSH_H
@@ -30,6 +31,7 @@ struct st_ssh_session {
     /* private */
     struct st_ssh_connection connection;
     uint64_t identity, trace_id;
+    int lock_fd;
     bool is_reused, is_greeted;
     uint64_t began_ms, silent_ms;
     struct st_buf command_variable, trace_variable;

@@ -121,6 +121,27 @@ fake_service_manager() {
     same "$(logins)" 3
 }
 
+@test "a call that is stopped closes its connection, but not under another call" {
+    git config --global core.sshCommand "$SSH -o ControlPersist=600"
+    move_ledger 0
+    clone b
+    git remote set-url origin "$URL"
+    person 0 sync origin --yes
+    hub_checks "touch '$TOP/entered'; while [ ! -e '$TOP/go' ] && [ -d '$TOP' ]; do sleep 0.1; done"
+
+    try 0 fact set shop port 1
+    strata sync 3>&- &
+    local patient=$!
+    patiently test -e "$TOP/entered"
+
+    on a
+    try 0 fact set shop host box
+    run ! strata sync --wait 3s
+    touch "$TOP/go"
+    wait "$patient"
+    eventually has_no_connection
+}
+
 @test "a server that is always slow keeps its connection" {
     move_ledger 0
     sed -i '1s/^/command="sleep 3; eval $SSH_ORIGINAL_COMMAND" /' "$SERVER/authorized_keys"
@@ -214,10 +235,9 @@ END
     on job
     forget_logins
 
+    git config core.sshCommand "$SSH -o ControlPersist=600"
     try 0 init --ephemeral
-    same "$(our_sockets)" ""
     try 0 add 'a task'
-    same "$(our_sockets)" ""
     same "$(logins)" 2
     eventually has_no_connection
 }
