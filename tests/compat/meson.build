@@ -131,6 +131,7 @@ compat_tests += {'compat-v10-merge-bases': files('v10-merge-bases.bats')}
 compat_tests += {'compat-v10-people': files('v10-people.bats')}
 compat_tests += {'compat-v10-notify': files('v10-notify.bats')}
 compat_tests += {'compat-v10-skill-links': files('v10-skill-links.bats')}
+compat_tests += {'compat-v10-ssh': files('v10-ssh.bats')}
 compat_tests += {'compat-v10-zeros': files('v10-zeros.bats')}
 compat_tests += {'compat-v9-sync': files('v9-sync.bats')}
 compat_tests += {'compat-v6-recipes': files('v6-recipes.bats')}

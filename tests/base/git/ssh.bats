@@ -46,6 +46,10 @@ has_no_connection() {
     ! pgrep -P "$server_id" --runstates D,R,S,T >/dev/null
 }
 
+has_ended() { # has_ended PROCESS_ID
+    ! ps -o state= "$1" | grep -qv Z
+}
+
 # Prints the path of each socket whose master was started for this test.
 our_sockets() {
     local id
@@ -131,15 +135,17 @@ fake_service_manager() {
 
     try 0 fact set shop port 1
     strata sync 3>&- &
-    local patient=$!
+    local patient=$! connection
     patiently test -e "$TOP/entered"
+    connection=$(pgrep -n -P "$server_id")
 
     on a
     try 0 fact set shop host box
     run ! strata sync --wait 3s
+    run ! has_ended "$connection"
     touch "$TOP/go"
     wait "$patient"
-    eventually has_no_connection
+    eventually has_ended "$connection"
 }
 
 @test "a server that is always slow keeps its connection" {
