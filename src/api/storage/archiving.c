@@ -114,7 +114,11 @@ static int archive_records(strata *s, struct st_archive_plan plan,
     /* The ledger's ref carries records too, so the next sync has to replace it. */
     if (code == STRATA_OK && !plan.dry_run && st_lib_carries_records(s))
         code = st_lib_republish_later(s);
-    return code == STRATA_OK ? st_lib_log_code(s, st_archive(&s->log, &plan, out)) : code;
+    if (code == STRATA_OK)
+        code = st_lib_log_code(s, st_archive(&s->log, &plan, out));
+
+    bool has_dropped = code == STRATA_OK && !plan.dry_run && versions->files > 0;
+    return has_dropped ? st_dropping_request_texts(&dropping) : code;
 }
 
 int st_lib_archive(strata *s, const strata_archive_options *o, struct st_dropped_versions *versions,

@@ -160,7 +160,9 @@ static bool repeats_run(const struct st_document *d, const struct st_str *lines,
 static enum st_code add_lines_in_order(struct finding *f, const struct st_str *lines, size_t count,
                                        struct st_line_place place)
 {
-    bool needs_names = !f->found && repeats_run(f->base, lines, count, place);
+    /* They also keep their order on a replica that has dropped the line at `place`. */
+    bool may_lack_place = f->replaces_all && run_length(lines, count) < count;
+    bool needs_names = !f->found && (may_lack_place || repeats_run(f->base, lines, count, place));
     if (!needs_names)
         return add_lines(f, lines, count, place);
 
@@ -203,10 +205,6 @@ static enum st_code change(struct finding *f, const struct st_compared *old,
     enum st_code code = cut_lines(f, i, i_end);
     if (code != ST_OK)
         return code;
-
-    /* Runs behind a line keep their order on a replica that lacks that line, and are no twins of the old text. */
-    if (f->replaces_all)
-        i = i_end;
     bool is_at_start = i == 0 && f->skipped_count == 0;
     if (j < j_end)
         return add_lines_in_order(f, new->lines + j, j_end - j,

@@ -269,14 +269,17 @@ files_arrive() {
     cmp saved.md b/plan.md
 }
 
-@test "an offline edit of a file that was deleted and dropped brings it back" {
+@test "an edit of a deleted file that is sent before the drop is known is pending until the next sync" {
     disconnect b
-    rm a/plan.md
-    drop_online a
     change b s/last/laptop/
-    drop b
+    rm a/plan.md
+    syncs a
+    disconnect a
+    drop a
     reconnect b
-    syncs b a
+    syncs b
+    reconnect a
+    syncs a
     has "$(strata -C a pending)" "plan.md (its text needs a version that was dropped"
     has "$(strata -C a status)" "plan.md (not received)"
     hasnt "$(strata -C a doctor)" skipped
@@ -284,4 +287,80 @@ files_arrive() {
     has "$(cat a/plan.md)" laptop
     cmp a/plan.md b/plan.md
     hasnt "$(strata -C a pending)" "was dropped"
+}
+
+@test "an offline edit of a file that was renamed and dropped arrives with one sync" {
+    disconnect b
+    change b s/last/laptop/
+    mv a/plan.md a/moved.md
+    drop_online a
+    reconnect b
+    syncs b a
+    has "$(cat a/plan.md)" laptop
+}
+
+# `a` deletes three files, runs the command, and creates them again. `b` edits two before that, and one afterwards.
+recreate_beside_edits() { # recreate_beside_edits COMMAND
+    echo '- old' >a/today.md
+    echo '{"x": 0, "y": 0}' >a/state.json
+    syncs a b
+    disconnect b
+    change b "\$a- laptop"
+    change b "\$a- laptop" today.md
+    rm a/{plan.md,today.md,state.json}
+    syncs a
+    for removal in $(strata -C a pending | grep -om1 'deletion:[0-9a-f:]*'); do
+        person 0 -C a resolve "$removal" --accept
+    done
+    "$1" a
+    printf -- '- %s\n' first server middle last >a/plan.md
+    printf -- '- %s\n' fresh new >a/today.md
+    echo '{"x": 1, "y": 0}' >a/state.json
+    syncs a
+    change b 's/0}/2}/' state.json
+    reconnect b
+    syncs b a
+    all_have "first server middle last laptop" a b
+    same "$(cat a/today.md a/state.json | paste -sd' ')" '- fresh - new - laptop {"x": 1, "y": 2}'
+}
+
+@test "a recreated file merges with a concurrent edit" {
+    recreate_beside_edits syncs
+}
+
+@test "a recreated file merges alike after a drop" {
+    recreate_beside_edits drop_online
+}
+
+@test "two recreated files keep all their lines after a drop" {
+    rm a/plan.md
+    syncs a b
+    disconnect b
+    echo '- server' >a/plan.md
+    drop_online a
+    printf -- '- %s\n' first last laptop >b/plan.md
+    reconnect b
+    syncs b a b a
+    same "$(cut -c3- a/plan.md | sort | paste -sd' ')" "first laptop last server"
+}
+
+@test "a recorded merge does not undo a concurrent deletion" {
+    echo '{"x": 0, "y": 0}' >a/state.json
+    syncs a b
+    disconnect b
+    change a /firstdraft/d
+    change a 's/0,/1,/' state.json
+    change b s/last/end/
+    change b 's/0}/2}/' state.json
+    reconnect b
+    syncs a b a
+    disconnect b
+    drop_online a
+    mv b/plan.md b/moved.md
+    drop b
+    rm b/state.json
+    reconnect b
+    syncs b a b
+    same "$(echo a/* b/*)" "a/moved.md b/moved.md"
+    has "$(strata -C a pending)" "nothing is pending"
 }

@@ -10,6 +10,7 @@
 #include "api/files/versions/readable_saves.h"
 #include "api/files/versions/save_sets.h"
 #include "api/files/versions/save_texts.h"
+#include "api/files/versions/save_write.h"
 #include "api/files/versions/stored_bytes.h"
 #include "engine/store/log/snapshot_file.h"
 
@@ -103,6 +104,22 @@ int st_dropping_record_merges(struct st_dropping *d)
     d->s->files->removals.first_record.counter = 0; /* a repeated deletion is no new removal */
     code = st_files_end(d->s, code);
     return code == STRATA_OK ? strata_files_update(d->s, 0, NULL) : code;
+}
+
+static int request_text(struct st_dropping *d, struct st_tracked *t)
+{
+    t->author = d->s->files->agent;
+    return st_tracked_request_in_advance(t);
+}
+
+int st_dropping_request_texts(struct st_dropping *d)
+{
+    /* In an ephemeral clone, each request would be a push. */
+    if (!st_files_find(d->s) || st_log_is_ephemeral(&d->s->log) || !st_others_may_drop(d->s))
+        return STRATA_OK;
+
+    int code = st_files_begin(d->s);
+    return code == STRATA_OK ? st_files_end(d->s, each_file(d, request_text)) : code;
 }
 
 /* --- the checkpoint --------------------------------------------------------------------------- */

@@ -28,6 +28,8 @@ struct st_dropping {
 int st_dropping_record_merges(struct st_dropping *d);
 /* Fills d->drops and the report. It fits st_archive_plan.choose, and sets the log's fault. */
 enum st_code st_dropping_choose(void *dropping, const struct st_vector *cut);
+/* After the drop. A replica that is away may have edited a deleted file, and then sends it whole with its first sync. */
+int st_dropping_request_texts(struct st_dropping *d);
 void st_dropping_release(struct st_dropping *d);
 
 #endif

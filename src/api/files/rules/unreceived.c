@@ -138,12 +138,17 @@ static struct st_unreceived_file explain_skipped(struct st_tracked *t,
                                        .reason = c->skipped};
 }
 
-/* An edit after a deletion brings the file back, even if this replica cannot read that edit yet. */
+/* An edit that no deletion has seen brings the file back, even if this replica cannot read that edit yet. */
 static bool exists_elsewhere(struct st_tracked *t)
 {
     if (st_tracked_is_present(t))
         return true;
-    return t->merge.lacks_saves && t->now.latest.time_ms > t->presence.deleted_ms;
+
+    /* The checkpoint counts as a deletion too. */
+    const struct st_file_presence *p = &t->presence;
+    bool is_deleted_only_here =
+        p->deleted_by == t->s->log.identity.replica && p->deletion_count <= 2;
+    return t->merge.lacks_saves && (is_deleted_only_here || t->now.latest.time_ms > p->deleted_ms);
 }
 
 /* The reason may point into `words`. */

@@ -13,6 +13,7 @@
 #include "api/files/saves/held_moves.h"
 #include "api/files/saves/join.h"
 #include "api/files/saves/open_files.h"
+#include "api/files/saves/resending.h"
 #include "api/files/saves/showing.h"
 #include "api/files/versions/earlier_parent.h"
 #include "api/files/versions/earlier_texts.h"
@@ -508,6 +509,8 @@ int st_tracked_observe(struct st_tracked *t, enum st_file_request request,
         t->presence.deletion_count > 0 || st_resets_lack_text(&t->resets, t->resets.last_edit);
     if (code == STRATA_OK && (needs_text || may_be_deleted))
         code = st_tracked_read(t);
+    if (code == STRATA_OK && f->disk != ST_DISK_CHANGED)
+        code = st_tracked_uphold_deletion(t);
     if (code == STRATA_OK && f->disk == ST_DISK_CHANGED && request != ST_REQUEST_TAKE)
         code = receive_restored(t);
     if (code == STRATA_OK)

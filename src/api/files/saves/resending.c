@@ -15,6 +15,7 @@
 #include "api/files/versions/readable_saves.h"
 #include "api/files/versions/save_sets.h"
 #include "api/files/versions/stored_bytes.h"
+#include "engine/markdown/text_edit.h"
 
 #include <stdio.h>
 
@@ -53,6 +54,10 @@ int st_tracked_record_merge(struct st_tracked *t)
 
 static int record_full_save(struct st_tracked *t, bool covers_all)
 {
+    /* The new lines may be twins of deleted ones. Then an overruled deletion would hold again, but only on some replicas. */
+    if (!t->is_deleted)
+        st_tracked_undo_deletions(t);
+
     int code = st_lib_begin(t->s);
     if (code == STRATA_OK)
         code = st_lib_end_with(t->s, st_file_merge_make_full(t, covers_all));
@@ -63,6 +68,56 @@ int st_tracked_give_up_unreadable(struct st_tracked *t)
 {
     int code = record_full_save(t, true);
     return code == STRATA_OK ? st_tracked_update(t, ST_REQUEST_NONE) : code;
+}
+
+/* --- a deletion beside a recorded merge ------------------------------------------------------- */
+
+/* Whether the file was deleted after so many edits, with the text that it has now. */
+static bool was_deleted_alike(struct st_saves *h, uint64_t edits)
+{
+    const struct st_tracked *t = h->t;
+    ST_AUTO(st_file_merge_release) struct st_file_merge merge = {0};
+    ST_AUTO(st_document_release) struct st_document then = {0};
+    st_saves_check(h, st_file_merge_compute(t, edits, &merge));
+    st_saves_check(h, st_document_read(st_index_kv(t->s->index), st_str_of(t->entity), edits,
+                                       st_alloc_libc(), &then));
+    bool has_all_lines = !merge.is_full || !merge.has_merged;
+    if (h->code != ST_OK || !has_all_lines || !st_document_is_deleted(&then, &t->presence))
+        return false;
+
+    struct st_buf old = st_buf_new(), new = st_buf_new();
+    if (st_saves_check(h, st_edit_apply_merge(&then, &merge.lines)))
+        st_document_text(&then, &old);
+    st_document_text(&t->text, &new);
+    return st_str_equal(st_saves_keep(h, &old), st_saves_keep(h, &new));
+}
+
+int st_tracked_uphold_deletion(struct st_tracked *t)
+{
+    bool is_returning =
+        t->presence.deletion_count > 0 && !t->is_deleted && t->e->problem == ST_PROBLEM_NONE;
+    if (!is_returning || t->merge.lacks_saves || t->e->scope != ST_SCOPE_DIRECTORY)
+        return STRATA_OK;
+
+    int code = st_lib_begin(t->s);
+    if (code != STRATA_OK)
+        return code;
+
+    ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, t->now.edits);
+    bool holds = false;
+    for (size_t age = 0; !holds && st_saves_get(&h, age)->header.merged_ms != 0; age++)
+        holds = was_deleted_alike(&h, h.list[age]->edits_before);
+    code = st_lib_end_with(t->s, h.code);
+    if (code != STRATA_OK || !holds)
+        return code;
+
+    /* All its lines are shared already, and a repeated deletion is no new removal. */
+    struct st_dot first_removal = t->s->files->removals.first_record;
+    t->is_screened = true;
+    code = st_tracked_delete_version(t, t->now.edits);
+    t->is_screened = false;
+    t->s->files->removals.first_record = first_removal;
+    return code == STRATA_OK ? st_tracked_read(t) : code;
 }
 
 /* --- requests --------------------------------------------------------------------------------- */
@@ -95,6 +150,18 @@ static void collect_request(struct st_tracked *t, enum st_op_kind kind, struct s
     struct st_op op = {kind, .attribute = ST_STR(ST_DOCUMENT_PRESENCE),
                        .value = st_buf_str(&member)};
     st_tracked_add(t, op, &member);
+}
+
+int st_tracked_request_in_advance(struct st_tracked *t)
+{
+    if (!t->merge.is_dropped || t->presence.is_wanted)
+        return STRATA_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf last = st_buf_new();
+    st_dot_add(&last, t->now.latest.id.dot);
+    t->failed |= last.failed;
+    collect_request(t, ST_OP_ADD, st_buf_str(&last));
+    return st_tracked_write(t);
 }
 
 static enum st_code read_requests(struct st_tracked *t, struct st_buf *out)

@@ -78,6 +78,11 @@ static bool find_common_text(struct st_saves *h, struct st_save_set both, struct
         const struct st_save_header *header = &save->header;
         bool is_full = (header->flags & ST_SAVE_FULL) != 0;
         bool has_merged = save->has_header && (header->flags & ST_SAVE_UNMERGED) == 0;
+
+        /* A full save starts from no lines if its replica has dropped those of the deleted file. */
+        if (is_full && header->merge_edit_count == 1)
+            continue;
+
         bool may_fit = is_full || (is_readable && header->edits_before == common_edits);
         if (!has_merged || !may_fit || !st_sets_equal(st_saves_ancestors(h, save->age), common))
             continue;
@@ -119,6 +124,9 @@ static const struct st_save *find_recreation(struct st_saves *h, struct st_save_
     for (size_t i = own.count; i-- > 0;) {
         const struct st_save *save = own.list[i];
         bool follows_deletion = (save->header.flags & (ST_SAVE_ANEW | ST_SAVE_RESTORED)) != 0;
+
+        /* A checkpoint has no such flags, but each of two concurrent creations has left a note. */
+        follows_deletion |= save->checkpoint != NULL && h->t->presence.creation_count > 1;
         if (follows_deletion &&
             st_saves_beyond(h, common, st_saves_ancestry(h, save->age)).count == 0)
             return save;

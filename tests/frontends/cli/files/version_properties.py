@@ -62,6 +62,7 @@ class Save:
     added: set = field(default_factory=set)
     removed: set = field(default_factory=set)
     moved: set = field(default_factory=set)
+    replaced: set = field(default_factory=set)  # the lines of the deleted file, if this save creates a new one
     sets_owner: bool = False
 
 
@@ -89,6 +90,8 @@ def parents_in(text):
 
 
 class Replica:
+    requests_of_drops = set()  # of all replicas
+
     def __init__(self, path, program, drops, remote):
         self.path, self.name, self.program = path, path.name, program
         self.saves = set()  # made or received
@@ -118,13 +121,16 @@ class Replica:
     def files(self):
         return {file: self.text(file) for file in FIRST_TEXTS | RECURRING_TEXTS}
 
+    def requests(self):
+        return set(re.findall(r"wanted [-\w]+", self.call("fact", "get", f"file:{TODAY}", "presence").stdout))
+
     def incomplete_files(self):
         """Those with a pending item about a save or bytes that another replica has to send again."""
         cases = [json.dumps(case) for case in self.run("pending", "--limit", "0")["cases"]]
         files = {file for file in self.files() for case in cases if file in case and re.search("was dropped|lack the bytes", case)}
 
-        # A deleted file has no item, so there the request tells.
-        if self.text(TODAY) is None and "wanted " in self.call("fact", "get", f"file:{TODAY}", "presence").stdout:
+        # A deleted file has no item, so there a request tells. A drop leaves one in advance, which does not count.
+        if self.text(TODAY) is None and self.requests() - self.requests_of_drops:
             files.add(TODAY)
         return files
 
@@ -282,6 +288,10 @@ class Play:
         revived = (removed & tokens(text)) - self.disputed
         self.require("revived", not revived or file == TODAY, f"{revived} {where}")
 
+        # But not if the file was created again.
+        replaced = {token for save in saves for token in save.replaced} & revived
+        self.require("revived", not replaced, f"{replaced} of a deleted namesake {where}")
+
         self.require("invalid", file != STATE or is_valid_json(text), where)
         for remark, parent in parents_in(text).items():
             self.require("parent", parent == self.parents[remark], f"{remark} was below {self.parents[remark]} {where}")
@@ -328,6 +338,8 @@ class Play:
         save = Save(file, replica.name)
         new = edit(random.Random(self.dice.random()), old, token, save)
         save.added, save.removed = tokens(new) - tokens(old), tokens(old) - tokens(new)
+        if old is None:
+            save.replaced.update(*(known.removed for known in replica.saves if known.file == file and known.replica == replica.name))
         if save.sets_owner:  # that also overrules the values which a conflict hides
             save.removed.update(*(known.added for known in replica.saves if known.sets_owner and known.file == file))
         self.parents = parents_in(new or "") | self.parents
@@ -393,7 +405,9 @@ class Play:
             age = f"{self.now_ms() - self.dice.choice(self.times_ms[-12:])}ms"
         questions = [(file, self.dice.choice(self.times_ms)) for file in self.files]
         before = [replica.past_text(*question) for question in questions]
+        requests = replica.requests()
         result = replica.run("archive", "--older-than", age, "--drop-versions", "--yes")
+        Replica.requests_of_drops |= replica.requests() - requests
         self.steps.append(f"{replica.name}: drops what is older than {age}: {result['versions']}")
         for question, text in zip(questions, before):
             after = replica.past_text(*question)
