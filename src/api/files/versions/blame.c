@@ -12,6 +12,7 @@
 #include "api/files/versions/past_texts.h"
 #include "api/files/versions/save_sets.h"
 #include "api/files/versions/save_texts.h"
+#include "engine/markdown/text_compare.h"
 #include "engine/markdown/text_edit.h"
 #include "engine/merge/line_merge.h"
 
@@ -195,8 +196,12 @@ static void credit_text(struct blame_pass *b, struct st_save_set set, struct st_
                         struct st_author *out)
 {
     const struct st_document *d = &b->h->lines;
-    size_t *match = NULL, number = 0;
-    st_saves_check(b->h, st_lines_match(st_saves_lines(b->h, set), text, &match));
+
+    /* Merge edits pair the lines like this too. So equal lines keep their authors when the merge is recorded. */
+    ST_AUTO(st_compared_release) struct st_compared old = {0}, new = {0};
+    st_saves_check(b->h, st_compare_lines(st_saves_lines(b->h, set), text, &old, &new));
+    const size_t *match = old.other;
+    size_t number = 0;
     b->scope++;
     for (size_t i = 0; b->h->code == ST_OK && i < d->span_count; i++) {
         const struct st_span *span = &d->spans[i];
@@ -207,7 +212,6 @@ static void credit_text(struct blame_pass *b, struct st_save_set set, struct st_
                 note_line(b, b->scope, &d->runs[span->run], k);
         }
     }
-    free(match);
 
     for (; text.n > 0; out++) {
         struct st_str line = st_take_until(&text, '\n');
