@@ -55,6 +55,11 @@ static bool pause_for_room(struct host *h, const char *why)
     return !is_ended && pause_because(h, why, FULL_PAUSE_MS);
 }
 
+bool host_says_disk_full(const char *output)
+{
+    return strstr(output, strerror(ENOSPC)) != NULL || strstr(output, strerror(EDQUOT)) != NULL;
+}
+
 bool host_pause_for_room(struct host *h)
 {
     return pause_for_room(h, "no space left on the disk");

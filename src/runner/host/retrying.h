@@ -20,6 +20,8 @@ bool host_try_again(struct host *h, int code, uint64_t since_ms, uint64_t patien
 bool host_wait_for_room(struct host *h);
 /* Pauses once for a disk that is known to be full. False: the worker has to end. */
 bool host_pause_for_room(struct host *h);
+/* Git removes a file that it could not finish. Then only its words show that the disk was full. */
+bool host_says_disk_full(const char *output);
 /* From now on, a wait for room also ends when this descriptor can be read. */
 void host_end_waits_with(int fd);
 /* After a recovery, each task that needs a new key would fail. So workers pause, for this reason. */

@@ -5,6 +5,7 @@
 #include "base/os/file_replace.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
+#include "runner/host/retrying.h"
 #include "runner/merge_queue/lander.h"
 #include "runner/scheduler/preflight.h"
 #include "runner/worktrees/failing_target.h"
@@ -121,11 +122,17 @@ static void remove_tree(struct own_tree *tree)
     tree->caller.goes_on = goes_on;
 }
 
+/* A worker waits for room on the disk and then tries again, so a full disk need not stop the run. */
+static enum trial_result result_of_unprepared(const char *output)
+{
+    return output != NULL && host_says_disk_full(output) ? TRIAL_FAILED : TRIAL_UNPREPARED;
+}
+
 static void tell_of_trouble(struct trial_tree *t)
 {
     struct trial_point point = {
         .name = "tree",
-        .result = TRIAL_UNPREPARED,
+        .result = result_of_unprepared(t->tree->caller.error),
         .text = host_format(t->h, "a worktree of %s cannot be created", t->tree->target),
         .output = trial_last_lines(t->trial, st_str_of(t->tree->caller.error)),
         .remedy = "remove the cause; each task needs a worktree"};
@@ -211,7 +218,7 @@ static bool try_setup(void *arg, const char *dir)
 
     point.name = "setup";
     if (point.result != TRIAL_OK) {
-        point.result = TRIAL_UNPREPARED;
+        point.result = result_of_unprepared(point.output);
         point.remedy = remedy_of_setup(t, &point);
     }
     trial_tell(t->trial, point);

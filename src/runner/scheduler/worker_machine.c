@@ -11,8 +11,6 @@
 #include "runner/host/retrying.h"
 #include "runner/scheduler/worker.h"
 
-#include <errno.h>
-
 /* A step may lack room on a disk that is not quite full. Its pauses double, and so many take 8 minutes.
  * Then the leader should know. */
 #define REPEATS_MAX 10
@@ -45,10 +43,7 @@ void work_look_at_disk(struct worker *w)
 
 bool work_lacked_room(struct worker *w, const char *error)
 {
-    /* Git removes a file that it could not finish. Then only its words show that the disk was full. */
-    bool says_so =
-        strstr(error, strerror(ENOSPC)) != NULL || strstr(error, strerror(EDQUOT)) != NULL;
-    if (says_so)
+    if (host_says_disk_full(error))
         w->attempt.saw_full_disk = true;
 
     work_look_at_disk(w);

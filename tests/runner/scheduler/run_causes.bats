@@ -102,7 +102,8 @@ END
 @test "a set-up that finds no room is repeated" {
     "$STRATA" add -q one --attempts 1
     agent 'touch work'
-    night 0 --setup '[ -e "$TOP/failed" ] || { touch "$TOP/failed"; echo No space left on device >&2; exit 1; }'
+    night 0 --setup 'if mkdir "$TOP/preflight" || mkdir "$TOP/worker"; then echo No space left on device >&2; exit 1; fi'
+    [ -d "$TOP/worker" ]
     states_are "done"
 }
 
