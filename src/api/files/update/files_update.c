@@ -26,6 +26,7 @@
 #include "api/files/update/late_writes.h"
 #include "api/files/update/locking.h"
 #include "api/files/update/memory_folders.h"
+#include "api/files/views/view_holds.h"
 #include "api/files/views/view_staleness.h"
 #include "api/files/views/views.h"
 
@@ -162,7 +163,8 @@ static unsigned why_of(strata *s, const struct work *w, const struct st_file_ent
 static void report(strata *s, struct work *w, const char *subject, int code)
 {
     bool is_repeated = code == ST_TIMEOUT && s->files->has_met_git;
-    if (code != STRATA_OK && !is_repeated)
+    bool awaits_pop = st_git_is_pulling(s) && strcmp(s->error.message, ST_REASON_STASHED) == 0;
+    if (code != STRATA_OK && !is_repeated && !awaits_pop)
         st_lib_notice(s, "%s: %s", subject, s->error.message);
     w->later = w->later || st_files_is_temporary(code) || code == ST_OUTCOME_UNKNOWN;
 }

@@ -95,9 +95,7 @@ int st_view_check_stash(strata *s, struct st_file_entry *e, bool is_missing)
         return STRATA_OK;
 
     e->looked_ns = 0; /* the popped text lacks what has arrived meanwhile */
-    return st_lib_fail(
-        s, ST_INVALID,
-        "it is in Git's stash; run `git stash pop`, or `strata view render` to write it anew");
+    return st_lib_fail(s, ST_INVALID, ST_REASON_STASHED);
 }
 
 void st_view_note_outcome(strata *s, struct st_file_entry *e, int code)

@@ -15,6 +15,8 @@ int st_view_screen_ops(strata *s, const char *path, const struct st_file_ops *op
 /* Git refuses to pop a stash over a changed file. So in a shared folder, this refuses an update while a stash has the
  * view's latest version, and the file is as Git has left it. */
 int st_view_check_stash(strata *s, struct st_file_entry *e, bool is_missing);
+#define ST_REASON_STASHED                                                                          \
+    "it is in Git's stash; run `git stash pop`, or `strata view render` to write it anew"
 
 /* Takes the result of an update. A view whose update is refused neither shows nor records any change, so the
  * operator and the other replicas must learn of it. */

@@ -8,8 +8,8 @@ reftable = ' --ref-format reftable'
 
 # The names with `full` are in costly.txt.
 git_matrices = {
-  'quick': '--append after --commands commit-rebase pull-named stash-pull-pop stash-paths checkout restore clean',
-  'extended': '--append before --commands commit-merge stash --with all --without job services',
+  'quick': '--append after --commands commit-rebase pull-named stash-paths checkout restore clean',
+  'extended': '--append before --commands commit-merge stash-pull-pop stash --with all --without job services',
   'job': '--append before --commands commit-rebase reset --with job',
   'reftable': '--append after --commands commit-merge stash' + reftable,
   'full': '',
