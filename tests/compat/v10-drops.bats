@@ -29,8 +29,10 @@ load ../support/share_command
     has "$(strata -C b archive --older-than 0 --drop-versions --yes)" "not synced with origin"
     git -C b config --unset remote.origin.uploadpack
     git -C b config --unset remote.origin.receivepack
-    syncs b
-    "$old" -C a sync
+    for _ in request answer; do
+        syncs b
+        "$old" -C a sync
+    done
     same "$(cat a/*.md | cut -c3- | paste -sd' ')" "again middle last laptop plan middle last server restored middle last"
     has "$("$old" -C a pending)" "nothing is pending"
 }

@@ -96,10 +96,10 @@ static int archive_records(strata *s, struct st_archive_plan plan,
     plan.choose = st_dropping_choose;
     plan.arg = &dropping;
     plan.drops = &dropping.drops;
-    int code = plan.dry_run ? STRATA_OK : st_dropping_record_merges(&dropping);
+    int code = plan.dry_run ? STRATA_OK : st_dropping_prepare(&dropping);
 
     /* A merge that cannot be sent now keeps its base, and the report says so. */
-    if (code == STRATA_OK && dropping.has_recorded_merge)
+    if (code == STRATA_OK && dropping.has_recorded)
         (void)st_remote_ledger_send(s);
 
     /* An ephemeral clone has only records that the remote has accepted. */
@@ -114,11 +114,7 @@ static int archive_records(strata *s, struct st_archive_plan plan,
     /* The ledger's ref carries records too, so the next sync has to replace it. */
     if (code == STRATA_OK && !plan.dry_run && st_lib_carries_records(s))
         code = st_lib_republish_later(s);
-    if (code == STRATA_OK)
-        code = st_lib_log_code(s, st_archive(&s->log, &plan, out));
-
-    bool has_dropped = code == STRATA_OK && !plan.dry_run && versions->files > 0;
-    return has_dropped ? st_dropping_request_texts(&dropping) : code;
+    return code == STRATA_OK ? st_lib_log_code(s, st_archive(&s->log, &plan, out)) : code;
 }
 
 int st_lib_archive(strata *s, const strata_archive_options *o, struct st_dropped_versions *versions,

@@ -20,7 +20,6 @@ struct finding {
     size_t skipped_count;   /* the lines before those; then ids[-1] is the last of them */
     bool found;
     bool joins_changes; /* see st_edit_find_in_data() */
-    bool replaces_all;  /* see st_edit_replace_all() */
     uint64_t salt; /* makes the names of found runs unique, without a look at the others; 0: none */
     struct st_file_ops *out;
     struct st_buf place, id, cuts;
@@ -160,9 +159,7 @@ static bool repeats_run(const struct st_document *d, const struct st_str *lines,
 static enum st_code add_lines_in_order(struct finding *f, const struct st_str *lines, size_t count,
                                        struct st_line_place place)
 {
-    /* They also keep their order on a replica that has dropped the line at `place`. */
-    bool may_lack_place = f->replaces_all && run_length(lines, count) < count;
-    bool needs_names = !f->found && (may_lack_place || repeats_run(f->base, lines, count, place));
+    bool needs_names = !f->found && repeats_run(f->base, lines, count, place);
     if (!needs_names)
         return add_lines(f, lines, count, place);
 
@@ -217,9 +214,6 @@ static enum st_code change(struct finding *f, const struct st_compared *old,
 static enum st_code find_changes(struct finding *f, const struct st_compared *old,
                                  const struct st_compared *new)
 {
-    if (f->replaces_all)
-        return change(f, old, new, 0, old->count, 0, new->count);
-
     size_t i = 0, j = 0;
     enum st_code code = ST_OK;
     while (code == ST_OK && (i < old->count || j < new->count)) {
@@ -264,7 +258,7 @@ static enum st_code find(struct finding f, struct st_str text)
     f.place = f.id = f.cuts = st_buf_new();
     st_document_text(base, &before);
     struct st_str old_text = st_buf_str(&before);
-    f.skipped_count = f.replaces_all ? 0 : skip_start_of_log(&old_text, &text);
+    f.skipped_count = skip_start_of_log(&old_text, &text);
     enum st_code code = before.failed ? ST_NO_MEMORY : st_compare_lines(old_text, text, &old, &new);
 
     size_t extra = f.skipped_count > 0 ? 1 : 0;
@@ -298,14 +292,6 @@ enum st_code st_edit_find_in_data(const struct st_document *base, struct st_str 
                                   struct st_str text, struct st_file_ops *out)
 {
     return find((struct finding){base, entity, .joins_changes = true, .out = out}, text);
-}
-
-enum st_code st_edit_replace_all(const struct st_document *base, struct st_str entity,
-                                 struct st_str text, uint64_t merge, struct st_file_ops *out)
-{
-    struct finding f = {base,          entity,    .found = merge != 0, .replaces_all = true,
-                        .salt = merge, .out = out};
-    return find(f, text);
 }
 
 enum st_code st_edit_find_for_merge(const struct st_document *base, struct st_str entity,

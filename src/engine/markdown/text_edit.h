@@ -29,10 +29,7 @@ enum st_code st_edit_find_in_data(const struct st_document *base, struct st_str 
  * that, so they have the same names on each replica, and before they are recorded. */
 enum st_code st_edit_find_for_merge(const struct st_document *base, struct st_str entity,
                                     struct st_str text, uint64_t merge, struct st_file_ops *out);
-/* Removes all lines, and adds `text` so that it can be read without them. Unless `merge` is 0, these are merge edits. */
-enum st_code st_edit_replace_all(const struct st_document *base, struct st_str entity,
-                                 struct st_str text, uint64_t merge, struct st_file_ops *out);
-/* Applies merge edits to the text that they were found for. */
+/* Applies those to the text that they were found for. */
 enum st_code st_edit_apply_merge(struct st_document *d, const struct st_file_ops *ops);
 /* A line of JSON gains or loses its comma when its neighbour changes. */
 struct st_str st_line_without_comma(struct st_str line);

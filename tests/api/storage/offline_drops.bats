@@ -209,7 +209,7 @@ delete_and_drop() {
     mv a/{plan.md,long.md,chart.png} saved
     syncs a b
     person 0 -C a resolve "$(strata -C a pending | grep -om1 'deletion:[0-9a-f:]*')" --accept
-    drop_online a
+    has "$(drop a)" "dropped 3 versions"
 }
 
 files_arrive() {
@@ -256,7 +256,7 @@ files_arrive() {
     cmp a/chart.png first.png
 }
 
-@test "a file that both have deleted, and one has created again offline, returns on both" {
+@test "a file that both have deleted, and one has created again offline, ends as it does without a drop" {
     disconnect b
     rm a/plan.md
     drop_online a
@@ -265,8 +265,9 @@ files_arrive() {
     cp saved.md b/plan.md
     reconnect b
     syncs b a
-    cmp saved.md a/plan.md
-    cmp saved.md b/plan.md
+    [ ! -e a/plan.md ]
+    [ ! -e b/plan.md ]
+    has "$(strata -C a pending)" "nothing is pending"
 }
 
 @test "an edit of a deleted file that is sent before the drop is known is pending until the next sync" {
@@ -363,4 +364,30 @@ recreate_beside_edits() { # recreate_beside_edits COMMAND
     syncs b a b
     same "$(echo a/* b/*)" "a/moved.md b/moved.md"
     has "$(strata -C a pending)" "nothing is pending"
+}
+
+@test "a line keeps its place in a file that is recreated concurrently" {
+    disconnect b
+    mv a/plan.md saved.md
+    syncs a
+    sed "\$a- end" saved.md >a/plan.md
+    syncs a
+    change b '1a- second'
+    reconnect b
+    syncs b a
+    all_have "first second firstdraftoftheplan middle last end" a b
+}
+
+@test "a file that returns after a drop also reaches a replica that has deleted it offline" {
+    disconnect b
+    mv b/plan.md saved.md
+    strata -C b status >/dev/null
+    rm a/plan.md
+    drop_online a
+    cp saved.md a/plan.md
+    syncs a
+    reconnect b
+    syncs b a b
+    cmp saved.md a/plan.md
+    cmp saved.md b/plan.md
 }

@@ -3,6 +3,8 @@
 
 #include "api/files/dropping/needed_versions.h"
 #include "api/files/git/staging.h"
+#include "api/files/recording/gate.h"
+#include "api/files/recording/presence_write.h"
 #include "api/files/saves/resending.h"
 #include "api/files/update/locking.h"
 #include "api/files/versions/blame.h"
@@ -84,13 +86,30 @@ static int record_merge(struct st_dropping *d, struct st_tracked *t)
     if (!has_several_tips || !is_at_rest || awaits_answer || t->merge.is_dropped)
         return STRATA_OK;
 
-    d->has_recorded_merge = true;
+    d->has_recorded = true;
     t->author = d->s->files->agent;
     t->is_screened = true; /* all its lines are shared already */
     return st_tracked_record_merge(t);
 }
 
-int st_dropping_record_merges(struct st_dropping *d)
+/* Another replica may bring a deleted file back, and must then send all of it. In an ephemeral clone, each request would be a push. */
+static int prepare_file(struct st_dropping *d, struct st_tracked *t)
+{
+    int code = record_merge(d, t);
+    bool may_go =
+        st_tracked_is_deleted(t) && !t->merge.is_dropped && is_old(d, t->presence.deleted_ms);
+    if (code != STRATA_OK || !may_go || t->presence.is_wanted)
+        return code;
+    if (st_log_is_ephemeral(&d->s->log) || !st_others_may_drop(d->s))
+        return STRATA_OK;
+
+    d->has_recorded = true;
+    t->author = d->s->files->agent;
+    st_tracked_request_text(t);
+    return st_tracked_write(t);
+}
+
+int st_dropping_prepare(struct st_dropping *d)
 {
     if (!st_files_find(d->s))
         return STRATA_OK;
@@ -99,27 +118,11 @@ int st_dropping_record_merges(struct st_dropping *d)
     if (code != STRATA_OK)
         return code;
 
-    code = each_file(d, record_merge);
+    code = each_file(d, prepare_file);
     st_git_stage_anew(d->s);
     d->s->files->removals.first_record.counter = 0; /* a repeated deletion is no new removal */
     code = st_files_end(d->s, code);
     return code == STRATA_OK ? strata_files_update(d->s, 0, NULL) : code;
-}
-
-static int request_text(struct st_dropping *d, struct st_tracked *t)
-{
-    t->author = d->s->files->agent;
-    return st_tracked_request_in_advance(t);
-}
-
-int st_dropping_request_texts(struct st_dropping *d)
-{
-    /* In an ephemeral clone, each request would be a push. */
-    if (!st_files_find(d->s) || st_log_is_ephemeral(&d->s->log) || !st_others_may_drop(d->s))
-        return STRATA_OK;
-
-    int code = st_files_begin(d->s);
-    return code == STRATA_OK ? st_files_end(d->s, each_file(d, request_text)) : code;
 }
 
 /* --- the checkpoint --------------------------------------------------------------------------- */

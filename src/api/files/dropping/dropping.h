@@ -14,7 +14,7 @@ struct st_dropping {
     const struct st_vector *sent; /* of this replica's records; NULL: it has nowhere to send them */
     const char *unsent_reason;    /* for the report */
     struct st_drops drops;
-    bool has_recorded_merge;
+    bool has_recorded;
 
     const struct st_vector *cut; /* the records that the snapshot will cover */
     struct st_removals removals; /* that await an answer */
@@ -24,12 +24,11 @@ struct st_dropping {
     struct st_arena arena;
 };
 
-/* A checkpoint has to be a single save. So this records the merges that are old enough to become one. */
-int st_dropping_record_merges(struct st_dropping *d);
+/* A checkpoint has to be a single save. So this records the merges that are old enough to become one.
+ * It also leaves a request for each deleted file that may go. */
+int st_dropping_prepare(struct st_dropping *d);
 /* Fills d->drops and the report. It fits st_archive_plan.choose, and sets the log's fault. */
 enum st_code st_dropping_choose(void *dropping, const struct st_vector *cut);
-/* After the drop. A replica that is away may have edited a deleted file, and then sends it whole with its first sync. */
-int st_dropping_request_texts(struct st_dropping *d);
 void st_dropping_release(struct st_dropping *d);
 
 #endif

@@ -132,7 +132,8 @@ static void need_unsent_bases(const struct st_dropping *d, struct st_saves *h,
     struct st_attribute presence = {0};
     st_saves_check(h, st_fact_read(d->s, h->t->entity, ST_DOCUMENT_PRESENCE, &presence));
     for (size_t i = 0; i < presence.count; i++)
-        if (is_unsent(d, presence.items[i].dot))
+        if (is_unsent(d, presence.items[i].dot) &&
+            st_text_starts(presence.items[i].value, ST_PRESENCE_DELETED))
             need(needed, 0, d->unsent_reason);
 }
 

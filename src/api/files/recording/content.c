@@ -39,11 +39,8 @@ static int record_parts(struct st_tracked *t, struct st_str file)
 
 int st_tracked_store_bytes(struct st_tracked *t, struct st_str file)
 {
-    if (!st_bytes_need_pointer(t->e->path, file))
-        return STRATA_OK;
-
-    bool may_be_dropped = t->is_deleted && st_others_may_drop(t->s);
-    return may_be_dropped || !st_bytes_are_recorded(t->s, file) ? record_parts(t, file) : STRATA_OK;
+    bool is_new = st_bytes_need_pointer(t->e->path, file) && !st_bytes_are_recorded(t->s, file);
+    return is_new ? record_parts(t, file) : STRATA_OK;
 }
 
 int st_tracked_store_bytes_again(struct st_tracked *t, struct st_pointer pointer, bool *is_stored)
@@ -56,12 +53,11 @@ int st_tracked_store_bytes_again(struct st_tracked *t, struct st_pointer pointer
 int st_tracked_apply_past(struct st_tracked *t)
 {
     /* A binary file has one line, so the first edit has its pointer. */
-    const struct st_file_ops *edits = st_tracked_count_edits(t) > 0 ? &t->ops : &t->merge.lines;
     struct st_pointer pointer;
-    bool is_binary = edits->count > 0 && st_pointer_parse_line(edits->list[0].op.value, &pointer);
+    bool is_binary = t->ops.count > 0 && st_pointer_parse_line(t->ops.list[0].op.value, &pointer);
 
     int code = STRATA_OK;
-    if (is_binary && t->ops.count > 0 && st_others_may_drop(t->s)) {
+    if (is_binary && st_others_may_drop(t->s)) {
         t->is_screened = true; /* the bytes are shared already */
         code = st_tracked_store_bytes_again(t, pointer, &(bool){false});
     }

@@ -228,7 +228,6 @@ static struct file_traits traits_as_of(struct st_tracked *t, uint64_t as_of_ms)
 static void collect_file(struct st_tracked *t, struct st_str lines, struct file_traits traits)
 {
     t->author = t->s->agent;
-    st_tracked_repeat_deleted_lines(t, &t->text);
     st_tracked_collect_text(t, lines);
     if (traits.form != t->now.form)
         st_tracked_reform(t, traits.form);

@@ -1,7 +1,6 @@
 /* presence_write.c - records that a tracked file is created or deleted (engine/eventual/tracked_text_presence.h). */
 #include "api/files/recording/presence_write.h"
 
-#include "api/files/recording/content.h"
 #include "api/files/recording/emptied_folders.h"
 #include "api/files/recording/gate.h"
 #include "api/files/recording/presence_notes.h"
@@ -9,7 +8,6 @@
 #include "api/files/versions/collecting.h"
 #include "api/files/versions/past_texts.h"
 #include "api/files/versions/presence.h"
-#include "api/files/versions/save_write.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -30,24 +28,42 @@ static void set_presence(struct st_tracked *t, const char *member)
         st_tracked_add(t, op, &none);
 }
 
+void st_tracked_request_text(struct st_tracked *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf member = st_buf_new();
+    st_buf_add_text(&member, ST_PRESENCE_WANTED);
+    st_dot_add(&member, t->now.latest.id.dot);
+    struct st_op op = {ST_OP_ADD, .attribute = ST_STR(ST_DOCUMENT_PRESENCE),
+                       .value = st_buf_str(&member)};
+    st_tracked_add(t, op, &member);
+}
+
+/* A replica that has dropped the deleted text cannot read the next save, so its request has to stay. */
+static void end_deletion(struct st_tracked *t, const char *member)
+{
+    set_presence(t, member);
+    if (t->presence.is_wanted && t->is_deleted)
+        st_tracked_request_text(t);
+}
+
 void st_tracked_create(struct st_tracked *t)
 {
     if (st_tracked_is_deleted(t))
         t->save.flags = ST_SAVE_RESTORED;
-    set_presence(t, t->presence.deletion_count > 0 ? ST_PRESENCE_RESTORED : NULL);
+    end_deletion(t, t->presence.deletion_count > 0 ? ST_PRESENCE_RESTORED : NULL);
 }
 
 void st_tracked_create_anew(struct st_tracked *t)
 {
     t->save.flags = ST_SAVE_ANEW;
-    set_presence(t, NULL);
+    end_deletion(t, NULL);
     st_tracked_note_edit(t, ST_PRESENCE_ANEW);
 }
 
 void st_tracked_undo_deletions(struct st_tracked *t)
 {
     if (t->presence.deletion_count > 0)
-        set_presence(t, ST_PRESENCE_RETURNED);
+        end_deletion(t, ST_PRESENCE_RETURNED);
 }
 
 int st_document_keep(strata *s, struct st_file_entry *e, bool *changed)
@@ -67,9 +83,8 @@ int st_document_keep(strata *s, struct st_file_entry *e, bool *changed)
         return is_missing ? st_tracked_refuse_dropped(&t) : STRATA_OK;
     }
 
-    st_tracked_repeat_deleted_lines(&t, &t.text);
     st_tracked_create(&t);
-    return st_tracked_apply_past(&t);
+    return st_tracked_write(&t);
 }
 
 int st_document_announce_view(strata *s, const char *path, bool is_view)

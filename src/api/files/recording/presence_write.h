@@ -8,6 +8,8 @@
 void st_tracked_create(struct st_tracked *t);
 /* The same for a new file with the name of a deleted one. Collect its edit first. */
 void st_tracked_create_anew(struct st_tracked *t);
+/* Collects a request for a full save. Nobody answers while the file is deleted. */
+void st_tracked_request_text(struct st_tracked *t);
 /* The same for an edit of a file that was deleted elsewhere. Otherwise a later edit could return to
  * the deleted lines, and the file would go. */
 void st_tracked_undo_deletions(struct st_tracked *t);

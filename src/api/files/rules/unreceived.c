@@ -144,6 +144,10 @@ static bool exists_elsewhere(struct st_tracked *t)
     if (st_tracked_is_present(t))
         return true;
 
+    /* A deletion also holds against a concurrent creation with the same lines. */
+    if (t->presence.creation_count > 0 || t->presence.is_restored)
+        return false;
+
     /* The checkpoint counts as a deletion too. */
     const struct st_file_presence *p = &t->presence;
     bool is_deleted_only_here =

@@ -31,19 +31,12 @@ static void find_changes(struct st_new_save *save)
     enum st_format format = st_format_of(t->entity);
     bool has_keys = format == ST_FORMAT_JSON || format == ST_FORMAT_YAML;
 
-    /* Another replica may have dropped the lines of a deleted file, so its next save must need none of them. */
-    bool is_anew = save->order->action == ST_ACTION_CREATE;
-    if (!is_anew && base->kind == ST_BASE_CURRENT)
-        st_tracked_repeat_deleted_lines(t, &save->base);
-
     enum st_code got;
-    if (is_anew && !is_first && st_others_may_drop(t->s))
-        got = st_edit_replace_all(&save->base, entity, text, 0, &t->ops);
-    else if (has_keys && !is_found)
+    if (has_keys && !is_found)
         got = st_edit_find_in_data(&save->base, entity, text, &t->ops);
     else
         got = st_edit_find(&save->base, entity, text, is_found, &t->ops);
-    t->failed |= got != ST_OK;
+    t->failed = got != ST_OK;
     t->save.checksum = st_text_checksum(text);
     if (save->form != base->form)
         st_tracked_reform(t, save->form);

@@ -152,18 +152,6 @@ static void collect_request(struct st_tracked *t, enum st_op_kind kind, struct s
     st_tracked_add(t, op, &member);
 }
 
-int st_tracked_request_in_advance(struct st_tracked *t)
-{
-    if (!t->merge.is_dropped || t->presence.is_wanted)
-        return STRATA_OK;
-
-    ST_AUTO(st_buf_release) struct st_buf last = st_buf_new();
-    st_dot_add(&last, t->now.latest.id.dot);
-    t->failed |= last.failed;
-    collect_request(t, ST_OP_ADD, st_buf_str(&last));
-    return st_tracked_write(t);
-}
-
 static enum st_code read_requests(struct st_tracked *t, struct st_buf *out)
 {
     struct st_attribute members;
@@ -233,8 +221,13 @@ static int survey_pointer(struct st_tracked *t, struct st_str line, struct st_st
                           struct resending *r)
 {
     struct st_pointer pointer;
-    if (!st_pointer_parse_line(line, &pointer) || st_pointer_has_bytes(t->s, pointer))
+    if (!st_pointer_parse_line(line, &pointer))
         return STRATA_OK;
+
+    /* Whoever needs a full save may lack its bytes too. */
+    if (st_pointer_has_bytes(t->s, pointer))
+        return r->needs_full_save ? st_tracked_store_bytes_again(t, pointer, &(bool){false})
+                                  : STRATA_OK;
     if (file.n == pointer.size && st_checksum(file.p, file.n) == pointer.checksum)
         return st_tracked_store_bytes(t, file);
 
@@ -311,5 +304,10 @@ int st_tracked_resend(struct st_tracked *t, struct st_str file)
         code = survey_bytes(t, file, &r);
     if (code == STRATA_OK)
         code = resend_bytes(t, &r);
+
+    /* A deletion may still hold on a replica that has the dropped lines. So this one records that the file is back. */
+    bool is_complete = !t->merge.lacks_saves && !t->is_deleted;
+    if (code == STRATA_OK && is_complete && t->resets.count > 0 && t->e->problem == ST_PROBLEM_NONE)
+        st_tracked_undo_deletions(t);
     return code == STRATA_OK ? update_requests(t, &r) : code;
 }

@@ -10,8 +10,6 @@
 int st_tracked_record_merge(struct st_tracked *t);
 /* A deletion names lines, and a recorded merge may rename them. If nothing else has undone the deletion, repeats it. */
 int st_tracked_uphold_deletion(struct st_tracked *t);
-/* Asks for the text of a deleted file that is dropped here. Only a replica whose edit brings the file back answers. */
-int st_tracked_request_in_advance(struct st_tracked *t);
 /* Asks for what this replica cannot read, and answers the requests of others. `file` is the screened content on
  * disk, or empty. */
 int st_tracked_resend(struct st_tracked *t, struct st_str file);

@@ -32,23 +32,6 @@ bool st_others_may_drop(strata *s)
     return may_drop;
 }
 
-void st_tracked_repeat_deleted_lines(struct st_tracked *t, struct st_document *base)
-{
-    /* A file with several heads keeps its lines until their merge is recorded. */
-    struct st_file_merge *merge = &t->merge;
-    if (!t->is_deleted || merge->has_merged || merge->is_full || !st_others_may_drop(t->s))
-        return;
-
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    st_document_text(base, &text);
-    uint64_t salt = st_text_checksum(st_buf_str(&merge->parents));
-    enum st_code code =
-        st_edit_replace_all(base, st_str_of(t->entity), st_buf_str(&text), salt, &merge->lines);
-    if (code == ST_OK)
-        code = st_edit_apply_merge(base, &merge->lines);
-    t->failed |= text.failed || code != ST_OK;
-}
-
 static bool changes_conflicts(const struct st_tracked *t)
 {
     for (size_t i = 0; i < t->conflicts.count; i++)

@@ -7,11 +7,8 @@
 /* Collects the edits that turn t->text into these lines. */
 void st_tracked_collect_text(struct st_tracked *t, struct st_str text);
 
-/* Whether another replica may lack old versions. No record announces a drop. */
+/* Whether another replica may lack old versions. */
 bool st_others_may_drop(strata *s);
-/* So a save that restores a deleted file first writes its lines again, as merge edits. Call this before the save's
- * own edits are found. `base` has the present text, and gets the new lines. */
-void st_tracked_repeat_deleted_lines(struct st_tracked *t, struct st_document *base);
 
 bool st_tracked_has_changes(const struct st_tracked *t);
 /* Adds all that belongs to the collected operations: merge edits, conflicts and the header. */
