@@ -5,7 +5,7 @@ if linking == 'static'
 endif
 
 # The ledger on a Git remote: docs/internals/ledger-checks.md. Gitea and SSH take minutes, so only `make check-all` uses them.
-foreach name, args : {'git-soak': [], 'git-soak-gitea': ['--gitea'], 'git-soak-ssh': ['--ssh']}
+foreach name, args : {'git-soak': [], 'git-soak-gitea': ['--gitea'], 'soak-over-ssh': ['--ssh']}
   test(name, python, args: ['-B', files('git_soak.py'), strata, '--seconds', '0', '--seed', '1', args],
     suite: args.length() > 0 ? 'simulations' : '', timeout: 900, priority: 70)
 endforeach
