@@ -120,6 +120,7 @@ static enum st_code begin_with_loan(struct st_git_engine *g, const struct st_git
     if (st_git_remote_recheck(&g->git, name, &g->remote) == ST_OK)
         (void)snprintf(g->remote_name, sizeof g->remote_name, "%s", name);
 
+    g->git.uses_no_ssh = loan->git->uses_no_ssh;
     st_git_pass_on(loan->git, &g->git);
     enum st_code code = st_git_turn_begin(g);
     st_git_pass_on(&g->git, loan->git);
