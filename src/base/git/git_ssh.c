@@ -9,7 +9,6 @@
 
 #include <inttypes.h>
 #include <stdatomic.h>
-#include <stdlib.h>
 
 #define FOLDER_NAME "strata-ssh"
 /* An idle sync service calls every 30 seconds. A job needs its limit only if it is killed. */
@@ -135,7 +134,7 @@ static void close_connection_of_job(void)
 void st_ssh_close_at_exit(void)
 {
     if (!atomic_exchange(&is_job, true))
-        (void)atexit(close_connection_of_job);
+        st_at_exit(close_connection_of_job);
 }
 
 /* --- sessions --------------------------------------------------------------------------------- */

@@ -338,6 +338,11 @@ void st_keep_exit_codes(void)
     signal(SIGCHLD, SIG_DFL);
 }
 
+void st_at_exit(void (*function)(void))
+{
+    (void)atexit(function);
+}
+
 void st_exit_now(int status)
 {
     _exit(status);

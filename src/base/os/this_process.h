@@ -66,6 +66,8 @@ void st_end_on_closed_pipe(bool ends);
 /* If the parent has ignored SIGCHLD, the kernel drops the exit code of each child. This undoes that. */
 void st_keep_exit_codes(void);
 
+/* The function runs at a normal exit, but not after a signal or st_exit_now(). */
+void st_at_exit(void (*function)(void));
 /* Ends the process at once, and drops what stdio still holds. */
 _Noreturn void st_exit_now(int status);
 
