@@ -57,11 +57,19 @@ large_transfers() {
     use_slow_line
     create
     add_pictures
+
+    # One jump of the clock would time out the short requests with which share begins.
+    touch paused
     "$STRATA" -C a sync -q 3>&- &
+    local upload=$!
     eventually test -e transfers
-    try 0 -C a share
+    "$STRATA" -C a share 2>progress 3>&- &
+    eventually grep -q "another sync is" progress
+    rm paused
+
     wait $!
-    grep -E "another sync is sending up to [0-9]+ MiB: [0-9.]+ MiB so far" <<<"$stderr"
+    wait "$upload"
+    grep -E "another sync is sending up to [0-9]+ MiB: [0-9.]+ MiB so far" progress
     same "$(large_transfers)" upload
 }
 

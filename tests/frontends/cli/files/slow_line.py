@@ -2,6 +2,7 @@
 """Stands in for ssh: runs the command on this machine, and slows down large transfers, mostly on the fake clock.
 
 $TOP/transfers gets a line for each. With STALLS_AFTER, only time passes after so many bytes.
+While $TOP/paused exists, a large transfer waits, and leaves the fake clock alone.
 """
 import os
 import subprocess
@@ -14,6 +15,8 @@ STALLS_AFTER = int(os.environ.get("STALLS_AFTER", sys.maxsize))
 
 
 def take_time():
+    while os.path.exists(os.environ["TOP"] + "/paused"):
+        time.sleep(0.05)
     subprocess.run(["pass_time", "20"], check=True)
     time.sleep(0.15)  # Git updates its meter once a second, on the real clock
 
