@@ -14,7 +14,7 @@
 /* An idle sync service calls every 30 seconds. A job needs its limit only if it is killed. */
 #define IDLE_S        40
 #define IDLE_OF_JOB_S 5
-/* With its last call and its idle time, a connection lasts less than an hour. */
+/* This leaves a quarter of the promised hour for the last call and the idle time. */
 #define AGE_MS_MAX    (UINT64_C(45) * 60 * 1000)
 #define LITTER_AGE_NS (INT64_C(3600) * 1000 * 1000 * 1000)
 /* The ledger's shortest deadline is five seconds, and has to leave time for a new login. */
@@ -152,11 +152,14 @@ static void release(struct st_ssh_session *session)
  * the port and the account. A forwarded port would stay taken for as long as the connection lives. */
 static bool set_variables(struct st_ssh_session *session, const struct st_ssh_settings *settings)
 {
+    int idle_s = is_job ? IDLE_OF_JOB_S : IDLE_S;
     st_buf_printf(&session->command_variable,
                   "GIT_SSH_COMMAND=%s -o ControlMaster=auto -o ControlPath=%s/%%C "
-                  "-o ControlPersist=%d -o ClearAllForwardings=yes%s",
+                  "-o ControlPersist=%d -o ClearAllForwardings=yes",
                   st_buf_text(&settings->command), path_of(session->connection.id, "").text,
-                  is_job ? IDLE_OF_JOB_S : IDLE_S, settings->has_keepalive ? "" : KEEPALIVE);
+                  idle_s);
+    if (!settings->has_keepalive)
+        st_buf_add_text(&session->command_variable, KEEPALIVE);
 
     struct st_pathname trace = path_of(session->trace_id, ".trace");
     st_buf_printf(&session->trace_variable, "GIT_TRACE_PACKET=%s", trace.text);
