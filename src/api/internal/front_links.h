@@ -38,6 +38,8 @@ void st_followed_links_each(const char *root,
 /* Removes the links and their list, but no target. Untrack first, or the files will count as deleted. */
 void st_followed_links_remove(const char *root);
 
+/* The start of the path that has the form of a link's name. Empty: there is none. */
+struct st_str st_link_name_within(const char *path);
 /* For a path behind a link: the absolute one that the user knows. Otherwise `path` itself. */
 struct st_pathname st_path_as_seen(strata *s, const char *path);
 /* The reverse, for a real path, which may be relative to the top. False: it is in no target. */

@@ -98,7 +98,7 @@ bool st_path_is_linked(strata *s, const char *path)
     return strncmp(path, ST_LINKED, strlen(ST_LINKED)) == 0 && st_files_have_links(s);
 }
 
-static struct st_str name_within(const char *path)
+struct st_str st_link_name_within(const char *path)
 {
     struct st_str rest = st_str_of(path);
     bool has_start = st_take_text(&rest, ST_LINKED_MEMORY) || st_take_text(&rest, ST_LINKED);
@@ -108,7 +108,7 @@ static struct st_str name_within(const char *path)
 
 struct st_str st_link_name_of(strata *s, const char *path)
 {
-    return st_path_is_linked(s, path) ? name_within(path) : ST_STR("");
+    return st_path_is_linked(s, path) ? st_link_name_within(path) : ST_STR("");
 }
 
 bool st_path_is_link_name(strata *s, struct st_str path)
@@ -136,7 +136,7 @@ struct st_pathname st_path_as_seen(strata *s, const char *path)
     struct st_pathname seen;
     const char *target = st_followed_target(s, path);
     if (target != NULL)
-        snprintf(seen.text, sizeof seen.text, "%s%s", target, path + name_within(path).n);
+        snprintf(seen.text, sizeof seen.text, "%s%s", target, path + st_link_name_within(path).n);
     else
         snprintf(seen.text, sizeof seen.text, "%s", path);
     return seen;
@@ -364,8 +364,8 @@ int st_followed_link_make(strata *s, const char *name, const char *target)
     if (!st_directory_make_above(st_path_in(target, ".").text, 0700) || !st_real_path(target, real))
         return st_lib_fail_system(s, -errno, "create", target);
 
-    bool is_name = st_name_check(st_str_of(name)) == ST_OK && name_within(name).n == strlen(name) &&
-                   strstr(name, "/.") == NULL;
+    bool is_name = st_name_check(st_str_of(name)) == ST_OK &&
+                   st_link_name_within(name).n == strlen(name) && strstr(name, "/.") == NULL;
     if (!is_name || strpbrk(real, "\t\n") != NULL || !st_is_directory(real))
         return st_lib_fail(s, ST_INVALID, "cannot share the folder %s as %s", real, name);
 

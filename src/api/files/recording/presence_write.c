@@ -28,14 +28,22 @@ static void set_presence(struct st_tracked *t, const char *member)
         st_tracked_add(t, op, &none);
 }
 
-void st_tracked_request_text(struct st_tracked *t)
+void st_tracked_collect_request(struct st_tracked *t, enum st_op_kind kind, struct st_str what)
 {
     ST_AUTO(st_buf_release) struct st_buf member = st_buf_new();
     st_buf_add_text(&member, ST_PRESENCE_WANTED);
-    st_dot_add(&member, t->now.latest.id.dot);
-    struct st_op op = {ST_OP_ADD, .attribute = ST_STR(ST_DOCUMENT_PRESENCE),
+    st_buf_add_str(&member, what);
+    struct st_op op = {kind, .attribute = ST_STR(ST_DOCUMENT_PRESENCE),
                        .value = st_buf_str(&member)};
     st_tracked_add(t, op, &member);
+}
+
+void st_tracked_request_text(struct st_tracked *t)
+{
+    ST_AUTO(st_buf_release) struct st_buf dot = st_buf_new();
+    st_dot_add(&dot, t->now.latest.id.dot);
+    t->failed |= dot.failed;
+    st_tracked_collect_request(t, ST_OP_ADD, st_buf_str(&dot));
 }
 
 /* A replica that has dropped the deleted text cannot read the next save, so its request has to stay. */

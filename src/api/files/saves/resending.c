@@ -142,16 +142,6 @@ static bool has_line(const struct st_buf *list, struct st_str line)
     return st_text_lists(st_buf_str(list), '\n', line);
 }
 
-static void collect_request(struct st_tracked *t, enum st_op_kind kind, struct st_str what)
-{
-    ST_AUTO(st_buf_release) struct st_buf member = st_buf_new();
-    st_buf_add_text(&member, ST_PRESENCE_WANTED);
-    st_buf_add_str(&member, what);
-    struct st_op op = {kind, .attribute = ST_STR(ST_DOCUMENT_PRESENCE),
-                       .value = st_buf_str(&member)};
-    st_tracked_add(t, op, &member);
-}
-
 static enum st_code read_requests(struct st_tracked *t, struct st_buf *out)
 {
     struct st_attribute members;
@@ -272,12 +262,12 @@ static int resend_bytes(struct st_tracked *t, struct resending *r)
 static int update_requests(struct st_tracked *t, const struct resending *r)
 {
     for (struct st_str rest = st_buf_str(&r->answered); rest.n > 0;)
-        collect_request(t, ST_OP_REMOVE, st_take_until(&rest, '\n'));
+        st_tracked_collect_request(t, ST_OP_REMOVE, st_take_until(&rest, '\n'));
     for (struct st_str rest = st_buf_str(&r->lacking); rest.n > 0;) {
         struct st_str what = st_take_until(&rest, '\n');
         if (has_line(&r->wanted, what))
             continue;
-        collect_request(t, ST_OP_ADD, what);
+        st_tracked_collect_request(t, ST_OP_ADD, what);
         st_lib_notice(t->s,
                       "%s: an edit needs a version that was dropped here, so its replica will send "
                       "the whole file at its next sync",

@@ -107,8 +107,6 @@ int share_add_projects(struct share *sh);
 /* The path need not exist, and may begin with ~/. */
 const char *share_real_path(struct cli *c, const char *path);
 const char *share_with_tilde(struct cli *c, const char *path);
-/* The size of the start that would be a link, or 0. */
-size_t share_link_name_size(const char *name);
 /* The first is absolute, and the second is for people. */
 const char *share_path_of(const struct share *sh, const char *name);
 const char *share_path_shown(const struct share *sh, const char *name);

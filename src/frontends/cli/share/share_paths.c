@@ -32,16 +32,9 @@ const char *share_with_tilde(struct cli *c, const char *path)
     return rest != NULL ? cli_format(c, "~%s", rest) : path;
 }
 
-size_t share_link_name_size(const char *name)
-{
-    struct st_str rest = st_str_of(name);
-    bool is_linked = st_take_text(&rest, ST_LINKED_MEMORY) || st_take_text(&rest, ST_LINKED);
-    return is_linked ? (size_t)(rest.p - name) + strcspn(rest.p, "/") : 0;
-}
-
 const char *share_path_of(const struct share *sh, const char *name)
 {
-    size_t size = share_link_name_size(name);
+    size_t size = st_link_name_within(name).n;
     const char *target = json_string_value(json_object_getn(sh->links, name, size));
     if (target != NULL)
         return cli_format(sh->c, "%s%s", target, name + size);

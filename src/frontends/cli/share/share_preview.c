@@ -547,7 +547,7 @@ const char *share_names_of(struct cli *c, const json_t *files)
 /* A project's memory counts as one top-level folder, and another client's home as a top of its own. */
 static size_t top_size_of(const struct share *sh, const char *path)
 {
-    size_t size = sh->has_clients ? share_link_name_size(path) : 0;
+    size_t size = sh->has_clients ? st_link_name_within(path).n : 0;
     if (path[size] == '/' && !st_path_is_within(path, ST_LINKED_MEMORY))
         size++;
     return size + strcspn(path + size, "/");
