@@ -527,7 +527,8 @@ const struct cli_command cli_sync_commands[] = {
      "remote that you have agreed to. Whoever can read a remote can read the records, so the first "
      "sync asks for your consent.\n\n"
      "Sync leaves your branches alone, and is safe to interrupt. --wait limits the time of each "
-     "fetch and push; the default is 10m. For more, see docs/reference/sync.md.",
+     "fetch and push. By default, a transfer fails after ten minutes without progress. For more, "
+     "see docs/reference/sync.md.",
      {{"strata sync", "with all remotes that were agreed to"},
       {"strata sync origin", "asks only the first time"},
       {"strata sync origin --unit", "and from now on in the background, also after a reboot"},
