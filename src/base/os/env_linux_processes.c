@@ -26,7 +26,8 @@ bool st_process_facts(uint32_t id, struct st_process_facts *out)
                                  " %u %*s %" SCNu64,
                                  &state, &out->parent, &out->group, &threads, &out->start) != 5)
         return false;
-    out->zombie = state == 'Z' && threads <= 1;
+    /* While its parent reaps it, a zombie has the state X. */
+    out->zombie = (state == 'Z' || state == 'X') && threads <= 1;
     return true;
 }
 
