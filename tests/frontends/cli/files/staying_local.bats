@@ -25,7 +25,8 @@ adopted() {
 
 @test "an exception covers a later folder and the copies of a file, until it is tracked again" {
     share ./ --all --except private --except USER.md
-    for name in private/diary.md USER.md.bak.17 '#.env#' 'private copy/x.md'; do put "a/$name" salary; done
+    # The texts differ, so only its name can keep a copy here.
+    for name in private/diary.md USER.md.bak.17 '#.env#' 'private copy/x.md'; do put "a/$name" "salary in $name"; done
     put a/privateer.md ship
     syncs a b
     stays salary
@@ -34,7 +35,7 @@ adopted() {
     on a track private/
     on b track private
     syncs a b
-    text_is b/private/diary.md salary
+    text_is b/private/diary.md "salary in private/diary.md"
 }
 
 @test "the journal of a database is neither sent nor received" {
