@@ -450,7 +450,8 @@ static int remove_unit(struct cli *c)
     if (c->json)
         return cli_pack(c, "{s:b}", "unit_removed", removed);
     return cli_done(c, NULL, "%s",
-                    removed ? "removed the sync unit" : "this replica has no sync unit");
+                    removed ? "removed the sync unit; other commands may still send your edits"
+                            : "this replica has no sync unit");
 }
 
 static bool has_login(struct cli *c, const char *url)

@@ -165,7 +165,8 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
     if (lacks_service(c))
         add_warning(
             warnings, "not_syncing",
-            json_string("nothing syncs in the background: the service is not running. Start it "
+            json_string("nothing syncs in the background: the service is not running, so edits "
+                        "are sent only when you run a command. Start it "
                         "with `strata sync --unit`, or keep this running: " SYNC_WATCH_LOOP(
                             "strata sync --watch auto")));
     (void)st_replicas_overdue_each(c->s, add_silent, warnings);

@@ -48,8 +48,9 @@ has_sender() {
     wait "${started[0]}" || true
     all_three hasnt "not running"
     stop_all
-    strata -C a sync --no-unit
+    has "$(strata -C a sync --no-unit)" "may still send your edits"
     all_three has "nothing syncs"
+    all_three has "sent only when you run a command"
     person 0 -C a uninit
     hasnt "$(strata -C a status)" "nothing syncs"
 }
