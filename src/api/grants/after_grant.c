@@ -162,6 +162,8 @@ static void add_stuck_here(struct lacking_files *lacking)
         const char *why = e->kind == ST_ENTRY_FILE ? st_entry_why_stuck(e) : NULL;
         if (why != NULL && st_entry_lacks_edits(s, e))
             add_here(lacking, e->path, why);
+        else if (e->problem == ST_PROBLEM_UNREADABLE)
+            add_here(lacking, e->path, "an edit needs a dropped version");
     }
     st_lib_end(s);
 }

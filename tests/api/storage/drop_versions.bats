@@ -215,6 +215,7 @@ now() {
     syncs b a
     has "$(strata -C a pending)" "an edit is missing"
     has "$(strata -C a status)" "holds back plan.md (an edit is missing)"
+    has "$(strata -C a lock notes -- true 2>&1)" "plan.md (here: an edit needs a dropped version)"
     change a s/last/meanwhile/
     plan_is "first middle meanwhile" a
     syncs a b a b
