@@ -108,7 +108,7 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
     char channels[ST_NAME_SIZE_MAX + 8];
     describe_channels(q, channels, sizeof channels);
 
-    char why[320], hint[200], rest[128] = "";
+    char why[320], hint[400], rest[128] = "";
     const char *own;
     strata_task_totals t = {0};
     code = strata_task_totals_get(s, &t); /* also reads s->held */
@@ -130,11 +130,11 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
     st_lib_fail(s, ST_TIMEOUT, "nothing ready%s: %s%s%s%s", channels, limit,
                 limit[0] != '\0' ? "; " : "", why, rest);
     if (own != NULL)
-        snprintf(
-            hint, sizeof hint,
-            "go on with %.40s (`strata show %.40s`), finish it (`strata done`) or give it back "
-            "(`strata release`)",
-            own, own);
+        snprintf(hint, sizeof hint,
+                 "go on with %.40s (`strata show %.40s`), finish it (`strata done %.40s`) or give "
+                 "it back "
+                 "(`strata release %.40s`)",
+                 own, own, own, own);
     else
         snprintf(hint, sizeof hint,
                  "`strata list` shows what is claimed or on hold, and `strata blocked` shows unmet "
@@ -337,16 +337,16 @@ static int has_saved_outcome(strata *s, const char *id)
 
 static int has_a_task(strata *s, const char *id, strata_task_taken *out)
 {
-    char hint[400];
+    char hint[sizeof s->error.hint];
     snprintf(out->id, sizeof out->id, "%s", id);
     if (st_task_waits_for_remote(s, id))
         return has_saved_outcome(s, id);
 
     st_lib_fail(s, ST_TIMEOUT, "one task at a time: %s is claimed by %s (you)", id, s->agent);
     snprintf(hint, sizeof hint,
-             "go on with %s (`strata show %s`), finish it (`strata done`) or give it back (`strata "
-             "release`); --more takes another",
-             id, id);
+             "go on with %s (`strata show %s`), finish it (`strata done %s`) or give it back "
+             "(`strata release %s`); --more takes another",
+             id, id, id, id);
     st_lib_hint(s, hint);
     st_lib_recommend(s, "done");
     return NONE_FREE;

@@ -57,7 +57,8 @@ static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, i
     if (!h.term.lost)
         return child.process.status;
 
-    const char *why = c->s != NULL ? "the process was delayed, and could not renew the lock in time"
+    const char *why = c->s != NULL ? "the ledger was unreachable or the process was delayed, so "
+                                     "the lock was not renewed in time"
                                    : "the server has not renewed the lock in time";
     return cli_error(c, STRATA_CONFLICT,
                      cli_format(c, "%s; run it again if it is still wanted", why),

@@ -102,6 +102,7 @@ bob_waits() {
     strata next
     try 5 next
     has "$stderr" "one task at a time"
+    has "$stderr" "strata done 1"
     try 5 next --json --one
     try 0 next --more
     same "$(strata next -q)" 3
