@@ -19,7 +19,7 @@
 #define REINSTALL_MS (UINT64_C(60) * 60 * 1000)
 
 /* The scopes of `moves`. */
-enum { CONTENT_CAME, CONTENT_SAVED, CONTENT_WENT, LINE_CAME };
+enum { CONTENT_CAME, CONTENT_STAGED, CONTENT_WENT, FILE_CAME, LINE_CAME };
 
 /* What only the whole update tells. */
 struct update_survey {
@@ -171,8 +171,10 @@ static bool survey_moves(struct update_survey *survey)
         bool is_changed = f->disk == ST_DISK_CHANGED;
         if (is_changed)
             ++*st_map_at(&survey->moves, CONTENT_CAME, st_map_key(&f->content));
-        if (is_changed && f->git.step == ST_GIT_NONE)
-            *st_map_at(&survey->moves, CONTENT_SAVED, st_map_key(&f->content)) = 1;
+        if (is_changed)
+            *st_map_at(&survey->moves, FILE_CAME, st_map_key(&f->identity)) = 1;
+        if (is_changed && f->git.step == ST_GIT_NONE && f->git.is_in_index)
+            *st_map_at(&survey->moves, CONTENT_STAGED, st_map_key(&f->content)) = 1;
         if (is_changed || f->disk == ST_DISK_VANISHED)
             *st_map_at(&survey->moves, CONTENT_WENT, st_map_key(&f->shown_content)) = 1;
         may_lose_lines |= is_changed && f->shown_text.n > 0;
@@ -232,10 +234,13 @@ static struct st_file_order ask_about(const char *directory, const char *reason)
         .action = ST_ACTION_ASK, .reason = reason, .directory = directory};
 }
 
-/* If a writer has put the same content elsewhere, the file was renamed. */
+/* A stash or a reset spares a new copy of the file. So equal content alone does not show a rename. */
 static bool is_removed_by_git(const struct update_survey *survey, const struct st_file_facts *f)
 {
-    bool is_renamed = st_map_get(&survey->moves, CONTENT_SAVED, st_map_key(&f->shown_content)) != 0;
+    const struct st_map *moves = &survey->moves;
+    bool has_moved = st_map_get(moves, FILE_CAME, st_map_key(&f->shown_identity)) != 0;
+    bool has_staged_copy = st_map_get(moves, CONTENT_STAGED, st_map_key(&f->shown_content)) != 0;
+    bool is_renamed = has_moved || (has_staged_copy && f->git.is_unexplained);
     return f->git.may_have_removed && (f->git.was_committed || !is_renamed);
 }
 
@@ -250,6 +255,8 @@ static struct st_file_order decide_removed_by_git(const struct update_survey *su
     if (survey->update->is_job_cleaned)
         return (struct st_file_order){ST_ACTION_SHOW, "Git has cleaned the job's checkout",
                                       .asks = ST_ASKS_ALWAYS};
+    if (f->git.is_unexplained)
+        return ask_about(directory, ST_REASON_UNEXPLAINED);
     return ask_about(directory, "Git may have removed what was never committed");
 }
 
@@ -312,6 +319,16 @@ static struct st_file_order decide_text_of_git(const struct st_file_facts *f)
     if (st_facts_are_of_namesake(f))
         return hold_as(ST_PROBLEM_HELD, "Git has put back a deleted file");
     return hold_as(ST_PROBLEM_HELD, "Git has put back another text");
+}
+
+/* If Git writes the very text that the file last showed, that is no step, and only the index tells of it. */
+static bool may_undo_deletion(const struct st_file_facts *f)
+{
+    if (!f->may_be_deleted_here || f->shared != ST_SHARED_PRESENT)
+        return false;
+    if (f->git.step == ST_GIT_NONE)
+        return f->git.is_in_index && st_str_equal(f->text, f->shown_text);
+    return f->git.is_unedited && f->git.step != ST_GIT_BACK;
 }
 
 /* A backup tool keeps the time of a text. A writer who types an earlier text again cannot. */
@@ -403,6 +420,11 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
 {
     if (st_text_has_new_markers(f->text, f->shown_text) && f->earlier_edits == 0)
         return hold_as(ST_PROBLEM_MARKERS, "it has new conflict markers");
+    if (may_undo_deletion(f))
+        return (struct st_file_order){
+            ST_ACTION_SHOW, "a pull does not answer the pending item",
+            .doubt = "Git has brought the file back; if you meant to delete it, delete it again",
+            .asks = ST_ASKS_ALWAYS};
     if (f->git.is_unedited && !f->join.is_joining)
         return decide_text_of_git(f);
     if (f->git.is_unmerged && !st_facts_are_of_namesake(f))

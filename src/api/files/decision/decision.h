@@ -63,9 +63,11 @@ struct st_git_facts {
     bool has_acted;
     bool is_unedited; /* the file has the text of the step */
     bool is_unmerged;
+    bool is_in_index;
 
     /* Of a missing file. */
     bool may_have_removed; /* it has left the index too, and HEAD lacks it */
+    bool is_unexplained;   /* but no reset, stash or restore shows that Git has removed it */
     bool was_committed;
     bool is_sparse;   /* a sparse checkout leaves it out */
     bool was_deleted; /* before it was tracked, and the shared text is that of an earlier commit */
@@ -109,11 +111,12 @@ struct st_file_facts {
     enum st_shared_state shared;
     struct st_shown now;      /* the shared text */
     uint64_t deleted_here_ms; /* when this replica deleted the file; 0: it has not */
+    bool may_be_deleted_here; /* it was missing for ST_REASON_UNEXPLAINED */
 
     /* The text that the file last showed. */
     bool has_shown;
     struct st_shown shown;
-    uint64_t shown_content;
+    uint64_t shown_content, shown_identity;
     struct st_str shown_text;
     const struct st_document *shown_lines; /* the same with their authors; may be NULL */
     const char *arrivals;                  /* see guess.h */
@@ -132,7 +135,8 @@ struct st_file_facts {
     /* The text on disk. */
     struct st_str text;
     unsigned form;
-    uint64_t content; /* its checksum */
+    uint64_t content;  /* its checksum */
+    uint64_t identity; /* a renamed file keeps it, and a copy has another */
     uint64_t time_ms;
     bool has_old_mtime;  /* it is from before the text that it replaces, or before the deletion */
     bool may_be_dropped; /* it is from the time of versions that were dropped */

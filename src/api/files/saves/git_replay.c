@@ -381,9 +381,10 @@ static int describe_missing(struct file_replay *r, struct st_index_file entry,
     bool has_trace = r->step != ST_GIT_NONE || r->has_reset || r->a->last.since_s == 0;
     bool has_left_git = entry.blob.n == 0 && !r->head.exists && has_trace && !is_committed_here;
     bool is_merged_away = entry.blob.n == 0 && r->head.exists && st_git_is_merging(r->a);
-    git->may_have_removed =
-        has_left_git || is_merged_away ||
-        (entry.blob.n > 0 && st_git_may_bypass_index(r->t->s, r->a->last.saved_ns));
+    bool may_be_restore = st_git_may_bypass_index(r->t->s, r->a->last.saved_ns);
+    git->may_have_removed = has_left_git || is_merged_away || (entry.blob.n > 0 && may_be_restore);
+    git->is_unexplained = has_left_git && !r->has_reset && !may_be_restore &&
+                          !st_git_commit_has(r->a, "refs/stash", r->t->e->path);
     git->was_committed = r->restorable.exists || changes_of(r) != NULL;
 
     /* A writer can only have deleted the text that Git had left there. */
@@ -420,6 +421,7 @@ static int describe(struct file_replay *r, struct st_index_file entry, struct st
 
     f->git = facts_of(r);
     f->git.is_unmerged = entry.is_unmerged;
+    f->git.is_in_index = entry.blob.n > 0;
     st_buf_add_str(&seen->git_text, f->git.text);
     st_buf_add_str(&seen->own_text, f->git.own_text);
     f->git.text = st_buf_str(&seen->git_text);

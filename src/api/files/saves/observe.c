@@ -48,6 +48,18 @@ void st_observation_release(struct st_observation *seen)
 
 /* --- the entry and the records ---------------------------------------------------------------- */
 
+/* A file system reuses the number of an inode at once, so the time belongs to it. */
+static uint64_t identity_of(const struct st_file_stamp *stamp)
+{
+    const uint64_t parts[] = {stamp->inode, (uint64_t)stamp->mtime_ns};
+    return st_checksum(parts, sizeof parts);
+}
+
+static bool has_vanished_for(const struct st_file_entry *e, const char *reason)
+{
+    return e->problem == ST_PROBLEM_VANISHED && strcmp(e->reason, reason) == 0;
+}
+
 static void begin_facts(const struct st_file_entry *e, enum st_file_request request,
                         struct st_observation *seen, struct st_file_facts *f)
 {
@@ -59,7 +71,9 @@ static void begin_facts(const struct st_file_entry *e, enum st_file_request requ
                                 .is_named = e->file.is_named,
                                 .request = request,
                                 .hold = st_entry_hold(e),
+                                .may_be_deleted_here = has_vanished_for(e, ST_REASON_UNEXPLAINED),
                                 .shown_content = e->content,
+                                .shown_identity = identity_of(&e->stamp),
                                 .arrivals = e->file.arrivals};
     if (e->content == 0)
         f->past = e->file.base[0] == '\0' ? ST_PAST_UNLISTED : ST_PAST_MISSING;
@@ -390,6 +404,7 @@ static int read_disk(struct st_tracked *t, struct st_observation *seen, struct s
         return code;
 
     f->content = st_checksum(seen->file.p, seen->file.n);
+    f->identity = identity_of(&seen->stamp);
     bool differs = t->e->content == 0 || f->content != t->e->content;
     f->disk = differs || f->request == ST_REQUEST_TAKE ? ST_DISK_CHANGED : ST_DISK_UNCHANGED;
     return code;
@@ -564,8 +579,7 @@ static struct st_directory_facts observe_directory(const struct st_file_list *r,
 {
     struct st_directory_facts d = {.path = path};
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
-        bool is_asked =
-            e->problem == ST_PROBLEM_VANISHED && strcmp(e->reason, ST_REASON_MASS_DELETION) == 0;
+        bool is_asked = has_vanished_for(e, ST_REASON_MASS_DELETION);
         if ((!is_asked && !was_there(e)) || !st_path_is_within(e->path, path))
             continue;
         d.file_count += !is_asked;

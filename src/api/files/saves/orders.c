@@ -169,6 +169,8 @@ static int act_on_text(struct st_step step)
     if (order->action == ST_ACTION_HOLD)
         return hold(step);
 
+    if (order->asks == ST_ASKS_ALWAYS)
+        st_entry_note_guess(step.t->s, step.t->e);
     int code = order->doubt != NULL ? st_tracked_list_saved(step.t, file, order->doubt) : STRATA_OK;
     if (code == STRATA_OK)
         code = list_guess(step);

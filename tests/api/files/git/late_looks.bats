@@ -176,3 +176,71 @@ web_edits() { # web_edits SED
     exchange
     both_read new.md '- tea'
 }
+
+share_uncommitted_plan() {
+    share_notes
+    put b/plan.md '- milk'
+    exchange
+}
+
+@test "a copy does not turn a stash or a reset into a rename" {
+    share_uncommitted_plan
+    for command in 'stash -q' 'stash -q -- plan.md && git add -A' 'reset -q --hard && git add -A'; do
+        cp -p a/plan.md "a/copy$((++count)).md"
+        sh -c "cd a && git $command"
+        exchange
+        reads b/plan.md '- milk'
+        asks_about a plan.md
+        strata -C a track ./
+    done
+}
+
+@test "a file that was never committed is renamed without a question" {
+    share_uncommitted_plan
+    mv a/plan.md a/second.md
+    git -C a add -u
+    exchange
+
+    cp a/second.md a/third.md
+    rm a/second.md
+    git -C a add -A
+    exchange
+    same "$(echo b/*.md)" 'b/notes.md b/third.md'
+    nobody_asks
+}
+
+remove_plan_then_pull_it() {
+    publish b
+    rm a/plan.md
+    git -C a add -A
+    pull a
+    exchange
+    asks_about a plan.md
+    has "$(strata -C a pending --unseen)" 'delete it again'
+
+    rm a/plan.md
+    exchange
+    test ! -e b/plan.md
+    nobody_asks
+}
+
+@test "a pull does not silently undo the removal of a file that was never committed here" {
+    share_uncommitted_plan
+    remove_plan_then_pull_it
+}
+
+@test "nor does a pull of a later text of that file" {
+    share_uncommitted_plan
+    echo '- rent' >>b/plan.md
+    remove_plan_then_pull_it
+}
+
+@test "a pull ends the question about a file that a reset has removed" {
+    share_uncommitted_plan
+    publish b
+    git -C a reset -q --hard
+    pull a
+    exchange
+    both_read plan.md '- milk'
+    nobody_asks
+}
