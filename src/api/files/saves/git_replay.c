@@ -209,9 +209,27 @@ static int record_deletion(struct file_replay *r)
     return code == STRATA_OK ? st_tracked_read(r->t) : code;
 }
 
+/* A deletion may be half of a rename, whose new file has left the disk with the commit. So it counts only if the
+ * usual branch has it. Otherwise its commits are open again, and a merge imports them. */
+static void forget_unmerged_deletion(struct file_replay *r)
+{
+    if (!r->has_save || r->save.exists)
+        return;
+
+    for (struct st_new_change *c = changes_of(r); c != NULL; c = c->next)
+        if (c->state == ST_CHANGE_ON_DISK && c->is.to.n == 0 && c->is_on_usual_branch)
+            return;
+
+    for (struct st_new_change *c = changes_of(r); c != NULL; c = c->next)
+        if (c->state == ST_CHANGE_ON_DISK)
+            c->state = ST_CHANGE_OPEN;
+    r->has_save = false;
+}
+
 /* Git is about to overwrite the save, so no later step would find it. */
 static void record_save(struct file_replay *r)
 {
+    forget_unmerged_deletion(r);
     if (!r->has_save)
         return;
 
@@ -268,7 +286,8 @@ static void replay_commit(struct file_replay *r, const struct st_head_move *move
         return;
 
     bool is_recorded = note_commit_of_save(r, move);
-    if (is_as_left || st_git_texts_equal(text, r->head) || was_staged_earlier(r, text))
+    bool is_old_index = !r->has_save && was_staged_earlier(r, text);
+    if (is_as_left || st_git_texts_equal(text, r->head) || is_old_index)
         return;
     if (is_recorded)
         take_as_own(r, text);
@@ -372,6 +391,14 @@ static void note_commits_of_saves(struct file_replay *r, size_t end)
 
 /* --- a file on disk --------------------------------------------------------------------------- */
 
+/* A stash is a reset too. But if it lacks the file, that was gone before. */
+static bool is_stashed_or_reset(const struct file_replay *r)
+{
+    if (r->has_reset && !st_git_has_stashed(r->t->s, r->a->last.saved_ns))
+        return true;
+    return st_git_commit_has(r->a, "refs/stash", r->t->e->path);
+}
+
 /* `rm` leaves the index alone, and `git rm` leaves HEAD alone. If both lack the file, Git may have removed it.
  * An unfinished merge looks like `git rm`, but it can be aborted, so only its commit counts. */
 static int describe_missing(struct file_replay *r, struct st_index_file entry,
@@ -383,8 +410,7 @@ static int describe_missing(struct file_replay *r, struct st_index_file entry,
     bool is_merged_away = entry.blob.n == 0 && r->head.exists && st_git_is_merging(r->a);
     bool may_be_restore = st_git_may_bypass_index(r->t->s, r->a->last.saved_ns);
     git->may_have_removed = has_left_git || is_merged_away || (entry.blob.n > 0 && may_be_restore);
-    git->is_unexplained = has_left_git && !r->has_reset && !may_be_restore &&
-                          !st_git_commit_has(r->a, "refs/stash", r->t->e->path);
+    git->is_unexplained = has_left_git && !may_be_restore && !is_stashed_or_reset(r);
     git->was_committed = r->restorable.exists || changes_of(r) != NULL;
 
     /* A writer can only have deleted the text that Git had left there. */
@@ -406,8 +432,11 @@ static void describe_present(struct file_replay *r, struct st_observation *seen,
     struct st_git_text on_disk = st_git_text_of_bytes(&r->texts, st_buf_str(&seen->file));
     git->is_unedited = r->step != ST_GIT_NONE && st_git_texts_equal(on_disk, r->base);
 
-    /* If Git has moved the file forward, even its old text is an edit. */
-    if (git->step == ST_GIT_FORWARD)
+    /* If Git has moved the file forward, even its old text is an edit. And if the replay has found a save,
+     * that text is a step back. */
+    bool is_taken_back =
+        git->is_unedited && f->hold == ST_PROBLEM_NONE && !st_git_texts_equal(on_disk, r->own);
+    if (git->step == ST_GIT_FORWARD || is_taken_back)
         f->disk = ST_DISK_CHANGED;
 }
 

@@ -244,3 +244,76 @@ remove_plan_then_pull_it() {
     both_read plan.md '- milk'
     nobody_asks
 }
+
+@test "a stash, a pull and a pop do not silently turn a rename into a copy" {
+    share_uncommitted_plan
+    publish b
+    git -C a mv plan.md moved.md
+    git -C a stash -q
+    pull a
+    git -C a stash pop -q
+    exchange
+    both_read moved.md '- milk'
+    asks_about a plan.md
+}
+
+@test "a rename on a branch that was left again counts with the merge" {
+    share_notes
+    git -C a switch -qc try
+    git -C a mv notes.md moved.md
+    commit a
+    git -C a switch -q main
+    exchange
+    notes_have_gained
+
+    git -C a merge -q try
+    exchange
+    same "$(echo [ab]/*.md)" 'a/moved.md b/moved.md'
+    nobody_asks
+}
+
+@test "a committed deletion that is undone at once deletes nothing" {
+    share_notes
+    local restore='git checkout -q HEAD~ -- notes.md && git commit -qm back'
+    for undo in 'git reset -q --hard HEAD~' 'git reset -q HEAD~ && git restore .' 'git revert --no-edit HEAD' \
+        "$restore" "$restore --amend --allow-empty"; do
+        rm a/notes.md
+        git -C a commit -qam "mistake $((++count))"
+        sh -c "cd a && $undo"
+        exchange
+        notes_have_gained
+        nobody_asks
+    done
+}
+
+@test "a file that is restored after its committed deletion is put on hold" {
+    share_notes
+    rm a/notes.md
+    commit a
+    git -C a checkout -q HEAD~ -- notes.md
+    exchange
+    grep -q train a/notes.md
+    asks_about a notes.md
+}
+
+@test "a reset that takes a new commit back puts the file on hold" {
+    share_notes
+    sed -i /train/d a/notes.md
+    put a/travel.md '- train'
+    commit a
+    git -C a reset -q --hard HEAD~
+    exchange
+    grep -q train a/notes.md
+    asks_about a notes.md
+}
+
+@test "a commit that undoes the one before it counts" {
+    share_notes
+    for day in Friday Monday; do
+        sed -i "s/on .*/on $day/" a/notes.md
+        commit a
+    done
+    exchange
+    notes_have_gained
+    nobody_asks
+}
