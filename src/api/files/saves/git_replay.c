@@ -23,6 +23,7 @@ struct file_replay {
 
     struct st_git_text own;  /* the file's last text that is not from Git */
     uint64_t own_edits;      /* the shared text has included it since so many edits */
+    bool is_own_new;         /* the replay has found it, so the last update did not see it */
     struct st_git_text base; /* what the next save starts from */
     enum st_git_step step;   /* how the file got that */
     bool is_base_uncertain;  /* the last move of HEAD may have left the file alone */
@@ -195,6 +196,7 @@ static void note_save(struct file_replay *r, struct st_git_text text)
 static void take_as_own(struct file_replay *r, struct st_git_text text)
 {
     r->own = r->base = text;
+    r->is_own_new = true;
     r->own_edits = MAX(r->own_edits, st_tracked_find_version(r->t, text.lines, 0).edits);
     r->step = ST_GIT_FORWARD;
     r->has_save = false;
@@ -432,11 +434,9 @@ static void describe_present(struct file_replay *r, struct st_observation *seen,
     struct st_git_text on_disk = st_git_text_of_bytes(&r->texts, st_buf_str(&seen->file));
     git->is_unedited = r->step != ST_GIT_NONE && st_git_texts_equal(on_disk, r->base);
 
-    /* If Git has moved the file forward, even its old text is an edit. And if the replay has found a save,
-     * that text is a step back. */
-    bool is_taken_back =
-        git->is_unedited && f->hold == ST_PROBLEM_NONE && !st_git_texts_equal(on_disk, r->own);
-    if (git->step == ST_GIT_FORWARD || is_taken_back)
+    /* If Git or a commit has moved the file forward, even its old text is a change. */
+    bool undoes_commit = r->is_own_new && !st_git_texts_equal(on_disk, r->own);
+    if (git->step == ST_GIT_FORWARD || undoes_commit)
         f->disk = ST_DISK_CHANGED;
 }
 

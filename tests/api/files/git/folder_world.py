@@ -1,4 +1,4 @@
-"""Machines that share a folder and use Git in it, and the options that git_matrix.py and git_histories.py share.
+"""Machines that share a folder and use Git in it, and the options that the scripts of this folder share.
 
 Each machine is a directory beside the bare repository `hub`. `web` is a clone without Strata, like a host's web editor.
 A world cannot be copied from a template, because Strata takes a copied state for a restored backup.

@@ -35,3 +35,5 @@ foreach script, variants : {'git_matrix.py': git_matrices, 'git_histories.py': g
       env: cli_env + in_memory, depends: strata, timeout: name.startswith('full') ? 10800 : 900)
   endforeach
 endforeach
+
+test('beside-git-undos', files('git_undos.py'), args: ['--seed', '33'], env: cli_env + in_memory, depends: strata, timeout: 900)
