@@ -398,15 +398,33 @@ static struct st_str free_attribute(struct layout_editing *e, const struct st_la
     return attribute;
 }
 
-/* The position of the stored partner of a saved row, if that bounds the positions of `line`. */
+/* The notes of each task are ordered by themselves. */
+static bool is_same_list(const struct st_layout_line *a, const struct st_layout_line *b)
+{
+    return a->kind != ST_LAYOUT_NOTE || st_str_equal(a->task, b->task);
+}
+
+/* The position of a stored row, if that exists and bounds the positions of `line`. */
 static struct st_str bound_of(const struct layout_editing *e, size_t index,
                               const struct st_layout_line *line)
 {
-    if (index >= e->saved.count || e->saved.list[index].fate != ROW_MATCHED)
+    if (index == ST_NO_LINE)
         return ST_STR("");
-    const struct st_layout_line *stored = e->stored.list[e->saved.list[index].partner].line;
-    bool is_other_list = line->kind == ST_LAYOUT_NOTE && !st_str_equal(stored->task, line->task);
-    return is_other_list ? ST_STR("") : stored->position;
+    const struct st_layout_line *stored = e->stored.list[index].line;
+    return is_same_list(line, stored) ? stored->position : ST_STR("");
+}
+
+/* Others may have continued a list or paragraph after this stored row. They were first, so new lines follow
+ * theirs. Returns the last such row. */
+static size_t skip_unseen(const struct rows *stored, size_t index)
+{
+    for (; index + 1 < stored->count; index++) {
+        const struct row *next = &stored->list[index + 1];
+        bool ends_block = st_layout_is_blank(next->line) || is_heading(next->line);
+        if (next->fate != ROW_OPEN || ends_block || !is_same_list(next->line, next[-1].line))
+            break;
+    }
+    return index;
 }
 
 /* The saved rows from `first` to `end` lie between two matched ones. */
@@ -417,13 +435,16 @@ static void add_run(struct layout_editing *e, size_t first, size_t end, const ui
     for (size_t i = first; i < end; i++)
         run_hash = hash_with_row(run_hash, &e->saved.list[i]);
 
+    size_t above =
+        first > 0 ? skip_unseen(&e->stored, e->saved.list[first - 1].partner) : ST_NO_LINE;
+    size_t below = end < e->saved.count ? e->saved.list[end].partner : ST_NO_LINE;
     for (size_t i = first; i < end && e->call->code == ST_OK; i++) {
         if (e->saved.list[i].fate != ROW_ADDED)
             continue;
         struct st_layout_line line = *e->saved.list[i].line;
-        struct st_str low = first > 0 ? bound_of(e, first - 1, &line) : ST_STR("");
+        struct st_str low = bound_of(e, above, &line);
         st_buf_reset(&position);
-        st_layout_position(low, bound_of(e, end, &line), run_hash, i - first, &position);
+        st_layout_position(low, bound_of(e, below, &line), run_hash, i - first, &position);
         line.position = st_buf_str(&position);
 
         struct st_str attribute = free_attribute(e, &line, contexts[i]);

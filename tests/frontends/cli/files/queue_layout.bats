@@ -94,6 +94,21 @@ both_read() {
     both_read '# Farm||Ask Ida.||## Ready|- [ ] sweep|- [ ] feed|  - three scoops|- [ ] water||## Done|'
 }
 
+@test "lines that are added to an old text follow those that it lacks" {
+    two_farms
+    cp b/QUEUE.md stale
+    sed -i -e '/ sweep$/a - [ ] milk' -e '/two scoops/a\  - oats' -e '/^Ask/a Be kind.' a/QUEUE.md
+    exchange
+    sed -i -e '/ milk$/a - [ ] shear' -e '/oats/a\  - hay' -e '/^Be kind/a Be quick.' a/QUEUE.md
+    exchange
+    sed -e '/ sweep$/a - [ ] rest' -e '/two scoops/a\  - salt' -e '/^Ask/a Lock up.' stale >b/QUEUE.md
+
+    prose='Ask first.|Be kind.|Be quick.|Lock up.'
+    notes='  - two scoops|  - oats|  - hay|  - salt'
+    tasks='- [ ] water|- [ ] sweep|- [ ] milk|- [ ] shear|- [ ] rest'
+    both_read "# Farm||$prose||## Ready|- [ ] feed|$notes|$tasks||## Done|"
+}
+
 @test "a checkout takes no line of another replica away" {
     two_farms
     git -C a add -f QUEUE.md
