@@ -49,7 +49,7 @@ each_answer() {
             "provoke_$recipe" >/dev/null
             same "$(open_case "$kind" '[.answers[].name] | join(" ")')" "$*"
             give "$kind" $index
-        )
+        ) 3>&- # a service must not inherit the descriptor on which bats reports
     done
 }
 
@@ -508,7 +508,7 @@ provoke_cluster() {
     [ -x "$(dirname "$STRATA")/strata-serve" ] || skip "needs strata-serve"
     STRATA_ETCD=${STRATA_ETCD:-$("$SOURCE/scripts/debian-tool.sh" etcd)} || skip "needs etcd"
     export STRATA_ETCD
-    each_answer cluster start 3>&-
+    each_answer cluster start
     end_cluster_services
 }
 
