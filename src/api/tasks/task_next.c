@@ -132,8 +132,7 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
     if (own != NULL)
         snprintf(hint, sizeof hint,
                  "go on with %.40s (`strata show %.40s`), finish it (`strata done %.40s`) or give "
-                 "it back "
-                 "(`strata release %.40s`)",
+                 "it back (`strata release %.40s`)",
                  own, own, own, own);
     else
         snprintf(hint, sizeof hint,

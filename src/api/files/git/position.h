@@ -4,7 +4,7 @@
  * <home>/git-position has one line, with the fields of struct st_git_position and spaces between them.
  * <home>/git-index is a copy of Git's index.
  *
- * Nothing here starts Git. The times of Git's files only tell when to ask Git, and when to wait for it.
+ * Nothing here starts Git. The times of Git's files only tell when and what to ask Git, and when to wait for it.
  */
 #ifndef ST_GIT_POSITION_H
 #define ST_GIT_POSITION_H
