@@ -95,6 +95,16 @@ static void describe_channels(const strata_task_query *q, char *out, size_t size
                                  q->channels[i]);
 }
 
+static void advise_own_task(strata *s, const char *id, const char *more)
+{
+    st_lib_hint_format(
+        s,
+        "go on with %s (`strata show %s`), finish it (`strata done %s`) or give it back "
+        "(`strata release %s`)%s",
+        id, id, id, id, more);
+    st_lib_recommend(s, "done");
+}
+
 /* Puts the reason into the handle's error, and returns NONE_FREE. */
 static int nothing_ready(strata *s, const strata_task_query *q, const char *limit)
 {
@@ -108,7 +118,7 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
     char channels[ST_NAME_SIZE_MAX + 8];
     describe_channels(q, channels, sizeof channels);
 
-    char why[320], hint[400], rest[128] = "";
+    char why[320], rest[128] = "";
     const char *own;
     strata_task_totals t = {0};
     code = strata_task_totals_get(s, &t); /* also reads s->held */
@@ -129,18 +139,16 @@ static int nothing_ready(strata *s, const strata_task_query *q, const char *limi
                                   : "there is no open task, so no work is left");
     st_lib_fail(s, ST_TIMEOUT, "nothing ready%s: %s%s%s%s", channels, limit,
                 limit[0] != '\0' ? "; " : "", why, rest);
-    if (own != NULL)
-        snprintf(hint, sizeof hint,
-                 "go on with %.40s (`strata show %.40s`), finish it (`strata done %.40s`) or give "
-                 "it back (`strata release %.40s`)",
-                 own, own, own, own);
-    else
-        snprintf(hint, sizeof hint,
-                 "`strata list` shows what is claimed or on hold, and `strata blocked` shows unmet "
-                 "dependencies");
-    st_lib_hint(s, t.unfinished > 0 ? hint : "");
-    if (t.unfinished > 0)
-        st_lib_recommend(s, own != NULL ? "done" : "list");
+    if (t.unfinished == 0) {
+        st_lib_hint(s, "");
+    } else if (own != NULL) {
+        advise_own_task(s, own, "");
+    } else {
+        st_lib_hint(
+            s, "`strata list` shows what is claimed or on hold, and `strata blocked` shows unmet "
+               "dependencies");
+        st_lib_recommend(s, "list");
+    }
     return NONE_FREE;
 }
 
@@ -336,18 +344,12 @@ static int has_saved_outcome(strata *s, const char *id)
 
 static int has_a_task(strata *s, const char *id, strata_task_taken *out)
 {
-    char hint[sizeof s->error.hint];
     snprintf(out->id, sizeof out->id, "%s", id);
     if (st_task_waits_for_remote(s, id))
         return has_saved_outcome(s, id);
 
     st_lib_fail(s, ST_TIMEOUT, "one task at a time: %s is claimed by %s (you)", id, s->agent);
-    snprintf(hint, sizeof hint,
-             "go on with %s (`strata show %s`), finish it (`strata done %s`) or give it back "
-             "(`strata release %s`); --more takes another",
-             id, id, id, id);
-    st_lib_hint(s, hint);
-    st_lib_recommend(s, "done");
+    advise_own_task(s, id, "; --more takes another");
     return NONE_FREE;
 }
 
