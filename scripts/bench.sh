@@ -20,7 +20,8 @@ load() { # SCRIPT
 install_tools() {
     scripts/deps.sh bench || true
     [ -n "${STRATA_SSHD:-}" ] || STRATA_SSHD=$(scripts/with-tools.sh --sshd) || STRATA_SSHD=/usr/sbin/sshd
-    export STRATA_SSHD
+    [ -n "${STRATA_GITEA:-}" ] || STRATA_GITEA=$(scripts/with-tools.sh --gitea) || true
+    export STRATA_SSHD STRATA_GITEA
     [ -d "$build/peers/node_modules/backlog.md" ] ||
         npm install --silent --ignore-scripts --prefix "$build/peers" backlog.md@1.52.0 || true
 }

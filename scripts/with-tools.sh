@@ -1,6 +1,7 @@
 #!/bin/sh
 # with-tools.sh COMMAND... - installs the programs without which some long tests skip themselves, and runs the command.
 # with-tools.sh --sshd     - installs only the SSH server, and prints its path.
+# with-tools.sh --gitea    - the same for Gitea.
 #
 # Those that Debian lacks come from conda-forge, so it needs micromamba. They stay in the user's cache.
 set -eu
@@ -22,12 +23,30 @@ create() { # DIRECTORY PACKAGE...
 }
 
 # Installing Debian's server would open port 22 of this machine.
-openssh=$(conda openssh openssh)
-export STRATA_SSHD="$openssh/env/bin/sshd"
-if [ "$*" = --sshd ]; then
-    echo "$STRATA_SSHD"
+install_sshd() {
+    folder=$(conda openssh openssh)
+    echo "$folder/env/bin/sshd"
+}
+
+# Debian has no Gitea.
+install_gitea() {
+    folder=$(conda gitea gitea=1.25 actionlint)
+    echo "$folder/env/bin/gitea"
+}
+
+case $* in
+--sshd)
+    install_sshd
     exit
-fi
+    ;;
+--gitea)
+    install_gitea
+    exit
+    ;;
+esac
+
+sshd=$(install_sshd)
+gitea=$(install_gitea)
 
 for purpose in check-long proof; do
     "$scripts/deps.sh" $purpose
@@ -38,12 +57,10 @@ done
 
 # Debian's Git has no hooks in its configuration, so the test of those needs a newer one.
 git=$(conda git 'git>=2.54')
-# Debian has no Gitea.
-gitea=$(conda gitea gitea=1.25 actionlint)
 # The tests use Debian's gh, which is old. One part of `make check-all` uses this one.
 gh=$(conda gh gh)
 
-export STRATA_NEW_GIT="$git/env/bin" STRATA_GITEA="$gitea/env/bin/gitea" STRATA_NEW_GH="$gh/env/bin"
+export STRATA_NEW_GIT="$git/env/bin" STRATA_SSHD="$sshd" STRATA_GITEA="$gitea" STRATA_NEW_GH="$gh/env/bin"
 # A test that cannot install its own tools now fails, and is not skipped.
 export STRATA_MUST_INSTALL=1
 exec "$@"
