@@ -1,6 +1,7 @@
 /* activity.c - see activity.h. */
 #include "api/files/git/activity.h"
 
+#include "base/git/git_layout.h"
 #include "base/util/alloc.h"
 
 #include <stdio.h>
@@ -150,6 +151,28 @@ bool st_git_is_merging(struct st_git_activity *a)
         return true;
     return st_git_has_ref(a, "REBASE_HEAD") &&
            !st_git_ask(&a->git, NULL, "symbolic-ref", "--quiet", "HEAD");
+}
+
+/* A reftable has no file for each reflog. So there, only the stash's commit has a time. */
+static int64_t stash_time_ns(struct st_git_activity *a)
+{
+    const char *root = a->s->files->root;
+    if (!st_exists(st_git_own_file(root, "reftable").text))
+        return st_file_mtime_ns(st_git_own_file(root, "logs/refs/stash").text);
+
+    ST_AUTO(st_buf_release) struct st_buf seconds = st_buf_new();
+    bool is_read = st_git_read(&a->git, &seconds, "for-each-ref", "--format=%(committerdate:unix)",
+                               "refs/stash");
+    return is_read && seconds.n > 0 ? strtoll(seconds.p, NULL, 10) * 1000 * (int64_t)ST_NS_PER_MS
+                                    : 0;
+}
+
+bool st_git_has_stashed(struct st_git_activity *a)
+{
+    if (!a->knows_stash)
+        a->has_stashed = stash_time_ns(a) > a->last.saved_ns;
+    a->knows_stash = true;
+    return a->has_stashed;
 }
 
 /* --- the moves of HEAD ------------------------------------------------------------------------ */

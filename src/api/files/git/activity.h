@@ -55,6 +55,7 @@ struct st_git_activity {
     /* In a job: the last commit of HEAD that the remote's default branch has; "": the clone lacks it. */
     char merged[ST_OBJECT_ID_SIZE];
     bool knows_merged, may_be_on_default_branch;
+    bool knows_stash, has_stashed;
 
     struct st_head_move *moves; /* the oldest comes first */
     size_t move_count, move_cap;
@@ -74,6 +75,8 @@ void st_git_activity_close(strata *s);
 bool st_git_activity_is_outdated(const strata *s);
 /* Whether a merge, rebase, cherry-pick or revert waits to be continued. */
 bool st_git_is_merging(struct st_git_activity *a);
+/* Whether there is a stash from after the last update. With a reftable, one of the same second is missed. */
+bool st_git_has_stashed(struct st_git_activity *a);
 bool st_git_has_ref(struct st_git_activity *a, const char *name);
 /* For a directory that is tracked from now on: the recent commits of the remote's default branch count as new. */
 void st_git_activity_look_back(strata *s);

@@ -157,11 +157,6 @@ bool st_git_may_bypass_index(const strata *s, int64_t since_ns)
            is_younger(st_git_own_file(root, "index.lock"), CHECKOUT_MS_MAX);
 }
 
-bool st_git_has_stashed(const strata *s, int64_t since_ns)
-{
-    return st_file_mtime_ns(st_git_own_file(s->files->root, "logs/refs/stash").text) > since_ns;
-}
-
 static bool is_between_steps(const strata *s)
 {
     const char *root = s->files->root;

@@ -48,8 +48,6 @@ bool st_git_is_at_work(const strata *s);
 bool st_git_is_pulling(const strata *s);
 /* Whether Git may have written or removed files since that time, although its index does not show that. */
 bool st_git_may_bypass_index(const strata *s, int64_t since_ns);
-/* Whether the list of stashes has changed since that time. With a reftable, the answer is always no. */
-bool st_git_has_stashed(const strata *s, int64_t since_ns);
 /* Waits for the end of a Git command that has several steps. Its merge driver needs the worktree's lock, so the
  * caller must not have that. */
 void st_git_await_rest(strata *s);

@@ -269,11 +269,17 @@ static int observe_removal(struct removal_review *v, size_t index)
     return code;
 }
 
+/* To a clone that joins, all entries are new. But their files were there before. */
+static bool has_just_appeared(const strata *s, const struct st_file_entry *e)
+{
+    return e->is_new && !s->files->is_adopting;
+}
+
 static void observe_other_files(struct removal_review *v)
 {
     const struct st_file_list *r = &v->s->files->registry;
     for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
-        if (e->kind != ST_ENTRY_FILE || e->is_dropped || e->is_new ||
+        if (e->kind != ST_ENTRY_FILE || e->is_dropped || has_just_appeared(v->s, e) ||
             find_removal(v, st_str_of(e->path)) != NULL)
             continue;
         v->files[v->file_count++] =
@@ -430,8 +436,10 @@ void st_removals_are_ordered(strata *s)
 
 bool st_removals_review(strata *s)
 {
+    /* A clone that joins has no list to load yet, but it may import commits that delete files. */
     const struct st_files *f = s->files;
-    if (!f->loaded || !(f->is_busy || f->changed_tracked))
+    bool has_changed_list = f->loaded && f->changed_tracked;
+    if (!f->is_busy && !has_changed_list)
         return true;
 
     /* The caller may have an error of its own to return. */

@@ -396,7 +396,7 @@ static void note_commits_of_saves(struct file_replay *r, size_t end)
 /* A stash is a reset too. But if it lacks the file, that was gone before. */
 static bool is_stashed_or_reset(const struct file_replay *r)
 {
-    if (r->has_reset && !st_git_has_stashed(r->t->s, r->a->last.saved_ns))
+    if (r->has_reset && !st_git_has_stashed(r->a))
         return true;
     return st_git_commit_has(r->a, "refs/stash", r->t->e->path);
 }

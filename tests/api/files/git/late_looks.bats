@@ -125,6 +125,27 @@ web_edits() { # web_edits SED
     nobody_asks
 }
 
+join_after_web_removes() { # join_after_web_removes PATH...
+    for name in milk rent train; do put "a/cards/$name.md" "- pay for $name"; done
+    share_notes
+    git -C web rm -qr "$@"
+    publish web
+    git clone -q "$HUB" c
+    try 0 -C c share "$HUB" --yes --name c
+    exchange
+    [ ! -e a/cards/milk.md ]
+}
+
+@test "a fresh clone does not take two deleted files for their whole folder" {
+    join_after_web_removes cards/milk.md cards/rent.md
+    nobody_asks
+}
+
+@test "a fresh clone reports a folder that a web commit has deleted" {
+    join_after_web_removes cards
+    asks_about a cards/
+}
+
 @test "a line that both sides remove is no conflict, also if one adds another there" {
     share_notes
     web_edits /plants/d
@@ -245,9 +266,10 @@ remove_plan_then_pull_it() {
     nobody_asks
 }
 
-@test "a stash, a pull and a pop do not silently turn a rename into a copy" {
+stash_rename_and_pull() { # stash_rename_and_pull SECONDS_BEFORE
     share_uncommitted_plan
     publish b
+    sleep "$1"
     git -C a mv plan.md moved.md
     git -C a stash -q
     pull a
@@ -255,6 +277,16 @@ remove_plan_then_pull_it() {
     exchange
     both_read moved.md '- milk'
     asks_about a plan.md
+}
+
+@test "a stash, a pull and a pop do not silently turn a rename into a copy" {
+    stash_rename_and_pull 0
+}
+
+@test "a stashed rename is no copy with a reftable, whose times are whole seconds" {
+    [ -n "${STRATA_NEW_GIT:-}" ] || skip "set STRATA_NEW_GIT to a directory with a current Git"
+    export PATH=$STRATA_NEW_GIT:$PATH GIT_DEFAULT_REF_FORMAT=reftable
+    stash_rename_and_pull 1
 }
 
 @test "a rename on a branch that was left again counts with the merge" {
