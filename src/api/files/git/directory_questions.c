@@ -194,3 +194,9 @@ void st_git_await_index(strata *s)
     for (int i = 0; i < GIT_STEPS_MAX && git_file_stamp(s, "index.lock").inode != 0; i++)
         s->log.env->sleep_ns(s->log.env->ctx, GIT_STEP_MS * ST_NS_PER_MS);
 }
+
+bool st_git_is_shallow(const strata *s)
+{
+    char path[ST_PATH_SIZE];
+    return st_find_git_file(s->files->root, "shallow", path) && st_exists(path);
+}

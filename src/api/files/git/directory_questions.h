@@ -24,4 +24,6 @@ bool st_git_index_paths(strata *s, struct st_buf *out);
 /* Runs Git in the worktree. Its failure is an error. */
 int st_files_run_git(strata *s, struct st_git_call *call);
 
+bool st_git_is_shallow(const strata *s);
+
 #endif

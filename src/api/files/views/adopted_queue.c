@@ -7,6 +7,7 @@
  */
 #include "api/files/views/adopted_queue.h"
 
+#include "api/files/git/directory_questions.h"
 #include "api/files/views/adopted_tasks.h"
 #include "api/files/views/adopted_version.h"
 #include "api/files/views/view_missing.h"
@@ -282,10 +283,14 @@ static void count_adopted(const struct st_queue_update *u, size_t added)
 
 static int await_records(struct st_queue_update *u, size_t count)
 {
+    /* Only a commit's parent tells a reworded task from an unknown one. */
+    const char *also = st_git_is_shallow(u->s)
+                           ? ", and `git fetch --unshallow` if a commit has reworded a task"
+                           : "";
     st_lib_fail(
         u->s, ST_INVALID,
-        "the file shows %zu %s from another replica that this one lacks; run `strata sync` first",
-        count, st_view_queue.things[count > 1]);
+        "the file shows %zu %s from another replica that this one lacks; run `strata sync` first%s",
+        count, st_view_queue.things[count > 1], also);
     return st_lib_hint(
         u->s, "if they are of another workspace, delete the file's `strata:queue` comment");
 }
