@@ -251,6 +251,13 @@ void st_tracked_follow_view(strata *s, const char *path)
 
 /* --- patterns and directories ----------------------------------------------------------------- */
 
+/* A job's checkout may have commits that no replica has pulled yet. */
+static void look_back_in_job(strata *s)
+{
+    if (st_log_is_ephemeral(&s->log))
+        st_git_activity_look_back(s);
+}
+
 static int track_pattern(strata *s, const char *pattern)
 {
     if (st_glob_check(st_str_of(pattern)) != ST_OK)
@@ -259,7 +266,11 @@ static int track_pattern(strata *s, const char *pattern)
                            "[..] in its names, and ** for any directories",
                            pattern);
     int code = set_rule(s, pattern, ST_SCOPE_PATTERN);
-    return code == STRATA_OK ? adopt_files(s) : code;
+    if (code != STRATA_OK)
+        return code;
+
+    look_back_in_job(s);
+    return adopt_files(s);
 }
 
 /* A tracked directory or a link further down may have an item of its own. */
@@ -464,6 +475,8 @@ static int track_file(strata *s, const char *given)
 
     if (!added)
         choose_if_of_client(s, e);
+    else
+        look_back_in_job(s);
     if (e->content == 0 && st_path_is_in_whole_directory(s, path))
         st_unreceived_look_again(s);
 

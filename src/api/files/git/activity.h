@@ -78,7 +78,7 @@ bool st_git_is_merging(struct st_git_activity *a);
 /* Whether there is a stash from after the last update. With a reftable, one of the same second is missed. */
 bool st_git_has_stashed(struct st_git_activity *a);
 bool st_git_has_ref(struct st_git_activity *a, const char *name);
-/* For a directory that is tracked from now on: the recent commits of the remote's default branch count as new. */
+/* For files that are tracked from now on: the recent commits of the remote's default branch count as new. */
 void st_git_activity_look_back(strata *s);
 /* Makes the present branch the usual one. */
 void st_git_activity_adopt_branch(struct st_git_activity *a);

@@ -94,7 +94,11 @@ static enum st_code note_operation(struct removal_review *v, const struct st_rec
     struct st_run_id id = {record->dot, index};
     struct st_file_removal *removal = find_removal(v, path);
     if (removal == NULL) {
-        removal = add_removal(v, path, record->agent);
+        struct st_save_header save;
+        bool names_commit_author = st_save_header_read(record, &save) && save.imported != 0 &&
+                                   save.presumed_writer[0] != '\0';
+        removal = add_removal(
+            v, path, names_commit_author ? st_str_of(save.presumed_writer) : record->agent);
         if (removal == NULL)
             return ST_NO_MEMORY;
         removal->last = id;

@@ -246,10 +246,9 @@ static int search_records(struct change_import *m)
 
 /* --- importing -------------------------------------------------------------------------------- */
 
-static void name_author(struct st_tracked *t, struct st_str author)
+static void name_author(struct st_str author, char name[ST_AGENT_SIZE_MAX + 1])
 {
-    char *name = t->save.presumed_writer;
-    snprintf(name, sizeof t->save.presumed_writer, "%.*s", (int)author.n, author.p);
+    snprintf(name, ST_AGENT_SIZE_MAX + 1, "%.*s", (int)author.n, author.p);
     for (char *p = name; *p != '\0'; p++)
         if (*p == ' ')
             *p = '-';
@@ -285,13 +284,27 @@ static int record_text(struct change_import *m)
     t->save.imported = st_text_checksum(m->to.lines);
     t->save.import_key =
         m->change->is.commit_key ^ st_change_patch_key(m->texts.activity, &m->change->is);
-    name_author(t, m->change->is.author);
+    name_author(m->change->is.author, t->save.presumed_writer);
     code = st_tracked_record_order(t, st_buf_str(&stored), &order, NULL);
     t->save = (struct st_save_header){0};
     t->writer = (struct st_file_writer){0};
     if (code == STRATA_OK && changes_mode(m))
         st_tracked_collect_mode(t, m->change->is.is_executable);
     return code == STRATA_OK ? st_tracked_apply(t) : code;
+}
+
+/* A deletion has no header that could name the commit's author, so its record does. */
+static int delete_as_author(struct change_import *m, uint64_t edits)
+{
+    const char *importer = m->t->author;
+    char author[ST_AGENT_SIZE_MAX + 1];
+    name_author(m->change->is.author, author);
+    if (author[0] != '\0' && m->change->made_by == NULL)
+        m->t->author = author;
+
+    int code = st_tracked_delete_version(m->t, edits);
+    m->t->author = importer;
+    return code;
 }
 
 static int record_deletion(struct change_import *m)
@@ -303,7 +316,7 @@ static int record_deletion(struct change_import *m)
     uint64_t edits = 0;
     int code = may_be_undone ? STRATA_OK : st_tracked_find(m->t, m->from.lines, &edits);
     if (code == STRATA_OK)
-        code = st_tracked_delete_version(m->t, edits);
+        code = delete_as_author(m, edits);
     return code == STRATA_OK ? st_tracked_read(m->t) : code;
 }
 

@@ -154,7 +154,7 @@ void share_preview_hand_over(struct share *sh);
 void share_preview_end(struct share *sh);
 /* Sets `queues` and `files`, which has the arrays of --json: leaves, arrives, deleted, differs, held and stays. */
 int share_preview_make(struct share *sh, bool asks_remote);
-void share_preview_put(const struct share *sh);
+void share_preview_put(struct share *sh);
 /* Names the first few of an array of objects with `file`, or all in a dry run. */
 const char *share_names_of(struct cli *c, const json_t *files);
 

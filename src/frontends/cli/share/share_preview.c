@@ -619,7 +619,21 @@ static void put_by_reason(const struct share *sh, const char *list, const char *
                  share_names_of(sh->c, json_object_iter_value(at)));
 }
 
-void share_preview_put(const struct share *sh)
+/* The temporary replica has no commits, so it cannot tell what the join will import. */
+static void put_import_warning(struct share *sh)
+{
+    bool has_other_texts = json_array_size(json_object_get(sh->files, "arrives")) > 0 ||
+                           json_array_size(json_object_get(sh->files, "differs")) > 0;
+    char id[ST_OBJECT_ID_SIZE];
+    if (!has_other_texts || !share_has_repository(sh) ||
+        !st_git_resolve(cli_git(sh->c), "HEAD", id))
+        return;
+
+    cli_line("If a commit made without Strata has changed or deleted one of these files,");
+    cli_line("  and no machine has pulled it yet, all machines may get that change instead.");
+}
+
+void share_preview_put(struct share *sh)
 {
     if (sh->has_clients)
         share_projects_put(sh);
@@ -629,6 +643,7 @@ void share_preview_put(const struct share *sh)
     put_list(sh, "deleted", "Was deleted elsewhere, and is deleted here too");
     put_list(sh, "differs",
              "Differs: the shared text wins, and yours leaves this machine as a pending item");
+    put_import_warning(sh);
     put_list(sh, "held",
              "Is on hold for a secret, as a copy of a private file, or as an archive; `git add -A` "
              "would still take it");

@@ -129,9 +129,10 @@ join_after_web_removes() { # join_after_web_removes PATH...
     for name in milk rent train; do put "a/cards/$name.md" "- pay for $name"; done
     share_notes
     git -C web rm -qr "$@"
-    publish web
+    GIT_AUTHOR_NAME=editor publish web
     git clone -q "$HUB" c
     try 0 -C c share "$HUB" --yes --name c
+    has "$output" "all machines may get that change instead"
     exchange
     [ ! -e a/cards/milk.md ]
 }
@@ -143,7 +144,46 @@ join_after_web_removes() { # join_after_web_removes PATH...
 
 @test "a fresh clone reports a folder that a web commit has deleted" {
     join_after_web_removes cards
-    asks_about a cards/
+    asks_about a "cards/: editor on c deleted 3 files"
+}
+
+@test "the item about a web commit that empties a file names its author" {
+    put a/long.md '- line '{1..30}
+    share_notes
+    : >web/long.md
+    GIT_AUTHOR_NAME=editor publish web
+    pull a
+    asks_about a "long.md: editor on a"
+}
+
+@test "a shallow job is told how to adopt a queue that a web commit has reworded" {
+    put a/QUEUE.md '- [ ] call Ann'
+    share_notes
+    sed -i s/Ann/Bob/ web/QUEUE.md
+    GIT_COMMITTER_EMAIL=web@example.org publish web
+    git clone -q --depth 1 "file://$HUB" job
+    strata -C job init --ephemeral
+    has "$(strata -C job share --yes 2>&1)" "git fetch --unshallow"
+
+    git -C job fetch -q --unshallow
+    strata -C job share --yes
+    has "$(strata -C job list)" "call Bob"
+}
+
+@test "a job that tracks a file or a pattern imports the web commits too" {
+    share_uncommitted_rent
+    for pair in notes.md:train '*.md:plants'; do
+        word=${pair#*:}
+        web_edits "/$word/d"
+        git clone -q "$HUB" "$word"
+        strata -C "$word" init --ephemeral
+        strata -C "$word" track "${pair%:*}"
+        reads "$word/notes.md" "$(cat web/notes.md)" '- rent'
+    done
+    pull a
+    exchange
+    both_read notes.md '- dentist on Monday' '- rent'
+    nobody_asks
 }
 
 @test "a line that both sides remove is no conflict, also if one adds another there" {
