@@ -156,21 +156,3 @@ exchange_with_old() {
     exchange
     notes_have_gained
 }
-
-@test "a clone that joins does not apply a revert of the queue that 0.9.0 has ignored" {
-    put a/QUEUE.md '- [ ] rent'
-    share_with_old
-    sed -i 's/\[ \]/[x]/' a/QUEUE.md
-    exchange
-    commit a
-    git -C a revert --no-edit HEAD
-    git -C a push -q
-    upgrade
-
-    git clone -q "$HUB" c
-    try 0 -C c share "$HUB" --yes --name c
-    [[ $stderr != *"waits for its records"* ]]
-    exchange
-    has "$(strata -C c list --all)" "done  rent"
-    has "$(strata -C a list --all)" "done  rent"
-}

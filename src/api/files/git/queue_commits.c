@@ -7,7 +7,6 @@
 #include "engine/markdown/view_renderings.h"
 
 #include <stdio.h>
-#include <sys/param.h>
 
 /* How many moves of HEAD an editor may have missed, and still save a pulled text. Each costs a read. */
 #define MOVES_SEARCHED_MAX 200
@@ -94,7 +93,7 @@ void st_queue_history_list(struct st_queue_history *h, const char *known, const 
     if (h->code == ST_OK &&
         !st_git_read(&h->git, list, "--literal-pathspecs", "log", "--reverse", "--topo-order",
                      "--full-history", "--no-merges", "--no-follow", "--no-show-signature",
-                     "--format=%H %ct %ce%x09%s", range, "--", h->path))
+                     "--format=%H %ct %ce", range, "--", h->path))
         keep_failure(h, h->fault.code);
 }
 
@@ -108,32 +107,9 @@ bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
     *out = (struct st_queue_commit){.id = st_take_until(&line, ' ')};
     struct st_str time = st_take_until(&line, ' ');
     (void)st_take_decimal(&time, UINT32_MAX, &out->time_s);
-    out->committer = st_take_until(&line, '\t');
-    out->has_revert_subject = st_text_starts(line, "Revert ") || st_text_starts(line, "Reapply ");
+    out->committer = line;
     out->is_own = st_map_get(&h->made_here, 0, out->id) != 0;
     return true;
-}
-
-bool st_queue_commit_reverts(struct st_queue_history *h, const struct st_queue_commit *commit,
-                             char reverted[ST_OBJECT_ID_SIZE])
-{
-    static const char words[] = "\nThis reverts commit ";
-    char id[ST_OBJECT_ID_SIZE];
-    snprintf(id, sizeof id, "%.*s", (int)commit->id.n, commit->id.p);
-
-    struct st_str object;
-    if (!commit->has_revert_subject ||
-        st_git_object_read(&h->git, id, ST_KEPT_SIZE_MAX, &object) != ST_OK)
-        return false;
-
-    const char *line = st_text_find(object, words);
-    if (line == NULL)
-        return false;
-
-    const char *name = line + strlen(words);
-    size_t size = MIN(commit->id.n, (size_t)(object.p + object.n - name));
-    snprintf(reverted, ST_OBJECT_ID_SIZE, "%.*s", (int)size, name);
-    return st_object_id_valid(reverted) && st_git_has_commit(&h->git, reverted);
 }
 
 static bool has_marker(const struct st_buf *text, const char *marker)

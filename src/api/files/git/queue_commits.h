@@ -19,8 +19,7 @@ struct st_queue_commit {
     struct st_str id;
     struct st_str committer; /* the address */
     uint64_t time_s;
-    bool is_own;             /* it was made in this worktree */
-    bool has_revert_subject; /* a squashed branch may quote a revert too, but only in its body */
+    bool is_own; /* it was made in this worktree */
 };
 
 /* Borrows `path`. */
@@ -37,9 +36,6 @@ void st_queue_history_list(struct st_queue_history *h, const char *known, const 
                            struct st_buf *list);
 bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
                           struct st_queue_commit *out);
-/* Whether it has the message of `git revert`, and this clone has the commit that the message names. */
-bool st_queue_commit_reverts(struct st_queue_history *h, const struct st_queue_commit *commit,
-                             char reverted[ST_OBJECT_ID_SIZE]);
 
 /* Finds the last commit of another clone whose text has this marker, and has gone into the file. It looks
  * back until HEAD was `until`, which may be "". Replaces `text` in any case. */

@@ -9,13 +9,10 @@
  * - Only Strata names versions. So a commit that names no new one may be from a clone without Strata. Its
  *   difference from its parent is recorded, unless the records list the commit as *taken*. A replica lists
  *   its own commits, and those that it has recorded.
- * - A revert brings back an old version, or what a merge has kept of it. So its edit is taken from the commit
- *   that it names.
  *
  * These are sets in ST_LAYOUT_ENTITY:
  *
  *   commit ID     "taken"
- *   revert ID     "taken"; the ID is that of the reverted commit, because a rebase changes the revert's own
  *   committers    a hash of each address with which a replica commits
  *   shared since  when each replica began to list its commits, in seconds; older commits do not count
  *
@@ -85,13 +82,6 @@ static struct set_text commit_set(const struct st_queue_commit *commit)
 {
     struct set_text name;
     snprintf(name.text, sizeof name.text, "commit %.*s", (int)commit->id.n, commit->id.p);
-    return name;
-}
-
-static struct set_text revert_set(const char *reverted)
-{
-    struct set_text name;
-    snprintf(name.text, sizeof name.text, "revert %s", reverted);
     return name;
 }
 
@@ -174,7 +164,8 @@ static int announce_replica(strata *s)
     return add_member(s, COMMITTERS, committer_member(st_take_until(&identity, '>')).text);
 }
 
-static int read_has_set(strata *s, const char *name, bool *out)
+/* Whether some replica shares a queue already. */
+static int read_has_company(strata *s, bool *out)
 {
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
@@ -182,7 +173,7 @@ static int read_has_set(strata *s, const char *name, bool *out)
 
     struct st_view_source source = st_view_source(s, "");
     struct st_view_call call = st_view_call_begin(&source, NULL);
-    *out = read_set(&call, name).present;
+    *out = read_set(&call, SHARED_SINCE).present;
     return st_lib_end_with(s, st_view_call_end(&call));
 }
 
@@ -250,54 +241,24 @@ static int list_as_taken(struct pulling *p, const struct st_queue_commit *commit
     return code == STRATA_OK ? add_member(p->s, commit_set(commit).text, TAKEN) : code;
 }
 
-/* Records the edit from p->before to p->after. A later commit may change the lines of a waiting one, so it
- * waits too. */
+/* For another worktree's commit that keeps the version of its parent. A later commit may change the lines of
+ * a waiting one, so it waits too. */
 static int take_edit(struct pulling *p, const struct st_queue_commit *commit,
                      struct commit_facts facts)
 {
     bool is_recent = seconds_now(p->s) < commit->time_s + RECORDS_WAIT_S;
-    p->is_waiting |= !commit->is_own && facts.has_address_of_replica && is_recent;
+    p->is_waiting |= facts.has_address_of_replica && is_recent;
     if (p->is_waiting)
         return STRATA_OK;
 
-    /* After a commit of this worktree, the file is the later text. */
-    int code = commit->is_own ? STRATA_OK : record_file(p);
+    int code = record_file(p);
     if (code == STRATA_OK)
         code = replay_commit(p, commit);
     return list_as_taken(p, commit, code);
 }
 
-/* With its old marker, each line would count as one that Strata has written, and so as no edit. */
-static bool read_without_marker(struct pulling *p, const char *commit, const char *suffix,
-                                struct st_buf *out)
-{
-    ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
-    st_queue_history_text(&p->history, st_str_of(commit), suffix, &text);
-    st_buf_reset(out);
-    st_queue_file_rename(st_buf_str(&text), NULL, out);
-    return text.n > 0;
-}
-
-static int take_revert(struct pulling *p, const struct st_queue_commit *commit,
-                       struct commit_facts facts, const char *reverted)
-{
-    bool is_taken = false;
-    int code = read_has_set(p->s, revert_set(reverted).text, &is_taken);
-    bool has_both_texts = read_without_marker(p, reverted, "", &p->before) &&
-                          read_without_marker(p, reverted, "^", &p->after);
-    if (p->before.failed || p->after.failed)
-        return st_lib_no_memory(p->s);
-    if (code != STRATA_OK || is_taken || !has_both_texts)
-        return list_as_taken(p, commit, code);
-
-    code = take_edit(p, commit, facts);
-    if (code != STRATA_OK || p->is_waiting)
-        return code;
-    return add_member(p->s, revert_set(reverted).text, TAKEN);
-}
-
-/* For another worktree's commit that names another version. A linked worktree of this clone records no prose. And
- * without a replica's address, it may be a squashed branch, whose edits only an operator can tell. */
+/* For one that names another version. A linked worktree of this clone records no prose. And without a
+ * replica's address, it may be a revert or a squashed branch, whose edits only an operator can tell. */
 static int take_version(struct pulling *p, const struct st_queue_commit *commit,
                         struct commit_facts facts, const char *marker)
 {
@@ -317,12 +278,6 @@ static int take_commit(struct pulling *p, const struct st_queue_commit *commit)
         code = add_member(p->s, COMMITTERS, committer_member(commit->committer).text);
     if (code != STRATA_OK || facts.is_taken || !facts.is_since_sharing)
         return code;
-
-    /* Replicas of 0.9.0 did not list their reverts, so a clone that joins cannot tell which ones are new. */
-    bool may_be_old = p->out->settled[0] == '\0' && facts.has_address_of_replica;
-    char reverted[ST_OBJECT_ID_SIZE];
-    if (!may_be_old && st_queue_commit_reverts(&p->history, commit, reverted))
-        return take_revert(p, commit, facts, reverted);
 
     st_queue_history_text(&p->history, commit->id, "^", &p->before);
     st_queue_history_text(&p->history, commit->id, "", &p->after);
@@ -441,7 +396,7 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
 
     bool is_first = !read_position(s, e, out);
     bool is_joining = false;
-    int code = is_first ? read_has_set(s, SHARED_SINCE, &is_joining) : STRATA_OK;
+    int code = is_first ? read_has_company(s, &is_joining) : STRATA_OK;
     if (code == STRATA_OK && is_first)
         code = announce_replica(s);
 
