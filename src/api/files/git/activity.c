@@ -156,15 +156,18 @@ bool st_git_is_merging(struct st_git_activity *a)
 /* A reftable has no file for each reflog. So there, only the stash's commit has a time. */
 static int64_t stash_time_ns(struct st_git_activity *a)
 {
-    const char *root = a->s->files->root;
-    if (!st_exists(st_git_own_file(root, "reftable").text))
-        return st_file_mtime_ns(st_git_own_file(root, "logs/refs/stash").text);
+    char dir[ST_PATH_SIZE];
+    if (!st_git_own_dir(a->s->files->root, dir))
+        return 0;
+    if (!st_git_has_reftable(dir))
+        return st_file_mtime_ns(st_path_in(dir, "logs/refs/stash").text);
 
     ST_AUTO(st_buf_release) struct st_buf seconds = st_buf_new();
     bool is_read = st_git_read(&a->git, &seconds, "for-each-ref", "--format=%(committerdate:unix)",
                                "refs/stash");
-    return is_read && seconds.n > 0 ? strtoll(seconds.p, NULL, 10) * 1000 * (int64_t)ST_NS_PER_MS
-                                    : 0;
+    if (!is_read || seconds.n == 0)
+        return 0;
+    return strtoll(seconds.p, NULL, 10) * 1000 * (int64_t)ST_NS_PER_MS;
 }
 
 bool st_git_has_stashed(struct st_git_activity *a)

@@ -197,6 +197,5 @@ void st_git_await_index(strata *s)
 
 bool st_git_is_shallow(const strata *s)
 {
-    char path[ST_PATH_SIZE];
-    return st_find_git_file(s->files->root, "shallow", path) && st_exists(path);
+    return git_file_stamp(s, "shallow").inode != 0;
 }

@@ -74,6 +74,15 @@ static size_t count_cut_lines(struct st_str cuts)
     return count;
 }
 
+/* The author of an import is that of its commit. The result may point into `save`. */
+static struct st_str author_of(const struct st_record *record, struct st_save_header *save)
+{
+    bool is_import = st_save_header_read(record, save) && save->imported != 0;
+    if (is_import && save->presumed_writer[0] != '\0')
+        return st_str_of(save->presumed_writer);
+    return record->agent;
+}
+
 /* The operations come from the newest to the oldest. */
 static enum st_code note_operation(struct removal_review *v, const struct st_record *record,
                                    uint32_t index)
@@ -95,10 +104,7 @@ static enum st_code note_operation(struct removal_review *v, const struct st_rec
     struct st_file_removal *removal = find_removal(v, path);
     if (removal == NULL) {
         struct st_save_header save;
-        bool names_commit_author = st_save_header_read(record, &save) && save.imported != 0 &&
-                                   save.presumed_writer[0] != '\0';
-        removal = add_removal(
-            v, path, names_commit_author ? st_str_of(save.presumed_writer) : record->agent);
+        removal = add_removal(v, path, author_of(record, &save));
         if (removal == NULL)
             return ST_NO_MEMORY;
         removal->last = id;
