@@ -451,7 +451,9 @@ static uint64_t pass_workday(unsigned workday, uint64_t start_ms)
             sync_now(&b);
         }
     }
-    world_fixed_ms = start_ms + DAY_MS - 1000;
+
+    /* Each save of follow() takes a second, and the clock must not go back at midnight. */
+    world_fixed_ms = start_ms + DAY_MS - 10000;
     archive_if_due(&a);
     archive_if_due(&b);
     sync_with_maintenance();
