@@ -1,6 +1,7 @@
 /* file_questions.c - single questions to Git about one file, mostly for joining the shared text. */
 #include "api/files/git/file_questions.h"
 
+#include "api/files/git/git_listings.h"
 #include "api/files/git/head_files.h"
 #include "api/files/versions/stored_bytes.h"
 #include "base/git/git.h"
@@ -65,13 +66,12 @@ bool st_git_ignores(strata *s, const char *path)
 bool st_git_has_unchanged(strata *s, const char *path)
 {
     struct question q;
-    const char *const same[] = {
-        "--no-optional-locks", "diff", "--quiet", "HEAD", "--", q.spec, NULL};
+    ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
     if (!st_git_has(s, path) || !begin(&q, s, path))
         return false;
 
     snprintf(q.git.cwd, sizeof q.git.cwd, "%s", s->files->root);
-    return st_git_ask_args(&q.git, NULL, same);
+    return st_git_read(&q.git, &listing, ST_LIST_DIFFERING, "--", q.spec) && listing.n == 0;
 }
 
 /* The object that a text of this file is, or would be, in Git. */

@@ -8,7 +8,7 @@
 bool st_git_has(strata *s, const char *path);
 /* Whether Git would ignore a new file with this path. */
 bool st_git_ignores(strata *s, const char *path);
-/* Whether the file is as in HEAD (runs git). */
+/* Whether the file and its staged text are as in HEAD (runs git). */
 bool st_git_has_unchanged(strata *s, const char *path);
 
 /* Whether HEAD, or a commit before it, has these lines as the file. */

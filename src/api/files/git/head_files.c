@@ -1,6 +1,7 @@
 /* head_files.c - compares many files with HEAD, with two Git processes for all. */
 #include "api/files/git/head_files.h"
 
+#include "api/files/git/git_listings.h"
 #include "base/git/git.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
@@ -12,7 +13,7 @@ struct st_head_reader {
     struct st_git git;
     struct st_fault fault;
     bool has_asked, has_compared;
-    struct st_buf paths;   /* of the files that differ, each with a NUL */
+    struct st_buf paths;   /* the listing of the files that differ */
     struct st_map differs; /* the same */
 };
 
@@ -56,12 +57,13 @@ int st_git_head_file(strata *s, const char *path, struct st_str *out)
 static void compare_all(struct st_head_reader *head)
 {
     head->has_asked = true;
-    if (!st_git_read(&head->git, &head->paths, "--no-optional-locks", "diff", "--name-only",
-                     "--no-renames", "-z", "HEAD", "--"))
+    if (!st_git_read(&head->git, &head->paths, ST_LIST_DIFFERING))
         return;
 
-    for (struct st_str rest = st_buf_str(&head->paths); rest.n > 0;)
-        *st_map_at(&head->differs, 0, st_take_until(&rest, '\0')) = 1;
+    for (struct st_str rest = st_buf_str(&head->paths); rest.n > 0;) {
+        struct st_str path = st_text_from(st_take_until(&rest, '\0'), strlen("XY "));
+        *st_map_at(&head->differs, 0, path) = 1;
+    }
     head->has_compared = !head->differs.failed;
 }
 

@@ -252,19 +252,6 @@ static int cancel(struct task_edits *w, const char *entity)
                        "claimed by %s, so not cancelled; `strata cancel` does it", held->holder);
 }
 
-static bool file_is_as_committed(const struct task_edits *w)
-{
-    const char *root = w->s->files->root;
-    struct st_git_tree tree;
-    if (!st_git_tree_open(root, &tree) || !st_git_has(w->s, w->path))
-        return false;
-
-    struct st_pathname file = st_path_in(root, "%s", w->path);
-    const char *const args[] = {
-        "--literal-pathspecs", "diff", "--quiet", "HEAD", "--", file.text, NULL};
-    return st_git_must(&tree.git, &(struct st_git_call){.args = args}) == ST_OK;
-}
-
 /* Under a rule of landing, to finish a task hands in this tree's HEAD. But Git brings the ticks of others
  * into any tree, whose HEAD is then not their work. So a tick counts only if the holder has made it here. */
 static int tick(struct task_edits *w, const strata_task_end *end)
@@ -285,7 +272,7 @@ static int tick(struct task_edits *w, const strata_task_end *end)
 
     const struct st_held_one *held = st_task_holder(s, st_str_of(now.entity));
     bool is_holder = held != NULL && st_lib_is_caller(s, held->holder, !held->is_in_other_clone);
-    if (is_holder && !w->ops->is_from_other_clone && !file_is_as_committed(w))
+    if (is_holder && !w->ops->is_from_other_clone && !st_git_has_unchanged(s, w->path))
         return strata_task_finish(s, end, NULL);
     return st_lib_fail(s, ST_DENIED,
                        "ticking the box does not submit the work; run `strata done %s` in the "
