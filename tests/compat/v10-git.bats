@@ -156,3 +156,19 @@ exchange_with_old() {
     exchange
     notes_have_gained
 }
+
+@test "a clone that joins does not ask about a revert of the queue from the time of 0.9.0" {
+    put a/QUEUE.md '- [ ] rent'
+    share_with_old
+    sed -i 's/\[ \]/[x]/' a/QUEUE.md
+    exchange
+    commit a
+    git -C a revert --no-edit HEAD
+    git -C a push -q
+    upgrade
+
+    git clone -q "$HUB" c
+    try 0 -C c share "$HUB" --yes --name c
+    hasnt "$(strata -C c pending)" QUEUE.md
+    has "$(strata -C c list --all)" "done  rent"
+}

@@ -61,7 +61,7 @@ ONE_PLACE: list[tuple[str, Callable[[str], bool], str]] = [
 WRITES_RECORDS = r"\b(?:st_files_(?:append|append_save|write|write_counting)|st_lib_append)\("
 BESIDE_THE_GATE = {
     "recording/appending.c", "recording/gate.c", "recording/writers.c", "rules/left_out.c", "rules/stuck_files.c",
-    "removals/removal_repair.c", "removals/removal_review.c", "views/adopted_layout.c", "views/adopted_pull.c", "views/adopted_tasks.c",
+    "removals/removal_repair.c", "removals/removal_review.c", "views/adopted_layout.c", "views/adopted_tasks.c", "views/taken_commits.c",
     "views/view_missing.c", "views/view_task_edits.c", "commands/appended_files.c", "commands/removal_answer.c",
     "commands/view_answer.c", "commands/view_merge_driver.c"}
 MAKES_EDIT = r"\bkind = ST_OP_EDIT\b"

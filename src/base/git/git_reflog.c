@@ -48,6 +48,11 @@ bool st_git_move_makes_commit(enum st_git_move move)
     return move == ST_GIT_MOVE_COMMITS || move == ST_GIT_MOVE_AMENDS || move == ST_GIT_MOVE_COPIES;
 }
 
+bool st_git_move_reads_files(struct st_str message)
+{
+    return st_text_starts(message, "commit") && !st_text_starts(message, "commit (merge)");
+}
+
 enum st_code st_git_reflog_read(struct st_git *g, struct st_buf *out)
 {
     bool is_read = st_git_read(g, out, "log", "--walk-reflogs", "-z", "--no-show-signature",

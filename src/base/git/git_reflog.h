@@ -20,6 +20,8 @@ enum st_git_move {
 /* From the message of an entry. */
 enum st_git_move st_git_move_of(const char *message);
 bool st_git_move_makes_commit(enum st_git_move move);
+/* Whether the move has committed what a writer had saved, unlike a merge or a copy. */
+bool st_git_move_reads_files(struct st_str message);
 
 /* Replaces `out` with the entries, the newest first: "COMMIT MESSAGE", each with a NUL behind it. */
 enum st_code st_git_reflog_read(struct st_git *g, struct st_buf *out);

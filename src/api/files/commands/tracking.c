@@ -445,6 +445,27 @@ static void choose_if_of_client(strata *s, struct st_file_entry *e)
         e->scope = ST_SCOPE_LOCAL;
 }
 
+/* An item that this very command has opened is not answered yet. */
+static void answer_guess(struct st_file_entry *e)
+{
+    if (!e->file.has_new_guess)
+        e->file.guessed_ms = 0;
+}
+
+/* For a view, this can only be the answer to its pending item. */
+static int track_view(strata *s, struct st_file_entry *e)
+{
+    if (e->file.guessed_ms == 0) {
+        st_lib_fail(s, ST_EXISTS, "%s contains a view, so it cannot also be tracked", e->path);
+        return st_lib_hint(
+            s, "a view is a block that Strata keeps up to date; `strata view list` shows them");
+    }
+
+    answer_guess(e);
+    st_files_changed(s, e);
+    return STRATA_OK;
+}
+
 static int track_file(strata *s, const char *given)
 {
     char path[ST_PATH_SIZE];
@@ -456,11 +477,8 @@ static int track_file(strata *s, const char *given)
         return code;
 
     struct st_file_entry *e = st_files_entry(s, path);
-    if (e != NULL && e->kind != ST_ENTRY_FILE) {
-        st_lib_fail(s, ST_EXISTS, "%s contains a view, so it cannot also be tracked", path);
-        return st_lib_hint(
-            s, "a view is a block that Strata keeps up to date; `strata view list` shows them");
-    }
+    if (e != NULL && e->kind != ST_ENTRY_FILE)
+        return track_view(s, e);
 
     bool added = e == NULL, is_taken_whole = false, is_restored;
     struct st_path_candidate file = {.path = path};
@@ -480,9 +498,7 @@ static int track_file(strata *s, const char *given)
     if (e->content == 0 && st_path_is_in_whole_directory(s, path))
         st_unreceived_look_again(s);
 
-    /* An item that this very command has opened is not answered yet. */
-    if (!e->file.has_new_guess)
-        e->file.guessed_ms = 0;
+    answer_guess(e);
     e->file.holds_edits = false;
 
     /* The scan at the start of this command may just have found the file. */

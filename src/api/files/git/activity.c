@@ -81,8 +81,7 @@ static void read_branch(struct st_git_activity *a, char branch[ST_PATH_SIZE])
     (void)st_git_no_answer(&a->git, NULL);
 }
 
-/* A job often has no branch at all. Then the remote's default branch is the usual one. */
-static void find_upstream(struct st_git_activity *a, const char *branch)
+bool st_git_find_upstream(struct st_git_activity *a, const char *branch, char id[ST_OBJECT_ID_SIZE])
 {
     char configured[ST_PATH_SIZE + 16], of_origin[ST_PATH_SIZE + 16];
     struct st_str name = st_str_of(branch);
@@ -93,8 +92,9 @@ static void find_upstream(struct st_git_activity *a, const char *branch)
     const char *const of_branch[] = {configured, of_origin, NULL};
     const char *const defaults[] = {"origin/HEAD", "origin/main", "origin/master", NULL};
     const char *const *candidate = has_branch ? of_branch : defaults;
-    while (*candidate != NULL && !find_commit(a, *candidate, a->upstream))
+    while (*candidate != NULL && !find_commit(a, *candidate, id))
         candidate++;
+    return *candidate != NULL;
 }
 
 /* After an upgrade, such a hold may mean that the user has left the usual branch. */
@@ -134,6 +134,10 @@ void st_git_activity_adopt_branch(struct st_git_activity *a)
     strcpy(a->now.branch, present);
     strcpy(a->now.first_head, a->now.head);
     a->has_acted = true;
+
+    /* So the next update looks at the queue's commits again. */
+    a->s->files->registry.git_mark = 0;
+    a->s->files->changed_tracked = true;
     st_lib_notice(a->s, "the shared files now follow the commits of %s", present);
 }
 
@@ -374,7 +378,7 @@ static void read_activity(struct st_git_activity *a)
         return;
 
     if (is_merging || !is_on_usual_branch)
-        find_upstream(a, a->now.branch);
+        (void)st_git_find_upstream(a, a->now.branch, a->upstream);
 
     /* A rebase applies the unpushed commits again, so the merge driver has to know those too. */
     if (is_merging && a->upstream[0] != '\0' && a->last.imported[0] != '\0')
@@ -416,8 +420,8 @@ void st_git_activity_look_back(strata *s)
 
     /* A job may have checked out a branch that is not merged yet. */
     char merged[ST_OBJECT_ID_SIZE];
-    find_upstream(a, "");
-    if (a->upstream[0] == '\0' || !st_git_merge_base(&a->git, a->upstream, a->now.head, merged))
+    if (!st_git_find_upstream(a, "", a->upstream) ||
+        !st_git_merge_base(&a->git, a->upstream, a->now.head, merged))
         return;
 
     /* The first commit of a shallow clone seems to add all files. */

@@ -54,7 +54,7 @@ struct st_git_activity {
     char fork_point[ST_OBJECT_ID_SIZE];
     /* In a job: the last commit of HEAD that the remote's default branch has; "": the clone lacks it. */
     char merged[ST_OBJECT_ID_SIZE];
-    bool knows_merged, may_be_on_default_branch;
+    bool knows_merged, may_be_on_default_branch, is_first_to_share;
     bool knows_stash, has_stashed;
 
     struct st_head_move *moves; /* the oldest comes first */
@@ -78,6 +78,9 @@ bool st_git_is_merging(struct st_git_activity *a);
 /* Whether there is a stash from after the last update. With a reftable, one of the same second is missed. */
 bool st_git_has_stashed(struct st_git_activity *a);
 bool st_git_has_ref(struct st_git_activity *a, const char *name);
+/* A job often has no branch at all. So for "", it finds the remote's default branch. */
+bool st_git_find_upstream(struct st_git_activity *a, const char *branch,
+                          char id[ST_OBJECT_ID_SIZE]);
 /* For files that are tracked from now on: the recent commits of the remote's default branch count as new. */
 void st_git_activity_look_back(strata *s);
 /* Makes the present branch the usual one. */

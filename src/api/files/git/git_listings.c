@@ -33,7 +33,7 @@ bool st_head_move_take(struct st_str *listing, struct st_head_move *out)
     out->time_s = take_number(&entry, ' ');
 
     enum st_git_move kind = st_git_move_of(entry.n > 0 ? entry.p : "");
-    out->reads_files = st_text_starts(entry, "commit") && !st_text_starts(entry, "commit (merge)");
+    out->reads_files = st_git_move_reads_files(entry);
     out->is_reset = kind == ST_GIT_MOVE_RESETS;
     out->is_rebase = kind == ST_GIT_MOVE_COPIES;
     out->is_switch = kind == ST_GIT_MOVE_SWITCHES;

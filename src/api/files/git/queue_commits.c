@@ -11,6 +11,8 @@
 /* How many moves of HEAD an editor may have missed, and still save a pulled text. Each costs a read. */
 #define MOVES_SEARCHED_MAX 200
 
+#define REVERT_WORDS "This reverts commit "
+
 static void keep_failure(struct st_queue_history *h, enum st_code code)
 {
     if (h->code == ST_OK)
@@ -23,18 +25,18 @@ static void check_memory(struct st_queue_history *h, bool has_failed)
         keep_failure(h, st_fail(&h->fault, ST_NO_MEMORY, "out of memory"));
 }
 
-static bool next_move(struct st_str *reflog, struct st_str *commit, enum st_git_move *move)
+static bool next_move(struct st_str *reflog, struct st_str *commit, struct st_str *message)
 {
     if (reflog->n == 0)
         return false;
 
-    struct st_str message = st_take_until(reflog, '\0');
-    *commit = st_take_until(&message, ' ');
-    *move = message.n > 0 ? st_git_move_of(message.p) : ST_GIT_MOVE_OTHER;
+    *message = st_take_until(reflog, '\0');
+    *commit = st_take_until(message, ' ');
     return true;
 }
 
-void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path)
+void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path,
+                           bool is_new_job)
 {
     *h = (struct st_queue_history){.path = path, .reflog = st_buf_new()};
     st_git_init_at(&h->git, ST_GIT_FOR_LANDING, root, &h->fault);
@@ -44,9 +46,12 @@ void st_queue_history_open(struct st_queue_history *h, const char *root, const c
     keep_failure(h, code == ST_OK ? ST_OK : st_git_answered(&h->git));
 
     struct st_str rest = st_buf_str(&h->reflog), commit;
-    for (enum st_git_move move; next_move(&rest, &commit, &move);)
-        if (st_git_move_makes_commit(move))
+    for (struct st_str message; next_move(&rest, &commit, &message);) {
+        bool makes_commit = message.n > 0 && st_git_move_makes_commit(st_git_move_of(message.p));
+        bool is_part_of_checkout = is_new_job && !st_git_move_reads_files(message);
+        if (makes_commit && !is_part_of_checkout)
             *st_map_at(&h->made_here, 0, commit) = true;
+    }
     check_memory(h, h->made_here.failed);
 }
 
@@ -79,8 +84,9 @@ void st_queue_history_text(struct st_queue_history *h, struct st_str commit, con
     check_memory(h, store.failed || out->failed);
 }
 
-void st_queue_history_list(struct st_queue_history *h, const char *known, const char *tip,
-                           struct st_buf *list)
+/* `selection` has two arguments of `git log`. */
+static void list_commits(struct st_queue_history *h, const char *known, const char *tip,
+                         const char *const *selection, struct st_buf *list)
 {
     char range[2 * ST_OBJECT_ID_SIZE + 2];
     bool has_start = known[0] != '\0' && st_git_has_commit(&h->git, known);
@@ -93,8 +99,20 @@ void st_queue_history_list(struct st_queue_history *h, const char *known, const 
     if (h->code == ST_OK &&
         !st_git_read(&h->git, list, "--literal-pathspecs", "log", "--reverse", "--topo-order",
                      "--full-history", "--no-merges", "--no-follow", "--no-show-signature",
-                     "--format=%H %ct %ce", range, "--", h->path))
+                     "--format=%H %ct %ce", range, selection[0], selection[1]))
         keep_failure(h, h->fault.code);
+}
+
+void st_queue_history_list(struct st_queue_history *h, const char *known, const char *tip,
+                           struct st_buf *list)
+{
+    list_commits(h, known, tip, ST_GIT_ARGS("--", h->path), list);
+}
+
+void st_queue_history_list_reverts(struct st_queue_history *h, const char *known, const char *tip,
+                                   struct st_buf *list)
+{
+    list_commits(h, known, tip, ST_GIT_ARGS("--grep=" REVERT_WORDS, "--"), list);
 }
 
 bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
@@ -112,6 +130,24 @@ bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
     return true;
 }
 
+bool st_queue_commit_reverts(struct st_queue_history *h, const struct st_queue_commit *commit,
+                             char reverted[ST_OBJECT_ID_SIZE])
+{
+    char id[ST_OBJECT_ID_SIZE];
+    struct st_str object;
+    snprintf(id, sizeof id, "%.*s", (int)commit->id.n, commit->id.p);
+    if (st_git_object_read(&h->git, id, ST_KEPT_SIZE_MAX, &object) != ST_OK)
+        return false;
+
+    for (struct st_str line; st_line_next(&object, &line);) {
+        if (!st_take_text(&line, REVERT_WORDS) || line.n < commit->id.n)
+            continue;
+        snprintf(reverted, ST_OBJECT_ID_SIZE, "%.*s", (int)commit->id.n, line.p);
+        return st_object_id_valid(reverted);
+    }
+    return false;
+}
+
 static bool has_marker(const struct st_buf *text, const char *marker)
 {
     char name[ST_BLOCK_HASH_SIZE];
@@ -122,9 +158,11 @@ static bool has_marker(const struct st_buf *text, const char *marker)
 bool st_queue_history_find_pulled(struct st_queue_history *h, const char *marker, const char *until,
                                   char id[ST_OBJECT_ID_SIZE], struct st_buf *text)
 {
-    struct st_str rest = st_buf_str(&h->reflog), commit;
-    enum st_git_move move;
-    for (size_t i = 0; i < MOVES_SEARCHED_MAX && next_move(&rest, &commit, &move); i++) {
+    struct st_str rest = st_buf_str(&h->reflog), commit, message;
+    st_queue_history_text(h, ST_STR("HEAD"), "", text);
+    bool may_stem_from_head = has_marker(text, marker);
+
+    for (size_t i = 0; i < MOVES_SEARCHED_MAX && next_move(&rest, &commit, &message); i++) {
         if (st_str_equal(commit, st_str_of(until)))
             break;
 
@@ -136,7 +174,12 @@ bool st_queue_history_find_pulled(struct st_queue_history *h, const char *marker
 
         char revision[ST_OBJECT_ID_SIZE + 2];
         snprintf(revision, sizeof revision, "%.*s%s", (int)commit.n, commit.p, suffix);
-        if (st_git_resolve(&h->git, revision, id) && !st_map_get(&h->made_here, 0, st_str_of(id)))
+        if (!st_git_resolve(&h->git, revision, id) || st_map_get(&h->made_here, 0, st_str_of(id)))
+            continue;
+
+        /* When HEAD left another branch, Git took that branch's text out of the file again. */
+        bool is_left = i > 0 && may_stem_from_head && st_git_is_unmerged(&h->git, id, "HEAD");
+        if (!is_left)
             return true;
     }
     keep_failure(h, st_git_answered(&h->git));

@@ -22,8 +22,10 @@ struct st_queue_commit {
     bool is_own; /* it was made in this worktree */
 };
 
-/* Borrows `path`. */
-void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path);
+/* Borrows `path`. A CI system may merge or rebase a branch in order to test it. So in a job that has just joined,
+ * such commits count as those of another clone. */
+void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path,
+                           bool is_new_job);
 void st_queue_history_release(struct st_queue_history *h);
 
 /* Replaces `out` with the plain text of the queue in a commit, or with `suffix` "^" in its parent. It is
@@ -34,8 +36,14 @@ void st_queue_history_text(struct st_queue_history *h, struct st_str commit, con
  * Leaves out those of `known`, which may be "". */
 void st_queue_history_list(struct st_queue_history *h, const char *known, const char *tip,
                            struct st_buf *list);
+/* The same for the commits with the message of `git revert`. The merge driver may have kept the queue out of them. */
+void st_queue_history_list_reverts(struct st_queue_history *h, const char *known, const char *tip,
+                                   struct st_buf *list);
 bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
                           struct st_queue_commit *out);
+/* Finds the commit that the message of a revert names. The clone may lack it. */
+bool st_queue_commit_reverts(struct st_queue_history *h, const struct st_queue_commit *commit,
+                             char reverted[ST_OBJECT_ID_SIZE]);
 
 /* Finds the last commit of another clone whose text has this marker, and has gone into the file. It looks
  * back until HEAD was `until`, which may be "". Replaces `text` in any case. */

@@ -43,8 +43,6 @@ static void find_merged_commit(struct st_git_activity *a)
     char name[ST_PATH_SIZE], tip[ST_OBJECT_ID_SIZE], ref[ST_PATH_SIZE + 32];
     a->knows_merged = true;
     strcpy(a->merged, a->now.head);
-    if (!has_files_of_others(a->s))
-        return;
 
     /* A job's checkout often has only one commit, so only the remote knows its default branch.
      * Without its answer, no commit is known to be merged. */
@@ -90,6 +88,11 @@ bool st_git_is_of_unmerged_branch(struct st_git_activity *a, struct st_tracked *
     if (!st_git_texts_equal(committed, st_git_text_of_bytes(&texts, bytes)))
         return false;
 
+    if (!a->knows_merged && !a->is_first_to_share)
+        a->is_first_to_share = !has_files_of_others(a->s);
+    if (a->is_first_to_share)
+        return false;
+
     if (!a->knows_merged)
         find_merged_commit(a);
     if (st_git_commit_has(a, a->merged, t->e->path))
@@ -97,4 +100,33 @@ bool st_git_is_of_unmerged_branch(struct st_git_activity *a, struct st_tracked *
 
     /* On the default branch, the job has either committed the file itself, or merged a branch for a test. */
     return !a->may_be_on_default_branch || is_on_remote(a, t->e->path);
+}
+
+static bool is_merged(struct st_git_activity *a, const char *commit)
+{
+    bool is_job = st_log_is_ephemeral(&a->s->log);
+    const char *branch = is_job ? "" : a->now.branch;
+    if (branch[0] != '\0' && st_git_is_ancestor(&a->git, commit, branch))
+        return true;
+
+    char upstream[ST_OBJECT_ID_SIZE];
+    if (st_git_find_upstream(a, branch, upstream))
+        return st_git_is_ancestor(&a->git, commit, upstream);
+
+    if (is_job && !a->knows_merged)
+        find_merged_commit(a);
+    return a->merged[0] != '\0' && st_git_is_ancestor(&a->git, commit, a->merged);
+}
+
+int st_git_usual_branch_has(strata *s, struct st_str commit, bool *out)
+{
+    struct st_git_activity *a;
+    int code = st_git_activity(s, &a);
+    if (code != STRATA_OK)
+        return code;
+
+    char name[ST_OBJECT_ID_SIZE];
+    snprintf(name, sizeof name, "%.*s", (int)commit.n, commit.p);
+    *out = is_merged(a, name);
+    return st_git_activity_check(a);
 }

@@ -53,7 +53,7 @@ void st_guess_journal_replay(strata *s)
     char *paths = st_file_read(st_guess_journal(s).text, ST_FILE_SIZE_MAX, NULL);
     for (char *rest = paths; rest != NULL;) {
         struct st_file_entry *e = st_files_entry(s, strsep(&rest, "\n"));
-        if (e != NULL && e->kind == ST_ENTRY_FILE)
+        if (e != NULL)
             st_entry_note_guess(s, e);
     }
     free(paths);

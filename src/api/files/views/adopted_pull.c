@@ -9,26 +9,24 @@
  * - Only Strata names versions. So a commit that names no new one may be from a clone without Strata. Its
  *   difference from its parent is recorded, unless the records list the commit as *taken*. A replica lists
  *   its own commits, and those that it has recorded.
- *
- * These are sets in ST_LAYOUT_ENTITY:
- *
- *   commit ID     "taken"
- *   committers    a hash of each address with which a replica commits
- *   shared since  when each replica began to list its commits, in seconds; older commits do not count
+ * - As for any shared file, another clone's commit counts only once the usual branch has it.
+ * - A replica's commit also shows what other machines have done. So its revert is only reported.
  *
  * <home>/pulled-<hash of the file's path> has "MARK SEEN SETTLED": st_git_head_mark() and HEAD at the last
- * update, and the last HEAD that had no waiting commit.
+ * update, and the last HEAD that had no waiting or unmerged commit. If commits are unmerged and none is waiting,
+ * a second line says "unmerged".
  */
 #include "api/files/views/adopted_pull.h"
 
 #include "api/files/git/directory_questions.h"
-#include "api/files/git/queue_commits.h"
+#include "api/files/git/unmerged_files.h"
 #include "api/files/recording/appending.h"
 #include "api/files/views/adopted_layout.h"
+#include "api/files/views/adopted_queue.h"
 #include "api/files/views/adopted_replay.h"
+#include "api/files/views/taken_commits.h"
 #include "api/files/views/views.h"
 #include "api/internal/front_sharing.h"
-#include "engine/core/own_entities.h"
 #include "engine/markdown/view_renderings.h"
 
 #include <inttypes.h>
@@ -38,9 +36,8 @@
  * rounds of the service. Seconds. */
 #define RECORDS_WAIT_S 600
 
-#define COMMITTERS   "committers"
-#define SHARED_SINCE "shared since"
-#define TAKEN        "taken"
+#define POSITION_SIZE (2 * ST_OBJECT_ID_SIZE + 48)
+#define UNMERGED_LINE "unmerged\n"
 
 struct pulling {
     strata *s;
@@ -50,7 +47,7 @@ struct pulling {
     char head[ST_OBJECT_ID_SIZE];
     struct st_str file;
     struct st_buf commits, before, after;
-    bool is_waiting;
+    bool is_waiting, has_unmerged;
 };
 
 static void pulling_release(struct pulling *p)
@@ -70,111 +67,6 @@ static bool is_shared_queue(const strata *s, const struct st_file_entry *e)
 static uint64_t seconds_now(const strata *s)
 {
     return s->log.env->wall_ms(s->log.env->ctx) / 1000;
-}
-
-/* --- the records ------------------------------------------------------------------------------ */
-
-struct set_text {
-    char text[ST_OBJECT_ID_SIZE + 8];
-};
-
-static struct set_text commit_set(const struct st_queue_commit *commit)
-{
-    struct set_text name;
-    snprintf(name.text, sizeof name.text, "commit %.*s", (int)commit->id.n, commit->id.p);
-    return name;
-}
-
-static struct set_text committer_member(struct st_str address)
-{
-    struct set_text member;
-    snprintf(member.text, sizeof member.text, "%016" PRIx64, st_checksum(address.p, address.n));
-    return member;
-}
-
-/* What the records say of a commit. */
-struct commit_facts {
-    bool is_taken;
-    bool has_address_of_replica;
-    bool is_since_sharing;
-};
-
-static struct st_attribute read_set(struct st_view_call *c, const char *name)
-{
-    struct st_attribute set = {0};
-    st_view_check(c, st_attribute_read(c->src->kv, ST_STR(ST_LAYOUT_ENTITY), st_str_of(name),
-                                       &c->scratch, &set));
-    return set;
-}
-
-static int read_facts(strata *s, const struct st_queue_commit *commit, struct commit_facts *out)
-{
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-
-    struct st_view_source source = st_view_source(s, "");
-    struct st_view_call call = st_view_call_begin(&source, NULL);
-    *out = (struct commit_facts){.is_taken = read_set(&call, commit_set(commit).text).present};
-
-    struct set_text committer = committer_member(commit->committer);
-    struct st_attribute set = read_set(&call, COMMITTERS);
-    for (size_t i = 0; i < set.count; i++)
-        out->has_address_of_replica |= st_str_equal(set.items[i].value, st_str_of(committer.text));
-
-    set = read_set(&call, SHARED_SINCE);
-    for (size_t i = 0; i < set.count; i++) {
-        struct st_str digits = set.items[i].value;
-        uint64_t since_s;
-        if (st_take_decimal(&digits, UINT32_MAX, &since_s) && since_s <= commit->time_s)
-            out->is_since_sharing = true;
-    }
-    return st_lib_end_with(s, st_view_call_end(&call));
-}
-
-static int add_member(strata *s, const char *set, const char *member)
-{
-    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
-    struct st_op op = {.kind = ST_OP_ADD,
-                       .entity = ST_STR(ST_LAYOUT_ENTITY),
-                       .attribute = st_str_of(set),
-                       .value = st_str_of(member)};
-    size_t written;
-    if (!st_file_ops_add(&ops, ST_STR(""), &op, NULL, 0))
-        return st_lib_no_memory(s);
-    return st_files_append(s, &ops, &written);
-}
-
-/* The others must know the address before the first commit, which may overtake its records. */
-static int announce_replica(strata *s)
-{
-    char text[ST_PATH_SIZE];
-    snprintf(text, sizeof text, "%" PRIu64, seconds_now(s));
-    int code = add_member(s, SHARED_SINCE, text);
-
-    struct st_git git;
-    struct st_fault ignored;
-    st_git_init_at(&git, ST_GIT_AS_PERSON, s->files->root, &ignored);
-    if (code != STRATA_OK ||
-        st_git_line(&git, ST_GIT_ARGS("var", "GIT_COMMITTER_IDENT"), text, sizeof text) != ST_OK)
-        return code;
-
-    struct st_str identity = st_str_of(text);
-    (void)st_take_until(&identity, '<');
-    return add_member(s, COMMITTERS, committer_member(st_take_until(&identity, '>')).text);
-}
-
-/* Whether some replica shares a queue already. */
-static int read_has_company(strata *s, bool *out)
-{
-    int code = st_lib_begin(s);
-    if (code != STRATA_OK)
-        return code;
-
-    struct st_view_source source = st_view_source(s, "");
-    struct st_view_call call = st_view_call_begin(&source, NULL);
-    *out = read_set(&call, SHARED_SINCE).present;
-    return st_lib_end_with(s, st_view_call_end(&call));
 }
 
 /* --- the file --------------------------------------------------------------------------------- */
@@ -238,13 +130,13 @@ static int record_file(struct pulling *p)
 
 static int list_as_taken(struct pulling *p, const struct st_queue_commit *commit, int code)
 {
-    return code == STRATA_OK ? add_member(p->s, commit_set(commit).text, TAKEN) : code;
+    return code == STRATA_OK ? st_taken_add_commit(p->s, commit) : code;
 }
 
 /* For another worktree's commit that keeps the version of its parent. A later commit may change the lines of
  * a waiting one, so it waits too. */
 static int take_edit(struct pulling *p, const struct st_queue_commit *commit,
-                     struct commit_facts facts)
+                     struct st_commit_facts facts)
 {
     bool is_recent = seconds_now(p->s) < commit->time_s + RECORDS_WAIT_S;
     p->is_waiting |= facts.has_address_of_replica && is_recent;
@@ -257,14 +149,9 @@ static int take_edit(struct pulling *p, const struct st_queue_commit *commit,
     return list_as_taken(p, commit, code);
 }
 
-/* For one that names another version. A linked worktree of this clone records no prose. And without a
- * replica's address, it may be a revert or a squashed branch, whose edits only an operator can tell. */
-static int take_version(struct pulling *p, const struct st_queue_commit *commit,
-                        struct commit_facts facts, const char *marker)
+/* A commit that names another version may be a revert or a squashed branch, whose edits only an operator can tell. */
+static int hold_version(struct pulling *p, const struct st_queue_commit *commit)
 {
-    if (facts.has_address_of_replica)
-        return st_adopted_take_prose(p->s, p->e, marker);
-
     const char *why =
         "a commit from a clone without Strata has another version; it was not recorded";
     return list_as_taken(p, commit, st_adopted_hold(p->s, p->e, st_buf_str(&p->after), why));
@@ -272,10 +159,10 @@ static int take_version(struct pulling *p, const struct st_queue_commit *commit,
 
 static int take_commit(struct pulling *p, const struct st_queue_commit *commit)
 {
-    struct commit_facts facts;
-    int code = read_facts(p->s, commit, &facts);
+    struct st_commit_facts facts;
+    int code = st_commit_facts_read(p->s, commit, &facts);
     if (code == STRATA_OK && commit->is_own && !facts.has_address_of_replica)
-        code = add_member(p->s, COMMITTERS, committer_member(commit->committer).text);
+        code = st_taken_add_committer(p->s, commit->committer);
     if (code != STRATA_OK || facts.is_taken || !facts.is_since_sharing)
         return code;
 
@@ -288,9 +175,20 @@ static int take_commit(struct pulling *p, const struct st_queue_commit *commit)
     char marker[ST_BLOCK_HASH_SIZE], parent_marker[ST_BLOCK_HASH_SIZE];
     st_queue_marker_name(st_buf_str(&p->before), parent_marker);
     st_queue_marker_name(st_buf_str(&p->after), marker);
-    if (marker[0] != '\0' && strcmp(marker, parent_marker) != 0)
-        return commit->is_own ? STRATA_OK : take_version(p, commit, facts, marker);
-    return commit->is_own ? list_as_taken(p, commit, STRATA_OK) : take_edit(p, commit, facts);
+    bool names_version = marker[0] != '\0' && strcmp(marker, parent_marker) != 0;
+    if (commit->is_own)
+        return names_version ? STRATA_OK : st_taken_add_commit(p->s, commit);
+
+    /* A linked worktree of this clone records no prose. */
+    if (names_version && facts.has_address_of_replica)
+        return st_adopted_take_prose(p->s, p->e, marker);
+
+    bool is_merged = false;
+    code = st_git_usual_branch_has(p->s, commit->id, &is_merged);
+    p->has_unmerged |= !is_merged;
+    if (code != STRATA_OK || !is_merged)
+        return code;
+    return names_version ? hold_version(p, commit) : take_edit(p, commit, facts);
 }
 
 static int take_commits(struct pulling *p)
@@ -302,12 +200,62 @@ static int take_commits(struct pulling *p)
          code == STRATA_OK && st_queue_commit_next(&p->history, &rest, &commit);)
         code = take_commit(p, &commit);
 
-    if (p->is_waiting && strcmp(p->head, p->out->seen) != 0 &&
-        p->s->files->caller == ST_CALLED_BY_USER)
+    bool is_news = strcmp(p->head, p->out->seen) != 0 && p->s->files->caller == ST_CALLED_BY_USER;
+    if (p->has_unmerged && is_news)
+        st_lib_notice(p->s, "%s: the edits of this branch take effect when it is merged",
+                      p->e->path);
+    if (p->is_waiting && is_news)
         st_lib_notice(p->s,
                       "%s: a pulled edit waits for its records; if they do not come, Strata "
                       "records it in %d minutes",
                       p->e->path, RECORDS_WAIT_S / 60);
+    return code;
+}
+
+/* --- reverts ---------------------------------------------------------------------------------- */
+
+static int report_revert(struct pulling *p, const struct st_queue_commit *commit,
+                         const char *reverted)
+{
+    st_queue_history_text(&p->history, st_str_of(reverted), "^", &p->before);
+    st_queue_history_text(&p->history, st_str_of(reverted), "", &p->after);
+    if (p->before.n == 0 || st_adopted_is_same_text(st_buf_str(&p->before), st_buf_str(&p->after)))
+        return STRATA_OK;
+
+    /* take_commit() deals with the reverts of other addresses. */
+    struct st_commit_facts facts;
+    int code = st_commit_facts_read(p->s, commit, &facts);
+    bool counts = commit->is_own;
+    if (code == STRATA_OK && !counts && facts.has_address_of_replica && facts.is_since_sharing)
+        code = st_git_usual_branch_has(p->s, commit->id, &counts);
+    if (code != STRATA_OK || !counts)
+        return code;
+
+    bool was_reported = false;
+    code = st_taken_add_revert(p->s, reverted, &was_reported);
+    if (code != STRATA_OK || was_reported)
+        return code;
+
+    char why[128];
+    snprintf(why, sizeof why,
+             "`git revert` may not have undone commit %.8s in the queue; check its tasks",
+             reverted);
+    return st_adopted_hold(p->s, p->e, st_buf_str(&p->before), why);
+}
+
+/* Replicas of 0.9.0 list no reverts, so a clone that joins cannot tell which of the others' are new. */
+static int report_reverts(struct pulling *p)
+{
+    int code = STRATA_OK;
+    struct st_queue_commit commit;
+    st_queue_history_list_reverts(&p->history, p->out->settled, p->head, &p->commits);
+    for (struct st_str rest = st_buf_str(&p->commits);
+         code == STRATA_OK && st_queue_commit_next(&p->history, &rest, &commit);) {
+        char reverted[ST_OBJECT_ID_SIZE];
+        bool is_new = commit.is_own || p->out->settled[0] != '\0';
+        if (is_new && st_queue_commit_reverts(&p->history, &commit, reverted))
+            code = report_revert(p, &commit, reverted);
+    }
     return code;
 }
 
@@ -322,7 +270,7 @@ static struct st_pathname position_path(const strata *s, const struct st_file_en
 static bool read_position(const strata *s, const struct st_file_entry *e,
                           struct st_adopted_pull *out)
 {
-    char text[2 * ST_OBJECT_ID_SIZE + 32];
+    char text[POSITION_SIZE];
     if (st_file_head(position_path(s, e).text, text, sizeof text) < 0)
         return false;
 
@@ -336,7 +284,13 @@ static bool read_position(const strata *s, const struct st_file_entry *e,
         out->seen[0] = '\0';
     if (!st_object_id_valid(out->settled))
         out->settled[0] = '\0';
+    out->awaits_merge = st_text_starts(rest, UNMERGED_LINE);
     return true;
+}
+
+static bool awaits_records(const struct st_adopted_pull *position)
+{
+    return strcmp(position->seen, position->settled) != 0 && !position->awaits_merge;
 }
 
 static int follow_git(struct pulling *p)
@@ -349,6 +303,8 @@ static int follow_git(struct pulling *p)
     int code = is_pulled ? record_replaced(p, id) : STRATA_OK;
     if (code == STRATA_OK)
         code = take_commits(p);
+    if (code == STRATA_OK)
+        code = report_reverts(p);
     if (code == STRATA_OK && p->history.code != ST_OK)
         return st_lib_fault(p->s, &p->history.fault);
 
@@ -364,7 +320,8 @@ static int ask_git(strata *s, struct st_file_entry *e, struct st_str file,
 {
     ST_AUTO(pulling_release) struct pulling p = {.s = s, .e = e, .out = out, .file = file};
     p.commits = p.before = p.after = st_buf_new();
-    st_queue_history_open(&p.history, s->files->root, e->path);
+    bool is_new_job = st_log_is_ephemeral(&s->log) && e->view.rendering[0] == '\0';
+    st_queue_history_open(&p.history, s->files->root, e->path, is_new_job);
     if (p.history.code != ST_OK)
         return st_lib_fault(s, &p.history.fault);
 
@@ -375,7 +332,8 @@ static int ask_git(strata *s, struct st_file_entry *e, struct st_str file,
     snprintf(p.head, sizeof p.head, "%.*s", (int)head.n, head.p);
     int code = follow_git(&p);
     memcpy(out->seen, p.head, sizeof p.head);
-    if (!p.is_waiting)
+    out->awaits_merge = p.has_unmerged && !p.is_waiting;
+    if (!p.is_waiting && !p.has_unmerged)
         memcpy(out->settled, p.head, sizeof p.head);
     return code;
 }
@@ -387,6 +345,20 @@ static bool has_conflict(struct st_str text)
            f.conflict_line != 0;
 }
 
+/* A joining clone's file with a marker stems from a commit. But a shallow clone lacks the commit's parent, so only
+ * the whole text can tell it of new lines. In a job, those may be the lines of an unmerged branch. */
+static int read_joins_by_commit(strata *s, const char *marker, bool *out)
+{
+    *out = marker[0] != '\0' && !st_git_is_shallow(s);
+    if (*out || !st_log_is_ephemeral(&s->log))
+        return STRATA_OK;
+
+    bool is_merged = true;
+    int code = st_git_usual_branch_has(s, ST_STR("HEAD"), &is_merged);
+    *out = !is_merged;
+    return code;
+}
+
 int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
                     struct st_adopted_pull *out)
 {
@@ -396,19 +368,19 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
 
     bool is_first = !read_position(s, e, out);
     bool is_joining = false;
-    int code = is_first ? read_has_company(s, &is_joining) : STRATA_OK;
-    if (code == STRATA_OK && is_first)
-        code = announce_replica(s);
+    int code = is_first ? st_taken_add_replica(s, seconds_now(s), &is_joining) : STRATA_OK;
 
     char marker[ST_BLOCK_HASH_SIZE];
     st_queue_marker_name(file, marker);
     uint64_t git_mark = st_git_head_mark(s);
-    out->has_moved = is_first || git_mark != out->git_mark || strcmp(out->seen, out->settled) != 0;
+    bool may_have_adopted_branch = out->awaits_merge && !st_log_is_ephemeral(&s->log);
+    bool is_unsettled = awaits_records(out) || may_have_adopted_branch;
+    out->has_moved = is_first || git_mark != out->git_mark || is_unsettled;
     out->git_mark = git_mark;
 
-    /* A joining clone's file with a marker stems from a commit. But a shallow clone lacks the commit's parent,
-     * so only the whole text can tell it of new lines. */
-    bool joins_by_commit = is_joining && marker[0] != '\0' && !st_git_is_shallow(s);
+    bool joins_by_commit = false;
+    if (code == STRATA_OK && is_joining)
+        code = read_joins_by_commit(s, marker, &joins_by_commit);
     bool is_own_first_text = e->view.rendering[0] == '\0' && !joins_by_commit;
     bool may_be_pulled = out->has_moved || strcmp(marker, e->view.rendering) != 0;
     if (code != STRATA_OK || is_own_first_text || !may_be_pulled)
@@ -419,8 +391,7 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
 bool st_adopted_pull_waits(const strata *s, const struct st_file_entry *e)
 {
     struct st_adopted_pull position = {0};
-    return is_shared_queue(s, e) && read_position(s, e, &position) &&
-           strcmp(position.seen, position.settled) != 0;
+    return is_shared_queue(s, e) && read_position(s, e, &position) && awaits_records(&position);
 }
 
 int st_adopted_pull_end(strata *s, const struct st_file_entry *e,
@@ -430,9 +401,10 @@ int st_adopted_pull_end(strata *s, const struct st_file_entry *e,
     if (code != STRATA_OK || !pull->has_moved)
         return code;
 
-    char text[2 * ST_OBJECT_ID_SIZE + 32];
+    char text[POSITION_SIZE];
     struct st_fault fault;
-    snprintf(text, sizeof text, "%" PRIu64 " %s %s\n", pull->git_mark, pull->seen, pull->settled);
+    snprintf(text, sizeof text, "%" PRIu64 " %s %s\n%s", pull->git_mark, pull->seen, pull->settled,
+             pull->awaits_merge ? UNMERGED_LINE : "");
     if (st_file_put(s->log.env, position_path(s, e).text, st_str_of(text), false, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     return STRATA_OK;

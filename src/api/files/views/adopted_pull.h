@@ -9,6 +9,7 @@ struct st_adopted_pull {
     bool has_moved;         /* the following differ from what was saved */
     uint64_t git_mark;
     char seen[ST_OBJECT_ID_SIZE], settled[ST_OBJECT_ID_SIZE];
+    bool awaits_merge; /* those two differ only because of unmerged commits */
 };
 
 /* In a shared folder: records the edits that Git has brought, or has mixed into the file's plain text. Call

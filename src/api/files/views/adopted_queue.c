@@ -62,8 +62,7 @@ static int take_text(struct st_queue_update *u, struct st_str text)
     return u->saved.failed || redactions.failed ? st_lib_no_memory(u->s) : STRATA_OK;
 }
 
-/* Whether two texts are equal, apart from their markers. */
-static bool is_same_text(struct st_str a, struct st_str b)
+bool st_adopted_is_same_text(struct st_str a, struct st_str b)
 {
     ST_AUTO(st_buf_release) struct st_buf bare_a = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf bare_b = st_buf_new();
@@ -101,7 +100,7 @@ static int find_base(struct st_queue_update *u)
 
     if (!is_known(u->base))
         u->base_name = "";
-    u->edited = !is_same_text(st_buf_str(&u->saved), u->base->text);
+    u->edited = !st_adopted_is_same_text(st_buf_str(&u->saved), u->base->text);
     return code;
 }
 
@@ -351,7 +350,7 @@ static int update_unedited(struct st_queue_update *u, struct st_str in_file, boo
     if (code != STRATA_OK)
         return code;
 
-    bool stays = (u->e->view.committed && !forced) || is_same_text(text, u->latest.text);
+    bool stays = (u->e->view.committed && !forced) || st_adopted_is_same_text(text, u->latest.text);
     return is_in_file && stays ? STRATA_OK : name_next(u, text);
 }
 

@@ -6,6 +6,7 @@
  */
 #include "api/files/views/adopted_replay.h"
 
+#include "api/files/list/entry_state.h"
 #include "api/files/recording/new_secrets.h"
 #include "api/files/saves/file_update.h"
 #include "api/files/views/adopted_layout.h"
@@ -188,8 +189,9 @@ static int replay_stage(struct edit_replay *r, struct st_str before, struct st_s
 }
 
 /* A refusal of that text must not become one of the file, so this works on a copy of the entry. */
-int st_adopted_hold(strata *s, const struct st_file_entry *e, struct st_str text, const char *why)
+int st_adopted_hold(strata *s, struct st_file_entry *e, struct st_str text, const char *why)
 {
+    st_entry_note_guess(s, e);
     struct st_file_entry copy = *e;
     return st_document_put_aside(s, &copy, text, why);
 }

@@ -14,7 +14,7 @@ struct st_queue_edit {
 int st_adopted_record(strata *s, struct st_file_entry *e, struct st_str text);
 int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_queue_edit edit);
 /* Saves a text that is not recorded, for `pending --unseen`. */
-int st_adopted_hold(strata *s, const struct st_file_entry *e, struct st_str text, const char *why);
+int st_adopted_hold(strata *s, struct st_file_entry *e, struct st_str text, const char *why);
 /* If this clone has kept that version, adds its lines that the layout has never had. */
 int st_adopted_take_prose(strata *s, const struct st_file_entry *e, const char *name);
 

@@ -8,6 +8,7 @@ library_sources += files(
   'adopted_replay.c',
   'adopted_tasks.c',
   'adopted_version.c',
+  'taken_commits.c',
   'view_adoption.c',
   'view_holds.c',
   'view_missing.c',

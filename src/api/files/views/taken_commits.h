@@ -1,0 +1,32 @@
+/*
+ * taken_commits.h - which commits of a shared queue the replicas have dealt with, for adopted_pull.c.
+ *
+ * These are sets in ST_LAYOUT_ENTITY:
+ *
+ *   commit ID     "taken"
+ *   revert ID     "taken"; the ID is that of the reverted commit, because a rebase changes the revert's own
+ *   committers    a hash of each address with which a replica commits
+ *   shared since  when each replica began to list its commits, in seconds; older commits do not count
+ */
+#ifndef ST_TAKEN_COMMITS_H
+#define ST_TAKEN_COMMITS_H
+
+#include "api/files/git/queue_commits.h"
+#include "api/files/list/worktree.h"
+
+struct st_commit_facts {
+    bool is_taken;
+    bool has_address_of_replica;
+    bool is_since_sharing;
+};
+
+int st_commit_facts_read(strata *s, const struct st_queue_commit *commit,
+                         struct st_commit_facts *out);
+
+/* Sets *is_joining if another replica shares a queue already. */
+int st_taken_add_replica(strata *s, uint64_t now_s, bool *is_joining);
+int st_taken_add_committer(strata *s, struct st_str address);
+int st_taken_add_commit(strata *s, const struct st_queue_commit *commit);
+int st_taken_add_revert(strata *s, const char *reverted, bool *was_listed);
+
+#endif

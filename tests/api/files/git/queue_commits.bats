@@ -1,0 +1,195 @@
+#!/usr/bin/env bats
+# queue_commits.bats - a shared queue beside unmerged branches, reverts and stashes.
+
+load ../../../support/beside_git
+
+UNMERGED="call ready,rent ready"
+MERGED="call cancelled,rent done,shop ready"
+
+share_queue() {
+    put a/QUEUE.md '- [ ] call' '- [ ] rent'
+    share_notes
+}
+
+propose() { # the branch `pr` deletes, ticks and adds a task
+    git -C web checkout -qb pr
+    sed -i '/call/d; /rent/s/\[ \]/[x]/; /rent/a - [ ] shop' web/QUEUE.md
+    GIT_COMMITTER_EMAIL=web@example.org publish web origin pr
+    git -C web checkout -q main
+}
+
+share_in_job() { # share_in_job FOLDER
+    strata -C "$1" init --ephemeral
+    try 0 -C "$1" share --yes
+}
+
+tasks_are() { # tasks_are LIST
+    local folder
+    exchange
+    for folder in a b; do
+        same "$(strata -C $folder list --all | awk '{print $4, $3}' | sort | paste -sd,)" "$1"
+    done
+}
+
+@test "a job leaves out the edits of its branch until that is merged" {
+    share_queue
+    propose
+    git clone -q -b pr "$HUB" job
+    share_in_job job
+    has "$stderr" "take effect when it is merged"
+    try 0 -C job sync
+    tasks_are "$UNMERGED"
+
+    git -C web merge -q pr
+    git -C web push -q
+    pull a
+    tasks_are "$MERGED"
+    nobody_asks
+}
+
+@test "so does a job with only that branch or only one commit, whose own edits count" {
+    share_queue
+    propose
+    git clone -q -b pr --single-branch "$HUB" single
+    git clone -q -b pr --depth 1 "file://$HUB" shallow
+    for job in shallow single; do
+        sed -i "/rent/i - [ ] $job" $job/QUEUE.md
+        share_in_job $job
+    done
+    tasks_are "$UNMERGED,shallow ready,single ready"
+}
+
+@test "so does a job that has merged or rebased the branch for a test" {
+    share_queue
+    propose
+    web_appends '- milk'
+    for command in merge rebase; do
+        git clone -q -b pr "$HUB" $command
+        git -C $command $command -q origin/main
+        share_in_job $command
+        tasks_are "$UNMERGED"
+    done
+}
+
+@test "a job on the default branch applies its commits" {
+    share_queue
+    propose
+    git -C web push -q origin pr:main
+    git clone -q "$HUB" job
+    share_in_job job
+    tasks_are "$MERGED"
+}
+
+@test "a machine that has looked at a branch applies its edits at the merge" {
+    share_queue
+    propose
+    git -C a fetch -q
+    git -C a checkout -qf pr
+    tasks_are "$UNMERGED"
+    hasnt "$(strata -C a status)" QUEUE.md
+
+    git -C a -c core.hooksPath=/dev/null checkout -qf main
+    git -C a -c core.hooksPath=/dev/null merge -q pr
+    tasks_are "$MERGED"
+    nobody_asks
+}
+
+@test "a branch that becomes the usual one brings its edits" {
+    share_queue
+    propose
+    git -C a fetch -q
+    git -C a checkout -qf pr
+    tasks_are "$UNMERGED"
+    strata -C a track --take ./
+    tasks_are "$MERGED"
+}
+
+@test "leaving a branch is no edit, also if Strata has not seen the branch" {
+    share_queue
+    propose
+    sed -i '/rent/s/\[ \]/[x]/; /call/d' b/QUEUE.md
+    exchange
+    git -C a fetch -q
+    git -C a -c core.hooksPath=/dev/null commit -q --allow-empty -m later
+    git -C a -c core.hooksPath=/dev/null checkout -qf pr
+    git -C a -c core.hooksPath=/dev/null checkout -q main
+    tasks_are "call cancelled,rent done"
+    nobody_asks
+}
+
+commit_tick() {
+    sed -i '/rent/s/\[ \]/[x]/' a/QUEUE.md
+    echo '- paid' >>a/notes.md
+    exchange
+    publish a
+}
+
+is_reported_once() {
+    tasks_are "call ready,rent done"
+    asks_about a QUEUE.md
+    same "$(strata -C b pending --unseen | grep -c 'git revert')" 1
+}
+
+@test "a revert is reported once, also after a rebase and in other clones" {
+    share_queue
+    commit_tick
+    pull web
+    put web/other.md '- milk'
+    publish web
+    git -C a revert --no-edit HEAD
+    is_reported_once
+
+    git -C a pull -q --rebase
+    git -C a push -q
+    pull b
+    git clone -q "$HUB" c
+    try 0 -C c share "$HUB" --yes --name c
+    is_reported_once
+}
+
+@test "a revert is reported if its merge has kept the queue as it was" {
+    share_queue
+    commit_tick
+    echo 'Ask Ann.' >>a/QUEUE.md
+    exchange
+    commit a
+    git -C a reset -q --hard
+    git -C a revert --no-edit HEAD~
+    git -C a diff --quiet HEAD~ HEAD -- QUEUE.md
+    is_reported_once
+}
+
+@test "a revert in the user's own plain clone is reported" {
+    share_queue
+    commit_tick
+    pull web
+    git -C web revert --no-edit HEAD
+    git -C web push -q
+    pull a
+    is_reported_once
+
+    strata -C a track QUEUE.md
+    nobody_asks
+}
+
+@test "a revert of other files is not reported" {
+    share_queue
+    echo '- milk' >>a/notes.md
+    exchange
+    commit a
+    git -C a revert --no-edit HEAD
+    exchange
+    notes_have_gained
+    nobody_asks
+}
+
+@test "an update of the queue leaves Git's index alone while there is a stash" {
+    share_queue
+    put a/.scratch draft
+    git -C a stash -qu
+    touch -d yesterday a/notes.md
+    cp a/.git/index index
+    strata -C a add cook
+    has "$(cat a/QUEUE.md)" cook
+    cmp a/.git/index index
+}
