@@ -1,10 +1,9 @@
 /* file_questions.c - single questions to Git about one file, mostly for joining the shared text. */
 #include "api/files/git/file_questions.h"
 
-#include "api/files/git/git_listings.h"
 #include "api/files/git/head_files.h"
 #include "api/files/versions/stored_bytes.h"
-#include "base/git/git.h"
+#include "base/git/git_changes.h"
 #include "engine/strong/ledger/git_ledger.h"
 
 #include <inttypes.h>
@@ -66,12 +65,12 @@ bool st_git_ignores(strata *s, const char *path)
 bool st_git_has_unchanged(strata *s, const char *path)
 {
     struct question q;
-    ST_AUTO(st_buf_release) struct st_buf listing = st_buf_new();
     if (!st_git_has(s, path) || !begin(&q, s, path))
         return false;
 
-    snprintf(q.git.cwd, sizeof q.git.cwd, "%s", s->files->root);
-    return st_git_read(&q.git, &listing, ST_LIST_DIFFERING, "--", q.spec) && listing.n == 0;
+    ST_AUTO(st_git_changes_release) struct st_git_changes changes = {0};
+    const struct st_git_changes_query query = {s->files->root, .paths = &path, .path_count = 1};
+    return st_git_changes_read(&q.git, &query, &changes) == ST_OK && changes.rest.n == 0;
 }
 
 /* The object that a text of this file is, or would be, in Git. */

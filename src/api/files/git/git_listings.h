@@ -58,8 +58,4 @@ struct st_index_file {
 
 bool st_index_file_take(struct st_str *listing, struct st_index_file *out);
 
-/* Lists the files that differ from HEAD, each as "XY PATH" with a NUL. `git diff` would lock and rewrite the index, even
- * without optional locks. That can stop the user's own command, and looks like one to an update. */
-#define ST_LIST_DIFFERING "status", "--porcelain", "-z", "--untracked-files=no", "--no-renames"
-
 #endif
