@@ -1,6 +1,7 @@
 /* file_questions.c - single questions to Git about one file, mostly for joining the shared text. */
 #include "api/files/git/file_questions.h"
 
+#include "api/coordination/ledger_access.h"
 #include "api/files/git/head_files.h"
 #include "api/files/versions/stored_bytes.h"
 #include "base/git/git_changes.h"
@@ -189,15 +190,29 @@ int st_git_read_head(struct st_tracked *t, struct st_buf *lines)
 /* The longest wait for a fetch that the user did not ask for. Milliseconds. */
 #define ASK_MS 5000
 
-static void fetch_records(struct question *q, const char *remote)
+static bool fetch_records(struct question *q, const char *remote)
 {
     char space[ST_PATH_SIZE];
     if (snprintf(space, sizeof space, "+refs/strata/*:refs/strata-remote/%s/*", remote) >=
         (int)sizeof space)
-        return;
+        return false;
     const char *const args[] = {ST_GIT_FETCH, "--", remote, space, NULL};
     struct st_git_call call = {.args = args, .network = true};
-    (void)st_git_run(&q->git, &call);
+    return st_git_must(&q->git, &call) == ST_OK;
+}
+
+/* The records of a job are only in the ledger's ref, until a machine has relayed them. */
+static bool fetch_records_of_jobs(strata *s)
+{
+    if (s->is_nested || s->is_syncing || !st_lib_carries_records(s))
+        return false;
+
+    uint64_t deadline_ms = s->deadline_ms;
+    if (deadline_ms == 0)
+        s->deadline_ms = st_clock_ms(ST_CLOCK_AWAKE) + ASK_MS;
+    int code = st_lib_refresh(s, 0);
+    s->deadline_ms = deadline_ms;
+    return code == STRATA_OK;
 }
 
 bool st_git_fetch_records(strata *s)
@@ -216,11 +231,14 @@ bool st_git_fetch_records(strata *s)
     if (size < 0 || size > ST_PATH_SIZE || !begin(&q, s, ""))
         return false;
 
+    bool is_online = false;
     st_git_limit(&q.git, ASK_MS);
     for (char *rest = remotes; rest != NULL && *rest != '\0';)
-        fetch_records(&q, strsep(&rest, "\n"));
+        is_online |= fetch_records(&q, strsep(&rest, "\n"));
 
     bool received = false;
     (void)s->take_fetched(s, &received);
+    if (is_online)
+        received |= fetch_records_of_jobs(s);
     return received;
 }
