@@ -71,6 +71,11 @@ static bool is_unrelated(struct share *sh)
     if (st_git_merge_base(cli_git(sh->c), "HEAD", tracking_ref(sh), base))
         return false;
 
+    /* A shallow clone lacks the first commits. */
+    const char *answer = cli_git_line(sh->c, ST_GIT_ARGS("rev-parse", "--is-shallow-repository"));
+    if (answer != NULL && strcmp(answer, "true") == 0)
+        return false;
+
     ST_AUTO(st_buf_release) struct st_buf roots = st_buf_new();
     struct st_fault fault;
     struct st_git temp;
