@@ -99,7 +99,7 @@ static void list_commits(struct st_queue_history *h, const char *known, const ch
     if (h->code == ST_OK &&
         !st_git_read(&h->git, list, "--literal-pathspecs", "log", "--reverse", "--topo-order",
                      "--full-history", "--no-merges", "--no-follow", "--no-show-signature",
-                     "--format=%H %ct %ce", range, selection[0], selection[1]))
+                     "--format=%H %ct %at %ce", range, selection[0], selection[1]))
         keep_failure(h, h->fault.code);
 }
 
@@ -125,6 +125,7 @@ bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
     *out = (struct st_queue_commit){.id = st_take_until(&line, ' ')};
     struct st_str time = st_take_until(&line, ' ');
     (void)st_take_decimal(&time, UINT32_MAX, &out->time_s);
+    out->authored = st_take_until(&line, ' ');
     out->committer = line;
     out->is_own = st_map_get(&h->made_here, 0, out->id) != 0;
     return true;
@@ -146,6 +147,29 @@ bool st_queue_commit_reverts(struct st_queue_history *h, const struct st_queue_c
         return st_object_id_valid(reverted);
     }
     return false;
+}
+
+bool st_queue_commit_descends(struct st_queue_history *h, const struct st_queue_commit *commit,
+                              struct st_str ancestor)
+{
+    char older[ST_OBJECT_ID_SIZE], newer[ST_OBJECT_ID_SIZE];
+    snprintf(older, sizeof older, "%.*s", (int)ancestor.n, ancestor.p);
+    snprintf(newer, sizeof newer, "%.*s", (int)commit->id.n, commit->id.p);
+    bool descends = st_object_id_valid(older) && st_git_is_ancestor(&h->git, older, newer);
+    keep_failure(h, st_git_answered(&h->git));
+    return descends;
+}
+
+bool st_queue_commit_goes_back(struct st_queue_history *h, const struct st_queue_commit *commit)
+{
+    ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
+    char blob[ST_OBJECT_ID_SIZE + ST_PATH_SIZE + 16], parent[ST_OBJECT_ID_SIZE + 1];
+    snprintf(blob, sizeof blob, "--find-object=%.*s:%s", (int)commit->id.n, commit->id.p, h->path);
+    snprintf(parent, sizeof parent, "%.*s^", (int)commit->id.n, commit->id.p);
+    if (!st_git_read(&h->git, &found, "log", "-1", "--format=%H", "--no-follow", blob, parent, "--",
+                     h->path))
+        keep_failure(h, h->fault.code);
+    return found.n > 0;
 }
 
 static bool has_marker(const struct st_buf *text, const char *marker)

@@ -18,6 +18,7 @@ struct st_queue_history {
 struct st_queue_commit {
     struct st_str id;
     struct st_str committer; /* the address */
+    struct st_str authored;  /* the author's time, which a copy keeps */
     uint64_t time_s;
     bool is_own; /* it was made in this worktree */
 };
@@ -44,6 +45,10 @@ bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
 /* Finds the commit that the message of a revert names. The clone may lack it. */
 bool st_queue_commit_reverts(struct st_queue_history *h, const struct st_queue_commit *commit,
                              char reverted[ST_OBJECT_ID_SIZE]);
+bool st_queue_commit_descends(struct st_queue_history *h, const struct st_queue_commit *commit,
+                              struct st_str ancestor);
+/* Whether an ancestor has the same text. The commit must have the queue, and a parent. */
+bool st_queue_commit_goes_back(struct st_queue_history *h, const struct st_queue_commit *commit);
 
 /* Finds the last commit of another clone whose text has this marker, and has gone into the file. It looks
  * back until HEAD was `until`, which may be "". Replaces `text` in any case. */

@@ -6,12 +6,19 @@
 
 #include "api/files/recording/appending.h"
 #include "api/files/views/views.h"
+#include "api/internal/front_sharing.h"
 #include "base/git/git_layout.h"
 
 bool st_adopted_shares_layout(const strata *s, const struct st_file_entry *e)
 {
     bool is_linked_worktree = st_exists(st_git_own_file(s->files->root, "commondir").text);
     return !e->view.committed && !is_linked_worktree;
+}
+
+bool st_adopted_is_shared(const strata *s, const struct st_file_entry *e)
+{
+    return e->kind == ST_ENTRY_VIEW && st_view_find(e->view.name) == &st_view_adopted_queue &&
+           st_exists(st_path_in(s->log.dir, ST_SHARE_FILE).text) && st_adopted_shares_layout(s, e);
 }
 
 /* One read of the state. */

@@ -7,6 +7,8 @@
 
 /* False if Git carries the file's text: it was adopted with --committed, or is in a linked worktree. */
 bool st_adopted_shares_layout(const strata *s, const struct st_file_entry *e);
+/* Whether the entry is the adopted queue of a shared folder. */
+bool st_adopted_is_shared(const strata *s, const struct st_file_entry *e);
 
 struct st_layout_outcome {
     size_t dropped; /* lines of the text that were removed from the layout before */

@@ -9,16 +9,18 @@
  * - Only Strata names versions. So a commit that names no new one may be from a clone without Strata. Its
  *   difference from its parent is recorded, unless the records list the commit as *taken*. A replica lists
  *   its own commits, and those that it has recorded.
- * - As for any shared file, another clone's commit counts only once the usual branch has it.
+ * - As for any shared file, another clone's commit counts only once the usual branch has it. Until then, the file
+ *   stays as Git has left it, or else the next `git commit -a` would take the edits out of the branch.
  * - A replica's commit also shows what other machines have done. So its revert is only reported.
  *
  * <home>/pulled-<hash of the file's path> has "MARK SEEN SETTLED": st_git_head_mark() and HEAD at the last
- * update, and the last HEAD that had no waiting or unmerged commit. If commits are unmerged and none is waiting,
+ * update, and the last HEAD that had no waiting or unmerged commit. If commits are unmerged,
  * a second line says "unmerged".
  */
 #include "api/files/views/adopted_pull.h"
 
 #include "api/files/git/directory_questions.h"
+#include "api/files/git/file_questions.h"
 #include "api/files/git/unmerged_files.h"
 #include "api/files/recording/appending.h"
 #include "api/files/views/adopted_layout.h"
@@ -46,22 +48,18 @@ struct pulling {
     struct st_queue_history history;
     char head[ST_OBJECT_ID_SIZE];
     struct st_str file;
+    struct st_buf committed; /* the text of HEAD */
     struct st_buf commits, before, after;
-    bool is_waiting, has_unmerged;
+    bool is_waiting, has_unmerged, has_own_commit;
 };
 
 static void pulling_release(struct pulling *p)
 {
     st_queue_history_release(&p->history);
+    st_buf_release(&p->committed);
     st_buf_release(&p->commits);
     st_buf_release(&p->before);
     st_buf_release(&p->after);
-}
-
-static bool is_shared_queue(const strata *s, const struct st_file_entry *e)
-{
-    return e->kind == ST_ENTRY_VIEW && st_view_find(e->view.name) == &st_view_adopted_queue &&
-           st_exists(st_path_in(s->log.dir, ST_SHARE_FILE).text) && st_adopted_shares_layout(s, e);
 }
 
 static uint64_t seconds_now(const strata *s)
@@ -70,6 +68,20 @@ static uint64_t seconds_now(const strata *s)
 }
 
 /* --- the file --------------------------------------------------------------------------------- */
+
+static bool names_marker(struct st_str text, const char *marker)
+{
+    char name[ST_BLOCK_HASH_SIZE];
+    st_queue_marker_name(text, name);
+    return strcmp(name, marker) == 0;
+}
+
+static bool have_same_marker(struct st_str a, struct st_str b)
+{
+    char marker[ST_BLOCK_HASH_SIZE];
+    st_queue_marker_name(a, marker);
+    return names_marker(b, marker);
+}
 
 /* Needs the commit's texts in p->before and p->after. */
 static int replay_commit(struct pulling *p, const struct st_queue_commit *commit)
@@ -90,19 +102,19 @@ static int record_replaced(struct pulling *p, const char *pulled)
     if (last.id.n == 0)
         return STRATA_OK;
 
-    char marker[ST_BLOCK_HASH_SIZE], parent_marker[ST_BLOCK_HASH_SIZE];
+    struct st_commit_facts facts;
+    int code = st_commit_facts_read(p->s, &last, &facts);
     st_queue_history_text(&p->history, last.id, "", &p->after);
-    st_queue_marker_name(st_buf_str(&p->after), marker);
-    if (p->after.n == 0 || marker[0] == '\0')
-        return STRATA_OK;
+    struct st_str text = st_buf_str(&p->after);
+    if (code != STRATA_OK || facts.is_taken || names_marker(text, ""))
+        return code;
 
     /* The commit is an edit of the latest version, or else of a text that was pulled before it. */
-    if (strcmp(marker, p->e->view.rendering) == 0)
-        return st_adopted_record(p->s, p->e, st_buf_str(&p->after));
+    if (names_marker(text, p->e->view.rendering))
+        return st_adopted_record(p->s, p->e, text);
 
     st_queue_history_text(&p->history, last.id, "^", &p->before);
-    st_queue_marker_name(st_buf_str(&p->before), parent_marker);
-    if (strcmp(marker, parent_marker) != 0)
+    if (!have_same_marker(text, st_buf_str(&p->before)))
         return STRATA_OK;
     return replay_commit(p, &last);
 }
@@ -128,9 +140,21 @@ static int record_file(struct pulling *p)
     return is_recorded ? STRATA_OK : st_adopted_record(p->s, p->e, p->file);
 }
 
+static struct st_queue_change change_of(const struct pulling *p,
+                                        const struct st_queue_commit *commit)
+{
+    return (struct st_queue_change){commit, st_buf_str(&p->before), st_buf_str(&p->after)};
+}
+
 static int list_as_taken(struct pulling *p, const struct st_queue_commit *commit, int code)
 {
-    return code == STRATA_OK ? st_taken_add_commit(p->s, commit) : code;
+    return code == STRATA_OK ? st_taken_add_commit(p->s, change_of(p, commit)) : code;
+}
+
+static bool expects_records(const struct pulling *p, const struct st_queue_commit *commit,
+                            struct st_commit_facts facts)
+{
+    return facts.has_address_of_replica && seconds_now(p->s) < commit->time_s + RECORDS_WAIT_S;
 }
 
 /* For another worktree's commit that keeps the version of its parent. A later commit may change the lines of
@@ -138,8 +162,7 @@ static int list_as_taken(struct pulling *p, const struct st_queue_commit *commit
 static int take_edit(struct pulling *p, const struct st_queue_commit *commit,
                      struct st_commit_facts facts)
 {
-    bool is_recent = seconds_now(p->s) < commit->time_s + RECORDS_WAIT_S;
-    p->is_waiting |= facts.has_address_of_replica && is_recent;
+    p->is_waiting |= expects_records(p, commit, facts);
     if (p->is_waiting)
         return STRATA_OK;
 
@@ -152,9 +175,46 @@ static int take_edit(struct pulling *p, const struct st_queue_commit *commit,
 /* A commit that names another version may be a revert or a squashed branch, whose edits only an operator can tell. */
 static int hold_version(struct pulling *p, const struct st_queue_commit *commit)
 {
+    if (p->is_waiting)
+        return STRATA_OK;
+
     const char *why =
         "a commit from a clone without Strata has another version; it was not recorded";
     return list_as_taken(p, commit, st_adopted_hold(p->s, p->e, st_buf_str(&p->after), why));
+}
+
+/* A pull that names a branch brings no records, so those of a commit may be a fetch away. But within a fetch, no
+ * other can run. */
+static int search_records(struct pulling *p, const struct st_queue_commit *commit,
+                          struct st_commit_facts *facts)
+{
+    bool is_in_fetch = p->s->files->caller == ST_CALLED_BY_FETCH;
+    p->is_waiting |= is_in_fetch;
+    if (p->is_waiting || expects_records(p, commit, *facts) || !st_git_fetch_records(p->s))
+        return STRATA_OK;
+    return st_commit_facts_read(p->s, commit, facts);
+}
+
+/* For the commit of another clone. In a shallow clone, the first commit seems to add the file. */
+static int take_foreign(struct pulling *p, const struct st_queue_commit *commit,
+                        struct st_commit_facts facts, bool names_version)
+{
+    bool is_merged = false, is_copy = false;
+    bool has_parent_text = p->before.n > 0;
+    int code = st_git_usual_branch_has(p->s, commit->id, &is_merged);
+    if (code == STRATA_OK && is_merged && has_parent_text)
+        code = search_records(p, commit, &facts);
+    if (code == STRATA_OK && !facts.is_taken)
+        code = st_taken_has_original(p->s, &p->history, change_of(p, commit), &is_copy);
+    if (code != STRATA_OK || facts.is_taken)
+        return code;
+
+    p->has_unmerged |= !is_merged && !is_copy;
+    if (!is_merged || !has_parent_text)
+        return STRATA_OK;
+    if (is_copy)
+        return list_as_taken(p, commit, STRATA_OK);
+    return names_version ? hold_version(p, commit) : take_edit(p, commit, facts);
 }
 
 static int take_commit(struct pulling *p, const struct st_queue_commit *commit)
@@ -168,27 +228,21 @@ static int take_commit(struct pulling *p, const struct st_queue_commit *commit)
 
     st_queue_history_text(&p->history, commit->id, "^", &p->before);
     st_queue_history_text(&p->history, commit->id, "", &p->after);
-    bool adds_or_deletes_file = p->before.n == 0 || p->after.n == 0;
-    if (adds_or_deletes_file)
+    if (p->after.n == 0)
         return STRATA_OK;
 
-    char marker[ST_BLOCK_HASH_SIZE], parent_marker[ST_BLOCK_HASH_SIZE];
-    st_queue_marker_name(st_buf_str(&p->before), parent_marker);
+    char marker[ST_BLOCK_HASH_SIZE];
     st_queue_marker_name(st_buf_str(&p->after), marker);
-    bool names_version = marker[0] != '\0' && strcmp(marker, parent_marker) != 0;
+    bool keeps_version = marker[0] == '\0' || names_marker(st_buf_str(&p->before), marker);
+    p->has_own_commit |= commit->is_own;
     if (commit->is_own)
-        return names_version ? STRATA_OK : st_taken_add_commit(p->s, commit);
+        return keeps_version ? list_as_taken(p, commit, STRATA_OK) : STRATA_OK;
 
     /* A linked worktree of this clone records no prose. */
+    bool names_version = p->before.n > 0 && !keeps_version;
     if (names_version && facts.has_address_of_replica)
         return st_adopted_take_prose(p->s, p->e, marker);
-
-    bool is_merged = false;
-    code = st_git_usual_branch_has(p->s, commit->id, &is_merged);
-    p->has_unmerged |= !is_merged;
-    if (code != STRATA_OK || !is_merged)
-        return code;
-    return names_version ? hold_version(p, commit) : take_edit(p, commit, facts);
+    return take_foreign(p, commit, facts, names_version);
 }
 
 static int take_commits(struct pulling *p)
@@ -201,9 +255,6 @@ static int take_commits(struct pulling *p)
         code = take_commit(p, &commit);
 
     bool is_news = strcmp(p->head, p->out->seen) != 0 && p->s->files->caller == ST_CALLED_BY_USER;
-    if (p->has_unmerged && is_news)
-        st_lib_notice(p->s, "%s: the edits of this branch take effect when it is merged",
-                      p->e->path);
     if (p->is_waiting && is_news)
         st_lib_notice(p->s,
                       "%s: a pulled edit waits for its records; if they do not come, Strata "
@@ -293,25 +344,82 @@ static bool awaits_records(const struct st_adopted_pull *position)
     return strcmp(position->seen, position->settled) != 0 && !position->awaits_merge;
 }
 
+/* Whether Git has put back a text whose commits an update has seen, as `git restore` does. */
+static bool is_put_back(struct pulling *p)
+{
+    const char *seen = p->out->seen;
+    bool is_as_committed = p->file.n > 0 && st_str_equal(p->file, st_buf_str(&p->committed));
+    if (!is_as_committed || names_marker(p->file, p->e->view.rendering))
+        return false;
+    return seen[0] != '\0' && st_git_is_ancestor(&p->history.git, p->head, seen);
+}
+
+/* A queue counts as adopted only once it has a version, even if the file does not show that. */
+static int keep_branch_text(struct pulling *p)
+{
+    p->out->keeps_file = true;
+    if (p->s->files->caller == ST_CALLED_BY_USER)
+        st_lib_notice(
+            p->s,
+            "%s stays as this branch has it, and its edits take effect when it is merged; "
+            "`strata list` shows the current tasks",
+            p->e->path);
+    return p->e->view.rendering[0] == '\0' ? st_adopted_record(p->s, p->e, ST_STR("")) : STRATA_OK;
+}
+
+static int record_edit_of_pulled(struct pulling *p, struct st_str pulled)
+{
+    int code =
+        st_adopted_replay(p->s, p->e, (struct st_queue_edit){.base = pulled, .edited = p->file});
+    if (code != STRATA_OK || !p->has_unmerged)
+        return code;
+    return st_adopted_hold(
+        p->s, p->e, p->file,
+        "it now lacks the unmerged edits of this branch, so do not commit it here");
+}
+
 static int follow_git(struct pulling *p)
 {
     ST_AUTO(st_buf_release) struct st_buf pulled = st_buf_new();
     char id[ST_OBJECT_ID_SIZE];
-    bool is_pulled = find_pulled(p, id, &pulled);
-    p->out->has_recorded_file = is_pulled;
+    st_queue_history_text(&p->history, st_str_of(p->head), "", &p->committed);
+    bool is_old = is_put_back(p);
+    bool is_pulled = !is_old && find_pulled(p, id, &pulled);
+    p->out->has_recorded_file = is_old || is_pulled;
 
     int code = is_pulled ? record_replaced(p, id) : STRATA_OK;
     if (code == STRATA_OK)
         code = take_commits(p);
     if (code == STRATA_OK)
         code = report_reverts(p);
-    if (code == STRATA_OK && p->history.code != ST_OK)
+    if (code != STRATA_OK)
+        return code;
+    if (p->history.code != ST_OK)
         return st_lib_fault(p->s, &p->history.fault);
 
-    struct st_queue_edit edit = {.base = st_buf_str(&pulled), .edited = p->file};
-    if (code == STRATA_OK && is_pulled && !st_str_equal(edit.base, edit.edited))
-        code = st_adopted_replay(p->s, p->e, edit);
-    return code;
+    /* A merge into the branch has mixed two pulled texts. */
+    bool stems_from_head = p->has_unmerged && !p->has_own_commit &&
+                           have_same_marker(p->file, st_buf_str(&p->committed));
+    struct st_str base = st_buf_str(is_old || stems_from_head ? &p->committed : &pulled);
+    if (!is_old && !is_pulled)
+        return STRATA_OK;
+    if (!st_str_equal(base, p->file))
+        return record_edit_of_pulled(p, base);
+    return p->has_unmerged ? keep_branch_text(p) : STRATA_OK;
+}
+
+/* A later edit of a file that stays must still find its pulled text, so HEAD does not count as seen then. */
+static int advance_position(struct pulling *p)
+{
+    struct st_adopted_pull *out = p->out;
+    strcpy(out->seen, out->keeps_file ? out->settled : p->head);
+    out->awaits_merge = p->has_unmerged;
+    if (p->is_waiting || p->has_unmerged)
+        return STRATA_OK;
+
+    strcpy(out->settled, p->head);
+    bool has_taken_all = p->committed.n > 0 && !st_git_is_shallow(p->s);
+    return has_taken_all ? st_taken_add_text(p->s, st_buf_str(&p->committed)) : STRATA_OK;
 }
 
 /* Without a reflog, nothing tells which commits are this worktree's. */
@@ -319,8 +427,8 @@ static int ask_git(strata *s, struct st_file_entry *e, struct st_str file,
                    struct st_adopted_pull *out)
 {
     ST_AUTO(pulling_release) struct pulling p = {.s = s, .e = e, .out = out, .file = file};
-    p.commits = p.before = p.after = st_buf_new();
-    bool is_new_job = st_log_is_ephemeral(&s->log) && e->view.rendering[0] == '\0';
+    p.committed = p.commits = p.before = p.after = st_buf_new();
+    bool is_new_job = st_log_is_ephemeral(&s->log) && out->settled[0] == '\0';
     st_queue_history_open(&p.history, s->files->root, e->path, is_new_job);
     if (p.history.code != ST_OK)
         return st_lib_fault(s, &p.history.fault);
@@ -331,11 +439,7 @@ static int ask_git(strata *s, struct st_file_entry *e, struct st_str file,
 
     snprintf(p.head, sizeof p.head, "%.*s", (int)head.n, head.p);
     int code = follow_git(&p);
-    memcpy(out->seen, p.head, sizeof p.head);
-    out->awaits_merge = p.has_unmerged && !p.is_waiting;
-    if (!p.is_waiting && !p.has_unmerged)
-        memcpy(out->settled, p.head, sizeof p.head);
-    return code;
+    return code == STRATA_OK ? advance_position(&p) : code;
 }
 
 static bool has_conflict(struct st_str text)
@@ -363,7 +467,7 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
                     struct st_adopted_pull *out)
 {
     *out = (struct st_adopted_pull){0};
-    if (!is_shared_queue(s, e) || has_conflict(file))
+    if (!st_adopted_is_shared(s, e) || has_conflict(file))
         return STRATA_OK;
 
     bool is_first = !read_position(s, e, out);
@@ -373,8 +477,7 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
     char marker[ST_BLOCK_HASH_SIZE];
     st_queue_marker_name(file, marker);
     uint64_t git_mark = st_git_head_mark(s);
-    bool may_have_adopted_branch = out->awaits_merge && !st_log_is_ephemeral(&s->log);
-    bool is_unsettled = awaits_records(out) || may_have_adopted_branch;
+    bool is_unsettled = awaits_records(out) || out->awaits_merge;
     out->has_moved = is_first || git_mark != out->git_mark || is_unsettled;
     out->git_mark = git_mark;
 
@@ -391,7 +494,8 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
 bool st_adopted_pull_waits(const strata *s, const struct st_file_entry *e)
 {
     struct st_adopted_pull position = {0};
-    return is_shared_queue(s, e) && read_position(s, e, &position) && awaits_records(&position);
+    return st_adopted_is_shared(s, e) && read_position(s, e, &position) &&
+           awaits_records(&position);
 }
 
 int st_adopted_pull_end(strata *s, const struct st_file_entry *e,
@@ -408,37 +512,4 @@ int st_adopted_pull_end(strata *s, const struct st_file_entry *e,
     if (st_file_put(s->log.env, position_path(s, e).text, st_str_of(text), false, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
     return STRATA_OK;
-}
-
-/* --- a merge ---------------------------------------------------------------------------------- */
-
-/* A merge has set ORIG_HEAD, and has not yet moved HEAD. In a rebase, or when a stash is applied, HEAD is the
- * pulled commit. */
-static int local_side(const strata *s)
-{
-    struct st_git git;
-    struct st_fault ignored;
-    char head[ST_OBJECT_ID_SIZE], original[ST_OBJECT_ID_SIZE];
-    st_git_init_at(&git, ST_GIT_FOR_LANDING, s->files->root, &ignored);
-    if (!st_git_resolve(&git, "HEAD", head) || !st_git_resolve(&git, "ORIG_HEAD", original))
-        return 0;
-    return strcmp(head, original) == 0 ? 1 : 2;
-}
-
-int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str texts[3])
-{
-    const struct st_file_entry *e = st_files_list(s) == STRATA_OK ? st_files_entry(s, path) : NULL;
-    if (e == NULL || !is_shared_queue(s, e))
-        return 0;
-
-    char markers[3][ST_BLOCK_HASH_SIZE];
-    for (int side = 0; side < 3; side++)
-        st_queue_marker_name(texts[side], markers[side]);
-    if (strcmp(markers[1], markers[2]) == 0)
-        return 0;
-
-    /* A text from before the adoption has no records, so it is merged as an edit. */
-    int local = local_side(s);
-    bool is_from_before = local != 0 && markers[0][0] == '\0' && markers[3 - local][0] == '\0';
-    return is_from_before ? 0 : local;
 }

@@ -6,10 +6,11 @@
 
 struct st_adopted_pull {
     bool has_recorded_file; /* so its text is no edit, and only the next version is left to write */
-    bool has_moved;         /* the following differ from what was saved */
+    bool keeps_file; /* it has the text of an unmerged branch, and is neither read nor written */
+    bool has_moved;  /* the following differ from what was saved */
     uint64_t git_mark;
     char seen[ST_OBJECT_ID_SIZE], settled[ST_OBJECT_ID_SIZE];
-    bool awaits_merge; /* those two differ only because of unmerged commits */
+    bool awaits_merge; /* HEAD has commits of the queue that the usual branch lacks */
 };
 
 /* In a shared folder: records the edits that Git has brought, or has mixed into the file's plain text. Call

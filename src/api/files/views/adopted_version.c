@@ -129,11 +129,13 @@ static int write_shared(struct st_queue_update *u, struct st_queue_file *own, st
 }
 
 /* A text that is no edit of a version comes from a checkout or an adoption, and may be meant to replace
- * the layout. One with the marker of another replica is not: that replica has recorded what it meant. */
+ * the layout. One with the marker of another replica is not: that replica has recorded what it meant.
+ * Nor is a checkout in a shared folder, since that must change nothing on other machines. */
 static struct st_layout_edit edit_of(const struct st_queue_update *u, bool is_stale,
                                      const struct st_queue_file *saved)
 {
-    if (is_known(u->base) && (u->base == &u->latest || is_stale))
+    bool counts_from_base = u->base == &u->latest || is_stale || st_adopted_is_shared(u->s, u->e);
+    if (is_known(u->base) && counts_from_base)
         return (struct st_layout_edit){.saved = saved, .base = &u->base->file};
 
     bool is_from_elsewhere = !is_known(u->base) && u->file.marker_count > 0;

@@ -2,6 +2,7 @@
 #include "api/files/views/taken_commits.h"
 
 #include "api/files/recording/appending.h"
+#include "api/files/versions/save_texts.h"
 #include "api/files/views/adopted_layout.h"
 #include "api/files/views/views.h"
 #include "engine/core/own_entities.h"
@@ -21,6 +22,22 @@ static struct set_text commit_set(const struct st_queue_commit *commit)
 {
     struct set_text name;
     snprintf(name.text, sizeof name.text, "commit %.*s", (int)commit->id.n, commit->id.p);
+    return name;
+}
+
+static struct set_text patch_set(struct st_queue_change change)
+{
+    struct st_str time = change.commit->authored;
+    uint64_t patch = st_lines_sum(change.after) - st_lines_sum(change.before);
+    struct set_text name;
+    snprintf(name.text, sizeof name.text, "patch %016" PRIx64, st_checksum(time.p, time.n) + patch);
+    return name;
+}
+
+static struct set_text text_set(struct st_str text)
+{
+    struct set_text name;
+    snprintf(name.text, sizeof name.text, "text %016" PRIx64, st_checksum(text.p, text.n));
     return name;
 }
 
@@ -65,22 +82,33 @@ int st_commit_facts_read(strata *s, const struct st_queue_commit *commit,
     return st_lib_end_with(s, st_view_call_end(&call));
 }
 
-static int add_member(strata *s, const char *set, const char *member)
+/* False: out of memory. */
+static bool collect_member(struct st_file_ops *ops, const char *set, struct st_str member)
 {
-    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     struct st_op op = {.kind = ST_OP_ADD,
                        .entity = ST_STR(ST_LAYOUT_ENTITY),
                        .attribute = st_str_of(set),
-                       .value = st_str_of(member)};
+                       .value = member};
+    return st_file_ops_add(ops, ST_STR(""), &op, NULL, 0);
+}
+
+static int add_member(strata *s, const char *set, const char *member)
+{
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
     size_t written;
-    if (!st_file_ops_add(&ops, ST_STR(""), &op, NULL, 0))
+    if (!collect_member(&ops, set, st_str_of(member)))
         return st_lib_no_memory(s);
     return st_files_append(s, &ops, &written);
 }
 
-int st_taken_add_commit(strata *s, const struct st_queue_commit *commit)
+int st_taken_add_commit(strata *s, struct st_queue_change change)
 {
-    return add_member(s, commit_set(commit).text, TAKEN);
+    ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
+    size_t written;
+    if (!collect_member(&ops, commit_set(change.commit).text, ST_STR(TAKEN)) ||
+        !collect_member(&ops, patch_set(change).text, change.commit->id))
+        return st_lib_no_memory(s);
+    return st_files_append(s, &ops, &written);
 }
 
 int st_taken_add_committer(strata *s, struct st_str address)
@@ -125,12 +153,44 @@ int st_taken_add_replica(strata *s, uint64_t now_s, bool *is_joining)
     return code == STRATA_OK ? announce_replica(s, now_s) : code;
 }
 
-int st_taken_add_revert(strata *s, const char *reverted, bool *was_listed)
+static int add_once(strata *s, struct set_text name, bool *was_listed)
 {
-    struct set_text name;
-    snprintf(name.text, sizeof name.text, "revert %s", reverted);
     int code = read_has_set(s, name.text, was_listed);
     if (code != STRATA_OK || *was_listed)
         return code;
     return add_member(s, name.text, TAKEN);
+}
+
+int st_taken_add_text(strata *s, struct st_str text)
+{
+    bool was_listed = false;
+    return add_once(s, text_set(text), &was_listed);
+}
+
+int st_taken_add_revert(strata *s, const char *reverted, bool *was_listed)
+{
+    struct set_text name;
+    snprintf(name.text, sizeof name.text, "revert %s", reverted);
+    return add_once(s, name, was_listed);
+}
+
+/* If the commit's own history has the original, its author has undone that, and now makes the change again. */
+int st_taken_has_original(strata *s, struct st_queue_history *h, struct st_queue_change change,
+                          bool *out)
+{
+    int code = st_lib_begin(s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_view_source source = st_view_source(s, "");
+    struct st_view_call call = st_view_call_begin(&source, NULL);
+    struct st_attribute originals = read_set(&call, patch_set(change).text);
+    *out = originals.count > 0;
+    for (size_t i = 0; *out && i < originals.count; i++)
+        *out = !st_queue_commit_descends(h, change.commit, originals.items[i].value);
+
+    if (!*out && read_set(&call, text_set(change.after).text).present)
+        *out = change.before.n == 0 || !st_queue_commit_goes_back(h, change.commit);
+    code = st_lib_end_with(s, st_view_call_end(&call));
+    return h->code == ST_OK ? code : st_lib_fault(s, &h->fault);
 }

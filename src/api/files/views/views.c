@@ -349,7 +349,7 @@ static int step_adopted(struct job *j)
     int code = decode_adopted(j);
     if (code == STRATA_OK && !j->follows_restore)
         code = st_adopted_pull(j->s, j->e, j->utf8, &pull);
-    if (code == STRATA_OK)
+    if (code == STRATA_OK && !pull.keeps_file)
         code = rewrite_adopted(j, pull.has_recorded_file ? ST_STR("") : j->utf8);
     return code == STRATA_OK ? st_adopted_pull_end(j->s, j->e, &pull) : code;
 }

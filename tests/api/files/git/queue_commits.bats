@@ -117,6 +117,144 @@ tasks_are() { # tasks_are LIST
     nobody_asks
 }
 
+web_git() {
+    GIT_COMMITTER_EMAIL=web@example.org git -C web "$@"
+}
+
+squash() { # squash BRANCH
+    pull web
+    web_git merge -q --squash "origin/$1"
+    web_git commit -qm squash
+    web_git push -q
+}
+
+web_edits() { # web_edits SED
+    sed -i "$1" web/QUEUE.md
+    web_git commit -qam web
+    web_git push -q
+}
+
+@test "a job that commits all files leaves the queue's edits in its branch" {
+    share_queue
+    propose
+    for depth in 1 100; do
+        git clone -q -b pr --depth $depth "file://$HUB" job$depth
+        share_in_job job$depth
+        strata -C job$depth add "task$depth"
+        put job$depth/.built $depth
+        publish job$depth
+        strata -C job$depth sync
+    done
+    tasks_are "$UNMERGED,task1 ready,task100 ready"
+
+    squash pr
+    pull a
+    tasks_are "$MERGED,task1 ready,task100 ready"
+    nobody_asks
+}
+
+@test "a shallow job shows the current tasks if its branch has not changed the queue" {
+    share_queue
+    put web/.code 1
+    publish web origin HEAD:pr
+    strata -C a add cook
+    exchange
+    git clone -q -b pr --depth 1 "file://$HUB" job
+    share_in_job job
+    [[ $stderr != *unrelated* ]]
+    has "$(cat job/QUEUE.md)" cook
+}
+
+@test "of a branch's text, only a later edit counts, and that is reported" {
+    share_queue
+    propose
+    web_appends '- milk'
+    pull a
+    git -C a checkout -qf pr
+    git -C a merge -q --no-edit main
+    tasks_are "$UNMERGED"
+
+    sed -i '/rent/i - [ ] cook' a/QUEUE.md
+    tasks_are "call ready,cook ready,rent ready"
+    asks_about a QUEUE.md
+}
+
+@test "a change counts once if it is picked and then merged" {
+    share_queue
+    propose
+    web_edits '1i # Chores'
+    web_git cherry-pick pr
+    web_git push -q
+    pull a
+    tasks_are "$MERGED"
+
+    sed -i 's/\[x\]/[ ]/' a/QUEUE.md
+    exchange
+    web_git merge -q --no-edit pr
+    web_git push -q
+    pull a
+    tasks_are "call cancelled,rent ready,shop ready"
+}
+
+@test "a change that is undone and made again counts each time" {
+    share_queue
+    export GIT_AUTHOR_DATE='2030-01-01 12:00:00 +0000'
+    for step in x:done ' :ready' x:done; do
+        web_edits "/rent/s/\[.\]/[${step%:*}]/"
+        pull a
+        tasks_are "call ready,rent ${step#*:}"
+    done
+}
+
+@test "the squash of a machine's branch changes nothing, and asks nothing" {
+    share_queue
+    for before_commit in true exchange; do
+        git -C a checkout -qb $before_commit
+        sed -i '/rent/s/\[ \]/[x]/' a/QUEUE.md
+        $before_commit
+        GIT_AUTHOR_DATE='2030-01-01 12:00:00 +0000' publish a origin HEAD
+        exchange
+        git -C a checkout -qf main
+        sed -i 's/\[x\]/[ ]/' b/QUEUE.md
+        exchange
+
+        squash $before_commit
+        pull a
+        tasks_are "$UNMERGED"
+        nobody_asks
+    done
+}
+
+@test "a pull without records does not import again what a job has imported" {
+    share_queue
+    web_edits '/rent/a - [ ] shop'
+    git clone -q "$HUB" job
+    share_in_job job
+    web_edits /shop/d
+    pull a origin main
+    pull b origin main
+    tasks_are "$UNMERGED,shop cancelled"
+    nobody_asks
+}
+
+@test "no checkout takes prose or tasks from the other machines" {
+    git clone -q "$HUB" a
+    put a/QUEUE.md '- [ ] call' '- [ ] rent'
+    publish a
+    git -C a branch before-sharing
+    share_notes
+    git -C a branch sibling "$(git -C a commit-tree -p HEAD -m sibling 'HEAD^{tree}')"
+    printf '%s\n' '- [ ] shop' '' 'Never on Friday.' >>a/QUEUE.md
+    exchange
+
+    for command in 'restore QUEUE.md' 'checkout -qf sibling' 'checkout -qf before-sharing'; do
+        # shellcheck disable=SC2086
+        git -C a $command
+        tasks_are "$UNMERGED,shop ready"
+        has "$(cat b/QUEUE.md)" Friday
+    done
+}
+
 commit_tick() {
     sed -i '/rent/s/\[ \]/[x]/' a/QUEUE.md
     echo '- paid' >>a/notes.md
