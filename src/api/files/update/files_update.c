@@ -26,6 +26,7 @@
 #include "api/files/update/late_writes.h"
 #include "api/files/update/locking.h"
 #include "api/files/update/memory_folders.h"
+#include "api/files/views/adopted_pull.h"
 #include "api/files/views/view_holds.h"
 #include "api/files/views/view_staleness.h"
 #include "api/files/views/views.h"
@@ -127,10 +128,18 @@ static struct work look(strata *s, unsigned flags)
     return w;
 }
 
+/* The wait for the records of a queue's commit can end although nothing has changed. */
+static bool has_waiting_commit(const strata *s, unsigned flags, const struct st_file_entry *e)
+{
+    return scans(flags) && st_adopted_pull_waits(s, e);
+}
+
 static bool is_stale(strata *s, const struct work *w, const struct st_file_entry *e)
 {
     if (e->kind == ST_ENTRY_FILE)
         return e->has_news;
+    if (has_waiting_commit(s, w->flags, e))
+        return true;
     if (w->git_moved && !e->view.committed && st_view_find(e->view.name) == &st_view_adopted_queue)
         return true;
     return w->moved && !e->view.committed && (!w->log_only || st_files_moved(s, e, &w->tail));
@@ -344,7 +353,7 @@ static int update_once(strata *s, unsigned flags, bool *again)
     bool dirty = scans(flags) && (st_git_head_mark(s) != r->git_mark || st_git_has_acted(s));
     dirty = dirty || rules_have_changed(s, flags) || st_memory_folders_are_due(s);
     for (size_t i = 0; !dirty && i < r->count; i++)
-        dirty = entry_dirty(s, flags, &r->list[i]);
+        dirty = entry_dirty(s, flags, &r->list[i]) || has_waiting_commit(s, flags, &r->list[i]);
     if (!dirty && !look(s, flags).moved && !st_late_writes_due(s))
         return STRATA_OK;
     /* Receive first, so that lines which Git has put into a tracked file are known. */

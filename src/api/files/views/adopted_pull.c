@@ -396,13 +396,13 @@ static int follow_git(struct pulling *p)
         return code;
     if (p->history.code != ST_OK)
         return st_lib_fault(p->s, &p->history.fault);
+    if (!is_old && !is_pulled)
+        return STRATA_OK;
 
     /* A merge into the branch has mixed two pulled texts. */
     bool stems_from_head = p->has_unmerged && !p->has_own_commit &&
                            have_same_marker(p->file, st_buf_str(&p->committed));
     struct st_str base = st_buf_str(is_old || stems_from_head ? &p->committed : &pulled);
-    if (!is_old && !is_pulled)
-        return STRATA_OK;
     if (!st_str_equal(base, p->file))
         return record_edit_of_pulled(p, base);
     return p->has_unmerged ? keep_branch_text(p) : STRATA_OK;

@@ -237,6 +237,15 @@ web_edits() { # web_edits SED
     nobody_asks
 }
 
+@test "a pulled edit that the hook of a fetch has met is applied by the next command" {
+    share_queue
+    web_edits /call/d
+    git -C a -c core.hooksPath=/dev/null pull -q
+    web_appends '- milk'
+    git -C a fetch -q
+    hasnt "$(strata -C a list)" call
+}
+
 @test "no checkout takes prose or tasks from the other machines" {
     git clone -q "$HUB" a
     put a/QUEUE.md '- [ ] call' '- [ ] rent'
