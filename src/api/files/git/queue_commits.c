@@ -11,7 +11,11 @@
 /* How many moves of HEAD an editor may have missed, and still save a pulled text. Each costs a read. */
 #define MOVES_SEARCHED_MAX 200
 
-#define REVERT_WORDS "This reverts commit "
+/* A side of a merge is looked for in so many commits of the queue. Each costs a read. */
+#define REMOTE_COMMITS_MAX "--max-count=200"
+
+#define COMMIT_FORMAT "--format=%H %ct %at %ce"
+#define REVERT_WORDS  "This reverts commit "
 
 static void keep_failure(struct st_queue_history *h, enum st_code code)
 {
@@ -99,7 +103,7 @@ static void list_commits(struct st_queue_history *h, const char *known, const ch
     if (h->code == ST_OK &&
         !st_git_read(&h->git, list, "--literal-pathspecs", "log", "--reverse", "--topo-order",
                      "--full-history", "--no-merges", "--no-follow", "--no-show-signature",
-                     "--format=%H %ct %at %ce", range, selection[0], selection[1]))
+                     COMMIT_FORMAT, range, selection[0], selection[1]))
         keep_failure(h, h->fault.code);
 }
 
@@ -113,6 +117,15 @@ void st_queue_history_list_reverts(struct st_queue_history *h, const char *known
                                    struct st_buf *list)
 {
     list_commits(h, known, tip, ST_GIT_ARGS("--grep=" REVERT_WORDS, "--"), list);
+}
+
+void st_queue_history_list_remote(struct st_queue_history *h, struct st_buf *list)
+{
+    st_buf_reset(list);
+    if (h->code == ST_OK &&
+        !st_git_read(&h->git, list, "log", "--remotes", "--date-order", REMOTE_COMMITS_MAX,
+                     "--no-follow", COMMIT_FORMAT, "--", h->path))
+        keep_failure(h, h->fault.code);
 }
 
 bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,

@@ -40,6 +40,8 @@ void st_queue_history_list(struct st_queue_history *h, const char *known, const 
 /* The same for the commits with the message of `git revert`. The merge driver may have kept the queue out of them. */
 void st_queue_history_list_reverts(struct st_queue_history *h, const char *known, const char *tip,
                                    struct st_buf *list);
+/* The recent commits of all remote branches that change the queue, newest first, and with merges. */
+void st_queue_history_list_remote(struct st_queue_history *h, struct st_buf *list);
 bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
                           struct st_queue_commit *out);
 /* Finds the commit that the message of a revert names. The clone may lack it. */

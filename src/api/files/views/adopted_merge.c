@@ -10,11 +10,8 @@
  */
 #include "api/files/views/adopted_merge.h"
 
-#include "api/files/views/adopted_layout.h"
 #include "api/files/views/adopted_pairing.h"
 #include "api/files/views/views.h"
-#include "api/internal/front_sharing.h"
-#include "base/git/git.h"
 #include "engine/markdown/view_renderings.h"
 
 struct queue_marker {
@@ -170,7 +167,8 @@ static void align(struct queue_sides *q, int side, struct st_buf *out)
 {
     const struct st_queue_file *f = &q->files[side];
     const char *name = marker_of(f).name;
-    bool needs_keys = side != BASE && name[0] != '\0' && strcmp(name, q->marker.name) != 0;
+    bool needs_keys =
+        side != BASE && st_adopted_knows_keys(q->files, side) && strcmp(name, q->marker.name) != 0;
     bool needs_marker = side != BASE || !q->omits_base_marker;
     struct st_map seen = {0};
     if (needs_keys)
@@ -322,37 +320,4 @@ enum st_code st_adopted_number_edit(strata *s, const struct st_buf texts[3],
     for (int i = 0; i < ST_EDIT_STAGES; i++)
         failed |= stages[i].failed;
     return failed ? ST_NO_MEMORY : q.call.code;
-}
-
-/* --- in a shared folder ----------------------------------------------------------------------- */
-
-/* A merge has set ORIG_HEAD, and has not yet moved HEAD. In a rebase, or when a stash is applied, HEAD is the
- * pulled commit. */
-static int local_side(const strata *s)
-{
-    struct st_git git;
-    struct st_fault ignored;
-    char head[ST_OBJECT_ID_SIZE], original[ST_OBJECT_ID_SIZE];
-    st_git_init_at(&git, ST_GIT_FOR_LANDING, s->files->root, &ignored);
-    if (!st_git_resolve(&git, "HEAD", head) || !st_git_resolve(&git, "ORIG_HEAD", original))
-        return 0;
-    return strcmp(head, original) == 0 ? 1 : 2;
-}
-
-int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str texts[3])
-{
-    const struct st_file_entry *e = st_files_list(s) == STRATA_OK ? st_files_entry(s, path) : NULL;
-    if (e == NULL || !st_adopted_is_shared(s, e))
-        return 0;
-
-    char markers[3][ST_BLOCK_HASH_SIZE];
-    for (int side = 0; side < 3; side++)
-        st_queue_marker_name(texts[side], markers[side]);
-    if (strcmp(markers[1], markers[2]) == 0)
-        return 0;
-
-    /* A text from before the adoption has no records, so it is merged as an edit. */
-    int local = local_side(s);
-    bool is_from_before = local != 0 && markers[0][0] == '\0' && markers[3 - local][0] == '\0';
-    return is_from_before ? 0 : local;
 }

@@ -4,7 +4,7 @@
  * Invariant: an edit is recorded once, against the text that its author started from. A text that Git
  * brings is no edit, because a replica's records bring its edits. So:
  *
- * - A merge keeps the local text. Only two edits of one version are merged by lines.
+ * - A merge usually keeps the local text (adopted_kept_side.c).
  * - If the file stems from a pulled text, only its difference from that text is recorded.
  * - Only Strata names versions. So a commit that names no new one may be from a clone without Strata. Its
  *   difference from its parent is recorded, unless the records list the commit as *taken*. A replica lists

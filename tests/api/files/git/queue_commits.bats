@@ -246,6 +246,79 @@ web_edits() { # web_edits SED
     hasnt "$(strata -C a list)" call
 }
 
+propose_beside_commit() {
+    share_queue
+    propose
+    strata -C a add cook
+    publish a
+    git -C a fetch -q
+}
+
+@test "a local squash brings the edits of a branch" {
+    propose_beside_commit
+    git -C a merge -q --squash origin/pr
+    commit a
+    tasks_are "call cancelled,cook ready,rent done,shop ready"
+    nobody_asks
+}
+
+@test "it also does so if the queue has uncommitted changes" {
+    propose_beside_commit
+    strata -C a add wash
+    git -C a merge -q --squash origin/pr
+    commit a
+    tasks_are "call cancelled,cook ready,rent done,shop ready,wash ready"
+    nobody_asks
+}
+
+@test "a local merge brings them once" {
+    propose_beside_commit
+    git -C a merge -q --no-edit origin/pr
+    tasks_are "call cancelled,cook ready,rent done,shop ready"
+    nobody_asks
+}
+
+@test "a branch keeps its edits if a job updates it before its squash" {
+    propose_beside_commit
+    git clone -q -b pr "$HUB" job
+    share_in_job job
+    git -C job rebase -q origin/main
+    git -C job push -qf
+    strata -C job sync
+    tasks_are "call ready,cook ready,rent ready"
+
+    squash pr
+    pull a
+    tasks_are "call cancelled,cook ready,rent done,shop ready"
+    nobody_asks
+}
+
+@test "each web edit counts once if the queue was committed only before it was shared" {
+    git clone -q "$HUB" a
+    put a/QUEUE.md '- [ ] call' '- [ ] rent'
+    GIT_COMMITTER_DATE='2020-01-01 12:00:00 +0000' publish a
+    git clone -q "$HUB" web
+    git clone -q "$HUB" b
+    sed -i '/rent/a - [ ] wash' web/QUEUE.md
+    GIT_COMMITTER_DATE='2020-01-02 12:00:00 +0000' publish web
+    create
+    join
+
+    web_edits '/rent/a - [ ] shop'
+    pull a
+    pull b
+    tasks_are "$UNMERGED,shop ready,wash ready"
+
+    web_edits '/call/d; /rent\|shop/s/\[ \]/[x]/'
+    pull a
+    tasks_are "call cancelled,rent done,shop done,wash ready"
+    sed -i '/shop/s/\[x\]/[ ]/' a/QUEUE.md
+    exchange
+    pull b
+    tasks_are "$MERGED,wash ready"
+    nobody_asks
+}
+
 @test "no checkout takes prose or tasks from the other machines" {
     git clone -q "$HUB" a
     put a/QUEUE.md '- [ ] call' '- [ ] rent'
