@@ -86,7 +86,7 @@ int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str t
         return local;
 
     ST_AUTO(st_queue_history_release) struct st_queue_history history;
-    st_queue_history_open(&history, s->files->root, e->path, false);
+    st_queue_history_open(&history, s->files->root, e->path);
     struct edit_origin origin = find_origin(s, &history, texts[0], texts[edited]);
     if (origin.is_unmerged)
         return 0;

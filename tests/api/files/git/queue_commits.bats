@@ -293,6 +293,21 @@ propose_beside_commit() {
     nobody_asks
 }
 
+@test "a machine that updates a branch does not apply its edits" {
+    propose_beside_commit
+    for command in merge rebase; do
+        git -C a checkout -qfB pr origin/pr
+        git -C a $command -q main
+        tasks_are "call ready,cook ready,rent ready"
+    done
+
+    git -C a push -qf origin pr
+    git -C a checkout -q main
+    squash pr
+    pull a
+    tasks_are "call cancelled,cook ready,rent done,shop ready"
+}
+
 @test "each web edit counts once if the queue was committed only before it was shared" {
     git clone -q "$HUB" a
     put a/QUEUE.md '- [ ] call' '- [ ] rent'
