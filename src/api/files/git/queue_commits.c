@@ -39,34 +39,8 @@ static bool next_move(struct st_str *reflog, struct st_str *commit, struct st_st
     return true;
 }
 
-enum { OWN_COMMIT, OWN_SUBJECT };
-
-/* A message is "ACTION: SUBJECT". */
-static bool is_pick_of_rebase(struct st_str message, struct st_str *subject)
-{
-    struct st_str action = st_take_until(&message, ':');
-    *subject = message;
-    return st_text_find(action, "(pick)") != NULL;
-}
-
-/* A rebase also copies the commits of other clones. So a copy is this worktree's only if its subject is. */
-static void find_own_commits(struct st_queue_history *h)
-{
-    struct st_str commit, message, subject;
-    for (struct st_str rest = st_buf_str(&h->reflog); next_move(&rest, &commit, &message);) {
-        bool makes_commit = message.n > 0 && st_git_move_makes_commit(st_git_move_of(message.p));
-        if (!makes_commit || is_pick_of_rebase(message, &subject))
-            continue;
-        *st_map_at(&h->made_here, OWN_COMMIT, commit) = true;
-        *st_map_at(&h->made_here, OWN_SUBJECT, subject) = true;
-    }
-
-    for (struct st_str rest = st_buf_str(&h->reflog); next_move(&rest, &commit, &message);)
-        if (is_pick_of_rebase(message, &subject) && st_map_get(&h->made_here, OWN_SUBJECT, subject))
-            *st_map_at(&h->made_here, OWN_COMMIT, commit) = true;
-}
-
-void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path)
+void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path,
+                           bool is_new_job)
 {
     *h = (struct st_queue_history){.path = path, .reflog = st_buf_new()};
     st_git_init_at(&h->git, ST_GIT_FOR_LANDING, root, &h->fault);
@@ -75,7 +49,13 @@ void st_queue_history_open(struct st_queue_history *h, const char *root, const c
     enum st_code code = st_git_reflog_read(&h->git, &h->reflog);
     keep_failure(h, code == ST_OK ? ST_OK : st_git_answered(&h->git));
 
-    find_own_commits(h);
+    struct st_str rest = st_buf_str(&h->reflog), commit;
+    for (struct st_str message; next_move(&rest, &commit, &message);) {
+        bool makes_commit = message.n > 0 && st_git_move_makes_commit(st_git_move_of(message.p));
+        bool is_part_of_checkout = is_new_job && !st_git_move_reads_files(message);
+        if (makes_commit && !is_part_of_checkout)
+            *st_map_at(&h->made_here, 0, commit) = true;
+    }
     check_memory(h, h->made_here.failed);
 }
 
@@ -160,7 +140,7 @@ bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
     (void)st_take_decimal(&time, UINT32_MAX, &out->time_s);
     out->authored = st_take_until(&line, ' ');
     out->committer = line;
-    out->is_own = st_map_get(&h->made_here, OWN_COMMIT, out->id) != 0;
+    out->is_own = st_map_get(&h->made_here, 0, out->id) != 0;
     return true;
 }
 
@@ -224,15 +204,14 @@ bool st_queue_history_find_pulled(struct st_queue_history *h, const char *marker
             break;
 
         /* Of the commits that were made here, only a merge brings a text: that of its second parent. */
-        const char *suffix = st_map_get(&h->made_here, OWN_COMMIT, commit) ? "^2" : "";
+        const char *suffix = st_map_get(&h->made_here, 0, commit) ? "^2" : "";
         st_queue_history_text(h, commit, suffix, text);
         if (!has_marker(text, marker))
             continue;
 
         char revision[ST_OBJECT_ID_SIZE + 2];
         snprintf(revision, sizeof revision, "%.*s%s", (int)commit.n, commit.p, suffix);
-        if (!st_git_resolve(&h->git, revision, id) ||
-            st_map_get(&h->made_here, OWN_COMMIT, st_str_of(id)))
+        if (!st_git_resolve(&h->git, revision, id) || st_map_get(&h->made_here, 0, st_str_of(id)))
             continue;
 
         /* When HEAD left another branch, Git took that branch's text out of the file again. */

@@ -23,8 +23,10 @@ struct st_queue_commit {
     bool is_own; /* it was made in this worktree */
 };
 
-/* Borrows `path`. */
-void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path);
+/* Borrows `path`. A CI system may merge or rebase a branch in order to test it. So in a job that has just joined,
+ * such commits count as those of another clone. */
+void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path,
+                           bool is_new_job);
 void st_queue_history_release(struct st_queue_history *h);
 
 /* Replaces `out` with the plain text of the queue in a commit, or with `suffix` "^" in its parent. It is

@@ -1,14 +1,13 @@
 /*
  * adopted_kept_side.c - whether Git's merge of a shared queue keeps the local text, or merges lines.
  *
- * Usually the records or adopted_pull.c bring the edits of the other side, so the local text is enough. But an edit
- * that neither would bring has to be in the result.
+ * Usually the records or adopted_pull.c bring the edits of the other side, so the local text is enough. Lines
+ * are merged if an unmerged branch is updated, or if a commit from before the sharing is pulled.
  */
 #include "api/files/git/unmerged_files.h"
 #include "api/files/views/adopted_layout.h"
 #include "api/files/views/taken_commits.h"
 #include "api/internal/front_sharing.h"
-#include "base/git/git_reflog.h"
 #include "engine/markdown/view_renderings.h"
 
 /* Where an edit of the base's version comes from. */
@@ -61,13 +60,6 @@ static struct edit_origin find_origin(strata *s, struct st_queue_history *h, str
     return origin;
 }
 
-static bool has_just_committed(const struct st_queue_history *h)
-{
-    struct st_str latest_move = st_buf_str(&h->reflog);
-    (void)st_take_until(&latest_move, ' ');
-    return st_git_move_reads_files(latest_move);
-}
-
 int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str texts[3])
 {
     const struct st_file_entry *e = st_files_list(s) == STRATA_OK ? st_files_entry(s, path) : NULL;
@@ -86,16 +78,12 @@ int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str t
         return local;
 
     ST_AUTO(st_queue_history_release) struct st_queue_history history;
-    st_queue_history_open(&history, s->files->root, e->path);
+    st_queue_history_open(&history, s->files->root, e->path, false);
     struct edit_origin origin = find_origin(s, &history, texts[0], texts[edited]);
-    if (origin.is_unmerged)
-        return 0;
     if (edited == local)
-        return local;
+        return origin.is_unmerged ? 0 : local;
 
-    /* After `git merge --squash`, the commit applies the autostash, before any update has seen the commit. */
-    bool is_own_commit = local == 2 && !origin.is_on_remote && has_just_committed(&history);
     bool is_from_before =
         markers[0][0] == '\0' && (origin.precedes_sharing || !origin.is_on_remote);
-    return is_own_commit || is_from_before ? 0 : local;
+    return is_from_before ? 0 : local;
 }

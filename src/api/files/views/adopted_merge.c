@@ -167,8 +167,7 @@ static void align(struct queue_sides *q, int side, struct st_buf *out)
 {
     const struct st_queue_file *f = &q->files[side];
     const char *name = marker_of(f).name;
-    bool needs_keys =
-        side != BASE && st_adopted_knows_keys(q->files, side) && strcmp(name, q->marker.name) != 0;
+    bool needs_keys = side != BASE && name[0] != '\0' && strcmp(name, q->marker.name) != 0;
     bool needs_marker = side != BASE || !q->omits_base_marker;
     struct st_map seen = {0};
     if (needs_keys)

@@ -50,13 +50,6 @@ static bool has_line_key(const struct st_file_task *task)
     return !task->planned->keyed_by_title && st_text_starts(key, ST_QUEUE_OWN_KEY);
 }
 
-bool st_adopted_knows_keys(const struct st_queue_file files[SIDES], int side)
-{
-    const struct st_queue_file *f = &files[side];
-    bool precedes_adoption = f->marker_count == 0 && files[BASE].marker_count == 0;
-    return precedes_adoption || (f->marker_count == 1 && f->name[0] != '\0');
-}
-
 static void find_ids(struct pairing *p, int side)
 {
     const struct st_queue_file *f = &p->files[side];
@@ -77,8 +70,7 @@ static void find_ids(struct pairing *p, int side)
             key = st_view_keep(p->call, st_str_of(derived.text));
         }
 
-        bool can_look_up =
-            p->call->src != NULL && (st_adopted_knows_keys(p->files, side) || has_line_key(task));
+        bool can_look_up = p->call->src != NULL && (name[0] != '\0' || has_line_key(task));
         struct st_str entity = can_look_up ? st_queue_keyed(p->call, key) : ST_STR("");
         p->out[side][i].key = key;
         p->out[side][i].id = entity.n > 0 ? st_view_keep(p->call, st_text_from(entity, 1)) : key;

@@ -26,10 +26,6 @@ struct st_paired_task {
 void st_adopted_pair(struct st_view_call *c, const struct st_queue_file files[SIDES],
                      const struct st_queue_file *written, struct st_paired_task *out[SIDES]);
 
-/* Whether it is known under which version a side's new lines were written, since that gives their keys. The text
- * from before the adoption counts as a version with the name "". */
-bool st_adopted_knows_keys(const struct st_queue_file files[SIDES], int side);
-
 /* The line of a task with one more mark, such as "key" or "seq". */
 struct st_str st_adopted_with_mark(struct st_view_call *c, const struct st_queue_file *f,
                                    const struct st_file_task *task, const char *name,

@@ -354,15 +354,6 @@ static bool is_put_back(struct pulling *p)
     return seen[0] != '\0' && st_git_is_ancestor(&p->history.git, p->head, seen);
 }
 
-/* A merge into an unmerged branch gives a text that no pulled commit has, and that is no edit either. */
-static bool has_new_branch_text(const struct pulling *p)
-{
-    bool is_new = strcmp(p->head, p->out->seen) != 0;
-    bool is_of_others = p->has_unmerged && !p->has_own_commit;
-    return is_new && is_of_others && p->file.n > 0 &&
-           have_same_marker(p->file, st_buf_str(&p->committed));
-}
-
 /* A queue counts as adopted only once it has a version, even if the file does not show that. */
 static int keep_branch_text(struct pulling *p)
 {
@@ -405,14 +396,13 @@ static int follow_git(struct pulling *p)
         return code;
     if (p->history.code != ST_OK)
         return st_lib_fault(p->s, &p->history.fault);
-
-    bool is_recorded = p->out->has_recorded_file && !is_pulled;
-    bool stems_from_head = is_old || (!is_recorded && has_new_branch_text(p));
-    if (!stems_from_head && !is_pulled)
+    if (!is_old && !is_pulled)
         return STRATA_OK;
 
-    p->out->has_recorded_file = true;
-    struct st_str base = st_buf_str(stems_from_head ? &p->committed : &pulled);
+    /* A merge into the branch has mixed two pulled texts. */
+    bool stems_from_head = p->has_unmerged && !p->has_own_commit &&
+                           have_same_marker(p->file, st_buf_str(&p->committed));
+    struct st_str base = st_buf_str(is_old || stems_from_head ? &p->committed : &pulled);
     if (!st_str_equal(base, p->file))
         return record_edit_of_pulled(p, base);
     return p->has_unmerged ? keep_branch_text(p) : STRATA_OK;
@@ -438,7 +428,8 @@ static int ask_git(strata *s, struct st_file_entry *e, struct st_str file,
 {
     ST_AUTO(pulling_release) struct pulling p = {.s = s, .e = e, .out = out, .file = file};
     p.committed = p.commits = p.before = p.after = st_buf_new();
-    st_queue_history_open(&p.history, s->files->root, e->path);
+    bool is_new_job = st_log_is_ephemeral(&s->log) && out->settled[0] == '\0';
+    st_queue_history_open(&p.history, s->files->root, e->path, is_new_job);
     if (p.history.code != ST_OK)
         return st_lib_fault(s, &p.history.fault);
 

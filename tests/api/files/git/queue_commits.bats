@@ -254,25 +254,12 @@ propose_beside_commit() {
     git -C a fetch -q
 }
 
-@test "a local squash brings the edits of a branch" {
+@test "a local merge brings the edits of a branch only when it is committed" {
     propose_beside_commit
-    git -C a merge -q --squash origin/pr
-    commit a
-    tasks_are "call cancelled,cook ready,rent done,shop ready"
-    nobody_asks
-}
+    git -C a merge -q --no-commit origin/pr
+    tasks_are "call ready,cook ready,rent ready"
+    git -C a merge --abort
 
-@test "it also does so if the queue has uncommitted changes" {
-    propose_beside_commit
-    strata -C a add wash
-    git -C a merge -q --squash origin/pr
-    commit a
-    tasks_are "call cancelled,cook ready,rent done,shop ready,wash ready"
-    nobody_asks
-}
-
-@test "a local merge brings them once" {
-    propose_beside_commit
     git -C a merge -q --no-edit origin/pr
     tasks_are "call cancelled,cook ready,rent done,shop ready"
     nobody_asks
@@ -293,44 +280,27 @@ propose_beside_commit() {
     nobody_asks
 }
 
-@test "a machine that updates a branch does not apply its edits" {
-    propose_beside_commit
-    for command in merge rebase; do
-        git -C a checkout -qfB pr origin/pr
-        git -C a $command -q main
-        tasks_are "call ready,cook ready,rent ready"
-    done
-
-    git -C a push -qf origin pr
-    git -C a checkout -q main
-    squash pr
-    pull a
-    tasks_are "call cancelled,cook ready,rent done,shop ready"
-}
-
 @test "each web edit counts once if the queue was committed only before it was shared" {
     git clone -q "$HUB" a
     put a/QUEUE.md '- [ ] call' '- [ ] rent'
     GIT_COMMITTER_DATE='2020-01-01 12:00:00 +0000' publish a
     git clone -q "$HUB" web
     git clone -q "$HUB" b
-    sed -i '/rent/a - [ ] wash' web/QUEUE.md
-    GIT_COMMITTER_DATE='2020-01-02 12:00:00 +0000' publish web
     create
     join
 
     web_edits '/rent/a - [ ] shop'
     pull a
     pull b
-    tasks_are "$UNMERGED,shop ready,wash ready"
+    tasks_are "$UNMERGED,shop ready"
 
     web_edits '/call/d; /rent\|shop/s/\[ \]/[x]/'
     pull a
-    tasks_are "call cancelled,rent done,shop done,wash ready"
+    tasks_are "call cancelled,rent done,shop done"
     sed -i '/shop/s/\[x\]/[ ]/' a/QUEUE.md
     exchange
     pull b
-    tasks_are "$MERGED,wash ready"
+    tasks_are "$MERGED"
     nobody_asks
 }
 
