@@ -77,13 +77,16 @@ int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str t
     if (local == 0 || strcmp(markers[edited], markers[0]) != 0)
         return local;
 
+    /* A pulled text with a marker is not from before the adoption, so its origin does not matter. */
+    if (edited != local && markers[0][0] != '\0')
+        return local;
+
     ST_AUTO(st_queue_history_release) struct st_queue_history history;
     st_queue_history_open(&history, s->files->root, e->path, false);
     struct edit_origin origin = find_origin(s, &history, texts[0], texts[edited]);
     if (edited == local)
         return origin.is_unmerged ? 0 : local;
 
-    bool is_from_before =
-        markers[0][0] == '\0' && (origin.precedes_sharing || !origin.is_on_remote);
+    bool is_from_before = origin.precedes_sharing || !origin.is_on_remote;
     return is_from_before ? 0 : local;
 }
