@@ -358,3 +358,44 @@ archive_after_rollback() {
     same "$(get new all steps | wc -l)" $added
     for copy in a b c; do same "$(generations $copy | wc -w)" 1; done
 }
+
+@test "a fetch that breaks off keeps the old reference, which a restored state needs" {
+    clones a b
+    echo '- first' | tee a/notes.md >b/notes.md
+    for c in a b; do strata -C $c track notes.md; done
+    converge a b
+    cp -r b/.git/strata old
+    strata -C a append notes.md '- second'
+    converge a b
+
+    sed -i /second/d a/notes.md
+    strata -C a fact set api key hush-1234-hush
+    sync a
+    strata -C a redact hush-1234-hush --yes
+    sync a
+    same "$(generations a)" 1
+    git config --global uploadpack.packObjectsHook false
+    run ! strata -C b sync
+    git config --global --unset uploadpack.packObjectsHook
+
+    rm -r b/.git/strata
+    mv old b/.git/strata
+    strata -C b append notes.md '- third'
+    converge a b
+    same "$(paste -sd' ' a/notes.md)" '- first - third'
+}
+
+@test "a Git without atomic fetches syncs too" {
+    clones a b
+    write a x
+    sync a
+    mkdir old-git
+    cat >old-git/git <<END
+#!/bin/sh
+case " \$* " in *" fetch "*" --atomic "*) exit 129 ;; esac
+exec $(command -v git) "\$@"
+END
+    chmod +x old-git/git
+    PATH=$PWD/old-git:$PATH sync b
+    same "$(get b x n1)" 1
+}

@@ -143,6 +143,9 @@ struct st_git_call {
     char message[ST_GIT_MESSAGE_SIZE]; /* of standard error, on one line */
 };
 
+/* The exit code of Git for an option that it does not know. */
+#define ST_GIT_UNKNOWN_OPTION 129
+
 /* Git has no exit status for a reference that the remote lacks. It says this, and then the name. */
 #define ST_GIT_NO_REMOTE_REF "couldn't find remote ref "
 

@@ -7,9 +7,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-/* The exit code of Git for an option that it does not know. */
-#define UNKNOWN_OPTION 129
-
 /* One process gives both sizes and contents, but only since Git 2.36. An older Git needs one for each. */
 static _Atomic bool is_git_old;
 
@@ -144,7 +141,7 @@ static enum st_code ask(struct st_git *g, struct object_question *q, const char 
 
     enum st_code code = reader_ask(g->objects, q->command, name, size);
     struct st_process *process = &g->objects->process;
-    if (code != ST_OK && st_process_ended(process) && process->status == UNKNOWN_OPTION) {
+    if (code != ST_OK && st_process_ended(process) && process->status == ST_GIT_UNKNOWN_OPTION) {
         is_git_old = true;
         reader_end(&g->objects);
         return ask_as_old_git(g, q, name, size);
