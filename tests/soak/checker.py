@@ -181,7 +181,8 @@ def check_file(world: World, name: str) -> None:
         blocks.check(journal, name, text)
         present = set(numbers_in(text))
         for number in sorted(present & removed.keys()):
-            journal.fault("removed line is back", f"{tag(number)} after {removed[number]}")
+            addition = next((write for write in writes if write.number == number), tag(number))
+            journal.fault("removed line is back", f"{addition} after {removed[number]}")
         for write in writes:
             if write.kind != "removal" and write.number not in perhaps_removed:
                 check_presence(journal, write, int(write.number in present), "the file")

@@ -15,6 +15,7 @@ from process import HANG_S, Stuck
 from world import FILES
 
 BLOCKS_MAX = 200  # a removal cuts a longer file down to this
+BUSY_MARKS = (".git/strata/views/busy", ".git/worktrees/*/strata-views/busy")  # an unfinished update leaves one
 
 
 class Editor(Caller):
@@ -43,6 +44,9 @@ class Editor(Caller):
 
     def remove(self, n: int, path: Path) -> None:
         with self.copy.gate.alone():
+            # Strata cannot tell whether a killed update has written its new lines, so it would keep them.
+            if any(any(self.copy.root.glob(mark)) for mark in BUSY_MARKS):
+                insist(self, "view", "render")
             text = self.read(path)
             gone = self.cut(text)
             self.save(path, blocks.join(text), f"removes {[*map(tag, gone)]}")
