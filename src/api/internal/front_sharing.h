@@ -52,8 +52,10 @@ bool st_repository_add_exception(const char *root, const char *name);
 /* Whether a replica that tracks its directory has a view in this file below the top. */
 bool st_path_is_shared_view(strata *s, const char *path);
 /* For the base, our and their plain text in a merge of this file below the top. If it is the queue of a shared
- * folder, returns the index of the text that is the result. 0: they have to be merged. */
-int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str texts[3]);
+ * folder, returns the index of the text that is the result. 0: they have to be merged.
+ * Sets *omits_branch if the other text has edits that count only once their own commits are merged. */
+int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str texts[3],
+                              bool *omits_branch);
 /* Creates this file below the top if it is missing, and never through a symbolic link. */
 int st_file_create_empty(strata *s, const char *path);
 

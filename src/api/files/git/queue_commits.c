@@ -39,8 +39,34 @@ static bool next_move(struct st_str *reflog, struct st_str *commit, struct st_st
     return true;
 }
 
-void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path,
-                           bool is_new_job)
+enum { OWN_COMMIT, OWN_SUBJECT };
+
+/* A message is "ACTION: SUBJECT". */
+static bool is_pick_of_rebase(struct st_str message, struct st_str *subject)
+{
+    struct st_str action = st_take_until(&message, ':');
+    *subject = message;
+    return st_text_find(action, "(pick)") != NULL;
+}
+
+/* A rebase also copies the commits of other clones. So a copy is this worktree's only if its subject is. */
+static void find_own_commits(struct st_queue_history *h)
+{
+    struct st_str commit, message, subject;
+    for (struct st_str rest = st_buf_str(&h->reflog); next_move(&rest, &commit, &message);) {
+        bool makes_commit = message.n > 0 && st_git_move_makes_commit(st_git_move_of(message.p));
+        if (!makes_commit || is_pick_of_rebase(message, &subject))
+            continue;
+        *st_map_at(&h->made_here, OWN_COMMIT, commit) = true;
+        *st_map_at(&h->made_here, OWN_SUBJECT, subject) = true;
+    }
+
+    for (struct st_str rest = st_buf_str(&h->reflog); next_move(&rest, &commit, &message);)
+        if (is_pick_of_rebase(message, &subject) && st_map_get(&h->made_here, OWN_SUBJECT, subject))
+            *st_map_at(&h->made_here, OWN_COMMIT, commit) = true;
+}
+
+void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path)
 {
     *h = (struct st_queue_history){.path = path, .reflog = st_buf_new()};
     st_git_init_at(&h->git, ST_GIT_FOR_LANDING, root, &h->fault);
@@ -49,13 +75,7 @@ void st_queue_history_open(struct st_queue_history *h, const char *root, const c
     enum st_code code = st_git_reflog_read(&h->git, &h->reflog);
     keep_failure(h, code == ST_OK ? ST_OK : st_git_answered(&h->git));
 
-    struct st_str rest = st_buf_str(&h->reflog), commit;
-    for (struct st_str message; next_move(&rest, &commit, &message);) {
-        bool makes_commit = message.n > 0 && st_git_move_makes_commit(st_git_move_of(message.p));
-        bool is_part_of_checkout = is_new_job && !st_git_move_reads_files(message);
-        if (makes_commit && !is_part_of_checkout)
-            *st_map_at(&h->made_here, 0, commit) = true;
-    }
+    find_own_commits(h);
     check_memory(h, h->made_here.failed);
 }
 
@@ -119,6 +139,16 @@ void st_queue_history_list_reverts(struct st_queue_history *h, const char *known
     list_commits(h, known, tip, ST_GIT_ARGS("--grep=" REVERT_WORDS, "--"), list);
 }
 
+void st_queue_history_list_first_parents(struct st_queue_history *h, const char *tip,
+                                         struct st_buf *list)
+{
+    st_buf_reset(list);
+    if (h->code == ST_OK &&
+        !st_git_read(&h->git, list, "--literal-pathspecs", "log", "--reverse", "--first-parent",
+                     "--no-follow", "--no-show-signature", COMMIT_FORMAT, tip, "--", h->path))
+        keep_failure(h, h->fault.code);
+}
+
 void st_queue_history_list_remote(struct st_queue_history *h, struct st_buf *list)
 {
     st_buf_reset(list);
@@ -140,7 +170,7 @@ bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
     (void)st_take_decimal(&time, UINT32_MAX, &out->time_s);
     out->authored = st_take_until(&line, ' ');
     out->committer = line;
-    out->is_own = st_map_get(&h->made_here, 0, out->id) != 0;
+    out->is_own = st_map_get(&h->made_here, OWN_COMMIT, out->id) != 0;
     return true;
 }
 
@@ -185,11 +215,23 @@ bool st_queue_commit_goes_back(struct st_queue_history *h, const struct st_queue
     return found.n > 0;
 }
 
-static bool has_marker(const struct st_buf *text, const char *marker)
+bool st_queue_text_names(struct st_str text, const char *marker)
 {
     char name[ST_BLOCK_HASH_SIZE];
-    st_queue_marker_name(st_buf_str(text), name);
-    return text->n > 0 && strcmp(name, marker) == 0;
+    st_queue_marker_name(text, name);
+    return strcmp(name, marker) == 0;
+}
+
+bool st_queue_texts_share_marker(struct st_str a, struct st_str b)
+{
+    char marker[ST_BLOCK_HASH_SIZE];
+    st_queue_marker_name(a, marker);
+    return st_queue_text_names(b, marker);
+}
+
+static bool has_marker(const struct st_buf *text, const char *marker)
+{
+    return text->n > 0 && st_queue_text_names(st_buf_str(text), marker);
 }
 
 bool st_queue_history_find_pulled(struct st_queue_history *h, const char *marker, const char *until,
@@ -204,14 +246,15 @@ bool st_queue_history_find_pulled(struct st_queue_history *h, const char *marker
             break;
 
         /* Of the commits that were made here, only a merge brings a text: that of its second parent. */
-        const char *suffix = st_map_get(&h->made_here, 0, commit) ? "^2" : "";
+        const char *suffix = st_map_get(&h->made_here, OWN_COMMIT, commit) ? "^2" : "";
         st_queue_history_text(h, commit, suffix, text);
         if (!has_marker(text, marker))
             continue;
 
         char revision[ST_OBJECT_ID_SIZE + 2];
         snprintf(revision, sizeof revision, "%.*s%s", (int)commit.n, commit.p, suffix);
-        if (!st_git_resolve(&h->git, revision, id) || st_map_get(&h->made_here, 0, st_str_of(id)))
+        if (!st_git_resolve(&h->git, revision, id) ||
+            st_map_get(&h->made_here, OWN_COMMIT, st_str_of(id)))
             continue;
 
         /* When HEAD left another branch, Git took that branch's text out of the file again. */

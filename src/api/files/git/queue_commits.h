@@ -23,10 +23,8 @@ struct st_queue_commit {
     bool is_own; /* it was made in this worktree */
 };
 
-/* Borrows `path`. A CI system may merge or rebase a branch in order to test it. So in a job that has just joined,
- * such commits count as those of another clone. */
-void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path,
-                           bool is_new_job);
+/* Borrows `path`. */
+void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path);
 void st_queue_history_release(struct st_queue_history *h);
 
 /* Replaces `out` with the plain text of the queue in a commit, or with `suffix` "^" in its parent. It is
@@ -40,6 +38,9 @@ void st_queue_history_list(struct st_queue_history *h, const char *known, const 
 /* The same for the commits with the message of `git revert`. The merge driver may have kept the queue out of them. */
 void st_queue_history_list_reverts(struct st_queue_history *h, const char *known, const char *tip,
                                    struct st_buf *list);
+/* The commits that change the queue along the first parents of `tip`, oldest first, and with merges. */
+void st_queue_history_list_first_parents(struct st_queue_history *h, const char *tip,
+                                         struct st_buf *list);
 /* The recent commits of all remote branches that change the queue, newest first, and with merges. */
 void st_queue_history_list_remote(struct st_queue_history *h, struct st_buf *list);
 bool st_queue_commit_next(const struct st_queue_history *h, struct st_str *list,
@@ -51,6 +52,10 @@ bool st_queue_commit_descends(struct st_queue_history *h, const struct st_queue_
                               struct st_str ancestor);
 /* Whether an ancestor has the same text. The commit must have the queue, and a parent. */
 bool st_queue_commit_goes_back(struct st_queue_history *h, const struct st_queue_commit *commit);
+
+/* The marker "" stands for a text without one. */
+bool st_queue_text_names(struct st_str text, const char *marker);
+bool st_queue_texts_share_marker(struct st_str a, struct st_str b);
 
 /* Finds the last commit of another clone whose text has this marker, and has gone into the file. It looks
  * back until HEAD was `until`, which may be "". Replaces `text` in any case. */

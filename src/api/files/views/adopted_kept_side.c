@@ -60,7 +60,8 @@ static struct edit_origin find_origin(strata *s, struct st_queue_history *h, str
     return origin;
 }
 
-int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str texts[3])
+int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str texts[3],
+                              bool *omits_branch)
 {
     const struct st_file_entry *e = st_files_list(s) == STRATA_OK ? st_files_entry(s, path) : NULL;
     if (e == NULL || !st_adopted_is_shared(s, e))
@@ -77,16 +78,16 @@ int st_shared_queue_kept_side(strata *s, const char *path, const struct st_str t
     if (local == 0 || strcmp(markers[edited], markers[0]) != 0)
         return local;
 
-    /* A pulled text with a marker is not from before the adoption, so its origin does not matter. */
-    if (edited != local && markers[0][0] != '\0')
-        return local;
-
     ST_AUTO(st_queue_history_release) struct st_queue_history history;
-    st_queue_history_open(&history, s->files->root, e->path, false);
+    st_queue_history_open(&history, s->files->root, e->path);
     struct edit_origin origin = find_origin(s, &history, texts[0], texts[edited]);
     if (edited == local)
         return origin.is_unmerged ? 0 : local;
 
     bool is_from_before = origin.precedes_sharing || !origin.is_on_remote;
-    return is_from_before ? 0 : local;
+    if (is_from_before && markers[0][0] == '\0')
+        return 0;
+
+    *omits_branch = origin.is_unmerged;
+    return local;
 }

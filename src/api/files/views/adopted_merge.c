@@ -119,11 +119,6 @@ static void choose_marker(strata *s, struct queue_sides *q)
 
 enum { BASE_LINE, NUMBER_HERE, LOST_NUMBER };
 
-static bool has_title_only(const struct st_file_task *task)
-{
-    return task->seq.n == 0 && task->planned->item.key != NULL && task->planned->keyed_by_title;
-}
-
 /* Notes what tells an old line of `f` from a new one: the base has it, or has it with a number. */
 static void note_old_lines(const struct st_queue_file *base, const struct st_queue_file *f,
                            struct st_map *seen)
@@ -144,7 +139,8 @@ static void note_old_lines(const struct st_queue_file *base, const struct st_que
 static bool is_new_line(const struct st_queue_file *f, const struct st_file_task *task,
                         const struct st_map *seen)
 {
-    return has_title_only(task) && !st_map_get(seen, BASE_LINE, f->lines[task->line].text) &&
+    return st_adopted_has_title_only(task) &&
+           !st_map_get(seen, BASE_LINE, f->lines[task->line].text) &&
            !st_map_get(seen, LOST_NUMBER, st_str_of(task->planned->item.title));
 }
 
@@ -167,7 +163,9 @@ static void align(struct queue_sides *q, int side, struct st_buf *out)
 {
     const struct st_queue_file *f = &q->files[side];
     const char *name = marker_of(f).name;
-    bool needs_keys = side != BASE && name[0] != '\0' && strcmp(name, q->marker.name) != 0;
+    bool precedes_adoption = f->marker_count == 0 && q->files[BASE].marker_count == 0;
+    bool has_keys = name[0] != '\0' || precedes_adoption;
+    bool needs_keys = side != BASE && has_keys && strcmp(name, q->marker.name) != 0;
     bool needs_marker = side != BASE || !q->omits_base_marker;
     struct st_map seen = {0};
     if (needs_keys)

@@ -23,6 +23,25 @@ struct task_form {
     struct st_str line; /* with its key, if another text has that as a mark */
 };
 
+bool st_adopted_has_title_only(const struct st_file_task *task)
+{
+    return task->seq.n == 0 && task->planned->item.key != NULL && task->planned->keyed_by_title;
+}
+
+static bool has_line_key(const struct st_file_task *task)
+{
+    struct st_str key = st_str_of(task->planned->item.key);
+    return !task->planned->keyed_by_title && st_text_starts(key, ST_QUEUE_OWN_KEY);
+}
+
+/* Returns what follows the key, if the text begins with the one that Strata has given the line. */
+static struct st_str skip_line_key(struct st_str text)
+{
+    if (st_text_starts(text, "[key:" ST_QUEUE_OWN_KEY))
+        (void)st_take_until(&text, ' ');
+    return text;
+}
+
 struct st_str st_adopted_with_mark(struct st_view_call *c, const struct st_queue_file *f,
                                    const struct st_file_task *task, const char *name,
                                    struct st_str value)
@@ -37,18 +56,12 @@ struct st_str st_adopted_with_mark(struct st_view_call *c, const struct st_queue
     size_t start = (size_t)(at - line.p);
     st_buf_reset(&c->text);
     st_buf_printf(&c->text, "%.*s[%s:%.*s] ", (int)start, line.p, name, (int)value.n, value.p);
-    st_buf_add_str(&c->text, st_text_from(line, start));
+    st_buf_add_str(&c->text, skip_line_key(st_text_from(line, start)));
     st_view_allocated(c, !c->text.failed);
     return st_view_keep(c, st_buf_str(&c->text));
 }
 
 /* --- which task a line shows ------------------------------------------------------------------ */
-
-static bool has_line_key(const struct st_file_task *task)
-{
-    struct st_str key = st_str_of(task->planned->item.key);
-    return !task->planned->keyed_by_title && st_text_starts(key, ST_QUEUE_OWN_KEY);
-}
 
 static void find_ids(struct pairing *p, int side)
 {

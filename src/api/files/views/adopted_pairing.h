@@ -26,7 +26,9 @@ struct st_paired_task {
 void st_adopted_pair(struct st_view_call *c, const struct st_queue_file files[SIDES],
                      const struct st_queue_file *written, struct st_paired_task *out[SIDES]);
 
-/* The line of a task with one more mark, such as "key" or "seq". */
+/* Whether the line has neither a number nor a key. */
+bool st_adopted_has_title_only(const struct st_file_task *task);
+/* The line of a task with a mark such as "key" or "seq". That replaces a key which Strata has added. */
 struct st_str st_adopted_with_mark(struct st_view_call *c, const struct st_queue_file *f,
                                    const struct st_file_task *task, const char *name,
                                    struct st_str value);

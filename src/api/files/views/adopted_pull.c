@@ -24,6 +24,7 @@
 #include "api/files/git/unmerged_files.h"
 #include "api/files/recording/appending.h"
 #include "api/files/views/adopted_layout.h"
+#include "api/files/views/adopted_line_keys.h"
 #include "api/files/views/adopted_queue.h"
 #include "api/files/views/adopted_replay.h"
 #include "api/files/views/taken_commits.h"
@@ -46,16 +47,18 @@ struct pulling {
     struct st_file_entry *e;
     struct st_adopted_pull *out;
     struct st_queue_history history;
+    struct st_line_keys keys;
     char head[ST_OBJECT_ID_SIZE];
     struct st_str file;
     struct st_buf committed; /* the text of HEAD */
     struct st_buf commits, before, after;
-    bool is_waiting, has_unmerged, has_own_commit;
+    bool is_waiting, awaits_ledger, has_unmerged, has_own_commit;
 };
 
 static void pulling_release(struct pulling *p)
 {
     st_queue_history_release(&p->history);
+    st_line_keys_release(&p->keys);
     st_buf_release(&p->committed);
     st_buf_release(&p->commits);
     st_buf_release(&p->before);
@@ -69,25 +72,21 @@ static uint64_t seconds_now(const strata *s)
 
 /* --- the file --------------------------------------------------------------------------------- */
 
-static bool names_marker(struct st_str text, const char *marker)
+/* The edit's base is the queue in `revision`. */
+static int replay(struct pulling *p, const char *revision, struct st_queue_edit edit)
 {
-    char name[ST_BLOCK_HASH_SIZE];
-    st_queue_marker_name(text, name);
-    return strcmp(name, marker) == 0;
-}
-
-static bool have_same_marker(struct st_str a, struct st_str b)
-{
-    char marker[ST_BLOCK_HASH_SIZE];
-    st_queue_marker_name(a, marker);
-    return names_marker(b, marker);
+    int code = st_line_keys_add(p->s, &p->keys, &p->history, revision, &edit);
+    return code == STRATA_OK ? st_adopted_replay(p->s, p->e, edit) : code;
 }
 
 /* Needs the commit's texts in p->before and p->after. */
 static int replay_commit(struct pulling *p, const struct st_queue_commit *commit)
 {
-    struct st_queue_edit edit = {st_buf_str(&p->before), st_buf_str(&p->after), !commit->is_own};
-    return st_adopted_replay(p->s, p->e, edit);
+    struct st_queue_edit edit = {st_buf_str(&p->before), st_buf_str(&p->after), !commit->is_own,
+                                 .must_wait = commit->is_own ? NULL : &p->awaits_ledger};
+    char parent[ST_OBJECT_ID_SIZE + 1];
+    snprintf(parent, sizeof parent, "%.*s^", (int)commit->id.n, commit->id.p);
+    return replay(p, parent, edit);
 }
 
 /* A commit of this worktree may have been pushed, and replaced by a pull, before any update saw its text. */
@@ -106,15 +105,15 @@ static int record_replaced(struct pulling *p, const char *pulled)
     int code = st_commit_facts_read(p->s, &last, &facts);
     st_queue_history_text(&p->history, last.id, "", &p->after);
     struct st_str text = st_buf_str(&p->after);
-    if (code != STRATA_OK || facts.is_taken || names_marker(text, ""))
+    if (code != STRATA_OK || facts.is_taken || st_queue_text_names(text, ""))
         return code;
 
     /* The commit is an edit of the latest version, or else of a text that was pulled before it. */
-    if (names_marker(text, p->e->view.rendering))
+    if (st_queue_text_names(text, p->e->view.rendering))
         return st_adopted_record(p->s, p->e, text);
 
     st_queue_history_text(&p->history, last.id, "^", &p->before);
-    if (!have_same_marker(text, st_buf_str(&p->before)))
+    if (!st_queue_texts_share_marker(text, st_buf_str(&p->before)))
         return STRATA_OK;
     return replay_commit(p, &last);
 }
@@ -169,7 +168,8 @@ static int take_edit(struct pulling *p, const struct st_queue_commit *commit,
     int code = record_file(p);
     if (code == STRATA_OK)
         code = replay_commit(p, commit);
-    return list_as_taken(p, commit, code);
+    p->is_waiting = p->awaits_ledger;
+    return p->is_waiting ? code : list_as_taken(p, commit, code);
 }
 
 /* A commit that names another version may be a revert or a squashed branch, whose edits only an operator can tell. */
@@ -233,7 +233,7 @@ static int take_commit(struct pulling *p, const struct st_queue_commit *commit)
 
     char marker[ST_BLOCK_HASH_SIZE];
     st_queue_marker_name(st_buf_str(&p->after), marker);
-    bool keeps_version = marker[0] == '\0' || names_marker(st_buf_str(&p->before), marker);
+    bool keeps_version = marker[0] == '\0' || st_queue_text_names(st_buf_str(&p->before), marker);
     p->has_own_commit |= commit->is_own;
     if (commit->is_own)
         return keeps_version ? list_as_taken(p, commit, STRATA_OK) : STRATA_OK;
@@ -255,7 +255,10 @@ static int take_commits(struct pulling *p)
         code = take_commit(p, &commit);
 
     bool is_news = strcmp(p->head, p->out->seen) != 0 && p->s->files->caller == ST_CALLED_BY_USER;
-    if (p->is_waiting && is_news)
+    if (p->awaits_ledger && is_news)
+        st_lib_notice(p->s, "%s: a pulled edit reopens a task, and waits for the next sync",
+                      p->e->path);
+    else if (p->is_waiting && is_news)
         st_lib_notice(p->s,
                       "%s: a pulled edit waits for its records; if they do not come, Strata "
                       "records it in %d minutes",
@@ -349,9 +352,18 @@ static bool is_put_back(struct pulling *p)
 {
     const char *seen = p->out->seen;
     bool is_as_committed = p->file.n > 0 && st_str_equal(p->file, st_buf_str(&p->committed));
-    if (!is_as_committed || names_marker(p->file, p->e->view.rendering))
+    if (!is_as_committed || st_queue_text_names(p->file, p->e->view.rendering))
         return false;
     return seen[0] != '\0' && st_git_is_ancestor(&p->history.git, p->head, seen);
+}
+
+/* A merge into an unmerged branch gives a text that no pulled commit has, and that is no edit either. */
+static bool has_new_branch_text(const struct pulling *p)
+{
+    bool is_new = strcmp(p->head, p->out->seen) != 0;
+    bool is_of_others = p->has_unmerged && !p->has_own_commit;
+    return is_new && is_of_others && p->file.n > 0 &&
+           st_queue_texts_share_marker(p->file, st_buf_str(&p->committed));
 }
 
 /* A queue counts as adopted only once it has a version, even if the file does not show that. */
@@ -367,10 +379,9 @@ static int keep_branch_text(struct pulling *p)
     return p->e->view.rendering[0] == '\0' ? st_adopted_record(p->s, p->e, ST_STR("")) : STRATA_OK;
 }
 
-static int record_edit_of_pulled(struct pulling *p, struct st_str pulled)
+static int record_edit_of_pulled(struct pulling *p, const char *commit, struct st_str pulled)
 {
-    int code =
-        st_adopted_replay(p->s, p->e, (struct st_queue_edit){.base = pulled, .edited = p->file});
+    int code = replay(p, commit, (struct st_queue_edit){.base = pulled, .edited = p->file});
     if (code != STRATA_OK || !p->has_unmerged)
         return code;
     return st_adopted_hold(
@@ -396,15 +407,16 @@ static int follow_git(struct pulling *p)
         return code;
     if (p->history.code != ST_OK)
         return st_lib_fault(p->s, &p->history.fault);
-    if (!is_old && !is_pulled)
+
+    bool is_recorded = p->out->has_recorded_file && !is_pulled;
+    bool stems_from_head = is_old || (!is_recorded && has_new_branch_text(p));
+    if (!stems_from_head && !is_pulled)
         return STRATA_OK;
 
-    /* A merge into the branch has mixed two pulled texts. */
-    bool stems_from_head = p->has_unmerged && !p->has_own_commit &&
-                           have_same_marker(p->file, st_buf_str(&p->committed));
-    struct st_str base = st_buf_str(is_old || stems_from_head ? &p->committed : &pulled);
+    p->out->has_recorded_file = true;
+    struct st_str base = st_buf_str(stems_from_head ? &p->committed : &pulled);
     if (!st_str_equal(base, p->file))
-        return record_edit_of_pulled(p, base);
+        return record_edit_of_pulled(p, stems_from_head ? p->head : id, base);
     return p->has_unmerged ? keep_branch_text(p) : STRATA_OK;
 }
 
@@ -428,8 +440,7 @@ static int ask_git(strata *s, struct st_file_entry *e, struct st_str file,
 {
     ST_AUTO(pulling_release) struct pulling p = {.s = s, .e = e, .out = out, .file = file};
     p.committed = p.commits = p.before = p.after = st_buf_new();
-    bool is_new_job = st_log_is_ephemeral(&s->log) && out->settled[0] == '\0';
-    st_queue_history_open(&p.history, s->files->root, e->path, is_new_job);
+    st_queue_history_open(&p.history, s->files->root, e->path);
     if (p.history.code != ST_OK)
         return st_lib_fault(s, &p.history.fault);
 

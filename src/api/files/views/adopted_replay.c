@@ -14,8 +14,11 @@
 #include "api/files/views/adopted_pairing.h"
 #include "api/files/views/adopted_version.h"
 #include "api/files/views/view_task_edits.h"
+#include "api/internal/saved_outcomes.h"
 #include "engine/markdown/view_renderings.h"
 #include "engine/merge/line_merge.h"
+
+#include <stdio.h>
 
 /* Appends the next version to `shown`, unless the latest stays. */
 static int advance(strata *s, struct st_file_entry *e, struct st_str text, bool is_from_other_clone,
@@ -114,6 +117,37 @@ static enum st_code screen_merge(const struct st_buf texts[SIDES], struct st_str
     return ST_OK;
 }
 
+static bool is_shown_as_finished(const struct st_file_task *task)
+{
+    return st_task_finished(st_task_state_of(st_str_of(task->planned->item.state)));
+}
+
+/* A task cannot be reopened while its outcome is on its way to the ledger. */
+static int find_early_reopening(strata *s, const struct st_buf stages[ST_EDIT_STAGES], bool *out)
+{
+    ST_AUTO(st_queue_file_release) struct st_queue_file base = {0}, edited = {0};
+    if (st_queue_file_read(st_buf_str(&stages[ST_STAGE_BASE]), &base) != ST_OK ||
+        st_queue_file_read(st_buf_str(&stages[ST_STAGE_EDITED]), &edited) != ST_OK)
+        return st_lib_no_memory(s);
+
+    struct st_map was_finished = {0};
+    for (size_t i = 0; i < base.task_count; i++)
+        *st_map_at(&was_finished, 0, base.tasks[i].seq) = is_shown_as_finished(&base.tasks[i]);
+
+    for (size_t i = 0; i < edited.task_count; i++) {
+        struct st_str seq = edited.tasks[i].seq;
+        bool is_reopened =
+            st_map_get(&was_finished, 0, seq) && !is_shown_as_finished(&edited.tasks[i]);
+        if (seq.n == 0 || !is_reopened)
+            continue;
+
+        char id[ST_NUMBERED_SIZE + 1];
+        snprintf(id, sizeof id, "%.*s", (int)seq.n, seq.p);
+        *out |= st_task_waits_for_remote(s, id);
+    }
+    return st_map_release(&was_finished) ? STRATA_OK : st_lib_no_memory(s);
+}
+
 /* --- replaying -------------------------------------------------------------------------------- */
 
 struct edit_replay {
@@ -208,6 +242,12 @@ int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_queue_edit e
     int code = set_texts(&r, edit.base, edit.edited);
     if (code == STRATA_OK)
         code = memory_code(s, st_adopted_number_edit(s, r.texts, r.stages));
+    if (code == STRATA_OK && edit.must_wait != NULL) {
+        code = find_early_reopening(s, r.stages, edit.must_wait);
+        if (*edit.must_wait)
+            return code;
+    }
+
     for (int i = 1; code == STRATA_OK && i < ST_EDIT_STAGES; i++)
         code = replay_stage(&r, st_buf_str(&r.stages[i - 1]), st_buf_str(&r.stages[i]));
 

@@ -7,6 +7,8 @@
 struct st_queue_edit {
     struct st_str base, edited;
     bool is_from_other_clone;
+    bool
+        *must_wait; /* if not NULL, it is set instead of recording an edit that awaits the ledger */
 };
 
 /* Both make and keep a new latest version. The first reads a text as if it were in the file. The second

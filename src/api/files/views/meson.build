@@ -2,6 +2,7 @@ library_sources += files(
   'adopted_board.c',
   'adopted_kept_side.c',
   'adopted_layout.c',
+  'adopted_line_keys.c',
   'adopted_merge.c',
   'adopted_pairing.c',
   'adopted_pull.c',

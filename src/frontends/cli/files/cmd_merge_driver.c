@@ -356,7 +356,14 @@ static bool has_view(const struct driver *d)
 
 static int merge_view(struct driver *d, strata *s)
 {
-    int kept = s != NULL ? st_shared_queue_kept_side(s, d->path, d->text) : 0;
+    bool omits_branch = false;
+    int kept = s != NULL ? st_shared_queue_kept_side(s, d->path, d->text, &omits_branch) : 0;
+    if (omits_branch)
+        cli_note(d->c,
+                 "%s: the branch's edits take effect once its own commits are merged. A squash or "
+                 "cherry-pick in this folder leaves them out, so do that on your Git host",
+                 d->path);
+
     if (kept != 0) {
         st_buf_add_str(&d->out, d->text[kept]);
         return STRATA_OK;

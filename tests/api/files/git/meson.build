@@ -38,3 +38,4 @@ foreach script, variants : {'git_matrix.py': git_matrices, 'git_histories.py': g
 endforeach
 
 test('beside-git-undos', files('git_undos.py'), args: ['--seed', '33'], env: cli_env + in_memory, depends: strata, timeout: 900)
+test('beside-git-queue-histories', files('queue_histories.py'), env: cli_env + in_memory, depends: strata, timeout: 900)

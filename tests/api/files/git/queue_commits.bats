@@ -206,6 +206,19 @@ web_edits() { # web_edits SED
     done
 }
 
+@test "a tick that a later commit of the same pull undoes leaves the task open" {
+    share_queue
+    web_edits '/rent/s/\[ \]/[x]/'
+    web_edits '/rent/s/\[x\]/[ ]/; /call/d'
+    pull a
+    mv hub away
+    strata -C a list
+    mv away hub
+    exchange
+    tasks_are "call cancelled,rent ready"
+    nobody_asks
+}
+
 @test "the squash of a machine's branch changes nothing, and asks nothing" {
     share_queue
     for before_commit in true exchange; do
@@ -280,6 +293,53 @@ propose_beside_commit() {
     nobody_asks
 }
 
+@test "a local squash warns that it leaves out the edits, and a pull does not" {
+    propose_beside_commit
+    has "$(git -C a merge -q --squash origin/pr 2>&1)" "leaves them out"
+    git -C a reset -q --hard
+
+    pull web
+    web_edits /call/d
+    strata -C a add wash
+    hasnt "$(pull a 2>&1)" "leaves them out"
+    tasks_are "call cancelled,cook ready,rent ready,wash ready"
+}
+
+@test "a machine that updates a branch does not apply its edits" {
+    propose_beside_commit
+    for command in merge rebase; do
+        git -C a checkout -qfB pr origin/pr
+        git -C a $command -q main
+        tasks_are "call ready,cook ready,rent ready"
+    done
+
+    git -C a push -qf origin pr
+    git -C a checkout -q main
+    squash pr
+    pull a
+    tasks_are "call cancelled,cook ready,rent done,shop ready"
+
+    web_edits /shop/d
+    pull a
+    tasks_are "call cancelled,cook ready,rent done,shop cancelled"
+    nobody_asks
+}
+
+@test "a title that the web adds again is a new task" {
+    share_queue
+    for edit in '/rent/a - [ ] shop' '/shop/s/\[ \]/[x]/' '/call/i - [ ] shop'; do
+        web_edits "$edit"
+        pull a
+    done
+    tasks_are "$UNMERGED,shop done,shop ready"
+
+    web_edits /shop/d
+    web_edits '/rent/a - [ ] shop'
+    pull b
+    tasks_are "$UNMERGED,shop cancelled,shop done,shop ready"
+    nobody_asks
+}
+
 @test "each web edit counts once if the queue was committed only before it was shared" {
     git clone -q "$HUB" a
     put a/QUEUE.md '- [ ] call' '- [ ] rent'
@@ -290,6 +350,8 @@ propose_beside_commit() {
     join
 
     web_edits '/rent/a - [ ] shop'
+    git clone -q "$HUB" job
+    share_in_job job
     pull a
     pull b
     tasks_are "$UNMERGED,shop ready"
@@ -302,6 +364,22 @@ propose_beside_commit() {
     pull b
     tasks_are "$MERGED"
     nobody_asks
+}
+
+@test "one pull can bring commits from before and after the sharing" {
+    git clone -q "$HUB" a
+    put a/QUEUE.md '- [ ] call' '- [ ] rent'
+    GIT_COMMITTER_DATE='2020-01-01 12:00:00 +0000' publish a
+    git clone -q "$HUB" web
+    git clone -q "$HUB" b
+    GIT_COMMITTER_DATE='2020-01-02 12:00:00 +0000' web_edits '/rent/a - [ ] wash'
+    create
+    join
+
+    web_edits '/rent/a - [ ] shop'
+    pull a
+    pull b
+    tasks_are "$UNMERGED,shop ready,wash ready"
 }
 
 @test "no checkout takes prose or tasks from the other machines" {
