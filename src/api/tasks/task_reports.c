@@ -298,11 +298,19 @@ static int submit(strata *s, const struct st_claim_end *end)
     return end->token != 0 ? st_claims_finish(s, end) : report_unclaimed(s, end);
 }
 
-static int submit_to_remote(strata *s, const struct st_claim_end *end)
+static int submit_to_remote(strata *s, const struct st_claim_end *end, const char *text)
 {
     int code = st_task_check_saved_end(s, end);
+    if (code == STRATA_OK)
+        code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
+
+    /* While this process waited for the remote, another may have decided the report and reopened the task. */
+    code = check_decided(s, &(struct report){.entity = end->name, .text = st_str_of(text)});
+    st_lib_end(s);
+    if (code != STRATA_OK)
+        return code == STRATA_EXISTS ? STRATA_OK : code;
 
     code = submit(s, end);
     return code == STRATA_CONFLICT ? explain_lost_claim(s, end) : code;
@@ -329,7 +337,7 @@ static int decide(strata *s, const char *entity, const char *text, bool last)
             s, ST_CONFLICT,
             "the outcome that another replica reported for this task cannot be read");
     struct st_acting reporter = st_act_as(s, agent);
-    int code = st_lib_is_slow(s) ? submit_to_remote(s, &end) : submit(s, &end);
+    int code = st_lib_is_slow(s) ? submit_to_remote(s, &end, text) : submit(s, &end);
     if (code == STRATA_CONFLICT && is_kept(s, &end))
         code = STRATA_OK;
     st_acting_end(&reporter);
@@ -374,6 +382,7 @@ static int decide_one(strata *s, const char *entity)
                                  "out of memory while reading a task's reported outcome");
     struct report x = {.entity = entity, .text = st_str_of(text)};
     if (text[0] != '\0') {
+        st_point(&s->log, "report.read");
         code = decide(s, entity, text, st_task_last_attempt(&rules, retried));
         if (code == STRATA_OK || code == STRATA_CONFLICT) {
             char refusal[sizeof s->error.message];

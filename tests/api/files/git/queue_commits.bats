@@ -219,6 +219,19 @@ web_edits() { # web_edits SED
     nobody_asks
 }
 
+@test "a tick that two processes send does not finish the reopened task again" {
+    share_queue
+    exchange
+    sed -i '/rent/s/\[ \]/[x]/' a/QUEUE.md
+    meanwhile="'$STRATA' -C '$PWD/a' claim 1 --agent bob && '$STRATA' -C '$PWD/a' reopen 2"
+
+    # The lock keeps the background process from sending the tick first.
+    STRATA_DIE_AT=report.read STRATA_THERE=$meanwhile \
+        flock -o a/.git/strata/strong/git/background.lock "$STRATA_MORTAL" -C a sync
+    exchange
+    same "$(strata -C b show 2 --json | jq -r .data.state)" ready
+}
+
 @test "the squash of a machine's branch changes nothing, and asks nothing" {
     share_queue
     for before_commit in true exchange; do
