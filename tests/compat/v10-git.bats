@@ -172,3 +172,21 @@ exchange_with_old() {
     hasnt "$(strata -C c pending)" QUEUE.md
     has "$(strata -C c list --all)" "done  rent"
 }
+
+@test "an untagged line that 0.9.0 has imported twice stays one task" {
+    put a/QUEUE.md '- [ ] rent'
+    share_with_old
+    for edit in '/rent/a - [ ] shop' /shop/d '/rent/a - [ ] shop'; do
+        sed -i "$edit" web/QUEUE.md
+        GIT_COMMITTER_EMAIL=web@example.org publish web
+        pull a
+        exchange
+    done
+    upgrade
+
+    sed -i '/shop/s/\[ \]/[x]/' web/QUEUE.md
+    GIT_COMMITTER_EMAIL=web@example.org publish web
+    pull a
+    exchange
+    same "$(strata -C b list --all | grep shop)" "2  P2  done  shop"
+}
