@@ -129,9 +129,11 @@ void st_queue_file_rename(struct st_str text, const char *name, struct st_buf *o
 
 /* --- numbers (queue_file_numbers.c) ----------------------------------------------------------- */
 
-/* Appends nothing if each task that `base` shows has its id in the file, or is missing. */
+/* Finds the numbers in `f`, and appends `edited`, which is `f` or an edit of it. Appends nothing if each task that
+ * `base` shows has its id in `f`, or is missing. */
 void st_queue_file_renumber(struct st_view_call *c, const struct st_queue_file *f,
-                            const struct st_queue_version *base, struct st_buf *out);
+                            const struct st_queue_file *edited, const struct st_queue_version *base,
+                            struct st_buf *out);
 
 /* --- edits (queue_file_edits.c) --------------------------------------------------------------- */
 

@@ -105,7 +105,8 @@ static void add_text(struct renumbering *r, const struct st_queue_file *f, struc
 }
 
 void st_queue_file_renumber(struct st_view_call *c, const struct st_queue_file *f,
-                            const struct st_queue_version *base, struct st_buf *out)
+                            const struct st_queue_file *edited, const struct st_queue_version *base,
+                            struct st_buf *out)
 {
     struct renumbering r = {.call = c, .base = base};
     for (size_t i = 0; i < f->task_count; i++)
@@ -116,6 +117,6 @@ void st_queue_file_renumber(struct st_view_call *c, const struct st_queue_file *
     for (size_t i = 0; i < f->task_count; i++)
         count += note_renumbered(&r, &f->tasks[i]);
     if (count > 0)
-        add_text(&r, f, out);
+        add_text(&r, edited, out);
     st_view_allocated(c, st_map_release(&r.seen) && !out->failed);
 }

@@ -163,10 +163,14 @@ static bool find_forms(struct pairing *p, struct st_str id, struct task_form for
 
 enum progress { OPEN, BEGUN, ENDED };
 
+static enum st_task_state state_of(const struct task_form *form)
+{
+    return st_task_state_of(st_str_of(form->task->planned->item.state));
+}
+
 static enum progress progress_of(const struct task_form *form)
 {
-    enum st_task_state state = st_task_state_of(st_str_of(form->task->planned->item.state));
-    if (st_task_finished(state))
+    if (st_task_finished(state_of(form)))
         return ENDED;
     const char *box = st_queue_file_box(form->file, form->task);
     return box == NULL || strcmp(box, "open") == 0 ? OPEN : BEGUN;
@@ -308,19 +312,41 @@ static bool have_same_place(const struct task_form *a, const struct task_form *b
                         st_str_of(b->file->sections[b->task->section].state));
 }
 
-/* Appends the lines of the task after its first. False: it cannot be taken out of its text alone. */
-static bool add_further_lines(const struct task_form *form, struct st_buf *out)
+/* Appends the lines of the task after its first, or only its notes. False: it cannot be taken out of its text alone. */
+static bool add_further_lines(const struct task_form *form, bool only_notes, struct st_buf *out)
 {
     const struct st_queue_file *f = form->file;
     size_t number = (size_t)(form->task - f->tasks) + 1;
     bool is_last = number == f->task_count;
     size_t end = is_last ? f->line_count : f->tasks[number].line;
     for (size_t i = form->task->line + 1; i < end; i++)
-        if (f->lines[i].task == number)
+        if (f->lines[i].task == number && (!only_notes || f->lines[i].part == ST_PART_NOTE))
             st_buf_add_line(out, f->lines[i].text);
 
     bool has_subtask = !is_last && f->tasks[number].listed->parent == number;
     return f->lines[form->task->line].read->kind == ST_MD_ITEM && !has_subtask && !out->failed;
+}
+
+static bool is_same_text(const char *a, const char *b)
+{
+    return st_str_equal(st_str_of(a), st_str_of(b));
+}
+
+static bool is_claimed(const struct task_form *form)
+{
+    return st_text_find(form->line, "[claimed:") != NULL;
+}
+
+/* Strata writes a task in its own form, and below the heading of its state. So lines that differ may say the same. */
+static bool have_same_fields(const struct task_form *a, const struct task_form *b)
+{
+    const strata_task_item *x = &a->task->planned->item, *y = &b->task->planned->item;
+    bool has_same_state = state_of(a) == state_of(b);
+    bool has_same_takers = is_same_text(x->agent, y->agent) &&
+                           is_same_text(x->channel, y->channel) && is_claimed(a) == is_claimed(b);
+    bool has_same_turn = x->priority == y->priority && x->link_count == y->link_count &&
+                         is_same_text(x->not_before, y->not_before);
+    return is_same_text(x->title, y->title) && has_same_state && has_same_takers && has_same_turn;
 }
 
 /* Whether nothing is lost, and nothing gets another parent, if one form gives way to the other. */
@@ -328,7 +354,9 @@ static bool can_leave_out(const struct task_form *a, const struct task_form *b)
 {
     ST_AUTO(st_buf_release) struct st_buf lines_a = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf lines_b = st_buf_new();
-    return add_further_lines(a, &lines_a) && add_further_lines(b, &lines_b) &&
+    bool only_notes = have_same_fields(a, b);
+    return add_further_lines(a, only_notes, &lines_a) &&
+           add_further_lines(b, only_notes, &lines_b) &&
            st_str_equal(st_buf_str(&lines_a), st_buf_str(&lines_b));
 }
 
@@ -365,12 +393,16 @@ static void settle_deleted(struct task_form *base, struct task_form *left)
         return;
 
     bool was_recorded = base->task->seq.n == 0 && left->task->seq.n > 0;
-    bool is_untouched = was_recorded || st_str_equal(base->line, left->line);
+    bool has_same_line = st_str_equal(base->line, left->line);
+    bool was_reopened =
+        has_same_line && state_of(left) == ST_TASK_OPEN; /* by its box, below any heading */
+    bool says_same = was_reopened || have_same_fields(base, left);
+    bool is_untouched = was_recorded || says_same || has_same_line;
     if (!is_untouched)
         return;
 
     base->out->line = left->out->line = left->line;
-    if (have_same_place(base, left) && can_leave_out(base, left))
+    if ((says_same || have_same_place(base, left)) && can_leave_out(base, left))
         base->out->is_left_out = left->out->is_left_out = true;
 }
 

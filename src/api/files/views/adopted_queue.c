@@ -113,7 +113,7 @@ static int renumber(struct st_queue_update *u)
     struct st_view_source source = st_view_source(u->s, u->e->view.subject);
     struct st_view_call call = st_view_call_begin(&source, NULL);
     u->renumbered = st_buf_new();
-    st_queue_file_renumber(&call, &u->file, u->base, &u->renumbered);
+    st_queue_file_renumber(&call, &u->file, &u->file, u->base, &u->renumbered);
     code = st_lib_end_with(u->s, st_view_call_end(&call));
     if (code != STRATA_OK || u->renumbered.n == 0)
         return code;

@@ -14,6 +14,7 @@
 #include "api/files/views/adopted_pairing.h"
 #include "api/files/views/adopted_version.h"
 #include "api/files/views/view_task_edits.h"
+#include "api/files/views/views.h"
 #include "api/internal/saved_outcomes.h"
 #include "engine/markdown/view_renderings.h"
 #include "engine/merge/line_merge.h"
@@ -48,12 +49,18 @@ int st_adopted_record(strata *s, struct st_file_entry *e, struct st_str text)
     return advance(s, e, text, false, &unused);
 }
 
+static bool load_kept(strata *s, const struct st_file_entry *e, const char *name,
+                      struct st_queue_version *out)
+{
+    char key[ST_BLOCK_KEY_SIZE];
+    st_view_key(&st_view_adopted_queue, e->view.subject, key);
+    return st_kept_load(s->files->kept, key, name, &out->kept) == ST_OK;
+}
+
 int st_adopted_take_prose(strata *s, const struct st_file_entry *e, const char *name)
 {
     ST_AUTO(st_queue_version_release) struct st_queue_version version = {0}, unused = {0};
-    char key[ST_BLOCK_KEY_SIZE];
-    st_view_key(&st_view_adopted_queue, e->view.subject, key);
-    if (st_kept_load(s->files->kept, key, name, &version.kept) != ST_OK)
+    if (!load_kept(s, e, name, &version))
         return STRATA_OK;
 
     int code = memory_code(s, st_queue_version_read(&version));
@@ -100,9 +107,45 @@ static bool misplaces_note(const struct st_queue_file *base, const struct st_que
     return is_misplaced;
 }
 
-/* Sets *why if no part of the edit may be recorded. */
+static bool is_shown_as_finished(const struct st_file_task *task)
+{
+    return st_task_finished(st_task_state_of(st_str_of(task->planned->item.state)));
+}
+
+/* If a task has moved meanwhile, both sides have removed its old line. So the merge keeps it, and finds no overlap. */
+static bool keeps_deleted_task(const struct st_queue_file *base, const struct st_queue_file *edited,
+                               const struct st_queue_file *merged)
+{
+    struct st_map is_deleted = {0};
+    for (size_t i = 0; i < base->task_count; i++)
+        *st_map_at(&is_deleted, 0, base->tasks[i].seq) = base->tasks[i].seq.n > 0;
+    for (size_t i = 0; i < edited->task_count; i++)
+        *st_map_at(&is_deleted, 0, edited->tasks[i].seq) = false;
+
+    bool is_kept = false;
+    for (size_t i = 0; i < merged->task_count; i++) {
+        const struct st_file_task *task = &merged->tasks[i];
+        is_kept |= st_map_get(&is_deleted, 0, task->seq) && !is_shown_as_finished(task);
+    }
+    st_map_release(&is_deleted);
+    return is_kept;
+}
+
+/* The order of the rows does not count. 0: no task is a row of a table. */
+static uint64_t checksum_of_rows(const struct st_queue_file *f)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < f->task_count; i++) {
+        const struct st_file_line *line = &f->lines[f->tasks[i].line];
+        if (line->read->kind == ST_MD_ROW)
+            sum += st_checksum(line->text.p, line->text.n);
+    }
+    return sum;
+}
+
+/* Sets *why if no part of the edit may be recorded. Counts a lost deletion in *overlaps. */
 static enum st_code screen_merge(const struct st_buf texts[SIDES], struct st_str merged,
-                                 const char **why)
+                                 const char **why, size_t *overlaps)
 {
     ST_AUTO(st_queue_file_release) struct st_queue_file base = {0}, edited = {0}, result = {0};
     if (st_queue_file_read(st_buf_str(&texts[BASE]), &base) != ST_OK ||
@@ -110,16 +153,12 @@ static enum st_code screen_merge(const struct st_buf texts[SIDES], struct st_str
         st_queue_file_read(merged, &result) != ST_OK)
         return ST_NO_MEMORY;
 
+    *overlaps += keeps_deleted_task(&base, &edited, &result);
     if (result.conflict_line != 0)
         *why = "an edit was not recorded, because it has a Git conflict";
     else if (misplaces_note(&base, &edited, &result))
         *why = "an edit was not recorded, because it has a note for a task that has moved or gone";
     return ST_OK;
-}
-
-static bool is_shown_as_finished(const struct st_file_task *task)
-{
-    return st_task_finished(st_task_state_of(st_str_of(task->planned->item.state)));
 }
 
 /* A task cannot be reopened while its outcome is on its way to the ledger. */
@@ -181,6 +220,55 @@ static int set_texts(struct edit_replay *r, struct st_str base, struct st_str ed
     return advance(r->s, r->e, ST_STR(""), false, &r->texts[OURS]);
 }
 
+/* An author may have chosen a number that another task had already, and goes on using it. */
+static int renumber_texts(struct edit_replay *r, const struct st_queue_file *base,
+                          const struct st_queue_file *edited)
+{
+    ST_AUTO(st_queue_version_release) struct st_queue_version latest = {0};
+    if (!load_kept(r->s, r->e, r->e->view.rendering, &latest))
+        return STRATA_OK;
+    int code = memory_code(r->s, st_queue_version_read(&latest));
+    if (code == STRATA_OK)
+        code = st_lib_begin(r->s);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_view_source source = st_view_source(r->s, r->e->view.subject);
+    struct st_view_call call = st_view_call_begin(&source, NULL);
+    struct st_buf renumbered = st_buf_new();
+    st_queue_file_renumber(&call, base, base, &latest, &renumbered);
+    if (renumbered.n > 0) {
+        st_buf_release(&r->texts[BASE]);
+        r->texts[BASE] = renumbered;
+        st_buf_reset(&r->texts[THEIRS]);
+        st_queue_file_renumber(&call, base, edited, &latest, &r->texts[THEIRS]);
+    }
+    return st_lib_end_with(r->s, st_view_call_end(&call));
+}
+
+/* Leaves the stages empty if the edit cannot be replayed. */
+static int make_stages(struct edit_replay *r, struct st_queue_edit edit)
+{
+    ST_AUTO(st_queue_file_release) struct st_queue_file base = {0}, edited = {0};
+    if (st_queue_file_read(edit.base, &base) != ST_OK ||
+        st_queue_file_read(edit.edited, &edited) != ST_OK)
+        return st_lib_no_memory(r->s);
+
+    uint64_t rows = checksum_of_rows(&base);
+    if (rows != 0 && rows != checksum_of_rows(&edited)) {
+        r->why = "an edit was not recorded, because it changes a table that is now a list; commit "
+                 "the queue here";
+        return STRATA_OK;
+    }
+
+    int code = set_texts(r, edit.base, edit.edited);
+    if (code == STRATA_OK)
+        code = renumber_texts(r, &base, &edited);
+    if (code != STRATA_OK)
+        return code;
+    return memory_code(r->s, st_adopted_number_edit(r->s, r->texts, r->stages));
+}
+
 static enum st_code merge_edit(struct edit_replay *r, size_t *overlaps)
 {
     st_buf_reset(&r->merged);
@@ -202,7 +290,8 @@ static int replay_stage(struct edit_replay *r, struct st_str before, struct st_s
     if (code == STRATA_OK)
         code = memory_code(r->s, merge_edit(r, &overlaps));
     if (code == STRATA_OK)
-        code = memory_code(r->s, screen_merge(r->texts, st_buf_str(&r->merged), &refusal));
+        code =
+            memory_code(r->s, screen_merge(r->texts, st_buf_str(&r->merged), &refusal, &overlaps));
     if (code != STRATA_OK)
         return code;
 
@@ -239,9 +328,7 @@ int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_queue_edit e
                             .stages = {st_buf_new(), st_buf_new(), st_buf_new()},
                             .texts = {st_buf_new(), st_buf_new(), st_buf_new()},
                             .merged = st_buf_new()};
-    int code = set_texts(&r, edit.base, edit.edited);
-    if (code == STRATA_OK)
-        code = memory_code(s, st_adopted_number_edit(s, r.texts, r.stages));
+    int code = make_stages(&r, edit);
     if (code == STRATA_OK && edit.must_wait != NULL) {
         code = find_early_reopening(s, r.stages, edit.must_wait);
         if (*edit.must_wait)

@@ -338,6 +338,52 @@ propose_beside_commit() {
     nobody_asks
 }
 
+@test "the web can delete a line that Strata has moved or rewritten" {
+    put a/QUEUE.md '## Ready' '- [ ] call' '- [ ] rent' '' '## In Progress' '' '## Done' '- [x] wash'
+    share_notes
+    web_edits '/call/s/\[ /[~/; /wash/s/\[x/[ /; /rent/a - [ ] shop [P1]'
+    pull a
+    exchange
+    web_edits '/call\|wash\|shop/d'
+    pull a
+    tasks_are "call cancelled,rent ready,shop cancelled,wash cancelled"
+    nobody_asks
+}
+
+@test "the deletion of a task that a machine has begun is reported" {
+    put a/QUEUE.md '## Ready' '- [ ] call' '- [ ] rent' '' '## In Progress'
+    share_notes
+    strata -C a claim 1 --agent bob
+    web_edits /call/d
+    pull a
+    asks_about a QUEUE.md
+    has "$(strata -C a list)" call
+}
+
+@test "a number that the web has chosen goes on meaning the web's task" {
+    share_queue
+    strata -C a add cook
+    for edit in '/rent/a - [ ] [seq:3] shop' '/shop/a - [ ] [seq:4] wash' '/shop/s/\[ /[x/' /wash/d; do
+        web_edits "$edit"
+        pull a
+        exchange
+    done
+    tasks_are "call ready,cook ready,rent ready,shop done,wash cancelled"
+    nobody_asks
+}
+
+@test "an edit of a table that has become a list is reported" {
+    git clone -q "$HUB" a
+    put a/QUEUE.md '| Task | Status |' '|---|---|' '| call | todo |' '| rent | todo |'
+    GIT_COMMITTER_DATE='2020-01-01 12:00:00 +0000' publish a
+    git clone -q "$HUB" web
+    create
+    web_edits '$a | shop | todo |'
+    pull a
+    asks_about a QUEUE.md
+    hasnt "$(cat a/QUEUE.md)" '|'
+}
+
 @test "a title that the web adds again is a new task" {
     share_queue
     for edit in '/rent/a - [ ] shop' '/shop/s/\[ \]/[x]/' '/call/i - [ ] shop'; do

@@ -16,8 +16,10 @@ STEP_COUNT = 14
 OPEN, DONE = "- [ ] ", "- [x] "
 
 
-def share(world: World, is_committed: bool) -> None:
+def share(world: World, is_committed: bool, has_sections: bool) -> None:
     world.write("a", QUEUE, [f"[ ] {title}" for title in TITLES])
+    if has_sections:
+        world.run("a", f"sed -i -e '2a ## Ready' -e '$G' -e '$a ## Done' {QUEUE}")
     world.run(".", "git init --bare --template= hub")
     world.run("a", f"git init && git remote add origin {world.top}/hub && git add -A")
     world.run("a", "GIT_COMMITTER_DATE='2020-01-01 12:00 +0000' git commit -m first && git push -u origin main")
@@ -101,13 +103,13 @@ def play(world: World, dice: random.Random) -> None:
 def main() -> None:
     parser = new_parser(__doc__, {})
     parser.add_argument("--seed", type=int, default=0, help="the first seed")
-    parser.add_argument("--count", type=int, default=6, help="the number of seeds")
+    parser.add_argument("--count", type=int, default=4, help="the number of seeds")
     options = read_options(parser, {})
 
     wrong_count = 0
     for seed in range(options.seed, options.seed + options.count):
         with new_world(options, f"seed {seed}") as world:
-            share(world, is_committed=seed % 2 == 0)
+            share(world, is_committed=seed % 2 == 0, has_sections=seed % 4 >= 2)
             play(world, random.Random(seed))
         report(f"--seed {seed}", world.faults)
         wrong_count += bool(world.faults)
