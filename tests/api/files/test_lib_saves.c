@@ -2,6 +2,7 @@
 #include "support/file_tools.h"
 
 #include "api/files/list/file_list.h"
+#include "api/internal/front_files.h"
 
 #include <stdlib.h>
 #include <unistd.h>
@@ -181,6 +182,42 @@ static void test_killed_at_each_step(void **state)
     }
 }
 
+static int note_guess(void *is_reported, const struct st_problem_file *file)
+{
+    *(bool *)is_reported |= file->problem == ST_PROBLEM_GUESSED;
+    return 0;
+}
+
+/* The update writes a received line, and the writer removes it. If Strata keeps the line, it must ask. */
+static void test_removal_after_a_killed_arrival(void **state)
+{
+    (void)state;
+    bool died = true;
+    for (uint64_t strike = 1; died; strike++) {
+        share("idle\n");
+        file_put_text(world_path(A "/M.md"), "idle\npaid\n");
+        files_update_by(A);
+        world_merge(B, A);
+        died = world_killed(update_b, strike, 0);
+
+        bool has_arrived = file_has(world_path(B "/M.md"), "paid");
+        file_put_text(world_path(B "/M.md"), has_arrived ? "idle\n" : "idle\ntea\n");
+        receive(A, B);
+        world_run("diff -r -x .strata " A " " B);
+
+        bool is_reported = false;
+        strata *s = world_open(B, "ann");
+        ok(s, st_problem_file_each(s, note_guess, &is_reported));
+        strata_close(s);
+
+        bool is_kept = file_has(world_path(B "/M.md"), "paid");
+        if (has_arrived)
+            assert_int_equal(is_kept, is_reported);
+        else
+            assert_true(is_kept);
+    }
+}
+
 static void saves_at_the_last_moment(const char *from)
 {
     if (strstr(from, "/M.md") != NULL)
@@ -244,6 +281,7 @@ int main(void)
         TEST(test_conflict_settled_by_hand),
         TEST(test_recent_counts_from_the_arrival),
         TEST(test_killed_at_each_step),
+        TEST(test_removal_after_a_killed_arrival),
         TEST(test_saved_while_it_is_deleted),
         TEST(test_damaged_lists_and_marks),
     };
