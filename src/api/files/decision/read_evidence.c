@@ -201,11 +201,10 @@ bool st_decide_by_git(const struct st_file_facts *f, struct st_file_order *order
                              "they were kept";
     }
 
-    /* The reflog does not tell a soft reset from a hard one, and a popped stash leaves no trace. */
-    bool may_continue_own = git->step == ST_GIT_BACK && !starts_from_newer && c.known > 0;
-    if (may_continue_own)
-        order->doubt =
-            "the save had only some of the lines that Git may have removed; all were kept";
+    /* The merge brings back what Git has taken away. The writer may not want that, or may have removed it itself. */
+    bool undoes_step = git->step == ST_GIT_BACK && !starts_from_newer && c.lacked + c.revived > 0;
+    if (undoes_step)
+        order->doubt = "the save lacked changes that Git may have undone; they were kept";
 
     bool is_usual = f->has_shown && f->hold == ST_PROBLEM_NONE && st_str_equal(base, f->shown_text);
     if (is_usual)

@@ -35,6 +35,10 @@ struct file_replay {
     struct st_git_text head;       /* in HEAD, as far as the moves are replayed */
     struct st_git_text restorable; /* what `git restore` would have written before that save */
     bool has_reset, has_checkout;  /* among the moves: a reset, and any other that writes files */
+
+    /* A hard reset would have given the index entry a new time. A soft one keeps the time, and a mixed one clears it. */
+    bool is_entry_old, is_entry_cleared;
+    bool has_mixed_reset; /* of the file's text; or a hard one, and then the entry was cleared */
 };
 
 static void replay_release(struct file_replay *r)
@@ -173,8 +177,9 @@ static struct st_git_facts facts_of(struct file_replay *r)
         git.step = r->is_base_uncertain ? ST_GIT_MAYBE_FORWARD : ST_GIT_FORWARD;
     git.has_unshared_lines = git.step == ST_GIT_BACK && !st_tracked_knows(r->t, git.text);
 
-    /* Staging a save overwrites the index entry, which would have shown an earlier `git restore` or stash. */
-    bool may_hide_step = r->step == ST_GIT_NONE && r->has_save && r->own.exists;
+    /* Staging or unstaging overwrites the index entry, which would have shown an earlier `git restore` or stash. */
+    bool is_entry_overwritten = r->has_save || r->has_mixed_reset;
+    bool may_hide_step = r->step == ST_GIT_NONE && is_entry_overwritten && r->own.exists;
     if (may_hide_step && (r->has_reset || !r->has_checkout)) {
         git.step = ST_GIT_MAYBE_BACK;
         git.text =
@@ -297,6 +302,19 @@ static void replay_commit(struct file_replay *r, const struct st_head_move *move
         note_save(r, text);
 }
 
+/* For moves without a commit, which have brought another text into HEAD. */
+static void replay_new_head(struct file_replay *r, struct st_git_text text)
+{
+    bool was_clean = st_git_texts_equal(r->has_save ? r->save : r->base, r->head);
+    bool has_spared_file = r->is_entry_old && !r->has_checkout;
+    if (!has_spared_file) {
+        note_git_text(r, text, was_clean && !r->has_reset);
+    } else if (r->is_entry_cleared) {
+        r->has_mixed_reset = true;
+        r->restorable = text;
+    }
+}
+
 /* No writer runs between the steps of a rebase. So all moves between two commits count as one. */
 static void replay_moves(struct file_replay *r, size_t first, size_t end)
 {
@@ -308,11 +326,10 @@ static void replay_moves(struct file_replay *r, size_t first, size_t end)
             continue;
 
         struct st_git_text text = st_git_text_in_commit(&r->texts, move->commit);
-        bool was_clean = st_git_texts_equal(r->has_save ? r->save : r->base, r->head);
         if (move->reads_files)
             replay_commit(r, move, text);
         else if (!st_git_texts_equal(text, r->head))
-            note_git_text(r, text, was_clean && !r->has_reset);
+            replay_new_head(r, text);
         r->head = text;
     }
 }
@@ -499,6 +516,8 @@ int st_git_replay(struct st_tracked *t, struct st_observation *seen, struct st_f
     if (has_base) {
         entry = st_git_staged(a, e->path);
         read_last_state(&r);
+        r.is_entry_old = f->disk == ST_DISK_CHANGED && entry.blob.n > 0 && !is_fresh(&r, entry);
+        r.is_entry_cleared = entry.ctime_ns == 0;
         replay_moves(&r, find_first_move(&r), a->move_count);
         if (is_replaced && !entry.is_unmerged) {
             replay_index(&r, entry);

@@ -61,7 +61,7 @@ def edit(world: World, dice: random.Random, note: str, step: int) -> None:
     world.attempt("a", dice.choice(EDITS).format(file=file, other=other, word=f"{note} step {step}"))
 
 
-def work(world: World, dice: random.Random, undo: str) -> None:
+def work(world: World, dice: random.Random, undo: str, goes_on: bool) -> None:
     """A command may fail, as when there is nothing to commit."""
     if "switch" in undo:
         world.run("a", "git switch -c try")
@@ -71,6 +71,11 @@ def work(world: World, dice: random.Random, undo: str) -> None:
         world.attempt("a", dice.choice(KEEPS).format(word=step))
 
     world.attempt("a", undo)
+    if goes_on:
+        if dice.random() < 0.3:
+            world.look("a")
+        for note in NOTES:
+            edit(world, dice, note, step + 1)
     if dice.random() < 0.3:
         world.attempt("a", dice.choice(KEEPS).format(word="last"))
 
@@ -93,6 +98,7 @@ def main() -> None:
     parser = new_parser(__doc__, {})
     parser.add_argument("--seed", type=int, default=0, help="the first seed")
     parser.add_argument("--count", type=int, default=len(UNDOS), help="the number of seeds")
+    parser.add_argument("--go-on", action="store_true", help="edit the files again after the undo")
     options = read_options(parser, {})
 
     wrong_count = 0
@@ -102,7 +108,7 @@ def main() -> None:
                 world.write("a", f"{note}.md", [f"{note} {word}" for word in ("first", "open", "third", "last")])
             world.share()
             world.run("a", "git commit --allow-empty -m 'a commit to undo' && strata status")
-            work(world, random.Random(seed), UNDOS[seed % len(UNDOS)])
+            work(world, random.Random(seed), UNDOS[seed % len(UNDOS)], options.go_on)
             check(world)
         report(f"--seed {seed}", world.faults)
         wrong_count += bool(world.faults)

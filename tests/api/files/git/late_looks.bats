@@ -379,6 +379,37 @@ stash_rename_and_pull() { # stash_rename_and_pull SECONDS_BEFORE
     asks_about a notes.md
 }
 
+@test "after a soft or mixed reset, a corrected line replaces the old one" {
+    share_notes
+    echo '- rent of May' >>a/notes.md
+    for undo in 'git reset --soft HEAD~' 'git reset HEAD~' 'git reset --soft HEAD~ && git commit -m again'; do
+        commit a
+        exchange
+        sh -c "cd a && $undo"
+        sed -i "s/rent of .*/rent of month $((++count))/" a/notes.md
+        exchange
+        notes_have_gained "- rent of month $count"
+        nobody_asks
+    done
+}
+
+@test "a file stays listed if an edit ends its hold, and lines come back" {
+    share_notes
+    for undo in 'checkout HEAD~ -- notes.md' 'reset --hard HEAD~'; do
+        echo "- mistake $((++count))" >>a/notes.md
+        commit a
+        exchange
+        sh -c "cd a && git $undo"
+        exchange
+        echo "- rule $count" >>a/notes.md
+        exchange
+        grep -q "mistake $count" b/notes.md
+        asks_about a notes.md
+        strata -C a track notes.md
+        commit a
+    done
+}
+
 @test "a commit that undoes the one before it counts" {
     share_notes
     for day in Friday Monday; do

@@ -38,4 +38,5 @@ foreach script, variants : {'git_matrix.py': git_matrices, 'git_histories.py': g
 endforeach
 
 test('beside-git-undos', files('git_undos.py'), args: ['--seed', '33'], env: cli_env + in_memory, depends: strata, timeout: 900)
+test('beside-git-undos-and-edits', files('git_undos.py'), args: ['--go-on', '--seed', '2'], env: cli_env + in_memory, depends: strata, timeout: 900)
 test('beside-git-queue-histories', files('queue_histories.py'), env: cli_env + in_memory, depends: strata, timeout: 900)
