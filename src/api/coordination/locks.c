@@ -6,6 +6,8 @@
 
 #include "api/internal/ledger_home.h"
 
+#include <stdio.h>
+
 /* Borrows the strings of the lease. */
 static strata_lock lock_of(strata *s, const struct st_lease *from)
 {
@@ -57,10 +59,16 @@ static int check_term(strata *s, uint64_t ttl_ms)
     return STRATA_OK;
 }
 
-static int timed_out(strata *s, const char *name, const strata_lock *l)
+/* An agent often has the name of its folder, which is the same on all machines. So the error names the machine too. */
+static int timed_out(strata *s, const strata_lock *l, uint64_t machine)
 {
-    st_lib_fail(s, ST_TIMEOUT, "%s is held by %s for another %llu s at most", name,
-                st_agent_shown(l->holder), (unsigned long long)((l->left_ms + 999) / 1000));
+    char where[ST_AGENT_SIZE_MAX + 32] = "";
+    if (!st_ledger_is_own(s->ledger, machine))
+        snprintf(where, sizeof where, ", on the machine %s",
+                 st_lib_replica_name(s, st_ledger_machine_of(s->ledger, machine)));
+
+    st_lib_fail(s, ST_TIMEOUT, "%s is held by %s for another %llu s at most%s", l->name,
+                st_agent_shown(l->holder), (unsigned long long)((l->left_ms + 999) / 1000), where);
     st_lib_hint(s, "go on with other work, or wait for it: --wait 60s");
     return ST_TIMEOUT;
 }
@@ -103,7 +111,7 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
     if (!st_lib_keep(s, &lease.name))
         return st_lib_no_memory(s);
     *out = lock_of(s, &lease);
-    return got ? STRATA_OK : timed_out(s, name, out);
+    return got ? STRATA_OK : timed_out(s, out, lease.machine);
 }
 
 static int lock_command(strata *s, enum st_command_kind kind, const char *name, uint64_t token,

@@ -84,6 +84,7 @@ proposals_of() { # proposals_of KEY
     on_next_pushes 'cd "$TOP/b"; "$STRATA" lock acquire deploy --agent bob >/dev/null; push'
     try 5 lock acquire deploy
     has "$stderr" "held by bob"
+    has "$stderr" "on the machine b"
 }
 
 @test "after a lost reply, the entry counts once" {
