@@ -68,6 +68,22 @@ static size_t count_files(const json_t *files, enum st_revert_change change)
     return count;
 }
 
+static int count_vanished(void *count, const struct st_problem_file *file)
+{
+    *(uint64_t *)count += file->problem == ST_PROBLEM_VANISHED;
+    return STRATA_OK;
+}
+
+/* Such files do not count as deleted until an operator has answered, so a revert leaves them missing. */
+static void note_vanished(struct action_call *call)
+{
+    uint64_t count = 0;
+    if (st_problem_file_each(call->s, count_vanished, &count) == STRATA_OK && count > 0)
+        action_note(call,
+                    "%s missing only on this machine; to restore such files, see: strata pending",
+                    say_count(count, "file is", "files are").text);
+}
+
 static int revert_files(struct action_call *call)
 {
     json_auto_t *files = json_array();
@@ -82,6 +98,7 @@ static int revert_files(struct action_call *call)
     int code = st_files_revert(call->s, &request);
     if (code != STRATA_OK)
         return code;
+    note_vanished(call);
 
     bool differs =
         count_files(files, ST_REVERT_RESTORED) + count_files(files, ST_REVERT_REPLACED) > 0;

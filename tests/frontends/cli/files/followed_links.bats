@@ -51,6 +51,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     [ -e "$B/ports.md" ]
     same "$(problems a)" "vanished vanished"
     has "$(in_claude a pending)" "3 files of $A/: missing here"
+    has "$(in_claude a revert ./ --deleted --to 7d 2>&1)" "missing only on this machine"
 
     at a person 0 track --take --only vanished a/.claude/
     answer a "$A/"
