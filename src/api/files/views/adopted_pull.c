@@ -11,6 +11,7 @@
  *   its own commits, and those that it has recorded.
  * - As for any shared file, another clone's commit counts only once the usual branch has it. Until then, the file
  *   stays as Git has left it, or else the next `git commit -a` would take the edits out of the branch.
+ * - A job's pending items end with it. So a machine reports each commit that a job could not apply.
  * - A replica's commit also shows what other machines have done. So its revert is only reported.
  *
  * <home>/pulled-<hash of the file's path> has "MARK SEEN SETTLED": st_git_head_mark() and HEAD at the last
@@ -53,6 +54,7 @@ struct pulling {
     struct st_buf committed; /* the text of HEAD */
     struct st_buf commits, before, after;
     bool is_waiting, awaits_ledger, has_unmerged, has_own_commit;
+    bool has_failed; /* a part of the present commit is put aside */
 };
 
 static void pulling_release(struct pulling *p)
@@ -83,7 +85,8 @@ static int replay(struct pulling *p, const char *revision, struct st_queue_edit 
 static int replay_commit(struct pulling *p, const struct st_queue_commit *commit)
 {
     struct st_queue_edit edit = {st_buf_str(&p->before), st_buf_str(&p->after), !commit->is_own,
-                                 .must_wait = commit->is_own ? NULL : &p->awaits_ledger};
+                                 .must_wait = commit->is_own ? NULL : &p->awaits_ledger,
+                                 .has_failed = &p->has_failed};
     char parent[ST_OBJECT_ID_SIZE + 1];
     snprintf(parent, sizeof parent, "%.*s^", (int)commit->id.n, commit->id.p);
     return replay(p, parent, edit);
@@ -147,7 +150,25 @@ static struct st_queue_change change_of(const struct pulling *p,
 
 static int list_as_taken(struct pulling *p, const struct st_queue_commit *commit, int code)
 {
+    bool has_failed_in_job = p->has_failed && st_log_is_ephemeral(&p->s->log);
+    if (code == STRATA_OK && has_failed_in_job)
+        code = st_taken_add_failure(p->s, commit);
     return code == STRATA_OK ? st_taken_add_commit(p->s, change_of(p, commit)) : code;
+}
+
+/* For a commit that is taken already. */
+static int report_failure_of_job(struct pulling *p, const struct st_queue_commit *commit,
+                                 struct st_commit_facts facts)
+{
+    if (!facts.awaits_report || st_log_is_ephemeral(&p->s->log))
+        return STRATA_OK;
+
+    char why[128];
+    snprintf(why, sizeof why, "a job could not apply all of commit %.8s; check its tasks",
+             commit->id.p);
+    st_queue_history_text(&p->history, commit->id, "", &p->after);
+    int code = st_adopted_hold(p->s, p->e, st_buf_str(&p->after), why);
+    return code == STRATA_OK ? st_taken_add_report(p->s, commit) : code;
 }
 
 static bool expects_records(const struct pulling *p, const struct st_queue_commit *commit,
@@ -180,6 +201,7 @@ static int hold_version(struct pulling *p, const struct st_queue_commit *commit)
 
     const char *why =
         "a commit from a clone without Strata has another version; it was not recorded";
+    p->has_failed = true;
     return list_as_taken(p, commit, st_adopted_hold(p->s, p->e, st_buf_str(&p->after), why));
 }
 
@@ -206,8 +228,10 @@ static int take_foreign(struct pulling *p, const struct st_queue_commit *commit,
         code = search_records(p, commit, &facts);
     if (code == STRATA_OK && !facts.is_taken)
         code = st_taken_has_original(p->s, &p->history, change_of(p, commit), &is_copy);
-    if (code != STRATA_OK || facts.is_taken)
+    if (code != STRATA_OK)
         return code;
+    if (facts.is_taken)
+        return report_failure_of_job(p, commit, facts);
 
     p->has_unmerged |= !is_merged && !is_copy;
     if (!is_merged || !has_parent_text)
@@ -219,12 +243,15 @@ static int take_foreign(struct pulling *p, const struct st_queue_commit *commit,
 
 static int take_commit(struct pulling *p, const struct st_queue_commit *commit)
 {
+    p->has_failed = false;
     struct st_commit_facts facts;
     int code = st_commit_facts_read(p->s, commit, &facts);
     if (code == STRATA_OK && commit->is_own && !facts.has_address_of_replica)
         code = st_taken_add_committer(p->s, commit->committer);
-    if (code != STRATA_OK || facts.is_taken || !facts.is_since_sharing)
+    if (code != STRATA_OK || !facts.is_since_sharing)
         return code;
+    if (facts.is_taken)
+        return report_failure_of_job(p, commit, facts);
 
     st_queue_history_text(&p->history, commit->id, "^", &p->before);
     st_queue_history_text(&p->history, commit->id, "", &p->after);

@@ -261,7 +261,9 @@ static int report(struct st_queue_update *u, const struct st_edits *edits, size_
         st_lib_notice(s, "%s, line %u was not read: %s", u->e->path, edits->unread[i].line,
                       edits->unread[i].why);
 
-    if (!incomplete)
+    /* The author of a commit sees no note, so the caller opens a pending item. */
+    u->next->is_incomplete = incomplete && u->next->is_from_other_clone;
+    if (!incomplete || u->next->is_incomplete)
         return STRATA_OK;
     return put_aside(
         u, st_buf_str(&u->saved),

@@ -21,15 +21,15 @@
 
 #include <stdio.h>
 
-/* Appends the next version to `shown`, unless the latest stays. */
-static int advance(strata *s, struct st_file_entry *e, struct st_str text, bool is_from_other_clone,
-                   struct st_buf *shown)
+/* Appends the next version to next->text, unless the latest stays. */
+static int advance(strata *s, struct st_file_entry *e, struct st_str text,
+                   struct st_adopted_next *next)
 {
     ST_AUTO(st_rendering_release) struct st_rendering version = {0};
-    struct st_adopted_next next = {
-        .version = &version, .text = shown, .is_from_other_clone = is_from_other_clone};
-    int code = st_adopted_update(s, e, text, false, &next);
-    if (code != STRATA_OK || shown->n == 0)
+    next->version = &version;
+    int code = st_adopted_update(s, e, text, false, next);
+    next->version = NULL;
+    if (code != STRATA_OK || next->text->n == 0)
         return code;
 
     char key[ST_BLOCK_KEY_SIZE];
@@ -38,7 +38,7 @@ static int advance(strata *s, struct st_file_entry *e, struct st_str text, bool 
     if (st_kept_save(s->log.env, s->files->kept, key, &version, &fault) != ST_OK)
         return st_lib_fault(s, &fault);
 
-    memcpy(e->view.rendering, next.name, sizeof next.name);
+    memcpy(e->view.rendering, next->name, sizeof next->name);
     st_files_changed(s, e);
     return STRATA_OK;
 }
@@ -46,7 +46,7 @@ static int advance(strata *s, struct st_file_entry *e, struct st_str text, bool 
 int st_adopted_record(strata *s, struct st_file_entry *e, struct st_str text)
 {
     ST_AUTO(st_buf_release) struct st_buf unused = st_buf_new();
-    return advance(s, e, text, false, &unused);
+    return advance(s, e, text, &(struct st_adopted_next){.text = &unused});
 }
 
 static bool load_kept(strata *s, const struct st_file_entry *e, const char *name,
@@ -196,6 +196,7 @@ struct edit_replay {
     struct st_buf stages[ST_EDIT_STAGES];
     struct st_buf texts[SIDES];
     struct st_buf merged;
+    size_t overlap_count;
     const char *why; /* a part of the edit was not recorded; else NULL */
 };
 
@@ -217,7 +218,7 @@ static int set_texts(struct edit_replay *r, struct st_str base, struct st_str ed
     st_buf_add_str(&r->texts[THEIRS], edited);
     if (r->texts[BASE].failed || r->texts[THEIRS].failed)
         return st_lib_no_memory(r->s);
-    return advance(r->s, r->e, ST_STR(""), false, &r->texts[OURS]);
+    return advance(r->s, r->e, ST_STR(""), &(struct st_adopted_next){.text = &r->texts[OURS]});
 }
 
 /* An author may have chosen a number that another task had already, and goes on using it. */
@@ -269,13 +270,59 @@ static int make_stages(struct edit_replay *r, struct st_queue_edit edit)
     return memory_code(r->s, st_adopted_number_edit(r->s, r->texts, r->stages));
 }
 
-static enum st_code merge_edit(struct edit_replay *r, size_t *overlaps)
+static bool is_blank(struct st_str text)
+{
+    return st_text_trim(text, " \t\n").n == 0;
+}
+
+static bool is_indented(struct st_str text)
+{
+    return st_text_starts(text, " ") || st_text_starts(text, "\t");
+}
+
+/* Appends the lines that the edit has inserted. False: it has changed a line too, or extends one by indented lines. */
+static bool find_insertions(struct st_str base, struct st_str edited, struct st_buf *out)
+{
+    bool follows_old_line = true;
+    while (edited.n > 0) {
+        struct st_str line = st_take_until(&edited, '\n');
+        struct st_str base_rest = base;
+        if (base.n > 0 && st_str_equal(line, st_take_until(&base_rest, '\n'))) {
+            base = base_rest;
+            follows_old_line = true;
+        } else if (follows_old_line && is_indented(line)) {
+            return false;
+        } else {
+            st_buf_add_line(out, line);
+            follows_old_line &= is_blank(line);
+        }
+    }
+    return base.n == 0 && !out->failed;
+}
+
+/* Strata moves tasks, and removes the empty lines of an emptied section. A task that is inserted among such lines
+ * does not depend on them, so it is kept. The merge appends our lines after this call. */
+static void settle_overlap(void *replay, size_t line, struct st_str base, struct st_str ours,
+                           struct st_str edited)
+{
+    (void)line;
+    struct edit_replay *r = replay;
+    ST_AUTO(st_buf_release) struct st_buf insertions = st_buf_new();
+    if (find_insertions(base, edited, &insertions) && !is_indented(ours))
+        st_buf_add_str(&r->merged, st_buf_str(&insertions));
+    else
+        r->overlap_count++;
+}
+
+static enum st_code merge_edit(struct edit_replay *r)
 {
     st_buf_reset(&r->merged);
+    r->overlap_count = 0;
     enum st_code code = st_adopted_align(r->s, r->texts);
     if (code == ST_OK)
-        code = st_lines_merge(st_buf_str(&r->texts[BASE]), st_buf_str(&r->texts[OURS]),
-                              st_buf_str(&r->texts[THEIRS]), ST_PREFER_A, &r->merged, overlaps);
+        code = st_lines_merge_each(st_buf_str(&r->texts[BASE]), st_buf_str(&r->texts[OURS]),
+                                   st_buf_str(&r->texts[THEIRS]), ST_PREFER_A, &r->merged,
+                                   settle_overlap, r);
     return code == ST_OK ? st_adopted_keep_one_marker(&r->merged) : code;
 }
 
@@ -284,14 +331,13 @@ static int replay_stage(struct edit_replay *r, struct st_str before, struct st_s
     if (st_str_equal(before, after))
         return STRATA_OK;
 
-    size_t overlaps = 0;
     const char *refusal = NULL;
     int code = set_texts(r, before, after);
     if (code == STRATA_OK)
-        code = memory_code(r->s, merge_edit(r, &overlaps));
+        code = memory_code(r->s, merge_edit(r));
     if (code == STRATA_OK)
-        code =
-            memory_code(r->s, screen_merge(r->texts, st_buf_str(&r->merged), &refusal, &overlaps));
+        code = memory_code(
+            r->s, screen_merge(r->texts, st_buf_str(&r->merged), &refusal, &r->overlap_count));
     if (code != STRATA_OK)
         return code;
 
@@ -305,10 +351,14 @@ static int replay_stage(struct edit_replay *r, struct st_str before, struct st_s
         return STRATA_OK;
     }
 
-    if (overlaps > 0)
+    if (r->overlap_count > 0)
         r->why = "a part of an edit was not recorded, because those lines have changed meanwhile";
     ST_AUTO(st_buf_release) struct st_buf unused = st_buf_new();
-    return advance(r->s, r->e, st_buf_str(&r->merged), r->is_from_other_clone, &unused);
+    struct st_adopted_next next = {.text = &unused, .is_from_other_clone = r->is_from_other_clone};
+    code = advance(r->s, r->e, st_buf_str(&r->merged), &next);
+    if (next.is_incomplete)
+        r->why = "a part of a commit's edit could not be applied";
+    return code;
 }
 
 /* A refusal of that text must not become one of the file, so this works on a copy of the entry. */
@@ -339,6 +389,11 @@ int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_queue_edit e
         code = replay_stage(&r, st_buf_str(&r.stages[i - 1]), st_buf_str(&r.stages[i]));
 
     if (st_files_is_refusal(code))
-        return st_adopted_hold(s, e, edit.edited, "an edit could not be recorded");
-    return code == STRATA_OK && r.why != NULL ? st_adopted_hold(s, e, edit.edited, r.why) : code;
+        r.why = "an edit could not be recorded";
+    else if (code != STRATA_OK || r.why == NULL)
+        return code;
+
+    if (edit.has_failed != NULL)
+        *edit.has_failed = true;
+    return st_adopted_hold(s, e, edit.edited, r.why);
 }

@@ -7,8 +7,10 @@
 struct st_queue_edit {
     struct st_str base, edited;
     bool is_from_other_clone;
-    bool
-        *must_wait; /* if not NULL, it is set instead of recording an edit that awaits the ledger */
+
+    /* Both may be NULL. */
+    bool *must_wait;  /* set instead of recording an edit that awaits the ledger */
+    bool *has_failed; /* set if a part of the edit is put aside */
 };
 
 /* Both make and keep a new latest version. The first reads a text as if it were in the file. The second

@@ -13,6 +13,8 @@
 #define COMMITTERS   "committers"
 #define SHARED_SINCE "shared since"
 #define TAKEN        "taken"
+#define FAILED       "failed"
+#define REPORTED     "reported"
 
 struct set_text {
     char text[ST_OBJECT_ID_SIZE + 8];
@@ -56,6 +58,14 @@ static struct st_attribute read_set(struct st_view_call *c, const char *name)
     return set;
 }
 
+static bool has_member(struct st_attribute set, const char *member)
+{
+    for (size_t i = 0; i < set.count; i++)
+        if (st_str_equal(set.items[i].value, st_str_of(member)))
+            return true;
+    return false;
+}
+
 int st_commit_facts_read(strata *s, const struct st_queue_commit *commit,
                          struct st_commit_facts *out)
 {
@@ -65,12 +75,12 @@ int st_commit_facts_read(strata *s, const struct st_queue_commit *commit,
 
     struct st_view_source source = st_view_source(s, "");
     struct st_view_call call = st_view_call_begin(&source, NULL);
-    *out = (struct st_commit_facts){.is_taken = read_set(&call, commit_set(commit).text).present};
+    struct st_attribute set = read_set(&call, commit_set(commit).text);
+    *out = (struct st_commit_facts){.is_taken = set.present};
+    out->awaits_report = has_member(set, FAILED) && !has_member(set, REPORTED);
 
-    struct set_text committer = committer_member(commit->committer);
-    struct st_attribute set = read_set(&call, COMMITTERS);
-    for (size_t i = 0; i < set.count; i++)
-        out->has_address_of_replica |= st_str_equal(set.items[i].value, st_str_of(committer.text));
+    set = read_set(&call, COMMITTERS);
+    out->has_address_of_replica = has_member(set, committer_member(commit->committer).text);
 
     set = read_set(&call, SHARED_SINCE);
     for (size_t i = 0; i < set.count; i++) {
@@ -109,6 +119,16 @@ int st_taken_add_commit(strata *s, struct st_queue_change change)
         !collect_member(&ops, patch_set(change).text, change.commit->id))
         return st_lib_no_memory(s);
     return st_files_append(s, &ops, &written);
+}
+
+int st_taken_add_failure(strata *s, const struct st_queue_commit *commit)
+{
+    return add_member(s, commit_set(commit).text, FAILED);
+}
+
+int st_taken_add_report(strata *s, const struct st_queue_commit *commit)
+{
+    return add_member(s, commit_set(commit).text, REPORTED);
 }
 
 int st_taken_add_committer(strata *s, struct st_str address)

@@ -3,7 +3,7 @@
  *
  * These are sets in ST_LAYOUT_ENTITY:
  *
- *   commit ID     "taken"
+ *   commit ID     "taken"; also "failed" if a job could not apply all of it, and "reported" once a machine has an item
  *   patch HASH    the taken commits with one author's time, which add and remove the same lines
  *   text HASH     "taken": a HEAD has had this text, and none of its commits was left to take
  *   revert ID     "taken"; the ID is that of the reverted commit, because a rebase changes the revert's own
@@ -24,6 +24,7 @@ struct st_queue_change {
 
 struct st_commit_facts {
     bool is_taken;
+    bool awaits_report; /* it has failed in a job, whose pending item ends with its clone */
     bool has_address_of_replica;
     bool is_since_sharing;
 };
@@ -38,6 +39,8 @@ int st_taken_has_original(strata *s, struct st_queue_history *h, struct st_queue
 int st_taken_add_replica(strata *s, uint64_t now_s, bool *is_joining);
 int st_taken_add_committer(strata *s, struct st_str address);
 int st_taken_add_commit(strata *s, struct st_queue_change change);
+int st_taken_add_failure(strata *s, const struct st_queue_commit *commit);
+int st_taken_add_report(strata *s, const struct st_queue_commit *commit);
 int st_taken_add_text(strata *s, struct st_str text);
 int st_taken_add_revert(strata *s, const char *reverted, bool *was_listed);
 

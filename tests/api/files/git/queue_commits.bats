@@ -360,6 +360,45 @@ propose_beside_commit() {
     has "$(strata -C a list)" call
 }
 
+@test "the web can add a task to a section that the machines have emptied" {
+    put a/QUEUE.md '## Todo' '' '- [ ] call' '- [ ] rent' '' '## Done' '' '- [x] milk'
+    share_notes
+    for task in 1 2; do strata -C a done $task; done
+    exchange
+    web_edits '/rent/a - [ ] shop'
+    pull a
+    tasks_are "call done,milk done,rent done,shop ready"
+    nobody_asks
+}
+
+@test "the tick of a claimed task is reported" {
+    share_queue
+    strata -C a claim 1 --agent bob
+    web_edits '/call/s/\[ \]/[x]/'
+    pull a
+    asks_about a QUEUE.md
+}
+
+@test "one machine reports a commit that a job could not apply" {
+    share_queue
+    strata -C a claim 1 --agent bob
+    exchange
+    web_edits '/call/s/\[ \]/[x]/'
+    for job in first second; do
+        git clone -q "$HUB" $job
+        share_in_job $job
+        try 0 -C $job sync
+    done
+
+    pull a
+    exchange
+    pull b
+    asks_about a QUEUE.md
+    has "$(strata -C a pending --unseen)" "a job could not apply"
+    strata -C a track QUEUE.md
+    nobody_asks
+}
+
 @test "a number that the web has chosen goes on meaning the web's task" {
     share_queue
     strata -C a add cook

@@ -2,6 +2,7 @@
 """queue_histories.py - a clone without Strata edits the shared queue, with few titles. STRATA is the program.
 
 Machines and jobs import its commits now and then. Each added line must become one task, which follows that line.
+Sometimes a machine finishes all tasks, without a commit.
 With an odd seed, the queue was at first committed only before it was shared.
 """
 import json
@@ -42,13 +43,13 @@ def commit_on(world: World, at: str) -> None:
     world.run("web", "git pull")
 
 
-def edit_on_web(world: World, dice: random.Random, tasks: Counter[tuple[str, str]]) -> None:
+def edit_on_web(world: World, dice: random.Random, tasks: Counter[tuple[str, str]], only_adds: bool) -> None:
     lines = world.text("web", QUEUE).splitlines()
     places = [i for i, line in enumerate(lines) if line.startswith("- ")]
     place = dice.choice(places)
     title = lines[place].split()[-1]
     is_open = lines[place].startswith(OPEN)
-    step = dice.choice(["add", "tick", "remove"])
+    step = "add" if only_adds else dice.choice(["add", "tick", "remove"])
 
     if step == "remove" and len(places) > 1:
         del lines[place]
@@ -72,6 +73,15 @@ def edit_on_web(world: World, dice: random.Random, tasks: Counter[tuple[str, str
     world.run("web", "git commit -am web && git push")
 
 
+def finish_all(world: World, at: str, tasks: Counter[tuple[str, str]]) -> None:
+    pull_on(world, at)
+    for task in json.loads(world.run(at, "strata list --json").stdout)["data"]:
+        world.run(at, f"strata done {task['seq']}")
+    world.exchange()
+    for title in TITLES:
+        tasks[title, "done"] += tasks.pop((title, "ready"), 0)
+
+
 def check(world: World, at: str, tasks: Counter[tuple[str, str]]) -> None:
     listing = json.loads(world.run(at, "strata list --all --json").stdout)["data"]
     found = Counter((task["title"], task["state"]) for task in listing)
@@ -81,13 +91,18 @@ def check(world: World, at: str, tasks: Counter[tuple[str, str]]) -> None:
 
 def play(world: World, dice: random.Random) -> None:
     tasks = Counter((title, "ready") for title in TITLES)
+    is_web_behind = False  # it shows finished tasks as open
     for step in range(STEP_COUNT):
-        edit_on_web(world, dice, tasks)
-        importer = dice.choices(["nobody", "pull", "commit", "job"], [5, 5, 1, 1])[0]
+        edit_on_web(world, dice, tasks, only_adds=is_web_behind)
+        importer = dice.choices(["nobody", "pull", "commit", "job", "worker"], [5, 5, 2, 1, 1])[0]
         if importer == "pull":
             pull_on(world, dice.choice(world.machines))
         elif importer == "commit":
             commit_on(world, dice.choice(world.machines))
+            is_web_behind = False
+        elif importer == "worker":
+            finish_all(world, dice.choice(world.machines), tasks)
+            is_web_behind = True
         elif importer == "job":
             world.start_job(f"job{step}")
             world.sync(f"job{step}")
