@@ -190,3 +190,23 @@ exchange_with_old() {
     exchange
     same "$(strata -C b list --all | grep shop)" "2  P2  done  shop"
 }
+
+@test "0.9.0 reads the mark of a commit that has failed in a job, and keeps its new task once" {
+    put a/QUEUE.md '- [ ] call' '- [ ] rent'
+    share_with_old
+    strata -C a claim 1 --agent bob
+    exchange
+    sed -i '/call/s/\[ \]/[x]/; /rent/a - [ ] shop' web/QUEUE.md
+    GIT_COMMITTER_EMAIL=web@example.org publish web
+    git clone -q "$HUB" job
+    "$new" -C job init --ephemeral
+    "$new" -C job share --yes
+    has "$("$new" -C job pending)" QUEUE.md
+    "$new" -C job sync
+
+    exchange
+    pull a
+    exchange
+    same "$(strata -C b list --all | grep -c shop)" 1
+    try 0 -C a doctor
+}
