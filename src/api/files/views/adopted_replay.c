@@ -187,6 +187,37 @@ static int find_early_reopening(strata *s, const struct st_buf stages[ST_EDIT_ST
     return st_map_release(&was_finished) ? STRATA_OK : st_lib_no_memory(s);
 }
 
+/* Rewording a line without a number removes its task, and adds one. If that task is finished, but the author still
+ * saw it as open, the work would be done twice. */
+static int find_reworded_finished(strata *s, const struct st_buf stages[ST_EDIT_STAGES],
+                                  struct st_str latest_text, bool *out)
+{
+    ST_AUTO(st_queue_file_release) struct st_queue_file base = {0}, rest = {0}, edited = {0};
+    ST_AUTO(st_queue_file_release) struct st_queue_file latest = {0};
+    if (st_queue_file_read(st_buf_str(&stages[ST_STAGE_BASE]), &base) != ST_OK ||
+        st_queue_file_read(st_buf_str(&stages[ST_STAGE_REMOVALS]), &rest) != ST_OK ||
+        st_queue_file_read(st_buf_str(&stages[ST_STAGE_EDITED]), &edited) != ST_OK ||
+        st_queue_file_read(latest_text, &latest) != ST_OK)
+        return st_lib_no_memory(s);
+
+    struct st_map is_kept_or_open = {0};
+    for (size_t i = 0; i < rest.task_count; i++)
+        *st_map_at(&is_kept_or_open, 0, rest.tasks[i].seq) = true;
+    for (size_t i = 0; i < latest.task_count; i++)
+        if (!is_shown_as_finished(&latest.tasks[i]))
+            *st_map_at(&is_kept_or_open, 0, latest.tasks[i].seq) = true;
+
+    bool removes_finished = false, adds_task = false;
+    for (size_t i = 0; i < base.task_count; i++)
+        removes_finished |= !is_shown_as_finished(&base.tasks[i]) &&
+                            !st_map_get(&is_kept_or_open, 0, base.tasks[i].seq);
+    for (size_t i = 0; i < edited.task_count; i++)
+        adds_task |= edited.tasks[i].seq.n == 0;
+
+    *out = removes_finished && adds_task;
+    return st_map_release(&is_kept_or_open) ? STRATA_OK : st_lib_no_memory(s);
+}
+
 /* --- replaying -------------------------------------------------------------------------------- */
 
 struct edit_replay {
@@ -384,6 +415,12 @@ int st_adopted_replay(strata *s, struct st_file_entry *e, struct st_queue_edit e
         if (*edit.must_wait)
             return code;
     }
+
+    bool may_repeat_work = false;
+    if (code == STRATA_OK)
+        code = find_reworded_finished(s, r.stages, st_buf_str(&r.texts[OURS]), &may_repeat_work);
+    if (may_repeat_work)
+        r.why = "an edit may have reworded a finished task; if so, cancel the new one";
 
     for (int i = 1; code == STRATA_OK && i < ST_EDIT_STAGES; i++)
         code = replay_stage(&r, st_buf_str(&r.stages[i - 1]), st_buf_str(&r.stages[i]));

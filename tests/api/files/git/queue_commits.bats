@@ -363,12 +363,27 @@ propose_beside_commit() {
 @test "the web can add a task to a section that the machines have emptied" {
     put a/QUEUE.md '## Todo' '' '- [ ] call' '- [ ] rent' '' '## Done' '' '- [x] milk'
     share_notes
-    for task in 1 2; do strata -C a done $task; done
+    for task in 1 2; do strata -C a "done" $task; done
     exchange
     web_edits '/rent/a - [ ] shop'
     pull a
     tasks_are "call done,milk done,rent done,shop ready"
     nobody_asks
+}
+
+@test "rewording an untagged line is reported only if its task is finished" {
+    share_queue
+    for edit in '/rent/a - [ ] sop' s/sop/shop/; do
+        web_edits "$edit"
+        pull a
+    done
+    tasks_are "call ready,rent ready,shop ready,sop cancelled"
+    nobody_asks
+
+    strata -C a "done" 4
+    web_edits s/shop/shopping/
+    pull a
+    asks_about a QUEUE.md
 }
 
 @test "the tick of a claimed task is reported" {
