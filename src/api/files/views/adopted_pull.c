@@ -487,12 +487,15 @@ static bool has_conflict(struct st_str text)
            f.conflict_line != 0;
 }
 
-/* A joining clone's file with a marker stems from a commit. But a shallow clone lacks the commit's parent, so only
- * the whole text can tell it of new lines. In a job, those may be the lines of an unmerged branch. */
-static int read_joins_by_commit(strata *s, const char *marker, bool *out)
+/* A joining clone's file stems from a commit if it has a marker, or if a job has not changed it. But a shallow clone
+ * lacks the commit's parent, so only the whole text can tell it of new lines. In a job, those may be the lines of an
+ * unmerged branch. */
+static int read_joins_by_commit(strata *s, const char *path, const char *marker, bool *out)
 {
-    *out = marker[0] != '\0' && !st_git_is_shallow(s);
-    if (*out || !st_log_is_ephemeral(&s->log))
+    bool is_job = st_log_is_ephemeral(&s->log);
+    bool stems_from_commit = marker[0] != '\0' || (is_job && st_git_has_unchanged(s, path));
+    *out = stems_from_commit && !st_git_is_shallow(s);
+    if (*out || !is_job)
         return STRATA_OK;
 
     bool is_merged = true;
@@ -521,7 +524,7 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
 
     bool joins_by_commit = false;
     if (code == STRATA_OK && is_joining)
-        code = read_joins_by_commit(s, marker, &joins_by_commit);
+        code = read_joins_by_commit(s, e->path, marker, &joins_by_commit);
     bool is_own_first_text = e->view.rendering[0] == '\0' && !joins_by_commit;
     bool may_be_pulled = out->has_moved || strcmp(marker, e->view.rendering) != 0;
     if (code != STRATA_OK || is_own_first_text || !may_be_pulled)

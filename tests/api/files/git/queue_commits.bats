@@ -479,6 +479,24 @@ propose_beside_commit() {
     nobody_asks
 }
 
+@test "a job adds a title again that is done, if the queue was committed only before it was shared" {
+    git clone -q "$HUB" a
+    put a/QUEUE.md '- [ ] call' '- [x] rent'
+    GIT_COMMITTER_DATE='2020-01-01 12:00:00 +0000' publish a
+    git clone -q "$HUB" web
+    git clone -q "$HUB" b
+    create
+    join
+
+    web_edits '/call/i - [ ] rent'
+    git clone -q "$HUB" job
+    share_in_job job
+    try 0 -C job sync
+    pull a
+    tasks_are "call ready,rent done,rent ready"
+    nobody_asks
+}
+
 @test "one pull can bring commits from before and after the sharing" {
     git clone -q "$HUB" a
     put a/QUEUE.md '- [ ] call' '- [ ] rent'
