@@ -301,11 +301,6 @@ static int make_stages(struct edit_replay *r, struct st_queue_edit edit)
     return memory_code(r->s, st_adopted_number_edit(r->s, r->texts, r->stages));
 }
 
-static bool is_blank(struct st_str text)
-{
-    return st_text_trim(text, " \t\n").n == 0;
-}
-
 static bool is_indented(struct st_str text)
 {
     return st_text_starts(text, " ") || st_text_starts(text, "\t");
@@ -325,7 +320,7 @@ static bool find_insertions(struct st_str base, struct st_str edited, struct st_
             return false;
         } else {
             st_buf_add_line(out, line);
-            follows_old_line &= is_blank(line);
+            follows_old_line &= st_line_trim(line).n == 0;
         }
     }
     return base.n == 0 && !out->failed;

@@ -453,14 +453,18 @@ propose_beside_commit() {
     nobody_asks
 }
 
-@test "each web edit counts once if the queue was committed only before it was shared" {
+commit_queue_then_share() { # commit_queue_then_share LINE...
     git clone -q "$HUB" a
-    put a/QUEUE.md '- [ ] call' '- [ ] rent'
+    put a/QUEUE.md "$@"
     GIT_COMMITTER_DATE='2020-01-01 12:00:00 +0000' publish a
     git clone -q "$HUB" web
     git clone -q "$HUB" b
     create
     join
+}
+
+@test "each web edit counts once if the queue was committed only before it was shared" {
+    commit_queue_then_share '- [ ] call' '- [ ] rent'
 
     web_edits '/rent/a - [ ] shop'
     git clone -q "$HUB" job
@@ -480,13 +484,7 @@ propose_beside_commit() {
 }
 
 @test "a job adds a title again that is done, if the queue was committed only before it was shared" {
-    git clone -q "$HUB" a
-    put a/QUEUE.md '- [ ] call' '- [x] rent'
-    GIT_COMMITTER_DATE='2020-01-01 12:00:00 +0000' publish a
-    git clone -q "$HUB" web
-    git clone -q "$HUB" b
-    create
-    join
+    commit_queue_then_share '- [ ] call' '- [x] rent'
 
     web_edits '/call/i - [ ] rent'
     git clone -q "$HUB" job
