@@ -372,7 +372,8 @@ propose_beside_commit() {
 }
 
 @test "rewording an untagged line is reported only if its task is finished" {
-    share_queue
+    put a/QUEUE.md '## Todo' '' '- [ ] call' '- [ ] rent' '' '## Done'
+    share_notes
     for edit in '/rent/a - [ ] sop' s/sop/shop/; do
         web_edits "$edit"
         pull a
@@ -384,6 +385,7 @@ propose_beside_commit() {
     web_edits s/shop/shopping/
     pull a
     asks_about a QUEUE.md
+    has "$(strata -C a pending --unseen)" "reworded a finished task"
 }
 
 @test "the tick of a claimed task is reported" {
