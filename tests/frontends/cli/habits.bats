@@ -87,6 +87,8 @@ add_tasks() {
 
     try 0 help Exit codes
     has "$output" reference/json.md
+    try 0 help git
+    has "$output" reference/git.md
     try 0 help epic
     has "$output" "strata help add"
     try 0 help secret
