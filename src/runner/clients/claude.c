@@ -122,7 +122,10 @@ static void add_reading_options(struct headless_words *argv, const struct headle
 /* News of hooks, limits and background commands may follow the result. Only "init" begins another turn. */
 static void read_notice(struct headless_result *r, const json_t *event)
 {
-    r->is_finished = r->was_finished && !out_json_has(event, "subtype", "init");
+    if (out_json_has(event, "subtype", "init"))
+        r->turn = HEADLESS_IN_TURN;
+    else
+        r->is_finished = r->was_finished;
 }
 
 static void read_limit(struct headless_result *r, const json_t *event)
@@ -145,8 +148,11 @@ static void read_message(struct headless_result *r, const json_t *event)
                                                            {0}};
     bool is_of_sub_agent = json_is_string(json_object_get(event, "parent_tool_use_id"));
     r->has_stepped |= out_json_get(event, "error")[0] == '\0';
-    if (!is_of_sub_agent)
-        r->announced = headless_cause_of_words(codes, out_json_get(event, "error"));
+    if (is_of_sub_agent)
+        return;
+
+    r->turn = HEADLESS_IN_TURN;
+    r->announced = headless_cause_of_words(codes, out_json_get(event, "error"));
 }
 
 /* Without a status, the service has not answered. */
@@ -183,12 +189,21 @@ static void read_denials(struct headless_result *r, const json_t *denials)
     }
 }
 
+/* With --json-schema, the model gives its answer through a tool call. So that call may be its last step. */
+static bool has_stopped_at_call(const json_t *result)
+{
+    bool has_answered = json_is_object(json_object_get(result, "structured_output"));
+    return out_json_has(result, "stop_reason", "tool_use") && !has_answered;
+}
+
 static void read_result(struct headless_result *r, const json_t *event)
 {
     read_denials(r, json_object_get(event, "permission_denials"));
     if (!json_is_true(json_object_get(event, "is_error"))) {
         headless_result_succeed(r);
         headless_result_set_answer(r, json_object_get(event, "result"));
+        if (has_stopped_at_call(event))
+            r->turn = HEADLESS_AT_TOOL_CALL;
         return;
     }
 
@@ -202,6 +217,7 @@ static void read_result(struct headless_result *r, const json_t *event)
 static const struct headless_event events[] = {
     {"rate_limit_event", {"rate_limit_info"}, read_limit},
     {"assistant", {"message", "session_id"}, read_message},
+    {"assistant", {"message"}, headless_read_progress},
     {"system", {"subtype", "retry_delay_ms"}, read_retry},
     {"system", {"subtype"}, read_notice},
     {"result", {"is_error"}, read_result},

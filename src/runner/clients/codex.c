@@ -323,6 +323,9 @@ static void read_success(struct headless_result *r, const json_t *event)
 }
 
 static const struct headless_event events[] = {
+    {"thread.started", {"thread_id"}, headless_read_progress},
+    {"turn.started", {0}, headless_read_progress},
+    {"item.started", {"item"}, headless_read_progress},
     {"item.completed", {"item"}, read_item},
     {"turn.completed", {"usage"}, read_success},
     {"turn.failed", {"error"}, read_failure},

@@ -118,9 +118,13 @@ static void read_result(struct headless_result *r, const json_t *event)
 {
     if (json_integer_value(json_object_get(event, "exitCode")) == 0)
         headless_result_succeed(r);
+    else
+        r->turn = HEADLESS_IN_TURN;
 }
 
 static const struct headless_event events[] = {
+    {"user.message", {"data"}, headless_read_progress},
+    {"assistant.turn_start", {"data"}, headless_read_progress},
     {"assistant.message", {"data"}, read_message},
     {"tool.execution_start", {"data"}, read_call},
     {"tool.execution_complete", {"data"}, read_end_of_call},

@@ -129,9 +129,11 @@ static void read_result(struct headless_result *r, const json_t *event)
 static void read_response(struct headless_result *r, const json_t *event)
 {
     headless_result_set_answer(r, json_object_get(event, "response"));
+    r->turn = HEADLESS_TURN_ENDED;
 }
 
 static const struct headless_event events[] = {
+    {"init", {"session_id"}, headless_read_progress},
     {"message", {"role", "delta"}, read_message},
     {"tool_use", {"tool_name"}, read_tool},
     {"tool_result", {"tool_id", "error"}, read_tool_error},

@@ -110,9 +110,16 @@ void headless_result_succeed(struct headless_result *r)
 {
     r->has_answer = true;
     r->is_finished = true;
+    r->turn = HEADLESS_TURN_ENDED;
     r->failed = false;
     r->cause = CAUSE_NONE;
     r->error[0] = '\0';
+}
+
+void headless_read_progress(struct headless_result *r, const json_t *event)
+{
+    (void)event;
+    r->turn = HEADLESS_IN_TURN;
 }
 
 static bool matches(const struct headless_event *known, const json_t *event)
@@ -135,10 +142,15 @@ static void read_event(void *arg, json_t *event)
     r->was_finished = r->is_finished;
     r->is_finished = false;
 
+    /* A result may lack the members by which a row knows it. It still is a result. */
+    if (out_json_has(event, "type", "result") || out_json_has(event, "type", "turn.completed"))
+        r->turn = HEADLESS_TURN_ENDED;
+
     for (size_t i = 0; clients[i] != NULL; i++) {
         const struct headless_event *known = clients[i]->events;
         for (; known != NULL && known->type != NULL; known++) {
             if (matches(known, event)) {
+                r->has_own_events |= clients[i] == r->started;
                 known->read(r, event);
                 return;
             }
@@ -159,6 +171,17 @@ void headless_result_add(struct headless_result *r, struct st_str bytes, uint64_
     json_events_add(&r->events, bytes, read_event, r);
 }
 
+/* A user's script may pass on only some events of its client. So a missing result counts only for a
+ * client that Strata has started itself. */
+static void fail_if_unfinished(struct headless_result *r)
+{
+    if (r->turn == HEADLESS_AT_TOOL_CALL)
+        headless_result_fail(r, "the client stopped at a tool call, before it had finished",
+                             CAUSE_NONE);
+    else if (r->turn == HEADLESS_IN_TURN && r->has_own_events)
+        headless_result_fail(r, "the client exited before it had finished", CAUSE_NONE);
+}
+
 void headless_result_end(struct headless_result *r, int exit_status)
 {
     json_events_end(&r->events, read_event, r);
@@ -166,6 +189,9 @@ void headless_result_end(struct headless_result *r, int exit_status)
 
     if (r->failed && r->exits_with_http_status && r->cause == CAUSE_NONE)
         r->cause = headless_cause_of_status(exit_status + HTTP_STATUS_BEYOND_BYTE, r->error);
+
+    if (exit_status == 0 && !r->failed)
+        fail_if_unfinished(r);
 
     bool is_plausible =
         r->limit_ends_ms > r->now_ms && r->limit_ends_ms - r->now_ms <= HEADLESS_LIMIT_MS_MAX;

@@ -10,10 +10,18 @@
 /* A leader believes that a job has got through if it lasts a minute. So this must be well below that. */
 #define HEADLESS_BEGIN_MS_MAX 30000
 
+/* How far a client's events say that it has come. */
+enum headless_turn {
+    HEADLESS_IN_TURN,
+    HEADLESS_AT_TOOL_CALL, /* the model has stopped to call a tool, and has not gone on */
+    HEADLESS_TURN_ENDED,
+};
+
 struct headless_result {
-    struct st_buf answer; /* the client's last words; may be empty */
-    bool has_answer;      /* false: it printed no event of a client, so its output is the answer */
-    bool failed;          /* it reports an error, whatever its exit status is */
+    const struct client *started; /* the caller may set it; NULL: the command is the user's own */
+    struct st_buf answer;         /* the client's last words; may be empty */
+    bool has_answer; /* false: it printed no event of a client, so its output is the answer */
+    bool failed;     /* it reports an error, or has exited with 0 in the middle of a turn */
     char error[HEADLESS_ERROR_SIZE]; /* why, on one line; may be "" */
     enum job_cause cause;            /* of that failure; never CAUSE_DISK */
     uint64_t limit_ends_ms; /* on the wall clock; 0: it named no time, or one in the past */
@@ -27,10 +35,12 @@ struct headless_result {
     /* for a client's row */
     bool has_stepped;  /* the model has answered */
     bool was_finished; /* before this event */
+    enum headless_turn turn;
     uint64_t now_ms;
     enum job_cause announced; /* an earlier event has named the cause of the failure that follows */
     bool exits_with_http_status; /* after this failure; the system keeps one byte of it */
     /* private */
+    bool has_own_events; /* of the client that was started */
     uint64_t first_retry_ms;
     struct json_events events;
 };
@@ -58,6 +68,9 @@ struct headless_event {
     const char *members[HEADLESS_MEMBERS_MAX];
     void (*read)(struct headless_result *r, const json_t *event);
 };
+
+/* The `read` of an event that says only that a turn is under way. */
+void headless_read_progress(struct headless_result *r, const json_t *event);
 
 /* Both copy the text. Anything but a JSON string counts as "". */
 void headless_result_set_answer(struct headless_result *r, const json_t *text);

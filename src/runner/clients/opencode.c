@@ -78,8 +78,11 @@ static void read_text(struct headless_result *r, const json_t *event)
 
 static void read_step(struct headless_result *r, const json_t *event)
 {
+    const json_t *part = json_object_get(event, "part");
+    bool calls_tool = out_json_has(part, "reason", "tool-calls");
     r->has_answer = true;
-    if (out_json_has(json_object_get(event, "part"), "reason", "stop"))
+    r->turn = calls_tool ? HEADLESS_AT_TOOL_CALL : HEADLESS_TURN_ENDED;
+    if (out_json_has(part, "reason", "stop"))
         headless_result_succeed(r);
 }
 
@@ -111,6 +114,8 @@ static void read_error(struct headless_result *r, const json_t *event)
 }
 
 static const struct headless_event events[] = {
+    {"step_start", {"part", "sessionID"}, headless_read_progress},
+    {"tool_use", {"part", "sessionID"}, headless_read_progress},
     {"text", {"part", "sessionID"}, read_text},
     {"step_finish", {"part", "sessionID"}, read_step},
     {"error", {"error", "sessionID"}, read_error},

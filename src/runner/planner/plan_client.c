@@ -128,6 +128,7 @@ static void run_child(struct host *h, struct start *s)
         .costs = &client->budget.costs,
     };
     s->began_ms = st_clock_ms(ST_CLOCK_AWAKE);
+    s->result.started = client->client;
     client->starts++;
 
     agent_costs_begin(&client->budget.costs);

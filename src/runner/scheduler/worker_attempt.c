@@ -182,6 +182,7 @@ static int run_child(struct worker *w, const struct headless_command *command)
     a->child.output = &a->output;
     agent_costs_begin(&w->budget.costs);
     headless_result_begin(&a->result);
+    a->result.started = w->settings->client;
     a->result.answer_size_max = ANSWER_SIZE_MAX;
     a->began_ms = a->sign_ms = st_clock_ms(ST_CLOCK_AWAKE);
     a->began_wall_ms = out_now_ms();

@@ -13,14 +13,21 @@
 #define MINUTE_MS UINT64_C(60000)
 
 /* In the events, a backtick stands for a double quote. */
-static struct headless_result result_of(const char *events, int exit_status)
+static struct headless_result result_of_client(const struct client *started, const char *events,
+                                               int exit_status)
 {
     struct headless_result r;
     headless_result_begin(&r);
+    r.started = started;
     for (const char *p = events; *p != '\0'; p++)
         headless_result_add(&r, (struct st_str){*p == '`' ? "\"" : p, 1}, NOW_MS);
     headless_result_end(&r, exit_status);
     return r;
+}
+
+static struct headless_result result_of(const char *events, int exit_status)
+{
+    return result_of_client(NULL, events, exit_status);
 }
 
 static void expect_answer(const char *events, const char *answer)
@@ -85,6 +92,55 @@ static void test_other_json_is_no_result(void **state)
     struct headless_result r = result_of("{`type`:`result`}\n{`type`:`error`,`error`:429}\n[1]", 0);
     assert_false(r.has_answer || r.failed);
     headless_result_release(&r);
+}
+
+#define CLAUDE_BEGINS        "{`type`:`system`,`subtype`:`init`}\n"
+#define CLAUDE_NOTICE        "{`type`:`system`,`subtype`:`hook_response`}\n"
+#define CLAUDE_ENDS(members) "{`type`:`result`,`is_error`:false" members "}\n"
+#define OPENCODE_STEP(part)  "{`type`:`step_finish`,`sessionID`:`s`,`part`:{" part "}}\n"
+
+static bool is_unfinished(const struct client *started, const char *events)
+{
+    struct headless_result r = result_of_client(started, events, 0);
+    headless_result_release(&r);
+    return r.failed && strstr(r.error, "before it had finished") != NULL;
+}
+
+static void test_events_without_a_result_are_unfinished(void **state)
+{
+    (void)state;
+    assert_true(is_unfinished(&client_claude, CLAUDE_NOTICE));
+    assert_true(is_unfinished(&client_claude, CLAUDE_BEGINS "{`type`:`result`,`is_er"));
+    assert_true(is_unfinished(&client_claude, CLAUDE_ENDS("") CLAUDE_BEGINS));
+    assert_true(is_unfinished(&client_codex, "{`type`:`turn.started`}"));
+    assert_true(is_unfinished(&client_gemini, "{`type`:`init`,`session_id`:`s`}"));
+    assert_true(is_unfinished(&client_opencode, "{`type`:`step_start`,`sessionID`:`s`,`part`:{}}"));
+    assert_true(is_unfinished(&client_copilot, "{`type`:`assistant.turn_start`,`data`:{}}"));
+    assert_true(is_unfinished(&client_copilot, "{`type`:`result`,`sessionId`:`s`,`exitCode`:1}"));
+}
+
+static void test_a_stop_at_a_tool_call_is_unfinished_also_in_a_script(void **state)
+{
+    (void)state;
+    assert_true(is_unfinished(NULL, CLAUDE_ENDS(",`stop_reason`:`tool_use`") CLAUDE_NOTICE));
+    assert_true(is_unfinished(NULL, OPENCODE_STEP("`reason`:`tool-calls`")));
+    assert_false(is_unfinished(NULL, CLAUDE_ENDS(",`stop_reason`:`tool_use`") CLAUDE_ENDS("")));
+    assert_false(
+        is_unfinished(NULL, CLAUDE_ENDS(",`stop_reason`:`tool_use`,`structured_output`:{}")));
+}
+
+static void test_other_output_is_not_unfinished(void **state)
+{
+    (void)state;
+    assert_false(is_unfinished(&client_claude, ""));
+    assert_false(is_unfinished(&client_claude, "Done.\n{`strata_cost`:1}\n"));
+    assert_false(is_unfinished(&client_claude, CODEX_SAYS("quoted")));
+    assert_false(is_unfinished(&client_claude, CLAUDE_BEGINS CLAUDE_ENDS("") "{}\n" CLAUDE_NOTICE));
+    assert_false(is_unfinished(&client_claude, CLAUDE_BEGINS "{`type`:`result`}"));
+    assert_false(is_unfinished(&client_codex, CODEX_SAYS("I look") CODEX_FAILS("its own reason")));
+    assert_false(is_unfinished(&client_gemini, "{`response`:`done`,`stats`:{}}"));
+    assert_false(is_unfinished(&client_opencode, OPENCODE_STEP("")));
+    assert_false(is_unfinished(NULL, CODEX_SAYS("done")));
 }
 
 static void test_each_client_reports_its_limit(void **state)
@@ -283,6 +339,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_the_answer_is_the_last_message),
         cmocka_unit_test(test_other_json_is_no_result),
+        cmocka_unit_test(test_events_without_a_result_are_unfinished),
+        cmocka_unit_test(test_a_stop_at_a_tool_call_is_unfinished_also_in_a_script),
+        cmocka_unit_test(test_other_output_is_not_unfinished),
         cmocka_unit_test(test_each_client_reports_its_limit),
         cmocka_unit_test(test_codex_names_a_local_time),
         cmocka_unit_test(test_an_absurd_time_is_no_time),

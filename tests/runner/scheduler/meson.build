@@ -28,6 +28,7 @@ command_tests += {'run-briefs': files('run_briefs.bats')}
 command_tests += {'run-tracked': files('run_tracked.bats')}
 command_tests += {'run-shared': files('run_shared.bats')}
 command_tests += {'run-transcripts': files('run_transcripts.bats')}
+command_tests += {'run-unfinished': files('run_unfinished.bats')}
 command_tests += {'run-voice': files('run_voice.bats')}
 command_tests += {'run-turns': files('run_turns.bats')}
 command_tests += {'budgets-work': files('work_budget.bats')}
