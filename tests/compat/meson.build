@@ -142,3 +142,4 @@ foreach release : ['0.7.0', '0.8.0', '0.9.0']
 endforeach
 compat_tests += {'compat-v10-crontab': files('v10-crontab.bats')}
 compat_tests += {'compat-v10-rule-store': files('v10-rule-store.bats')}
+compat_tests += {'compat-v11-leaks': files('v11-leaks.bats')}

@@ -125,6 +125,9 @@ static const struct privacy_rule rules[] = {
     {OF_CLIENT("state"), .part = ST_HOME_PART_UNLISTED, .signs = ST_IS_CLIENT_HOME,
      .but_fact = ST_IS_IMPORTED},
 
+    /* The user hides its text from the Git host, and records are not encrypted. */
+    {GUESSED(ST_SKIP_ENCRYPTED), RULES, .fact = ST_IS_ENCRYPTED, .but_fact = ST_IS_SHARED_ALREADY},
+
     /* What a tool would run by itself, and what cannot be merged. */
     {REFUSED(LINK, ST_SKIP_LINK), NOTES_ONLY, .fact = ST_IS_SPECIAL},
     {LOCAL(ST_SKIP_MANIFEST), NOTES_ONLY, .names = MANIFESTS},
@@ -456,7 +459,7 @@ bool st_reason_is_ignore_rule(const char *reason)
 bool st_reason_may_surprise(const char *reason)
 {
     static const char *const reasons[] = {ST_SKIP_CREDENTIALS, ST_SKIP_ADOPTED, ST_SKIP_FORMER_RULE,
-                                          COPY_REASON};
+                                          ST_SKIP_ENCRYPTED, COPY_REASON};
     for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
         if (st_str_equal(st_str_of(reason), st_str_of(reasons[i])))
             return true;

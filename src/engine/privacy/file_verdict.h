@@ -22,6 +22,7 @@
 #define ST_SKIP_LINK          "symbolic link or special file"
 #define ST_SKIP_ADOPTED       "ignored on another replica"
 #define ST_SKIP_FORMER_RULE   "ignored by a line that .gitignore has lost"
+#define ST_SKIP_ENCRYPTED     "encrypted in Git, but Strata would send plain text"
 #define ST_SKIP_EXCLUDED      "excluded by you"
 #define ST_SKIP_ERASED        "erased by an operator"
 #define ST_SKIP_DEPENDENCY    "dependency folder"
@@ -61,7 +62,7 @@ enum st_taken_by {
 
 /* What a name does not tell. */
 enum st_file_fact {
-    /* The *signs* of a folder. The list of files stores the lowest 14 bits. */
+    /* The *signs* of a folder. The list of files stores the lowest 13 bits. */
     ST_IS_REPOSITORY = 1 << 0,
     ST_IS_WORKSPACE = 1 << 1,
     ST_IS_PYTHON_ENVIRONMENT = 1 << 2,
@@ -75,10 +76,11 @@ enum st_file_fact {
     ST_NESTED_SIGNS = ST_IS_REPOSITORY | ST_IS_WORKSPACE | ST_IS_PYTHON_ENVIRONMENT | ST_IS_STATE,
     ST_FOREIGN_SIGNS = ST_NESTED_SIGNS | ST_IS_HOOK,
     ST_CLIENT_SIGNS = ST_CLIENT_BITS | ST_IS_AGENT_WORKSPACE,
-    ST_FOLDER_SIGNS = 0x3fff,
+    ST_FOLDER_SIGNS = 0x1fff,
 
-    ST_IS_IMPORTED = 1 << 14, /* by CLAUDE.md; a folder: a file in it is */
-    ST_IS_ERASED = 1 << 15,   /* by `redact --file` */
+    ST_IS_ENCRYPTED = 1 << 13, /* by a filter, when Git commits it */
+    ST_IS_IMPORTED = 1 << 14,  /* by CLAUDE.md; a folder: a file in it is */
+    ST_IS_ERASED = 1 << 15,    /* by `redact --file` */
     ST_EXISTS_HERE = 1 << 16,
     ST_IS_SPECIAL = 1 << 17, /* a symbolic link, a pipe or the like */
     ST_IS_EXCEPTED = 1 << 18,

@@ -5,6 +5,7 @@
 #include "api/files/clients/own_memory.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
+#include "api/files/git/encrypted_paths.h"
 #include "api/files/git/staging.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
@@ -495,6 +496,8 @@ static int track_file(strata *s, const char *given)
         choose_if_of_client(s, e);
     else
         look_back_in_job(s);
+    if (e->scope != ST_SCOPE_LOCAL && !e->file.is_named && st_git_encrypts(s, path))
+        e->scope = ST_SCOPE_LOCAL; /* naming it is the choice to share its plain text */
     if (e->content == 0 && st_path_is_in_whole_directory(s, path))
         st_unreceived_look_again(s);
 

@@ -4,6 +4,7 @@
 #include "api/files/clients/folder_signs.h"
 #include "api/files/clients/own_memory.h"
 #include "api/files/disk/replacing.h"
+#include "api/files/git/encrypted_paths.h"
 #include "api/files/git/ignored_paths.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
@@ -20,7 +21,8 @@
 
 #include <stdio.h>
 
-#define IGNORED (ST_IS_IGNORED | ST_IS_IGNORED_ELSEWHERE | ST_WAS_IGNORED)
+/* An encrypting filter keeps a file local as an ignore rule does, and only Git can tell of either. */
+#define IGNORED (ST_IS_IGNORED | ST_IS_IGNORED_ELSEWHERE | ST_WAS_IGNORED | ST_IS_ENCRYPTED)
 #define ON_DISK                                                                                    \
     (ST_EXISTS_HERE | ST_HAS_NUL | ST_IS_SQLITE | ST_IS_TOO_LARGE | ST_IS_OWN_MEMORY |             \
      ST_IS_DISTRUSTED_MEMORY)
@@ -112,11 +114,16 @@ int st_facts_ask_git(struct st_fact_finder *f, bool *any)
     if (code == STRATA_OK && f->folder.text[0] != '\0')
         code = match_clone_excludes(f, paths, &here);
 
+    ST_AUTO(st_buf_release) struct st_buf encrypted = st_buf_new();
+    if (code == STRATA_OK && !st_str_equal(st_buf_str(&here), paths))
+        code = st_git_encrypted_below(f->s, f->folder.text, paths, &encrypted);
+
+    note_ignored(f, st_buf_str(&encrypted), ST_IS_ENCRYPTED);
     note_ignored(f, st_buf_str(&here), ST_IS_IGNORED);
     note_ignored(f, st_buf_str(&elsewhere), ST_IS_IGNORED_ELSEWHERE);
     note_ignored(f, st_buf_str(&formerly), ST_WAS_IGNORED);
     f->has_asked_git = true;
-    *any = here.n > 0 || elsewhere.n > 0 || formerly.n > 0;
+    *any = here.n > 0 || elsewhere.n > 0 || formerly.n > 0 || encrypted.n > 0;
     return code;
 }
 

@@ -40,3 +40,4 @@ endforeach
 test('beside-git-undos', files('git_undos.py'), args: ['--seed', '33'], env: cli_env + in_memory, depends: strata, timeout: 900)
 test('beside-git-undos-and-edits', files('git_undos.py'), args: ['--go-on', '--seed', '2'], env: cli_env + in_memory, depends: strata, timeout: 900)
 test('beside-git-queue-histories', files('queue_histories.py'), env: cli_env + in_memory, depends: strata, timeout: 900)
+command_tests += {'encrypted-paths': files('encrypted_paths.bats')}

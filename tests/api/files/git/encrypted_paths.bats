@@ -1,0 +1,73 @@
+#!/usr/bin/env bats
+# encrypted_paths.bats - what Git would encrypt, Strata does not send in plain text.
+# shellcheck disable=SC2154
+
+load ../../../support/helpers
+load ../../../support/remote_ledger
+load ../../../support/share_command
+load ../../../support/client_homes
+
+encrypt() { # encrypt REPOSITORY PATTERN...
+    git init -q "$1"
+    (cd "$1" && git-crypt init)
+    printf '%s filter=git-crypt diff=git-crypt\n' "${@:2}" >"$1/.gitattributes"
+}
+
+@test "files of git-crypt stay local, also later ones, until they are tracked by name" {
+    encrypt a MEMORY.md QUEUE.md 'memory/**'
+    put a/MEMORY.md '- hidden-diagnosis'
+    put a/QUEUE.md '- [ ] hidden-task'
+    put a/SOUL.md 'Be kind.'
+    git -C a add . && git -C a commit -qm one && git -C a push -q "$HUB" HEAD
+    create
+    has "$output" "encrypted in Git, but Strata would send plain text: MEMORY.md, QUEUE.md"
+
+    put 'a/memory/März 1.md' '- hidden-salary'
+    cp a/MEMORY.md a/MEMORY.md.bak
+    try 0 -C a sync
+    has "$stderr" "memory/März 1.md stays on this machine (encrypted in Git"
+    git -C a add memory && git -C a commit -qm two && git -C a push -q origin HEAD
+    syncs a
+    run ! hub_has hidden-
+
+    try 0 -C a track MEMORY.md
+    syncs a
+    hub_has hidden-diagnosis
+    run ! hub_has hidden-salary
+    try 0 -C a status --json
+    json 'all(.data.warnings[]; .kind != "plain_text")'
+}
+
+@test "a filter counts by its name or its command, wherever Git finds the attribute" {
+    git init -q a
+    for filter in crypt git-agecrypt git-crypt-team SOPS mine lfs nbstripout storage; do
+        put "a/sub/$filter.md" "$filter"
+        printf '%s.md\tfilter=%s\r\n' "$filter" "$filter" >>a/sub/.gitattributes
+    done
+    git -C a config filter.mine.clean '/usr/bin/age -R recipients'
+    git -C a config filter.storage.clean 'scripts/trim'
+    git -C a config core.attributesFile "$TOP/attributes"
+    put attributes '[attr]private filter=crypt' '*.txt private' 'open.txt -filter'
+    put a/:diary.txt diary
+    put a/open.txt open
+
+    try 0 -C a share "$HUB" --dry-run --json
+    same "$(files_of leaves)" "open.txt sub/lfs.md sub/nbstripout.md sub/storage.md"
+}
+
+@test "with --clients, the attributes of the dotfiles count, also behind links" {
+    encrypt a/dotfiles claude/CLAUDE.md 'codex/**' 'claude/projects/**'
+    put a/dotfiles/claude/CLAUDE.md hidden-rule
+    put a/dotfiles/claude/rules/open.md open-rule
+    put a/dotfiles/codex/AGENTS.md hidden-codex
+    ln -s dotfiles/claude a/.claude
+    ln -s dotfiles/codex a/.codex
+    known_project a shop git@example.invalid:ann/shop.git
+    remember a shop MEMORY.md '- hidden-memory'
+
+    at a try 0 share --clients "$HUB" --dry-run --json
+    same "$(files_of leaves)" rules/open.md
+    share_clients a
+    hub_has open-rule
+    run ! hub_has hidden-
+}
