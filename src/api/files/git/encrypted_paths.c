@@ -11,6 +11,7 @@
 #include "api/internal/absent_files.h"
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
+#include "base/os/this_process.h"
 #include "engine/privacy/file_names.h"
 
 #include <stdio.h>
