@@ -23,7 +23,7 @@ static const struct topic {
     {"deploy key|SSH", "guides/deploy-key", "share"},
     {"exit code|exit status|JSON|scripting", "reference/json", ""},
     {"FAQ|questions|bugs", "faq", ""},
-    {"git", "reference/git", "share|sync|revert"},
+    {"Git", "reference/git", "share|sync|revert"},
     {"glossary|vocabulary", "concepts/glossary", ""},
     {"going back|go back|older version", "concepts/tracked-files", "revert|undo|restore"},
     {"guards|guarded file", "guides/guarded-files", "rules|accept|reject"},
