@@ -3,6 +3,7 @@ test('structure', files('structure.py'))
 test('handle-guard', files('handle_guard.py'))
 test('stages', files('stages.py'))
 test('check-all', files('test_check_all.py'), timeout: 120)
+command_tests += {'unexpected-exits': files('unexpected_exits.bats')}
 test('own-names', files('own_names.py'))
 test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: programs, timeout: 300)
 test('purity', files('purity.sh'), args: core, workdir: meson.project_source_root())

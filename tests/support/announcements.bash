@@ -14,7 +14,7 @@ announced() {
 }
 
 pending_id() { # pending_id FOLDER
-    "$STRATA" -C "$1" pending --json | jq -er '.data.cases[0].id'
+    strata -C "$1" pending --json | jq -er '.data.cases[0].id'
 }
 
 # An agent in `a` fails task 1. Only the ledger's entry leaves, so `b` writes its own record of the outcome.

@@ -17,7 +17,7 @@ pass_hours() {
 }
 
 id_of() { # id_of FOLDER
-    [ -s "$1.id" ] || "$STRATA" -C "$1" status --json | jq -r .data.replica >"$1.id"
+    [ -s "$1.id" ] || strata -C "$1" status --json | jq -r .data.replica >"$1.id"
     cat "$1.id"
 }
 
@@ -41,5 +41,5 @@ serve_once() { # serve_once FOLDER [INTERVAL]
 }
 
 alarms() { # alarms FOLDER: the IDs of its pending items
-    "$STRATA" -C "$1" pending --json | jq -r '.data.cases[].id'
+    strata -C "$1" pending --json | jq -r '.data.cases[].id'
 }

@@ -2,6 +2,7 @@
 # helpers.bash - what the tests of the program share; each .bats file loads it first.
 
 bats_require_minimum_version 1.5.0
+load "${BASH_SOURCE[0]%/*}/unexpected_exits"
 
 # `script` gives its line to $SHELL, or to sh if that is not set. The tests quote such lines for bash.
 export SHELL=$BASH
@@ -23,12 +24,13 @@ trace_only_failures() {
     [ "${BASH_VERSINFO[0]}" -ge 5 ] && [ "${BATS_TRACE_LEVEL:-0}" -eq 0 ] || return 0
     declare -F bats_debug_trap bats_error_trap >/dev/null || return 0
     trap - DEBUG
-    trap 'bats_error_trap; bats_debug_trap "$BASH_SOURCE"' ERR
+    trap 'note_failed_command $? "$BASH_COMMAND" || bats_error_trap; bats_debug_trap "$BASH_SOURCE"' ERR
 }
 
 # the first lines of every setup: the program by its full path, and nothing of the caller's world
 program_alone() {
     trace_only_failures
+    watch_exits
     case $STRATA in
     /*) ;;
     *) STRATA=$PWD/${STRATA:?path of the program} ;;
@@ -48,7 +50,7 @@ in_workspace() { # in_workspace [git]
 }
 
 strata() {
-    "$STRATA" "$@"
+    "$STRATA" "$@" || note_exit $? strata "$@"
 }
 
 # For the tests in compat/: sets `old` to the program of that version. The first call builds it.

@@ -91,13 +91,13 @@ end_night() {
 # Of all tasks, in their order.
 fields() { # fields NAME
     local task
-    for task in $("$STRATA" list --all --json | jq '.data | map(.seq) | sort[]'); do
+    for task in $(strata list --all --json | jq '.data | map(.seq) | sort[]'); do
         "$STRATA" show "$task" --json
     done | jq -rs --arg name "$1" 'map((.data[$name] | select(. != "")) // 0) | join(",")'
 }
 
 states_are() {
-    [ "$("$STRATA" list --all --json | jq -r '.data | sort_by(.seq) | map(.state) | join(",")')" = "$1" ]
+    [ "$(strata list --all --json | jq -r '.data | sort_by(.seq) | map(.state) | join(",")')" = "$1" ]
 }
 
 has_run() { # has_run COUNT

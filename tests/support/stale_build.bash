@@ -38,5 +38,5 @@ fix_by_hand() {
 next_run_succeeds() {
     night 0
     hasnt "$("$STRATA" report)" "fresh worktree"
-    same "$("$STRATA" pending --json | jq -c .data.cases)" "[]"
+    same "$(strata pending --json | jq -c .data.cases)" "[]"
 }

@@ -52,11 +52,11 @@ get() {
 }
 
 digest() {
-    "$STRATA" -C "$1" status --json | jq -r .data.digest
+    strata -C "$1" status --json | jq -r .data.digest
 }
 
 status_of() { # status_of CLONE FILTER
-    "$STRATA" -C "$1" status --json | jq -r ".data.$2"
+    strata -C "$1" status --json | jq -r ".data.$2"
 }
 
 own_ref() {

@@ -4,6 +4,7 @@
 load ../../support/helpers
 
 setup() {
+    program_alone
     in_workspace
 }
 
