@@ -8,6 +8,7 @@ library_sources += files(
   'git_layout.c',
   'git_maintenance.c',
   'git_objects.c',
+  'git_public.c',
   'git_reflog.c',
   'git_refusal.c',
   'git_remote.c',
