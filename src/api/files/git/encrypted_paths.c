@@ -87,6 +87,11 @@ static int check_if_repository(const struct filter_search *search, const char *t
     if (!find_repository(search->s, top, git.dir))
         return STRATA_OK;
 
+    /* The repository that `--clients` creates will not read the user's global attributes (home_repository.c). */
+    static const char *const without_global[] = {"core.attributesFile=/dev/null", NULL};
+    if (st_files_have_links(search->s) && !st_exists(st_path_in(top, ".git").text))
+        git.settings = without_global;
+
     ST_AUTO(st_buf_release) struct st_buf asked = st_buf_new(), names = st_buf_new();
     for (struct st_str rest = search->paths; rest.n > 0;) {
         struct st_str path = st_take_until(&rest, '\0');

@@ -8,6 +8,7 @@ library_sources += files(
   'file_questions.c',
   'git_listings.c',
   'head_files.c',
+  'home_repository.c',
   'ignored_paths.c',
   'position.c',
   'queue_commits.c',
