@@ -2,6 +2,8 @@
 #include "engine/privacy/client_homes.h"
 
 #define CODEX_SESSION "sessions/*/*/*/rollout-*"
+/* Claude Code downloads these. Its skills/ is often a link to that of Codex or of ~/.agents. */
+#define ACCOUNT_SKILLS "skills/synced"
 
 /* clang-format off */
 const struct st_home_row st_home_rows[ST_HOME_KINDS] = {
@@ -24,13 +26,14 @@ const struct st_home_row st_home_rows[ST_HOME_KINDS] = {
                  "projects/-*+.claude.json projects+shell-snapshots projects+history.jsonl+settings.json",
         .proofs = "projects/-*/*.jsonl+.claude.json projects/-*/*.jsonl+shell-snapshots",
         .shared = "CLAUDE.md skills commands agents rules output-styles projects/*/memory",
+        .downloads = ACCOUNT_SKILLS,
         .sessions = "projects sessions history.jsonl", .schedules = "scheduled* tasks",
         .configuration = "settings* hooks plugins", .cleanups = "projects/-*/memory"},
     [ST_HOME_CODEX] = {
         "Codex", "HOME/.codex CODEX_HOME",
         .proofs = "installation_id+shell_snapshots installation_id+skills/.system "
                   CODEX_SESSION "+installation_id " CODEX_SESSION "+config.toml " CODEX_SESSION "+auth.json",
-        .shared = "AGENTS.md skills", .link = "linked/codex/",
+        .shared = "AGENTS.md skills", .link = "linked/codex/", .downloads = "skills/.system " ACCOUNT_SKILLS,
         .sessions = "sessions archived_sessions history.jsonl session_index.jsonl shell_snapshots log",
         .schedules = "automations", .configuration = "*config.toml rules installation_id"},
     [ST_HOME_COPILOT] = {
@@ -57,7 +60,8 @@ const struct st_home_row st_home_rows[ST_HOME_KINDS] = {
         .proofs = "cli-config.json+chats/*/*/store.db cli-config.json+projects/*/agent-transcripts",
         .shared = "skills commands agents rules", .sessions = "chats projects prompt_history.json",
         .configuration = "cli-config.json argv.json hooks* extensions"},
-    [ST_HOME_AGENTS] = {"several clients", "HOME/.agents", .shared = "skills", .link = "linked/agents/"},
+    [ST_HOME_AGENTS] = {"several clients", "HOME/.agents", .shared = "skills", .link = "linked/agents/",
+        .downloads = ACCOUNT_SKILLS},
 };
 /* clang-format on */
 
@@ -66,6 +70,8 @@ enum st_home_part st_home_part_of(enum st_client_home home, struct st_str path)
     const struct st_home_row *row = &st_home_rows[home];
     if (st_patterns_cover(row->locks, path, false))
         return ST_HOME_PART_LOCKS;
+    if (st_patterns_cover(row->downloads, path, false))
+        return ST_HOME_PART_DOWNLOADS;
     if (path.n == 0 || st_patterns_cover(row->shared, path, true))
         return ST_HOME_PART_SHARED;
     if (st_patterns_cover(row->sessions, path, false))

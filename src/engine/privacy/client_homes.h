@@ -33,6 +33,7 @@ enum st_home_part {
     ST_HOME_PART_SCHEDULES,
     ST_HOME_PART_CONFIGURATION,
     ST_HOME_PART_LOCKS,
+    ST_HOME_PART_DOWNLOADS,
     ST_HOME_PART_UNLISTED,
 };
 
@@ -44,8 +45,9 @@ struct st_home_row {
     /* Each word lists files, with + between them. A workspace may have `hints` by chance, but not `proofs`. */
     const char *hints, *proofs;
     const char *shared, *sessions, *schedules, *configuration, *locks;
-    const char *link;     /* its folder in Claude Code's home under `share --clients` */
-    const char *cleanups; /* folders that the client removes, or moves files into */
+    const char *downloads; /* within `shared`: what the client fetches and removes by itself */
+    const char *link;      /* its folder in Claude Code's home under `share --clients` */
+    const char *cleanups;  /* folders that the client removes, or moves files into */
 };
 
 extern const struct st_home_row st_home_rows[ST_HOME_KINDS];

@@ -121,6 +121,7 @@ static const struct privacy_rule rules[] = {
     {OF_CLIENT("sessions"), .part = ST_HOME_PART_SESSIONS},
     {OF_CLIENT("schedules"), .part = ST_HOME_PART_SCHEDULES},
     {OF_CLIENT("configuration"), .part = ST_HOME_PART_CONFIGURATION},
+    {OF_CLIENT("downloads"), .part = ST_HOME_PART_DOWNLOADS},
     {OF_CLIENT("state"), .part = ST_HOME_PART_LOCKS},
     {OF_CLIENT("state"), .part = ST_HOME_PART_UNLISTED, .signs = ST_IS_CLIENT_HOME,
      .but_fact = ST_IS_IMPORTED},

@@ -1,7 +1,7 @@
 /*
  * home_leaks.c - files of a client's home that are shared, although the table (client_homes.h) keeps them local.
  *
- * 0.9.0 knew fewer homes. A client appends new conversations to old files, so the parts that the table names stop
+ * 0.9.0 knew fewer homes, and 0.10.0 no downloads. A client appends new conversations to old files, so the parts that the table names stop
  * syncing. An unlisted file may be the user's own, so it stays shared. `status` reports both kinds.
  */
 #include "api/files/rules/home_leaks.h"
@@ -43,7 +43,7 @@ static bool is_named_by_any_row(struct st_str below)
     for (enum st_client_home home = ST_HOME_FIRST; home < ST_HOME_KINDS; home++)
         if (is_named_part(st_home_part_of(home, below)))
             return true;
-    return false;
+    return is_named_part(st_linked_home_part_of(below));
 }
 
 enum st_home_part st_named_home_part(strata *s, const char *path)
@@ -72,7 +72,7 @@ bool st_entry_is_of_client(strata *s, const struct st_file_entry *e)
 
 /* --- the report ------------------------------------------------------------------------------- */
 
-/* Another replica may have chosen a file that is not tracked here. But hardly a session. And after `untrack`, the
+/* Another replica may have chosen a file that is not tracked here. But hardly a session or a download. And after `untrack`, the
  * history is still to be erased. */
 static bool is_leak(strata *s, const char *path, size_t home_size, unsigned signs)
 {
@@ -82,7 +82,8 @@ static bool is_leak(strata *s, const char *path, size_t home_size, unsigned sign
         return false;
 
     const struct st_file_entry *e = st_files_entry(s, path);
-    bool is_unwanted = part == ST_HOME_PART_SESSIONS || st_path_is_excepted(s, path);
+    bool is_unwanted = part == ST_HOME_PART_SESSIONS || part == ST_HOME_PART_DOWNLOADS ||
+                       st_path_is_excepted(s, path);
     bool is_unchosen =
         e != NULL && !st_entry_is_exception(e) ? is_taken_by_directory(e) : is_unwanted;
     return is_unchosen && signs_of_home(s, path, home_size) != 0;

@@ -143,9 +143,10 @@ static void add_leaks(struct cli *c, json_t *warnings)
         erase = cli_format(c, "%s && strata redact --file %s", erase, word);
     }
 
-    const char *leaked =
-        cli_format(c, "a client's own files, such as its sessions or settings, have been shared%s",
-                   at != NULL ? " (these are only the first)" : "");
+    const char *leaked = cli_format(c,
+                                    "a client's own files, such as its sessions, settings or "
+                                    "downloaded skills, have been shared%s",
+                                    at != NULL ? " (these are only the first)" : "");
     if (stop[0] != '\0')
         add_warning(warnings, "client_files",
                     out_json_line("%s; to stop that here, run: %s && strata untrack%s", leaked,
