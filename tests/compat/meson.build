@@ -120,6 +120,7 @@ compat_tests += {'compat-v9-versions': files('v9-versions.bats')}
 compat_tests += {'compat-v9-share': files('v9-share.bats')}
 compat_tests += {'compat-v10-alarms': files('v10-alarms.bats')}
 compat_tests += {'compat-v10-clients': files('v10-clients.bats')}
+compat_tests += {'compat-v11-clients': files('v11-clients.bats')}
 compat_tests += {'compat-v10-copies': files('v10-copies.bats')}
 compat_tests += {'compat-v10-absent-files': files('v10-absent-files.bats')}
 compat_tests += {'compat-v10-garbage': files('v10-garbage.bats')}

@@ -106,6 +106,9 @@ struct st_preview_request {
     /* For `share --clients`: the links that it would make; see front_links.h. */
     const struct st_followed_link *links;
     size_t link_count;
+    const struct st_buf *project_rules; /* in place of the stored ones; may be NULL */
+    /* Gets the target of each planned link that will not be made, because that memory is ignored. */
+    void (*visit_ignored_memory)(void *arg, const char *target);
 };
 
 /* Visits what `track DIR/ --all` would send, and what would stay. Reads each file, and changes nothing.

@@ -9,6 +9,7 @@
 
 #include "api/internal/front_links.h"
 #include "base/util/arena.h"
+#include "engine/privacy/project_rules.h"
 
 /* --- project_names.c, which is pure ----------------------------------------------------------- */
 
@@ -43,6 +44,19 @@ bool st_clone_note_write(const char *root, const struct st_clone_note *note);
 bool st_memory_folder_request(const char *root, const char *slug, const char *name,
                               const char *earlier_name);
 
+/* The rules of project_rules.h. They are in no record, and outlast the state directory. */
+struct st_pathname st_project_rules_file(const char *root);
+/* Replaces the text of `out`. A file that cannot be read gives an invalid line. */
+void st_project_rules_read(const char *root, struct st_buf *out);
+/* Whether a path below the top is in the memory of a project that these rules keep local. */
+bool st_project_rules_keep(const struct st_buf *rules, const char *path);
+/* Stores what has been added to the first `stored_size` bytes. Needs no lock. False: see errno. */
+bool st_project_rules_store(const char *root, const struct st_buf *rules, size_t stored_size);
+
+/* A preview reads the notes of a second clone under the project's name with this mark and a number. */
+#define ST_CLONE_MARK "+clone@"
+struct st_pathname st_path_without_clone_mark(const char *path);
+
 /* --- memory_folders.c ------------------------------------------------------------------------- */
 
 /* How the slug of a folder begins that has a project's memory, because another project has taken its path. */
@@ -60,6 +74,9 @@ bool st_memory_link_is_left_behind(const char *root, const struct st_followed_li
 
 /* Whether an exception keeps the whole folder on this machine. */
 bool st_memory_folder_is_excepted(const char *root, const char *slug, const char *name);
+/* Whether ignore rules keep all of this absolute folder here, by its path or by the name of its link. Then it gets no
+ * link. If Git fails, yes. */
+bool st_memory_folder_is_ignored(strata *s, const char *folder, const char *name);
 /* Whether the link of that name leads to the folder. */
 bool st_memory_folder_is_linked(const char *root, const char *slug, const char *name);
 /* Whether the folder is kept equal to that of another clone, which has the link. */

@@ -7,6 +7,7 @@ core_sources += files(
 )
 
 library_sources += files(
+  'project_rules.c',
   'secret_fields.c',
   'secret_formats.c',
   'secret_shapes.c',

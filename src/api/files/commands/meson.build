@@ -6,6 +6,7 @@ library_sources += files(
   'file_merge_driver.c',
   'hooks.c',
   'join_answer.c',
+  'memory_tracking.c',
   'own_changes.c',
   'preview.c',
   'problems.c',

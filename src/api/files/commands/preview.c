@@ -6,6 +6,7 @@
  */
 #include "api/files/disk/replacing.h"
 #include "api/files/list/followed_links.h"
+#include "api/files/list/memory_state.h"
 #include "api/files/recording/new_secrets.h"
 #include "api/files/rules/claude_imports.h"
 #include "api/files/rules/copy_holds.h"
@@ -51,6 +52,7 @@ static int copy_choices(const struct preview *p)
         const struct st_file_entry *e = &r->list[i];
         bool is_file = e->kind == ST_ENTRY_FILE && e->content != 0 &&
                        !st_entry_is_of_client(workspace, e) &&
+                       !st_path_is_of_local_project(p->s, e->path) &&
                        st_path_is_within(e->path, p->request->directory);
         if ((st_entry_is_exception(e) || is_file) && st_files_add(p->s, e) == NULL)
             code = p->s->error.code;
@@ -79,12 +81,13 @@ static int set_rules(const struct preview *p)
     return code == STRATA_OK ? add_rule(p->s, request->directory, ST_SCOPE_DIRECTORY) : code;
 }
 
-static bool is_excepted(const struct st_preview_request *request, const char *path)
+static bool is_excepted(const struct st_preview_request *request, const char *given)
 {
+    struct st_pathname path = st_path_without_clone_mark(given);
     for (size_t i = 0; i < request->exception_count; i++)
-        if (st_path_covers(request->root, request->exceptions[i], path))
+        if (st_path_covers(request->root, request->exceptions[i], path.text))
             return true;
-    return false;
+    return strcmp(path.text, given) != 0 && st_repository_excepts(request->root, path.text);
 }
 
 /* Where the workspace screens already, it knows which secrets have left. */
@@ -168,7 +171,8 @@ static void visit_skipped(void *arg, const struct st_remark *remark)
 static void visit_ignore_rule(void *arg, const struct st_remark *rule)
 {
     const struct preview *p = arg;
-    bool is_repeated = rule->replica != NULL && strcmp(p->s->files->root, p->request->root) != 0;
+    bool is_of_link = rule->replica == NULL && strstr(rule->path, "/" ST_LINKED) != NULL;
+    bool is_repeated = !is_of_link && strcmp(p->s->files->root, p->request->root) != 0;
     if (!is_repeated)
         p->request->visit_ignore_rule(p->request->arg, rule->path, rule->replica);
 }
@@ -209,7 +213,15 @@ static int make_planned_links(strata *s, const struct st_preview_request *reques
         const struct st_followed_link *link = &request->links[i];
         bool is_linked =
             st_is_same_file(st_path_in(request->root, "%s", link->name).text, link->target);
-        if (st_is_directory(link->target) && !is_linked)
+        if (is_linked)
+            continue;
+
+        struct st_pathname plain = st_path_without_clone_mark(link->name);
+        struct st_str name = st_str_of(plain.text);
+        if (st_take_text(&name, ST_LINKED_MEMORY) &&
+            st_memory_folder_is_ignored(s, link->target, name.p))
+            request->visit_ignored_memory(request->arg, link->target);
+        else if (st_is_directory(link->target))
             code = st_followed_link_make(s, link->name, link->target);
     }
     return code;

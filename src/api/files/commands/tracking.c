@@ -3,6 +3,7 @@
 
 #include "api/files/clients/folder_signs.h"
 #include "api/files/clients/own_memory.h"
+#include "api/files/commands/memory_tracking.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
 #include "api/files/git/encrypted_paths.h"
@@ -545,6 +546,17 @@ static int track_given(strata *s, const char *given)
     return is_pattern(s, given) ? track_pattern(s, given) : track_file(s, given);
 }
 
+static int track_checked(strata *s, const char *given, bool is_whole)
+{
+    bool has_ended_exception;
+    int code = st_memory_track_check(s, given, &has_ended_exception);
+    if (code != STRATA_OK)
+        return code;
+    if (has_ended_exception)
+        return adopt_files(s);
+    return is_whole ? track_directory(s, given, true) : track_given(s, given);
+}
+
 int strata_track(strata *s, const char *given)
 {
     ST_ENTER(s);
@@ -552,14 +564,14 @@ int strata_track(strata *s, const char *given)
     if (code != STRATA_OK)
         return code;
 
-    return st_files_end(s, track_given(s, given));
+    return st_files_end(s, track_checked(s, given, false));
 }
 
 int st_track_whole(strata *s, const char *given)
 {
     ST_ENTER(s);
     int code = st_files_begin(s);
-    return code == STRATA_OK ? st_files_end(s, track_directory(s, given, true)) : code;
+    return code == STRATA_OK ? st_files_end(s, track_checked(s, given, true)) : code;
 }
 
 int st_track_look_again(strata *s)
@@ -665,10 +677,18 @@ static int find_file_to_untrack(strata *s, const char *given, char path[ST_PATH_
 static int untrack_path(strata *s, const char *given, bool always_except)
 {
     char path[ST_PATH_SIZE];
-    int code = st_path_is_directory(given) ? find_directory(s, given, path)
+    int code = st_memory_untrack_check(s, given);
+    if (code == STRATA_OK)
+        code = st_path_is_directory(given) ? find_directory(s, given, path)
                                            : find_file_to_untrack(s, given, path);
     if (code != STRATA_OK)
         return code;
+
+    /* With links, projects/ and its folders stand for their memory. */
+    char linked[ST_PATH_SIZE];
+    bool may_be_memory = st_path_is_within(path, "projects/") && find_rule(s, path, false) == NULL;
+    if (may_be_memory && st_given_path_is_linked(s, given, linked))
+        strcpy(path, linked);
 
     enum st_scope scope;
     bool had_rule = remove_rule(s, path);

@@ -189,6 +189,8 @@ static int check_from_above(strata *s, const char *top, const char *folder, stru
     const char *projects = strstr(folder, "projects/-");
     if (projects != NULL)
         st_buf_printf(&whole, "%.*sprojects/-/memory/MEMORY.md", (int)(projects - folder), folder);
+    else if (st_name_is_one_of(st_str_of(folder), ST_LINKED " */" ST_LINKED))
+        st_buf_printf(&whole, "%smemory/-/MEMORY.md", folder);
     else
         st_buf_add_text(&whole, folder);
     if (rules.failed || whole.failed)
@@ -203,6 +205,23 @@ static int check_from_above(strata *s, const char *top, const char *folder, stru
 }
 
 /* The clients' folders may lie in other repositories, such as one for dotfiles. The rules of each count. */
+static int check_around(strata *s, struct st_pathname top, const char *folder, struct st_str paths,
+                        struct st_buf *out)
+{
+    int code = STRATA_OK;
+    while (code == STRATA_OK && st_path_cut_name(top.text) && top.text[0] != '\0') {
+        char git_dir[ST_PATH_SIZE];
+        if (strcmp(top.text, st_files_real_root(s)) == 0 || st_git_own_dir(top.text, git_dir))
+            code = check_from_above(s, top.text, folder + strlen(top.text) + 1, paths, out);
+    }
+    return code;
+}
+
+int st_git_ignored_around(strata *s, const char *folder, struct st_str paths, struct st_buf *out)
+{
+    return check_around(s, st_path_in("", "%s", folder + 1), folder, paths, out);
+}
+
 static int check_in_client_folder(strata *s, const char *folder, struct st_str paths,
                                   struct st_buf *out)
 {
@@ -217,12 +236,7 @@ static int check_in_client_folder(strata *s, const char *folder, struct st_str p
 
     if (!is_linked)
         top.text[strlen(s->files->root)] = '\0';
-    while (code == STRATA_OK && st_path_cut_name(top.text) && top.text[0] != '\0') {
-        char git_dir[ST_PATH_SIZE];
-        if (strcmp(top.text, st_files_real_root(s)) == 0 || st_git_own_dir(top.text, git_dir))
-            code = check_from_above(s, top.text, place.text + strlen(top.text) + 1, paths, out);
-    }
-    return code;
+    return code == STRATA_OK ? check_around(s, top, place.text, paths, out) : code;
 }
 
 /* Takes the first of the paths that pass the link with this name. */

@@ -12,5 +12,7 @@ int st_git_ignored_below(strata *s, const char *folder, struct st_str paths, str
 /* The same for a worktree whose only .gitignore has this text. */
 int st_git_ignored_by(strata *s, struct st_str rules, const char *folder, struct st_str paths,
                       struct st_buf *out);
+/* As st_git_ignored_below(), by the rules of the repositories around an absolute DIR/ of a client. */
+int st_git_ignored_around(strata *s, const char *folder, struct st_str paths, struct st_buf *out);
 
 #endif

@@ -5,6 +5,7 @@
 #include "base/git/git_layout.h"
 
 #include <inttypes.h>
+#include <stdio.h>
 #include <stdlib.h>
 
 struct st_pathname st_memory_state_file(const char *root, const char *kind, const char *key)
@@ -110,4 +111,62 @@ bool st_mirrored_path_of(strata *s, const char *real, struct st_pathname *out)
     const char *name = st_memory_base_read(&texts, s->files->root, ST_MEMORY_MIRRORS, slug).name;
     *out = st_path_in(ST_LINKED "memory", "%s%s", name, rest.p);
     return name[0] != '\0';
+}
+
+/* --- the rules of --except and --only --------------------------------------------------------- */
+
+struct st_pathname st_project_rules_file(const char *root)
+{
+    return st_git_own_file(root, "info/strata-project-rules");
+}
+
+void st_project_rules_read(const char *root, struct st_buf *out)
+{
+    struct st_fault fault;
+    st_buf_reset(out);
+    enum st_code code =
+        st_file_get(st_project_rules_file(root).text, ST_FILE_SIZE_MAX, out, NULL, &fault);
+    if (code != ST_OK && code != ST_NOT_FOUND)
+        st_buf_add_text(out, "unreadable");
+    if (out->n > 0)
+        st_buf_add_char(out, '\n');
+}
+
+/* An editor may have left the last line without its end, so each addition begins with one. */
+bool st_project_rules_store(const char *root, const struct st_buf *rules, size_t stored_size)
+{
+    struct st_pathname file = st_project_rules_file(root);
+    if (rules->failed || rules->n == stored_size)
+        return !rules->failed;
+    return st_directory_make_above(file.text, 0777) &&
+           st_file_print(file.text, ST_FILE_APPEND | ST_FILE_FLUSH, "\n%s", rules->p + stored_size);
+}
+
+bool st_project_rules_keep(const struct st_buf *rules, const char *path)
+{
+    struct st_str name = st_link_name_within(path);
+    return st_take_text(&name, ST_LINKED_MEMORY) &&
+           (rules->failed || st_project_verdict(st_buf_str(rules), name) != ST_PROJECT_SHARED);
+}
+
+struct st_pathname st_path_without_clone_mark(const char *path)
+{
+    struct st_pathname plain;
+    const char *mark = strstr(path, ST_CLONE_MARK), *rest = path + st_link_name_within(path).n;
+    const char *end = mark != NULL && mark < rest ? mark : rest;
+    snprintf(plain.text, sizeof plain.text, "%.*s%s", (int)(end - path), path, rest);
+    return plain;
+}
+
+bool st_path_is_of_local_project(strata *s, const char *path)
+{
+    const struct st_preview_request *preview = s->files->preview;
+    if (!st_path_is_within(path, ST_LINKED_MEMORY) || !st_files_have_links(s))
+        return false;
+    if (preview != NULL && preview->project_rules != NULL)
+        return st_project_rules_keep(preview->project_rules, st_path_without_clone_mark(path).text);
+
+    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
+    st_project_rules_read(st_files_real_root(s), &rules);
+    return st_project_rules_keep(&rules, path);
 }

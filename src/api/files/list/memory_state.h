@@ -45,4 +45,7 @@ bool st_memory_base_write(const char *root, const char *kind, const char *key,
 /* As st_linked_path_of(), for an absolute path in a mirror. */
 bool st_mirrored_path_of(strata *s, const char *real, struct st_pathname *out);
 
+/* Whether the path is in the memory of a project that `--except` or `--only` keeps local. */
+bool st_path_is_of_local_project(strata *s, const char *path);
+
 #endif

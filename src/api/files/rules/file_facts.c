@@ -8,6 +8,7 @@
 #include "api/files/git/ignored_paths.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
+#include "api/files/list/memory_state.h"
 #include "api/files/rules/candidates.h"
 #include "api/files/rules/erased_paths.h"
 #include "api/files/rules/ignore_rules.h"
@@ -209,7 +210,7 @@ static bool is_excepted(const struct st_fact_finder *f, const char *path)
     for (struct st_str rest = st_buf_str(&f->exceptions); rest.n > 0;)
         if (st_path_covers(f->s->files->root, st_take_until(&rest, '\0').p, path))
             return true;
-    return false;
+    return st_path_is_of_local_project(f->s, path);
 }
 
 /* A file stays shared when its import is removed, so it must still reach the machines that lack it. */
@@ -256,7 +257,7 @@ unsigned st_facts_look_up(void *finder, struct st_str path, unsigned wanted)
         return st_erased_cover(&f->s->files->erased, st_str_of(below_top(f, path).text)) != NULL
                    ? wanted
                    : 0;
-    if (wanted == ST_IS_EXCEPTED && f->exceptions.n > 0)
+    if (wanted == ST_IS_EXCEPTED && (f->exceptions.n > 0 || st_files_have_links(f->s)))
         return is_excepted(f, below_top(f, path).text) ? wanted : 0;
     if (wanted == ST_IS_IMPORTED)
         return is_imported(f, below_top(f, path).text) ? wanted : 0;

@@ -4,6 +4,7 @@
 #include "api/files/disk/replacing.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
+#include "api/files/list/memory_state.h"
 #include "api/files/rules/home_leaks.h"
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/presence.h"
@@ -192,8 +193,11 @@ static bool is_wanted(strata *s, const struct st_path_candidate *c)
     bool is_declined = c->skipped != NULL &&
                        (strcmp(c->skipped, ST_SKIP_ERASED) == 0 || st_path_is_excepted(s, c->path));
 
-    /* Sessions are to be erased, not received, and `status` says so. */
-    is_declined |= st_named_home_part(s, c->path) == ST_HOME_PART_SESSIONS;
+    is_declined |= st_path_is_of_local_project(s, c->path);
+
+    /* Sessions and downloads are to be erased, not received, and `status` says so. */
+    enum st_home_part part = st_named_home_part(s, c->path);
+    is_declined |= part == ST_HOME_PART_SESSIONS || part == ST_HOME_PART_DOWNLOADS;
 
     /* A home that is shared without `--clients` has not asked for the linked folders. */
     bool stays_in_home = c->skipped != NULL && strstr(c->skipped, ST_OF_THIS_MACHINE) != NULL;

@@ -10,9 +10,11 @@
  */
 #include "api/files/update/memory_folders.h"
 
+#include "api/files/git/ignored_paths.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/list/memory_state.h"
 #include "api/files/rules/exceptions.h"
+#include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/rule_store.h"
 #include "api/files/rules/scan.h"
 #include "api/files/saves/file_update.h"
@@ -51,6 +53,25 @@ bool st_memory_folder_is_excepted(const char *root, const char *slug, const char
     return st_repository_excepts_below(root, "projects/",
                                        st_path_in("projects", "%s/memory/", slug).text) ||
            st_repository_excepts(root, link_of(name).text);
+}
+
+/* No rule is meant for a note with this name, so one that matches it matches all notes. */
+bool st_memory_folder_is_ignored(strata *s, const char *folder, const char *name)
+{
+    const struct st_str any_note = ST_STR("-.md\0");
+    if (!st_files_find(s))
+        return false;
+
+    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
+    struct st_pathname links = st_path_in(st_files_real_root(s), ST_LINKED);
+    struct st_pathname shared_note = st_path_in(link_of(name).text, "%s", any_note.p);
+    int code = st_git_ignored_around(s, st_path_in(folder, "%s", "").text, any_note, &ignored);
+    if (code == STRATA_OK)
+        code = st_git_ignored_around(s, links.text, st_str_of(shared_note.text + strlen(ST_LINKED)),
+                                     &ignored);
+    if (code == STRATA_OK)
+        code = st_kept_rules_match(s, "", st_str_of(shared_note.text), &ignored, &ignored);
+    return code != STRATA_OK || ignored.n > 0;
 }
 
 bool st_memory_exceptions_copy(const char *root, const char *from, const char *to)
@@ -331,6 +352,17 @@ static int is_request(void *arg, const char *slug)
     return strchr(slug, '.') == NULL;
 }
 
+/* An ignore rule does not stop what is shared already. */
+static bool may_link(strata *s, const char *slug, const char *name)
+{
+    const char *root = s->files->root;
+    if (name[0] == '\0' || st_path_is_of_local_project(s, link_of(name).text))
+        return false;
+    return st_memory_folder_is_linked(root, slug, name) ||
+           st_memory_folder_is_mirror(root, slug, name) ||
+           !st_memory_folder_is_ignored(s, folder_of(root, slug).text, name);
+}
+
 static int follow_request(void *arg, const char *slug)
 {
     struct folder_pass *f = arg;
@@ -342,9 +374,10 @@ static int follow_request(void *arg, const char *slug)
     struct st_memory_request request;
     bool is_read = st_memory_request_read(&texts, root, slug, &request);
     int code = is_read ? leave_other_project(f->s, slug, &request) : st_lib_no_memory(f->s);
-    if (code == STRATA_OK && request.name[0] != '\0')
+    bool links = code == STRATA_OK && may_link(f->s, slug, request.name);
+    if (links)
         code = restore_for_new_clone(f->s, slug, request.name);
-    if (code == STRATA_OK && request.name[0] != '\0')
+    if (links && code == STRATA_OK)
         code = take_link(f->s, slug, request.name);
     if (code == STRATA_OK)
         (void)st_file_remove(st_memory_state_file(root, ST_MEMORY_REQUESTS, slug).text);

@@ -18,6 +18,7 @@ program_sources += files(
   'hook_tools.c',
   'hook_waiting.c',
   'project_clone.c',
+  'project_places.c',
   'projects.c',
   'shell_naming.c',
 )

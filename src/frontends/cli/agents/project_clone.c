@@ -1,6 +1,7 @@
 /* project_clone.c - see project_clone.h. It also has the functions of projects.h that concern one project. */
 #include "frontends/cli/agents/project_clone.h"
 
+#include "api/internal/front_sharing.h"
 #include "base/git/git_address.h"
 #include "base/git/git_layout.h"
 #include "base/os/file_replace.h"
@@ -69,8 +70,7 @@ struct st_clone_note clone_read_note(struct cli *c, const char *root, const char
     return note;
 }
 
-/* "": it has no name. NULL: Git has failed. */
-static const char *ask_git_for_name(struct cli *c, const struct clone *clone)
+const char *clone_ask_git(struct cli *c, const struct clone *clone, const char **address)
 {
     struct st_git git;
     struct st_fault fault;
@@ -84,28 +84,29 @@ static const char *ask_git_for_name(struct cli *c, const struct clone *clone)
     for (struct st_str rest = st_buf_str(&said); rest.n > 0;) {
         struct st_str value = st_take_until(&rest, '\0'), key = st_take_until(&value, '\n');
         if (st_str_equal(key, ST_STR("strata.project")))
-            chosen = value.p;
+            chosen = value.n > 0 ? value.p : "";
         bool is_url =
             st_take_text(&key, "remote.") && st_str_equal(st_take_last(&key, '.'), ST_STR("url"));
         if (is_url && value.n > 0 && json_object_getn(urls, key.p, key.n) == NULL)
             (void)json_object_setn_new(urls, key.p, key.n, json_string_nocheck(value.p));
     }
     if (chosen[0] != '\0')
-        return cli_format(c, "%s", st_project_name_of_text(chosen).text);
+        chosen = cli_format(c, "%s", st_project_name_of_text(chosen).text);
 
     const char *remote =
         json_object_size(urls) == 1 ? json_object_iter_key(json_object_iter(urls)) : "origin";
     const char *url = json_string_value(json_object_get(urls, remote));
     if (url == NULL)
-        return "";
+        return chosen;
 
     /* Git expands an abbreviation such as gh:ann/shop. But other machines would not know a local mirror. */
-    char address[ST_PATH_SIZE];
-    if (st_git_remote_address(&git, remote, ST_GIT_FOR_FETCH, address) != ST_OK)
+    char found[ST_PATH_SIZE];
+    if (st_git_remote_address(&git, remote, ST_GIT_FOR_FETCH, found) != ST_OK)
         return NULL;
-    if (address[0] == '/')
-        st_git_url_address(&git, url, address);
-    return cli_format(c, "%s", st_project_name_of_address(address).text);
+    if (found[0] == '/')
+        st_git_url_address(&git, url, found);
+    *address = cli_format(c, "%s", found);
+    return chosen[0] != '\0' ? chosen : cli_format(c, "%s", st_project_name_of_address(found).text);
 }
 
 /* Why the folder cannot be shared under any name; NULL. `owner` is the first project with this slug. */
@@ -158,9 +159,9 @@ void clone_identify(struct cli *c, struct clone *clone, const char *rival)
         clone->earlier_name = note.name;
         clone->is_noted = strcmp(note.config_time, clone->config_time) == 0;
     }
-    const char *name = clone->earlier_name;
+    const char *name = clone->earlier_name, *address;
     if (!clone->is_noted && clone->git_dir != NULL)
-        name = ask_git_for_name(c, clone);
+        name = clone_ask_git(c, clone, &address);
 
     clone->name = name;
     if (name == NULL)
@@ -179,7 +180,21 @@ void clone_identify(struct cli *c, struct clone *clone, const char *rival)
         clone->name = NULL;
 }
 
-/* The next two return false with errno. */
+/* The next three return false with errno. */
+static bool extend_stored_rules(struct cli *c, const struct clone *clone, bool *has_grown)
+{
+    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
+    st_project_rules_read(clone->root, &rules);
+    size_t stored_size = rules.n;
+    struct project project = clone->project;
+    project.path = clone->top;
+    bool is_local_clone = project.name != NULL && project.name[0] == '+';
+    if (project.name != NULL && (stored_size > 0 || is_local_clone))
+        (void)projects_extend_rules(c, clone->root, &project, NULL, &rules);
+    *has_grown = rules.n > stored_size;
+    return st_project_rules_store(clone->root, &rules, stored_size);
+}
+
 static bool inherit_exceptions(struct cli *c, const struct clone *clone)
 {
     const char *folder = cli_format(c, "projects/%s", clone->slug);
@@ -208,12 +223,18 @@ static bool write_notes(const struct clone *clone)
 }
 
 /* The notes say that the rest is done, so they come last. */
-bool clone_request_link(struct cli *c, const struct clone *clone)
+static bool store_request(struct cli *c, const struct clone *clone)
 {
     const char *name = clone->project.name != NULL ? clone->project.name : "";
     return inherit_exceptions(c, clone) &&
            st_memory_folder_request(clone->root, clone->slug, name, clone->earlier_name) &&
            write_notes(clone);
+}
+
+bool clone_request_link(struct cli *c, const struct clone *clone)
+{
+    bool has_grown;
+    return extend_stored_rules(c, clone, &has_grown) && store_request(c, clone);
 }
 
 int projects_note(struct cli *c, const char *root, const char *dir)
@@ -227,6 +248,18 @@ int projects_note(struct cli *c, const char *root, const char *dir)
     return is_done ? 0 : cli_cannot_write(c, st_git_own_file(root, "info").text);
 }
 
+/* With c->s, the program would go on to update all files, and print its notices. */
+static void call_briefly(const char *root, int (*function)(strata *s))
+{
+    strata *s = NULL;
+    strata_error error;
+    strata_options options = {
+        .size = sizeof options, .program = "strata hook", .wait_ms = SESSION_WAIT_MS};
+    if (strata_open(root, &options, &s, &error) == STRATA_OK)
+        (void)function(s);
+    strata_close(s);
+}
+
 void projects_link_session(struct cli *c, const char *dir)
 {
     struct clone clone;
@@ -238,15 +271,13 @@ void projects_link_session(struct cli *c, const char *dir)
     const char *name = clone.project.name;
     bool is_current =
         clone.is_noted && (name == NULL || st_memory_folder_is_linked(root, clone.slug, name));
-    if (clone.name == NULL || is_current || !clone_request_link(c, &clone))
+    bool has_grown;
+    if (clone.name == NULL || is_current || !extend_stored_rules(c, &clone, &has_grown))
         return;
 
-    /* With c->s, the program would go on to update all files, and print its notices. */
-    strata *s = NULL;
-    strata_error error;
-    strata_options options = {
-        .size = sizeof options, .program = "strata hook", .wait_ms = SESSION_WAIT_MS};
-    if (strata_open(root, &options, &s, &error) == STRATA_OK)
-        (void)st_memory_folders_link(s);
-    strata_close(s);
+    /* If `--only` has just admitted the project, its memory has to arrive before it can be combined. */
+    if (has_grown)
+        call_briefly(root, st_track_look_again);
+    if (store_request(c, &clone))
+        call_briefly(root, st_memory_folders_link);
 }

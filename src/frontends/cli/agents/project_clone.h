@@ -26,6 +26,8 @@ struct clone {
 
 /* Finds the project around `dir`, without starting Git. False: `dir` is NULL, empty or missing. */
 bool clone_locate(struct cli *c, const char *root, const char *dir, struct clone *out);
+/* Returns its name; "": it has none; NULL: Git has failed. Sets *address if it has a remote. */
+const char *clone_ask_git(struct cli *c, const struct clone *clone, const char **address);
 /* Sets either the name or the reason. `rival` is an earlier project of the survey with this slug, or "". */
 void clone_identify(struct cli *c, struct clone *clone, const char *rival);
 /* For an identified clone whose `name` is not NULL. False: see errno. */

@@ -22,6 +22,11 @@ struct project {
 void projects_survey(struct cli *c, const char *root,
                      void (*visit)(void *arg, const struct project *project), void *arg);
 
+/* Adds the project's name to each of the rules (project_rules.h) that its clone belongs to. `planned` has the
+ * exceptions that are not stored yet, or is NULL. Returns the name of the remote that it stems from, or "". */
+const char *projects_extend_rules(struct cli *c, const char *root, const struct project *project,
+                                  const json_t *planned, struct st_buf *rules);
+
 /* Notes the name of the project in `dir`, so that its exceptions follow it to another. Returns an exit code. */
 int projects_note(struct cli *c, const char *root, const char *dir);
 

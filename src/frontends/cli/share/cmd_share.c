@@ -20,6 +20,10 @@
 
 static const struct cli_option opt_clients = {
     "--clients", 0, NULL, "share the instructions, skills and memory of Claude Code and Codex", 0};
+static const struct cli_option opt_only_projects = {
+    "--only", 0, "PLACE",
+    "with --clients: share only the projects of this folder, HOST or HOST/OWNER; can be repeated",
+    CLI_OPTION_REPEATS};
 
 /* --- looking ---------------------------------------------------------------------------------- */
 
@@ -170,9 +174,8 @@ static int look(struct share *sh)
 
     share_branch_look(sh);
     share_projects_plan(sh);
-    bool is_connected = share_is_connected(sh);
-    status = share_preview_make(sh, !is_connected);
-    if (is_connected && !cli_given(c, &opt_dry_run))
+    status = share_preview_make(sh, !share_is_connected(sh));
+    if (share_is_connected(sh) && !cli_given(c, &opt_dry_run))
         sh->files = NULL;
 
     const char *user = st_user_name();
@@ -487,8 +490,11 @@ static int share_once(struct share *sh)
 static int cmd_share(struct cli *c)
 {
     json_auto_t *links = json_object();
-    struct share sh = {
-        .c = c, .start = cli_dir(c), .name = cli_value(c, &opt_replica_name), .links = links};
+    struct share sh = {.c = c,
+                       .start = cli_dir(c),
+                       .name = cli_value(c, &opt_replica_name),
+                       .links = links,
+                       .rules = st_buf_new()};
     int status = cli_given(c, &opt_clients) ? go_to_clients(&sh) : 0;
     if (status == 0)
         status = cli_find_agent(c);
@@ -514,12 +520,13 @@ static int cmd_share(struct cli *c)
     }
     remove_unused_folders(&sh);
     json_decref(sh.unit.json);
+    st_buf_release(&sh.rules);
     return status;
 }
 
 /* clang-format off */
 const struct cli_command cli_share_commands[] = {
-    {"share", "[REMOTE|URL]", 0, 1, {&opt_dry_run, &opt_yes, &opt_replica_name, &opt_except, &opt_clients},
+    {"share", "[REMOTE|URL]", 0, 1, {&opt_dry_run, &opt_yes, &opt_replica_name, &opt_except, &opt_clients, &opt_only_projects},
      "share this folder and its tasks between machines",
      "Run it in the folder on each machine, with the same private Git repository, which may be "
      "empty. The default is origin. It shows what will leave the machine, what will arrive and who "
@@ -535,7 +542,9 @@ const struct cli_command cli_share_commands[] = {
      "With --clients, run it in any directory. It shares Claude Code's home (~/.claude), Codex's "
      "AGENTS.md and skills, and the skills in ~/.agents. A project's memory is matched by its Git "
      "remote, and combined if both machines have some. A hook in settings.json finds later projects. "
-     "--except also takes a project's folder. Run other commands as `strata -C ~/.claude COMMAND`.",
+     "--except also takes a folder of projects, HOST or HOST/OWNER. With --only, no other project's "
+     "memory leaves or arrives. Both cover later projects, and add to the rules of earlier runs. "
+     "Run other commands as `strata -C ~/.claude COMMAND`.",
      {{"strata share git@example.com:me/agents.git", "the same command on every machine"},
       {"strata share --clients git@example.com:me/memory.git", "for Claude Code and Codex"},
       {"strata share --dry-run", "list every step and file, and change nothing"},

@@ -8,6 +8,7 @@ program_sources += files(
   'share_preview.c',
   'share_projects.c',
   'share_remote.c',
+  'share_rules.c',
   'share_steps.c',
   'share_warnings.c',
 )

@@ -9,6 +9,7 @@
 #define ST_CLI_SHARE_H
 
 #include "base/git/git.h"
+#include "base/util/text_scan.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/sync_progress.h"
 #include "frontends/cli/common/sync_unit.h"
@@ -58,6 +59,8 @@ struct share {
     json_t *links;    /* the target of each link that exists or will be made, by its name */
     json_t *projects; /* as in --json */
     size_t projects_to_link;
+    struct st_buf rules; /* see project_rules.h: the stored ones, and then those of this run */
+    size_t stored_rules_size;
 };
 
 /* Claude Code's folder with the sessions and the memory of each project. */
@@ -93,6 +96,8 @@ int share_overlap_check_remote(struct share *sh, const json_t *shared);
 void share_projects_find(struct share *sh);
 /* Adds the projects to `links`. Needs `exceptions`. */
 void share_projects_plan(struct share *sh);
+/* Takes the project with this folder of memory out of the plan. */
+void share_projects_note_ignored(struct share *sh, const char *memory);
 /* For both, the keys of `shared` are the paths of the shared files. The second applies without --clients too. */
 void share_projects_compare(struct share *sh, json_t *shared);
 void share_warn_of_memory(struct share *sh, json_t *shared);
@@ -101,6 +106,16 @@ void share_projects_put(const struct share *sh);
 bool share_has_projects(struct share *sh);
 const char *share_describe_projects(struct share *sh);
 int share_add_projects(struct share *sh);
+
+/* --- share_rules.c ---------------------------------------------------------------------------- */
+
+/* Adds what a word of --except or --only means for projects. Clears *is_path_too if it means nothing else. */
+int share_rules_add(struct share *sh, const struct cli_option *option, const char *word,
+                    bool *is_path_too);
+/* Whether all are stored. */
+bool share_has_rules(const struct share *sh);
+/* As options, each after a space. */
+const char *share_rules_shown(const struct share *sh);
 
 /* --- share_paths.c: a `name` is a path below the root, which may lead through a link ---------- */
 
@@ -112,6 +127,8 @@ const char *share_path_of(const struct share *sh, const char *name);
 const char *share_path_shown(const struct share *sh, const char *name);
 /* The reverse, for a path as the user has typed it. Outside the links, the result may be absolute. */
 const char *share_name_of(const struct share *sh, const char *given);
+/* The same for an absolute path. NULL: it is in no shared folder, and is no known project. */
+const char *share_name_at(const struct share *sh, const char *given);
 
 /* --- share_exceptions.c ----------------------------------------------------------------------- */
 

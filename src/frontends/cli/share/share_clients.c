@@ -114,6 +114,12 @@ int share_clients_look(struct share *sh)
     /* With another target, the files would count as replaced. So a listed link keeps its own. */
     st_followed_links_each(sh->root, note_link, sh->links);
     share_projects_find(sh);
+    st_project_rules_read(sh->root, &sh->rules);
+    sh->stored_rules_size = sh->rules.n;
+    if (st_project_verdict(st_buf_str(&sh->rules), ST_STR("")) == ST_PROJECT_RULES_INVALID)
+        return cli_error(c, STRATA_INVALID, "each line must be `except PLACE` or `only PLACE`",
+                         "cannot read the rules in %s, so no memory is shared",
+                         st_project_rules_file(sh->root).text);
     return 0;
 }
 
@@ -154,9 +160,21 @@ int share_add_links(struct share *sh)
 
 /* --- for doctor and uninit -------------------------------------------------------------------- */
 
-static void count_unlinked(void *count, const struct project *project)
+struct unlinked_projects {
+    strata *s;
+    struct st_str rules;
+    size_t count;
+};
+
+static void count_unlinked(void *arg, const struct project *p)
 {
-    *(size_t *)count += project->name != NULL && project->has_memory && !project->is_linked;
+    struct unlinked_projects *unlinked = arg;
+    if (p->name == NULL || !p->has_memory || p->is_linked)
+        return;
+
+    unlinked->count +=
+        st_project_verdict(unlinked->rules, st_str_of(p->name)) == ST_PROJECT_SHARED &&
+        !st_memory_folder_is_ignored(unlinked->s, p->memory, p->name);
 }
 
 void share_clients_check(struct cli *c, void (*visit)(void *arg, const char *what), void *arg)
@@ -195,11 +213,16 @@ void share_clients_check(struct cli *c, void (*visit)(void *arg, const char *wha
                       name));
     }
 
-    size_t unlinked = 0;
+    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
+    st_project_rules_read(root, &rules);
+    if (st_project_verdict(st_buf_str(&rules), ST_STR("")) == ST_PROJECT_RULES_INVALID)
+        visit(arg, "no memory is shared, because a rule is invalid; run `strata share --clients`");
+
+    struct unlinked_projects unlinked = {c->s, st_buf_str(&rules), 0};
     projects_survey(c, root, count_unlinked, &unlinked);
-    if (unlinked > 0)
+    if (unlinked.count > 0)
         visit(arg, cli_format(c, "the memory of %s is not shared yet; run `strata share --clients`",
-                              say_count(unlinked, "project", "projects").text));
+                              say_count(unlinked.count, "project", "projects").text));
 }
 
 /* The links go last, because they tell a repeated `uninit` that there is work. */

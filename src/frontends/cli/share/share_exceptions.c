@@ -9,6 +9,7 @@
 #include "api/internal/front_files.h"
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
+#include "api/internal/project_memory.h"
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
 #include "base/util/text_scan.h"
@@ -33,7 +34,7 @@ static int add_exception(struct share *sh, const char *given)
         return cli_usage(c,
                          "--except takes a file or DIR/ within %s, not %s; put "
                          "patterns in .gitignore",
-                         sh->has_clients ? "the clients' folders, or a project that --dry-run lists"
+                         sh->has_clients ? "the clients' folders, or a folder or host of projects"
                                          : "this folder",
                          say_shown(given).text);
 
@@ -54,8 +55,12 @@ int share_exceptions_find(struct share *sh)
     struct cli *c = sh->c;
     int status = 0;
     sh->exceptions = cli_array(c);
-    for (size_t i = 0; status == 0 && i < c->repeat_count; i++)
-        status = add_exception(sh, c->repeated[i]);
+    for (size_t i = 0; status == 0 && i < c->repeat_count; i++) {
+        bool is_path = true;
+        status = share_rules_add(sh, c->repeated_options[i], c->repeated[i], &is_path);
+        if (status == 0 && is_path)
+            status = add_exception(sh, c->repeated[i]);
+    }
 
     bool gains_links = sh->has_clients && !st_root_has_links(sh->root);
     if (status == 0 && gains_links)
@@ -79,7 +84,7 @@ bool share_exceptions_cover(const struct share *sh, const char *path)
         if (st_path_covers(sh->root, json_string_value(json_array_get(sh->exceptions, i)), path))
             return true;
 
-    if (st_repository_excepts(sh->root, path))
+    if (st_repository_excepts(sh->root, path) || st_project_rules_keep(&sh->rules, path))
         return true;
     return sh->s != NULL && st_path_is_excepted(sh->s, path);
 }
@@ -94,8 +99,15 @@ static int store_in_workspace(struct share *sh, const char *path)
 
 int share_exceptions_store(struct share *sh)
 {
+    if (!share_has_rules(sh) && share_has_repository(sh)) {
+        if (!st_project_rules_store(sh->root, &sh->rules, sh->stored_rules_size))
+            return cli_cannot_write(sh->c, st_project_rules_file(sh->root).text);
+        sh->stored_rules_size = sh->rules.n;
+    }
+
     int status = 0;
-    bool needs_notes = json_array_size(sh->exceptions) > 0 && share_has_repository(sh);
+    bool keeps_any = json_array_size(sh->exceptions) > 0 || sh->rules.n > 0;
+    bool needs_notes = keeps_any && share_has_repository(sh);
     for (size_t i = 0; needs_notes && status == 0 && i < json_array_size(sh->projects); i++)
         status =
             projects_note(sh->c, sh->root, out_json_get(json_array_get(sh->projects, i), "path"));

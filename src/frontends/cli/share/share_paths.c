@@ -60,8 +60,7 @@ static const char *name_in_project(const struct share *sh, const json_t *project
     return cli_format(sh->c, ST_LINKED_MEMORY "%s%s", name, rest);
 }
 
-/* NULL: the path is in no shared folder. */
-static const char *name_at(const struct share *sh, const char *given)
+const char *share_name_at(const struct share *sh, const char *given)
 {
     const char *path = share_real_path(sh->c, given), *name;
     if (strcmp(path, st_path_in(sh->root, "projects").text) == 0)
@@ -91,9 +90,10 @@ const char *share_name_of(const struct share *sh, const char *given)
         (void)st_path_cut_name(path);
 
     bool is_relative = path[0] != '/' && below("~", path) == NULL;
-    const char *name = name_at(sh, is_relative ? cli_format(c, "%s/%s", sh->start, path) : path);
+    const char *name =
+        share_name_at(sh, is_relative ? cli_format(c, "%s/%s", sh->start, path) : path);
     if (name == NULL && is_relative)
-        name = name_at(sh, cli_format(c, "%s/%s", sh->root, path));
+        name = share_name_at(sh, cli_format(c, "%s/%s", sh->root, path));
     if (name == NULL)
         return is_relative ? given : share_real_path(c, path);
 

@@ -438,6 +438,12 @@ static void note_ignore_rule(void *arg, const char *rule, const char *replica)
     add_file(p, list, rule, json_pack("{s:s*}", "replica", replica));
 }
 
+static void note_ignored_memory(void *arg, const char *target)
+{
+    const struct share_survey *p = arg;
+    share_projects_note_ignored(p->sh, target);
+}
+
 static const struct st_followed_link *list_links(struct share *sh)
 {
     struct st_followed_link *links =
@@ -478,6 +484,8 @@ static int read_folder(struct share_survey *p)
                                          .visit_ignore_rule = note_ignore_rule,
                                          .warn = warn_of_imports,
                                          .arg = p,
+                                         .project_rules = &sh->rules,
+                                         .visit_ignored_memory = note_ignored_memory,
                                          .links = list_links(sh),
                                          .link_count = json_object_size(sh->links)};
     strata_error error;
@@ -534,9 +542,15 @@ const char *share_names_of(struct cli *c, const json_t *files)
 {
     ST_AUTO(st_buf_release) struct st_buf names = st_buf_new();
     size_t count = json_array_size(files);
-    size_t named = cli_given(c, &opt_dry_run) || count < PATHS_NAMED ? count : PATHS_NAMED;
-    for (size_t i = 0; i < named; i++)
-        st_buf_printf(&names, "%s%s", i > 0 ? ", " : "", shown_name(c, json_array_get(files, i)));
+    size_t named = 0;
+    for (size_t i = 0; i < count; i++) {
+        const json_t *file = json_array_get(files, i);
+        const char *path = out_json_get(file, "path");
+        bool is_skill = st_name_is_one_of(st_str_of(path), "*/skills/*") &&
+                        !st_name_is_one_of(st_text_trim(st_str_of(path), "/"), "*/skills/*/*");
+        if (i < PATHS_NAMED || is_skill || cli_given(c, &opt_dry_run))
+            st_buf_printf(&names, "%s%s", named++ > 0 ? ", " : "", shown_name(c, file));
+    }
     if (named < count)
         st_buf_printf(&names, ", and %zu more", count - named);
 
@@ -544,12 +558,14 @@ const char *share_names_of(struct cli *c, const json_t *files)
     return cli_format(c, "%s", count > 0 ? names.p : "");
 }
 
-/* A project's memory counts as one top-level folder, and another client's home as a top of its own. */
+/* A project's memory and a client's skill each count as a top-level folder, and another client's home as a top. */
 static size_t top_size_of(const struct share *sh, const char *path)
 {
     size_t size = sh->has_clients ? st_link_name_within(path).n : 0;
     if (path[size] == '/' && !st_path_is_within(path, ST_LINKED_MEMORY))
         size++;
+    if (sh->has_clients && st_path_is_within(path + size, "skills/"))
+        size += strlen("skills/");
     return size + strcspn(path + size, "/");
 }
 

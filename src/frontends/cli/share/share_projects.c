@@ -27,22 +27,70 @@ static bool is_set(const json_t *project, const char *key)
     return json_is_true(json_object_get(project, key));
 }
 
+/* Sets HOST/OWNER, or only the host if the name has no further parts. */
+static void set_owner(json_t *project, const char *name)
+{
+    struct st_str rest = st_str_of(name);
+    struct st_str host = st_take_until(&rest, '+'), owner = st_take_until(&rest, '+');
+    if (host.n > 0 && rest.n > 0)
+        (void)out_json_set(project, "owner",
+                           out_json_line("%.*s/%.*s", (int)host.n, host.p, (int)owner.n, owner.p));
+    else if (host.n > 0 && owner.n > 0)
+        (void)out_json_set(project, "owner", json_stringn(host.p, host.n));
+}
+
+static void extend_rules(struct share *sh)
+{
+    for (size_t i = 0; i < json_array_size(sh->projects); i++) {
+        json_t *project = json_array_get(sh->projects, i);
+        struct project p = {.path = out_json_get(project, "path"),
+                            .memory = out_json_get(project, "memory"),
+                            .name = out_json_get(project, "name")};
+        if (p.name[0] != '\0')
+            set_owner(project,
+                      projects_extend_rules(sh->c, sh->root, &p, sh->exceptions, &sh->rules));
+    }
+}
+
 void share_projects_plan(struct share *sh)
 {
+    /* A name that one clone adds may count for a clone that came before it. */
+    size_t size;
+    do {
+        size = sh->rules.n;
+        extend_rules(sh);
+    } while (sh->rules.n > size);
+
     sh->projects_to_link = 0;
     for (size_t i = 0; i < json_array_size(sh->projects); i++) {
         json_t *project = json_array_get(sh->projects, i);
         const char *link = cli_format(sh->c, ST_LINKED_MEMORY "%s", out_json_get(project, "name"));
-        if (share_exceptions_cover(sh, link))
+        struct st_str name = st_str_of(out_json_get(project, "name"));
+        if (name.n > 0 && st_project_verdict(st_buf_str(&sh->rules), name) == ST_PROJECT_NOT_CHOSEN)
+            (void)out_json_set(project, "reason", json_string("--only does not name it"));
+        else if (share_exceptions_cover(sh, link))
             (void)out_json_set(project, "reason", json_string("an exception keeps it here"));
         if (json_object_get(project, "reason") != NULL || is_set(project, "linked"))
             continue;
 
         /* The notes of a second clone leave too, so the preview reads them under a name of their own. */
         if (json_object_get(sh->links, link) != NULL)
-            link = cli_format(sh->c, "%s+clone-%zu", link, i);
+            link = cli_format(sh->c, "%s" ST_CLONE_MARK "%zu", link, i);
         (void)json_object_set(sh->links, link, json_object_get(project, "memory"));
         sh->projects_to_link++;
+    }
+}
+
+void share_projects_note_ignored(struct share *sh, const char *memory)
+{
+    for (size_t i = 0; i < json_array_size(sh->projects); i++) {
+        json_t *project = json_array_get(sh->projects, i);
+        if (strcmp(out_json_get(project, "memory"), memory) != 0 ||
+            json_object_get(project, "reason") != NULL)
+            continue;
+
+        (void)out_json_set(project, "reason", json_string("an ignore rule matches its memory"));
+        sh->projects_to_link--;
     }
 }
 
@@ -125,39 +173,80 @@ void share_projects_compare(struct share *sh, json_t *shared)
 
     for (void *at = json_object_iter(absent); at != NULL; at = json_object_iter_next(absent, at)) {
         const char *name = json_object_iter_key(at);
-        if (!share_exceptions_cover(sh, cli_format(sh->c, ST_LINKED_MEMORY "%s", name)))
-            (void)cli_append(sh->projects,
-                             json_pack("{s:s,s:b}", "name", name, "has_shared_memory", true));
+        if (share_exceptions_cover(sh, cli_format(sh->c, ST_LINKED_MEMORY "%s", name)))
+            continue;
+
+        json_t *project = json_pack("{s:s,s:b}", "name", name, "has_shared_memory", true);
+        set_owner(project, name);
+        (void)cli_append(sh->projects, project);
     }
     (void)json_object_set(sh->files, "projects", sh->projects);
 }
 
 static const char *state_of(const json_t *project)
 {
+    bool is_only_here = is_set(project, "has_memory") && !is_set(project, "has_shared_memory");
     if (is_set(project, "linked"))
-        return "is shared already";
+        return is_only_here ? "is set up, but no note has left so far" : "is shared already";
     if (is_set(project, "has_memory"))
         return is_set(project, "has_shared_memory") ? "is combined with the shared memory"
                                                     : "will be shared";
     return is_set(project, "has_shared_memory") ? "arrives" : "is empty, and will be shared";
 }
 
-void share_projects_put(const struct share *sh)
+static void put_projects_of(const struct share *sh, const char *owner, const char *indent)
 {
-    cli_line("Memory of projects:");
     for (size_t i = 0; i < json_array_size(sh->projects); i++) {
         const json_t *project = json_array_get(sh->projects, i);
+        if (strcmp(out_json_get(project, "owner"), owner) != 0)
+            continue;
+
         const char *key = json_object_get(project, "path") != NULL ? "path" : "memory";
         const char *path = share_with_tilde(sh->c, out_json_get(project, key));
         const char *name = out_json_get(project, "name"), *reason = out_json_get(project, "reason");
         if (reason[0] != '\0')
-            cli_line("  %s: stays on this machine: %s", path, reason);
+            cli_line("%s%s: stays on this machine: %s", indent, path, reason);
         else if (path[0] == '\0')
-            cli_line("  %s: is used once you work in a clone here", name);
+            cli_line("%s%s: is used once you work in a clone here", indent, name);
         else
-            cli_line("  %s (%s): %s", path, name, state_of(project));
+            cli_line("%s%s (%s): %s", indent, path, name, state_of(project));
     }
-    cli_line("  Later projects with a Git remote will be shared too, without a question.");
+}
+
+void share_projects_put(const struct share *sh)
+{
+    json_auto_t *owners = json_object();
+    for (size_t i = 0; i < json_array_size(sh->projects); i++) {
+        const json_t *project = json_array_get(sh->projects, i);
+        const char *owner = out_json_get(project, "owner");
+        bool is_shared = json_object_get(project, "reason") == NULL || is_set(owners, owner);
+        if (owner[0] != '\0')
+            (void)out_json_set(owners, owner, json_boolean(is_shared));
+    }
+
+    cli_line("Memory of projects:");
+    bool has_groups = json_object_size(owners) > 1;
+    const char *owner;
+    json_t *is_shared;
+    json_object_foreach(owners, owner, is_shared)
+    {
+        if (has_groups && json_is_true(is_shared))
+            cli_line("  %s (to keep these local, add --except %s):", owner, owner);
+        else if (has_groups)
+            cli_line("  %s:", owner);
+        put_projects_of(sh, owner, has_groups ? "    " : "  ");
+    }
+    put_projects_of(sh, "", "  ");
+
+    if (share_exceptions_cover(sh, ST_LINKED_MEMORY))
+        cli_line("  Later projects stay on this machine too.");
+    else if (sh->rules.n > 0)
+        cli_line("  Later projects are shared without a question, under these rules:%s",
+                 share_rules_shown(sh));
+    else
+        cli_line("  Later projects with a Git remote will be shared too, without a question.");
+    if (has_groups && sh->rules.n == 0)
+        cli_line("  To share only some, now and later, add --only HOST/OWNER.");
 }
 
 /* --- the step --------------------------------------------------------------------------------- */

@@ -317,12 +317,16 @@ static bool has_exceptions(struct share *sh)
         if (sh->s == NULL ||
             !st_path_is_excepted(sh->s, json_string_value(json_array_get(sh->exceptions, i))))
             return false;
-    return true;
+    return share_has_rules(sh);
 }
 
 static const char *describe_exceptions(struct share *sh)
 {
     size_t count = json_array_size(sh->exceptions);
+    if (!share_has_rules(sh))
+        return cli_format(sh->c, "store your exceptions, and choose the projects by%s",
+                          share_rules_shown(sh));
+
     const char *first = share_path_shown(sh, json_string_value(json_array_get(sh->exceptions, 0)));
     if (count == 1)
         return cli_format(sh->c, "keep %s on this machine", first);
@@ -447,7 +451,8 @@ static const char *describe_sync(struct share *sh)
 
 bool share_is_connected(struct share *sh)
 {
-    return has_folder(sh) && is_syncing(sh) && share_has_links(sh) && share_has_projects(sh);
+    return has_folder(sh) && is_syncing(sh) && share_has_links(sh) && share_has_projects(sh) &&
+           share_has_rules(sh);
 }
 
 static bool has_branch(struct share *sh)

@@ -20,6 +20,10 @@ command_tests += {'queue-order': files('queue_order.bats')}
 command_tests += {'refused-edits': files('refused_edits.bats')}
 command_tests += {'removals': files('removals.bats')}
 command_tests += {'saves': files('saves.bats')}
+command_tests += {'project-rules': files('project_rules.bats')}
+command_tests += {'preview-property': files('preview_property.bats')}
+test('preview-property-long', bats, args: files('preview_property.bats'),
+  env: cli_env + in_memory + {'SEEDS': '4 40'}, depends: programs, timeout: 3600)
 command_tests += {'share': files('share.bats')}
 command_tests += {'share-advice': files('share_advice.bats')}
 command_tests += {'share-clients': files('share_clients.bats')}

@@ -96,7 +96,7 @@ SHOP=linked/memory/example.invalid+ann+shop
         put "a/$file" "{\"text\":\"private-$file\"}"
     done
 
-    at a try 2 share --clients hub --except "$TOP/b"
+    at a try 2 share --clients hub --except "$HUB/HEAD"
     share_clients a --except a/diary --except "$(memory_of a shop)/excepted.md" --except '~/.codex/skills/work' \
         --except a/.agents/skills/later/
     has "$output" "~/diary: stays on this machine"

@@ -1,0 +1,136 @@
+/* project_places.c - finds out which places of `--except` and `--only` a clone belongs to; see projects.h. */
+#include "frontends/cli/agents/project_clone.h"
+
+#include "base/os/path_names.h"
+
+/* Local clones may name each other as their remote, so the search needs an end. */
+#define SOURCES_MAX 16
+
+struct place_search {
+    struct cli *c;
+    struct st_buf *rules;
+    const char *name; /* under which the clone's memory would be shared */
+};
+
+/* A folder with a final slash covers only what is below it. */
+static bool is_in_folder(const char *folder, const char *path)
+{
+    if (folder[0] != '/' || path[0] != '/')
+        return false;
+    if (out_ends_with(folder, "/") && st_is_same_file(folder, path))
+        return false;
+    return strcmp(folder, "/") == 0 || st_path_covers("/", folder, path);
+}
+
+/* Extends each rule of one kind to the project, if it covers `known_as`, which is a path or a name. */
+static void extend_rules(const struct place_search *search, bool is_only, const char *known_as)
+{
+    struct st_str rest = st_str_of(cli_format(search->c, "%s", st_buf_text(search->rules)));
+    for (struct st_project_rule rule; known_as[0] != '\0' && st_project_rule_next(&rest, &rule);) {
+        const char *place = cli_format(search->c, "%.*s", (int)rule.place.n, rule.place.p);
+        bool covers = is_in_folder(place, known_as) ||
+                      st_project_place_covers(rule.place, st_str_of(known_as)) ||
+                      st_str_equal(rule.name, st_str_of(known_as));
+        rule.name = st_str_of(search->name);
+        if (covers && rule.is_only == is_only && !st_project_place_covers(rule.place, rule.name))
+            st_project_rule_add(search->rules, rule);
+    }
+}
+
+static void keep_local(const struct place_search *search)
+{
+    st_project_rule_add(search->rules, (struct st_project_rule){.place = st_str_of(search->name)});
+}
+
+/* The memory may have been written under an earlier name, or for an earlier project at this path. */
+static void follow_notes(const struct place_search *search, const struct clone *clone)
+{
+    struct st_clone_note earlier = clone_read_note(search->c, clone->root, clone->slug);
+    extend_rules(search, false, earlier.name);
+    extend_rules(search, false, clone_read_note(search->c, clone->root, clone->id).name);
+
+    bool is_other_project = earlier.name[0] != '\0' && strcmp(earlier.id, clone->id) != 0 &&
+                            strcmp(earlier.name, search->name) != 0;
+    if (is_other_project && st_project_verdict(st_buf_str(search->rules),
+                                               st_str_of(earlier.name)) == ST_PROJECT_NOT_CHOSEN)
+        keep_local(search);
+}
+
+/* Memory stays shared when its clone is deleted, so a later rule must still find it. */
+static void extend_by_last_path(const struct place_search *search, const char *root,
+                                const char *memory)
+{
+    char *folder = cli_format(search->c, "%s", memory);
+    (void)st_path_cut_name(folder);
+    extend_rules(search, false, clone_read_note(search->c, root, strrchr(folder, '/') + 1).path);
+}
+
+static bool has_exception(const struct clone *source, const char *name, const json_t *planned)
+{
+    struct st_pathname link = st_path_in(ST_LINKED "memory", "%s", name);
+    struct st_pathname folder = st_path_in("projects", "%s/memory", source->slug);
+    for (size_t i = 0; i < json_array_size(planned); i++) {
+        const char *exception = json_string_value(json_array_get(planned, i));
+        if (st_path_covers(source->root, exception, name[0] != '\0' ? link.text : folder.text))
+            return true;
+    }
+    return st_memory_folder_is_excepted(source->root, source->slug, name);
+}
+
+/* A bare repository may lie within another one's worktree, such as a home with dotfiles, and is no part of that. */
+static bool locate_source(struct cli *c, const char *root, const char *address, struct clone *out)
+{
+    if (!clone_locate(c, root, address, out))
+        return false;
+
+    bool is_within_other = out->git_dir != NULL && !st_is_same_file(address, out->top) &&
+                           !st_is_same_file(address, out->git_dir);
+    if (is_within_other)
+        *out = (struct clone){.project.path = address, .root = root, .slug = "", .top = address};
+    return true;
+}
+
+/* Each step from a local clone to its origin can keep the memory here. Only the last can satisfy `--only`. */
+const char *projects_extend_rules(struct cli *c, const char *root, const struct project *project,
+                                  const json_t *planned, struct st_buf *rules)
+{
+    const struct place_search search = {c, rules, project->name};
+    const char *origin = "", *folder = "";
+    struct clone clone;
+    if (!clone_locate(c, root, project->path, &clone)) {
+        extend_by_last_path(&search, root, project->memory);
+        return project->name;
+    }
+
+    follow_notes(&search, &clone);
+    bool has_own_exception = has_exception(&clone, project->name, planned);
+    for (size_t depth = 0; depth < SOURCES_MAX; depth++) {
+        const char *address = "", *name = clone_ask_git(c, &clone, &address);
+        extend_rules(&search, false, clone.top);
+        extend_rules(&search, false, clone.project.path);
+        if (depth > 0 && !has_own_exception &&
+            has_exception(&clone, name != NULL ? name : "", planned))
+            keep_local(&search);
+
+        bool is_bare = clone.git_dir == NULL;
+        if (!is_bare)
+            folder = address[0] != '\0' ? clone.project.path : "";
+        if (address[0] == '\0')
+            break;
+
+        origin = cli_format(c, "%s", st_project_name_of_address(address).text);
+        extend_rules(&search, false, origin);
+        if (address[0] != '/')
+            break;
+
+        /* The source may be gone by now. */
+        extend_rules(&search, false, address);
+        extend_rules(&search, false, clone_read_note(c, root, st_project_slug(address).text).name);
+        if (!locate_source(c, root, address, &clone))
+            break;
+    }
+    extend_rules(&search, true, origin);
+    extend_rules(&search, true, folder);
+    out_need_memory(!rules->failed);
+    return origin;
+}

@@ -1,0 +1,197 @@
+#!/usr/bin/env bats
+# project_rules.bats - which projects and skills stay local with `share --clients`, and what the preview says of them.
+# shellcheck disable=SC2154,SC2088
+
+load ../../../support/helpers
+load ../../../support/remote_ledger
+load ../../../support/share_command
+load ../../../support/client_homes
+
+CORP=git@git.corp.invalid:corp
+OWN=https://example.invalid/ann
+
+present() { # present MACHINE PROJECT URL NOTE
+    known_project "$1" "$2" "$3"
+    remember "$1" "$2" MEMORY.md "$4"
+}
+
+later() { # later MACHINE PROJECT URL NOTE
+    clone_project "$1" "$2" "$3"
+    start_session "$1" "$2"
+    remember "$1" "$2" MEMORY.md "$4"
+}
+
+is_quiet() { # is_quiet MACHINE
+    has "$(in_claude "$1" pending)" 'nothing is pending'
+    hasnt "$(in_claude "$1" doctor 2>&1)" 'not shared yet'
+    at "$1" is_complete "$1/.claude"
+}
+
+@test "a folder covers present and later projects, their local clones, and one that moves away" {
+    present a work/pay "$CORP/pay" okapi
+    present a workshop "$OWN/shop" zebra
+    present a diary "$OWN/diary" okapi
+    present a draft ../diary okapi
+    jq --arg path "$TOP/a/work" '.projects[$path] = {}' a/.claude.json >list && mv list a/.claude.json
+    share_clients a --except '~/work' --except a/future/ --except a/diary
+    has "$output" '~/work/pay: stays'
+    has "$output" '~/draft: stays'
+    later a work/deep/hr "$CORP/hr" okapi
+    later a future "$CORP/future" okapi
+    later a copy "$TOP/a/work/pay/.git" okapi
+    later a copy2 "file://$TOP/a/copy" okapi
+    mv a/work/pay a/pay
+    git -C a/pay config strata.project renamed
+    remember a pay MEMORY.md okapi
+    start_session a pay
+    sync_homes a
+    hub_has zebra
+    run ! hub_has okapi
+    run ! hub_has corp.invalid
+    run ! hub_has future
+    is_quiet a
+}
+
+@test "a host may be spelled as in any URL, and the preview offers it" {
+    present a pay "$CORP/pay" okapi
+    present a shop "$OWN/shop" zebra
+    git -C a/pay config strata.project pay
+    at a try 0 share --clients hub --dry-run
+    has "$output" $'add --except git.corp.invalid/corp):\n    ~/pay'
+    for word in Git.Corp.Invalid git.corp.invalid:2222/corp/ https://ann:pw@git.corp.invalid/ "$CORP/pay.git" git.corp.invalid+corp; do
+        at a try 0 share --clients hub --dry-run --json --except "$word" --except example.invalid/an
+        same "$(files_of leaves)" linked/memory/example.invalid+ann+shop/MEMORY.md
+        has "$stderr" 'example.invalid/an matches no project'
+    done
+}
+
+@test "with --only, no other memory leaves or arrives, until a later run adds its place" {
+    present a shop "$OWN/shop" '- of a'
+    present a pay "$CORP/pay" '- pay'
+    present b blog "$OWN/blog" okapi
+    present b notes '' okapi
+    git -C b/notes config strata.project notes
+    share_clients a
+    share_clients b --only git.corp.invalid
+    hasnt "$output" ann+shop
+    same "$(ls b/.claude/linked/memory)" git.corp.invalid+corp+pay
+    is_quiet b
+
+    share_clients b --only '~/code'
+    remember b code/shop MEMORY.md '- of b'
+    later b code/shop "$OWN/shop" '- later'
+    later b copy ../code/shop zebra
+    later b code/copy ../../blog okapi
+    is_quiet b
+    rm -rf b/blog
+    later b blog "$CORP/blog" okapi
+    sync_homes b a
+    same "$(paste -sd'|' "$(memory_of a shop)/MEMORY.md")" '- of a|- of b|- later'
+    hub_has zebra
+    run ! hub_has okapi
+}
+
+@test "a later rule stops shared memory in both directions, deletes nothing, and can be removed" {
+    two_shops
+    remember a code/shop db.md 'port 1'
+    share_clients a
+    share_clients b
+    sync_homes a
+    run ! in_claude b track --except example.invalid
+    has "$output" 'strata share --clients --except example.invalid'
+    run ! in_claude b untrack "$TOP/b/work"
+    has "$output" 'strata share --clients --except'
+
+    remember b work/shop MEMORY.md okapi
+    share_clients b --except example.invalid
+    has "$output" '~/work/shop: stays'
+    remember a code/shop new.md new
+    rm "$(memory_of b work/shop)/db.md"
+    run ! in_claude b track "$(memory_of b work/shop)/MEMORY.md"
+    has "$output" strata-project-rules
+    sync_homes a b a
+    same "$(ls "$(memory_of b work/shop)")" MEMORY.md
+    [ -e "$(memory_of a code/shop)/db.md" ]
+    is_quiet b
+
+    echo 'excpet example.invalid' >b/.claude/.git/info/strata-project-rules
+    run ! share_clients b
+    has "$output" 'cannot read the rules'
+    sync_homes b
+    run ! hub_has okapi
+    rm b/.claude/.git/info/strata-project-rules
+    share_clients b
+    [ -e "$(memory_of b work/shop)/new.md" ]
+}
+
+@test "an ignore line keeps a project by its name or its slug, as the preview says" {
+    present a pay "$CORP/pay" okapi
+    present a work/shop "$OWN/shop" okapi
+    present a shop "$OWN/shop" zebra
+    put a/.claude/.gitignore 'git.corp.invalid*' 'projects/*-a-work-*'
+    share_clients a
+    has "$output" '~/pay: stays'
+    has "$output" '~/work/shop: stays'
+    later a hr "$CORP/hr" okapi
+    start_session a work/shop
+    sync_homes a
+    is_quiet a
+    present b pay "$CORP/pay" okapi
+    share_clients b
+    has "$output" '~/pay: stays'
+    hub_has zebra
+    run ! hub_has okapi
+}
+
+@test "words that would not keep a project local are refused" {
+    present a pay "$CORP/pay" okapi
+    mkdir a/pay/src
+    for word in '~/work/*' 'git.corp*' 'one.invalid,two.invalid' '' $'/a\nonly b'; do
+        at a try 2 share --clients hub --except "$word"
+        at a try 2 share --clients hub --only "$word"
+    done
+    at a try 2 share --clients hub --except '~/pay/src'
+    has "$stderr" "use: --except $TOP/a/pay"
+    at a try 2 share --clients hub --only '~/.claude/skills'
+    at b try 2 -C b share "$HUB" --only example.invalid
+    has "$stderr" 'needs --clients'
+}
+
+@test "track shares no memory under its slug, and the commands that it names work" {
+    present a pay "$CORP/pay" okapi
+    present a shop "$OWN/shop" zebra
+    present a blog "$OWN/blog" giraffe
+    share_clients a --except '~/.claude/projects' --except a/blog
+    run ! in_claude a track "$(memory_of a shop)/" --all
+    has "$output" 'share --clients --only PROJECT'
+    share_clients a --only a/shop --only a/blog
+    in_claude a track projects/
+    share_clients a
+    hub_has zebra
+    run ! hub_has giraffe
+    in_claude a track "$(memory_of a blog)/"
+    start_session a blog
+    sync_homes a
+    hub_has giraffe
+
+    in_claude a untrack projects/
+    remember a shop MEMORY.md okapi
+    sync_homes a
+    run ! hub_has okapi
+    run ! hub_has projects/-
+}
+
+@test "the preview names each skill, and the account's skills stay" {
+    for skill in {1..9}; do
+        put "a/.claude/skills/own$skill/SKILL.md" zebra
+    done
+    put a/.agents/skills/synced/account/one/SKILL.md okapi
+    share_clients a
+    same "$(grep -c '~/.claude/skills/own[1-9]/ (1 file)' <<<"$output")" 9
+    has "$output" 'downloads of this machine: ~/.agents/skills/synced/'
+    put a/.claude/skills/synced/account/two/SKILL.md okapi
+    sync_homes a
+    hub_has zebra
+    run ! hub_has okapi
+    hasnt "$(in_claude a status 2>&1)" skills/synced
+}
