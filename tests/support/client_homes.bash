@@ -73,6 +73,17 @@ shops_have() { # shops_have 'LINE|LINE': of all files of that memory
     diff -r "$(memory_of a code/shop)" "$(memory_of b work/shop)"
 }
 
+home_in_dotfiles() { # home_in_dotfiles MACHINE: their ignore rules keep two private files out of Git
+    git init -q "$1/dotfiles"
+    put "$1/dotfiles/.gitignore" .credentials.json history.jsonl
+    put "$1/dotfiles/claude/CLAUDE.md" own-rule
+    ln -s dotfiles/claude "$1/.claude"
+    put "$1/.claude/.credentials.json" hidden-login
+    put "$1/.claude/history.jsonl" hidden-prompt
+    git -C "$1/dotfiles" add -A
+    git -C "$1/dotfiles" commit -qm one
+}
+
 hub_has() { # hub_has TEXT: in any object, even if that is compressed or in base64
     local id type found objects=$TOP/hub-objects
     mkdir -p "$objects"

@@ -24,6 +24,8 @@ static const struct cli_option opt_only_projects = {
     "--only", 0, "PLACE",
     "with --clients: share only the projects of this folder, HOST or HOST/OWNER; can be repeated",
     CLI_OPTION_REPEATS};
+static const struct cli_option opt_public = {
+    "--public", 0, NULL, "with --yes: agree even if anyone can read the repository", 0};
 
 /* --- looking ---------------------------------------------------------------------------------- */
 
@@ -172,6 +174,7 @@ static int look(struct share *sh)
     if (status != 0)
         return status;
 
+    share_remote_probe(sh);
     share_branch_look(sh);
     share_projects_plan(sh);
     status = share_preview_make(sh, !share_is_connected(sh));
@@ -245,6 +248,16 @@ static void put_plan(struct share *sh, const json_t *steps, const bool has_topic
              "here.");
 }
 
+static void warn_if_public(struct share *sh)
+{
+    (void)fflush(stdout);
+    if (sh->remote.is_public)
+        cli_warn(sh->c,
+                 "%s is public: anyone who can reach it can read all that you share, without a "
+                 "login; make it private at its host",
+                 sh->remote.address);
+}
+
 static volatile sig_atomic_t interrupted_by;
 
 static void note_interruption(int number)
@@ -262,6 +275,14 @@ static int ask(struct share *sh)
             "nothing was changed; ask an operator (a human, not an agent or script) to "
             "run it at a terminal. On further machines, a script can use --yes",
             "creating the ledger on %s needs an operator%s", sh->remote.address, why_not);
+
+    bool would_publish =
+        sh->remote.is_public && sh->remote.is_on_public_host && !sh->remote.has_workspace;
+    if (would_publish && cli_given(c, &opt_yes) && !cli_given(c, &opt_public))
+        return cli_error(c, STRATA_DENIED,
+                         "nothing was changed; make it private, or add --public if everyone may "
+                         "read these files",
+                         "--yes does not agree to a public repository");
     if (cli_given(c, &opt_yes))
         return 0;
 
@@ -291,6 +312,8 @@ static int put_json(struct share *sh, json_t *steps, json_t *pending)
         "{s:b,s:o,s:o,s:o,s:O,s:O*,s:o*}", "dry_run", cli_given(sh->c, &opt_dry_run), "folder",
         cli_string(sh->root), "remote", cli_string(sh->remote.name), "url",
         cli_string(sh->remote.address), "steps", steps, "unit", sh->unit.json, "pending", pending);
+    if (sh->remote.is_public)
+        (void)out_json_set(answer, "public", json_true());
     if (sh->files != NULL)
         (void)json_object_update(answer, sh->files);
     return cli_json(sh->c, answer);
@@ -333,6 +356,10 @@ static void put_state(struct share *sh)
         cli_line("But %s", sh->unit.remedy);
     else
         cli_line("It now syncs in the background.");
+
+    if (sh->is_first)
+        cli_line("The host's web page will show no shared files, because Strata stores them "
+                 "outside the branches.");
 }
 
 /* How a command begins that reaches this workspace. With --clients, the user may be anywhere. */
@@ -399,6 +426,8 @@ static int put_result(struct share *sh, json_t *steps)
         put_client_commands(sh);
     else if (json_array_size(steps) > 0 && !st_clone_is_ephemeral(sh->s))
         put_next_steps(sh);
+    if (json_array_size(steps) > 0) /* otherwise the first warning is just above */
+        warn_if_public(sh);
     return 0;
 }
 
@@ -463,6 +492,7 @@ static int look_and_share(struct share *sh)
         share_warn_of_code(sh);
     if (has_topic[SHARE_SERVICE])
         share_warn_of_service(sh);
+    warn_if_public(sh);
     if (is_dry_run && c->json)
         return put_json(sh, steps, NULL);
     if (is_dry_run)
@@ -526,7 +556,7 @@ static int cmd_share(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_share_commands[] = {
-    {"share", "[REMOTE|URL]", 0, 1, {&opt_dry_run, &opt_yes, &opt_replica_name, &opt_except, &opt_clients, &opt_only_projects},
+    {"share", "[REMOTE|URL]", 0, 1, {&opt_dry_run, &opt_yes, &opt_public, &opt_replica_name, &opt_except, &opt_clients, &opt_only_projects},
      "share this folder and its tasks between machines",
      "Run it in the folder on each machine, with the same private Git repository, which may be "
      "empty. The default is origin. It shows what will leave the machine, what will arrive and who "

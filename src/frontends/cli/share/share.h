@@ -20,6 +20,8 @@ struct share_remote {
     const char *address; /* where pushes go, without a login */
     const char *branch;  /* the one to follow; NULL: it has none */
     bool is_added;
+    bool is_public;         /* it can be read without a login */
+    bool is_on_public_host; /* such as github.com; another host may be within a private network */
     bool has_workspace, has_ledger;
     bool has_other_workspace; /* than this replica, which is empty and will take that one */
 };
@@ -148,6 +150,8 @@ void share_remote_copy_login(struct share *sh, struct st_git *temp);
 /* Finds out what the remote has, and fails unless it takes pushes. Needs `temp`.
  * If the folder has no repository yet, `temp` and `hash` follow the remote's hash. */
 int share_remote_look(struct share *sh);
+/* Sets `is_public` and `is_on_public_host`. Needs `temp`. */
+void share_remote_probe(struct share *sh);
 
 /* --- share_branch.c --------------------------------------------------------------------------- */
 

@@ -8,6 +8,7 @@
 
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
+#include "api/internal/home_repository.h"
 #include "api/internal/project_memory.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/agents/projects.h"
@@ -141,6 +142,8 @@ int share_add_links(struct share *sh)
     struct st_followed_link homes[HOME_COUNT];
     struct st_fault fault;
     list_homes(sh->c, homes);
+    if (!st_root_has_links(sh->root))
+        st_home_repository_leave(sh->root);
     if (st_followed_links_begin(sh->root, homes, HOME_COUNT, &fault) != ST_OK)
         return cli_error(sh->c, fault.code, NULL, "%s", fault.message);
 

@@ -4,6 +4,7 @@
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "base/git/git_address.h"
+#include "base/git/git_public.h"
 #include "base/git/git_url.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/git_call.h"
@@ -298,4 +299,23 @@ int share_remote_look(struct share *sh)
     note_refs(remote, st_buf_str(&listing));
     remote->branch = choose_branch(sh, st_buf_str(&listing));
     return 0;
+}
+
+void share_remote_probe(struct share *sh)
+{
+    struct share_remote *remote = &sh->remote;
+    struct st_git git;
+    struct st_fault ignored;
+    const char *dir = share_has_repository(sh) ? sh->root : sh->temp.text;
+    st_git_init_at(&git, ST_GIT_FOR_RECORDS, dir, &ignored);
+
+    /* Git has applied `insteadOf` only to the address of a remote that is added. */
+    char rewritten[ST_PATH_SIZE];
+    const char *const *rewrite = ST_GIT_ARGS("ls-remote", "--get-url", "--", remote->url);
+    if (!remote->is_added && st_git_line(&git, rewrite, rewritten, sizeof rewritten) != ST_OK)
+        return;
+
+    const char *address = remote->is_added ? remote->address : rewritten;
+    remote->is_on_public_host = st_git_address_is_on_public_host(address);
+    remote->is_public = st_git_remote_is_public(&git, address, sh->temp.text);
 }

@@ -14,6 +14,7 @@
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/front_storage.h"
+#include "api/internal/home_repository.h"
 #include "api/internal/ledger_home.h"
 #include "api/internal/remote_ledger.h"
 #include "api/internal/replica_states.h"
@@ -94,6 +95,10 @@ static int make_repository(struct share *sh)
     /* In another user's folder, Git creates a repository that neither user may use. So that goes again. */
     if (status == 0)
         status = run_git(sh, ST_GIT_ARGS("rev-parse", "--git-dir"));
+
+    struct st_fault fault;
+    if (status == 0 && sh->has_clients && st_home_repository_guard(sh->root, &fault) != ST_OK)
+        status = cli_error(sh->c, fault.code, fault.hint, "%s", fault.message);
     if (status != 0 && is_new)
         st_tree_remove(git_dir.text);
     return status == 0 ? share_exceptions_store(sh) : status;

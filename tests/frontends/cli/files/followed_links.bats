@@ -197,6 +197,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
     put a/.claude/CLAUDE.md one
     remember a shop staged.md 'from a plain share'
     at a person 0 -C a/.claude share "$HUB" --yes --name a
+    git init -q b/.claude
     two_homes
     put b/.claude/linked/memory/blog/MEMORY.md 'not cloned'
     sync_homes b a

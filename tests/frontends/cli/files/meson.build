@@ -69,3 +69,5 @@ test('project-memory-kills', bats, args: ['-f', 'killed', files('project_memory.
   env: cli_env + in_memory + {'KILL_EVERYWHERE': '1'}, depends: [strata, strata_mortal], timeout: 900)
 command_tests += {'claude-imports': files('claude_imports.bats')}
 command_tests += {'skill-links': files('skill_links.bats')}
+command_tests += {'share-public': files('share_public.bats')}
+command_tests += {'home-repository': files('home_repository.bats')}

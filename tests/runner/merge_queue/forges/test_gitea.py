@@ -210,6 +210,16 @@ class Script(InClone):
             self.assertNotIn(gitea.bot_token, arguments)
 
 
+class Sharing(InClone):
+    def test_share_notices_a_public_repository(self):
+        for name, is_private in [("open-notes", False), ("closed-notes", True)]:
+            gitea.call("POST", "user/repos", name=name, private=is_private)
+            address = gitea.url.replace("//", f"//ann:{PASSWORD}@") + f"/ann/{name}.git"
+            said = subprocess.check_output([os.path.abspath(os.environ["STRATA"]), "share", address, "--dry-run", "--json"],
+                                           cwd=self.work, env=self.environment)
+            self.assertEqual(json.loads(said)["data"].get("public"), None if is_private else True)
+
+
 class Nights(InClone):
     def setUp(self):
         super().setUp()
