@@ -10,6 +10,7 @@
 #include "api/files/disk/replacing.h"
 #include "api/files/git/ignored_paths.h"
 #include "api/files/rules/exceptions.h"
+#include "api/files/rules/ignore_rules.h"
 #include "api/files/versions/known_lines.h"
 #include "base/os/file_mode.h"
 #include "base/pure/text_encoding.h"
@@ -156,6 +157,8 @@ static bool is_private_here(const struct note_pair *p)
     struct st_pathname folder = st_path_in(p->m->local + strlen(root) + 1, "%s", "");
     ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
     int code = st_git_ignored_below(s, folder.text, st_str_of(note), &ignored);
+    if (code == STRATA_OK)
+        code = st_kept_rules_match(s, "", st_str_of(p->path), &ignored, &ignored);
     return code != STRATA_OK || ignored.n > 0 || st_repository_excepts(root, p->path) ||
            st_repository_excepts_below(root, "projects/", p->local.path.text + strlen(root) + 1);
 }

@@ -143,6 +143,19 @@ is_quiet() { # is_quiet MACHINE
     run ! hub_has okapi
 }
 
+@test "a note that an adopted ignore line keeps does not leave by being combined" {
+    two_shops
+    remember a code/shop own.md zebra
+    remember b work/shop own.md okapi
+    share_clients a
+    put a/.claude/.gitignore own.md
+    sync_homes a
+    share_clients b
+    has "$(grep 'ignored on another replica' <<<"$output")" memory/own.md
+    run ! hub_has okapi
+    grep -rq okapi "$(memory_of b work/shop)"
+}
+
 @test "words that would not keep a project local are refused" {
     present a pay "$CORP/pay" okapi
     mkdir a/pay/src
