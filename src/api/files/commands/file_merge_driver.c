@@ -20,6 +20,7 @@
 #include "api/files/versions/merge_sides.h"
 #include "api/files/versions/save_write.h"
 #include "api/files/versions/stored_bytes.h"
+#include "base/git/git_lfs.h"
 #include "base/os/trace.h"
 #include "engine/merge/code_fences.h"
 
@@ -192,10 +193,7 @@ static int catch_up(struct st_tracked *t, const struct st_git_text sides[SIDES],
     ST_AUTO(st_git_texts_release) struct st_git_texts texts = {.t = t};
     bool is_worktree = false;
     int code = st_git_activity(t->s, &texts.activity);
-
-    /* A filter's output, such as encrypted bytes, is no text of the file. */
-    if (code == STRATA_OK && texts.activity->has_acted &&
-        !st_git_is_filtered(texts.activity, t->e->path))
+    if (code == STRATA_OK && texts.activity->has_acted)
         code = st_git_replay_for_merge(texts.activity, t, sides, &is_worktree);
     if (code != STRATA_OK)
         return code;
@@ -238,6 +236,62 @@ static int merge(struct st_tracked *t, const struct st_git_text sides[SIDES], st
     return st_tracked_bytes_of(t, st_buf_str(&lines), t->now.form, out);
 }
 
+/* The texts and the result are as in the worktree. */
+static int merge_bytes(struct st_tracked *t, const char *const texts[SIDES],
+                       const size_t sizes[SIDES], struct st_buf *out)
+{
+    for (int i = 0; i < SIDES; i++)
+        if (st_git_is_lfs_pointer((struct st_str){texts[i], sizes[i]}))
+            return st_lib_fail(t->s, ST_UNAVAILABLE, "%s is only a pointer of Git LFS", t->e->path);
+
+    int code = admit_sides(t, texts, sizes);
+    struct st_buf lines[SIDES];
+    struct st_git_text sides[SIDES];
+    for (int i = 0; i < SIDES; i++) {
+        lines[i] = st_buf_new();
+        sides[i] = (struct st_git_text){.exists = i != BASE || sizes[i] > 0,
+                                        .bytes = {texts[i], sizes[i]}};
+        sides[i].form = st_tracked_lines_of(t, sides[i].bytes, &lines[i]);
+        sides[i].lines = st_buf_str(&lines[i]);
+        if (lines[i].failed)
+            code = st_lib_no_memory(t->s);
+    }
+    if (code == STRATA_OK)
+        code = merge(t, sides, out);
+    for (int i = 0; i < SIDES; i++)
+        st_buf_release(&lines[i]);
+    return code;
+}
+
+/* Git passes what a filter has made of each side, such as a pointer or encrypted bytes, and expects the result in
+ * that form. A merge of those would be unreadable, so the filter is undone first, and applied to the result. */
+static int merge_filtered(struct st_git_activity *a, struct st_tracked *t,
+                          const char *const blobs[SIDES], const size_t blob_sizes[SIDES],
+                          struct st_buf *out)
+{
+    ST_AUTO(st_git_texts_release) struct st_git_texts store = {a, .t = t};
+    const char *texts[SIDES];
+    size_t sizes[SIDES];
+    for (int i = 0; i < SIDES; i++) {
+        struct st_git_text side = {.exists = true, .bytes = {blobs[i], blob_sizes[i]}};
+        if (side.bytes.n > 0)
+            side = st_git_text_smudge(&store, side.bytes);
+        if (!side.exists || side.is_too_large)
+            return st_lib_fail(t->s, ST_UNAVAILABLE, "Git cannot read a side of %s", t->e->path);
+        texts[i] = side.bytes.p;
+        sizes[i] = side.bytes.n;
+    }
+
+    int code = merge_bytes(t, texts, sizes, out);
+    if (code != STRATA_OK)
+        return code;
+
+    struct st_str blob = st_git_text_clean(&store, st_buf_str(out));
+    st_buf_reset(out);
+    st_buf_add_str(out, blob);
+    return out->failed ? st_lib_no_memory(t->s) : st_git_activity_check(a);
+}
+
 static int merge_file(strata *s, const char *path, const char *const texts[SIDES],
                       const size_t sizes[SIDES], struct st_buf *out)
 {
@@ -248,26 +302,16 @@ static int merge_file(strata *s, const char *path, const char *const texts[SIDES
         .reason = "",  .file = {.base = "", .last = "", .arrivals = ""}};
     struct st_file_entry *e = st_files_entry(s, path);
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e != NULL ? e : &unlisted);
+    struct st_git_activity *a = NULL;
     int code = st_tracked_read(&t);
-    if (code == STRATA_OK)
-        code = admit_sides(&t, texts, sizes);
+    if (code == STRATA_OK && s->files->is_locked)
+        code = st_git_activity(s, &a);
+    if (code != STRATA_OK)
+        return code;
 
-    struct st_buf lines[SIDES];
-    struct st_git_text sides[SIDES];
-    for (int i = 0; i < SIDES; i++) {
-        lines[i] = st_buf_new();
-        sides[i] = (struct st_git_text){.exists = i != BASE || sizes[i] > 0,
-                                        .bytes = {texts[i], sizes[i]}};
-        sides[i].form = st_tracked_lines_of(&t, sides[i].bytes, &lines[i]);
-        sides[i].lines = st_buf_str(&lines[i]);
-        if (lines[i].failed)
-            code = st_lib_no_memory(s);
-    }
-    if (code == STRATA_OK)
-        code = merge(&t, sides, out);
-    for (int i = 0; i < SIDES; i++)
-        st_buf_release(&lines[i]);
-    return code;
+    if (a != NULL && a->has_acted && st_git_is_filtered(a, path))
+        return merge_filtered(a, &t, texts, sizes, out);
+    return merge_bytes(&t, texts, sizes, out);
 }
 
 static int merge_under_lock(strata *s, const char *path, const char *const texts[SIDES],

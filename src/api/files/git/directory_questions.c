@@ -47,6 +47,11 @@ uint64_t st_git_head_mark(strata *s)
            (uint64_t)git_file_stamp(s, "reftable").mtime_ns;
 }
 
+bool st_git_head_has_moved(const strata *s)
+{
+    return s->files->git != NULL && s->files->git->move_count > 0;
+}
+
 /* --- files that were deleted before tracking began -------------------------------------------- */
 
 static bool is_received(const struct st_file_facts *f)

@@ -13,6 +13,8 @@ bool st_git_is_job_cleaned(strata *s, const struct st_file_facts *files, size_t 
 
 /* A number that changes when Git's HEAD moves. 0: no directory is tracked, or there is no Git. */
 uint64_t st_git_head_mark(strata *s);
+/* Whether the running update has found a move of HEAD. The mark can miss one if the reflog is off or expired. */
+bool st_git_head_has_moved(const strata *s);
 
 /* Waits briefly while Git's index is locked. */
 void st_git_await_index(strata *s);

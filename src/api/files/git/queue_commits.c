@@ -66,6 +66,27 @@ static void find_own_commits(struct st_queue_history *h)
             *st_map_at(&h->made_here, OWN_COMMIT, commit) = true;
 }
 
+/* The reflog may be off or expired. A commit that no remote has was made here, and the commit below those was pulled.
+ * So they stand for the moves. If that one was made here too, it is taken already, or is replayed like any other. */
+static void add_unlogged_moves(struct st_queue_history *h)
+{
+    char id[ST_OBJECT_ID_SIZE];
+    if (!st_git_resolve(&h->git, "HEAD", id))
+        return;
+    if (!st_git_read(&h->git, &h->reflog, "log", "-z", "--first-parent", "--no-show-signature",
+                     "--format=%H commit: %s", "--ignore-missing", id, "--not", "--remotes",
+                     "FETCH_HEAD", "--"))
+        keep_failure(h, h->fault.code);
+
+    char pulled[ST_OBJECT_ID_SIZE + 1] = "HEAD";
+    struct st_str commit, message;
+    for (struct st_str rest = st_buf_str(&h->reflog); next_move(&rest, &commit, &message);)
+        snprintf(pulled, sizeof pulled, "%.*s^", (int)commit.n, commit.p);
+    if (st_git_resolve(&h->git, pulled, id))
+        st_buf_printf(&h->reflog, "%s %c", id, '\0');
+    check_memory(h, h->reflog.failed);
+}
+
 void st_queue_history_open(struct st_queue_history *h, const char *root, const char *path)
 {
     *h = (struct st_queue_history){.path = path, .reflog = st_buf_new()};
@@ -74,6 +95,8 @@ void st_queue_history_open(struct st_queue_history *h, const char *root, const c
     /* Before the first commit, Git fails at this. */
     enum st_code code = st_git_reflog_read(&h->git, &h->reflog);
     keep_failure(h, code == ST_OK ? ST_OK : st_git_answered(&h->git));
+    if (code == ST_OK && h->reflog.n == 0)
+        add_unlogged_moves(h);
 
     find_own_commits(h);
     check_memory(h, h->made_here.failed);

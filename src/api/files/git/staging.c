@@ -19,6 +19,12 @@ static bool stages_shared_files(const strata *s)
     return st_log_is_ephemeral(&s->log) || st_exists(st_path_in(s->log.dir, "git-records").text);
 }
 
+/* Claude Code's home may have a public origin, so the next commit must not take other machines' files. */
+bool st_git_stages_new_files(strata *s)
+{
+    return stages_shared_files(s) && !st_files_have_links(s);
+}
+
 static int run_update_index(strata *s, const char *option, const struct st_buf *paths)
 {
     if (paths->failed)
@@ -207,8 +213,7 @@ void st_git_stage_new_files(strata *s)
         e->is_new = e->file.may_be_unstaged = e->file.cuts_unshown = false;
     }
 
-    /* Claude Code's home may have a public origin, so the next commit must not take other machines' files. */
-    bool is_wanted = paths.count > 0 && stages_shared_files(s) && !st_files_have_links(s);
+    bool is_wanted = paths.count > 0 && st_git_stages_new_files(s);
     if (is_wanted && stage(s, &paths) != STRATA_OK)
         st_lib_notice(s, "run `git add` for the new shared files, or they may block `git pull`: %s",
                       s->error.message);

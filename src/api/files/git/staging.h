@@ -4,6 +4,8 @@
 
 #include "api/files/git/activity.h"
 
+/* If not, a file that arrives is untracked to Git, and blocks the pull that adds it. */
+bool st_git_stages_new_files(strata *s);
 /* If records travel with commits, adds the files with `is_new` to Git's index, and removes the
  * deleted ones. Clears that flag, and `cuts_unshown`. */
 void st_git_stage_new_files(strata *s);

@@ -144,6 +144,36 @@ struct st_git_text st_git_text_of_blob(struct st_git_texts *texts, struct st_str
     return read_object(texts, word_of(blob, "", "").text);
 }
 
+/* Git runs a filter only on the way into or out of its objects. */
+static bool store_blob(struct st_git *git, const char *option, struct st_str bytes,
+                       char blob[ST_OBJECT_ID_SIZE])
+{
+    struct st_git_call call = {ST_GIT_ARGS("hash-object", "-w", "--stdin", option), .input = bytes};
+    return st_git_make(git, call, blob) == ST_OK || st_git_no_answer(git, NULL);
+}
+
+struct st_git_text st_git_text_smudge(struct st_git_texts *texts, struct st_str content)
+{
+    char blob[ST_OBJECT_ID_SIZE];
+    if (!store_blob(&texts->activity->git, "--no-filters", content, blob))
+        return (struct st_git_text){0};
+    return read_object(texts, blob);
+}
+
+struct st_str st_git_text_clean(struct st_git_texts *texts, struct st_str bytes)
+{
+    struct st_git *git = &texts->activity->git;
+    struct git_word as_path = word_of(ST_STR("--path"), "=", texts->t->e->path);
+    char blob[ST_OBJECT_ID_SIZE];
+    struct st_str content;
+    if (store_blob(git, as_path.text, bytes, blob) &&
+        st_git_object_read(git, blob, ST_GIT_OUTPUT_MAX, &content) == ST_OK)
+        return keep(texts, content, false);
+
+    st_fail(&git->unanswered, ST_IO, "Git's filter has failed on %s", texts->t->e->path);
+    return ST_STR("");
+}
+
 bool st_git_blob_is(const struct st_git_texts *texts, struct st_str blob, struct st_git_text text)
 {
     ST_AUTO(st_git_texts_release) struct st_git_texts brief = {texts->activity, .t = texts->t};

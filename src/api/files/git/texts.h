@@ -37,6 +37,9 @@ bool st_git_text_is_in_history(struct st_git_texts *texts, struct st_git_text te
                                struct st_str commit);
 /* Whether Git converts the file on its way into the worktree, as for LFS or git-crypt. */
 bool st_git_is_filtered(struct st_git_activity *a, const char *path);
+/* These two convert a filtered file: from the content of a blob to the worktree's bytes, and back. */
+struct st_git_text st_git_text_smudge(struct st_git_texts *texts, struct st_str content);
+struct st_str st_git_text_clean(struct st_git_texts *texts, struct st_str bytes);
 
 /* The file's entry in the index: now, and at the last update. */
 struct st_index_file st_git_staged(struct st_git_activity *a, const char *path);

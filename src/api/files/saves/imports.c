@@ -4,6 +4,7 @@
 #include "api/files/git/change_copies.h"
 #include "api/files/git/commit_receipts.h"
 #include "api/files/git/file_questions.h"
+#include "api/files/git/staging.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/recording/content.h"
 #include "api/files/recording/gate.h"
@@ -424,6 +425,32 @@ static void refuse_unfinished_merge(struct st_git_activity *a, struct st_tracked
             c->state = ST_CHANGE_REFUSED;
 }
 
+/* Git refuses to pull over an untracked file, and tells the user to remove it. So if a pull adds a file that was
+ * deleted here, the deletion may only have made room for it. The file is shared again, with a pending item. */
+static int restore_pulled_file(struct st_git_activity *a, struct st_tracked *t)
+{
+    struct st_new_change *c = st_git_changes_of(a, t->e->path);
+    bool is_added_by_pull = c != NULL && c->is.from.n == 0 && c->made_by == NULL &&
+                            c->is_on_usual_branch && !a->looks_back;
+    bool was_deleted_here = st_tracked_is_deleted(t) && !t->merge.is_dropped &&
+                            t->presence.deleted_by == st_log_writer(&t->s->log).replica;
+    if (!is_added_by_pull || !was_deleted_here || st_git_stages_new_files(t->s))
+        return STRATA_OK;
+    if (last_of(c)->is.to.n == 0 || !st_exists(t->path))
+        return STRATA_OK;
+
+    st_tracked_create(t);
+    int code = st_tracked_write(t);
+    if (code == STRATA_OK)
+        code = st_tracked_read(t);
+    if (code != STRATA_OK)
+        return code;
+
+    struct change_import m = {.t = t, .change = c};
+    return ask_about_commit(
+        &m, "has brought the file back; if you meant to delete it, delete it again");
+}
+
 int st_changes_import(struct st_git_activity *a, struct st_tracked *t, bool made_here)
 {
     struct st_new_change *c = st_git_changes_of(a, t->e->path);
@@ -436,5 +463,7 @@ int st_changes_import(struct st_git_activity *a, struct st_tracked *t, bool made
     for (; code == STRATA_OK && c != NULL; c = c->next)
         if (c->state == ST_CHANGE_OPEN && (c->made_by != NULL) == made_here)
             code = settle(a, t, c);
+    if (code == STRATA_OK && !made_here)
+        code = restore_pulled_file(a, t);
     return code == STRATA_OK ? st_git_activity_check(a) : code;
 }

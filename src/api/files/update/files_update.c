@@ -301,7 +301,6 @@ void st_files_update_locked(strata *s, unsigned flags)
     report(s, &w, "ignore rules", rules_code);
     w.knows_ignore_rules = rules_code == STRATA_OK;
     uint64_t git_mark = st_git_head_mark(s);
-    w.git_moved = scans(flags) && r->git_mark != git_mark;
 
     if (scans(flags) && w.knows_ignore_rules)
         report(s, &w, "new files", st_folders_scan(s, flags));
@@ -310,6 +309,7 @@ void st_files_update_locked(strata *s, unsigned flags)
     w.defers_deletions = scans(flags) && st_new_folders_are_waiting(s);
     if (scans(flags) && st_files_has_tracked(f))
         w.later |= st_git_activity(s, &w.git) != STRATA_OK;
+    w.git_moved = scans(flags) && (r->git_mark != git_mark || st_git_head_has_moved(s));
     if (w.moved && st_files_has_tracked(f))
         report(s, &w, "received files", st_file_news_read(s, &news));
     update_entries(s, &w, 0);

@@ -15,6 +15,26 @@ static bool is_complete(struct st_git_activity *a)
     return has_dealt_with_all && !a->has_files_left && st_git_answered(&a->git) == ST_OK;
 }
 
+/* A backup may move the branch to the remote's, and commit what is on disk. That commit lacks each file that has yet
+ * to arrive. Nobody has deleted such a file, so a receipt keeps the other replicas from importing that change. */
+static void cover_unarrived_files(struct st_git_activity *a)
+{
+    for (struct st_new_change *c = a->changes; c < a->changes + a->change_count; c++) {
+        bool is_own_deletion = c->made_by != NULL && c->made_by->reads_files && c->is.to.n == 0;
+        if (!is_own_deletion || c->state == ST_CHANGE_COVERED || c->is.path.n > ST_FILE_PATH_MAX)
+            continue;
+
+        const struct st_file_entry *e = st_files_entry(a->s, c->is.path.p);
+        bool was_shown = e != NULL && (e->kind != ST_ENTRY_FILE || e->file.base[0] != '\0');
+        bool was_committed_here = c->previous != NULL && c->previous->made_by != NULL;
+        if (was_shown || was_committed_here)
+            continue;
+
+        c->state = ST_CHANGE_COVERED;
+        c->needs_receipt = true;
+    }
+}
+
 /* No update visits a file that is deleted, or not shared. Its commits must not count once that has changed. */
 static void cover_unshared_files(struct st_git_activity *a)
 {
@@ -41,6 +61,7 @@ void st_git_progress_record(strata *s)
         return;
 
     if (a->has_visited_all) {
+        cover_unarrived_files(a);
         cover_unshared_files(a);
         st_git_repair_index(a);
     }

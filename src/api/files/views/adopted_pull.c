@@ -461,7 +461,6 @@ static int advance_position(struct pulling *p)
     return has_taken_all ? st_taken_add_text(p->s, st_buf_str(&p->committed)) : STRATA_OK;
 }
 
-/* Without a reflog, nothing tells which commits are this worktree's. */
 static int ask_git(strata *s, struct st_file_entry *e, struct st_str file,
                    struct st_adopted_pull *out)
 {
@@ -519,7 +518,8 @@ int st_adopted_pull(strata *s, struct st_file_entry *e, struct st_str file,
     st_queue_marker_name(file, marker);
     uint64_t git_mark = st_git_head_mark(s);
     bool is_unsettled = awaits_records(out) || out->awaits_merge;
-    out->has_moved = is_first || git_mark != out->git_mark || is_unsettled;
+    bool has_head_moved = git_mark != out->git_mark || st_git_head_has_moved(s);
+    out->has_moved = is_first || has_head_moved || is_unsettled;
     out->git_mark = git_mark;
 
     bool joins_by_commit = false;

@@ -14,6 +14,7 @@
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
 #include "base/git/git.h"
+#include "base/git/git_lfs.h"
 #include "base/os/file_replace.h"
 #include "base/pure/text_encoding.h"
 #include "engine/markdown/queue_file.h"
@@ -479,11 +480,24 @@ static bool merge_additions(struct driver *d)
     return false;
 }
 
+static bool has_lfs_pointer(const struct driver *d)
+{
+    return st_git_is_lfs_pointer(d->text[ST_JSONL_OURS]) ||
+           st_git_is_lfs_pointer(d->text[ST_JSONL_THEIRS]);
+}
+
 static int merge_text(struct driver *d)
 {
     int status = 0, conflicts = 0;
     if (merge_by_state(d, &status))
         return status;
+
+    if (has_lfs_pointer(d)) {
+        (void)cli_error(d->c, STRATA_INVALID,
+                        "write the content that you want into the file, and run `git add`",
+                        "%s is a pointer of Git LFS, and cannot be merged by lines", d->path);
+        return 1;
+    }
 
     if (d->only_additions && merge_additions(d))
         return write_out(d, "text", true);
@@ -508,6 +522,8 @@ static int merge_text(struct driver *d)
 
 static bool is_jsonl(const struct driver *d)
 {
+    if (has_lfs_pointer(d))
+        return false;
     if (out_ends_with(d->path, ".jsonl") || out_ends_with(d->path, ".ndjson"))
         return true;
     const char *name = strrchr(d->path, '/');

@@ -1,6 +1,7 @@
 # Git in a shared folder. `--help` describes each script.
 command_tests += {'git-or-save': files('git_or_save.bats')}
 command_tests += {'git-imports': files('imports.bats')}
+command_tests += {'git-backups': files('backups.bats')}
 command_tests += {'git-branches': files('branches.bats')}
 command_tests += {'git-late-looks': files('late_looks.bats')}
 command_tests += {'git-queue-commits': files('queue_commits.bats')}
