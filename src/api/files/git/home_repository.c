@@ -15,18 +15,21 @@
 #define ATTRIBUTES "strata-attributes"
 
 /* Git also runs the filter to compare a file, and that must go on working. So it passes the files that Git tracks
- * already, and the calls of Strata, which give this setting in every release (git_command.c). */
+ * already, and the calls of Strata, which give this setting in every release (git_command.c).
+ * It is an alias, because Git prints the whole command of a filter that fails. */
 static const char refusing_filter[] =
+    "!guard() { "
     "case $GIT_CONFIG_PARAMETERS in *core.filesRefLockTimeout*) exec cat;; esac; "
-    "git --literal-pathspecs ls-files --error-unmatch -- %f >/dev/null 2>&1 && exec cat; "
+    "git --literal-pathspecs ls-files --error-unmatch -- \"$1\" >/dev/null 2>&1 && exec cat; "
     "echo 'strata: `share --clients` has created this repository, and a commit could publish your "
     "credentials. Sharing needs no commits. To commit to your dotfiles, run Git in their top "
-    "folder.' >&2; exit 1";
+    "folder.' >&2; exit 1; }; guard";
 
 /* The file comes last, because it tells that the rest is done. */
 enum st_code st_home_repository_guard(const char *root, struct st_fault *fault)
 {
-    static const char *const settings[][2] = {{"filter.strata.clean", refusing_filter},
+    static const char *const settings[][2] = {{"alias.strata-guard", refusing_filter},
+                                              {"filter.strata.clean", "git strata-guard %f"},
                                               {"filter.strata.smudge", "cat"},
                                               {"filter.strata.required", "true"},
                                               {"core.attributesFile", ".git/" ATTRIBUTES},

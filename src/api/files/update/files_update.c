@@ -30,6 +30,7 @@
 #include "api/files/views/view_holds.h"
 #include "api/files/views/view_staleness.h"
 #include "api/files/views/views.h"
+#include "api/internal/home_repository.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -380,6 +381,7 @@ int strata_files_update(strata *s, unsigned flags, strata_files_result *result)
         memset(result, 0, sizeof *result);
     if (s->log.read_only || !st_files_find(s))
         return STRATA_OK;
+    st_home_repository_upgrade(s);
     s->files->result = (strata_files_result){0};
     st_fd_close(&s->files->root_fd); /* the directory may have been replaced since */
     int code = STRATA_OK;
