@@ -59,8 +59,11 @@ done
 git=$(conda git 'git>=2.54')
 # The tests use Debian's gh, which is old. One part of `make check-all` uses this one.
 gh=$(conda gh gh)
+# Debian has no Jujutsu.
+jj=$(conda jujutsu jujutsu)
 
 export STRATA_NEW_GIT="$git/env/bin" STRATA_SSHD="$sshd" STRATA_GITEA="$gitea" STRATA_NEW_GH="$gh/env/bin"
+export STRATA_JJ="$jj/env/bin/jj"
 # A test that cannot install its own tools now fails, and is not skipped.
 export STRATA_MUST_INSTALL=1
 exec "$@"

@@ -68,6 +68,31 @@ asks_about() { # asks_about FOLDER FILE
     has "$(strata -C "$1" pending)" "$2"
 }
 
+# A line arrives. Its removal makes the file equal to HEAD, and a backup follows before Strata looks.
+errand_is_done_on() { # errand_is_done_on FOLDER OTHER [PULL OPTION]
+    exchange
+    backup "$1"
+    pull "$2"
+    echo '- errand' >>"$2/notes.md"
+    publish "$2"
+    exchange
+    grep -q errand "$1/notes.md"
+
+    sed -i /errand/d "$1/notes.md"
+    backup "$1" "${3:-}"
+    exchange
+    notes_have_gained
+    nobody_asks
+}
+
+run_service_until() { # run_service_until FOLDER COMMAND...
+    timeout 60 "$STRATA" -C "$1" sync --watch auto >/dev/null 2>&1 3>&- &
+    local service=$!
+    eventually "${@:2}"
+    kill $service
+    wait $service || true
+}
+
 drop_versions() { # drop_versions FOLDER
     person 0 -C "$1" archive --older-than 0 --drop-versions --yes
     [[ $output =~ dropped\ [1-9] ]]

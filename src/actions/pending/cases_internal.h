@@ -82,6 +82,9 @@ int late_case_describe(strata *s, struct found_case *c);
 
 int replica_cases_find(struct case_search *all);
 int replica_case_describe(strata *s, struct found_case *c);
+/* Those whose subjects begin with "git-". The evidence has the replica's state before the second call. */
+int replica_git_cases_find(struct case_search *all);
+void replica_git_case_describe(struct found_case *c);
 
 int stranded_cases_find(struct case_search *all);
 int stranded_case_describe(strata *s, struct found_case *c);

@@ -59,6 +59,8 @@ int replica_cases_find(struct case_search *all)
     int code = strata_sync_remotes(all->s, add_if_failing, all);
     if (code == STRATA_OK)
         code = add_if_clock_differs(all);
+    if (code == STRATA_OK)
+        code = replica_git_cases_find(all);
     return code == STRATA_OK ? st_replicas_overdue_each(all->s, add_overdue, all) : code;
 }
 
@@ -106,6 +108,11 @@ int replica_case_describe(strata *s, struct found_case *c)
         return describe_failing(s, c);
     if (json_object_get(c->evidence, "ahead_ms") != NULL)
         return describe_clock(s, c);
+    if (strncmp(c->subject, "git-", 4) == 0) {
+        int code = show_own_state(s, c);
+        replica_git_case_describe(c);
+        return code;
+    }
 
     case_show(c, "state", out_replica_line(json_object_get(c->evidence, "replica")).text);
     json_auto_t *advice = out_json_line("run `strata doctor` on that machine; if it is gone for "

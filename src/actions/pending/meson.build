@@ -24,6 +24,7 @@ program_sources += files(
   'kind_recurring.c',
   'kind_refusal.c',
   'kind_replica.c',
+  'kind_replica_git.c',
   'kind_silent.c',
   'kind_stop.c',
   'kind_stranded.c',

@@ -157,7 +157,4 @@ typedef void st_overfull_visit(void *arg, const char *path, uint64_t characters,
 /* Visits the tracked memory files of Hermes Agent that are over its limit. */
 void st_memory_overfull_each(strata *s, st_overfull_visit *visit, void *arg);
 
-/* A hook touches this file in Git's directory after `git restore`, or a checkout of single files. */
-#define ST_GIT_RESTORE_MARK "strata-restored"
-
 #endif

@@ -83,11 +83,13 @@ int st_replicas_overdue_each(strata *s, int (*visit)(void *arg, const struct st_
                              void *arg);
 
 /* The attributes of ST_REPLICAS_ENTITY are a replica's id, and one of these. */
-#define ST_REPLICA_SERVICE    ".service"
-#define ST_REPLICA_MAY_BE_OFF ".may_be_off"
-#define ST_REPLICA_HAS_LEFT   ".left"
-#define ST_REPLICA_RETIRED    ".retired"
-#define ST_REPLICA_ZONE       ".zone"
+#define ST_REPLICA_SERVICE       ".service"
+#define ST_REPLICA_MAY_BE_OFF    ".may_be_off"
+#define ST_REPLICA_HAS_LEFT      ".left"
+#define ST_REPLICA_RETIRED       ".retired"
+#define ST_REPLICA_ZONE          ".zone"
+#define ST_REPLICA_WITHOUT_HOOKS ".no_git_hooks"
+bool st_replica_has_own_fact(strata *s, const char *suffix);
 /* Tells the other replicas whether this one has a sync service, unless they know. */
 int st_replica_announce_service(strata *s, bool has_service);
 

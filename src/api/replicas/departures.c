@@ -14,14 +14,19 @@
 #include <stdio.h>
 #include <sys/param.h>
 
-bool st_replica_has_left(strata *s)
+bool st_replica_has_own_fact(strata *s, const char *suffix)
 {
     if (st_lib_begin(s) != STRATA_OK)
         return false;
 
-    bool has_left = st_replica_fact_is_set(s, s->replica_id, ST_REPLICA_HAS_LEFT);
+    bool is_set = st_replica_fact_is_set(s, s->replica_id, suffix);
     st_lib_end(s);
-    return has_left;
+    return is_set;
+}
+
+bool st_replica_has_left(strata *s)
+{
+    return st_replica_has_own_fact(s, ST_REPLICA_HAS_LEFT);
 }
 
 int st_replica_announce_leaving(strata *s)

@@ -10,6 +10,7 @@
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/coordination/cli_ledger.h"
+#include "frontends/cli/files/git_hooks.h"
 #include "frontends/cli/files/git_records_setup.h"
 #include "frontends/cli/operator/sharing_warnings.h"
 #include "frontends/cli/share/share.h"
@@ -343,6 +344,8 @@ static int cmd_doctor(struct cli *c)
     tell_lost_machine_id(&x);
     tell_stops(&x);
     git_records_check(c, visit_missing, &x);
+    if (git_records_wanted(c, NULL))
+        git_hooks_check(c, visit_missing, &x);
     notify_stopped_each(strata_state_dir(c->s), visit_missing, &x);
     notify_failing_each(strata_state_dir(c->s), visit_missing, &x);
     notify_lost_each(strata_state_dir(c->s), visit_missing, &x);

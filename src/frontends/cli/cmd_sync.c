@@ -16,6 +16,7 @@
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/sync_progress.h"
 #include "frontends/cli/common/sync_unit.h"
+#include "frontends/cli/files/git_hooks.h"
 #include "frontends/cli/files/git_records_setup.h"
 #include "frontends/cli/files/shared_files.h"
 #include "frontends/mcp/auto_archive.h"
@@ -330,6 +331,7 @@ static int keep_syncing(struct syncing *y, uint64_t interval_ms)
         y->repeating |= status == 0;
         put_new_notices(y->c, &notices);
         auto_archive(y->c->s);
+        git_hooks_follow(y->c);
 
         if (interval_ms == 0) {
             await_round(y, &updated_ms);
@@ -355,6 +357,7 @@ static int watch(struct syncing *y, uint64_t interval_ms)
         if (interval_ms <= FREQUENT_MS)
             git_records_leave_to_service(y->c, y->remotes[i]);
     }
+    git_records_renew(y->c);
 
     int status = keep_syncing(y, interval_ms);
     st_fd_close(&lock);
@@ -422,6 +425,8 @@ static int sync_now(struct syncing *y)
     if (report.remedy != NULL)
         cli_warn(c, "%s", report.remedy);
 
+    if (!cli_given(c, &opt_dry_run))
+        git_hooks_follow(c);
     st_unfinished_files_tell(c->s);
     if (status == 0 && st_clone_is_ephemeral(c->s))
         shared_files_warn_left_behind(c);

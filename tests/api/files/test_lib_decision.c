@@ -169,6 +169,14 @@ static void test_git(void **state)
         {{BY_GIT(BACK, "a\n"), SAVED("a\n"), .git.is_unedited = true},    "hold: Git has put back another text"},
         {{BY_GIT(FORWARD, "a\n"), SAVED("a\n"), .git.is_unedited = true}, "show: the records have all that Git has brought"},
         {{EDITED, .git.has_acted = true, .was_saved = true},              "show: its records are here already"},
+        /* Whichever rule takes a committed text for Git's, the file is listed. */
+        {{BY_GIT(FORWARD, "a\n"), SAVED("a\n"), .git.is_unedited = true, .is_unrecorded_commit = true},
+                                                                          "show: a text that was committed here was replaced"},
+        {{EDITED, .git.has_acted = true, .was_saved = true, .is_unrecorded_commit = true},
+                                                                          "show: a text that was committed here was replaced"},
+        {{NAMESAKE, .git = {ST_GIT_FORWARD, .is_unedited = true}, .is_unrecorded_commit = true},
+                                                                          "hold: it was committed here, but is deleted"},
+        {{EDITED, .is_unrecorded_commit = true},                          FROM_SHOWN},
         /* After a stash, and after its pop. */
         {{BY_GIT(BACK, "a\n"), SAVED("a\nx\n")},                          FROM_GIT},
         {{BY_GIT(BACK, "a\n"), SAVED("a\nb\nx\n")},                       FROM_GIT},

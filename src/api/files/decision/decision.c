@@ -468,6 +468,22 @@ static struct st_file_order decide_unchanged(const struct st_file_facts *f)
     return order_to(ST_ACTION_LEAVE, "it is on hold");
 }
 
+/* The rules above may have taken a writer's text for Git's. That must cost a question, and never a line. A removed
+ * file could have no pending item, so it stays. */
+static struct st_file_order guard_committed_text(const struct st_file_facts *f,
+                                                 struct st_file_order order)
+{
+    if (order.action != ST_ACTION_SHOW || !f->is_unrecorded_commit)
+        return order;
+    if (follows_deletion(f))
+        return hold_as(ST_PROBLEM_HELD, "it was committed here, but is deleted");
+
+    order.doubt = "a text that was committed here was replaced";
+    order.reason = order.doubt;
+    order.asks = ST_ASKS_ALWAYS;
+    return order;
+}
+
 static struct st_file_order decide_action(const struct update_survey *survey,
                                           const struct st_file_facts *f)
 {
@@ -484,6 +500,7 @@ static struct st_file_order decide_action(const struct update_survey *survey,
 
     struct st_file_order order =
         f->disk == ST_DISK_CHANGED ? decide_changed(survey, f) : decide_unchanged(f);
+    order = guard_committed_text(f, order);
     bool stays_unshared = order.action == ST_ACTION_HOLD || order.action == ST_ACTION_LEAVE;
     bool can_restore = f->past != ST_PAST_UNLISTED && f->shared != ST_SHARED_NONE;
     if (stays_unshared && can_restore && f->request == ST_REQUEST_RESTORE) {

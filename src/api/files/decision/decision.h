@@ -151,6 +151,7 @@ struct st_file_facts {
     const char *held_move; /* of a vanished file: the reason, which names its new place; or NULL */
     bool has_lost_folder; /* a client's folder around it was removed, and may have been made anew */
     struct st_git_facts git;
+    bool is_unrecorded_commit; /* see saves/committed_text.h */
     struct st_join_facts join;
 };
 

@@ -174,12 +174,25 @@ static int64_t stash_time_ns(struct st_git_activity *a)
     return strtoll(seconds.p, NULL, 10) * 1000 * (int64_t)ST_NS_PER_MS;
 }
 
-bool st_git_has_stashed(struct st_git_activity *a)
+static void read_stash_time(struct st_git_activity *a)
 {
     if (!a->knows_stash)
-        a->has_stashed = stash_time_ns(a) > a->last.saved_ns;
+        a->stashed_ns = stash_time_ns(a);
     a->knows_stash = true;
-    return a->has_stashed;
+}
+
+bool st_git_has_stashed(struct st_git_activity *a)
+{
+    read_stash_time(a);
+    return a->stashed_ns > a->last.saved_ns;
+}
+
+bool st_git_may_have_stashed(struct st_git_activity *a)
+{
+    const int64_t second_ns = 1000 * (int64_t)ST_NS_PER_MS;
+    read_stash_time(a);
+    bool is_rounded = a->stashed_ns % second_ns == 0;
+    return a->stashed_ns + (is_rounded ? second_ns : 0) >= a->last.saved_ns;
 }
 
 /* --- the moves of HEAD ------------------------------------------------------------------------ */
@@ -236,6 +249,14 @@ static void add_unlogged_move(struct st_git_activity *a)
     if (!st_str_equal(logged, head))
         insert_move(a, a->move_count,
                     (struct st_head_move){head, st_checksum(head.p, head.n) | 1, .is_reset = true});
+}
+
+size_t st_git_first_new_move(const struct st_git_activity *a, const struct st_file_entry *e)
+{
+    size_t first = a->move_count;
+    while (first > 0 && a->moves[first - 1].name != e->file.git_move)
+        first--;
+    return first;
 }
 
 /* --- the new commits -------------------------------------------------------------------------- */
@@ -407,6 +428,7 @@ int st_git_activity(strata *s, struct st_git_activity **out)
 
     bool has_changed = !st_git_stamps_equal(a->now.stamps, a->last.stamps);
     a->has_acted = a->now.stamps.head != 0 && (has_changed || s->files->is_merge_driver);
+    a->write_mark_ns = st_git_write_mark_ns(s);
     if (a->has_acted)
         read_activity(a);
     return st_git_activity_check(a);

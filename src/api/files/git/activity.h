@@ -42,6 +42,7 @@ struct st_git_activity {
     struct st_git git;
     struct st_fault fault;
     struct st_git_position last, now;
+    int64_t write_mark_ns; /* st_git_write_mark_ns() at the time of `now` */
     bool has_acted;
     bool is_on_other_branch; /* than the usual one; set only if HEAD has moved */
     bool looks_back;         /* see st_git_activity_look_back() */
@@ -55,7 +56,8 @@ struct st_git_activity {
     /* In a job: the last commit of HEAD that the remote's default branch has; "": the clone lacks it. */
     char merged[ST_OBJECT_ID_SIZE];
     bool knows_merged, may_be_on_default_branch, is_first_to_share;
-    bool knows_stash, has_stashed;
+    bool knows_stash;
+    int64_t stashed_ns;
 
     struct st_head_move *moves; /* the oldest comes first */
     size_t move_count, move_cap;
@@ -77,6 +79,8 @@ bool st_git_activity_is_outdated(const strata *s);
 bool st_git_is_merging(struct st_git_activity *a);
 /* Whether there is a stash from after the last update. With a reftable, one of the same second is missed. */
 bool st_git_has_stashed(struct st_git_activity *a);
+/* The same, but that one counts too. */
+bool st_git_may_have_stashed(struct st_git_activity *a);
 bool st_git_has_ref(struct st_git_activity *a, const char *name);
 /* A job often has no branch at all. So for "", it finds the remote's default branch. */
 bool st_git_find_upstream(struct st_git_activity *a, const char *branch,
@@ -86,6 +90,8 @@ void st_git_activity_look_back(strata *s);
 /* Makes the present branch the usual one. */
 void st_git_activity_adopt_branch(struct st_git_activity *a);
 
+/* An index into a->moves. A command may have updated this file alone, after some of the moves. */
+size_t st_git_first_new_move(const struct st_git_activity *a, const struct st_file_entry *e);
 /* The first new change of the file; NULL. */
 struct st_new_change *st_git_changes_of(const struct st_git_activity *a, const char *path);
 /* Whether the file has a new change, or Git may have written it. Then its content alone proves nothing. */

@@ -30,6 +30,8 @@ struct st_git_position {
 
 struct st_git_stamps st_git_stamps_now(const strata *s);
 bool st_git_stamps_equal(struct st_git_stamps a, struct st_git_stamps b);
+/* When a hook has last marked that Git has written files; 0: never. */
+int64_t st_git_write_mark_ns(const strata *s);
 
 /* A missing or damaged position is all zero. */
 void st_git_position_load(const strata *s, struct st_git_position *out);

@@ -1,4 +1,5 @@
 library_sources += files(
+  'committed_text.c',
   'doubted.c',
   'drafts.c',
   'edits.c',

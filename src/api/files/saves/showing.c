@@ -2,7 +2,7 @@
 #include "api/files/saves/showing.h"
 
 #include "api/files/disk/replacing.h"
-#include "api/files/git/position.h"
+#include "api/files/git/operations.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/recording/emptied_folders.h"
 #include "api/files/recording/gate.h"
@@ -180,6 +180,10 @@ int st_tracked_show(struct st_tracked *t, bool is_missing)
     /* A file that is tracked by name outlives a deletion elsewhere, so it keeps the text that it has. */
     if (t->merge.is_dropped && !is_deleted)
         return is_missing ? st_tracked_refuse_dropped(t) : shows_now(t);
+
+    /* The rebase may have begun during this update. */
+    if ((t->may_wait || is_missing) && st_git_is_in_young_rebase(t->s))
+        return st_tracked_yield_to_git(t);
 
     ST_AUTO(st_fd_close) int lock = -1;
     int code = st_tracked_lock_for_client(t, t->s->log.wait_ms, &lock);

@@ -9,6 +9,7 @@
 #include "api/files/disk/displaced.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
+#include "api/files/git/operations.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/rules/claude_imports.h"
 #include "api/files/rules/erased_paths.h"
@@ -112,7 +113,8 @@ struct work {
     bool git_moved;              /* a commit may have brought an edit that no file shows */
     bool knows_ignore_rules;
     bool defers_deletions;
-    bool later; /* the next command has to try again */
+    bool awaits_stash; /* so some files were left out */
+    bool later;        /* the next command has to try again */
 };
 
 /* What there is to do. Without the lock this is a guess. */
@@ -230,7 +232,9 @@ static int update_listed(strata *s, struct work *w, size_t first, unsigned *whys
     struct st_documents_update files = {jobs, .report = report_file, .arg = w};
     for (size_t i = first; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        if (whys[i] != 0 && e->kind == ST_ENTRY_VIEW)
+        if (whys[i] != 0 && st_git_will_unstash(s, e))
+            w->awaits_stash = w->later = true;
+        else if (whys[i] != 0 && e->kind == ST_ENTRY_VIEW)
             update_view(s, w, e, whys[i]);
         else if (whys[i] != 0)
             jobs[files.count++] = (struct st_document_job){e, whys[i]};
@@ -325,7 +329,7 @@ void st_files_update_locked(strata *s, unsigned flags)
 
     if (w.git != NULL)
         w.git->has_visited_all = !w.later && !w.defers_deletions;
-    if (scans(flags)) {
+    if (scans(flags) && !w.awaits_stash) {
         f->changed_tracked |= r->git_mark != git_mark;
         r->git_mark = git_mark;
         f->was_interrupted &= w.later;
@@ -339,6 +343,17 @@ void st_files_update_locked(strata *s, unsigned flags)
         r->checked_ms = w.now_ms;
         f->changed = true;
     }
+}
+
+/* A recorded save may have to be written back. So during a rebase, the files are not read either. */
+static int skip_for_rebase(strata *s, bool must_update)
+{
+    if (must_update)
+        return st_lib_fail(s, ST_TIMEOUT, ST_REASON_REBASING);
+    if (!s->files->has_skipped_update && s->files->caller == ST_CALLED_BY_USER)
+        st_lib_notice(s, ST_REASON_REBASING);
+    s->files->has_skipped_update = true;
+    return STRATA_OK;
 }
 
 static int update_once(strata *s, unsigned flags, bool *again)
@@ -366,6 +381,8 @@ static int update_once(strata *s, unsigned flags, bool *again)
     s->files->has_skipped_update |= code == ST_TIMEOUT;
     if (code != STRATA_OK)
         return code == ST_TIMEOUT && !must_wait ? STRATA_OK : code;
+    if (st_git_is_in_young_rebase(s))
+        return st_files_end(s, skip_for_rebase(s, must_wait));
     if (s->files->loaded)
         st_files_update_locked(s, must_wait ? flags : flags | ST_FILES_AWAIT_QUIET);
     code = st_files_end(s, code);
@@ -411,6 +428,8 @@ int st_files_catch_up(strata *s)
     int code = st_files_begin_in_turn(s);
     if (code != STRATA_OK)
         return code;
+    if (st_git_is_in_young_rebase(s))
+        return st_files_end(s, STRATA_OK);
 
     /* An editor may fetch at any time. But a push must send the records of all that it commits. */
     bool may_wait = s->files->caller == ST_CALLED_BY_FETCH;

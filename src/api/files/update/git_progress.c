@@ -3,6 +3,7 @@
 
 #include "api/files/git/commit_receipts.h"
 #include "api/files/git/directory_questions.h"
+#include "api/files/git/operations.h"
 #include "api/files/git/staging.h"
 #include "api/files/saves/drafts.h"
 #include "api/files/versions/presence.h"
@@ -12,7 +13,11 @@ static bool is_complete(struct st_git_activity *a)
     /* The first position needs no update of other files, if nothing precedes it. */
     bool is_first = a->last.since_s == 0 && a->move_count == 0;
     bool has_dealt_with_all = a->has_visited_all || !a->has_acted || is_first;
-    return has_dealt_with_all && !a->has_files_left && st_git_answered(&a->git) == ST_OK;
+
+    /* A mark counts only if it is newer than the stored position. */
+    bool has_new_mark = a->write_mark_ns != st_git_write_mark_ns(a->s);
+    return has_dealt_with_all && !has_new_mark && !a->has_files_left &&
+           st_git_answered(&a->git) == ST_OK;
 }
 
 /* A backup may move the branch to the remote's, and commit what is on disk. That commit lacks each file that has yet
@@ -126,6 +131,9 @@ void st_git_progress_store(strata *s, bool is_saved)
 {
     struct st_git_activity *a = s->files->git;
     bool is_due = a != NULL && is_saved && a->now.stamps.head != 0 && !s->files->is_merge_driver;
+
+    /* Only the index from before the pull explains the files that an autostash brings back. */
+    is_due = is_due && !st_git_awaits_autostash(a);
     if (is_due && !s->files->has_met_git)
         follow_index(a);
 

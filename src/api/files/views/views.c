@@ -8,6 +8,7 @@
 #include "api/files/views/views.h"
 
 #include "api/files/disk/replacing.h"
+#include "api/files/git/operations.h"
 #include "api/files/views/adopted_board.h"
 #include "api/files/views/adopted_pull.h"
 #include "api/files/views/adopted_queue.h"
@@ -330,6 +331,8 @@ static int rewrite_adopted(struct job *j, struct st_str saved)
     int code = st_adopted_update(j->s, j->e, saved, (j->why & ST_VIEW_FORCE) != 0, &next);
     if (code != STRATA_OK || text.n == 0)
         return code;
+    if ((j->why & ST_VIEW_FORCE) == 0 && st_git_is_in_young_rebase(j->s))
+        return st_lib_fail(j->s, ST_TIMEOUT, ST_REASON_REBASING);
 
     code = encode(j, &text);
     if (code == STRATA_OK)

@@ -5,6 +5,8 @@ program_sources += files(
   'cmd_view.c',
   'cmd_watch.c',
   'found_files.c',
+  'git_hook_scripts.c',
+  'git_hooks.c',
   'git_records_setup.c',
   'merge_conflicts.c',
   'shared_files.c',

@@ -6,6 +6,7 @@
 #include "api/internal/absent_files.h"
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/front_files.h"
+#include "api/internal/front_git.h"
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/replica_states.h"
@@ -177,6 +178,16 @@ static void add_plain_text(struct cli *c, json_t *warnings)
                               more > 0 ? cli_format(c, " and %zu more", more) : ""));
 }
 
+static void add_stopped_git(struct cli *c, json_t *warnings)
+{
+    const char *command = st_git_unfinished_operation(c->s).command;
+    if (command != NULL)
+        add_warning(warnings, "git_stopped",
+                    out_json_line("Git is in the middle of a %s, so backups with Git may fail; "
+                                  "`git status` says how to end it",
+                                  command));
+}
+
 json_t *sharing_warnings(struct cli *c, bool with_left_out)
 {
     json_auto_t *warnings = json_array();
@@ -196,6 +207,8 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
         add_left_out(c, warnings);
     if (with_left_out)
         st_staying_describe(c->s, add_staying, warnings);
+    if (with_left_out)
+        add_stopped_git(c, warnings);
     st_memory_overfull_each(c->s, add_overfull, warnings);
     return json_array_size(warnings) > 0 ? json_incref(warnings) : NULL;
 }

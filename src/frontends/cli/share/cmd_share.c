@@ -456,8 +456,10 @@ static int carry_out(struct share *sh)
             st_env_posix()->point(NULL, "share.step");
         has_synced |= step->carry_out == share_sync;
     }
-    if (status == 0 && !sh->has_lost_race)
+    if (status == 0 && !sh->has_lost_race) {
+        git_records_renew(sh->c);
         git_records_set_up_job(sh->c);
+    }
     if (status != 0)
         cli_note(sh->c, "the setup is not complete; `strata share%s` continues it",
                  sh->has_clients ? " --clients" : "");

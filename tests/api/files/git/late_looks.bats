@@ -209,11 +209,7 @@ join_after_web_removes() { # join_after_web_removes PATH...
 
 @test "git fetch leaves the refs of records to the service" {
     share_notes
-    timeout 60 "$STRATA" -C a sync --watch auto >/dev/null 2>&1 3>&- &
-    service=$!
-    eventually grep -qF '^refs/strata/*' a/.git/config
-    kill $service
-    wait $service || true
+    run_service_until a grep -q left-to-the-service a/.git/config
 
     echo '- rent' >>b/notes.md
     syncs b
@@ -270,7 +266,9 @@ share_uncommitted_plan() {
     nobody_asks
 }
 
+# Without this hook, the removal looks like a stash.
 remove_plan_then_pull_it() {
+    sed -i "1a exit 0" a/.git/hooks/post-index-change
     publish b
     rm a/plan.md
     git -C a add -A

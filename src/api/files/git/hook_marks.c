@@ -1,0 +1,80 @@
+/* hook_marks.c - see hook_marks.h. */
+#include "api/files/git/hook_marks.h"
+
+#include "api/internal/front_git.h"
+#include "base/git/git_layout.h"
+
+#include <stdlib.h>
+
+/* A hook or Git's configuration has a few pages. Bytes. */
+#define SETTINGS_SIZE_MAX (1024 * 1024)
+
+static int64_t written_ns(const struct st_git_activity *a, const char *name)
+{
+    return st_file_mtime_ns(st_git_own_file(a->s->files->root, name).text);
+}
+
+static bool names_restore_mark(const char *path)
+{
+    char *text = st_file_read(path, SETTINGS_SIZE_MAX, NULL);
+    bool has_name = text != NULL && strstr(text, ST_GIT_RESTORE_MARK) != NULL;
+    free(text);
+    return has_name;
+}
+
+/* Without this hook, the other marks would show `git restore` as a command that has written nothing. */
+static bool has_restore_hook(strata *s)
+{
+    struct st_pathname hook = st_git_common_file(s, "hooks/post-checkout");
+    return (st_is_executable(hook.text) && names_restore_mark(hook.text)) ||
+           names_restore_mark(st_git_common_file(s, "config").text);
+}
+
+/* A commit only reads the files. So does a move that keeps its commit, like the last one of a rebase. */
+static size_t count_writing_moves(const struct st_git_activity *a)
+{
+    size_t count = 0;
+    struct st_str head = st_str_of(a->last.head);
+    for (size_t i = 0; i < a->move_count; i++) {
+        const struct st_head_move *move = &a->moves[i];
+        bool checks_out = !move->reads_files && !st_str_equal(move->commit, head);
+        count += move->is_reset || checks_out;
+        head = move->commit;
+    }
+    return count;
+}
+
+/* Some programs run no hooks, and a running checkout has not run them yet. */
+static bool marks_are_complete(struct st_git_activity *a)
+{
+    int64_t marked_ns = written_ns(a, ST_GIT_INDEX_MARK);
+    if (marked_ns == 0 || marked_ns < written_ns(a, "index"))
+        return false;
+
+    bool has_unmarked_move = a->write_mark_ns < a->last.saved_ns && count_writing_moves(a) > 0;
+    bool is_outdated = a->write_mark_ns != st_git_write_mark_ns(a->s);
+    return !has_unmarked_move && !is_outdated && !st_git_may_bypass_index(a->s, INT64_MAX) &&
+           has_restore_hook(a->s);
+}
+
+/* Git stores a stash before it resets the files. So if that reset is its only write, an earlier change is a writer's. */
+static bool precedes_stash(const struct st_git_activity *a, int64_t changed_ns)
+{
+    bool is_only_write = count_writing_moves(a) == 1 && a->moves[a->move_count - 1].is_reset &&
+                         written_ns(a, "logs/HEAD") >= a->stashed_ns &&
+                         written_ns(a, ST_GIT_RESTORE_MARK) < a->last.saved_ns;
+    return is_only_write && changed_ns != 0 && changed_ns < a->stashed_ns;
+}
+
+int64_t st_git_last_write_ns(struct st_git_activity *a, int64_t changed_ns)
+{
+    if (a->move_count == 0 && a->now.stamps.index == a->last.stamps.index)
+        return 0;
+    if (!marks_are_complete(a))
+        return ST_GIT_WRITE_UNKNOWN;
+
+    /* `git stash push PATH` writes files after its last mark. */
+    if (st_git_may_have_stashed(a))
+        return precedes_stash(a, changed_ns) ? 0 : ST_GIT_WRITE_UNKNOWN;
+    return a->write_mark_ns >= a->last.saved_ns ? a->write_mark_ns : 0;
+}

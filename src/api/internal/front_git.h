@@ -1,0 +1,27 @@
+/* front_git.h - what the front ends and the library tell each other about the user's Git in a shared folder. */
+#ifndef ST_FRONT_GIT_H
+#define ST_FRONT_GIT_H
+
+#include "base/os/file_io.h"
+#include "strata.h"
+
+/* The hooks renew these files in the worktree's Git directory. Only their times count. */
+#define ST_GIT_INDEX_MARK   "strata-told"     /* Git has written its index */
+#define ST_GIT_WRITE_MARK   "strata-wrote"    /* and files of the worktree too */
+#define ST_GIT_RESTORE_MARK "strata-restored" /* it has restored single files */
+
+/* In Git's common directory, while hooks are missing: a line "NAME: REASON" for each. */
+#define ST_GIT_MISSING_HOOKS "strata-hooks-missing"
+
+/* A file in Git's common directory. Outside a clone, the path is empty. */
+struct st_pathname st_git_common_file(strata *s, const char *name);
+/* Whether this is the main worktree of a clone that shares files, and where `share` or --git-records has run. */
+bool st_git_carries_shared_files(strata *s);
+
+struct st_git_operation {
+    const char *command; /* "rebase" or "merge"; NULL: none is unfinished */
+    uint64_t since_ms;
+};
+struct st_git_operation st_git_unfinished_operation(strata *s);
+
+#endif

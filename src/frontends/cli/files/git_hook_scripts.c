@@ -1,0 +1,109 @@
+/*
+ * git_hook_scripts.c - see git_hook_scripts.h.
+ *
+ * Git runs some hooks many times in one command, so the scripts start no process but Strata. They may stand above
+ * the user's own lines, so they never exit or fail. Git runs them at the top of the worktree, and sets GIT_DIR
+ * unless that is .git.
+ */
+#include "frontends/cli/files/git_hook_scripts.h"
+
+#include "api/internal/front_files.h"
+#include "api/internal/front_git.h"
+
+#include <string.h>
+
+#define AFTER_FETCH  "git-fetch"
+#define BEFORE_MERGE "git-merge"
+#define AFTER_PULL   "git-pulled"
+
+/* clang-format off */
+#define CALL(arguments) "[ ! -x \"$strata\" ] || \"$strata\" " arguments " </dev/null || :"
+#define RENEW(mark)     "echo 2>/dev/null >\"${GIT_DIR:-.git}/" mark "\" || :"
+
+const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
+    [GIT_PRE_PUSH] = {
+        .name = "pre-push",
+        .purpose = "sends the records before the commits",
+        .sign = "--before-push",
+        .script = CALL("sync \"$1\" --before-push"),
+    },
+    /* A pull overwrites a file that an edit has made equal to HEAD again. So does a merge, long after its fetch.
+     * It sets ORIG_HEAD before it writes files, whereas a rebase does that afterwards.
+     * A rebase that has no commit to copy runs no post-rewrite hook, so its end is found here. */
+    [GIT_REFERENCE_TRANSACTION] = {
+        .name = "reference-transaction",
+        .purpose = "records edits before a pull",
+        .sign = AFTER_FETCH,
+        .reads_input = true,
+        .script =
+            "rebase=${GIT_DIR:-.git}/rebase-merge\n"
+            "[ -d \"$rebase\" ] || rebase=${GIT_DIR:-.git}/rebase-apply\n"
+            "while [ \"$1\" = committed ] && read -r _ commit ref; do\n"
+            "    case $ref:$GIT_REFLOG_ACTION in\n"
+            "    refs/remotes/*) name=" AFTER_FETCH " ;;\n"
+            "    ORIG_HEAD:merge* | ORIG_HEAD:pull*)\n"
+            "        [ ! -d \"$rebase\" ] || break\n"
+            "        name=" BEFORE_MERGE " ;;\n"
+            "    refs/heads/*)\n"
+            "        read -r onto 2>/dev/null <\"$rebase/onto\" || continue\n"
+            "        read -r branch 2>/dev/null <\"$rebase/head-name\" || continue\n"
+            "        [ \"$ref $commit\" = \"$branch $onto\" ] || continue\n"
+            "        name=" AFTER_PULL " ;;\n"
+            "    *) continue ;;\n"
+            "    esac\n"
+            "    " CALL("hook $name") "\n"
+            "    break\n"
+            "done",
+    },
+    /* For `git restore`, the next hook is told that no file was written, or does not run at all. */
+    [GIT_POST_CHECKOUT] = {
+        .name = "post-checkout",
+        .purpose = "notes that Git has restored files",
+        .sign = ST_GIT_RESTORE_MARK,
+        .script = "[ \"$3\" != 0 ] || " RENEW(ST_GIT_RESTORE_MARK),
+    },
+    [GIT_POST_INDEX_CHANGE] = {
+        .name = "post-index-change",
+        .purpose = "notes whether Git has written files",
+        .sign = ST_GIT_WRITE_MARK,
+        .script =
+            "[ \"$1\" = 0 ] || " RENEW(ST_GIT_WRITE_MARK) "\n"
+            RENEW(ST_GIT_INDEX_MARK),
+    },
+    /* A commit may lag behind the records. Without these two, the next reader would get its text. */
+    [GIT_POST_MERGE] = {
+        .name = "post-merge",
+        .purpose = "writes the shared texts after a pull",
+        .sign = AFTER_PULL,
+        .script = "[ \"$1\" != 0 ] || " CALL("hook " AFTER_PULL),
+    },
+    [GIT_POST_REWRITE] = {
+        .name = "post-rewrite",
+        .purpose = "writes the shared texts after a rebase",
+        .sign = AFTER_PULL,
+        .script = "[ \"$1\" != rebase ] || " CALL("hook " AFTER_PULL),
+    },
+};
+/* clang-format on */
+
+bool git_hook_run(struct cli *c, const char *name)
+{
+    if (strcmp(name, AFTER_FETCH) == 0)
+        c->git_caller = ST_CALLED_BY_FETCH;
+    else if (strcmp(name, BEFORE_MERGE) == 0)
+        c->git_caller = ST_CALLED_BY_MERGE;
+    else if (strcmp(name, AFTER_PULL) == 0)
+        c->git_caller = ST_CALLED_AFTER_PULL;
+    else
+        return false;
+
+    if (cli_open(c) != 0 || c->s == NULL)
+        return true;
+    (void)st_files_catch_up(c->s);
+    cli_notices(c);
+
+    /* Received lines would be local changes to the pull, so the command must not end with an update. */
+    strata_close(c->s);
+    c->s = NULL;
+    return true;
+}

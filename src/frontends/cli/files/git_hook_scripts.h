@@ -1,0 +1,29 @@
+/* git_hook_scripts.h - what Strata's Git hooks do. git_hooks.h installs them. */
+#ifndef ST_GIT_HOOK_SCRIPTS_H
+#define ST_GIT_HOOK_SCRIPTS_H
+
+#include "frontends/cli/common/cli.h"
+
+enum git_hook_id {
+    GIT_PRE_PUSH,
+    GIT_REFERENCE_TRANSACTION,
+    GIT_POST_CHECKOUT,
+    GIT_POST_INDEX_CHANGE,
+    GIT_POST_MERGE,
+    GIT_POST_REWRITE,
+    GIT_HOOK_COUNT
+};
+
+struct git_hook {
+    const char *name;
+    const char *purpose; /* part of the comment that marks our lines, so it must never change */
+    const char *sign;    /* a text that the script has in every release */
+    const char *script;  /* "$strata" is the program */
+    bool reads_input;    /* so it cannot share a file with the user's hook */
+};
+extern const struct git_hook git_hooks[GIT_HOOK_COUNT];
+
+/* For `strata hook NAME`. False: no Git hook calls that name. */
+bool git_hook_run(struct cli *c, const char *name);
+
+#endif

@@ -1,0 +1,424 @@
+/* git_hooks.c - see git_hooks.h. */
+#include "frontends/cli/files/git_hooks.h"
+
+#include "api/internal/front_git.h"
+#include "base/os/file_replace.h"
+#include "base/util/text_scan.h"
+#include "frontends/cli/common/git_call.h"
+#include "frontends/cli/common/user_file.h"
+#include "frontends/cli/files/git_hook_scripts.h"
+
+#include <errno.h>
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#define PLACES_FILE "strata-hooks"
+
+static const char end_mark[] = "# strata: end\n";
+static const char shell_line[] = "#!/bin/sh\n";
+
+struct hook_setup {
+    struct cli *c;
+    enum git_hooks_mode mode;
+    const char *dir;    /* where Git looks for hooks */
+    bool is_own_dir;    /* any other one may be committed, or serve other repositories */
+    const char *places; /* the lines of PLACES_FILE, without the stamp */
+    bool knows_git, has_config_hooks;
+};
+
+/* False: Git has failed. */
+static bool setup_begin(struct hook_setup *setup)
+{
+    struct cli *c = setup->c;
+    ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();
+    if (!st_git_read(cli_git(c), &paths, "rev-parse", "--path-format=absolute", "--git-common-dir",
+                     "--git-path", "hooks"))
+        return false;
+
+    char *rest = cli_format(c, "%s\n", paths.p);
+    const char *own_dir = cli_format(c, "%s/hooks", strsep(&rest, "\n"));
+    setup->dir = strsep(&rest, "\n");
+    setup->is_own_dir = strcmp(setup->dir, own_dir) == 0 && !st_is_link(own_dir);
+    return true;
+}
+
+static const char *script_of(struct cli *c, const struct git_hook *hook)
+{
+    if (strstr(hook->script, "$strata") == NULL)
+        return hook->script;
+    return cli_format(c, "strata=%s\n%s", git_program(c), hook->script);
+}
+
+/* --- a hook in a file ------------------------------------------------------------------------- */
+
+static const char *path_of(const struct hook_setup *setup, const struct git_hook *hook)
+{
+    return cli_format(setup->c, "%s/%s", setup->dir, hook->name);
+}
+
+static bool file_mentions(const char *path, const char *sign)
+{
+    char *text = st_is_file(path) ? st_file_read(path, USER_FILE_SIZE_MAX, NULL) : NULL;
+    bool has_sign = text != NULL && strstr(text, sign) != NULL;
+    free(text);
+    return has_sign;
+}
+
+static bool is_in_file(const struct hook_setup *setup, const struct git_hook *hook)
+{
+    const char *path = path_of(setup, hook);
+    if (st_is_executable(path) && file_mentions(path, hook->sign))
+        return true;
+
+    /* The hooks of husky run the user's files, which are one directory above. */
+    const char *above = cli_format(setup->c, "%s/../%s", setup->dir, hook->name);
+    return !setup->is_own_dir && file_mentions(above, hook->sign);
+}
+
+/* Whether the first line hands the file to a shell that reads our lines. */
+static bool is_shell_script(const char *text)
+{
+    static const char *const shells[] = {"sh", "bash", "dash", "ksh", "zsh"};
+    char line[256], *rest = line, *word;
+    size_t n = strcspn(text, "\n");
+    if (strncmp(text, "#!", 2) != 0 || text[n] != '\n' || n - 2 >= sizeof line)
+        return false;
+    (void)snprintf(line, sizeof line, "%.*s", (int)(n - 2), text + 2);
+    while ((word = strsep(&rest, " \t")) != NULL) {
+        const char *slash = strrchr(word, '/'), *name = slash != NULL ? slash + 1 : word;
+        for (size_t i = 0; i < sizeof shells / sizeof shells[0]; i++)
+            if (strcmp(name, shells[i]) == 0)
+                return true;
+        if (name[0] != '\0' && name[0] != '-' && strcmp(name, "env") != 0)
+            return false;
+    }
+    return false;
+}
+
+static const char *begin_mark(struct cli *c, const struct git_hook *hook, bool is_new_file)
+{
+    return cli_format(c, "# strata: begin (%s%s)\n", hook->purpose,
+                      is_new_file ? "; new file" : "");
+}
+
+/* The text of a hook's file, around our lines. */
+struct hook_file {
+    const char *before, *script, *after;
+    bool is_new; /* Strata has created the file */
+};
+
+/* False: the file lacks our lines. */
+static bool file_split(struct cli *c, const struct git_hook *hook, const char *path,
+                       struct hook_file *out)
+{
+    char *text = user_file_read(c, path);
+    if (text == NULL)
+        return false;
+
+    bool is_new = strstr(text, begin_mark(c, hook, false)) == NULL;
+    const char *mark = begin_mark(c, hook, is_new);
+    char *begin = strstr(text, mark);
+    char *end = begin != NULL ? strstr(begin, end_mark) : NULL;
+    if (end == NULL)
+        return false;
+
+    *out = (struct hook_file){text, begin + strlen(mark), end + strlen(end_mark), is_new};
+    *begin = '\0';
+    *end = '\0';
+    return true;
+}
+
+static bool file_write(struct cli *c, const struct git_hook *hook, const char *path,
+                       struct hook_file file)
+{
+    const char *text = cli_format(c, "%s%s%s\n%s%s", file.before, begin_mark(c, hook, file.is_new),
+                                  script_of(c, hook), end_mark, file.after);
+    return user_file_replace(path, text) && (!file.is_new || st_file_set_mode(path, 0755));
+}
+
+/* Returns NULL, or why it is not possible. Our lines stand first, because the user's may exit. */
+static const char *file_add(const struct hook_setup *setup, const struct git_hook *hook)
+{
+    struct cli *c = setup->c;
+    if (!setup->is_own_dir)
+        return "core.hooksPath or a link names a directory that other programs manage";
+
+    const char *path = path_of(setup, hook);
+    (void)st_directory_make_above(path, 0777);
+    char *text = user_file_read(c, path);
+    if (text == NULL)
+        return errno == ELOOP ? "it is a symbolic link" : strerror(errno);
+
+    struct hook_file file = {shell_line, "", "", .is_new = true};
+    bool has_our_lines = file_split(c, hook, path, &file);
+    if (st_exists(path) && !(has_our_lines && file.is_new)) {
+        if (!is_shell_script(text))
+            return "it is not a shell script";
+        if (!st_is_executable(path))
+            return "it cannot be executed";
+        if (hook->reads_input)
+            return "you have a hook of that name";
+    }
+    if (st_exists(path) && !has_our_lines) {
+        file.before = cli_format(c, "%s\n", strsep(&text, "\n"));
+        file.after = text;
+        file.is_new = false;
+    }
+    return file_write(c, hook, path, file) ? NULL : strerror(errno);
+}
+
+static void file_renew(const struct hook_setup *setup, const struct git_hook *hook)
+{
+    struct cli *c = setup->c;
+    const char *path = path_of(setup, hook);
+    struct hook_file file;
+    if (setup->is_own_dir && file_split(c, hook, path, &file) &&
+        strcmp(file.script, cli_format(c, "%s\n", script_of(c, hook))) != 0)
+        (void)file_write(c, hook, path, file); /* the old lines still work */
+}
+
+/* A file that came with our lines goes too, unless it has got others. */
+static bool file_remove(struct cli *c, const struct git_hook *hook, bool *removed)
+{
+    struct st_pathname path = st_git_common_file(c->s, cli_format(c, "hooks/%s", hook->name));
+    struct hook_file file;
+    if (!file_split(c, hook, path.text, &file))
+        return true;
+
+    *removed = true;
+    const char *rest = cli_format(c, "%s%s", file.before, file.after);
+    if (file.is_new && strcmp(rest, shell_line) == 0)
+        return st_file_remove(path.text);
+    return user_file_replace(path.text, rest);
+}
+
+/* --- a hook in Git's configuration ------------------------------------------------------------ */
+
+static const char *config_key(struct cli *c, const struct git_hook *hook, const char *suffix)
+{
+    return cli_format(c, "hook.strata-%s%s", hook->name, suffix);
+}
+
+/* `git hook list` came with these hooks. It fails if it finds none, so the call defines one. */
+static bool git_has_config_hooks(struct hook_setup *setup)
+{
+    if (!setup->knows_git)
+        setup->has_config_hooks =
+            st_git_do(cli_git(setup->c), "-c", "hook.strata-probe.event=pre-push", "-c",
+                      "hook.strata-probe.command=:", "hook", "list", "pre-push");
+    setup->knows_git = true;
+    return setup->has_config_hooks;
+}
+
+static const char *config_get(struct cli *c, const struct git_hook *hook, const char *suffix)
+{
+    return cli_git_line(c, ST_GIT_ARGS("config", "--local", "--get", config_key(c, hook, suffix)));
+}
+
+static bool is_in_config(struct hook_setup *setup, const struct git_hook *hook)
+{
+    return git_has_config_hooks(setup) && config_get(setup->c, hook, ".event") != NULL;
+}
+
+/* Git appends the hook's arguments to the command, so the script is a function. An event without a command would
+ * fail Git's commands, so the event comes last. */
+static bool config_write(struct cli *c, const struct git_hook *hook)
+{
+    const char *command = cli_format(c, "hook() {\n%s\n}; hook", script_of(c, hook));
+    struct st_git *git = cli_git(c);
+    return st_git_do(git, "config", "--local", config_key(c, hook, ".command"), command) &&
+           st_git_do(git, "config", "--local", config_key(c, hook, ".event"), hook->name);
+}
+
+static bool config_remove(struct cli *c, const struct git_hook *hook, bool *removed)
+{
+    if (config_get(c, hook, ".command") == NULL)
+        return true;
+
+    *removed = true;
+    return st_git_do(cli_git(c), "config", "--local", "--remove-section", config_key(c, hook, ""));
+}
+
+/* --- the places that have had a hook ---------------------------------------------------------- */
+
+static bool had_hook(const struct hook_setup *setup, const char *place, const struct git_hook *hook)
+{
+    return strstr(setup->places, cli_format(setup->c, "%s %s\n", place, hook->name)) != NULL;
+}
+
+static void note_hook(struct hook_setup *setup, const char *place, const struct git_hook *hook)
+{
+    if (!had_hook(setup, place, hook))
+        setup->places = cli_format(setup->c, "%s%s %s\n", setup->places, place, hook->name);
+}
+
+/* Releases before 0.11.0 keep no list. 0.10.0 has created the first three hooks unless the file was there, and
+ * earlier releases only pre-push. So that hook alone is no sign of a removal. */
+static void infer_places(struct hook_setup *setup)
+{
+    bool has_only_pre_push = true;
+    for (int id = GIT_PRE_PUSH; id <= GIT_POST_CHECKOUT; id++)
+        has_only_pre_push &= is_in_file(setup, &git_hooks[id]) == (id == GIT_PRE_PUSH);
+
+    for (int id = GIT_PRE_PUSH; !has_only_pre_push && id <= GIT_POST_CHECKOUT; id++)
+        if (!st_exists(path_of(setup, &git_hooks[id])))
+            note_hook(setup, "file", &git_hooks[id]);
+}
+
+static void read_places(struct hook_setup *setup)
+{
+    const char *text = user_file_read(setup->c, st_git_common_file(setup->c->s, PLACES_FILE).text);
+    const char *stamp_end = text != NULL ? strchr(text, '\n') : NULL;
+    if (stamp_end != NULL)
+        setup->places = stamp_end + 1;
+    else if (setup->is_own_dir)
+        infer_places(setup);
+}
+
+static uint64_t changed_ns(struct st_pathname path)
+{
+    return (uint64_t)st_file_stamp_follow(path.text).ctime_ns;
+}
+
+/* A service calls this in each round, so it keeps no memory. */
+static struct st_pathname stamp_line(strata *s)
+{
+    struct st_pathname hooks = st_git_common_file(s, "hooks");
+    uint64_t sum = changed_ns(st_git_common_file(s, "config"));
+    for (int id = 0; id < GIT_HOOK_COUNT; id++)
+        sum += changed_ns(st_path_in(hooks.text, "%s", git_hooks[id].name));
+
+    static const struct {
+        const char *variable, *file;
+    } global_configs[] = {{"HOME", "/.gitconfig"},
+                          {"HOME", "/.config/git/config"},
+                          {"XDG_CONFIG_HOME", "/git/config"},
+                          {"GIT_CONFIG_GLOBAL", ""}};
+    for (size_t i = 0; i < sizeof global_configs / sizeof *global_configs; i++) {
+        const char *start = getenv(global_configs[i].variable);
+        if (start != NULL)
+            sum += changed_ns(st_path_in("", "%s%s", start, global_configs[i].file));
+    }
+
+    struct st_pathname line;
+    (void)snprintf(line.text, sizeof line.text, "stamp %016" PRIx64, sum);
+    return line;
+}
+
+/* The file's time dates the pending item, so it is written only if it changes. Returns whether it does. */
+static bool store(struct cli *c, const char *name, const char *text)
+{
+    struct st_pathname path = st_git_common_file(c->s, name);
+    const char *stored = user_file_read(c, path.text);
+    if (stored != NULL && strcmp(stored, text) == 0)
+        return false;
+
+    if (text[0] == '\0')
+        (void)st_file_remove(path.text);
+    else
+        (void)user_file_replace(path.text, text);
+    return true;
+}
+
+/* --- all hooks -------------------------------------------------------------------------------- */
+
+/* Returns NULL, or why the hook is missing. */
+static const char *install(struct hook_setup *setup, const struct git_hook *hook)
+{
+    bool renews = setup->mode != GIT_HOOKS_FOLLOW;
+    if (is_in_file(setup, hook)) {
+        if (renews)
+            file_renew(setup, hook);
+        if (setup->is_own_dir)
+            note_hook(setup, "file", hook);
+        return NULL;
+    }
+    if (is_in_config(setup, hook)) {
+        if (renews)
+            (void)config_write(setup->c, hook); /* the old command still works */
+        note_hook(setup, "config", hook);
+        return NULL;
+    }
+
+    bool has_left_file = setup->is_own_dir && had_hook(setup, "file", hook);
+    bool has_left_config = git_has_config_hooks(setup) && had_hook(setup, "config", hook);
+    if (has_left_file || has_left_config)
+        return "Strata's hook was removed or replaced";
+
+    const char *why = file_add(setup, hook);
+    if (why != NULL && !(git_has_config_hooks(setup) && config_write(setup->c, hook)))
+        return why;
+    note_hook(setup, why == NULL ? "file" : "config", hook);
+    return NULL;
+}
+
+void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
+{
+    struct hook_setup setup = {c, mode, .places = ""};
+    if (git_program(c) == NULL || !setup_begin(&setup))
+        return;
+    if (mode != GIT_HOOKS_RESTORE)
+        read_places(&setup);
+
+    const char *missing = "";
+    for (int id = 0; id < GIT_HOOK_COUNT; id++) {
+        const char *why = install(&setup, &git_hooks[id]);
+        if (why != NULL)
+            missing = cli_format(c, "%s%s: %s\n", missing, git_hooks[id].name, why);
+        if (why != NULL && id == GIT_PRE_PUSH && mode == GIT_HOOKS_RESTORE)
+            cli_warn(c,
+                     "%s was not changed: %s. To send records before commits, add to that hook: %s "
+                     "sync \"$1\" --before-push </dev/null || :",
+                     path_of(&setup, &git_hooks[id]), why, git_program(c));
+    }
+
+    bool is_news = store(c, ST_GIT_MISSING_HOOKS, missing);
+    if (is_news && missing[0] != '\0' && st_git_carries_shared_files(c->s))
+        cli_warn(c, "Git does not run all of Strata's hooks here, so a pull can undo an edit; see: "
+                    "strata pending");
+    (void)store(c, PLACES_FILE, cli_format(c, "%s\n%s", stamp_line(c->s).text, setup.places));
+}
+
+void git_hooks_follow(struct cli *c)
+{
+    struct st_pathname places = st_git_common_file(c->s, PLACES_FILE);
+    if (st_exists(places.text) && !st_file_has_line(places.text, stamp_line(c->s).text))
+        git_hooks_install(c, GIT_HOOKS_FOLLOW);
+}
+
+bool git_hooks_remove(struct cli *c, bool *removed)
+{
+    const char *const notes[] = {PLACES_FILE, ST_GIT_MISSING_HOOKS, ST_GIT_INDEX_MARK,
+                                 ST_GIT_WRITE_MARK, ST_GIT_RESTORE_MARK};
+    for (size_t i = 0; i < sizeof notes / sizeof *notes; i++)
+        (void)st_file_remove(st_git_common_file(c->s, notes[i]).text);
+
+    bool is_done = true;
+    for (int id = 0; id < GIT_HOOK_COUNT; id++) {
+        is_done &= file_remove(c, &git_hooks[id], removed);
+        is_done &= config_remove(c, &git_hooks[id], removed);
+    }
+    return is_done;
+}
+
+void git_hooks_check(struct cli *c, void (*tell)(void *arg, const char *what), void *arg)
+{
+    struct hook_setup setup = {.c = c};
+    if (!setup_begin(&setup))
+        return;
+
+    bool lacks_other_hook = false;
+    for (int id = 0; id < GIT_HOOK_COUNT; id++) {
+        if (is_in_file(&setup, &git_hooks[id]) || is_in_config(&setup, &git_hooks[id]))
+            continue;
+        if (id != GIT_PRE_PUSH)
+            lacks_other_hook = true;
+        else
+            tell(arg, "`git push` does not send the records first, as its pre-push hook does not "
+                      "call strata: `strata sync REMOTE --git-records`");
+    }
+    if (lacks_other_hook && st_git_carries_shared_files(c->s))
+        tell(arg, "a hook is missing by which Strata tells edits from what Git writes: "
+                  "`strata sync REMOTE --git-records`");
+}

@@ -1,0 +1,143 @@
+#!/usr/bin/env bats
+# hooks.bats - a replica has Strata's Git hooks, or says that it lacks them.
+
+load ../../../support/beside_git
+
+use_new_git() {
+    [ -n "${STRATA_NEW_GIT:-}" ] || skip "set STRATA_NEW_GIT to a directory with a current Git"
+    export PATH=$STRATA_NEW_GIT:$PATH
+}
+
+need_old_git() {
+    if git -c hook.x.event=pre-push -c hook.x.command=: hook list pre-push 2>/dev/null; then
+        skip "this Git has hooks in its configuration"
+    fi
+}
+
+own_hook() { # own_hook FILE: it notes its name in `ran`
+    put "$1" '#!/bin/sh -eu' "echo ${1##*/} >>'$TOP/ran'" 'exit 0'
+    chmod +x "$1"
+}
+
+hook_items() { # hook_items FOLDER
+    strata -C "$1" pending --json | jq '[.data.cases[] | select(.subject == "git-hooks")] | length'
+}
+
+answer() { # answer FOLDER NAME: of the first item
+    local command
+    command=$(strata -C "$1" pending --json | jq -er ".data.cases[0].answers[] | select(.name == \"$2\").command")
+    (cd "$1" && eval "$command")
+}
+
+@test "the user's own hooks keep running beside Strata's, and uninit leaves them as they were" {
+    git init -q --template= a
+    for hook in post-merge post-checkout post-index-change; do own_hook a/.git/hooks/$hook; done
+    cp -r a/.git/hooks before
+    share_notes
+
+    errand_is_done_on a b
+    same "$(sort -u ran | grep -c 'post-merge\|post-index-change')" 2
+    person 0 -C a uninit
+    diff -r before a/.git/hooks
+    [ ! -e a/.git/strata-hooks ]
+}
+
+@test "with core.hooksPath, the hooks go into the configuration, also if it is set later" {
+    use_new_git
+    git init -q a
+    own_hook hooks/post-merge
+    cp -r hooks before
+    git -C a config core.hooksPath "$TOP/hooks"
+    share_notes
+    git -C b config core.hooksPath "$TOP/hooks"
+
+    errand_is_done_on a b
+    errand_is_done_on b a
+    grep -q post-merge ran
+    diff -r before hooks
+    is_complete a
+    person 0 -C b uninit
+    hasnt "$(cat b/.git/config)" 'hook "'
+    [ ! -e b/.git/hooks/post-merge ]
+}
+
+@test "an older Git with core.hooksPath gives one item, and one answer ends it for good" {
+    need_old_git
+    cp "$GIT_CONFIG_GLOBAL" gitconfig
+    export GIT_CONFIG_GLOBAL=$TOP/gitconfig
+    git config --global core.hooksPath "$TOP/hooks"
+    share_notes
+    same "$(hook_items a)" 1
+    asks_about a "can be lost"
+    asks_about a "Git 2.54"
+    [ ! -e hooks ]
+
+    answer a accept
+    create
+    strata -C a sync --git-records
+    exchange
+    same "$(hook_items a)" 0
+    same "$(hook_items b)" 1
+
+    git config --global --unset core.hooksPath
+    syncs b
+    nobody_asks
+}
+
+@test "a linked directory of hooks is not edited" {
+    git init -q --template= a
+    own_hook a/hooks/post-merge
+    ln -s ../hooks a/.git/hooks
+    cp -r a/hooks before
+    create
+    diff -r before a/hooks
+}
+
+@test "a removed hook stays away until the user asks for it, and git restore is no edit meanwhile" {
+    share_notes
+    echo '- rent' >>a/notes.md
+    exchange
+    rm a/.git/hooks/post-checkout
+    git -C a restore notes.md
+    create
+    [ ! -e a/.git/hooks/post-checkout ]
+    exchange
+    grep -q rent b/notes.md
+    strata -C a track notes.md
+
+    same "$(hook_items a)" 1
+    answer a install
+    [ -x a/.git/hooks/post-checkout ]
+    nobody_asks
+}
+
+@test "the hooks are quiet and fail nothing, offline and without the program" {
+    cp "$STRATA" fakes/gone
+    STRATA=$TOP/fakes/gone share_notes
+    web_appends '- rent'
+    git -C a fetch -q
+    mv hub away
+    run -0 git -C a merge -q --ff-only
+    same "$output" ""
+
+    mv away hub
+    rm fakes/gone
+    put b/new.md '- milk'
+    run -0 backup b --rebase
+    same "$output" ""
+}
+
+@test "Jujutsu can fetch, with and without a service" {
+    [ -n "${STRATA_JJ:-}" ] || skip "set STRATA_JJ to the program jj"
+    use_new_git
+    share_notes
+    "$STRATA_JJ" git init --colocate b
+    "$STRATA_JJ" -R b git fetch
+
+    run_service_until b grep -q left-to-the-service b/.git/config
+    "$STRATA_JJ" -R b git fetch
+    is_complete b
+
+    strata -C b sync --no-unit
+    has "$(git -C b fetch -v 2>&1)" refs/strata-remote
+}

@@ -1,0 +1,151 @@
+#!/usr/bin/env bats
+# recurring_texts.bats - a writer brings back a text that Git has too, and runs Git before Strata looks.
+
+load ../../../support/beside_git
+
+# The remote's commit has the errand, but the records have removed it again.
+make_commit_lag() {
+    echo '- errand' >>a/notes.md
+    publish a
+    sed -i /errand/d a/notes.md
+    exchange
+}
+
+b_has_no_errand() {
+    reads b/notes.md '- train' '- dentist on Monday' '- plants'
+}
+
+@test "a line that is removed just before a backup stays removed" {
+    share_notes
+    errand_is_done_on b a --rebase
+    errand_is_done_on b a --no-rebase
+}
+
+@test "a line that is removed between a pull and a commit stays removed, even without the hooks" {
+    share_notes
+    echo '- errand' >>a/notes.md
+    publish a
+    exchange
+
+    git -C b -c core.hooksPath=/dev/null pull -q
+    sed -i /errand/d b/notes.md
+    git -C b -c core.hooksPath=/dev/null commit -qam done
+    exchange
+    notes_have_gained
+    nobody_asks
+}
+
+@test "a file that was never committed here stays deleted after a pull of its commit" {
+    share_notes
+    put b/plan.md '- milk'
+    publish b
+    exchange
+
+    rm a/plan.md
+    git -C a add -A
+    pull a
+    [ ! -e a/plan.md ]
+    exchange
+    [ ! -e b/plan.md ]
+    nobody_asks
+}
+
+@test "a flag that is set back and committed under a lock reaches the next holder" {
+    put a/flag.txt 0
+    share_notes
+    for folder in a b a; do
+        (cd $folder && strata lock flag -- sh -ec 'cat flag.txt >>../seen; sed -i y/01/10/ flag.txt
+            echo "- flipped" >>notes.md; git commit -qam Flip')
+    done
+    reads seen 0 1 0
+}
+
+@test "quick turns without any hook lose no committed line in silence" {
+    share_notes
+    rm -r {a,b}/.git/hooks
+    for turn in b:ferry a:errand b:piano; do
+        echo "- ${turn#*:}" >>"${turn%:*}/notes.md"
+        backup "${turn%:*}" --rebase
+    done
+    put a/notes.md "$(grep -v errand a/notes.md)"
+    backup a --rebase
+    exchange
+    grep -q ferry b/notes.md || asks_about b notes.md
+}
+
+@test "after a merge, the next reader finds the shared text, despite a forgotten stash" {
+    share_notes
+    echo '- idea' >>b/notes.md
+    git -C b stash -q
+    git -C b commit -q --allow-empty -m later
+    make_commit_lag
+    pull b
+    b_has_no_errand
+}
+
+@test "so it does after a rebase, with and without commits to copy" {
+    share_notes
+    make_commit_lag
+    git -C b fetch -q
+    git -C b rebase -q
+    b_has_no_errand
+
+    backup a
+    pull b
+    make_commit_lag
+    put b/new.md '- milk'
+    commit b
+    git -C b pull -q --rebase
+    b_has_no_errand
+    exchange
+    notes_have_gained
+    nobody_asks
+}
+
+@test "a pull between a stash and its pop does not bring a removed line back" {
+    put a/other.md '- one'
+    share_notes
+    echo '- errand' >>a/notes.md
+    publish a
+    exchange
+
+    sed -i /errand/d b/notes.md
+    echo '- two' >>b/other.md
+    git -C b stash -q
+    pull b
+    git -C b stash pop -q
+    exchange
+    both_read other.md '- one' '- two'
+    notes_have_gained
+    nobody_asks
+}
+
+@test "an ignore rule in the autostash still counts for the hook after a pull" {
+    put a/.gitignore '*.log'
+    share_notes
+    web_appends '- rent'
+    echo diary.md >>b/.gitignore
+    put b/diary.md '- a zebra-shaped shadow'
+    pull b
+    exchange
+    notes_have_gained '- rent'
+    [ ! -e a/diary.md ]
+    is_not_on_hub zebra-shaped
+}
+
+@test "a committed text that Strata takes for Git's is listed before it is replaced" {
+    share_notes
+    echo '- errand' >>b/notes.md
+    git -C b add notes.md
+    exchange
+    sed -i s/errand/other/ b/notes.md
+    exchange
+
+    # Without hooks, this looks like a commit of the old index, and a restore.
+    web_appends '- rent'
+    rm -r {a,b}/.git/hooks
+    sed -i s/other/errand/ b/notes.md
+    commit b
+    exchange
+    grep -q errand a/notes.md || asks_about b notes.md
+}
