@@ -2,7 +2,7 @@
 #include "api/files/saves/showing.h"
 
 #include "api/files/disk/replacing.h"
-#include "api/files/git/operations.h"
+#include "api/files/git/unfinished_pull.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/recording/emptied_folders.h"
 #include "api/files/recording/gate.h"

@@ -9,7 +9,7 @@
 #include "api/files/disk/displaced.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
-#include "api/files/git/operations.h"
+#include "api/files/git/unfinished_pull.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/rules/claude_imports.h"
 #include "api/files/rules/erased_paths.h"

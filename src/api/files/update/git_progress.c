@@ -3,8 +3,8 @@
 
 #include "api/files/git/commit_receipts.h"
 #include "api/files/git/directory_questions.h"
-#include "api/files/git/operations.h"
 #include "api/files/git/staging.h"
+#include "api/files/git/unfinished_pull.h"
 #include "api/files/saves/drafts.h"
 #include "api/files/versions/presence.h"
 

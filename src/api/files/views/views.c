@@ -8,7 +8,7 @@
 #include "api/files/views/views.h"
 
 #include "api/files/disk/replacing.h"
-#include "api/files/git/operations.h"
+#include "api/files/git/unfinished_pull.h"
 #include "api/files/views/adopted_board.h"
 #include "api/files/views/adopted_pull.h"
 #include "api/files/views/adopted_queue.h"

@@ -1,6 +1,6 @@
-/* operations.h - a rebase or merge that Git has not finished, and the stash that it has yet to apply. */
-#ifndef ST_GIT_OPERATIONS_H
-#define ST_GIT_OPERATIONS_H
+/* unfinished_pull.h - a rebase or merge that Git has not finished, and the stash that it has yet to apply. */
+#ifndef ST_UNFINISHED_PULL_H
+#define ST_UNFINISHED_PULL_H
 
 #include "api/files/git/activity.h"
 

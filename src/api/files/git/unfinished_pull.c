@@ -1,5 +1,5 @@
-/* operations.c - see operations.h. */
-#include "api/files/git/operations.h"
+/* unfinished_pull.c - see unfinished_pull.h. */
+#include "api/files/git/unfinished_pull.h"
 
 #include "api/internal/front_git.h"
 #include "api/internal/run_sharing.h"
