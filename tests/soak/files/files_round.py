@@ -4,7 +4,7 @@ from files_agent import Agent
 from files_journal import QUEUE, Round
 from files_queue import QueueWriter
 from files_replica import Replica
-from files_texts import STATUS, Texts
+from files_texts import ERRANDS, STATUS, Change, Texts
 from files_transports import IGNORED, PRIVATE, Transport
 
 STEPS = 70
@@ -43,10 +43,12 @@ class Play:
         self.step_count = STEPS
         self.weights = {self.work: 60, self.read: 8, self.exchange: 20, self.queue: 10, self.write_private: 3,
                         self.toggle_network: 3, self.kill: 6 * self.with_kills}
+        if ERRANDS in journal.start:
+            self.weights[self.toggle_errand] = 40
 
     @staticmethod
     def shared(files: dict[str, str]) -> list[str]:
-        return sorted(path for path in files if path != QUEUE and not path.startswith((".", f"{PRIVATE}/")))
+        return sorted(path for path in files if path not in (QUEUE, ERRANDS) and not path.startswith((".", f"{PRIVATE}/")))
 
     def focus(self, path: str) -> None:
         """Few steps, all on one file. Saves then meet far more often than in the real mix."""
@@ -126,6 +128,14 @@ class Play:
             agent.write(path, change, by_rename=self.chance.random() < 0.3)
         else:
             agent.edit(path, change)
+
+    def toggle_errand(self, replica: Replica) -> None:
+        """Each replica adds and removes its own line, so that lines and whole texts recur."""
+        agent = self.chance.choice(self.agents[replica])
+        agent.read(ERRANDS)
+        text, line = agent.known[ERRANDS], f"- errand of {replica.name}\n"
+        change = Change(text.replace(line, "") if line in text else text + line)
+        agent.write(ERRANDS, change, by_rename=self.chance.random() < 0.5)
 
     def read(self, replica: Replica) -> None:
         agent = self.chance.choice(self.agents[replica])

@@ -4,6 +4,7 @@ import json
 from typing import Iterator
 
 from files_journal import TOKEN, Round, Save, tokens
+from files_texts import ERRANDS
 
 
 def superseded(saves: list[Save]) -> set[str]:
@@ -205,5 +206,20 @@ def json_keys_merge(story: Story) -> Iterator[str]:
                 yield f"only one save changed {key}, and its value is gone: {story.end!r}"
 
 
+def errands_as_left(story: Story) -> Iterator[str]:
+    """An errand has one writer, and stays as that has left it. Only a listed guess may bring it back."""
+    if story.path != ERRANDS:
+        return
+    for replica in story.journal.end:
+        line = f"- errand of {replica}\n"
+        saves = [save for save in story.saves if save.replica == replica]
+        left = [story.start, *(save.text for save in saves)]
+        found = [*(save.base for save in saves), story.end]
+        for earlier, later in zip(left, found):
+            gain = (later or "").count(line) - (earlier or "").count(line)
+            if gain < 0 or (gain > 0 and not story.guessed):
+                yield f"{replica} left {earlier!r}, and then found {later!r}"
+
+
 FILE_RULES = (nothing_vanishes, as_written, no_guess_with_hooks, removals_hold, nothing_twice, deletions_arrive,
-              unseen_edit_returns, entries_stay_together, headings_hold, json_keys_merge)
+              unseen_edit_returns, entries_stay_together, headings_hold, json_keys_merge, errands_as_left)

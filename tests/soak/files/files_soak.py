@@ -22,7 +22,7 @@ from files_accidents import ACCIDENTS, Scene
 from files_journal import Round
 from files_operator import Operator
 from files_round import Play
-from files_texts import Texts
+from files_texts import ERRANDS, Texts
 from files_transports import TRANSPORTS, Transport
 
 
@@ -49,6 +49,9 @@ def simulate(transport: Transport, args: argparse.Namespace) -> None:
     texts = Texts(transport.chance)
     operator = Operator(transport)
     operator.set_up(texts)
+    if args.recurring:
+        operator.first.write(ERRANDS, "# Errands\n")
+        transport.settle()
     if args.watch:
         for replica in transport.replicas[1:]:
             replica.start_daemon("watch")
@@ -94,6 +97,7 @@ def main() -> None:
     parser.add_argument("--over", choices=TRANSPORTS, default="sync", help="how records travel")
     parser.add_argument("--watch", action="store_true", help="with `--over sync`: two replicas run `strata watch`")
     parser.add_argument("--writers", action="store_true", help="play slow and dying writers beside sync services")
+    parser.add_argument("--recurring", action="store_true", help="agents also add and remove the same errands")
     parser.add_argument("--seed", type=int, default=random.randrange(1_000_000))
     parser.add_argument("--rounds", type=int, default=6, help="six have each mix of hooks and kills")
     parser.add_argument("--rule", default="", help="report only the breaches of this rule")

@@ -11,6 +11,7 @@ WORDS = """invoice backup calendar deploy garden kettle ledger meeting network o
     receipt server ticket update voucher weather yield zone""".split()
 REPEATED = ["- status: paid\n", "- status: open\n", "- nothing new\n"]
 STATUS = "status.txt"
+ERRANDS = "errands.md"  # with --recurring
 
 
 class Change(NamedTuple):

@@ -9,6 +9,8 @@ file_soaks = {
   'watch': ['--watch', '--seed', '6', '--rounds', '2'],
   'commits': ['--over', 'commits', '--seed', '4', '--rounds', '2'],
 }
+file_soaks += {'recurring': ['--recurring', '--seed', '1', '--rounds', '3']}
+file_soaks += {'recurring-commits': ['--recurring', '--over', 'commits', '--seed', '4', '--rounds', '2']}
 # Two replicas set one JSON value in parallel, and one of them then saves twice from an older text.
 file_soaks += {'stale-json': ['--seed', '13', '--rounds', '1', '--accidents']}
 if host_machine.system() == 'linux' and not get_option('portable')

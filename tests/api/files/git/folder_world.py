@@ -51,6 +51,7 @@ def new_parser(description: str, extensions: dict[str, str]) -> argparse.Argumen
     add("--without", nargs="+", default=[], choices=extensions, metavar="NAME", help="leave these out of `all`")
     add("--new-git", action="store_true", help="use the Git in the directory $STRATA_NEW_GIT")
     add("--ref-format", choices=["files", "reftable"], default="files", help="reftable implies --new-git")
+    add("--no-reflog", action="store_true", help="turn Git's reflog off")
     add("--show", action="store_true", help="print each step with its output; STRATA_TRACE is passed on")
     add("--keep", action="store_true", help="keep each directory; to work in one, source its file `env`")
     return parser
@@ -78,6 +79,8 @@ def environment(top: Path, options: argparse.Namespace) -> dict[str, str]:
 
     passed_on = ("STRATA_TRACE", "TMPDIR", "ASAN_OPTIONS", "UBSAN_OPTIONS", "LLVM_PROFILE_FILE")
     inherited = {name: os.environ[name] for name in passed_on if name in os.environ}
+    if options.no_reflog:
+        inherited["GIT_CONFIG_PARAMETERS"] = "'core.logAllRefUpdates=false'"
     return inherited | {
         "PATH": os.pathsep.join(path),
         "HOME": str(top),

@@ -2,7 +2,7 @@
 """git_histories.py - random histories of machines that share a folder and use Git in it. STRATA is the program.
 
 Every line, key and task is unique, and each writer reads a file before it saves it. So no edits conflict, and the
-right result is known. A seed repeats the steps, unless services run.
+right result is known. Only errands recur, and each has one writer. A seed repeats the steps, unless services run.
 
 habits:
   none     nobody uses Git
@@ -29,12 +29,14 @@ from collections import Counter
 from folder_world import COMMIT, QUEUE, World, new_parser, new_world, read_options, report
 
 HABITS = ["none", "one", "rebase", "merge", "web"]
+ERRANDS = "errands.md"
 EXTENSIONS = {
     "third": "a third machine",
     "crossed": "two machines merge each other's commits, and then merge with two bases",
     "renames": "files are created and renamed, also by the web editor",
     "deletions": "files are created and deleted, also by the web editor",
     "queue": "tasks are added to QUEUE.md, and ticked",
+    "recurring": "each writer adds and removes its own errand in one file, so that texts recur",
     "job": "jobs edit, commit, pull and push",
     "services": "the machines run `strata sync --watch`",
     "all-pull": "in the habit `web`, every machine pulls, with or without a commit",
@@ -49,6 +51,7 @@ class History:
         self.world = world
         self.habit = habit
         self.dice = random.Random(seed)
+        self.errand_dice = random.Random(f"errands {seed}")  # so the other steps of a seed stay as they are
         self.step = 0
         self.expected: dict[str, set[str]] = {}
         self.deleted: list[str] = []
@@ -106,6 +109,19 @@ class History:
         world.write(at, file, [entry for entry in entries if entry != removed])
         if may_omit:
             world.look(at)  # or the next addition would be part of this save
+
+    def toggle_errand(self, at: str) -> None:
+        errand = f"errand of {at}"
+        entries = self.world.entries(at, ERRANDS) if at == "web" else self.read_declared(at, ERRANDS)
+        if entries.count(errand) != int(errand in self.expected[ERRANDS]):
+            kind = "revived" if errand in entries else "lost"
+            self.world.fault(f"{kind}: {at} reads {entries} in step {self.step}")
+
+        self.expected[ERRANDS] ^= {errand}
+        entries = [entry for entry in entries if entry != errand]
+        if errand in self.expected[ERRANDS]:
+            entries.append(errand)
+        self.world.write(at, ERRANDS, entries)
 
     def add_card(self, at: str) -> None:
         card = f"cards/{self.dice.getrandbits(24):06x}.md"
@@ -184,6 +200,8 @@ class History:
     def edit_on_web(self) -> None:
         self.world.git("web", "git pull")
         self.edit("web")
+        if self.world.has("recurring"):
+            self.toggle_errand("web")
         self.world.git("web", f"{COMMIT} && git push")
 
     def cross_merges(self) -> None:
@@ -217,6 +235,8 @@ class History:
         world = self.world
         for file in ("MEMORY.md", "state.json"):
             self.create("a", file, [f"first {file[0]}{n}" for n in range(5)])
+        if world.has("recurring"):
+            self.create("a", ERRANDS, ["first errand"])
         if world.has("queue"):
             self.create("a", QUEUE, ["[ ] first task"])
         if world.has("renames") or world.has("deletions"):
@@ -258,6 +278,8 @@ class History:
             self.remove_card(at, renames=False)
         if has("queue") and self.chance(0.3):
             self.edit_queue(at)
+        if has("recurring") and self.errand_dice.random() < 0.5:
+            self.toggle_errand(at)
         if has("job") and self.chance(0.15):
             self.advance_job()
         if has("crossed") and self.habit != "none" and self.chance(0.08):

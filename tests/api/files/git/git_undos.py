@@ -24,6 +24,14 @@ EDITS = [
     "git mv {file} {other}",
     "cp {file} {other}",
 ]
+EXTENSIONS = {"recurring": "each note has one errand that comes and goes, so saves equal committed and shared texts"}
+RECURRING_EDITS = [
+    "true",
+    "grep -q errand {file} || echo '- errand' >>{file}",
+    "grep -q errand {file} || sed -i '$a - errand' {file}",
+    "sed -i /errand/d {file}",
+    "grep -v errand {file} >../text && cat ../text >{file}",
+]
 COMMIT = "git add -A && git commit -m {word}"
 KEEPS = [
     COMMIT,
@@ -58,11 +66,16 @@ def edit(world: World, dice: random.Random, note: str, step: int) -> None:
     file, other = f"{note}.md", f"{note}-other.md"
     if not world.exists("a", file):
         file, other = other, file
-    world.attempt("a", dice.choice(EDITS).format(file=file, other=other, word=f"{note} step {step}"))
+    edits = RECURRING_EDITS if world.has("recurring") else EDITS
+    world.attempt("a", dice.choice(edits).format(file=file, other=other, word=f"{note} step {step}"))
 
 
 def work(world: World, dice: random.Random, undo: str, goes_on: bool) -> None:
     """A command may fail, as when there is nothing to commit."""
+    if world.has("recurring"):
+        for note in NOTES[::2]:
+            world.append("a", f"{note}.md", "errand")
+        world.look("a")
     if "switch" in undo:
         world.run("a", "git switch -c try")
     for step in range(dice.randint(1, 3)):
@@ -95,11 +108,11 @@ def check(world: World) -> None:
 
 
 def main() -> None:
-    parser = new_parser(__doc__, {})
+    parser = new_parser(__doc__, EXTENSIONS)
     parser.add_argument("--seed", type=int, default=0, help="the first seed")
     parser.add_argument("--count", type=int, default=len(UNDOS), help="the number of seeds")
     parser.add_argument("--go-on", action="store_true", help="edit the files again after the undo")
-    options = read_options(parser, {})
+    options = read_options(parser, EXTENSIONS)
 
     wrong_count = 0
     for seed in range(options.seed, options.seed + options.count):

@@ -30,8 +30,18 @@ git_histories = {
   'full-reftable': '--seed 200 --count 10 --with all --without services' + reftable,
   'full-services': '--seed 300 --count 5 --with all',
 }
+git_turns = {
+  'quick': '--habits mixed --with third queue',
+  'own-hooks': '--guards sync --habits mixed --own-hooks' + reftable,
+  'full': '--habits mixed --count 100',
+  'full-habits': '--habits none after before --count 30',
+  'full-own-hooks': '--seed 100 --count 10 --own-hooks --new-git',
+  'full-reftable': '--seed 200 --count 10' + reftable,
+  'full-extended': '--habits mixed --seed 300 --count 20 --with third queue',
+  'full-services': '--habits mixed --seed 400 --count 5 --with all',
+}
 
-foreach script, variants : {'git_matrix.py': git_matrices, 'git_histories.py': git_histories}
+foreach script, variants : {'git_matrix.py': git_matrices, 'git_histories.py': git_histories, 'git_turns.py': git_turns}
   foreach name, options : variants
     test('beside-' + fs.stem(script).replace('_', '-') + '-' + name, files(script), args: options.split(),
       env: cli_env + in_memory, depends: strata, timeout: name.startswith('full') ? 10800 : 900)
@@ -40,5 +50,7 @@ endforeach
 
 test('beside-git-undos', files('git_undos.py'), args: ['--seed', '33'], env: cli_env + in_memory, depends: strata, timeout: 900)
 test('beside-git-undos-and-edits', files('git_undos.py'), args: ['--go-on', '--seed', '2'], env: cli_env + in_memory, depends: strata, timeout: 900)
+test('beside-git-undos-recurring', files('git_undos.py'), args: ['--with', 'recurring', '--go-on'], env: cli_env + in_memory, depends: strata, timeout: 900)
+test('beside-git-queue-without-reflog', files('queue_histories.py'), args: ['--no-reflog'], env: cli_env + in_memory, depends: strata, timeout: 900)
 test('beside-git-queue-histories', files('queue_histories.py'), env: cli_env + in_memory, depends: strata, timeout: 900)
 command_tests += {'encrypted-paths': files('encrypted_paths.bats')}

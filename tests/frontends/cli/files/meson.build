@@ -61,6 +61,8 @@ test('version-properties-drops', files('version_properties.py'), args: ['--drops
   depends: [strata, strata_mortal], timeout: 600)
 test('version-properties-remote', files('version_properties.py'), args: ['--drops', '--remote', '--seeds', '4'],
   env: cli_env + in_memory, depends: [strata, strata_mortal], timeout: 600)
+test('version-properties-recurring', files('version_properties.py'), args: ['--recurring'], env: cli_env + in_memory,
+  depends: [strata, strata_mortal], timeout: 600)
 test('version-properties', files('version_properties.py'), env: cli_env + in_memory, depends: [strata, strata_mortal],
   timeout: 600)
 command_tests += {'project-memory': files('project_memory.bats')}

@@ -6,6 +6,7 @@
 Each new line or value is a unique token. The test knows which saves a replica has received, and so what it must show.
 A fourth replica joins late. With an odd seed, one replica is away for two months; the clock moves only with STRATA_MORTAL.
 With --drops, each archive also drops versions, of a random age. A replica may then lack a save until the next exchanges.
+With --recurring, each replica also adds and removes its own errand in one file, so that lines and whole texts recur.
 With --remote, the replicas sync through Git. Each then knows what it has not sent, so no drop may cause a conflict.
 
 A fault prints its seed and steps. `--first SEED --seeds 1` repeats the choices, but the replicas get new ids.
@@ -46,6 +47,7 @@ FIRST_TEXTS = {
 # With --drops. Their contents recur, so saves name lines and bytes that another replica has dropped.
 JOBS, PICTURE = "jobs.txt", "picture.png"
 RECURRING_TEXTS = {JOBS: "jobs\n", PICTURE: "\0a"}
+ERRANDS = "errands.md"  # with --recurring
 RULES = ("lost", "doubled", "revived", "parent", "invalid", "saved", "blame", "archive", "receiving", "files", "conflicts", "writing", "doctor",
          "merged")
 RULES_BESIDE = ("lost", "doubled", "files", "writing")
@@ -64,6 +66,7 @@ class Save:
     moved: set = field(default_factory=set)
     replaced: set = field(default_factory=set)  # the lines of the deleted file, if this save creates a new one
     sets_owner: bool = False
+    toggled: str = ""  # the errand that it adds or removes
 
 
 def tokens(text):
@@ -119,7 +122,7 @@ class Replica:
         return path.read_text() if path.exists() else None
 
     def files(self):
-        return {file: self.text(file) for file in FIRST_TEXTS | RECURRING_TEXTS}
+        return {file: self.text(file) for file in [*FIRST_TEXTS, *RECURRING_TEXTS, ERRANDS]}
 
     def requests(self):
         return set(re.findall(r"wanted [-\w]+", self.call("fact", "get", f"file:{TODAY}", "presence").stdout))
@@ -227,6 +230,12 @@ def toggle_job(dice, text, _token, _save):
     return text.replace(line, "") if line in (text or "") else (text or "jobs\n") + line
 
 
+def toggle_errand(_dice, text, _token, save):
+    line = f"- errand of {save.replica}\n"
+    save.toggled = line
+    return text.replace(line, "") if line in text else text + line
+
+
 def redraw(dice, text, _token, _save):
     return dice.choice([other for other in ("\0a", "\0b", "\0c", "\0d") if other != text])
 
@@ -242,13 +251,15 @@ EDITS = {
 
 
 class Play:
-    def __init__(self, seed, top, old_program, rules, drops, has_remote):
+    def __init__(self, seed, top, old_program, rules, drops, has_remote, has_errands):
         self.seed, self.top, self.old_program, self.rules = seed, top, old_program, rules
         self.dice = random.Random(seed)
         self.files = self.dice.sample(list(EDITS), 2)  # few, so that their saves often cross
         self.drops = drops
         if drops:
             self.files.append(self.dice.choice(list(RECURRING_EDITS)))
+        if has_errands:
+            self.files = [self.files[0], ERRANDS, ERRANDS]
         self.times_ms = []  # after each edit
         self.replicas, self.steps = [], []
         self.parents = {}  # of each remark, as its author saw it
@@ -296,12 +307,23 @@ class Play:
         for remark, parent in parents_in(text).items():
             self.require("parent", parent == self.parents[remark], f"{remark} was below {self.parents[remark]} {where}")
 
+    def check_errands(self, replica):
+        """An errand has one writer, so the number of its saves tells whether it is there."""
+        text = replica.text(ERRANDS)
+        for line, count in Counter(save.toggled for save in replica.saves if save.toggled).items():
+            evidence = f"{line!r} after {count} saves in {ERRANDS} on {replica.name}:\n{text}"
+            self.require("lost", line in text or count % 2 == 0, evidence)
+            self.require("revived", line not in text or count % 2 == 1, evidence)
+            self.require("doubled", text.count(line) <= 1, evidence)
+
     def check_files(self, replica, is_settled=False):
         offered = tokens(str(replica.conflicts()))
         self.disputed |= offered
         incomplete = replica.incomplete_files() if self.drops and not is_settled else set()
         for file in FIRST_TEXTS.keys() - incomplete:
             self.check_file(replica, file, offered)
+        if ERRANDS not in incomplete:
+            self.check_errands(replica)
 
     def check_authors(self, replica, authors):
         """Whoever moves a line writes it anew. So does whoever adds a comma to a line of JSON."""
@@ -327,7 +349,7 @@ class Play:
 
     def edit(self, replica, token):
         file = self.dice.choice(self.files)
-        edit = self.dice.choice((EDITS | RECURRING_EDITS)[file])
+        edit = self.dice.choice((EDITS | RECURRING_EDITS | {ERRANDS: [toggle_errand]})[file])
         old = replica.text(file)
         if file == STATE and not is_valid_json(old):
             return
@@ -440,6 +462,8 @@ class Play:
         for file, text in (FIRST_TEXTS | (RECURRING_TEXTS if self.drops else {})).items():
             (first.path / file).write_text(text)
             first.saves.add(Save(file, first.name, added=tokens(text)))
+        if ERRANDS in self.files:
+            (first.path / ERRANDS).write_text("# Errands\n")
         first.run("status")
         self.join("rb", self.old_program or STRATA)
         self.join("rc", STRATA)
@@ -507,6 +531,7 @@ def main():
     parser.add_argument("--without", nargs="+", default=[], choices=RULES, metavar="RULE",
                         help="look past the faults of these rules; without `archive`, nobody archives")
     parser.add_argument("--drops", action="store_true", help="archives drop versions")
+    parser.add_argument("--recurring", action="store_true", help="most saves add or remove an errand")
     parser.add_argument("--remote", action="store_true", help="sync through a Git remote, instead of `merge-state`")
     parser.add_argument("--keep", type=Path, metavar="DIR", help="copy the replicas of each failed seed there")
     args = parser.parse_args()
@@ -515,7 +540,7 @@ def main():
     failed = []
     for seed in range(args.first, args.first + args.seeds):
         with tempfile.TemporaryDirectory() as top:
-            play = Play(seed, Path(top), args.beside, rules, args.drops, args.remote)
+            play = Play(seed, Path(top), args.beside, rules, args.drops, args.remote, args.recurring)
             try:
                 play.run()
             except Fault as fault:
