@@ -129,6 +129,12 @@ static bool lags_behind(struct change_import *m, struct st_found_version from,
     if (may_lack_receipt(m) && !to.is_import && to.time_ms / 1000 >= c->authored_s)
         return true;
 
+    /* A concurrent save may have that text only because it had not seen the line that the commit removes. */
+    bool has_all_versions = st_tracked_dropped_until_ms(m->t) == 0;
+    if (has_all_versions && !c->is_merge &&
+        st_tracked_lacks_removal(m->t, m->from.lines, m->to.lines))
+        return false;
+
     /* An import has a receipt, so one with this text is of another commit. */
     bool is_of_other_commit = to.is_import && m->change->made_by == NULL;
     if (from.edits != 0 && to.edits > from.edits)

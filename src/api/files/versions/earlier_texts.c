@@ -12,12 +12,15 @@
 #include "api/files/versions/known_lines.h"
 #include "api/files/versions/save_sets.h"
 #include "api/files/versions/save_texts.h"
+#include "engine/markdown/text_edit.h"
 
 #include <stdlib.h>
 #include <sys/param.h>
 
 /* Among so many of the newest saves, each one that has led to a merge costs that merge again. */
 #define MERGES_SEARCHED_MAX 16
+/* Of the lines that a commit removes, so many are looked up. Each costs a pass over the history. */
+#define LINES_SEARCHED_MAX 64
 
 /* The edit that removed a line; 0: none. */
 static uint64_t line_end(const struct st_run *r, uint32_t line)
@@ -172,6 +175,45 @@ struct st_found_version st_tracked_first_version(struct st_tracked *t)
     struct st_found_version version = version_after(&h, 1);
     st_lib_end(t->s);
     return version;
+}
+
+/* Whether the line is shared, and only imports have ever removed it. */
+static bool is_kept_by_writers(struct st_saves *h, const struct st_document *d, struct st_str line)
+{
+    bool is_shared = false;
+    for (const struct st_run *r = d->runs; r < d->runs + d->run_count; r++) {
+        for (uint32_t k = 0; k < r->line_count; k++) {
+            if (!st_str_equal(st_line_without_comma(st_run_line(r, k)), line))
+                continue;
+
+            uint64_t end = line_end(r, k);
+            if (end != 0 && !version_after(h, end).is_import)
+                return false;
+            is_shared |= end == 0;
+        }
+    }
+    return is_shared;
+}
+
+bool st_tracked_lacks_removal(struct st_tracked *t, struct st_str from, struct st_str to)
+{
+    if (st_tracked_read_history(t) != STRATA_OK || st_lib_begin(t->s) != STRATA_OK)
+        return false;
+
+    ST_AUTO(st_saves_release) struct st_saves h = st_saves_begin(t, t->now.edits);
+    struct st_map kept = {0};
+    st_lines_tally(&kept, 0, to);
+
+    bool lacks_removal = false;
+    for (size_t searched = 0; from.n > 0 && !lacks_removal && searched < LINES_SEARCHED_MAX;) {
+        struct st_str line = st_line_without_comma(st_take_until(&from, '\n'));
+        if (st_map_get(&kept, 0, line) > 0)
+            continue;
+        lacks_removal = is_kept_by_writers(&h, &t->text, line);
+        searched++;
+    }
+    st_lib_end(t->s);
+    return st_map_release(&kept) && lacks_removal;
 }
 
 bool st_tracked_was_saved(struct st_tracked *t, struct st_str text, uint64_t after)

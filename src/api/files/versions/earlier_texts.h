@@ -24,4 +24,7 @@ struct st_found_version st_tracked_find_version(struct st_tracked *t, struct st_
                                                 uint64_t after);
 struct st_found_version st_tracked_first_version(struct st_tracked *t);
 
+/* Whether `to` lacks a line of `from` that is shared, and that no writer has ever removed. An import is no writer. */
+bool st_tracked_lacks_removal(struct st_tracked *t, struct st_str from, struct st_str to);
+
 #endif

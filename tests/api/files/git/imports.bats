@@ -57,6 +57,33 @@ is_recorded() { # is_recorded WORD
     rent_is_there_once
 }
 
+@test "a web edit removes a line, although a concurrent save has had the resulting text" {
+    share_notes
+    web_appends '- rent'
+    revert_on_web
+    sleep 1
+    web_appends '- rent'
+    pull a
+    syncs a
+    echo '- milk' >>b/notes.md
+    exchange
+    publish a
+    pull web
+    sed -i /rent/d web/notes.md
+    publish web
+
+    # The text of the commit's parent recurs, in a later second.
+    sleep 1
+    for edit in '$a - tea' /tea/d; do
+        sed -i "$edit" a/notes.md
+        syncs a
+    done
+    pull a
+    exchange
+    notes_have_gained '- milk'
+    nobody_asks
+}
+
 @test "a second machine's import does not bring back a line that the first has deleted" {
     share_notes
     web_appends '- rent'
