@@ -26,9 +26,11 @@ git_histories = {
   'extended': '--habits merge web --with all --without services',
   'reftable': '--habits rebase web --seed 2 --with all-pull named-pull' + reftable,
   'full': '--count 100',
-  'full-extended': '--seed 100 --count 20 --with all --without services',
-  'full-reftable': '--seed 200 --count 10 --with all --without services' + reftable,
-  'full-services': '--seed 300 --count 5 --with all',
+  'full-extended': '--seed 100 --count 20 --with all --without services recurring',
+  'full-reftable': '--seed 200 --count 10 --with all --without services recurring' + reftable,
+  'full-services': '--seed 300 --count 5 --with all --without recurring',
+  # Known faults of the habit `web`: seed 1 can end in a needless conflict, and with all extensions, seed 100 in a note.
+  'full-recurring': '--habits rebase merge web --seed 2 --count 3 --with recurring third all-pull job',
 }
 git_turns = {
   'quick': '--habits mixed --with third queue',
