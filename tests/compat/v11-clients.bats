@@ -38,6 +38,7 @@ load ../support/client_homes
     before=$(everything {a,b}/.{claude,agents}/skills)
     sync_homes a
     has "$(in_claude a pending)" 'nothing is pending'
+    hasnt "$(in_claude a status 2>&1)" 'strata untrack'
     for folder in ./skills/synced/ ./linked/agents/skills/synced/; do
         has "$(in_claude a status 2>&1)" "strata redact --file $folder"
         at a person 0 -C a/.claude redact --file "$folder" --yes
@@ -77,4 +78,14 @@ load ../support/client_homes
     STRATA=$old sync_homes b
     same "$(everything b/.claude/{linked,projects})" "$before"
     run ! hub_has okapi
+}
+
+@test "status warns that a folder which 0.10.0 has excepted covers no project" {
+    find_old 0.10.0
+    mkdir -p a/work
+    put "$(memory_of a work)/../1.jsonl" "{\"cwd\": \"$TOP/a/work\"}"
+    STRATA=$old share_clients a --except a/work
+    has "$(in_claude a status)" "strata share --clients --except $TOP/a/work"
+    share_clients a --except "$TOP/a/work"
+    hasnt "$(in_claude a status)" 'does not cover'
 }

@@ -2,6 +2,7 @@
 #ifndef ST_ABSENT_FILES_H
 #define ST_ABSENT_FILES_H
 
+#include "base/pure/buffer.h"
 #include "strata.h"
 
 /* <home>/unreceived stores these numbers. */
@@ -30,5 +31,7 @@ typedef void st_home_leak_visit(void *arg, const char *path);
 void st_home_leaks_each(strata *s, st_home_leak_visit *visit, void *arg);
 /* The same for the shared files that Git would encrypt, unless the user has tracked them by name. */
 void st_plain_text_leaks_each(strata *s, st_home_leak_visit *visit, void *arg);
+/* Whether the name or the command of a Git filter suggests that it encrypts. */
+bool st_names_encryption(struct st_str text);
 
 #endif

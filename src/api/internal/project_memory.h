@@ -45,6 +45,9 @@ bool st_memory_folder_request(const char *root, const char *slug, const char *na
                               const char *earlier_name);
 
 /* The rules of project_rules.h. They are in no record, and outlast the state directory. */
+#define ST_PROJECT_RULES "info/strata-project-rules" /* in Git's directory */
+#define ST_BACKUP_PROJECT_RULES                                                                    \
+    "project-rules" /* in a backup, and in a state that was restored outside Git */
 struct st_pathname st_project_rules_file(const char *root);
 /* Replaces the text of `out`. A file that cannot be read gives an invalid line. */
 void st_project_rules_read(const char *root, struct st_buf *out);
@@ -74,8 +77,8 @@ bool st_memory_link_is_left_behind(const char *root, const struct st_followed_li
 
 /* Whether an exception keeps the whole folder on this machine. */
 bool st_memory_folder_is_excepted(const char *root, const char *slug, const char *name);
-/* Whether ignore rules keep all of this absolute folder here, by its path or by the name of its link. Then it gets no
- * link. If Git fails, yes. */
+/* Whether ignore rules or encryption keep all of this absolute folder here, by its path or by the name of its link.
+ * Then it gets no link. If Git fails, yes. */
 bool st_memory_folder_is_ignored(strata *s, const char *folder, const char *name);
 /* Whether the link of that name leads to the folder. */
 bool st_memory_folder_is_linked(const char *root, const char *slug, const char *name);

@@ -8,6 +8,7 @@
 #include "api/storage/backup_internal.h"
 
 #include "api/coordination/ledger_access.h"
+#include "api/internal/project_memory.h"
 #include "api/storage/redact.h"
 #include "engine/store/log/redaction.h"
 #include "engine/store/log/snapshot_file.h"
@@ -156,6 +157,12 @@ static enum st_code copy_once(struct backup_run *b)
     (void)st_directory_make(b->state.text, 0777); /* the next steps report a failure */
     if (code == ST_OK)
         code = st_tree_walk(log->dir, copy_entry, b, &b->fault);
+    struct st_pathname rules = st_path_in(log->dir, "../" ST_PROJECT_RULES);
+    if (!st_exists(rules.text))
+        rules = st_project_rules_file(st_path_in(log->dir, "..").text); /* the state is .strata */
+    if (code == ST_OK && st_exists(rules.text))
+        code = st_copy_start(rules.text, st_path_in(b->state.text, ST_BACKUP_PROJECT_RULES).text,
+                             UINT64_MAX, &b->fault);
     st_sync_remove_logins(log->env, b->state.text, ST_SYNC_ALL_LOGINS);
     if (code == ST_OK && st_ledger_exists(log->env, log->dir))
         code = copy_log(b->s, st_path_in(log->dir, "strong").text, ledger.text, &b->fault);

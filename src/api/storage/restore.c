@@ -9,6 +9,7 @@
 #include "api/storage/backup_internal.h"
 
 #include "api/files/rules/exceptions.h"
+#include "api/internal/project_memory.h"
 #include "api/storage/redact.h"
 #include "base/os/mount_check.h"
 #include "engine/markdown/view_renderings.h"
@@ -166,6 +167,21 @@ static char *file_of(const char *state, const char *name)
     return st_file_read(st_path_in(state, "%s", name).text, SIZE_MAX, NULL);
 }
 
+/* The rules that this machine has are newer, so they win. Without a repository, `share` takes the backup's. */
+static enum st_code restore_project_rules(struct restore_run *r)
+{
+    struct st_pathname saved = st_path_in(r->state.text, ST_BACKUP_PROJECT_RULES);
+    struct st_pathname rules = st_path_in(r->stage.text, "../" ST_PROJECT_RULES);
+    if (st_exists(rules.text))
+        (void)st_file_remove(saved.text);
+    if (!st_exists(saved.text) || !st_exists(st_path_in(r->stage.text, "../HEAD").text))
+        return ST_OK;
+
+    (void)st_directory_make_above(rules.text, 0777);
+    enum st_code code = st_path_flush(saved.text, &r->fault);
+    return code == ST_OK ? st_rename_durably(saved.text, rules.text, &r->fault) : code;
+}
+
 static enum st_code prepare(struct restore_run *r)
 {
     const char *state = r->state.text, *place = r->out->state_dir;
@@ -179,6 +195,8 @@ static enum st_code prepare(struct restore_run *r)
     enum st_code code = forget_file_bases(r);
     if (code == ST_OK)
         code = mark_views(r);
+    if (code == ST_OK)
+        code = restore_project_rules(r);
     (void)st_group_closed(state, st_find_group(place), true);
     return code == ST_OK ? st_tree_flush(state, &r->fault) : code;
 }

@@ -241,6 +241,9 @@ static bool name_fits(const struct privacy_rule *rule, struct st_str name)
 
 enum st_home_part st_home_part_by_signs(unsigned signs, struct st_str path)
 {
+    if ((signs & ST_SKILLS_SIGNS) == ST_SKILLS_SIGNS && st_patterns_cover("synced", path, false))
+        return ST_HOME_PART_DOWNLOADS;
+
     enum st_client_home client = (signs & ST_CLIENT_BITS) >> ST_CLIENT_SHIFT;
     if (client < ST_HOME_FIRST || client >= ST_HOME_KINDS)
         return ST_HOME_PART_SHARED;

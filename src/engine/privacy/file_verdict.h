@@ -77,6 +77,8 @@ enum st_file_fact {
     ST_FOREIGN_SIGNS = ST_NESTED_SIGNS | ST_IS_HOOK,
     ST_CLIENT_SIGNS = ST_CLIENT_BITS | ST_IS_AGENT_WORKSPACE,
     ST_FOLDER_SIGNS = 0x1fff,
+    /* A home's skills/ that is tracked by itself. No client has this number, and no list stores it. */
+    ST_SKILLS_SIGNS = ST_CLIENT_BITS | ST_IS_CLIENT_HOME,
 
     ST_IS_ENCRYPTED = 1 << 13, /* by a filter, when Git commits it */
     ST_IS_IMPORTED = 1 << 14,  /* by CLAUDE.md; a folder: a file in it is */

@@ -161,6 +161,17 @@ unsigned st_client_signs_at(const char *directory, enum st_client_home decided)
                                             : signs | st_signs_at(directory, ST_IS_AGENT_WORKSPACE);
 }
 
+static bool is_skills_of_home(strata *s, const char *directory)
+{
+    if (is_one_of_places(directory, "HOME/.claude/skills CLAUDE_CONFIG_DIR/skills"))
+        return true;
+    if (!st_str_equal(st_name_of_path(directory), ST_STR("skills")))
+        return false;
+
+    unsigned above = st_signs_at(st_path_in(directory, "..").text, ST_CLIENT_BITS);
+    return st_files_have_links(s) || st_home_rows[above >> ST_CLIENT_SHIFT].downloads != NULL;
+}
+
 unsigned st_client_signs_under(strata *s, const struct st_file_entry *rule, const char *folder)
 {
     if (rule->scope != ST_SCOPE_DIRECTORY)
@@ -171,6 +182,9 @@ unsigned st_client_signs_under(strata *s, const struct st_file_entry *rule, cons
 
     struct st_pathname directory = st_path_in(s->files->root, "%s", folder);
     bool is_top = folder[0] == '\0' || strcmp(folder, rule->path) == 0;
+    if (is_top && is_skills_of_home(s, directory.text))
+        return ST_SKILLS_SIGNS;
+
     enum st_client_home decided = is_top ? rule->directory.home : ST_HOME_UNDECIDED;
     if (rule->is_whole)
         return st_client_signs_at(directory.text, decided);

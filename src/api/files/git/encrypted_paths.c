@@ -29,7 +29,7 @@ struct filter_search {
 
 /* --- one repository --------------------------------------------------------------------------- */
 
-static bool names_encryption(struct st_str text)
+bool st_names_encryption(struct st_str text)
 {
     for (struct st_str word; (word = st_name_next_word(&text)).n > 0;)
         if (st_name_is_one_of(word, ENCRYPTION_WORDS))
@@ -42,7 +42,7 @@ static bool filter_encrypts(struct st_git *git, struct st_str name, struct st_bu
 {
     if (st_name_is_one_of(name, "unspecified unset set lfs strata"))
         return false;
-    if (names_encryption(name))
+    if (st_names_encryption(name))
         return true;
 
     if (commands->p == NULL)
@@ -51,7 +51,7 @@ static bool filter_encrypts(struct st_git *git, struct st_str name, struct st_bu
         struct st_str setting = st_take_until(&rest, '\0');
         bool is_of_filter = st_take_text(&setting, "filter.") && st_take_text(&setting, name.p) &&
                             st_take_text(&setting, ".");
-        if (is_of_filter && names_encryption(setting))
+        if (is_of_filter && st_names_encryption(setting))
             return true;
     }
     return false;
@@ -75,7 +75,7 @@ static struct st_pathname place_of(const struct filter_search *search, struct st
 {
     char whole[ST_PATH_SIZE];
     snprintf(whole, sizeof whole, "%s%s", search->folder, path.p);
-    return st_place_of(search->s, whole);
+    return whole[0] == '/' ? st_path_in("", "%s", whole + 1) : st_place_of(search->s, whole);
 }
 
 static int check_if_repository(const struct filter_search *search, const char *top,

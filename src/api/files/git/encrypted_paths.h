@@ -4,8 +4,8 @@
 
 #include "api/files/list/worktree.h"
 
-/* Of `paths`, appends to `out` the files that Git would encrypt. They are relative to `folder`, and each ends
- * with a NUL. One may come twice. */
+/* Of `paths`, appends to `out` the files that Git would encrypt. They are relative to `folder`, which may be
+ * absolute, and each ends with a NUL. One may come twice. */
 int st_git_encrypted_below(strata *s, const char *folder, struct st_str paths, struct st_buf *out);
 /* The same for one path below the top. False also if Git fails. */
 bool st_git_encrypts(strata *s, const char *path);

@@ -117,7 +117,7 @@ bool st_mirrored_path_of(strata *s, const char *real, struct st_pathname *out)
 
 struct st_pathname st_project_rules_file(const char *root)
 {
-    return st_git_own_file(root, "info/strata-project-rules");
+    return st_git_own_file(root, ST_PROJECT_RULES);
 }
 
 void st_project_rules_read(const char *root, struct st_buf *out)

@@ -109,7 +109,8 @@ int st_facts_ask_git(struct st_fact_finder *f, bool *any)
     ST_AUTO(st_buf_release)
     struct st_buf here = st_buf_new(), elsewhere = st_buf_new(), formerly = st_buf_new();
     struct st_str paths = st_buf_str(&f->for_git);
-    int code = paths.n > 0 ? st_git_ignored_below(f->s, f->folder.text, paths, &here) : STRATA_OK;
+    const char *place = f->source != NULL ? f->source : f->folder.text;
+    int code = paths.n > 0 ? st_git_ignored_below(f->s, place, paths, &here) : STRATA_OK;
     if (code == STRATA_OK && !st_str_equal(st_buf_str(&here), paths))
         code = st_kept_rules_match(f->s, f->folder.text, paths, &elsewhere, &formerly);
     if (code == STRATA_OK && f->folder.text[0] != '\0')
@@ -117,7 +118,7 @@ int st_facts_ask_git(struct st_fact_finder *f, bool *any)
 
     ST_AUTO(st_buf_release) struct st_buf encrypted = st_buf_new();
     if (code == STRATA_OK && !st_str_equal(st_buf_str(&here), paths))
-        code = st_git_encrypted_below(f->s, f->folder.text, paths, &encrypted);
+        code = st_git_encrypted_below(f->s, place, paths, &encrypted);
 
     note_ignored(f, st_buf_str(&encrypted), ST_IS_ENCRYPTED);
     note_ignored(f, st_buf_str(&here), ST_IS_IGNORED);
@@ -261,7 +262,7 @@ unsigned st_facts_look_up(void *finder, struct st_str path, unsigned wanted)
         return is_excepted(f, below_top(f, path).text) ? wanted : 0;
     if (wanted == ST_IS_IMPORTED)
         return is_imported(f, below_top(f, path).text) ? wanted : 0;
-    if ((wanted & ST_IS_SHARED_ALREADY) != 0)
+    if ((wanted & ST_IS_SHARED_ALREADY) != 0 && f->source == NULL)
         return sharing_facts(f->s, below_top(f, path).text);
     return 0;
 }
@@ -303,4 +304,21 @@ int st_facts_end(struct st_fact_finder *f, int code)
     st_claude_imports_release(&f->imports);
     st_arena_reset(&f->paths);
     return has_failed && code == STRATA_OK ? st_lib_no_memory(f->s) : code;
+}
+
+bool st_note_is_private(strata *s, const char *source, const char *folder, const char *note)
+{
+    struct st_file_entry rule = {
+        .kind = ST_ENTRY_RULE, .scope = ST_SCOPE_DIRECTORY, .path = folder, .is_whole = true};
+    struct st_fact_finder f;
+    st_facts_begin(&f, s, &rule);
+    f.source = source;
+
+    struct st_file_question question = {ST_TAKEN_BY_WHOLE_DIRECTORY, note,
+                                        .look_up = st_facts_look_up, .arg = &f};
+    bool is_any_ignored;
+    (void)st_file_verdict(&question); /* this collects the names for Git */
+    int code = st_facts_ask_git(&f, &is_any_ignored);
+    bool is_private = st_file_verdict(&question).is_private;
+    return st_facts_end(&f, code) != STRATA_OK || is_private;
 }

@@ -16,6 +16,7 @@ struct st_fact_finder {
     strata *s;
     const struct st_file_entry *rule;
     struct st_pathname folder; /* of the rule */
+    const char *source;        /* see st_note_is_private(); NULL: the files are in `folder` */
     struct st_buf exceptions;  /* those that count for the rule, each with a NUL */
     struct st_buf for_git;     /* paths below the folder, each with a NUL */
     struct st_buf remembered;  /* see st_facts_remember() */
@@ -35,6 +36,10 @@ int st_facts_ask_git(struct st_fact_finder *f, bool *any);
 /* Each save by rename makes the scan read the ignored names of its folder again. So that this needs no Git
  * command, a file keeps these facts until st_ignored_names_forget(). */
 void st_facts_remember(struct st_fact_finder *f, const char *path);
+
+/* The verdict on a note that is still in `source`, and whose text would be copied to `folder`. Both are DIR/
+ * below the top. If Git fails, yes. */
+bool st_note_is_private(strata *s, const char *source, const char *folder, const char *note);
 
 /* Git is asked again about the names that it has ignored. */
 void st_ignored_names_forget(strata *s);

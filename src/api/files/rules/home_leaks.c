@@ -43,7 +43,8 @@ static bool is_named_by_any_row(struct st_str below)
     for (enum st_client_home home = ST_HOME_FIRST; home < ST_HOME_KINDS; home++)
         if (is_named_part(st_home_part_of(home, below)))
             return true;
-    return is_named_part(st_linked_home_part_of(below));
+    return is_named_part(st_linked_home_part_of(below)) ||
+           is_named_part(st_home_part_by_signs(ST_SKILLS_SIGNS, below));
 }
 
 enum st_home_part st_named_home_part(strata *s, const char *path)

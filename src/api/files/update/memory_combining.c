@@ -8,9 +8,8 @@
 #include "api/files/update/memory_combining.h"
 
 #include "api/files/disk/replacing.h"
-#include "api/files/git/ignored_paths.h"
 #include "api/files/rules/exceptions.h"
-#include "api/files/rules/ignore_rules.h"
+#include "api/files/rules/file_facts.h"
 #include "api/files/versions/known_lines.h"
 #include "base/os/file_mode.h"
 #include "base/pure/text_encoding.h"
@@ -149,17 +148,14 @@ static int copy_side(struct note_pair *p, const struct note_side *from, const st
     return code;
 }
 
-/* Whether an exception or an ignore rule names the local file. It might not match a copy. If Git fails, yes. */
+/* What keeps the local file here might not match a copy. The list of files may still lack the newest exceptions. */
 static bool is_private_here(const struct note_pair *p)
 {
     strata *s = p->m->s;
     const char *root = s->files->root, *note = within_folder(p->m, p->path);
     struct st_pathname folder = st_path_in(p->m->local + strlen(root) + 1, "%s", "");
-    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
-    int code = st_git_ignored_below(s, folder.text, st_str_of(note), &ignored);
-    if (code == STRATA_OK)
-        code = st_kept_rules_match(s, "", st_str_of(p->path), &ignored, &ignored);
-    return code != STRATA_OK || ignored.n > 0 || st_repository_excepts(root, p->path) ||
+    return st_note_is_private(s, folder.text, st_path_in(p->m->name, "%s", "").text, note) ||
+           st_repository_excepts(root, p->path) ||
            st_repository_excepts_below(root, "projects/", p->local.path.text + strlen(root) + 1);
 }
 

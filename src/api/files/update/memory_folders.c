@@ -10,6 +10,7 @@
  */
 #include "api/files/update/memory_folders.h"
 
+#include "api/files/git/encrypted_paths.h"
 #include "api/files/git/ignored_paths.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/list/memory_state.h"
@@ -71,6 +72,8 @@ bool st_memory_folder_is_ignored(strata *s, const char *folder, const char *name
                                      &ignored);
     if (code == STRATA_OK)
         code = st_kept_rules_match(s, "", st_str_of(shared_note.text), &ignored, &ignored);
+    if (code == STRATA_OK)
+        code = st_git_encrypted_below(s, st_path_in(folder, "%s", "").text, any_note, &ignored);
     return code != STRATA_OK || ignored.n > 0;
 }
 

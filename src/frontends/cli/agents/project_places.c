@@ -1,7 +1,11 @@
 /* project_places.c - finds out which places of `--except` and `--only` a clone belongs to; see projects.h. */
 #include "frontends/cli/agents/project_clone.h"
 
+#include "api/internal/front_files.h"
+#include "api/internal/front_sharing.h"
+#include "base/os/file_replace.h"
 #include "base/os/path_names.h"
+#include "base/util/text_scan.h"
 
 /* Local clones may name each other as their remote, so the search needs an end. */
 #define SOURCES_MAX 16
@@ -39,7 +43,8 @@ static void extend_rules(const struct place_search *search, bool is_only, const 
 
 static void keep_local(const struct place_search *search)
 {
-    st_project_rule_add(search->rules, (struct st_project_rule){.place = st_str_of(search->name)});
+    struct st_str name = st_str_of(search->name);
+    st_project_rule_add(search->rules, (struct st_project_rule){.place = name, .name = name});
 }
 
 /* The memory may have been written under an earlier name, or for an earlier project at this path. */
@@ -133,4 +138,82 @@ const char *projects_extend_rules(struct cli *c, const char *root, const struct 
     extend_rules(&search, true, folder);
     out_need_memory(!rules->failed);
     return origin;
+}
+
+/* --- rules that may surprise ------------------------------------------------------------------ */
+
+const char *projects_indirect_reason(struct cli *c, const char *root, const struct st_buf *rules,
+                                     const char *name, const char *path)
+{
+    const char *reason = NULL;
+    struct st_str rest = st_buf_str(rules);
+    /* A local clone is meant to follow its source. */
+    bool may_surprise = path[0] != '\0' && name[0] != '\0' && name[0] != '+';
+    for (struct st_project_rule rule; may_surprise && st_project_rule_next(&rest, &rule);) {
+        if (rule.is_only)
+            continue;
+        const char *place = cli_format(c, "%.*s", (int)rule.place.n, rule.place.p);
+        if (is_in_folder(place, path) || st_project_place_covers(rule.place, st_str_of(name)))
+            return NULL;
+        if (st_str_equal(rule.name, st_str_of(name)) && place[0] == '/')
+            reason = cli_format(
+                c,
+                "a clone of it was used in %s, which is excepted; to share it once that clone is "
+                "gone, remove the lines with %s from %s, and run `strata share --clients`",
+                place, name, st_project_rules_file(root).text);
+    }
+    return reason;
+}
+
+struct rule_check {
+    struct cli *c;
+    const char *root;
+    const struct st_buf *rules;
+    void (*say)(void *arg, const char *text);
+    void *arg;
+};
+
+static int check_slug(void *arg, const char *slug)
+{
+    const struct rule_check *check = arg;
+    struct cli *c = check->c;
+    struct st_clone_note note = clone_read_note(c, check->root, slug);
+    if (!st_is_directory(note.path))
+        return 0;
+
+    const char *command = cli_shell_line(
+        c, (const char *[]){"strata", "share", "--clients", "--except", note.path, NULL});
+    const char *reason =
+        projects_indirect_reason(c, check->root, check->rules, note.name, note.path);
+    bool was_syncing = st_memory_folder_is_linked(check->root, slug, note.name) ||
+                       st_memory_folder_is_mirror(check->root, slug, note.name);
+    bool is_excepted = st_memory_folder_is_excepted(check->root, slug, note.name);
+    if (reason != NULL && was_syncing && !is_excepted)
+        check->say(check->arg,
+                   cli_format(c,
+                              "the memory of %s has stopped syncing: %s; to leave it so, run: %s",
+                              note.path, reason, command));
+
+    /* 0.10.0 has stored `--except FOLDER` as an exception for the memory of that folder alone. */
+    bool is_plain_folder = !st_exists(st_path_in(note.path, ".git").text);
+    bool has_rule = st_text_lists(st_buf_str(check->rules), '\n',
+                                  st_str_of(cli_format(c, "except %s/", note.path)));
+    if (is_excepted && is_plain_folder && !has_rule && !st_path_is_excepted(c->s, ST_LINKED_MEMORY))
+        check->say(check->arg, cli_format(c,
+                                          "the exception for %s does not cover the projects below "
+                                          "it; to keep their memory local, run: %s",
+                                          note.path, command));
+    return 0;
+}
+
+void projects_check_rules(struct cli *c, void (*say)(void *arg, const char *text), void *arg)
+{
+    char root[STRATA_PATH_SIZE];
+    if (!strata_work_tree(c->dir, root) || !st_root_has_links(root))
+        return;
+
+    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
+    st_project_rules_read(root, &rules);
+    (void)st_env_posix()->list(NULL, st_path_in(root, "projects").text, check_slug,
+                               &(struct rule_check){c, root, &rules, say, arg});
 }

@@ -27,6 +27,12 @@ void projects_survey(struct cli *c, const char *root,
 const char *projects_extend_rules(struct cli *c, const char *root, const struct project *project,
                                   const json_t *planned, struct st_buf *rules);
 
+/* If a rule excepts the project only because of another clone: that cause, and the remedy. Otherwise NULL. */
+const char *projects_indirect_reason(struct cli *c, const char *root, const struct st_buf *rules,
+                                     const char *name, const char *path);
+/* For `status`: says where a rule covers more or less than the user may think. Runs no Git. */
+void projects_check_rules(struct cli *c, void (*say)(void *arg, const char *text), void *arg);
+
 /* Notes the name of the project in `dir`, so that its exceptions follow it to another. Returns an exit code. */
 int projects_note(struct cli *c, const char *root, const char *dir);
 

@@ -12,6 +12,7 @@
 #include "api/internal/replica_states.h"
 #include "base/os/file_replace.h"
 #include "engine/privacy/file_verdict.h"
+#include "frontends/cli/agents/projects.h"
 #include "frontends/cli/common/sync_unit.h"
 
 #include <inttypes.h>
@@ -95,6 +96,11 @@ static void add_staying(void *warnings, const char *text)
     add_warning(warnings, "stays_local", out_json_line("%s", text));
 }
 
+static void add_project_rule(void *warnings, const char *text)
+{
+    add_warning(warnings, "project_rule", out_json_line("%s", text));
+}
+
 static int add_silent(void *warnings, const struct st_replica_state *r)
 {
     if (r->is_silent)
@@ -139,7 +145,8 @@ static void add_leaks(struct cli *c, json_t *warnings)
         const char *word = cli_shell_line(c, (const char *[]){path, NULL});
         if (strlen(erase) + strlen(word) > COMMAND_SIZE_MAX)
             break;
-        if (!st_path_is_excepted(c->s, json_object_iter_key(at)))
+        bool has_stopped = out_ends_with(path, "/synced/"); /* see home_leaks.c */
+        if (!has_stopped && !st_path_is_excepted(c->s, json_object_iter_key(at)))
             stop = cli_format(c, "%s %s", stop, word);
         erase = cli_format(c, "%s && strata redact --file %s", erase, word);
     }
@@ -203,6 +210,8 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
         add_leaks(c, warnings);
     if (with_left_out)
         add_plain_text(c, warnings);
+    if (with_left_out)
+        projects_check_rules(c, add_project_rule, warnings);
     if (with_left_out && !st_clone_is_ephemeral(c->s) && !st_replica_has_left(c->s))
         add_left_out(c, warnings);
     if (with_left_out)

@@ -5,6 +5,7 @@
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
+#include "api/internal/project_memory.h"
 #include "api/internal/remote_ledger.h"
 #include "base/git/git_layout.h"
 #include "base/os/trace.h"
@@ -158,6 +159,7 @@ static int look(struct share *sh)
     struct cli *c = sh->c;
     (void)json_object_clear(sh->links);
     sh->projects = cli_array(c);
+    sh->warnings = cli_array(c);
     int status = open_to_read(sh);
     if (status == 0 && sh->has_clients)
         status = share_clients_look(sh);
@@ -306,6 +308,18 @@ static int ask(struct share *sh)
                      "nothing was changed");
 }
 
+/* --json has always had "+clone-N". The scan needs another mark, because a project may have such a name. */
+static void respell_clone_marks(struct cli *c, json_t *files)
+{
+    for (size_t i = 0; i < json_array_size(files); i++) {
+        char *name = cli_format(c, "%s", out_json_get(json_array_get(files, i), "file"));
+        if (strcmp(name, st_path_without_clone_mark(name).text) == 0)
+            continue;
+        *strchr(name, '@') = '-';
+        (void)out_json_set(json_array_get(files, i), "file", cli_string(name));
+    }
+}
+
 static int put_json(struct share *sh, json_t *steps, json_t *pending)
 {
     json_t *answer = json_pack(
@@ -314,6 +328,9 @@ static int put_json(struct share *sh, json_t *steps, json_t *pending)
         cli_string(sh->remote.address), "steps", steps, "unit", sh->unit.json, "pending", pending);
     if (sh->remote.is_public)
         (void)out_json_set(answer, "public", json_true());
+    for (void *at = json_object_iter(sh->files); at != NULL;
+         at = json_object_iter_next(sh->files, at))
+        respell_clone_marks(sh->c, json_object_iter_value(at));
     if (sh->files != NULL)
         (void)json_object_update(answer, sh->files);
     return cli_json(sh->c, answer);
@@ -379,6 +396,8 @@ static void put_client_commands(struct share *sh)
     cli_line("Next, from any directory:");
     if (sh->is_first)
         cli_line("  on each further machine:  %s", cli_shell_line(sh->c, join));
+    if (sh->is_first && share_rules_shown(sh)[0] != '\0')
+        cli_line("    rules are per machine, so add them there too:%s", share_rules_shown(sh));
     cli_line("  see if all is in sync:    %s status", program);
     cli_line("  decide on conflicts:      %s pending", program);
     cli_line("  see who wrote a line:     strata blame FILE");
@@ -494,6 +513,8 @@ static int look_and_share(struct share *sh)
         share_warn_of_code(sh);
     if (has_topic[SHARE_SERVICE])
         share_warn_of_service(sh);
+    for (size_t i = 0; i < json_array_size(sh->warnings); i++)
+        cli_warn(c, "%s", json_string_value(json_array_get(sh->warnings, i)));
     warn_if_public(sh);
     if (is_dry_run && c->json)
         return put_json(sh, steps, NULL);

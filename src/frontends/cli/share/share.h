@@ -60,6 +60,7 @@ struct share {
     size_t new_depth; /* how many folders of its path this run has created */
     json_t *links;    /* the target of each link that exists or will be made, by its name */
     json_t *projects; /* as in --json */
+    json_t *warnings; /* texts that belong between the preview and the question */
     size_t projects_to_link;
     struct st_buf rules; /* see project_rules.h: the stored ones, and then those of this run */
     size_t stored_rules_size;
@@ -104,6 +105,8 @@ void share_projects_note_ignored(struct share *sh, const char *memory);
 void share_projects_compare(struct share *sh, json_t *shared);
 void share_warn_of_memory(struct share *sh, json_t *shared);
 void share_projects_put(const struct share *sh);
+/* Adds to `warnings`. The keys of `tracked` are the paths that this replica has tracked so far. */
+void share_warn_of_recorded(struct share *sh, json_t *tracked);
 /* A step. */
 bool share_has_projects(struct share *sh);
 const char *share_describe_projects(struct share *sh);

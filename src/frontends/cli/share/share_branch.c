@@ -10,6 +10,7 @@
  */
 #include "frontends/cli/share/share.h"
 
+#include "api/internal/absent_files.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/ledger_home.h"
 #include "base/util/text_scan.h"
@@ -119,9 +120,38 @@ static enum share_history find_history(struct share *sh)
     return is_at_root ? SHARE_HISTORY_UNBORN : SHARE_HISTORY_UNRELATED;
 }
 
+/* Only the attributes on this disk keep a file local, and a folder that is no clone may lack those of the branch. */
+static void warn_of_encryption(struct share *sh)
+{
+    ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
+    struct st_fault fault;
+    struct st_git temp;
+    st_git_init_at(&temp, ST_GIT_FOR_RECORDS, sh->temp.text, &fault);
+    if (fetch_branch(sh, &temp, sh->remote.url))
+        (void)st_git_ask(&temp, &found, "grep", "-z", "--text", "--no-color", "--no-line-number",
+                         "--no-column", "filter=", tracking_ref(sh), "--",
+                         ":(glob)**/.gitattributes");
+
+    for (struct st_str rest = st_buf_str(&found); rest.n > 0;) {
+        (void)st_take_until(&rest, ':');
+        const char *file = st_take_until(&rest, '\0').p;
+        struct st_str line = st_take_until(&rest, '\n');
+        const char *rule = cli_format(sh->c, "%.*s", (int)line.n, line.p);
+        bool encrypts = rule[0] != '#' && st_names_encryption(st_str_of(strstr(rule, "filter=")));
+        if (encrypts && !st_file_has_line(share_path_of(sh, file), rule))
+            (void)cli_append(
+                sh->warnings,
+                out_json_line("the remote's branch encrypts files (%s), but this machine would "
+                              "send them in plain text; to keep them local, first copy its %s here",
+                              rule, file));
+    }
+}
+
 void share_branch_look(struct share *sh)
 {
     sh->history = find_history(sh);
+    if (sh->history != SHARE_HISTORY_FITS && sh->remote.branch != NULL)
+        warn_of_encryption(sh);
 }
 
 void share_branch_warn(struct share *sh)
@@ -142,7 +172,8 @@ void share_branch_warn(struct share *sh)
                  remote);
 
     const char *exception = json_string_value(json_array_get(sh->exceptions, 0));
-    if (exception != NULL)
+    /* With --clients, a word that names no file is probably a host. */
+    if (exception != NULL && (!sh->has_clients || st_exists(share_path_of(sh, exception))))
         cli_note(
             sh->c,
             "Git's commits can still carry exceptions such as %s; if your machines commit, keep "

@@ -10,6 +10,7 @@
 #include "api/internal/front_sharing.h"
 #include "api/internal/home_repository.h"
 #include "api/internal/project_memory.h"
+#include "base/os/file_replace.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/agents/projects.h"
 #include "runner/clients/hook_guard.h"
@@ -117,6 +118,10 @@ int share_clients_look(struct share *sh)
     share_projects_find(sh);
     st_project_rules_read(sh->root, &sh->rules);
     sh->stored_rules_size = sh->rules.n;
+    struct st_fault ignored; /* only a restore leaves this file */
+    if (sh->s != NULL && sh->rules.n == 0)
+        (void)st_file_get(st_path_in(strata_state_dir(sh->s), ST_BACKUP_PROJECT_RULES).text,
+                          ST_FILE_SIZE_MAX, &sh->rules, NULL, &ignored);
     if (st_project_verdict(st_buf_str(&sh->rules), ST_STR("")) == ST_PROJECT_RULES_INVALID)
         return cli_error(c, STRATA_INVALID, "each line must be `except PLACE` or `only PLACE`",
                          "cannot read the rules in %s, so no memory is shared",

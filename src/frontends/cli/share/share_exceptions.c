@@ -103,6 +103,8 @@ int share_exceptions_store(struct share *sh)
         if (!st_project_rules_store(sh->root, &sh->rules, sh->stored_rules_size))
             return cli_cannot_write(sh->c, st_project_rules_file(sh->root).text);
         sh->stored_rules_size = sh->rules.n;
+        if (sh->s != NULL)
+            (void)st_file_remove(st_path_in(strata_state_dir(sh->s), ST_BACKUP_PROJECT_RULES).text);
     }
 
     int status = 0;

@@ -499,6 +499,7 @@ static void compare_projects(struct share_survey *p)
     share_warn_of_memory(p->sh, shared);
     if (p->sh->has_clients)
         share_projects_compare(p->sh, shared);
+    share_warn_of_recorded(p->sh, p->tracked);
 }
 
 int share_preview_make(struct share *sh, bool asks_remote)
@@ -564,8 +565,15 @@ static size_t top_size_of(const struct share *sh, const char *path)
     size_t size = sh->has_clients ? st_link_name_within(path).n : 0;
     if (path[size] == '/' && !st_path_is_within(path, ST_LINKED_MEMORY))
         size++;
-    if (sh->has_clients && st_path_is_within(path + size, "skills/"))
-        size += strlen("skills/");
+    if (!sh->has_clients || !st_path_is_within(path + size, "skills/"))
+        return size + strcspn(path + size, "/");
+
+    /* Skills may be grouped in folders. */
+    size += strlen("skills/");
+    for (size_t end = size; path[end] != '\0'; end++)
+        if (path[end] == '/' &&
+            st_exists(share_path_of(sh, cli_format(sh->c, "%.*s/SKILL.md", (int)end, path))))
+            return end;
     return size + strcspn(path + size, "/");
 }
 
@@ -580,7 +588,7 @@ static void put_entries(const struct share *sh, const json_t *files, bool sums_u
         count++;
         if (!sums_up_folders || path[top_size] == '\0')
             cli_line("  %s", share_path_shown(sh, path));
-        else if (strncmp(path, next, top_size + 1) == 0)
+        else if (strncmp(path, next, top_size + 1) == 0 && top_size_of(sh, next) == top_size)
             continue;
         else
             cli_line("  %s/ (%s)",

@@ -66,8 +66,12 @@ void share_projects_plan(struct share *sh)
         json_t *project = json_array_get(sh->projects, i);
         const char *link = cli_format(sh->c, ST_LINKED_MEMORY "%s", out_json_get(project, "name"));
         struct st_str name = st_str_of(out_json_get(project, "name"));
+        const char *indirect = projects_indirect_reason(sh->c, sh->root, &sh->rules, name.p,
+                                                        out_json_get(project, "path"));
         if (name.n > 0 && st_project_verdict(st_buf_str(&sh->rules), name) == ST_PROJECT_NOT_CHOSEN)
             (void)out_json_set(project, "reason", json_string("--only does not name it"));
+        else if (indirect != NULL)
+            (void)out_json_set(project, "reason", cli_string(indirect));
         else if (share_exceptions_cover(sh, link))
             (void)out_json_set(project, "reason", json_string("an exception keeps it here"));
         if (json_object_get(project, "reason") != NULL || is_set(project, "linked"))
@@ -89,7 +93,9 @@ void share_projects_note_ignored(struct share *sh, const char *memory)
             json_object_get(project, "reason") != NULL)
             continue;
 
-        (void)out_json_set(project, "reason", json_string("an ignore rule matches its memory"));
+        (void)out_json_set(
+            project, "reason",
+            json_string("an ignore rule or an encrypting Git filter matches its memory"));
         sh->projects_to_link--;
     }
 }
@@ -158,6 +164,22 @@ void share_warn_of_memory(struct share *sh, json_t *shared)
             "to match projects by their Git remote, run `strata share --clients` on each machine",
             say_count(json_object_size(slugs), "path", "paths").text,
             json_object_iter_key(json_object_iter(slugs)));
+}
+
+void share_warn_of_recorded(struct share *sh, json_t *tracked)
+{
+    json_auto_t *names = folders_below(ST_LINKED_MEMORY, tracked);
+    for (void *at = json_object_iter(names); at != NULL; at = json_object_iter_next(names, at)) {
+        const char *folder = cli_format(sh->c, ST_LINKED_MEMORY "%s/", json_object_iter_key(at));
+        const char *const erase[] = {"strata", "-C", sh->root, "redact", "--file", folder, NULL};
+        if (share_exceptions_cover(sh, folder))
+            (void)cli_append(
+                sh->warnings,
+                out_json_line(
+                    "only new memory of %s stays here: what is recorded already has been sent, or "
+                    "will be now; to erase it from the history of all machines, first run: %s",
+                    json_object_iter_key(at), cli_shell_line(sh->c, erase)));
+    }
 }
 
 void share_projects_compare(struct share *sh, json_t *shared)
@@ -240,7 +262,7 @@ void share_projects_put(const struct share *sh)
 
     if (share_exceptions_cover(sh, ST_LINKED_MEMORY))
         cli_line("  Later projects stay on this machine too.");
-    else if (sh->rules.n > 0)
+    else if (share_rules_shown(sh)[0] != '\0')
         cli_line("  Later projects are shared without a question, under these rules:%s",
                  share_rules_shown(sh));
     else

@@ -6,6 +6,7 @@
 #include "base/util/text_scan.h"
 #include "engine/privacy/client_homes.h"
 #include "frontends/cli/agents/project_clone.h"
+#include "frontends/cli/common/client_paths.h"
 
 /* Takes HOST, HOST/OWNER, a project's name, or the start of any URL. */
 static struct st_str place_of_host(struct cli *c, const char *word)
@@ -91,13 +92,55 @@ static struct word_meanings meanings_of(const struct share *sh, const char *word
     return m;
 }
 
+/* Without --clients, each word is a path. In Claude Code's home, the user may have meant projects. */
+static int check_plain_exception(struct share *sh, const char *word)
+{
+    struct cli *c = sh->c;
+    const char *home = cli_clients_root(c);
+    if (home == NULL || strcmp(home, sh->root) != 0)
+        return 0;
+
+    struct word_meanings m = meanings_of(sh, word);
+    bool is_outside = m.is_folder && !m.is_relative && !st_path_covers("/", home, word);
+    if (!is_outside && !m.is_host)
+        return 0;
+
+    share_projects_find(sh);
+    bool is_known_host = m.is_host && strchr(word, '.') != NULL &&
+                         covers_a_project(sh, m.folder, place_of_host(c, word));
+    (void)json_array_clear(sh->projects);
+    if (is_known_host || is_outside)
+        return cli_usage(c, "%s is no path in this folder; to except projects, add --clients",
+                         say_shown(word).text);
+    cli_warn(c, "%s counts only as a path; a host of projects needs --clients",
+             say_shown(word).text);
+    return 0;
+}
+
+static void warn_of_wider_rule(struct share *sh, const char *word, const char *folder,
+                               struct st_str host)
+{
+    const char *path = cli_format(sh->c, "%.*s", (int)host.n, host.p);
+    struct st_str rest = st_buf_str(&sh->rules);
+    for (struct st_project_rule rule; st_project_rule_next(&rest, &rule);) {
+        const char *wider = cli_format(sh->c, "%.*s/", (int)rule.place.n, rule.place.p);
+        if (rule.is_only && rule.name.n == 0 &&
+            st_text_starts(st_str_of(wider[0] == '/' ? folder : path), wider))
+            (void)cli_append(sh->warnings,
+                             out_json_line("--only %s narrows nothing, because --only %s still "
+                                           "counts; remove its lines from %s",
+                                           word, wider, st_project_rules_file(sh->root).text));
+    }
+}
+
 int share_rules_add(struct share *sh, const struct cli_option *option, const char *word,
                     bool *is_path_too)
 {
     struct cli *c = sh->c;
     bool is_only = option != &opt_except;
     if (!sh->has_clients)
-        return is_only ? cli_usage(c, "--only chooses projects, so it needs --clients") : 0;
+        return is_only ? cli_usage(c, "--only chooses projects, so it needs --clients")
+                       : check_plain_exception(sh, word);
 
     struct word_meanings m = meanings_of(sh, word);
     if (!m.is_folder && !m.is_host)
@@ -116,6 +159,9 @@ int share_rules_add(struct share *sh, const struct cli_option *option, const cha
         cli_note(c, "%s %s matches no project that Claude Code has used here so far", option->name,
                  say_shown(word).text);
     }
+
+    if (is_only)
+        warn_of_wider_rule(sh, word, m.is_folder ? m.folder : "", host);
 
     const char *place = m.is_project && !is_only ? cli_format(c, "%s/", m.folder) : m.folder;
     if (m.is_folder)

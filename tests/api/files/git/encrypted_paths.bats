@@ -68,6 +68,36 @@ encrypt() { # encrypt REPOSITORY PATTERN...
     at a try 0 share --clients "$HUB" --dry-run --json
     same "$(files_of leaves)" rules/open.md
     share_clients a
+    has "$output" '/shop: stays on this machine'
     hub_has open-rule
     run ! hub_has hidden-
+}
+
+@test "an encrypted note does not leave by being combined, or through a second clone" {
+    two_shops
+    share_clients a
+    encrypt b '**/*-work-shop/memory/MEMORY.md' '**/*-second/memory/own.md'
+    remember b work/shop MEMORY.md hidden-index
+    share_clients b
+    clone_project b second https://example.invalid/ann/shop
+    start_session b second
+    start_session b work/shop
+    remember b second own.md hidden-note
+    remember b second open.md open-note
+    sync_homes b
+    hub_has open-note
+    run ! hub_has hidden-
+    grep -rq hidden-index "$(memory_of b work/shop)"
+}
+
+@test "a folder that is no clone is warned of the attributes on the remote's branch" {
+    encrypt a MEMORY.md
+    git -C a add . && git -C a commit -qm one && git -C a push -q "$HUB" HEAD
+    put b/MEMORY.md hidden-note
+    try 0 -C b share "$HUB" --dry-run
+    has "$stderr" 'branch encrypts files (MEMORY.md filter=git-crypt'
+    cp a/.gitattributes b
+    try 0 -C b share "$HUB" --dry-run --json
+    hasnt "$stderr" 'branch encrypts'
+    same "$(files_of leaves)" ''
 }

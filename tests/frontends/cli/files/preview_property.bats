@@ -53,7 +53,11 @@ make_home() {
         if ((RANDOM % 2)); then mark "$TOP/$machine/$file"; fi
     done
     for i in 1 2 3 4; do add_project known_project; done
-    if ((RANDOM % 4 == 0)); then git init -q --template= "$machine"; fi
+    if ((RANDOM % 2)); then
+        git init -q --template= "$machine"
+        pick MEMORY.md 'note-*' SKILL.md '**/*-work-*/**' '.claude/projects/**'
+        tee "$machine/.gitattributes" <<<"$picked filter=crypt"
+    fi
     mkdir -p "$machine"/.{codex,agents}
     for ((i = RANDOM % 4; i > 0; i--)); do
         pick .claude .claude .claude .codex .agents .

@@ -36,6 +36,8 @@ is_quiet() { # is_quiet MACHINE
     share_clients a --except '~/work' --except a/future/ --except a/diary
     has "$output" '~/work/pay: stays'
     has "$output" '~/draft: stays'
+    hasnt "$output" '--except +'
+    has "$output" 'rules are per machine, so add them there too: --except ~/work'
     later a work/deep/hr "$CORP/hr" okapi
     later a future "$CORP/future" okapi
     later a copy "$TOP/a/work/pay/.git" okapi
@@ -62,6 +64,7 @@ is_quiet() { # is_quiet MACHINE
         at a try 0 share --clients hub --dry-run --json --except "$word" --except example.invalid/an
         same "$(files_of leaves)" linked/memory/example.invalid+ann+shop/MEMORY.md
         has "$stderr" 'example.invalid/an matches no project'
+        hasnt "$stderr" 'carry exceptions'
     done
 }
 
@@ -77,6 +80,8 @@ is_quiet() { # is_quiet MACHINE
     same "$(ls b/.claude/linked/memory)" git.corp.invalid+corp+pay
     is_quiet b
 
+    at b try 0 share --clients --dry-run --only git.corp.invalid/corp
+    has "$stderr" 'narrows nothing'
     share_clients b --only '~/code'
     remember b code/shop MEMORY.md '- of b'
     later b code/shop "$OWN/shop" '- later'
@@ -168,6 +173,12 @@ is_quiet() { # is_quiet MACHINE
     at a try 2 share --clients hub --only '~/.claude/skills'
     at b try 2 -C b share "$HUB" --only example.invalid
     has "$stderr" 'needs --clients'
+    for word in git.corp.invalid "$TOP/a/pay"; do
+        at a try 2 -C a/.claude share "$HUB" --except "$word"
+        has "$stderr" 'add --clients'
+    done
+    at a try 0 -C a/.claude share "$HUB" --dry-run --except later.invalid --except skills/later
+    has "$stderr" 'later.invalid counts only as a path'
 }
 
 @test "track shares no memory under its slug, and the commands that it names work" {
@@ -199,7 +210,10 @@ is_quiet() { # is_quiet MACHINE
         put "a/.claude/skills/own$skill/SKILL.md" zebra
     done
     put a/.agents/skills/synced/account/one/SKILL.md okapi
+    put a/.claude/skills/group/inner/SKILL.md zebra
     share_clients a
+    has "$output" 'skills/group/inner/ (1 file)'
+    in_claude a track skills/ linked/agents/skills/
     same "$(grep -c '~/.claude/skills/own[1-9]/ (1 file)' <<<"$output")" 9
     has "$output" 'downloads of this machine: ~/.agents/skills/synced/'
     put a/.claude/skills/synced/account/two/SKILL.md okapi
@@ -207,4 +221,63 @@ is_quiet() { # is_quiet MACHINE
     hub_has zebra
     run ! hub_has okapi
     hasnt "$(in_claude a status 2>&1)" skills/synced
+}
+
+@test "a home's skills that are shared alone keep the downloads local" {
+    put a/.claude/skills/own/SKILL.md zebra
+    put a/.claude/skills/synced/one/SKILL.md okapi
+    at a try 0 -C a/.claude/skills share "$HUB" --dry-run --json
+    same "$(files_of leaves)" own/SKILL.md
+}
+
+@test "a second clone has its released name in JSON" {
+    for project in one two; do
+        present a $project "$OWN/shop" zebra
+    done
+    at a try 0 share --clients hub --dry-run --json
+    same "$(files_of leaves)" "$(echo linked/memory/example.invalid+ann+shop{+clone-1,}/MEMORY.md)"
+}
+
+@test "a later rule warns of recorded memory, and its command erases that before it is sent" {
+    share_clients a
+    mv "$HUB" offline
+    later a work/hr "$CORP/hr" okapi
+    run ! sync_homes a
+    at a try 0 -C a/.claude status
+    mv offline "$HUB"
+    at a try 0 share --clients --dry-run --except '~/work'
+    has "$stderr" 'redact --file linked/memory/git.corp.invalid+corp+hr/'
+    at a person 0 -C a/.claude redact --file linked/memory/git.corp.invalid+corp+hr/ --yes
+    share_clients a --except '~/work'
+    hasnt "$output" 'recorded already'
+    run ! hub_has okapi
+}
+
+@test "status tells if a clone in an excepted folder stops a project, and the remedy works" {
+    present a shop "$OWN/shop" first
+    share_clients a --except '~/work'
+    later a work/shop "$OWN/shop" okapi
+    rm -rf a/work/shop
+    remember a shop MEMORY.md zebra
+    has "$(in_claude a status)" 'a/shop has stopped syncing'
+    at a try 0 share --clients --dry-run
+    has "$output" 'remove the lines with example.invalid+ann+shop'
+    sed -i.old /ann+shop/d a/.claude/.git/info/strata-project-rules
+    share_clients a
+    hub_has zebra
+    run ! hub_has okapi
+}
+
+@test "a backup brings the rules to a new machine, with or without a repository" {
+    share_clients a --except git.corp.invalid
+    in_claude a backup "$TOP/saved"
+    git init -q b/.claude
+    for machine in b c; do
+        present $machine pay "$CORP/pay" okapi
+        at $machine person 0 -C $machine/.claude restore "$TOP/saved"
+        share_clients $machine
+        has "$output" '~/pay: stays'
+        grep -q git.corp.invalid $machine/.claude/.git/info/strata-project-rules
+    done
+    run ! hub_has okapi
 }
