@@ -40,7 +40,8 @@ struct st_git_email st_git_fallback_email(uint64_t replica)
 }
 
 /* core.hooksPath does not reach the hooks that the configuration defines, since Git 2.54. So the events
- * that plumbing raises are switched off too. The lander also names each such hook (land_git.c). */
+ * that plumbing raises are switched off too. The lander also names each such hook (land_git.c).
+ * A client's home recognises our calls by core.filesRefLockTimeout (home_repository.c). */
 static const char *const without_hooks[] = {"core.hooksPath=/dev/null",
                                             "hook.reference-transaction.enabled=false",
                                             "hook.pre-push.enabled=false",
