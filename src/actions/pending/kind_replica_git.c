@@ -51,8 +51,9 @@ static void describe_hooks(struct found_case *c)
               "If you edit a file and commit or pull before Strata has read it, the edit can be "
               "lost, or a removed line can come back, without a question.");
     case_show(c, "remedies",
-              "Install Git 2.54 or later, which runs Strata's hooks beside your own. Or unset "
-              "core.hooksPath, or move your hook away. Then install the hooks again.\n"
+              "If a hook was removed, install the hooks again.\n"
+              "If core.hooksPath or your own hook is in the way, first remove that, or upgrade "
+              "each Git on this machine to 2.54 or later.\n"
               "Without them, let only one machine commit, and run `strata sync` before and after "
               "its backup.");
 

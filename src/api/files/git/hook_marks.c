@@ -31,17 +31,17 @@ static bool has_restore_hook(strata *s)
 }
 
 /* A commit only reads the files. So does a move that keeps its commit, like the last one of a rebase. */
-static size_t count_writing_moves(const struct st_git_activity *a)
+static bool has_writing_move(const struct st_git_activity *a)
 {
-    size_t count = 0;
     struct st_str head = st_str_of(a->last.head);
     for (size_t i = 0; i < a->move_count; i++) {
         const struct st_head_move *move = &a->moves[i];
         bool checks_out = !move->reads_files && !st_str_equal(move->commit, head);
-        count += move->is_reset || checks_out;
+        if (move->is_reset || checks_out)
+            return true;
         head = move->commit;
     }
-    return count;
+    return false;
 }
 
 /* Some programs run no hooks, and a running checkout has not run them yet. */
@@ -51,30 +51,41 @@ static bool marks_are_complete(struct st_git_activity *a)
     if (marked_ns == 0 || marked_ns < written_ns(a, "index"))
         return false;
 
-    bool has_unmarked_move = a->write_mark_ns < a->last.saved_ns && count_writing_moves(a) > 0;
+    bool has_unmarked_move = a->write_mark_ns < a->last.saved_ns && has_writing_move(a);
     bool is_outdated = a->write_mark_ns != st_git_write_mark_ns(a->s);
     return !has_unmarked_move && !is_outdated && !st_git_may_bypass_index(a->s, INT64_MAX) &&
            has_restore_hook(a->s);
 }
 
-/* Git stores a stash before it resets the files. So if that reset is its only write, an earlier change is a writer's. */
-static bool precedes_stash(const struct st_git_activity *a, int64_t changed_ns)
+/* Git creates its next index before it writes a file. So the birth of that index precedes all its writes. */
+static bool precedes_first_write(const struct st_git_activity *a, const char *path,
+                                 int64_t changed_ns)
 {
-    bool is_only_write = count_writing_moves(a) == 1 && a->moves[a->move_count - 1].is_reset &&
-                         written_ns(a, "logs/HEAD") >= a->stashed_ns &&
-                         written_ns(a, ST_GIT_RESTORE_MARK) < a->last.saved_ns;
-    return is_only_write && changed_ns != 0 && changed_ns < a->stashed_ns;
+    struct st_pathname mark = st_git_own_file(a->s->files->root, ST_GIT_FIRST_WRITE_MARK);
+    struct st_file_info index;
+    if (st_env_posix()->stat(NULL, mark.text, &index) != 0)
+        return false;
+
+    /* The removal of a file changes its folder. */
+    struct st_pathname folder = st_path_in(a->s->files->root, "%s", path);
+    if (changed_ns == 0 && st_path_cut_name(folder.text))
+        changed_ns = st_file_stamp_follow(folder.text).ctime_ns;
+
+    bool is_copied_mark = (int64_t)index.birth_ns > st_file_mtime_ns(mark.text);
+    return !is_copied_mark && changed_ns != 0 && changed_ns < (int64_t)index.birth_ns;
 }
 
-int64_t st_git_last_write_ns(struct st_git_activity *a, int64_t changed_ns)
+int64_t st_git_last_write_ns(struct st_git_activity *a, const char *path, int64_t changed_ns)
 {
     if (a->move_count == 0 && a->now.stamps.index == a->last.stamps.index)
         return 0;
     if (!marks_are_complete(a))
         return ST_GIT_WRITE_UNKNOWN;
+    if (precedes_first_write(a, path, changed_ns))
+        return 0;
 
     /* `git stash push PATH` writes files after its last mark. */
     if (st_git_may_have_stashed(a))
-        return precedes_stash(a, changed_ns) ? 0 : ST_GIT_WRITE_UNKNOWN;
+        return ST_GIT_WRITE_UNKNOWN;
     return a->write_mark_ns >= a->last.saved_ns ? a->write_mark_ns : 0;
 }

@@ -1,7 +1,7 @@
 /*
- * hook_marks.h - when Git has last written files, as Strata's hooks have marked it (api/internal/front_git.h).
+ * hook_marks.h - when Git has written files, as Strata's hooks have marked it (api/internal/front_git.h).
  *
- * Every later change of a file is a writer's. Only where the marks cannot tell does the replay infer the author.
+ * Every earlier or later change of a file is a writer's. Only where the marks cannot tell does the replay infer the author.
  */
 #ifndef ST_GIT_HOOK_MARKS_H
 #define ST_GIT_HOOK_MARKS_H
@@ -12,6 +12,6 @@
 
 /* The latest time at which Git may have written a file with this change time, which is 0 for a missing one.
  * 0: Git has not written it since the last update. */
-int64_t st_git_last_write_ns(struct st_git_activity *a, int64_t changed_ns);
+int64_t st_git_last_write_ns(struct st_git_activity *a, const char *path, int64_t changed_ns);
 
 #endif

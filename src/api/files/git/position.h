@@ -48,6 +48,8 @@ bool st_git_is_at_work(const strata *s);
 /* Whether a hook of a fetch or a merge runs this update. People stash before a pull, and pop after it. So what Git
  * has taken away gets no notice here, and only its pending item, which the pop ends. */
 bool st_git_is_pulling(const strata *s);
+/* Whether that hook runs in the middle of the pull, while the local changes may be in an autostash. */
+bool st_git_waits_for_hook(const strata *s);
 /* Whether Git may have written or removed files since that time, although its index does not show that. */
 bool st_git_may_bypass_index(const strata *s, int64_t since_ns);
 /* Waits for the end of a Git command that has several steps. Its merge driver needs the worktree's lock, so the

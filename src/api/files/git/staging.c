@@ -48,8 +48,11 @@ static int update_index(strata *s, const struct st_buf *paths)
 static bool is_decided(strata *s, const char *path)
 {
     const struct st_file_entry *e = st_files_entry(s, path);
-    if (e != NULL)
-        return e->scope == ST_SCOPE_DIRECTORY && e->problem == ST_PROBLEM_NONE;
+    if (e != NULL) {
+        bool has_shared_text = e->problem == ST_PROBLEM_NONE || e->problem == ST_PROBLEM_RETURNED ||
+                               e->problem == ST_PROBLEM_GUESSED;
+        return e->scope == ST_SCOPE_DIRECTORY && has_shared_text;
+    }
 
     struct st_file_stamp stamp;
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);

@@ -39,7 +39,7 @@ bool st_git_is_in_young_rebase(const strata *s)
 {
     /* A job or a task's worktree may be gone in a minute, and its edits with it. */
     bool is_lasting = st_files_is_main_worktree(s) && !st_log_is_ephemeral(&s->log);
-    if (!is_lasting || s->files->caller == ST_CALLED_AFTER_PULL)
+    if (!is_lasting || st_git_waits_for_hook(s))
         return false;
 
     uint64_t start_ms = rebase_start_ms(s), now_ms = st_clock_ms(ST_CLOCK_WALL);
@@ -72,7 +72,7 @@ static bool stash_has_change(struct st_git_activity *a, const char *stash, const
 
 bool st_git_awaits_autostash(struct st_git_activity *a)
 {
-    if (a->s->files->caller != ST_CALLED_AFTER_PULL)
+    if (!st_git_waits_for_hook(a->s))
         return false;
     return st_exists(rebase_file(a->s, "autostash").text) || st_git_has_ref(a, "MERGE_AUTOSTASH");
 }
@@ -80,7 +80,7 @@ bool st_git_awaits_autostash(struct st_git_activity *a)
 bool st_git_will_unstash(strata *s, const struct st_file_entry *e)
 {
     struct st_git_activity *a;
-    if (s->files->caller != ST_CALLED_AFTER_PULL)
+    if (!st_git_waits_for_hook(s))
         return false;
     if (st_git_activity(s, &a) != STRATA_OK)
         return true;

@@ -11,7 +11,7 @@
  * A rebase that lasts longer waits for the user, and must not keep the files from syncing. */
 bool st_git_is_in_young_rebase(const strata *s);
 
-/* Whether this is the last hook of a pull, and Git will still apply an autostash. */
+/* Whether a hook runs this update, and Git will still apply an autostash. */
 bool st_git_awaits_autostash(struct st_git_activity *a);
 /* Git runs the last hook of a pull before it applies the autostash, and the user pops a stash even later. Both fail
  * if the file has changed by then. So the update of that hook leaves such a file alone. */

@@ -113,8 +113,8 @@ struct work {
     bool git_moved;              /* a commit may have brought an edit that no file shows */
     bool knows_ignore_rules;
     bool defers_deletions;
-    bool awaits_stash; /* so some files were left out */
-    bool later;        /* the next command has to try again */
+    bool awaits_git; /* a hook has left files out */
+    bool later;      /* the next command has to try again */
 };
 
 /* What there is to do. Without the lock this is a guess. */
@@ -216,6 +216,23 @@ static void add_vanished(strata *s, unsigned *whys)
         whys[i] |= r->list[i].file.has_vanished ? ST_VIEW_DIRTY : 0;
 }
 
+/* A rebase stops if a file or the index changes. So its first hook takes only the saves that no commit shows, and
+ * that need no merge. */
+static bool is_left_to_git(strata *s, const struct work *w, struct st_file_entry *e)
+{
+    if (st_git_will_unstash(s, e))
+        return true;
+    if (s->files->caller != ST_CALLED_BEFORE_REBASE)
+        return false;
+
+    bool is_plain_file = e->kind == ST_ENTRY_FILE && e->problem == ST_PROBLEM_NONE;
+    if (!is_plain_file || w->git == NULL || st_git_changes_of(w->git, e->path) != NULL)
+        return true;
+
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin(s, e);
+    return st_tracked_look(&t) != STRATA_OK || !st_tracked_is_current(&t);
+}
+
 /* `whys` is all zero. Both arrays have room for each entry. */
 static int update_listed(strata *s, struct work *w, size_t first, unsigned *whys,
                          struct st_document_job *jobs)
@@ -232,8 +249,8 @@ static int update_listed(strata *s, struct work *w, size_t first, unsigned *whys
     struct st_documents_update files = {jobs, .report = report_file, .arg = w};
     for (size_t i = first; i < r->count; i++) {
         struct st_file_entry *e = &r->list[i];
-        if (whys[i] != 0 && st_git_will_unstash(s, e))
-            w->awaits_stash = w->later = true;
+        if (whys[i] != 0 && is_left_to_git(s, w, e))
+            w->awaits_git = w->later = true;
         else if (whys[i] != 0 && e->kind == ST_ENTRY_VIEW)
             update_view(s, w, e, whys[i]);
         else if (whys[i] != 0)
@@ -307,7 +324,9 @@ void st_files_update_locked(strata *s, unsigned flags)
     w.knows_ignore_rules = rules_code == STRATA_OK;
     uint64_t git_mark = st_git_head_mark(s);
 
-    if (scans(flags) && w.knows_ignore_rules)
+    if (f->caller == ST_CALLED_BEFORE_REBASE)
+        w.awaits_git = w.later = true;
+    else if (scans(flags) && w.knows_ignore_rules)
         report(s, &w, "new files", st_folders_scan(s, flags));
 
     /* A missing file may have moved into such a folder, and a move is recognised only within one update. */
@@ -329,7 +348,7 @@ void st_files_update_locked(strata *s, unsigned flags)
 
     if (w.git != NULL)
         w.git->has_visited_all = !w.later && !w.defers_deletions;
-    if (scans(flags) && !w.awaits_stash) {
+    if (scans(flags) && !w.awaits_git) {
         f->changed_tracked |= r->git_mark != git_mark;
         r->git_mark = git_mark;
         f->was_interrupted &= w.later;

@@ -1,7 +1,7 @@
 /*
  * git_hook_scripts.c - see git_hook_scripts.h.
  *
- * Git runs some hooks many times in one command, so the scripts start no process but Strata. They may stand above
+ * Git runs some hooks many times in one command, so the scripts start hardly any process. They may stand above
  * the user's own lines, so they never exit or fail. Git runs them at the top of the worktree, and sets GIT_DIR
  * unless that is .git.
  */
@@ -12,13 +12,19 @@
 
 #include <string.h>
 
-#define AFTER_FETCH  "git-fetch"
-#define BEFORE_MERGE "git-merge"
-#define AFTER_PULL   "git-pulled"
+#define AFTER_FETCH   "git-fetch"
+#define BEFORE_MERGE  "git-merge"
+#define BEFORE_REBASE "git-rebase"
+#define AFTER_PULL    "git-pulled"
 
 /* clang-format off */
 #define CALL(arguments) "[ ! -x \"$strata\" ] || \"$strata\" " arguments " </dev/null || :"
-#define RENEW(mark)     "echo 2>/dev/null >\"${GIT_DIR:-.git}/" mark "\" || :"
+#define IN_GIT(name)    "\"${GIT_DIR:-.git}/" name "\""
+#define RENEW(mark)     "echo 2>/dev/null >" IN_GIT(mark) " || :"
+#define FIRST_WRITE     IN_GIT(ST_GIT_FIRST_WRITE_MARK)
+#define MARK_WRITE(mark) \
+    "    [ -e " FIRST_WRITE " ] || ln " IN_GIT("index") " " FIRST_WRITE " 2>/dev/null || :\n" \
+    "    " RENEW(mark) "\n"
 
 const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
     [GIT_PRE_PUSH] = {
@@ -33,7 +39,7 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
     [GIT_REFERENCE_TRANSACTION] = {
         .name = "reference-transaction",
         .purpose = "records edits before a pull",
-        .sign = AFTER_FETCH,
+        .sign = "name=" AFTER_FETCH,
         .reads_input = true,
         .script =
             "rebase=${GIT_DIR:-.git}/rebase-merge\n"
@@ -60,15 +66,27 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
         .name = "post-checkout",
         .purpose = "notes that Git has restored files",
         .sign = ST_GIT_RESTORE_MARK,
-        .script = "[ \"$3\" != 0 ] || " RENEW(ST_GIT_RESTORE_MARK),
+        .script =
+            "if [ \"$3\" = 0 ]; then\n"
+                MARK_WRITE(ST_GIT_RESTORE_MARK)
+            "fi",
     },
+    /* `git commit PATH` claims to have written files when it has only built its temporary index. */
     [GIT_POST_INDEX_CHANGE] = {
         .name = "post-index-change",
         .purpose = "notes whether Git has written files",
         .sign = ST_GIT_WRITE_MARK,
         .script =
-            "[ \"$1\" = 0 ] || " RENEW(ST_GIT_WRITE_MARK) "\n"
+            "if [ \"$1\" = 1 ] && [ ! -e " IN_GIT("next-index-$PPID.lock") " ]; then\n"
+                MARK_WRITE(ST_GIT_WRITE_MARK)
+            "fi\n"
             RENEW(ST_GIT_INDEX_MARK),
+    },
+    [GIT_PRE_REBASE] = {
+        .name = "pre-rebase",
+        .purpose = "records edits before a rebase",
+        .sign = "hook " BEFORE_REBASE,
+        .script = CALL("hook " BEFORE_REBASE),
     },
     /* A commit may lag behind the records. Without these two, the next reader would get its text. */
     [GIT_POST_MERGE] = {
@@ -92,6 +110,8 @@ bool git_hook_run(struct cli *c, const char *name)
         c->git_caller = ST_CALLED_BY_FETCH;
     else if (strcmp(name, BEFORE_MERGE) == 0)
         c->git_caller = ST_CALLED_BY_MERGE;
+    else if (strcmp(name, BEFORE_REBASE) == 0)
+        c->git_caller = ST_CALLED_BEFORE_REBASE;
     else if (strcmp(name, AFTER_PULL) == 0)
         c->git_caller = ST_CALLED_AFTER_PULL;
     else

@@ -13,7 +13,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define PLACES_FILE "strata-hooks"
+#define PLACES_FILE  "strata-hooks"
+#define PROGRAM_FILE "strata-hooks-program"
 
 static const char end_mark[] = "# strata: end\n";
 static const char shell_line[] = "#!/bin/sh\n";
@@ -373,6 +374,10 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
                      path_of(&setup, &git_hooks[id]), why, git_program(c));
     }
 
+    char program[ST_PATH_SIZE];
+    if (mode != GIT_HOOKS_FOLLOW && st_program_lasting_path(program))
+        (void)store(c, PROGRAM_FILE, program);
+
     bool is_news = store(c, ST_GIT_MISSING_HOOKS, missing);
     if (is_news && missing[0] != '\0' && st_git_carries_shared_files(c->s))
         cli_warn(c, "Git does not run all of Strata's hooks here, so a pull can undo an edit; see: "
@@ -383,14 +388,22 @@ void git_hooks_install(struct cli *c, enum git_hooks_mode mode)
 void git_hooks_follow(struct cli *c)
 {
     struct st_pathname places = st_git_common_file(c->s, PLACES_FILE);
-    if (st_exists(places.text) && !st_file_has_line(places.text, stamp_line(c->s).text))
+    if (!st_exists(places.text))
+        return;
+
+    char program[ST_PATH_SIZE];
+    (void)st_file_head(st_git_common_file(c->s, PROGRAM_FILE).text, program, sizeof program);
+    if (!st_is_executable(program))
+        git_hooks_install(c, GIT_HOOKS_RENEW);
+    else if (!st_file_has_line(places.text, stamp_line(c->s).text))
         git_hooks_install(c, GIT_HOOKS_FOLLOW);
 }
 
 bool git_hooks_remove(struct cli *c, bool *removed)
 {
-    const char *const notes[] = {PLACES_FILE, ST_GIT_MISSING_HOOKS, ST_GIT_INDEX_MARK,
-                                 ST_GIT_WRITE_MARK, ST_GIT_RESTORE_MARK};
+    const char *const notes[] = {PLACES_FILE,          PROGRAM_FILE,      ST_GIT_FIRST_WRITE_MARK,
+                                 ST_GIT_MISSING_HOOKS, ST_GIT_INDEX_MARK, ST_GIT_WRITE_MARK,
+                                 ST_GIT_RESTORE_MARK};
     for (size_t i = 0; i < sizeof notes / sizeof *notes; i++)
         (void)st_file_remove(st_git_common_file(c->s, notes[i]).text);
 

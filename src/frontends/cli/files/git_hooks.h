@@ -6,7 +6,7 @@
  *
  * The file strata-hooks in Git's common directory has a line "file NAME" or "config NAME" for each place that has
  * had a hook, so that Strata can tell a removed hook from a new one. Its line "stamp CHECKSUM" covers the files
- * that decide which hooks run.
+ * that decide which hooks run. strata-hooks-program has the path that they call.
  */
 #ifndef ST_GIT_HOOKS_H
 #define ST_GIT_HOOKS_H
@@ -20,7 +20,8 @@ enum git_hooks_mode {
 };
 
 void git_hooks_install(struct cli *c, enum git_hooks_mode mode);
-/* After an installation, notices a later change, such as a new core.hooksPath. Without one, it starts no process. */
+/* After an installation, notices a later change, such as a new core.hooksPath or a moved program.
+ * Without one, it starts no process. */
 void git_hooks_follow(struct cli *c);
 /* False with errno. Sets *removed only to true. */
 bool git_hooks_remove(struct cli *c, bool *removed);

@@ -69,7 +69,7 @@ answer() { # answer FOLDER NAME: of the first item
     share_notes
     same "$(hook_items a)" 1
     asks_about a "can be lost"
-    asks_about a "Git 2.54"
+    asks_about a "2.54 or later"
     [ ! -e hooks ]
 
     answer a accept
@@ -125,6 +125,9 @@ answer() { # answer FOLDER NAME: of the first item
     put b/new.md '- milk'
     run -0 backup b --rebase
     same "$output" ""
+
+    syncs b
+    grep -qF "$STRATA" b/.git/hooks/post-merge
 }
 
 @test "Jujutsu can fetch, with and without a service" {

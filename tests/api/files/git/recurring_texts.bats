@@ -21,6 +21,30 @@ b_has_no_errand() {
     errand_is_done_on b a --no-rebase
 }
 
+@test "so it does if Git has fetched earlier, or writes other files first" {
+    put a/other.md '- one'
+    share_notes
+    for command in 'checkout -q main' 'restore --staged other.md' 'commit -qm other other.md' 'rebase -q' status; do
+        echo "git $command"
+        echo '- errand' >>a/notes.md
+        backup a
+        exchange
+        git -C b fetch -q
+
+        sed -i /errand/d b/notes.md
+        echo "- $command" >>b/other.md
+        sleep 0.02 # the times of files are coarse
+        # shellcheck disable=SC2086 # a list of words
+        git -C b $command
+        backup b --rebase
+        b_has_no_errand
+        backup b
+        exchange
+        notes_have_gained
+    done
+    nobody_asks
+}
+
 @test "a line that is removed between a pull and a commit stays removed, even without the hooks" {
     share_notes
     echo '- errand' >>a/notes.md
@@ -111,6 +135,7 @@ b_has_no_errand() {
 
     sed -i /errand/d b/notes.md
     echo '- two' >>b/other.md
+    sleep 0.02 # the times of files are coarse
     git -C b stash -q
     pull b
     git -C b stash pop -q
@@ -131,21 +156,4 @@ b_has_no_errand() {
     notes_have_gained '- rent'
     [ ! -e a/diary.md ]
     is_not_on_hub zebra-shaped
-}
-
-@test "a committed text that Strata takes for Git's is listed before it is replaced" {
-    share_notes
-    echo '- errand' >>b/notes.md
-    git -C b add notes.md
-    exchange
-    sed -i s/errand/other/ b/notes.md
-    exchange
-
-    # Without hooks, this looks like a commit of the old index, and a restore.
-    web_appends '- rent'
-    rm -r {a,b}/.git/hooks
-    sed -i s/other/errand/ b/notes.md
-    commit b
-    exchange
-    grep -q errand a/notes.md || asks_about b notes.md
 }

@@ -76,3 +76,15 @@ stopped_items() {
     git -C a merge --abort
     same "$(stopped_items)" '[]'
 }
+
+@test "an autostash that conflicts with a deletion does not block later pulls" {
+    share_notes
+    git -C a rm -q notes.md
+    publish a
+    echo '- rent' >>b/notes.md
+    pull b
+    exchange
+    asks_about b notes.md
+    pull b
+    notes_have_gained '- rent'
+}
