@@ -79,7 +79,8 @@ errand_is_done_on() { # errand_is_done_on FOLDER OTHER [PULL OPTION]
     grep -q errand "$1/notes.md"
 
     sed -i /errand/d "$1/notes.md"
-    backup "$1" "${3:-}"
+    backup "$1" "${3:-}" 2>said
+    hasnt "$(cat said)" strata:
     exchange
     notes_have_gained
     nobody_asks

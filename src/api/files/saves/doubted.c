@@ -67,8 +67,10 @@ void st_new_save_list_doubted(struct st_new_save *save)
         list_cuts(save, &t->ops.list[i].op, &added, &lost);
     free(added.list);
 
-    if (lost.count > 0)
+    /* A hook of Git speaks only of what needs an answer. */
+    bool asks = save->order->asks == ST_ASKS_IF_ENTRY_IS_LOST;
+    if (lost.count > 0 && (asks || t->s->files->caller == ST_CALLED_BY_USER))
         report(t, &lost);
-    if (lost.count > 0 && save->order->asks == ST_ASKS_IF_ENTRY_IS_LOST)
+    if (lost.count > 0 && asks)
         st_entry_note_guess(t->s, t->e);
 }

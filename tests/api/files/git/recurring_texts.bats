@@ -157,3 +157,21 @@ b_has_no_errand() {
     [ ! -e a/diary.md ]
     is_not_on_hub zebra-shaped
 }
+
+@test "a committed text that the replay takes for Git's is listed before it is replaced" {
+    share_notes
+    echo '- errand' >>b/notes.md
+    git -C b add notes.md
+    exchange
+    sed -i /errand/d b/notes.md
+    exchange
+
+    # Without hooks, this looks like a restore of the staged text.
+    sed -i '$a - errand' b/notes.md
+    git -C b -c core.hooksPath=/dev/null commit -qam again
+    exchange
+    asks_about b notes.md
+    try 0 -C b pending --unseen
+    has "$output" "committed here was replaced"
+    has "$output" "- errand"
+}
