@@ -4,18 +4,29 @@
 #include "base/pure/text_encoding.h"
 #include "base/util/text_scan.h"
 
+/* Users edit the rules, so any line end counts, and the spaces around a line do not. */
+static struct st_str take_line(struct st_str *text)
+{
+    size_t size = 0;
+    while (size < text->n && text->p[size] != '\n' && text->p[size] != '\r')
+        size++;
+
+    bool ends_with_return = size < text->n && text->p[size] == '\r';
+    return st_text_trim(st_take_until(text, ends_with_return ? '\r' : '\n'), " \t");
+}
+
 bool st_project_rule_next(struct st_str *rules, struct st_project_rule *out)
 {
     struct st_str line = {0};
     (void)st_take_text(rules, ST_UTF8_MARK);
     while (line.n == 0 && rules->n > 0)
-        line = st_text_trim(st_take_until(rules, '\n'), "\r");
+        line = take_line(rules);
     if (line.n == 0)
         return false;
 
     out->is_only = st_take_text(&line, "only ");
     bool is_valid = out->is_only || st_take_text(&line, "except ");
-    out->place = is_valid ? st_take_until(&line, '\t') : ST_STR("");
+    out->place = is_valid ? st_text_trim(st_take_until(&line, '\t'), " ") : ST_STR("");
     out->name = line;
     return true;
 }

@@ -25,6 +25,8 @@ static void test_verdicts(void **state)
         {"only /my code\tnotes", "notes", ST_PROJECT_SHARED},
         {"only /my code\tnotes", "notes+more", ST_PROJECT_NOT_CHOSEN},
         {"\357\273\277except host\r\n", "host+shop", ST_PROJECT_EXCEPTED},
+        {" \nexcept  host \n", "host+shop", ST_PROJECT_EXCEPTED},
+        {"except other\rexcept host\r", "host+shop", ST_PROJECT_EXCEPTED},
         {"exclude other", "host+shop", ST_PROJECT_RULES_INVALID},
     };
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)

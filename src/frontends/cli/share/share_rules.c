@@ -148,7 +148,8 @@ int share_rules_add(struct share *sh, const struct cli_option *option, const cha
 
     struct st_str host = m.is_host ? place_of_host(c, word) : ST_STR("");
     bool is_pattern = strpbrk(word, "*?[,") != NULL && !st_exists(m.folder);
-    if (is_pattern || word[0] == '\0' || m.folder[0] != '/' || strpbrk(m.folder, "\t\r\n") != NULL)
+    bool fits_a_line = strpbrk(m.folder, "\t\r\n") == NULL && !out_ends_with(m.folder, " ");
+    if (is_pattern || word[0] == '\0' || m.folder[0] != '/' || !fits_a_line)
         return refuse(sh, option, word);
 
     if (!m.is_of_home && !covers_a_project(sh, m.folder, host)) {
