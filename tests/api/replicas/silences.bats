@@ -200,9 +200,13 @@ outage() { # outage HOURS
         syncs a
     done
     same "$(sizes)" "$before"
-    git -C a for-each-ref --format="delete %(refname)" "refs/strata-remote/*/heartbeat-*" | git -C a update-ref --stdin
+
+    # The user's fetch does not prune, but the next sync does.
+    pass_hours 12
+    serve_once b
     git -C a fetch -q
-    hasnt "$(git -C a for-each-ref)" heartbeat
+    syncs a
+    same "$(git -C a for-each-ref | grep -c heartbeat)" 1
     hasnt "$(strata -C a status | grep "pi: ")" "h ago"
 }
 

@@ -53,7 +53,7 @@ started() { # started PATTERN
 }
 
 # One fetch, one push, and at most six other commands.
-took_one_round() { # took_one_round [COMMANDS FOR STAGING]
+took_one_round() { # took_one_round [COMMANDS FOR NEW FILES]
     same "$(started fetch) $(started push) $(started ls-remote)" "1 1 0"
     [ "$(started '.*')" -le $((8 + ${1:-0})) ]
 }
@@ -79,8 +79,8 @@ arrives_from() { # arrives_from JOB
     change_each_kind
     news_from_a
     traced 0 sync
-    same "$(started ls-files) $(started update-index)" "1 2"
-    took_one_round 3
+    same "$(started ls-files) $(started update-index) $(started check-attr)" "1 2 1"
+    took_one_round 4
     has "$output" "received 1 change"
     run ! grep "received files" <<<"$output"
     arrives_from first
