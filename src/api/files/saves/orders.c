@@ -206,6 +206,21 @@ static int show_with_own_lines(struct st_tracked *t)
     return STRATA_OK;
 }
 
+/* A writer may have read the file before a pull, just as before any other arrival. */
+static void note_pulled_text(struct st_step step)
+{
+    const struct st_file_facts *f = step.facts;
+    bool is_pulled = step.order->action == ST_ACTION_SHOW && f->git.is_unedited &&
+                     f->hold == ST_PROBLEM_NONE && f->content != f->shown_content;
+    if (!is_pulled)
+        return;
+
+    /* In prose, the guess about unseen lines is enough, and a correction of a pulled line needs no question. */
+    st_tracked_note_arrival(step.t);
+    if (!f->is_code && !st_name_is_json(f->path))
+        step.t->e->file.arrival = (struct st_last_arrival){0};
+}
+
 static int update_present(struct st_step step)
 {
     struct st_tracked *t = step.t;
@@ -230,6 +245,7 @@ static int update_present(struct st_step step)
     step.seen->file = st_buf_new();
     st_files_looked(t->s, t->e, &t->stamp, st_buf_str(&t->file));
     t->e->looked_ns = step.seen->read_ns;
+    note_pulled_text(step);
     bool replaces_new_text =
         action == ST_ACTION_SHOW && step.order->problem == ST_PROBLEM_REWRITTEN;
     if (replaces_new_text && st_name_is_one_of(st_str_of(t->e->path), ST_LINKED_INDEX_PATTERN))

@@ -520,9 +520,9 @@ static bool has_git_records(struct share *sh)
 static const char *describe_git_records(struct share *sh)
 {
     if (sh->has_clients)
-        return "add a merge driver, autostash and Git hooks to that repository";
+        return "add a merge driver, autostash and a pre-push hook to that repository";
 
-    const char *what = "stage the shared files; add a merge driver, autostash and Git hooks";
+    const char *what = "stage the shared files; add a merge driver, autostash and a pre-push hook";
     if (sh->history == SHARE_HISTORY_UNRELATED)
         return what;
     return cli_format(sh->c, "keep `git pull` working: %s", what);

@@ -124,8 +124,7 @@ pull_keeps_edits() { # pull_keeps_edits [OPTION]
     echo '- Rent.' >>a/old.md
 
     # Git runs this hook before it applies the autostash.
-    put a/.git/hooks/post-merge '#!/bin/sh' "'$STRATA' status >/dev/null"
-    chmod +x a/.git/hooks/post-merge
+    echo "'$STRATA' status >/dev/null" >>a/.git/hooks/post-merge
     mkdir edited
     put edited/old.md '- Bus.' '- Plants.' '- Rent.'
     pull_keeps_edits

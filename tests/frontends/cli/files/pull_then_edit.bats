@@ -1,5 +1,5 @@
 #!/usr/bin/env bats
-# pull_then_edit.bats - a pull brings a line, and an author saves the file before Strata has looked at it.
+# pull_then_edit.bats - a pull brings a line, and an author saves the file at once.
 
 load ../../../support/helpers
 load ../../../support/remote_ledger
@@ -18,7 +18,7 @@ keeps_line_and_asks() {
     grep -q Monday a/notes.md
     diff a/notes.md b/notes.md
     has "$(strata -C a pending)" "an entry was dropped or came back"
-    has "$(strata -C a pending --unseen)" "a pull had just brought"
+    has "$(strata -C a pending --unseen)" "they were kept"
 
     sed -i /Monday/d a/notes.md
     strata -C a track notes.md
@@ -91,14 +91,23 @@ notes_read() { # notes_read LINE...: on both machines, and nothing is pending
     has "$(strata -C a pending)" "nothing is pending"
 }
 
-@test "a deleted key of JSON returns only with a question" {
+drop_pulled_key() { # drop_pulled_key [GIT OPTION...]
     put a/day.json '{"by":"Train"}'
     share_with_commits
     put b/day.json '{"by":"Train","day":"Monday"}'
     backup b
-    git -C a pull -q
+    git -C a "$@" pull -q
     put a/day.json '{"by":"Bus"}'
     syncs a b
-    jq -e '. == {by: "Bus", day: "Monday"}' b/day.json
     has "$(strata -C a pending)" "an entry was dropped or came back"
+}
+
+@test "a save that lacks a pulled key of JSON gets a question" {
+    drop_pulled_key
+    has "$(strata -C a pending --unseen)" Monday
+}
+
+@test "without the hooks, that key returns" {
+    drop_pulled_key -c core.hooksPath=/dev/null
+    jq -e '. == {by: "Bus", day: "Monday"}' b/day.json
 }

@@ -79,8 +79,8 @@ arrives_from() { # arrives_from JOB
     change_each_kind
     news_from_a
     traced 0 sync
-    same "$(started ls-files) $(started update-index) $(started check-attr)" "1 2 1"
-    took_one_round 4
+    same "$(started ls-files) $(started update-index) $(started check-attr)" "1 2 2"
+    took_one_round 5
     has "$output" "received 1 change"
     run ! grep "received files" <<<"$output"
     arrives_from first
