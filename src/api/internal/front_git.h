@@ -9,7 +9,8 @@
 #define ST_GIT_INDEX_MARK   "strata-told"     /* Git has written its index */
 #define ST_GIT_WRITE_MARK   "strata-wrote"    /* and files of the worktree too */
 #define ST_GIT_RESTORE_MARK "strata-restored" /* it has restored single files */
-/* A hard link to the index after the first such write. An update removes it when it has judged all files. */
+/* A hard link to a file that was created before the first such write, usually the index.
+ * An update removes it when it has judged all files. */
 #define ST_GIT_FIRST_WRITE_MARK "strata-first-write"
 
 /* In Git's common directory, while hooks are missing: a line "NAME: REASON" for each. */

@@ -22,8 +22,9 @@
 #define IN_GIT(name)    "\"${GIT_DIR:-.git}/" name "\""
 #define RENEW(mark)     "echo 2>/dev/null >" IN_GIT(mark) " || :"
 #define FIRST_WRITE     IN_GIT(ST_GIT_FIRST_WRITE_MARK)
-#define MARK_WRITE(mark) \
-    "    [ -e " FIRST_WRITE " ] || ln " IN_GIT("index") " " FIRST_WRITE " 2>/dev/null || :\n" \
+/* Git has created its file `older` before it began to write. */
+#define MARK_WRITE(mark, older) \
+    "    [ -e " FIRST_WRITE " ] || ln " IN_GIT(older) " " FIRST_WRITE " 2>/dev/null || :\n" \
     "    " RENEW(mark) "\n"
 
 const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
@@ -68,18 +69,24 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
         .sign = ST_GIT_RESTORE_MARK,
         .script =
             "if [ \"$3\" = 0 ]; then\n"
-                MARK_WRITE(ST_GIT_RESTORE_MARK)
+                MARK_WRITE(ST_GIT_RESTORE_MARK, "index")
             "fi",
     },
-    /* `git commit PATH` claims to have written files when it has only built its temporary index. */
+    /* `git commit PATH` claims to have written files when it has only built its temporary index.
+     * `git restore --patch` claims to have written none, so only its command line tells. The shell reads that
+     * without the separators. */
     [GIT_POST_INDEX_CHANGE] = {
         .name = "post-index-change",
         .purpose = "notes whether Git has written files",
         .sign = ST_GIT_WRITE_MARK,
         .script =
             "if [ \"$1\" = 1 ] && [ ! -e " IN_GIT("next-index-$PPID.lock") " ]; then\n"
-                MARK_WRITE(ST_GIT_WRITE_MARK)
+                MARK_WRITE(ST_GIT_WRITE_MARK, "index")
             "fi\n"
+            "read -r strata_caller 2>/dev/null <\"/proc/$PPID/cmdline\" || :\n"
+            "case ${strata_caller:-} in *gitrestore*-p* | *gitcheckout*-p*)\n"
+                MARK_WRITE(ST_GIT_WRITE_MARK, "HEAD")
+            "esac\n"
             RENEW(ST_GIT_INDEX_MARK),
     },
     [GIT_PRE_REBASE] = {

@@ -117,6 +117,19 @@ delete_line_then_pull_it() {
     reads b/today.md '# Monday' '- Ida is away'
 }
 
+@test "discarding a hunk does not remove its line elsewhere" {
+    share_notes
+    echo '- rent' >>b/notes.md
+    for command in restore checkout stash; do
+        syncs b a
+        (cd a && git $command --patch <<<y)
+        exchange
+        grep -q rent b/notes.md
+        asks_about a notes.md
+        strata -C a track notes.md
+    done
+}
+
 @test "a stash of a folder does not delete a received note elsewhere" {
     put a/memory/old.md '- one'
     share_notes
