@@ -72,6 +72,11 @@ size_t st_process_arguments(uint32_t id, char *out, size_t size)
     return n > 0 ? (size_t)n : 0;
 }
 
+const char *st_shell_reading_parent(void)
+{
+    return "read -r strata_parent 2>/dev/null <\"/proc/$PPID/cmdline\" || :";
+}
+
 bool st_process_inherited(uint32_t id, const char *variable)
 {
     const char *value = getenv(variable);

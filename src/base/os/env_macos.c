@@ -245,6 +245,11 @@ size_t st_process_arguments(uint32_t id, char *out, size_t size)
     return n;
 }
 
+const char *st_shell_reading_parent(void)
+{
+    return "strata_parent=$(ps -o args= -p \"$PPID\" 2>/dev/null | tr -d ' ') || :";
+}
+
 /* A sandbox of macOS has no processes and no ids of its own. */
 bool st_process_inherited(uint32_t id, const char *variable)
 {

@@ -35,6 +35,8 @@ bool st_process_group_has_only_zombies(uint32_t group);
 uint64_t st_process_place(void);
 /* The start of its arguments, each with a NUL behind it. Returns their size, or 0. */
 size_t st_process_arguments(uint32_t id, char *out, size_t size);
+/* A line for sh that sets $strata_parent to the arguments of the shell's parent, without separators. It never fails. */
+const char *st_shell_reading_parent(void);
 /* Whether it may be a sandbox's process that was started with our value of this variable. */
 bool st_process_inherited(uint32_t id, const char *variable);
 

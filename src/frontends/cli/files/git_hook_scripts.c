@@ -73,8 +73,7 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
             "fi",
     },
     /* `git commit PATH` claims to have written files when it has only built its temporary index.
-     * `git restore --patch` claims to have written none, so only its command line tells. The shell reads that
-     * without the separators. */
+     * `git restore --patch` claims to have written none, so only its command line tells. */
     [GIT_POST_INDEX_CHANGE] = {
         .name = "post-index-change",
         .purpose = "notes whether Git has written files",
@@ -83,8 +82,7 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
             "if [ \"$1\" = 1 ] && [ ! -e " IN_GIT("next-index-$PPID.lock") " ]; then\n"
                 MARK_WRITE(ST_GIT_WRITE_MARK, "index")
             "fi\n"
-            "read -r strata_caller 2>/dev/null <\"/proc/$PPID/cmdline\" || :\n"
-            "case ${strata_caller:-} in *gitrestore*-p* | *gitcheckout*-p*)\n"
+            "case ${strata_parent:-} in *gitrestore*-p* | *gitcheckout*-p*)\n"
                 MARK_WRITE(ST_GIT_WRITE_MARK, "HEAD")
             "esac\n"
             RENEW(ST_GIT_INDEX_MARK),

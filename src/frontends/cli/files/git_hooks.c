@@ -3,6 +3,7 @@
 
 #include "api/internal/front_git.h"
 #include "base/os/file_replace.h"
+#include "base/os/other_process.h"
 #include "base/util/text_scan.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/user_file.h"
@@ -46,6 +47,8 @@ static bool setup_begin(struct hook_setup *setup)
 
 static const char *script_of(struct cli *c, const struct git_hook *hook)
 {
+    if (strstr(hook->script, "strata_parent") != NULL)
+        return cli_format(c, "%s\n%s", st_shell_reading_parent(), hook->script);
     if (strstr(hook->script, "$strata") == NULL)
         return hook->script;
     return cli_format(c, "strata=%s\n%s", git_program(c), hook->script);
