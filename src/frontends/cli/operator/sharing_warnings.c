@@ -206,18 +206,15 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
                         "with `strata sync --unit`, or keep this running: " SYNC_WATCH_LOOP(
                             "strata sync --watch auto")));
     (void)st_replicas_overdue_each(c->s, add_silent, warnings);
-    if (with_left_out)
+    if (with_left_out) {
         add_leaks(c, warnings);
-    if (with_left_out)
         add_plain_text(c, warnings);
-    if (with_left_out)
         projects_check_rules(c, add_project_rule, warnings);
-    if (with_left_out && !st_clone_is_ephemeral(c->s) && !st_replica_has_left(c->s))
-        add_left_out(c, warnings);
-    if (with_left_out)
+        if (!st_clone_is_ephemeral(c->s) && !st_replica_has_left(c->s))
+            add_left_out(c, warnings);
         st_staying_describe(c->s, add_staying, warnings);
-    if (with_left_out)
         add_stopped_git(c, warnings);
+    }
     st_memory_overfull_each(c->s, add_overfull, warnings);
     return json_array_size(warnings) > 0 ? json_incref(warnings) : NULL;
 }
