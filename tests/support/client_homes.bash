@@ -3,7 +3,6 @@
 # Load helpers, remote_ledger and share_command first. The home of MACHINE is $TOP/MACHINE.
 
 teardown() {
-    rm -rf "$TOP"/*/.claude/.git/strata/strong/git/background.lock
     end_clones
 }
 

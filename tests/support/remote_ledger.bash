@@ -42,10 +42,15 @@ background_has_ended() {
     ! pgrep -f "ledger-background --state-dir $(realpath "$TOP")/" >/dev/null
 }
 
-# A background process ends when its lock is gone.
+# A background process ends when its lock is gone. One that is only starting creates the lock anew, so each try
+# removes it.
+dismiss_background() {
+    rm -rf "$TOP"/{*/.git,*.git,*/.claude/.git}/strata/strong/git/background.lock
+    background_has_ended
+}
+
 end_clones() {
-    rm -rf "$TOP"/{*/.git,*.git}/strata/strong/git/background.lock
-    patiently background_has_ended
+    patiently dismiss_background
 }
 
 patiently() { # patiently COMMAND...: a minute at least
