@@ -306,7 +306,8 @@ int st_facts_end(struct st_fact_finder *f, int code)
     return has_failed && code == STRATA_OK ? st_lib_no_memory(f->s) : code;
 }
 
-bool st_note_is_private(strata *s, const char *source, const char *folder, const char *note)
+bool st_note_is_private(strata *s, const char *source, const char *folder, const char *note,
+                        unsigned facts)
 {
     struct st_file_entry rule = {
         .kind = ST_ENTRY_RULE, .scope = ST_SCOPE_DIRECTORY, .path = folder, .is_whole = true};
@@ -314,7 +315,7 @@ bool st_note_is_private(strata *s, const char *source, const char *folder, const
     st_facts_begin(&f, s, &rule);
     f.source = source;
 
-    struct st_file_question question = {ST_TAKEN_BY_WHOLE_DIRECTORY, note,
+    struct st_file_question question = {ST_TAKEN_BY_WHOLE_DIRECTORY, note, facts,
                                         .look_up = st_facts_look_up, .arg = &f};
     bool is_any_ignored;
     (void)st_file_verdict(&question); /* this collects the names for Git */

@@ -38,8 +38,9 @@ int st_facts_ask_git(struct st_fact_finder *f, bool *any);
 void st_facts_remember(struct st_fact_finder *f, const char *path);
 
 /* The verdict on a note that is still in `source`, and whose text would be copied to `folder`. Both are DIR/
- * below the top. If Git fails, yes. */
-bool st_note_is_private(strata *s, const char *source, const char *folder, const char *note);
+ * below the top. `facts` are those that the caller knows. If Git fails, yes. */
+bool st_note_is_private(strata *s, const char *source, const char *folder, const char *note,
+                        unsigned facts);
 
 /* Git is asked again about the names that it has ignored. */
 void st_ignored_names_forget(strata *s);

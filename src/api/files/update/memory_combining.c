@@ -2,8 +2,8 @@
  * memory_combining.c - makes two folders of a project's memory equal: the shared one, and a local one.
  *
  * A text is replaced or removed only if both folders had it before, or if the shared history has it. Otherwise
- * the index gets the lines of both, and a local note gets another name. Each step changes one file atomically,
- * so after a crash it is enough to start again.
+ * the index gets the lines of both, and a local note gets another name. A private note keeps its name and its text.
+ * Each step changes one file atomically, so after a crash it is enough to start again.
  */
 #include "api/files/update/memory_combining.h"
 
@@ -148,13 +148,22 @@ static int copy_side(struct note_pair *p, const struct note_side *from, const st
     return code;
 }
 
+static bool was_local_text_shared(const struct note_pair *p)
+{
+    struct st_shared_past past;
+    return p->shared.type == ST_TYPE_FILE && p->local.type == ST_TYPE_FILE &&
+           st_shared_past_read(p->m->s, p->path, st_buf_str(&p->local.text), &past) == STRATA_OK &&
+           (past.has_text || past.had_text);
+}
+
 /* What keeps the local file here might not match a copy. The list of files may still lack the newest exceptions. */
 static bool is_private_here(const struct note_pair *p)
 {
     strata *s = p->m->s;
     const char *root = s->files->root, *note = within_folder(p->m, p->path);
     struct st_pathname folder = st_path_in(p->m->local + strlen(root) + 1, "%s", "");
-    return st_note_is_private(s, folder.text, st_path_in(p->m->name, "%s", "").text, note) ||
+    unsigned facts = was_local_text_shared(p) ? ST_IS_SHARED_ALREADY : 0;
+    return st_note_is_private(s, folder.text, st_path_in(p->m->name, "%s", "").text, note, facts) ||
            st_repository_excepts(root, p->path) ||
            st_repository_excepts_below(root, "projects/", p->local.path.text + strlen(root) + 1);
 }
@@ -168,6 +177,15 @@ static bool stays_in_its_clone(const struct note_pair *p)
 
     struct st_path_reach found;
     return st_path_reach(p->m->s, p->path, &found) != STRATA_OK || found.reach == ST_REACH_PRIVATE;
+}
+
+/* The shared note has the same name, and only an exception stops a name that is shared already. */
+static int keep_private(const struct note_pair *p)
+{
+    const char *root = p->m->s->files->root;
+    if (st_repository_excepts(root, p->path) || st_repository_add_exception(root, p->path))
+        return STRATA_OK;
+    return st_lib_fail_system(p->m->s, -errno, "add an exception for", p->path);
 }
 
 /* --- two texts that differ -------------------------------------------------------------------- */
@@ -255,15 +273,11 @@ static int rename_in_index(struct st_combining *m, const char *note, const char 
     return write_side(m->s, &index.local, &text);
 }
 
-/* The rule that keeps a private note here may not match its new name, so that gets an exception. */
-static int rename_local(struct note_pair *p, bool is_private)
+static int rename_local(struct note_pair *p)
 {
     struct st_combining *m = p->m;
     struct st_pathname path = unused_path(p);
     const char *new_name = within_folder(m, path.text);
-    if (is_private && !st_repository_add_exception(m->s->files->root, path.text))
-        return st_lib_fail_system(m->s, -errno, "add an exception for", path.text);
-
     int code = rename_in_index(m, within_folder(m, p->path), new_name);
     if (code != STRATA_OK)
         return code;
@@ -282,14 +296,22 @@ static int keep_both(struct note_pair *p)
     bool are_texts = p->shared.type == p->local.type &&
                      strlen(st_buf_text(&p->shared.text)) == p->shared.text.n &&
                      strlen(st_buf_text(&p->local.text)) == p->local.text.n;
-    bool is_private = is_private_here(p);
-    bool is_list = is_named(p, IGNORE_FILE) || (is_named(p, INDEX) && !is_private);
-    return are_texts && is_list ? unite_lines(p) : rename_local(p, is_private);
+    if (are_texts && is_named(p, IGNORE_FILE))
+        return unite_lines(p);
+    if (is_private_here(p))
+        return keep_private(p);
+    return are_texts && is_named(p, INDEX) ? unite_lines(p) : rename_local(p);
 }
 
 static int combine_files(struct note_pair *p)
 {
     const struct note_side *shared = &p->shared, *local = &p->local;
+
+    /* The preview says that a private note stays, even if another machine has shared the same text. */
+    bool is_joining = p->m->earlier.n == 0 && !is_named(p, IGNORE_FILE);
+    if (is_joining && was_local_text_shared(p) && is_private_here(p))
+        return keep_private(p);
+
     if (shared->type == ST_TYPE_FILE && has_text(local, &shared->text))
         return give_both(p, &shared->text);
 

@@ -444,7 +444,7 @@ int st_memory_folders_follow(strata *s)
     (void)visit_all(&f, ST_MEMORY_MIRRORS, follow_mirror);
     (void)visit_all(&f, ST_MEMORY_REQUESTS, follow_request);
 
-    /* A renamed note may have got an exception. */
+    /* A private note may have got an exception. */
     int code = st_exceptions_follow(s);
     return code != STRATA_OK ? code : f.code;
 }

@@ -84,10 +84,11 @@ encrypt() { # encrypt REPOSITORY PATTERN...
     start_session b work/shop
     remember b second own.md hidden-note
     remember b second open.md open-note
+    remember b work/shop MEMORY.md hidden-later
     sync_homes b
     hub_has open-note
     run ! hub_has hidden-
-    grep -rq hidden-index "$(memory_of b work/shop)"
+    grep -q hidden-index "$(memory_of b work/shop)/MEMORY.md"
 }
 
 @test "a folder that is no clone is warned of the attributes on the remote's branch" {

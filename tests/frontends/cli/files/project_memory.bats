@@ -82,7 +82,7 @@ nothing_is_pending() {
     printf '\xef\xbb\xbf- both\r\n- wrong\r\n- [B](./db.md) mydb.md' >"$(memory_of b shop)/MEMORY.md"
     open_clone b shop
     sync_homes b a
-    same "$(cat "$(memory_of b shop)/own-b.md")" okapi
+    same "$(cat "$(memory_of b shop)/own.md")" okapi
     local index='MEMORY.md:- [A](db.md)|MEMORY.md:- both|MEMORY.md:- [B](./db-b-2.md) mydb.md'
     knows a shop "$index|db-b-2.md:port 2|db-b.md:taken|db.md:port 1|old.md:first|old.md:second|own.md:public"
     run ! hub_has okapi

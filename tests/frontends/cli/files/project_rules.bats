@@ -281,3 +281,27 @@ is_quiet() { # is_quiet MACHINE
     done
     run ! hub_has okapi
 }
+
+@test "an ignored note keeps its name and its later edits, although another machine shares that name" {
+    two_shops
+    remember a code/shop own.md 'of a'
+    remember a code/shop same.md same
+    remember b work/shop own.md okapi
+    remember b work/shop same.md same
+    remember b work/shop .gitignore own.md same.md
+    share_clients a
+    share_clients b
+    has "$(grep 'ignored by Git' <<<"$output")" memory/same.md
+
+    later b second https://example.invalid/ann/shop zebra
+    for project in second work/shop; do
+        remember b $project own.md okapi
+        remember b $project same.md okapi
+    done
+    sync_homes b a
+    hub_has zebra
+    run ! hub_has okapi
+    same "$(cat "$(memory_of b work/shop)"/own*)" $'okapi\nokapi'
+    same "$(cat "$(memory_of a code/shop)"/{own,same}.md)" $'of a\nsame'
+    is_quiet b
+}
