@@ -75,3 +75,12 @@ load ../support/client_homes
     git -C b/.claude add -A
     run ! git -C c/.claude add -A
 }
+
+@test "the session hook alone adds the guard after an upgrade" {
+    find_old 0.10.0
+    home_in_dotfiles a
+    STRATA=$old share_clients a
+    mkdir a/folder
+    start_session a folder
+    run ! git -C a/.claude add -A
+}

@@ -5,11 +5,19 @@
 #include "base/os/file_io.h"
 #include "strata.h"
 
+/* Takes the home's path. */
+#define ST_HOME_GUARD_NOTICE                                                                       \
+    "Git now refuses to add files in %s, because a commit could publish your credentials; if you " \
+    "have committed there, check `git ls-files`"
+
 /* From now on, Git refuses to add a file there, and a plain `git push`. */
 enum st_code st_home_repository_guard(const char *root, struct st_fault *fault);
 /* Notes that the repository is the user's own, unless it has the guard already. */
 void st_home_repository_leave(const char *root);
-/* Does one of the two for a repository of 0.10.0, which has not noted who created it. */
+/* Does one of the two, unless that is done. Neither 0.10.0 nor a plain `share` notes that it has created the
+ * repository, so its history decides. Returns whether it has added the guard. */
+bool st_home_repository_settle(const char *root);
+/* Does that if the workspace is shared with `--clients`, and gives a notice of a new guard. */
 void st_home_repository_upgrade(strata *s);
 
 #endif

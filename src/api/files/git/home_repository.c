@@ -21,7 +21,7 @@ static const char refusing_filter[] =
     "!guard() { "
     "case $GIT_CONFIG_PARAMETERS in *core.filesRefLockTimeout*) exec cat;; esac; "
     "git --literal-pathspecs ls-files --error-unmatch -- \"$1\" >/dev/null 2>&1 && exec cat; "
-    "echo 'strata: `share --clients` has created this repository, and a commit could publish your "
+    "echo 'strata: `strata share` has begun this repository, and a commit could publish your "
     "credentials. Sharing needs no commits. To commit to your dotfiles, run Git in their top "
     "folder.' >&2; exit 1; }; guard";
 
@@ -74,24 +74,26 @@ static bool was_begun_by_share(struct st_git *git)
            said.n > 0;
 }
 
-void st_home_repository_upgrade(strata *s)
+bool st_home_repository_settle(const char *root)
 {
-    const char *root = s->files->root;
-    if (!st_files_have_links(s) || st_exists(st_git_own_file(root, ATTRIBUTES).text))
-        return;
+    if (st_exists(st_git_own_file(root, ATTRIBUTES).text))
+        return false;
 
     struct st_git git;
-    struct st_fault ignored; /* the next update tries again */
+    struct st_fault ignored; /* the next call tries again */
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, root, &ignored);
     bool is_ours = was_begun_by_share(&git);
     if (st_git_answered(&git) != ST_OK)
-        return;
+        return false;
 
     if (!is_ours)
         st_home_repository_leave(root);
-    else if (st_home_repository_guard(root, &ignored) == ST_OK)
-        st_lib_notice(s,
-                      "Git now refuses to add files in %s, because a commit could publish your "
-                      "credentials; if you have committed there, check `git ls-files`",
-                      root);
+    return is_ours && st_home_repository_guard(root, &ignored) == ST_OK;
+}
+
+void st_home_repository_upgrade(strata *s)
+{
+    const char *root = s->files->root;
+    if (st_files_have_links(s) && st_home_repository_settle(root))
+        st_lib_notice(s, ST_HOME_GUARD_NOTICE, root);
 }

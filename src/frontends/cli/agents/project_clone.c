@@ -2,6 +2,7 @@
 #include "frontends/cli/agents/project_clone.h"
 
 #include "api/internal/front_sharing.h"
+#include "api/internal/home_repository.h"
 #include "base/git/git_address.h"
 #include "base/git/git_layout.h"
 #include "base/os/file_replace.h"
@@ -262,9 +263,15 @@ static void call_briefly(const char *root, int (*function)(strata *s))
 
 void projects_link_session(struct cli *c, const char *dir)
 {
-    struct clone clone;
     const char *root = cli_clients_root(c);
-    if (root == NULL || !st_root_has_links(root) || !clone_locate(c, root, dir, &clone))
+    if (root == NULL || !st_root_has_links(root))
+        return;
+
+    /* After an upgrade, an old service may still run, so the hook may be the only new program here. */
+    (void)st_home_repository_settle(root);
+
+    struct clone clone;
+    if (!clone_locate(c, root, dir, &clone))
         return;
 
     clone_identify(c, &clone, "");

@@ -147,8 +147,8 @@ int share_add_links(struct share *sh)
     struct st_followed_link homes[HOME_COUNT];
     struct st_fault fault;
     list_homes(sh->c, homes);
-    if (!st_root_has_links(sh->root))
-        st_home_repository_leave(sh->root);
+    if (st_home_repository_settle(sh->root))
+        cli_note(sh->c, ST_HOME_GUARD_NOTICE, sh->root);
     if (st_followed_links_begin(sh->root, homes, HOME_COUNT, &fault) != ST_OK)
         return cli_error(sh->c, fault.code, NULL, "%s", fault.message);
 

@@ -12,6 +12,7 @@
 #include "api/internal/clocks.h"
 #include "api/internal/ephemeral_clone.h"
 #include "api/internal/front_files.h"
+#include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/front_storage.h"
 #include "api/internal/home_repository.h"
@@ -19,6 +20,7 @@
 #include "api/internal/remote_ledger.h"
 #include "api/internal/replica_states.h"
 #include "base/util/text_scan.h"
+#include "frontends/cli/common/client_paths.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/git_driver_setup.h"
 #include "frontends/cli/common/sync_unit.h"
@@ -202,11 +204,24 @@ static int receive(struct share *sh)
     return status == 0 ? open_workspace(sh) : status;
 }
 
+/* A repository that is there before the home is shared is the user's own. A later `--clients` needs to know that too. */
+static void note_own_repository(struct share *sh)
+{
+    const char *home = cli_clients_root(sh->c);
+    bool is_home = home != NULL && st_is_same_file(home, sh->root);
+    bool was_shared = st_root_has_links(sh->root) || has_consent(sh);
+    if (is_home && !was_shared && share_has_repository(sh))
+        st_home_repository_leave(sh->root);
+}
+
 int share_begin(struct share *sh)
 {
     int status = open_workspace(sh);
-    if (status == 0)
-        status = share_exceptions_store(sh);
+    if (status != 0)
+        return status;
+
+    note_own_repository(sh);
+    status = share_exceptions_store(sh);
 
     bool may_be_behind = status == 0 && sh->files != NULL && sh->remote.has_workspace;
     return may_be_behind && has_workspace(sh) ? receive(sh) : status;

@@ -49,3 +49,15 @@ load ../../../support/client_homes
     git -C a/.claude push -q
     same "$(git -C hub show "$(git -C a/.claude rev-parse HEAD):CLAUDE.md")" own-rule
 }
+
+@test "a switch to --clients guards the repository that a plain share has created, but not the user's own" {
+    git init -q b/.claude
+    for machine in a b; do
+        put $machine/.claude/CLAUDE.md own-rule
+        put $machine/.claude/.credentials.json hidden-login
+        at $machine person 0 -C $machine/.claude share "$HUB" --yes --name $machine
+        share_clients $machine
+    done
+    run ! git -C a/.claude add -A
+    git -C b/.claude add -A
+}
