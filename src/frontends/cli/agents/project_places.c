@@ -3,6 +3,7 @@
 
 #include "api/internal/front_files.h"
 #include "api/internal/front_sharing.h"
+#include "base/git/git_address.h"
 #include "base/os/file_replace.h"
 #include "base/os/path_names.h"
 #include "base/util/text_scan.h"
@@ -37,6 +38,46 @@ static void extend_rules(const struct place_search *search, bool is_only, const 
                       st_str_equal(rule.name, st_str_of(known_as));
         rule.name = st_str_of(search->name);
         if (covers && rule.is_only == is_only && !st_project_place_covers(rule.place, rule.name))
+            st_project_rule_add(search->rules, rule);
+    }
+}
+
+bool projects_have_remote_at(struct cli *c, const char *dir, struct st_str place)
+{
+    struct st_git git;
+    struct st_fault ignored;
+    ST_AUTO(st_buf_release) struct st_buf configured = st_buf_new(), rewritten = st_buf_new();
+    st_git_init_at(&git, ST_GIT_AS_PERSON, dir, &ignored);
+    (void)st_git_ask(&git, &configured, "config", "--get-regexp", "^remote\\..*\\.(push)?url$");
+    (void)st_git_ask(&git, &rewritten, "remote", "--verbose");
+
+    /* In both listings, the URL is the second word of a line. */
+    struct st_str rest =
+        st_str_of(cli_format(c, "%s%s", st_buf_text(&configured), st_buf_text(&rewritten)));
+    for (struct st_str line; st_line_next(&rest, &line);) {
+        (void)st_take_front(&line, strcspn(line.p, " \t\n"));
+        line = st_text_trim(line, " \t");
+        struct st_str url = st_take_until(&line, ' ');
+        char address[ST_PATH_SIZE];
+        st_git_url_address(&git, cli_format(c, "%.*s", (int)url.n, url.p), address);
+        if (st_project_place_covers(place, st_str_of(st_project_name_of_address(address).text)))
+            return true;
+    }
+    return false;
+}
+
+/* The name stems from one address of one remote, but an excepted host may be that of any other. */
+static void extend_by_remotes(const struct place_search *search, const struct clone *clone)
+{
+    struct st_str name = st_str_of(search->name);
+    struct st_str rest = st_str_of(cli_format(search->c, "%s", st_buf_text(search->rules)));
+    for (struct st_project_rule rule; st_project_rule_next(&rest, &rule);) {
+        bool is_host = rule.name.n == 0 && rule.place.n > 0 && rule.place.p[0] != '/';
+        if (rule.is_only || !is_host || st_project_place_covers(rule.place, name))
+            continue;
+
+        rule.name = name;
+        if (projects_have_remote_at(search->c, clone->project.path, rule.place))
             st_project_rule_add(search->rules, rule);
     }
 }
@@ -113,6 +154,7 @@ const char *projects_extend_rules(struct cli *c, const char *root, const struct 
         const char *address = "", *name = clone_ask_git(c, &clone, &address);
         extend_rules(&search, false, clone.top);
         extend_rules(&search, false, clone.project.path);
+        extend_by_remotes(&search, &clone);
         if (depth > 0 && !has_own_exception &&
             has_exception(&clone, name != NULL ? name : "", planned))
             keep_local(&search);

@@ -27,6 +27,9 @@ void projects_survey(struct cli *c, const char *root,
 const char *projects_extend_rules(struct cli *c, const char *root, const struct project *project,
                                   const json_t *planned, struct st_buf *rules);
 
+/* Whether the place covers any URL of the repository in `dir`, as configured or after Git's `insteadOf`. */
+bool projects_have_remote_at(struct cli *c, const char *dir, struct st_str place);
+
 /* If a rule excepts the project only because of another clone: that cause, and the remedy. Otherwise NULL. */
 const char *projects_indirect_reason(struct cli *c, const char *root, const struct st_buf *rules,
                                      const char *name, const char *path);

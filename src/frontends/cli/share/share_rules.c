@@ -38,6 +38,16 @@ static bool covers_a_project(const struct share *sh, const char *folder, struct 
     return false;
 }
 
+static bool covers_a_remote(const struct share *sh, struct st_str host)
+{
+    for (size_t i = 0; host.n > 0 && i < json_array_size(sh->projects); i++) {
+        const char *path = out_json_get(json_array_get(sh->projects, i), "path");
+        if (path[0] != '\0' && projects_have_remote_at(sh->c, path, host))
+            return true;
+    }
+    return false;
+}
+
 /* The project of which the folder is only a part, or NULL. A repository around the home is none. */
 static const char *project_around(const struct share *sh, const char *folder)
 {
@@ -152,7 +162,9 @@ int share_rules_add(struct share *sh, const struct cli_option *option, const cha
     if (is_pattern || word[0] == '\0' || m.folder[0] != '/' || !fits_a_line)
         return refuse(sh, option, word);
 
-    if (!m.is_of_home && !covers_a_project(sh, m.folder, host)) {
+    bool has_match = m.is_of_home || covers_a_project(sh, m.folder, host) ||
+                     (!is_only && covers_a_remote(sh, host));
+    if (!has_match) {
         const char *around = m.is_folder ? project_around(sh, m.folder) : NULL;
         if (around != NULL)
             return cli_usage(c, "Claude Code has one memory for all of %s, so use: %s", around,

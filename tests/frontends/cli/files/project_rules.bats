@@ -305,3 +305,24 @@ is_quiet() { # is_quiet MACHINE
     same "$(cat "$(memory_of a code/shop)"/{own,same}.md)" $'of a\nsame'
     is_quiet b
 }
+
+@test "an excepted host counts in each URL of a clone, but a chosen one only in that of its name" {
+    at a git config --global url.git@work:corp/.insteadOf "$CORP/"
+    at a git config --global url."$CORP/".insteadOf corp:
+    present a alias "$CORP/alias" okapi
+    share_clients a --except git.corp.invalid/corp --only work --only example.invalid/ann
+    hasnt "$output" 'git.corp.invalid/corp matches no project'
+
+    later a shop "$OWN/shop" zebra
+    clone_project a fork "$OWN/fork"
+    git -C a/fork remote add upstream corp:fork
+    clone_project a other https://example.invalid/bob/other
+    git -C a/other remote add mine "$OWN/other"
+    for project in fork other; do
+        start_session a $project
+        remember a $project MEMORY.md okapi
+    done
+    sync_homes a
+    hub_has zebra
+    run ! hub_has okapi
+}
