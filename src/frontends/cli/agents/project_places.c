@@ -123,6 +123,15 @@ static bool has_exception(const struct clone *source, const char *name, const js
     return st_memory_folder_is_excepted(source->root, source->slug, name);
 }
 
+/* Such a source stays local for lack of a name, and so does a clone that is only named after it. Memory that is
+ * shared already goes on syncing. */
+static bool follows_nameless(const struct clone *source, const char *source_name, const char *name)
+{
+    bool stays = source_name != NULL && source_name[0] == '\0' && st_exists(source->project.memory);
+    bool is_shared = st_exists(st_path_in(source->root, ST_LINKED_MEMORY "%s", name).text);
+    return stays && name[0] == '+' && !is_shared;
+}
+
 /* A bare repository may lie within another one's worktree, such as a home with dotfiles, and is no part of that. */
 static bool locate_source(struct cli *c, const char *root, const char *address, struct clone *out)
 {
@@ -160,6 +169,8 @@ const char *projects_extend_rules(struct cli *c, const char *root, const struct 
             keep_local(&search);
 
         bool is_bare = clone.git_dir == NULL;
+        if (!is_bare && follows_nameless(&clone, name, project->name))
+            keep_local(&search);
         if (!is_bare)
             folder = address[0] != '\0' ? clone.project.path : "";
         if (address[0] == '\0')

@@ -326,3 +326,12 @@ is_quiet() { # is_quiet MACHINE
     hub_has zebra
     run ! hub_has okapi
 }
+
+@test "a local clone of a project without a remote stays local too" {
+    present a diary '' okapi
+    share_clients a
+    later a copy ../diary okapi
+    sync_homes a
+    run ! hub_has okapi
+    run ! hub_has diary
+}
