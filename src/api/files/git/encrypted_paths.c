@@ -71,6 +71,24 @@ static bool find_repository(const strata *s, const char *top, char out[ST_PATH_S
            !st_is_of_other_user(st_path_in(top, ".git").text);
 }
 
+static bool is_in_repository(const strata *s, const char *folder)
+{
+    char git_dir[ST_PATH_SIZE];
+    struct st_pathname at = st_path_in(folder, ".");
+    while (st_path_cut_name(at.text) && at.text[0] != '\0')
+        if (find_repository(s, at.text, git_dir))
+            return true;
+    return false;
+}
+
+/* Dotfiles may keep Git's directory elsewhere, as yadm does, and then only their attributes show. Git needs some
+ * repository to read those, so ours stands in. */
+static bool find_stand_in(const strata *s, const char *top, char out[ST_PATH_SIZE])
+{
+    return st_is_file(st_path_in(top, ".gitattributes").text) && !is_in_repository(s, top) &&
+           find_repository(s, st_files_real_root(s), out);
+}
+
 static struct st_pathname place_of(const struct filter_search *search, struct st_str path)
 {
     char whole[ST_PATH_SIZE];
@@ -84,7 +102,7 @@ static int check_if_repository(const struct filter_search *search, const char *t
     struct st_git git;
     struct st_fault fault;
     st_git_init_at(&git, ST_GIT_FOR_RECORDS, top, &fault);
-    if (!find_repository(search->s, top, git.dir))
+    if (!find_repository(search->s, top, git.dir) && !find_stand_in(search->s, top, git.dir))
         return STRATA_OK;
 
     /* The repository that `--clients` creates will not read the user's global attributes (home_repository.c). */

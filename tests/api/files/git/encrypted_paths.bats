@@ -102,3 +102,15 @@ encrypt() { # encrypt REPOSITORY PATTERN...
     hasnt "$stderr" 'branch encrypts'
     same "$(files_of leaves)" ''
 }
+
+@test "the attributes of dotfiles count if their Git directory is elsewhere" {
+    put a/.gitattributes '.claude/CLAUDE.md filter=git-crypt' '.claude/rules/own* filter=git-crypt'
+    put a/.claude/CLAUDE.md hidden-rule
+    put a/.claude/rules/open.md open-rule
+    share_clients a
+    has "$(grep 'encrypted in Git' <<<"$output")" CLAUDE.md
+    put a/.claude/rules/own.md hidden-later
+    sync_homes a
+    hub_has open-rule
+    run ! hub_has hidden-
+}
