@@ -127,7 +127,7 @@ static const struct privacy_rule rules[] = {
      .but_fact = ST_IS_IMPORTED},
 
     /* The user hides its text from the Git host, and records are not encrypted. */
-    {GUESSED(ST_SKIP_ENCRYPTED), RULES, .fact = ST_IS_ENCRYPTED, .but_fact = ST_IS_SHARED_ALREADY},
+    {GUESSED(ST_SKIP_ENCRYPTED), .fact = ST_IS_ENCRYPTED, .but_fact = ST_IS_SHARED_ALREADY},
 
     /* What a tool would run by itself, and what cannot be merged. */
     {REFUSED(LINK, ST_SKIP_LINK), NOTES_ONLY, .fact = ST_IS_SPECIAL},

@@ -221,6 +221,10 @@ static void judge_without_git(struct st_fact_finder *facts, struct st_path_candi
             c->draft.sharing == ST_SHARE || (c->asks_git_always && !c->draft.is_private);
         if (!may_leave || !is_recursive(facts->rule))
             st_buf_truncate(&facts->for_git, size);
+
+        /* Ignore rules do not count for a pattern of one folder, but encrypting filters do. */
+        if (may_leave && taker_of(facts->rule, c) == ST_TAKEN_BY_NAME)
+            st_buf_add_item(&facts->for_git, st_str_of(c->path + folder_size(facts->rule)));
     }
 }
 

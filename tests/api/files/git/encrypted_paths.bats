@@ -114,3 +114,20 @@ encrypt() { # encrypt REPOSITORY PATTERN...
     hub_has open-rule
     run ! hub_has hidden-
 }
+
+@test "a pattern for one folder does not name an encrypted file" {
+    encrypt a 'memory/own-*'
+    put a/memory/open.md open-note
+    put a/memory/own-1.md hidden-note
+    try 0 -C a init
+    try 0 -C a track 'memory/*.md'
+    put a/memory/own-2.md hidden-later
+    git -C a remote add origin "$HUB"
+    person 0 -C a sync origin --yes
+    hub_has open-note
+    run ! hub_has hidden-
+
+    try 0 -C a track memory/own-1.md
+    syncs a
+    hub_has hidden-note
+}
