@@ -27,6 +27,12 @@ static bool is_set(const json_t *project, const char *key)
     return json_is_true(json_object_get(project, key));
 }
 
+static const char *shown_place(const struct share *sh, const json_t *project)
+{
+    const char *key = json_object_get(project, "path") != NULL ? "path" : "memory";
+    return share_with_tilde(sh->c, out_json_get(project, key));
+}
+
 /* Sets HOST/OWNER, or only the host if the name has no further parts. */
 static void set_owner(json_t *project, const char *name)
 {
@@ -166,19 +172,37 @@ void share_warn_of_memory(struct share *sh, json_t *shared)
             json_object_iter_key(json_object_iter(slugs)));
 }
 
+static void warn_of_recorded_folder(struct share *sh, const char *project, const char *folder)
+{
+    const char *const erase[] = {"strata", "-C", sh->root, "redact", "--file", folder, NULL};
+    (void)cli_append(
+        sh->warnings,
+        out_json_line(
+            "only new memory of %s stays here: what is recorded already has been sent, or "
+            "will be now; to erase it from the history of all machines, first run: %s",
+            project, cli_shell_line(sh->c, erase)));
+}
+
 void share_warn_of_recorded(struct share *sh, json_t *tracked)
 {
     json_auto_t *names = folders_below(ST_LINKED_MEMORY, tracked);
     for (void *at = json_object_iter(names); at != NULL; at = json_object_iter_next(names, at)) {
         const char *folder = cli_format(sh->c, ST_LINKED_MEMORY "%s/", json_object_iter_key(at));
-        const char *const erase[] = {"strata", "-C", sh->root, "redact", "--file", folder, NULL};
         if (share_exceptions_cover(sh, folder))
-            (void)cli_append(
-                sh->warnings,
-                out_json_line(
-                    "only new memory of %s stays here: what is recorded already has been sent, or "
-                    "will be now; to erase it from the history of all machines, first run: %s",
-                    json_object_iter_key(at), cli_shell_line(sh->c, erase)));
+            warn_of_recorded_folder(sh, json_object_iter_key(at), folder);
+    }
+
+    /* Without --clients, memory was recorded under its slug. */
+    json_auto_t *slugs = folders_below(SHARE_PROJECTS, tracked);
+    for (size_t i = 0; i < json_array_size(sh->projects); i++) {
+        const json_t *project = json_array_get(sh->projects, i);
+        if (json_object_get(project, "reason") == NULL)
+            continue;
+
+        const char *folder = out_json_get(project, "memory") + strlen(sh->root) + 1;
+        const char *slug = folder + strlen(SHARE_PROJECTS);
+        if (json_object_getn(slugs, slug, strcspn(slug, "/")) != NULL)
+            warn_of_recorded_folder(sh, shown_place(sh, project), cli_format(sh->c, "%s/", folder));
     }
 }
 
@@ -223,8 +247,7 @@ static void put_projects_of(const struct share *sh, const char *owner, const cha
         if (strcmp(out_json_get(project, "owner"), owner) != 0)
             continue;
 
-        const char *key = json_object_get(project, "path") != NULL ? "path" : "memory";
-        const char *path = share_with_tilde(sh->c, out_json_get(project, key));
+        const char *path = shown_place(sh, project);
         const char *name = out_json_get(project, "name"), *reason = out_json_get(project, "reason");
         if (reason[0] != '\0')
             cli_line("%s%s: stays on this machine: %s", indent, path, reason);

@@ -335,3 +335,17 @@ is_quiet() { # is_quiet MACHINE
     run ! hub_has okapi
     run ! hub_has diary
 }
+
+@test "a switch to --clients warns of excepted memory that has left under its slug" {
+    present a work/pay "$CORP/pay" okapi
+    present a shop "$OWN/shop" zebra
+    at a person 0 -C a/.claude share "$HUB" --yes --name a
+    memory=$(memory_of a work/pay)
+    folder=${memory#"$TOP/a/.claude/"}/
+    share_clients a --except '~/work'
+    has "$(grep 'only new memory of ~/work/pay' <<<"$output")" "redact --file $folder"
+    hasnt "$output" 'only new memory of ~/shop'
+
+    at a person 0 -C a/.claude redact --file "$folder" --yes
+    same "$(cat "$memory/MEMORY.md")" okapi
+}
