@@ -13,6 +13,7 @@
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
 #include "base/util/text_scan.h"
+#include "engine/privacy/client_homes.h"
 #include "frontends/cli/agents/projects.h"
 #include "frontends/cli/common/user_file.h"
 
@@ -50,6 +51,24 @@ static int except_if_local(void *arg, const strata_tracked *file)
     return is_local ? cli_append(sh->exceptions, cli_string(file->path)) : 0;
 }
 
+/* A relative path starts at Claude Code's home, but the user may have meant the same path in another client's. */
+static void warn_of_other_home(struct share *sh, const char *link)
+{
+    for (size_t i = 0; i < json_array_size(sh->exceptions); i++) {
+        const char *path = json_string_value(json_array_get(sh->exceptions, i));
+        const char *other = cli_format(sh->c, "%s/%s", link, path);
+        bool is_meant = !st_exists(share_path_of(sh, path)) && st_exists(share_path_of(sh, other));
+        bool leaves = st_linked_home_part_of(st_str_of(other)) == ST_HOME_PART_SHARED &&
+                      !share_exceptions_cover(sh, other);
+        if (is_meant && leaves)
+            (void)cli_append(
+                sh->warnings,
+                out_json_line(
+                    "--except keeps %s local, which does not exist; you may mean: --except %s",
+                    share_path_shown(sh, path), share_path_shown(sh, other)));
+    }
+}
+
 int share_exceptions_find(struct share *sh)
 {
     struct cli *c = sh->c;
@@ -67,6 +86,11 @@ int share_exceptions_find(struct share *sh)
         status = share_overlap_take_over(sh, ST_LINKED "codex");
     if (status == 0 && gains_links)
         status = share_overlap_take_over(sh, ST_LINKED "agents");
+
+    if (sh->has_clients) {
+        warn_of_other_home(sh, ST_LINKED "codex");
+        warn_of_other_home(sh, ST_LINKED "agents");
+    }
 
     bool is_tracked = sh->s != NULL && st_path_is_in_whole_directory(sh->s, "./");
     if (sh->s != NULL && !is_tracked)

@@ -349,3 +349,11 @@ is_quiet() { # is_quiet MACHINE
     at a person 0 -C a/.claude redact --file "$folder" --yes
     same "$(cat "$memory/MEMORY.md")" okapi
 }
+
+@test "a relative exception that fits only another client's home gets a warning" {
+    put a/.codex/skills/five/SKILL.md okapi
+    at a try 0 share --clients hub --dry-run --except skills/five
+    has "$stderr" 'you may mean: --except ~/.codex/skills/five'
+    at a try 0 share --clients hub --dry-run --except skills/five --except '~/.codex/skills/five'
+    hasnt "$stderr" 'you may mean'
+}
