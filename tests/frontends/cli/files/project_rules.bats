@@ -327,15 +327,6 @@ is_quiet() { # is_quiet MACHINE
     run ! hub_has okapi
 }
 
-@test "a local clone of a project without a remote stays local too" {
-    present a diary '' okapi
-    share_clients a
-    later a copy ../diary okapi
-    sync_homes a
-    run ! hub_has okapi
-    run ! hub_has diary
-}
-
 @test "a switch to --clients warns of excepted memory that has left under its slug" {
     present a work/pay "$CORP/pay" okapi
     present a shop "$OWN/shop" zebra
@@ -356,4 +347,24 @@ is_quiet() { # is_quiet MACHINE
     has "$stderr" 'you may mean: --except ~/.codex/skills/five'
     at a try 0 share --clients hub --dry-run --except skills/five --except '~/.codex/skills/five'
     hasnt "$stderr" 'you may mean'
+}
+
+@test "a local clone of a project without a remote stays local too" {
+    present a diary '' okapi
+    share_clients a
+    later a copy ../diary okapi
+    sync_homes a
+    run ! hub_has okapi
+    run ! hub_has diary
+}
+
+@test "the preview says how to keep the memory of a deleted clone from the next project at its path" {
+    present a api "$CORP/api" okapi
+    rm -rf a/api
+    at a try 0 share --clients hub --dry-run
+    has "$output" 'except this folder'
+    share_clients a --except "$(memory_of a api)"
+    later a api "$OWN/api" okapi
+    sync_homes a
+    run ! hub_has okapi
 }
