@@ -316,6 +316,13 @@ void share_remote_probe(struct share *sh)
         return;
 
     const char *address = remote->is_added ? remote->address : rewritten;
-    remote->is_on_public_host = st_git_address_is_on_public_host(address);
     remote->is_public = st_git_remote_is_public(&git, address, sh->temp.text);
+
+    /* Fetches read the same records, and may use another address than pushes. */
+    const char *for_fetch = without_login(sh->c, remote->url);
+    if (!remote->is_public && remote->is_added && strcmp(for_fetch, address) != 0) {
+        address = for_fetch;
+        remote->is_public = st_git_remote_is_public(&git, address, sh->temp.text);
+    }
+    remote->is_on_public_host = st_git_address_is_on_public_host(address);
 }

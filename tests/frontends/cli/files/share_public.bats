@@ -102,3 +102,11 @@ is_public() { # is_public URL true|null
     is_public git@github.com:ann/hub null
     same "$(cat proxied)" "$PLACE"
 }
+
+@test "a remote is public if only its address for fetches is" {
+    start_host
+    git init -q a
+    git -C a remote add origin "http://$PLACE/hub"
+    git -C a remote set-url --push origin "$HUB"
+    is_public origin true
+}
