@@ -9,6 +9,7 @@
 #define ST_GIT_INDEX_MARK   "strata-told"     /* Git has written its index */
 #define ST_GIT_WRITE_MARK   "strata-wrote"    /* and files of the worktree too */
 #define ST_GIT_RESTORE_MARK "strata-restored" /* it has restored single files */
+#define ST_GIT_RESET_MARK   "strata-reset"    /* it has run a reset, which may have written none */
 /* A hard link to a file that was created before the first such write, usually the index.
  * An update removes it when it has judged all files. */
 #define ST_GIT_FIRST_WRITE_MARK "strata-first-write"

@@ -30,14 +30,17 @@ static bool has_restore_hook(strata *s)
            names_restore_mark(st_git_common_file(s, "config").text);
 }
 
-/* A commit only reads the files. So does a move that keeps its commit, like the last one of a rebase. */
+/* A commit only reads the files. So does a move that keeps its commit, like the last one of a rebase.
+ * If a reset has run the hooks, they have marked its writes too. */
 static bool has_writing_move(const struct st_git_activity *a)
 {
+    bool has_marked_reset = written_ns(a, ST_GIT_RESET_MARK) >= a->last.saved_ns;
     struct st_str head = st_str_of(a->last.head);
     for (size_t i = 0; i < a->move_count; i++) {
         const struct st_head_move *move = &a->moves[i];
         bool checks_out = !move->reads_files && !st_str_equal(move->commit, head);
-        if (move->is_reset || checks_out)
+        bool may_write = move->is_reset ? !has_marked_reset : checks_out;
+        if (may_write)
             return true;
         head = move->commit;
     }

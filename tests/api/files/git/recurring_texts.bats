@@ -175,3 +175,38 @@ b_has_no_errand() {
     has "$output" "committed here was replaced"
     has "$output" "- errand"
 }
+
+# The errand has arrived on b, whose HEAD lacks it.
+send_errand() {
+    put a/other.md '- one'
+    share_notes
+    echo '- errand' >>a/notes.md
+    exchange
+}
+
+@test "a reset that writes no file does not hide an edit" {
+    put a/other.md '- one'
+    share_notes
+    for reset in 'git reset -q' 'git commit -qam first && git reset -q --soft HEAD~'; do
+        echo '- errand' >>a/notes.md
+        backup a
+        exchange
+
+        sed -i /errand/d b/notes.md
+        echo '- more' >>b/other.md
+        (cd b && sh -c "$reset")
+        backup b --rebase
+        exchange
+        notes_have_gained
+        nobody_asks
+        backup a
+    done
+}
+
+@test "a hard reset without hooks is no edit" {
+    send_errand
+    git -C b -c core.hooksPath=/dev/null reset -q --hard
+    git -C b add -A
+    exchange
+    grep -q errand a/notes.md
+}
