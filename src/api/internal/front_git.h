@@ -13,6 +13,8 @@
 /* A hard link to a file that was created before the first such write, usually the index.
  * An update removes it when it has judged all files. */
 #define ST_GIT_FIRST_WRITE_MARK "strata-first-write"
+/* A hard link to the index after the last write, so it has no file that Git has removed. It goes with that mark. */
+#define ST_GIT_WRITTEN_INDEX "strata-written-index"
 
 /* In Git's common directory, while hooks are missing: a line "NAME: REASON" for each. */
 #define ST_GIT_MISSING_HOOKS "strata-hooks-missing"

@@ -66,7 +66,7 @@ struct st_git_activity {
     struct st_map first_changes; /* of each path: the index plus one */
 
     struct st_buf reflog, log;
-    struct st_git_listing index, last_index, filtered;
+    struct st_git_listing index, last_index, written_index, filtered;
 };
 
 /* Starts Git only if it has acted. In the merge driver, the new commits include those of the upstream branch. */

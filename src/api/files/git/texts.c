@@ -3,6 +3,8 @@
 
 #include "api/files/versions/merge_sides.h"
 #include "api/files/versions/stored_bytes.h"
+#include "api/internal/front_git.h"
+#include "base/git/git_layout.h"
 
 #include <stdio.h>
 
@@ -49,17 +51,30 @@ struct st_index_file st_git_staged(struct st_git_activity *a, const char *path)
 }
 
 /* A damaged copy must not stop all updates, so it counts as empty. */
+static void read_index_copy(struct st_git_activity *a, struct st_pathname copy,
+                            struct st_git_listing *listing)
+{
+    char variable[ST_PATH_SIZE + 16];
+    snprintf(variable, sizeof variable, "GIT_INDEX_FILE=%s", copy.text);
+    struct st_git_call call = {ST_GIT_ARGS(ST_LIST_INDEX, "--"), ST_GIT_ARGS(variable),
+                               .out = &listing->text};
+    (void)st_git_list_tracked(a, call);
+    map_entries(a, listing);
+}
+
 struct st_index_file st_git_last_staged(struct st_git_activity *a, const char *path)
 {
-    if (!a->last_index.is_read) {
-        char variable[ST_PATH_SIZE + 16];
-        snprintf(variable, sizeof variable, "GIT_INDEX_FILE=%s", st_git_index_copy(a->s).text);
-        struct st_git_call call = {ST_GIT_ARGS(ST_LIST_INDEX, "--"), ST_GIT_ARGS(variable),
-                                   .out = &a->last_index.text};
-        (void)st_git_list_tracked(a, call);
-        map_entries(a, &a->last_index);
-    }
+    if (!a->last_index.is_read)
+        read_index_copy(a, st_git_index_copy(a->s), &a->last_index);
     return find_entry(&a->last_index, path);
+}
+
+struct st_index_file st_git_staged_after_write(struct st_git_activity *a, const char *path)
+{
+    if (!a->written_index.is_read)
+        read_index_copy(a, st_git_own_file(a->s->files->root, ST_GIT_WRITTEN_INDEX),
+                        &a->written_index);
+    return find_entry(&a->written_index, path);
 }
 
 bool st_git_is_filtered(struct st_git_activity *a, const char *path)

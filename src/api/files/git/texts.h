@@ -41,9 +41,10 @@ bool st_git_is_filtered(struct st_git_activity *a, const char *path);
 struct st_git_text st_git_text_smudge(struct st_git_texts *texts, struct st_str content);
 struct st_str st_git_text_clean(struct st_git_texts *texts, struct st_str bytes);
 
-/* The file's entry in the index: now, and at the last update. */
+/* The file's entry in the index: now, at the last update, and after the last write that a hook has marked. */
 struct st_index_file st_git_staged(struct st_git_activity *a, const char *path);
 struct st_index_file st_git_last_staged(struct st_git_activity *a, const char *path);
+struct st_index_file st_git_staged_after_write(struct st_git_activity *a, const char *path);
 /* All present entries, for st_index_file_take(). */
 struct st_str st_git_staged_files(struct st_git_activity *a);
 bool st_git_commit_has(struct st_git_activity *a, const char *commit, const char *path);

@@ -22,6 +22,7 @@
 #define IN_GIT(name)    "\"${GIT_DIR:-.git}/" name "\""
 #define RENEW(mark)     "echo 2>/dev/null >" IN_GIT(mark) " || :"
 #define FIRST_WRITE     IN_GIT(ST_GIT_FIRST_WRITE_MARK)
+#define WRITTEN_INDEX   IN_GIT(ST_GIT_WRITTEN_INDEX)
 /* Git has created its file `older` before it began to write. */
 #define MARK_WRITE(mark, older) \
     "    [ -e " FIRST_WRITE " ] || ln " IN_GIT(older) " " FIRST_WRITE " 2>/dev/null || :\n" \
@@ -83,6 +84,7 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
         .sign = ST_GIT_WRITE_MARK,
         .script =
             "if [ \"$1\" = 1 ] && [ ! -e " IN_GIT("next-index-$PPID.lock") " ]; then\n"
+            "    ln -f " IN_GIT("index") " " WRITTEN_INDEX " 2>/dev/null || :\n"
                 MARK_WRITE(ST_GIT_WRITE_MARK, "index")
             "fi\n"
             "case ${strata_parent:-} in *gitrestore*-p* | *gitcheckout*-p*)\n"

@@ -406,7 +406,7 @@ bool git_hooks_remove(struct cli *c, bool *removed)
 {
     const char *const notes[] = {PLACES_FILE,          PROGRAM_FILE,      ST_GIT_FIRST_WRITE_MARK,
                                  ST_GIT_MISSING_HOOKS, ST_GIT_INDEX_MARK, ST_GIT_WRITE_MARK,
-                                 ST_GIT_RESTORE_MARK};
+                                 ST_GIT_RESTORE_MARK,  ST_GIT_RESET_MARK, ST_GIT_WRITTEN_INDEX};
     for (size_t i = 0; i < sizeof notes / sizeof *notes; i++)
         (void)st_file_remove(st_git_common_file(c->s, notes[i]).text);
 

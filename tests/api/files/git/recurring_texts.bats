@@ -184,6 +184,13 @@ send_errand() {
     exchange
 }
 
+# The same for a file, which Strata has staged.
+send_mail() {
+    share_notes
+    put a/mail.md 'Dear Ida'
+    exchange
+}
+
 @test "a reset that writes no file does not hide an edit" {
     put a/other.md '- one'
     share_notes
@@ -209,4 +216,25 @@ send_errand() {
     git -C b add -A
     exchange
     grep -q errand a/notes.md
+}
+
+@test "a file that is deleted after a pull is deleted everywhere" {
+    send_mail
+    web_appends '- rent'
+    git -C b pull -q --rebase
+    rm b/mail.md
+    backup b --rebase
+    exchange
+    [ ! -e a/mail.md ]
+    nobody_asks
+}
+
+@test "a file that a forced checkout has removed is not, although its folder changes later" {
+    send_mail
+    git -C b checkout -qf main
+    put b/later.md '- milk'
+    commit b
+    exchange
+    reads a/mail.md 'Dear Ida'
+    asks_about b mail.md
 }
