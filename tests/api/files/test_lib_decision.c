@@ -177,6 +177,13 @@ static void test_git(void **state)
         {{NAMESAKE, .git = {ST_GIT_FORWARD, .is_unedited = true}, .is_unrecorded_commit = true},
                                                                           "hold: it was committed here, but is deleted"},
         {{EDITED, .is_unrecorded_commit = true},                          FROM_SHOWN},
+        /* A pull ends a hold, but not the question whose text the file had. */
+        {{BY_GIT(FORWARD, "a\n"), SAVED("a\n"), .git.is_unedited = true, .git.is_pulled = true, .may_be_edited_here = true},
+                                                                          "show: a pull has replaced a text that may be your edit"},
+        {{BY_GIT(FORWARD, "a\n"), SAVED("a\n"), .git.is_unedited = true, .may_be_edited_here = true},
+                                                                          "show: the records have all that Git has brought"},
+        {{SHOWN("a\n"), .disk = ST_DISK_VANISHED, .git = {.may_have_removed = true, .is_in_doubt = true}},
+                                                                          "ask: that may be your change or Git's"},
         /* After a stash, and after its pop. */
         {{BY_GIT(BACK, "a\n"), SAVED("a\nx\n")},                          FROM_GIT},
         {{BY_GIT(BACK, "a\n"), SAVED("a\nb\nx\n")},                       FROM_GIT},

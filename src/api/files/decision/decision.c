@@ -251,12 +251,14 @@ static struct st_file_order decide_removed_by_git(const struct update_survey *su
     if (f->git.step == ST_GIT_FORWARD && f->git.text.n == 0)
         return order_to(ST_ACTION_SHOW, "the commit that deletes it lags behind the records");
     if (f->git.was_committed)
-        return ask_about(directory, "Git has moved HEAD");
+        return ask_about(directory, f->git.is_in_doubt ? ST_REASON_IN_DOUBT : "Git has moved HEAD");
     if (survey->update->is_job_cleaned)
         return (struct st_file_order){ST_ACTION_SHOW, "Git has cleaned the job's checkout",
                                       .asks = ST_ASKS_ALWAYS};
     if (f->git.is_unexplained)
         return ask_about(directory, ST_REASON_UNEXPLAINED);
+    if (f->git.is_in_doubt)
+        return ask_about(directory, ST_REASON_IN_DOUBT);
     return ask_about(directory, "Git may have removed what was never committed");
 }
 
@@ -470,15 +472,17 @@ static struct st_file_order decide_unchanged(const struct st_file_facts *f)
 
 /* The rules above may have taken a writer's text for Git's. That must cost a question, and never a line. A removed
  * file could have no pending item, so it stays. */
-static struct st_file_order guard_committed_text(const struct st_file_facts *f,
-                                                 struct st_file_order order)
+static struct st_file_order guard_unrecorded_text(const struct st_file_facts *f,
+                                                  struct st_file_order order)
 {
-    if (order.action != ST_ACTION_SHOW || !f->is_unrecorded_commit)
+    bool ends_question = f->may_be_edited_here && f->git.is_pulled;
+    if (order.action != ST_ACTION_SHOW || !(f->is_unrecorded_commit || ends_question))
         return order;
     if (follows_deletion(f))
         return hold_as(ST_PROBLEM_HELD, "it was committed here, but is deleted");
 
-    order.doubt = "a text that was committed here was replaced";
+    order.doubt = f->is_unrecorded_commit ? "a text that was committed here was replaced"
+                                          : "a pull has replaced a text that may be your edit";
     order.reason = order.doubt;
     order.asks = ST_ASKS_ALWAYS;
     return order;
@@ -500,7 +504,7 @@ static struct st_file_order decide_action(const struct update_survey *survey,
 
     struct st_file_order order =
         f->disk == ST_DISK_CHANGED ? decide_changed(survey, f) : decide_unchanged(f);
-    order = guard_committed_text(f, order);
+    order = guard_unrecorded_text(f, order);
     bool stays_unshared = order.action == ST_ACTION_HOLD || order.action == ST_ACTION_LEAVE;
     bool can_restore = f->past != ST_PAST_UNLISTED && f->shared != ST_SHARED_NONE;
     if (stays_unshared && can_restore && f->request == ST_REQUEST_RESTORE) {

@@ -64,6 +64,8 @@ struct st_git_facts {
     bool is_unedited; /* the file has the text of the step */
     bool is_unmerged;
     bool is_in_index;
+    bool is_in_doubt; /* a writer may have made the change that the other facts take for Git's */
+    bool is_pulled;   /* a new commit from elsewhere has changed the file */
 
     /* Of a missing file. */
     bool may_have_removed; /* it has left the index too, and HEAD lacks it */
@@ -111,7 +113,8 @@ struct st_file_facts {
     enum st_shared_state shared;
     struct st_shown now;      /* the shared text */
     uint64_t deleted_here_ms; /* when this replica deleted the file; 0: it has not */
-    bool may_be_deleted_here; /* it was missing for ST_REASON_UNEXPLAINED */
+    bool may_be_deleted_here; /* it was missing, and a writer may have removed it */
+    bool may_be_edited_here;  /* it is on hold, and a writer may have saved that text */
 
     /* The text that the file last showed. */
     bool has_shown;

@@ -47,6 +47,11 @@ static bool has_writing_move(const struct st_git_activity *a)
     return false;
 }
 
+bool st_git_has_marks(const struct st_git_activity *a)
+{
+    return written_ns(a, ST_GIT_INDEX_MARK) != 0;
+}
+
 /* Some programs run no hooks, and a running checkout has not run them yet. */
 static bool marks_are_complete(struct st_git_activity *a)
 {

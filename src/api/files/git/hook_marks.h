@@ -10,6 +10,8 @@
 
 #define ST_GIT_WRITE_UNKNOWN INT64_MAX
 
+/* Whether the hooks that mark Git's writes have ever run here. */
+bool st_git_has_marks(const struct st_git_activity *a);
 /* The latest time at which Git may have written a file with this change time, which is 0 for a missing one.
  * 0: Git has not written it since the last update. */
 int64_t st_git_last_write_ns(struct st_git_activity *a, const char *path, int64_t changed_ns);

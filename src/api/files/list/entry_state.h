@@ -22,9 +22,11 @@ enum st_file_problem st_entry_hold(const struct st_file_entry *e);
 
 void st_entry_set_unfinished(strata *s, struct st_file_entry *e, uint64_t since_ms);
 
-/* The list stores these, and so tells why a file is missing. */
+/* The list stores these, and so tells why a file is missing or on hold. */
 #define ST_REASON_MASS_DELETION "that is over half of its files"
 #define ST_REASON_UNEXPLAINED   "either you or Git removed what was never committed"
+#define ST_REASON_IN_DOUBT      "that may be your change or Git's"
+#define ST_REASON_BEFORE_STASH  "`git stash pop` would undo that"
 
 /* Copies the reason. */
 void st_entry_set_problem(strata *s, struct st_file_entry *e, enum st_file_problem problem,

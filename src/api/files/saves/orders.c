@@ -221,6 +221,14 @@ static void note_pulled_text(struct st_step step)
         step.t->e->file.arrival = (struct st_last_arrival){0};
 }
 
+/* A later pull may end the hold, and has to know whether it undoes a writer's text. */
+static void keep_doubt(struct st_step step)
+{
+    bool is_in_doubt = step.facts->git.is_in_doubt || step.facts->may_be_edited_here;
+    if (is_in_doubt && step.t->e->problem == ST_PROBLEM_HELD)
+        st_entry_set_problem(step.t->s, step.t->e, ST_PROBLEM_HELD, ST_REASON_IN_DOUBT);
+}
+
 static int update_present(struct st_step step)
 {
     struct st_tracked *t = step.t;
@@ -235,6 +243,7 @@ static int update_present(struct st_step step)
     if (code != STRATA_OK)
         return code;
 
+    keep_doubt(step);
     if (step.facts->join.has_company)
         t->e->file.adopted_edits = 0;
     if (!st_tracked_was_created(t) && t->e->scope == ST_SCOPE_LOCAL && action != ST_ACTION_HOLD)

@@ -218,6 +218,43 @@ send_mail() {
     grep -q errand a/notes.md
 }
 
+@test "if no hook tells of the pop, a pull that undoes that edit lists the file" {
+    send_errand
+    git -C b stash -q
+    syncs b
+    git -C b stash apply -q
+
+    sed -i /errand/d b/notes.md
+    publish a
+    pull b
+    exchange
+    asks_about b notes.md
+    has "$(strata -C b pending --unseen)" 'may be your edit'
+}
+
+@test "a pull does not end the question about a save between two writes of Git" {
+    send_errand
+    publish a
+    git -C b checkout -q main
+    sed -i /errand/d b/notes.md
+    git -C b add -A
+    git -C b checkout -q main
+    backup b --rebase
+    exchange
+    asks_about b notes.md
+    has "$(strata -C b pending --unseen)" 'may be your edit'
+}
+
+@test "nor does a pull, if git restore may have removed the file" {
+    send_mail
+    publish a
+    git -C b restore notes.md
+    rm b/mail.md
+    backup b --rebase
+    exchange
+    asks_about b mail.md
+}
+
 @test "a file that is deleted after a pull is deleted everywhere" {
     send_mail
     web_appends '- rent'
