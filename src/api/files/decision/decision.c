@@ -269,6 +269,8 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
     const char *emptied = find_directory(survey, f, LOSES_MOST);
     if (directory != NULL && f->git.is_sparse)
         return ask_about(directory, "Git's sparse checkout leaves them out");
+    if (directory != NULL && survey->update->is_before_stash)
+        return ask_about(directory, ST_REASON_BEFORE_STASH);
     if (directory != NULL && is_removed_by_git(survey, f))
         return decide_removed_by_git(survey, f, directory);
     if (directory != NULL && f->held_move != NULL)

@@ -190,9 +190,10 @@ struct st_update_facts {
     const struct st_directory_facts *directories; /* the tracked ones */
     size_t directory_count;
     uint64_t replica;
-    const char *author;  /* of a save that no mark names */
-    const char *finder;  /* the agent whose command runs the update */
-    bool is_job_cleaned; /* in a job, all uncommitted files have left the index */
+    const char *author;   /* of a save that no mark names */
+    const char *finder;   /* the agent whose command runs the update */
+    bool is_job_cleaned;  /* in a job, all uncommitted files have left the index */
+    bool is_before_stash; /* which will not have the deletions of this update */
     bool was_interrupted;
 };
 

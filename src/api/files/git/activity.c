@@ -187,12 +187,12 @@ bool st_git_has_stashed(struct st_git_activity *a)
     return a->stashed_ns > a->last.saved_ns;
 }
 
-bool st_git_may_have_stashed(struct st_git_activity *a)
+bool st_git_may_have_stashed(struct st_git_activity *a, int64_t since_ns)
 {
     const int64_t second_ns = 1000 * (int64_t)ST_NS_PER_MS;
     read_stash_time(a);
     bool is_rounded = a->stashed_ns % second_ns == 0;
-    return a->stashed_ns + (is_rounded ? second_ns : 0) >= a->last.saved_ns;
+    return a->stashed_ns + (is_rounded ? second_ns : 0) >= since_ns;
 }
 
 /* --- the moves of HEAD ------------------------------------------------------------------------ */

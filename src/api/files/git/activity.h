@@ -79,8 +79,8 @@ bool st_git_activity_is_outdated(const strata *s);
 bool st_git_is_merging(struct st_git_activity *a);
 /* Whether there is a stash from after the last update. With a reftable, one of the same second is missed. */
 bool st_git_has_stashed(struct st_git_activity *a);
-/* The same, but that one counts too. */
-bool st_git_may_have_stashed(struct st_git_activity *a);
+/* The same for any time, and that one counts too. */
+bool st_git_may_have_stashed(struct st_git_activity *a, int64_t since_ns);
 bool st_git_has_ref(struct st_git_activity *a, const char *name);
 /* A job often has no branch at all. So for "", it finds the remote's default branch. */
 bool st_git_find_upstream(struct st_git_activity *a, const char *branch,

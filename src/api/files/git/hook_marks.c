@@ -5,6 +5,7 @@
 #include "base/git/git_layout.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* A hook or Git's configuration has a few pages. Bytes. */
 #define SETTINGS_SIZE_MAX (1024 * 1024)
@@ -93,7 +94,7 @@ int64_t st_git_last_write_ns(struct st_git_activity *a, const char *path, int64_
         return 0;
 
     /* `git stash push PATH` writes files after its last mark. */
-    if (st_git_may_have_stashed(a))
+    if (st_git_may_have_stashed(a, MAX(a->write_mark_ns, a->last.saved_ns)))
         return ST_GIT_WRITE_UNKNOWN;
     return a->write_mark_ns >= a->last.saved_ns ? a->write_mark_ns : 0;
 }

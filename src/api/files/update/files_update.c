@@ -9,6 +9,7 @@
 #include "api/files/disk/displaced.h"
 #include "api/files/git/activity.h"
 #include "api/files/git/directory_questions.h"
+#include "api/files/git/texts.h"
 #include "api/files/git/unfinished_pull.h"
 #include "api/files/list/linked_worktree.h"
 #include "api/files/rules/claude_imports.h"
@@ -216,10 +217,19 @@ static void add_vanished(strata *s, unsigned *whys)
         whys[i] |= r->list[i].file.has_vanished ? ST_VIEW_DIRTY : 0;
 }
 
+/* A stash takes a file that HEAD lacks from the index, even if it is missing. So the pop brings it back. */
+static bool is_lost_in_stash(struct st_git_activity *a, const struct st_file_entry *e)
+{
+    return a != NULL && e->kind == ST_ENTRY_FILE && e->file.has_vanished &&
+           st_git_staged(a, e->path).blob.n > 0 && !st_git_commit_has(a, "HEAD", e->path);
+}
+
 /* A rebase stops if a file or the index changes. So its first hook takes only the saves that no commit shows, and
  * that need no merge. */
 static bool is_left_to_git(strata *s, const struct work *w, struct st_file_entry *e)
 {
+    if (s->files->caller == ST_CALLED_BEFORE_STASH)
+        return !is_lost_in_stash(w->git, e);
     if (st_git_will_unstash(s, e))
         return true;
     if (s->files->caller != ST_CALLED_BEFORE_REBASE)
@@ -324,7 +334,7 @@ void st_files_update_locked(strata *s, unsigned flags)
     w.knows_ignore_rules = rules_code == STRATA_OK;
     uint64_t git_mark = st_git_head_mark(s);
 
-    if (f->caller == ST_CALLED_BEFORE_REBASE)
+    if (f->caller == ST_CALLED_BEFORE_REBASE || f->caller == ST_CALLED_BEFORE_STASH)
         w.awaits_git = w.later = true;
     else if (scans(flags) && w.knows_ignore_rules)
         report(s, &w, "new files", st_folders_scan(s, flags));

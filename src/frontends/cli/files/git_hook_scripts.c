@@ -15,6 +15,7 @@
 #define AFTER_FETCH   "git-fetch"
 #define BEFORE_MERGE  "git-merge"
 #define BEFORE_REBASE "git-rebase"
+#define BEFORE_STASH  "git-stash"
 #define AFTER_PULL    "git-pulled"
 
 /* clang-format off */
@@ -37,7 +38,8 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
     },
     /* A pull overwrites a file that an edit has made equal to HEAD again. So does a merge, long after its fetch.
      * It sets ORIG_HEAD before it writes files, whereas a rebase does that afterwards.
-     * A rebase that has no commit to copy runs no post-rewrite hook, so its end is found here. */
+     * A rebase that has no commit to copy runs no post-rewrite hook, so its end is found here.
+     * Git stores a stash before it resets the files. After its pop, they get what a pull has had to leave out. */
     [GIT_REFERENCE_TRANSACTION] = {
         .name = "reference-transaction",
         .purpose = "records edits before a pull",
@@ -55,6 +57,12 @@ const struct git_hook git_hooks[GIT_HOOK_COUNT] = {
             "    ORIG_HEAD:*)\n"
             "        " RENEW(ST_GIT_RESET_MARK) "\n"
             "        continue ;;\n"
+            "    refs/stash:*)\n"
+            "        rm -f " WRITTEN_INDEX " 2>/dev/null || :\n"
+            "        case $commit in\n"
+            "        *[!0]*) name=" BEFORE_STASH " ;;\n"
+            "        *) name=" AFTER_PULL " ;;\n"
+            "        esac ;;\n"
             "    refs/heads/*)\n"
             "        read -r onto 2>/dev/null <\"$rebase/onto\" || continue\n"
             "        read -r branch 2>/dev/null <\"$rebase/head-name\" || continue\n"
@@ -122,6 +130,8 @@ bool git_hook_run(struct cli *c, const char *name)
         c->git_caller = ST_CALLED_BY_MERGE;
     else if (strcmp(name, BEFORE_REBASE) == 0)
         c->git_caller = ST_CALLED_BEFORE_REBASE;
+    else if (strcmp(name, BEFORE_STASH) == 0)
+        c->git_caller = ST_CALLED_BEFORE_STASH;
     else if (strcmp(name, AFTER_PULL) == 0)
         c->git_caller = ST_CALLED_AFTER_PULL;
     else

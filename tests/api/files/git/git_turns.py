@@ -14,6 +14,8 @@ habits:
   after    edit, commit, pull, push
   before   pull, edit, commit, push
   mixed    any of those in each turn
+  reset    edit, unstage, commit, redo that commit, pull, push
+  stash    stash, pull, pop, edit, commit, pull, push
 
 faults:
   wrong    a file is not as the last turn has left it; "silent" if no pending item names it
@@ -35,7 +37,12 @@ SCRIPTS = {
     "after": "{work} && {commit} && {pull} && git push",
     "before": "{pull} --autostash && {work} && {commit} && git push",
 }
-HABITS = [*SCRIPTS, "mixed"]
+# These take turns with "none", which leaves texts that no commit has.
+RARE_SCRIPTS = {
+    "reset": "{work} && git reset && {commit} && git commit --allow-empty -m draft && git reset --soft HEAD~ && {pull} && git push",
+    "stash": "git stash && {pull} && (! git rev-parse -q --verify refs/stash || git stash pop) && " + SCRIPTS["after"],
+}
+HABITS = [*SCRIPTS, "mixed", *RARE_SCRIPTS]
 EXTENSIONS = {
     "third": "a third machine",
     "queue": "some turns also tick a task in QUEUE.md",
@@ -110,10 +117,16 @@ def check(world: World, folder: str, texts: dict[str, str], tasks: list[str], wh
         world.fault(f"wrong{'' if is_listed else ' (silent)'}: {when}, {file} has {difference}")
 
 
+def choose_script(habit: str, dice: random.Random) -> str:
+    if habit in RARE_SCRIPTS:
+        return dice.choice([RARE_SCRIPTS[habit], SCRIPTS["none"]])
+    return SCRIPTS[dice.choice(list(SCRIPTS)) if habit == "mixed" else habit]
+
+
 def plan_turn(world: World, truth: Truth, habit: str, dice: random.Random) -> str:
     """Changes the truth, and returns the script that changes the files likewise."""
     file = truth.change(dice)
-    script = SCRIPTS[dice.choice(list(SCRIPTS)) if habit == "mixed" else habit]
+    script = choose_script(habit, dice)
     pull = dice.choice(["git pull --rebase", "git pull --no-rebase"])
     work = [READ, save_command(file, truth.texts().get(file), by_rename=dice.random() < 0.5)]
     if world.has("queue") and truth.open_tasks and dice.random() < 0.4:

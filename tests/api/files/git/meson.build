@@ -37,9 +37,10 @@ git_histories = {
 }
 git_turns = {
   'quick': '--habits mixed --with third queue',
+  'undoing': '--guards sync --habits reset stash',
   'own-hooks': '--guards sync --habits mixed --own-hooks' + reftable,
   'full': '--habits mixed --count 100',
-  'full-habits': '--habits none after before --count 30',
+  'full-habits': '--habits none after before reset stash --count 30',
   'full-own-hooks': '--seed 100 --count 10 --own-hooks --new-git',
   'full-reftable': '--seed 200 --count 10' + reftable,
   'full-extended': '--habits mixed --seed 300 --count 20 --with third queue',

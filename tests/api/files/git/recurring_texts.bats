@@ -218,6 +218,22 @@ send_mail() {
     grep -q errand a/notes.md
 }
 
+@test "an edit after a stash, a pull and a pop is shared" {
+    send_errand
+    git -C a commit -q --allow-empty -m other
+    git -C a push -q
+    git -C b stash -q
+    pull b
+    git -C b stash pop -q
+
+    sed -i /errand/d b/notes.md
+    publish a
+    backup b --rebase
+    exchange
+    notes_have_gained
+    nobody_asks
+}
+
 @test "if no hook tells of the pop, a pull that undoes that edit lists the file" {
     send_errand
     git -C b stash -q
@@ -243,6 +259,23 @@ send_mail() {
     exchange
     asks_about b notes.md
     has "$(strata -C b pending --unseen)" 'may be your edit'
+}
+
+@test "a pop does not bring back a deleted file in silence" {
+    send_mail
+    rm b/mail.md
+    echo '- sent' >>b/notes.md
+    git -C b stash -q
+    pull b
+    git -C b stash pop -q
+    publish b
+    exchange
+    asks_about b mail.md
+
+    rm b/mail.md
+    exchange
+    [ ! -e a/mail.md ]
+    nobody_asks
 }
 
 @test "nor does a pull, if git restore may have removed the file" {
