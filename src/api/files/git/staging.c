@@ -149,7 +149,8 @@ static void stage_deletions(strata *s)
     for (size_t i = 0; i < r->count; i++) {
         const struct st_file_entry *e = &r->list[i];
         struct st_file_stamp stamp;
-        bool has_gone = e->is_dropped && e->scope == ST_SCOPE_DIRECTORY && e->file.base[0] != '\0';
+        bool was_on_disk = e->file.base[0] != '\0' || s->files->caller == ST_CALLED_AFTER_PULL;
+        bool has_gone = e->is_dropped && e->scope == ST_SCOPE_DIRECTORY && was_on_disk;
         if (has_gone && !st_path_is_linked(s, e->path) &&
             st_files_stamp(s, e->path, &stamp) == ST_TYPE_MISSING)
             st_buf_add(&paths, e->path, strlen(e->path) + 1);

@@ -1,6 +1,7 @@
 /* unfinished_pull.c - see unfinished_pull.h. */
 #include "api/files/git/unfinished_pull.h"
 
+#include "api/files/versions/presence.h"
 #include "api/internal/front_git.h"
 #include "api/internal/run_sharing.h"
 #include "base/git/git_layout.h"
@@ -62,12 +63,26 @@ static uint64_t object_checksum(struct st_git_activity *a, const char *commit, c
     return 0;
 }
 
+static bool is_deleted(strata *s, const char *path)
+{
+    ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, path);
+    return st_tracked_read(&t) == STRATA_OK && st_tracked_is_deleted(&t);
+}
+
 static bool stash_has_change(struct st_git_activity *a, const char *stash, const char *path)
 {
+    if (stash[0] == '\0' || !st_git_has_ref(a, stash))
+        return false;
+
     /* The third parent has the untracked files. */
-    return stash[0] != '\0' && st_git_has_ref(a, stash) &&
-           (object_checksum(a, stash, ":", path) != object_checksum(a, stash, "^:", path) ||
-            object_checksum(a, stash, "^3:", path) != 0);
+    if (object_checksum(a, stash, "^3:", path) != 0)
+        return true;
+
+    /* A stashed deletion conflicts with a pulled edit, unless the update removes that file first. */
+    uint64_t stashed = object_checksum(a, stash, ":", path);
+    if (stashed == object_checksum(a, stash, "^:", path))
+        return false;
+    return stashed != 0 || !is_deleted(a->s, path);
 }
 
 bool st_git_awaits_autostash(struct st_git_activity *a)

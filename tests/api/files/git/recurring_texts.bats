@@ -308,3 +308,19 @@ send_mail() {
     reads a/mail.md 'Dear Ida'
     asks_about b mail.md
 }
+
+@test "after a pull of its last edit, a deleted file is gone and blocks no pull" {
+    put a/mail.md 'Dear Ida'
+    share_notes
+    echo 'Regards' >>a/mail.md
+    publish a
+    rm a/mail.md
+    exchange
+
+    git -C b pull -q --rebase
+    [ ! -e b/mail.md ]
+    same "$(git -C b stash list)" ''
+    pull b
+    exchange
+    nobody_asks
+}
