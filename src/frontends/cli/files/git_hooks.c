@@ -285,11 +285,22 @@ static uint64_t changed_ns(struct st_pathname path)
     return (uint64_t)st_file_stamp_follow(path.text).ctime_ns;
 }
 
+/* Another Git may not run the hooks of the configuration. Copies of one program have the same size. */
+static uint64_t size_of_git(void)
+{
+    uint64_t size = 0;
+    for (struct st_str rest = st_str_of(getenv("PATH")); size == 0 && rest.n > 0;) {
+        struct st_str dir = st_take_until(&rest, ':');
+        size = st_file_stamp_follow(st_path_in("", "%.*s/git", (int)dir.n, dir.p).text).size;
+    }
+    return size;
+}
+
 /* A service calls this in each round, so it keeps no memory. */
 static struct st_pathname stamp_line(strata *s)
 {
     struct st_pathname hooks = st_git_common_file(s, "hooks");
-    uint64_t sum = changed_ns(st_git_common_file(s, "config"));
+    uint64_t sum = changed_ns(st_git_common_file(s, "config")) + size_of_git();
     for (int id = 0; id < GIT_HOOK_COUNT; id++)
         sum += changed_ns(st_path_in(hooks.text, "%s", git_hooks[id].name));
 

@@ -84,6 +84,15 @@ answer() { # answer FOLDER NAME: of the first item
     nobody_asks
 }
 
+@test "an older Git gives that item too if a newer one has put the hooks into the configuration" {
+    need_old_git
+    git init -q a
+    git -C a config core.hooksPath "$TOP/hooks"
+    (use_new_git && share_notes && syncs a && nobody_asks)
+    syncs a
+    same "$(hook_items a)" 1
+}
+
 @test "a linked directory of hooks is not edited" {
     git init -q --template= a
     own_hook a/hooks/post-merge
