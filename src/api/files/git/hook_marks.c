@@ -1,9 +1,11 @@
 /* hook_marks.c - see hook_marks.h. */
 #include "api/files/git/hook_marks.h"
 
+#include "api/files/git/texts.h"
 #include "api/internal/front_git.h"
 #include "base/git/git_layout.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -66,13 +68,31 @@ static bool marks_are_complete(struct st_git_activity *a)
            has_restore_hook(a->s);
 }
 
+/* `git clean` runs no hook, and removes the files that a reset has unstaged. */
+static bool may_be_cleaned(struct st_git_activity *a, const char *path, int64_t from_ns,
+                           int64_t until_ns)
+{
+    int64_t reset_ns = written_ns(a, ST_GIT_RESET_MARK);
+    if (reset_ns < from_ns || reset_ns > until_ns)
+        return false;
+
+    for (const struct st_head_move *move = a->moves; move < a->moves + a->move_count; move++) {
+        char commit[ST_OBJECT_ID_SIZE];
+        snprintf(commit, sizeof commit, "%.*s", (int)move->commit.n, move->commit.p);
+        if (move->is_reset && !st_git_commit_has(a, commit, path))
+            return true;
+    }
+    return false;
+}
+
 /* Git creates its next index before it writes a file. So the birth of that index precedes all its writes. */
-static bool precedes_first_write(const struct st_git_activity *a, const char *path,
-                                 int64_t changed_ns)
+static bool precedes_first_write(struct st_git_activity *a, const char *path, int64_t changed_ns)
 {
     struct st_pathname mark = st_git_own_file(a->s->files->root, ST_GIT_FIRST_WRITE_MARK);
     struct st_file_info index;
     if (st_env_posix()->stat(NULL, mark.text, &index) != 0)
+        return false;
+    if (may_be_cleaned(a, path, a->last.saved_ns, (int64_t)index.birth_ns))
         return false;
 
     /* The removal of a file changes its folder. */
@@ -94,7 +114,8 @@ int64_t st_git_last_write_ns(struct st_git_activity *a, const char *path, int64_
         return 0;
 
     /* `git stash push PATH` writes files after its last mark. */
-    if (st_git_may_have_stashed(a, MAX(a->write_mark_ns, a->last.saved_ns)))
+    int64_t marked_ns = MAX(a->write_mark_ns, a->last.saved_ns);
+    if (st_git_may_have_stashed(a, marked_ns) || may_be_cleaned(a, path, marked_ns, INT64_MAX))
         return ST_GIT_WRITE_UNKNOWN;
     return a->write_mark_ns >= a->last.saved_ns ? a->write_mark_ns : 0;
 }

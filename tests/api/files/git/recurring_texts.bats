@@ -309,6 +309,18 @@ send_mail() {
     asks_about b mail.md
 }
 
+@test "nor is a file that git clean has removed after a reset" {
+    send_mail
+    local clean='git reset -q && git clean -fdq'
+    for commands in "$clean" "git checkout -q main && $clean" "$clean && sleep 0.02 && git checkout -q main"; do
+        (cd b && sh -c "$commands")
+        exchange
+        reads a/mail.md 'Dear Ida'
+        asks_about b mail.md
+        strata -C b track ./
+    done
+}
+
 @test "after a pull of its last edit, a deleted file is gone and blocks no pull" {
     put a/mail.md 'Dear Ida'
     share_notes
