@@ -3,6 +3,14 @@
 
 #include "api/files/git/texts.h"
 #include "api/files/versions/earlier_texts.h"
+#include "api/files/versions/presence.h"
+
+/* A revert reads no file. But if it has brought back a deleted one, the user wants that. */
+static bool is_own_commit(struct st_tracked *t, const struct st_head_move *move)
+{
+    bool is_chosen = !move->is_automatic && !move->is_rebase;
+    return move->reads_files || (is_chosen && st_tracked_is_deleted(t));
+}
 
 bool st_committed_text_is_unrecorded(struct st_tracked *t, struct st_str file, uint64_t shown_edits)
 {
@@ -16,8 +24,8 @@ bool st_committed_text_is_unrecorded(struct st_tracked *t, struct st_str file, u
     size_t first_move = st_git_first_new_move(a, t->e);
     bool is_committed = false;
     for (; c != NULL && !is_committed; c = c->next) {
-        bool is_new_local_commit =
-            c->made_by != NULL && c->made_by->reads_files && c->made_by >= a->moves + first_move;
+        bool is_new_local_commit = c->made_by != NULL && is_own_commit(t, c->made_by) &&
+                                   c->made_by >= a->moves + first_move;
         is_committed = is_new_local_commit && st_git_blob_is(&texts, c->is.to, on_disk);
     }
     if (!is_committed)
