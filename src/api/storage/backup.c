@@ -20,6 +20,8 @@
 
 /* Such changes are rare, so a second attempt nearly always works. */
 #define ATTEMPTS_MAX 5
+/* How long a backup waits for another one, which may write to a slow disk. */
+#define OTHER_BACKUP_MS (UINT64_C(60) * 60 * 1000)
 
 /* --- the logs --------------------------------------------------------------------------------- */
 
@@ -295,8 +297,12 @@ int strata_backup(strata *s, const char *file, bool overwrite, strata_backup_inf
         .in_cluster =
             st_exists(st_path_in(s->log.dir, ST_CLUSTER_DIR "/" ST_CLUSTER_LEDGER_FILE).text)};
     /* The backups of one state share a stage, so that each removes what a killed one has left. */
-    ST_AUTO(st_fd_close) int lock = st_file_lock(st_path_in(s->log.dir, "backup.lock").text);
-    (void)lock; /* a state that cannot be written has none */
+    ST_AUTO(st_fd_close) int lock = -1;
+    uint64_t wait_ms = s->has_set_wait ? s->log.wait_ms : OTHER_BACKUP_MS;
+    int locked = st_lib_lock(s, "backup.lock", wait_ms, "writing a backup", &lock);
+    if (locked == STRATA_TIMEOUT) /* a state that cannot be written has no lock */
+        return locked;
+
     if (choose_paths(&b, file) != ST_OK)
         return st_lib_fault(s, &b.fault);
     st_lib_redact_due(s);

@@ -9,7 +9,9 @@
 #include <errno.h>
 #include <stdarg.h>
 
-#define LOCK_LOOK_MS 5
+#define LOCK_LOOK_MS 20
+/* The holder may check out or remove a large worktree. */
+#define LOCK_WAIT_MS (UINT64_C(60) * 60 * 1000)
 /* Enough to install the packages of a large project. */
 #define CALL_MS_MAX (30ull * 60 * 1000)
 /* With the start, the end of a failed program's output has to fit into TREE_ERROR_SIZE. */
@@ -141,13 +143,13 @@ int tree_call_lock(struct tree_caller *caller, const char *path, bool waits)
         return -1;
     }
 
-    while (env->lock_try(env->ctx, fd) < 0) {
-        if (!waits || !goes_on(caller)) {
+    uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + LOCK_WAIT_MS;
+    while (st_lock_await(env, fd, waits ? LOCK_LOOK_MS : 0) < 0) {
+        if (!waits || !goes_on(caller) || st_clock_ms(ST_CLOCK_AWAKE) >= until_ms) {
             tree_call_fail(caller, "another process holds %s", path);
             st_fd_close(&fd);
             return -1;
         }
-        st_sleep_ms(LOCK_LOOK_MS);
     }
     return fd;
 }

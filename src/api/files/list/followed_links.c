@@ -320,8 +320,8 @@ void st_followed_links_restore(strata *s)
 static int set_in_list(strata *s, const char *name, const char *target)
 {
     ST_AUTO(st_fd_close) int lock = -1;
-    if (s->files->preview == NULL)
-        lock = st_file_lock(st_path_in(s->log.dir, "rules.lock").text);
+    if (s->files->preview == NULL && st_files_lock_rules(s, &lock) != STRATA_OK)
+        return s->error.code;
 
     s->files->links.is_checked = false;
     const char *other = look_up(s, BY_TARGET, st_str_of(target));

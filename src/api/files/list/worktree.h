@@ -153,6 +153,8 @@ struct st_file_entry *st_files_entry(strata *s, const char *path);
 /* Locks a file. If *fd is -1, opens or creates it first. close(2) or unlock releases it.
  * STRATA_TIMEOUT: another process holds the lock. */
 int st_files_lock(strata *s, const char *path, int *fd, uint64_t wait_ms);
+/* Locks the exceptions, ignore rules and followed links of all worktrees. The caller closes *fd. */
+int st_files_lock_rules(strata *s, int *fd);
 
 /* The absolute path of an entry. ST_LIMIT; ST_INVALID: a directory on the way leads elsewhere. */
 int st_files_path(strata *s, const char *relative, char out[ST_PATH_SIZE]);

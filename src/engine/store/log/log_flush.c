@@ -158,12 +158,7 @@ static void flush_unlock(struct st_log *log)
 enum st_code st_flush_all(struct st_log *log)
 {
     ST_ASSERT(log->locked[ST_LOCK_APPEND]);
-    const struct st_env *env = log->env;
-    uint64_t start = env->boot_ns(env->ctx);
-    int r;
-    while ((r = flush_lock_try(log)) == -EWOULDBLOCK &&
-           env->boot_ns(env->ctx) - start < ST_FLUSH_STALL_NS)
-        env->sleep_ns(env->ctx, 50000);
+    int r = st_lock_await(log->env, log->lock_fds[ST_LOCK_FLUSH], ST_FLUSH_STALL_NS / ST_NS_PER_MS);
     if (r < 0 && r != -EWOULDBLOCK)
         return st_fail_system(&log->fault, r, "cannot lock %s", log->dir);
     bool lost = true;

@@ -10,12 +10,6 @@
 
 /* --- locks ------------------------------------------------------------------------------------ */
 
-/* A waiting process first yields, because the append lock is held for microseconds. Then its
- * sleeps double up to the maximum: a thousand tries a second are enough for a slow holder. */
-#define LOCK_YIELDS       20
-#define LOCK_SLEEP_NS_MIN 10000ull
-#define LOCK_SLEEP_NS_MAX 1000000ull
-
 static const char *const lock_names[ST_LOCK_KINDS] = {"append", "flush", "intake", "index"};
 
 enum st_code st_lock_open(struct st_log *log, enum st_lock_kind kind)
@@ -77,19 +71,9 @@ enum st_code st_log_take(struct st_log *log, enum st_lock_kind kind, uint64_t wa
         return st_log_refuse(log);
     if (st_lock_open(log, kind) != ST_OK)
         return log->fault.code;
-    uint64_t start = env->boot_ns(env->ctx), sleep_ns = LOCK_SLEEP_NS_MIN;
-    int r, yields = 0;
-    while ((r = env->lock_try(env->ctx, log->lock_fds[kind])) == -EWOULDBLOCK) {
-        if (env->boot_ns(env->ctx) - start >= wait_ms * ST_NS_PER_MS)
-            return lock_timeout(log, kind, wait_ms);
-        if (yields < LOCK_YIELDS) {
-            env->sleep_ns(env->ctx, 0);
-            yields++;
-            continue;
-        }
-        env->sleep_ns(env->ctx, sleep_ns);
-        sleep_ns = sleep_ns * 2 < LOCK_SLEEP_NS_MAX ? sleep_ns * 2 : LOCK_SLEEP_NS_MAX;
-    }
+    int r = st_lock_await(env, log->lock_fds[kind], wait_ms);
+    if (r == -EWOULDBLOCK)
+        return lock_timeout(log, kind, wait_ms);
     if (r < 0)
         return st_fail_system(&log->fault, r, "cannot lock %s", log->dir);
     if (!st_page_can_store(log)) {
