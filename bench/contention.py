@@ -14,6 +14,8 @@ GIVEN = setting()
 CLONES = GIVEN.size(6, 2)
 JOBS = GIVEN.size(10, 2)
 SECONDS = GIVEN.size(180, 1)
+ONE_LOCK_CLONES = (3, 12) if not GIVEN.small else (2,)
+ONE_LOCK_SECONDS = GIVEN.size(60, 1)
 HALF_REQUEST_S = 0.05 if GIVEN.small else 0.5
 
 # The remote acts in the middle of a request. Pushes that it rejects count too.
@@ -34,6 +36,7 @@ class Team:
 
     def __init__(self, top: Path, size: int) -> None:
         self.contacts = top / "contacts"
+        self.grants_in_time = 0
         self.clones = [top / f"clone-{number}" for number in range(size)]
         subprocess.run(["git", "init", "-q", "--bare", top / "hub"], check=True, capture_output=True)
         for clone in self.clones:
@@ -66,6 +69,14 @@ class Team:
             results.append(self.request(clone, "lock", "acquire", f"{clone.name}-{len(results)}", "--ttl=1h"))
         return results
 
+    def share_one_lock(self, clone: Path) -> list[tuple[bool, float]]:
+        end = time.monotonic() + ONE_LOCK_SECONDS
+        results: list[tuple[bool, float]] = []
+        while time.monotonic() < end:
+            results.append(self.request(clone, "lock", "counter", "--wait=90s", "--", "true"))
+            self.grants_in_time += results[-1][0] and time.monotonic() < end
+        return results
+
     def run_job(self, clone: Path) -> list[tuple[bool, float]]:
         return [self.request(clone, "once", "--key", clone.name, "--", "true")]
 
@@ -79,13 +90,17 @@ class Team:
 
 def main() -> None:
     # A background process ends when its workspace is gone, and may write until then.
-    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as temporary, ThreadPoolExecutor(JOBS) as pool:
+    with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as temporary, ThreadPoolExecutor(max(JOBS, *ONE_LOCK_CLONES)) as pool:
         home = Path(temporary)
         use_home(home)
         team = Team(home / "locks", CLONES)
         rows = [team.row(f"{CLONES} clones take locks", list(pool.map(team.keep_locking, team.clones)))]
         team = Team(home / "jobs", JOBS)
         rows.append(team.row(f"{JOBS} jobs start `once` together", list(pool.map(team.run_job, team.clones))))
+        for size in ONE_LOCK_CLONES:
+            team = Team(home / f"one-lock-{size}", size)
+            results = list(pool.map(team.share_one_lock, team.clones))
+            rows.append(team.row(f"{size} clones share one lock; {team.grants_in_time} grants in the first minute", results))
     print_table(["Load", "Granted", "Failed", "Granted to one clone", "Median and longest request", "Pushes for each grant"], rows)
 
 

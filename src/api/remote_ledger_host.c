@@ -122,10 +122,18 @@ static void records_arrived(void *handle)
 static struct st_git_patience patience_of(void *handle)
 {
     const strata *s = handle;
-    bool has_only_its_wait = s->has_set_wait && s->deadline_ms == 0;
+    bool has_only_its_wait = s->has_set_wait && s->deadline_ms == 0 && !s->releasing.is_on;
     return (struct st_git_patience){.races_ms = has_only_its_wait ? 0 : ST_GIT_RACES_MS,
                                     .deadline_ms = s->deadline_ms,
-                                    .never_yields = s->is_background};
+                                    .never_yields = s->is_background || s->releasing.is_on,
+                                    .retries_until_ms = s->releasing.retries_until_ms};
+}
+
+static void keeps_trying(void *handle)
+{
+    const strata *s = handle;
+    if (s->releasing.tell_of_retries != NULL)
+        s->releasing.tell_of_retries(s->releasing.arg);
 }
 
 const struct st_git_host st_lib_git_host = {
@@ -137,6 +145,7 @@ const struct st_git_host st_lib_git_host = {
     .version_due = version_due,
     .records_arrived = records_arrived,
     .patience = patience_of,
+    .keeps_trying = keeps_trying,
 };
 
 /* --- with each sync --------------------------------------------------------------------------- */

@@ -2,11 +2,13 @@
 #include "api/coordination/ledger_access.h"
 
 #include "api/coordination/earlier_entries.h"
+#include "api/coordination/releases.h"
 #include "api/handle/background_wake.h"
 #include "engine/store/log/lanes.h"
 #include "engine/strong/ledger/ledger_notes.h"
 
 #include <stdlib.h>
+#include <sys/param.h>
 
 /* GitHub gives a rerun the id of the first run, but a log of its own. 0: unknown. */
 static uint64_t run_attempt(void)
@@ -47,6 +49,7 @@ int st_lib_ledger_open(strata *s)
     if (st_log_is_ephemeral(&s->log))
         st_ledger_set_job(s->ledger, s->log.identity.name, run_attempt());
     st_ledger_set_host(s->ledger, s->git_host, s, &s->log);
+    st_ledger_set_request_ms(s->ledger, s->work_wait_ms);
     if (opened_joined(s))
         return STRATA_OK;
     st_ledger_close(s->ledger);
@@ -57,6 +60,15 @@ int st_lib_ledger_open(strata *s)
         s, "nothing was recorded; run this on the coordinator, or see `strata coordinator show`");
     st_lib_recommend(s, "coordinator show");
     return ST_UNAVAILABLE;
+}
+
+void st_lib_wait_is_for_work(strata *s)
+{
+    if (!s->has_set_wait)
+        return;
+
+    s->work_wait_ms = s->log.wait_ms;
+    s->log.wait_ms = MAX(s->log.wait_ms, ST_WAIT_MS_DEFAULT);
 }
 
 int st_lib_ledger_open_for(strata *s, const char *what, const char *name)
@@ -123,9 +135,14 @@ int st_lib_submit(strata *s, struct st_command *commands, size_t count,
         return STRATA_OK;
     if (check_may_wait(s) != STRATA_OK)
         return STRATA_UNAVAILABLE;
-    if (s->grant_hooks == NULL)
-        return st_lib_submit_plain(s, commands, count, results);
-    return s->grant_hooks->submit(s, commands, count, results);
+
+    const struct st_command *release = st_release_among(commands, count);
+    if (release != NULL)
+        st_releasing_begin(s, release);
+    int code = s->grant_hooks != NULL ? s->grant_hooks->submit(s, commands, count, results)
+                                      : st_lib_submit_plain(s, commands, count, results);
+    st_releasing_end(s);
+    return code;
 }
 
 int st_lib_submit_plain(strata *s, struct st_command *commands, size_t count,

@@ -85,6 +85,9 @@ enum st_code st_lib_lease_get(strata *s, enum st_lease_kind kind, const char *na
 /* The same, with begin and end. */
 int st_lib_lease_read(strata *s, enum st_lease_kind kind, const char *name, struct st_lease *out);
 
+/* The rest of that lock's lease. 0: the fencing token is stale, or the ledger cannot be read. */
+uint64_t st_lock_left_ms(strata *s, const char *name, uint64_t token);
+
 struct st_leases {
     struct st_lease lease;
     struct st_leases *next;

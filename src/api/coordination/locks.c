@@ -4,8 +4,10 @@
  */
 #include "api/coordination/ledger_access.h"
 
+#include "api/coordination/lock_order.h"
 #include "api/internal/ledger_home.h"
 
+#include <inttypes.h>
 #include <stdio.h>
 
 /* Borrows the strings of the lease. */
@@ -19,6 +21,16 @@ static strata_lock lock_of(strata *s, const struct st_lease *from)
         .left_ms = st_ledger_term(s->ledger, &from->term).left_ms,
         .since_ms = from->since_ms,
     };
+}
+
+uint64_t st_lock_left_ms(strata *s, const char *name, uint64_t token)
+{
+    struct st_lease lease;
+    if (st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease) != STRATA_OK)
+        return 0;
+
+    strata_lock lock = lock_of(s, &lease);
+    return lock.held && lock.token == token ? lock.left_ms : 0;
 }
 
 /* Asks for the lock, unless *lease shows that another agent holds it. If its term is over, the same
@@ -36,6 +48,8 @@ static int lock_ask(strata *s, struct st_lease *lease, uint64_t ttl_ms, uint64_t
         return STRATA_OK;
     st_request_add(&r, c);
     int code = st_request_submit(s, &r);
+    if (code == STRATA_CONFLICT) /* another machine was first, so the request was not sent */
+        return st_lib_lease_read(s, ST_LEASE_LOCK, c.key.p, lease);
     if (code != STRATA_OK)
         return code;
     if (r.last.verdict == ST_VERDICT_STALE)
@@ -84,28 +98,34 @@ int strata_lock_acquire(strata *s, const char *name, uint64_t ttl_ms, uint64_t w
     int code = check_term(s, ttl_ms);
     if (code == STRATA_OK)
         code = st_lib_ledger_open_for(s, "lock's name", name);
-    uint64_t start = env->boot_ns(env->ctx);
+    if (code != STRATA_OK)
+        return code;
 
     /* Asking a Git remote for a lock that is held would cost a push. */
-    if (code == STRATA_OK && st_ledger_traits(s->ledger).is_slow) {
+    uint64_t start = env->boot_ns(env->ctx);
+    struct st_lock_waiter waiter = st_lock_waiter_begin(s, name, wait_ms);
+    if (st_ledger_traits(s->ledger).is_slow) {
         code = st_lib_confirm(s);
         if (code == STRATA_OK)
             code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);
     }
-    if (code == STRATA_OK)
+    if (code == STRATA_OK && !st_lock_waiter_defers(&waiter, &lease))
         code = lock_ask(s, &lease, ttl_ms, run, &got);
     while (code == STRATA_OK && !got) {
-        code = lock_ask(s, &lease, ttl_ms, run, &got);
+        if (!st_lock_waiter_defers(&waiter, &lease))
+            code = lock_ask(s, &lease, ttl_ms, run, &got);
         if (code != STRATA_OK || got || env->boot_ns(env->ctx) - start >= wait_ms * ST_NS_PER_MS)
             break;
         st_ledger_pause(s->ledger);
-        code = st_remote_ledger_await(s, ST_AWAITS_ENTRY);
+        code = st_lock_waiter_await(&waiter);
         if (code != STRATA_OK && st_ledger_has_moved_away(s))
             break;
         strata_agent_sign(s, "lock");
         st_arena_reset(&s->arena);
         code = st_lib_lease_read(s, ST_LEASE_LOCK, name, &lease);
     }
+    if (got)
+        st_lock_waiter_granted(&waiter);
     if (code != STRATA_OK)
         return code;
     if (!st_lib_keep(s, &lease.name))
@@ -144,7 +164,17 @@ int strata_lock_renew(strata *s, const char *name, uint64_t token, uint64_t ttl_
 int strata_lock_release(strata *s, const char *name, uint64_t token)
 {
     ST_ENTER(s);
-    return lock_command(s, ST_CMD_LEASE_RELEASE, name, token, 0);
+    int code = lock_command(s, ST_CMD_LEASE_RELEASE, name, token, 0);
+    if (code != STRATA_UNAVAILABLE || !st_lib_is_slow(s))
+        return code;
+
+    strata_error failure = s->error;
+    uint64_t left_s = (st_lock_left_ms(s, name, token) + 999) / 1000;
+    s->error = failure;
+    if (left_s > 0)
+        st_lib_hint_format(s, "others must wait up to %" PRIu64 " s for the lock; %s", left_s,
+                           failure.hint);
+    return code;
 }
 
 int strata_fence(strata *s, const char *name, uint64_t token)

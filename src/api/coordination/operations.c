@@ -52,6 +52,7 @@ struct begin {
     char task[STRATA_TASK_SIZE];
     struct st_ledger_result results[4];
     bool granted;
+    bool is_overtaken;        /* another machine has begun the key, so the request was not sent */
     enum st_verdict unfunded; /* why the amount was not set aside; else ST_VERDICT_DONE */
 };
 
@@ -137,6 +138,7 @@ static int try_begin(strata *s, struct begin *b)
         entry[count++] =
             st_operation_description(entry, b->command, b->request->directory, b->task);
     int code = st_lib_submit(s, entry, count, b->results);
+    b->is_overtaken = code == STRATA_CONFLICT;
     if (code == STRATA_OK && b->spends && b->results[1].verdict == ST_VERDICT_DONE)
         code = start_spend(s, b);
     /* The ledger grants a proposed operation also after a proposal with other parameters. */
@@ -398,6 +400,18 @@ static const char *answer_words(int answer)
     return words[answer];
 }
 
+static int read_or_ask(strata *s, struct begin *b, strata_op_answer *out)
+{
+    bool answered = false;
+    int code = answer_by_reading(s, b, out, &answered);
+    if (code != STRATA_OK || answered)
+        return code;
+
+    if (b->request->op_class == STRATA_KEYED)
+        code = st_lib_ledger_code(s, st_ledger_check_clock(s->ledger));
+    return code == STRATA_OK ? answer_by_entry(s, b, out) : code;
+}
+
 int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answer *out)
 {
     ST_ENTER(s);
@@ -427,12 +441,10 @@ int strata_op_begin(strata *s, const strata_op_request *request, strata_op_answe
         .needs_approval = ST_HAS(request, needs_approval) && request->needs_approval,
         .fd = -1,
     };
-    bool answered = false;
-    code = answer_by_reading(s, &b, out, &answered);
-    if (code == STRATA_OK && !answered && request->op_class == STRATA_KEYED)
-        code = st_lib_ledger_code(s, st_ledger_check_clock(s->ledger));
-    if (code == STRATA_OK && !answered)
-        code = answer_by_entry(s, &b, out);
+    struct begin second = b;
+    code = read_or_ask(s, &b, out);
+    if (b.is_overtaken)
+        code = read_or_ask(s, &second, out);
     if (code == STRATA_OK && out->answer == STRATA_OP_REPLAY && s->grant_hooks != NULL)
         s->grant_hooks->before_replay(s, st_str_of(request->key));
 

@@ -32,9 +32,14 @@ int st_remote_ledger_await(strata *s, enum st_awaited what);
 /* Whether this machine has not reached the remote for as long as makes it count as gone. */
 bool st_remote_ledger_is_lost(strata *s);
 
+/* For a new handle whose `wait_ms` is the time for a task, lock or key. That still limits the requests to a remote
+ * or a cluster, but no longer shortens the waits for local locks and for the disk. */
+void st_lib_wait_is_for_work(strata *s);
 /* For a caller that its client stops: requests go on after lost races until then, and never longer. The
  * time is on ST_CLOCK_AWAKE; 0: none. */
 void st_remote_ledger_set_deadline(strata *s, uint64_t deadline_ms);
+/* `tell` is called once if a release finds the remote away, and keeps trying. */
+void st_release_on_retries(strata *s, void (*tell)(void *arg), void *arg);
 bool st_remote_ledger_is_stopped(strata *s);
 /* When this machine last had all entries, on the wall clock. 0: not since the boot. */
 uint64_t st_remote_ledger_fetched_ms(strata *s);

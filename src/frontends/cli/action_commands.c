@@ -89,6 +89,8 @@ const struct cli_command *cli_command_of(const struct action *action)
             add_argument(made, params[i], &open_count);
         else if (!param_has(params[i], PARAM_GLOBAL))
             command->options[option_count++] = option_of(params[i]);
+        if (params[i] == &param_wait)
+            command->traits |= CLI_AWAITS_WORK;
     }
     memset(made->arguments + strlen(made->arguments), ']', open_count);
     return command;

@@ -13,6 +13,11 @@ struct child_term child_term_begin(uint64_t term_ms, uint64_t left_ms)
     return (struct child_term){term_ms, st_clock_ms(ST_CLOCK_BOOT) + left_ms - term_ms / 10, false};
 }
 
+uint64_t child_term_end_ms(const struct child_term *term)
+{
+    return term->until_ms + term->ms / 10;
+}
+
 void child_term_renewed(struct child_term *term, int code, uint64_t asked_ms)
 {
     if (code == STRATA_OK)

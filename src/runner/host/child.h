@@ -27,6 +27,7 @@ struct child_term child_term_begin(uint64_t term_ms, uint64_t left_ms);
 /* Takes the answer to a renewal. The term counts from the request. A renewal that fails can be
  * tried again while the term lasts; the watchdog ends the command in time anyway. */
 void child_term_renewed(struct child_term *term, int code, uint64_t asked_ms);
+uint64_t child_term_end_ms(const struct child_term *term);
 
 struct child {
     /* in */

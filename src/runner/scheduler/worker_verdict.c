@@ -4,6 +4,7 @@
 #include "actions/output/task_past.h"
 #include "actions/tasks/partial_work.h"
 #include "api/internal/front_files.h"
+#include "api/internal/remote_ledger.h"
 #include "base/os/utf8_snprintf.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
@@ -242,6 +243,7 @@ static int finish_in_tree(struct worker *w, const strata_task_end *end, strata_e
         return code;
 
     st_grants_carry_files(s);
+    st_lib_wait_is_for_work(s);
     code = strata_task_finish(s, end, NULL);
     *why = *strata_last_error(s);
     for (struct st_str notice; (notice = st_str_of(strata_next_notice(s))).n > 0;)

@@ -9,6 +9,7 @@ subdir('operator')
 command_tests += {'cli': files('cli.bats')}
 command_tests += {'trace': files('trace.bats')}
 command_tests += {'habits': files('habits.bats')}
+command_tests += {'local-locks': files('local_locks.bats')}
 command_tests += {'help': files('help.bats')}
 command_tests += {'commands': files('commands.bats')}
 

@@ -11,7 +11,7 @@ void st_etcd_allow(struct st_etcd *e, enum st_etcd_wait wait)
     e->wait = wait == ST_ETCD_WAIT_USUAL && st_etcd_cut_off(e) ? ST_ETCD_WAIT_BRIEF : wait;
     e->since_ms = st_etcd_now_ms();
     /* A caller that does not want to wait for a task still wants its answer. */
-    uint64_t wait_ms = e->file->log.wait_ms;
+    uint64_t wait_ms = st_file_request_ms(e->file);
     wait_ms = wait_ms > ST_ETCD_PATIENCE_MS ? wait_ms : ST_ETCD_PATIENCE_MS;
     e->until_ms = e->since_ms + (e->wait == ST_ETCD_WAIT_BRIEF ? BRIEF_MS : wait_ms);
 }

@@ -28,7 +28,13 @@ struct st_file {
     const struct st_git_host *host;
     void *host_arg;
     struct st_log *records;
+    uint64_t request_ms; /* from st_ledger_set_request_ms() */
 };
+
+static inline uint64_t st_file_request_ms(const struct st_file *f)
+{
+    return f->request_ms != 0 ? f->request_ms : f->log.wait_ms;
+}
 
 extern const struct st_order_engine st_file_engine;
 

@@ -64,13 +64,6 @@ static enum st_code append_turn(struct st_git_engine *g, void *waiter)
     return code == ST_OK ? st_git_send_waiting(g, false) : code;
 }
 
-static enum st_code release_alone_turn(struct st_git_engine *g, void *waiter)
-{
-    (void)waiter;
-    enum st_code code = st_git_turn_begin(g);
-    return code == ST_OK ? st_git_send_releases_alone(g) : code;
-}
-
 static bool has_final_fate(struct st_git_engine *g, void *waiter)
 {
     return st_git_queue_look(g, waiter).fate >= ST_GIT_ORDERED;
@@ -104,16 +97,9 @@ static enum st_code git_append(struct st_order *o, const struct st_entry *entry,
                                .arg = &waiter,
                                .is_unsettled = is_unsettled,
                                .yields = entry->renews_ms == 0,
-                               .lease_ms = entry->lease_ms};
-    bool is_outage = st_git_has_just_given_up(g);
+                               .lease_ms = entry->lease_ms,
+                               .may_go_alone = st_entry_names_record(entry)};
     code = st_git_pursue(g, goal);
-
-    /* Only the records may have been too much for the host. So their release gets the same time again. */
-    if (code != ST_OK && !is_outage && st_entry_named_record_ms(entry) != 0) {
-        g->gave_up_ns = 0;
-        goal.turn = release_alone_turn;
-        code = st_git_pursue(g, goal);
-    }
 
     struct st_git_ticket ticket = st_git_queue_leave(g, &waiter);
     *mark = (struct st_mark){.number = ticket.chain.position};
@@ -278,6 +264,11 @@ void st_ledger_set_host(struct st_ledger *s, const struct st_git_host *host, voi
     f->records = records;
 }
 
+void st_ledger_set_request_ms(struct st_ledger *s, uint64_t request_ms)
+{
+    st_file_of(s->order)->request_ms = request_ms;
+}
+
 const char *st_ledger_remote(const struct st_ledger *s)
 {
     return s->order->engine->append == git_append ? git_of(s->order)->settings.remote : NULL;
@@ -292,6 +283,12 @@ enum st_code st_git_ledger_refresh(struct st_ledger *s, uint64_t age_ms)
 static bool is_pausing(const struct st_git_engine *g)
 {
     return st_clock_ms(ST_CLOCK_AWAKE) < g->rivals.pace.next_ms;
+}
+
+uint64_t st_git_ledger_count_pushers(struct st_ledger *s, uint64_t since_ms, uint64_t until_ms)
+{
+    const struct st_git_engine *g = git_of(s->order);
+    return st_git_peers_count_between(&g->cursor.peers, g->numbers.current, since_ms, until_ms);
 }
 
 bool st_git_ledger_is_pausing(struct st_ledger *s)

@@ -215,8 +215,6 @@ struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain 
 enum st_code st_git_push_check(struct st_git_engine *g);
 /* Pushes the waiting entries. If there are none, it pushes only with `always`. */
 enum st_code st_git_send_waiting(struct st_git_engine *g, bool always);
-/* Pushes the entries that may go ahead of records, without any. */
-enum st_code st_git_send_releases_alone(struct st_git_engine *g);
 enum st_code st_git_send_stop(struct st_git_engine *g);
 enum st_code st_git_send_seal(struct st_git_engine *g, const struct st_command *seal);
 /* Replaces the ref by the copy. `generation` is NULL, or the command of one more entry. */
@@ -268,6 +266,8 @@ enum st_git_fate {
 struct st_git_ticket {
     uint8_t fate; /* one byte, so that no read sees half a change */
     bool seals, renews, has_after;
+    bool needs_free;  /* it asks for a lock or key that nobody had when it was queued */
+    bool has_stalled; /* the host has not got through the records that were to go with it */
     struct st_mark after;
     uint64_t if_gone;
     char tip[ST_OBJECT_ID_SIZE]; /* that its push expects */
@@ -301,8 +301,8 @@ struct st_git_backlog {
     unsigned kinds;  /* of the entries that have no final fate */
     bool has_unsure; /* one of them is ST_GIT_SENT */
     bool has_waiting;
-    bool has_overdue_release; /* its records have had their time */
-    bool has_open_push;       /* it has failed, but it expects the current tip */
+    bool has_stalled_release;
+    bool has_open_push; /* it has failed, but it expects the current tip */
 };
 /* Settles the entries of pushes that can no longer succeed. */
 enum st_code st_git_queue_settle(struct st_git_engine *g, struct st_git_backlog *out);
@@ -310,6 +310,8 @@ enum st_code st_git_queue_settle(struct st_git_engine *g, struct st_git_backlog 
 enum st_code st_git_queue_gather(struct st_git_engine *g, struct st_git_header *header,
                                  unsigned kinds, struct st_buf *lines);
 void st_git_queue_bounce(struct st_git_engine *g);
+/* Lets the waiting releases go without their records. It needs no turn. */
+void st_git_queue_note_stall(struct st_git_engine *g);
 
 /* --- git_rivals.c ------------------------------------------------------------------------------ */
 
@@ -338,11 +340,10 @@ struct st_git_goal {
     uint64_t wait_ms;                     /* 0: as long as an entry may take */
     bool is_large;                        /* one request may take all of that time */
     bool yields;                          /* it can wait for the turns of other machines */
+    bool may_go_alone;                    /* it is a release that names its records */
     uint64_t lease_ms;                    /* of the lease that it is for; 0: none */
     const struct st_git_fetched *fetched; /* for its first turn; may be NULL */
 };
-/* Then st_git_pursue() fails at once. */
-bool st_git_has_just_given_up(const struct st_git_engine *g);
 /* Takes turns until the goal is reached, or the time is up. */
 enum st_code st_git_pursue(struct st_git_engine *g, struct st_git_goal goal);
 

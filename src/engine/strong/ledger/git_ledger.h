@@ -36,9 +36,10 @@
 
 /* How the requests of a handle wait. All zero: they only get twice the handle's wait. */
 struct st_git_patience {
-    uint64_t races_ms;    /* in all, as long as the remote works */
-    uint64_t deadline_ms; /* on ST_CLOCK_AWAKE; no request outlasts it */
-    bool never_yields;    /* the caller renews leases between its requests */
+    uint64_t races_ms;         /* in all, as long as the remote works */
+    uint64_t deadline_ms;      /* on ST_CLOCK_AWAKE; no request outlasts it */
+    bool never_yields;         /* the caller releases, or renews leases between its requests */
+    uint64_t retries_until_ms; /* on ST_CLOCK_AWAKE; until then, it also outlasts an outage */
 };
 
 /* What the engine needs from the workspace. Only `sync` and `records_arrived` may take long: the others
@@ -58,6 +59,8 @@ struct st_git_host {
     const struct st_op *(*version_due)(void *arg);
     void (*records_arrived)(void *arg);
     struct st_git_patience (*patience)(void *arg);
+    /* A request with `retries_until_ms` has failed several times, and goes on. */
+    void (*keeps_trying)(void *arg);
 };
 
 /* What the fetch of a sync has brought of the ledger. A turn can use that instead of fetching, unless
@@ -72,6 +75,8 @@ struct st_git_fetched {
 /* Borrows all three. A ledger without a host only reads its copy. */
 void st_ledger_set_host(struct st_ledger *s, const struct st_git_host *host, void *arg,
                         struct st_log *records);
+/* The time that a request to a remote or a cluster is based on. 0: the wait that the ledger was opened with. */
+void st_ledger_set_request_ms(struct st_ledger *s, uint64_t request_ms);
 
 /* Does not open the ledger. */
 bool st_git_ledger_is_used(const char *state_dir);
@@ -120,6 +125,8 @@ enum st_code st_git_ledger_exchange(struct st_ledger *s, bool always_pushes, uin
  * date since, and no entry waits. So that counts as a fetch. Neither waits nor uses the network. */
 bool st_git_ledger_confirm_tip(struct st_ledger *s, const char *tip, uint64_t asked_ns);
 
+/* How many other machines have pushed between these times on the boot clock, and not since. */
+uint64_t st_git_ledger_count_pushers(struct st_ledger *s, uint64_t since_ms, uint64_t until_ms);
 /* Whether this machine leaves the remote to others for the moment. */
 bool st_git_ledger_is_pausing(struct st_ledger *s);
 

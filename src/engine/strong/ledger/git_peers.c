@@ -39,9 +39,15 @@ bool st_git_peers_is_gone(const struct st_git_peers *peers, uint64_t machine, ui
 
 uint64_t st_git_peers_count_since(const struct st_git_peers *peers, uint64_t since_ms)
 {
+    return st_git_peers_count_between(peers, 0, since_ms, UINT64_MAX);
+}
+
+uint64_t st_git_peers_count_between(const struct st_git_peers *peers, uint64_t own,
+                                    uint64_t since_ms, uint64_t until_ms)
+{
     uint64_t count = 0;
-    for (size_t i = 0; i < ST_GIT_PEERS_MAX; i++)
-        count += peers->list[i].absent_ms > since_ms;
+    for (const struct st_git_peer *p = peers->list; p < peers->list + ST_GIT_PEERS_MAX; p++)
+        count += p->machine != own && p->absent_ms > since_ms && p->seen_ms <= until_ms;
     return count;
 }
 

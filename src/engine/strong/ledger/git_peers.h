@@ -26,6 +26,9 @@ void st_git_peers_note(struct st_git_peers *peers, struct st_git_peer peer);
 bool st_git_peers_is_gone(const struct st_git_peers *peers, uint64_t machine, uint64_t heard_ms);
 /* How many machines are known to have pushed after `since_ms`. */
 uint64_t st_git_peers_count_since(const struct st_git_peers *peers, uint64_t since_ms);
+/* How many other than `own` have pushed after `since_ms`, and last by `until_ms`. */
+uint64_t st_git_peers_count_between(const struct st_git_peers *peers, uint64_t own,
+                                    uint64_t since_ms, uint64_t until_ms);
 /* How far `wall_ms` is ahead of most other machines at least. 0: no skew is evident. */
 int64_t st_git_peers_skew(const struct st_git_peers *peers, uint64_t now_ms, uint64_t wall_ms);
 

@@ -6,11 +6,36 @@
  */
 #include "engine/strong/ledger/git_engine.h"
 #include "engine/strong/ledger/ledger_notes.h"
+#include "engine/strong/ledger/rewritten_entries.h"
 
 #include <errno.h>
 #include <inttypes.h>
+#include <stddef.h>
 
 #define ENTRY_SIZE_MAX ST_GIT_BATCH_SIZE
+
+/* Whether the entry asks for a lock or key that nobody has. Not within a read. */
+static bool asks_for_free(struct st_git_engine *g, const struct st_entry *entry)
+{
+    ST_AUTO(st_buf_release) struct st_buf scratch = st_buf_new();
+    struct st_command c;
+    bool asks = false;
+    for (size_t i = 0; !asks && i < entry->count; i++)
+        asks = st_command_decode(st_entry_command(entry, i), &scratch, &c) == ST_OK &&
+               st_command_asks_for_turn(&c);
+
+    struct st_ledger *ledger = st_git_ledger(g);
+    if (!asks || st_ledger_peek(ledger) != ST_OK)
+        return false;
+
+    struct st_rules *rules = st_ledger_rules(ledger);
+    struct st_operation operation;
+    struct st_lease lock = {0};
+    enum st_code found = c.kind == ST_CMD_GRANT ? st_operation_read(rules, c.key, &operation)
+                                                : st_lease_read(rules, ST_LEASE_LOCK, c.key, &lock);
+    st_ledger_end(ledger);
+    return found == ST_NOT_FOUND || (found == ST_OK && c.kind != ST_CMD_GRANT && !lock.held);
+}
 
 /* --- the waiting process ---------------------------------------------------------------------- */
 
@@ -44,6 +69,7 @@ enum st_code st_git_queue_enter(struct st_git_engine *g, const struct st_entry *
     memset(&ticket, 0, sizeof ticket);
     ticket.seals = st_entry_has_command(entry, "{\"op\":\"seal\"");
     ticket.renews = entry->renews_ms != 0;
+    ticket.needs_free = asks_for_free(g, entry);
     ticket.if_gone = entry->if_gone;
     ticket.has_after = entry->after != NULL;
     if (ticket.has_after)
@@ -175,13 +201,7 @@ static unsigned kind_of(const struct queue_walk *w)
                    st_entry_has_command(entry, "{\"op\":\"refuse\"");
     if (reports)
         return ST_GIT_REPORTS;
-    return st_entry_named_record_ms(entry) != 0 ? ST_GIT_RELEASES : ST_GIT_OTHERS;
-}
-
-static bool is_overdue_release(const struct queue_walk *w)
-{
-    uint64_t made_ms = st_entry_named_record_ms(&w->line.entry);
-    return made_ms != 0 && made_ms + ST_GIT_REQUEST_MS <= w->g->engine.wall_ms(&w->g->file->order);
+    return st_entry_names_record(entry) ? ST_GIT_RELEASES : ST_GIT_OTHERS;
 }
 
 static enum st_code settle(struct queue_walk *w)
@@ -195,7 +215,7 @@ static enum st_code settle(struct queue_walk *w)
 
     if (w->ticket.fate < ST_GIT_ORDERED) {
         w->backlog->kinds |= kind_of(w);
-        w->backlog->has_overdue_release |= is_overdue_release(w);
+        w->backlog->has_stalled_release |= w->ticket.has_stalled;
     }
     w->backlog->has_unsure |= w->ticket.fate == ST_GIT_SENT;
     w->backlog->has_waiting |= w->ticket.fate == ST_GIT_WAITING;
@@ -213,6 +233,10 @@ static bool condition_holds(const struct queue_walk *w)
     const struct st_git_ticket *t = &w->ticket;
     struct st_git_engine *g = w->g;
     if (t->if_gone != 0 && !g->engine.cluster->gone(&g->file->order, t->if_gone))
+        return false;
+
+    /* The ledger would only refuse it, and each push counts. */
+    if (t->needs_free && !asks_for_free(g, &w->line.entry))
         return false;
 
     bool is_next =
@@ -257,4 +281,19 @@ static enum st_code bounce(struct queue_walk *w)
 void st_git_queue_bounce(struct st_git_engine *g)
 {
     (void)walk_queue((struct queue_walk){.g = g, .visit = bounce});
+}
+
+/* A turn may set the fate meanwhile. So this writes only its own byte. */
+static enum st_code note_stall(struct queue_walk *w)
+{
+    const bool has_stalled = true;
+    if (st_entry_names_record(&w->line.entry))
+        (void)st_write_all(w->g->file->log.env, w->fd, &has_stalled, sizeof has_stalled,
+                           offsetof(struct st_git_ticket, has_stalled));
+    return ST_OK;
+}
+
+void st_git_queue_note_stall(struct st_git_engine *g)
+{
+    (void)walk_queue((struct queue_walk){.g = g, .visit = note_stall});
 }

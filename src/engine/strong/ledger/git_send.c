@@ -6,6 +6,9 @@
 
 #include <inttypes.h>
 
+/* A push that fails after this long was hanging. One that a caller's deadline has ended sooner proves nothing. */
+#define STALL_MS (ST_GIT_REQUEST_MS / 2)
+
 struct st_git_batch st_git_empty_batch(struct st_git_engine *g, struct st_chain at)
 {
     const struct st_identity *id = &g->file->records->identity;
@@ -50,6 +53,11 @@ static enum st_code push_batch(struct st_git_engine *g, const struct st_git_batc
 
     if (batch->entries.n > 0 && !push.may_have_arrived)
         st_git_queue_bounce(g);
+
+    bool took_long = st_git_now_ns(g) - began_ns >= STALL_MS * ST_NS_PER_MS;
+    bool has_stalled = g->git.answer == ST_GIT_CUT_OFF || (took_long && push.may_have_arrived);
+    if (batch->parcel.n > 0 && has_stalled)
+        st_git_queue_note_stall(g);
     return code;
 }
 
@@ -130,7 +138,7 @@ static enum st_code send_despite_refusal(struct st_git_engine *g, bool always, b
     return refusal.code;
 }
 
-enum st_code st_git_send_releases_alone(struct st_git_engine *g)
+static enum st_code send_releases_alone(struct st_git_engine *g)
 {
     enum st_code code = st_git_push_check(g);
     return code == ST_OK ? send_without_records(g, ST_GIT_ALL_KINDS & ~ST_GIT_OTHERS, false) : code;
@@ -142,8 +150,8 @@ enum st_code st_git_send_waiting(struct st_git_engine *g, bool always)
     enum st_code code = st_git_queue_settle(g, &backlog);
     if (code != ST_OK || !(always || backlog.has_waiting || backlog.has_open_push))
         return code;
-    if (backlog.has_overdue_release)
-        return st_git_send_releases_alone(g);
+    if (backlog.has_stalled_release)
+        return send_releases_alone(g);
 
     ST_AUTO(st_git_records_release) struct st_git_records records = {0};
     code = st_git_push_check(g);

@@ -318,7 +318,7 @@ enum st_code st_ledger_order(struct st_ledger *s, struct st_entry e, struct st_c
     size_t total = first + count;
     bool is_tagged = s->tag != 0;
     for (size_t i = 0; i < count && s->job[0] != '\0'; i++)
-        is_tagged |= st_command_names_job(&commands[i]);
+        is_tagged |= st_command_asks_for_turn(&commands[i]);
     if (is_tagged)
         all[total++] = st_tag_command(s);
 

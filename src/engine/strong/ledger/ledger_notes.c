@@ -86,14 +86,14 @@ static bool names_record(const struct st_command *c)
     return c->kind == ST_CMD_DESCRIBE && st_str_equal(c->key, ST_STR(ST_RELEASED_RECORD_KEY));
 }
 
-uint64_t st_entry_named_record_ms(const struct st_entry *e)
+bool st_entry_names_record(const struct st_entry *e)
 {
     ST_AUTO(st_buf_release) struct st_buf scratch = st_buf_new();
     struct st_command c;
     for (size_t i = 0; i < e->count; i++)
         if (st_command_decode(st_entry_command(e, i), &scratch, &c) == ST_OK && names_record(&c))
-            return c.time_ms;
-    return 0;
+            return true;
+    return false;
 }
 
 static enum st_code note_released_record(struct st_ledger *s, const struct st_command *c)
@@ -146,7 +146,7 @@ void st_ledger_set_job(struct st_ledger *s, const char *name, uint64_t attempt)
         (void)snprintf(s->job, sizeof s->job, "%s", name);
 }
 
-bool st_command_names_job(const struct st_command *c)
+bool st_command_asks_for_turn(const struct st_command *c)
 {
     return c->kind == ST_CMD_GRANT ||
            (c->kind == ST_CMD_LEASE_ACQUIRE && c->lease == ST_LEASE_LOCK);
@@ -196,7 +196,7 @@ enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint6
         return code;
 
     struct st_grant_note note;
-    if (st_command_names_job(c)) {
+    if (st_command_asks_for_turn(c)) {
         note = (struct st_grant_note){.token = result->token, .run = c->run};
         st_tag_read_job(s, e, note.job);
         if (note.job[0] == '\0' && !st_machine_is_ephemeral(s->rules.machine))

@@ -41,9 +41,9 @@ enum st_code st_pruned_note_read(struct st_ledger *s, struct st_str key, uint64_
 
 /* --- for the other files of the ledger -------------------------------------------------------- */
 
-/* When the entry was made, on its proposer's wall clock. 0: it names no record. */
-uint64_t st_entry_named_record_ms(const struct st_entry *e);
-bool st_command_names_job(const struct st_command *c);
+bool st_entry_names_record(const struct st_entry *e);
+/* Whether it asks for a lock, or for the run of a key. The entry of a job then names that job. */
+bool st_command_asks_for_turn(const struct st_command *c);
 /* st_due_apply(), which also updates the notes. `position` is that of the command's entry. */
 enum st_code st_notes_apply(struct st_ledger *s, const struct st_entry *e, uint64_t position,
                             const struct st_command *c, struct st_ledger_result *result);

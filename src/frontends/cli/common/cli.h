@@ -76,12 +76,13 @@ enum cli_trait {
     CLI_WRAPS = 8,    /* passes a command's status on; its own statuses are 110 higher */
     CLI_ENDLESS = 16, /* runs for as long as its output has a reader */
     CLI_HIDDEN = 32,  /* not in help, man pages and suggestions */
-    CLI_PAGE_READS = 64,   /* the page may run it without a person's key */
-    CLI_PAGE_LISTS = 128,  /* the same, but only without arguments */
-    CLI_PAGE_ACTS = 256,   /* the page may run it for a person */
-    CLI_PASSES_ON = 512,   /* behind its first argument, an option that it lacks is an argument */
-    CLI_SYNCS = 1024,      /* it sends what cli_open() records, and calls st_background_resume() */
-    CLI_PASSES_ALL = 4096, /* each option that it lacks is an argument, wherever it stands */
+    CLI_PAGE_READS = 64,    /* the page may run it without a person's key */
+    CLI_PAGE_LISTS = 128,   /* the same, but only without arguments */
+    CLI_PAGE_ACTS = 256,    /* the page may run it for a person */
+    CLI_PASSES_ON = 512,    /* behind its first argument, an option that it lacks is an argument */
+    CLI_SYNCS = 1024,       /* it sends what cli_open() records, and calls st_background_resume() */
+    CLI_PASSES_ALL = 4096,  /* each option that it lacks is an argument, wherever it stands */
+    CLI_AWAITS_WORK = 8192, /* its --wait is for a task, a message, a lock or a key */
 };
 
 struct cli_command {

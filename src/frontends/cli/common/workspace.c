@@ -129,13 +129,23 @@ const char *cli_dir(const struct cli *c)
     return c->dir != NULL ? c->dir : ".";
 }
 
+static void tell_of_retries(void *c)
+{
+    cli_warn(c, "the shared ledger does not answer; Strata keeps trying to record the release");
+}
+
 int cli_open_as_agent(struct cli *c, const strata_options *options, strata **s, strata_error *error)
 {
     int code = strata_open(c->dir, options, s, error);
-    if (code == STRATA_OK)
-        st_grants_carry_files(*s);
-    if (code != STRATA_OK || c->named_by != CLI_NAMED_BY_SESSION)
+    if (code != STRATA_OK)
         return code;
+
+    st_grants_carry_files(*s);
+    st_release_on_retries(*s, tell_of_retries, c);
+    if (c->command != NULL && cli_has(c->command, CLI_AWAITS_WORK))
+        st_lib_wait_is_for_work(*s);
+    if (c->named_by != CLI_NAMED_BY_SESSION)
+        return STRATA_OK;
     /* If the name cannot be stored, the commands that need none still work. */
     if (strata_session_join(*s, &c->session) == STRATA_OK)
         c->agent = cli_format(c, "%s", strata_agent_name(*s));

@@ -1,6 +1,7 @@
 /* cmd_land.c - `land`: checks the tasks that wait to land, and moves their target. */
 #include "actions/output/landing_output.h"
 #include "actions/output/pull_request_output.h"
+#include "api/internal/remote_ledger.h"
 #include "base/os/process_link.h"
 #include "base/os/process_sandbox.h"
 #include "frontends/cli/common/cli.h"
@@ -200,7 +201,11 @@ static int open_as_lander(struct cli *c)
     strata_options options = cli_open_options(c);
     strata_error error = {0};
     int code = strata_open(c->dir, &options, &c->s, &error);
-    return code == STRATA_OK ? 0 : cli_refuse(c, code, error.hint, "%s", error.message);
+    if (code != STRATA_OK)
+        return cli_refuse(c, code, error.hint, "%s", error.message);
+
+    st_lib_wait_is_for_work(c->s);
+    return 0;
 }
 
 static bool is_not_asked_to_end(void *unused)
@@ -298,7 +303,7 @@ const struct cli_command cli_land_commands[] = {
      {{"strata land", "work the queue until it is empty"},
       {"strata land --follow", "keep running"},
       {"strata land --wait 10m", "wait for your edits to be committed, or for a fix of the target branch"}},
-     cmd_land, 0},
+     cmd_land, CLI_AWAITS_WORK},
     {0},
 };
 /* clang-format on */

@@ -42,7 +42,7 @@ begin_wait() { # begin_wait WORDS...
 }
 
 learns() { # learns TEXT [FILE]
-    pass_time 6
+    pass_time 8
     patiently grep -q "$1" "${2:-$TOP/answer}"
 }
 
@@ -153,6 +153,42 @@ has_paused() { # has_paused TRACE
     run ! has_paused renewal
     pass_time 15
     wait "$WAITER"
+}
+
+# Before this clone's first push arrives, `b` runs the command.
+b_comes_first() { # b_comes_first WORDS...
+    local line
+    printf -v line ' %q' "$STRATA" "$@"
+    echo "[ -s '$TOP/attempts' ] || (unset GIT_DIR GIT_CONFIG_PARAMETERS; cd '$TOP/b' && $line); echo >>'$TOP/attempts'" >"$TOP/rival"
+    git config remote.origin.receivepack "bash '$TOP/rival' </dev/null >/dev/null 2>&1; git-receive-pack"
+}
+
+@test "a waiter that has lost the race for a lock does not push again" {
+    b_comes_first lock acquire deploy --agent bob
+    try 115 lock deploy -- true
+    has "$stderr" "held by bob"
+    same "$(count attempts)" 1
+}
+
+@test "a caller that has lost the race for a key does not push again" {
+    b_comes_first once --key mail -- echo sent
+    try 0 once --key mail -- echo sent
+    has "$stderr" "not run again"
+    same "$(count attempts)" 1
+}
+
+@test "a machine that has had the lock lets the one before it go first, unless that stays away" {
+    token=$(in_b lock acquire deploy --agent bob)
+    begin_wait lock deploy --wait 1h -- echo first
+    in_b lock release deploy --token "$token" --agent bob
+    learns first
+    wait "$WAITER"
+
+    before=$(pushes)
+    begin_wait lock deploy --wait 1h -- echo second
+    sleep 1
+    same "$(pushes)" "$before"
+    learns second
 }
 
 @test "--wait limits the time for lost races" {
