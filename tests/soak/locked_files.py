@@ -1,5 +1,8 @@
 """Agents on several replicas change a counter file and a list file under one lock. locked_rules.py judges them.
 
+Each holder also does what would look like an accident without the lock: it sets a flag back, restores a file with
+its old time, or drains a folder.
+
 `strata lock` exits with 0 even if its release fails, and `lock release` does so after the lease has expired.
 So a holder counts as having released only if the ledger says so too.
 """
@@ -10,13 +13,14 @@ from typing import Callable
 
 from caller import TOO_SLOW, Caller
 from journal import TAG, numbers_in, say, tag
-from locked_rules import History, Holding, faults_at_rest
+from locked_rules import History, Holding, faults_at_rest, overruled_files
 from process import CONFLICT, Answer
 from world import Copy, World
 
 LOCK = "locked-files"
 FOLDER = "locked"
 PATHS = COUNTER, LIST = f"{FOLDER}/counter.txt", f"{FOLDER}/list.md"
+FLAG, SETTINGS, OUTBOX = f"{FOLDER}/flag.txt", f"{FOLDER}/settings.txt", f"{FOLDER}/outbox"
 WARNING = "did not follow"
 HANDOVERS_MIN = 3  # for each whole round
 
@@ -36,6 +40,14 @@ echo "token $STRATA_FENCE read $last from $source and $list end"
 echo "$((last + 1)) $HOLDER" >../counter.new && mv ../counter.new {COUNTER} || exit {CANNOT_WRITE}
 sleep 0.05
 echo "- $HOLDER" >>{LIST} || exit {CANNOT_WRITE}
+
+case $((last % 6)) in
+0) cp -p {SETTINGS} ../settings.old && echo "trial $last" >../settings.new && mv ../settings.new {SETTINGS} ;;
+1 | 2) [ ! -e ../settings.old ] || cp -p ../settings.old {SETTINGS} ;;
+3) mkdir -p {OUTBOX} && for mail in $(seq 12); do echo "mail $mail" >{OUTBOX}/$mail.txt; done ;;
+4) rm -f {OUTBOX}/*.txt ;;
+esac
+if grep -qx on {FLAG}; then echo off; else echo on; fi >../flag.new && mv ../flag.new {FLAG} || exit {CANNOT_WRITE}
 """
 REPORT = re.compile(rf"token (\d+) read (\d+) from {TAG} and (.*) end\n", re.S)
 
@@ -44,6 +56,8 @@ def create(copy: Copy) -> None:
     (copy.root / FOLDER).mkdir()
     (copy.root / COUNTER).write_text(f"0 {tag(0)}\n")
     (copy.root / LIST).write_text("# Holders\n")
+    (copy.root / FLAG).write_text("off\n")
+    (copy.root / SETTINGS).write_text("stable\n")
 
 
 class LockedFiles:
@@ -130,6 +144,9 @@ class Holder(Caller):
         journal = self.world.journal
         if script.status == CANNOT_WRITE and not self.copy.full.since(script.began):
             journal.fault("a holder cannot write", f"{tag(name)} on {self.copy.name}: {script.err}")
+
+        for path in overruled_files(at_grant + at_release):
+            journal.fault("a holder was overruled", f"{tag(name)} on {self.copy.name}: {path}")
 
         report = REPORT.match(script.out)
         if not report:

@@ -12,8 +12,11 @@ without a warning also passes on the elements that its holder has read.
 
 If neither of two holders is due to the other, their writes are concurrent, and the counter may show either number.
 So the counter names its writer. It may fall behind a holder only if it has counted on from such a concurrent write.
+
+Only holders write these files, and they mean what they do. So a warning that one is on hold or missing is a fault.
 """
 
+import re
 from collections import defaultdict
 from dataclasses import dataclass, field
 from typing import Collection, Iterator
@@ -121,3 +124,7 @@ def faults_at_rest(elements: list[int], released: Collection[int]) -> Iterator[t
         yield "element lost for good", f"w{name}w"
     if len(set(elements)) < len(elements):
         yield "element twice", ", ".join(f"w{name}w" for name in sorted(set(elements)) if elements.count(name) > 1)
+
+
+def overruled_files(warnings: str) -> list[str]:
+    return re.findall(r"(locked/\S+) \((?:here: |on \S+: )?(?:on hold|missing)\)", warnings)

@@ -2,7 +2,7 @@
 
 import unittest
 
-from locked_rules import History, Holding, faults_at_rest
+from locked_rules import History, Holding, faults_at_rest, overruled_files
 
 TWICE, BACK, MISSING = "number twice", "the counter went back", "missing element"
 
@@ -35,6 +35,10 @@ class Rules(unittest.TestCase):
         self.hold("b", 1, [1], released=False, grant_warned=True)
         self.hold("a", 2, [1, 2])
         self.expect("too few handovers to judge", handovers_min=1)
+
+    def test_no_hold_is_excused(self):
+        warning = "did not follow: locked/a.txt (on hold), locked/b.txt (on pi: missing), locked/c.txt (not recorded yet)"
+        self.assertEqual(overruled_files(warning), ["locked/a.txt", "locked/b.txt"])
 
     def test_stale_counter(self):
         self.hold("a", 0, [])

@@ -15,8 +15,8 @@
 static const struct param param_unseen = {
     .name = "unseen",
     .option = "--unseen",
-    .help =
-        "list values that an agent overwrote without reading them, and guesses about saved files",
+    .help = "list values that an agent overwrote without reading them, guesses about saved files, "
+            "and large removals that need no answer",
     .type = PARAM_FLAG,
 };
 
@@ -89,22 +89,33 @@ static int list_unseen(struct action_call *call)
     if (code != STRATA_OK)
         return code;
 
+    json_auto_t *removals = NULL;
+    code = cases_unseen_removals(call->s, &removals);
+    if (code != STRATA_OK)
+        return code;
+
     json_t *entries = action_list_json(call);
     json_auto_t *writers = json_object();
     for (size_t i = 0; i < json_array_size(entries); i++)
         out_json_name_writers(call->s, json_array_get(entries, i), writers);
-    return action_pack(call, "{s:o,s:b,s:[],s:[]}", "pending", entries, "more", call->more,
-                       "operations", "tasks");
+    return action_pack(call, "{s:o,s:b,s:[],s:[],s:O*}", "pending", entries, "more", call->more,
+                       "operations", "tasks", "removals",
+                       json_array_size(removals) > 0 ? removals : NULL);
 }
 
 static void unseen_text(struct action_call *call, FILE *f)
 {
     const json_t *entries = json_object_get(call->result, "pending");
-    if (json_array_size(entries) == 0) {
+    const json_t *removals = json_object_get(call->result, "removals");
+    if (removals != NULL)
+        cases_put(f, removals, CASE_LINES_LISTED);
+    else if (json_array_size(entries) == 0)
         (void)fputs("no unseen changes are listed\n", f);
+    if (json_array_size(entries) == 0)
         return;
-    }
 
+    if (removals != NULL)
+        (void)fputc('\n', f);
     for (size_t i = 0; i < json_array_size(entries); i++)
         put_unseen(f, json_array_get(entries, i));
 

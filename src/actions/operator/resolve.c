@@ -385,6 +385,8 @@ static int resolve_all(struct action_call *call)
     const char *entity = action_text(call, &param_under);
     int code = only_seen ? mark_all_seen(call->s, entity, &count)
                          : strata_resolve_all(call->s, entity, &count);
+    if (code == STRATA_OK && only_seen && entity == NULL)
+        code = resolve_accept_unseen_removals(call->s, &count);
     if (code != STRATA_OK)
         return action_fail_midway(call, code, count);
     return action_pack(call, "{s:I}", "count", (json_int_t)count);

@@ -60,6 +60,18 @@ int resolve_deletion(struct action_call *call, bool has_other_options)
                        (json_int_t)count);
 }
 
+int resolve_accept_unseen_removals(strata *s, size_t *count)
+{
+    json_auto_t *removals = NULL;
+    int code = cases_unseen_removals(s, &removals);
+    for (size_t i = 0; code == STRATA_OK && i < json_array_size(removals); i++) {
+        const char *id = out_json_get(json_array_get(removals, i), "id");
+        code = st_removal_answer(s, id + strlen(CASE_DELETION_PREFIX), false, &(size_t){0});
+        *count += code == STRATA_OK;
+    }
+    return code;
+}
+
 void resolve_say_deletion(struct action_call *call)
 {
     const char *id = out_json_get(call->result, "settled");

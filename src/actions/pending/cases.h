@@ -87,12 +87,16 @@ struct case_query {
     bool brief;     /* skips the costly parts: blocked tasks, evidence and answers */
     /* Cases that can wait come last, and the overlaps of a file count once towards the limit. */
     bool for_people;
+    bool unseen; /* instead of the large removals that need an answer, those that were meant */
     bool with_aliases; /* adds the member "aliases"; those of a conflict are ID@SINCE */
 };
 
 /* Sets *out to a new {"cases", "more", "total", "counts"}, the most blocking and oldest case first.
  * Returns a code of strata.h. */
 int cases_list(strata *s, const struct case_query *query, json_t **out);
+
+/* Sets *out to a new array of the large removals that only `pending --unseen` lists. */
+int cases_unseen_removals(strata *s, json_t **out);
 
 /* False: the id is not KIND:SUBJECT:TIME. */
 bool case_id_split(const char *id, enum case_kind *kind, char subject[STRATA_NAME_SIZE_MAX + 1],

@@ -123,11 +123,22 @@ int deletion_cases_find(struct case_search *all)
     ST_AUTO(st_git_users_release) struct st_git_users users = {0};
     struct deletion_item d = {all, &users, .paths = paths};
     int code = st_git_users_read(all->s, &users);
-    if (code == STRATA_OK)
-        code = st_removed_file_each(all->s, add_file, &d);
+    if (code == STRATA_OK && !all->query->unseen)
+        code = st_removed_file_each(all->s, false, add_file, &d);
+    if (code == STRATA_OK && (all->query->unseen || all->query->id != NULL))
+        code = st_removed_file_each(all->s, true, add_file, &d);
     if (code == STRATA_OK)
         code = add_item(&d);
     json_decref(d.evidence);
+    return code;
+}
+
+int cases_unseen_removals(strata *s, json_t **out)
+{
+    json_auto_t *page = NULL;
+    struct case_query query = {.kinds = 1U << CASE_DELETION, .unseen = true};
+    int code = cases_list(s, &query, &page);
+    *out = json_incref(json_object_get(page, "cases"));
     return code;
 }
 

@@ -211,7 +211,7 @@ void restore(const char *replica, const char *if_any)
 {
     ST_AUTO(st_buf_release) struct st_buf key = st_buf_new();
     strata *s = open_updated(replica);
-    ok(s, st_removed_file_each(s, note_first_key, &key));
+    ok(s, st_removed_file_each(s, false, note_first_key, &key));
     assert_true(key.n > 0 || if_any != NULL);
 
     if (key.n > 0) {
@@ -334,7 +334,7 @@ void nothing_is_pending(const char *replica, const char *unused)
 
     ST_AUTO(st_buf_release) struct st_buf found = st_buf_new();
     strata *s = open_updated(replica);
-    ok(s, st_removed_file_each(s, note_first_key, &found));
+    ok(s, st_removed_file_each(s, false, note_first_key, &found));
     ok(s, st_problem_file_each(s, note_problem, &found));
     strata_close(s);
     assert_string_equal(st_buf_text(&found), "");

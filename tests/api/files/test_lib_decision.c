@@ -355,6 +355,42 @@ static void test_beside_a_backup(void **state)
     }
 }
 
+static void test_under_a_lock(void **state)
+{
+    (void)state;
+    static const char deleted[] = "delete: the holder of a lock or key has removed it";
+    static const char restored[] = "hold: an earlier text is back with its old time";
+    /* clang-format off */
+    static const struct {
+        struct st_file_facts file;
+        uint64_t meant_ms;
+        bool has_files_left;
+        const char *order;
+    } rows[] = {
+        {{EDITED, .earlier_edits = 2, .has_old_mtime = true},      NOW_MS - 1,    true,  FROM_SHOWN},
+        {{EDITED, .earlier_edits = 2, .has_old_mtime = true},      NOW_MS + 1000, true,  restored},
+        {{SHOWN("# M\na\n"), SAVED("# M\nblank\n")},               NOW_MS - 1,    true,  FROM_SHOWN},
+        {{SHOWN("a\n"), .disk = ST_DISK_VANISHED},                 NOW_MS - 1,    true,  deleted},
+        {{SHOWN("a\n"), .disk = ST_DISK_VANISHED, .held_move = "x"}, NOW_MS - 1,  true,  deleted},
+        {{SHOWN("a\n"), .disk = ST_DISK_VANISHED},                 NOW_MS - 1,    false, "ask: that is over half of its files"},
+        {{SHOWN("a\n"), SAVED(CONFLICT)},                          NOW_MS - 1,    true,  "hold: it has new conflict markers"},
+        {{BY_GIT(BACK, "a\n"), SAVED("a\n"), .git.is_unedited = true}, NOW_MS - 1, true, "hold: Git has put back another text"},
+    };
+    /* clang-format on */
+    const struct st_directory_facts notes = {"notes/", .file_count = 13};
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct st_file_facts files[12] = {rows[i].file};
+        for (size_t k = 1; k < 12; k++)
+            files[k] = (struct st_file_facts){SHOWN("mail\n"), .disk = ST_DISK_VANISHED};
+        for (size_t k = 0; k < 12; k++)
+            complete(&files[k], k);
+        check((struct st_update_facts){files, 12, &notes, .directory_count = 1,
+                                       .meant_ms = rows[i].meant_ms,
+                                       .has_files_left = rows[i].has_files_left},
+              rows[i].order);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -363,7 +399,7 @@ int main(void)
         cmocka_unit_test(test_namesakes),  cmocka_unit_test(test_missing_files),
         cmocka_unit_test(test_marks),      cmocka_unit_test(test_mass_deletions),
         cmocka_unit_test(test_moves),      cmocka_unit_test(test_beside_a_backup),
-        cmocka_unit_test(test_open_files),
+        cmocka_unit_test(test_open_files), cmocka_unit_test(test_under_a_lock),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -5,11 +5,11 @@
 #include "api/files/update/locking.h"
 #include "api/internal/front_files.h"
 
-int st_removed_file_each(strata *s, int (*visit)(void *arg, const struct st_removed_file *file),
-                         void *arg)
+int st_removed_file_each(strata *s, bool meant,
+                         int (*visit)(void *arg, const struct st_removed_file *file), void *arg)
 {
     ST_AUTO(st_removals_release) struct st_removals open = {0};
-    int code = st_removals_read(s, &open);
+    int code = meant ? st_removals_read_meant(s, &open) : st_removals_read(s, &open);
     if (code != STRATA_OK || open.count == 0)
         return code;
 
@@ -38,6 +38,8 @@ static int answer(strata *s, const char *key, bool restore, size_t *count)
     ST_AUTO(st_removals_release) struct st_removals open = {0};
     ST_AUTO(st_file_ops_release) struct st_file_ops closing = {0};
     int code = st_removals_read(s, &open);
+    if (code == STRATA_OK)
+        code = st_removals_read_meant(s, &open);
     for (size_t i = 0; code == STRATA_OK && i < open.count; i++) {
         if (strcmp(open.list[i].key, key) != 0)
             continue;

@@ -209,6 +209,18 @@ static bool was_renamed(const struct update_survey *survey, const struct st_file
     return st_map_get(&survey->moves, CONTENT_WENT, st_map_key(&f->content)) != 0;
 }
 
+/* The holder of a lock or key has made the change, so it is no accident. A missing file has no time, but the grant
+ * has dealt with those that were missing before. */
+static bool is_meant(const struct update_survey *survey, const struct st_file_facts *f)
+{
+    const struct st_update_facts *u = survey->update;
+    if (u->meant_ms == 0)
+        return false;
+    if (f->disk == ST_DISK_VANISHED)
+        return u->has_files_left;
+    return f->time_ms + ST_STAMP_GRAIN_NS / ST_NS_PER_MS >= u->meant_ms;
+}
+
 enum directory_test { ANY_DIRECTORY, LOSES_MOST, AWAITS_ANSWER };
 
 /* The first tracked directory that has the file and passes the test; NULL. */
@@ -273,6 +285,8 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
         return ask_about(directory, ST_REASON_BEFORE_STASH);
     if (directory != NULL && is_removed_by_git(survey, f))
         return decide_removed_by_git(survey, f, directory);
+    if (is_meant(survey, f) && !f->is_named)
+        return order_to(ST_ACTION_DELETE, "the holder of a lock or key has removed it");
     if (directory != NULL && f->held_move != NULL)
         return ask_about(directory, f->held_move);
     if (directory != NULL && emptied == NULL && survey->restores_backup)
@@ -341,7 +355,7 @@ static bool is_from_backup(const struct update_survey *survey, const struct st_f
     bool was_shared = f->earlier_edits != 0 || f->was_saved || f->may_be_dropped;
     bool was_just_deleted = follows_deletion(f) && f->time_ms < f->deleted_here_ms + REINSTALL_MS;
     bool is_reinstalled = was_just_deleted && f->earlier_edits == f->now.edits;
-    bool time_is_explained = is_reinstalled || was_renamed(survey, f);
+    bool time_is_explained = is_reinstalled || was_renamed(survey, f) || is_meant(survey, f);
     return was_shared && f->has_old_mtime && f->text.n > 0 && !time_is_explained;
 }
 
@@ -358,7 +372,7 @@ static bool is_written_anew(const struct update_survey *survey, const struct st_
         return count_beyond(f->shown_text, f->text) > 0;
 
     bool has_lost_others = f->has_lost_folder || find_directory(survey, f, LOSES_MOST) != NULL;
-    return has_lost_others && !keeps_most_lines(f);
+    return has_lost_others && !keeps_most_lines(f) && !is_meant(survey, f);
 }
 
 /* Git may bring a text whose records came first, and a process may have died after writing one. */
@@ -457,7 +471,8 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
         return order_to(ST_ACTION_COMBINE, "it is an edit of a commit that was never shared");
 
     /* A backup may have a text that no update saw, or the file was edited after its return. */
-    if (survey->restores_backup && count_beyond(f->shown_text, f->text) > 0)
+    bool may_be_restored = survey->restores_backup && !is_meant(survey, f);
+    if (may_be_restored && count_beyond(f->shown_text, f->text) > 0)
         return hold_as(ST_PROBLEM_OLD_TEXT, "it lacks lines, and others are back from a backup");
     return order_to(ST_ACTION_RECORD, NULL);
 }

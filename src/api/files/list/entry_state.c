@@ -149,6 +149,16 @@ bool st_entry_has_text(const struct st_file_entry *e)
     return e->kind == ST_ENTRY_FILE || e->kind == ST_ENTRY_VIEW;
 }
 
+bool st_files_has_any_present(const struct st_file_list *r)
+{
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool was_seen = e->content != 0 || (e->is_new && !e->has_news);
+        if (e->kind == ST_ENTRY_FILE && was_seen && !e->is_dropped && !e->file.has_vanished)
+            return true;
+    }
+    return false;
+}
+
 const char *st_entry_why_held_back(const struct st_file_entry *e)
 {
     if (!st_entry_has_text(e) || e->is_dropped)

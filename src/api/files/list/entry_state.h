@@ -12,6 +12,8 @@ void st_guess_journal_replay(strata *s);
 /* Before the list is saved: guesses follow their renamed files, and named files join a whole directory. */
 void st_entries_settle(strata *s);
 bool st_files_have_whole_directory(const struct st_file_list *r);
+/* Whether a tracked file is on disk, as far as the current update knows. */
+bool st_files_has_any_present(const struct st_file_list *r);
 
 /* Why the last update has held the file back; NULL: it has not. A file that is left out is not held back,
  * because no replica misses an edit of it. */

@@ -10,6 +10,7 @@
 #define TURN      "-turn"
 /* A holder that dies leaves its mark behind. Without a mark, a release only names more files. */
 #define MARK_AGE_MS_MAX (UINT64_C(24) * 60 * 60 * 1000)
+#define MEANT_MS        (UINT64_C(10) * 60 * 1000)
 #define ANY_TOKEN       0
 
 struct mark_search {
@@ -39,8 +40,13 @@ static int visit_mark(void *arg, const char *name)
         return 0;
 
     search->found.latest_ms = MAX(search->found.latest_ms, time_ms);
-    if (st_take_text(&rest, TURN))
-        search->found.turn_ms = MAX(search->found.turn_ms, time_ms);
+    if (!st_take_text(&rest, TURN))
+        return 0;
+
+    search->found.turn_ms = MAX(search->found.turn_ms, time_ms);
+    bool is_earliest = search->found.meant_ms == 0 || time_ms < search->found.meant_ms;
+    if (is_earliest && now_ms <= time_ms + MEANT_MS)
+        search->found.meant_ms = time_ms;
     return 0;
 }
 

@@ -6,6 +6,9 @@
  *
  * While a mark exists, Strata does not guess that a writer has missed an earlier line. The holder of a lock or key may
  * also replace a line without reading it. But a machine has claims for hours, and other writers need that protection.
+ *
+ * What changes in the first ten minutes of a lock or key is *meant*: no guess about an accident holds it. A longer
+ * grant, such as that of a standby server, says nothing about a single change.
  */
 #ifndef ST_GRANT_MARKS_H
 #define ST_GRANT_MARKS_H
@@ -15,7 +18,8 @@
 /* The times of marks; 0: there is none. */
 struct st_grant_times {
     uint64_t latest_ms;
-    uint64_t turn_ms; /* the latest of a lock or key */
+    uint64_t turn_ms;  /* the latest of a lock or key */
+    uint64_t meant_ms; /* the earliest of those whose changes are meant */
 };
 
 void st_grant_mark_add(strata *s, uint64_t token, bool is_turn);

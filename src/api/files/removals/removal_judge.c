@@ -166,6 +166,8 @@ static void judge_by_folder(const struct st_map *counts, struct st_judged_file *
     bool lacks_lines = file->fate == ST_FATE_DELETED || !st_loss_is_repaired(file->lines);
     if (!lacks_lines || is_renamed(file) || is_edited(file->lines))
         return;
+    if (file->is_meant && !is_gone(file))
+        return;
 
     struct st_str folder = {file->path, 0};
     do {

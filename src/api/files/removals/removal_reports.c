@@ -8,6 +8,7 @@
 #include <stdlib.h>
 
 #define OPEN    "open"
+#define MEANT   "meant"
 #define DECIDED "decided"
 
 void st_removals_release(struct st_removals *all)
@@ -57,10 +58,10 @@ struct st_str st_removal_member_path(struct st_str member)
 }
 
 /* Skips a member that it does not understand, since anyone can write facts. */
-static bool add_member(struct st_removals *all, const struct st_item *item)
+static bool add_member(struct st_removals *all, const struct st_item *item, bool is_meant)
 {
-    struct st_file_removal removal = {.replica = item->dot.writer.replica,
-                                      .reported_ms = item->time.ms};
+    struct st_file_removal removal = {
+        .is_meant = is_meant, .replica = item->dot.writer.replica, .reported_ms = item->time.ms};
     struct st_str rest = item->value;
     struct st_str key = st_take_until(&rest, ' ');
     if (!take_fate(&rest, &removal) || rest.n > ST_FILE_PATH_MAX || st_name_check(rest) != ST_OK ||
@@ -92,21 +93,36 @@ static enum st_code read_attribute(strata *s, const char *name, struct st_attrib
                              &s->read, out);
 }
 
-int st_removals_read(strata *s, struct st_removals *out)
+static struct st_str set_name(bool is_meant)
+{
+    return st_str_of(is_meant ? MEANT : OPEN);
+}
+
+static int read_set(strata *s, bool is_meant, struct st_removals *out)
 {
     int code = st_lib_begin(s);
     if (code != STRATA_OK)
         return code;
 
     struct st_attribute open;
-    enum st_code got = read_attribute(s, OPEN, &open);
+    enum st_code got = read_attribute(s, set_name(is_meant).p, &open);
     for (size_t i = 0; got == ST_OK && i < open.count; i++)
-        if (open.items[i].kind == ST_ITEM_MEMBER && !add_member(out, &open.items[i]))
+        if (open.items[i].kind == ST_ITEM_MEMBER && !add_member(out, &open.items[i], is_meant))
             got = ST_NO_MEMORY;
 
     if (out->count > 1)
         qsort(out->list, out->count, sizeof *out->list, compare_removals);
     return st_lib_end_with(s, got);
+}
+
+int st_removals_read(strata *s, struct st_removals *out)
+{
+    return read_set(s, false, out);
+}
+
+int st_removals_read_meant(strata *s, struct st_removals *out)
+{
+    return read_set(s, true, out);
 }
 
 size_t st_removals_item_end(const struct st_removals *all, size_t first)
@@ -151,15 +167,17 @@ bool st_removal_report(struct st_file_ops *ops, const struct st_file_removal *re
     }
     st_buf_printf(&member, " %s", removal->path);
 
-    struct st_op op = {.kind = ST_OP_ADD, .attribute = ST_STR(OPEN), .value = st_buf_str(&member)};
+    struct st_op op = {
+        .kind = ST_OP_ADD, .attribute = set_name(removal->is_meant), .value = st_buf_str(&member)};
     return !member.failed && collect(ops, removal->agent, op);
 }
 
 bool st_removal_close(struct st_file_ops *ops, const struct st_file_removal *removal,
                       const char *agent)
 {
-    struct st_op op = {
-        .kind = ST_OP_REMOVE, .attribute = ST_STR(OPEN), .value = st_str_of(removal->member)};
+    struct st_op op = {.kind = ST_OP_REMOVE,
+                       .attribute = set_name(removal->is_meant),
+                       .value = st_str_of(removal->member)};
     return collect(ops, agent, op);
 }
 

@@ -10,6 +10,9 @@
  * Any answer takes the members out. A set has no conflicts, so replicas may answer concurrently. A
  * conflict would not do as the item: version 0.7.0 would offer to settle it, and restore nothing.
  *
+ * A removal that was surely meant goes into the set "meant" instead. Only `pending --unseen` lists those. Nobody has
+ * to answer them, so the set keeps only the latest items.
+ *
  * The attribute "decided" is only ever unset. Deletions before the time of that are not reported
  * again, since an operator has accepted or ordered them.
  */
@@ -31,6 +34,7 @@ struct st_file_removal {
     uint64_t first_ms;            /* the time of the first; only before it is reported */
     bool adds_binary;             /* one of them does; the same */
     const char *agent;
+    bool is_meant; /* which set it is in */
     /* Of a reported one: */
     const char *member;
     uint64_t replica, reported_ms;
@@ -50,6 +54,8 @@ bool st_removals_add(struct st_removals *all, struct st_file_removal removal);
 struct st_str st_removal_member_path(struct st_str member);
 /* Reads the open reports. Those of one item are adjacent, the latest first. */
 int st_removals_read(strata *s, struct st_removals *out);
+/* The same for those that were meant. */
+int st_removals_read_meant(strata *s, struct st_removals *out);
 /* The index after the last removal of the item that begins at `first`. */
 size_t st_removals_item_end(const struct st_removals *all, size_t first);
 /* Within a read. 0: never. */

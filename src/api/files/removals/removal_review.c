@@ -7,6 +7,8 @@
 #include "api/files/removals/removal_review.h"
 
 #include "api/facts/facts.h"
+#include "api/files/list/entry_state.h"
+#include "api/files/list/grant_marks.h"
 #include "api/files/recording/appending.h"
 #include "api/files/removals/removal_repair.h"
 #include "api/files/removals/removal_undo.h"
@@ -21,10 +23,13 @@
 
 /* Deletions this long before a mass deletion is put on hold are taken for its start. Milliseconds. */
 #define HOLD_WINDOW_MS 30000
+/* A script may drain a folder every few minutes. The history has the earlier removals too. */
+#define MEANT_ITEMS_MAX 20
 
 struct removal_review {
     strata *s;
     uint64_t replica, now_ms;
+    uint64_t meant_ms; /* since when a lock or key makes these removals meant; 0: none does */
     struct st_removals found; /* the first `fresh_count` happened under this lock */
     size_t fresh_count;
     bool has_deletion;
@@ -196,6 +201,8 @@ static enum st_code read_earlier_deletions(struct removal_review *v)
     uint64_t window_ms = v->has_deletion ? ST_REMOVAL_WINDOW_MS : HOLD_WINDOW_MS;
     if (v->now_ms > since_ms + window_ms)
         since_ms = v->now_ms - window_ms;
+    if (v->meant_ms != 0)
+        since_ms = v->meant_ms - 1;
     if (code == ST_OK)
         code = st_tracked_paths_below(v->s, "./", &paths);
 
@@ -258,7 +265,8 @@ static int observe_removal(struct removal_review *v, size_t index)
     struct st_file_removal *removal = &v->found.list[index];
     struct st_removal_texts *texts = &v->texts[index];
     struct st_judged_file *file = &v->files[index];
-    *file = (struct st_judged_file){.path = removal->path, .is_fresh = index < v->fresh_count};
+    *file = (struct st_judged_file){
+        .path = removal->path, .is_fresh = index < v->fresh_count, .is_meant = v->meant_ms != 0};
     const struct st_file_entry *e = st_files_entry(v->s, removal->path);
     if (e != NULL && e->is_new)
         file->fate = ST_FATE_NEW;
@@ -352,7 +360,8 @@ static const char *join_open_items(struct removal_review *v, const struct st_rem
     const char *key = NULL;
     for (const struct st_file_removal *old = open->list; old < open->list + open->count; old++) {
         struct st_file_removal *new = find_removal(v, st_str_of(old->path));
-        if (new == NULL || v->files[new - v->found.list].reason == NULL)
+        bool is_of_other_grant = old->is_meant && old->reported_ms < v->meant_ms;
+        if (new == NULL || v->files[new - v->found.list].reason == NULL || is_of_other_grant)
             continue;
 
         if (key == NULL)
@@ -373,29 +382,55 @@ static void date_recreated_files(struct removal_review *v)
             v->found.list[i].deleted_ms = v->found.list[i].first_ms;
 }
 
+static size_t count_later_items(const struct st_removals *all, uint64_t time_ms)
+{
+    size_t count = 0;
+    for (size_t first = 0; first < all->count; first = st_removals_item_end(all, first))
+        count += all->list[first].reported_ms > time_ms;
+    return count;
+}
+
+/* Makes room for one more item. False: out of memory. */
+static bool close_oldest_items(const struct st_removals *meant, struct st_file_ops *ops)
+{
+    for (size_t first = 0, end; first < meant->count; first = end) {
+        end = st_removals_item_end(meant, first);
+        bool stays = count_later_items(meant, meant->list[first].reported_ms) + 1 < MEANT_ITEMS_MAX;
+        for (size_t i = first; !stays && i < end; i++)
+            if (!st_removal_close(ops, &meant->list[i], ST_REPAIR_AGENT))
+                return false;
+    }
+    return true;
+}
+
 static int report(struct removal_review *v)
 {
     ST_AUTO(st_removals_release) struct st_removals open = {0};
     ST_AUTO(st_file_ops_release) struct st_file_ops ops = {0};
-    int code = st_removals_read(v->s, &open);
+    bool is_meant = v->meant_ms != 0;
+    int code = is_meant ? st_removals_read_meant(v->s, &open) : st_removals_read(v->s, &open);
     if (code != STRATA_OK)
         return code;
 
     char new_key[32];
-    snprintf(new_key, sizeof new_key, "%08" PRIx32 ":%" PRIx64, (uint32_t)v->replica, v->now_ms);
+    snprintf(new_key, sizeof new_key, "%08" PRIx32 ":%" PRIx64, (uint32_t)v->replica,
+             is_meant ? v->meant_ms : v->now_ms);
     date_recreated_files(v);
     bool failed = false;
     const char *open_key = join_open_items(v, &open, &ops, &failed);
+    if (is_meant && open_key == NULL)
+        failed |= !close_oldest_items(&open, &ops);
 
     for (size_t i = 0; i < v->found.count; i++) {
-        const struct st_file_removal *removal = &v->found.list[i];
+        struct st_file_removal *removal = &v->found.list[i];
         if (v->files[i].reason == NULL || removal->key != NULL)
             continue;
         ST_TRACE("removal: %s: %s", removal->path, v->files[i].reason);
+        removal->is_meant = is_meant;
         failed |= !st_removal_report(&ops, removal, open_key != NULL ? open_key : new_key);
     }
     code = failed ? st_lib_no_memory(v->s) : st_files_write(v->s, &ops);
-    if (code == STRATA_OK && open_key == NULL)
+    if (code == STRATA_OK && open_key == NULL && !is_meant)
         st_lib_notice(v->s, "a large removal from tracked files is recorded for every replica; "
                             "to undo or accept it, see: strata pending");
     return code;
@@ -417,7 +452,12 @@ static int review(struct removal_review *v)
         return v->has_deletion ? note_decision(v->s) : STRATA_OK;
 
     code = judge(v);
-    return code == STRATA_OK && any_is_large(v) ? report(v) : code;
+    if (code == STRATA_OK && any_is_large(v))
+        code = report(v);
+
+    /* Otherwise the next deletion without a lock would add up with these. */
+    bool is_decided = v->meant_ms != 0 && v->has_deletion;
+    return code == STRATA_OK && is_decided ? note_decision(v->s) : code;
 }
 
 static int report_large_removals(strata *s)
@@ -426,6 +466,9 @@ static int report_large_removals(strata *s)
     struct removal_review v = {.s = s,
                                .replica = st_log_writer(&s->log).replica,
                                .now_ms = s->log.env->wall_ms(s->log.env->ctx)};
+    if (st_files_has_any_present(&s->files->registry))
+        v.meant_ms = st_grant_marks_read(s).meant_ms;
+
     int code = review(&v);
     review_release(&v);
     return code;
