@@ -29,18 +29,20 @@
 /* --- the records ------------------------------------------------------------------------------ */
 
 /* After an error, the update of the files says what is wrong. */
-static bool has_record(strata *s, struct st_dot record)
+static bool is_awaited(strata *s, struct st_dot record)
 {
     if (st_lib_begin(s) != STRATA_OK)
-        return true;
+        return false;
 
     const struct st_state *state;
     ST_AUTO(st_vector_release) struct st_vector applied = {.alloc = s->log.alloc};
     bool is_read = st_index_state(s->index, &state) == ST_OK &&
                    st_vector_join(&applied, &state->applied) &&
                    st_vector_unfold(s, state, &applied) == ST_OK;
+    bool is_missing = is_read && !st_vector_has(&applied, record);
+    bool may_come = is_missing && !st_replica_is_gone(s, record.writer.replica);
     st_lib_end(s);
-    return !is_read || st_vector_has(&applied, record);
+    return may_come;
 }
 
 static struct st_pathname missed_path(const strata *s, struct st_dot record)
@@ -69,7 +71,8 @@ static void note_missed(const strata *s, struct st_dot record)
 static void warn_of_missed(struct st_grant_step *step, struct st_dot record)
 {
     int64_t since_ns = st_file_mtime_ns(missed_path(step->s, record).text);
-    if (since_ns != 0 && since_ns + WARNING_NS < st_clock_ns(ST_CLOCK_WALL))
+    bool is_old = since_ns != 0 && since_ns + WARNING_NS < st_clock_ns(ST_CLOCK_WALL);
+    if (is_old && !step->caller->has_strict_files)
         return;
 
     char text[sizeof step->s->notices[0]];
@@ -83,14 +86,14 @@ static void warn_of_missed(struct st_grant_step *step, struct st_dot record)
 static void await_record(struct st_grant_step *step, struct st_dot record, uint64_t until_ms)
 {
     strata *s = step->s;
-    if (record.writer.replica == s->log.identity.replica || has_record(s, record))
+    if (record.writer.replica == s->log.identity.replica || !is_awaited(s, record))
         return;
 
     if (!was_missed(s, record)) {
         ST_TRACE("grant: a release has named a record that is not here");
         while (st_clock_ms(ST_CLOCK_AWAKE) < until_ms) {
             st_sleep_ms(LOOK_MS);
-            if (has_record(s, record))
+            if (!is_awaited(s, record))
                 return;
         }
         note_missed(s, record);
@@ -129,6 +132,9 @@ static void add_stuck_elsewhere(void *arg, struct st_str path, struct st_str rea
                                 uint64_t replica)
 {
     struct lacking_files *lacking = arg;
+    if (st_replica_is_gone(lacking->s, replica))
+        return;
+
     char detail[ST_NAME_SIZE_MAX + 1];
     st_format_whole(detail, sizeof detail, "on %s: %.*s", st_lib_replica_name(lacking->s, replica),
                     (int)reason.n, reason.p);
@@ -171,13 +177,8 @@ static void add_stuck_here(struct lacking_files *lacking)
 static void write_files(struct st_grant_step *step)
 {
     strata *s = step->s;
-    if (strata_files_update(s, STRATA_FILES_NO_SCAN | ST_FILES_AWAIT_LOCK, NULL) != STRATA_OK) {
-        char text[sizeof s->notices[0]];
-        st_format_whole(text, sizeof text,
-                        "the shared files did not follow, and may be out of date here: %s",
-                        s->error.message);
-        st_lib_warning(step->caller, text);
-    }
+    if (strata_files_update(s, STRATA_FILES_NO_SCAN | ST_FILES_AWAIT_LOCK, NULL) != STRATA_OK)
+        st_file_warning_of_failure(step->caller, s->error.message);
     if (s->files == NULL)
         return;
 

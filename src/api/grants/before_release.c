@@ -6,6 +6,7 @@
 #include "api/files/rules/stuck_files.h"
 #include "api/files/update/files_update.h"
 #include "api/grants/file_warning.h"
+#include "api/grants/local_changes.h"
 #include "api/grants/own_copies.h"
 #include "api/replicas/replicas.h"
 #include "base/os/trace.h"
@@ -67,6 +68,15 @@ static void add_stuck(struct staying_files *files, uint64_t granted_ms)
     }
 }
 
+static void warn_of_local_changes(struct st_grant_step *step, uint64_t granted_ms)
+{
+    struct st_file_warning warning = {0};
+    st_local_changes_add(step->s, granted_ms, &warning);
+    st_file_warning_give(&warning, step->caller, LEAD,
+                         "they are not shared, so other machines never get them; if that is right, "
+                         "run `strata track --except PATH`");
+}
+
 void st_release_record_edits(struct st_grant_step *step, uint64_t granted_ms)
 {
     strata *s = step->s;
@@ -91,6 +101,10 @@ void st_release_record_edits(struct st_grant_step *step, uint64_t granted_ms)
     st_file_ops_release(&files.members);
     st_file_warning_give(&files.warning, step->caller, LEAD,
                          "the next holder may lack these changes, and is warned");
+
+    /* With a local ledger, the next holder is on this machine. */
+    if (step->is_turn && granted_ms != 0 && st_ledger_is_shared(step->caller->ledger))
+        warn_of_local_changes(step, granted_ms);
 }
 
 /* --- naming the records ----------------------------------------------------------------------- */

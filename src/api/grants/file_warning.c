@@ -36,3 +36,11 @@ void st_file_warning_give(const struct st_file_warning *w, strata *s, const char
                     consequence);
     st_lib_warning(s, text);
 }
+
+void st_file_warning_of_failure(strata *s, const char *error)
+{
+    char text[sizeof s->notices[0]];
+    st_format_whole(text, sizeof text,
+                    "the shared files did not follow, and may be out of date here: %s", error);
+    st_lib_warning(s, text);
+}

@@ -15,5 +15,7 @@ void st_file_warning_add(struct st_file_warning *w, struct st_str path, const ch
 /* If it names a file, gives the warning "LEAD: FILES; CONSEQUENCE". */
 void st_file_warning_give(const struct st_file_warning *w, strata *s, const char *lead,
                           const char *consequence);
+/* The warning that no file could be updated. */
+void st_file_warning_of_failure(strata *s, const char *error);
 
 #endif

@@ -11,10 +11,12 @@
  *
  * The caller of st_lib_submit() has borrowed from its handle. So all work is done with a second one.
  */
+#include "api/coordination/releases.h"
 #include "api/files/list/grant_marks.h"
 #include "api/files/list/worktree.h"
 #include "api/grants/after_grant.h"
 #include "api/grants/before_release.h"
+#include "api/grants/file_warning.h"
 #include "api/internal/run_sharing.h"
 #include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/rules/command.h"
@@ -23,21 +25,6 @@
 #include <sys/param.h>
 
 /* --- commands --------------------------------------------------------------------------------- */
-
-static bool is_release(const struct st_command *c)
-{
-    switch (c->kind) {
-    case ST_CMD_LEASE_RELEASE:
-        return c->lease != ST_LEASE_AGENT;
-    case ST_CMD_CLAIM_FINISH:
-    case ST_CMD_UNRESERVE:
-    case ST_CMD_REPORT:
-    case ST_CMD_REFUSE:
-        return true;
-    default:
-        return false;
-    }
-}
 
 /* With a token, these commands only renew. */
 static bool is_grant(const struct st_command *c, const struct st_ledger_result *result)
@@ -89,12 +76,13 @@ static bool step_begin(struct st_grant_step *step, strata *caller, const struct 
                               .program = caller->log.what,
                               .wait_ms = (uint32_t)MIN(caller->log.wait_ms, ST_GRANT_WAIT_MS)};
     if (strata_open(caller->dir, &options, &step->s, &error) != STRATA_OK) {
-        st_lib_notice(caller, "the shared files were not updated: %s", error.message);
+        st_file_warning_of_failure(caller, error.message);
         return false;
     }
 
     strcpy(step->s->agent, caller->agent);
     step->s->is_background = caller->is_background;
+    step->s->releasing = caller->releasing; /* a job pushes its edits by themselves */
     name_grant(step, c);
     step->is_turn = is_turn(c);
     return true;
@@ -142,7 +130,7 @@ static int submit_release(strata *s, const struct st_command *release, struct st
         st_release_warn_of_unsent(&step, record);
 
     for (size_t i = 0; code == STRATA_OK && i < count; i++)
-        if (is_release(&commands[i]) && commands[i].token != 0)
+        if (st_release_among(&commands[i], 1) != NULL && commands[i].token != 0)
             st_grant_mark_remove(s, commands[i].token);
     step_end(&step);
     return code;
@@ -166,9 +154,9 @@ static int submit(strata *s, struct st_command *commands, size_t count,
                   struct st_ledger_result *results)
 {
     /* An entry that claims a task only to end it counts as a release. */
-    for (size_t i = 0; i < count; i++)
-        if (is_release(&commands[i]))
-            return submit_release(s, &commands[i], commands, count, results);
+    const struct st_command *release = st_release_among(commands, count);
+    if (release != NULL)
+        return submit_release(s, release, commands, count, results);
 
     int code = st_lib_submit_plain(s, commands, count, results);
     bool has_files = false;
@@ -187,6 +175,16 @@ static int submit(strata *s, struct st_command *commands, size_t count,
 static void before_replay(strata *s, struct st_str key)
 {
     (void)follow_grant(s, &(struct st_command){.kind = ST_CMD_GRANT, .key = key});
+}
+
+void st_grants_be_strict(strata *s)
+{
+    s->has_strict_files = true;
+}
+
+unsigned st_grants_warning_count(const strata *s)
+{
+    return s->file_warning_count;
 }
 
 void st_grants_carry_files(strata *s)

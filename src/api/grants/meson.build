@@ -3,5 +3,6 @@ library_sources += files(
   'before_release.c',
   'file_warning.c',
   'grants.c',
+  'local_changes.c',
   'own_copies.c',
 )

@@ -81,6 +81,18 @@ static enum st_code read_last_heard(strata *s, uint64_t replica, uint64_t *time_
     return code;
 }
 
+bool st_replica_is_gone(strata *s, uint64_t replica)
+{
+    char id[17];
+    uint64_t heard_ms = 0, retired_ms;
+    (void)snprintf(id, sizeof id, "%016" PRIx64, replica);
+    struct st_replica_state state = {.id = id};
+    st_replica_read_departure(s, &state, &retired_ms);
+    bool is_retired = retired_ms != 0 && read_last_heard(s, replica, &heard_ms) == ST_OK &&
+                      heard_ms <= retired_ms;
+    return state.has_left || is_retired;
+}
+
 int st_replica_note_retired(strata *s, uint64_t replica)
 {
     int code = st_lib_begin(s);

@@ -5,25 +5,7 @@
 load ../../support/helpers
 load ../../support/remote_ledger
 load ../../support/share_command
-
-COUNT='n=$(($(cat count.txt) + 1)); echo $n >count.txt; echo $n'
-
-begin() {
-    put a/count.txt 0
-    create
-    join
-    end_clones
-    mkdir -p {a,b}/.git/strata/strong/git/background.lock
-}
-
-locked() { # locked FOLDER SCRIPT
-    (cd "$1" && "$STRATA" lock numbers -- sh -c "$2")
-}
-
-gives() { # gives TEXT COMMAND...: without a word on standard error
-    run -0 --separate-stderr "${@:2}"
-    same "$output|$stderr" "$1|"
-}
+load ../../support/locked_folders
 
 count_named() { # count_named TEXT: the jobs in its warning
     local warning
@@ -97,7 +79,7 @@ end_mcp() {
 @test "both sides hear how many files are missing" {
     for i in {10..39}; do put "a/spool/job-$i.md" "job $i"; done
     begin
-    run -0 --separate-stderr locked a 'rm spool/*'
+    run -0 --separate-stderr locked a 'rm spool/* count.txt'
     same "$(count_named "$stderr")" 30
     run -0 --separate-stderr locked b true
     same "$(count_named "$stderr")" 30
@@ -210,17 +192,6 @@ end_mcp() {
     gives forbidden locked b 'cat count.txt'
 }
 
-@test "if the host is too slow for a file, the release goes alone" {
-    begin
-    on_next_pushes push 'exec sleep 60'
-    on a
-    try 0 lock numbers --wait 1s -- sh -c "$COUNT"
-    has "$stderr" "did not follow the release: count.txt"
-    on b
-    try 0 lock numbers -- true
-    has "$stderr" "changes on a did not follow"
-}
-
 @test "the ledger works while the push of a sync hangs, and the sync still sends" {
     begin
     echo 1 >a/count.txt
@@ -241,5 +212,7 @@ end_mcp() {
 @test "prime names the lock where files are shared" {
     begin
     try 0 -C a prime
-    has "$output" 'strata lock'
+    has "$output" '`strata lock PATH -- COMMAND`, with its path from'
+    try 0 help lock
+    has "$(tr '\n' ' ' <<<"$output")" "name the lock after the file's path"
 }

@@ -78,7 +78,9 @@ int out_put_shared_files(FILE *f, strata *s)
         put_paths(f, s, &paths, directory_count);
         (void)fprintf(f, "Not shared: %s (see `strata track`).\n",
                       what_stays(s, &paths, directory_count));
-        (void)fputs("To change a file one agent at a time: `strata lock NAME -- COMMAND`\n", f);
+        (void)fputs("To change a file one agent at a time: `strata lock PATH -- COMMAND`, with its "
+                    "path from the folder's top\n",
+                    f);
     }
     for (size_t i = 0; i < PATHS_NAMED_MAX; i++)
         free(paths.named[i]);

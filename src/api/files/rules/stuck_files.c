@@ -86,8 +86,10 @@ static int each_member(strata *s, void (*visit)(void *arg, const struct stuck_fi
 
     struct st_attribute set;
     struct stuck_file file;
+    ST_AUTO(st_read_scratch_release) struct st_read_scratch scratch;
+    st_read_scratch_init(&scratch, s->log.alloc);
     enum st_code got =
-        st_attribute_read(st_index_kv(s->index), ST_STR(ENTITY), ST_STR(ATTRIBUTE), &s->read, &set);
+        st_attribute_read(st_index_kv(s->index), ST_STR(ENTITY), ST_STR(ATTRIBUTE), &scratch, &set);
     for (size_t i = 0; got == ST_OK && i < set.count; i++)
         if (parse_member(s, &set.items[i], &file))
             visit(arg, &file);

@@ -22,7 +22,7 @@ bool st_stuck_files_collect(strata *s, const char *path, const char *reason, con
 /* Under the lock: removes the members that have ended. */
 int st_stuck_files_prune(strata *s);
 
-/* Borrows its arguments, and must not read the workspace. */
+/* Borrows its arguments, and runs within a read. */
 typedef void st_stuck_file_visit(void *arg, struct st_str path, struct st_str reason,
                                  uint64_t replica);
 /* Visits the members of other worktrees that concern this grant. */

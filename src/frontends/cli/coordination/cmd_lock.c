@@ -1,5 +1,5 @@
 /* cmd_lock.c - `lock NAME -- COMMAND`: the lock is held and renewed while the command lives. */
-#include "api/internal/git_remotes.h"
+#include "api/internal/front_files.h"
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/common/cli.h"
 #include "runner/host/child.h"
@@ -9,6 +9,10 @@
 #define TTL_MS_DEFAULT 30000
 /* On a Git remote, the holders of a machine renew at the same moment. */
 #define REMOTE_TICK_MS 500
+
+static const struct cli_option opt_strict_files = {
+    "--strict-files", 0, NULL,
+    "fail if a shared file of the previous holder is missing, or a change cannot follow", 0};
 
 struct holding {
     struct cli *c;
@@ -31,10 +35,42 @@ static void renew(void *arg)
     child_term_renewed(&h->term, code, asked_ms);
 }
 
+/* False: the others have to wait for the end of the lease. */
+static bool release(struct cli *c, const struct holding *h)
+{
+    int code = reach_lock_release(c->s, c->args[0], h->token);
+    cli_notices(c);
+
+    uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT), end_ms = child_term_end_ms(&h->term);
+    bool has_failed = code != STRATA_OK && code != STRATA_CONFLICT;
+    if (has_failed && now_ms < end_ms)
+        cli_warn(c, "the lock %s stays until its lease expires, so others must wait up to %s%s%s",
+                 c->args[0], say_span(end_ms - now_ms).text, c->s != NULL ? ": " : "",
+                 c->s != NULL ? strata_last_error(c->s)->message : "");
+    return !has_failed;
+}
+
+/* The grant has just warned of the files. */
+static int refuse_stale_files(struct cli *c, const struct holding *h)
+{
+    (void)release(c, h);
+    return cli_error(
+        c, STRATA_UNAVAILABLE,
+        "on the machine that the warning names, close the file or answer `strata "
+        "pending`, and run `strata sync`; if that machine is gone for good, run "
+        "`strata sync --retire NAME` here",
+        "the command was not started, because shared files have not followed the lock %s",
+        c->args[0]);
+}
+
 /* `run_fd`: as long as a descendant has it, and the term lasts, no other process gets the lock. */
 static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, int run_fd)
 {
     struct holding h = {c, lock->token, child_term_begin(ttl_ms, lock->left_ms), 0};
+    bool is_strict = cli_given(c, &opt_strict_files);
+    if (is_strict && st_grants_warning_count(c->s) > 0)
+        return refuse_stale_files(c, &h);
+
     const char *const environment[] = {cli_format(c, "STRATA_FENCE=%" PRIu64, h.token), NULL};
     struct child child = {
         .process = {.argv = c->args + 1, .environment = {environment}, .inherit_fd = run_fd},
@@ -48,12 +84,14 @@ static int run_locked(struct cli *c, const strata_lock *lock, uint64_t ttl_ms, i
         h.renewed_ms = st_clock_ms(ST_CLOCK_BOOT);
     }
     child_run(cli_host(c), &child);
-    int code = h.term.lost ? STRATA_OK : reach_lock_release(c->s, c->args[0], h.token);
-    if (code != STRATA_OK && st_remote_ledger_refuses(c->s))
-        cli_warn(c, "the lock %s stays until its lease expires: %s", c->args[0],
-                 st_remote_ledger_refusal(c->s).message);
+    bool is_released = !h.term.lost && release(c, &h);
     if (cli_refuse_program(c, c->args[1], child.process.error) != 0)
         return c->status;
+    if (!h.term.lost && is_strict && (!is_released || st_grants_warning_count(c->s) > 0))
+        return cli_error(
+            c, STRATA_CONFLICT, "do not run it again until the warning above is settled",
+            "the command has run (exit code %d), but its changes did not follow the lock %s",
+            child.process.status, c->args[0]);
     if (!h.term.lost)
         return child.process.status;
 
@@ -77,6 +115,12 @@ static int cmd_lock(struct cli *c)
     cli_refuse_program(c, c->args[1], child_check(cli_host(c), c->args[1]));
     if (cli_open(c) != 0)
         return c->status;
+    if (cli_given(c, &opt_strict_files) && c->s == NULL)
+        return cli_usage(
+            c, "--strict-files needs a replica; an agent with STRATA_URL has no shared files");
+    if (cli_given(c, &opt_strict_files))
+        st_grants_be_strict(c->s);
+
     ttl_ms = cli_ms(c, &opt_ttl, st_lease_default_ms(c->s, TTL_MS_DEFAULT));
     strata_lock lock;
     int run_fd = -1;
@@ -91,7 +135,7 @@ static int cmd_lock(struct cli *c)
 
 /* clang-format off */
 const struct cli_command cli_lock_commands[] = {
-    {"lock", "NAME -- COMMAND [ARGUMENT ...]", 1, 4096, {&opt_ttl},
+    {"lock", "NAME -- COMMAND [ARGUMENT ...]", 1, 4096, {&opt_ttl, &opt_strict_files},
      "run a command while holding a lock",
      "Strata renews the lock while the command runs. Unless you give --ttl, the lease lasts 30s, "
      "or 5m if the ledger is on a Git remote. "
@@ -99,15 +143,22 @@ const struct cli_command cli_lock_commands[] = {
      "asked to stop. They are killed before the lease expires.\n\n"
      "The lock carries the shared files. Strata writes the received files before the command "
      "starts, and sends the command's edits with the release. So the command sees what earlier "
-     "holders have written, on any machine. A file cannot follow if it is on hold, is still open "
-     "for writing, or is declined by the host. Then both holders get a warning, and go on. A "
-     "holder that is killed or loses its lease releases nothing, so its edits may come later.\n\n"
+     "holders have written, on any machine. To guard a file, name the lock after the file's path "
+     "from the top of the folder, so that all agents choose the same name.\n\n"
+     "A file cannot follow if it is on hold, is still open for writing, or is declined by the host. "
+     "Then both holders get a warning, and go on. Databases, dot files and files named like "
+     "credentials are never shared, so the holder that changes one gets a warning. With "
+     "--strict-files, each of these warnings is an error. A holder that is killed or loses its "
+     "lease releases nothing, so its edits may come later.\n\n"
      "A descendant that left the group keeps running. It can check STRATA_FENCE in its "
      "environment, a token that only grows (see `strata help fence`).\n\n"
-     "Without --wait, Strata does not wait for the lock. The exit code is the command's own, 113 "
-     "if the lock was lost, or 115 if waiting timed out.",
-     {{"strata lock deploy --wait 10s -- ./deploy.sh", "one at a time"}},
-     cmd_lock, CLI_WRAPS},
+     "Without --wait, Strata does not wait for the lock. The exit code is the command's own, or one "
+     "of these. 113: the command has run, but the lock was lost, or with --strict-files its changes "
+     "did not follow. 115: waiting timed out. 116: the command has not run, because the ledger or, "
+     "with --strict-files, a file is unavailable.",
+     {{"strata lock deploy --wait 10s -- ./deploy.sh", "one at a time"},
+      {"strata lock data/next-id.txt --wait 1m --strict-files -- ./invoice.sh", "never with an outdated file"}},
+     cmd_lock, CLI_WRAPS | CLI_AWAITS_WORK},
     {0},
 };
 /* clang-format on */

@@ -1,0 +1,132 @@
+/* local_changes.c - see local_changes.h. */
+#include "api/grants/local_changes.h"
+
+#include "api/files/git/ignored_paths.h"
+#include "api/files/list/entry_state.h"
+#include "api/files/rules/scan.h"
+#include "api/files/rules/stuck_files.h"
+#include "api/grants/grant_step.h"
+#include "api/internal/front_sharing.h"
+#include "base/os/utf8_snprintf.h"
+
+/* A dot folder may be huge. So a release looks at this many names within skipped folders. */
+#define NAMES_MAX 10000
+
+/* Editors, clients and caches write these all the time, and no script keeps its state there. */
+#define NAMES_OF_TOOLS                                                                             \
+    ".claude .codex .gemini .cursor .agents .openclaw .dreams .obsidian .vscode .idea .jj .cache " \
+    ".*_cache .DS_Store .*.sw* .#* *.tmp"
+
+struct local_search {
+    strata *s;
+    uint64_t since_ms;
+    const char *folder, *reason; /* that is being read */
+    size_t name_count;
+    struct st_buf paths, reasons; /* each ends with a NUL */
+};
+
+static bool needs_no_warning(const char *reason)
+{
+    static const char *const reasons[] = {ST_SKIP_EXCLUDED,   ST_SKIP_ERASED,    ST_SKIP_MANIFEST,
+                                          ST_SKIP_DEPENDENCY, ST_SKIP_TEMPORARY, ST_SKIP_REPOSITORY,
+                                          ST_SKIP_WORKSPACE,  ST_OF_THIS_MACHINE};
+    for (size_t i = 0; i < sizeof reasons / sizeof *reasons; i++)
+        if (strstr(reason, reasons[i]) != NULL)
+            return true;
+    return st_reason_is_ignore_rule(reason);
+}
+
+static void look_at(struct local_search *search, const char *path, const char *reason);
+
+static int look_at_name(void *arg, const char *name)
+{
+    struct local_search *search = arg;
+    look_at(search, st_path_in(search->folder, "%s", name).text, search->reason);
+    return ++search->name_count >= NAMES_MAX;
+}
+
+static void look_into(struct local_search *search, const char *path, const char *reason)
+{
+    strata *s = search->s;
+    struct st_pathname folder = st_path_in(path, "%s", "");
+    if (search->name_count >= NAMES_MAX ||
+        st_foreign_signs(s, st_str_of(folder.text), ST_NESTED_SIGNS) != 0)
+        return;
+
+    const char *outer = search->folder;
+    search->folder = path;
+    search->reason = reason;
+    (void)s->log.env->list(s->log.env->ctx, st_path_in(s->files->root, "%s", path).text,
+                           look_at_name, search);
+    search->folder = outer;
+}
+
+/* An empty file is usually that of a lock, or for the output of the command itself. */
+static void look_at(struct local_search *search, const char *path, const char *reason)
+{
+    struct st_file_stamp stamp;
+    if (st_name_is_one_of(st_name_of_path(path), NAMES_OF_TOOLS))
+        return;
+
+    enum st_file_type type = st_files_stamp(search->s, path, &stamp);
+    if (type == ST_TYPE_DIRECTORY)
+        look_into(search, path, reason);
+    if (type == ST_TYPE_FILE && stamp.size > 0 &&
+        st_stamp_changed_since(&stamp, search->since_ms)) {
+        st_buf_add_item(&search->paths, st_str_of(path));
+        st_buf_add_item(&search->reasons, st_str_of(reason));
+    }
+}
+
+static void look_at_skipped(void *search, const struct st_remark *skipped)
+{
+    /* Whoever tracks only notes knows that code stays. But a database is a surprise there too. */
+    const char *reason = skipped->detail;
+    struct st_file_question with_all = {ST_TAKEN_BY_WHOLE_DIRECTORY, .path = skipped->path};
+    if (strcmp(reason, ST_SKIP_TYPE) == 0)
+        reason = st_file_verdict(&with_all).reason;
+    if (reason == NULL || needs_no_warning(reason))
+        return;
+
+    char path[ST_PATH_SIZE];
+    int size = (int)strlen(skipped->path) - st_path_is_directory(skipped->path);
+    st_format_whole(path, sizeof path, "%.*s", size, skipped->path);
+    look_at(search, path, reason);
+}
+
+/* Such a file has an entry, because only its content keeps it here. */
+static void look_at_refused(struct local_search *search)
+{
+    const struct st_file_list *r = &search->s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool travels_as_copy = e->refusal == ST_REFUSAL_OWN_MEMORY;
+        if (st_entry_is_refused(e) && st_entry_why_stuck(e) == NULL && !travels_as_copy)
+            look_at(search, e->path, st_file_refusal_text(e->refusal));
+    }
+}
+
+void st_local_changes_add(strata *s, uint64_t since_ms, struct st_file_warning *warning)
+{
+    struct local_search search = {s, since_ms, .paths = st_buf_new(), .reasons = st_buf_new()};
+    (void)st_folders_each_skipped(s, look_at_skipped, &search);
+    look_at_refused(&search);
+
+    /* A verdict has only the first reason, which may hide a rule of the user. */
+    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
+    struct st_map is_ignored = {0};
+    if (search.paths.n > 0)
+        (void)st_git_ignored_below(s, "", st_buf_str(&search.paths), &ignored);
+    for (struct st_str rest = st_buf_str(&ignored); rest.n > 0;)
+        *st_map_at(&is_ignored, 0, st_take_until(&rest, '\0')) = 1;
+
+    struct st_str reasons = st_buf_str(&search.reasons);
+    for (struct st_str rest = st_buf_str(&search.paths); rest.n > 0 && reasons.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        const char *reason = st_take_until(&reasons, '\0').p;
+        if (st_map_get(&is_ignored, 0, path) == 0 && !st_path_is_excepted(s, path.p))
+            st_file_warning_add(warning, path, reason);
+    }
+    (void)st_map_release(&is_ignored);
+    st_buf_release(&search.paths);
+    st_buf_release(&search.reasons);
+}

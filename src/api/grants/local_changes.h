@@ -1,0 +1,15 @@
+/*
+ * local_changes.h - the files that have changed during a lock or key, but are never shared.
+ *
+ * People often guard a database or a dot file with a lock, and then expect the next holder to get it. Such a name
+ * may be private, so only the holder hears of it. A file that the user has excepted or ignored is no surprise.
+ */
+#ifndef ST_LOCAL_CHANGES_H
+#define ST_LOCAL_CHANGES_H
+
+#include "api/grants/file_warning.h"
+
+/* Adds those that have changed since that time. If there are any, it runs Git. */
+void st_local_changes_add(strata *s, uint64_t since_ms, struct st_file_warning *warning);
+
+#endif

@@ -1,0 +1,132 @@
+#!/usr/bin/env bats
+# intent.bats - what a command does under a lock or key is meant.
+# shellcheck disable=SC2016,SC2154
+
+load ../../support/helpers
+load ../../support/remote_ledger
+load ../../support/share_command
+load ../../support/locked_folders
+load ../../support/clock
+
+fill_outbox() {
+    for mail in {1..12}; do
+        put "a/outbox/$mail.txt" "To: customer $mail" "Invoice $mail is due."
+    done
+}
+
+pending_count() { # pending_count FOLDER
+    strata -C "$1" pending --json | jq .data.total
+}
+
+@test "a rollback with its old time follows, and so does the counter" {
+    put a/config.json '{"release": 1}'
+    touch -d '2 days ago' a/config.json
+    begin
+    gives 1 locked a "cp -p config.json ../backup; echo '{\"release\": 2}' >config.json; $COUNT"
+    gives 2 locked a "cp -p ../backup config.json; $COUNT"
+    gives $'{"release": 1}\n3' locked b "cat config.json; $COUNT"
+    same "$(pending_count a) $(pending_count b)" "0 0"
+}
+
+@test "a deleted file may return with its old time, under a key too" {
+    put a/job.txt 'resize the pictures'
+    begin
+    locked a 'mv job.txt ../job.txt'
+    locked b true
+    cp -p job.txt old.txt && touch -d '2 days ago' old.txt
+    (cd b && gives "" strata once --key requeue -- mv ../old.txt job.txt)
+    gives 'resize the pictures' locked a 'cat job.txt'
+}
+
+@test "a drained outbox is not sent again, and only pending --unseen lists it" {
+    fill_outbox
+    begin
+    gives "" locked a 'rm outbox/*'
+    gives "" locked b 'find . -name "[0-9]*.txt"'
+    same "$(pending_count a) $(pending_count b)" "0 0"
+
+    try 0 -C b pending --unseen
+    has "$output" "deleted 12 files"
+    undo=$(grep -o 'strata resolve .* --restore.*' <<<"$output")
+    (cd b && eval "$undo")
+    gives "" locked b true
+    gives 12 locked a 'ls outbox | wc -l'
+    try 0 -C a pending --unseen --json
+    json '.data | has("removals") | not'
+}
+
+@test "a later deletion without the lock does not add up with a drained outbox" {
+    fill_outbox
+    put a/note.md hello
+    begin
+    locked a 'rm outbox/*'
+    rm a/note.md
+    syncs a
+    same "$(pending_count a)" 0
+    try 0 -C a resolve --all --seen
+    try 0 -C a pending --unseen
+    has "$output" "no unseen changes"
+}
+
+@test "each drain is an item of its own, and only the latest twenty are kept" {
+    mkdir own && cd own
+    put keep.md hello
+    strata init --new >/dev/null
+    strata track ./ >/dev/null
+    for turn in {1..22}; do
+        strata lock outbox -- sh -c "mkdir -p outbox; echo one $turn >outbox/1.md; echo two $turn >outbox/2.md"
+        strata lock outbox -- rm -r outbox
+    done
+    try 0 pending --unseen --json
+    json '.data.removals | length == 20'
+}
+
+@test "mails that move into a local folder are gone for the next holder" {
+    fill_outbox
+    put a/.gitignore sent/
+    begin
+    gives "" locked a 'mv outbox sent'
+    gives "" locked b 'find . -name "[0-9]*.txt"'
+}
+
+@test "if no shared file is left, the deletions are held" {
+    fill_outbox
+    begin
+    run -0 --separate-stderr locked a 'rm -r outbox count.txt'
+    has "$stderr" "did not follow the release"
+    run -0 --separate-stderr locked b 'ls outbox | wc -l'
+    same "$output" 12
+}
+
+@test "what was done before the lock keeps its guard" {
+    fill_outbox
+    begin
+    rm -r a/outbox
+    run -0 locked a true
+    run -0 --separate-stderr locked b 'ls outbox | wc -l'
+    same "$output" 12
+    same "$(pending_count a)" 1
+}
+
+@test "a grant of over ten minutes gets the usual guards" {
+    use_fake_clock
+    fill_outbox
+    begin
+    token=$(strata -C a lock acquire standby --ttl 1h)
+    pass_time 601
+    rm -r a/outbox
+    try 0 -C a lock release standby --token "$token"
+    has "$stderr" "over half of its files"
+    syncs b
+    [ -e b/outbox/1.txt ]
+}
+
+@test "a line that arrives during the command is merged" {
+    put a/log.md '- one' '- two'
+    begin
+    run -0 locked a 'cp log.md ../read; echo "- from b" >>../b/log.md
+        '"$STRATA"' -C ../b sync; '"$STRATA"' sync; { cat ../read; echo "- from a"; } >log.md'
+    syncs b
+    has "$(cat b/log.md)" "- from b"
+    has "$(cat b/log.md)" "- from a"
+}

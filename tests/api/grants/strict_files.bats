@@ -1,0 +1,91 @@
+#!/usr/bin/env bats
+# strict_files.bats - files that cannot follow a lock: those that are never shared, and `lock --strict-files`.
+# shellcheck disable=SC2016,SC2154
+
+load ../../support/helpers
+load ../../support/remote_ledger
+load ../../support/share_command
+load ../../support/locked_folders
+load ../../support/clock
+
+@test "the holder hears of each local file that it has changed, every time" {
+    begin
+    change='for file in jobs.db .last-id terraform.tfstate .state/cursor; do date +%N >>$file; done'
+    mkdir a/.state
+    locked a "$change" 2>/dev/null
+    run -0 --separate-stderr locked a "$change"
+    for name in 'jobs.db (database)' '.last-id (dot file)' 'terraform.tfstate (may hold' '.state/cursor (dot'; do
+        has "$stderr" "$name"
+    done
+
+    sleep 0.1
+    gives 1 locked a "cat jobs.db >/dev/null; $COUNT"
+    gives 2 locked b "$COUNT"
+    is_not_on_hub last-id
+}
+
+@test "a database is named by its content too" {
+    begin
+    locked a 'printf "SQLite format 3\0one" >jobs.data' 2>/dev/null
+    run -0 --separate-stderr locked a 'printf two >>jobs.data'
+    has "$stderr" "did not follow the release: jobs.data (database)"
+}
+
+@test "a file that is excepted, ignored or a tool's own stays quiet" {
+    put a/.gitignore '*.db' .scratch/
+    put a/.last-id 1
+    begin
+    strata -C a track --except .last-id
+    gives "" locked a 'mkdir .scratch .claude; for file in jobs.db .last-id .scratch/x .claude/x .n.md.swp; do
+        echo 2 >$file; done; : >.lock' --strict-files
+}
+
+@test "--strict-files: a change that cannot follow fails both holders, until it has followed" {
+    begin
+    gives 1 locked a "$COUNT" --strict-files
+    run -113 --separate-stderr locked a "echo $TOKEN >>count.txt; exit 7" --strict-files
+    has "$stderr" "the command has run (exit code 7)"
+
+    run -116 --separate-stderr locked b 'touch ../started' --strict-files
+    has "$stderr" "count.txt (on a: "
+    has "$stderr" "strata pending"
+    [ ! -e started ]
+    try 0 -C b lock list --json
+    json '.data == []'
+
+    echo 5 >a/count.txt
+    syncs a
+    gives 6 locked b "$COUNT" --strict-files
+}
+
+@test "--strict-files: a local file fails only its own holder" {
+    begin
+    run -113 --separate-stderr locked a 'echo 1 >.last-id' --strict-files
+    has "$stderr" .last-id
+    gives 1 locked b "$COUNT" --strict-files
+}
+
+@test "--strict-files: retiring a machine that is gone ends the wait for its file" {
+    begin
+    run -0 locked a "echo $TOKEN >>count.txt"
+    syncs a
+    run -116 --separate-stderr locked b true --strict-files
+    has "$stderr" "strata sync --retire NAME"
+    person 0 -C b sync --retire a
+    gives 1 locked b "$COUNT" --strict-files
+}
+
+@test "--strict-files: declined edits count also after a day" {
+    begin
+    syncs a
+    hub_scans_for forbidden
+    run -113 locked a 'echo forbidden >count.txt' --strict-files
+    run -116 locked b true --strict-files
+    touch -d '2 days ago' b/.git/strata/views/missed-*
+    gives "" locked b true
+    run -116 --separate-stderr locked b true --strict-files
+    has "$stderr" "changes on a did not follow"
+
+    person 0 -C b sync --retire a
+    gives 1 locked b "$COUNT" --strict-files
+}
