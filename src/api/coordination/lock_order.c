@@ -64,10 +64,18 @@ static uint64_t count_ahead(const struct st_lock_waiter *w)
 
 bool st_lock_waiter_defers(struct st_lock_waiter *w, const struct st_lease *lease)
 {
+    if (!is_on_remote(w))
+        return false;
+
     if (w->changed_ms == 0 || lease->held || lease->token != w->token)
         w->changed_ms = now_ms(w);
+    if (lease->held && lease->token != w->token) {
+        bool is_other_machine = !st_ledger_is_own(w->s->ledger, lease->machine);
+        w->is_passed_over = lease->machine == w->holder && is_other_machine;
+        w->holder = lease->machine;
+    }
     w->token = lease->token;
-    if (lease->held || !is_on_remote(w) || count_ahead(w) == 0)
+    if (lease->held || count_ahead(w) == 0)
         return false;
 
     /* Only a fetch can show that the lock has stayed free. A request keeps time for that, and for a push. */
@@ -83,7 +91,7 @@ static uint64_t choose_poll_ms(const struct st_lock_waiter *w)
     uint64_t random = 0;
     (void)env->random(env->ctx, &random, sizeof random);
 
-    bool is_next = w->last_granted_ms != 0 && count_ahead(w) <= 1;
+    bool is_next = w->is_passed_over || (w->last_granted_ms != 0 && count_ahead(w) <= 1);
     uint64_t mean_ms = is_next ? NEXT_POLL_MS : ST_GIT_POLL_MS;
     uint64_t longest_ms = MAX(w->wait_ms / 2, POLL_MS_MIN);
     return MIN(mean_ms / 2 + random % mean_ms, longest_ms);
@@ -97,6 +105,8 @@ int st_lock_waiter_await(struct st_lock_waiter *w)
     uint64_t heard_ns = st_git_ledger_contact(w->s->ledger).heard_ns;
     if (heard_ns != w->heard_ns || w->poll_ms == 0)
         w->poll_ms = choose_poll_ms(w);
+    if (heard_ns != w->heard_ns && w->is_passed_over)
+        st_git_ledger_signal(w->s->ledger, NEXT_POLL_MS);
     w->heard_ns = heard_ns;
     return st_lib_refresh(w->s, w->poll_ms);
 }

@@ -5,6 +5,8 @@
  * machines that had the lock while this one last waited for it are probably waiting again. Until they have had it
  * once more, they are *ahead*, and this machine takes the lock only if it stays free. So the machines go round.
  *
+ * A machine that takes the lock again and again may never notice a waiter. So that waiter sends a signal.
+ *
  * That is only a courtesy: no rule of the ledger depends on it. With any other engine, these functions change nothing.
  */
 #ifndef ST_LOCK_ORDER_H
@@ -20,6 +22,8 @@ struct st_lock_waiter {
     uint64_t last_asked_ms, last_granted_ms; /* of this machine's last wait; 0: none is recent */
 
     uint64_t token, changed_ms; /* the lease's token, and since when it is free */
+    uint64_t holder;            /* the machine that was last seen with the lock */
+    bool is_passed_over;        /* that has had it twice in a row */
     uint64_t heard_ns, poll_ms; /* the last fetch, and the time from it to the next one */
 };
 

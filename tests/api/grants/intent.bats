@@ -130,3 +130,22 @@ pending_count() { # pending_count FOLDER
     has "$(cat b/log.md)" "- from b"
     has "$(cat b/log.md)" "- from a"
 }
+
+@test "a job that commits the deletion of an uncommitted file has deleted it" {
+    begin
+    git -C a commit -qm one && git -C a push -q origin HEAD:main
+    locked a 'echo "call Ida" >errand.md'
+    job j --ephemeral
+    try 0 share --yes
+    cd "$TOP"
+    gives "" locked j 'rm errand.md && git add -A && git commit -qm done --allow-empty' --strict-files
+    gives "" locked b 'test ! -e errand.md'
+}
+
+@test "a stash and its pop do not overrule the holder" {
+    begin
+    git -C a commit -qm one && git -C a push -q
+    gives 1 locked b "$COUNT"
+    gives 2 locked a "git stash -q && git pull -q --rebase && git stash pop -q && { $COUNT; }"
+    gives 3 locked b "$COUNT"
+}

@@ -211,9 +211,8 @@ static bool was_renamed(const struct update_survey *survey, const struct st_file
 
 /* The holder of a lock or key has made the change, so it is no accident. A missing file has no time, but the grant
  * has dealt with those that were missing before. */
-static bool is_meant(const struct update_survey *survey, const struct st_file_facts *f)
+static bool is_meant(const struct st_update_facts *u, const struct st_file_facts *f)
 {
-    const struct st_update_facts *u = survey->update;
     if (u->meant_ms == 0)
         return false;
     if (f->disk == ST_DISK_VANISHED)
@@ -246,6 +245,13 @@ static struct st_file_order ask_about(const char *directory, const char *reason)
         .action = ST_ACTION_ASK, .reason = reason, .directory = directory};
 }
 
+/* After `rm` and `git add`, only the index could blame Git. That guess does not overrule a holder. */
+bool st_facts_may_be_of_git(const struct st_update_facts *update, const struct st_file_facts *f)
+{
+    bool is_guess = f->git.is_unexplained && !f->git.was_committed;
+    return f->git.may_have_removed && !(is_guess && is_meant(update, f));
+}
+
 /* A stash or a reset spares a new copy of the file. So equal content alone does not show a rename. */
 static bool is_removed_by_git(const struct update_survey *survey, const struct st_file_facts *f)
 {
@@ -253,7 +259,7 @@ static bool is_removed_by_git(const struct update_survey *survey, const struct s
     bool has_moved = st_map_get(moves, FILE_CAME, st_map_key(&f->shown_identity)) != 0;
     bool has_staged_copy = st_map_get(moves, CONTENT_STAGED, st_map_key(&f->shown_content)) != 0;
     bool is_renamed = has_moved || (has_staged_copy && f->git.is_unexplained);
-    return f->git.may_have_removed && (f->git.was_committed || !is_renamed);
+    return st_facts_may_be_of_git(survey->update, f) && (f->git.was_committed || !is_renamed);
 }
 
 static struct st_file_order decide_removed_by_git(const struct update_survey *survey,
@@ -285,7 +291,7 @@ static struct st_file_order decide_vanished(const struct update_survey *survey,
         return ask_about(directory, ST_REASON_BEFORE_STASH);
     if (directory != NULL && is_removed_by_git(survey, f))
         return decide_removed_by_git(survey, f, directory);
-    if (is_meant(survey, f) && !f->is_named)
+    if (is_meant(survey->update, f) && !f->is_named)
         return order_to(ST_ACTION_DELETE, "the holder of a lock or key has removed it");
     if (directory != NULL && f->held_move != NULL)
         return ask_about(directory, f->held_move);
@@ -355,7 +361,8 @@ static bool is_from_backup(const struct update_survey *survey, const struct st_f
     bool was_shared = f->earlier_edits != 0 || f->was_saved || f->may_be_dropped;
     bool was_just_deleted = follows_deletion(f) && f->time_ms < f->deleted_here_ms + REINSTALL_MS;
     bool is_reinstalled = was_just_deleted && f->earlier_edits == f->now.edits;
-    bool time_is_explained = is_reinstalled || was_renamed(survey, f) || is_meant(survey, f);
+    bool time_is_explained =
+        is_reinstalled || was_renamed(survey, f) || is_meant(survey->update, f);
     return was_shared && f->has_old_mtime && f->text.n > 0 && !time_is_explained;
 }
 
@@ -372,7 +379,7 @@ static bool is_written_anew(const struct update_survey *survey, const struct st_
         return count_beyond(f->shown_text, f->text) > 0;
 
     bool has_lost_others = f->has_lost_folder || find_directory(survey, f, LOSES_MOST) != NULL;
-    return has_lost_others && !keeps_most_lines(f) && !is_meant(survey, f);
+    return has_lost_others && !keeps_most_lines(f) && !is_meant(survey->update, f);
 }
 
 /* Git may bring a text whose records came first, and a process may have died after writing one. */
@@ -471,7 +478,7 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
         return order_to(ST_ACTION_COMBINE, "it is an edit of a commit that was never shared");
 
     /* A backup may have a text that no update saw, or the file was edited after its return. */
-    bool may_be_restored = survey->restores_backup && !is_meant(survey, f);
+    bool may_be_restored = survey->restores_backup && !is_meant(survey->update, f);
     if (may_be_restored && count_beyond(f->shown_text, f->text) > 0)
         return hold_as(ST_PROBLEM_OLD_TEXT, "it lacks lines, and others are back from a backup");
     return order_to(ST_ACTION_RECORD, NULL);

@@ -199,6 +199,9 @@ struct st_update_facts {
     bool has_files_left; /* a shared file is still on disk; set only if one has vanished */
 };
 
+/* Whether Git may have removed this missing file. */
+bool st_facts_may_be_of_git(const struct st_update_facts *update, const struct st_file_facts *file);
+
 /* --- orders ----------------------------------------------------------------------------------- */
 
 enum st_file_action {

@@ -125,6 +125,26 @@ int st_git_observe_deleted(strata *s, struct st_file_facts *files, size_t count)
 
 /* --- the index -------------------------------------------------------------------------------- */
 
+void st_git_list_as_staged(strata *s, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf said = st_buf_new();
+    struct st_git_call call = {ST_GIT_ARGS("ls-files", "-z", "-t", "--cached", "--modified"),
+                               .out = &said};
+    (void)st_files_run_git(s, &call);
+
+    /* Git lists a modified file twice: with the tag H, and then with C. */
+    size_t size_before = out->n;
+    for (struct st_str rest = st_buf_str(&said); rest.n > 0;) {
+        struct st_str path = st_take_until(&rest, '\0');
+        if (st_take_text(&path, "H ")) {
+            size_before = out->n;
+            st_buf_add_item(out, path);
+        } else if (st_take_text(&path, "C ")) {
+            st_buf_truncate(out, size_before);
+        }
+    }
+}
+
 void st_git_list_changed(strata *s, struct st_buf *out)
 {
     struct st_git_call call = {
@@ -173,11 +193,11 @@ int st_git_observe_sparse(strata *s, struct st_file_facts *files, size_t count)
     return st_map_release(&states) ? code : st_lib_no_memory(s);
 }
 
-bool st_git_is_job_cleaned(strata *s, const struct st_file_facts *files, size_t count)
+bool st_git_is_job_cleaned(strata *s, const struct st_update_facts *update)
 {
     bool has_lost_any = false;
-    for (const struct st_file_facts *f = files; f < files + count; f++)
-        has_lost_any |= f->git.may_have_removed && !f->git.was_committed;
+    for (const struct st_file_facts *f = update->files; f < update->files + update->file_count; f++)
+        has_lost_any |= st_facts_may_be_of_git(update, f) && !f->git.was_committed;
     if (!has_lost_any || !st_log_is_ephemeral(&s->log))
         return false;
 

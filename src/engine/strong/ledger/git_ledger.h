@@ -127,6 +127,8 @@ bool st_git_ledger_confirm_tip(struct st_ledger *s, const char *tip, uint64_t as
 
 /* How many other machines have pushed between these times on the boot clock, and not since. */
 uint64_t st_git_ledger_count_pushers(struct st_ledger *s, uint64_t since_ms, uint64_t until_ms);
+/* Asks the other machines to pause after their pushes, as for a rival with turns of that length (git_pace.h). */
+void st_git_ledger_signal(struct st_ledger *s, uint64_t needed_ms);
 /* Whether this machine leaves the remote to others for the moment. */
 bool st_git_ledger_is_pausing(struct st_ledger *s);
 

@@ -82,14 +82,19 @@ static bool is_hurried(const struct st_git_pace *pace, uint64_t now_ms, uint64_t
     return now_ms + TURNS_KEPT * pace->turn_ms >= limit_ms;
 }
 
+bool st_git_pace_may_signal(const struct st_git_pace *pace, uint64_t now_ms, uint64_t turn_ms)
+{
+    bool others_yield_enough =
+        is_recent(pace->signal_ms, now_ms) && pace->signal_turn_ms >= turn_ms * 2 / 3;
+    return !others_yield_enough && !is_recent(pace->signalled_ms, now_ms);
+}
+
 bool st_git_pace_needs_signal(const struct st_git_pace *pace, uint64_t now_ms, uint64_t limit_ms)
 {
     uint64_t races_min = is_hurried(pace, now_ms, limit_ms) ? SIGNAL_RACES + 1 : SIGNAL_RACES;
     bool keeps_losing =
         pace->races >= races_min && pace->last_lost_ms - pace->first_lost_ms >= SIGNAL_AFTER_MS;
-    bool others_yield_enough =
-        is_recent(pace->signal_ms, now_ms) && pace->signal_turn_ms >= pace->turn_ms * 2 / 3;
-    return keeps_losing && !others_yield_enough && !is_recent(pace->signalled_ms, now_ms);
+    return keeps_losing && st_git_pace_may_signal(pace, now_ms, pace->turn_ms);
 }
 
 bool st_git_pace_pauses(const struct st_git_pace *pace, uint64_t now_ms, uint64_t asked_ms,

@@ -41,6 +41,8 @@ struct st_git_race {
 
 void st_git_pace_note(struct st_git_pace *pace, struct st_git_race race);
 void st_git_pace_hear_signal(struct st_git_pace *pace, uint64_t turn_ms, uint64_t now_ms);
+/* False: a recent signal has asked for turns of about that length. */
+bool st_git_pace_may_signal(const struct st_git_pace *pace, uint64_t now_ms, uint64_t turn_ms);
 /* These are for a request that began at `asked_ms`, and must be done by `limit_ms`. */
 bool st_git_pace_needs_signal(const struct st_git_pace *pace, uint64_t now_ms, uint64_t limit_ms);
 bool st_git_pace_pauses(const struct st_git_pace *pace, uint64_t now_ms, uint64_t asked_ms,

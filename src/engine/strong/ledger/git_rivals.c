@@ -62,20 +62,36 @@ static void hear_signal(struct st_git_engine *g, bool was_listening)
     st_git_pace_hear_signal(&r->pace, turn_ms, st_clock_ms(ST_CLOCK_AWAKE));
 }
 
-/* It has a time of its own, so that it takes none from the next turn. */
-static void send_signal(struct st_git_engine *g, const struct st_git_turn *turn)
+static void send_signal(struct st_git_engine *g, uint64_t needed_ms)
 {
     char turn_ms[24];
-    (void)snprintf(turn_ms, sizeof turn_ms, "%" PRIu64, g->rivals.pace.turn_ms);
+    (void)snprintf(turn_ms, sizeof turn_ms, "%" PRIu64, needed_ms);
     struct st_git_batch batch = st_git_empty_batch(g, (struct st_chain){0});
     batch.parcel = st_str_of(turn_ms);
 
     g->rivals.pace.signalled_ms = st_clock_ms(ST_CLOCK_AWAKE);
-    g->git.until_ms = MIN(g->rivals.pace.signalled_ms + turn->wait_ms, turn->limit_ms);
     enum st_code code = st_ledger_ref_send_signal(g, &batch);
     if (code == ST_OK)
         g->rivals.worked_ms = st_clock_ms(ST_CLOCK_AWAKE);
     ST_TRACE("ledger: push of a signal to the other machines: %s", st_code_name(code));
+}
+
+static enum st_code signal_turn(struct st_git_engine *g, void *needed_ms)
+{
+    enum st_code code = st_git_turn_begin(g);
+    if (code == ST_OK)
+        code = st_git_push_check(g);
+    if (code == ST_OK)
+        send_signal(g, MAX(*(const uint64_t *)needed_ms, g->rivals.pace.turn_ms));
+    return code;
+}
+
+void st_git_ledger_signal(struct st_ledger *s, uint64_t needed_ms)
+{
+    struct st_git_engine *g = st_file_of(s->order)->git;
+    st_git_rivals_load(g);
+    if (st_git_pace_may_signal(&g->rivals.pace, st_clock_ms(ST_CLOCK_AWAKE), needed_ms))
+        (void)st_git_pursue(g, (struct st_git_goal){.turn = signal_turn, .arg = &needed_ms});
 }
 
 /* --- after a turn ------------------------------------------------------------------------------- */
@@ -96,8 +112,12 @@ static void note_race(struct st_git_engine *g, const struct st_git_turn *turn, b
     r->worked_ms = race.ended_ms;
     if (!is_won)
         memcpy(r->lost_tip, g->cursor.tip, sizeof r->lost_tip);
-    if (st_git_pace_needs_signal(&r->pace, race.ended_ms, turn->limit_ms))
-        send_signal(g, turn);
+    if (!st_git_pace_needs_signal(&r->pace, race.ended_ms, turn->limit_ms))
+        return;
+
+    /* It has a time of its own, so that it takes none from the next turn. */
+    g->git.until_ms = MIN(race.ended_ms + turn->wait_ms, turn->limit_ms);
+    send_signal(g, r->pace.turn_ms);
 }
 
 bool st_git_has_lost_on_tip(const struct st_git_engine *g)

@@ -191,6 +191,29 @@ b_comes_first() { # b_comes_first WORDS...
     learns second
 }
 
+has_signal() {
+    git -C "$TOP/hub" rev-parse -q --verify refs/strata/signal >/dev/null
+}
+
+@test "a waiter that sees one machine get the lock twice makes that machine pause" {
+    token=$(in_b lock acquire deploy --agent bob)
+    begin_wait lock deploy --wait 1h -- echo mine
+    sleep 0.5
+    kill -STOP "$(pgrep -P "$WAITER")"
+    in_b lock release deploy --token "$token" --agent bob
+    token=$(in_b lock acquire deploy --agent bob)
+    run ! has_signal
+    kill -CONT "$(pgrep -P "$WAITER")"
+    pass_time 8
+    patiently has_signal
+
+    in_b lock acquire other --agent bob
+    in_b lock release deploy --token "$token" --agent bob
+    STRATA_TRACE=$TOP/trace in_b lock acquire third --agent bob
+    has_paused trace
+    learns mine
+}
+
 @test "--wait limits the time for lost races" {
     lose_races 99 8
     run strata op begin --key mail --wait 10s
