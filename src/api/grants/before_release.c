@@ -93,6 +93,10 @@ void st_release_record_edits(struct st_grant_step *step, uint64_t granted_ms)
         st_own_copies_each_changed(s, granted_ms, add_staying, &files);
 
     int code = files.failed ? st_lib_no_memory(s) : STRATA_OK;
+
+    /* A job has ended with its files. This holder was warned, and has gone on without them, so the next one may too. */
+    if (code == STRATA_OK && step->is_turn && !step->caller->has_strict_files)
+        code = st_stuck_files_collect_of_jobs(s, step->grant, &files.members);
     if (code == STRATA_OK && files.members.count > 0)
         code = st_files_write(s, &files.members);
     if (code != STRATA_OK)

@@ -17,6 +17,7 @@
 #include "api/grants/after_grant.h"
 #include "api/grants/before_release.h"
 #include "api/grants/file_warning.h"
+#include "api/internal/file_history.h"
 #include "api/internal/run_sharing.h"
 #include "engine/strong/ledger/ledger_notes.h"
 #include "engine/strong/rules/command.h"
@@ -177,9 +178,28 @@ static void before_replay(strata *s, struct st_str key)
     (void)follow_grant(s, &(struct st_command){.kind = ST_CMD_GRANT, .key = key});
 }
 
-void st_grants_be_strict(strata *s)
+static int end_at_present(void *found, const struct st_shared_file *file)
+{
+    *(bool *)found = !file->is_deleted;
+    return !file->is_deleted;
+}
+
+static bool has_shared_file(strata *s)
+{
+    bool found = false;
+    (void)st_shared_file_each(s, NULL, end_at_present, &found);
+    return found;
+}
+
+int st_grants_be_strict(strata *s)
 {
     s->has_strict_files = true;
+    if (st_files_are_tracked(s) || !has_shared_file(s))
+        return STRATA_OK;
+
+    st_lib_fail(s, ST_UNAVAILABLE,
+                "this clone does not get the shared files, so none can follow a lock");
+    return st_lib_hint(s, "run `strata share` here first");
 }
 
 unsigned st_grants_warning_count(const strata *s)

@@ -1,12 +1,15 @@
 /* local_changes.c - see local_changes.h. */
 #include "api/grants/local_changes.h"
 
+#include "api/files/git/directory_questions.h"
 #include "api/files/git/ignored_paths.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/rules/ignore_rules.h"
 #include "api/files/rules/scan.h"
 #include "api/files/rules/stuck_files.h"
 #include "api/grants/grant_step.h"
 #include "api/internal/front_sharing.h"
+#include "base/os/path_names.h"
 #include "base/os/utf8_snprintf.h"
 
 /* A dot folder may be huge. So a release looks at this many names within skipped folders. */
@@ -15,7 +18,7 @@
 /* Editors, clients and caches write these all the time, and no script keeps its state there. */
 #define NAMES_OF_TOOLS                                                                             \
     ".claude .codex .gemini .cursor .agents .openclaw .dreams .obsidian .vscode .idea .jj .cache " \
-    ".*_cache .DS_Store .*.sw* .#* *.tmp"
+    ".venv .tox .terraform *-shm .*_cache .DS_Store .*.sw* .#* *.tmp"
 
 struct local_search {
     strata *s;
@@ -61,6 +64,34 @@ static void look_into(struct local_search *search, const char *path, const char 
     search->folder = outer;
 }
 
+/* A file keeps its times when a folder above it is renamed into place. Only that folder's change time tells. */
+static bool has_moved_with_folder(const struct local_search *search, const char *path)
+{
+    char folder[ST_PATH_SIZE];
+    struct st_file_stamp stamp;
+    st_format_whole(folder, sizeof folder, "%s", path);
+    while (strchr(folder, '/') != NULL && st_path_cut_name(folder)) {
+        bool is_folder = st_files_stamp(search->s, folder, &stamp) == ST_TYPE_DIRECTORY;
+        bool was_renamed = is_folder && stamp.ctime_ns != stamp.mtime_ns;
+        if (was_renamed && st_stamp_changed_since(&stamp, search->since_ms))
+            return true;
+    }
+    return false;
+}
+
+/* A journal counts as its database, so that one exception covers both. */
+static struct st_str without_journal_suffix(const char *path)
+{
+    static const char *const suffixes[] = {"-wal", "-journal"};
+    struct st_str name = st_str_of(path);
+    for (size_t i = 0; i < sizeof suffixes / sizeof *suffixes; i++) {
+        size_t size = strlen(suffixes[i]);
+        if (name.n > size && strcmp(path + name.n - size, suffixes[i]) == 0)
+            return (struct st_str){path, name.n - size};
+    }
+    return name;
+}
+
 /* An empty file is usually that of a lock, or for the output of the command itself. */
 static void look_at(struct local_search *search, const char *path, const char *reason)
 {
@@ -71,9 +102,11 @@ static void look_at(struct local_search *search, const char *path, const char *r
     enum st_file_type type = st_files_stamp(search->s, path, &stamp);
     if (type == ST_TYPE_DIRECTORY)
         look_into(search, path, reason);
-    if (type == ST_TYPE_FILE && stamp.size > 0 &&
-        st_stamp_changed_since(&stamp, search->since_ms)) {
-        st_buf_add_item(&search->paths, st_str_of(path));
+    if ((type != ST_TYPE_FILE && type != ST_TYPE_LINK) || stamp.size == 0)
+        return;
+
+    if (st_stamp_changed_since(&stamp, search->since_ms) || has_moved_with_folder(search, path)) {
+        st_buf_add_item(&search->paths, without_journal_suffix(path));
         st_buf_add_item(&search->reasons, st_str_of(reason));
     }
 }
@@ -105,28 +138,37 @@ static void look_at_refused(struct local_search *search)
     }
 }
 
+/* Appends the paths that the user has dealt with. A verdict has only the first reason, which may hide an ignore rule. */
+static void list_quiet(strata *s, struct st_str paths, struct st_buf *out)
+{
+    ST_AUTO(st_buf_release) struct st_buf adopted = st_buf_new();
+    (void)st_git_ignored_below(s, "", paths, out);
+    (void)st_kept_rules_match(s, "", paths, &adopted, NULL);
+    st_buf_add_str(out, st_buf_str(&adopted));
+    st_git_list_as_staged(s, out);
+}
+
 void st_local_changes_add(strata *s, uint64_t since_ms, struct st_file_warning *warning)
 {
     struct local_search search = {s, since_ms, .paths = st_buf_new(), .reasons = st_buf_new()};
     (void)st_folders_each_skipped(s, look_at_skipped, &search);
     look_at_refused(&search);
 
-    /* A verdict has only the first reason, which may hide a rule of the user. */
-    ST_AUTO(st_buf_release) struct st_buf ignored = st_buf_new();
-    struct st_map is_ignored = {0};
+    ST_AUTO(st_buf_release) struct st_buf quiet = st_buf_new();
+    struct st_map is_quiet = {0};
     if (search.paths.n > 0)
-        (void)st_git_ignored_below(s, "", st_buf_str(&search.paths), &ignored);
-    for (struct st_str rest = st_buf_str(&ignored); rest.n > 0;)
-        *st_map_at(&is_ignored, 0, st_take_until(&rest, '\0')) = 1;
+        list_quiet(s, st_buf_str(&search.paths), &quiet);
+    for (struct st_str rest = st_buf_str(&quiet); rest.n > 0;)
+        *st_map_at(&is_quiet, 0, st_take_until(&rest, '\0')) = 1;
 
     struct st_str reasons = st_buf_str(&search.reasons);
     for (struct st_str rest = st_buf_str(&search.paths); rest.n > 0 && reasons.n > 0;) {
         struct st_str path = st_take_until(&rest, '\0');
         const char *reason = st_take_until(&reasons, '\0').p;
-        if (st_map_get(&is_ignored, 0, path) == 0 && !st_path_is_excepted(s, path.p))
+        if (st_map_get(&is_quiet, 0, path) == 0 && !st_path_is_excepted(s, path.p))
             st_file_warning_add(warning, path, reason);
     }
-    (void)st_map_release(&is_ignored);
+    (void)st_map_release(&is_quiet);
     st_buf_release(&search.paths);
     st_buf_release(&search.reasons);
 }

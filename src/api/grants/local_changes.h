@@ -2,7 +2,8 @@
  * local_changes.h - the files that have changed during a lock or key, but are never shared.
  *
  * People often guard a database or a dot file with a lock, and then expect the next holder to get it. Such a name
- * may be private, so only the holder hears of it. A file that the user has excepted or ignored is no surprise.
+ * may be private, so only the holder hears of it. A file that the user has excepted or ignored is no
+ * surprise, and nor is one that travels by commit.
  */
 #ifndef ST_LOCAL_CHANGES_H
 #define ST_LOCAL_CHANGES_H

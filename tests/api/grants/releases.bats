@@ -60,6 +60,10 @@ lost_race() {
     git -C a config remote.origin.receivepack "[ ! -e '$TOP/away' ] || { pass_time 50; exit 1; }; git-receive-pack"
     run -0 --separate-stderr locked a 'touch ../away' --wait 1h
     has "$stderr" "the lock numbers stays until its lease expires, so others must wait up to 2 min"
+
+    rm away
+    run -0 --separate-stderr strata -C a lock brief --ttl 40s -- touch "$TOP/away"
+    has "$stderr" "the lock brief has expired without a release"
 }
 
 @test "if the host hangs with a file, the release goes alone" {

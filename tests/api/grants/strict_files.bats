@@ -89,3 +89,40 @@ load ../../support/clock
     person 0 -C b sync --retire a
     gives 1 locked b "$COUNT" --strict-files
 }
+
+@test "a switched link, a journal and a folder that is renamed into place are named" {
+    put backup/jobs.db one
+    begin
+    sleep 0.1
+    run -0 --separate-stderr locked a 'ln -s release-2 current; mv ../backup data; echo x >mail.db-wal'
+    for name in 'current (symbolic link' 'data/jobs.db (database)' 'mail.db (database)'; do
+        has "$stderr" "$name"
+    done
+}
+
+@test "the journal of an excepted database, a committed dot file and an adopted rule stay quiet" {
+    put a/.gitignore .env
+    put b/jobs.db one
+    begin
+    strata -C b track --except jobs.db
+    gives "" locked b 'for file in .env jobs.db-wal jobs.db-shm .editorconfig; do echo 2 >$file; done
+        git add .editorconfig && git commit -qm style .editorconfig' --strict-files
+    run -113 locked b 'echo 3 >.editorconfig' --strict-files
+}
+
+@test "--strict-files in CI: a job must share the folder, and what it leaves behind blocks only until a plain run" {
+    begin
+    git -C a commit -qm one && git -C a push -q
+    job j --ephemeral
+    try 116 lock numbers --strict-files -- true
+    has "$stderr" "strata share"
+
+    try 0 share --yes
+    cd "$TOP"
+    run -0 locked j "echo $TOKEN >>count.txt"
+    run -116 --separate-stderr locked b true --strict-files
+    has "$stderr" "once without --strict-files"
+    run -116 locked b true --strict-files
+    run -0 locked b true
+    gives 1 locked a "$COUNT" --strict-files
+}

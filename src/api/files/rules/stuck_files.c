@@ -132,6 +132,28 @@ int st_stuck_files_prune(strata *s)
     return code;
 }
 
+struct job_members {
+    const char *grant;
+    struct st_file_ops *removals;
+    bool failed;
+};
+
+static void remove_if_of_job(void *arg, const struct stuck_file *file)
+{
+    struct job_members *jobs = arg;
+    bool is_of_job = !file->is_own && st_replica_is_ephemeral(file->replica);
+    struct st_op op = member_op(ST_OP_REMOVE, file->member);
+    if (is_of_job && st_str_equal(file->grant, st_str_of(jobs->grant)))
+        jobs->failed |= !st_file_ops_add(jobs->removals, ST_STR(""), &op, NULL, 0);
+}
+
+int st_stuck_files_collect_of_jobs(strata *s, const char *grant, struct st_file_ops *ops)
+{
+    struct job_members jobs = {grant, ops, false};
+    int code = each_member(s, remove_if_of_job, &jobs);
+    return code == STRATA_OK && jobs.failed ? st_lib_no_memory(s) : code;
+}
+
 /* --- listing ---------------------------------------------------------------------------------- */
 
 struct stuck_files_listing {

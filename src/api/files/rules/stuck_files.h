@@ -19,6 +19,8 @@ const char *st_entry_why_stuck(const struct st_file_entry *e);
 /* Collects the operation that adds a member. Writing it needs no lock. False: out of memory. */
 bool st_stuck_files_collect(strata *s, const char *path, const char *reason, const char *grant,
                             struct st_file_ops *ops);
+/* Collects the operations that remove the members of other CI jobs for this grant. */
+int st_stuck_files_collect_of_jobs(strata *s, const char *grant, struct st_file_ops *ops);
 /* Under the lock: removes the members that have ended. */
 int st_stuck_files_prune(strata *s);
 

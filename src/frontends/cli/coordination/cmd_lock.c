@@ -43,10 +43,16 @@ static bool release(struct cli *c, const struct holding *h)
 
     uint64_t now_ms = st_clock_ms(ST_CLOCK_BOOT), end_ms = child_term_end_ms(&h->term);
     bool has_failed = code != STRATA_OK && code != STRATA_CONFLICT;
+    const char *why =
+        c->s != NULL ? strata_last_error(c->s)->message : "the server has not answered";
     if (has_failed && now_ms < end_ms)
-        cli_warn(c, "the lock %s stays until its lease expires, so others must wait up to %s%s%s",
-                 c->args[0], say_span(end_ms - now_ms).text, c->s != NULL ? ": " : "",
-                 c->s != NULL ? strata_last_error(c->s)->message : "");
+        cli_warn(c, "the lock %s stays until its lease expires, so others must wait up to %s: %s",
+                 c->args[0], say_span(end_ms - now_ms).text, why);
+    else if (has_failed)
+        cli_warn(c,
+                 "the lock %s has expired without a release, so the next holder may lack the "
+                 "command's edits: %s",
+                 c->args[0], why);
     return !has_failed;
 }
 
@@ -56,9 +62,10 @@ static int refuse_stale_files(struct cli *c, const struct holding *h)
     (void)release(c, h);
     return cli_error(
         c, STRATA_UNAVAILABLE,
-        "on the machine that the warning names, close the file or answer `strata "
-        "pending`, and run `strata sync`; if that machine is gone for good, run "
-        "`strata sync --retire NAME` here",
+        "on the machine that the warning names, close the file or answer `strata pending`, and run "
+        "`strata sync`. If that machine is gone for good, run `strata sync --retire NAME` here. If "
+        "it was a "
+        "CI job, take the lock once without --strict-files",
         "the command was not started, because shared files have not followed the lock %s",
         c->args[0]);
 }
@@ -118,8 +125,8 @@ static int cmd_lock(struct cli *c)
     if (cli_given(c, &opt_strict_files) && c->s == NULL)
         return cli_usage(
             c, "--strict-files needs a replica; an agent with STRATA_URL has no shared files");
-    if (cli_given(c, &opt_strict_files))
-        st_grants_be_strict(c->s);
+    if (cli_given(c, &opt_strict_files) && st_grants_be_strict(c->s) != STRATA_OK)
+        return cli_fail(c, STRATA_UNAVAILABLE);
 
     ttl_ms = cli_ms(c, &opt_ttl, st_lease_default_ms(c->s, TTL_MS_DEFAULT));
     strata_lock lock;
