@@ -202,12 +202,11 @@ hangs_in_its_flush() { # hangs_in_its_flush ARGUMENT...
 @test "a ledger that cannot be read in time is not an empty list of tasks" {
     strata add one
     hangs_in_its_flush once --key slow -- true
-    try 6 next --agent ann --wait 200ms
+    try 5 claim 1 --agent ann --wait 200ms
     has "$stderr" "cannot read the ledger"
-    try 116 work --agent ann --wait 200ms -- true
+    try 0 next --agent ann --wait 200ms # that time is for a task, and does not limit the read
     rm ../slow
     wait $!
-    try 0 next --agent ann
 }
 
 with_room() ( # KB, for any file
