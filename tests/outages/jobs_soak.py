@@ -39,7 +39,8 @@ NOTES = ("notes.md", "diary.md")
 CHECKOUTS = {
     "gitlab": """rm -f .git/index.lock .git/shallow.lock .git/HEAD.lock .git/config.lock
         git fetch -q --prune --depth=20 origin; git checkout -f -q --detach origin/main; git clean -ffdxq""",
-    "github": """rm -f .git/index.lock .git/shallow.lock; git clean -ffdxq; git reset -q --hard HEAD
+    "github": """rm -f .git/index.lock .git/shallow.lock .git/HEAD.lock .git/refs/heads/*.lock
+        git clean -ffdxq; git reset -q --hard HEAD
         git fetch -q --prune --depth=1 origin; git checkout -q --force -B main origin/main""",
 }
 DEATH_S = 26 * 60  # a claim's ten minutes, and the margin
