@@ -196,6 +196,7 @@ answer() { # answer MACHINE TEXT: runs the first command of `pending` with that 
 @test "Git in the shared folder neither commits nor loses linked files" {
     put a/.claude/CLAUDE.md one
     remember a shop staged.md 'from a plain share'
+    git init -q a/.claude
     at a person 0 -C a/.claude share "$HUB" --yes --name a
     git init -q b/.claude
     two_homes
