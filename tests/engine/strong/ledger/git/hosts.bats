@@ -4,6 +4,7 @@
 
 load ../../../../support/helpers
 load ../../../../support/remote_ledger
+load ../../../../support/clock
 
 setup_file() {
     make_hub
@@ -202,6 +203,7 @@ has_no_token() { # has_no_token TEXT
     for key in synced repeated unattended; do
         try 117 once --key $key -- sh -c "$expire" $key
         has "$stderr" "only this replica has its result"
+        hasnt "$stderr" "keeps trying"
         if [ $key = synced ]; then
             try 0 "done" 1
             has "$stderr" "could not read Username"
@@ -221,7 +223,11 @@ has_no_token() { # has_no_token TEXT
 }
 
 @test "the result of a command outlasts an outage" {
+    use_fake_clock
     with_ledger
+    for service in upload receive; do
+        git config "remote.origin.${service}pack" "[ -e '$TOP/hub' ] || pass_time 50; git-$service-pack"
+    done
     try 117 once --key mail --wait 100ms -- sh -c 'mv "$TOP/hub" "$TOP/away"; echo sent'
     mv "$TOP/away" "$TOP/hub"
     try 0 sync
