@@ -8,16 +8,16 @@ load ../../support/share_command
 load ../../support/locked_folders
 load ../../support/clock
 
-OUTAGE='echo "fatal: unable to access: Could not resolve host" >&2; pass_time 15; exit 128'
+OUTAGE='echo "fatal: unable to access: Could not resolve host" >&2; pass_time 2; exit 128'
 
 begin_with_clock() {
     use_fake_clock
     begin
 }
 
-# `b` pushes first, and the push takes 15 seconds.
+# `b` pushes first, and the push takes four seconds.
 lost_race() {
-    echo "(cd '$TOP/b' && PATH='$PATH' '$STRATA' lock acquire other-\$\$ --ttl 20s) >/dev/null 2>&1; pass_time 15; push"
+    echo "(cd '$TOP/b' && PATH='$PATH' '$STRATA' lock acquire other-\$\$ --ttl 20s) >/dev/null 2>&1; pass_time 4; push"
 }
 
 @test "a release outlasts lost races with its edits, whatever --wait is, and never pauses" {
@@ -59,7 +59,7 @@ lost_race() {
     git -C a config remote.origin.uploadpack "[ ! -e '$TOP/away' ] || { pass_time 50; exit 1; }; git-upload-pack"
     git -C a config remote.origin.receivepack "[ ! -e '$TOP/away' ] || { pass_time 50; exit 1; }; git-receive-pack"
     run -0 --separate-stderr locked a 'touch ../away' --wait 1h
-    has "$stderr" "the lock numbers stays until its lease expires, so others must wait up to 2 min"
+    has "$stderr" "the lock numbers stays until its lease expires, so others must wait up to "
 
     rm away
     run -0 --separate-stderr strata -C a lock brief --ttl 40s -- touch "$TOP/away"

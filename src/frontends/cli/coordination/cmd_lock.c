@@ -64,8 +64,7 @@ static int refuse_stale_files(struct cli *c, const struct holding *h)
         c, STRATA_UNAVAILABLE,
         "on the machine that the warning names, close the file or answer `strata pending`, and run "
         "`strata sync`. If that machine is gone for good, run `strata sync --retire NAME` here. If "
-        "it was a "
-        "CI job, take the lock once without --strict-files",
+        "it was a CI job, take the lock once without --strict-files",
         "the command was not started, because shared files have not followed the lock %s",
         c->args[0]);
 }

@@ -177,9 +177,16 @@ b_comes_first() { # b_comes_first WORDS...
     same "$(count attempts)" 1
 }
 
+# A second fetch shows that the waiter has read the result of the first.
+wait_for_lock() { # wait_for_lock WORD: the command prints it
+    begin_wait lock deploy --wait 1h -- echo "$1"
+    pass_time 8
+    patiently eval '[ "$(count fetches)" -ge 2 ]'
+}
+
 @test "a machine that has had the lock lets the one before it go first, unless that stays away" {
     token=$(in_b lock acquire deploy --agent bob)
-    begin_wait lock deploy --wait 1h -- echo first
+    wait_for_lock first
     in_b lock release deploy --token "$token" --agent bob
     learns first
     wait "$WAITER"
@@ -197,8 +204,7 @@ has_signal() {
 
 @test "a waiter that sees one machine get the lock twice makes that machine pause" {
     token=$(in_b lock acquire deploy --agent bob)
-    begin_wait lock deploy --wait 1h -- echo mine
-    sleep 0.5
+    wait_for_lock mine
     kill -STOP "$(pgrep -P "$WAITER")"
     in_b lock release deploy --token "$token" --agent bob
     token=$(in_b lock acquire deploy --agent bob)
