@@ -124,11 +124,11 @@ pending_count() { # pending_count FOLDER
 @test "a line that arrives during the command is merged" {
     put a/log.md '- one' '- two'
     begin
-    run -0 locked a 'cp log.md ../read; echo "- from b" >>../b/log.md
-        '"$STRATA"' -C ../b sync; '"$STRATA"' sync; { cat ../read; echo "- from a"; } >log.md'
+    run -0 locked a 'cp log.md ../read; echo "- the plumber comes on Friday" >>../b/log.md
+        '"$STRATA"' -C ../b sync; '"$STRATA"' sync; { cat ../read; echo "- twelve invoices sent"; } >log.md'
     syncs b
-    has "$(cat b/log.md)" "- from b"
-    has "$(cat b/log.md)" "- from a"
+    has "$(cat b/log.md)" "- the plumber comes on Friday"
+    has "$(cat b/log.md)" "- twelve invoices sent"
 }
 
 @test "a job that commits the deletion of an uncommitted file has deleted it" {
