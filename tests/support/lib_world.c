@@ -66,8 +66,18 @@ static int other_boot_id(void *ctx, uint8_t out[16])
     return r;
 }
 
+static uint64_t late_boot_us;
+
+void world_boots_now(void)
+{
+    world_boot++;
+    late_boot_us = (uint64_t)st_clock_ns(ST_CLOCK_WALL) / 1000 + 1;
+}
+
 static uint64_t other_boot_time_us(void *ctx)
 {
+    if (late_boot_us != 0)
+        return late_boot_us;
     return __real_st_env_posix()->boot_time_us(ctx) + world_boot * UINT64_C(1000000);
 }
 
@@ -371,6 +381,7 @@ int world_setup(void **state)
     const char *parent = getenv("TMPDIR");
     world_clock_ms = 0;
     world_boot = 0;
+    late_boot_us = 0;
     patience_ms = 0;
     world_before_exchange = NULL;
     world_before_rename = NULL;

@@ -25,6 +25,7 @@
 extern int64_t world_clock_ms;    /* added to the wall clock */
 extern uint64_t world_fixed_ms;   /* not 0: the wall clock stands at this time */
 extern uint8_t world_boot;        /* another value: another boot */
+void world_boots_now(void);       /* so all files are older than the boot */
 extern uint64_t world_term_ms;    /* added to the clock of terms (CLOCK_BOOTTIME) */
 extern uint64_t world_time_space; /* another value: another clock of terms */
 extern uint64_t world_strike;     /* the process kills itself at this change from now; 0: never */

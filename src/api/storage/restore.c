@@ -116,7 +116,7 @@ static enum st_code forget_file_bases(struct restore_run *r)
         if (was != NULL && was->content != 0)
             e->content = was->content;
     }
-    return st_file_list_save(&list, st_env_posix(), path.text, false, false, &r->fault);
+    return st_file_list_save(&list, st_env_posix(), path.text, false, &r->fault);
 }
 
 /* With this version as its base, what the earlier state has recorded of an adopted queue is no edit. Otherwise
@@ -159,7 +159,7 @@ static enum st_code mark_views(struct restore_run *r)
             if (strcmp(earlier.list[k].path, e->path) == 0)
                 carry_queue_version(r, e, &earlier.list[k]);
     }
-    return st_file_list_save(&list, st_env_posix(), path.text, true, false, &r->fault);
+    return st_file_list_save(&list, st_env_posix(), path.text, true, &r->fault);
 }
 
 static char *file_of(const char *state, const char *name)

@@ -34,6 +34,16 @@ int st_os_flush(int fd, bool all)
     return all ? fsync(fd) : fdatasync(fd);
 }
 
+void st_os_flush_prepare(int fd)
+{
+    (void)fd;
+}
+
+int st_os_flush_file_system(int fd)
+{
+    return syncfs(fd);
+}
+
 int st_os_exchange(const char *a, const char *b)
 {
     return (int)syscall(SYS_renameat2, AT_FDCWD, a, AT_FDCWD, b, RENAME_EXCHANGE);

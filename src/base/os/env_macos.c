@@ -31,6 +31,17 @@ int st_os_flush(int fd, bool all)
     return errno == ENOTSUP || errno == ENOTTY || errno == EINVAL ? fsync(fd) : -1;
 }
 
+/* This only sends the data to the drive. One F_FULLFSYNC then empties its cache for all files. */
+void st_os_flush_prepare(int fd)
+{
+    (void)fsync(fd);
+}
+
+int st_os_flush_file_system(int fd)
+{
+    return st_os_flush(fd, true);
+}
+
 /* rename(2), RENAME_SWAP: "On file systems that support it [...], it will cause the source and target
  * to be atomically swapped." */
 int st_os_exchange(const char *a, const char *b)

@@ -9,6 +9,7 @@ library_sources += files(
   'env_portable_events.c',
   'env_posix.c',
   'fault.c',
+  'file_flush.c',
   'file_io.c',
   'file_mode.c',
   'file_replace.c',

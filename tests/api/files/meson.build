@@ -21,3 +21,4 @@ test('file-content', executable('test_file_content', 'test_file_content.c',
     include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))
 
 subdir('git')
+subdir('saves')

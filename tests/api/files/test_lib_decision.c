@@ -92,6 +92,23 @@ static void test_saves(void **state)
     CHECK_ROWS(rows);
 }
 
+#define ZERO  "\xef\xb7\x90" "00"
+#define ZEROS ZERO ZERO ZERO ZERO
+#define CRASH "show: a crash is no edit"
+
+static void test_crashes(void **state)
+{
+    (void)state;
+    static const struct decision_row rows[] = {
+        {{SHOWN("a\n"), SAVED(""), .precedes_boot = true},              CRASH},
+        {{SHOWN("a\n"), SAVED("a\n" ZEROS), .precedes_boot = true},     CRASH},
+        {{SHOWN("a\n"), SAVED("")},                                     FROM_SHOWN},
+        {{EDITED, .precedes_boot = true},                               FROM_SHOWN},
+        {{SHOWN("a\n" ZEROS), SAVED("b\n" ZEROS), .precedes_boot = true}, FROM_SHOWN},
+    };
+    CHECK_ROWS(rows);
+}
+
 static void test_open_files(void **state)
 {
     (void)state;
@@ -394,12 +411,13 @@ static void test_under_a_lock(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_saves),      cmocka_unit_test(test_no_edits),
-        cmocka_unit_test(test_git),        cmocka_unit_test(test_joins),
-        cmocka_unit_test(test_namesakes),  cmocka_unit_test(test_missing_files),
-        cmocka_unit_test(test_marks),      cmocka_unit_test(test_mass_deletions),
-        cmocka_unit_test(test_moves),      cmocka_unit_test(test_beside_a_backup),
-        cmocka_unit_test(test_open_files), cmocka_unit_test(test_under_a_lock),
+        cmocka_unit_test(test_saves),           cmocka_unit_test(test_crashes),
+        cmocka_unit_test(test_no_edits),        cmocka_unit_test(test_git),
+        cmocka_unit_test(test_joins),           cmocka_unit_test(test_namesakes),
+        cmocka_unit_test(test_missing_files),   cmocka_unit_test(test_marks),
+        cmocka_unit_test(test_mass_deletions),  cmocka_unit_test(test_moves),
+        cmocka_unit_test(test_beside_a_backup), cmocka_unit_test(test_open_files),
+        cmocka_unit_test(test_under_a_lock),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

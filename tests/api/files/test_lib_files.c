@@ -382,9 +382,9 @@ static void test_watch_ten_thousand_files(void **state)
         struct st_file_entry e = {.kind = ST_ENTRY_RULE, .scope = ST_SCOPE_NONE, .path = name};
         assert_non_null(st_file_list_add(&r, &e));
     }
-    assert_int_equal(st_file_list_save(&r, st_env_posix(), world_file("a", "views/tracked"), false,
-                                       false, &fault),
-                     ST_OK);
+    assert_int_equal(
+        st_file_list_save(&r, st_env_posix(), world_file("a", "views/tracked"), false, &fault),
+        ST_OK);
     st_file_list_release(&r);
     strata *s = world_open("a", "ann");
     assert_int_equal(files_update(s, STRATA_FILES_EDITS), 0);

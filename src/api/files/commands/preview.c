@@ -242,7 +242,7 @@ static int preview_at(const char *root, const struct st_preview_request *request
     snprintf(f->root, sizeof f->root, "%s", root);
     snprintf(f->home, sizeof f->home, "%s", request->temp);
     f->lock_fd = f->root_fd = -1;
-    f->skipped_names = st_buf_new();
+    f->skipped_names = f->unflushed_paths = st_buf_new();
     f->preview = request;
     st_files_reset_privacy(f);
     s->files = f;

@@ -390,6 +390,15 @@ static bool is_later_text(const struct st_update_facts *update, const struct st_
     return f->was_saved && (is_copy || update->was_interrupted);
 }
 
+/* The power may fail after a writer has truncated or extended the file, and before the new text is on disk. */
+static bool may_be_torn(const struct st_file_facts *f)
+{
+    bool is_shared = f->shared == ST_SHARED_PRESENT && f->hold == ST_PROBLEM_NONE;
+    if (!f->precedes_boot || !is_shared || f->shown_text.n == 0)
+        return false;
+    return f->text.n == 0 || st_stored_zero_count(f->text) > st_stored_zero_count(f->shown_text);
+}
+
 /* A file has the name of a deleted one. */
 static struct st_file_order decide_namesake(const struct update_survey *survey,
                                             const struct st_file_facts *f)
@@ -465,6 +474,13 @@ static struct st_file_order decide_changed(const struct update_survey *survey,
         return order_to(ST_ACTION_SHOW, "it is an earlier shared text");
     if (is_later_text(survey->update, f))
         return order_to(ST_ACTION_SHOW, "its records are here already");
+    if (may_be_torn(f))
+        return (struct st_file_order){
+            ST_ACTION_SHOW, "a crash is no edit",
+            .doubt =
+                "it was empty or had zeros after a restart, as a crash can leave it, so it has "
+                "the shared text again; if you meant that change, make it again",
+            .asks = ST_ASKS_ALWAYS};
 
     bool is_earlier = f->has_shown && f->earlier_edits < f->shown.edits;
     if (is_earlier && is_from_backup(survey, f))

@@ -144,6 +144,7 @@ struct st_file_facts {
     bool has_old_mtime;  /* it is from before the text that it replaces, or before the deletion */
     bool may_be_dropped; /* it is from the time of versions that were dropped */
     bool has_set_mtime;  /* a tool has set it, as one does that copies the file */
+    bool precedes_boot;  /* it has not changed since the machine started */
     /* Looked up only if a rule can depend on them. */
     uint64_t earlier_edits; /* the shared text was this one after so many edits; 0: never */
     bool was_saved;         /* some replica saved it, later than the shown text */

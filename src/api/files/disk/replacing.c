@@ -22,6 +22,17 @@ int st_files_read(strata *s, const char *path, struct st_buf *text, struct st_fi
     return code == ST_OK ? STRATA_OK : st_lib_fault(s, &fault);
 }
 
+int st_files_read_entry(strata *s, const struct st_file_entry *e, const char *path,
+                        struct st_buf *text, struct st_file_stamp *stamp)
+{
+    int code = st_files_read(s, path, text, stamp);
+    if (code == STRATA_OK)
+        st_files_note_read(s, e, path, stamp);
+    else if (code == STRATA_NOT_FOUND)
+        st_files_note_read(s, e, path, &(struct st_file_stamp){0});
+    return code;
+}
+
 void st_replaced_old_path(const char *beside, char out[ST_PATH_SIZE])
 {
     snprintf(out, ST_PATH_SIZE, "%.*sold", (int)(strlen(beside) - 3), beside);
@@ -94,6 +105,7 @@ int st_files_replace(strata *s, struct st_file_entry *e, const char *path, struc
     if (code != ST_OK)
         return st_lib_fault(s, &fault);
 
+    st_files_note_written(s, path);
     e->file.arrival.follows_unread = st_entry_is_unread(s, e, r.beside);
     e->file.arrival.seal_s = seal_s;
     int result = r.existed ? look_at_displaced(s, e, &r, made_from, displaced) : ST_NOT_FOUND;
@@ -126,6 +138,8 @@ int st_files_take_away(strata *s, struct st_file_entry *e, const char *path,
     int moved = env->rename(env->ctx, path, r.beside);
     if (moved < 0 && moved != -ENOENT)
         return st_lib_fail_system(s, moved, "remove", path);
+
+    st_files_note_written(s, path);
     int result = moved == 0 ? look_at_displaced(s, e, &r, made_from, displaced) : STRATA_OK;
     if (result == STRATA_OK)
         st_replace_journal_end(s, r.beside);
@@ -168,6 +182,6 @@ bool st_entry_is_unread(strata *s, const struct st_file_entry *e, const char *pa
 
 bool st_tracked_is_as_left(struct st_tracked *t)
 {
-    return st_files_read(t->s, t->path, &t->file, &t->stamp) == STRATA_OK &&
+    return st_files_read_entry(t->s, t->e, t->path, &t->file, &t->stamp) == STRATA_OK &&
            st_checksum(t->file.p, t->file.n) == t->e->content;
 }

@@ -6,6 +6,9 @@
 
 /* Replaces *text with the content of a file. `stamp` may be NULL. STRATA_NOT_FOUND. */
 int st_files_read(strata *s, const char *path, struct st_buf *text, struct st_file_stamp *stamp);
+/* The same for a text that may be recorded, or noted in the entry. It needs a `stamp`. */
+int st_files_read_entry(strata *s, const struct st_file_entry *e, const char *path,
+                        struct st_buf *text, struct st_file_stamp *stamp);
 
 /*
  * Replaces a file. `made_from` is the text that `text` was made from. ST_OK, or ST_CONFLICT:

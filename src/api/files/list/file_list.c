@@ -423,7 +423,7 @@ static void add_entry(struct st_buf *out, const struct st_file_entry *e)
 }
 
 enum st_code st_file_list_save(const struct st_file_list *r, const struct st_env *env,
-                               const char *path, bool views, bool flush, struct st_fault *fault)
+                               const char *path, bool views, struct st_fault *fault)
 {
     ST_AUTO(st_buf_release) struct st_buf out = st_buf_new();
     if (!views && st_file_list_has_new_rules(r))
@@ -441,5 +441,5 @@ enum st_code st_file_list_save(const struct st_file_list *r, const struct st_env
         }
     st_buf_printf(&out, "end\t%zu\n", count + 1);
     return out.failed ? st_fail(fault, ST_NO_MEMORY, "out of memory")
-                      : st_file_put(env, path, st_buf_str(&out), flush, fault);
+                      : st_file_put(env, path, st_buf_str(&out), true, fault);
 }

@@ -171,9 +171,9 @@ void st_file_list_release(struct st_file_list *r);
 /* Adds the entries stored in `path`. ST_OK, ST_NOT_FOUND, ST_DAMAGED, ST_VERSION, ... After an
  * error, the list is empty. */
 enum st_code st_file_list_load(struct st_file_list *r, const char *path, struct st_fault *fault);
-/* Writes the views, or all others. `flush`: entries were added or removed. */
+/* Writes the views, or all others. A list that a power cut has emptied would stop all updates, so it flushes. */
 enum st_code st_file_list_save(const struct st_file_list *r, const struct st_env *env,
-                               const char *path, bool views, bool flush, struct st_fault *fault);
+                               const char *path, bool views, struct st_fault *fault);
 /* Strings are copied. NULL: out of memory. */
 struct st_file_entry *st_file_list_add(struct st_file_list *r, const struct st_file_entry *entry);
 void st_file_list_remove(struct st_file_list *r, struct st_file_entry *entry);

@@ -4,6 +4,10 @@
  * All work on files happens under the lock of the work tree (<home>/lock). If a process cannot get
  * the lock, it leaves the work to the holder. After unlocking, the holder checks again whether the
  * log has grown.
+ *
+ * After a power cut, a file that is older than its record or its entry would look like an edit. So each file that
+ * was read with a new stamp is flushed before the next record. Each file that was read or written is flushed before
+ * the list is saved.
  */
 #ifndef ST_WORKTREE_H
 #define ST_WORKTREE_H
@@ -100,9 +104,11 @@ struct st_files {
     bool is_adopting;         /* `track` is adding files that were there before */
     bool defers_index;        /* many files are recorded, so several share a commit of the index */
     bool left_out_may_differ; /* see left_out.c */
-    struct st_buf skipped_names; /* that it may have to add, each with a NUL */
-    struct st_buf erased;        /* see rules/erased_paths.h */
-    uint64_t recorded_ms;        /* the time of the last record */
+    struct st_buf skipped_names;   /* that it may have to add, each with a NUL */
+    struct st_buf erased;          /* see rules/erased_paths.h */
+    struct st_buf unflushed_paths; /* see st_paths_flush() */
+    bool has_unflushed_save;       /* a writer has changed one of those */
+    uint64_t recorded_ms;          /* the time of the last record */
     struct st_dot unflushed;    /* the last record of st_files_append(); counter 0: it is durable */
     bool recorded;              /* this call has written a record, or appended to a file */
     strata_files_result result; /* of the current strata_files_update() */
@@ -165,6 +171,14 @@ enum st_file_type st_files_stamp(strata *s, const char *relative, struct st_file
 
 /* Waits until the records of st_files_append() are durable. */
 int st_files_flush(strata *s);
+
+/* Strata has written or removed the file at this absolute path. */
+void st_files_note_written(strata *s, const char *path);
+/* The entry's file was just read, and has this stamp; all 0 if it is missing. */
+void st_files_note_read(strata *s, const struct st_file_entry *e, const char *path,
+                        const struct st_file_stamp *stamp);
+/* Flushes the files that those two have noted. */
+void st_files_flush_noted(strata *s);
 
 /* Notes the stamp and the text that the file has now. */
 void st_files_looked(strata *s, struct st_file_entry *e, const struct st_file_stamp *stamp,

@@ -24,6 +24,9 @@ static size_t op_weight(const struct st_op *op)
 static int append_record(strata *s, struct st_record *record)
 {
     struct st_files *f = s->files;
+    if (f->has_unflushed_save)
+        st_files_flush_noted(s);
+
     unsigned flags = STRATA_NO_FLUSH | ST_APPEND_BY(ST_BY_DECREE);
     int code = st_lib_append_or_draft(s, record, flags, &f->drafts);
     if (code != STRATA_OK)

@@ -209,8 +209,7 @@ static void note_lent(strata *s, const struct st_file_list *heritage)
     struct st_fault ignored; /* the main tree's list then answers alone */
     struct st_pathname sentinel = st_path_in(s->files->root, ST_CLEAN_SENTINEL);
     if (st_directory_make(sentinel.text, 0777) && !st_exists(st_files_lent_list(s).text))
-        (void)st_file_list_save(heritage, s->log.env, st_files_lent_list(s).text, false, false,
-                                &ignored);
+        (void)st_file_list_save(heritage, s->log.env, st_files_lent_list(s).text, false, &ignored);
 }
 
 int st_files_inherit(strata *s)

@@ -439,7 +439,10 @@ static int step_until_done(struct job *j)
 static int read_file(struct job *j, struct st_file_stamp *stamp)
 {
     st_file_await_writers(j->s->log.env, j->path);
-    int code = st_files_read(j->s, j->path, &j->file, stamp);
+    int code = st_files_read_entry(j->s, j->e, j->path, &j->file, stamp);
+    if (j->s->files->has_unflushed_save) /* its edits may reach the log by any command's way */
+        st_files_flush_noted(j->s);
+
     j->missing = code == STRATA_NOT_FOUND;
     return code == STRATA_OK || j->missing ? copy(j, &j->text, st_buf_str(&j->file)) : code;
 }
@@ -536,7 +539,8 @@ static int take_out(struct job *j)
 {
     int code = ST_CONFLICT;
     for (int i = 0; code == ST_CONFLICT && i < ST_FILES_TRIES; i++) {
-        code = i == 0 ? read_file(j, NULL) : copy(j, &j->file, st_buf_str(&j->next));
+        code = i == 0 ? read_file(j, &(struct st_file_stamp){0})
+                      : copy(j, &j->file, st_buf_str(&j->next));
         if (code == STRATA_OK)
             code = screen(j);
         if (code == STRATA_OK)

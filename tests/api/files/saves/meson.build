@@ -1,0 +1,2 @@
+command_tests += {'file-flushes': files('flushes.bats')}
+library_tests += {'lib-crashes': files('test_lib_crashes.c')}

@@ -1,0 +1,77 @@
+/* test_lib_crashes.c - a file that a crash has emptied, or filled with zeros, before Strata could flush it. */
+#include "support/file_tools.h"
+
+#include "api/internal/front_files.h"
+#include "api/internal/front_sharing.h"
+
+static void receive(const char *to, const char *from)
+{
+    files_update_by(from);
+    world_merge(to, from);
+    files_update_by(to);
+}
+
+static void share_note(void)
+{
+    for (const char *const *name = (const char *const[]){"box", "pi", NULL}; *name != NULL;
+         name++) {
+        world_init(*name);
+        strata *s = world_open(*name, "ann");
+        ok(s, st_track_whole(s, "./"));
+        strata_close(s);
+    }
+    file_put_text(world_path("box/M.md"), "one\ntwo\n");
+    receive("pi", "box");
+}
+
+static int count_problem(void *count, const struct st_problem_file *file)
+{
+    assert_string_equal(file->path, "M.md");
+    ++*(int *)count;
+    return 0;
+}
+
+static void must_have_text_and_ask(void)
+{
+    world_boots_now();
+    receive("pi", "box");
+    file_must_have(world_path("box/M.md"), "one\ntwo\n");
+    file_must_have(world_path("pi/M.md"), "one\ntwo\n");
+
+    int count = 0;
+    strata *s = world_open("box", "ann");
+    ok(s, st_problem_file_each(s, count_problem, &count));
+    strata_close(s);
+    assert_int_equal(count, 1);
+}
+
+static void test_emptied_file_gets_its_text_back(void **state)
+{
+    (void)state;
+    share_note();
+    world_run(": >box/M.md");
+    must_have_text_and_ask();
+
+    world_run("sleep 0.05 && : >box/M.md");
+    receive("pi", "box");
+    file_must_have(world_path("pi/M.md"), "");
+}
+
+static void test_zeros_do_not_spread(void **state)
+{
+    (void)state;
+    share_note();
+    world_run("echo three >>box/M.md && head -c 9 /dev/zero >>box/M.md");
+    must_have_text_and_ask();
+    world_run("grep -rq three box/.strata/views/aside");
+}
+
+int main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, world_setup, world_teardown)
+    const struct CMUnitTest tests[] = {
+        TEST(test_emptied_file_gets_its_text_back),
+        TEST(test_zeros_do_not_spread),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
