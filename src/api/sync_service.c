@@ -331,6 +331,11 @@ void st_sync_service_end(strata *s, struct st_sync_service *service, enum st_syn
     }
 }
 
+bool st_state_is_replaced(strata *s)
+{
+    return st_log_present(&s->log, 0) == ST_UNAVAILABLE;
+}
+
 uint64_t st_sync_failing_since_ms(strata *s, const char *remote)
 {
     struct st_outage outage = st_outage_read(&s->log, remote);

@@ -1,3 +1,4 @@
+subdir('machine')
 subdir('output')
 subdir('import_export')
 subdir('audit')

@@ -8,4 +8,5 @@ program_sources += files(
   'notify_store.c',
   'roster.c',
   'service_unit.c',
+  'unit_text.c',
 )

@@ -2,34 +2,42 @@
 #include "actions/machine/service_unit.h"
 
 #include "actions/machine/machine_files.h"
+#include "actions/machine/unit_text.h"
 #include "base/os/file_replace.h"
 #include "base/os/process.h"
 #include "base/util/alloc.h"
+#include "base/util/text_scan.h"
 
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
 
+#define KEPT_MAX 24
+/* A unit has a few paths and environment variables. Bytes. */
+#define UNIT_SIZE_MAX (1024 * 1024)
+
 static const struct unit_service {
     const char *prefix; /* of the unit's name */
     const char *title;
-    const char *restart_s; /* the pause after a failure */
-    const char *setting;   /* NAME=VALUE for its environment, or NULL */
-    const char *kept[24];  /* the caller's environment variables that it gets; then NULL */
+    unsigned restart_s;
+    bool needs_state;             /* it is not restarted once the state directory is gone */
+    struct unit_variable setting; /* for its environment; it may have no name */
+    const char *kept[KEPT_MAX];   /* the caller's environment variables that it gets; then NULL */
 } services[] = {
     [UNIT_CLUSTER] =
         {
             .prefix = "strata",
             .title = "Strata's cluster and dashboard",
-            .restart_s = "3",
-            .setting = CLUSTER_ONLY "=1",
+            .restart_s = 3,
+            .setting = {CLUSTER_ONLY, "1"},
             .kept = {"PATH", "STRATA_ETCD", "XDG_STATE_HOME"},
         },
     [UNIT_SYNC] =
         {
             .prefix = "strata-sync",
             .title = "Strata's sync through Git",
-            .restart_s = "30", /* each start calls the remote */
+            .restart_s = 30, /* each start calls the remote */
+            .needs_state = true,
             .kept = {"PATH",          "XDG_STATE_HOME",  "XDG_CONFIG_HOME", "GIT_CONFIG_GLOBAL",
                      "GIT_SSH",       "GIT_SSH_COMMAND", "HTTPS_PROXY",     "https_proxy",
                      "HTTP_PROXY",    "http_proxy",      "ALL_PROXY",       "all_proxy",
@@ -39,55 +47,49 @@ static const struct unit_service {
 };
 
 struct unit_manager {
+    enum unit_format format;
     const char *dir, *suffix; /* below the home directory */
-    /* The unit is: head, title, label, name, middle, the words of the command, restart, seconds, tail.
-     * If the manager keeps no log, the keys for one stand before the middle. */
-    const char *head, *label, *middle, *word_start, *word_end, *restart, *tail;
-    const char *log_dir, *log_keys[2]; /* below the home directory; NULL: it keeps the log */
-    const char *special, *escaped[5];
-    const char *start, *stop, *is_active, *disable; /* scripts; $0 is the file */
-    const char
-        *show_environment; /* a script that prints what each service gets, as NAME=VALUE lines */
+    const char *log_dir;      /* the same; NULL: the manager keeps the log */
+    const char *end_command;  /* for the user, who adds the unit's name */
+    /* Scripts, in which $0 is the file. */
+    const char *start, *stop, *is_active, *has_process, *disable;
+    const char *show_environment; /* prints what each service gets, as NAME=VALUE lines */
 };
 
 static const struct unit_manager systemd = {
+    .format = UNIT_FORMAT_SYSTEMD,
     .dir = ".config/systemd/user",
     .suffix = "service",
-    .head = "[Unit]\nDescription=",
-    .label = ", ",
-    .middle = "\n\n[Service]\nExecStart=",
-    .word_start = "\"",
-    .word_end = "\" ",
-    .restart = "\nRestart=on-failure\nRestartSec=",
-    .tail = "\n\n[Install]\nWantedBy=default.target\n",
-    .special = "\"\\%$\n",
-    .escaped = {"\\\"", "\\\\", "%%", "$$", "\\n"},
+    .end_command = "systemctl --user disable --now",
     .start = "systemctl --user enable --now \"$0\"",
     .stop = "systemctl --user stop \"${0##*/}\"",
     .is_active = "systemctl --user is-active \"${0##*/}\"",
+    .has_process = "case $(systemctl --user show --property=MainPID --value \"${0##*/}\") in "
+                   "*[1-9]*) ;; *) false; esac",
     .disable = "systemctl --user disable \"${0##*/}\"",
     .show_environment = "systemctl --user show-environment",
 };
 
+/* The domain `gui` exists only while the user is logged in at the desktop. An SSH login has only `user`. */
+#define FOR_EACH_DOMAIN                                                                            \
+    "label=$(basename \"$0\" .plist); for domain in \"gui/$(id -u)\" \"user/$(id -u)\"; do "
+#define LAUNCHD_HAS_PROCESS                                                                        \
+    FOR_EACH_DOMAIN "launchctl print \"$domain/$label\"; done | grep -q '^[[:space:]]*pid = '"
+
 static const struct unit_manager launchd = {
+    .format = UNIT_FORMAT_LAUNCHD,
     .dir = "Library/LaunchAgents",
     .suffix = "plist",
-    .head = "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<plist version=\"1.0\"><dict>\n<!-- ",
-    .label = " -->\n<key>Label</key><string>",
-    .middle = "</string>\n<key>ProgramArguments</key><array>\n",
-    .word_start = "  <string>",
-    .word_end = "</string>\n",
-    .restart = "</array>\n<key>ThrottleInterval</key><integer>",
-    .tail = "</integer>\n<key>RunAtLoad</key><true/>\n"
-            "<key>KeepAlive</key><dict><key>SuccessfulExit</key><false/></dict>\n</dict></plist>\n",
     .log_dir = "Library/Logs",
-    .log_keys = {"</string>\n<key>StandardOutPath</key><string>",
-                 "</string>\n<key>StandardErrorPath</key><string>"},
-    .special = "&<>",
-    .escaped = {"&amp;", "&lt;", "&gt;"},
-    .start = "launchctl load -w \"$0\"; launchctl start \"$(basename \"$0\" .plist)\"",
-    .stop = "launchctl unload \"$0\"",
-    .is_active = "launchctl list \"$(basename \"$0\" .plist)\" | grep -q '\"PID\"'",
+    .end_command = "launchctl remove",
+    .start = FOR_EACH_DOMAIN "launchctl enable \"$domain/$label\"; "
+                             "launchctl bootstrap \"$domain\" \"$0\"; "
+                             "launchctl kickstart \"$domain/$label\" && exit; done; false",
+    /* A service that is still ending cannot be loaded again, so this waits for five seconds at most. */
+    .stop = FOR_EACH_DOMAIN "launchctl bootout \"$domain/$label\"; for try in 1 2 3 4 5; do "
+                            "launchctl print \"$domain/$label\" && sleep 1; done; done; true",
+    .is_active = LAUNCHD_HAS_PROCESS,
+    .has_process = LAUNCHD_HAS_PROCESS,
     .disable = "true", /* without its file, launchd does not load it again */
     /* It also gives each agent the system's SSH agent, which the sessions of the desktop have too. */
     .show_environment = "case $SSH_AUTH_SOCK in */com.apple.launchd.*) "
@@ -122,6 +124,12 @@ struct st_pathname service_unit_log(enum unit_kind kind, const char *state_dir)
     if (home == NULL || manager()->log_dir == NULL)
         return (struct st_pathname){""};
     return st_path_in(home, "%s/%s.log", manager()->log_dir, unit_name(kind, state_dir).text);
+}
+
+/* A process that was at work while the folder was removed may have made empty directories again. */
+struct st_pathname service_unit_needed_file(const char *state_dir)
+{
+    return st_path_in(state_dir, "identity");
 }
 
 static void ignore_output(void *arg, int stream, struct st_str bytes)
@@ -187,58 +195,71 @@ json_t *service_unit_environment(enum unit_kind kind)
 
 /* --- the file --------------------------------------------------------------------------------- */
 
-static void add_escaped(struct st_buf *out, const char *text)
-{
-    const struct unit_manager *m = manager();
-    for (; *text != '\0'; text++) {
-        const char *special = strchr(m->special, *text);
-        if (special != NULL)
-            st_buf_add_text(out, m->escaped[special - m->special]);
-        else
-            st_buf_add_char(out, *text);
-    }
-}
-
-/* `variable` may be NULL. */
-static void add_word(struct st_buf *out, const char *variable, const char *word)
-{
-    st_buf_add_text(out, manager()->word_start);
-    if (variable != NULL) {
-        st_buf_add_text(out, variable);
-        st_buf_add_char(out, '=');
-    }
-    add_escaped(out, word);
-    st_buf_add_text(out, manager()->word_end);
-}
-
 static void add_unit(struct st_buf *out, enum unit_kind kind, const char *state_dir,
                      const char *const *argv)
 {
     const struct unit_service *service = &services[kind];
-    st_buf_add_text(out, manager()->head);
-    st_buf_add_text(out, service->title);
-    st_buf_add_text(out, manager()->label);
-    st_buf_add_text(out, unit_name(kind, state_dir).text);
-    for (size_t i = 0; i < 2 && manager()->log_dir != NULL; i++) {
-        st_buf_add_text(out, manager()->log_keys[i]);
-        add_escaped(out, service_unit_log(kind, state_dir).text);
-    }
-    st_buf_add_text(out, manager()->middle);
+    struct unit_variable variables[KEPT_MAX + 1] = {service->setting};
+    size_t count = service->setting.name != NULL ? 1 : 0;
+    for (const char *const *name = service->kept; *name != NULL; name++)
+        if (kept_value(*name) != NULL)
+            variables[count++] = (struct unit_variable){*name, kept_value(*name)};
 
-    add_word(out, NULL, "/usr/bin/env");
-    if (service->setting != NULL)
-        add_word(out, NULL, service->setting);
-    for (const char *const *name = service->kept; *name != NULL; name++) {
-        const char *value = kept_value(*name);
-        if (value != NULL)
-            add_word(out, *name, value);
-    }
-    for (; *argv != NULL; argv++)
-        add_word(out, NULL, *argv);
+    struct cluster_text name = unit_name(kind, state_dir);
+    struct st_pathname log = service_unit_log(kind, state_dir);
+    struct st_pathname needed = service_unit_needed_file(state_dir);
+    struct unit_description unit = {.title = service->title,
+                                    .name = name.text,
+                                    .variables = variables,
+                                    .argv = argv,
+                                    .restart_s = service->restart_s,
+                                    .needed_file = service->needs_state ? needed.text : NULL,
+                                    .log_file = log.text};
+    unit_text_write(manager()->format, &unit, out);
+}
 
-    st_buf_add_text(out, manager()->restart);
-    st_buf_add_text(out, service->restart_s);
-    st_buf_add_text(out, manager()->tail);
+void service_unit_read_command(const char *path, struct st_buf *words)
+{
+    char *text = st_file_read(path, UNIT_SIZE_MAX, NULL);
+    unit_text_read_command(manager()->format, st_str_of(text), words);
+    free(text);
+}
+
+struct unit_search {
+    struct st_pathname dir;
+    enum unit_kind kind;
+    void (*visit)(void *arg, const char *path);
+    void *arg;
+};
+
+/* The name has 16 hex digits between the prefix and the suffix. */
+static int visit_if_unit(void *arg, const char *name)
+{
+    struct unit_search *search = arg;
+    struct st_str rest = st_str_of(name);
+    bool has_prefix =
+        st_take_text(&rest, services[search->kind].prefix) && st_take_text(&rest, "-");
+    bool has_checksum = st_take_until(&rest, '.').n == 16;
+    if (has_prefix && has_checksum && st_str_equal(rest, st_str_of(manager()->suffix)))
+        search->visit(search->arg, st_path_in(search->dir.text, "%s", name).text);
+    return 0;
+}
+
+void service_unit_each(enum unit_kind kind, void (*visit)(void *arg, const char *path), void *arg)
+{
+    const struct st_env *env = st_env_posix();
+    struct unit_search search = {service_unit_path(kind, ""), kind, visit, arg};
+    if (st_path_cut_name(search.dir.text))
+        (void)env->list(env->ctx, search.dir.text, visit_if_unit, &search);
+}
+
+struct st_pathname service_unit_end_command(const char *path)
+{
+    struct st_pathname command;
+    const char *name = strrchr(path, '/') + 1;
+    (void)snprintf(command.text, sizeof command.text, "%s %.*s", manager()->end_command,
+                   (int)strcspn(name, "."), name);
+    return command;
 }
 
 enum st_code service_unit_add(enum unit_kind kind, const char *state_dir, const char *const *argv,
@@ -279,6 +300,11 @@ bool service_unit_is_active(enum unit_kind kind, const char *state_dir)
     return run_on_unit(manager()->is_active, kind, state_dir);
 }
 
+bool service_unit_has_process(enum unit_kind kind, const char *state_dir)
+{
+    return run_on_unit(manager()->has_process, kind, state_dir);
+}
+
 static bool has_desktop(void)
 {
     return st_str_of(getenv("DISPLAY")).n > 0 || st_str_of(getenv("WAYLAND_DISPLAY")).n > 0;
@@ -303,9 +329,18 @@ const char *service_unit_prepare_boot(enum unit_kind kind, const char *state_dir
         return "it runs while you are logged in; after `loginctl enable-linger`, it runs from boot";
     if (run_on_unit("loginctl --no-ask-password enable-linger", kind, state_dir))
         return "turned on lingering, so it starts at boot, also if you do not log in";
-    return "it stops when you log out or close your last terminal, until you run `sudo loginctl "
-           "enable-linger "
-           "$USER`";
+    return "it stops when you log out or close your last terminal, until you run "
+           "`" UNIT_LINGER_COMMAND "`";
+}
+
+/* On a desktop, the service is meant to run with the session. */
+bool service_unit_stops_at_logout(enum unit_kind kind, const char *state_dir)
+{
+    if (manager() == &launchd || service_unit_is_in_wsl() || has_desktop())
+        return false;
+    return run_on_unit("test \"$(loginctl show-user \"$(id -u)\" --property=Linger --value)\" = no",
+                       kind, state_dir) &&
+           service_unit_is_active(kind, state_dir);
 }
 
 void service_unit_remove(enum unit_kind kind, const char *state_dir)

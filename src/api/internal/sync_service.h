@@ -28,6 +28,8 @@ void st_sync_service_end(strata *s, struct st_sync_service *service, enum st_syn
 /* Before a service's removal is announced: tells the other replicas at once to expect no more heartbeats. It
  * sends no record. A failure is a notice. */
 void st_sync_service_sign_off(strata *s);
+/* Whether the state directory was removed or replaced. Then this handle can never sync again. */
+bool st_state_is_replaced(strata *s);
 /* If a service has failed with this remote for an hour, the time of its first failure. Otherwise 0. */
 uint64_t st_sync_failing_since_ms(strata *s, const char *remote);
 

@@ -9,6 +9,7 @@
 #include "api/internal/remote_ledger.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/service_check.h"
 #include "frontends/cli/coordination/cli_ledger.h"
 #include "frontends/cli/files/git_hooks.h"
 #include "frontends/cli/files/git_records_setup.h"
@@ -228,6 +229,11 @@ static void visit_warning(void *arg, const char *what)
     visit_missing(x, what);
 }
 
+static void put_warning(void *c, const char *what)
+{
+    cli_warn(c, "%s", what);
+}
+
 static void tell_warnings(struct examination *x)
 {
     json_auto_t *warnings = sharing_warnings(x->c, false);
@@ -330,8 +336,11 @@ static int cmd_doctor(struct cli *c)
     int status = fix ? repair(&x) : 0;
     if (status == 0)
         status = cli_open(c);
-    if (status != 0)
+    if (status != 0) {
+        service_check_orphans(c, put_warning, c); /* the missing workspace may be one of theirs */
         return status;
+    }
+
     int code = strata_doctor(c->s, fix, visit_finding, &x);
     if (code != STRATA_OK && code != STRATA_DAMAGED)
         return cli_fail(c, code);
@@ -353,6 +362,7 @@ static int cmd_doctor(struct cli *c)
     if (code == STRATA_OK)
         tell_largest_histories(&x);
     tell_warnings(&x);
+    service_check_orphans(c, visit_warning, &x);
     share_clients_check(c, visit_warning, &x);
     st_memory_dropped_each(c->s, tell_dropped_memory, &x);
     client_home_each_warning(c, visit_missing, &x);

@@ -14,6 +14,7 @@
 #include "base/git/git_url.h"
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
+#include "frontends/cli/common/running_service.h"
 #include "frontends/cli/common/sync_progress.h"
 #include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/files/git_hooks.h"
@@ -22,6 +23,7 @@
 #include "frontends/mcp/auto_archive.h"
 #include "frontends/notify/notify.h"
 
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -51,6 +53,8 @@ struct syncing {
     struct cli *c;
     char *remotes[REMOTES_MAX + 1];                /* ends with NULL */
     struct st_sync_service *services[REMOTES_MAX]; /* for --watch */
+    strata_error *errors;                          /* the same: of each one's last round */
+    struct running_service running;
     size_t count;
     bool watching;
     bool repeating;          /* a round of --watch has succeeded, with its set-up of Git */
@@ -209,6 +213,27 @@ static void prepare_unit(struct syncing *y, const strata_sync_result *r)
         y->unit_remote = cli_format(y->c, "%s", r->remote);
 }
 
+/* An outage would fill the service's log, so only a change of the outcome is news. A script gets each error. */
+static bool is_news(struct syncing *y, size_t index, int code)
+{
+    return !y->watching || y->c->json || code != y->errors[index].code;
+}
+
+static int conclude(struct syncing *y, size_t index, int code, const strata_error *error)
+{
+    int status = strata_code_exit(code);
+    if (is_news(y, index, code) && code != STRATA_OK)
+        status = cli_fail_with(y->c, code, error);
+    else if (y->watching && code != y->errors[index].code)
+        cli_note(y->c, "%s: syncing again", y->remotes[index]);
+
+    if (y->watching) {
+        y->errors[index] = *error;
+        y->errors[index].code = code;
+    }
+    return status;
+}
+
 static int sync_one(struct syncing *y, size_t index, bool only_receives)
 {
     const char *remote = y->remotes[index];
@@ -231,17 +256,20 @@ static int sync_one(struct syncing *y, size_t index, bool only_receives)
     y->progress = sync_progress_begin(y->c);
     int code = st_sync_reported(y->c->s, &options, cli_agent_variable() != NULL, y->services[index],
                                 &result, &report);
-    if (code != STRATA_OK && code != STRATA_DAMAGED)
-        return cli_fail(y->c, code);
-
     const strata_error error = *strata_last_error(y->c->s);
+    if (code != STRATA_OK && code != STRATA_DAMAGED)
+        return conclude(y, index, code, &error);
+
     if (code == STRATA_OK && cli_given(y->c, &opt_sync_unit))
         prepare_unit(y, &result);
-    for (size_t i = 1; i < result.refused_count; i++) /* the first is the error below */
+    /* The first is the error below. */
+    for (size_t i = 1; is_news(y, index, code) && i < result.refused_count; i++)
         cli_warn(y->c, "%s cannot be used: %s", result.refused[i].ref, result.refused[i].why);
     if (code == STRATA_OK || result.refused_count > 0)
         tell(y, &result, &report);
-    return code == STRATA_OK ? git_records(y, remote) : cli_fail_with(y->c, code, &error);
+
+    int status = conclude(y, index, code, &error);
+    return status == 0 ? git_records(y, remote) : status;
 }
 
 static int sync_all(struct syncing *y)
@@ -298,6 +326,15 @@ static int run_rounds(struct syncing *y, bool is_paced)
     return status;
 }
 
+/* NULL: the last round with each remote has succeeded. */
+static const char *first_error(const struct syncing *y)
+{
+    for (size_t i = 0; i < y->count; i++)
+        if (y->errors[i].code != STRATA_OK)
+            return y->errors[i].message;
+    return NULL;
+}
+
 /* Returns when a round is due. No other command may run after a save, so this records the edits. */
 static void await_round(struct syncing *y, uint64_t *updated_ms)
 {
@@ -307,6 +344,8 @@ static void await_round(struct syncing *y, uint64_t *updated_ms)
             pause_ms = MIN(pause_ms, st_sync_service_pause_ms(y->c->s, y->services[i]));
 
         bool has_saves = st_files_await_saves(y->c->s, pause_ms);
+        if (st_state_is_replaced(y->c->s))
+            return;
         if (has_saves || st_clock_ms(ST_CLOCK_BOOT) >= *updated_ms + UPDATE_MS) {
             *updated_ms = st_clock_ms(ST_CLOCK_BOOT);
             y->c->files_scanned_ms = 0;
@@ -323,11 +362,18 @@ static int keep_syncing(struct syncing *y, uint64_t interval_ms)
     ST_AUTO(st_buf_release) struct st_buf notices = {.alloc = st_alloc_libc()};
     uint64_t updated_ms = 0;
     for (;;) {
+        if (st_state_is_replaced(y->c->s))
+            return cli_error(
+                y->c, STRATA_UNAVAILABLE, "if the folder is still shared, run `strata share` there",
+                "%s was removed or replaced, so this service ends", strata_state_dir(y->c->s));
+        running_service_follow_program(&y->running);
+
         /* A target may be added during a long round or pause, so the sender also runs without one. */
         notify_start(y->sender.text, y->tree.text, strata_state_dir(y->c->s));
         int status = run_rounds(y, interval_ms == 0);
         if (!worth_trying_again(status))
             return status;
+        running_service_note_round(&y->running, first_error(y));
         y->repeating |= status == 0;
         put_new_notices(y->c, &notices);
         auto_archive(y->c->s);
@@ -347,7 +393,9 @@ static int watch(struct syncing *y, uint64_t interval_ms)
 {
     const char *state_dir = strata_state_dir(y->c->s);
     int service = st_files_announce_service(y->c->s);
-    int lock = st_file_lock_shared(st_path_in(state_dir, SYNC_WATCH_LOCK).text);
+    running_service_begin(&y->running, y->c);
+    y->errors = calloc(y->count, sizeof *y->errors);
+    out_need_memory(y->errors != NULL);
     (void)strata_work_tree(y->c->dir, y->tree.text);
     y->sender = notify_program();
     y->watching = true;
@@ -360,7 +408,8 @@ static int watch(struct syncing *y, uint64_t interval_ms)
     git_records_renew(y->c);
 
     int status = keep_syncing(y, interval_ms);
-    st_fd_close(&lock);
+    free(y->errors);
+    running_service_end(&y->running);
     st_fd_close(&service);
     notify_finish(y->sender.text, y->tree.text, state_dir);
     for (size_t i = 0; i < y->count; i++)

@@ -215,6 +215,9 @@ void st_log_unlock(struct st_log *log);
 /* The tail is exact while the append lock is held; otherwise it may be a moment old. A read-only
  * handle without a page scans the files for it. */
 enum st_code st_log_tail(struct st_log *log, struct st_tail *out);
+/* ST_UNAVAILABLE: the state was removed or replaced. Skips the check if the last one was within
+ * `after_ns`. */
+enum st_code st_log_present(struct st_log *log, uint64_t after_ns);
 
 /* Joins all that this replica has into *out: the tail and its context. Reads only the records
  * since the last call, or since st_log_tell_context(). */

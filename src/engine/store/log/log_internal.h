@@ -78,10 +78,7 @@ bool st_fingerprint_same(const struct st_identity *a, const struct st_identity *
 
 /* The time between two checks, as each costs a system call. */
 #define ST_LOOK_NS UINT64_C(100000000)
-/* ST_UNAVAILABLE: the state was removed or replaced. Skips the check if the last one was within
- * `after_ns`. */
-enum st_code st_log_present(struct st_log *log, uint64_t after_ns);
-/* Returns that error. */
+/* Returns the error of st_log_present(). */
 enum st_code st_log_replaced(struct st_log *log);
 /* Replaces the page, and so changes the fingerprint. The append lock is held. The next process
  * that opens the state finds a copy. Every open handle gets ST_UNAVAILABLE, this one too. */

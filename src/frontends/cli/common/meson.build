@@ -6,6 +6,8 @@ program_sources += files(
   'option_values.c',
   'output.c',
   'remote_open.c',
+  'running_service.c',
+  'service_check.c',
   'shared_options.c',
   'shared_tasks.c',
   'stdout_lines.c',

@@ -13,6 +13,7 @@
 #include "base/os/process.h"
 #include "base/util/alloc.h"
 #include "base/util/text_scan.h"
+#include "frontends/cli/common/running_service.h"
 
 #include <stdlib.h>
 
@@ -22,18 +23,18 @@ struct watch_line {
 };
 
 /* Without an interval, the command syncs once. */
-static bool make_watch_line(struct cli *c, const char *remote, const char *interval,
+static bool make_watch_line(struct cli *c, struct sync_unit_settings settings,
                             struct watch_line *out)
 {
     const char **word = out->argv;
     *word++ = out->program;
     *word++ = "sync";
-    if (remote != NULL)
-        *word++ = remote;
+    if (settings.remote != NULL)
+        *word++ = settings.remote;
 
     const char *const options[][2] = {
-        {"--watch", interval},
-        {"--wait", cli_value(c, &opt_wait)},
+        {"--watch", settings.interval},
+        {"--wait", settings.wait},
         {"--dir", out->tree},
         {"--state-dir", strata_state_dir(c->s)},
     };
@@ -47,6 +48,33 @@ static bool make_watch_line(struct cli *c, const char *remote, const char *inter
     return st_program_lasting_path(out->program) && strata_work_tree(c->dir, out->tree);
 }
 
+struct sync_unit_settings sync_unit_read(struct cli *c, const char *path)
+{
+    ST_AUTO(st_buf_release) struct st_buf words = st_buf_new();
+    service_unit_read_command(path, &words);
+    struct st_str rest = st_buf_str(&words);
+    (void)st_take_until(&rest, '\0'); /* the program */
+    (void)st_take_until(&rest, '\0'); /* "sync" */
+
+    struct sync_unit_settings settings = {0};
+    if (rest.n > 0 && !st_text_starts(rest, "--"))
+        settings.remote = cli_format(c, "%s", st_take_until(&rest, '\0').p);
+    while (rest.n > 0) {
+        const char *option = st_take_until(&rest, '\0').p;
+        struct st_str word = st_take_until(&rest, '\0');
+        const char *value = cli_format(c, "%.*s", (int)word.n, word.p);
+        if (strcmp(option, "--watch") == 0)
+            settings.interval = value;
+        else if (strcmp(option, "--wait") == 0)
+            settings.wait = value;
+        else if (strcmp(option, "--dir") == 0)
+            settings.dir = value;
+        else if (strcmp(option, "--state-dir") == 0)
+            settings.state_dir = value;
+    }
+    return settings;
+}
+
 /* --- the trial -------------------------------------------------------------------------------- */
 
 /* More than any service manager sets. */
@@ -54,6 +82,7 @@ static bool make_watch_line(struct cli *c, const char *remote, const char *inter
 
 struct unit_trial {
     struct cli *c;
+    struct st_fault *fault;
     json_t *variables;
     const char *environment[VARIABLES_MAX + 2]; /* for a process: nothing but those */
 };
@@ -85,7 +114,7 @@ static bool may_serve_login(struct st_str name)
 }
 
 /* Names the variables, and never their values. */
-static int refuse_unit(const struct unit_trial *t, const char *why)
+static enum st_code refuse_unit(const struct unit_trial *t, const char *why)
 {
     ST_AUTO(st_buf_release) struct st_buf lacking = st_buf_new();
     for (const char *const *setting = st_process_environment(); *setting != NULL; setting++) {
@@ -97,16 +126,15 @@ static int refuse_unit(const struct unit_trial *t, const char *why)
     if (lacking.n == 0)
         st_buf_add_text(&lacking, "environment");
 
-    const char *hint = cli_format(
-        t->c,
+    st_fail(t->fault, ST_UNAVAILABLE, "sync works here, but not in a service: %s", why);
+    return st_hint(
+        t->fault,
         "no unit was written. A service does not get this session's %.*s: give Git a credential "
         "helper or a deploy key, put a proxy's login into http.proxy, and run this again",
         (int)lacking.n, lacking.p);
-    return cli_error(t->c, STRATA_UNAVAILABLE, hint, "sync works here, but not in a service: %s",
-                     why);
 }
 
-static int try_sync(const struct unit_trial *t, const char *const *argv)
+static enum st_code try_sync(const struct unit_trial *t, const char *const *argv)
 {
     struct st_buf output[2] = {st_buf_new(), st_buf_new()};
     struct st_process p = {.kind = ST_PROCESS_DETACHED,
@@ -115,16 +143,16 @@ static int try_sync(const struct unit_trial *t, const char *const *argv)
                            .dir = getenv("HOME"),
                            .take = st_process_take_both,
                            .arg = output};
-    int status = 0;
+    enum st_code code = ST_OK;
     if (st_process_run(&p) != 0) {
         struct st_str errors = st_buf_str(&output[1]);
         struct st_str line = st_take_until(&errors, '\n');
         (void)st_take_text(&line, "strata: ");
-        status = refuse_unit(t, cli_format(t->c, "%.*s", (int)line.n, line.p));
+        code = refuse_unit(t, cli_format(t->c, "%.*s", (int)line.n, line.p));
     }
     st_buf_release(&output[0]);
     st_buf_release(&output[1]);
-    return status;
+    return code;
 }
 
 bool sync_can_push(const char *tree, const char *remote, const char *const *environment,
@@ -140,29 +168,31 @@ bool sync_can_push(const char *tree, const char *remote, const char *const *envi
 }
 
 /* The sync before the trial has sent everything, and a host may ask for a login only at a push. */
-static int try_push(const struct unit_trial *t, const char *tree, const char *remote)
+static enum st_code try_push(const struct unit_trial *t, const char *tree, const char *remote)
 {
     struct st_fault fault, in_session;
     if (sync_can_push(tree, remote, t->environment, &fault) ||
         !sync_can_push(tree, remote, NULL, &in_session))
-        return 0;
+        return ST_OK;
     return refuse_unit(t, fault.message);
 }
 
 /* Syncs once as the service will. */
-static int try_unit(struct cli *c, const char *remote, const char *const *synced)
+static enum st_code try_unit(struct cli *c, struct sync_unit_settings settings,
+                             const char *const *synced, struct st_fault *fault)
 {
-    ST_AUTO(trial_release) struct unit_trial trial = {.c = c};
+    ST_AUTO(trial_release) struct unit_trial trial = {.c = c, .fault = fault};
     struct watch_line once;
-    if (!make_watch_line(c, remote, NULL, &once))
-        return cli_error(c, STRATA_IO, NULL,
-                         "cannot find the path of the running strata program, or of the worktree");
+    settings.interval = NULL;
+    if (!make_watch_line(c, settings, &once))
+        return st_fail(fault, ST_IO,
+                       "cannot find the path of the running strata program, or of the worktree");
 
     list_variables(&trial);
-    int status = try_sync(&trial, once.argv);
-    for (; status == 0 && *synced != NULL; synced++)
-        status = try_push(&trial, once.tree, *synced);
-    return status;
+    enum st_code code = try_sync(&trial, once.argv);
+    for (; code == ST_OK && *synced != NULL; synced++)
+        code = try_push(&trial, once.tree, *synced);
+    return code;
 }
 
 /* --- the unit --------------------------------------------------------------------------------- */
@@ -181,6 +211,18 @@ void sync_unit_announce(struct cli *c)
         announce(c, true);
 }
 
+/* A running service would keep its old command and program, so it stops first. The settings have had their trial. */
+static enum st_code replace_unit(struct cli *c, struct sync_unit_settings settings,
+                                 struct watch_line *line, struct st_fault *fault)
+{
+    const char *state_dir = strata_state_dir(c->s);
+    if (settings.interval == NULL)
+        settings.interval = SYNC_WATCH_AUTO;
+    (void)make_watch_line(c, settings, line);
+    (void)service_unit_stop(UNIT_SYNC, state_dir);
+    return service_unit_add(UNIT_SYNC, state_dir, line->argv, fault);
+}
+
 int sync_unit_add(struct cli *c, const char *remote, const char *const *synced,
                   struct sync_unit_report *report)
 {
@@ -189,19 +231,14 @@ int sync_unit_add(struct cli *c, const char *remote, const char *const *synced,
     if (path.text[0] == '\0')
         return cli_error(c, STRATA_INVALID, "set HOME", "a service unit needs a home directory");
 
-    int status = try_unit(c, remote, synced);
-    if (status != 0)
-        return status;
+    struct st_fault fault;
+    struct sync_unit_settings settings = {
+        .remote = remote, .interval = cli_value(c, &opt_watch), .wait = cli_value(c, &opt_wait)};
+    if (try_unit(c, settings, synced, &fault) != ST_OK)
+        return cli_error(c, fault.code, fault.hint, "%s", fault.message);
 
     struct watch_line line;
-    const char *interval = cli_given(c, &opt_watch) ? cli_value(c, &opt_watch) : SYNC_WATCH_AUTO;
-    (void)make_watch_line(c, remote, interval, &line); /* it has worked for the trial */
-
-    /* A running service would keep its old command and program, so it stops first. */
-    (void)service_unit_stop(UNIT_SYNC, state_dir);
-
-    struct st_fault fault;
-    enum st_code code = service_unit_add(UNIT_SYNC, state_dir, line.argv, &fault);
+    enum st_code code = replace_unit(c, settings, &line, &fault);
     if (code == ST_OK) {
         const char *advice = service_unit_prepare_boot(UNIT_SYNC, state_dir);
         cli_note(c, "enabled %s; %s", path.text, advice);
@@ -221,6 +258,25 @@ int sync_unit_add(struct cli *c, const char *remote, const char *const *synced,
 
     report->json = json_pack("{s:o,s:b}", "path", cli_string(path.text), "enabled", code == ST_OK);
     return 0;
+}
+
+void sync_unit_renew(struct cli *c, const char *const *synced)
+{
+    if (running_service_report(c).is_this_program || !sync_unit_is_running(c))
+        return;
+
+    struct st_fault fault;
+    struct watch_line line;
+    struct st_pathname path = service_unit_path(UNIT_SYNC, strata_state_dir(c->s));
+    struct sync_unit_settings settings = sync_unit_read(c, path.text);
+    enum st_code code = try_unit(c, settings, synced, &fault);
+    if (code == ST_OK)
+        code = replace_unit(c, settings, &line, &fault);
+
+    if (code == ST_OK)
+        cli_note(c, "restarted the service with this program");
+    else
+        cli_warn(c, "cannot renew the service: %s; %s", fault.message, fault.hint);
 }
 
 int sync_unit_remove(struct cli *c, bool *removed)

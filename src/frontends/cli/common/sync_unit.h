@@ -8,8 +8,11 @@
 #define SYNC_WATCH_AUTO "auto"
 /* A refusal by the host ends `sync --watch`. So without a service manager, the shell must restart it. */
 #define SYNC_WATCH_LOOP(command) "until " command "; do sleep 60; done"
-/* In the state directory. Each `sync --watch` holds a shared lock on it. */
-#define SYNC_WATCH_LOCK "sync-watch.lock"
+
+/* The arguments of a unit's command. Each may be NULL. */
+struct sync_unit_settings {
+    const char *remote, *interval, *wait, *dir, *state_dir;
+};
 
 struct sync_unit_report {
     json_t *json;       /* has `path` and `enabled`; the caller takes it */
@@ -20,6 +23,11 @@ struct sync_unit_report {
  * were agreed to. `synced` lists the remotes that this means, and ends with NULL. Returns an exit code. */
 int sync_unit_add(struct cli *c, const char *remote, const char *const *synced,
                   struct sync_unit_report *report);
+/* Replaces a running unit unless its service has this program and the present state. The unit keeps its settings.
+ * A failure is a warning. */
+void sync_unit_renew(struct cli *c, const char *const *synced);
+/* Reads the unit in this file. The texts live as long as the command. */
+struct sync_unit_settings sync_unit_read(struct cli *c, const char *path);
 /* Stops the service, and removes the unit if there is one. Returns an exit code. */
 int sync_unit_remove(struct cli *c, bool *removed);
 /* If this replica has a unit, tells the others, which then expect it to confirm their changes. */

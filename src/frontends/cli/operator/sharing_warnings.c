@@ -1,7 +1,6 @@
 /* sharing_warnings.c - see sharing_warnings.h. */
 #include "frontends/cli/operator/sharing_warnings.h"
 
-#include "actions/machine/service_unit.h"
 #include "actions/output/tones.h"
 #include "api/internal/absent_files.h"
 #include "api/internal/ephemeral_clone.h"
@@ -13,7 +12,7 @@
 #include "base/os/file_replace.h"
 #include "engine/privacy/file_verdict.h"
 #include "frontends/cli/agents/projects.h"
-#include "frontends/cli/common/sync_unit.h"
+#include "frontends/cli/common/service_check.h"
 
 #include <inttypes.h>
 
@@ -32,14 +31,9 @@ static void add_warning(json_t *warnings, const char *kind, json_t *text)
     (void)cli_append(warnings, json_pack("{s:s,s:o}", "kind", kind, "text", text));
 }
 
-/* A service of 0.8.0 takes no lock, so the service manager is asked too. */
-static bool lacks_service(struct cli *c)
+static void add_service_warning(void *warnings, const char *kind, const char *text)
 {
-    const char *state_dir = strata_state_dir(c->s);
-    bool is_expected =
-        is_shared_folder(c) || st_exists(service_unit_path(UNIT_SYNC, state_dir).text);
-    return is_expected && !st_file_is_locked(st_path_in(state_dir, SYNC_WATCH_LOCK).text) &&
-           !sync_unit_is_running(c);
+    add_warning(warnings, kind, out_json_line("%s", text));
 }
 
 static void add_overfull(void *warnings, const char *path, uint64_t characters, uint64_t limit)
@@ -198,13 +192,7 @@ static void add_stopped_git(struct cli *c, json_t *warnings)
 json_t *sharing_warnings(struct cli *c, bool with_left_out)
 {
     json_auto_t *warnings = json_array();
-    if (lacks_service(c))
-        add_warning(
-            warnings, "not_syncing",
-            json_string("nothing syncs in the background: the service is not running, so edits "
-                        "are sent only when you run a command. Start it "
-                        "with `strata sync --unit`, or keep this running: " SYNC_WATCH_LOOP(
-                            "strata sync --watch auto")));
+    service_check(c, is_shared_folder(c), add_service_warning, warnings);
     (void)st_replicas_overdue_each(c->s, add_silent, warnings);
     if (with_left_out) {
         add_leaks(c, warnings);

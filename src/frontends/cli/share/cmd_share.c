@@ -10,6 +10,7 @@
 #include "base/git/git_layout.h"
 #include "base/os/trace.h"
 #include "frontends/cli/common/client_paths.h"
+#include "frontends/cli/common/service_check.h"
 #include "frontends/cli/files/git_records_setup.h"
 
 #include <signal.h>
@@ -356,6 +357,51 @@ static bool shares_a_file(strata *s)
     return has_file;
 }
 
+static bool is_for_people(const struct cli *c)
+{
+    return !c->json && !c->quiet;
+}
+
+struct service_warnings {
+    struct cli *c;
+    bool has_any;
+};
+
+static void put_service_warning(void *arg, const char *kind, const char *text)
+{
+    struct service_warnings *warnings = arg;
+    (void)kind;
+    warnings->has_any = true;
+    if (is_for_people(warnings->c))
+        cli_line("But %s", text);
+    else
+        cli_warn(warnings->c, "%s", text);
+}
+
+/* A script gets only the warnings. */
+static void put_service(struct share *sh)
+{
+    struct cli *c = sh->c;
+    struct service_warnings warnings = {.c = c};
+    if (st_clone_is_ephemeral(sh->s)) {
+        if (is_for_people(c))
+            cli_line("A job does not sync in the background, so end it with: strata sync");
+        return;
+    }
+    if (sh->unit.remedy != NULL) {
+        put_service_warning(&warnings, NULL, sh->unit.remedy);
+        return;
+    }
+
+    bool has_synced = service_await_round(c);
+    if (has_synced && is_for_people(c))
+        cli_line("It now syncs in the background.");
+    service_check(c, true, put_service_warning, &warnings);
+    if (!has_synced && !warnings.has_any && is_for_people(c))
+        cli_line("The service is set up, but has not been seen to sync yet. Check it with `strata "
+                 "status`.");
+}
+
 static void put_state(struct share *sh)
 {
     if (sh->has_clients)
@@ -367,12 +413,7 @@ static void put_state(struct share *sh)
                  "here, and why.",
                  sh->remote.address);
 
-    if (st_clone_is_ephemeral(sh->s))
-        cli_line("A job does not sync in the background, so end it with: strata sync");
-    else if (sh->unit.remedy != NULL)
-        cli_line("But %s", sh->unit.remedy);
-    else
-        cli_line("It now syncs in the background.");
+    put_service(sh);
 
     if (sh->is_first)
         cli_line("The host's web page will show no shared files, because Strata stores them "
@@ -425,8 +466,8 @@ static int put_result(struct share *sh, json_t *steps)
         cli_warn(c, "only the coordinator can claim, lock and run once, until an operator runs "
                     "`strata share` there too; `strata coordinator show` names it");
 
-    if (sh->unit.remedy != NULL && (c->json || c->quiet))
-        cli_warn(c, "%s", sh->unit.remedy);
+    if (!is_for_people(c))
+        put_service(sh);
 
     json_auto_t *cases = NULL;
     (void)cases_list(sh->s, &(struct case_query){.brief = true}, &cases);
@@ -482,7 +523,13 @@ static int carry_out(struct share *sh)
     if (status != 0)
         cli_note(sh->c, "the setup is not complete; `strata share%s` continues it",
                  sh->has_clients ? " --clients" : "");
-    return status != 0 || sh->has_lost_race || has_synced ? status : share_sync(sh);
+    if (status != 0 || sh->has_lost_race)
+        return status;
+
+    status = has_synced ? 0 : share_sync(sh);
+    if (status == 0)
+        share_renew_service(sh);
+    return status;
 }
 
 static void begin_progress(struct share *sh)

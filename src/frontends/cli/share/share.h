@@ -223,6 +223,8 @@ int share_begin(struct share *sh);
 void share_look_again(struct share *sh);
 /* Sends and receives. */
 int share_sync(struct share *sh);
+/* Renews a service that was there before this run, if it is out of date. That is no step of the JSON. */
+void share_renew_service(struct share *sh);
 /* For `uninit`: ends the tracking, the queues and the archiving that `share` has begun in c->s. */
 int share_undo(struct cli *c, bool *removed);
 

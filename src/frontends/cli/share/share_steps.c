@@ -23,6 +23,7 @@
 #include "frontends/cli/common/client_paths.h"
 #include "frontends/cli/common/git_call.h"
 #include "frontends/cli/common/git_driver_setup.h"
+#include "frontends/cli/common/running_service.h"
 #include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/common/user_file.h"
 #include "frontends/cli/files/git_records_setup.h"
@@ -560,7 +561,7 @@ static bool has_service(struct share *sh)
     if (sh->s == NULL)
         return false;
 
-    bool has_watcher = st_file_is_locked(st_path_in(strata_state_dir(sh->s), SYNC_WATCH_LOCK).text);
+    bool has_watcher = running_service_report(sh->c).is_running;
     return has_watcher || st_clone_is_ephemeral(sh->s) || sync_unit_is_running(sh->c);
 }
 
@@ -574,6 +575,13 @@ static int add_service(struct share *sh)
 {
     const char *const synced[] = {sh->remote.name, NULL};
     return sync_unit_add(sh->c, NULL, synced, &sh->unit);
+}
+
+void share_renew_service(struct share *sh)
+{
+    const char *const synced[] = {sh->remote.name, NULL};
+    if (sh->unit.json == NULL && !st_clone_is_ephemeral(sh->s))
+        sync_unit_renew(sh->c, synced);
 }
 
 const struct share_step share_steps[] = {

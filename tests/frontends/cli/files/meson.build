@@ -32,6 +32,7 @@ test('share-clients-all-kills', bats, args: files('share_clients_kills.bats'),
   env: cli_env + in_memory + {'KILL_EVERYWHERE': '1'}, depends: [programs, strata_mortal], timeout: 7200)
 command_tests += {'share-commits': files('share_commits.bats')}
 command_tests += {'share-mishaps': files('share_mishaps.bats')}
+command_tests += {'share-service': files('share_service.bats')}
 command_tests += {'share-slow-line': files('share_slow_line.bats')}
 command_tests += {'holds': files('holds.bats')}
 command_tests += {'private-copies': files('private_copies.bats')}

@@ -30,7 +30,7 @@ END
     create --except private/
     same "$(sed -n '/^This will/,/^Leaves/p' <<<"$output" | grep -c '^  ')" 4
     same "$(grep -c 'can still carry' <<<"$output")" 1
-    has "$output" "It now syncs in the background"
+    has "$output" "The service is set up"
     has "${lines[-1]}" "strata notify add"
     local first=$output
 
