@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What flushing the files costs: elapsed time beside release 0.10.0, which flushes only its records.
 
-The folders lie in the build directory, because /tmp may be in memory.
+The folders lie in /var/tmp, because /tmp may be in memory.
 """
 import os
 import statistics
@@ -53,7 +53,7 @@ def row(name: str, measure: Measurement, old: str, count: int) -> list[str]:
 def main() -> None:
     build_old = [str(ROOT / "tests/compat/build-old.sh"), str(GIVEN.build / "old"), "0.10.0"]
     old = subprocess.check_output(build_old, text=True).strip()
-    with fresh_home(), tempfile.TemporaryDirectory(dir=GIVEN.build) as name:
+    with fresh_home(), tempfile.TemporaryDirectory(dir="/var/tmp") as name:
         top = Path(name)
         pairs = {program: Shared(program, Path(tempfile.mkdtemp(dir=top)), 50) for program in (GIVEN.strata, old)}
         for pair in pairs.values():
