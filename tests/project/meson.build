@@ -4,6 +4,7 @@ test('handle-guard', files('handle_guard.py'))
 test('stages', files('stages.py'))
 test('check-all', files('test_check_all.py'), timeout: 120)
 command_tests += {'unexpected-exits': files('unexpected_exits.bats')}
+test('portable-shell', files('portable_shell.py'))
 test('own-names', files('own_names.py'))
 test('system-calls', files('system_calls.py'), args: meson.project_build_root(), depends: programs, timeout: 300)
 test('purity', files('purity.sh'), args: core, workdir: meson.project_source_root())

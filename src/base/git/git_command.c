@@ -113,17 +113,19 @@ static const char **joined(const char *const *const lists[LISTS_MAX], const char
     return all;
 }
 
-/* A script gets Git's options as its first arguments, so that the shell never reads them as code. */
+/* A script gets Git's options as its first arguments, so that the shell never reads them as code.
+ * In a background job of Apple's sh, the builtin `command` replaces the shell. So a subshell's `exec` gets past
+ * the function. */
 static const char *script_with_git(const char *script, size_t option_count, struct st_arena *memory)
 {
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
     for (size_t i = 0; i < option_count; i++)
         st_buf_printf(&text, "o%zu=$1; shift\n", i);
 
-    st_buf_add_text(&text, "git() { command git");
+    st_buf_add_text(&text, "git() (exec git");
     for (size_t i = 0; i < option_count; i++)
         st_buf_printf(&text, " \"$o%zu\"", i);
-    st_buf_printf(&text, " \"$@\"; }\n%s", script);
+    st_buf_printf(&text, " \"$@\")\n%s", script);
     return text.failed ? NULL : st_arena_text(memory, st_buf_str(&text));
 }
 

@@ -201,7 +201,8 @@ quote_log() { # JOB
     colours=$(gh api --help | grep -o -e --allow-escape-sequences | head -n 1)
     try log ${colours:+"$colours"} "$repo/actions/jobs/$1/logs" || return 0
 
-    last=$(grep -an '##\[error\]' "$work/log" | tail -n 1 | cut -d : -f 1)
+    # A log may have any bytes, and BSD's tools refuse those that the locale lacks.
+    last=$(LC_ALL=C grep -an '##\[error\]' "$work/log" | tail -n 1 | LC_ALL=C cut -d : -f 1)
     LC_ALL=C sed -e 's/^[^ ]*[0-9]Z //' -e "${last:-\$}q" "$work/log" | tail -n 40 >>"$work/report"
 }
 
