@@ -15,6 +15,8 @@
 
 /* How often to look at directories and at the clock: a person does not notice it. Milliseconds. */
 #define POLL_MS 100
+/* The same for a watch that may lag. A service runs all day, and each wake-up costs battery. */
+#define LAGGING_POLL_MS 1000
 /* Large directories are looked at less often, so that it takes only this share of the time. */
 #define POLL_SHARE 50
 /* How often to look for a closed output. Only the end of an idle server waits for it. Milliseconds. */
@@ -111,13 +113,14 @@ bool st_file_watch_add(struct st_file_watch *w, const char *dir, enum st_file_ev
 
 int st_file_watch_wait(struct st_file_watch *w, int ms)
 {
+    int pause_ms = w->may_lag ? LAGGING_POLL_MS : POLL_MS;
     for (uint64_t start = st_clock_ms(ST_CLOCK_AWAKE);;) {
         uint64_t before = st_clock_ms(ST_CLOCK_AWAKE);
         for (const struct st_polled_dir *d = w->polled; d != NULL; d = d->next)
             if (d->names != names_now(d) || d->files != files_now(d))
                 return 1;
         int took = (int)(st_clock_ms(ST_CLOCK_AWAKE) - before);
-        int step = step_ms(start, ms, POLL_MS + (took < POLL_MS ? took : POLL_MS) * POLL_SHARE);
+        int step = step_ms(start, ms, pause_ms + (took < POLL_MS ? took : POLL_MS) * POLL_SHARE);
         if (step == 0)
             return 0;
         if (poll(NULL, 0, step) < 0)
@@ -226,6 +229,10 @@ int st_os_poll(struct pollfd *fds, nfds_t count, int ms, const sigset_t *blocked
 
 bool st_os_wait_until(int fd, enum st_clock_kind clock, uint64_t until_ms)
 {
+    /* poll(2) does not count a suspend, so only short steps keep a deadline. Without one, none are needed. */
+    if (until_ms == ST_NO_DEADLINE)
+        return st_fd_wait(fd, -1) > 0;
+
     uint64_t now = st_clock_ms(clock), left = until_ms > now ? until_ms - now : 0;
     return st_fd_wait(fd, left < POLL_MS ? (int)left : POLL_MS) > 0;
 }

@@ -14,6 +14,7 @@ enum st_file_events {
 /* All zero: closed. */
 struct st_file_watch {
     bool open;
+    bool may_lag; /* nobody is waiting for the events, so a system that polls may look less often */
     /* private */
     int fd;                       /* if the kernel reports events */
     struct st_polled_dir *polled; /* otherwise */

@@ -98,6 +98,7 @@ int st_os_poll(struct pollfd *fds, nfds_t count, int ms, const sigset_t *blocked
 /* Whether `fd` is readable. Waits at most until the clock shows `until_ms`, also across a
  * suspend. It may return early. A thread must always pass the same clock. */
 bool st_os_wait_until(int fd, enum st_clock_kind clock, uint64_t until_ms);
+#define ST_NO_DEADLINE INT64_MAX /* for `until_ms` */
 
 /* In a child: asks for this signal when its parent dies. NULL: the parent has to start a watchdog. */
 extern void (*const st_os_end_with_parent)(int signal_number);

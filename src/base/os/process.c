@@ -217,7 +217,7 @@ bool st_process_start(struct st_process *p)
         if (!good)
             st_fd_close(&p->fds[i]);
     }
-    p->orphan_guard = (struct st_watchdog){.until_ms = INT64_MAX};
+    p->orphan_guard = (struct st_watchdog){.until_ms = ST_NO_DEADLINE};
     if (good && p->kind == ST_PROCESS_DETACHED && st_os_end_with_parent == NULL)
         (void)st_watchdog_start(&p->orphan_guard, p->id);
     p->silent_ms = 0;
@@ -279,8 +279,10 @@ static int sleep_ms(const struct st_process *p, int ms)
     if (p->fds[END] >= 0)
         return ms;
 
+    /* The end of a process closes its output, unless a descendant has it too. That ends the pause early. */
+    bool end_wakes_us = p->fds[OUT] >= 0;
     int pause_ms = PAUSE_MS_MIN + p->silent_ms / PAUSE_SHARE;
-    if (pause_ms > PAUSE_MS_MAX)
+    if (end_wakes_us || pause_ms > PAUSE_MS_MAX)
         pause_ms = PAUSE_MS_MAX;
     return ms >= 0 && ms < pause_ms ? ms : pause_ms;
 }

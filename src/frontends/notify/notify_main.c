@@ -15,10 +15,11 @@
 
 /* The sender polls, because an agent's silence or death writes nothing. After a look it rests this
  * many times as long, within these bounds. */
-#define REST_FACTOR  100
-#define REST_MS_MIN  1000
-#define REST_MS_MAX  15000
-#define REST_STEP_MS 250
+#define REST_FACTOR 100
+#define REST_MS_MIN 1000
+#define REST_MS_MAX 15000
+/* Most services never get a target, so their sender looks for one only this often. */
+#define REST_MS_WITHOUT_TARGET 5000
 
 static volatile sig_atomic_t ending;
 
@@ -28,11 +29,12 @@ static void end_soon(int number)
     ending = number;
 }
 
+/* The signal to end also ends the sleep. */
 static void rest(uint64_t wanted_ms)
 {
     uint64_t rest_ms = MIN(MAX(wanted_ms, REST_MS_MIN), REST_MS_MAX);
-    for (uint64_t ms = 0; !ending && ms < rest_ms; ms += REST_STEP_MS)
-        st_sleep_ms(REST_STEP_MS);
+    if (!ending)
+        st_sleep_ms(rest_ms);
 }
 
 /* Sends at most one event to each target. Returns whether it has sent any. */
@@ -40,8 +42,10 @@ static bool send_round(struct notifier *n)
 {
     (void)page_link_read(n->state_dir, &n->link); /* a server may have started since */
     json_auto_t *targets = notify_targets(&n->link);
-    if (json_array_size(targets) == 0)
+    if (json_array_size(targets) == 0) {
+        n->rest_ms = REST_MS_WITHOUT_TARGET;
         return false;
+    }
 
     const struct st_env *env = st_env_posix();
     if (n->lock < 0)

@@ -20,4 +20,8 @@ test('removal-judge', executable('test_removal_judge', 'test_removal_judge.c',
 test('file-content', executable('test_file_content', 'test_file_content.c',
     include_directories: test_inc, dependencies: [cmocka, sqlite, xxhash], link_with: libstrata))
 
+# It brings its own polling code, so it also runs in the build for Linux.
+test('idle-polling', executable('test_idle_polling', 'test_idle_polling.c', '../../../src/base/os/env_portable_events.c',
+    c_args: '-DST_PORTABLE', dependencies: library_test, link_args: ['-Wl,--wrap=poll', '-Wl,--wrap=st_clock_ms']))
+
 subdir('git')

@@ -153,7 +153,7 @@ static int wait_for_event(strata *s, int timeout_ms)
     }
 }
 
-static int wait_for_change(strata *s, uint32_t wait_ms, bool fetches, bool *all)
+static int wait_for_change(strata *s, uint32_t wait_ms, bool is_sync_service, bool *all)
 {
     *all = false;
     int code = st_files_list(s);
@@ -186,7 +186,10 @@ static int wait_for_change(strata *s, uint32_t wait_ms, bool fetches, bool *all)
     bool polls = w->blind || has_waiting_folder;
     if (polls && timeout > POLL_MS)
         timeout = POLL_MS;
-    int r = fetches ? wait_for_event(s, timeout) : st_file_watch_wait(&w->events, timeout);
+
+    /* The sync service fetches by itself, and its rounds are seconds apart. */
+    w->events.may_lag = is_sync_service;
+    int r = is_sync_service ? st_file_watch_wait(&w->events, timeout) : wait_for_event(s, timeout);
     if (r < 0 && errno == EINTR)
         return st_lib_fail(s, ST_INTERRUPTED, "interrupted");
     if (r == 0)
@@ -205,14 +208,14 @@ static int wait_for_change(strata *s, uint32_t wait_ms, bool fetches, bool *all)
 int strata_files_wait(strata *s, uint32_t wait_ms, bool *all)
 {
     ST_ENTER(s);
-    return wait_for_change(s, wait_ms, true, all);
+    return wait_for_change(s, wait_ms, false, all);
 }
 
 bool st_files_await_saves(strata *s, uint64_t wait_ms)
 {
     ST_ENTER_OR(s, false);
     bool all;
-    int code = wait_for_change(s, (uint32_t)wait_ms, false, &all);
+    int code = wait_for_change(s, (uint32_t)wait_ms, true, &all);
     if (code == STRATA_TIMEOUT)
         return false;
 
@@ -225,7 +228,7 @@ bool st_files_await_saves(strata *s, uint64_t wait_ms)
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + QUIET_MS_MAX - QUIET_MS;
     while (code == STRATA_OK && st_clock_ms(ST_CLOCK_AWAKE) < until_ms &&
            !st_new_folders_are_waiting(s))
-        code = wait_for_change(s, QUIET_MS, false, &all);
+        code = wait_for_change(s, QUIET_MS, true, &all);
     st_private_files_refresh(s, ST_SURVEY_CHANGED);
     return true;
 }
