@@ -100,6 +100,9 @@ subdir('release')
 subdir('soak')
 subdir('defects')
 
+# A Mac reads macos/meson.build instead of this file. Its first run also works here, with a stand-in for systemd.
+command_tests += {'first-run': files('macos/first_run.sh')}
+
 # --- the four kinds
 
 # The longest start first, so that all processors have work to the end.

@@ -13,13 +13,22 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
-      - name: Install the libraries and the tools of the tests
+      - name: Build
+        id: build
         run: |
           brew install meson pkgconf sqlite jansson libyaml xxhash md4c utf8proc libmicrohttpd gnutls node
+          PKG_CONFIG_PATH=$(brew --prefix sqlite)/lib/pkgconfig
+          export PKG_CONFIG_PATH
+          echo "PKG_CONFIG_PATH=$PKG_CONFIG_PATH" >>"$GITHUB_ENV"
+          npm ci --prefix src/frontends/serve --ignore-scripts
+          make
+      - name: Play the first run, with launchd and only Apple's tools
+        run: PATH=/usr/bin:/bin:/usr/sbin:/sbin STRATA=build/strata tests/macos/first_run.sh
+      - name: Run the tests, with GNU's tools
+        if: ${{ !cancelled() && steps.build.outcome == 'success' }}
+        run: |
           brew install cmocka bats-core bash jq mandoc coreutils findutils gnu-sed grep
           for tool in coreutils findutils gnu-sed grep; do
-            echo "$(brew --prefix "$tool")/libexec/gnubin" >>"$GITHUB_PATH"
+            PATH=$(brew --prefix "$tool")/libexec/gnubin:$PATH
           done
-          echo "PKG_CONFIG_PATH=$(brew --prefix sqlite)/lib/pkgconfig" >>"$GITHUB_ENV"
-          npm ci --prefix src/frontends/serve --ignore-scripts
-      - run: make check check-long
+          make check check-long

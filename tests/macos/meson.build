@@ -1,5 +1,6 @@
 # On macOS: the tests that need no /proc, no name spaces and no linker with --wrap.
 # They need the GNU tools that .github/workflows/macos.yml installs.
+# That workflow runs first_run.sh by itself, because it starts real services.
 bats = find_program('bats')
 env = environment({'STRATA': strata.full_path(), 'FLEET': fleet.full_path()})
 
