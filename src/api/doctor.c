@@ -259,13 +259,22 @@ static void check_file_list(struct doctor *d, const char *name)
     st_file_list_release(&list);
 }
 
+struct file_check {
+    struct doctor *d;
+    struct st_pathname last_link; /* the files behind one link are one finding */
+};
+
 static int check_file(void *arg, const struct st_problem_file *file)
 {
-    if (file->problem == ST_PROBLEM_UNSHARED)
-        report(arg, 2, "", false, "%s cannot be shared: %s; see `strata pending`", file->path,
+    struct file_check *check = arg;
+    const char *subject = file->directory != NULL ? file->directory : file->path;
+    if (file->problem == ST_PROBLEM_UNSHARED && strcmp(subject, check->last_link.text) != 0) {
+        report(check->d, 2, "", false, "%s cannot be shared: %s; see `strata pending`", subject,
                file->reason);
+        (void)snprintf(check->last_link.text, sizeof check->last_link.text, "%s", subject);
+    }
     if (file->problem == ST_PROBLEM_FOLDER)
-        report(arg, 2, "", false, "%s has files that cannot be shared: %s", file->path,
+        report(check->d, 2, "", false, "%s has files that cannot be shared: %s", file->path,
                file->reason);
     return STRATA_OK;
 }
@@ -284,6 +293,9 @@ static void check_left_behind(void *arg, const struct st_remark *file)
     struct skipped_files *all = arg;
     if (strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_OWN_MEMORY)) == 0)
         return; /* its text does travel, and each day may add such a note */
+
+    if (st_remark_is_expected(all->d->s, file))
+        return;
 
     bool may_be_many = strcmp(file->detail, ST_SKIP_TYPE) == 0 ||
                        (file->kind != ST_REMARK_SKIPPED && file->kind != ST_REMARK_ELSEWHERE);
@@ -418,7 +430,7 @@ int strata_doctor(strata *s, bool fix, int (*visit)(void *arg, const strata_find
         check_saves(&d);
     check_file_list(&d, "files");
     check_file_list(&d, "tracked");
-    (void)st_problem_file_each(s, check_file, &d);
+    (void)st_problem_file_each(s, check_file, &(struct file_check){.d = &d});
     if (whole)
         check_files_left_behind(&d);
     if (st_requests_are_lost(s->log.dir))

@@ -92,3 +92,52 @@ hub_has() { # hub_has TEXT: in any object, even if that is compressed or in base
     found=$("${BASH_SOURCE[0]%/*}/find_secret.py" "$1" "$objects") || [ -n "$found" ] || exit
     [ -n "$found" ]
 }
+
+items_of() { # items_of MACHINE: the titles of its pending items, one on each line
+    in_claude "$1" pending --json | jq -r '.data.cases[].title'
+}
+
+warnings_of() { # warnings_of MACHINE: the texts that `status` shows
+    in_claude "$1" status --json | jq -r '.data.warnings[]?.text'
+}
+
+write_skill() { # write_skill FOLDER VERSION [FILES]: each file has 30 lines that no other has
+    local number
+    mkdir -p "$1/references"
+    seq -f "Step %g of ${1##*/}, version $2." 30 >"$1/SKILL.md"
+    for ((number = 1; number < ${3:-2}; number++)); do
+        seq -f "Detail %g of part $number of ${1##*/}, version $2." 30 >"$1/references/$2-$number.md"
+    done
+}
+
+install_skill() { # install_skill MACHINE NAME VERSION [FILES]: as `npx skills add -g` does, also for an update
+    rm -rf "$TOP/$1/.agents/skills/$2"
+    write_skill "$TOP/$1/.agents/skills/$2" "${@:3}"
+    mkdir -p "$TOP/$1/.claude/skills"
+    ln -sfn "../../.agents/skills/$2" "$TOP/$1/.claude/skills/$2"
+}
+
+remove_skill() { # remove_skill MACHINE NAME
+    rm -r "$TOP/$1/.claude/skills/$2" "$TOP/$1/.agents/skills/$2"
+}
+
+# A second profile of Claude Code is MACHINE/.claude-work, and has the remote `work.git`.
+share_second_profile() { # share_second_profile MACHINE [OPTION...]
+    [ -e "$TOP/work.git" ] || git init -q --bare --template= "$TOP/work.git"
+    CLAUDE_CONFIG_DIR=$TOP/$1/.claude-work at "$1" person 0 share --clients "$TOP/work.git" --yes --name "$1" "${@:2}"
+}
+
+sync_profiles() { # sync_profiles MACHINE...
+    local machine
+    for machine; do
+        in_claude "$machine" sync -q
+        at "$machine" strata -C "$TOP/$machine/.claude-work" sync -q
+    done
+}
+
+# The machine loses its disk, and gets the backup `backup.tar.gz` in a fresh clone, as the guide says.
+restore_home() { # restore_home MACHINE
+    mv "$TOP/$1" "$TOP/lost"
+    git clone -q --template= "$HUB" "$TOP/$1/.claude" 2>/dev/null
+    at "$1" person 0 -C "$TOP/$1/.claude" restore "$TOP/backup.tar.gz"
+}

@@ -18,8 +18,8 @@ struct deletion_item {
     char subject[STRATA_NAME_SIZE_MAX + 1]; /* the file, or the deepest folder that has all */
     json_t *evidence;                       /* NULL: there is no item yet */
     json_t *paths;                          /* as the keys of an object */
-    size_t line_count;
-    bool has_cut, has_other_authors; /* than the latest, whom the evidence names */
+    size_t line_count, link_count;          /* the paths include the links */
+    bool has_cut, has_other_authors;        /* than the latest, whom the evidence names */
     uint64_t since_ms;
 };
 
@@ -47,7 +47,11 @@ static json_t *title_of(const struct deletion_item *d, const char *subject)
     (void)snprintf(author.text, sizeof author.text, "%.200s on %.200s%s", agent, replica,
                    d->has_other_authors ? " and others" : "");
 
-    size_t count = json_object_size(d->paths);
+    size_t count = json_object_size(d->paths) - d->link_count;
+    if (count == 0)
+        return out_json_line("%s: %s removed %s", subject, author.text,
+                             say_count(d->link_count, "link to a skill", "links to skills").text);
+
     struct say_words lines = say_count(d->line_count, "line", "lines");
     if (count == 1 && d->has_cut)
         return out_json_line("%s: %s removed %s", subject, author.text, lines.text);
@@ -86,7 +90,7 @@ static int begin_item(struct deletion_item *d, const struct st_removed_file *fil
     (void)snprintf(d->key, sizeof d->key, "%s", file->key);
     (void)snprintf(d->subject, sizeof d->subject, "%s", file->path);
     (void)json_object_clear(d->paths);
-    d->line_count = 0;
+    d->line_count = d->link_count = 0;
     d->has_cut = d->has_other_authors = false;
 
     struct st_change_origin origin =
@@ -107,7 +111,14 @@ static int add_file(void *arg, const struct st_removed_file *file)
             return code;
     }
 
-    widen_subject(d->subject, file->path);
+    /* The files of a skill say more than its links, so those name only an item without files. */
+    bool has_only_links = json_object_size(d->paths) == d->link_count;
+    if (has_only_links && !file->is_link)
+        (void)snprintf(d->subject, sizeof d->subject, "%s", file->path);
+    if (has_only_links || !file->is_link)
+        widen_subject(d->subject, file->path);
+
+    d->link_count += file->is_link && json_object_get(d->paths, file->path) == NULL;
     d->line_count += file->line_count;
     d->has_cut |= !file->is_deleted;
     d->has_other_authors |= strcmp(out_json_get(d->evidence, "agent"), file->agent) != 0 ||

@@ -32,7 +32,7 @@ static const struct file_wording {
          "cannot be shared",
          "It stays as it is, and its changes are neither sent nor received. Sharing resumes once "
          "you fix the cause.",
-         false,
+         true,
          {{"untrack", "Stop sharing it", "untrack", NULL}}},
     [ST_PROBLEM_RETURNED] =
         {"returned",
@@ -125,6 +125,13 @@ static const struct file_wording {
          "shows the lines that it added.",
          false,
          {{"take", "Give up that edit", "track", "--take"}}},
+    [ST_PROBLEM_TOO_LONG] =
+        {"long",
+         "too long since two memories were combined, so Claude Code does not load its end",
+         "Claude Code loads only the first 200 lines or 25 kB, and this machine's own lines are "
+         "last. Shorten the file, or ask Claude to do so; this item then ends.",
+         false,
+         {{"keep", "Leave it as it is", "track", NULL}}},
 };
 
 /* ST_PROBLEM_SECRET has two more causes, with the same answers. */
@@ -377,7 +384,7 @@ int file_case_describe(strata *s, struct found_case *c)
         struct case_call call = {{a->command}, {a->option}, path, .unguarded = true};
 
         /* Other files of the directory may have other items. */
-        if (wording->by_directory && out_ends_with(path, "/")) {
+        if (wording->by_directory && !may_have_link_in_way && out_ends_with(path, "/")) {
             const char **option = &call.options[a->option != NULL];
             option[0] = "--only";
             option[1] = wording->name;

@@ -34,12 +34,24 @@ struct unreceived_items {
     } by_cause[ST_UNRECEIVED_CAUSES];
 };
 
+/* That item is about the file, or about a link in its way. */
+static bool has_other_item(const json_t *other_items, const char *path)
+{
+    json_auto_t *key = json_sprintf("unshared %s", path);
+    const char *text = json_string_value(key);
+    for (size_t size = json_string_length(key); size > 0; size--) {
+        bool ends_name = text[size] == '\0' || text[size - 1] == '/';
+        if (ends_name && json_object_getn(other_items, text, size) != NULL)
+            return true;
+    }
+    return false;
+}
+
 static void collect_unreceived(void *arg, const struct st_unreceived_file *file)
 {
     struct unreceived_items *items = arg;
     struct unreceived_item *item = &items->by_cause[file->cause];
-    json_auto_t *key = json_sprintf("unshared %s", file->path);
-    if (json_object_get(items->other_items, json_string_value(key)) != NULL)
+    if (has_other_item(items->other_items, file->path))
         return;
 
     if (item->count == 0)

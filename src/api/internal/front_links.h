@@ -13,8 +13,15 @@
 
 #define ST_LINKED        "linked/"
 #define ST_LINKED_MEMORY ST_LINKED "memory/"
+/* The names of the links to other clients' folders. */
+#define ST_LINKED_HOMES ST_LINKED "codex " ST_LINKED "agents"
+/* Says that such a folder has another owner. It takes the two paths. */
+#define ST_OTHER_OWNER "%s is left to the workspace in %s, which has shared it first"
 /* Matches the index of any project's memory. */
 #define ST_LINKED_INDEX_PATTERN ST_LINKED_MEMORY "*/MEMORY.md"
+/* Claude Code loads only so many lines and bytes of it. */
+#define ST_INDEX_LINES_MAX 200
+#define ST_INDEX_SIZE_MAX  25000
 
 struct st_followed_link {
     const char *name;
@@ -24,8 +31,8 @@ struct st_followed_link {
 /* Whether the worktree is set up with `--clients`. That begins with its first link. */
 bool st_root_has_links(const char *root);
 
-/* Lists the first links in one step, and creates their targets, which are real paths. So no file arrives where one
- * of them belongs. The next update makes them. Needs no workspace, and does nothing if there is a list. */
+/* Lists new links in one step, and creates their targets, which are real paths. So no file arrives where one
+ * of them belongs. The next update makes them. Needs no workspace. */
 enum st_code st_followed_links_begin(const char *root, const struct st_followed_link *links,
                                      size_t count, struct st_fault *fault);
 /* Makes a link, or gives it another target. Creates a missing target. It can be run again after a crash.
@@ -48,6 +55,8 @@ bool st_linked_path_of(strata *s, const char *path, struct st_pathname *out);
 bool st_given_path_is_linked(strata *s, const char *given, char out[ST_PATH_SIZE]);
 /* Whether an absolute path is in that worktree or one of its targets, and not in the worktree of `dir`'s workspace. */
 bool st_path_is_only_of(const char *root, const char *dir, const char *path);
+/* Whether it was set up with `--clients`, and has been restored without its links. */
+bool st_workspace_has_lost_links(strata *s);
 bool st_has_workspace(const char *dir);
 
 #endif

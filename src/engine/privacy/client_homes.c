@@ -101,6 +101,15 @@ bool st_path_may_be_import(const char *path)
            st_home_part_of(ST_HOME_CLAUDE_CODE, st_str_of(path)) == ST_HOME_PART_UNLISTED;
 }
 
+struct st_str st_skill_name_of(const char *path)
+{
+    struct st_str rest = st_str_of(path);
+    for (enum st_client_home home = ST_HOME_FIRST; home < ST_HOME_KINDS; home++)
+        if (st_home_rows[home].link != NULL && st_take_text(&rest, st_home_rows[home].link))
+            break;
+    return st_take_text(&rest, "skills/") ? st_take_until(&rest, '/') : ST_STR("");
+}
+
 bool st_is_in_cleanup_folder(struct st_str path)
 {
     for (; path.n > 0; (void)st_take_until(&path, '/'))

@@ -58,6 +58,8 @@ enum st_home_part st_home_part_of(enum st_client_home home, struct st_str path);
 enum st_home_part st_linked_home_part_of(struct st_str path);
 /* Whether this file of that home travels only if CLAUDE.md imports it. */
 bool st_path_may_be_import(const char *path);
+/* The name of the skill that the path is in, or is the link to, under `share --clients`. Empty: there is none. */
+struct st_str st_skill_name_of(const char *path);
 /* Whether a path is one of the `cleanups`, or is below one. */
 bool st_is_in_cleanup_folder(struct st_str path);
 

@@ -15,6 +15,7 @@
 #include "base/util/alloc.h"
 #include "frontends/cli/common/cli.h"
 #include "frontends/cli/common/running_service.h"
+#include "frontends/cli/common/shared_folders.h"
 #include "frontends/cli/common/sync_progress.h"
 #include "frontends/cli/common/sync_unit.h"
 #include "frontends/cli/files/git_hooks.h"
@@ -406,6 +407,7 @@ static int watch(struct syncing *y, uint64_t interval_ms)
             git_records_leave_to_service(y->c, y->remotes[i]);
     }
     git_records_renew(y->c);
+    shared_folders_discover(y->c);
 
     int status = keep_syncing(y, interval_ms);
     free(y->errors);

@@ -24,5 +24,8 @@ test('file-content', executable('test_file_content', 'test_file_content.c',
 test('idle-polling', executable('test_idle_polling', 'test_idle_polling.c', '../../../src/base/os/env_portable_events.c',
     c_args: '-DST_PORTABLE', dependencies: library_test, link_args: ['-Wl,--wrap=poll', '-Wl,--wrap=st_clock_ms']))
 
+subdir('clients')
 subdir('git')
+subdir('list')
+subdir('rules')
 subdir('saves')

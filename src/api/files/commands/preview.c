@@ -50,10 +50,10 @@ static int copy_choices(const struct preview *p)
     const struct st_file_list *r = &workspace->files->registry;
     for (size_t i = 0; code == STRATA_OK && i < r->count; i++) {
         const struct st_file_entry *e = &r->list[i];
-        bool is_file = e->kind == ST_ENTRY_FILE && e->content != 0 &&
-                       !st_entry_is_of_client(workspace, e) &&
-                       !st_path_is_of_local_project(p->s, e->path) &&
-                       st_path_is_within(e->path, p->request->directory);
+        bool is_file =
+            e->kind == ST_ENTRY_FILE && e->content != 0 && !st_entry_is_of_client(workspace, e) &&
+            !st_path_is_of_local_project(p->s, e->path) && !st_path_lacks_link(p->s, e->path) &&
+            st_path_is_within(e->path, p->request->directory);
         if ((st_entry_is_exception(e) || is_file) && st_files_add(p->s, e) == NULL)
             code = p->s->error.code;
     }

@@ -1,4 +1,5 @@
 /* problems.c - tells the operator about files. */
+#include "api/files/clients/long_indexes.h"
 #include "api/files/list/entry_state.h"
 #include "api/files/list/followed_links.h"
 #include "api/files/rules/ignore_rules.h"
@@ -15,11 +16,20 @@ static const char *const hold_names[ST_REFUSAL_KINDS] = {
 static int visit_problem(strata *s, const struct st_file_entry *e,
                          int (*visit)(void *arg, const struct st_problem_file *file), void *arg)
 {
-    struct st_pathname folder = st_entry_item_folder(s, e);
+    struct st_pathname folder = e->problem == ST_PROBLEM_UNSHARED ? st_link_in_way_of(s, e->path)
+                                                                  : st_entry_item_folder(s, e);
     const char *directory = folder.text[0] != '\0' ? folder.text : NULL;
     return visit(arg, &(struct st_problem_file){e->problem, s->files->root, e->path, directory,
                                                 e->reason, e->problem_ms, e->kind == ST_ENTRY_VIEW,
                                                 hold_names[e->refusal]});
+}
+
+static int visit_if_too_long(strata *s, const struct st_file_entry *e,
+                             int (*visit)(void *arg, const struct st_problem_file *file), void *arg)
+{
+    struct st_problem_file file = {ST_PROBLEM_TOO_LONG, s->files->root, e->path, .reason = "",
+                                   .since_ms = st_long_index_since_ms(s, e->path)};
+    return file.since_ms != 0 ? visit(arg, &file) : STRATA_OK;
 }
 
 int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_problem_file *file),
@@ -38,6 +48,8 @@ int st_problem_file_each(strata *s, int (*visit)(void *arg, const struct st_prob
             code =
                 visit(arg, &(struct st_problem_file){ST_PROBLEM_GUESSED, s->files->root, e->path,
                                                      .reason = "", .since_ms = e->file.guessed_ms});
+        if (code == STRATA_OK)
+            code = visit_if_too_long(s, e, visit, arg);
     }
     return code;
 }
@@ -143,6 +155,14 @@ static void pass_if_guessed(void *arg, const struct st_remark *remark)
     struct remark_filter *filter = arg;
     if (strstr(remark->detail, ST_OF_THIS_MACHINE) != NULL)
         filter->visit(filter->arg, remark);
+}
+
+bool st_remark_is_expected(strata *s, const struct st_remark *remark)
+{
+    bool stays = remark->kind == ST_REMARK_SKIPPED || remark->kind == ST_REMARK_ELSEWHERE;
+    bool is_promised = strcmp(remark->detail, ST_SKIP_LINK) == 0 ||
+                       strstr(remark->detail, ST_OF_THIS_MACHINE) != NULL;
+    return stays && is_promised && st_files_have_links(s);
 }
 
 int st_left_behind_each(strata *s, st_track_remark_visit *visit, void *arg)

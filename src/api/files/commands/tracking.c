@@ -2,6 +2,7 @@
 #include "api/files/commands/tracking.h"
 
 #include "api/files/clients/folder_signs.h"
+#include "api/files/clients/long_indexes.h"
 #include "api/files/clients/own_memory.h"
 #include "api/files/commands/memory_tracking.h"
 #include "api/files/git/activity.h"
@@ -478,6 +479,8 @@ static int track_file(strata *s, const char *given)
     if (code != STRATA_OK)
         return code;
 
+    st_long_index_forget(s, path);
+
     struct st_file_entry *e = st_files_entry(s, path);
     if (e != NULL && e->kind != ST_ENTRY_FILE)
         return track_view(s, e);
@@ -582,6 +585,7 @@ int st_track_look_again(strata *s)
         return code;
 
     st_folders_look_again(s, "./");
+    st_unreceived_look_again(s); /* a new link may let files arrive */
     st_files_update_locked(s, 0);
     return st_files_end(s, STRATA_OK);
 }
@@ -657,30 +661,44 @@ static bool has_files_of_rule(strata *s, const char *directory)
     return false;
 }
 
-/* A pending item gives the absolute path of its file. If a link is in that file's way, its target is not meant. */
-static int find_file_to_untrack(strata *s, const char *given, char path[ST_PATH_SIZE])
+/* A pending item gives the absolute path of its file, or of the link that is in the way of its files. The target of
+ * such a link is not meant. False: the path is that of no such item. */
+static bool find_unshared(strata *s, const char *given, char path[ST_PATH_SIZE])
 {
-    struct st_str rest = st_str_of(given);
-    bool is_below_root = st_take_text(&rest, s->files->root) && st_take_text(&rest, "/");
-    const struct st_file_entry *e = is_below_root ? st_files_entry(s, rest.p) : NULL;
     struct st_pathname linked;
+    struct st_str name = st_str_of(given);
     if (st_linked_path_of(s, given, &linked))
-        e = st_files_entry(s, linked.text);
-    if (e == NULL || e->problem != ST_PROBLEM_UNSHARED)
-        return find_file(s, given, path);
+        name = st_str_of(linked.text);
+    else if (!st_take_text(&name, s->files->root) || !st_take_text(&name, "/") || name.n == 0)
+        return false;
 
-    snprintf(path, ST_PATH_SIZE, "%s", e->path);
-    return STRATA_OK;
+    const struct st_file_list *r = &s->files->registry;
+    for (const struct st_file_entry *e = r->list; e < r->list + r->count; e++) {
+        bool is_subject = e->problem == ST_PROBLEM_UNSHARED &&
+                          (strcmp(e->path, name.p) == 0 ||
+                           strcmp(st_link_in_way_of(s, e->path).text, name.p) == 0);
+        if (is_subject)
+            return snprintf(path, ST_PATH_SIZE, "%s", name.p) < ST_PATH_SIZE;
+    }
+    return false;
+}
+
+static int find_path_to_untrack(strata *s, const char *given, char path[ST_PATH_SIZE])
+{
+    if (find_unshared(s, given, path))
+        return STRATA_OK;
+
+    int code = st_memory_untrack_check(s, given);
+    if (code != STRATA_OK)
+        return code;
+    return st_path_is_directory(given) ? find_directory(s, given, path) : find_file(s, given, path);
 }
 
 /* If a rule would take the path again, it gets an exception. */
 static int untrack_path(strata *s, const char *given, bool always_except)
 {
     char path[ST_PATH_SIZE];
-    int code = st_memory_untrack_check(s, given);
-    if (code == STRATA_OK)
-        code = st_path_is_directory(given) ? find_directory(s, given, path)
-                                           : find_file_to_untrack(s, given, path);
+    int code = find_path_to_untrack(s, given, path);
     if (code != STRATA_OK)
         return code;
 

@@ -7,6 +7,7 @@
 #include "base/util/hash_map.h"
 #include "engine/merge/code_fences.h"
 #include "engine/merge/json_scan.h"
+#include "engine/privacy/client_homes.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -187,9 +188,28 @@ static bool survey_moves(struct update_survey *survey)
     return has_memory;
 }
 
+/* One skill may have most of a home's files, and removing it is ordinary work. */
+static bool loses_only_one_skill(const struct st_update_facts *u)
+{
+    struct st_str skill = ST_STR("");
+    for (const struct st_file_facts *f = u->files; f < u->files + u->file_count; f++) {
+        if (f->disk != ST_DISK_VANISHED)
+            continue;
+
+        struct st_str name = st_skill_name_of(f->path);
+        if (name.n == 0 || (skill.n > 0 && !st_str_equal(name, skill)))
+            return false;
+        skill = name;
+    }
+    return true;
+}
+
 static void survey_losses(struct update_survey *survey)
 {
     const struct st_update_facts *u = survey->update;
+    if (u->has_clients && loses_only_one_skill(u))
+        return;
+
     for (const struct st_file_facts *f = u->files; f < u->files + u->file_count; f++) {
         if (f->disk != ST_DISK_VANISHED || follows_deletion(f) || f->held_move != NULL)
             continue;

@@ -196,6 +196,7 @@ struct st_update_facts {
     bool is_job_cleaned;  /* in a job, all uncommitted files have left the index */
     bool is_before_stash; /* which will not have the deletions of this update */
     bool was_interrupted;
+    bool has_clients;    /* the worktree is one of `share --clients` */
     uint64_t meant_ms;   /* changes since then are meant (grant_marks.h); 0: none is */
     bool has_files_left; /* a shared file is still on disk; set only if one has vanished */
 };

@@ -2,6 +2,7 @@
 #include "api/files/list/followed_links.h"
 
 #include "api/files/list/entry_state.h"
+#include "api/internal/folder_owners.h"
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
 
@@ -90,7 +91,7 @@ bool st_files_have_links(strata *s)
         return false;
 
     const struct st_preview_request *preview = s->files->preview;
-    return (preview != NULL && preview->link_count > 0) || current_list(s)->stamp.inode != 0;
+    return (preview != NULL && preview->links != NULL) || current_list(s)->stamp.inode != 0;
 }
 
 bool st_path_is_linked(strata *s, const char *path)
@@ -115,6 +116,22 @@ bool st_path_is_link_name(strata *s, struct st_str path)
 {
     struct st_str name = st_link_name_of(s, path.p);
     return name.n > 0 && name.n == st_text_trim(path, "/").n;
+}
+
+bool st_path_lacks_link(strata *s, const char *path)
+{
+    struct st_str name = st_link_name_of(s, path);
+    if (!st_name_is_one_of(name, ST_LINKED_HOMES))
+        return false;
+
+    const struct st_preview_request *preview = s->files->preview;
+    if (preview == NULL || preview->links == NULL)
+        return look_up(s, BY_NAME, name) == NULL;
+
+    for (size_t i = 0; i < preview->link_count; i++)
+        if (st_str_equal(name, st_str_of(preview->links[i].name)))
+            return false;
+    return true;
 }
 
 static bool leads_to(const char *root, struct st_str name, const char *target)
@@ -146,6 +163,17 @@ struct st_pathname st_place_of(strata *s, const char *path)
 {
     return st_followed_target(s, path) != NULL ? st_path_as_seen(s, path)
                                                : st_path_in(s->files->root, "%s", path);
+}
+
+struct st_pathname st_link_in_way_of(strata *s, const char *path)
+{
+    struct st_pathname folder;
+    for (const char *end = strchr(path, '/'); end != NULL; end = strchr(end + 1, '/')) {
+        snprintf(folder.text, sizeof folder.text, "%.*s", (int)(end - path), path);
+        if (st_is_link(st_place_of(s, folder.text).text))
+            return st_path_in(folder.text, "%s", "");
+    }
+    return (struct st_pathname){""};
 }
 
 const char *st_files_real_root(const strata *s)
@@ -206,13 +234,15 @@ struct st_pathname st_entry_item_folder(strata *s, const struct st_file_entry *e
 
 struct path_in_targets {
     struct st_pathname path;
+    const char *given; /* which a link of the user's may lead elsewhere */
     bool is_found;
 };
 
 static void note_if_in_target(void *arg, const struct st_followed_link *link)
 {
     struct path_in_targets *search = arg;
-    search->is_found |= st_path_covers("/", link->target, search->path.text);
+    search->is_found |= st_path_covers("/", link->target, search->path.text) ||
+                        st_path_covers("/", link->target, search->given);
 }
 
 bool st_path_is_only_of(const char *root, const char *dir, const char *path)
@@ -224,8 +254,11 @@ bool st_path_is_only_of(const char *root, const char *dir, const char *path)
             return false;
 
     const char *missing = path + strlen(start);
-    struct path_in_targets search = {st_path_in(real, "%s", missing + (missing[0] == '/')),
+    struct path_in_targets search = {st_path_in(real, "%s", missing + (missing[0] == '/')), path,
                                      st_path_covers(root, root, real)};
+    if (strstr(path, "/..") != NULL)
+        search.given = search.path.text;
+    search.is_found |= st_path_covers(root, root, search.given);
     st_followed_links_each(root, note_if_in_target, &search);
     if (!search.is_found)
         return false;
@@ -259,6 +292,13 @@ bool st_path_is_behind_skill_link(strata *s, const char *path)
     struct st_pathname skill =
         st_path_in(s->files->root, ST_LINKED "agents/skills/%.*s", (int)name.n, name.p);
     return st_is_link(link.text) && st_is_same_file(link.text, skill.text);
+}
+
+/* Each update with links leaves that base, and `uninit` removes it. */
+bool st_workspace_has_lost_links(strata *s)
+{
+    return st_files_find(s) && !st_files_have_links(s) &&
+           st_exists(st_path_in(s->files->home, ST_SKILL_LINKS_BASE "claude").text);
 }
 
 bool st_has_workspace(const char *dir)
@@ -341,10 +381,11 @@ static int set_in_list(strata *s, const char *name, const char *target)
 enum st_code st_followed_links_begin(const char *root, const struct st_followed_link *links,
                                      size_t count, struct st_fault *fault)
 {
-    if (st_root_has_links(root))
-        return ST_OK;
-
     ST_AUTO(st_buf_release) struct st_buf text = st_buf_new();
+    enum st_code code = st_file_get(list_file(root).text, ST_FILE_SIZE_MAX, &text, NULL, fault);
+    if (code != ST_OK && code != ST_NOT_FOUND)
+        return code;
+
     for (const struct st_followed_link *link = links; link < links + count; link++) {
         (void)st_directory_make_above(st_path_in(link->target, ".").text, 0700);
         if (!st_is_directory(link->target) || strpbrk(link->target, "\t\n") != NULL)
@@ -353,6 +394,8 @@ enum st_code st_followed_links_begin(const char *root, const struct st_followed_
     }
     if (text.failed)
         return st_fail(fault, ST_NO_MEMORY, "out of memory");
+
+    st_shared_folder_register(root);
     return st_file_put(st_env_posix(), list_file(root).text, st_buf_str(&text), true, fault);
 }
 
@@ -394,6 +437,29 @@ int st_followed_link_remove(strata *s, const char *name)
     return set_in_list(s, name, NULL);
 }
 
+/* The caller then drops the entries behind such a link, so no file counts as deleted. */
+int st_followed_links_yield(strata *s)
+{
+    if (!st_files_have_links(s))
+        return STRATA_OK;
+
+    st_shared_folder_register(s->files->root);
+    int code = STRATA_OK;
+    for (struct st_str rest = ST_STR(ST_LINKED_HOMES); code == STRATA_OK && rest.n > 0;) {
+        struct st_str name = st_take_until(&rest, ' ');
+        const char *target = look_up(s, BY_NAME, name);
+        struct st_pathname owner;
+        if (target == NULL || !st_folder_has_other_owner(s->files->root, target, &owner))
+            continue;
+
+        char link[ST_NAME_SIZE_MAX + 1];
+        snprintf(link, sizeof link, "%.*s", (int)name.n, name.p);
+        st_lib_notice(s, ST_OTHER_OWNER "; nothing is deleted", target, owner.text);
+        code = st_followed_link_remove(s, link);
+    }
+    return code;
+}
+
 static void remove_link(void *root, const struct st_followed_link *link)
 {
     if (leads_to(root, st_str_of(link->name), link->target))
@@ -410,5 +476,6 @@ void st_followed_links_remove(const char *root)
     st_directory_remove(st_path_in(root, ST_LINKED_MEMORY).text);
     st_directory_remove(st_path_in(root, ST_LINKED).text);
     hide_projects(root, false);
+    (void)st_file_remove(st_git_own_file(root, "strata/views/" ST_SKILL_LINKS_BASE "claude").text);
     (void)st_file_remove(list_file(root).text);
 }

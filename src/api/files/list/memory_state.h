@@ -13,6 +13,7 @@
 /* The kinds of files, as folders in Git's directory. Like the exceptions, those in info/ must outlast the state. */
 #define ST_MEMORY_REQUESTS "strata/memory-requests" /* a request for each slug that waits */
 #define ST_MEMORY_MIRRORS  "strata/memory-mirrors"  /* a base for the slug of each mirror */
+#define ST_MEMORY_LONG     "strata/memory-too-long" /* see clients/long_indexes.h */
 #define ST_MEMORY_CLONES   "info/strata-projects"   /* see struct st_clone_note */
 #define ST_MEMORY_FORMER                                                                           \
     ST_MEMORY_CLONES "/former" /* a base for each name that a folder has left */

@@ -1,6 +1,7 @@
 /* appending.c - makes records of the operations on files, and appends or drafts them. */
 #include "api/files/recording/appending.h"
 
+#include "api/files/list/followed_links.h"
 #include "api/files/versions/stored_text.h"
 #include "api/tasks/task_duplicates.h"
 #include "engine/eventual/save_header.h"
@@ -152,7 +153,10 @@ void st_removals_note_record(strata *s, const struct st_record *record)
     for (size_t i = 0; first->counter == 0 && i < record->op_count; i++) {
         const struct st_op *op = &record->ops[i];
         bool adds_binary = op->kind == ST_OP_EDIT && st_stored_is_binary(op->value);
-        if (op->cuts.n > 0 || adds_binary || st_op_is_file_deletion(op->attribute, op->value))
+        bool unlinks =
+            op->kind == ST_OP_REMOVE && st_str_equal(op->entity, ST_STR(ST_SKILL_LINKS_ENTITY));
+        if (op->cuts.n > 0 || adds_binary || unlinks ||
+            st_op_is_file_deletion(op->attribute, op->value))
             *first = record->dot;
     }
 }

@@ -4,5 +4,6 @@ library_sources += files(
   'removal_repair.c',
   'removal_reports.c',
   'removal_review.c',
+  'removal_skills.c',
   'removal_undo.c',
 )

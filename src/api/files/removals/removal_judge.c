@@ -200,6 +200,9 @@ static void judge_file(const struct st_map *counts, size_t lost_in_all, struct s
 
     if (file->reason == NULL && file->lines.is_zeroed)
         file->reason = "zeros in place of text";
+    if (file->reason == NULL && file->defines_skill && file->fate == ST_FATE_DELETED &&
+        is_lost(file))
+        file->reason = "a skill";
     if (file->reason == NULL && lost_in_all >= ST_LOST_LINES_MIN && lines_lost(file) > 0)
         file->reason = "many lines in one update";
 }

@@ -51,6 +51,8 @@ struct st_judged_file {
     bool is_fresh; /* it met that fate in this update */
     struct st_line_loss lines;
     size_t size_before, size_after;
+    bool is_new;        /* it has no earlier text, whatever its fate is */
+    bool defines_skill; /* so its loss is that of a whole skill */
     bool is_meant;      /* so a new text is an edit, and not what is left after an accident */
     const char *reason; /* the verdict: why it is part of a large removal; NULL: it is not */
     bool is_recreated;  /* with a reason: it went with its folder, and was written anew */

@@ -3,6 +3,7 @@
 
 #include "api/files/recording/appending.h"
 #include "api/files/removals/removal_undo.h"
+#include "api/files/rules/skill_links.h"
 #include "engine/eventual/merge_items.h"
 
 #include <stdlib.h>
@@ -16,6 +17,8 @@ static bool has_file(strata *s, const struct st_file_removal *removal)
 static int find_repaired(strata *s, const struct st_file_removal *removal, bool *is_repaired)
 {
     *is_repaired = false;
+    if (removal->is_link)
+        return st_skill_links_beside(s, removal->path, &(size_t){0}, is_repaired);
     if (!has_file(s, removal))
         return STRATA_OK;
 
@@ -42,13 +45,14 @@ static int find_moved(strata *s, const struct st_file_removal *list, size_t coun
 
     int code = STRATA_OK;
     for (size_t i = 0; code == STRATA_OK && i < count; i++)
-        code = st_removal_texts_read(s, &list[i], &texts[i]);
+        if (!list[i].is_link)
+            code = st_removal_texts_read(s, &list[i], &texts[i]);
     if (code == STRATA_OK)
         code = st_removals_search_files(s, texts, count);
 
     bool is_move = code == STRATA_OK && is_moved_or_repaired(texts, count);
     for (size_t i = 0; i < count; i++) {
-        is_over[i] |= is_move || st_loss_is_renamed(texts[i].lines);
+        is_over[i] |= !list[i].is_link && (is_move || st_loss_is_renamed(texts[i].lines));
         st_removal_texts_release(&texts[i]);
     }
     free(texts);

@@ -45,6 +45,9 @@ static bool take_fate(struct st_str *rest, struct st_file_removal *out)
         return false;
 
     out->line_count = (size_t)line_count;
+    out->is_link = st_take_text(rest, "unlinked ");
+    if (out->is_link)
+        return true;
     if (st_take_text(rest, "deleted "))
         return take_number(rest, &out->deleted_ms) && out->deleted_ms > 1;
     return st_take_text(rest, "cut ") && st_run_id_parse(st_take_until(rest, ' '), &out->first) &&
@@ -157,7 +160,9 @@ bool st_removal_report(struct st_file_ops *ops, const struct st_file_removal *re
 {
     ST_AUTO(st_buf_release) struct st_buf member = st_buf_new();
     st_buf_printf(&member, "%s %zu ", key, removal->line_count);
-    if (removal->deleted_ms != 0) {
+    if (removal->is_link) {
+        st_buf_add_text(&member, "unlinked");
+    } else if (removal->deleted_ms != 0) {
         st_buf_printf(&member, "deleted %" PRIu64, removal->deleted_ms);
     } else {
         st_buf_add_text(&member, "cut ");

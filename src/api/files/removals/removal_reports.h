@@ -6,6 +6,7 @@
  *
  *   KEY LINES deleted TIME_MS PATH     the file was deleted at that time
  *   KEY LINES cut FIRST LAST PATH      these edits, and those between them, removed most of it
+ *   KEY 0 unlinked PATH                it was a link to a skill; releases before 0.11.0 skip these
  *
  * Any answer takes the members out. A set has no conflicts, so replicas may answer concurrently. A
  * conflict would not do as the item: version 0.7.0 would offer to settle it, and restore nothing.
@@ -34,6 +35,7 @@ struct st_file_removal {
     uint64_t first_ms;            /* the time of the first; only before it is reported */
     bool adds_binary;             /* one of them does; the same */
     const char *agent;
+    bool is_link;  /* to a skill; then it has no lines, time or edits */
     bool is_meant; /* which set it is in */
     /* Of a reported one: */
     const char *member;

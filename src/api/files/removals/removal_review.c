@@ -8,10 +8,13 @@
 
 #include "api/facts/facts.h"
 #include "api/files/list/entry_state.h"
+#include "api/files/list/followed_links.h"
 #include "api/files/list/grant_marks.h"
 #include "api/files/recording/appending.h"
 #include "api/files/removals/removal_repair.h"
+#include "api/files/removals/removal_skills.h"
 #include "api/files/removals/removal_undo.h"
+#include "api/files/rules/skill_links.h"
 #include "api/files/versions/presence.h"
 #include "api/files/versions/stored_text.h"
 #include "base/os/trace.h"
@@ -29,9 +32,10 @@
 struct removal_review {
     strata *s;
     uint64_t replica, now_ms;
-    uint64_t meant_ms; /* since when a lock or key makes these removals meant; 0: none does */
+    uint64_t meant_ms; /* since when removals are meant, as under a lock or key; 0: these are not */
     struct st_removals found; /* the first `fresh_count` happened under this lock */
     size_t fresh_count;
+    struct st_removals links; /* to skills, under this lock */
     bool has_deletion;
     struct st_map places;           /* from a path to its index in `found`, plus one */
     struct st_removal_texts *texts; /* of those */
@@ -47,6 +51,7 @@ static void review_release(struct removal_review *v)
     free(v->files);
     (void)st_map_release(&v->places);
     st_removals_release(&v->found);
+    st_removals_release(&v->links);
 }
 
 /* --- what was removed ------------------------------------------------------------------------- */
@@ -88,11 +93,22 @@ static struct st_str author_of(const struct st_record *record, struct st_save_he
     return record->agent;
 }
 
+static enum st_code note_link(struct removal_review *v, const char *path, struct st_str agent)
+{
+    struct st_file_removal link = {
+        .path = path, .agent = st_arena_text(&v->s->arena, agent), .is_link = true};
+    return link.agent != NULL && st_removals_add(&v->links, link) ? ST_OK : ST_NO_MEMORY;
+}
+
 /* The operations come from the newest to the oldest. */
 static enum st_code note_operation(struct removal_review *v, const struct st_record *record,
                                    uint32_t index)
 {
     const struct st_op *op = &record->ops[index];
+    struct st_pathname link;
+    if (st_skill_link_removed_by(op, &link))
+        return note_link(v, link.text, record->agent);
+
     struct st_str path = op->entity;
     bool deletes = op->kind == ST_OP_ADD && st_op_is_file_deletion(op->attribute, op->value);
     bool edits = op->kind == ST_OP_EDIT && !st_op_is_save_detail(record, index);
@@ -267,8 +283,10 @@ static int observe_removal(struct removal_review *v, size_t index)
     struct st_judged_file *file = &v->files[index];
     *file = (struct st_judged_file){
         .path = removal->path, .is_fresh = index < v->fresh_count, .is_meant = v->meant_ms != 0};
+    file->defines_skill = st_files_have_links(v->s) && st_path_defines_skill(removal->path);
     const struct st_file_entry *e = st_files_entry(v->s, removal->path);
-    if (e != NULL && e->is_new)
+    file->is_new = e != NULL && e->is_new;
+    if (file->is_new)
         file->fate = ST_FATE_NEW;
     bool may_be_zeroed =
         removal->adds_binary && (file->fate != ST_FATE_NEW || removal->line_count > 0);
@@ -429,6 +447,11 @@ static int report(struct removal_review *v)
         removal->is_meant = is_meant;
         failed |= !st_removal_report(&ops, removal, open_key != NULL ? open_key : new_key);
     }
+    for (size_t i = 0; i < v->links.count; i++) {
+        v->links.list[i].is_meant = is_meant;
+        failed |=
+            !st_removal_report(&ops, &v->links.list[i], open_key != NULL ? open_key : new_key);
+    }
     code = failed ? st_lib_no_memory(v->s) : st_files_write(v->s, &ops);
     if (code == STRATA_OK && open_key == NULL && !is_meant)
         st_lib_notice(v->s, "a large removal from tracked files is recorded for every replica; "
@@ -446,13 +469,23 @@ static int note_decision(strata *s)
 static int review(struct removal_review *v)
 {
     int code = read_removals(v);
-    if (code != STRATA_OK || v->found.count == 0)
+    if (code != STRATA_OK || v->found.count + v->links.count == 0)
         return code;
     if (v->s->files->removals.is_ordered)
         return v->has_deletion ? note_decision(v->s) : STRATA_OK;
 
-    code = judge(v);
-    if (code == STRATA_OK && any_is_large(v))
+    bool loses_most_links = false;
+    code = v->found.count > 0 ? judge(v) : STRATA_OK;
+    if (code == STRATA_OK)
+        code = st_removal_loses_most_links(v->s, &v->links, &loses_most_links);
+    if (code != STRATA_OK)
+        return code;
+
+    bool is_work_on_skill = st_files_have_links(v->s) && !loses_most_links &&
+                            st_removal_widen_to_skill(v->files, v->found.count);
+    if (is_work_on_skill && v->meant_ms == 0)
+        v->meant_ms = v->now_ms;
+    if (loses_most_links || any_is_large(v))
         code = report(v);
 
     /* Otherwise the next deletion without a lock would add up with these. */

@@ -4,6 +4,7 @@
 #include "api/facts/facts.h"
 #include "api/files/recording/going_back.h"
 #include "api/files/recording/rebase.h"
+#include "api/files/rules/skill_links.h"
 #include "api/files/versions/line_words.h"
 #include "api/files/versions/presence.h"
 
@@ -129,6 +130,9 @@ static int name_replaced_lines(struct st_tracked *t, const char *path, const str
 
 int st_removal_undo(strata *s, const struct st_file_removal *removal)
 {
+    if (removal->is_link)
+        return st_skill_link_restore(s, removal->path);
+
     ST_AUTO(st_tracked_end) struct st_tracked t = st_tracked_begin_unlisted(s, removal->path);
     ST_AUTO(st_buf_release) struct st_buf old = st_buf_new();
     struct st_undone edits = {0};

@@ -148,7 +148,8 @@ void st_claude_imports_describe(strata *s, void (*say)(void *arg, const char *te
 
         bool is_excepted =
             st_path_is_excepted(s, c->path) && !st_path_is_within(c->path, "projects/");
-        if (!is_excepted && !st_reason_is_ignore_rule(c->skipped))
+        bool is_own_link = c->is_special && s->files->preview == NULL;
+        if (!is_excepted && !is_own_link && !st_reason_is_ignore_rule(c->skipped))
             st_buf_printf(&text, "%s%s", text.n > 0 ? ", " : "these imports stay on this machine: ",
                           st_path_as_seen(s, c->path).text);
     }

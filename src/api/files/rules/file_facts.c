@@ -211,7 +211,7 @@ static bool is_excepted(const struct st_fact_finder *f, const char *path)
     for (struct st_str rest = st_buf_str(&f->exceptions); rest.n > 0;)
         if (st_path_covers(f->s->files->root, st_take_until(&rest, '\0').p, path))
             return true;
-    return st_path_is_of_local_project(f->s, path);
+    return st_path_is_of_local_project(f->s, path) || st_path_lacks_link(f->s, path);
 }
 
 /* A file stays shared when its import is removed, so it must still reach the machines that lack it. */

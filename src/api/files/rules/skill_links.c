@@ -9,7 +9,7 @@
 #include <errno.h>
 #include <inttypes.h>
 
-#define ENTITY ST_FILE_DATA_PREFIX "skill-links"
+#define ENTITY ST_SKILL_LINKS_ENTITY
 #define AGENTS ST_LINKED "agents"
 #define SKILLS AGENTS "/skills"
 
@@ -73,12 +73,8 @@ static bool make_link(strata *s, const char *folder, const char *name)
 /* Where a name is. */
 enum { ON_DISK = 1, IN_RECORDS = 2, IN_BASE = 4 };
 
-/* If this many links are gone at once and nothing is left, the folder was wiped. */
-#define WIPED_COUNT_MIN 3
-
 /* Makes or removes the link, and returns where its name belongs now. */
-static size_t merge_link(strata *s, const char *folder, const char *name, size_t places,
-                         bool is_wiped)
+static size_t merge_link(strata *s, const char *folder, const char *name, size_t places)
 {
     struct st_pathname path = st_path_in(folder, "%s", name);
     if (!st_path_is_skill_link(s, path.text))
@@ -88,6 +84,10 @@ static size_t merge_link(strata *s, const char *folder, const char *name, size_t
     if (st_path_is_excepted(s, path.text))
         return places & IN_RECORDS;
 
+    /* The set is about to change. The review of removals has to see that, even after a crash. */
+    if (places == (IN_BASE | IN_RECORDS) || (places == ON_DISK && is_shared_skill(s, name)))
+        st_files_busy(s);
+
     switch (places) {
     case ON_DISK:
     case ON_DISK | IN_RECORDS:
@@ -96,11 +96,6 @@ static size_t merge_link(strata *s, const char *folder, const char *name, size_t
         return is_shared_skill(s, name) && make_link(s, folder, name) ? places | IN_BASE : places;
     case IN_BASE | ON_DISK:
         return st_file_remove(st_place_of(s, path.text).text) ? 0 : places;
-    case IN_BASE | IN_RECORDS:
-        if (!is_wiped || !is_shared_skill(s, name))
-            return 0;
-        (void)make_link(s, folder, name);
-        return places;
     default:
         return 0;
     }
@@ -157,21 +152,20 @@ static int merge_folder(strata *s, const struct skills_folder *folder)
     if (code != STRATA_OK)
         return code;
 
-    struct st_pathname file = st_path_in(s->files->home, "skill-links-%s", folder->client);
+    struct st_pathname file = st_path_in(s->files->home, ST_SKILL_LINKS_BASE "%s", folder->client);
     struct st_fault ignored;
     (void)st_file_get(file.text, ST_FILE_SIZE_MAX, &base, NULL, &ignored);
     struct st_str base_names = st_buf_str(&base);
     struct st_map places = {0};
     if (st_take_text(&base_names, identity_of(s, place.text).text))
         note_place(&places, base_names, IN_BASE);
-    bool is_wiped = names.n == 0 && places.count >= WIPED_COUNT_MIN;
     note_place(&places, st_buf_str(&names), ON_DISK);
     note_place(&places, st_buf_str(&set), IN_RECORDS);
 
     ST_AUTO(st_buf_release) struct st_buf new_set = st_buf_new(), new_base = st_buf_new();
     for (size_t i = 0; i < places.count && !places.failed; i++) {
         struct st_str name = places.list[i].text;
-        size_t now = merge_link(s, folder->path, name.p, places.list[i].value, is_wiped);
+        size_t now = merge_link(s, folder->path, name.p, places.list[i].value);
         if ((now & IN_RECORDS) != 0)
             st_buf_add_item(&new_set, name);
         if ((now & IN_BASE) != 0)
@@ -205,6 +199,52 @@ int st_skill_links_update(strata *s)
     return code;
 }
 
+/* --- removals --------------------------------------------------------------------------------- */
+
+bool st_skill_link_removed_by(const struct st_op *op, struct st_pathname *path)
+{
+    if (op->kind != ST_OP_REMOVE || !st_str_equal(op->entity, ST_STR(ENTITY)))
+        return false;
+
+    for (const struct skills_folder *folder = folders; folder < FOLDERS_END; folder++)
+        if (st_str_equal(op->attribute, st_str_of(folder->client))) {
+            *path = st_path_in(folder->path, "%.*s", (int)op->value.n, op->value.p);
+            return true;
+        }
+    return false;
+}
+
+/* "": the path is in no such folder. */
+static const char *client_of(const char *path)
+{
+    struct st_str parent = st_str_of(path);
+    (void)st_take_last(&parent, '/');
+    for (const struct skills_folder *folder = folders; folder < FOLDERS_END; folder++)
+        if (st_str_equal(parent, st_str_of(folder->path)))
+            return folder->client;
+    return "";
+}
+
+int st_skill_links_beside(strata *s, const char *path, size_t *count, bool *has_it)
+{
+    ST_AUTO(st_buf_release) struct st_buf set = st_buf_new();
+    int code = st_set_load(s, ENTITY, client_of(path), &set);
+    *has_it = false;
+    *count = 0;
+    for (struct st_str rest = st_buf_str(&set); rest.n > 0; ++*count)
+        *has_it |= st_str_equal(st_take_until(&rest, '\0'), st_skill_name_of(path));
+    return code;
+}
+
+int st_skill_link_restore(strata *s, const char *path)
+{
+    const char *client = client_of(path);
+    struct st_str name = st_skill_name_of(path);
+    return client[0] != '\0' ? st_set_change(s, ENTITY, client, ST_STR(""), name) : STRATA_OK;
+}
+
+/* --- telling ---------------------------------------------------------------------------------- */
+
 void st_skill_links_describe(strata *s, void (*say)(void *arg, const char *text), void *arg)
 {
     for (const struct skills_folder *folder = folders; folder < FOLDERS_END; folder++) {
@@ -224,10 +264,11 @@ void st_skill_links_describe(strata *s, void (*say)(void *arg, const char *text)
         if (lacking.n == 0)
             continue;
 
-        st_buf_printf(&lacking,
-                      " in %s, because a folder or link of yours is in the way; move that aside, "
-                      "or make the link to %s yourself",
-                      st_place_of(s, folder->path).text, st_place_of(s, SKILLS "/NAME").text);
+        st_buf_printf(
+            &lacking,
+            " in %s, because a folder or link of yours is in the way; move that aside, "
+            "make the link to %s yourself, or end this warning with `strata track --except`",
+            st_place_of(s, folder->path).text, st_place_of(s, SKILLS "/NAME").text);
         say(arg, st_buf_text(&lacking));
     }
 }

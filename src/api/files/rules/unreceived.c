@@ -193,7 +193,7 @@ static bool is_wanted(strata *s, const struct st_path_candidate *c)
     bool is_declined = c->skipped != NULL &&
                        (strcmp(c->skipped, ST_SKIP_ERASED) == 0 || st_path_is_excepted(s, c->path));
 
-    is_declined |= st_path_is_of_local_project(s, c->path);
+    is_declined |= st_path_is_of_local_project(s, c->path) || st_path_lacks_link(s, c->path);
 
     /* Sessions and downloads are to be erased, not received, and `status` says so. */
     enum st_home_part part = st_named_home_part(s, c->path);

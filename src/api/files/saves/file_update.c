@@ -225,10 +225,15 @@ static void file_batch_release(struct file_batch *batch)
     free(batch->unfinished);
 }
 
-/* `track` and `doctor` name a file that is left out, so no other command has to. */
-static void report(const struct file_batch *batch, const struct st_file_entry *e, int code)
+/* `track` and `doctor` name a file that is left out, so no other command has to. One pending item covers all the
+ * files behind a link. */
+static void report(strata *s, const struct file_batch *batch, const struct st_file_entry *e,
+                   int code)
 {
-    bool is_quiet = e->problem == ST_PROBLEM_LEFT_OUT && !st_files_is_temporary(code);
+    bool is_behind_link =
+        e->problem == ST_PROBLEM_UNSHARED && st_link_in_way_of(s, e->path).text[0] != '\0';
+    bool is_quiet =
+        (e->problem == ST_PROBLEM_LEFT_OUT || is_behind_link) && !st_files_is_temporary(code);
     batch->call->report(batch->call->arg, e->path, is_quiet ? STRATA_OK : code);
 }
 
@@ -262,7 +267,7 @@ static void finish_step(const struct file_batch *batch, size_t i, int code)
 {
     code = st_step_finish(step_of(batch, i), code);
     bool is_tried_again = st_files_drafts_are_declined(batch->unfinished[i]->s);
-    report(batch, batch->entries[i], is_tried_again ? STRATA_OK : code);
+    report(batch->unfinished[i]->s, batch, batch->entries[i], is_tried_again ? STRATA_OK : code);
     st_tracked_end(batch->unfinished[i]);
     free(batch->unfinished[i]);
     batch->unfinished[i] = NULL;
@@ -276,7 +281,7 @@ static void carry_out_all(strata *s, const struct file_batch *batch, bool deleti
             continue;
         struct st_tracked *t = batch->unfinished[i] = malloc(sizeof *t);
         if (t == NULL) {
-            report(batch, batch->entries[i], st_lib_no_memory(s));
+            report(s, batch, batch->entries[i], st_lib_no_memory(s));
             continue;
         }
 
@@ -322,7 +327,7 @@ static int update_batch(strata *s, struct file_batch *batch)
 {
     const struct st_documents_update *call = batch->call;
     for (const struct st_document_job *job = call->jobs; job < call->jobs + call->count; job++)
-        report(batch, job->e, observe_next(s, batch, job));
+        report(s, batch, job->e, observe_next(s, batch, job));
 
     int code = decide(s, batch->facts, batch->count, batch->orders);
     if (code != STRATA_OK)

@@ -7,6 +7,7 @@
  */
 #include "api/files/update/memory_combining.h"
 
+#include "api/files/clients/long_indexes.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/rules/exceptions.h"
 #include "api/files/rules/file_facts.h"
@@ -231,6 +232,11 @@ static int unite_lines(struct note_pair *p)
             st_buf_printf(&both, "%.*s%s", (int)line.n, line.p, line_end);
     }
     both.failed |= !st_map_release(&lines);
+
+    /* The lines that only the local side has come last, so a session would lose those. */
+    bool has_grown = both.n > p->shared.text.n && both.n > p->local.text.n;
+    if (has_grown && !st_index_text_fits(st_buf_str(&both)))
+        st_long_index_note(p->m->s, p->path);
     return give_both(p, &both);
 }
 

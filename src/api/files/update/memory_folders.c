@@ -22,6 +22,7 @@
 #include "api/files/saves/observe.h"
 #include "api/files/update/locking.h"
 #include "api/files/update/memory_combining.h"
+#include "api/internal/folder_owners.h"
 #include "api/internal/project_memory.h"
 #include "base/git/git_layout.h"
 
@@ -361,6 +362,14 @@ static bool may_link(strata *s, const char *slug, const char *name)
     const char *root = s->files->root;
     if (name[0] == '\0' || st_path_is_of_local_project(s, link_of(name).text))
         return false;
+
+    /* Two profiles may have one projects/, through a link of the user's. */
+    struct st_pathname real, owner;
+    if (st_real_path(folder_of(root, slug).text, real.text) &&
+        st_folder_has_other_owner(root, real.text, &owner)) {
+        st_lib_notice(s, ST_OTHER_OWNER, real.text, owner.text);
+        return false;
+    }
     return st_memory_folder_is_linked(root, slug, name) ||
            st_memory_folder_is_mirror(root, slug, name) ||
            !st_memory_folder_is_ignored(s, folder_of(root, slug).text, name);

@@ -4,6 +4,7 @@
 #include "api/internal/project_memory.h"
 #include "base/util/text_scan.h"
 #include "engine/privacy/file_names.h"
+#include "frontends/cli/common/shared_folders.h"
 #include "frontends/cli/common/streams.h"
 
 #include <stdlib.h>
@@ -133,6 +134,7 @@ void cli_follow_client_paths(struct cli *c)
         if (!falls_back(c, &words))
             return;
         cli_note(c, "there is no workspace here, so this uses %s", root);
+        shared_folders_offer(c, root);
     }
 
     words.makes_absolute = true;

@@ -8,6 +8,7 @@ program_sources += files(
   'remote_open.c',
   'running_service.c',
   'service_check.c',
+  'shared_folders.c',
   'shared_options.c',
   'shared_tasks.c',
   'stdout_lines.c',

@@ -7,6 +7,7 @@
 #include "api/internal/git_remotes.h"
 #include "api/internal/remote_ledger.h"
 #include "base/os/job_note.h"
+#include "frontends/cli/common/shared_folders.h"
 #include "runner/clients/client.h"
 
 #include <stdlib.h>
@@ -162,8 +163,12 @@ int cli_open(struct cli *c)
     strata_error error = {0};
     int code = remote_is_used() ? cli_open_remote(c, &error)
                                 : cli_open_as_agent(c, &options, &c->s, &error);
-    if (code != STRATA_OK)
-        return cli_refuse(c, code, error.hint, "%s", error.message);
+    if (code != STRATA_OK) {
+        int status = cli_refuse(c, code, error.hint, "%s", error.message);
+        if (code == STRATA_NO_WORKSPACE)
+            shared_folders_offer(c, NULL);
+        return status;
+    }
     if (c->s == NULL)
         return 0;
 

@@ -13,6 +13,7 @@
 #include "engine/privacy/file_verdict.h"
 #include "frontends/cli/agents/projects.h"
 #include "frontends/cli/common/service_check.h"
+#include "frontends/cli/share/share.h"
 
 #include <inttypes.h>
 
@@ -60,6 +61,7 @@ static void note_left_out(void *arg, const struct st_remark *file)
                       strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_ARCHIVE)) == 0;
     bool text_travels = strcmp(file->detail, st_file_refusal_text(ST_REFUSAL_OWN_MEMORY)) == 0;
     if (file->kind != ST_REMARK_SKIPPED || is_pending || text_travels ||
+        st_remark_is_expected(files->s, file) ||
         !st_path_is_in_whole_directory(files->s, file->path))
         return;
 
@@ -193,6 +195,9 @@ json_t *sharing_warnings(struct cli *c, bool with_left_out)
 {
     json_auto_t *warnings = json_array();
     service_check(c, is_shared_folder(c), add_service_warning, warnings);
+    const char *clients_trouble = is_shared_folder(c) ? share_clients_trouble(c) : NULL;
+    if (clients_trouble != NULL)
+        add_warning(warnings, "clients_setup", out_json_line("%s", clients_trouble));
     (void)st_replicas_overdue_each(c->s, add_silent, warnings);
     if (with_left_out) {
         add_leaks(c, warnings);

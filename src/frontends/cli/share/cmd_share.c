@@ -3,6 +3,7 @@
 
 #include "actions/pending/cases.h"
 #include "api/internal/ephemeral_clone.h"
+#include "api/internal/folder_owners.h"
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/project_memory.h"
@@ -526,6 +527,8 @@ static int carry_out(struct share *sh)
     if (status != 0 || sh->has_lost_race)
         return status;
 
+    if (!st_clone_is_ephemeral(sh->s))
+        st_shared_folder_register(sh->root);
     status = has_synced ? 0 : share_sync(sh);
     if (status == 0)
         share_renew_service(sh);

@@ -6,6 +6,7 @@
  */
 #include "frontends/cli/share/share.h"
 
+#include "api/internal/folder_owners.h"
 #include "api/internal/front_links.h"
 #include "api/internal/front_sharing.h"
 #include "api/internal/home_repository.h"
@@ -13,6 +14,7 @@
 #include "base/os/file_replace.h"
 #include "frontends/cli/agents/client_setup.h"
 #include "frontends/cli/agents/projects.h"
+#include "frontends/cli/common/client_paths.h"
 #include "runner/clients/hook_guard.h"
 #include "runner/host/child.h"
 
@@ -93,6 +95,55 @@ static const char *find_blocked_link(struct cli *c, const char *root, json_t *li
     return NULL;
 }
 
+/* Fills in sh->links, and returns those that are new. With another target, the files would count as replaced. So a
+ * listed link keeps its own. */
+static json_t *plan_homes(struct share *sh)
+{
+    json_t *new_links = json_object();
+    struct st_followed_link homes[HOME_COUNT];
+    list_homes(sh->c, homes);
+    st_followed_links_each(sh->root, note_link, sh->links);
+    for (const struct st_followed_link *home = homes; home < homes + HOME_COUNT; home++) {
+        const char *listed = json_string_value(json_object_get(sh->links, home->name));
+        const char *target = listed != NULL ? listed : home->target;
+        struct st_pathname owner;
+        if (st_folder_has_other_owner(sh->root, target, &owner)) {
+            cli_note(sh->c, ST_OTHER_OWNER, share_with_tilde(sh->c, target),
+                     share_with_tilde(sh->c, owner.text));
+            (void)json_object_del(sh->links, home->name);
+        } else if (listed == NULL) {
+            note_link(sh->links, home);
+            note_link(new_links, home);
+        }
+    }
+    return new_links;
+}
+
+/* The planned links to clients' folders that are not listed yet. Returns their count. */
+static size_t list_new_homes(struct share *sh, struct st_followed_link out[HOME_COUNT])
+{
+    json_auto_t *listed = json_object();
+    struct st_followed_link homes[HOME_COUNT];
+    list_homes(sh->c, homes);
+    st_followed_links_each(sh->root, note_link, listed);
+
+    size_t count = 0;
+    for (const struct st_followed_link *home = homes; home < homes + HOME_COUNT; home++)
+        if (json_object_get(sh->links, home->name) != NULL &&
+            json_object_get(listed, home->name) == NULL)
+            out[count++] = *home;
+    return count;
+}
+
+bool share_gains_link(struct share *sh, const char *name)
+{
+    struct st_followed_link homes[HOME_COUNT];
+    for (size_t count = list_new_homes(sh, homes); count > 0; count--)
+        if (strcmp(homes[count - 1].name, name) == 0)
+            return true;
+    return false;
+}
+
 int share_clients_look(struct share *sh)
 {
     struct cli *c = sh->c;
@@ -102,19 +153,12 @@ int share_clients_look(struct share *sh)
             "cannot add a hook to %s, which must be valid settings in JSON without comments",
             hook_in(c, sh->root).path);
 
-    struct st_followed_link homes[HOME_COUNT];
-    list_homes(c, homes);
-    for (size_t i = 0; i < HOME_COUNT; i++)
-        note_link(sh->links, &homes[i]);
-
-    const char *blocked =
-        st_root_has_links(sh->root) ? NULL : find_blocked_link(c, sh->root, sh->links);
+    json_auto_t *new_links = plan_homes(sh);
+    const char *blocked = find_blocked_link(c, sh->root, new_links);
     if (blocked != NULL)
         return cli_error(c, STRATA_CONFLICT, "nothing was changed; rename it, and run this again",
                          "%s is in the way of a link", blocked);
 
-    /* With another target, the files would count as replaced. So a listed link keeps its own. */
-    st_followed_links_each(sh->root, note_link, sh->links);
     share_projects_find(sh);
     st_project_rules_read(sh->root, &sh->rules);
     sh->stored_rules_size = sh->rules.n;
@@ -131,25 +175,34 @@ int share_clients_look(struct share *sh)
 
 bool share_has_links(struct share *sh)
 {
-    return !sh->has_clients ||
-           (st_root_has_links(sh->root) && st_repository_excepts(sh->root, SHARE_PROJECTS));
+    struct st_followed_link homes[HOME_COUNT];
+    if (!sh->has_clients)
+        return true;
+    return st_root_has_links(sh->root) && st_repository_excepts(sh->root, SHARE_PROJECTS) &&
+           list_new_homes(sh, homes) == 0;
 }
 
 const char *share_describe_links(struct share *sh)
 {
-    return cli_format(sh->c, "share the instructions and skills in %s and %s too",
-                      share_path_shown(sh, ST_LINKED "codex"),
-                      share_path_shown(sh, ST_LINKED "agents"));
+    struct st_followed_link homes[HOME_COUNT];
+    size_t count = list_new_homes(sh, homes);
+    if (count == 0)
+        return "share the memory of each project under the name of its Git remote";
+
+    const char *folders = share_path_shown(sh, homes[0].name);
+    if (count > 1)
+        folders = cli_format(sh->c, "%s and %s", folders, share_path_shown(sh, homes[1].name));
+    return cli_format(sh->c, "share the instructions and skills in %s too", folders);
 }
 
 int share_add_links(struct share *sh)
 {
     struct st_followed_link homes[HOME_COUNT];
     struct st_fault fault;
-    list_homes(sh->c, homes);
+    size_t count = list_new_homes(sh, homes);
     if (st_home_repository_settle(sh->root))
         cli_note(sh->c, ST_HOME_GUARD_NOTICE, sh->root);
-    if (st_followed_links_begin(sh->root, homes, HOME_COUNT, &fault) != ST_OK)
+    if (st_followed_links_begin(sh->root, homes, count, &fault) != ST_OK)
         return cli_error(sh->c, fault.code, NULL, "%s", fault.message);
 
     /* No file may have two shared names, so memory no longer travels under its local path. */
@@ -185,17 +238,44 @@ static void count_unlinked(void *arg, const struct project *p)
         !st_memory_folder_is_ignored(unlinked->s, p->memory, p->name);
 }
 
+/* The command that repairs the setup of this profile. */
+static const char *repair_command(struct cli *c, const char *root)
+{
+    const char *usual = cli_clients_root(c);
+    if (usual != NULL && st_is_same_file(usual, root))
+        return "strata share --clients";
+    return cli_format(c, "CLAUDE_CONFIG_DIR=%s strata share --clients",
+                      cli_shell_line(c, (const char *[]){root, NULL}));
+}
+
+const char *share_clients_trouble(struct cli *c)
+{
+    char root[STRATA_PATH_SIZE];
+    if (!strata_work_tree(c->dir, root))
+        return NULL;
+    if (st_workspace_has_lost_links(c->s))
+        return cli_format(c,
+                          "this home was restored without its links, so the projects' memory and "
+                          "the other clients' files are not shared; run `%s`",
+                          repair_command(c, root));
+    if (st_root_has_links(root) && hook_state(c, root) != CLIENT_ENTRIES_PRESENT)
+        return cli_format(
+            c,
+            "settings.json lacks the hook that finds later projects, so their memory "
+            "is not shared; run `%s`. If a dotfiles manager writes that file, then add "
+            "the hook there too",
+            repair_command(c, root));
+    return NULL;
+}
+
 void share_clients_check(struct cli *c, void (*visit)(void *arg, const char *what), void *arg)
 {
     char root[STRATA_PATH_SIZE];
     if (!strata_work_tree(c->dir, root) || !st_root_has_links(root))
         return;
 
-    if (hook_state(c, root) != CLIENT_ENTRIES_PRESENT)
-        visit(
-            arg,
-            "settings.json lacks the hook that finds later projects; run `strata share --clients`");
-    else if (child_check(cli_host(c), "strata") != 0)
+    bool has_hook = hook_state(c, root) == CLIENT_ENTRIES_PRESENT;
+    if (has_hook && child_check(cli_host(c), "strata") != 0)
         visit(arg, "add `strata` to PATH, or the hook will find no later project");
 
     json_auto_t *links = json_object();

@@ -82,9 +82,9 @@ int share_exceptions_find(struct share *sh)
     }
 
     bool gains_links = sh->has_clients && !st_root_has_links(sh->root);
-    if (status == 0 && gains_links)
+    if (status == 0 && share_gains_link(sh, ST_LINKED "codex"))
         status = share_overlap_take_over(sh, ST_LINKED "codex");
-    if (status == 0 && gains_links)
+    if (status == 0 && share_gains_link(sh, ST_LINKED "agents"))
         status = share_overlap_take_over(sh, ST_LINKED "agents");
 
     if (sh->has_clients) {
@@ -97,7 +97,8 @@ int share_exceptions_find(struct share *sh)
         (void)strata_file_each(sh->s, except_if_local, sh);
 
     /* If the operator has kept all memory local, it must not leave under its new names either. */
-    if (gains_links && is_tracked && st_path_is_excepted(sh->s, SHARE_PROJECTS))
+    if (gains_links && is_tracked && !st_workspace_has_lost_links(sh->s) &&
+        st_path_is_excepted(sh->s, SHARE_PROJECTS))
         (void)cli_append(sh->exceptions, json_string(ST_LINKED_MEMORY));
     return status;
 }
@@ -109,6 +110,12 @@ bool share_exceptions_cover(const struct share *sh, const char *path)
             return true;
 
     if (st_repository_excepts(sh->root, path) || st_project_rules_keep(&sh->rules, path))
+        return true;
+
+    struct st_str link = st_link_name_within(path);
+    bool lacks_link = sh->has_clients && st_name_is_one_of(link, ST_LINKED_HOMES) &&
+                      json_object_getn(sh->links, link.p, link.n) == NULL;
+    if (lacks_link)
         return true;
     return sh->s != NULL && st_path_is_excepted(sh->s, path);
 }

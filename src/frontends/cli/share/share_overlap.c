@@ -5,10 +5,12 @@
  */
 #include "frontends/cli/share/share.h"
 
+#include "api/internal/folder_owners.h"
 #include "api/internal/front_links.h"
 #include "base/git/git_layout.h"
 #include "base/os/path_names.h"
 #include "frontends/cli/common/client_paths.h"
+#include "frontends/cli/common/shared_folders.h"
 #include "frontends/cli/common/user_file.h"
 
 struct other_workspace {
@@ -78,12 +80,19 @@ static void note_if_linked(void *arg, const struct st_followed_link *link)
         st_path_covers(search->folder, st_path_in(link->target, "skills").text, search->folder);
 }
 
+static void search_links(void *search, const char *root)
+{
+    st_followed_links_each(root, note_if_linked, search);
+}
+
 int share_overlap_check_folder(struct share *sh)
 {
     struct linked_search search = {.folder = sh->root};
     const char *clients = cli_clients_root(sh->c);
     if (clients != NULL)
-        st_followed_links_each(clients, note_if_linked, &search);
+        search_links(&search, clients);
+    shared_folders_discover(sh->c);
+    st_shared_folders_each(search_links, &search);
     if (!search.is_found)
         return 0;
     return cli_error(sh->c, STRATA_CONFLICT,

@@ -486,7 +486,7 @@ static int read_folder(struct share_survey *p)
                                          .arg = p,
                                          .project_rules = &sh->rules,
                                          .visit_ignored_memory = note_ignored_memory,
-                                         .links = list_links(sh),
+                                         .links = sh->has_clients ? list_links(sh) : NULL,
                                          .link_count = json_object_size(sh->links)};
     strata_error error;
     int code = st_track_preview(&request, &error);

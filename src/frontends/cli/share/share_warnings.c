@@ -60,13 +60,16 @@ static void warn_if_committed(struct share *sh, const char *dir, const char *nam
 
 void share_warn_of_code(struct share *sh)
 {
+    static const char *const homes[] = {ST_LINKED "codex", ST_LINKED "agents", NULL};
     if (sh->has_clients) {
-        warn_if_committed(sh, out_json_get(sh->links, ST_LINKED "codex"), "");
-        warn_if_committed(sh, out_json_get(sh->links, ST_LINKED "agents"), "");
+        for (const char *const *name = homes; *name != NULL; name++)
+            if (json_object_get(sh->links, *name) != NULL)
+                warn_if_committed(sh, out_json_get(sh->links, *name), "");
         warn_if_committed(sh, sh->root, SHARE_PROJECTS);
         const char *slash = strrchr(sh->root, '/');
         warn_if_committed(sh, cli_format(sh->c, "%.*s", (int)(slash - sh->root), sh->root),
                           slash + 1);
+        return; /* the scripts of skills and hooks do not make a home a code repository */
     }
 
     ST_AUTO(st_buf_release) struct st_buf paths = st_buf_new();

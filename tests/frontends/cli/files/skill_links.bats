@@ -86,12 +86,12 @@ is_quiet() { # is_quiet MACHINE
     have_links '' {a,b}/.claude
 }
 
-@test "a wiped folder removes no link elsewhere, and gets its links back" {
+@test "a folder that is made anew removes no link elsewhere, and gets its links back" {
     for name in one two three; do add_skill a $name; done
     add_skill a one codex
     share_clients a
     share_clients b
-    rm -r b/.claude/skills/* b/.codex
+    rm -r b/.claude/skills b/.codex
     sync_homes b a
     [ ! -e b/.codex ]
     mkdir -p b/.codex/skills/.system
