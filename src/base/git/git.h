@@ -26,8 +26,8 @@
  * grow with the number of copies.
  *
  * Every call has a time-out, which ends the process and all that it started. Git gets its own session,
- * and cannot ask questions on the terminal. If we die, Git gets a signal, and removes its locks. We may
- * run inside a Git hook, so the variables that name a repository are removed from Git's environment.
+ * and can neither ask on the terminal nor erase a credential. If we die, Git gets a signal, and removes its locks.
+ * We may run inside a Git hook, so the variables that name a repository are removed from Git's environment.
  */
 #ifndef ST_GIT_H
 #define ST_GIT_H

@@ -239,7 +239,7 @@ static bool is_worth_quoting(struct st_str line)
            !says(line, PHRASES("failed to push some refs", "Everything up-to-date",
                                "hung up unexpectedly", "unexpected disconnect",
                                "Could not read from remote", "Please make sure you have",
-                               "and the repository exists"));
+                               "and the repository exists", "told us to quit"));
 }
 
 /* Hosts align their text with spaces, and may send control characters. */

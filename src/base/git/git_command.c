@@ -64,6 +64,18 @@ static const char *const for_landing[] = {
     "log.showSignature=false", "commit.gpgSign=false",         "commit.cleanup=whitespace",
     "merge.log=false",         "merge.verifySignatures=false", NULL};
 
+/* After an HTTP 401, Git tells each helper to erase the credential, even if the host has only failed. No call
+ * can ask for a new one. So one helper replaces the user's, and passes on to them all requests but `erase`.
+ * It restores their list by cutting Git's parameters off at the mark. A helper may be set for a URL's path,
+ * so ours has to get the path. */
+#define LOGINS_MARK "strata.keepsLogins"
+static const char *const keeping_logins[] = {
+    LOGINS_MARK "=true", "credential.useHttpPath=true", "credential.helper=",
+    ("credential.helper=!f() { GIT_CONFIG_PARAMETERS=${GIT_CONFIG_PARAMETERS%%?" LOGINS_MARK "*}; "
+     "case $1 in get) git credential fill || echo quit=1;; store) git credential approve;; esac; "
+     "}; f"),
+    NULL};
+
 /* The variable keeps Git Credential Manager from opening a window. credential.interactive=false would too,
  * but it also switches GIT_ASKPASS off, since Git 2.47. */
 static const char *const unattended[] = {"GIT_TERMINAL_PROMPT=0", "GIT_OPTIONAL_LOCKS=0",
@@ -132,7 +144,7 @@ const char **st_git_arguments(const struct st_git *g, const struct st_git_call *
 {
     const char *const *const *of_manner = manners[g->manner].settings;
     const char *const *const settings[LISTS_MAX] = {of_manner[0], of_manner[1], of_manner[2],
-                                                    g->settings};
+                                                    g->settings, keeping_logins};
     const char **options = joined(settings, "-c", memory);
     if (options == NULL)
         return NULL;

@@ -170,6 +170,41 @@ has_no_token() { # has_no_token TEXT
     nothing_is_pending
 }
 
+@test "a 401 erases no stored credential, wherever its helper is set" {
+    local key
+    with_ledger
+    serve_hub
+    git config "url.http://$HUB.insteadOf" "$TOP/hub"
+    echo "http://ann:demo-token@${HUB%/*}" >"$TOP/stored"
+
+    for key in credential.helper "credential.http://${HUB%/*}.helper" "credential.http://$HUB.helper"; do
+        git config "$key" "store --file '$TOP/stored'"
+        echo demo-token >"$TOP/password"
+        try 0 sync origin --ledger --yes
+
+        on_next_pushes 'echo outage >"$TOP/password"; push'
+        effect 116 mail
+        try 6 sync
+        has "$stderr" "Authentication failed"
+        grep -q demo-token "$TOP/stored"
+        git config --unset "$key"
+    done
+}
+
+@test "a helper of the calling Git gives a login, and may store it" {
+    with_ledger
+    serve_hub
+    git config "url.http://$HUB.insteadOf" "$TOP/hub"
+    echo demo-token >"$TOP/password"
+    git -c "credential.helper=!f() { echo \$1 >>'$TOP/asked'; echo username=ann; echo password=demo-token; }; f" \
+        -c 'alias.share=!"$STRATA" sync origin --ledger --yes' share
+    same "$(sort -u "$TOP/asked" | xargs)" "get store"
+
+    try 6 sync
+    has "$stderr" "could not read Username"
+    hasnt "$stderr" "quit"
+}
+
 @test "a clone that may only read learns of init --new" {
     with_ledger
     serve_hub
