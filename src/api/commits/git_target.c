@@ -77,6 +77,6 @@ enum st_code st_git_push_large_files(struct st_git *g, const char *common_dir, c
     if (!uses_lfs)
         return st_git_answered(g);
 
-    const char *const args[] = {"lfs", "push", remote, commit, NULL};
+    const char *const args[] = {"lfs", "push", "--", remote, commit, NULL};
     return st_git_must(g, &(struct st_git_call){.args = args, .network = true});
 }

@@ -80,6 +80,19 @@ const char *st_git_call_name(const struct st_git_call *call)
     return *arg;
 }
 
+bool st_git_call_is(const struct st_git_call *call, const char *name)
+{
+    return strcmp(st_git_call_name(call), name) == 0;
+}
+
+const char *st_git_call_remote(const struct st_git_call *call)
+{
+    for (const char *const *arg = call->args; *arg != NULL; arg++)
+        if (strcmp(*arg, "--") == 0)
+            return arg[1];
+    return NULL;
+}
+
 /* --- output ----------------------------------------------------------------------------------- */
 
 bool st_git_mentions(const char *output, const char *const *signs)
@@ -123,8 +136,7 @@ enum st_code st_git_start(struct st_process *process, struct st_git_running *run
     const struct st_git_call *call = running->call;
     ST_AUTO(st_arena_reset) struct st_arena memory = {0};
     const char **argv = st_git_arguments(g, call, &memory);
-    const char *const *for_ssh = running->ssh != NULL ? running->ssh->variables : NULL;
-    const char **variables = st_git_variables(g, call, for_ssh, &memory);
+    const char **variables = st_git_variables(g, call, running->for_ssh, &memory);
     if (argv == NULL || variables == NULL)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 
@@ -251,12 +263,16 @@ static void read_answer(struct st_git_running *p, bool has_failed)
         st_git_quote_host(report, errors, call->message, sizeof call->message);
 }
 
-static enum st_code run_once(struct st_git *g, struct st_git_call *call, struct st_ssh_session *ssh)
+static enum st_code run_once(struct st_git *g, struct st_git_call *call, struct st_ssh_session *ssh,
+                             const char *const *for_ssh)
 {
     struct st_process git;
     struct st_buf err = {.alloc = g->alloc};
-    struct st_git_running p = {
-        .git = g, .call = call, .err = call->err != NULL ? call->err : &err, .ssh = ssh};
+    struct st_git_running p = {.git = g,
+                               .call = call,
+                               .err = call->err != NULL ? call->err : &err,
+                               .ssh = ssh,
+                               .for_ssh = for_ssh};
     enum st_code code = st_git_start(&git, &p);
     if (code != ST_OK)
         return code;
@@ -285,17 +301,24 @@ static enum st_code run_once(struct st_git *g, struct st_git_call *call, struct 
 
 static enum st_code run(struct st_git *g, struct st_git_call *call)
 {
-    int shared_tries = call->network && !g->uses_no_ssh ? SHARED_TRIES : 0;
+    ST_AUTO(st_ssh_settings_release) struct st_ssh_settings settings;
+    st_ssh_settings_read(g, call, &settings);
+
     struct st_ssh_session ssh;
-    for (int i = 0; i < shared_tries && st_ssh_session_begin(&ssh, g, call); i++) {
-        enum st_code code = run_once(g, call, &ssh);
+    for (int i = 0; i < SHARED_TRIES && st_ssh_session_begin(&ssh, &settings); i++) {
+        enum st_code code = run_once(g, call, &ssh, ssh.variables);
         enum st_ssh_retry retry = st_ssh_session_end(&ssh, code, call);
         if (retry == ST_SSH_NO_RETRY)
             return code;
         if (retry == ST_SSH_RETRY_UNSHARED)
             break;
     }
-    return run_once(g, call, NULL);
+
+    ST_AUTO(st_buf_release) struct st_buf variable = st_buf_new();
+    st_ssh_unshared_variable(&settings, &variable);
+    if (variable.failed)
+        return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+    return run_once(g, call, NULL, ST_GIT_ARGS(variable.p));
 }
 
 /* A push that was cut off may have arrived, so its caller has to look first. */
@@ -305,7 +328,7 @@ static bool has_passing_timeout(const struct st_git *g, const struct st_git_call
         return false;
 
     if (g->answer == ST_GIT_CUT_OFF)
-        return strcmp(st_git_call_name(call), "fetch") == 0;
+        return st_git_call_is(call, "fetch");
     return g->answer == ST_GIT_BUSY && st_git_names_timeout(call->message);
 }
 

@@ -102,6 +102,7 @@ struct st_git {
     const char *const *environment; /* to add for each call; may be NULL */
     int inherit_fd;                 /* if above 0, a local call keeps it open until it has ended */
     bool uses_no_ssh; /* the owner knows that of its remote, which saves a process for each call */
+    bool avoids_user_socket; /* of SSH, even with the user's usual keys */
 
     uint64_t local_ms;   /* for one call; 0: ST_GIT_WAIT_MS */
     uint64_t network_ms; /* for one call; 0: ST_GIT_NETWORK_WAIT_MS */

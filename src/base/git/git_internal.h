@@ -13,12 +13,16 @@ struct st_git_running {
     enum st_code code; /* after a failure, further output is dropped */
     struct st_buf *err;
     struct st_ssh_session *ssh; /* NULL: the call shares no connection */
+    const char *const *for_ssh; /* variables; may be NULL */
     size_t enough;              /* see st_git_serve() */
     uint64_t shown_ms;          /* when the progress was shown last, on ST_CLOCK_AWAKE */
     uint64_t moved_ms;          /* when the wait began, or Git last reported that data moves */
 };
 
 const char *st_git_call_name(const struct st_git_call *call);
+bool st_git_call_is(const struct st_git_call *call, const char *name);
+/* Of a call over the network. NULL: it names none. */
+const char *st_git_call_remote(const struct st_git_call *call);
 enum st_code st_git_start(struct st_process *process, struct st_git_running *running);
 /* Runs until Git ends, its output is refused or has `enough` bytes (0: never), or the time is over. */
 void st_git_serve(struct st_process *process, struct st_git_running *running, size_t enough);

@@ -1,7 +1,6 @@
 /* git_ssh.c - see git_ssh.h. */
 #include "base/git/git_ssh.h"
 
-#include "base/git/git_ssh_settings.h"
 #include "base/os/file_replace.h"
 #include "base/os/process.h"
 #include "base/os/this_process.h"
@@ -23,6 +22,9 @@
  * window, so a short limit would break large pushes. */
 #define KEEPALIVE " -o ServerAliveInterval=30 -o ServerAliveCountMax=4"
 #define CLOSE_MS  1000
+/* A connection passes on only the variables that its first call has allowed, and Git allows this one only
+ * for a fetch. Without it, each fetch would list all refs of the remote. */
+#define PROTOCOL_2 " -o SendEnv=GIT_PROTOCOL"
 
 static atomic_bool is_job;
 static _Atomic uint64_t connection_of_job; /* 0: none */
@@ -148,16 +150,28 @@ static void release(struct st_ssh_session *session)
     close_if_retired_and_unused(session->connection.id);
 }
 
-/* OpenSSH takes the first value of an option, so those in the user's command win. %C stands for the host,
- * the port and the account. A forwarded port would stay taken for as long as the connection lives. */
+void st_ssh_unshared_variable(const struct st_ssh_settings *settings, struct st_buf *out)
+{
+    if (!settings->has_socket)
+        return;
+
+    st_buf_printf(out, "GIT_SSH_COMMAND=%s%s", st_buf_text(&settings->command),
+                  settings->avoids_socket ? " -S none" : PROTOCOL_2);
+    out->failed |= settings->command.failed;
+}
+
+/* OpenSSH takes the first value of an option, so those in the user's command win, except over -S. %C stands for
+ * the host, the port and the account. A forwarded port would stay taken for as long as the connection lives. */
 static bool set_variables(struct st_ssh_session *session, const struct st_ssh_settings *settings)
 {
+    struct st_pathname folder = path_of(session->connection.id, "");
     int idle_s = is_job ? IDLE_OF_JOB_S : IDLE_S;
     st_buf_printf(&session->command_variable,
                   "GIT_SSH_COMMAND=%s -o ControlMaster=auto -o ControlPath=%s/%%C "
-                  "-o ControlPersist=%d -o ClearAllForwardings=yes",
-                  st_buf_text(&settings->command), path_of(session->connection.id, "").text,
-                  idle_s);
+                  "-o ControlPersist=%d -o ClearAllForwardings=yes" PROTOCOL_2,
+                  st_buf_text(&settings->command), folder.text, idle_s);
+    if (settings->avoids_socket)
+        st_buf_printf(&session->command_variable, " -S %s/%%C", folder.text);
     if (!settings->has_keepalive)
         st_buf_add_text(&session->command_variable, KEEPALIVE);
 
@@ -170,27 +184,22 @@ static bool set_variables(struct st_ssh_session *session, const struct st_ssh_se
            st_file_write(trace.text, ST_FILE_NEW, ST_STR(""));
 }
 
-bool st_ssh_session_begin(struct st_ssh_session *session, const struct st_git *g,
-                          const struct st_git_call *call)
+bool st_ssh_session_begin(struct st_ssh_session *session, const struct st_ssh_settings *settings)
 {
-    ST_AUTO(st_ssh_settings_release) struct st_ssh_settings settings;
-    if (!st_ssh_settings_read(g, call, &settings) ||
-        !st_private_directory_make(st_user_temp_dir(FOLDER_NAME).text))
+    if (!settings->may_multiplex || !st_private_directory_make(st_user_temp_dir(FOLDER_NAME).text))
         return false;
 
     /* A job closes its connection, so it must not use that of a lasting replica. */
-    st_buf_add_text(&settings.identity, is_job ? "job" : "");
-    *session =
-        (struct st_ssh_session){.identity = st_checksum(settings.identity.p, settings.identity.n),
-                                .began_ms = st_clock_ms(ST_CLOCK_AWAKE),
-                                .command_variable = st_buf_new(),
-                                .trace_variable = st_buf_new()};
+    uint64_t identity = st_checksum(settings->identity.p, settings->identity.n);
+    *session = (struct st_ssh_session){.identity = is_job ? ~identity : identity,
+                                       .began_ms = st_clock_ms(ST_CLOCK_AWAKE),
+                                       .command_variable = st_buf_new(),
+                                       .trace_variable = st_buf_new()};
     if (!load_connection(session) && !create_connection(session))
         return false;
 
     session->lock_fd = st_file_lock_shared(path_of(session->connection.id, ".lock").text);
-    if (session->lock_fd < 0 || !make_id(&session->trace_id) ||
-        !set_variables(session, &settings)) {
+    if (session->lock_fd < 0 || !make_id(&session->trace_id) || !set_variables(session, settings)) {
         release(session);
         return false;
     }

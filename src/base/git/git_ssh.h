@@ -16,7 +16,7 @@
 #ifndef ST_GIT_SSH_H
 #define ST_GIT_SSH_H
 
-#include "base/git/git.h"
+#include "base/git/git_ssh_settings.h"
 
 struct st_ssh_connection {
     uint64_t id;
@@ -37,9 +37,11 @@ struct st_ssh_session {
     struct st_buf command_variable, trace_variable;
 };
 
+/* Appends what a call without a session needs in its environment, if anything. */
+void st_ssh_unshared_variable(const struct st_ssh_settings *settings, struct st_buf *out);
+
 /* False: the call runs without multiplexing, and needs no st_ssh_session_end(). */
-bool st_ssh_session_begin(struct st_ssh_session *session, const struct st_git *g,
-                          const struct st_git_call *call);
+bool st_ssh_session_begin(struct st_ssh_session *session, const struct st_ssh_settings *settings);
 /* To be called often while Git runs. True: the caller must stop Git. */
 bool st_ssh_session_stalls(struct st_ssh_session *session);
 

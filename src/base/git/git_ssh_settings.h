@@ -2,26 +2,36 @@
  * git_ssh_settings.h - how Git would run SSH for a call, and whether the user's settings allow multiplexing.
  *
  * Git and `ssh -G` report their own settings. They are asked for each call, so a change applies at once.
+ *
+ * OpenSSH chooses a shared connection by its socket alone, whatever key has opened it. So a call may open or
+ * use the user's own socket only if it offers the user's usual keys.
  */
 #ifndef ST_GIT_SSH_SETTINGS_H
 #define ST_GIT_SSH_SETTINGS_H
 
 #include "base/git/git.h"
 
+/* An unknown program may be a script around OpenSSH. Git tries `-G` on it, and so do we. */
+enum st_ssh_program { ST_SSH_OTHER, ST_SSH_UNKNOWN, ST_SSH_OPENSSH };
+
 struct st_ssh_settings {
+    enum st_ssh_program program;
     struct st_buf command; /* for the shell */
     /* All that decides where the call logs in, and as whom. Only calls that agree in it may share a login. */
     struct st_buf identity;
     bool has_keepalive; /* the user has set ServerAliveInterval */
+    bool has_socket;    /* the user has a ControlPath for the host */
+    bool avoids_socket; /* the call must override the user's ControlPath */
+    bool may_multiplex; /* through a socket of ours */
 };
 
-/* False: Git must run as the user has set it up. The caller releases *out in any case. */
-bool st_ssh_settings_read(const struct st_git *g, const struct st_git_call *call,
+/* Without SSH, all flags are false. The caller releases *out. */
+void st_ssh_settings_read(const struct st_git *g, const struct st_git_call *call,
                           struct st_ssh_settings *out);
 void st_ssh_settings_release(struct st_ssh_settings *settings);
 
 /* As Git does, this judges by the program's name, unless ssh.variant is set. Pure. */
-bool st_ssh_is_openssh(struct st_str command, struct st_str variant);
+enum st_ssh_program st_ssh_program_of(struct st_str command, struct st_str variant);
 /* Whether the text of an ssh_config turns multiplexing off for any host. Pure. */
 bool st_ssh_config_forbids_multiplexing(struct st_str text);
 

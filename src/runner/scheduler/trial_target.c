@@ -34,12 +34,19 @@ static bool is_in_time(void *until_ms)
     return !trial_is_interrupted() && st_clock_ms(ST_CLOCK_AWAKE) < *(const uint64_t *)until_ms;
 }
 
+static bool ask_remote(struct tree_caller *caller, const char *root, const char *const *args)
+{
+    return st_git_do_call(tree_git_in(caller, root),
+                          (struct st_git_call){.args = args, .network = true});
+}
+
 static bool takes_push(struct tree_caller *caller, const char *root, const char *remote,
                        const char *refspec)
 {
-    bool is_taken =
-        st_git_do(tree_git_in(caller, root), "push", "--dry-run", "--porcelain", "--no-verify",
-                  "--no-follow-tags", "--recurse-submodules=no", "--", remote, refspec);
+    bool is_taken = ask_remote(caller, root,
+                               ST_GIT_ARGS("push", "--dry-run", "--porcelain", "--no-verify",
+                                           "--no-follow-tags", "--recurse-submodules=no", "--",
+                                           remote, refspec));
 
     /* If the branch has moved since our fetch, Git rejects the commit. But the remote has let us in. */
     return is_taken || strstr(caller->out.p, "\t[rejected]") != NULL;
@@ -57,8 +64,8 @@ static bool is_gone(struct trial *t, const struct own_tree *tree, const char *na
     uint64_t until_ms = st_clock_ms(ST_CLOCK_AWAKE) + REMOTE_MS_MAX;
     ST_AUTO(tree_caller_release)
     struct tree_caller caller = {.goes_on = is_in_time, .arg = &until_ms};
-    bool is_listed =
-        st_git_do(tree_git_in(&caller, t->trees.root), "ls-remote", "--", remote, branch);
+    bool is_listed = ask_remote(&caller, t->trees.root,
+                                ST_GIT_ARGS("ls-remote", "--heads", "--", remote, branch));
     return is_listed && caller.out.n == 0;
 }
 
@@ -104,7 +111,8 @@ static struct trial_point try_remote(struct trial *t, const struct own_tree *tre
     struct tree_caller caller = {.goes_on = is_in_time, .arg = &until_ms};
     bool is_taken = takes_push(&caller, root, remote, refspec);
     bool is_reached =
-        is_taken || st_git_do(tree_git_in(&caller, root), "ls-remote", "--", remote, branch);
+        is_taken ||
+        ask_remote(&caller, root, ST_GIT_ARGS("ls-remote", "--heads", "--", remote, branch));
 
     /* The network may have been away only for the first push. */
     if (is_reached && !is_taken)

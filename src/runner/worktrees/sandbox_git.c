@@ -142,9 +142,11 @@ static bool fetch_missing(struct tree_caller *caller, const char *root, const ch
         return false;
 
     caller->input = st_buf_str(&ids);
-    return st_git_do(tree_git_in(caller, root), "-c", "fetch.negotiationAlgorithm=noop", "fetch",
-                     "--no-tags", "--no-write-fetch-head", "--recurse-submodules=no",
-                     "--filter=blob:none", "--stdin", "--", remote);
+    const char *const *args = ST_GIT_ARGS(
+        "-c", "fetch.negotiationAlgorithm=noop", "fetch", "--no-tags", "--no-write-fetch-head",
+        "--recurse-submodules=no", "--filter=blob:none", "--stdin", "--", remote);
+    return st_git_do_call(tree_git_in(caller, root),
+                          (struct st_git_call){.args = args, .network = true});
 }
 
 void sandbox_prefetch(const struct confinement *c, const char *commit)

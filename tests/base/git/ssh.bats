@@ -32,6 +32,7 @@ teardown() {
     end_clones
     kill "$server_id"
     wait "$server_id"
+    rm -f "${OWN-}"
 }
 
 logins() {
@@ -68,6 +69,41 @@ is_unshared() {
     lock
     [ "$(logins)" -ge 2 ]
     same "$(logins)" "$(grep -c '^Starting session' "$SERVER/log")"
+}
+
+# From here on, a plain `ssh hub` has the user's key, and shares its connection through the socket $OWN.
+share_own_connection() {
+    OWN=$(mktemp -u /tmp/own-socket-XXXXXX)
+    printf '%s\n' 'ControlMaster auto' "ControlPath $OWN" 'ControlPersist 600' >>"$SERVER/config"
+    mkdir "$TOP/own"
+    printf '#!/bin/sh\nexec %s -F %s "$@"\n' "$(command -v ssh)" "$SERVER/config" >"$TOP/own/ssh"
+    chmod +x "$TOP/own/ssh"
+    PATH=$TOP/own:$PATH
+    git config --global --unset core.sshCommand
+}
+
+# The server notes in $TOP/calls which key each call has used, and which protocol.
+note_calls() {
+    local key
+    ssh-keygen -q -t ed25519 -N '' -f "$SERVER/deploy"
+    for key in key deploy; do
+        echo "command=\"echo $key \${SSH_ORIGINAL_COMMAND%% *} \$GIT_PROTOCOL >>$TOP/calls;" \
+            "eval \$SSH_ORIGINAL_COMMAND\" $(<"$SERVER/$key.pub")"
+    done >"$SERVER/authorized_keys"
+}
+
+# A sync neither opens the user's connection nor uses it.
+keeps_deploy_key_apart() {
+    : >"$TOP/calls"
+    try 0 sync origin --yes
+    [ ! -e "$OWN" ]
+
+    env -u GIT_SSH -u GIT_SSH_COMMAND git -C / ls-remote "$URL" >/dev/null
+    try 0 fact set shop visit "$RANDOM"
+    try 0 sync
+    ssh -O exit hub
+    same "$(grep -vc '^deploy ' "$TOP/calls")" 1
+    eventually test ! -e "$OWN"
 }
 
 fake_service_manager() {
@@ -186,14 +222,83 @@ fake_service_manager() {
     [[ $output == *"Permission denied"* ]]
 }
 
-@test "the user's own ControlPath is used" {
-    local own
-    own=$(mktemp -u /tmp/own-socket-XXXXXX)
-    printf 'Host hub\n ControlMaster auto\n ControlPath %s\n ControlPersist 60\n' "$own" >>"$SERVER/config"
+@test "the user's own ControlPath is used with the user's own key" {
+    share_own_connection
     move_ledger 0
-    [ -S "$own" ]
+    [ -S "$OWN" ]
     same "$(our_sockets)" ""
     same "$(logins)" 1
+}
+
+@test "a deploy key and the user's connection stay apart, however the key is named" {
+    share_own_connection
+    note_calls
+    GIT_SSH_COMMAND="ssh -i $SERVER/deploy" keeps_deploy_key_apart
+    same "$(logins)" 2
+    GIT_SSH_COMMAND="ssh -oIdentityFile=$SERVER/deploy -S $OWN" keeps_deploy_key_apart
+
+    sed 's|/key"|/deploy"|' "$SERVER/config" >"$SERVER/other"
+    GIT_SSH_COMMAND="ssh -F $SERVER/other" keeps_deploy_key_apart
+
+    printf '#!/bin/sh\nexec ssh -i %s "$@"\n' "$SERVER/deploy" >"$TOP/wrapper"
+    chmod +x "$TOP/wrapper"
+    GIT_SSH=$TOP/wrapper keeps_deploy_key_apart
+
+    sed -i "1i Host alias\nIdentityFile $SERVER/deploy\nHost *" "$SERVER/config"
+    git remote set-url origin "alias:$TOP/hub"
+    keeps_deploy_key_apart
+}
+
+@test "a deploy key and the user's connection also stay apart if we share no connection" {
+    share_own_connection
+    note_calls
+    git config core.sshCommand "ssh -i $SERVER/deploy"
+    git config strata.sshMultiplexing false
+    keeps_deploy_key_apart
+    git config --unset strata.sshMultiplexing
+
+    cat >"$TOP/ssh" <<END
+#!$BASH
+exec ssh -i "$SERVER/deploy" "\${@/$(basename "$SOCKETS")/no/such}"
+END
+    chmod +x "$TOP/ssh"
+    GIT_SSH_COMMAND=$TOP/ssh keeps_deploy_key_apart
+
+    git init -q --bare "$TOP/second"
+    git remote set-url --add origin "hub:$TOP/second"
+    keeps_deploy_key_apart
+}
+
+@test "the guide's command keeps the user's own Git off their connection, and ours is still shared" {
+    share_own_connection
+    note_calls
+    eval "$(sed -n "s|~/.ssh/strata|$SERVER/deploy|; s/^\$ \(git config core.sshCommand\)/\1/p" \
+        "$BATS_TEST_DIRNAME/../../../docs/guides/deploy-key.md")"
+    git fetch -q
+    [ ! -e "$OWN" ]
+    keeps_deploy_key_apart
+    same "$(logins)" 3
+}
+
+fetches_with_protocol_2_after_push() { # fetches_with_protocol_2_after_push SOCKET: closes it just before a push
+    on_next_pushes "ssh -F /dev/null -S $1 -O exit hub; while [ -e $1 ]; do sleep 0.1; done; push"
+    lock
+    : >"$TOP/calls"
+    lock
+    same "$(grep upload-pack "$TOP/calls" | sort -u)" "key git-upload-pack version=2"
+}
+
+@test "a connection of ours that a push has opened keeps protocol 2" {
+    note_calls
+    move_ledger 0
+    fetches_with_protocol_2_after_push "$(our_sockets)"
+}
+
+@test "the user's connection keeps protocol 2 if our push has opened it" {
+    share_own_connection
+    note_calls
+    move_ledger 0
+    fetches_with_protocol_2_after_push "$OWN"
 }
 
 @test "our setting or OpenSSH's turns multiplexing off" {

@@ -15,25 +15,26 @@ static void test_only_openssh_gets_our_options(void **state)
 {
     static const struct {
         const char *command, *variant;
-        bool is_openssh;
+        enum st_ssh_program program;
     } rows[] = {
-        {"ssh", "", true},
-        {" ssh -i ~/.ssh/strata", "auto", true},
-        {"/usr/bin/ssh -p 2", "", true},
-        {"'/opt/my tools/ssh' -4", "", true},
-        {"\"$HOME/bin/ssh\"", "", true},
-        {"my-wrapper", "ssh", true},
-        {"my-wrapper", "", false},
-        {"ssh", "simple", false},
-        {"ssh.exe", "", false},
-        {"tailscale ssh", "", false},
-        {"plink -i /keys/ssh", "", false},
-        {"", "", false},
+        {"ssh", "", ST_SSH_OPENSSH},
+        {" ssh -i ~/.ssh/strata", "auto", ST_SSH_OPENSSH},
+        {"/usr/bin/ssh -p 2", "", ST_SSH_OPENSSH},
+        {"'/opt/my tools/ssh' -4", "", ST_SSH_OPENSSH},
+        {"\"$HOME/bin/ssh\"", "", ST_SSH_OPENSSH},
+        {"my-wrapper", "ssh", ST_SSH_OPENSSH},
+        {"my-wrapper", "", ST_SSH_UNKNOWN},
+        {"ssh", "simple", ST_SSH_OTHER},
+        {"ssh.exe", "", ST_SSH_UNKNOWN},
+        {"tailscale ssh", "", ST_SSH_UNKNOWN},
+        {"plink -i /keys/ssh", "", ST_SSH_OTHER},
+        {"TortoisePlink.exe", "", ST_SSH_OTHER},
+        {"", "", ST_SSH_UNKNOWN},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof *rows; i++)
-        if (st_ssh_is_openssh(st_str_of(rows[i].command), st_str_of(rows[i].variant)) !=
-            rows[i].is_openssh)
+        if (st_ssh_program_of(st_str_of(rows[i].command), st_str_of(rows[i].variant)) !=
+            rows[i].program)
             fail_msg("%s, with the variant '%s'", rows[i].command, rows[i].variant);
 }
 
