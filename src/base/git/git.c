@@ -285,6 +285,7 @@ static enum st_code run_once(struct st_git *g, struct st_git_call *call, struct 
         st_process_end(&git, GRACE_MS);
 
     remove_logins(p.err);
+    st_git_shorten_key_warning(p.err);
     st_git_keep_message(&p);
     if (call->network)
         read_answer(&p, p.code != ST_OK || git.status != 0);

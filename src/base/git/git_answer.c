@@ -161,8 +161,17 @@ static enum st_git_answer without_status(struct st_str errors)
     return is_cut_off ? ST_GIT_CUT_OFF : ST_GIT_UNCLEAR;
 }
 
+/* SSH also warns if its settings let it go on. */
+static bool has_changed_host_key(struct st_str errors)
+{
+    return git_says(errors, PHRASES(ST_SSH_KEY_CHANGED)) &&
+           git_says(errors, PHRASES("Host key verification failed"));
+}
+
 static enum st_git_answer general_answer(struct st_str rejection, struct st_str errors)
 {
+    if (has_changed_host_key(errors))
+        return ST_GIT_NO_LOGIN;
     if (rejection.n > 0)
         return rejected(rejection, errors);
 
@@ -240,6 +249,27 @@ static bool is_worth_quoting(struct st_str line)
                                "hung up unexpectedly", "unexpected disconnect",
                                "Could not read from remote", "Please make sure you have",
                                "and the repository exists", "told us to quit"));
+}
+
+void st_git_shorten_key_warning(struct st_buf *errors)
+{
+    struct st_str rest = st_buf_str(errors);
+    if (!has_changed_host_key(rest))
+        return;
+
+    size_t size = 0;
+    for (struct st_str line; st_line_next(&rest, &line);) {
+        if (!says(line, PHRASES(ST_SSH_KEY_CHANGED, "fingerprint", "SHA256:", "MD5:", "key for ",
+                                "verification failed")))
+            continue;
+
+        line = st_text_trim(line, "@ ");
+        if (size > 0)
+            errors->p[size++] = '\n';
+        memmove(errors->p + size, line.p, line.n);
+        size += line.n;
+    }
+    st_buf_truncate(errors, size);
 }
 
 /* Hosts align their text with spaces, and may send control characters. */

@@ -9,6 +9,9 @@
 
 #include "base/pure/buffer.h"
 
+/* From OpenSSH's warning. */
+#define ST_SSH_KEY_CHANGED "REMOTE HOST IDENTIFICATION HAS CHANGED"
+
 enum st_git_answer {
     ST_GIT_ACCEPTED,
     /* A push may have arrived. */
@@ -19,7 +22,7 @@ enum st_git_answer {
     ST_GIT_BUSY, /* a rate limit, or a failure of the host itself */
     ST_GIT_LOST_RACE,
     /* Refusals: these last until somebody acts. */
-    ST_GIT_NO_LOGIN,  /* HTTP 401, or no accepted SSH key */
+    ST_GIT_NO_LOGIN,  /* HTTP 401, no accepted SSH key, or a changed host key */
     ST_GIT_FORBIDDEN, /* HTTP 403, or no permission for the repository or the ref */
     ST_GIT_DECLINED,  /* by a hook or a rule, which has seen the content */
     ST_GIT_TOO_LARGE,
@@ -45,6 +48,9 @@ bool st_git_has_accepted(const char *report, const char *ref);
 bool st_git_is_progress(struct st_str line);
 /* The amount in the last line, such as "3.20 MiB", if that line is the meter of a transfer. Else empty. */
 struct st_str st_git_amount_moved(struct st_str errors);
+/* SSH's text on a changed host key is longer than a message, and ends with a command that deletes the old key,
+ * which an agent would run. So this leaves only the warning, the fingerprint and the host. */
+void st_git_shorten_key_warning(struct st_buf *errors);
 /* The reason on one line, without Git's progress and its general advice. */
 void st_git_quote_host(const char *report, const char *errors, char *out, size_t size);
 

@@ -34,7 +34,8 @@ struct st_git_refusal st_git_refusal_read(const char *state_dir, const char *rem
     struct st_git_refusal refusal = {.since_ms = since_ms,
                                      .answer = (enum st_git_answer)answer,
                                      .request = (enum st_git_request)request};
-    struct st_str message = rest, advice = st_str_of(st_git_refusal_advice(refusal.answer, remote));
+    struct st_str message = rest;
+    struct st_str advice = st_str_of(st_git_refusal_advice(refusal.answer, remote, rest.p));
     if (st_git_refusal_is_own(&refusal)) {
         message = st_take_until(&rest, '\n');
         advice = rest;
@@ -83,8 +84,13 @@ void st_git_refusal_end(const char *state_dir, const char *remote, enum st_git_r
         (void)st_file_remove(note_path(state_dir, remote).text);
 }
 
-const char *st_git_refusal_advice(enum st_git_answer answer, const char *remote)
+const char *st_git_refusal_advice(enum st_git_answer answer, const char *remote,
+                                  const char *message)
 {
+    if (answer == ST_GIT_NO_LOGIN && strstr(message, ST_SSH_KEY_CHANGED) != NULL)
+        return "someone may be posing as the host, so do not accept the new key yourself: an "
+               "operator compares its fingerprint with the one that the host's administrator "
+               "publishes, and updates known_hosts only if they match";
     if (answer == ST_GIT_NO_LOGIN && strstr(remote, "://") != NULL)
         return "run `strata sync URL` with a valid login in the URL, or use a credential helper, "
                "GIT_ASKPASS or an SSH key";

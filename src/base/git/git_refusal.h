@@ -39,6 +39,7 @@ enum st_code st_git_refusal_note_own(const char *state_dir, const char *remote,
 void st_git_refusal_end(const char *state_dir, const char *remote, enum st_git_request request);
 
 /* The way out of a refusal, as a static hint. */
-const char *st_git_refusal_advice(enum st_git_answer answer, const char *remote);
+const char *st_git_refusal_advice(enum st_git_answer answer, const char *remote,
+                                  const char *message);
 
 #endif

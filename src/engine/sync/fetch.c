@@ -12,7 +12,7 @@ void st_sync_advise(struct st_sync *y, enum st_code code)
 {
     if (code == ST_UNAVAILABLE && st_git_is_refusal(y->git.answer))
         st_hint(&y->fault, "nothing was exchanged; %s",
-                st_git_refusal_advice(y->git.answer, y->remote));
+                st_git_refusal_advice(y->git.answer, y->remote, y->fault.message));
     else if (code == ST_UNAVAILABLE)
         st_hint(&y->fault, "nothing was exchanged; check whether `git ls-remote %.200s` works here",
                 y->remote);

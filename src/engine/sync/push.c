@@ -31,7 +31,7 @@ static enum st_code push_failed(struct st_sync *y, const char *ref, const struct
     return st_hint(&y->fault,
                    "%s; the records are only here: before this clone is deleted, sync with another "
                    "remote, or keep the file of `strata backup`",
-                   st_git_refusal_advice(answer, y->remote));
+                   st_git_refusal_advice(answer, y->remote, call->message));
 }
 
 /* `spec` may be NULL if `joint` is not. */

@@ -210,6 +210,31 @@ fake_service_manager() {
     [[ $output == *"Permission denied"* ]]
 }
 
+@test "a changed host key is a pending item, with SSH's warning and without its advice to delete the key" {
+    local fingerprint command
+    git config strata.sshMultiplexing false
+    move_ledger 0
+    fingerprint=$(ssh-keygen -lf "$SERVER/host_key" | cut -d' ' -f2)
+    mv "$SERVER/known_hosts" "$SERVER/right"
+    echo "hub $(<"$SERVER/key.pub")" >"$SERVER/known_hosts"
+
+    for command in sync 'lock acquire door'; do
+        # shellcheck disable=SC2086 # several words
+        try 6 $command
+        has "$stderr" "WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED"
+        has "$stderr" "$fingerprint"
+        has "$stderr" "an operator compares"
+        hasnt "$stderr" ssh-keygen
+        try 0 pending --json
+        json --arg print "$fingerprint" '.data.cases[0] | .subject == "remote-refuses" and
+            (tostring | contains($print) and contains("an operator compares"))'
+    done
+
+    mv "$SERVER/right" "$SERVER/known_hosts"
+    try 0 sync
+    same "$(strata pending --json | jq .data.total)" 0
+}
+
 @test "a call does not borrow the login of another key, or of an SSH agent that it lacks" {
     sed -i 's/^IdentityFile.*/IdentityFile none/' "$SERVER/config"
     git config core.sshCommand "$SSH -i $SERVER/key"

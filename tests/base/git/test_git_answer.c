@@ -66,6 +66,8 @@ static void test_answers(void **state)
          "fatal: could not read Username for 'https://host': terminal prompts disabled\n"},
         {ST_GIT_NO_LOGIN, "", RPC("401")},
         {ST_GIT_NO_LOGIN, "", SSH("git@host: Permission denied (publickey).")},
+        {ST_GIT_NO_LOGIN, "", SSH("@ " ST_SSH_KEY_CHANGED "! @\r\nHost key verification failed.")},
+        {ST_GIT_UNREACHED, "", SSH("@ " ST_SSH_KEY_CHANGED "! @\r\nConnection closed by host")},
 
         {ST_GIT_FORBIDDEN, "", STATUS("403")},
         {ST_GIT_FORBIDDEN, "", RPC("403")},

@@ -212,7 +212,8 @@ static bool list_at_home(struct st_git_engine *g, struct st_git_candidate *c, co
     g->git.network_ms = MIN(left_ms / 2 + 1, ASK_HOME_MS_MAX);
     bool has_answered = st_git_must(&g->git, &call) == ST_OK;
     g->git.network_ms = usual_ms;
-    c->home_wants_login = !has_answered && g->git.answer == ST_GIT_NO_LOGIN;
+    c->home_wants_login = !has_answered && g->git.answer == ST_GIT_NO_LOGIN &&
+                          strstr(call.message, ST_SSH_KEY_CHANGED) == NULL;
     if (!has_answered)
         (void)snprintf(c->home_says, sizeof c->home_says, "%.159s",
                        call.message[0] != '\0' ? call.message : g->fault->message);

@@ -51,7 +51,7 @@ enum st_code st_ledger_ref_refused(struct st_git_engine *g, const char *remote,
     st_fail(g->fault, ST_UNAVAILABLE, "%.60s refuses to %s the ledger: %s", remote,
             request == ST_GIT_A_PUSH ? "accept a push to" : "serve", words);
     st_git_refusal_note(g->file->state_dir, remote, request, answer, g->fault->message);
-    return st_hint(g->fault, "%s", st_git_refusal_advice(answer, remote));
+    return st_hint(g->fault, "%s", st_git_refusal_advice(answer, remote, words));
 }
 
 static enum st_code request_failed(struct st_git_engine *g)
