@@ -338,7 +338,13 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
     if (call->network)
         g->answer = ST_GIT_UNREACHED; /* if Git does not start */
 
+    ST_AUTO(st_arena_reset) struct st_arena memory = {0};
+    const char *const *given = call->args;
+    call->args = st_git_flushing_args(g, call, &memory);
+
     enum st_code code = st_git_answered(g);
+    if (code == ST_OK && call->args == NULL && given != NULL)
+        code = st_fail(g->fault, ST_NO_MEMORY, "out of memory");
     if (code == ST_OK)
         code = run(g, call);
     for (int i = 0; i < TIMEOUT_RETRIES && code == ST_OK && has_passing_timeout(g, call); i++) {
@@ -346,6 +352,7 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
             st_buf_reset(call->out);
         code = run(g, call);
     }
+    call->args = given;
     if (code != ST_OK)
         call->status = -1;
     g->status = call->status;

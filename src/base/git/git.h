@@ -91,6 +91,7 @@ enum st_git_manner {
 };
 
 struct st_git_call;
+struct st_git_remote;
 
 /* All pointers are borrowed, and lists end with NULL. */
 struct st_git {
@@ -139,6 +140,8 @@ struct st_git_call {
     struct st_buf *err;  /* the same of standard error, of which `message` has the end */
     bool network;        /* the remote follows "--" in `args` */
     bool may_say_no;     /* exit code 1 is no failure */
+    const struct st_git_remote
+        *remote; /* of a push, if the caller has read it; that saves a process */
     /* out */
     int status;                        /* of the exit; 128 + signal */
     char message[ST_GIT_MESSAGE_SIZE]; /* of standard error, on one line */

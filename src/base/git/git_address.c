@@ -74,6 +74,11 @@ bool st_git_address_is_native(const char *address)
     return parts_of(address).transport != BY_HELPER;
 }
 
+bool st_git_address_is_path(const char *address)
+{
+    return parts_of(address).transport == BY_PATH;
+}
+
 bool st_git_address_is_ssh(const char *address)
 {
     return parts_of(address).transport == BY_SSH;

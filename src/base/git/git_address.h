@@ -21,6 +21,8 @@ bool st_git_address_equal(const char *a, const char *b);
 
 /* Whether Git reaches it by itself, without a remote helper. Pure. */
 bool st_git_address_is_native(const char *address);
+/* Whether it is a path or a file:// URL. Pure. */
+bool st_git_address_is_path(const char *address);
 
 /* What Git passes to SSH for an address. */
 struct st_git_ssh_host {

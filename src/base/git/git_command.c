@@ -46,7 +46,7 @@ static const char *const without_hooks[] = {"core.hooksPath=/dev/null",
                                             "hook.reference-transaction.enabled=false",
                                             "hook.pre-push.enabled=false",
                                             "hook.post-index-change.enabled=false",
-                                            "core.fsync=committed,reference",
+                                            ST_GIT_FLUSHING,
                                             "core.filesRefLockTimeout=1000",
                                             "core.fsmonitor=",
                                             "core.quotePath=false",
@@ -122,6 +122,18 @@ static const char **joined(const char *const *const lists[LISTS_MAX], const char
         }
     }
     all[n] = NULL;
+    return all;
+}
+
+const char *const *st_git_with_option(const char *const *args, const char *option,
+                                      struct st_arena *memory)
+{
+    const char **all =
+        joined((const char *const *const[LISTS_MAX]){ST_GIT_ARGS(option), args}, NULL, memory);
+    for (size_t i = 0; all != NULL && strcmp(args[i], "--") != 0; i++) {
+        all[i] = args[i];
+        all[i + 1] = option;
+    }
     return all;
 }
 

@@ -7,6 +7,9 @@
 #include "base/os/process.h"
 #include "base/util/arena.h"
 
+/* Git then flushes objects, and after them their reference. */
+#define ST_GIT_FLUSHING "core.fsync=committed,reference"
+
 struct st_git_running {
     struct st_git *git;
     struct st_git_call *call;
@@ -29,6 +32,10 @@ void st_git_serve(struct st_process *process, struct st_git_running *running, si
 /* Puts the last lines of standard error into the call's message, as one line. */
 void st_git_keep_message(struct st_git_running *running);
 
+/* The call's arguments. If it is a push whose receiver runs here, they make that flush. NULL: out of memory. */
+const char *const *st_git_flushing_args(const struct st_git *g, const struct st_git_call *call,
+                                        struct st_arena *memory);
+
 /* --- git_command.c ---------------------------------------------------------------------------- */
 
 /* The lists live in the arena. NULL: out of memory. `for_ssh` may be NULL. */
@@ -36,5 +43,8 @@ const char **st_git_arguments(const struct st_git *g, const struct st_git_call *
                               struct st_arena *memory);
 const char **st_git_variables(const struct st_git *g, const struct st_git_call *call,
                               const char *const *for_ssh, struct st_arena *memory);
+/* Puts the option before the "--", which `args` must have. */
+const char *const *st_git_with_option(const char *const *args, const char *option,
+                                      struct st_arena *memory);
 
 #endif

@@ -1,6 +1,8 @@
 /* git_remote.c - see git_remote.h. */
 #include "base/git/git_remote.h"
 
+#include "base/git/git_address.h"
+#include "base/git/git_internal.h"
 #include "base/util/text_scan.h"
 
 #include <inttypes.h>
@@ -36,11 +38,13 @@ static void take_listing(struct st_str listing, const char *name, struct st_git_
 {
     out->is_listed = true;
     size_t url_count = 0;
-    bool has_push_url = false, has_rewriting = false;
+    bool has_push_url = false, has_rewriting = false, is_name_rewritten = false;
     while (listing.n > 0) {
         struct st_str line = st_take_until(&listing, '\n');
-        has_rewriting |= st_text_starts(line, "url.");
-        if (st_take_text(&line, "GIT_AUTHOR_IDENT=")) {
+        if (st_take_text(&line, "url.")) {
+            has_rewriting = true;
+            is_name_rewritten |= st_text_has_prefix(st_str_of(name), st_take_last(&line, '='));
+        } else if (st_take_text(&line, "GIT_AUTHOR_IDENT=")) {
             take_person(line, out->author);
         } else if (st_take_text(&line, "GIT_COMMITTER_IDENT=")) {
             take_person(line, out->committer);
@@ -49,6 +53,7 @@ static void take_listing(struct st_str listing, const char *name, struct st_git_
         } else if (take_remote_key(&line, name)) {
             struct st_str key = st_take_until(&line, '=');
             out->has_helper |= st_str_equal(key, ST_STR("vcs"));
+            out->has_receive_pack |= st_str_equal(key, ST_STR("receivepack"));
             has_push_url |= st_str_equal(key, ST_STR("pushurl"));
             if (st_str_equal(key, ST_STR("url")) && url_count++ == 0)
                 copy_text(out->url, sizeof out->url, line);
@@ -58,6 +63,9 @@ static void take_listing(struct st_str listing, const char *name, struct st_git_
     if (has_push_url)
         out->url[0] = '\0';
     out->is_plain = url_count == 1 && out->url[0] != '\0' && !has_rewriting;
+
+    const char *address = url_count > 0 ? out->url : name;
+    out->is_local = st_git_address_is_path(address) && !is_name_rewritten;
 }
 
 enum st_code st_git_remote_recheck(struct st_git *g, const char *name, struct st_git_remote *remote)
@@ -71,9 +79,10 @@ enum st_code st_git_remote_recheck(struct st_git *g, const char *name, struct st
     if (code != ST_OK)
         return g->status == NO_SUCH_REMOTE ? ST_NOT_FOUND : code;
 
-    size_t first_size = strcspn(url, "\n");
-    remote->has_more_push_urls = url[first_size] != '\0';
-    url[first_size] = '\0';
+    remote->has_more_push_urls = strchr(url, '\n') != NULL;
+    remote->is_local = true;
+    for (char *rest = url; rest != NULL;)
+        remote->is_local &= st_git_address_is_path(strsep(&rest, "\n"));
     return ST_OK;
 }
 
@@ -97,6 +106,34 @@ enum st_code st_git_remote_read(struct st_git *g, const char *name, uint64_t rep
 
     memcpy(out->push_url, out->url, sizeof out->push_url);
     return st_git_remote_recheck(g, name, out);
+}
+
+static bool starts_usual_receiver(const struct st_git *g, const struct st_git_call *push)
+{
+    struct st_git_remote read;
+    const struct st_git_remote *remote = push->remote;
+    if (remote == NULL) {
+        struct st_fault ignored; /* the push says what is wrong */
+        struct st_git git = *g;
+        git.fault = &ignored;
+        if (st_git_remote_read(&git, st_git_call_remote(push), 0, &read) != ST_OK &&
+            git.status != NO_SUCH_REMOTE)
+            return false;
+        remote = &read;
+    }
+    return remote->is_listed && remote->is_local && !remote->has_helper &&
+           !remote->has_receive_pack;
+}
+
+/* Git passes no setting on to the receiver, so that needs a command of its own. A host would refuse it. */
+const char *const *st_git_flushing_args(const struct st_git *g, const struct st_git_call *call,
+                                        struct st_arena *memory)
+{
+    bool is_push = call->network && st_git_call_is(call, "push");
+    if (!is_push || !starts_usual_receiver(g, call))
+        return call->args;
+    return st_git_with_option(call->args, "--receive-pack=git -c " ST_GIT_FLUSHING " receive-pack",
+                              memory);
 }
 
 void st_git_add_people(const struct st_git_remote *remote, const char *name, struct st_buf *script)

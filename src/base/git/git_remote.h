@@ -15,6 +15,9 @@
 struct st_git_remote {
     char push_url[ST_PATH_SIZE]; /* after Git's rewriting, so it may have a login */
     bool has_more_push_urls;
+    bool
+        is_local; /* each push goes to a path or a file:// URL; also known if the name is an address */
+    bool has_receive_pack;  /* remote.NAME.receivepack is set */
     bool has_helper;        /* remote.NAME.vcs is set */
     char url[ST_PATH_SIZE]; /* as configured; "" if a separate URL is configured for pushes */
     bool is_plain;          /* `url` is the only one, and no rule can rewrite it */

@@ -7,8 +7,24 @@
 #include "engine/sync/sync_internal.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #define FIXED_DATE "2020-01-01T00:00:00Z"
+
+/* `git mktree` ignores core.fsync, so we format the tree's one entry ourselves. */
+static enum st_code make_tree(struct st_sync *y, const char *blob, char id[ST_OBJECT_ID_SIZE])
+{
+    char entry[ST_OBJECT_ID_SIZE] = "100644 strata";
+    size_t size = strlen(entry) + 1;
+    for (const char *digits = blob; *digits != '\0'; digits += 2) {
+        const char byte[] = {digits[0], digits[1], '\0'};
+        entry[size++] = (char)strtoul(byte, NULL, 16);
+    }
+
+    struct st_git_call call = {.args = ST_GIT_ARGS("hash-object", "-w", "-t", "tree", "--stdin"),
+                               .input = {entry, size}};
+    return st_git_make(&y->git, call, id);
+}
 
 enum st_code st_sync_constant_commit(struct st_sync *y, const char *manifest, const char *message,
                                      char id[ST_OBJECT_ID_SIZE])
@@ -20,17 +36,13 @@ enum st_code st_sync_constant_commit(struct st_sync *y, const char *manifest, co
                                   "GIT_COMMITTER_DATE=" FIXED_DATE,
                                   address.variable,
                                   NULL};
-    char entry[ST_OBJECT_ID_SIZE + 32], tree[ST_OBJECT_ID_SIZE];
-    const char *const make_tree[] = {"mktree", NULL};
+    char tree[ST_OBJECT_ID_SIZE];
     const char *const commit[] = {"commit-tree", tree, "-m", message, NULL};
     struct st_git_call blob = {.args = ST_GIT_ARGS("hash-object", "-w", "--no-filters", "--stdin"),
                                .input = st_str_of(manifest)};
     enum st_code code = st_git_make(&y->git, blob, id);
-    if (code != ST_OK)
-        return code;
-    snprintf(entry, sizeof entry, "100644 blob %s\tstrata\n", id);
-    code = st_git_make(&y->git, (struct st_git_call){.args = make_tree, .input = st_str_of(entry)},
-                       tree);
+    if (code == ST_OK)
+        code = make_tree(y, id, tree);
     struct st_git_call call = {.args = commit, .environment = author};
     return code == ST_OK ? st_git_make(&y->git, call, id) : code;
 }

@@ -43,6 +43,7 @@ static enum st_code run_push(struct st_sync *y, const char *spec,
     (void)snprintf(mirror, sizeof mirror, "remote.%s.mirror=false",
                    y->named ? y->remote : "strata");
     st_sync_say(y, y->push_step[0] != '\0' ? y->push_step : "sending");
+    call->remote = &y->config;
     if (joint == NULL) {
         call->args = ST_GIT_ARGS("-c", NO_DELTAS, "-c", mirror, ST_GIT_PUSH, ST_GIT_METERED, "--",
                                  y->address, spec);

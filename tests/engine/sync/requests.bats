@@ -293,3 +293,38 @@ write_much() {
     effect 0 other
     same "$(strata fact get random 4 | wc -c)" 16001
 }
+
+# $TOP/flushes gets the value of core.fsync in each process that receives a push.
+note_flushes() {
+    mkdir -p "$TOP/hub/hooks"
+    printf '#!/bin/sh\necho "[$(git config core.fsync)]" >>"%s/flushes"\n' "$TOP" >"$TOP/hub/hooks/pre-receive"
+    chmod +x "$TOP/hub/hooks/pre-receive"
+}
+
+pushes_with() { # pushes_with FSYNC COMMAND...
+    : >"$TOP/flushes"
+    strata fact set api port "$RANDOM" >/dev/null
+    try 0 "${@:2}"
+    same "$(sort -u "$TOP/flushes")" "[$1]"
+}
+
+@test "the receiver of a push to a path or a file URL flushes, for records and for the ledger" {
+    note_flushes
+    pushes_with committed,reference sync
+    pushes_with committed,reference lock door -- true
+    pushes_with committed,reference sync "file://$TOP/hub" --yes
+
+    git config "url.file://$TOP/.insteadOf" short:
+    git remote set-url origin short:hub
+    pushes_with committed,reference sync origin --yes
+}
+
+@test "the user's own receiver and that of a host stay as they are" {
+    note_flushes
+    git config remote.origin.receivepack 'git -c core.fsync=all receive-pack'
+    pushes_with all sync
+    pushes_with all lock door -- true
+
+    git config "url.box.invalid:$TOP/hub.pushInsteadOf" "file://$TOP/hub"
+    GIT_SSH_VARIANT=simple GIT_SSH_COMMAND='f() { sh -c "$2"; }; f' pushes_with '' sync "file://$TOP/hub" --yes
+}

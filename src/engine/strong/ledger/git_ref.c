@@ -383,6 +383,8 @@ enum st_code st_ledger_ref_swap(struct st_git_engine *g, struct st_git_push *pus
                                                    "--progress", lease, "--", remote, spec),
                                .out = &report,
                                .network = true};
+    if (strcmp(remote, g->remote_name) == 0)
+        call.remote = &g->remote;
     st_point(&g->file->log, "git.committed");
     code = st_git_must(&g->git, &call);
     st_point(&g->file->log, "git.pushed");
