@@ -17,6 +17,8 @@
 #define SHARED_TRIES 2
 /* How often a long call shows its progress. */
 #define PROGRESS_MS 1000
+/* In a line of Git's packet trace, this follows the time and the place. */
+#define PACKET_MARK "packet: "
 
 bool st_object_id_valid(const char *text)
 {
@@ -126,6 +128,8 @@ static void take(void *arg, int stream, struct st_str bytes)
         p->code = take_output(p, bytes.p, bytes.n);
     else if (p->code == ST_OK)
         st_buf_add_str(p->err, bytes);
+    if (stream == 2 && p->ssh != NULL && st_text_find(bytes, PACKET_MARK) != NULL)
+        p->ssh->has_traced = true;
     if (stream == 2 && st_git_amount_moved(bytes).n > 0)
         p->moved_ms = st_clock_ms(ST_CLOCK_AWAKE);
 }
@@ -250,6 +254,23 @@ static void remove_logins(struct st_buf *errors)
     errors->n = strlen(errors->p);
 }
 
+static void move_packets(struct st_buf *errors, struct st_buf *packets)
+{
+    struct st_buf others = {.alloc = errors->alloc, .failed = errors->failed};
+    st_buf_reset(packets);
+    for (struct st_str rest = st_buf_str(errors), line; st_line_next(&rest, &line);) {
+        const char *mark = st_text_find(line, PACKET_MARK);
+        if (mark == NULL) {
+            st_buf_add_line(&others, line);
+            continue;
+        }
+        size_t head_size = (size_t)(mark - line.p) + strlen(PACKET_MARK);
+        st_buf_add_line(packets, st_line_trim(st_text_from(line, head_size)));
+    }
+    st_buf_release(errors);
+    *errors = others;
+}
+
 static void read_answer(struct st_git_running *p, bool has_failed)
 {
     struct st_git_call *call = p->call;
@@ -284,6 +305,8 @@ static enum st_code run_once(struct st_git *g, struct st_git_call *call, struct 
     else
         st_process_end(&git, GRACE_MS);
 
+    if (call->packets != NULL)
+        move_packets(p.err, call->packets);
     remove_logins(p.err);
     st_git_shorten_key_warning(p.err);
     st_git_keep_message(&p);
@@ -307,7 +330,9 @@ static enum st_code run(struct st_git *g, struct st_git_call *call)
 
     struct st_ssh_session ssh;
     for (int i = 0; i < SHARED_TRIES && st_ssh_session_begin(&ssh, &settings); i++) {
-        enum st_code code = run_once(g, call, &ssh, ssh.variables);
+        /* A call that reads its packets needs them on standard error, and not in the session's file. */
+        const char *trace = call->packets == NULL ? ssh.trace_variable.p : NULL;
+        enum st_code code = run_once(g, call, &ssh, ST_GIT_ARGS(ssh.command_variable.p, trace));
         enum st_ssh_retry retry = st_ssh_session_end(&ssh, code, call);
         if (retry == ST_SSH_NO_RETRY)
             return code;

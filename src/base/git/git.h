@@ -5,6 +5,7 @@
  *   git_answer.h      what a host has answered; git_refusal.h keeps a refusal
  *   git_url.h         a URL without its login
  *   git_remote.h      what the configuration says about a remote, and about a commit's people
+ *   git_listing.h     which refs a remote has, at little cost
  *   git_ssh.h         one SSH connection for many calls
  *   git_maintenance.h when Git may pack the clone
  *   git_repair.h      refs whose objects are gone
@@ -138,8 +139,10 @@ struct st_git_call {
     struct st_str input; /* standard input */
     struct st_buf *out;  /* standard output is appended to it; NULL: thrown away */
     struct st_buf *err;  /* the same of standard error, of which `message` has the end */
-    bool network;        /* the remote follows "--" in `args` */
-    bool may_say_no;     /* exit code 1 is no failure */
+    struct st_buf
+        *packets;    /* if set, it gets those that Git traces on standard error, one on each line */
+    bool network;    /* the remote follows "--" in `args` */
+    bool may_say_no; /* exit code 1 is no failure */
     const struct st_git_remote
         *remote; /* of a push, if the caller has read it; that saves a process */
     /* out */

@@ -177,9 +177,6 @@ static bool set_variables(struct st_ssh_session *session, const struct st_ssh_se
 
     struct st_pathname trace = path_of(session->trace_id, ".trace");
     st_buf_printf(&session->trace_variable, "GIT_TRACE_PACKET=%s", trace.text);
-
-    session->variables[0] = st_buf_text(&session->command_variable);
-    session->variables[1] = st_buf_text(&session->trace_variable);
     return !session->command_variable.failed && !session->trace_variable.failed &&
            st_file_write(trace.text, ST_FILE_NEW, ST_STR(""));
 }
@@ -218,7 +215,7 @@ static void look_for_greeting(struct st_ssh_session *session)
 
     char start[2];
     struct st_pathname trace = path_of(session->trace_id, ".trace");
-    session->is_greeted = st_file_head(trace.text, start, sizeof start) != 0;
+    session->is_greeted = session->has_traced || st_file_head(trace.text, start, sizeof start) != 0;
     if (!session->is_greeted) {
         session->silent_ms = st_clock_ms(ST_CLOCK_AWAKE) - session->began_ms;
     } else if (!session->is_reused) {

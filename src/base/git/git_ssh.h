@@ -26,15 +26,15 @@ struct st_ssh_connection {
 
 /* One call's use of a connection. */
 struct st_ssh_session {
-    const char *variables[3]; /* for Git */
-    bool is_stalled;          /* see st_ssh_session_stalls() */
+    struct st_buf command_variable, trace_variable; /* for Git */
+    bool has_traced; /* the caller has seen a packet that Git has traced elsewhere */
+    bool is_stalled; /* see st_ssh_session_stalls() */
     /* private */
     struct st_ssh_connection connection;
     uint64_t identity, trace_id;
     int lock_fd;
     bool is_reused, is_greeted;
     uint64_t began_ms, silent_ms;
-    struct st_buf command_variable, trace_variable;
 };
 
 /* Appends what a call without a session needs in its environment, if anything. */

@@ -6,6 +6,7 @@ library_sources += files(
   'git_changes.c',
   'git_command.c',
   'git_layout.c',
+  'git_listing.c',
   'git_maintenance.c',
   'git_objects.c',
   'git_public.c',

@@ -1,6 +1,7 @@
 /* probe.c - see probe.h. */
 #include "engine/sync/probe.h"
 
+#include "base/git/git_listing.h"
 #include "base/util/hash_map.h"
 #include "base/util/text_scan.h"
 #include "engine/strong/ledger/git_ledger.h"
@@ -14,6 +15,7 @@ void st_probe_aim(struct st_probe *probe, const struct st_sync *y)
     memcpy(probe->remote, y->remote, sizeof probe->remote);
     memcpy(probe->space, y->space, sizeof probe->space);
     probe->uses_no_ssh = y->git.uses_no_ssh;
+    probe->needs_ls_remote = false;
 }
 
 void st_probe_release(struct st_probe *probe)
@@ -82,6 +84,32 @@ static void compare(struct st_probe *probe, const struct st_log *log, struct st_
     st_known_commits_release(&c.known);
 }
 
+/* If the user's own push has opened their SSH connection, that lacks protocol 2, and our probes would keep it
+ * open. So we then turn to our own. But a host may let only the user log in, as with a second factor. */
+static enum st_code list_by_fetch(struct st_probe *probe, struct st_git *git, struct st_buf *out)
+{
+    bool has_protocol_2 = true;
+    git->avoids_user_socket = probe->has_met_protocol_0 && !probe->was_login_refused;
+    enum st_code code = st_git_list_refs(git, probe->address, ST_REF_PREFIX, out, &has_protocol_2);
+    probe->has_met_protocol_0 |= !has_protocol_2;
+    probe->was_login_refused |= git->avoids_user_socket && git->answer == ST_GIT_NO_LOGIN;
+    return code;
+}
+
+/* A remote that we have synced with has refs. So if a fetch shows none, its transport hides them. */
+static enum st_code list(struct st_probe *probe, struct st_git *git, const struct st_log *log,
+                         struct st_sync_listing *out)
+{
+    if (!probe->needs_ls_remote) {
+        *out = (struct st_sync_listing){{.alloc = log->alloc}, log->env->boot_ns(log->env->ctx)};
+        enum st_code code = list_by_fetch(probe, git, &out->text);
+        if (code != ST_OK || out->text.n > 0)
+            return code;
+    }
+    probe->needs_ls_remote = true;
+    return st_sync_listing_ask(out, git, log, probe->address);
+}
+
 bool st_probe_run(struct st_probe *probe, struct st_log *log, const char *git_dir,
                   uint64_t network_ms)
 {
@@ -93,7 +121,7 @@ bool st_probe_run(struct st_probe *probe, struct st_log *log, const char *git_di
 
     git.network_ms = network_ms;
     git.uses_no_ssh = probe->uses_no_ssh;
-    if (st_sync_listing_ask(&listing, &git, log, probe->address) != ST_OK) {
+    if (list(probe, &git, log, &listing) != ST_OK) {
         st_buf_release(&listing.text);
         return false;
     }

@@ -13,6 +13,7 @@ struct st_probe {
     bool uses_no_ssh;
 
     /* From st_probe_run(). */
+    bool needs_ls_remote, has_met_protocol_0, was_login_refused; /* these choose how to list */
     struct st_sync_listing listing;
     char ledger_tip[ST_OBJECT_ID_SIZE]; /* "": the remote has no ledger */
     bool has_news; /* a ref of another replica is not received, or ours is not as we published it */

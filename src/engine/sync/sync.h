@@ -81,7 +81,7 @@ struct st_remote_ref {
     struct st_catalog catalog; /* empty if it was received before */
 };
 
-/* What `git ls-remote` has printed. */
+/* A remote's refs, as `git ls-remote` prints them. */
 struct st_sync_listing {
     struct st_buf text;
     uint64_t asked_ns; /* on the boot clock */

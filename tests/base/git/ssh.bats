@@ -29,6 +29,7 @@ setup() {
 
 teardown() {
     [ -n "${server_id-}" ] || return 0
+    [ -z "${service_id-}" ] || kill "$service_id"
     end_clones
     kill "$server_id"
     wait "$server_id"
@@ -324,6 +325,17 @@ fetches_with_protocol_2_after_push() { # fetches_with_protocol_2_after_push SOCK
     note_calls
     move_ledger 0
     fetches_with_protocol_2_after_push "$OWN"
+}
+
+@test "the service's looks leave a connection that the user's own push has opened without protocol 2" {
+    share_own_connection
+    note_calls
+    git push -q origin main
+    try 0 sync origin --yes
+    "$STRATA" sync --watch 1s >/dev/null 2>&1 3>&- &
+    service_id=$!
+    patiently eval '(($(grep -c version=2 "$TOP/calls") >= 4))'
+    same "$(logins)" 2
 }
 
 @test "our setting or OpenSSH's turns multiplexing off" {

@@ -23,6 +23,7 @@ setup() {
 }
 
 teardown() {
+    ((${#services[@]} > 0)) || return 0
     kill "${services[@]}"
     wait "${services[@]}" || true
 }
@@ -37,11 +38,11 @@ soon() { # soon COMMAND...: `eventually`, for a service that takes its time
 }
 
 commands() { # commands REPLICA: those of Git that its service has started, without the remote's own
-    sed -n 's/.* built-in: git \([a-z-]*\).*/\1/p' "$1.trace" | grep -vx upload-pack
+    sed -n 's/ git fetch .*--dry-run.*/ git look/; s/.* built-in: git \([a-z-]*\).*/\1/p' "$1.trace" | grep -vx upload-pack
 }
 
 rests() { # rests REPLICA: its last two commands were looks
-    [ "$(commands "$1" | tail -n 2 | paste -sd ' ' -)" = "ls-remote ls-remote" ]
+    [ "$(commands "$1" | tail -n 2 | paste -sd ' ' -)" = "look look" ]
 }
 
 serve() { # serve REPLICA INTERVAL
@@ -70,7 +71,46 @@ has_sent() { # has_sent REPLICA COUNT
     soon rests a
     : >a.trace
     soon eval '(($(commands a | wc -l) >= 3))'
-    same "$(commands a | sort -u)" ls-remote
+    same "$(commands a | sort -u)" look
+}
+
+looks_only_at_our_refs() {
+    git -C hub for-each-ref --count=1 --format='%(objectname)' | xargs git -C hub update-ref refs/pull/1/head
+    printf '#!/bin/sh\ngit upload-pack "$@" | tee -a "%s/received"\n' "$PWD" >fakes/upload
+    chmod +x fakes/upload
+    git -C a config remote.origin.uploadpack "$PWD/fakes/upload"
+    serve a 1s
+    soon eval '(($(commands a | grep -cxE "look|ls-remote") >= 2))'
+    run ! grep -a refs/pull received
+
+    echo "- from b" >>b/notes.md
+    strata -C b sync
+    soon grep -q "from b" a/notes.md
+    run ! grep -x ls-remote <(commands a)
+}
+
+@test "a look does not download other people's refs" {
+    looks_only_at_our_refs
+}
+
+@test "the same with a current Git" {
+    [ -n "${STRATA_NEW_GIT-}" ] || skip "it needs STRATA_NEW_GIT; see scripts/with-tools.sh"
+    PATH=$STRATA_NEW_GIT:$PATH looks_only_at_our_refs
+}
+
+@test "a look is one Git command also if the transport shows no packets" {
+    "$BATS_TEST_DIRNAME/git_host.py" . >/dev/null 2>&1 3>&- &
+    services+=($!)
+    soon test -s port
+    export no_proxy=127.0.0.1
+    git -C a remote set-url origin "http://127.0.0.1:$(<port)/hub"
+    try 0 -C a sync origin --yes
+    serve a 1s
+    soon eval '[ "$(commands a | tail -n 2 | xargs)" = "ls-remote ls-remote" ]'
+
+    echo "- from b" >>b/notes.md
+    strata -C b sync
+    soon grep -q "from b" a/notes.md
 }
 
 @test "saves without end take at most six pushes a minute" {
