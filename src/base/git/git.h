@@ -5,6 +5,7 @@
  *   git_answer.h      what a host has answered; git_refusal.h keeps a refusal
  *   git_url.h         a URL without its login
  *   git_remote.h      what the configuration says about a remote, and about a commit's people
+ *   git_listing.h     which refs a remote has, at little cost
  *   git_ssh.h         one SSH connection for many calls
  *   git_maintenance.h when Git may pack the clone
  *   git_repair.h      refs whose objects are gone
@@ -26,8 +27,8 @@
  * grow with the number of copies.
  *
  * Every call has a time-out, which ends the process and all that it started. Git gets its own session,
- * and cannot ask questions on the terminal. If we die, Git gets a signal, and removes its locks. We may
- * run inside a Git hook, so the variables that name a repository are removed from Git's environment.
+ * and can neither ask on the terminal nor erase a credential. If we die, Git gets a signal, and removes its locks.
+ * We may run inside a Git hook, so the variables that name a repository are removed from Git's environment.
  */
 #ifndef ST_GIT_H
 #define ST_GIT_H
@@ -91,6 +92,7 @@ enum st_git_manner {
 };
 
 struct st_git_call;
+struct st_git_remote;
 
 /* All pointers are borrowed, and lists end with NULL. */
 struct st_git {
@@ -102,6 +104,7 @@ struct st_git {
     const char *const *environment; /* to add for each call; may be NULL */
     int inherit_fd;                 /* if above 0, a local call keeps it open until it has ended */
     bool uses_no_ssh; /* the owner knows that of its remote, which saves a process for each call */
+    bool avoids_user_socket; /* of SSH, even with the user's usual keys */
 
     uint64_t local_ms;   /* for one call; 0: ST_GIT_WAIT_MS */
     uint64_t network_ms; /* for one call; 0: ST_GIT_NETWORK_WAIT_MS */
@@ -136,8 +139,12 @@ struct st_git_call {
     struct st_str input; /* standard input */
     struct st_buf *out;  /* standard output is appended to it; NULL: thrown away */
     struct st_buf *err;  /* the same of standard error, of which `message` has the end */
-    bool network;        /* the remote follows "--" in `args` */
-    bool may_say_no;     /* exit code 1 is no failure */
+    struct st_buf
+        *packets;    /* if set, it gets those that Git traces on standard error, one on each line */
+    bool network;    /* the remote follows "--" in `args` */
+    bool may_say_no; /* exit code 1 is no failure */
+    const struct st_git_remote
+        *remote; /* of a push, if the caller has read it; that saves a process */
     /* out */
     int status;                        /* of the exit; 128 + signal */
     char message[ST_GIT_MESSAGE_SIZE]; /* of standard error, on one line */

@@ -46,7 +46,7 @@ static const char *const without_hooks[] = {"core.hooksPath=/dev/null",
                                             "hook.reference-transaction.enabled=false",
                                             "hook.pre-push.enabled=false",
                                             "hook.post-index-change.enabled=false",
-                                            "core.fsync=committed,reference",
+                                            ST_GIT_FLUSHING,
                                             "core.filesRefLockTimeout=1000",
                                             "core.fsmonitor=",
                                             "core.quotePath=false",
@@ -63,6 +63,18 @@ static const char *const for_landing[] = {
     "rerere.enabled=false",    "rebase.updateRefs=false",      "submodule.recurse=false",
     "log.showSignature=false", "commit.gpgSign=false",         "commit.cleanup=whitespace",
     "merge.log=false",         "merge.verifySignatures=false", NULL};
+
+/* After an HTTP 401, Git tells each helper to erase the credential, even if the host has only failed. No call
+ * can ask for a new one. So one helper replaces the user's, and passes on to them all requests but `erase`.
+ * It restores their list by cutting Git's parameters off at the mark. A helper may be set for a URL's path,
+ * so ours has to get the path. */
+#define LOGINS_MARK "strata.keepsLogins"
+static const char *const keeping_logins[] = {
+    LOGINS_MARK "=true", "credential.useHttpPath=true", "credential.helper=",
+    ("credential.helper=!f() { GIT_CONFIG_PARAMETERS=${GIT_CONFIG_PARAMETERS%%?" LOGINS_MARK "*}; "
+     "case $1 in get) git credential fill || echo quit=1;; store) git credential approve;; esac; "
+     "}; f"),
+    NULL};
 
 /* The variable keeps Git Credential Manager from opening a window. credential.interactive=false would too,
  * but it also switches GIT_ASKPASS off, since Git 2.47. */
@@ -113,6 +125,18 @@ static const char **joined(const char *const *const lists[LISTS_MAX], const char
     return all;
 }
 
+const char *const *st_git_with_option(const char *const *args, const char *option,
+                                      struct st_arena *memory)
+{
+    const char **all =
+        joined((const char *const *const[LISTS_MAX]){ST_GIT_ARGS(option), args}, NULL, memory);
+    for (size_t i = 0; all != NULL && strcmp(args[i], "--") != 0; i++) {
+        all[i] = args[i];
+        all[i + 1] = option;
+    }
+    return all;
+}
+
 /* A script gets Git's options as its first arguments, so that the shell never reads them as code.
  * In a background job of Apple's sh, the builtin `command` replaces the shell. So a subshell's `exec` gets past
  * the function. */
@@ -134,7 +158,7 @@ const char **st_git_arguments(const struct st_git *g, const struct st_git_call *
 {
     const char *const *const *of_manner = manners[g->manner].settings;
     const char *const *const settings[LISTS_MAX] = {of_manner[0], of_manner[1], of_manner[2],
-                                                    g->settings};
+                                                    g->settings, keeping_logins};
     const char **options = joined(settings, "-c", memory);
     if (options == NULL)
         return NULL;
