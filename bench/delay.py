@@ -43,7 +43,7 @@ def commands_in_idle_round(trace: Path) -> float:
     trace.write_text("")
     time.sleep(5 * LOOK_S)
     commands = [line for line in trace.read_text().splitlines() if "built-in: git " in line and "upload-pack" not in line]
-    return len(commands) / sum("git ls-remote" in command for command in commands)
+    return len(commands) / sum("--dry-run" in command for command in commands)
 
 
 def main() -> None:

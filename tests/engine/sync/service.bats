@@ -104,7 +104,8 @@ looks_only_at_our_refs() {
     soon test -s port
     export no_proxy=127.0.0.1
     git -C a remote set-url origin "http://127.0.0.1:$(<port)/hub"
-    try 0 -C a sync origin --yes
+    person 0 -C a sync origin --ledger --yes
+    echo "- from a" >a/more.md
     serve a 1s
     soon eval '[ "$(commands a | tail -n 2 | xargs)" = "ls-remote ls-remote" ]'
 
