@@ -225,7 +225,7 @@ void service_unit_read_command(const char *path, struct st_buf *words)
     free(text);
 }
 
-struct unit_search {
+struct unit_listing {
     struct st_pathname dir;
     enum unit_kind kind;
     void (*visit)(void *arg, const char *path);
@@ -235,7 +235,7 @@ struct unit_search {
 /* The name has 16 hex digits between the prefix and the suffix. */
 static int visit_if_unit(void *arg, const char *name)
 {
-    struct unit_search *search = arg;
+    struct unit_listing *search = arg;
     struct st_str rest = st_str_of(name);
     bool has_prefix =
         st_take_text(&rest, services[search->kind].prefix) && st_take_text(&rest, "-");
@@ -248,7 +248,7 @@ static int visit_if_unit(void *arg, const char *name)
 void service_unit_each(enum unit_kind kind, void (*visit)(void *arg, const char *path), void *arg)
 {
     const struct st_env *env = st_env_posix();
-    struct unit_search search = {service_unit_path(kind, ""), kind, visit, arg};
+    struct unit_listing search = {service_unit_path(kind, ""), kind, visit, arg};
     if (st_path_cut_name(search.dir.text))
         (void)env->list(env->ctx, search.dir.text, visit_if_unit, &search);
 }
