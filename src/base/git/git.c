@@ -17,6 +17,8 @@
 #define SHARED_TRIES 2
 /* How often a long call shows its progress. */
 #define PROGRESS_MS 1000
+/* In a line of Git's packet trace, this follows the time and the place. */
+#define PACKET_MARK "packet: "
 
 bool st_object_id_valid(const char *text)
 {
@@ -80,6 +82,19 @@ const char *st_git_call_name(const struct st_git_call *call)
     return *arg;
 }
 
+bool st_git_call_is(const struct st_git_call *call, const char *name)
+{
+    return strcmp(st_git_call_name(call), name) == 0;
+}
+
+const char *st_git_call_remote(const struct st_git_call *call)
+{
+    for (const char *const *arg = call->args; *arg != NULL; arg++)
+        if (strcmp(*arg, "--") == 0)
+            return arg[1];
+    return NULL;
+}
+
 /* --- output ----------------------------------------------------------------------------------- */
 
 bool st_git_mentions(const char *output, const char *const *signs)
@@ -113,6 +128,8 @@ static void take(void *arg, int stream, struct st_str bytes)
         p->code = take_output(p, bytes.p, bytes.n);
     else if (p->code == ST_OK)
         st_buf_add_str(p->err, bytes);
+    if (stream == 2 && p->ssh != NULL && st_text_find(bytes, PACKET_MARK) != NULL)
+        p->ssh->has_traced = true;
     if (stream == 2 && st_git_amount_moved(bytes).n > 0)
         p->moved_ms = st_clock_ms(ST_CLOCK_AWAKE);
 }
@@ -123,8 +140,7 @@ enum st_code st_git_start(struct st_process *process, struct st_git_running *run
     const struct st_git_call *call = running->call;
     ST_AUTO(st_arena_reset) struct st_arena memory = {0};
     const char **argv = st_git_arguments(g, call, &memory);
-    const char *const *for_ssh = running->ssh != NULL ? running->ssh->variables : NULL;
-    const char **variables = st_git_variables(g, call, for_ssh, &memory);
+    const char **variables = st_git_variables(g, call, running->for_ssh, &memory);
     if (argv == NULL || variables == NULL)
         return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
 
@@ -238,6 +254,23 @@ static void remove_logins(struct st_buf *errors)
     errors->n = strlen(errors->p);
 }
 
+static void move_packets(struct st_buf *errors, struct st_buf *packets)
+{
+    struct st_buf others = {.alloc = errors->alloc, .failed = errors->failed};
+    st_buf_reset(packets);
+    for (struct st_str rest = st_buf_str(errors), line; st_line_next(&rest, &line);) {
+        const char *mark = st_text_find(line, PACKET_MARK);
+        if (mark == NULL) {
+            st_buf_add_line(&others, line);
+            continue;
+        }
+        size_t head_size = (size_t)(mark - line.p) + strlen(PACKET_MARK);
+        st_buf_add_line(packets, st_line_trim(st_text_from(line, head_size)));
+    }
+    st_buf_release(errors);
+    *errors = others;
+}
+
 static void read_answer(struct st_git_running *p, bool has_failed)
 {
     struct st_git_call *call = p->call;
@@ -251,12 +284,16 @@ static void read_answer(struct st_git_running *p, bool has_failed)
         st_git_quote_host(report, errors, call->message, sizeof call->message);
 }
 
-static enum st_code run_once(struct st_git *g, struct st_git_call *call, struct st_ssh_session *ssh)
+static enum st_code run_once(struct st_git *g, struct st_git_call *call, struct st_ssh_session *ssh,
+                             const char *const *for_ssh)
 {
     struct st_process git;
     struct st_buf err = {.alloc = g->alloc};
-    struct st_git_running p = {
-        .git = g, .call = call, .err = call->err != NULL ? call->err : &err, .ssh = ssh};
+    struct st_git_running p = {.git = g,
+                               .call = call,
+                               .err = call->err != NULL ? call->err : &err,
+                               .ssh = ssh,
+                               .for_ssh = for_ssh};
     enum st_code code = st_git_start(&git, &p);
     if (code != ST_OK)
         return code;
@@ -268,7 +305,10 @@ static enum st_code run_once(struct st_git *g, struct st_git_call *call, struct 
     else
         st_process_end(&git, GRACE_MS);
 
+    if (call->packets != NULL)
+        move_packets(p.err, call->packets);
     remove_logins(p.err);
+    st_git_shorten_key_warning(p.err);
     st_git_keep_message(&p);
     if (call->network)
         read_answer(&p, p.code != ST_OK || git.status != 0);
@@ -285,17 +325,26 @@ static enum st_code run_once(struct st_git *g, struct st_git_call *call, struct 
 
 static enum st_code run(struct st_git *g, struct st_git_call *call)
 {
-    int shared_tries = call->network && !g->uses_no_ssh ? SHARED_TRIES : 0;
+    ST_AUTO(st_ssh_settings_release) struct st_ssh_settings settings;
+    st_ssh_settings_read(g, call, &settings);
+
     struct st_ssh_session ssh;
-    for (int i = 0; i < shared_tries && st_ssh_session_begin(&ssh, g, call); i++) {
-        enum st_code code = run_once(g, call, &ssh);
+    for (int i = 0; i < SHARED_TRIES && st_ssh_session_begin(&ssh, &settings); i++) {
+        /* A call that reads its packets needs them on standard error, and not in the session's file. */
+        const char *trace = call->packets == NULL ? ssh.trace_variable.p : NULL;
+        enum st_code code = run_once(g, call, &ssh, ST_GIT_ARGS(ssh.command_variable.p, trace));
         enum st_ssh_retry retry = st_ssh_session_end(&ssh, code, call);
         if (retry == ST_SSH_NO_RETRY)
             return code;
         if (retry == ST_SSH_RETRY_UNSHARED)
             break;
     }
-    return run_once(g, call, NULL);
+
+    ST_AUTO(st_buf_release) struct st_buf variable = st_buf_new();
+    st_ssh_unshared_variable(&settings, &variable);
+    if (variable.failed)
+        return st_fail(g->fault, ST_NO_MEMORY, "out of memory");
+    return run_once(g, call, NULL, ST_GIT_ARGS(variable.p));
 }
 
 /* A push that was cut off may have arrived, so its caller has to look first. */
@@ -305,7 +354,7 @@ static bool has_passing_timeout(const struct st_git *g, const struct st_git_call
         return false;
 
     if (g->answer == ST_GIT_CUT_OFF)
-        return strcmp(st_git_call_name(call), "fetch") == 0;
+        return st_git_call_is(call, "fetch");
     return g->answer == ST_GIT_BUSY && st_git_names_timeout(call->message);
 }
 
@@ -314,7 +363,13 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
     if (call->network)
         g->answer = ST_GIT_UNREACHED; /* if Git does not start */
 
+    ST_AUTO(st_arena_reset) struct st_arena memory = {0};
+    const char *const *given = call->args;
+    call->args = st_git_flushing_args(g, call, &memory);
+
     enum st_code code = st_git_answered(g);
+    if (code == ST_OK && call->args == NULL && given != NULL)
+        code = st_fail(g->fault, ST_NO_MEMORY, "out of memory");
     if (code == ST_OK)
         code = run(g, call);
     for (int i = 0; i < TIMEOUT_RETRIES && code == ST_OK && has_passing_timeout(g, call); i++) {
@@ -322,6 +377,7 @@ enum st_code st_git_run(struct st_git *g, struct st_git_call *call)
             st_buf_reset(call->out);
         code = run(g, call);
     }
+    call->args = given;
     if (code != ST_OK)
         call->status = -1;
     g->status = call->status;

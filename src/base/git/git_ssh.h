@@ -16,7 +16,7 @@
 #ifndef ST_GIT_SSH_H
 #define ST_GIT_SSH_H
 
-#include "base/git/git.h"
+#include "base/git/git_ssh_settings.h"
 
 struct st_ssh_connection {
     uint64_t id;
@@ -26,20 +26,22 @@ struct st_ssh_connection {
 
 /* One call's use of a connection. */
 struct st_ssh_session {
-    const char *variables[3]; /* for Git */
-    bool is_stalled;          /* see st_ssh_session_stalls() */
+    struct st_buf command_variable, trace_variable; /* for Git */
+    bool has_traced; /* the caller has seen a packet that Git has traced elsewhere */
+    bool is_stalled; /* see st_ssh_session_stalls() */
     /* private */
     struct st_ssh_connection connection;
     uint64_t identity, trace_id;
     int lock_fd;
     bool is_reused, is_greeted;
     uint64_t began_ms, silent_ms;
-    struct st_buf command_variable, trace_variable;
 };
 
+/* Appends what a call without a session needs in its environment, if anything. */
+void st_ssh_unshared_variable(const struct st_ssh_settings *settings, struct st_buf *out);
+
 /* False: the call runs without multiplexing, and needs no st_ssh_session_end(). */
-bool st_ssh_session_begin(struct st_ssh_session *session, const struct st_git *g,
-                          const struct st_git_call *call);
+bool st_ssh_session_begin(struct st_ssh_session *session, const struct st_ssh_settings *settings);
 /* To be called often while Git runs. True: the caller must stop Git. */
 bool st_ssh_session_stalls(struct st_ssh_session *session);
 
