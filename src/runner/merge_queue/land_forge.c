@@ -190,6 +190,7 @@ static bool run_command(struct land_request *r, const char *heads, struct forge_
     };
 
     child_run(l->host, &call->child);
+    (void)st_file_remove(body.text); /* it has the task's result, and no redaction looks here */
     if (call->child.process.forwarded != 0)
         host_end_asked = call->child.process.forwarded;
     host_watch_signals();

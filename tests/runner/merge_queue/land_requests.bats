@@ -39,6 +39,13 @@ retries_are() { # retries_are TASK COUNT
     try 0 audit --landing
 }
 
+@test "no copy of the description stays where a redaction would miss it" {
+    hand_in one 'touch one'
+    try 5 land
+    same "$(cat "$TOP"/forge/1/body)" "Strata has opened this pull request for task 1."
+    run ! grep -r "opened this pull request" "$(git rev-parse --git-common-dir)/strata-landing"
+}
+
 @test "merged counts only with the change on the target" {
     hand_in one 'sed -i.old 1s/.*/task/ file && rm file.old'
     try 5 land
