@@ -40,6 +40,7 @@ EXCEPTIONS = {
     "actions/pending/kind_landing.c": ["its confinement or its guards"],  # the compatibility tests of 0.6.0 expect it
     "api/landing/landing_hand_in.c": ["is handed in from a work tree"],  # the same
     "api/tasks/task_claims.c": ["cannot be handed in through a server"],  # the same
+    "api/storage/local_state.c": ["version mend waiting", "mended names"],  # the names of stored files
     # A worker recognises this answer of a server by its text, and the two may have different versions.
     "engine/causal/stage.h": ["tasks under a rule of landing are ready, but their work cannot be handed in through a server"],
     "engine/markdown/task_planned.h": ["for a person"],  # a stored value

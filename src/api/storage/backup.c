@@ -9,6 +9,7 @@
 
 #include "api/coordination/ledger_access.h"
 #include "api/internal/project_memory.h"
+#include "api/storage/local_state.h"
 #include "api/storage/redact.h"
 #include "engine/store/log/redaction.h"
 #include "engine/store/log/snapshot_file.h"
@@ -101,33 +102,6 @@ static enum st_code copy_log(const strata *s, const char *from, const char *to,
 
 /* --- the other files -------------------------------------------------------------------------- */
 
-/* Caches, and what belongs to this directory, this machine or a running process. */
-static bool is_left_out(const char *name)
-{
-    static const char *const starts[] = {"log/",          "identity/",
-                                         "page/",         "witness/",
-                                         "unused/",       "volume/",
-                                         "version/",      "mend/",
-                                         "waiting/",      "index-",
-                                         "strong/",       "cluster/",
-                                         "arriving/",     "sync/",
-                                         "agents/",       "sessions/",
-                                         "told-",         "alone/",
-                                         "idle/",         "work/",
-                                         "views/lock/",   "views/writing/",
-                                         "views/seen-",   "views/marks/",
-                                         "views/busy/",   "views/displaced/",
-                                         "views/private", "requests.db"};
-    static const char *const exceptions[] = {"sync", "sync/remotes"};
-    struct st_pathname closed = st_path_in(name, "%s", "");
-    bool out = strchr(name, '/') == NULL && strstr(closed.text, ".lock/") != NULL;
-    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
-        out = out || st_text_starts(st_str_of(closed.text), starts[i]);
-    for (size_t i = 0; i < sizeof exceptions / sizeof *exceptions; i++)
-        out = out && strcmp(name, exceptions[i]) != 0;
-    return out;
-}
-
 struct backup_run {
     strata *s;
     struct st_pathname target, stage, state, part;
@@ -140,7 +114,8 @@ static enum st_code copy_entry(void *arg, const char *path, const char *name, bo
 {
     struct backup_run *b = arg;
     struct st_pathname to = st_path_in(b->state.text, "%s", name);
-    if (is_left_out(name))
+    const struct st_local_row *row = st_local_row_of(ST_IN_STATE, name);
+    if (row != NULL && row->backup != ST_COPY)
         return ST_SCAN_STOP;
     if (!directory)
         return st_copy_start(path, to.text, UINT64_MAX, &b->fault);

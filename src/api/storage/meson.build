@@ -6,6 +6,7 @@ library_sources += files(
   'backup_tree.c',
   'large_histories.c',
   'ledger_shrink.c',
+  'local_state.c',
   'redact.c',
   'redact_erasure.c',
   'redact_files.c',

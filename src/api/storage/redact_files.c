@@ -1,6 +1,5 @@
 /* redact_files.c - a sweep over the work trees, and over the files that Strata keeps beside the logs. */
 #include "api/coordination/kept_output.h"
-#include "api/coordination/unsent_results.h"
 #include "api/files/disk/replacing.h"
 #include "api/files/recording/content.h"
 #include "api/files/rules/erased_paths.h"
@@ -8,6 +7,7 @@
 #include "api/files/update/locking.h"
 #include "api/files/versions/stored_bytes.h"
 #include "api/files/views/views.h"
+#include "api/storage/local_state.h"
 #include "api/storage/redact_internal.h"
 #include "engine/sync/sync.h"
 
@@ -98,10 +98,21 @@ static size_t count_shown(struct st_sweep *w, const char *path)
 
 /* --- saved files ------------------------------------------------------------------------------ */
 
-struct file_kind {
-    const char *dir;
-    size_t (*redact)(struct st_redactions *set, char *p, size_t n);
-};
+static size_t mark(struct st_sweep *w, const struct st_local_row *row, char *p, size_t n)
+{
+    switch (row->redaction) {
+    case ST_SWEEP_RECORDS: {
+        size_t count = st_sweep_lines(w, p, n);
+        return count + st_sweep_torn_lines(w, p, n);
+    }
+    case ST_SWEEP_ENTRIES:
+        return st_redact_lines(&w->set, p, n);
+    case ST_SWEEP_OUTPUT:
+        return st_output_redact(&w->set, p, n);
+    default:
+        return st_redact_bytes(&w->set, p, n);
+    }
+}
 
 /* Writes only from the first marker to the last, because a running command may write the file too. */
 static int write_changes(struct st_sweep *w, int fd, struct st_str old, const char *new)
@@ -133,10 +144,9 @@ static int sweep_in_place(struct st_sweep *w, const char *path, void *arg)
 {
     ST_AUTO(st_buf_release) struct st_buf old = st_buf_new();
     ST_AUTO(st_buf_release) struct st_buf new = st_buf_new();
-    const struct file_kind *kind = arg;
+    const struct st_local_row *row = arg;
     const struct st_env *env = w->s->log.env;
-    bool has_records = strcmp(kind->dir, "quarantine") == 0;
-    if (has_records && is_derived(strrchr(path, '/') + 1))
+    if (row->redaction == ST_SWEEP_RECORDS && is_derived(strrchr(path, '/') + 1))
         return remove_file(w, path);
     int fd = env->open(env->ctx, path, w->write ? ST_OPEN_WRITE : ST_OPEN_READ);
     if (fd < 0)
@@ -145,10 +155,7 @@ static int sweep_in_place(struct st_sweep *w, const char *path, void *arg)
     st_buf_add_str(&new, st_buf_str(&old));
     w->set.failed |= new.failed;
     w->set.checksums_removed = 0;
-    size_t count =
-        has_records ? st_sweep_lines(w, new.p, new.n) : kind->redact(&w->set, new.p, new.n);
-    if (has_records)
-        count += st_sweep_torn_lines(w, new.p, new.n);
+    size_t count = mark(w, row, new.p, new.n);
     st_sweep_count(w, &w->found.files, "file", path, count);
     if (r == 0 && count + w->set.checksums_removed > 0 && w->write)
         r = write_changes(w, fd, st_buf_str(&old), new.p);
@@ -197,13 +204,6 @@ int st_sweep_erased_aside(struct st_sweep *w)
     return st_sweep_each_file(w, st_path_in(w->s->log.dir, "views/aside").text, erase_aside, NULL);
 }
 
-/* A marker cannot replace a value that Markdown has escaped. A displaced view has been read, so it can go. */
-static int sweep_displaced(struct st_sweep *w, const char *path, void *kind)
-{
-    int code = sweep_in_place(w, path, kind);
-    return code == STRATA_OK && w->write ? sweep_rendering(w, path, NULL) : code;
-}
-
 static int remove_raw_part(struct st_sweep *w, const char *path, void *arg)
 {
     (void)arg;
@@ -232,6 +232,43 @@ static int report_if_shown(struct st_sweep *w, const char *path, void *arg)
     return STRATA_OK;
 }
 
+static int sweep_folder(struct st_sweep *w, const char *dir, struct st_local_row row)
+{
+    if (row.redaction == ST_DELETE_IF_FOUND)
+        return st_sweep_each_file(w, dir, sweep_rendering, NULL);
+
+    int code = STRATA_OK;
+    if (w->write && row.redaction == ST_SWEEP_TRANSCRIPTS)
+        code = st_sweep_each_file(w, dir, drop_raw_output, NULL);
+    if (code == STRATA_OK)
+        code = st_sweep_each_file(w, dir, sweep_in_place, &row);
+    if (code != STRATA_OK || !w->write)
+        return code;
+
+    /* A marker cannot replace a value that Markdown has escaped. A displaced view has been read, so it can go.
+     * A text that was put aside may be the only one, so a person removes the value. */
+    if (row.redaction == ST_SWEEP_OR_DELETE)
+        return st_sweep_each_file(w, dir, sweep_rendering, NULL);
+    if (row.redaction == ST_SWEEP_OR_REPORT)
+        return st_sweep_each_file(w, dir, report_if_shown, NULL);
+    return STRATA_OK;
+}
+
+static int sweep_place(struct st_sweep *w, enum st_local_place place, const char *root)
+{
+    int code = STRATA_OK;
+    for (const struct st_local_row *row = st_local_rows(place); row->names != NULL; row++) {
+        if (row->redaction < ST_SWEEP_BYTES)
+            continue;
+        for (struct st_str rest = st_str_of(row->names); code == STRATA_OK && rest.n > 0;) {
+            struct st_str name = st_take_until(&rest, ' ');
+            int size_without_slash = (int)name.n - 1;
+            code = sweep_folder(w, st_path_in(root, "%.*s", size_without_slash, name.p).text, *row);
+        }
+    }
+    return code;
+}
+
 /* The end of a sync removes the records that a killed one has laid out. A running one does it itself. */
 static void end_killed_syncs(struct st_log *log)
 {
@@ -248,30 +285,9 @@ static void end_killed_syncs(struct st_log *log)
 
 int st_sweep_saved_files(struct st_sweep *w)
 {
-    struct file_kind kinds[] = {
-        {"quarantine", NULL},
-        {"strong/quarantine", st_redact_lines},
-        {"output", st_output_redact},
-        {"work", st_redact_bytes},
-        {ST_UNSENT_RESULTS_DIR, st_redact_bytes},
-        {"views/aside", st_redact_bytes},
-        {"views/missing", st_redact_bytes},
-        {"attempts", st_redact_bytes},
-        {"runs", st_redact_bytes},
-    };
-    const char *state = w->s->log.dir;
     if (w->write)
         end_killed_syncs(&w->s->log);
-    int code = st_sweep_each_file(w, st_path_in(state, "views/kept").text, sweep_rendering, NULL);
-    if (code == STRATA_OK && w->write)
-        code = st_sweep_each_file(w, st_path_in(state, "attempts").text, drop_raw_output, NULL);
-    for (size_t i = 0; code == STRATA_OK && i < sizeof kinds / sizeof *kinds; i++)
-        code = st_sweep_each_file(w, st_path_in(state, "%s", kinds[i].dir).text, sweep_in_place,
-                                  &kinds[i]);
-    /* A text that was put aside may be the only one, so a person removes an escaped value. */
-    if (code == STRATA_OK && w->write)
-        code = st_sweep_each_file(w, st_path_in(state, "views/aside").text, report_if_shown, NULL);
-    return code;
+    return sweep_place(w, ST_IN_STATE, w->s->log.dir);
 }
 
 /* --- work trees ------------------------------------------------------------------------------- */
@@ -315,7 +331,6 @@ static void sweep_entry(struct st_sweep *w, struct st_file_entry *e)
 static int sweep_entries(struct st_sweep *w)
 {
     strata *s = w->s;
-    struct file_kind displaced = {"displaced", st_redact_bytes};
     /* In a new epoch, a tree compares its files with the records once. That must precede the markers. */
     if (w->write)
         (void)strata_files_update(s, 0, NULL);
@@ -327,7 +342,7 @@ static int sweep_entries(struct st_sweep *w)
     struct st_pathname dir = st_path_in(s->files->home, "displaced");
     code = st_sweep_each_file(w, dir.text, erase_displaced, NULL);
     if (code == STRATA_OK)
-        code = st_sweep_each_file(w, dir.text, sweep_displaced, &displaced);
+        code = sweep_place(w, ST_IN_VIEWS, s->files->home);
     if (w->write)
         code = st_files_end(s, code);
     st_sweep_staged(w); /* last, because st_files_end() stages new files */

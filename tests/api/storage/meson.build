@@ -18,3 +18,8 @@ test('lib-backup', executable('test_backup', 'test_backup.c', dependencies: libr
 test('redact-mishaps', executable('test_redact_mishaps', 'test_redact_mishaps.c', dependencies: library_test),
   env: secret_env, timeout: 1200)
 command_tests += {'drop-uploads': files('drop_uploads.bats')}
+
+# The test finds this beside the program: in tests/api/storage/ of the build directory.
+unlisted_files = executable('unlisted_files', 'unlisted_files.c', include_directories: inc, link_with: libstrata)
+test('local-state', bats, args: files('local_state.bats'), env: cli_env + in_memory, depends: [programs, unlisted_files],
+  timeout: 600)
