@@ -8,6 +8,7 @@
 #include "api/storage/backup_internal.h"
 
 #include "api/coordination/ledger_access.h"
+#include "api/files/rules/rule_store.h"
 #include "api/internal/project_memory.h"
 #include "api/storage/local_state.h"
 #include "api/storage/redact.h"
@@ -124,6 +125,23 @@ static enum st_code copy_entry(void *arg, const char *path, const char *name, bo
                : st_fail_system(&b->fault, -errno, "cannot create %s", to.text);
 }
 
+/* The main worktree's lists have a copy of the stored rules, but may lack what a linked worktree has just added.
+ * Then the store goes to its second place (rule_store.h), where a restored state finds it. */
+static enum st_code copy_rule_store(struct backup_run *b, const char *name)
+{
+    if (!st_exists(st_rule_store_change_mark(b->s).text))
+        return ST_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
+    struct st_pathname to = st_path_in(b->state.text, "views/%s", name);
+    st_rule_file_read(st_path_in(b->s->log.dir, "../info/%s", name).text, &rules);
+    if (rules.failed)
+        return st_fail(&b->fault, ST_NO_MEMORY, "out of memory");
+    if (rules.n > 0 && !st_file_write(to.text, ST_FILE_APPEND, st_buf_str(&rules)))
+        return st_fail_system(&b->fault, -errno, "cannot write %s", to.text);
+    return ST_OK;
+}
+
 /* --- the whole -------------------------------------------------------------------------------- */
 
 static enum st_code copy_once(struct backup_run *b)
@@ -134,6 +152,10 @@ static enum st_code copy_once(struct backup_run *b)
     (void)st_directory_make(b->state.text, 0777); /* the next steps report a failure */
     if (code == ST_OK)
         code = st_tree_walk(log->dir, copy_entry, b, &b->fault);
+    if (code == ST_OK)
+        code = copy_rule_store(b, ST_STORED_EXCEPTIONS);
+    if (code == ST_OK)
+        code = copy_rule_store(b, ST_STORED_IGNORE_RULES);
     struct st_pathname rules = st_path_in(log->dir, "../" ST_PROJECT_RULES);
     if (!st_exists(rules.text))
         rules = st_project_rules_file(st_path_in(log->dir, "..").text); /* the state is .strata */

@@ -184,6 +184,19 @@ private_files_stay_after_restore() {
     private_files_stay_after_restore
 }
 
+@test "a restore brings back the rules that only a linked worktree has seen" {
+    put a/notes.md '- first'
+    create
+    git -C a commit -qm one
+    git -C a worktree add -q "$TOP/tree"
+    strata -C tree track --except diary.md
+    put tree/.gitignore 'draft*'
+    syncs tree
+    grep -q draft a/.git/info/strata-ignore-rules
+    backed_up tree >names
+    private_files_stay_after_restore
+}
+
 @test "a backup of 0.10.0 restores, with the files that this version omits" {
     local old new=$STRATA
     old=$("$BATS_TEST_DIRNAME/../../compat/build-old.sh" "${STRATA_OLD_DIR:-${STRATA%/*}/old}" 0.10.0) || [ $? = 77 ]
