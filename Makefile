@@ -120,6 +120,7 @@ lint:
 # Writes the reference of commands, and the output that the README, the tour and the guides show. Read the difference.
 manual: all
 	scripts/reference.py $(BUILD)/strata
+	scripts/local_state.py
 	STRATA=$(BUILD)/strata tests/manual/json_keys.py --write
 	STRATA=$(BUILD)/strata tests/manual/guides.py --write README.md
 	STRATA=$(BUILD)/strata tests/manual/guides.py --write

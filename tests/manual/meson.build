@@ -10,6 +10,7 @@ foreach name : ['guides', 'named_options']
 endforeach
 test('manual-routes', files('routes.py'), env: cli_env, depends: print_table)
 test('manual-reference', files('../../scripts/reference.py'), args: [strata, '--check'], timeout: 120)
+test('manual-local-state', files('../../scripts/local_state.py'), args: '--check')
 test('json', files('json_keys.py'), env: cli_env, depends: programs, timeout: 300)
 foreach name : ['hello', 'man', 'tour']
   test(name, files(name + '.sh'), env: cli_env, depends: [strata, libstrata],
