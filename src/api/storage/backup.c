@@ -8,7 +8,9 @@
 #include "api/storage/backup_internal.h"
 
 #include "api/coordination/ledger_access.h"
+#include "api/files/rules/rule_store.h"
 #include "api/internal/project_memory.h"
+#include "api/storage/local_state.h"
 #include "api/storage/redact.h"
 #include "engine/store/log/redaction.h"
 #include "engine/store/log/snapshot_file.h"
@@ -101,33 +103,6 @@ static enum st_code copy_log(const strata *s, const char *from, const char *to,
 
 /* --- the other files -------------------------------------------------------------------------- */
 
-/* Caches, and what belongs to this directory, this machine or a running process. */
-static bool is_left_out(const char *name)
-{
-    static const char *const starts[] = {"log/",          "identity/",
-                                         "page/",         "witness/",
-                                         "unused/",       "volume/",
-                                         "version/",      "mend/",
-                                         "waiting/",      "index-",
-                                         "strong/",       "cluster/",
-                                         "arriving/",     "sync/",
-                                         "agents/",       "sessions/",
-                                         "told-",         "alone/",
-                                         "idle/",         "work/",
-                                         "views/lock/",   "views/writing/",
-                                         "views/seen-",   "views/marks/",
-                                         "views/busy/",   "views/displaced/",
-                                         "views/private", "requests.db"};
-    static const char *const exceptions[] = {"sync", "sync/remotes"};
-    struct st_pathname closed = st_path_in(name, "%s", "");
-    bool out = strchr(name, '/') == NULL && strstr(closed.text, ".lock/") != NULL;
-    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
-        out = out || st_text_starts(st_str_of(closed.text), starts[i]);
-    for (size_t i = 0; i < sizeof exceptions / sizeof *exceptions; i++)
-        out = out && strcmp(name, exceptions[i]) != 0;
-    return out;
-}
-
 struct backup_run {
     strata *s;
     struct st_pathname target, stage, state, part;
@@ -140,13 +115,31 @@ static enum st_code copy_entry(void *arg, const char *path, const char *name, bo
 {
     struct backup_run *b = arg;
     struct st_pathname to = st_path_in(b->state.text, "%s", name);
-    if (is_left_out(name))
+    const struct st_local_row *row = st_local_row_of(ST_IN_STATE, name);
+    if (row != NULL && row->backup != ST_COPY)
         return ST_SCAN_STOP;
     if (!directory)
         return st_copy_start(path, to.text, UINT64_MAX, &b->fault);
     return st_directory_make(to.text, 0777)
                ? ST_OK
                : st_fail_system(&b->fault, -errno, "cannot create %s", to.text);
+}
+
+/* The main worktree's lists have a copy of the stored rules, but may lack what a linked worktree has just added.
+ * Then the store goes to its second place (rule_store.h), where a restored state finds it. */
+static enum st_code copy_rule_store(struct backup_run *b, const char *name)
+{
+    if (!st_exists(st_rule_store_change_mark(b->s).text))
+        return ST_OK;
+
+    ST_AUTO(st_buf_release) struct st_buf rules = st_buf_new();
+    struct st_pathname to = st_path_in(b->state.text, "views/%s", name);
+    st_rule_file_read(st_path_in(b->s->log.dir, "../info/%s", name).text, &rules);
+    if (rules.failed)
+        return st_fail(&b->fault, ST_NO_MEMORY, "out of memory");
+    if (rules.n > 0 && !st_file_write(to.text, ST_FILE_APPEND, st_buf_str(&rules)))
+        return st_fail_system(&b->fault, -errno, "cannot write %s", to.text);
+    return ST_OK;
 }
 
 /* --- the whole -------------------------------------------------------------------------------- */
@@ -159,6 +152,10 @@ static enum st_code copy_once(struct backup_run *b)
     (void)st_directory_make(b->state.text, 0777); /* the next steps report a failure */
     if (code == ST_OK)
         code = st_tree_walk(log->dir, copy_entry, b, &b->fault);
+    if (code == ST_OK)
+        code = copy_rule_store(b, ST_STORED_EXCEPTIONS);
+    if (code == ST_OK)
+        code = copy_rule_store(b, ST_STORED_IGNORE_RULES);
     struct st_pathname rules = st_path_in(log->dir, "../" ST_PROJECT_RULES);
     if (!st_exists(rules.text))
         rules = st_project_rules_file(st_path_in(log->dir, "..").text); /* the state is .strata */
